@@ -37,12 +37,14 @@ const LAYERS: Readonly<Record<string, Readonly<Record<string, readonly string[]>
     consensus: ['state', 'fsm'],
     'connect-ca': ['state', 'fsm', 'queries', 'consensus'],
     forward: ['consensus'],
-    rpc: ['state', 'fsm', 'queries', 'consensus', 'connect-ca', 'forward'],
+    'auth-methods': [],
+    acl: ['state', 'fsm', 'queries', 'consensus', 'forward'],
+    rpc: ['state', 'fsm', 'queries', 'consensus', 'connect-ca', 'forward', 'auth-methods', 'acl'],
     'peer-rpc': ['msgpack'],
     tls: ['peer-rpc'],
     cluster: ['state', 'fsm', 'queries', 'consensus', 'connect-ca', 'forward', 'rpc', 'peer-rpc', 'tls'],
     autopilot: ['state', 'fsm', 'consensus', 'cluster'],
-    leader: ['state', 'fsm', 'consensus', 'connect-ca', 'forward', 'rpc', 'cluster', 'autopilot'],
+    leader: ['state', 'fsm', 'consensus', 'connect-ca', 'forward', 'acl', 'rpc', 'cluster', 'autopilot'],
   },
 };
 
@@ -50,7 +52,7 @@ const LAYERS: Readonly<Record<string, Readonly<Record<string, readonly string[]>
 const FOLDER_ORDER: Readonly<Record<string, string>> = {
   raft: 'core driver storage transport',
   gossip: 'swim wire keyring serf driver',
-  'client-agent': `contracts addresses telemetry cache leaf local checks services events membership tls config
+  'client-agent': `contracts addresses telemetry acl cache leaf local checks services events membership tls config
     coordinates servers auto-encrypt anti-entropy lifecycle dns http`,
   proxy: 'control-plane config identity authz registry balancer relay tunnel observe upstream inbound runtime',
   cli: 'framework text completion snapshot commands',

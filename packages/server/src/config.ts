@@ -32,6 +32,7 @@ export const DEFAULT_SERVER_CONFIG: ServerConfig = {
   autopilot: DEFAULT_AUTOPILOT,
   connectEnabled: true,
   autoEncryptAllowTls: false,
+  acl: null,
   caConfig: null,
   defaultIntentionPolicy: 'allow',
   bootstrapConfigEntries: [],

@@ -1,3 +1,4 @@
+export { DEFAULT_ACL_CONFIG, type ServerAclConfig } from './acl/config.ts';
 export type {
   MemberPool,
   NodeDirectory,

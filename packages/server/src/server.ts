@@ -44,7 +44,9 @@ export interface ServerDeps {
   readonly keyrings?: GossipKeyrings;
   /** Sends a user event to the agents of this datacenter. Absent without gossip. */
   readonly fireEvent?: FireEvent;
-  /** Finds out what tokens allow. Default: every token allows everything. */
+  /** The token with which a secondary datacenter reads the primary's ACLs. It can change while the server runs. */
+  readonly replicationToken?: () => Secret;
+  /** Finds out what tokens allow. Default: the ACL system, or every token allows everything while that is disabled. */
   readonly tokens?: TokenResolver;
   /** @deprecated Use `tokens`, whose changes also reach blocked queries. */
   readonly resolveToken?: (token: Secret) => Authorizer;

@@ -3,7 +3,7 @@ import type { AclAccess, AclResource } from '@lictor/protocol';
 export type { AclAccess, AclResource };
 
 /**
- * The permissions of one token. Implementations are immutable and pure: equal arguments always give equal results.
+ * The permissions of one token. Implementations are immutable: equal arguments always give equal results.
  * 1. `segment` is the name of the object; empty for resources without names (acl, keyring, mesh, operator, peering).
  * 2. An error during the evaluation denies access.
  */
@@ -15,6 +15,16 @@ export interface Authorizer {
   allowsPrefix(resource: AclResource, prefix: string, access: AclAccess): boolean;
   /** Whether at least one name of the resource may be accessed. */
   allowsAny(resource: AclResource, access: AclAccess): boolean;
+  /** Present while decisions are recorded: see the function `unobserved`. */
+  readonly unobserved?: Authorizer;
+}
+
+/**
+ * The token's rules alone, for a question whose answer does not refuse or hide anything: a shortcut, or the first of two permissions that both
+ * suffice. Learning mode would otherwise record the permission as needed, and log-only mode would grant it.
+ */
+export function unobserved(authorizer: Authorizer): Authorizer {
+  return authorizer.unobserved ?? authorizer;
 }
 
 /** The authorizer when ACLs are disabled. */

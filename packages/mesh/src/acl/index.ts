@@ -1,1 +1,26 @@
-export { type AclAccess, type AclResource, allowAll, type Authorizer } from './authorizer.ts';
+export { type AclAccess, type AclResource, allowAll, type Authorizer, unobserved } from './authorizer.ts';
+export { type AclObserver, Authorizers, type ResolvedAuthorizer } from './authorizers.ts';
+export {
+  aclsDisabled,
+  type Denial,
+  isTokenNotFound,
+  parseDenial,
+  permissionDenied,
+  requireAccess,
+  requireAccessBelow,
+  tokenNotFound,
+} from './denial.ts';
+export { leastPolicy, ruleFor } from './least-policy.ts';
+export { parseRules } from './parse-rules.ts';
+export { Permissions } from './permissions.ts';
+export { type AclLevel, formatRule, hasNames, type PolicyRule } from './rule.ts';
+export {
+  globalRules,
+  isIdentityName,
+  POLICY_TEMPLATES,
+  type PolicyTemplate,
+  renderTemplate,
+  type SyntheticPolicy,
+  syntheticPolicies,
+} from './templates.ts';
+export { translateLegacyRules } from './translate-rules.ts';

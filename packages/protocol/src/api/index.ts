@@ -1,3 +1,6 @@
+export * from './acl.ts';
+export * from './acl-access.ts';
+export * from './acl-auth.ts';
 export * from './autopilot.ts';
 export * from './catalog.ts';
 export * from './common.ts';

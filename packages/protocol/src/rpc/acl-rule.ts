@@ -1,23 +1,5 @@
+import type { AclAccess, AclResource } from '../api/index.ts';
 import { LictorError } from '../errors.ts';
-
-/** The resources of Consul's ACL rules. `intention` is the field `intentions` of service rules. */
-export type AclResource =
-  | 'acl'
-  | 'agent'
-  | 'event'
-  | 'intention'
-  | 'key'
-  | 'keyring'
-  | 'mesh'
-  | 'node'
-  | 'operator'
-  | 'peering'
-  | 'query'
-  | 'service'
-  | 'session';
-
-/** `list` exists only for keys and allows listing the keys under a prefix. `write` includes `read`. */
-export type AclAccess = 'read' | 'list' | 'write';
 
 /** `service:read`, as messages and documentation name it. */
 export type Permission = `${AclResource}:${AclAccess}`;

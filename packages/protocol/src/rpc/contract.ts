@@ -39,7 +39,9 @@ import type {
   NodeService,
   Coordinate,
 } from '../api/index.ts';
-import type { CallOptions, QueryMeta } from './query.ts';
+import type { AclContract } from './acl-contract.ts';
+import type { CallOptions } from './query.ts';
+import type { Idempotent, Read, Write } from './reply.ts';
 
 /** Arguments shared by lists of nodes and instances. `filter` runs after ACL filtering. */
 export interface CatalogFilter {
@@ -106,7 +108,7 @@ export interface IntentionCheckReply {
  * return the applied index. In-process servers, connections to other servers and test doubles implement `ServerRpc` with them. `METHODS` says
  * who may call each method, and where it runs.
  */
-export interface RpcContract {
+export interface RpcContract extends AclContract {
   // catalog
   'Catalog.Register': Write<RegisterRequest, void>;
   'Catalog.Deregister': Write<DeregisterRequest, void>;
@@ -263,36 +265,6 @@ export interface Usage {
   readonly ServiceInstances: number;
   readonly ConnectServiceInstances: Readonly<Record<string, number>>;
   readonly BillableServiceInstances: number;
-}
-
-export interface Read<Request, Value> {
-  readonly kind: 'read';
-  readonly request: Request;
-  readonly reply: ReadReply<Value>;
-}
-
-/** A method that changes something outside of the state, and can be repeated without harm. It answers like a read. */
-export interface Idempotent<Request, Value> extends Read<Request, Value> {
-  /** Marks the type only: no value has it. */
-  readonly isIdempotent?: true;
-}
-
-export interface Write<Request, Value> {
-  readonly kind: 'write';
-  readonly request: Request;
-  readonly reply: WriteReply<Value>;
-}
-
-/** Identical blocking reads get the same `value` object, so that callers can cache its serialised form by identity. */
-export interface ReadReply<Value> {
-  readonly meta: QueryMeta;
-  readonly value: Value;
-}
-
-export interface WriteReply<Value> {
-  /** The log index at which the write was applied. The write is visible on every server that has applied this index. */
-  readonly index: number;
-  readonly value: Value;
 }
 
 export type RpcMethod = keyof RpcContract;

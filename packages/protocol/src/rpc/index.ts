@@ -1,6 +1,9 @@
+export * from './acl-contract.ts';
 export * from './contract.ts';
-export type { AclAccess, AclResource, AclRule, Permission, RequiredAccess } from './acl-rule.ts';
-export { type CallTarget, METHOD_KINDS, type MethodRules, METHODS, rulesOf } from './methods.ts';
+export type { AclRule, Permission, RequiredAccess } from './acl-rule.ts';
+export { METHOD_KINDS, METHODS, rulesOf } from './methods.ts';
+export type { CallTarget, MethodRules } from './method-rules.ts';
+export * from './reply.ts';
 export * from './retry-budget.ts';
 export * from './retry.ts';
 export * from './query.ts';

@@ -17,44 +17,11 @@ import {
   sessionCreateRequest,
 } from '../api/index.ts';
 import { boolean, bytes, guard, integer, list, object, oneOf, optional, record, type Schema, string, unknown } from '../schema/index.ts';
-import { accessBelow, accessTo, type AclRule, checked, filtered, named, open, required } from './acl-rule.ts';
-import type { IdempotentMethod, RpcContract, RpcMethod, RpcRequest } from './contract.ts';
+import { ACL_METHODS } from './acl-methods.ts';
+import { accessBelow, accessTo, checked, filtered, named, open, required } from './acl-rule.ts';
+import type { RpcContract, RpcMethod, RpcRequest } from './contract.ts';
+import { byId, IDEMPOTENT, LOOKUP, type MethodRules, type MethodTable, nothing, READ, SERVER_READ, WRITE } from './method-rules.ts';
 
-/**
- * Which server may carry out a method: `any-server` the one that is asked; `consistent-read` the leader, or any server for a stale read; `leader`
- * only the leader.
- */
-export type CallTarget = 'any-server' | 'consistent-read' | 'leader';
-
-/** What holds for every call of one method, on servers and agents alike. */
-export interface MethodRules<Request> {
-  /** `read` changes nothing. `write` changes the state through the log. `idempotent` changes something else. */
-  readonly kind: 'read' | 'write' | 'idempotent';
-  /** Whether a call may be sent again when it is unknown whether the first one was carried out. */
-  readonly isRepeatable: boolean;
-  readonly runsOn: CallTarget;
-  /** Reads one or two rows. That costs less than a look into a cache of answers. */
-  readonly isLookup?: boolean;
-  readonly acl: AclRule<Request>;
-  /**
-   * Whether a value from the network is a request of this method. Others are refused before anything else reads them. A field that a later
-   * version adds has to be optional, because older agents do not send it.
-   */
-  readonly isRequest: (value: unknown) => value is Request;
-}
-
-/** The rules of every method of the contract. A method without a row does not compile. */
-type MethodTable = { readonly [M in RpcMethod]: MethodRules<RpcRequest<M>> & { readonly kind: KindOf<M> } };
-type KindOf<M extends RpcMethod> = M extends IdempotentMethod ? 'idempotent' : RpcContract[M]['kind'];
-
-const READ = { kind: 'read', isRepeatable: true, runsOn: 'consistent-read' } as const;
-const LOOKUP = { ...READ, isLookup: true } as const;
-/** Reads about the servers, which each of them answers, also without a leader. */
-const SERVER_READ = { ...READ, runsOn: 'any-server' } as const;
-const WRITE = { kind: 'write', isRepeatable: false, runsOn: 'leader' } as const;
-const IDEMPOTENT = { kind: 'idempotent', isRepeatable: true, runsOn: 'consistent-read' } as const;
-
-const nothing = guard(object({}));
 const catalogFilter = { filter: optional(string()), nodeMeta: optional(record(string())), near: optional(string()) };
 const serviceQuery = object({
   ...catalogFilter,
@@ -66,7 +33,6 @@ const serviceQuery = object({
   peer: optional(string()),
   passingOnly: optional(boolean()),
 });
-const byId = guard(object({ id: string() }));
 const intentionPair = { source: string(), destination: string() };
 const configEntryName = { kind: string(), name: string() };
 const executeRequest = guard(
@@ -99,6 +65,8 @@ function isTxnRequest(value: unknown): value is RpcRequest<'Txn.Apply'> {
 
 /** Who may call each method, what it does, and where it runs. Dispatcher, forwarding and the agents' routing all follow this table. */
 export const METHODS: MethodTable = {
+  ...ACL_METHODS,
+
   'Catalog.Register': {
     ...WRITE,
     isRequest: guard(registerRequest),
@@ -176,7 +144,13 @@ export const METHODS: MethodTable = {
   'Session.List': { ...READ, isRequest: nothing, acl: filtered('session:read') },
   'Session.NodeSessions': { ...READ, isRequest: guard(object({ node: string() })), acl: filtered('session:read') },
   'Txn.Apply': { ...WRITE, isRequest: isTxnRequest, acl: checked('for each operation what its own method asks for; results are filtered') },
-  'Txn.Read': { ...LOOKUP, isRequest: isTxnRequest, acl: checked('for each operation what its own method asks for; results are filtered') },
+  // Its answer can contain refusals, which name the token.
+  'Txn.Read': {
+    ...LOOKUP,
+    isPerToken: true,
+    isRequest: isTxnRequest,
+    acl: checked('for each operation what its own method asks for; results are filtered'),
+  },
 
   'Coordinate.Update': {
     ...WRITE,

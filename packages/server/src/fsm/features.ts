@@ -18,6 +18,8 @@ const FEATURES = {
   'restores-are-checked': 1,
   /** Nodes of the catalog have a locality. Its description says the level, too (`since`). */
   'nodes-have-locality': 1,
+  /** The tables and commands of the ACL system. */
+  acls: 2,
 } as const;
 
 /** The highest feature level that this version knows. The first release knows none and has level 0. */

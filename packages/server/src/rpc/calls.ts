@@ -1,4 +1,5 @@
 import type { Clock, Logger, Metrics, Random } from '@lictor/protocol';
+import type { ServerAclConfig } from '../acl/config.ts';
 import { DatacenterCalls } from '../forward/datacenters.ts';
 import { Forwarder, type RemoteCalls } from '../forward/forwarder.ts';
 import { Dispatcher } from './dispatcher.ts';
@@ -17,6 +18,8 @@ export interface CallsConfig {
   readonly defaultIntentionPolicy: 'allow' | 'deny';
   /** Client agents can request certificates of the mesh's CA and call servers with them (`auto_encrypt.allow_tls`). */
   readonly autoEncryptAllowTls: boolean;
+  /** Null or absent while ACLs are disabled. */
+  readonly acl?: ServerAclConfig | null;
 }
 
 type FromConfig = 'remoteDatacenters' | 'sessionTtlMinMs' | 'defaultIntentionPolicy' | 'autoEncrypt';

@@ -180,9 +180,9 @@ export function replyOf(evaluation: Evaluation, query: QueryOptions, consensus: 
   return { meta, value: evaluation.value };
 }
 
-/** Calls with the same object and request may share an answer. The answer of `Txn.Read` can contain refusals, which name the token. */
+/** Calls with the same object and request may share an answer. */
 function permissionsOf({ method }: ReadCall, { authorizer }: Rights): object {
-  return method.name === 'Txn.Read' ? authorizer : (authorizer.permissions ?? authorizer);
+  return method.rules.isPerToken === true ? authorizer : (authorizer.permissions ?? authorizer);
 }
 
 function evaluate(

@@ -25,7 +25,8 @@ interface Sample<Request> {
   readonly or?: Permission;
 }
 
-type Samples = { readonly [M in RpcMethod]: Sample<RpcRequest<M>> };
+type DataMethod = Exclude<RpcMethod, `ACL.${string}`>;
+type Samples = { readonly [M in DataMethod]: Sample<RpcRequest<M>> };
 
 const OPEN = { request: {}, needs: [] };
 const INSTANCES = ['node:read', 'service:read'] as const;
@@ -180,7 +181,7 @@ async function outcome(server: TestServer, method: RpcMethod, request: unknown, 
   }
 }
 
-const methods = Object.keys(METHODS) as RpcMethod[];
+const methods = Object.keys(METHODS).filter((name) => !name.startsWith('ACL.')) as DataMethod[];
 
 describe('the rights of RPC methods (CVE-2020-7955, CVE-2021-38698, CVE-2022-3920)', () => {
   it.each(methods.filter((method) => METHODS[method].acl.kind !== 'open'))('%s needs exactly its permissions', async (method) => {

@@ -1,4 +1,5 @@
 import type { Table } from '../types.ts';
+import { aclAuthMethodsTable, aclBindingRulesTable, aclPoliciesTable, aclRolesTable, aclTokensTable } from './acl.ts';
 import { autopilotTable } from './autopilot.ts';
 import { checkGroupsTable, checksTable } from './checks.ts';
 import { configEntriesTable } from './config-entries.ts';
@@ -17,6 +18,11 @@ import { freeVirtualIpsTable, virtualIpsTable } from './virtual-ips.ts';
 
 /** Every table of the state: what a snapshot can hold. */
 export const ALL_TABLES: readonly Table<never>[] = [
+  aclAuthMethodsTable,
+  aclBindingRulesTable,
+  aclPoliciesTable,
+  aclRolesTable,
+  aclTokensTable,
   autopilotTable,
   caConfigTable,
   caCountersTable,

@@ -1,0 +1,68 @@
+import {
+  ACL_ACCESSES,
+  ACL_RESOURCES,
+  type AclAccess,
+  type AclResource,
+  ANONYMOUS_ACCESSOR_ID,
+  LictorError,
+  type RequiredAccess,
+} from '@lictor/protocol';
+import type { Authorizer } from './authorizer.ts';
+import { hasNames } from './rule.ts';
+
+// Clients match the texts of this file, so they are Consul's.
+const NOT_FOUND = 'ACL not found';
+const ANONYMOUS_NOTE = '. The anonymous token is used implicitly when a request does not specify a token.';
+const BELOW = ' and all names that begin with it';
+const DENIAL = new RegExp(
+  String.raw`^Permission denied: (?:anonymous token|token with AccessorID '([^']*)') lacks permission '(\w+):(\w+)'(?: on ("(?:[^"\\\0-\x1f]|\\["\\bfnrt]|\\u[\da-f]{4})*"))?(${BELOW})?`,
+);
+
+/** A token and the permission that it lacks. */
+export interface Denial extends RequiredAccess {
+  readonly accessorId: string;
+}
+
+/** The error for a token that does not exist, or has expired. */
+export function tokenNotFound(): LictorError {
+  return new LictorError('permission-denied', NOT_FOUND);
+}
+
+export function isTokenNotFound(error: unknown): boolean {
+  return error instanceof LictorError && error.code === 'permission-denied' && error.message === NOT_FOUND;
+}
+
+export function aclsDisabled(): LictorError {
+  return new LictorError('acl-disabled', 'ACL support disabled');
+}
+
+/** @throws LictorError `permission-denied` */
+export function requireAccess(authorizer: Authorizer, resource: AclResource, segment: string, access: AclAccess): void {
+  if (!authorizer.allows(resource, segment, access)) throw permissionDenied(authorizer, { resource, segment, access });
+}
+
+/** Requires the access to every name that begins with `prefix`. @throws LictorError `permission-denied` */
+export function requireAccessBelow(authorizer: Authorizer, resource: AclResource, prefix: string, access: AclAccess): void {
+  if (!authorizer.allowsPrefix(resource, prefix, access))
+    throw permissionDenied(authorizer, { resource, segment: prefix, access, isPrefix: true });
+}
+
+export function permissionDenied(
+  { accessorId }: Pick<Authorizer, 'accessorId'>,
+  { resource, segment, access, isPrefix }: RequiredAccess,
+): LictorError {
+  const on = hasNames(resource) ? ` on ${JSON.stringify(segment)}${isPrefix === true ? BELOW : ''}` : '';
+  const lacks = `lacks permission '${resource}:${access}'${on}`;
+  const isAnonymous = accessorId === '' || accessorId === ANONYMOUS_ACCESSOR_ID;
+  const text = isAnonymous ? `anonymous token ${lacks}${ANONYMOUS_NOTE}` : `token with AccessorID '${accessorId}' ${lacks}`;
+  return new LictorError('permission-denied', `Permission denied: ${text}`);
+}
+
+/** The reverse of `permissionDenied`, because only the code and the message of an error travel between agents. Undefined for other texts. */
+export function parseDenial(message: string): Denial | undefined {
+  const [, accessorId = ANONYMOUS_ACCESSOR_ID, resourceText, accessText, quoted = '""', below] = DENIAL.exec(message) ?? [];
+  const resource = ACL_RESOURCES.find((each) => each === resourceText);
+  const access = ACL_ACCESSES.find((each) => each === accessText);
+  if (resource === undefined || access === undefined) return undefined;
+  return { accessorId, resource, access, segment: JSON.parse(quoted) as string, isPrefix: below !== undefined };
+}

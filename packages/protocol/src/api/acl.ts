@@ -1,0 +1,103 @@
+import { always, boolean, duration, type Immutable, type Infer, list, object, optional, string } from '../schema/index.ts';
+import { raftIndex } from './common.ts';
+
+/** The token of requests that carry none. */
+export const ANONYMOUS_ACCESSOR_ID = '00000000-0000-0000-0000-000000000002';
+export const ANONYMOUS_SECRET_ID = 'anonymous';
+export const GLOBAL_MANAGEMENT_POLICY_ID = '00000000-0000-0000-0000-000000000001';
+export const GLOBAL_READ_ONLY_POLICY_ID = '00000000-0000-0000-0000-000000000002';
+
+/** The policy or role of a token. Only `ID` counts once it is stored: answers show the name that the target has now. */
+const aclLink = object({ ID: always(string()), Name: always(string()) });
+export type AclLink = Immutable<Infer<typeof aclLink>>;
+
+export const aclTemplateVariables = object({ name: string() });
+
+/** What tokens and roles grant. Empty `Datacenters` means all of them. */
+const grantFields = {
+  Policies: list(aclLink),
+  ServiceIdentities: list(object({ ServiceName: always(string()), Datacenters: list(string()) })),
+  NodeIdentities: list(object({ NodeName: always(string()), Datacenter: always(string()) })),
+  TemplatedPolicies: list(
+    object({
+      TemplateID: string(),
+      TemplateName: string(),
+      TemplateVariables: optional(aclTemplateVariables),
+      Datacenters: list(string()),
+    }),
+  ),
+};
+
+/** A digest of the content in base64, by which datacenters find the rows that differ. */
+const hash = always(string());
+
+export const aclPolicy = object({
+  ID: always(string()),
+  Name: always(string()),
+  Description: always(string()),
+  /** HCL or JSON, as it was written. */
+  Rules: always(string()),
+  /** The datacenters in which the policy counts; empty for all. */
+  Datacenters: list(string()),
+  Hash: hash,
+  ...raftIndex,
+});
+export type AclPolicy = Immutable<Infer<typeof aclPolicy>>;
+
+export const aclRole = object({
+  ID: always(string()),
+  Name: always(string()),
+  Description: always(string()),
+  ...grantFields,
+  Hash: hash,
+  ...raftIndex,
+});
+export type AclRole = Immutable<Infer<typeof aclRole>>;
+export type AclGrants = Pick<AclRole, keyof typeof grantFields>;
+
+export const aclToken = object({
+  AccessorID: always(string()),
+  SecretID: always(string()),
+  Description: always(string()),
+  ...grantFields,
+  Roles: list(aclLink),
+  /** A local token exists only in the datacenter that created it. */
+  Local: always(boolean()),
+  /** The auth method whose login created the token, or empty. */
+  AuthMethod: string(),
+  /** RFC 3339; empty for a token that does not expire. */
+  ExpirationTime: string(),
+  /** RFC 3339. */
+  CreateTime: always(string()),
+  Hash: hash,
+  ...raftIndex,
+});
+export type AclToken = Immutable<Infer<typeof aclToken>>;
+
+/** Body of PUT /v1/acl/token. */
+export const aclTokenRequest = object({ ...aclToken.fields, ExpirationTTL: duration() });
+export type AclTokenRequest = Immutable<Infer<typeof aclTokenRequest>>;
+
+/** What `?expanded` adds to a token. */
+export interface AclTokenExpansion {
+  /** The policies of the token and of its roles, with those that identities and templates stand for. */
+  readonly ExpandedPolicies: readonly AclPolicy[];
+  readonly ExpandedRoles: readonly AclRole[];
+  readonly AgentACLDefaultPolicy: string;
+  readonly AgentACLDownPolicy: string;
+  readonly ResolvedByAgent: string;
+}
+
+/** The answer of GET /v1/acl/replication. Times are RFC 3339. */
+export interface AclReplicationStatus {
+  readonly Enabled: boolean;
+  readonly Running: boolean;
+  readonly SourceDatacenter: string;
+  readonly ReplicationType: '' | 'policies' | 'tokens';
+  readonly ReplicatedIndex: number;
+  readonly ReplicatedRoleIndex: number;
+  readonly ReplicatedTokenIndex: number;
+  readonly LastSuccess: string;
+  readonly LastError: string;
+  readonly LastErrorMessage: string;
+}

@@ -1,0 +1,94 @@
+import type {
+  AclAuthMethod,
+  AclBindingRule,
+  AclExplanation,
+  AclLearning,
+  AclLoginRequest,
+  AclObservation,
+  AclPolicy,
+  AclReplicationStatus,
+  AclResource,
+  AclRole,
+  AclToken,
+  AclTokenExpansion,
+  AclTokenRequest,
+  OidcAuthUrlRequest,
+  OidcCallbackRequest,
+  ResolvedToken,
+} from '../api/index.ts';
+import type { Read, Write } from './reply.ts';
+
+interface ById {
+  readonly id: string;
+}
+interface ByName {
+  readonly name: string;
+}
+
+/** Empty members select all tokens. */
+export interface AclTokenFilter {
+  readonly policy: string;
+  readonly role: string;
+  readonly authMethod: string;
+  readonly serviceName: string;
+}
+
+/**
+ * The RPC methods of the ACL system. While ACLs are disabled they fail with `acl-disabled`, except for `ACL.ResolveToken`. Reads answer null for
+ * what does not exist. A server of a secondary datacenter passes on to the primary what only the primary may write or know.
+ */
+export interface AclContract {
+  /** `secret` is the SecretID for the new token, or empty for a random one. */
+  'ACL.Bootstrap': Write<{ readonly secret: string }, AclToken>;
+  'ACL.TokenSet': Write<{ readonly token: AclTokenRequest; readonly isCreate: boolean }, AclToken>;
+  'ACL.TokenClone': Write<ById & { readonly description: string }, AclToken>;
+  'ACL.TokenDelete': Write<ById, void>;
+  'ACL.TokenRead': Read<
+    ById & { readonly isExpanded: boolean },
+    { readonly token: AclToken; readonly expansion?: AclTokenExpansion } | null
+  >;
+  /** The caller's own token. */
+  'ACL.TokenSelf': Read<object, AclToken>;
+  'ACL.TokenList': Read<AclTokenFilter, readonly AclToken[]>;
+
+  /** An empty `ID` creates a policy. The same holds for roles and binding rules. */
+  'ACL.PolicySet': Write<AclPolicy, AclPolicy>;
+  'ACL.PolicyDelete': Write<ById, void>;
+  /** By `id`, or by `name` when that is empty. */
+  'ACL.PolicyRead': Read<ById & ByName, AclPolicy | null>;
+  'ACL.PolicyList': Read<object, readonly Omit<AclPolicy, 'Rules'>[]>;
+
+  'ACL.RoleSet': Write<AclRole, AclRole>;
+  'ACL.RoleDelete': Write<ById, void>;
+  'ACL.RoleRead': Read<ById & ByName, AclRole | null>;
+  'ACL.RoleList': Read<{ readonly policy: string }, readonly AclRole[]>;
+
+  'ACL.ReplicationStatus': Read<object, AclReplicationStatus>;
+
+  'ACL.AuthMethodSet': Write<AclAuthMethod, AclAuthMethod>;
+  /** It also deletes the method's binding rules and tokens. */
+  'ACL.AuthMethodDelete': Write<ByName, void>;
+  'ACL.AuthMethodRead': Read<ByName, AclAuthMethod | null>;
+  'ACL.AuthMethodList': Read<object, readonly Omit<AclAuthMethod, 'Config'>[]>;
+  'ACL.BindingRuleSet': Write<AclBindingRule, AclBindingRule>;
+  'ACL.BindingRuleDelete': Write<ById, void>;
+  'ACL.BindingRuleRead': Read<ById, AclBindingRule | null>;
+  'ACL.BindingRuleList': Read<{ readonly authMethod: string }, readonly AclBindingRule[]>;
+  'ACL.Login': Write<AclLoginRequest, AclToken>;
+  /** Deletes the caller's token, which a login must have created. */
+  'ACL.Logout': Write<object, void>;
+  /** Begins a login in a browser, and returns the provider's URL. */
+  'ACL.OidcAuthUrl': Write<OidcAuthUrlRequest, string>;
+  'ACL.OidcCallback': Write<OidcCallbackRequest, AclToken>;
+
+  /** The rules that the caller's token has in `datacenter`; null while the servers have ACLs disabled. */
+  'ACL.ResolveToken': Read<{ readonly datacenter: string }, ResolvedToken | null>;
+  /** `id` is an AccessorID, or empty for the caller's own token. */
+  'ACL.Explain': Read<ById & { readonly resource: AclResource; readonly segment: string }, AclExplanation>;
+  /** Records what the caller's token was asked for. */
+  'ACL.Observe': Write<{ readonly observations: readonly AclObservation[] }, void>;
+  /** `start` begins a token's learning mode with an empty record, `stop` ends it and keeps the record, `clear` ends it and drops the record. */
+  'ACL.LearnSet': Write<ById & { readonly operation: 'start' | 'stop' | 'clear' }, void>;
+  /** The record of one AccessorID, or all records for an empty `id`. */
+  'ACL.LearnList': Read<ById, readonly AclLearning[]>;
+}

@@ -1,0 +1,31 @@
+import type { QueryMeta } from './query.ts';
+
+export interface Read<Request, Value> {
+  readonly kind: 'read';
+  readonly request: Request;
+  readonly reply: ReadReply<Value>;
+}
+
+/** A method that changes something outside of the state, and can be repeated without harm. It answers like a read. */
+export interface Idempotent<Request, Value> extends Read<Request, Value> {
+  /** Marks the type only: no value has it. */
+  readonly isIdempotent?: true;
+}
+
+export interface Write<Request, Value> {
+  readonly kind: 'write';
+  readonly request: Request;
+  readonly reply: WriteReply<Value>;
+}
+
+/** Identical blocking reads get the same `value` object, so that callers can cache its serialised form by identity. */
+export interface ReadReply<Value> {
+  readonly meta: QueryMeta;
+  readonly value: Value;
+}
+
+export interface WriteReply<Value> {
+  /** The log index at which the write was applied. The write is visible on every server that has applied this index. */
+  readonly index: number;
+  readonly value: Value;
+}

@@ -1,0 +1,53 @@
+import {
+  type AclAuthMethod,
+  aclAuthMethod,
+  type AclBindingRule,
+  aclBindingRule,
+  type AclPolicy,
+  aclPolicy,
+  type AclRole,
+  aclRole,
+  type AclToken,
+  aclToken,
+} from '@lictor/protocol';
+import type { Table } from '../types.ts';
+import { rowKey } from './keys.ts';
+
+/** Tokens by AccessorID. Ids and names ignore case in all ACL tables; secrets do not. */
+export const aclTokensTable: Table<AclToken> = {
+  name: 'acl-tokens',
+  schema: aclToken,
+  key: (token) => rowKey(token.AccessorID),
+  indexes: {
+    secret: (token) => [token.SecretID],
+    'auth-method': (token) => (token.AuthMethod === '' ? [] : [rowKey(token.AuthMethod)]),
+  },
+};
+
+export const aclPoliciesTable: Table<AclPolicy> = {
+  name: 'acl-policies',
+  schema: aclPolicy,
+  key: (policy) => rowKey(policy.ID),
+  indexes: { name: (policy) => [rowKey(policy.Name)] },
+};
+
+export const aclRolesTable: Table<AclRole> = {
+  name: 'acl-roles',
+  schema: aclRole,
+  key: (role) => rowKey(role.ID),
+  indexes: { name: (role) => [rowKey(role.Name)] },
+};
+
+export const aclAuthMethodsTable: Table<AclAuthMethod> = {
+  name: 'acl-auth-methods',
+  schema: aclAuthMethod,
+  key: (method) => rowKey(method.Name),
+  indexes: {},
+};
+
+export const aclBindingRulesTable: Table<AclBindingRule> = {
+  name: 'acl-binding-rules',
+  schema: aclBindingRule,
+  key: (rule) => rowKey(rule.ID),
+  indexes: { 'auth-method': (rule) => [rowKey(rule.AuthMethod)] },
+};
