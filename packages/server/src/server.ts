@@ -1,5 +1,6 @@
 import { allowAll, type Authorizer } from '@lictor/mesh';
 import { type Clock, LictorError, type Logger, type Metrics, type Random, type Secret, type ServerRpc } from '@lictor/protocol';
+import { AclResolver } from './acl/resolver.ts';
 import { Cluster } from './cluster/cluster.ts';
 import { type MemberPool, type NodeDirectory, poolOfNodes, poolOfServers, type ServerDirectory } from './cluster/directory.ts';
 import type { ServerCandidates } from './cluster/discovery.ts';
@@ -100,6 +101,11 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     pool: given.pool ?? (given.nodes === undefined ? poolOfServers(cluster.directory) : poolOfNodes(given.nodes)),
     remote: cluster.remote,
   });
+  // The resolver makes calls itself, but only while it answers one.
+  const server: ServerRpc = { call: (...call) => forwarder.call(...call) };
+  const resolver = config.acl
+    ? new AclResolver(config.acl, config.datacenter, { clock, logger: logger.named('acl'), store, server })
+    : undefined;
   const { dispatcher, forwarder } = createCalls(config, {
     ...ports,
     ...leader,
@@ -111,7 +117,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     datacenters: given.datacenters ?? singleDatacenterDirectory(config.datacenter, config.nodeName, config.rpcAddress),
     keyrings: given.keyrings ?? singleServerKeyrings(config.nodeName, config.datacenter),
     fireEvent: given.fireEvent,
-    tokens: given.tokens ?? { resolve: given.resolveToken ?? (() => allowAll) },
+    tokens: given.tokens ?? resolver ?? { resolve: given.resolveToken ?? (() => allowAll) },
   });
   cluster.serve({ servers: dispatcher, agents: forwarder });
   const usage = new UsageReporter({ ...ports, store, consensus });
@@ -141,6 +147,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
       // Otherwise a start in progress would open the port after the stop, and wait for leadership forever.
       await opened.catch(() => undefined);
       dispatcher.close(new LictorError('unavailable', 'server is shutting down'));
+      resolver?.stop();
       await cluster.drain(consensus);
       leader.autopilot.close();
       usage.stop();

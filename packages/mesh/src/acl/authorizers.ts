@@ -41,12 +41,12 @@ export class Authorizers {
    * @throws InputError for rules that cannot be read
    */
   create(token: ResolvedToken, observe?: AclObserver): ResolvedAuthorizer {
-    const plain = new PlainAuthorizer(token, this.permissionsOf(token.sources));
+    const plain = new PlainAuthorizer(token, this.#permissionsOf(token.sources));
     const { isLogOnly } = this.#settings;
-    return observe !== undefined && (isLogOnly || token.learningSince > 0) ? new ObservedAuthorizer(plain, isLogOnly, observe) : plain;
+    return observe !== undefined && (isLogOnly || token.isLearning) ? new ObservedAuthorizer(plain, isLogOnly, observe) : plain;
   }
 
-  permissionsOf(sources: readonly AclRuleSource[]): Permissions {
+  #permissionsOf(sources: readonly AclRuleSource[]): Permissions {
     const policies = sources.map(({ rules }) => this.#parse(rules)).sort((a, b) => a.id - b.id);
     const key = policies.map(({ id }) => id).join();
     let permissions = this.#combinations.get(key);
@@ -122,7 +122,7 @@ class ObservedAuthorizer implements ResolvedAuthorizer {
   }
 
   #decide(observation: AclObservation): boolean {
-    if (!observation.Allowed || this.token.learningSince > 0) this.#observe(observation);
+    if (!observation.Allowed || this.token.isLearning) this.#observe(observation);
     return observation.Allowed || this.#letsPass(observation.Resource);
   }
 

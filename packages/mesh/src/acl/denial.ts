@@ -5,6 +5,7 @@ import {
   type AclResource,
   ANONYMOUS_ACCESSOR_ID,
   LictorError,
+  type Permission,
   type RequiredAccess,
 } from '@lictor/protocol';
 import type { Authorizer } from './authorizer.ts';
@@ -52,7 +53,15 @@ export function permissionDenied(
   { resource, segment, access, isPrefix }: RequiredAccess,
 ): LictorError {
   const on = hasNames(resource) ? ` on ${JSON.stringify(segment)}${isPrefix === true ? BELOW : ''}` : '';
-  const lacks = `lacks permission '${resource}:${access}'${on}`;
+  return refusal(accessorId, `lacks permission '${resource}:${access}'${on}`);
+}
+
+/** The refusal for an object that the request names by its id. `what` describes it, because its name is not the caller's to know. */
+export function permissionDeniedById({ accessorId }: Pick<Authorizer, 'accessorId'>, permission: Permission, what: string): LictorError {
+  return refusal(accessorId, `lacks permission '${permission}' on ${what}`);
+}
+
+function refusal(accessorId: string, lacks: string): LictorError {
   const isAnonymous = accessorId === '' || accessorId === ANONYMOUS_ACCESSOR_ID;
   const text = isAnonymous ? `anonymous token ${lacks}${ANONYMOUS_NOTE}` : `token with AccessorID '${accessorId}' ${lacks}`;
   return new LictorError('permission-denied', `Permission denied: ${text}`);
@@ -60,9 +69,9 @@ export function permissionDenied(
 
 /** The reverse of `permissionDenied`, because only the code and the message of an error travel between agents. Undefined for other texts. */
 export function parseDenial(message: string): Denial | undefined {
-  const [, accessorId = ANONYMOUS_ACCESSOR_ID, resourceText, accessText, quoted = '""', below] = DENIAL.exec(message) ?? [];
+  const [, accessorId = ANONYMOUS_ACCESSOR_ID, resourceText, accessText, quoted, below] = DENIAL.exec(message) ?? [];
   const resource = ACL_RESOURCES.find((each) => each === resourceText);
   const access = ACL_ACCESSES.find((each) => each === accessText);
-  if (resource === undefined || access === undefined) return undefined;
-  return { accessorId, resource, access, segment: JSON.parse(quoted) as string, isPrefix: below !== undefined };
+  if (resource === undefined || access === undefined || (quoted === undefined && hasNames(resource))) return undefined;
+  return { accessorId, resource, access, segment: JSON.parse(quoted ?? '""') as string, isPrefix: below !== undefined };
 }

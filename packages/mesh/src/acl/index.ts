@@ -6,6 +6,7 @@ export {
   isTokenNotFound,
   parseDenial,
   permissionDenied,
+  permissionDeniedById,
   requireAccess,
   requireAccessBelow,
   tokenNotFound,
@@ -24,3 +25,7 @@ export {
   syntheticPolicies,
 } from './templates.ts';
 export { translateLegacyRules } from './translate-rules.ts';
+export { explainAccess } from './explain.ts';
+export { createObserver, MAX_OBSERVATIONS, MAX_OBSERVED_NAME, observationKey } from './observer.ts';
+export { atExpiry, isExpired, RemoteTokens } from './remote-tokens.ts';
+export { TokenCache, type TokenCacheDeps } from './token-cache.ts';

@@ -18,9 +18,9 @@ describe('the permissions for config entries', () => {
     ['service-router', 'service:web:read', 'service:web:write'],
     ['service-intentions', 'intention:web:read', 'intention:web:write'],
     ['ingress-gateway', 'service:web:read', 'mesh::write'],
-    ['exported-services', 'mesh::read', 'operator::write'],
+    ['exported-services', 'mesh::read', 'mesh::write'],
     ['jwt-provider', 'service:any:write', 'mesh::write'],
-    ['http-route', 'operator::read', 'mesh::write'],
+    ['http-route', 'mesh::read', 'mesh::write'],
   ] as const)('%s: read with %s, write with %s', (kind, read, write) => {
     const acl = configEntryAcl(kind, 'web');
     expect(isAuthorised(authorizer(read), acl.read)).toBe(true);

@@ -1,5 +1,5 @@
 import type { ConfigEntryKind } from '@lictor/protocol';
-import type { AclAccess, AclResource, Authorizer } from '../acl/index.ts';
+import { type AclAccess, type AclResource, type Authorizer, unobserved } from '../acl/index.ts';
 
 /** One permission. Without `segment`, access to any name suffices. */
 export interface AclRequirement {
@@ -14,11 +14,8 @@ export interface ConfigEntryAcl {
   readonly write: readonly AclRequirement[];
 }
 
-/** Consul grants mesh:write also through operator:write. */
-const MESH_WRITE: readonly AclRequirement[] = [
-  { resource: 'mesh', segment: '', access: 'write' },
-  { resource: 'operator', segment: '', access: 'write' },
-];
+/** `Permissions` lets an operator rule count for `mesh`, unless a mesh rule says otherwise. */
+const MESH_WRITE: readonly AclRequirement[] = [{ resource: 'mesh', segment: '', access: 'write' }];
 
 /** The ACL requirements of each kind, as in Consul. */
 export function configEntryAcl(kind: ConfigEntryKind, name: string): ConfigEntryAcl {
@@ -40,7 +37,7 @@ export function configEntryAcl(kind: ConfigEntryKind, name: string): ConfigEntry
       return { read: [need('service', name, 'read')], write: MESH_WRITE };
     case 'jwt-provider':
       return {
-        read: [need('mesh', '', 'read'), { resource: 'service', access: 'write' }, need('operator', '', 'read')],
+        read: [need('mesh', '', 'read'), { resource: 'service', access: 'write' }],
         write: MESH_WRITE,
       };
     case 'exported-services':
@@ -48,7 +45,7 @@ export function configEntryAcl(kind: ConfigEntryKind, name: string): ConfigEntry
     case 'tcp-route':
     case 'inline-certificate':
     case 'file-system-certificate':
-      return { read: [need('mesh', '', 'read'), need('operator', '', 'read')], write: MESH_WRITE };
+      return { read: [need('mesh', '', 'read')], write: MESH_WRITE };
     default:
       return unknownKind(kind);
   }
@@ -56,10 +53,13 @@ export function configEntryAcl(kind: ConfigEntryKind, name: string): ConfigEntry
 
 /** Whether `authorizer` satisfies at least one of the requirements. */
 export function isAuthorised(authorizer: Authorizer, requirements: readonly AclRequirement[]): boolean {
-  if (requirements.length === 0) return true;
-  return requirements.some(({ resource, segment, access }) =>
-    segment === undefined ? authorizer.allowsAny(resource, access) : authorizer.allows(resource, segment, access),
-  );
+  // Only the requirement that decides is observed: the one that holds, or else the first.
+  const deciding = requirements.find((each) => satisfies(unobserved(authorizer), each)) ?? requirements[0];
+  return deciding === undefined || satisfies(authorizer, deciding);
+}
+
+function satisfies(authorizer: Authorizer, { resource, segment, access }: AclRequirement): boolean {
+  return segment === undefined ? authorizer.allowsAny(resource, access) : authorizer.allows(resource, segment, access);
 }
 
 function need(resource: AclResource, segment: string, access: AclAccess): AclRequirement {

@@ -47,8 +47,9 @@ export interface ResolvedToken {
   /** In ms since the epoch; 0 for a token that does not expire. */
   readonly expiresAtMs: number;
   readonly sources: readonly AclRuleSource[];
-  /** The log index at which the token's learning mode began; 0 while it is off. */
-  readonly learningSince: number;
+  readonly isLearning: boolean;
+  /** The log index at which the token's record was last started, stopped or cleared. Agents report everything again when it changes. */
+  readonly recordedSince: number;
 }
 
 /** One permission that a token was asked for. */

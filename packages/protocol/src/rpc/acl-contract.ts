@@ -18,12 +18,8 @@ import type {
 } from '../api/index.ts';
 import type { Read, Write } from './reply.ts';
 
-interface ById {
-  readonly id: string;
-}
-interface ByName {
-  readonly name: string;
-}
+type ById = { readonly id: string };
+type ByName = { readonly name: string };
 
 /** Empty members select all tokens. */
 export interface AclTokenFilter {

@@ -19,6 +19,8 @@ export interface MethodRules<Request> {
   readonly isLookup?: boolean;
   /** The answer depends on the caller's token itself, so that callers with equal permissions cannot share it. */
   readonly isPerToken?: boolean;
+  /** Clients use the answer's index for compare-and-set, so it has to be that of the row, whenever the token was written. */
+  readonly hasRowIndex?: boolean;
   readonly acl: AclRule<Request>;
   /**
    * Whether a value from the network is a request of this method. Others are refused before anything else reads them. A field that a later

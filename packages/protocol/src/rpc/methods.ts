@@ -123,7 +123,12 @@ export const METHODS: MethodTable = {
   },
   'Health.ServiceNodes': { ...READ, isRequest: guard(serviceQuery), acl: filtered('node:read', 'service:read') },
 
-  'KVS.Get': { ...LOOKUP, isRequest: guard(object({ key: string() })), acl: required(({ key }) => accessTo('key', 'read', key)) },
+  'KVS.Get': {
+    ...LOOKUP,
+    hasRowIndex: true,
+    isRequest: guard(object({ key: string() })),
+    acl: required(({ key }) => accessTo('key', 'read', key)),
+  },
   'KVS.List': { ...READ, isRequest: guard(object({ prefix: string() })), acl: filtered('key:read') },
   'KVS.ListKeys': { ...READ, isRequest: guard(object({ prefix: string(), separator: string() })), acl: filtered('key:read') },
   'KVS.Apply': {

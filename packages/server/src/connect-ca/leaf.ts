@@ -12,8 +12,7 @@ import { CA_LEAF_ISSUED } from '../fsm/commands/connect-ca.ts';
 import type { ActiveCa } from './activation.ts';
 import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { rfc3339, withNewline } from './roots.ts';
-import type { Authorizer } from '@lictor/mesh';
-import { requireAccess } from '../queries/acl.ts';
+import { type Authorizer, requireAccess } from '@lictor/mesh';
 
 /** A signed leaf, and the index of the log entry that recorded it. */
 export interface IssuedLeaf {

@@ -1,3 +1,4 @@
+import { isTokenNotFound } from '@lictor/mesh';
 import {
   type CallOptions,
   type Clock,
@@ -68,8 +69,13 @@ export class Forwarder implements ServerRpc {
     const rules = rulesOf(method);
     const isForeign = options.datacenter !== undefined && options.datacenter !== '' && options.datacenter !== this.#config.datacenter;
     if (rules !== undefined && isForeign) return this.#forwardToDatacenter(options.datacenter ?? '', method, request, options);
-    if (rules === undefined || rules.runsOn === 'any-server' || (rules.runsOn === 'consistent-read' && this.#isFreshEnough(options))) {
-      return local.call(method, request, options);
+    if (rules === undefined || rules.runsOn === 'any-server') return local.call(method, request, options);
+    if (rules.runsOn === 'consistent-read' && this.#isFreshEnough(options)) {
+      return local
+        .call(method, request, options)
+        .catch((thrown: unknown) =>
+          this.#mayBeOutdated(thrown) ? this.#forwardToLeader(method, request, options) : Promise.reject(thrown as Error),
+        );
     }
     if (!consensus.isLeader) return this.#forwardToLeader(method, request, options);
     // Leadership can be lost while the call is carried out.
@@ -93,6 +99,16 @@ export class Forwarder implements ServerRpc {
     if (query?.consistency !== 'stale') return false;
     const { consensus } = this.#deps;
     return query.maxStaleMs === undefined || consensus.isLeader || consensus.lastContactMs <= query.maxStaleMs;
+  }
+
+  /**
+   * Whether a refusal may come from a token or a policy that this follower has not applied yet. Only the leader can say that a token does not
+   * exist. A missing permission is also final while there is no leader, because stale reads have to work then.
+   */
+  #mayBeOutdated(thrown: unknown): boolean {
+    const { consensus } = this.#deps;
+    if (consensus.isLeader || LictorError.from(thrown).code !== 'permission-denied') return false;
+    return consensus.leaderAddress !== '' || isTokenNotFound(thrown);
   }
 
   async #forwardToLeader<M extends RpcMethod>(method: M, request: RpcRequest<M>, options: CallOptions): Promise<RpcReply<M>> {

@@ -1,5 +1,7 @@
-import { LictorError, type RaftIndex } from '@lictor/protocol';
-import type { AclAccess, AclResource, Authorizer } from '@lictor/mesh';
+import type { RaftIndex } from '@lictor/protocol';
+import { type Authorizer, permissionDenied, permissionDeniedById, requireAccess, unobserved } from '@lictor/mesh';
+import { findNodeById } from '../fsm/catalog/nodes.ts';
+import type { StateReader } from '../state/types.ts';
 
 /** What a read may use besides the state. It has no clock: an answer depends only on the state, the request and the caller. */
 export interface ReadContext {
@@ -9,33 +11,33 @@ export interface ReadContext {
   noteFiltered(): void;
 }
 
-/** The AccessorID of the anonymous token. */
-const ANONYMOUS_ACCESSOR_ID = '00000000-0000-0000-0000-000000000002';
-
-/**
- * Checks a permission for single objects and writes. The error has Consul's message.
- * @throws LictorError `permission-denied`
- */
-export function requireAccess(authorizer: Authorizer, resource: AclResource, segment: string, access: AclAccess): void {
-  if (!authorizer.allows(resource, segment, access)) throw permissionDenied(authorizer, resource, segment, access);
-}
-
-export function permissionDenied(authorizer: Authorizer, resource: AclResource, segment: string, access: AclAccess): LictorError {
-  const on = segment === '' ? '' : ` on ${JSON.stringify(segment)}`;
-  const lacks = `lacks permission '${resource}:${access}'${on}`;
-  const isAnonymous = authorizer.accessorId === '' || authorizer.accessorId === ANONYMOUS_ACCESSOR_ID;
-  const message = isAnonymous
-    ? `Permission denied: anonymous token ${lacks}. The anonymous token is used implicitly when a request does not specify a token.`
-    : `Permission denied: token with AccessorID '${authorizer.accessorId}' ${lacks}`;
-  return new LictorError('permission-denied', message);
-}
-
 /** Filters a list to the rows that the caller may read, and reports it when some were removed. */
 export function visible<Row>(context: ReadContext, rows: readonly Row[], mayRead: (row: Row) => boolean): readonly Row[] {
   const kept = rows.filter(mayRead);
   if (kept.length === rows.length) return rows;
   context.noteFiltered();
   return kept;
+}
+
+/**
+ * Whether the caller may not read the node, service or session owner that its request names. The endpoint then answers without reading the state,
+ * so that neither the index, nor the header, nor the end of a blocking query tells whether the object exists or has changed.
+ */
+export function isHidden(context: ReadContext, resource: 'node' | 'service' | 'session', name: string): boolean {
+  if (context.authorizer.allows(resource, name, 'read')) return false;
+  context.noteFiltered();
+  return true;
+}
+
+/**
+ * The filter for a scan of keys; undefined when the caller may read all below the prefix. That the results count as filtered follows from the
+ * rules and not from the keys, because hidden keys could otherwise be guessed letter by letter.
+ */
+export function keyFilter(context: ReadContext, prefix: string): ((key: string) => boolean) | undefined {
+  if (context.authorizer.allowsPrefix('key', prefix, 'read')) return undefined;
+  context.noteFiltered();
+  const rules = unobserved(context.authorizer);
+  return (key) => rules.allows('key', key, 'read');
 }
 
 /** Reading a service instance requires node:read and service:read. */
@@ -47,4 +49,19 @@ export function mayReadInstance(authorizer: Authorizer, node: string, service: s
 export function mayReadCheck(authorizer: Authorizer, check: { readonly Node: string; readonly ServiceName: string } & RaftIndex): boolean {
   if (!authorizer.allows('node', check.Node, 'read')) return false;
   return check.ServiceName === '' || authorizer.allows('service', check.ServiceName, 'read');
+}
+
+/** Requires the permission to write the service or node `owner`, to which an id of the request belongs. @throws LictorError `permission-denied` */
+export function requireOwner(authorizer: Authorizer, resource: 'node' | 'service', owner: string, id: string): void {
+  if (authorizer.allows(resource, owner, 'write')) return;
+  if (unobserved(authorizer).allows(resource, owner, 'read'))
+    throw permissionDenied(authorizer, { resource, segment: owner, access: 'write' });
+  throw permissionDeniedById(authorizer, `${resource}:write`, `the ${resource} to which the ID ${JSON.stringify(id)} belongs`);
+}
+
+/** Writing a node with the id of another one removes that node, so it needs the permission for both. @throws LictorError `permission-denied` */
+export function requireNodeWrite(authorizer: Authorizer, reader: StateReader, node: { readonly ID: string; readonly Node: string }): void {
+  requireAccess(authorizer, 'node', node.Node, 'write');
+  const other = node.ID === '' ? undefined : findNodeById(reader, node.ID);
+  if (other !== undefined) requireOwner(authorizer, 'node', other.Node, node.ID);
 }

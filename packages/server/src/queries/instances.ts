@@ -11,7 +11,7 @@ import { foldName } from '../state/tables/keys.ts';
 import { nodeKey, nodesTable } from '../state/tables/nodes.ts';
 import { type ServiceRow, servicesTable } from '../state/tables/services.ts';
 import type { StateReader } from '../state/types.ts';
-import { mayReadInstance, type ReadContext, visible } from './acl.ts';
+import { isHidden, mayReadInstance, type ReadContext, visible } from './acl.ts';
 import { findGatewaysOf } from './gateway-links.ts';
 
 /**
@@ -22,8 +22,7 @@ import { findGatewaysOf } from './gateway-links.ts';
 export function findInstances(reader: StateReader, query: ServiceQuery, context: ReadContext): readonly ServiceInstance[] {
   if (query.service === '') throw new LictorError('rejected', 'Must provide service name');
   const { authorizer } = context;
-  const isMesh = query.connect === true || query.ingress === true;
-  if (isMesh && !authorizer.allows('service', query.service, 'read')) return [];
+  if (isHidden(context, 'service', query.service)) return [];
 
   const catalog = catalogOf(reader, query.peer);
   const instances: ServiceInstance[] = [];

@@ -1,4 +1,4 @@
-import type { Authorizer } from '@lictor/mesh';
+import { type Authorizer, permissionDeniedById, unobserved } from '@lictor/mesh';
 import { LictorError, type PreparedQuery, type PreparedQueryDefinition } from '@lictor/protocol';
 import { foldName } from '../state/tables/keys.ts';
 import { preparedQueriesTable, preparedQueryKey } from '../state/tables/prepared-queries.ts';
@@ -63,7 +63,7 @@ export function aclName({ Name: name, Template: template }: Pick<PreparedQueryDe
 
 /** Callers with acl:write may see all queries and their tokens. */
 export function isManagement(authorizer: Authorizer): boolean {
-  return authorizer.allows('acl', '', 'write');
+  return unobserved(authorizer).allows('acl', '', 'write');
 }
 
 /** Whether a list shows the query: it has a name, and the caller may read it. */
@@ -71,6 +71,11 @@ export function isVisible(authorizer: Authorizer, query: PreparedQuery): boolean
   if (isManagement(authorizer)) return true;
   const name = aclName(query);
   return name !== undefined && authorizer.allows('query', name, 'read');
+}
+
+/** The refusal for a query that is not visible. */
+export function hiddenQuery(authorizer: Authorizer, query: PreparedQuery): LictorError {
+  return permissionDeniedById(authorizer, aclName(query) === undefined ? 'acl:write' : 'query:read', 'this query');
 }
 
 export function redact(authorizer: Authorizer, query: PreparedQuery): PreparedQuery {

@@ -22,7 +22,7 @@ export interface CallsConfig {
   readonly acl?: ServerAclConfig | null;
 }
 
-type FromConfig = 'remoteDatacenters' | 'sessionTtlMinMs' | 'defaultIntentionPolicy' | 'autoEncrypt';
+type FromConfig = 'aclConfig' | 'remoteDatacenters' | 'sessionTtlMinMs' | 'defaultIntentionPolicy' | 'autoEncrypt';
 
 export interface CallsDeps extends Omit<EndpointServices, FromConfig> {
   readonly clock: Clock;
@@ -57,6 +57,7 @@ export function createCalls(config: CallsConfig, deps: CallsDeps): Calls {
   });
   const endpoints = createEndpoints({
     ...deps,
+    aclConfig: config.acl ?? undefined,
     remoteDatacenters: datacenters,
     sessionTtlMinMs: config.sessionTtlMinMs,
     defaultIntentionPolicy: config.defaultIntentionPolicy,
@@ -66,7 +67,7 @@ export function createCalls(config: CallsConfig, deps: CallsDeps): Calls {
       verifiesServerHostname: admission?.verifiesServerHostname ?? false,
     },
   });
-  const dispatcher = new Dispatcher({ datacenter, defaultWaitMs, maxWaitMs }, endpoints, { ...deps, logger });
+  const dispatcher = new Dispatcher({ datacenter, defaultWaitMs, maxWaitMs, hasAcls: Boolean(config.acl) }, endpoints, { ...deps, logger });
   const forwarder = new Forwarder({ datacenter, nodeId, ...retryLimits }, { ...deps, logger, local: dispatcher, remote, datacenters });
   return { dispatcher, forwarder };
 }

@@ -1,4 +1,4 @@
-import { allowAll, type Authorizer } from '@lictor/mesh';
+import { aclsDisabled, allowAll, type Authorizer } from '@lictor/mesh';
 import {
   assert,
   type CallOptions,
@@ -18,6 +18,7 @@ import {
   type WaitLimits,
 } from '@lictor/protocol';
 import type { Applied, Consensus } from '../consensus/types.ts';
+import { hasFeature } from '../fsm/features.ts';
 import type { StateReader } from '../state/types.ts';
 import type { StateStore } from '../state/store.ts';
 import { ConsistencyGate } from './consistency.ts';
@@ -28,6 +29,7 @@ import type { AsyncReadContext, EndpointTable } from './types.ts';
 
 export interface DispatcherConfig extends WaitLimits {
   readonly datacenter: string;
+  readonly hasAcls?: boolean;
 }
 
 export interface DispatcherDeps {
@@ -78,6 +80,7 @@ export class Dispatcher implements ServerRpc {
     if (datacenter !== undefined && datacenter !== '' && datacenter !== this.#config.datacenter) {
       throw new LictorError('no-path-to-datacenter', 'No path to datacenter');
     }
+    if (this.#config.hasAcls !== true && needsAcls(name)) throw aclsDisabled();
     const method = this.#methods.get(name);
     if (method === undefined) throw new LictorError('invalid-argument', `unknown RPC method: ${name}`);
     checkForm(method, request);
@@ -141,10 +144,13 @@ export class Dispatcher implements ServerRpc {
   }
 
   async #write(method: Method, write: Write, request: unknown, token: Secret | undefined, options: CallOptions): Promise<unknown> {
-    const { metrics, tokens } = this.#deps;
+    const { metrics, store, tokens } = this.#deps;
     metrics.incrCounter('rpc.request');
     try {
       await this.#gate.confirmLeadership();
+      if (needsAcls(method.name) && !hasFeature(store.plainReader(), 'acls')) {
+        throw new LictorError('rejected', 'ACLs can be written once all servers run a version that has them');
+      }
       const preparing = token === undefined ? undefined : tokens.prepare?.(token, options.signal);
       if (preparing !== undefined) {
         await preparing;
@@ -168,6 +174,11 @@ export class Dispatcher implements ServerRpc {
     if (error.code === 'internal') this.#deps.logger.error('RPC failed', { method, error: thrown });
     return error;
   }
+}
+
+/** `ACL.ResolveToken` is how agents find out that ACLs are disabled. */
+function needsAcls(method: string): boolean {
+  return method.startsWith('ACL.') && method !== 'ACL.ResolveToken';
 }
 
 /** The context of one write or asynchronous read. */
@@ -214,7 +225,7 @@ class CallContext implements AsyncReadContext {
   }
 
   propose<Result>(type: string, body: unknown): Promise<Applied<Result>> {
-    assert(this.#hasAsked, 'a change was proposed before anything had asked what the caller may do');
+    assert(this.#hasAsked || this.#token === undefined, 'a change was proposed before anything had asked what the caller may do');
     const { consensus, clock } = this.#deps;
     return consensus.propose({ type, version: 1, timeMs: clock.now(), body });
   }

@@ -1,6 +1,6 @@
-import type { Authorizer } from '@lictor/mesh';
+import { type Authorizer, requireAccess, requireAccessBelow } from '@lictor/mesh';
 import { type AclRule, LictorError, type MethodRules, rulesOf } from '@lictor/protocol';
-import { permissionDenied, type ReadContext } from '../queries/acl.ts';
+import type { ReadContext } from '../queries/acl.ts';
 import type { StateReader } from '../state/types.ts';
 import type { AsyncReadContext, EndpointTable, WriteContext } from './types.ts';
 
@@ -44,6 +44,5 @@ export function enforce<Request>(rule: AclRule<Request>, request: Request, calle
   if (rule.kind !== 'required') return;
   const { authorizer } = caller;
   const { resource, segment, access, isPrefix } = rule.accessFor(request);
-  const isAllowed = isPrefix === true ? authorizer.allowsPrefix(resource, segment, access) : authorizer.allows(resource, segment, access);
-  if (!isAllowed) throw permissionDenied(authorizer, resource, segment, access);
+  (isPrefix === true ? requireAccessBelow : requireAccess)(authorizer, resource, segment, access);
 }

@@ -18,7 +18,7 @@ export interface BlockOptions {
   readonly minIndex: number;
   readonly waitMs: number;
   readonly signal?: AbortSignal | undefined;
-  /** Ends the wait early, with the answer that the query had so far, when it has changed and `endChanged` is called. */
+  /** Ends the wait early, with the answer that the query had so far, when `endWaitsOf` is called for it. */
   readonly watch?: TokenWatch | undefined;
   /** The lowest index that the caller would show for an answer. */
   readonly lowestIndex?: number;
@@ -75,7 +75,9 @@ export class SharedQueries {
   /** Queries with blocked callers whose data changed, in the order of change. */
   readonly #dirty = new Set<SharedQuery>();
   #answers: (() => void)[] = [];
-  #hasChangedWatches = false;
+  /** The blocked callers of each token, so that the change of one token does not look at the others. */
+  readonly #watched = new WeakMap<TokenWatch, Map<Caller, SharedQuery>>();
+  readonly #changedWatches: TokenWatch[] = [];
   #isScheduled = false;
   #closed: LictorError | undefined;
   #blocked = 0;
@@ -130,14 +132,15 @@ export class SharedQueries {
       }
       caller.timer = this.#clock.setTimer(waitMs, () => this.#timeOut(query, caller));
       query.callers.add(caller);
+      if (watch !== undefined) this.#watched.set(watch, (this.#watched.get(watch) ?? new Map<Caller, SharedQuery>()).set(caller, query));
       this.#markActive(query);
       this.#blocked++;
     });
   }
 
   /** Ends the waits whose watch has changed. Their callers get answers with those of other callers, a limited number in each turn. */
-  endChanged(): void {
-    this.#hasChangedWatches = true;
+  endWaitsOf(watch: TokenWatch): void {
+    this.#changedWatches.push(watch);
     this.#schedule();
   }
 
@@ -207,7 +210,7 @@ export class SharedQueries {
     const deadlineMs = this.#clock.monotonic() + TURN_MS;
     let answersLeft = TURN_ANSWERS;
     do {
-      if (this.#hasChangedWatches) this.#collectChanged();
+      if (this.#changedWatches.length > 0) this.#collectChanged();
       const due = this.#answers.splice(0, answersLeft);
       answersLeft -= due.length;
       for (const answer of due) answer();
@@ -222,11 +225,9 @@ export class SharedQueries {
   }
 
   #collectChanged(): void {
-    this.#hasChangedWatches = false;
-    for (const query of this.#queries.values()) {
-      const { evaluation, callers } = query;
-      for (const caller of callers) {
-        if (!caller.watch?.hasChanged) continue;
+    for (const watch of this.#changedWatches.splice(0)) {
+      for (const [caller, query] of this.#watched.get(watch) ?? []) {
+        const { evaluation } = query;
         this.#answers.push(() => caller.resolve(evaluation));
         this.#remove(query, caller);
       }
@@ -234,7 +235,7 @@ export class SharedQueries {
   }
 
   get #hasWork(): boolean {
-    return this.#dirty.size > 0 || this.#answers.length > 0 || this.#hasChangedWatches;
+    return this.#dirty.size > 0 || this.#answers.length > 0 || this.#changedWatches.length > 0;
   }
 
   #reevaluate(query: SharedQuery): void {
@@ -298,6 +299,7 @@ export class SharedQueries {
 
   #release(caller: Caller): void {
     this.#blocked--;
+    if (caller.watch !== undefined) this.#watched.get(caller.watch)?.delete(caller);
     caller.timer?.cancel();
     caller.unsubscribe?.();
   }

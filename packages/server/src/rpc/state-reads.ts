@@ -43,6 +43,7 @@ interface Rights {
  * 1. The caller's token is resolved with the state that the answer shows, also at the end of a long wait.
  * 2. Callers with equal permissions share the answer to the same request. No caller gets an answer that was filtered for other permissions.
  * 3. The index of an answer covers the caller's permissions, too: a client that asks again learns of rights that changed in between.
+ *    Methods with `hasRowIndex` are the exception.
  * 4. A blocked caller is woken by a change of its permissions only when that changes its answer.
  */
 export class StateReads {
@@ -58,18 +59,17 @@ export class StateReads {
     this.#datacenter = datacenter;
     this.#deps = deps;
     this.#queries = new SharedQueries(deps.store, deps.clock);
-    this.#watches = new TokenWatches(deps.store, deps.tokens, () => this.#queries.endChanged());
+    this.#watches = new TokenWatches(deps.store, deps.tokens, (watch) => this.#queries.endWaitsOf(watch));
   }
 
   /** Answers without a look into the cache of shared queries, for reads that are cheaper to evaluate. */
   answerUncached(call: ReadCall): ReadReply<unknown> {
-    const { store, consensus } = this.#deps;
-    const reader = store.plainReader();
-    return replyOf(evaluate(call, reader, this.#resolve(call.token, reader), this.#datacenter), call.query, consensus);
+    const { authorizer, index } = this.#rightsOf(call);
+    return this.#reply(call, evaluate(call, this.#deps.store.plainReader(), authorizer, this.#datacenter), index);
   }
 
   answer(call: ReadCall): ReadReply<unknown> {
-    const rights = this.#rightsOf(call.token);
+    const rights = this.#rightsOf(call);
     return this.#reply(call, this.#evaluate(call, rights), rights.index);
   }
 
@@ -81,7 +81,7 @@ export class StateReads {
     // The answer that the caller has, as far as that is known.
     let known: Evaluation | undefined;
     for (;;) {
-      const rights = this.#rightsOf(token);
+      const rights = this.#rightsOf(call);
       if (known !== undefined) {
         const now = this.#evaluate(call, rights);
         if (!this.#isSame(known, now)) return this.#reply(call, now, store.appliedIndex);
@@ -117,20 +117,16 @@ export class StateReads {
 
   /** Uses the evaluation only when the permissions are still those that it was filtered for. */
   #replyWithCurrentRights(call: ReadCall, evaluation: Evaluation, rights: Rights): ReadReply<unknown> {
-    const current = this.#rightsOf(call.token);
+    const current = this.#rightsOf(call);
     if (permissionsOf(call, current) === permissionsOf(call, rights)) return this.#reply(call, evaluation, rights.index);
     // The answer shows the present state, so its index cannot be lower than one that the caller knows.
-    return this.#reply(call, this.#evaluate(call, current), this.#deps.store.appliedIndex);
+    return this.#reply(call, this.#evaluate(call, current), call.method.rules.hasRowIndex === true ? 0 : this.#deps.store.appliedIndex);
   }
 
-  #rightsOf(token: Secret | undefined): Rights {
+  #rightsOf({ method, token }: ReadCall): Rights {
     const reader = this.#deps.store.plainReader();
-    const authorizer = this.#resolve(token, reader);
-    return { authorizer, index: reader.resultIndex() };
-  }
-
-  #resolve(token: Secret | undefined, reader: StateReader): TokenAuthorizer {
-    return token === undefined ? allowAll : this.#deps.tokens.resolve(token, reader);
+    const authorizer = token === undefined ? allowAll : this.#deps.tokens.resolve(token, reader);
+    return { authorizer, index: method.rules.hasRowIndex === true ? 0 : reader.resultIndex() };
   }
 
   #evaluate(call: ReadCall, rights: Rights): Evaluation {

@@ -113,7 +113,7 @@ describe('a blocked query', () => {
     await put(server, 'token/t', 'app/');
     const { meta } = await list(server, 't');
     const blocked = list(server, 't', { minIndex: meta.index });
-    for (const rules of ['app/,other/', 'app/a', 'app/']) await put(server, 'token/t', rules);
+    for (const rules of ['app/,other/', 'app', 'app/']) await put(server, 'token/t', rules);
     expect(await isAnswered(server, blocked)).toBe(false);
     await put(server, 'app/b');
     const { value, meta: next } = await blocked;

@@ -43,11 +43,11 @@ export interface TokenWatch {
 export class TokenWatches {
   readonly #store: StateStore;
   readonly #resolver: TokenResolver;
-  readonly #onChange: () => void;
+  readonly #onChange: (watch: TokenWatch) => void;
   readonly #watches = new Map<string, SharedWatch>();
 
   /** @param onChange is called after each change of a watch */
-  constructor(store: StateStore, resolver: TokenResolver, onChange: () => void) {
+  constructor(store: StateStore, resolver: TokenResolver, onChange: (watch: TokenWatch) => void) {
     this.#store = store;
     this.#resolver = resolver;
     this.#onChange = onChange;
@@ -78,7 +78,7 @@ export class TokenWatches {
     const onChange = (): void => {
       watch.hasChanged = true;
       end();
-      this.#onChange();
+      this.#onChange(watch);
     };
     const watch = new SharedWatch(end);
     // After a restore every blocked query is answered anyway.

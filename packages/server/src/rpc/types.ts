@@ -12,6 +12,8 @@ export type ReadEndpoint<M extends ReadMethod> = (reader: StateReader, request: 
 export interface WriteContext {
   /** What the caller's token allows now: it is resolved at each access. @throws LictorError when the token does not exist any more */
   readonly authorizer: Authorizer;
+  /** The caller's options: token, consistency and abort signal. */
+  readonly options: CallOptions;
   readonly datacenter: string;
   readonly clock: Clock;
   readonly random: Random;
@@ -36,8 +38,6 @@ export type WriteEndpoints = { readonly [M in WriteMethod]?: WriteEndpoint<M> };
 
 /** The context of an asynchronous read, which may also call other servers on behalf of its caller. */
 export interface AsyncReadContext extends WriteContext {
-  /** The caller's options: token, consistency and abort signal. */
-  readonly options: CallOptions;
   /** What another token than the caller's allows. @throws LictorError for a token that does not exist */
   authorizerOf(token: Secret): Promise<Authorizer>;
   noteFiltered(): void;

@@ -42,26 +42,28 @@ export class TableReader implements StateReader {
     return row;
   }
 
-  scan<Row extends RaftIndex>(table: Table<Row>, prefix = ''): Row[] {
+  scan<Row extends RaftIndex>(table: Table<Row>, prefix = '', isVisible?: (key: string) => boolean): Row[] {
     const state = this.source.table(table);
     const rows: Row[] = [];
-    if (prefix === '') {
+    if (prefix === '' && isVisible === undefined) {
       state.rows.forEach('', (row) => rows.push(row as Row));
       this.#rows += rows.length;
       this.#noteTable(state);
       return rows;
     }
     let highest = 0;
-    state.rows.forEach(prefix, (row) => {
+    state.rows.forEach(prefix, (row, key) => {
+      if (isVisible?.(key) === false) return;
       rows.push(row as Row);
       if (row.ModifyIndex > highest) highest = row.ModifyIndex;
     });
-    state.tombstones.forEach(prefix, (removedAt) => {
-      if (removedAt > highest) highest = removedAt;
+    state.tombstones.forEach(prefix, (removedAt, key) => {
+      if (removedAt > highest && isVisible?.(key) !== false) highest = removedAt;
     });
     this.#rows += rows.length;
-    this.#note(highest === 0 ? state.index : highest);
-    if (this.#track) addName((this.#prefixes ??= new Map()), state.name, prefix);
+    this.#note(highest === 0 && isVisible === undefined ? state.index : highest);
+    if (this.#track && prefix === '') (this.#tables ??= new Set()).add(state.name);
+    else if (this.#track) addName((this.#prefixes ??= new Map()), state.name, prefix);
     return rows;
   }
 

@@ -36,8 +36,11 @@ export interface StateReader {
   /** The index of the last log entry in this view. */
   readonly appliedIndex: number;
   get<Row extends RaftIndex>(table: Table<Row>, key: string): Row | undefined;
-  /** Rows in key order whose primary key starts with `prefix`; the empty prefix reads the whole table. */
-  scan<Row extends RaftIndex>(table: Table<Row>, prefix?: string): Iterable<Row>;
+  /**
+   * Rows in key order whose primary key starts with `prefix`; the empty prefix reads the whole table. Keys that `isVisible` refuses are left
+   * out, and do not count for the index.
+   */
+  scan<Row extends RaftIndex>(table: Table<Row>, prefix?: string, isVisible?: (key: string) => boolean): Iterable<Row>;
   /** Rows in primary-key order that `index` maps to exactly `value`. */
   find<Row extends RaftIndex>(table: Table<Row>, index: string, value: string): Iterable<Row>;
   /** The number of rows. The query then depends on the whole table. */

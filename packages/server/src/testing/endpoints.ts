@@ -46,6 +46,7 @@ export function createEndpointHarness(store = storeOfNewCluster()): EndpointHarn
   const random = seededRandom(1);
   const context = (authorizer: Authorizer): WriteContext => ({
     authorizer,
+    options: {},
     datacenter: DATACENTER,
     clock,
     random,

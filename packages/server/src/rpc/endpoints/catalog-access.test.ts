@@ -1,5 +1,5 @@
 import { allowAll, type Authorizer } from '@lictor/mesh';
-import { LictorError, type RegisterRequest } from '@lictor/protocol';
+import { type RegisterRequest } from '@lictor/protocol';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
 import { catalogReads, catalogWrites } from './catalog.ts';
@@ -45,7 +45,7 @@ describe('ACLs of the catalog', () => {
     await registerAs(limited('service:a:write'), body);
     const takeover = registration({ Node: 'n1', Service: { ID: 'x', Service: 'b' } });
     await expect(registerAs(limited('service:b:write'), takeover)).rejects.toThrow(
-      new LictorError('permission-denied', 'Permission denied'),
+      `lacks permission 'service:write' on the service to which the ID "x" belongs`,
     );
     const proxy = registration({
       Node: 'n1',

@@ -1,3 +1,4 @@
+import { type Authorizer, requireAccess, unobserved } from '@lictor/mesh';
 import {
   type HealthCheck,
   LictorError,
@@ -19,8 +20,9 @@ import { isName } from '../../fsm/catalog/guards.ts';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import { serviceKey, servicesTable } from '../../state/tables/services.ts';
 import type { WriteContext, WriteEndpoint } from '../types.ts';
-import { requireAccess } from '../../queries/acl.ts';
 import { assertNode, assertService } from './shared/validate.ts';
+import { checkKey, checksTable } from '../../state/tables/checks.ts';
+import { requireNodeWrite, requireOwner } from '../../queries/acl.ts';
 
 const optionalNodeFields = schema.optionalFields(nodeSchema);
 const optionalServiceFields = schema.optionalFields(nodeService);
@@ -86,31 +88,42 @@ function assertNames(node: string, service: NodeService | undefined, checks: rea
 
 /**
  * Applies Consul's rules: an unchanged node can be sent again without node:write, and a service id cannot be taken from a service that the
- * caller may not write. The state is read only when the decision depends on it, which is rare.
+ * caller may not write. The same holds for the ids of checks and nodes.
  */
 function authorize(body: RegisterBody, skipNodeUpdate: boolean, context: WriteContext): void {
   const { authorizer } = context;
-  const { node, service } = body;
+  const { service } = body;
   if (service !== undefined) {
     if (service.Service !== 'consul') requireAccess(authorizer, 'service', service.Service, 'write');
     if (service.Kind === 'connect-proxy') requireAccess(authorizer, 'service', service.Proxy?.DestinationServiceName ?? '', 'write');
   }
-  if (!authorizer.allows('node', node.Node, 'write')) {
-    const known = context.reader().get(nodesTable, nodeKey(node.Node));
-    const changesNode = known === undefined || (!skipNodeUpdate && isChanged(known, node));
-    if (changesNode) requireAccess(authorizer, 'node', node.Node, 'write');
-  }
-  if (service !== undefined) {
-    requireAccess(authorizer, 'service', service.Service, 'write');
-    if (!authorizer.allowsPrefix('service', '', 'write')) refuseTakeover(node.Node, service.ID, context);
-  }
+  if (!mayWriteAll(authorizer)) authorizeChanges(body, skipNodeUpdate, context);
   for (const check of body.checks) authorizeCheck(check, body, context);
 }
 
-function refuseTakeover(node: string, serviceId: string, context: WriteContext): void {
-  const other = context.reader().get(servicesTable, serviceKey(node, serviceId));
-  const mayOverwrite = other === undefined || context.authorizer.allows('service', other.Service, 'write');
-  if (!mayOverwrite) throw new LictorError('permission-denied', 'Permission denied');
+/** A token in learning mode does not take this shortcut, which would hide what the registration needs. */
+function mayWriteAll(authorizer: Authorizer): boolean {
+  return (
+    authorizer.unobserved === undefined && authorizer.allowsPrefix('node', '', 'write') && authorizer.allowsPrefix('service', '', 'write')
+  );
+}
+
+/** Asks for the permissions of the rows that the registration would replace. */
+function authorizeChanges({ node, service, checks }: RegisterBody, skipNodeUpdate: boolean, context: WriteContext): void {
+  const { authorizer } = context;
+  const reader = context.reader();
+  const known = reader.get(nodesTable, nodeKey(node.Node));
+  if (known === undefined || (!skipNodeUpdate && isChanged(known, node))) requireNodeWrite(authorizer, reader, node);
+  if (service !== undefined) {
+    requireAccess(authorizer, 'service', service.Service, 'write');
+    const other = reader.get(servicesTable, serviceKey(node.Node, service.ID));
+    if (other !== undefined) requireOwner(authorizer, 'service', other.Service, service.ID);
+  }
+  for (const { CheckID } of checks) {
+    const other = reader.get(checksTable, checkKey(node.Node, CheckID));
+    if (other?.ServiceID === '') requireAccess(authorizer, 'node', node.Node, 'write');
+    else if (other !== undefined) requireOwner(authorizer, 'service', other.ServiceName, CheckID);
+  }
 }
 
 function isChanged(known: Node, node: NodeFields): boolean {

@@ -1,3 +1,4 @@
+import { requireAccess, unobserved } from '@lictor/mesh';
 import { LictorError, type Node, type NodeService, type ServiceInstance } from '@lictor/protocol';
 import { CATALOG_DEREGISTER, type DeregisterBody } from '../../fsm/commands/catalog.ts';
 import { findNodeById } from '../../fsm/catalog/nodes.ts';
@@ -7,7 +8,7 @@ import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import { type ServiceRow, serviceKey, servicesTable } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
-import { mayReadInstance, requireAccess, visible } from '../../queries/acl.ts';
+import { isHidden, mayReadInstance, visible } from '../../queries/acl.ts';
 import { nodeFilter, nodeServiceFilter, serviceInstanceFilter } from './shared/filter.ts';
 import { findGatewayServices } from '../../queries/gateway-links.ts';
 import { findInstances, hasNodeMeta, nearOf, wantsNodeMeta } from '../../queries/instances.ts';
@@ -15,6 +16,7 @@ import { measure } from './shared/wrappers.ts';
 import { createCentralConfigMerge } from './shared/central-config.ts';
 import { sortByDistance } from '../../queries/distance.ts';
 import { register } from './catalog-register.ts';
+import { isUuid } from '../../fsm/prepared-query/guards.ts';
 
 const listNodes: ReadEndpoint<'Catalog.ListNodes'> = (reader, request, context) => {
   const matches = nodeFilter(request.filter);
@@ -72,13 +74,11 @@ function mergeAll(reader: StateReader, instances: readonly ServiceInstance[]): r
 const nodeServices: ReadEndpoint<'Catalog.NodeServices'> = (reader, request, context) => {
   if (request.node === '') throw new LictorError('rejected', 'Must provide node');
   const matches = nodeServiceFilter(request.filter);
+  // Only the row tells whose id it is.
+  if (!isUuid(request.node) && isHidden(context, 'node', request.node)) return null;
   const node = findNode(reader, request.node);
-  if (node === undefined) return null;
+  if (node === undefined || isHidden(context, 'node', node.Node)) return null;
   const { authorizer } = context;
-  if (!authorizer.allows('node', node.Node, 'read')) {
-    context.noteFiltered();
-    return null;
-  }
   const rows = [...reader.scan(servicesTable, keyPrefix(node.Node))];
   const merge = request.mergeCentralConfig === true ? createCentralConfigMerge(reader) : undefined;
   const services = Object.create(null) as Record<string, NodeService>;
@@ -110,7 +110,9 @@ const deregister: WriteEndpoint<'Catalog.Deregister'> = async (request, context)
   if (request.Node === '') throw new LictorError('rejected', 'Must provide node');
   const isElsewhere = request.Datacenter !== '' && request.Datacenter !== context.datacenter;
   if (isElsewhere) throw new LictorError('no-path-to-datacenter', 'No path to datacenter');
-  if (!context.authorizer.allows('node', request.Node, 'write')) authorizeParts(context, request.Node, request.ServiceID, request.CheckID);
+  if (unobserved(context.authorizer).allows('node', request.Node, 'write'))
+    requireAccess(context.authorizer, 'node', request.Node, 'write');
+  else authorizeParts(context, request.Node, request.ServiceID, request.CheckID);
   const body: DeregisterBody = { node: request.Node, serviceId: request.ServiceID, checkId: request.CheckID };
   const { index } = await context.propose(CATALOG_DEREGISTER, body);
   return { index, value: undefined };
@@ -121,12 +123,14 @@ function authorizeParts(context: WriteContext, node: string, serviceId: string, 
   const reader = context.reader();
   if (serviceId !== '') {
     const service = reader.get(servicesTable, serviceKey(node, serviceId));
+    if (service === undefined && authorizer.allows('node', node, 'write')) return;
     if (service === undefined) throw new LictorError('rejected', `Unknown service ID '${serviceId}'`);
     requireAccess(authorizer, 'service', service.Service, 'write');
     return;
   }
   if (checkId === '') return requireAccess(authorizer, 'node', node, 'write');
   const check = reader.get(checksTable, checkKey(node, checkId));
+  if (check === undefined && authorizer.allows('node', node, 'write')) return;
   if (check === undefined) throw new LictorError('rejected', `Unknown check ID '${checkId}'`);
   if (check.ServiceID === '') requireAccess(authorizer, 'node', node, 'write');
   else requireAccess(authorizer, 'service', check.ServiceName, 'write');

@@ -1,4 +1,12 @@
-import { checkConfigEntryKind, configEntryAcl, type AclRequirement, type Authorizer, isAuthorised, parseConfigEntry } from '@lictor/mesh';
+import {
+  type AclRequirement,
+  type Authorizer,
+  checkConfigEntryKind,
+  configEntryAcl,
+  isAuthorised,
+  parseConfigEntry,
+  permissionDenied,
+} from '@lictor/mesh';
 import { type ConfigEntry, type ConfigEntryKind, LictorError } from '@lictor/protocol';
 import {
   CONFIG_ENTRY_APPLY,
@@ -11,7 +19,7 @@ import { currentNameRule } from '../../fsm/config-entries/name-rule.ts';
 import { isSameEntry, readConfigEntry } from '../../fsm/config-entries/write.ts';
 import { configEntriesTable, configEntryKindPrefix } from '../../state/tables/config-entries.ts';
 import type { ReadEndpoint, ReadEndpoints, WriteEndpoint, WriteEndpoints } from '../types.ts';
-import { permissionDenied, visible } from '../../queries/acl.ts';
+import { visible } from '../../queries/acl.ts';
 import { configEntryFilter } from './shared/filter.ts';
 import { measure } from './shared/wrappers.ts';
 import { resolveConfigOf } from './shared/central-config.ts';
@@ -27,7 +35,7 @@ const apply: WriteEndpoint<'ConfigEntry.Apply'> = async (request, context) => {
   authorizeAny(context.authorizer, configEntryAcl(entry.Kind, entry.Name).write);
   const reader = context.reader();
   const existing = readConfigEntry(reader, entry.Kind, entry.Name);
-  // The write replaces an entry with the name in another case, which ACL rules distinguish.
+  // The write replaces an entry with the name in another case, which the authorizer of an embedding program may distinguish.
   if (existing !== undefined) authorizeAny(context.authorizer, configEntryAcl(existing.Kind, existing.Name).write);
   if (existing !== undefined && isSameEntry(existing, entry)) return { index: reader.appliedIndex, value: true };
   const body: ConfigEntryApplyBody = { ...currentNameRule(reader), entry, ...(request.cas === undefined ? {} : { cas: request.cas }) };
@@ -95,5 +103,5 @@ function filterFor(kind: string, filter: string | undefined): (entry: ConfigEntr
 function authorizeAny(authorizer: Authorizer, requirements: readonly AclRequirement[]): void {
   if (isAuthorised(authorizer, requirements)) return;
   const [first] = requirements;
-  throw permissionDenied(authorizer, first?.resource ?? 'operator', first?.segment ?? '', first?.access ?? 'write');
+  throw permissionDenied(authorizer, { resource: 'operator', segment: '', access: 'write', ...first });
 }

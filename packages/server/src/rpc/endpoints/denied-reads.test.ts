@@ -7,8 +7,8 @@ import { createTestServer, type TestServer } from '../../testing/index.ts';
 
 const denyAll: Authorizer = { accessorId: 'nobody', allows: () => false, allowsPrefix: () => false, allowsAny: () => false };
 
-type ReadMethod = Exclude<ReadLikeMethod, IdempotentMethod>;
-type Rows = { readonly [M in Exclude<ReadMethod, `ACL.${string}`>]: readonly RpcRequest<M>[] };
+type ReadMethod = Exclude<ReadLikeMethod, IdempotentMethod | `ACL.${string}`>;
+type Rows = { readonly [M in ReadMethod]: readonly RpcRequest<M>[] };
 
 /** Every read method of the contract. A missing method is a compile error. */
 function rows(filter: string, nodeFilter: string): Rows {

@@ -4,7 +4,7 @@ import { foldName, keyPrefix } from '../../state/tables/keys.ts';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { ReadContext, ReadEndpoint, ReadEndpoints } from '../types.ts';
-import { mayReadCheck, visible } from '../../queries/acl.ts';
+import { isHidden, mayReadCheck, visible } from '../../queries/acl.ts';
 import { checkFilter, checkServiceNodeFilter } from './shared/filter.ts';
 import { createCheckLookup, findInstances, hasNodeMeta, nearOf, wantsNodeMeta } from '../../queries/instances.ts';
 import { createCentralConfigMerge } from './shared/central-config.ts';
@@ -13,13 +13,14 @@ import { sortByDistance } from '../../queries/distance.ts';
 const nodeChecks: ReadEndpoint<'Health.NodeChecks'> = (reader, request, context) => {
   if (request.node === '') throw new LictorError('rejected', 'Must provide node');
   const matches = checkFilter(request.filter);
+  if (isHidden(context, 'node', request.node)) return [];
   const checks = [...reader.scan(checksTable, keyPrefix(request.node))];
   return visibleChecks(checks, context).filter(matches);
 };
 
 const serviceChecks: ReadEndpoint<'Health.ServiceChecks'> = (reader, request, context) => {
   if (request.service === '') throw new LictorError('rejected', 'Must provide service name');
-  const checks = [...reader.find(checksTable, 'service', foldName(request.service))];
+  const checks = isHidden(context, 'service', request.service) ? [] : [...reader.find(checksTable, 'service', foldName(request.service))];
   return answerChecks(reader, checks, request, context);
 };
 

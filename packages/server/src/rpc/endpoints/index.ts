@@ -1,4 +1,6 @@
+import type { ServerAclConfig } from '../../acl/config.ts';
 import type { EndpointTable } from '../types.ts';
+import { createAclAccessReads, createAclAccessWrites, resolveToken } from './acl/access.ts';
 import { type AutoEncryptServices, createAutoEncryptWrites } from './auto-encrypt.ts';
 import { catalogReads, catalogWrites } from './catalog.ts';
 import { catalogAddressReads, catalogAddressWrites } from './catalog-address.ts';
@@ -9,7 +11,7 @@ import { createDatacentersAsyncReads } from './datacenters.ts';
 import { createEventAsyncReads, type FireEvent } from './event.ts';
 import { healthReads } from './health.ts';
 import { createIntentionReads, intentionWrites } from './intention.ts';
-import { kvReads, kvWrites } from './kv.ts';
+import { createKvReads, kvWrites } from './kv.ts';
 import { operatorReads } from './operator.ts';
 import {
   type AutopilotOperations,
@@ -28,6 +30,8 @@ import { txnReads, txnWrites } from './txn.ts';
 
 /** The parts of a running server that endpoints use besides the state and the log. */
 export interface EndpointServices extends SnapshotServices, PreparedQueryServices {
+  /** Undefined while ACLs are disabled. */
+  readonly aclConfig: ServerAclConfig | undefined;
   readonly keyrings: GossipKeyrings;
   /** Undefined without a gossip pool. */
   readonly fireEvent: FireEvent | undefined;
@@ -43,9 +47,11 @@ export interface EndpointServices extends SnapshotServices, PreparedQueryService
 
 /** Collects the endpoints of all groups. */
 export function createEndpoints(services: EndpointServices): EndpointTable {
-  const { autopilot, consensus } = services;
+  const { aclConfig, autopilot, consensus } = services;
   return {
     reads: {
+      'ACL.ResolveToken': resolveToken,
+      ...(aclConfig && createAclAccessReads(aclConfig)),
       ...catalogReads,
       ...catalogAddressReads,
       ...healthReads,
@@ -53,7 +59,7 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...configEntryReads,
       ...createConnectCaReads(services.connectCa !== null),
       ...createIntentionReads(services.defaultIntentionPolicy),
-      ...kvReads,
+      ...createKvReads(aclConfig?.hasKeyListPolicy ?? false),
       ...operatorAutopilotReads,
       ...operatorReads,
       ...preparedQueryReads,
@@ -71,6 +77,7 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...createStatusAsyncReads(consensus),
     },
     writes: {
+      ...(aclConfig && createAclAccessWrites(aclConfig)),
       ...catalogWrites,
       ...catalogAddressWrites,
       ...createCoordinateWrites(services.coordinates),

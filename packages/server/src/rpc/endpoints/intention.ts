@@ -1,4 +1,14 @@
-import { evaluateIntention, intentionsOfEntry, matchIntentions, parseIntentionName, sortIntentions, type Verdict } from '@lictor/mesh';
+import {
+  evaluateIntention,
+  intentionsOfEntry,
+  isAuthorised,
+  matchIntentions,
+  parseIntentionName,
+  permissionDeniedById,
+  requireAccess,
+  sortIntentions,
+  type Verdict,
+} from '@lictor/mesh';
 import { type ConfigEntry, type Intention, isSameName, LictorError, randomUuid, WILDCARD } from '@lictor/protocol';
 import { INTENTION_APPLY } from '../../fsm/commands/intention.ts';
 import { isName } from '../../fsm/catalog/guards.ts';
@@ -9,7 +19,7 @@ import { configEntriesTable, configEntryKindPrefix } from '../../state/tables/co
 import { foldName } from '../../state/tables/keys.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { ReadContext, ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
-import { requireAccess, visible } from '../../queries/acl.ts';
+import { visible } from '../../queries/acl.ts';
 import { intentionFilter } from './shared/filter.ts';
 import { measure } from './shared/wrappers.ts';
 import { assertLookupId } from './shared/validate.ts';
@@ -70,7 +80,7 @@ async function validateAndPropose(edit: IntentionEdit, context: WriteContext): P
   const reader = context.reader();
   const outcome = editIntentions(reader, edit, VALIDATION_TIME_MS);
   if (outcome === undefined) return reader.appliedIndex;
-  // The stored entry may have the destination's name in another case, which ACL rules distinguish.
+  // The stored entry may have the destination's name in another case, which the authorizer of an embedding program may distinguish.
   requireAccess(context.authorizer, 'intention', outcome.destination, 'write');
   if (!isName(outcome.destination)) throw new LictorError('invalid-argument', 'Invalid name: control characters are not allowed');
   const { index } = await context.propose(INTENTION_APPLY, edit);
@@ -157,11 +167,12 @@ export const intentionWrites = {
 } satisfies WriteEndpoints;
 
 /** An intention is visible with intentions:read for its source or its destination. */
-function mayRead(intention: Intention, context: ReadContext): boolean {
-  const { authorizer } = context;
-  return (
-    (intention.SourceName !== '' && authorizer.allows('intention', intention.SourceName, 'read')) ||
-    (intention.DestinationName !== '' && authorizer.allows('intention', intention.DestinationName, 'read'))
+function mayRead({ SourceName, SourcePeer, DestinationName }: Intention, { authorizer }: ReadContext): boolean {
+  // A source in a peer is another service than the local one with that name.
+  const sides = SourcePeer ? [DestinationName] : [DestinationName, SourceName];
+  return isAuthorised(
+    authorizer,
+    sides.map((segment) => ({ resource: 'intention', segment, access: 'read' })),
   );
 }
 
@@ -170,6 +181,6 @@ function readable(intentions: readonly Intention[], context: ReadContext): reado
 }
 
 function singleObject(intention: Intention, context: ReadContext): Intention {
-  if (!mayRead(intention, context)) throw new LictorError('permission-denied', 'Permission denied');
+  if (!mayRead(intention, context)) throw permissionDeniedById(context.authorizer, 'intention:read', 'the source or the destination');
   return intention;
 }

@@ -224,6 +224,9 @@ describe('PreparedQuery.Explain', () => {
     const { value } = await server.port.call('PreparedQuery.Explain', request);
     expect(value).toMatchObject({ Name: 'geo-', Service: { Service: 'web' }, Token: 'captured' });
     const denied = server.port.call('PreparedQuery.Explain', request, { token: new Secret('nobody') });
-    await expect(denied).rejects.toMatchObject({ code: 'permission-denied', message: 'Permission denied' });
+    await expect(denied).rejects.toMatchObject({
+      code: 'permission-denied',
+      message: expect.stringContaining("'query:read' on this query"),
+    });
   });
 });

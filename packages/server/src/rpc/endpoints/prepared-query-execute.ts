@@ -9,7 +9,7 @@ import {
   shuffled,
 } from '@lictor/protocol';
 import { type DatacenterCalls, type DatacenterDirectory, datacentersByDistance } from '../../forward/datacenters.ts';
-import { isVisible, redact, resolveQuery } from '../../queries/prepared-query.ts';
+import { hiddenQuery, isVisible, redact, resolveQuery } from '../../queries/prepared-query.ts';
 import { nearestFirst, originOf, selectInstances } from '../../queries/prepared-query-instances.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { AsyncReadContext, AsyncReadEndpoint, AsyncReadEndpoints } from '../types.ts';
@@ -33,7 +33,7 @@ export function createPreparedQueryAsyncReads(services: PreparedQueryServices) {
     const query = resolveQuery(context.reader(), request.idOrName, request.agent.segment);
     if (!isVisible(authorizer, query)) {
       logger.warn('Explain on prepared query denied due to ACLs', { query: query.ID });
-      throw new LictorError('permission-denied', 'Permission denied');
+      throw hiddenQuery(authorizer, query);
     }
     return { index: INDEX, value: redact(authorizer, query) };
   };

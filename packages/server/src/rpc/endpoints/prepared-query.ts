@@ -1,3 +1,4 @@
+import { requireAccess } from '@lictor/mesh';
 import {
   decode,
   DecodeError,
@@ -13,10 +14,10 @@ import {
   type PreparedQueryFields,
   type SetPreparedQueryBody,
 } from '../../fsm/commands/prepared-query.ts';
-import { aclName, isVisible, queryNotFound, redact } from '../../queries/prepared-query.ts';
+import { aclName, hiddenQuery, isVisible, queryNotFound, redact } from '../../queries/prepared-query.ts';
 import { preparedQueriesTable, preparedQueryKey } from '../../state/tables/prepared-queries.ts';
 import type { ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
-import { requireAccess, visible } from '../../queries/acl.ts';
+import { visible } from '../../queries/acl.ts';
 import { validateQuery } from './prepared-query-validate.ts';
 import { applyFailure, measure } from './shared/wrappers.ts';
 import { assertLookupId } from './shared/validate.ts';
@@ -27,7 +28,7 @@ const get: ReadEndpoint<'PreparedQuery.Get'> = (reader, { id }, { authorizer }) 
   reader.count(preparedQueriesTable);
   const query = reader.get(preparedQueriesTable, preparedQueryKey(id));
   if (query === undefined) throw queryNotFound();
-  if (aclName(query) !== undefined && !isVisible(authorizer, query)) throw new LictorError('permission-denied', 'Permission denied');
+  if (aclName(query) !== undefined && !isVisible(authorizer, query)) throw hiddenQuery(authorizer, query);
   return redact(authorizer, query);
 };
 

@@ -1,3 +1,4 @@
+import { requireAccess } from '@lictor/mesh';
 import {
   formatDuration,
   LictorError,
@@ -11,7 +12,7 @@ import { SESSION_CREATE, SESSION_DESTROY, type SessionFields } from '../../fsm/c
 import { rowKey } from '../../state/tables/keys.ts';
 import { sessionsTable } from '../../state/tables/sessions.ts';
 import type { ReadContext, ReadEndpoints, WriteContext, WriteEndpoints } from '../types.ts';
-import { requireAccess, visible } from '../../queries/acl.ts';
+import { isHidden, visible } from '../../queries/acl.ts';
 import { applyFailure, measure } from './shared/wrappers.ts';
 
 /** The longest TTL that Consul accepts. */
@@ -27,7 +28,8 @@ export const sessionReads = {
     return session === undefined ? null : (onlyReadable(context, [session])[0] ?? null);
   },
   'Session.List': (reader, _request, context) => onlyReadable(context, [...reader.scan(sessionsTable)]),
-  'Session.NodeSessions': (reader, { node }, context) => onlyReadable(context, [...reader.find(sessionsTable, 'node', rowKey(node))]),
+  'Session.NodeSessions': (reader, { node }, context) =>
+    isHidden(context, 'session', node) ? [] : onlyReadable(context, [...reader.find(sessionsTable, 'node', rowKey(node))]),
 } satisfies ReadEndpoints;
 
 /** The leader's timers for session TTLs. */

@@ -7,23 +7,23 @@ import {
   type TxnReply,
   type TxnResult,
 } from '@lictor/protocol';
-import type { Authorizer } from '@lictor/mesh';
+import { type Authorizer, requireAccess, requireAccessBelow } from '@lictor/mesh';
 import { MAX_TXN_OPERATIONS, runTxn, TXN_APPLY } from '../../fsm/commands/txn.ts';
 import { checkKey, checksTable } from '../../state/tables/checks.ts';
 import { serviceKey, servicesTable } from '../../state/tables/services.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
 import type { ReadEndpoints, WriteEndpoints } from '../types.ts';
-import { permissionDenied, requireAccess } from '../../queries/acl.ts';
 import { applyFailure, measure } from './shared/wrappers.ts';
 import { assertNode, assertService } from './shared/validate.ts';
-import { requireKeyWrite } from './kv.ts';
+import { keyFilter, type ReadContext, requireNodeWrite } from '../../queries/acl.ts';
+import { kvTable } from '../../state/tables/kv.ts';
 
 export const txnReads = {
   'Txn.Read': (reader, { operations }, context) => {
     const refused = checkOperations(operations, context.authorizer, reader);
     if (refused.length > 0) return { Results: [], Errors: refused };
     if (operations.some(isWrite)) throw new LictorError('invalid-argument', 'a read transaction must not write');
-    const reply = runTxn(readOnly(reader), operations);
+    const reply = runTxn(readOnly(reader, context), withoutProbes(operations, context.authorizer));
     const results = reply.Results.filter((result) => mayRead(context.authorizer, result));
     if (results.length < reply.Results.length) context.noteFiltered();
     return { Results: results, Errors: reply.Errors };
@@ -38,7 +38,9 @@ export const txnWrites = {
       const { authorizer } = context;
       const refused = checkOperations(request.operations, authorizer, reader);
       if (refused.length > 0) return { index: reader.appliedIndex, value: { Results: [], Errors: refused } };
-      const { index, result } = await context.propose<TxnReply>(TXN_APPLY, request).catch(applyFailure('raft apply failed'));
+      const { index, result } = await context
+        .propose<TxnReply>(TXN_APPLY, { operations: withoutProbes(request.operations, authorizer) })
+        .catch(applyFailure('raft apply failed'));
       const results = result.Results.filter((each) => mayRead(authorizer, each));
       return { index, value: { Results: results, Errors: result.Errors } };
     }),
@@ -66,7 +68,7 @@ function checkOperation(operation: TxnOperation, authorizer: Authorizer, reader:
   if ('Node' in operation) {
     if (!requireCatalogVerb('node', operation.Node.Verb)) return;
     assertNode(operation.Node.Node);
-    return requireAccess(authorizer, 'node', operation.Node.Node.Node, 'write');
+    return requireNodeWrite(authorizer, reader, operation.Node.Node);
   }
   if ('Service' in operation) return checkService(operation.Service, authorizer, reader);
   if ('Check' in operation) return checkCheck(operation.Check, authorizer, reader);
@@ -109,8 +111,7 @@ function checkKv(operation: OperationOf<'KV'>, authorizer: Authorizer): void {
   // The results of reads are filtered afterwards, as in every list.
   if (Verb === 'get' || Verb === 'get-or-empty' || Verb === 'get-tree') return;
   if (Verb === 'check-session' || Verb === 'check-index') return requireAccess(authorizer, 'key', Key, 'read');
-  if (Verb === 'check-not-exists' && !authorizer.allows('key', Key, 'write')) throw permissionDenied(authorizer, 'key', Key, 'write');
-  requireKeyWrite({ authorizer }, Key, Verb === 'delete-tree');
+  (Verb === 'delete-tree' ? requireAccessBelow : requireAccess)(authorizer, 'key', Key, 'write');
 }
 
 /** Validates the verb and returns whether it writes. @throws LictorError `rejected` */
@@ -136,8 +137,16 @@ function mayRead(authorizer: Authorizer, result: TxnResult): boolean {
   return ServiceName === '' ? authorizer.allows('node', Node, 'read') : authorizer.allows('service', ServiceName, 'read');
 }
 
-/** Wraps a reader as a transaction for operations that only read. */
-function readOnly(reader: StateReader): StateTxn {
+/** A `get` fails for a missing key. For a key that the caller may not read, that would tell whether it exists. */
+function withoutProbes(operations: readonly TxnOperation[], authorizer: Authorizer): readonly TxnOperation[] {
+  return operations.map((operation) => {
+    const isProbe = 'KV' in operation && operation.KV.Verb === 'get' && !authorizer.allows('key', operation.KV.Key, 'read');
+    return isProbe ? { KV: { ...operation.KV, Verb: 'get-or-empty' } } : operation;
+  });
+}
+
+/** Wraps a reader as a transaction for operations that only read. It does not have the keys that the caller may not read. */
+function readOnly(reader: StateReader, context: ReadContext): StateTxn {
   const refuse = (): never => {
     throw new LictorError('internal', 'a read transaction wrote');
   };
@@ -145,8 +154,9 @@ function readOnly(reader: StateReader): StateTxn {
     index: reader.appliedIndex,
     timeMs: 0,
     appliedIndex: reader.appliedIndex,
-    get: (table, key) => reader.get(table, key),
-    scan: (table, prefix) => reader.scan(table, prefix),
+    get: (table, key) =>
+      table.name === kvTable.name && !context.authorizer.allows('key', key, 'read') ? undefined : reader.get(table, key),
+    scan: (table, prefix = '') => reader.scan(table, prefix, table.name === kvTable.name ? keyFilter(context, prefix) : undefined),
     find: (table, index, value) => reader.find(table, index, value),
     count: (table) => reader.count(table),
     peek: (table, key) => reader.peek(table, key),

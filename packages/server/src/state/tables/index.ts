@@ -1,5 +1,6 @@
 import type { Table } from '../types.ts';
 import { aclAuthMethodsTable, aclBindingRulesTable, aclPoliciesTable, aclRolesTable, aclTokensTable } from './acl.ts';
+import { aclLearningModesTable, aclObservationsTable } from './acl-learning.ts';
 import { autopilotTable } from './autopilot.ts';
 import { checkGroupsTable, checksTable } from './checks.ts';
 import { configEntriesTable } from './config-entries.ts';
@@ -20,6 +21,8 @@ import { freeVirtualIpsTable, virtualIpsTable } from './virtual-ips.ts';
 export const ALL_TABLES: readonly Table<never>[] = [
   aclAuthMethodsTable,
   aclBindingRulesTable,
+  aclLearningModesTable,
+  aclObservationsTable,
   aclPoliciesTable,
   aclRolesTable,
   aclTokensTable,

@@ -1,0 +1,272 @@
+import { isDeepStrictEqual } from 'node:util';
+import {
+  type AclSettings,
+  type CallOptions,
+  type Clock,
+  LictorError,
+  type Logger,
+  type ReadReply,
+  type ResolvedToken,
+  type Secret,
+  sleep,
+  type Timer,
+} from '@lictor/protocol';
+import { LRUCache } from 'lru-cache';
+import { tokenNotFound } from './denial.ts';
+import { globalRules } from './templates.ts';
+
+export interface RemoteTokensConfig extends Pick<AclSettings, 'downPolicy' | 'tokenTtlMs'> {
+  /** The number of tokens that are kept beside those with a listener. Each one has a blocking query. */
+  readonly maxTokens: number;
+}
+
+export interface RemoteTokensDeps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Calls `ACL.ResolveToken` on the servers that know the tokens. */
+  resolve(options: CallOptions): Promise<Reply>;
+}
+
+/** Null while those servers have ACLs disabled. */
+type Reply = ReadReply<ResolvedToken | null>;
+
+const MIN_TTL_MS = 2000;
+const FETCH_TIMEOUT_MS = 10_000;
+const RETRY_MS = 1000;
+/** A token is dropped this long after its last use, like the entries of the agent's cache. */
+const IDLE_MS = 72 * 3_600_000;
+
+/** What `down_policy = "allow"` makes of every token. Like a default policy, it never allows `acl`. */
+const ALLOWED_WHILE_DOWN: ResolvedToken = {
+  accessorId: 'acl-down-policy',
+  expiresAtMs: 0,
+  sources: [globalRules('write'), 'acl = "deny"'].map((rules) => ({ origin: 'acl.down_policy', rules })),
+  isLearning: false,
+  recordedSince: 0,
+};
+
+class Entry {
+  readonly token: Secret;
+  readonly listeners = new Set<() => void>();
+  readonly dropped = new AbortController();
+  /** Undefined when the servers have never answered. */
+  value: ResolvedToken | null | undefined;
+  index = 0;
+  /** The servers have not confirmed the value for `token_ttl`. */
+  isStale = true;
+  /** The last call failed. */
+  isDown = false;
+  wasUsed = true;
+  timers: Timer[] = [];
+
+  constructor(token: Secret) {
+    this.token = token;
+  }
+}
+
+/**
+ * The tokens that other servers know: for an agent those of its servers, for a secondary datacenter those of the primary.
+ *
+ * 1. A blocking query keeps each token current, so a change or a deletion arrives at once and not after a TTL.
+ * 2. That a token does not exist is never cached, so a new token works at once.
+ * 3. When the servers cannot be reached, a token counts until `token_ttl` after their last answer. Then `down_policy` decides.
+ * 4. A token ends at its expiration time, also without servers.
+ */
+export class RemoteTokens {
+  readonly #downPolicy: AclSettings['downPolicy'];
+  readonly #ttlMs: number;
+  readonly #deps: RemoteTokensDeps;
+  readonly #entries = new Map<string, Entry>();
+  /** The entries without listeners. */
+  readonly #evictable: LRUCache<string, Entry>;
+  #isStopped = false;
+
+  constructor({ downPolicy, tokenTtlMs, maxTokens }: RemoteTokensConfig, deps: RemoteTokensDeps) {
+    this.#downPolicy = downPolicy;
+    this.#ttlMs = Math.max(MIN_TTL_MS, tokenTtlMs);
+    this.#deps = deps;
+    this.#evictable = new LRUCache({
+      max: maxTokens,
+      disposeAfter: (entry, _secret, reason) => (reason === 'evict' ? this.#drop(entry) : undefined),
+    });
+  }
+
+  /** The token as it counts now, or undefined when `fetch` has to be called first. @throws LictorError `permission-denied` */
+  peek(token: Secret): ResolvedToken | null | undefined {
+    const secret = token.reveal();
+    const entry = this.#evictable.get(secret) ?? this.#entries.get(secret);
+    if (entry === undefined || (entry.isStale && !entry.isDown && this.#downPolicy !== 'async-cache')) return undefined;
+    return this.#valueOf(entry);
+  }
+
+  /** The token as it was last known, for callers that cannot wait. Undefined for an unknown one. @throws LictorError `permission-denied` */
+  last(token: Secret): ResolvedToken | null | undefined {
+    const entry = this.#entries.get(token.reveal());
+    return entry === undefined ? undefined : this.#valueOf(entry);
+  }
+
+  /**
+   * Asks the servers, unless they are known to be down. Calls are not shared: one that is under way may have begun before the token was written.
+   * @throws LictorError `permission-denied`, or the failure of the call when nothing is known about the token
+   */
+  async fetch(token: Secret): Promise<ResolvedToken | null> {
+    const known = this.#entries.get(token.reveal());
+    if (known?.isDown === true) return this.#valueOf(known);
+    const outcome = await this.#call(token);
+    if (this.#isStopped) throw new LictorError('unavailable', 'agent is shutting down');
+    const existing = this.#entries.get(token.reveal());
+    // An outage must not look like a refusal, after which callers give up what they have.
+    if (outcome instanceof LictorError && existing === undefined && (this.#extendsCache || !isOutage(outcome))) throw outcome;
+    const entry = existing ?? this.#add(token);
+    if (outcome instanceof LictorError) this.#fail(entry, outcome);
+    else if (outcome.meta.index >= entry.index || entry.isStale) this.#accept(entry, outcome);
+    if (existing === undefined) void this.#follow(entry);
+    if (outcome instanceof LictorError && outcome.code === 'permission-denied') throw outcome;
+    return this.#valueOf(entry);
+  }
+
+  /** Calls `listener` whenever a known token may count differently, the last time when it is gone. @returns the unsubscriber */
+  watch(token: Secret, listener: () => void): () => void {
+    const secret = token.reveal();
+    const entry = this.#entries.get(secret);
+    if (entry === undefined) return () => undefined;
+    entry.listeners.add(listener);
+    this.#evictable.delete(secret);
+    return () => {
+      if (entry.listeners.delete(listener) && entry.listeners.size === 0 && !entry.dropped.signal.aborted)
+        this.#evictable.set(secret, entry);
+    };
+  }
+
+  forget(token: Secret): void {
+    const entry = this.#entries.get(token.reveal());
+    if (entry !== undefined) this.#drop(entry);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    for (const entry of this.#entries.values()) {
+      entry.listeners.clear();
+      this.#drop(entry);
+    }
+  }
+
+  get #extendsCache(): boolean {
+    return this.#downPolicy === 'extend-cache' || this.#downPolicy === 'async-cache';
+  }
+
+  #valueOf(entry: Entry): ResolvedToken | null {
+    const { value } = entry;
+    entry.wasUsed = true;
+    if (value !== undefined && value !== null && isExpired(value, this.#deps.clock)) throw tokenNotFound();
+    if (value !== undefined && (!entry.isStale || !entry.isDown || this.#extendsCache)) return value;
+    if (this.#downPolicy === 'allow') return ALLOWED_WHILE_DOWN;
+    throw new LictorError(
+      'permission-denied',
+      'Permission denied: the servers that know the token cannot be reached, and acl.down_policy is "deny"',
+    );
+  }
+
+  #add(token: Secret): Entry {
+    const entry = new Entry(token);
+    this.#entries.set(token.reveal(), entry);
+    this.#evictable.set(token.reveal(), entry);
+    return entry;
+  }
+
+  /** Keeps the entry current until it is dropped. Each query ends well before `token_ttl`, so that a silent server is noticed. */
+  async #follow(entry: Entry): Promise<void> {
+    const { clock } = this.#deps;
+    const { signal } = entry.dropped;
+    let usedAtMs = clock.monotonic();
+    let hasFailed = entry.isDown;
+    while (!signal.aborted) {
+      if (hasFailed) await sleep(clock, RETRY_MS, signal).catch(() => undefined);
+      if (signal.aborted) return;
+      const outcome = await this.#call(entry.token, hasFailed ? 0 : entry.index, signal);
+      if (signal.aborted) return;
+      hasFailed = outcome instanceof LictorError;
+      if (outcome instanceof LictorError) this.#fail(entry, outcome);
+      else this.#accept(entry, outcome);
+      if (entry.wasUsed || entry.listeners.size > 0) usedAtMs = clock.monotonic();
+      entry.wasUsed = false;
+      if (clock.monotonic() - usedAtMs >= IDLE_MS) this.#drop(entry);
+    }
+  }
+
+  async #call(token: Secret, minIndex = 0, dropped?: AbortSignal): Promise<Reply | LictorError> {
+    const maxWaitMs = minIndex === 0 ? 0 : this.#ttlMs / 2;
+    const ended = new AbortController();
+    const end = (): void => ended.abort();
+    const timer = this.#deps.clock.setTimer(2 * maxWaitMs + FETCH_TIMEOUT_MS, end);
+    dropped?.addEventListener('abort', end);
+    try {
+      return await this.#deps.resolve({ token, query: { minIndex, maxWaitMs }, signal: ended.signal });
+    } catch (thrown) {
+      return ended.signal.aborted ? new LictorError('deadline-exceeded', 'timed out resolving the ACL token') : LictorError.from(thrown);
+    } finally {
+      timer.cancel();
+      dropped?.removeEventListener('abort', end);
+    }
+  }
+
+  #accept(entry: Entry, { value, meta }: Reply): void {
+    const { clock } = this.#deps;
+    const isSame = isDeepStrictEqual(entry.value, value);
+    const wasStale = entry.isStale;
+    // An unchanged token stays the same object, by which callers cache its authorizer.
+    if (!isSame) entry.value = value;
+    entry.index = meta.index;
+    entry.isStale = false;
+    entry.isDown = false;
+    for (const timer of entry.timers) timer.cancel();
+    const turnStale = (): void => {
+      entry.isStale = true;
+      notify(entry);
+    };
+    entry.timers = [clock.setTimer(this.#ttlMs, turnStale)];
+    if (value !== null && value.expiresAtMs > 0) entry.timers.push(atExpiry(value, clock, () => notify(entry)));
+    if (!isSame || wasStale) notify(entry);
+  }
+
+  #fail(entry: Entry, error: LictorError): void {
+    if (error.code === 'permission-denied') return this.#drop(entry);
+    if (entry.isDown || !isOutage(error)) return;
+    entry.isDown = true;
+    this.#deps.logger.debug('ACL token cannot be refreshed', { accessorID: entry.value?.accessorId, error: error.message });
+    if (entry.isStale) notify(entry);
+  }
+
+  #drop(entry: Entry): void {
+    if (entry.dropped.signal.aborted) return;
+    this.#entries.delete(entry.token.reveal());
+    this.#evictable.delete(entry.token.reveal());
+    entry.dropped.abort();
+    for (const timer of entry.timers) timer.cancel();
+    notify(entry);
+  }
+}
+
+export function isExpired({ expiresAtMs }: ResolvedToken, clock: Clock): boolean {
+  return expiresAtMs > 0 && clock.now() >= expiresAtMs;
+}
+
+/** Calls back when the token has expired. Timers follow another clock than the expiration time does, so the time is compared again. */
+export function atExpiry(token: ResolvedToken, clock: Clock, callback: () => void): Timer {
+  const start = (): Timer =>
+    clock.setTimer(Math.max(0, token.expiresAtMs - clock.now()), () => {
+      if (isExpired(token, clock)) callback();
+      else timer = start();
+    });
+  let timer = start();
+  return { cancel: () => timer.cancel() };
+}
+
+/** Errors that a caller can bring about, by a huge token or by many requests, must not switch the down policy on. */
+function isOutage({ code }: LictorError): boolean {
+  return code !== 'permission-denied' && code !== 'too-large' && code !== 'rate-limited' && code !== 'invalid-argument';
+}
+
+function notify({ listeners }: Entry): void {
+  for (const listener of Array.from(listeners)) listener();
+}

@@ -1,0 +1,68 @@
+import type { AclSettings, Metrics, ResolvedToken, Secret } from '@lictor/protocol';
+import { allowAll, type Authorizer } from './authorizer.ts';
+import { Authorizers } from './authorizers.ts';
+import { createObserver, type ObserverDeps } from './observer.ts';
+import { RemoteTokens } from './remote-tokens.ts';
+
+export interface TokenCacheDeps extends ObserverDeps {
+  readonly metrics: Metrics;
+}
+
+/** A stream to a server takes 10,000 calls at a time, of which the agent's cache may use 8,000. */
+const MAX_TOKENS = 1024;
+
+/** What tokens allow, for the decisions that an agent makes itself. `RemoteTokens` says how current that is. */
+export class TokenCache {
+  readonly #deps: TokenCacheDeps;
+  readonly #tokens: RemoteTokens;
+  readonly #authorizers: Authorizers;
+  readonly #known = new WeakMap<ResolvedToken, Authorizer>();
+  readonly #stopped = new AbortController();
+
+  constructor({ datacenter, ...settings }: AclSettings & { readonly datacenter: string }, deps: TokenCacheDeps) {
+    this.#deps = deps;
+    this.#authorizers = new Authorizers(settings);
+    this.#tokens = new RemoteTokens(
+      { ...settings, maxTokens: MAX_TOKENS },
+      { ...deps, resolve: (options) => deps.server.call('ACL.ResolveToken', { datacenter }, options) },
+    );
+  }
+
+  /** Undefined when the servers have to be asked. The same rights give the same object. @throws LictorError `permission-denied` */
+  peek(token: Secret): Authorizer | undefined {
+    const resolved = this.#tokens.peek(token);
+    return resolved === undefined ? undefined : this.#authorizerOf(token, resolved);
+  }
+
+  /** @throws LictorError `permission-denied`, or why the servers cannot be reached when the token was never seen */
+  async resolve(token: Secret): Promise<Authorizer> {
+    return this.peek(token) ?? this.confirm(token);
+  }
+
+  /** Like `resolve`, but it asks the leader also for a cached token: rights that were granted a moment ago may still be on their way. */
+  async confirm(token: Secret): Promise<Authorizer> {
+    this.#deps.metrics.incrCounter('acl.token.cache_miss');
+    return this.#authorizerOf(token, await this.#tokens.fetch(token));
+  }
+
+  /** Calls `listener` whenever the rights of a token that was just resolved may have changed, until it is gone. @returns the unsubscriber */
+  watch(token: Secret, listener: () => void): () => void {
+    return this.#tokens.watch(token, listener);
+  }
+
+  stop(): void {
+    this.#stopped.abort();
+    this.#tokens.stop();
+  }
+
+  #authorizerOf(token: Secret, resolved: ResolvedToken | null): Authorizer {
+    // Agents follow their servers, as in Consul, so that they can have ACLs enabled first.
+    if (resolved === null) return allowAll;
+    let authorizer = this.#known.get(resolved);
+    if (authorizer === undefined) {
+      authorizer = this.#authorizers.create(resolved, createObserver(token, resolved, this.#deps, this.#stopped.signal));
+      this.#known.set(resolved, authorizer);
+    }
+    return authorizer;
+  }
+}

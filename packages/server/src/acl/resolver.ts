@@ -1,0 +1,159 @@
+import {
+  atExpiry,
+  Authorizers,
+  createObserver,
+  isExpired,
+  isTokenNotFound,
+  RemoteTokens,
+  type ResolvedAuthorizer,
+  tokenNotFound,
+} from '@lictor/mesh';
+import {
+  type AclToken,
+  ANONYMOUS_ACCESSOR_ID,
+  ANONYMOUS_SECRET_ID,
+  type Clock,
+  type Logger,
+  NO_TOKEN,
+  type RaftIndex,
+  type ResolvedToken,
+  type Secret,
+  type ServerRpc,
+} from '@lictor/protocol';
+import type { StateStore } from '../state/store.ts';
+import { aclTokensTable } from '../state/tables/acl.ts';
+import type { StateReader, Table } from '../state/types.ts';
+import type { ServerAclConfig } from './config.ts';
+import { learningModeOf, resolveStoredToken, type RowReader } from './token-rules.ts';
+
+export interface AclResolverDeps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly store: StateStore;
+  /** Reaches the leader and the primary datacenter. */
+  readonly server: ServerRpc;
+}
+
+/** An authorizer with the rows that it was made from. Rows are immutable, so it is current while the state has the same objects. */
+interface Compiled {
+  readonly authorizer: ResolvedAuthorizer;
+  readonly reads: readonly RowRead[];
+}
+
+interface RowRead {
+  readonly table: Table<RaftIndex>;
+  readonly key: string;
+  readonly row: unknown;
+}
+
+/** A stream to the primary takes 10,000 calls at a time, and each remote token has one. */
+const MAX_REMOTE_TOKENS = 4096;
+
+/** The anonymous token until the leader has written it, and while the primary has ACLs disabled. */
+const BARE_ANONYMOUS: ResolvedToken = {
+  accessorId: ANONYMOUS_ACCESSOR_ID,
+  expiresAtMs: 0,
+  sources: [],
+  isLearning: false,
+  recordedSince: 0,
+};
+
+/**
+ * Finds out what tokens allow, from the state. It is the `TokenResolver` of a server with ACLs. A secondary datacenter asks the primary for the
+ * tokens that it does not have: all global ones without token replication, and otherwise those that were written a moment ago.
+ */
+export class AclResolver {
+  readonly #authorizers: Authorizers;
+  readonly #config: ServerAclConfig;
+  readonly #datacenter: string;
+  readonly #deps: AclResolverDeps;
+  /** Undefined in the primary datacenter. */
+  readonly #remote: RemoteTokens | undefined;
+  readonly #compiled = new WeakMap<AclToken | ResolvedToken, Compiled>();
+  readonly #stopped = new AbortController();
+
+  constructor(config: ServerAclConfig, datacenter: string, deps: AclResolverDeps) {
+    this.#authorizers = new Authorizers(config);
+    this.#config = config;
+    this.#datacenter = datacenter;
+    this.#deps = deps;
+    if (config.primaryDatacenter === datacenter) return;
+    this.#remote = new RemoteTokens(
+      { ...config, maxTokens: MAX_REMOTE_TOKENS },
+      {
+        ...deps,
+        resolve: (options) => deps.server.call('ACL.ResolveToken', { datacenter }, { ...options, datacenter: config.primaryDatacenter }),
+      },
+    );
+  }
+
+  prepare(token: Secret): Promise<void> | undefined {
+    const remote = this.#remote;
+    if (remote === undefined || this.#stored(token, this.#deps.store.plainReader()) !== undefined || remote.peek(token) !== undefined)
+      return undefined;
+    return remote.fetch(token).then(
+      () => undefined,
+      (error: unknown) =>
+        isTokenNotFound(error) && this.#countsAsAnonymous(token) ? this.prepare(NO_TOKEN) : Promise.reject(error as Error),
+    );
+  }
+
+  resolve(token: Secret, reader: StateReader): ResolvedAuthorizer {
+    const found = this.#stored(token, reader) ?? this.#remote?.last(token) ?? (token.isEmpty ? BARE_ANONYMOUS : undefined);
+    const authorizer = found === undefined ? undefined : this.#authorizerOf(token, found, reader);
+    if (authorizer !== undefined && !isExpired(authorizer.token, this.#deps.clock)) return authorizer;
+    if (this.#countsAsAnonymous(token)) return this.resolve(NO_TOKEN, reader);
+    throw tokenNotFound();
+  }
+
+  /** Tells of the changes that the state does not show: a token's expiry, and what the primary says about it. */
+  watch(token: Secret, listener: () => void): () => void {
+    const { clock, store } = this.#deps;
+    const resolved = this.resolve(token, store.plainReader()).token;
+    const timer = resolved.expiresAtMs > 0 ? atExpiry(resolved, clock, listener) : undefined;
+    const unsubscribe = this.#remote?.watch(token, listener);
+    return () => {
+      timer?.cancel();
+      unsubscribe?.();
+    };
+  }
+
+  stop(): void {
+    this.#stopped.abort();
+    this.#remote?.stop();
+  }
+
+  /** An open cluster ignores the tokens that clients send, so log-only mode must not refuse unknown ones. */
+  #countsAsAnonymous(token: Secret): boolean {
+    return this.#config.isLogOnly && !token.isEmpty;
+  }
+
+  #stored(token: Secret, reader: StateReader): AclToken | undefined {
+    // Copies from a time with token replication would never learn of a deletion.
+    if (this.#remote !== undefined && !this.#config.replicatesTokens) return undefined;
+    const [row] = reader.find(aclTokensTable, 'secret', token.isEmpty ? ANONYMOUS_SECRET_ID : token.reveal());
+    return row;
+  }
+
+  #authorizerOf(token: Secret, found: AclToken | ResolvedToken, reader: StateReader): ResolvedAuthorizer {
+    const known = this.#compiled.get(found);
+    // Reading the rows again also makes the caller's query depend on them.
+    if (known?.reads.every(({ table, key, row }) => reader.get(table, key) === row) === true) return known.authorizer;
+    const reads: RowRead[] = [];
+    const noting: RowReader = {
+      get: (table, key) => {
+        const row = reader.get(table, key);
+        reads.push({ table: table as unknown as Table<RaftIndex>, key, row });
+        return row;
+      },
+    };
+    const isStored = 'AccessorID' in found;
+    if (isStored) this.#remote?.forget(token);
+    const resolved = isStored
+      ? resolveStoredToken(noting, found, this.#datacenter)
+      : { ...found, ...learningModeOf(noting, found.accessorId) };
+    const authorizer = this.#authorizers.create(resolved, createObserver(token, resolved, this.#deps, this.#stopped.signal));
+    this.#compiled.set(found, { authorizer, reads });
+    return authorizer;
+  }
+}

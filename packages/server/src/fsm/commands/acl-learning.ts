@@ -1,0 +1,58 @@
+import { MAX_OBSERVATIONS, MAX_OBSERVED_NAME, observationKey } from '@lictor/mesh';
+import { type AclResource, aclObservation, schema } from '@lictor/protocol';
+import { aclLearningModesTable, aclObservationsTable, type ObservationRecord } from '../../state/tables/acl-learning.ts';
+import { rowKey } from '../../state/tables/keys.ts';
+import type { StateReader, StateTxn } from '../../state/types.ts';
+import type { CommandHandlers } from '../types.ts';
+import { nonThrowingHandler } from './non-throwing-handler.ts';
+
+export const ACL_LEARNING_SET = 'acl.learning.set';
+export const ACL_OBSERVE = 'acl.observe';
+
+/** The length of all names of one resource in a record. */
+const MAX_NAMES_LENGTH = 128 * 1024;
+
+const { guard, list, object, oneOf, string } = schema;
+const setBody = object({ id: string(), operation: oneOf('start', 'stop', 'clear') });
+const observeBody = object({ id: string(), observations: list(aclObservation) });
+export type ObserveBody = schema.Immutable<schema.Infer<typeof observeBody>>;
+
+export const aclLearningCommands = {
+  [ACL_LEARNING_SET]: nonThrowingHandler(ACL_LEARNING_SET, guard(setBody), (txn, { id, operation }) => {
+    txn.put(aclLearningModesTable, { AccessorID: id, IsLearning: operation === 'start', CreateIndex: 0, ModifyIndex: 0 });
+    if (operation === 'start') txn.put(aclObservationsTable, emptyRecord(id));
+    if (operation === 'clear') txn.remove(aclObservationsTable, rowKey(id));
+  }),
+  [ACL_OBSERVE]: nonThrowingHandler(ACL_OBSERVE, guard(observeBody), (txn, body) => {
+    const record = extendedRecord(txn, body);
+    if (record !== undefined) txn.put(aclObservationsTable, record);
+  }),
+} satisfies CommandHandlers;
+
+/** The token's record with the observations that fit into it; undefined when they change nothing. */
+export function extendedRecord(reader: StateReader, { id, observations }: ObserveBody): ObservationRecord | undefined {
+  const known = reader.peek(aclObservationsTable, rowKey(id)) ?? emptyRecord(id);
+  const distinct = new Map([...known.Observations, ...observations].map((each) => [observationKey(each), each]));
+  // Each resource has its own limits, so that a list of all nodes leaves room for a key.
+  const used = new Map<AclResource, { readonly count: number; readonly length: number }>();
+  const kept = [...distinct.values()].filter(({ Resource, Segment }) => {
+    const { count, length } = used.get(Resource) ?? { count: 0, length: 0 };
+    const fits = count < MAX_OBSERVATIONS && Segment.length <= Math.min(MAX_OBSERVED_NAME, MAX_NAMES_LENGTH - length);
+    if (fits) used.set(Resource, { count: count + 1, length: length + Segment.length });
+    return fits;
+  });
+  const IsTruncated = known.IsTruncated || kept.length < distinct.size;
+  return kept.length === known.Observations.length && IsTruncated === known.IsTruncated
+    ? undefined
+    : { ...known, Observations: kept, IsTruncated };
+}
+
+/** Removes what was recorded of a token that is being deleted. */
+export function removeLearning(txn: StateTxn, accessorId: string): void {
+  txn.remove(aclLearningModesTable, rowKey(accessorId));
+  txn.remove(aclObservationsTable, rowKey(accessorId));
+}
+
+function emptyRecord(id: string): ObservationRecord {
+  return { AccessorID: id, Observations: [], IsTruncated: false, CreateIndex: 0, ModifyIndex: 0 };
+}
