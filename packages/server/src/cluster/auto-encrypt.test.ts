@@ -90,7 +90,7 @@ describe('AutoEncrypt.Sign on the leader', () => {
     const services = { isAllowed, manualCaPems: () => ['agents'], verifiesServerHostname: true };
     const endpoints = createAutoEncryptWrites(isEnabled ? ca : null, services);
     const { deps } = harness;
-    const context: WriteContext = { ...deps, authorizer, datacenter: 'dc1', reader: () => harness.reader() };
+    const context: WriteContext = { options: {}, ...deps, authorizer, datacenter: 'dc1', reader: () => harness.reader() };
     return endpoints['AutoEncrypt.Sign'](request, context);
   };
 

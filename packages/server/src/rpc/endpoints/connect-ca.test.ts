@@ -106,7 +106,7 @@ describe('ConnectCA.ConfigurationGet', () => {
 
 describe('writes of the CA', () => {
   const writeContext = (authorizer: Authorizer) =>
-    ({ ...harness.deps, authorizer, datacenter: 'dc1' }) satisfies Parameters<
+    ({ ...harness.deps, options: {}, authorizer, datacenter: 'dc1' }) satisfies Parameters<
       ReturnType<typeof createConnectCaWrites>['ConnectCA.Sign']
     >[1];
 

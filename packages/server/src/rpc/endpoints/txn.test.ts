@@ -181,7 +181,8 @@ describe('ACLs of transactions', () => {
     const server = await start(own);
     expect((await apply(server, kv('set', 'own/a'), kv('delete-tree', 'own/'))).Errors).toEqual([]);
     for (const verb of ['set', 'cas', 'delete', 'delete-cas', 'delete-tree', 'lock', 'unlock', 'check-not-exists'] as const) {
-      expect(await apply(server, kv('set', 'own/b'), kv(verb, 'x')), verb).toEqual(failure(denied('key:write', 'x'), 1));
+      const below = verb === 'delete-tree' ? ' and all names that begin with it' : '';
+      expect(await apply(server, kv('set', 'own/b'), kv(verb, 'x')), verb).toEqual(failure(denied('key:write', 'x') + below, 1));
     }
     for (const verb of ['check-index', 'check-session'] as const) {
       expect(await read(server, kv(verb, 'x')), verb).toEqual(failure(denied('key:read', 'x')));
