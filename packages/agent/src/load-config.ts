@@ -27,12 +27,6 @@ export function loadAgentConfig(request: LoadRequest, environment: LoadEnvironme
 
 /** Refuses what would end the agent right after its start, while the place in the configuration is still known. @throws ConfigError */
 function checkStart(config: RuntimeConfig): void {
-  if (config.aclEnabled) {
-    throw new ConfigError(
-      'ACLs are not available in this version of Lictor: leave out acl.enabled, and acl_datacenter, which turns them on',
-      { key: 'acl.enabled' },
-    );
-  }
   if (config.pidFile !== '' && statSync(config.pidFile, { throwIfNoEntry: false })?.isDirectory() === true) {
     throw new ConfigError(`pid_file ${JSON.stringify(config.pidFile)} is a directory`, { key: 'pid_file' });
   }

@@ -74,12 +74,14 @@ export async function startProcessAgent(options: ProcessAgentOptions): Promise<P
     // The agent needs the addresses of servers, which gossip finds, to get its certificate signed.
     const joined = config.autoEncrypt.tls ? gossip?.join() : undefined;
     let agentToken = (): Secret => agentTokenOf(config);
+    let replicationToken = (): Secret => config.tokens.replication;
     const role = await createNodeRole(config, {
       ...deps,
       lan: gossip?.pools.lan,
       datacenters: gossip?.datacenters,
       keyrings: gossip?.keyrings,
       agentToken: () => agentToken(),
+      replicationToken: () => replicationToken(),
       serverTiming: options.serverTiming,
       machine,
       rpcTls: tls.internalRpc,
@@ -112,6 +114,7 @@ export async function startProcessAgent(options: ProcessAgentOptions): Promise<P
       onLeave: end,
     });
     agentToken = () => agent.tokens.forAgent();
+    replicationToken = () => agent.tokens.get('replication');
     stops.push(() => agent.stop());
     await agent.start();
     const http = await startHttp(options, agent, role, metrics);
@@ -173,6 +176,7 @@ async function startHttp(options: ProcessAgentOptions, agent: Agent, role: NodeR
     events: agent.events,
     lifecycle: agent.lifecycle,
     tokens: agent.tokens,
+    rights: agent.rights,
     tls: agent.tls,
     logs: options.logs,
     metricsView: metrics.registry,

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { TokenCache } from '@lictor/mesh';
 import type { Clock, Logger, Metrics, Random, ServerRpc } from '@lictor/protocol';
 import { type NodeInfo, Syncer } from './anti-entropy/index.ts';
 import { Cache } from './cache/index.ts';
@@ -11,6 +12,7 @@ import type {
   LocalServices,
   Membership,
   RuntimeConfig,
+  TokenRights,
   UserEvents,
 } from './contracts/index.ts';
 import { CoordinateSender } from './coordinates/index.ts';
@@ -63,6 +65,8 @@ export interface Agent {
   readonly membership: Membership;
   readonly lifecycle: AgentLifecycle;
   readonly tokens: AgentTokenStore;
+  /** Undefined while ACLs are disabled. */
+  readonly rights?: TokenRights | undefined;
   /** The certificates and CAs in force; a reload can change them. */
   readonly tls: AgentTlsStore;
   /** The configuration in force; a reload can change it. */
@@ -91,6 +95,9 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     discardCheckOutput: () => running.discardCheckOutput,
   });
   const tokens = new AgentTokenStore(config, () => state.markDirty());
+  const rights = initial.aclEnabled
+    ? new TokenCache({ ...initial.aclOptions, defaultPolicy: initial.aclDefaultPolicy, datacenter: initial.datacenter }, deps)
+    : undefined;
   const tls = new AgentTlsStore(deps.tls ?? loadAgentTls(initial, clock.now()));
   const checkTls = new CheckTls(() => (running.enableAgentTlsForChecks ? checkTlsMaterialOf(running, tls, deps.httpsIdentity) : undefined));
   const cache = new Cache({ server, clock, metrics });
@@ -175,6 +182,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     membership,
     lifecycle,
     tokens,
+    rights,
     tls,
     config,
     synced: () => syncer.settled(),
@@ -205,6 +213,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
       unsubscribe?.();
       endTls?.();
       cache.stop();
+      rights?.stop();
       await store.settled();
     },
   };

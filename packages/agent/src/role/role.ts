@@ -20,6 +20,8 @@ export interface RoleDeps {
   readonly keyrings: GossipKeyrings | undefined;
   /** Returns the token for the agent's own calls. */
   readonly agentToken: () => Secret;
+  /** Returns the token with which a server reads from the primary datacenter. */
+  readonly replicationToken: () => Secret;
   /** Undefined keeps the timing of the configuration. */
   readonly serverTiming: ServerTiming | undefined;
   readonly machine: SystemAdapters;

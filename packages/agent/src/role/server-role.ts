@@ -13,7 +13,10 @@ export function createServerRole(
   const { serverSettings } = config;
   // Without gossip no other server can find this one, so it does not listen for them.
   const network = lan === undefined ? null : { ...serverSettings.network, tls: rpcTlsIfUsed(config, rpcTls) };
-  const server = createServer(createServerConfig({ ...config, ...serverSettings, network, ...serverTiming }), {
+  const acl = config.aclEnabled
+    ? { ...config.aclOptions, defaultPolicy: config.aclDefaultPolicy, primaryDatacenter: config.primaryDatacenter }
+    : null;
+  const server = createServer(createServerConfig({ ...config, ...serverSettings, network, acl, ...serverTiming }), {
     ...deps,
     routeTo: machine.routeTo,
     wrapStorage: machine.wrapStorage,

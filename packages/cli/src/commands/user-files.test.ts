@@ -110,9 +110,10 @@ describe('validate refuses a configuration that the agent would refuse', () => {
   };
 
   it('for its options', async () => {
-    const withoutAcls = 'ACLs are not available in this version of Lictor: leave out acl.enabled, and acl_datacenter, which turns them on';
-    expect(await refusal('acl {\n  enabled = true\n}')).toBe(`1 /more.hcl:2:3: ${withoutAcls}\n`);
-    expect(await refusal('\n\nacl_datacenter = "dc1"')).toBe(`1 /more.hcl:3:1: ${withoutAcls}\n`);
+    expect(await refusal('acl {\n  log_only = true\n}')).toBe('1 /more.hcl:2:3: acl.log_only (-log-only) requires acl.enabled = true\n');
+    expect(await refusal('acl_datacenter = "dc1"\nacl_down_policy = "x"')).toContain(
+      '1 /more.hcl:2:1: acl.down_policy: invalid policy: "x"',
+    );
     expect(await refusal(`pid_file = "${folder}"`)).toBe('1 /more.hcl:1:1: pid_file "" is a directory\n');
     expect(await refusal(`data_dir = "${BASE}"`)).toBe('1 /more.hcl:1:1: data_dir "/base.hcl" is not a directory\n');
     expect(await refusal('telemetry { statsd_address = "nohost" }')).toContain('telemetry.statsd_address "nohost" is not host:port');

@@ -1,3 +1,4 @@
+export { enforcedDefaultPolicy } from './build/index.ts';
 export { ConfigError } from './config-error.ts';
 export { type LoadEnvironment, type LoadRequest, loadConfig, NOTHING_REQUESTED } from './load.ts';
 export { checkNodeId, resolveNodeId } from './node-id.ts';

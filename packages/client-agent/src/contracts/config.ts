@@ -1,5 +1,6 @@
 import type { TlsFiles, TlsParameters } from '@lictor/pki/tls';
 import type {
+  AclSettings,
   AutopilotFields,
   CaConfigurationRequest,
   CheckDefinition,
@@ -140,6 +141,7 @@ export interface RuntimeConfig extends FirstReleaseSettings {
   readonly leaveDrainMs: number;
   readonly aclEnabled: boolean;
   readonly aclDefaultPolicy: 'allow' | 'deny';
+  readonly aclOptions: AclOptions;
   /** The decision without a matching intention; empty means the ACL default policy. */
   readonly defaultIntentionPolicy: '' | 'allow' | 'deny';
   readonly tokens: Readonly<Record<'default' | 'agent' | 'agentRecovery' | 'replication' | 'configFileRegistration' | 'dns', Secret>>;
@@ -261,4 +263,14 @@ export interface GossipTiming {
   readonly probeTimeoutMs?: number;
   readonly suspicionMult?: number;
   readonly retransmitMult?: number;
+}
+
+/** The settings of the block `acl`, which apply while `aclEnabled` is set. */
+export interface AclOptions extends Omit<AclSettings, 'defaultPolicy'> {
+  /** Tokens that are set through the API are stored in the data folder. */
+  readonly persistsTokens: boolean;
+  readonly replicatesTokens: boolean;
+  readonly initialManagementToken: Secret;
+  readonly hasKeyListPolicy: boolean;
+  readonly authMethodAllowedHosts: readonly string[];
 }

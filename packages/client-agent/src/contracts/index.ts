@@ -1,3 +1,4 @@
+export type * from './acl.ts';
 export * from './agent.ts';
 export * from './cache.ts';
 export * from './config.ts';

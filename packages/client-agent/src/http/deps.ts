@@ -10,6 +10,7 @@ import type {
   Membership,
   MetricsView,
   RuntimeConfig,
+  TokenRights,
   UserEvents,
 } from '../contracts/index.ts';
 import type { AgentTlsStore } from '../tls/index.ts';
@@ -73,6 +74,8 @@ export interface ApiDeps {
   stats(): AgentStats;
   /** Resolves when local changes are in the catalog, or when writing them has failed for now. Answers to registrations wait for this. */
   synced(): Promise<void>;
-  /** Resolves a token's rules. When absent, everything that needs a rule is denied while ACLs are on. */
+  /** Without this and `authorizer`, everything that needs a rule is denied while ACLs are on. */
+  readonly rights?: TokenRights | undefined;
+  /** Stands in for `rights`. It is asked for every request, and cannot end those that block. */
   authorizer?(token: Secret): Promise<Authorizer>;
 }

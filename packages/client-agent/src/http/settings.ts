@@ -1,5 +1,6 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import type { Logger } from '@lictor/protocol';
+import { enforcedDefaultPolicy } from '../config/index.ts';
 import type { RuntimeConfig } from '../contracts/index.ts';
 import { createWriteAccess, type WriteRules } from './routing/write-access.ts';
 
@@ -27,7 +28,7 @@ const RESERVED = new Set([
 
 export function createHttpSettings(config: RuntimeConfig, logger: Logger): HttpSettings {
   const userHeaders = readUserHeaders(config, logger);
-  const policy = ['X-Consul-Default-Acl-Policy', config.aclDefaultPolicy];
+  const policy = ['X-Consul-Default-Acl-Policy', enforcedDefaultPolicy(config)];
   const translation = config.translateWanAddresses ? ['X-Consul-Translate-Addresses', 'true'] : [];
   return {
     config,

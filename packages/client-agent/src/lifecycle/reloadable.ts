@@ -86,6 +86,7 @@ const OPTION_NAMES: Readonly<Partial<Record<SettingName, string>>> = {
   raftTiming: 'performance.raft_multiplier',
   rpcHoldMs: 'performance.rpc_hold_timeout',
   leaveDrainMs: 'performance.leave_drain_time',
+  aclOptions: 'acl',
   aclEnabled: 'acl.enabled',
   aclDefaultPolicy: 'acl.default_policy',
   rejoinAgeMaxMs: 'server_rejoin_age_max',

@@ -38,3 +38,12 @@ export function agentConfig({ name, dataDir, ports, expect, joins }: AgentPlan):
     }
     ${QUICK_GOSSIP}`;
 }
+
+/** Enables ACLs with default deny. The agents use the management token for their own calls, so that they work from their start. */
+export function aclConfig(managementToken: string): string {
+  return `acl {
+    enabled = true
+    default_policy = "deny"
+    tokens { initial_management = "${managementToken}" agent = "${managementToken}" }
+  }`;
+}

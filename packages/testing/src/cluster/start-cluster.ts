@@ -1,8 +1,9 @@
+import { randomUUID } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts, SteadyClock } from '@lictor/protocol/testing';
-import { agentConfig, type AgentPorts } from './agent-config.ts';
+import { aclConfig, agentConfig, type AgentPorts } from './agent-config.ts';
 import { Faults, relayCount } from './faults/index.ts';
 import { ManualClock } from './manual-clock.ts';
 import { CALM_TIMING, QUICK_TIMING, TestAgent, type TestAgentPlan } from './test-agent.ts';
@@ -14,6 +15,8 @@ export interface ClusterOptions {
   readonly clients?: number;
   /** Additional configuration of every agent, as in a file. */
   readonly hcl?: string;
+  /** With true, ACLs deny by default, and each agent's `client` has `cluster.managementToken`. `hcl` can change the settings. Default false. */
+  readonly acl?: boolean;
   /** With `manual`, `cluster.clock` moves the time of all agents. Default `system`. */
   readonly clock?: 'system' | 'manual';
   /** With true, `cluster.faults` breaks links and disks, and connections go through relays. Default false. */
@@ -34,6 +37,7 @@ interface Parts {
   readonly folder: string;
   readonly clock: ManualClock | undefined;
   readonly faults: Faults | undefined;
+  readonly managementToken?: string | undefined;
 }
 
 /** A cluster in this process, with real sockets on free ports of 127.0.0.1 and real disks. */
@@ -58,6 +62,12 @@ export class LocalCluster {
   get faults(): Faults {
     if (this.#parts.faults === undefined) throw new Error('faults are disabled: start the cluster with { faults: true }');
     return this.#parts.faults;
+  }
+
+  /** The secret of a token that may do everything. @throws Error unless the cluster was started with `acl: true` */
+  get managementToken(): string {
+    if (this.#parts.managementToken === undefined) throw new Error('ACLs are disabled: start the cluster with { acl: true }');
+    return this.#parts.managementToken;
   }
 
   /** The agent that a program would use: the first client agent, else the first server. */
@@ -151,10 +161,12 @@ async function createCluster(options: ClusterOptions): Promise<LocalCluster> {
   const clock = manual ?? new SteadyClock();
   const faults = options.faults === true ? new Faults(places, clock) : undefined;
   await faults?.start(numbers.slice(places.length * PORTS_EACH));
+  const managementToken = options.acl === true ? randomUUID() : undefined;
   const agents = places.map(({ name, isServer, ports }) => {
     const plan = { name, dataDir: join(folder, name), ports, expect: isServer ? servers : 0, joins: places.length > 1 ? joins : [] };
     return new TestAgent(name, {
-      hcl: [agentConfig(plan), hcl],
+      hcl: [agentConfig(plan), managementToken === undefined ? '' : aclConfig(managementToken), hcl],
+      token: managementToken,
       machine: machineOf(name, clock, faults),
       timing: manual === undefined ? QUICK_TIMING : CALM_TIMING,
       onLog: onLog === undefined ? undefined : (line) => onLog(name, line),
@@ -166,6 +178,7 @@ async function createCluster(options: ClusterOptions): Promise<LocalCluster> {
     folder,
     clock: manual,
     faults,
+    managementToken,
   });
 }
 

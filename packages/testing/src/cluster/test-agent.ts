@@ -23,6 +23,8 @@ export interface ServiceDefinition {
   readonly port: number;
   /** The services that the program calls. Each gets a free local port. */
   readonly upstreams?: readonly string[];
+  /** The token of the registration and of the sidecar. Default: that of the agent's `client`. */
+  readonly token?: string;
 }
 
 /** A service with its sidecar. */
@@ -37,6 +39,8 @@ export interface TestService {
 export interface TestAgentPlan {
   /** The agent's configuration, as in files. */
   readonly hcl: readonly string[];
+  /** The token of `client`. */
+  readonly token?: string | undefined;
   readonly machine: Partial<SystemAdapters> & { readonly clock: Clock };
   readonly timing: ServerTiming;
   readonly onLog: ((line: string) => void) | undefined;
@@ -51,12 +55,14 @@ export class TestAgent {
   readonly #machine: Partial<SystemAdapters> & { readonly clock: Clock };
   readonly #services = new Set<TestService>();
   #agent: EmbeddedAgent | undefined;
-  /** The client of the agent's present run. It is closed with the agent, because agents limit the connections from one address. */
-  #client: LictorClient | undefined;
+  readonly #token: string | undefined;
+  /** The clients of the agent's present run, by token. They are closed with the agent, because agents limit the connections from one address. */
+  readonly #clients = new Map<string | undefined, LictorClient>();
 
-  constructor(name: string, { hcl, machine, timing, onLog }: TestAgentPlan) {
+  constructor(name: string, { hcl, token, machine, timing, onLog }: TestAgentPlan) {
     this.name = name;
     this.#hcl = hcl;
+    this.#token = token;
     this.#onLog = onLog;
     this.#machine = machine;
     this.#timing = timing;
@@ -74,8 +80,16 @@ export class TestAgent {
 
   /** A client for the agent's API. */
   get client(): LictorClient {
-    this.#client ??= createClient({ address: this.httpAddress, clock: this.#machine.clock });
-    return this.#client;
+    return this.clientWith(this.#token);
+  }
+
+  /** A client that sends another token. */
+  clientWith(token: string | undefined): LictorClient {
+    const client =
+      this.#clients.get(token) ??
+      createClient({ address: this.httpAddress, clock: this.#machine.clock, ...(token !== undefined && { token }) });
+    this.#clients.set(token, client);
+    return client;
   }
 
   /** Starts the agent, with its earlier data if it ran before. */
@@ -91,10 +105,10 @@ export class TestAgent {
 
   /** Stops the agent without a leave, as a crash does. The other agents must detect that. */
   async kill(): Promise<void> {
-    const [agent, client] = [this.#agent, this.#client];
+    const [agent, clients] = [this.#agent, [...this.#clients.values()]];
     this.#agent = undefined;
-    this.#client = undefined;
-    await client?.close();
+    this.#clients.clear();
+    await Promise.all(clients.map((client) => client.close()));
     await agent?.stop();
   }
 
@@ -105,8 +119,8 @@ export class TestAgent {
   }
 
   /** Registers a service at this agent and starts its sidecar. Resolves when the sidecar is ready. */
-  async addService({ name, port, upstreams = [] }: ServiceDefinition): Promise<TestService> {
-    const { client } = this;
+  async addService({ name, port, upstreams = [], token }: ServiceDefinition): Promise<TestService> {
+    const client = this.clientWith(token ?? this.#token);
     const ports = new Map<string, number>();
     for (const upstream of upstreams) ports.set(upstream, await freePort());
     await client.agent.registerService({

@@ -23,7 +23,7 @@ export function formatBanner(config: RuntimeConfig, isGossipEncrypted: boolean):
     ['Gossip Encryption', String(isGossipEncrypted)],
     ['Auto-Encrypt-TLS', String(config.autoEncrypt.tls || config.autoEncrypt.allowTls)],
     ['ACL Enabled', String(config.aclEnabled)],
-    ['ACL Default Policy', config.aclDefaultPolicy],
+    ['ACL Default Policy', config.aclDefaultPolicy + (config.aclOptions.isLogOnly ? ' (log only: not enforced)' : '')],
     ['HTTPS TLS', `Verify Incoming: ${config.http.verifyIncoming}, Verify Outgoing: false, Min Version: ${formatVersion(config.http)}`],
     ['gRPC TLS', 'Verify Incoming: false, Min Version: TLSv1_2'],
     ['Internal RPC TLS', formatRpcTls(config.internalRpcTls)],

@@ -3,6 +3,7 @@ import type { RuntimeConfig } from '../../contracts/index.ts';
 import { ConfigError } from '../config-error.ts';
 import type { ListInterfaces } from '../sockaddr/index.ts';
 import type { Origins, RawReader } from '../source/index.ts';
+import { buildAcl } from './acl.ts';
 import { buildAddresses } from './addresses.ts';
 import { AddressExpander } from './expand.ts';
 import { buildListeners } from './listeners.ts';
@@ -64,9 +65,7 @@ export function buildRuntime(raw: RawReader, origins: Origins, environment: Buil
     autoReloadConfig: raw.boolean('auto_reload_config'),
     rpcHoldMs: raw.durationMs('performance.rpc_hold_timeout'),
     leaveDrainMs: raw.durationMs('performance.leave_drain_time'),
-    aclEnabled: raw.boolean('acl.enabled'),
-    aclDefaultPolicy: readPolicy('acl.default_policy', raw.string('acl.default_policy')) || 'allow',
-    defaultIntentionPolicy: readPolicy('default_intention_policy', raw.string('default_intention_policy')),
+    ...buildAcl(raw),
     connect: {
       // The mesh's CA signs the certificates of client agents.
       enabled: raw.boolean('connect.enabled') || raw.boolean('auto_encrypt.allow_tls'),
@@ -106,10 +105,4 @@ function readLogLevel(written: string): LogLevel {
     throw new ConfigError(`Invalid log level: ${written}. Valid log levels are: [TRACE DEBUG INFO WARN ERROR]`, { key: 'log_level' });
   }
   return found;
-}
-
-function readPolicy(key: string, written: string): '' | 'allow' | 'deny' {
-  const lower = written.toLowerCase();
-  if (lower === '' || lower === 'allow' || lower === 'deny') return lower;
-  throw new ConfigError(`${key}: invalid policy: ${JSON.stringify(written)}`, { key });
 }

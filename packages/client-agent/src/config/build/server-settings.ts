@@ -3,6 +3,7 @@ import { type ConfigEntry, DEFAULT_AUTOPILOT, DEV_RAFT_TIMING, type InputPlace, 
 import type { FirstReleaseSettings, RuntimeConfig, ServerSettings } from '../../contracts/index.ts';
 import type { Origins, RawReader } from '../source/index.ts';
 import { buildCaConfig } from './connect-ca.ts';
+import { enforcedDefaultPolicy } from './acl.ts';
 
 /** How long a leader collects network coordinates. The short period of `-dev` lets `rtt` and `?near=` work soon after the start. */
 const COORDINATE_PERIOD_MS = 5000;
@@ -41,7 +42,7 @@ export function buildServerSettings(raw: RawReader, origins: Origins, config: Co
     connectEnabled: config.connect.enabled,
     autoEncryptAllowTls: config.autoEncrypt.allowTls,
     caConfig: buildCaConfig(config.connect),
-    defaultIntentionPolicy: config.defaultIntentionPolicy || config.aclDefaultPolicy,
+    defaultIntentionPolicy: config.defaultIntentionPolicy || enforcedDefaultPolicy(config),
     bootstrapConfigEntries: readBootstrapEntries(raw, origins),
     coordinatePeriodMs: devMode ? DEV_COORDINATE_PERIOD_MS : COORDINATE_PERIOD_MS,
   };

@@ -4,6 +4,7 @@ import type { RuntimeConfig } from '../../contracts/index.ts';
 import { ConfigError } from '../config-error.ts';
 import { type ConfigFiles, ConfigFileError } from '../files.ts';
 import type { Origins, RawReader } from '../source/index.ts';
+import { validateAcl } from './acl.ts';
 import { validateAutoEncrypt } from './auto-encrypt.ts';
 import { validateDefinitions } from './definitions.ts';
 import { isNetwork } from './network.ts';
@@ -44,8 +45,10 @@ export function validateRuntime(config: RuntimeConfig, { raw, origins, files }: 
     ...validateTls(config, raw),
     ...validateAutoEncrypt(config, raw),
     ...validateConnectCa(config),
+    ...validateAcl(config),
   );
-  if (config.enableScriptChecks && !config.aclEnabled && config.http.allowWriteFrom.length === 0) warnings.push(SCRIPTS_WARNING);
+  if (config.enableScriptChecks && (!config.aclEnabled || config.aclOptions.isLogOnly) && config.http.allowWriteFrom.length === 0)
+    warnings.push(SCRIPTS_WARNING);
   for (const [key, port] of [
     ['ports.grpc', config.ports.grpc],
     ['ports.grpc_tls', config.ports.grpcTls],

@@ -8,30 +8,32 @@ export const aclOptions = [
   option('acl.default_policy', 'string', 'Set the decision for requests that no ACL rule matches: `allow` or `deny`.', {
     default: 'allow',
   }),
-  option('acl.down_policy', 'string', 'Set how to decide when the servers cannot be reached.', {
-    default: 'extend-cache',
-    status: 'inert',
-  }),
-  option('acl.policy_ttl', 'duration', 'Cache ACL policies for this long.', { default: '30s', status: 'inert' }),
-  option('acl.token_ttl', 'duration', 'Cache ACL tokens for this long.', { default: '30s', status: 'inert' }),
-  option('acl.role_ttl', 'duration', 'Cache ACL roles for this long.', { default: '0s', status: 'inert' }),
-  option('acl.enable_token_replication', 'bool', 'Replicate ACL tokens from the primary datacenter.', { status: 'inert' }),
-  option('acl.enable_token_persistence', 'bool', 'Store tokens that are set through the API in data_dir.', {
+  option('acl.log_only', 'bool', 'Log and record the requests that ACLs would refuse, and carry them out.', {
     default: false,
-    status: 'inert',
+    flag: 'log-only',
   }),
-  option('acl.enable_key_list_policy', 'bool', 'Require a `list` rule to list keys.', { default: false, status: 'inert' }),
-  option('acl.tokens.initial_management', 'string', 'Create the first management token with this secret.', { ...secret, status: 'inert' }),
+  option(
+    'acl.down_policy',
+    'string',
+    'Set how to decide when the servers cannot be reached: `allow`, `deny`, `extend-cache` or `async-cache`.',
+    {
+      default: 'extend-cache',
+    },
+  ),
+  option('acl.token_ttl', 'duration', 'Trust a cached token for this long after the servers were lost. Then acl.down_policy decides.', {
+    default: '30s',
+  }),
+  option('acl.policy_ttl', 'duration', 'This option is not needed: changes of policies reach agents at once.', { default: '30s' }),
+  option('acl.role_ttl', 'duration', 'This option is not needed: changes of roles reach agents at once.', { default: '0s' }),
+  option('acl.enable_token_replication', 'bool', 'Replicate ACL tokens from the primary datacenter.'),
+  option('acl.enable_token_persistence', 'bool', 'Store tokens that are set through the API in data_dir.', { default: false }),
+  option('acl.enable_key_list_policy', 'bool', 'Require a `list` rule to list keys.', { default: false }),
+  option('acl.auth_method_allowed_hosts', 'strings', 'Let the auth methods of this server call only these hosts.'),
+  option('acl.tokens.initial_management', 'string', 'Create the first management token with this secret.', secret),
   option('acl.tokens.agent', 'string', "Use this token for the agent's own requests.", secret),
-  option('acl.tokens.agent_recovery', 'string', 'Accept this token on the agent while no server can be reached.', {
-    ...secret,
-    status: 'inert',
-  }),
+  option('acl.tokens.agent_recovery', 'string', 'Accept this token for managing this agent, also while no server can be reached.', secret),
   option('acl.tokens.default', 'string', 'Use this token for requests without a token.', secret),
-  option('acl.tokens.replication', 'string', 'Use this token to replicate data from the primary datacenter.', {
-    ...secret,
-    status: 'inert',
-  }),
+  option('acl.tokens.replication', 'string', 'Use this token to replicate data from the primary datacenter.', secret),
   option(
     'acl.tokens.config_file_service_registration',
     'string',

@@ -29,6 +29,7 @@ export async function requireAccess(
 /** When ACLs are on and tokens cannot be resolved, everything is denied. */
 export async function resolveAuthorizer(token: Secret, aclEnabled: boolean, deps: ApiDeps): Promise<Authorizer> {
   if (!aclEnabled) return allowAll;
+  if (deps.rights !== undefined) return deps.rights.resolve(token);
   if (deps.authorizer === undefined) throw new LictorError('permission-denied', 'Permission denied: tokens cannot be resolved');
   return deps.authorizer(token);
 }

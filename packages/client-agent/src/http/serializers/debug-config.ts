@@ -16,7 +16,13 @@ export function debugConfigJson(config: RuntimeConfig, build: BuildInfo): object
 
 function identity(config: RuntimeConfig, build: BuildInfo): object {
   return {
-    ACLResolverSettings: { ACLDefaultPolicy: config.aclDefaultPolicy, ACLsEnabled: config.aclEnabled, Datacenter: config.datacenter },
+    ACLResolverSettings: {
+      ACLDefaultPolicy: config.aclDefaultPolicy,
+      ACLDownPolicy: config.aclOptions.downPolicy,
+      ACLLogOnly: config.aclOptions.isLogOnly,
+      ACLsEnabled: config.aclEnabled,
+      Datacenter: config.datacenter,
+    },
     ACLTokens: hideTokens(config),
     ACLsEnabled: config.aclEnabled,
     Bootstrap: config.bootstrap,

@@ -1,6 +1,7 @@
 import { evaluateIntention } from '@lictor/mesh';
 import { maybeParseSpiffeId } from '@lictor/pki';
 import { connectAuthorizeRequest, type Intention } from '@lictor/protocol';
+import { enforcedDefaultPolicy } from '../../../config/index.ts';
 import type { RuntimeConfig } from '../../../contracts/index.ts';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
@@ -89,5 +90,5 @@ export function defaultPolicy(config: RuntimeConfig): {
   readonly defaultOrigin: 'intention-policy' | 'acl';
 } {
   if (config.defaultIntentionPolicy !== '') return { defaultVerdict: config.defaultIntentionPolicy, defaultOrigin: 'intention-policy' };
-  return { defaultVerdict: config.aclDefaultPolicy, defaultOrigin: 'acl' };
+  return { defaultVerdict: enforcedDefaultPolicy(config), defaultOrigin: 'acl' };
 }
