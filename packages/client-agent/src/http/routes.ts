@@ -22,8 +22,7 @@ import { snapshotRoutes } from './v1/snapshot.ts';
 import { statusRoutes } from './v1/status.ts';
 import { txnRoutes } from './v1/txn.ts';
 
-/** The routes of /v1. Each HTTP API creates its own, because some of them keep a cache. */
-export const createApiRoutes = (): readonly Route[] => [
+const listApiRoutes = () => [
   ...createAgentRoutes(),
   ...catalogRoutes,
   ...gatewayServicesRoutes,
@@ -46,6 +45,14 @@ export const createApiRoutes = (): readonly Route[] => [
   ...statusRoutes,
   ...txnRoutes,
 ];
+
+type NameOf<Each> = Each extends Route ? `${Each['method']} ${Each['path']}` : never;
+
+/** The method and path of each route, such as `GET /v1/kv/`. A table with these keys does not compile while it lacks a route. */
+export type RouteName = NameOf<ReturnType<typeof listApiRoutes>[number] | (typeof pprofRoutes)[number]>;
+
+/** The routes of /v1. Each HTTP API creates its own, because some of them keep a cache. */
+export const createApiRoutes: () => readonly Route[] = listApiRoutes;
 
 /** Every route of the HTTP server. docs/reference/http.md lists the same ones, and a test compares the two. */
 export const createRoutes = (): readonly Route[] => [...createApiRoutes(), ...pprofRoutes];

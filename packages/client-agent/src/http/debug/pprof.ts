@@ -10,7 +10,7 @@ import { acl, type Handler, type Route } from '../routing/route.ts';
  * /debug/pprof: Consul answers Go profiles here. Lictor answers V8's own (`.cpuprofile`, `.heapprofile` and Node's report), which
  * Chromium's developer tools open. It needs `enable_debug`, or a token with operator:read.
  */
-export const pprofRoutes: readonly Route[] = [
+export const pprofRoutes = [
   { method: 'GET', path: '/debug/pprof/heap', acl: acl.operator('read'), handle: guarded(heap) },
   {
     method: 'GET',
@@ -20,7 +20,7 @@ export const pprofRoutes: readonly Route[] = [
   },
   { method: 'GET', path: '/debug/pprof/trace', acl: acl.operator('read'), handle: guarded((request, deps) => profile(request, deps, 1)) },
   { method: 'GET', path: '/debug/pprof/goroutine', acl: acl.operator('read'), handle: guarded(report) },
-];
+] as const satisfies readonly Route[];
 
 const MAX_SECONDS = 300;
 let isProfiling = false;

@@ -21,7 +21,7 @@ import { nodeJson } from '../serializers/rows.ts';
 import { catalogFilter, catalogReply, readThroughCache, serviceQuery, withFailedMeta } from './read.ts';
 
 /** /v1/catalog. */
-export const catalogRoutes: readonly Route[] = [
+export const catalogRoutes = [
   { method: 'PUT', path: '/v1/catalog/register', acl: acl.server('node', 'write'), handle: register },
   { method: 'PUT', path: '/v1/catalog/deregister', acl: acl.server('node', 'write'), handle: deregister },
   { method: 'GET', path: '/v1/catalog/datacenters', acl: acl.none, handle: datacenters },
@@ -41,7 +41,7 @@ export const catalogRoutes: readonly Route[] = [
   },
   { method: 'GET', path: '/v1/catalog/node/', acl: acl.server('node', 'read'), handle: node },
   { method: 'GET', path: '/v1/catalog/node-services/', acl: acl.server('node', 'read'), handle: nodeServices },
-];
+] as const satisfies readonly Route[];
 
 /** Fields of Consul's types that this endpoint ignores. Clients send back the fields that they have read. */
 const IGNORED_KEYS = ['Locality', 'ContentHash', 'Datacenter', 'ServiceVirtualIP', 'SidecarService', 'Namespace', 'Partition'];

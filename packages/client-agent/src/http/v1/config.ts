@@ -11,11 +11,11 @@ import { write } from '../request/write.ts';
 import { acl, type Route } from '../routing/route.ts';
 
 /** /v1/config. The ACL rule depends on the entry's kind, so the servers decide. */
-export const configRoutes: readonly Route[] = [
+export const configRoutes = [
   { method: 'PUT', path: '/v1/config', acl: acl.server('service', 'write'), handle: apply },
   { method: 'GET', path: '/v1/config/', acl: acl.server('service', 'read'), handle: get },
   { method: 'DELETE', path: '/v1/config/', acl: acl.server('service', 'write'), handle: remove },
-];
+] as const satisfies readonly Route[];
 
 const serializeEntry: Serializer<ConfigEntry> = sharedSerializer(entryJson);
 const serializeEntries: SlicedSerializer<readonly ConfigEntry[]> = sharedListSerializer(entryJson);

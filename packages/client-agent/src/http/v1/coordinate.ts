@@ -10,12 +10,12 @@ import { writeOptions } from '../request/write.ts';
 import { acl, type Route } from '../routing/route.ts';
 
 /** /v1/coordinate. */
-export const coordinateRoutes: readonly Route[] = [
+export const coordinateRoutes = [
   { method: 'GET', path: '/v1/coordinate/datacenters', acl: acl.none, handle: datacenters },
   { method: 'GET', path: '/v1/coordinate/nodes', acl: acl.server('node', 'read'), handle: nodes },
   { method: 'GET', path: '/v1/coordinate/node/', acl: acl.server('node', 'read'), handle: node },
   { method: 'PUT', path: '/v1/coordinate/update', acl: acl.server('node', 'write'), handle: update },
-];
+] as const satisfies readonly Route[];
 
 async function datacenters(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { value } = await deps.server.call('Coordinate.ListDatacenters', {}, writeOptions(request));

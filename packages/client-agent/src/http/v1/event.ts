@@ -11,10 +11,10 @@ import { resolveAuthorizer } from '../routing/authorize.ts';
 import { acl, type Route } from '../routing/route.ts';
 
 /** /v1/event. The ACL rule depends on each event's name. */
-export const eventRoutes: readonly Route[] = [
+export const eventRoutes = [
   { method: 'PUT', path: '/v1/event/fire/', acl: acl.local('event', 'write', (request) => request.pathSuffix), handle: fire },
   { method: 'GET', path: '/v1/event/list', acl: acl.items('event', 'read'), handle: list },
-];
+] as const satisfies readonly Route[];
 
 /** Far above the payload of one gossip message, which the events enforce. Consul had no limit here (CVE-2025-11375). */
 const PAYLOAD_MAX_BYTES = 65_536;

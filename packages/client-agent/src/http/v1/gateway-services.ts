@@ -8,9 +8,9 @@ import { readOptions } from '../request/read-options.ts';
 import { acl, type Route } from '../routing/route.ts';
 
 /** GET /v1/catalog/gateway-services/:gateway: the services that config entries link to the gateway. */
-export const gatewayServicesRoutes: readonly Route[] = [
+export const gatewayServicesRoutes = [
   { method: 'GET', path: '/v1/catalog/gateway-services/', acl: acl.server('service', 'read'), handle: gatewayServices },
-];
+] as const satisfies readonly Route[];
 
 async function gatewayServices(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);

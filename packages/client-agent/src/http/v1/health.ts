@@ -13,7 +13,7 @@ import { serializeChecks } from '../serializers/check.ts';
 import { catalogFilter, catalogReply, readThroughCache, serviceQuery } from './read.ts';
 
 /** /v1/health. */
-export const healthRoutes: readonly Route[] = [
+export const healthRoutes = [
   { method: 'GET', path: '/v1/health/node/', acl: acl.server('node', 'read'), handle: nodeChecks },
   { method: 'GET', path: '/v1/health/checks/', acl: acl.server('service', 'read'), handle: serviceChecks },
   { method: 'GET', path: '/v1/health/state/', acl: acl.server('node', 'read'), handle: checksInState },
@@ -35,7 +35,7 @@ export const healthRoutes: readonly Route[] = [
     acl: acl.server('service', 'read'),
     handle: (request, deps) => instances(request, deps, { ingress: true }),
   },
-];
+] as const satisfies readonly Route[];
 
 async function nodeChecks(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);

@@ -13,11 +13,11 @@ import { acl, type Route } from '../routing/route.ts';
 import { serializeKvEntries, serializeKvEntry } from '../serializers/kv.ts';
 
 /** /v1/kv/:key. */
-export const kvRoutes: readonly Route[] = [
+export const kvRoutes = [
   { method: 'GET', path: '/v1/kv/', acl: acl.server('key', 'read'), handle: get },
   { method: 'PUT', path: '/v1/kv/', acl: acl.server('key', 'write'), handle: put },
   { method: 'DELETE', path: '/v1/kv/', acl: acl.server('key', 'write'), handle: remove },
-];
+] as const satisfies readonly Route[];
 
 async function get(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { query, pathSuffix: key } = request;

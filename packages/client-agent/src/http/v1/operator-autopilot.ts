@@ -12,12 +12,12 @@ import { acl, type Route } from '../routing/route.ts';
 import { autopilotConfigurationJson, autopilotHealthJson, autopilotStateJson } from '../serializers/autopilot.ts';
 
 /** /v1/operator/autopilot. */
-export const operatorAutopilotRoutes: readonly Route[] = [
+export const operatorAutopilotRoutes = [
   { method: 'GET', path: '/v1/operator/autopilot/configuration', acl: acl.server('operator', 'read'), handle: configuration },
   { method: 'PUT', path: '/v1/operator/autopilot/configuration', acl: acl.server('operator', 'write'), handle: configure },
   { method: 'GET', path: '/v1/operator/autopilot/health', acl: acl.server('operator', 'read'), handle: health },
   { method: 'GET', path: '/v1/operator/autopilot/state', acl: acl.server('operator', 'read'), handle: state },
-];
+] as const satisfies readonly Route[];
 
 /** The status for an unhealthy cluster, which load balancers and monitors evaluate. */
 const UNHEALTHY = 429;

@@ -9,12 +9,12 @@ import { parseGoBoolean } from '../request/strconv.ts';
 import { acl, type Route } from '../routing/route.ts';
 
 /** /v1/operator/keyring: the gossip keys of every pool in every datacenter. */
-export const operatorKeyringRoutes: readonly Route[] = [
+export const operatorKeyringRoutes = [
   { method: 'GET', path: '/v1/operator/keyring', acl: acl.server('keyring', 'read'), handle: list },
   { method: 'POST', path: '/v1/operator/keyring', acl: acl.server('keyring', 'write'), handle: changeHandler('install') },
   { method: 'PUT', path: '/v1/operator/keyring', acl: acl.server('keyring', 'write'), handle: changeHandler('use') },
   { method: 'DELETE', path: '/v1/operator/keyring', acl: acl.server('keyring', 'write'), handle: changeHandler('remove') },
-];
+] as const satisfies readonly Route[];
 
 const MAX_RELAYS = 5;
 

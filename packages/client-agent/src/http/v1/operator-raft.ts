@@ -9,11 +9,11 @@ import { write } from '../request/write.ts';
 import { acl, type Route } from '../routing/route.ts';
 
 /** /v1/operator/raft. */
-export const operatorRaftRoutes: readonly Route[] = [
+export const operatorRaftRoutes = [
   { method: 'GET', path: '/v1/operator/raft/configuration', acl: acl.server('operator', 'read'), handle: configuration },
   { method: 'DELETE', path: '/v1/operator/raft/peer', acl: acl.server('operator', 'write'), handle: removePeer },
   { method: 'POST', path: '/v1/operator/raft/transfer-leader', acl: acl.server('operator', 'write'), handle: transferLeader },
-];
+] as const satisfies readonly Route[];
 
 async function configuration(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { value } = await deps.server.call('Operator.RaftGetConfiguration', {}, readOptions(request));

@@ -7,9 +7,9 @@ import { readOptions } from '../request/read-options.ts';
 import { acl, type Route } from '../routing/route.ts';
 
 /** /v1/operator/usage. */
-export const operatorRoutes: readonly Route[] = [
+export const operatorRoutes = [
   { method: 'GET', path: '/v1/operator/usage', acl: acl.server('operator', 'read'), handle: usage },
-];
+] as const satisfies readonly Route[];
 
 const LEVELS = { default: 'leader', consistent: 'consistent', stale: 'stale' } as const;
 

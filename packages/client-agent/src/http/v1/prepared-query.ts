@@ -21,13 +21,13 @@ import { encodeExecution, explanationJson, preparedQueryJson, serializePreparedQ
 import { catalogReply, readThroughCache, withFailedMeta } from './read.ts';
 
 /** /v1/query. */
-export const preparedQueryRoutes: readonly Route[] = [
+export const preparedQueryRoutes = [
   { method: 'GET', path: '/v1/query', acl: acl.server('query', 'read'), handle: list },
   { method: 'POST', path: '/v1/query', acl: acl.server('query', 'write'), handle: create },
   { method: 'GET', path: '/v1/query/', acl: acl.server('query', 'read'), methodsOf, handle: getExecuteOrExplain },
   { method: 'PUT', path: '/v1/query/', acl: acl.server('query', 'write'), methodsOf, handle: update },
   { method: 'DELETE', path: '/v1/query/', acl: acl.server('query', 'write'), methodsOf, handle: remove },
-];
+] as const satisfies readonly Route[];
 
 const BODY = { goStruct: 'PreparedQuery', goType: 'structs.PreparedQuery' } as const;
 const MAX_INT64 = 2n ** 63n - 1n;

@@ -9,9 +9,9 @@ import { write } from '../request/write.ts';
 import { acl, type Route } from '../routing/route.ts';
 
 /** PUT /v1/internal/service-virtual-ip. */
-export const serviceVirtualIpRoutes: readonly Route[] = [
+export const serviceVirtualIpRoutes = [
   { method: 'PUT', path: '/v1/internal/service-virtual-ip', acl: acl.server('mesh', 'write'), handle: assign },
-];
+] as const satisfies readonly Route[];
 
 const { object, string, list } = schema;
 const assignment = object({ Service: string(), ManualVIPs: list(string()), Datacenter: string() });

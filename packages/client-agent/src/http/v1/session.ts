@@ -13,14 +13,14 @@ import { acl, type Route } from '../routing/route.ts';
 import { sessionJson, serializeSessions } from '../serializers/session.ts';
 
 /** /v1/session. */
-export const sessionRoutes: readonly Route[] = [
+export const sessionRoutes = [
   { method: 'PUT', path: '/v1/session/create', acl: acl.server('session', 'write'), handle: create },
   { method: 'PUT', path: '/v1/session/destroy/', acl: acl.server('session', 'write'), handle: destroy },
   { method: 'PUT', path: '/v1/session/renew/', acl: acl.server('session', 'write'), handle: renew },
   { method: 'GET', path: '/v1/session/info/', acl: acl.server('session', 'read'), handle: info },
   { method: 'GET', path: '/v1/session/node/', acl: acl.server('session', 'read'), handle: nodeSessions },
   { method: 'GET', path: '/v1/session/list', acl: acl.server('session', 'read'), handle: list },
-];
+] as const satisfies readonly Route[];
 
 const SERF_HEALTH = ['serfHealth'];
 const DEFAULT_LOCK_DELAY_MS = 15_000;

@@ -7,10 +7,10 @@ import { write } from '../request/write.ts';
 import { acl, type Route } from '../routing/route.ts';
 
 /** /v1/snapshot. */
-export const snapshotRoutes: readonly Route[] = [
+export const snapshotRoutes = [
   { method: 'GET', path: '/v1/snapshot', acl: acl.server('acl', 'write'), handle: save },
   { method: 'PUT', path: '/v1/snapshot', acl: acl.server('acl', 'write'), handle: restore },
-];
+] as const satisfies readonly Route[];
 
 /** Limits the archive, which stays in memory while it is checked. */
 const ARCHIVE_MAX_BYTES = 512 * 1024 * 1024;

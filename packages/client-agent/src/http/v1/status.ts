@@ -6,10 +6,10 @@ import { readOptions } from '../request/read-options.ts';
 import { acl, type Route } from '../routing/route.ts';
 
 /** /v1/status. */
-export const statusRoutes: readonly Route[] = [
+export const statusRoutes = [
   { method: 'GET', path: '/v1/status/leader', acl: acl.none, handle: leader },
   { method: 'GET', path: '/v1/status/peers', acl: acl.none, handle: peers },
-];
+] as const satisfies readonly Route[];
 
 async function leader(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { value } = await deps.server.call('Status.Leader', {}, readOptions(request));

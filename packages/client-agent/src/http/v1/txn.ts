@@ -29,7 +29,9 @@ import { nodeJson } from '../serializers/rows.ts';
 import { parseTxnJson, txnBody, type TxnBodyOperation, txnFailed } from './txn-schema.ts';
 
 /** PUT /v1/txn. The servers authorise each operation as its own endpoint would (CVE-2021-38698). */
-export const txnRoutes: readonly Route[] = [{ method: 'PUT', path: '/v1/txn', acl: acl.server('key', 'write'), handle: txn }];
+export const txnRoutes = [
+  { method: 'PUT', path: '/v1/txn', acl: acl.server('key', 'write'), handle: txn },
+] as const satisfies readonly Route[];
 
 const MAX_OPERATIONS = 128;
 const LIMIT_URL = 'https://www.consul.io/docs/agent/config/config-files#txn_max_req_len';

@@ -15,7 +15,7 @@ import { filterItems } from './filtered.ts';
 import { registrationToken } from './service.ts';
 
 /** The agent's own checks. ACL rules apply to the check's service, or to the node for checks without one. */
-export const agentChecksRoutes: readonly Route[] = [
+export const agentChecksRoutes = [
   { method: 'GET', path: '/v1/agent/checks', acl: acl.items('node', 'read'), handle: list },
   { method: 'PUT', path: '/v1/agent/check/register', acl: acl.items('node', 'write'), handle: register },
   { method: 'PUT', path: '/v1/agent/check/deregister/', acl: acl.items('node', 'write'), handle: deregister },
@@ -38,7 +38,7 @@ export const agentChecksRoutes: readonly Route[] = [
     handle: (request, deps) => update(request, deps, 'critical'),
   },
   { method: 'PUT', path: '/v1/agent/check/update/', acl: acl.items('node', 'write'), handle: updateFromBody },
-];
+] as const satisfies readonly Route[];
 
 async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);

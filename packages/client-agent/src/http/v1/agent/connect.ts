@@ -10,7 +10,7 @@ import { ConnectAuthorizer } from './authorize.ts';
 import { cacheHeaders } from '../read.ts';
 
 /** /v1/agent/connect: the data that proxies need, always from the agent's cache. */
-export function createAgentConnectRoutes(): readonly Route[] {
+export function createAgentConnectRoutes() {
   const authorizer = new ConnectAuthorizer();
   return [
     {
@@ -27,7 +27,7 @@ export function createAgentConnectRoutes(): readonly Route[] {
       acl: acl.local('service', 'write', (request) => request.pathSuffix),
       handle: leaf,
     },
-  ];
+  ] as const satisfies readonly Route[];
 }
 
 async function roots(request: ApiRequest, deps: ApiDeps): Promise<Reply> {

@@ -11,7 +11,7 @@ import { agentServiceJson } from '../../serializers/agent-service.ts';
 import { agentHealthCheckJson } from '../../serializers/check.ts';
 
 /** /v1/agent/health: the worst status as a status code, for load balancers. */
-export const agentHealthRoutes: readonly Route[] = [
+export const agentHealthRoutes = [
   {
     method: 'GET',
     path: '/v1/agent/health/service/name/',
@@ -19,7 +19,7 @@ export const agentHealthRoutes: readonly Route[] = [
     handle: byName,
   },
   { method: 'GET', path: '/v1/agent/health/service/id/', acl: acl.items('service', 'read'), handle: byId },
-];
+] as const satisfies readonly Route[];
 
 type Aggregate = 'passing' | 'warning' | 'critical' | 'maintenance';
 

@@ -7,7 +7,9 @@ import type { ApiRequest } from '../../request/api-request.ts';
 import { acl, type Route } from '../../routing/route.ts';
 
 /** GET /v1/agent/host, in gopsutil's form as far as Node knows the values. */
-export const agentHostRoutes: readonly Route[] = [{ method: 'GET', path: '/v1/agent/host', acl: acl.operator('read'), handle: host }];
+export const agentHostRoutes = [
+  { method: 'GET', path: '/v1/agent/host', acl: acl.operator('read'), handle: host },
+] as const satisfies readonly Route[];
 
 async function host(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const body = {

@@ -1,4 +1,3 @@
-import type { Route } from '../../routing/route.ts';
 import { agentChecksRoutes } from './checks.ts';
 import { createAgentConnectRoutes } from './connect.ts';
 import { agentHealthRoutes } from './health.ts';
@@ -13,7 +12,7 @@ import { agentServicesRoutes } from './services.ts';
 import { agentTokenRoutes } from './token.ts';
 
 /** /v1/agent: endpoints that this agent answers by itself. */
-export const createAgentRoutes = (): readonly Route[] => [
+export const createAgentRoutes = () => [
   ...agentSelfRoutes,
   ...agentHostRoutes,
   ...agentMembersRoutes,

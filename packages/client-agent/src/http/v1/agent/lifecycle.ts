@@ -6,13 +6,13 @@ import { acl, type Route } from '../../routing/route.ts';
 import { parseEnable } from './service.ts';
 
 /** Joining, leaving, reloading and maintenance. */
-export const agentLifecycleRoutes: readonly Route[] = [
+export const agentLifecycleRoutes = [
   { method: 'PUT', path: '/v1/agent/join/', acl: acl.agent('write'), handle: join },
   { method: 'PUT', path: '/v1/agent/leave', acl: acl.agent('write'), handle: leave },
   { method: 'PUT', path: '/v1/agent/force-leave/', acl: acl.operator('write'), handle: forceLeave },
   { method: 'PUT', path: '/v1/agent/reload', acl: acl.agent('write'), handle: reload },
   { method: 'PUT', path: '/v1/agent/maintenance', acl: acl.node('write'), handle: maintenance },
-];
+] as const satisfies readonly Route[];
 
 async function join(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refusePartition(request);

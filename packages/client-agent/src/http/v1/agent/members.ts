@@ -10,9 +10,9 @@ import { acl, type Route } from '../../routing/route.ts';
 import { filterItems } from './filtered.ts';
 
 /** GET /v1/agent/members. */
-export const agentMembersRoutes: readonly Route[] = [
+export const agentMembersRoutes = [
   { method: 'GET', path: '/v1/agent/members', acl: acl.items('node', 'read'), handle: members },
-];
+] as const satisfies readonly Route[];
 
 async function members(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const wan = request.query.get('wan') !== '';

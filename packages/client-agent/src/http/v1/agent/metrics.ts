@@ -5,10 +5,10 @@ import type { ApiRequest } from '../../request/api-request.ts';
 import { acl, type Route } from '../../routing/route.ts';
 
 /** /v1/agent/metrics. */
-export const agentMetricsRoutes: readonly Route[] = [
+export const agentMetricsRoutes = [
   { method: 'GET', path: '/v1/agent/metrics', acl: acl.agent('read'), handle: metrics },
   { method: 'GET', path: '/v1/agent/metrics/stream', acl: acl.agent('read'), handle: stream, streams: true },
-];
+] as const satisfies readonly Route[];
 
 function metrics(request: ApiRequest, deps: ApiDeps): Reply {
   if (!wantsPrometheus(request)) return jsonReply(encodeJson(deps.metricsView.json(), request.indent));

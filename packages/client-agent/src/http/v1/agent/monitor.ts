@@ -6,9 +6,9 @@ import { badRequest } from '../../errors.ts';
 import { acl, type Route } from '../../routing/route.ts';
 
 /** GET /v1/agent/monitor: log lines until the client disconnects. */
-export const agentMonitorRoutes: readonly Route[] = [
+export const agentMonitorRoutes = [
   { method: 'GET', path: '/v1/agent/monitor', acl: acl.agent('read'), handle: monitor, streams: true },
-];
+] as const satisfies readonly Route[];
 
 function monitor(request: ApiRequest, deps: ApiDeps): Reply {
   const level = parseLevel(request.query.get('loglevel'));

@@ -6,10 +6,10 @@ import { acl, type Route } from '../../routing/route.ts';
 import { debugConfigJson } from '../../serializers/debug-config.ts';
 
 /** GET /v1/agent/self and /v1/agent/version. */
-export const agentSelfRoutes: readonly Route[] = [
+export const agentSelfRoutes = [
   { method: 'GET', path: '/v1/agent/self', acl: acl.agent('read'), handle: self },
   { method: 'GET', path: '/v1/agent/version', acl: acl.none, handle: version },
-];
+] as const satisfies readonly Route[];
 
 function self(request: ApiRequest, deps: ApiDeps): Reply {
   const { config } = request;

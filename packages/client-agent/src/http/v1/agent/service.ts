@@ -10,12 +10,12 @@ import { requireAccess } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
 
 /** Endpoints that change the agent's own services, and Lictor's own one by which a sidecar reports that it is ready. */
-export const agentServiceRoutes: readonly Route[] = [
+export const agentServiceRoutes = [
   { method: 'PUT', path: '/v1/agent/service/register', acl: acl.items('service', 'write'), handle: register },
   { method: 'PUT', path: '/v1/agent/service/deregister/', acl: acl.local('service', 'write', serviceName), handle: deregister },
   { method: 'PUT', path: '/v1/agent/service/maintenance/', acl: acl.local('service', 'write', serviceName), handle: maintenance },
   { method: 'PUT', path: '/v1/agent/lictor/proxy-ready/', acl: acl.local('service', 'write', serviceName), handle: proxyReady },
-];
+] as const satisfies readonly Route[];
 
 /** The name for the ACL rule: rules name services, while paths name instances. */
 function serviceName(request: ApiRequest, deps: ApiDeps): string {

@@ -13,10 +13,10 @@ import { agentServiceJson } from '../../serializers/agent-service.ts';
 import { filterItems } from './filtered.ts';
 
 /** Endpoints that read the agent's own services. */
-export const agentServicesRoutes: readonly Route[] = [
+export const agentServicesRoutes = [
   { method: 'GET', path: '/v1/agent/services', acl: acl.items('service', 'read'), handle: list },
   { method: 'GET', path: '/v1/agent/service/', acl: acl.items('service', 'read'), handle: get },
-];
+] as const satisfies readonly Route[];
 
 async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);

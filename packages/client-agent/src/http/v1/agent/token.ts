@@ -6,7 +6,9 @@ import { readJsonBody } from '../../request/json-body.ts';
 import { acl, type Route } from '../../routing/route.ts';
 
 /** PUT /v1/agent/token/:type. */
-export const agentTokenRoutes: readonly Route[] = [{ method: 'PUT', path: '/v1/agent/token/', acl: acl.agent('write'), handle: setToken }];
+export const agentTokenRoutes = [
+  { method: 'PUT', path: '/v1/agent/token/', acl: acl.agent('write'), handle: setToken },
+] as const satisfies readonly Route[];
 
 /** Token names by the name in the path, including those of older versions of Consul. */
 const KINDS: ReadonlyMap<string, AgentTokenKind> = new Map([

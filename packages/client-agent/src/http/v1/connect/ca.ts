@@ -12,11 +12,11 @@ import { acl, type Route } from '../../routing/route.ts';
 import { caConfigurationJson, serializeCaRoots } from '../../serializers/connect.ts';
 
 /** /v1/connect/ca. */
-export const connectCaRoutes: readonly Route[] = [
+export const connectCaRoutes = [
   { method: 'GET', path: '/v1/connect/ca/roots', acl: acl.none, handle: roots },
   { method: 'GET', path: '/v1/connect/ca/configuration', acl: acl.server('operator', 'write'), handle: configuration },
   { method: 'PUT', path: '/v1/connect/ca/configuration', acl: acl.server('operator', 'write'), handle: configure },
-];
+] as const satisfies readonly Route[];
 
 async function roots(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const options = readOptions(request);

@@ -10,9 +10,9 @@ import { defaultPolicy } from '../agent/authorize.ts';
 import { sourceAndDestination } from './intention-names.ts';
 
 /** GET /v1/connect/intentions/explain, Lictor's own endpoint: the decision for a source and a destination, with the rule that made it. */
-export const explainRoutes: readonly Route[] = [
+export const explainRoutes = [
   { method: 'GET', path: '/v1/connect/intentions/explain', acl: acl.server('intention', 'read'), handle: explain },
-];
+] as const satisfies readonly Route[];
 
 async function explain(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const options = readOptions(request);

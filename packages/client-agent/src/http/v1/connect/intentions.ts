@@ -16,7 +16,7 @@ import { readThroughCache } from '../read.ts';
 const serializeIntentions = sharedListSerializer(encodeIntention);
 
 /** /v1/connect/intentions. */
-export const intentionRoutes: readonly Route[] = [
+export const intentionRoutes = [
   { method: 'GET', path: '/v1/connect/intentions', acl: acl.server('intention', 'read'), handle: list },
   { method: 'POST', path: '/v1/connect/intentions', acl: acl.server('intention', 'write'), handle: create },
   { method: 'GET', path: '/v1/connect/intentions/match', acl: acl.server('intention', 'read'), handle: match },
@@ -27,7 +27,7 @@ export const intentionRoutes: readonly Route[] = [
   { method: 'GET', path: '/v1/connect/intentions/', acl: acl.server('intention', 'read'), handle: getById },
   { method: 'PUT', path: '/v1/connect/intentions/', acl: acl.server('intention', 'write'), handle: updateById },
   { method: 'DELETE', path: '/v1/connect/intentions/', acl: acl.server('intention', 'write'), handle: deleteById },
-];
+] as const satisfies readonly Route[];
 
 /** Read-only fields that clients send back with what they read. */
 const IGNORED_KEYS = [
