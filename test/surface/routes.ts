@@ -40,8 +40,9 @@ export async function routeEntries(): Promise<string[]> {
   const always = await namesRead(config, [], (request) => void [request.token, request.indent]);
   const entries = [...[...always].map((name) => `[all] ?${name}`), ...[...shared].map((name) => `[read] ?${name}`)];
   for (const route of createRoutes()) {
+    const aclEnabled = route.path.includes('/acl/');
     entries.push(`${route.method} ${route.path}`);
-    const names = UNTRIED.includes(route.path) ? new Set<string>() : await parametersOf(route, config);
+    const names = UNTRIED.includes(route.path) ? new Set<string>() : await parametersOf(route, { ...config, aclEnabled });
     const isRead = [...shared].every((name) => names.has(name));
     if (isRead) entries.push(`${route.method} ${route.path} [read]`);
     for (const name of names)

@@ -1,5 +1,6 @@
 import { pprofRoutes } from './debug/pprof.ts';
 import type { Route } from './routing/route.ts';
+import { aclRoutes } from './v1/acl/index.ts';
 import { createAgentRoutes } from './v1/agent/index.ts';
 import { catalogRoutes } from './v1/catalog.ts';
 import { configRoutes } from './v1/config.ts';
@@ -23,6 +24,7 @@ import { statusRoutes } from './v1/status.ts';
 import { txnRoutes } from './v1/txn.ts';
 
 const listApiRoutes = () => [
+  ...aclRoutes,
   ...createAgentRoutes(),
   ...catalogRoutes,
   ...gatewayServicesRoutes,

@@ -6,6 +6,8 @@ import type { HttpSettings } from './settings.ts';
 
 /** The paths of the API, and those that a handler might take for one of them. */
 const API_PATH = /^\/v1(?:\/|$)/i;
+/** Some of these paths end in a secret. They are no routes, so they are neither logged nor measured. */
+const LEGACY_ACL_PATH = /^\/v1\/acl\/(?:create|update|destroy|info|clone|list|rules\/translate)(?:\/|$)/;
 const HTML = 'text/html; charset=utf-8';
 const TEXT = 'text/plain; charset=utf-8';
 
@@ -85,6 +87,8 @@ function notRedirectedText(path: string, location: string): string {
 const UI_HEADERS = ['Content-Security-Policy', "default-src 'none'; style-src 'unsafe-inline'", 'X-Frame-Options', 'SAMEORIGIN'];
 
 function notFoundText(path: string): string {
+  if (LEGACY_ACL_PATH.test(path))
+    return 'Invalid URL path: the legacy ACL API was removed in Consul 1.11. Use /v1/acl/token and /v1/acl/policy\n';
   if (path.includes('/v1/')) return 'Invalid URL path: not a recognized HTTP API endpoint\n';
   return "Invalid URL path: if attempting to use the HTTP API, ensure the path starts with '/v1/'\n";
 }

@@ -1,0 +1,43 @@
+import { aclsDisabled } from '@lictor/mesh';
+import type { ApiDeps } from '../../deps.ts';
+import type { ApiRequest } from '../../request/api-request.ts';
+import { refuseNamespace } from '../../request/enterprise.ts';
+import type { Route } from '../../routing/route.ts';
+import { aclAuthMethodRoutes } from './auth-method.ts';
+import { aclAuthorizeRoutes } from './authorize.ts';
+import { aclBindingRuleRoutes } from './binding-rule.ts';
+import { aclLearnRoutes } from './learn.ts';
+import { aclLoginRoutes } from './login.ts';
+import { aclPolicyRoutes } from './policy.ts';
+import { aclReplicationRoutes } from './replication.ts';
+import { aclRoleRoutes } from './role.ts';
+import { aclRulesRoutes } from './rules.ts';
+import { aclTemplatedPolicyRoutes } from './templated-policy.ts';
+import { aclTokenRoutes } from './token.ts';
+
+/** /v1/acl. */
+export const aclRoutes = requiringAcls([
+  ...aclTokenRoutes,
+  ...aclPolicyRoutes,
+  ...aclRoleRoutes,
+  ...aclTemplatedPolicyRoutes,
+  ...aclAuthMethodRoutes,
+  ...aclBindingRuleRoutes,
+  ...aclLoginRoutes,
+  ...aclReplicationRoutes,
+  ...aclRulesRoutes,
+  ...aclAuthorizeRoutes,
+  ...aclLearnRoutes,
+]);
+
+/** Makes the routes answer 401 while ACLs are disabled, before they look at the request. */
+function requiringAcls<Each extends Route>(routes: readonly Each[]): Each[] {
+  return routes.map((route) => ({
+    ...route,
+    handle: (request: ApiRequest, deps: ApiDeps) => {
+      if (!request.config.aclEnabled) throw aclsDisabled();
+      refuseNamespace(request);
+      return route.handle(request, deps);
+    },
+  }));
+}
