@@ -1,5 +1,6 @@
 import type { Clock, Logger, Metrics, Random } from '@lictor/protocol';
 import type { ServerAclConfig } from '../acl/config.ts';
+import { createVerifiers } from '../auth-methods/verifiers.ts';
 import { DatacenterCalls } from '../forward/datacenters.ts';
 import { Forwarder, type RemoteCalls } from '../forward/forwarder.ts';
 import { Dispatcher } from './dispatcher.ts';
@@ -22,7 +23,7 @@ export interface CallsConfig {
   readonly acl?: ServerAclConfig | null;
 }
 
-type FromConfig = 'aclConfig' | 'remoteDatacenters' | 'sessionTtlMinMs' | 'defaultIntentionPolicy' | 'autoEncrypt';
+type FromConfig = 'aclConfig' | 'verifierOf' | 'remoteDatacenters' | 'sessionTtlMinMs' | 'defaultIntentionPolicy' | 'autoEncrypt';
 
 export interface CallsDeps extends Omit<EndpointServices, FromConfig> {
   readonly clock: Clock;
@@ -58,6 +59,7 @@ export function createCalls(config: CallsConfig, deps: CallsDeps): Calls {
   const endpoints = createEndpoints({
     ...deps,
     aclConfig: config.acl ?? undefined,
+    verifierOf: createVerifiers(config.acl?.authMethodAllowedHosts ?? [], { ...deps, logger: deps.logger.named('acl') }),
     remoteDatacenters: datacenters,
     sessionTtlMinMs: config.sessionTtlMinMs,
     defaultIntentionPolicy: config.defaultIntentionPolicy,

@@ -1,4 +1,5 @@
 import type { CommandHandlers } from '../types.ts';
+import { aclAuthCommands } from './acl-auth.ts';
 import { aclLearningCommands } from './acl-learning.ts';
 import { autopilotCommands } from './autopilot.ts';
 import { catalogCommands } from './catalog.ts';
@@ -17,6 +18,7 @@ import { virtualIpCommands } from './virtual-ip.ts';
 
 /** The handlers of all commands in the log, by command type. */
 export const COMMAND_HANDLERS: CommandHandlers = {
+  ...aclAuthCommands,
   ...aclLearningCommands,
   ...autopilotCommands,
   ...catalogCommands,

@@ -1,6 +1,9 @@
 import type { ServerAclConfig } from '../../acl/config.ts';
+import type { VerifierOf } from '../../auth-methods/verifiers.ts';
 import type { EndpointTable } from '../types.ts';
 import { createAclAccessReads, createAclAccessWrites, resolveToken } from './acl/access.ts';
+import { createAuthMethodReads, createAuthMethodWrites } from './acl/auth-method.ts';
+import { createBindingRuleReads, createBindingRuleWrites } from './acl/binding-rule.ts';
 import { type AutoEncryptServices, createAutoEncryptWrites } from './auto-encrypt.ts';
 import { catalogReads, catalogWrites } from './catalog.ts';
 import { catalogAddressReads, catalogAddressWrites } from './catalog-address.ts';
@@ -32,6 +35,7 @@ import { txnReads, txnWrites } from './txn.ts';
 export interface EndpointServices extends SnapshotServices, PreparedQueryServices {
   /** Undefined while ACLs are disabled. */
   readonly aclConfig: ServerAclConfig | undefined;
+  readonly verifierOf: VerifierOf;
   readonly keyrings: GossipKeyrings;
   /** Undefined without a gossip pool. */
   readonly fireEvent: FireEvent | undefined;
@@ -52,6 +56,8 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
     reads: {
       'ACL.ResolveToken': resolveToken,
       ...(aclConfig && createAclAccessReads(aclConfig)),
+      ...(aclConfig && createAuthMethodReads(aclConfig)),
+      ...(aclConfig && createBindingRuleReads(aclConfig)),
       ...catalogReads,
       ...catalogAddressReads,
       ...healthReads,
@@ -78,6 +84,8 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
     },
     writes: {
       ...(aclConfig && createAclAccessWrites(aclConfig)),
+      ...(aclConfig && createAuthMethodWrites(aclConfig, services.verifierOf)),
+      ...(aclConfig && createBindingRuleWrites(aclConfig, services.verifierOf)),
       ...catalogWrites,
       ...catalogAddressWrites,
       ...createCoordinateWrites(services.coordinates),

@@ -1,0 +1,19 @@
+import { decode, type schema } from '@lictor/protocol';
+import { type Outbound, type OutboundRequest, refuse } from './verifier.ts';
+
+/** Decodes JSON that may hold credentials. The parser's own errors quote the text, so they are replaced. */
+export function decodeJson<T>(type: schema.Schema<T>, text: string, subject: string): T {
+  try {
+    return decode(type, JSON.parse(text));
+  } catch {
+    return refuse(`${subject} is not JSON of the expected form`);
+  }
+}
+
+/** Errors name the status and an OAuth error code, but never show the answer: callers without a token read them. */
+export async function fetchJson<T>(outbound: Outbound, type: schema.Schema<T>, request: OutboundRequest): Promise<T> {
+  const { status, body } = await outbound.send({ ...request, headers: { accept: 'application/json', ...request.headers } });
+  if (status === 200 || status === 201) return decodeJson(type, body, `the answer of ${request.url.host}`);
+  const hint = status >= 300 && status < 400 ? 'redirects are not followed' : /"error": ?"([a-z_]{1,40})"/.exec(body)?.[1];
+  return refuse(`${request.url.host} answered with status ${status}${hint === undefined ? '' : ` (${hint})`}`);
+}

@@ -1,0 +1,91 @@
+import { schema } from '@lictor/protocol';
+import type { JWK } from 'jose';
+import { fetchJson } from '../json.ts';
+import { isCertificatePem, parseEndpoint, urlBelow } from '../settings.ts';
+import { refuse, refuseWithin, type VerifierDeps } from '../verifier.ts';
+import { cacheDocument } from './cached-document.ts';
+import type { KeySource } from './signature.ts';
+
+const MAX_KEYS = 256;
+
+const { list, object, record, string, unknown } = schema;
+const keySet = object({ keys: list(record(unknown())) });
+/** OpenID Connect Discovery 1.0, section 3. */
+const discoveryDocument = object({
+  issuer: string(),
+  jwks_uri: string(),
+  authorization_endpoint: string(),
+  token_endpoint: string(),
+  userinfo_endpoint: string(),
+  token_endpoint_auth_methods_supported: list(string()),
+});
+
+/** The signer of a method's tokens. */
+export interface JwtIssuer {
+  readonly keys: KeySource;
+  /** @throws LictorError when the keys cannot be fetched */
+  readonly probe: () => Promise<void>;
+}
+
+export interface DiscoveredIssuer extends JwtIssuer {
+  describe(): Promise<schema.Infer<typeof discoveryDocument>>;
+  /** An endpoint that the discovery document names and that the server may call. */
+  endpoint(name: 'jwks_uri' | 'token_endpoint' | 'userinfo_endpoint'): Promise<URL>;
+  /** The endpoint for the user's browser, which the server never calls. */
+  authorizationUrl(): Promise<URL>;
+}
+
+export function issuerByJwks(jwksUrl: string, caPem: string, deps: VerifierDeps): JwtIssuer {
+  validateCa('JWKSCACert', caPem);
+  const url = parseEndpoint('JWKSURL', jwksUrl, deps.outbound);
+  return remoteIssuer('JWKSURL', async () => url, caPem, deps);
+}
+
+export function issuerByDiscovery(issuer: string, caPem: string, deps: VerifierDeps): DiscoveredIssuer {
+  validateCa('OIDCDiscoveryCACert', caPem);
+  const url = urlBelow(parseEndpoint('OIDCDiscoveryURL', issuer, deps.outbound), '/.well-known/openid-configuration');
+  const document = cacheDocument(async () => {
+    const found = await fetchJson(deps.outbound, discoveryDocument, { url, caPem });
+    if (found.issuer === issuer) return found;
+    return refuse(`the provider calls itself ${JSON.stringify(found.issuer.slice(0, 256))}, and OIDCDiscoveryURL must be exactly that`);
+  }, deps);
+
+  const locate = async (name: 'jwks_uri' | `${'token' | 'userinfo' | 'authorization'}_endpoint`): Promise<URL> => {
+    const named = URL.parse((await document.get())[name]) ?? refuse(`the discovery document has no valid ${name}`);
+    // Without TLS, a provider could direct the server to any service of the internal network.
+    const isTrusted = named.protocol === 'https:' || (named.protocol === url.protocol && named.host === url.host);
+    return isTrusted ? named : refuse(`the ${name} of the discovery document must use https`);
+  };
+  const endpoint: DiscoveredIssuer['endpoint'] = async (name) => parseEndpoint(name, (await locate(name)).href, deps.outbound);
+  return {
+    ...remoteIssuer('OIDCDiscoveryURL', () => endpoint('jwks_uri'), caPem, deps),
+    describe: () => document.get(),
+    endpoint,
+    authorizationUrl: () => locate('authorization_endpoint'),
+  };
+}
+
+function remoteIssuer(setting: string, locateKeys: () => Promise<URL>, caPem: string, deps: VerifierDeps): JwtIssuer {
+  const document = cacheDocument<readonly JWK[]>(async () => {
+    const { keys } = await fetchJson(deps.outbound, keySet, { url: await locateKeys(), caPem });
+    return keys.length > MAX_KEYS ? refuse(`the key set has more than ${MAX_KEYS} keys`) : keys;
+  }, deps);
+  return {
+    probe: async () => {
+      const keys = await document.get().catch(refuseWithin(`error checking ${setting}`));
+      if (keys.length === 0) refuse(`error checking ${setting}: the key set is empty`);
+    },
+    keys: async function* (keyId) {
+      const isCandidate = ({ kid }: JWK): boolean => keyId === undefined || kid === keyId;
+      const cached = await document.get().catch(refuseWithin('error fetching keys'));
+      yield* cached.filter(isCandidate);
+      // No cached key has verified the token, so the provider may have rotated its keys.
+      const fresh = await document.refresh().catch(refuseWithin('error fetching keys'));
+      if (fresh !== cached) yield* fresh.filter(isCandidate);
+    },
+  };
+}
+
+function validateCa(setting: string, pem: string): void {
+  if (pem !== '' && !isCertificatePem(pem)) refuse(`error checking ${setting}: could not parse CA PEM value successfully`);
+}

@@ -1,0 +1,72 @@
+import { BlockList, isIP } from 'node:net';
+import { type Clock, doneWithin, formatDuration, LictorError } from '@lictor/protocol';
+import { type Outbound, type OutboundRequest, type OutboundResponse, refuse, refuseWithin } from './verifier.ts';
+
+export const OUTBOUND_TIMEOUT_MS = 10_000;
+export const MAX_OUTBOUND_REQUESTS = 256;
+
+/** The networks in which clouds serve the credentials of a machine. */
+const LINK_LOCAL = new BlockList();
+LINK_LOCAL.addSubnet('169.254.0.0', 16, 'ipv4');
+LINK_LOCAL.addSubnet('fe80::', 10, 'ipv6');
+LINK_LOCAL.addSubnet('fd00:ec2::', 32, 'ipv6');
+
+/** The resolver and the sockets behind `Outbound`. */
+export interface OutboundNetwork {
+  /** The IP addresses of the URL's host. */
+  resolve(url: URL): Promise<readonly string[]>;
+  /** Connects to one of `addresses`, so that a second DNS answer cannot lead elsewhere. */
+  exchange(request: OutboundRequest, addresses: readonly string[], signal: AbortSignal): Promise<OutboundResponse>;
+}
+
+/** @param allowedHosts names and `*.suffix` patterns; when it is empty, only link-local addresses are refused */
+export function createOutbound(allowedHosts: readonly string[], clock: Clock, network: OutboundNetwork): Outbound {
+  let running = 0;
+
+  const requireAllowed = (url: URL): void => {
+    const host = bareHost(url);
+    if (isLinkLocal(host)) refuse(`${host} is a link-local address`);
+    if (allowedHosts.length > 0 && !allowedHosts.some((pattern) => matchesHost(pattern.toLowerCase(), host))) {
+      refuse(`the host ${host} is not in acl.auth_method_allowed_hosts`);
+    }
+  };
+
+  const exchange = async (request: OutboundRequest, signal: AbortSignal): Promise<OutboundResponse> => {
+    running++;
+    try {
+      const addresses = await network.resolve(request.url);
+      if (addresses.some(isLinkLocal)) refuse('the host has a link-local address');
+      signal.throwIfAborted();
+      return await network.exchange(request, addresses, signal);
+    } finally {
+      running--;
+    }
+  };
+
+  return {
+    requireAllowed,
+    send: async (request) => {
+      requireAllowed(request.url);
+      if (running >= MAX_OUTBOUND_REQUESTS) throw new LictorError('rate-limited', 'too many logins are in progress; try again later');
+      const timeout = new AbortController();
+      const response = exchange(request, timeout.signal).catch(refuseWithin(`request to ${request.url.host} failed`));
+      if (await doneWithin(clock, OUTBOUND_TIMEOUT_MS, response)) return response;
+      timeout.abort();
+      return refuse(`${request.url.host} did not answer within ${formatDuration(OUTBOUND_TIMEOUT_MS)}`);
+    },
+  };
+}
+
+/** The name or address without the brackets of IPv6. */
+export function bareHost(url: URL): string {
+  return url.hostname.replace(/^\[|\]$/g, '');
+}
+
+function isLinkLocal(host: string): boolean {
+  const family = isIP(host);
+  return family !== 0 && LINK_LOCAL.check(host, family === 4 ? 'ipv4' : 'ipv6');
+}
+
+function matchesHost(pattern: string, host: string): boolean {
+  return pattern.startsWith('*.') ? isIP(host) === 0 && host.endsWith(pattern.slice(1)) : host === pattern;
+}

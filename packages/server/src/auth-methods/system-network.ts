@@ -1,0 +1,60 @@
+import { lookup } from 'node:dns/promises';
+import type { IncomingMessage } from 'node:http';
+import { isIP, type LookupFunction } from 'node:net';
+import { requestOutside, webProxyFor } from '@lictor/protocol/system';
+import { bareHost, type OutboundNetwork } from './outbound.ts';
+
+export const MAX_PROVIDER_ANSWER_BYTES = 1024 * 1024;
+
+/** Lookups in progress by host. They are shared because each occupies a thread of the pool that also writes the Raft log. */
+const lookups = new Map<string, Promise<readonly { readonly address: string }[]>>();
+
+/** The machine's resolver and sockets, or its web proxy where the environment names one. */
+export const systemNetwork: OutboundNetwork = {
+  resolve: async (url) => {
+    const host = bareHost(url);
+    const found = lookups.get(host) ?? lookup(host, { all: true }).finally(() => lookups.delete(host));
+    lookups.set(host, found);
+    // A web proxy may know names that this machine does not.
+    const entries = await (webProxyFor(url) === undefined ? found : found.catch(() => []));
+    return entries.map(({ address }) => address);
+  },
+
+  exchange: async ({ url, headers, body, caPem }, addresses, signal) => {
+    const host = bareHost(url);
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      requestOutside(url, {
+        method: body === undefined ? 'GET' : 'POST',
+        headers: { 'user-agent': 'lictor', ...headers, ...(body !== undefined && { 'content-length': Buffer.byteLength(body) }) },
+        lookup: fixedLookup(addresses),
+        // By default Node verifies the name in the Host header, which for AWS comes from the caller.
+        servername: isIP(host) === 0 ? host : '',
+        ...(caPem ? { ca: caPem } : {}),
+        signal,
+      })
+        .on('response', resolve)
+        .on('error', reject)
+        .on('close', () => reject(new Error('the connection was closed without an answer')))
+        .end(body);
+    });
+    return { status: response.statusCode ?? 0, body: await readBody(response) };
+  },
+};
+
+function fixedLookup(addresses: readonly string[]): LookupFunction {
+  const entries = addresses.map((address) => ({ address, family: isIP(address) }));
+  const [first = ''] = addresses;
+  // Sockets expect an asynchronous answer: an immediate failure to connect would find no listener.
+  return (_host, { all }, callback) => void setImmediate(() => callback(null, all === true ? entries : first, isIP(first)));
+}
+
+async function readBody(response: AsyncIterable<Buffer>): Promise<string> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of response) {
+    size += chunk.length;
+    if (size > MAX_PROVIDER_ANSWER_BYTES) throw new Error(`the answer is larger than ${MAX_PROVIDER_ANSWER_BYTES} bytes`);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks).toString();
+}
