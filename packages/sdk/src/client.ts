@@ -1,6 +1,7 @@
 import { type Clock, Secret } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
 import { DEFAULT_ADDRESS, parseAddress } from './address.ts';
+import { AclApi } from './endpoints/acl.ts';
 import { AgentApi } from './endpoints/agent.ts';
 import { CatalogApi } from './endpoints/catalog.ts';
 import { ConfigApi } from './endpoints/config.ts';
@@ -16,6 +17,7 @@ import { SnapshotApi } from './endpoints/snapshot.ts';
 import { StatusApi } from './endpoints/status.ts';
 import { TxnApi } from './endpoints/txn.ts';
 import { HttpClient } from './http.ts';
+import type { TokenSource } from './query.ts';
 import { loadTls, type TlsOptions } from './tls.ts';
 import { createTransport, type Transport } from './transport.ts';
 
@@ -29,6 +31,8 @@ export interface ClientConfig {
   readonly webProxy?: boolean;
   /** The ACL token for requests that have none of their own. */
   readonly token?: Secret | string;
+  /** Where `token` came from, for the text of a refusal. */
+  readonly tokenSource?: TokenSource | undefined;
   readonly datacenter?: string;
   /** A feature of Consul Enterprise. It is sent with every request; Lictor and Consul CE refuse it. */
   readonly namespace?: string;
@@ -49,6 +53,7 @@ const MAX_RESPONSE_BYTES = 256 * 1024 * 1024;
 
 /** A client for the HTTP API of one Lictor or Consul agent, with one member per endpoint group. */
 export class LictorClient {
+  readonly acl: AclApi;
   readonly agent: AgentApi;
   readonly catalog: CatalogApi;
   readonly config: ConfigApi;
@@ -70,6 +75,7 @@ export class LictorClient {
   constructor(http: HttpClient, transport: Transport) {
     this.http = http;
     this.#transport = transport;
+    this.acl = new AclApi(http);
     this.agent = new AgentApi(http);
     this.catalog = new CatalogApi(http);
     this.config = new ConfigApi(http);
@@ -113,7 +119,7 @@ export function createClient(config: ClientConfig = {}): LictorClient {
     transport,
     clock: config.clock ?? systemClock,
     maxResponseBytes: config.maxResponseBytes ?? MAX_RESPONSE_BYTES,
-    ...(token === undefined ? {} : { token }),
+    ...(token === undefined ? {} : { token, tokenSource: config.tokenSource }),
     ...(basicAuth === undefined ? {} : { basicAuth }),
     ...(config.datacenter ? { datacenter: config.datacenter } : {}),
     ...(config.namespace ? { namespace: config.namespace } : {}),

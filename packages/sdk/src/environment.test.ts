@@ -29,6 +29,7 @@ describe('the configuration from the environment', () => {
       partition: 'p1',
       ssl: true,
       token: 'secret',
+      tokenSource: 'environment',
       basicAuth: 'user:',
       tls: {
         caFile: '/ca.pem',

@@ -11,7 +11,11 @@ const FALSE = new Set(['0', 'f', 'F', 'FALSE', 'false', 'False']);
 
 /** Creates a client that is configured by Consul's CONSUL_HTTP_* variables. @throws ConfigurationError */
 export function clientFromEnvironment(environment: Environment = process.env, overrides: ClientConfig = {}): LictorClient {
-  return createClient({ ...configFromEnvironment(environment), ...overrides });
+  return createClient({
+    ...configFromEnvironment(environment),
+    ...(overrides.token !== undefined && { tokenSource: undefined }),
+    ...overrides,
+  });
 }
 
 /**
@@ -28,6 +32,7 @@ export function configFromEnvironment(environment: Environment): ClientConfig {
     address: readAddress(text('CONSUL_HTTP_ADDR')),
     ssl: flag('CONSUL_HTTP_SSL') ?? false,
     token: token || readToken(text('CONSUL_HTTP_TOKEN')),
+    tokenSource: token === '' ? 'environment' : 'environment-file',
     basicAuth: basicAuth(text('CONSUL_HTTP_AUTH')),
     namespace: text('CONSUL_NAMESPACE'),
     partition: text('CONSUL_PARTITION'),

@@ -5,9 +5,14 @@ export class ApiError extends Error {
   readonly status: number;
   /** The response's text, trimmed. */
   readonly body: string;
+  /** Where the refused token came from: a `TokenSource`, `header`, `query`, `agent-default` or `anonymous`. Empty for other errors, and with Consul. */
+  readonly tokenSource: string;
 
-  constructor(status: number, body: string) {
-    super(`Unexpected response code: ${status} (${body})`);
+  constructor(status: number, body: string, tokenSource = '') {
+    // Lictor adds advice below the first line of a refusal. It follows the parenthesis, so that the first line equals Consul's.
+    const [reason, ...advice] = tokenSource === '' ? [body] : body.split('\n');
+    super([`Unexpected response code: ${status} (${reason})`, ...advice].join('\n'));
+    this.tokenSource = tokenSource;
     this.status = status;
     this.body = body;
   }

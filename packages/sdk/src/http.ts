@@ -12,6 +12,8 @@ import {
   parseQueryMeta,
   type QueryMeta,
   type QueryOptions,
+  TOKEN_SOURCE_HEADER,
+  type TokenSource,
   type WriteOptions,
 } from './query.ts';
 import { asTransportError, type HttpRequest, type HttpResponse, type Method, type Transport } from './transport.ts';
@@ -25,6 +27,7 @@ export interface HttpClientConfig {
   readonly transport: Transport;
   readonly clock: Clock;
   readonly token?: Secret;
+  readonly tokenSource?: TokenSource | undefined;
   readonly datacenter?: string;
   /** `namespace` and `partition` are features of Consul Enterprise. They are sent with every request; Lictor and Consul CE refuse them. */
   readonly namespace?: string;
@@ -117,7 +120,7 @@ export class HttpClient {
   /** Returns the body of a successful response. @throws ApiError for any other status */
   async expectOk(response: HttpResponse): Promise<Readable> {
     if (response.status === 200) return response.body;
-    throw new ApiError(response.status, (await readText(response.body, MAX_ERROR_BYTES)).trim());
+    throw new ApiError(response.status, (await readText(response.body, MAX_ERROR_BYTES)).trim(), response.header(TOKEN_SOURCE_HEADER));
   }
 
   async #read(response: HttpResponse, accepted: readonly number[]): Promise<string> {
@@ -130,11 +133,13 @@ export class HttpClient {
   }
 
   #request(method: Method, path: string, options: RequestOptions): HttpRequest {
-    const { address, token, datacenter, namespace, partition, basicAuth } = this.#config;
+    const { address, token, tokenSource, datacenter, namespace, partition, basicAuth } = this.#config;
     const query = new URLSearchParams();
     const headers: Record<string, string> = {};
     applyWriteOptions({ ...(datacenter === undefined ? {} : { datacenter }), ...(token === undefined ? {} : { token }) }, query, headers);
     applyQueryOptions(options, query, headers);
+    const usesClientToken = options.token === undefined || options.token.isEmpty;
+    if (tokenSource !== undefined && usesClientToken) headers[TOKEN_SOURCE_HEADER] = tokenSource;
     applyParameters({ ns: namespace, partition, ...options.parameters }, query);
     if (options.body !== undefined) headers['content-type'] = options.contentType ?? 'application/json';
     // Node sets the content length itself, except for DELETE.

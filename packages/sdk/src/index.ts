@@ -1,8 +1,11 @@
 /// <reference types="node" preserve="true" />
 export { type Address, parseAddress } from './address.ts';
 export { type ClientConfig, createClient, LictorClient } from './client.ts';
+export type { AclApi } from './endpoints/acl.ts';
+export type { TokenListOptions } from './endpoints/acl-collections.ts';
+export * from './endpoints/acl-types.ts';
 export * from './endpoints/agent-types.ts';
-export type { MembersOptions } from './endpoints/agent.ts';
+export type { AgentTokenKind, MembersOptions } from './endpoints/agent.ts';
 export type { CatalogNode, CatalogService, Registration, RegistrationCheck } from './endpoints/catalog.ts';
 export type { ConfigEntryInput } from './endpoints/config.ts';
 export type { CaConfigurationInput, IntentionInput } from './endpoints/connect.ts';
@@ -28,7 +31,7 @@ export { clientFromEnvironment, configFromEnvironment, type Environment, parseBo
 export { ApiError, ConfigurationError, isRetryable, TransportError } from './errors.ts';
 export { apiPath, type HttpClient } from './http.ts';
 export { parseJson, stringifyJson } from './json.ts';
-export type { Answer, QueryMeta, QueryOptions, WriteOptions } from './query.ts';
+export type { Answer, QueryMeta, QueryOptions, TokenSource, WriteOptions } from './query.ts';
 export type { TlsOptions } from './tls.ts';
 export { Lock, type LockOptions } from './locks/lock.ts';
 export { LockError } from './locks/lock-error.ts';

@@ -62,6 +62,10 @@ export interface Answer<T> {
 /** Lictor's own header: see "Read your writes" in docs/reference/http.md. */
 export const APPLIED_INDEX_HEADER = 'x-lictor-applied-index';
 
+/** Where a program took its token from. Lictor's agents name it when they refuse a request. */
+export type TokenSource = 'flag' | 'flag-file' | 'environment' | 'environment-file';
+export const TOKEN_SOURCE_HEADER = 'x-lictor-token-source';
+
 /** Adds `options` to a request's query and headers. They take precedence over the client's configuration. */
 export function applyQueryOptions(options: QueryOptions, query: URLSearchParams, headers: Record<string, string>): void {
   applyWriteOptions(options, query, headers);

@@ -1,5 +1,5 @@
 import { InputError } from '@lictor/protocol';
-import type { LictorClient } from '@lictor/sdk';
+import { ApiError, type LictorClient } from '@lictor/sdk';
 import { goFileError } from './data-source.ts';
 import { EXIT } from './exit-codes.ts';
 import { type Flags, type FlagValues, type ParsedFlags, parseFlags } from './flags.ts';
@@ -163,6 +163,22 @@ function setUpClient(values: ClientFlagValues, io: Io): LictorClient {
 /** The message of an error. Errors of the file system have Go's form: `open /backup/x: no such file or directory`. */
 export function messageOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
+  if (error instanceof ApiError) return describeApiError(error);
   const { syscall, path } = error as NodeJS.ErrnoException;
   return syscall === undefined || path === undefined ? error.message : goFileError(syscall, path, error);
+}
+
+const TOKEN_SOURCES: ReadonlyMap<string, string> = new Map([
+  ['flag', 'The token given by -token'],
+  ['flag-file', 'The token in the file given by -token-file'],
+  ['environment', 'The token in CONSUL_HTTP_TOKEN'],
+  ['environment-file', 'The token in the file that CONSUL_HTTP_TOKEN_FILE names'],
+  ['agent-default', "The agent's default token (acl.tokens.default)"],
+]);
+
+/** The agent cannot add advice to `ACL not found`, because clients compare that text. */
+function describeApiError({ message, body, tokenSource }: ApiError): string {
+  const token = body === 'ACL not found' ? TOKEN_SOURCES.get(tokenSource) : undefined;
+  if (token === undefined) return message;
+  return `${message}\n${token} is unknown: it was deleted, has expired, or is not a SecretID of this cluster.`;
 }

@@ -42,7 +42,8 @@ export type ClientFlagValues = FlagValues<typeof clientFlags> & Partial<FlagValu
  * ConfigurationError
  */
 export function clientConfig(values: ClientFlagValues, io: Io): ClientConfig {
-  const flagToken = values['token-file'] === '' ? values.token : readTokenFile(values['token-file']) || values.token;
+  const fileToken = values['token-file'] === '' ? '' : readTokenFile(values['token-file']);
+  const flagToken = fileToken || values.token;
   // Environment variables that a flag replaces are not read, because they may be invalid.
   const environment = configFromEnvironment({
     ...io.env,
@@ -53,7 +54,7 @@ export function clientConfig(values: ClientFlagValues, io: Io): ClientConfig {
   return {
     ...environment,
     ...(values['http-addr'] === '' ? {} : { address: values['http-addr'] }),
-    ...(flagToken === '' ? {} : { token: new Secret(flagToken) }),
+    ...(flagToken === '' ? {} : { token: new Secret(flagToken), tokenSource: fileToken === '' ? 'flag' : 'flag-file' }),
     ...(values.datacenter ? { datacenter: values.datacenter } : {}),
     ...(values.namespace ? { namespace: values.namespace } : {}),
     ...(values.partition ? { partition: values.partition } : {}),

@@ -17,6 +17,9 @@ export interface MembersOptions extends QueryOptions {
   readonly segment?: string;
 }
 
+/** The tokens that an agent uses for its own requests. */
+export type AgentTokenKind = 'default' | 'agent' | 'agent_recovery' | 'replication' | 'config_file_service_registration' | 'dns';
+
 /** /v1/agent */
 export class AgentApi {
   readonly #http: HttpClient;
@@ -96,6 +99,11 @@ export class AgentApi {
 
   async reload(options: WriteOptions = {}): Promise<void> {
     await this.#put(['reload'], options);
+  }
+
+  /** Sets one of the agent's tokens. An empty secret removes it. */
+  async setToken(kind: AgentTokenKind, secretId: string, options: WriteOptions = {}): Promise<void> {
+    await this.#put(['token', kind], options, {}, { Token: secretId });
   }
 
   /** Streams the agent's log lines until `signal` is aborted. */

@@ -1,0 +1,75 @@
+import type { AclAuthMethod, AclBindingRule, AclLink, AclPolicy, AclRole, AclToken, AclTokenExpansion } from '@lictor/protocol';
+import type { InJson, Sparse } from './in-json.ts';
+
+export interface ServiceIdentity {
+  readonly ServiceName: string;
+  /** Absent or empty for all datacenters. */
+  readonly Datacenters?: readonly string[];
+}
+
+export interface NodeIdentity {
+  readonly NodeName: string;
+  readonly Datacenter: string;
+}
+
+export interface TemplateVariables {
+  readonly name?: string;
+}
+
+export interface TemplatedPolicy {
+  readonly TemplateName: string;
+  readonly TemplateVariables?: TemplateVariables;
+  /** Absent or empty for all datacenters. */
+  readonly Datacenters?: readonly string[];
+}
+
+/** What a token or a role grants. */
+export interface ApiGrants<Link = AclLink> {
+  readonly Policies?: readonly Link[];
+  readonly ServiceIdentities?: readonly ServiceIdentity[];
+  readonly NodeIdentities?: readonly NodeIdentity[];
+  readonly TemplatedPolicies?: readonly TemplatedPolicy[];
+}
+
+/** Names a policy or a role by its ID or by its name. */
+export type LinkInput = Partial<AclLink>;
+
+export type ApiToken = InJson<Sparse<AclToken, 'Roles' | 'AuthMethod' | 'ExpirationTime'>, ApiGrants>;
+export type ExpandedToken = ApiToken &
+  InJson<AclTokenExpansion, { readonly ExpandedPolicies: readonly ApiPolicy[] | null; readonly ExpandedRoles: readonly ApiRole[] | null }>;
+export interface TokenInput
+  extends ApiGrants<LinkInput>,
+    Partial<Pick<AclToken, 'AccessorID' | 'SecretID' | 'Description' | 'Local' | 'ExpirationTime'>> {
+  readonly Roles?: readonly LinkInput[];
+  /** A Go duration. */
+  readonly ExpirationTTL?: string;
+}
+
+export type ApiPolicy = InJson<AclPolicy, { readonly Datacenters?: readonly string[] | null }>;
+export type PolicySummary = Omit<ApiPolicy, 'Rules'>;
+export type PolicyInput = Sparse<Pick<ApiPolicy, 'Name' | 'Description' | 'Rules' | 'Datacenters'>, 'Description' | 'Rules'>;
+
+export type ApiRole = InJson<AclRole, ApiGrants>;
+export interface RoleInput extends ApiGrants<LinkInput> {
+  readonly Name: string;
+  readonly Description?: string;
+}
+
+/** `MaxTokenTTL` is a Go duration. */
+export type ApiAuthMethod = InJson<
+  Sparse<AclAuthMethod, 'DisplayName' | 'Description' | 'TokenLocality'>,
+  { readonly MaxTokenTTL?: string }
+>;
+export type AuthMethodSummary = Omit<ApiAuthMethod, 'Config'>;
+export type AuthMethodInput = Omit<ApiAuthMethod, 'CreateIndex' | 'ModifyIndex'>;
+
+export type ApiBindingRule = InJson<AclBindingRule, { readonly BindVars?: TemplateVariables | undefined }>;
+export type BindingRuleInput = Sparse<Omit<ApiBindingRule, 'ID' | 'CreateIndex' | 'ModifyIndex'>, 'Description' | 'Selector'>;
+
+export interface ApiPolicyTemplate {
+  readonly TemplateName: string;
+  /** The JSON schema of the variables; empty for a template without any. */
+  readonly Schema: string;
+  readonly Template: string;
+  readonly Description: string;
+}
