@@ -49,6 +49,8 @@ export interface QueryMeta {
   readonly resultsFilteredByAcls: boolean;
   /** `allow` or `deny`; empty when ACLs are disabled. */
   readonly defaultAclPolicy: string;
+  /** The decision without a matching intention. A Lictor agent with ACLs sends it with the matches of intentions. */
+  readonly defaultIntentionPolicy?: string | undefined;
   /** `streaming`, `blocking-query` or empty. */
   readonly queryBackend: string;
 }
@@ -107,6 +109,7 @@ export function parseQueryMeta(header: (name: string) => string): QueryMeta {
     cacheAgeMs: count(header('age')) * 1000,
     resultsFilteredByAcls: header('x-consul-results-filtered-by-acls') === 'true',
     defaultAclPolicy: header('x-consul-default-acl-policy'),
+    defaultIntentionPolicy: header('x-lictor-default-intention-policy') || undefined,
     queryBackend: header('x-consul-query-backend'),
   };
 }

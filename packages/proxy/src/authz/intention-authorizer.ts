@@ -9,8 +9,8 @@ export interface AuthzVerdict {
 }
 
 /**
- * Decides whether a peer may connect to this service, from the watched intentions. The agent is asked only until the intentions have
- * been read for the first time. Errors deny.
+ * Decides whether a peer may connect to this service, from the watched intentions. The agent is asked only while they are
+ * not known. Errors deny.
  */
 export class IntentionAuthorizer {
   readonly #service: string;
@@ -27,6 +27,11 @@ export class IntentionAuthorizer {
       defaultVerdict: set.defaultAllow ? 'allow' : 'deny',
       defaultOrigin: 'acl',
     });
+  }
+
+  /** Intentions that the token may no longer read would go out of date, so the agent is asked until the next update. */
+  forget(): void {
+    this.#compiled = undefined;
   }
 
   /** Undefined until intentions have been read. */

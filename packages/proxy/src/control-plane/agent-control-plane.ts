@@ -92,13 +92,14 @@ async function executeQuery(
 function readIntentions(client: LictorClient, destination: string, policy: DefaultPolicy): Read<IntentionSet> {
   return byIndex(async (options) => {
     const { value, meta } = await client.connect.matchIntentions('destination', destination, options);
-    const defaultAllow = await policy.allows(meta.defaultAclPolicy);
+    const told = meta.defaultIntentionPolicy;
+    const defaultAllow = told !== undefined ? told === 'allow' : await policy.allows(meta.defaultAclPolicy);
     return { value: { intentions: value.map(completeIntention), defaultAllow }, meta };
   });
 }
 
 /**
- * The verdict for connections that no intention matches: the agent's `default_intention_policy` if it is readable, else the ACL default
+ * The verdict for connections that no intention matches, from an agent that does not tell it: its `default_intention_policy` if it is readable, else the ACL default
  * policy from the response header, else (before Consul 1.10, which sends no such header) the agent's ACL settings. Unknown means deny.
  */
 class DefaultPolicy {

@@ -1,10 +1,13 @@
 import { type Clock, type Logger, type Random, sleep } from '@lictor/protocol';
+import { ApiError } from '@lictor/sdk';
 import type { Read } from './control-plane.ts';
 
 export interface WatchDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  /** Called when the agent begins to refuse the token. The next value means that it accepts the token again. */
+  readonly onDenied?: (reason: string) => void;
 }
 
 /** When a read returns sooner than this without a change, the next one is delayed, so that the loop cannot spin. */
@@ -15,10 +18,15 @@ const POLL_MS = 500;
 
 const RETRY_STEP_MS = 5000;
 const MAX_RETRY_MS = 180_000;
+/** The pause after a denial does not grow, so that a right that is granted again takes effect soon. */
+const DENIED_RETRY_MS = 2000;
+
+/** The answers about a token itself. The 403 of `acl.down_policy` is none of them: it reports an outage. */
+const DENIAL = /ACL not found|lacks permission|Permission denied$/;
 
 /**
  * Reads repeatedly until aborted and passes each new value to `onValue`. While the agent is unreachable, `onValue` is not called, so the
- * caller keeps the last good value. Each failed read is logged once.
+ * caller keeps the last good value. Each failed read is logged, and a lasting denial once.
  */
 export function watch<T>(what: string, read: Read<T>, deps: WatchDeps, signal: AbortSignal, onValue: (value: T) => void): void {
   void run(what, read, deps, signal, onValue);
@@ -27,6 +35,7 @@ export function watch<T>(what: string, read: Read<T>, deps: WatchDeps, signal: A
 async function run<T>(what: string, read: Read<T>, deps: WatchDeps, signal: AbortSignal, onValue: (value: T) => void): Promise<void> {
   let cursor: string | undefined;
   let attempt = 0;
+  let denial: string | undefined;
   while (!signal.aborted) {
     const startedMs = deps.clock.monotonic();
     try {
@@ -34,6 +43,7 @@ async function run<T>(what: string, read: Read<T>, deps: WatchDeps, signal: Abor
       if (signal.aborted) return;
       if (attempt > 0) deps.logger.info('agent is back', { watch: what });
       attempt = 0;
+      denial = undefined;
       if (reading.cursor !== cursor) {
         cursor = reading.cursor;
         onValue(reading.value);
@@ -43,14 +53,25 @@ async function run<T>(what: string, read: Read<T>, deps: WatchDeps, signal: Abor
       if (reading.isUnindexed === true) await sleep(deps.clock, POLL_MS, signal);
     } catch (error) {
       if (signal.aborted) return;
-      attempt++;
-      const retryMs = retryDelayMs(attempt, deps.random);
-      report(what, error, retryMs, cursor !== undefined, deps.logger);
+      const reason = denialOf(error);
+      const retryMs = reason === undefined ? retryDelayMs(++attempt, deps.random) : DENIED_RETRY_MS;
+      if (reason === undefined) report(what, error, retryMs, cursor !== undefined, deps.logger);
+      else if (reason !== denial) {
+        denial = reason;
+        report(what, reason, retryMs, false, deps.logger);
+        deps.onDenied?.(reason);
+      }
       // Indexes may have been reset during the outage, so the next read must not block.
       cursor = undefined;
       await sleep(deps.clock, retryMs, signal).catch(() => undefined);
     }
   }
+}
+
+function denialOf(error: unknown): string | undefined {
+  if (!(error instanceof ApiError) || error.status !== 403) return undefined;
+  const [reason = ''] = error.body.split('\n', 1);
+  return DENIAL.test(reason) ? reason : undefined;
 }
 
 function report(what: string, error: unknown, retryMs: number, hasValue: boolean, logger: Logger): void {

@@ -57,6 +57,14 @@ export function serveInbound(request: InboundRequest, context: InboundContext): 
     request.refuse({ code: REFUSAL.unavailable, reason: 'proxy is shutting down' });
     return;
   }
+  const { suspension } = context.registry;
+  if (suspension !== undefined) {
+    context.stats.refused();
+    // Other instances have other tokens, so the caller should try them.
+    request.refuse({ code: REFUSAL.unavailable, reason: suspension });
+    report('denied', suspension);
+    return;
+  }
   context.authorizer.authorize(request.peer, (verdict) => {
     if (!verdict.allowed) {
       context.stats.refused();

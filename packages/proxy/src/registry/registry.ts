@@ -19,6 +19,8 @@ export interface ClosedGroup {
 
 /** Keeps the open streams by their peer's identity, so that a changed rule can close the ones that it denies. */
 export class StreamRegistry {
+  /** Why no new stream may open; undefined while they may. */
+  suspension: string | undefined;
   readonly #byPeer = new Map<string, Set<OpenStream>>();
   #size = 0;
   #onEmpty: (() => void)[] = [];
@@ -33,6 +35,9 @@ export class StreamRegistry {
     if (streams === undefined) this.#byPeer.set(key, new Set([stream]));
     else streams.add(stream);
     this.#size++;
+    // The stream was being connected when the suspension began. Its owner first has to finish setting it up.
+    const reason = this.suspension;
+    if (reason !== undefined) queueMicrotask(() => stream.close(reason));
   }
 
   /** Idempotent. */

@@ -6,8 +6,10 @@ import type { ServiceContext } from './service-context.ts';
 
 /** Changes within this time are handled together. Revocation must take effect within a second. */
 const COALESCE_MS = 20;
+/** Peers get this text. The agent's reason names the token, and only goes to the log. */
+const TOKEN_REFUSED = "the proxy's ACL token is refused";
 
-/** When intentions or roots change, closes exactly the open streams that would be refused now. */
+/** When intentions, roots or the rights of the proxy's token change, closes exactly the open streams that would be refused now. */
 export class Revocation {
   readonly #context: ServiceContext;
   readonly #publicSide: PublicSide;
@@ -26,6 +28,24 @@ export class Revocation {
   rootsChanged(): void {
     this.#rootsChanged = true;
     this.#schedule();
+  }
+
+  /** The proxy may no longer act for its service, although its certificate is valid for days. */
+  tokenRefused(reason: string, closesStreams: boolean): void {
+    const { deps, registry, pool, service } = this.#context;
+    deps.logger.error(`${TOKEN_REFUSED}: no connections until it has service:write`, { service, reason });
+    registry.suspension = TOKEN_REFUSED;
+    pool.retire(Number.POSITIVE_INFINITY);
+    if (closesStreams) registry.closeAll(TOKEN_REFUSED);
+    this.#publicSide.closeIdleTunnels(() => true);
+  }
+
+  tokenAccepted(): void {
+    const { deps, registry, pool, credentials, service } = this.#context;
+    if (registry.suspension === undefined) return;
+    registry.suspension = undefined;
+    pool.retire(credentials.current?.generation ?? 0);
+    deps.logger.info("the proxy's ACL token is accepted again", { service });
   }
 
   stop(): void {

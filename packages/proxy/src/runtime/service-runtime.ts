@@ -49,8 +49,10 @@ export class ServiceRuntime {
     const { controlPlane } = deps;
     const { signal } = this.#abort;
     watch('connect_roots', controlPlane.readRoots(), deps, signal, (roots) => this.#setRoots(roots));
-    watch('connect_leaf', controlPlane.readLeaf(service), deps, signal, (leaf) => this.#setLeaf(leaf));
-    watch('intentions', controlPlane.readIntentions(service), deps, signal, (set) => {
+    // The agent ends the wait for the next leaf as soon as the token lacks service:write.
+    const onDenied = (reason: string): void => this.#revocation.tokenRefused(reason, this.#live);
+    watch('connect_leaf', controlPlane.readLeaf(service), { ...deps, onDenied }, signal, (leaf) => this.#setLeaf(leaf));
+    watch('intentions', controlPlane.readIntentions(service), { ...deps, onDenied: () => authorizer.forget() }, signal, (set) => {
       authorizer.update(set);
       if (this.#live) this.#revocation.intentionsChanged();
     });
@@ -90,6 +92,7 @@ export class ServiceRuntime {
   }
 
   #setLeaf(leaf: IssuedCert): void {
+    this.#revocation.tokenAccepted();
     this.#changeCredentials('leaf', () => this.context.credentials.setLeaf(leaf));
   }
 

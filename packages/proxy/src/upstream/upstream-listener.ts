@@ -61,8 +61,10 @@ export class UpstreamListener {
 
   #onConnection(socket: Socket): void {
     const end = new SocketEnd(socket);
-    if (this.#sockets.size >= this.#options.maxConnections) {
-      this.#context.logger.error('connection refused', { error: `${this.#options.maxConnections} connections are open` });
+    const { maxConnections } = this.#options;
+    const refusal = this.#sockets.size >= maxConnections ? `${maxConnections} connections are open` : this.#context.registry.suspension;
+    if (refusal !== undefined) {
+      this.#context.logger.error('connection refused', { error: refusal });
       socket.destroy();
       return;
     }
