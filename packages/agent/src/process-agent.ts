@@ -8,11 +8,12 @@ import {
   type HttpApi,
   loadAgentTls,
   type LogHub,
+  openAgentTokens,
   type RuntimeConfig,
   startHttpApi,
   startMetrics,
 } from '@lictor/client-agent';
-import { API_VERSION, type Clock, type Logger, type Secret } from '@lictor/protocol';
+import { API_VERSION, type Clock, type Logger } from '@lictor/protocol';
 import { systemRandom } from '@lictor/protocol/system';
 import type { PoolDeps } from './gossip/create-pool.ts';
 import { type Gossip, startGossip } from './gossip/index.ts';
@@ -66,6 +67,7 @@ export async function startProcessAgent(options: ProcessAgentOptions): Promise<P
   try {
     // An unusable file must stop the agent before other agents hear of it, so the files are read first.
     const tls = loadAgentTls(config, clock.now());
+    const tokens = openAgentTokens(config, logger);
     const metrics = startMetrics(config, clock);
     stops.push(() => metrics.stop());
     const deps = { clock, random: systemRandom, logger, metrics: metrics.registry };
@@ -73,15 +75,13 @@ export async function startProcessAgent(options: ProcessAgentOptions): Promise<P
     if (gossip !== undefined) stops.push(() => gossip.stop());
     // The agent needs the addresses of servers, which gossip finds, to get its certificate signed.
     const joined = config.autoEncrypt.tls ? gossip?.join() : undefined;
-    let agentToken = (): Secret => agentTokenOf(config);
-    let replicationToken = (): Secret => config.tokens.replication;
     const role = await createNodeRole(config, {
       ...deps,
       lan: gossip?.pools.lan,
       datacenters: gossip?.datacenters,
       keyrings: gossip?.keyrings,
-      agentToken: () => agentToken(),
-      replicationToken: () => replicationToken(),
+      agentToken: () => tokens.forAgent(),
+      replicationToken: () => tokens.get('replication'),
       serverTiming: options.serverTiming,
       machine,
       rpcTls: tls.internalRpc,
@@ -104,6 +104,7 @@ export async function startProcessAgent(options: ProcessAgentOptions): Promise<P
       },
       onReloading: (ended) => options.service?.reloading(ended),
       tls,
+      tokens,
       ...(role.httpsIdentity !== undefined && { httpsIdentity: role.httpsIdentity }),
       ...(gossip !== undefined && { pools: gossip.pools }),
       // Other agents stop sending calls to this server, which still answers those that it has.
@@ -113,8 +114,6 @@ export async function startProcessAgent(options: ProcessAgentOptions): Promise<P
       },
       onLeave: end,
     });
-    agentToken = () => agent.tokens.forAgent();
-    replicationToken = () => agent.tokens.get('replication');
     stops.push(() => agent.stop());
     await agent.start();
     const http = await startHttp(options, agent, role, metrics);
@@ -157,11 +156,6 @@ async function startPools(config: RuntimeConfig, deps: PoolDeps): Promise<Gossip
 async function createNodeRole(config: RuntimeConfig, deps: RoleDeps): Promise<NodeRole> {
   if (config.server || deps.lan === undefined) return (await import('./role/server-role.ts')).createServerRole(config, deps);
   return (await import('./role/client-role.ts')).createClientRole(config, deps.lan, deps);
-}
-
-/** The agent token from the configuration, used until the agent's own token store exists. */
-function agentTokenOf({ tokens }: RuntimeConfig): Secret {
-  return tokens.agent.isEmpty ? tokens.default : tokens.agent;
 }
 
 async function startHttp(options: ProcessAgentOptions, agent: Agent, role: NodeRole, metrics: AgentMetrics): Promise<HttpApi> {
@@ -215,6 +209,7 @@ async function startDns(
     logger,
     metrics: metrics.registry,
     nodeNames,
+    token: () => agent.tokens.forDns(),
   });
   const started: DnsServer[] = [];
   for (const listen of options.config.dnsListen) {

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { TokenCache } from '@lictor/mesh';
 import type { Clock, Logger, Metrics, Random, ServerRpc } from '@lictor/protocol';
+import { AgentRights, type AgentTokenStore } from './acl/index.ts';
 import { type NodeInfo, Syncer } from './anti-entropy/index.ts';
 import { Cache } from './cache/index.ts';
 import { CheckManager, type CheckTlsMaterial, CheckTls, CriticalServiceReaper } from './checks/index.ts';
@@ -19,8 +19,8 @@ import { CoordinateSender } from './coordinates/index.ts';
 import { AgentUserEvents } from './events/index.ts';
 import type { HttpsIdentity } from './http/deps.ts';
 import { LeafManager } from './leaf/index.ts';
-import { AgentTokenStore, checkDefinitions, Lifecycle } from './lifecycle/index.ts';
-import { createFileStore, LocalState, memoryStore } from './local/index.ts';
+import { checkDefinitions, Lifecycle } from './lifecycle/index.ts';
+import { createFileStore, LocalState, memoryStore, openAgentTokens } from './local/index.ts';
 import { ConfigRegistrations, EffectiveServices, ServiceRegistry } from './services/index.ts';
 import { AgentMembership } from './membership/index.ts';
 import { type AgentTls, AgentTlsStore, loadAgentTls } from './tls/index.ts';
@@ -41,6 +41,8 @@ export interface AgentDeps {
   readonly onReload?: (config: RuntimeConfig) => void | Promise<void>;
   /** The contents of the TLS files. When absent, they are read from the files of the configuration. */
   readonly tls?: AgentTls;
+  /** The agent's own tokens, for a caller that needs them before the agent exists. Default: those of `openAgentTokens`. */
+  readonly tokens?: AgentTokenStore;
   /** The certificate from the servers, when auto_encrypt is on. */
   readonly httpsIdentity?: HttpsIdentity;
   /** Calls `listener` when new servers are found; returns the unsubscriber. */
@@ -94,13 +96,11 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     checkUpdateIntervalMs: () => running.checkUpdateIntervalMs,
     discardCheckOutput: () => running.discardCheckOutput,
   });
-  const tokens = new AgentTokenStore(config, () => state.markDirty());
-  const rights = initial.aclEnabled
-    ? new TokenCache({ ...initial.aclOptions, defaultPolicy: initial.aclDefaultPolicy, datacenter: initial.datacenter }, deps)
-    : undefined;
+  const tokens = deps.tokens ?? openAgentTokens(initial, logger);
+  const rights = initial.aclEnabled ? new AgentRights(initial, tokens, deps) : undefined;
   const tls = new AgentTlsStore(deps.tls ?? loadAgentTls(initial, clock.now()));
   const checkTls = new CheckTls(() => (running.enableAgentTlsForChecks ? checkTlsMaterialOf(running, tls, deps.httpsIdentity) : undefined));
-  const cache = new Cache({ server, clock, metrics });
+  const cache = new Cache({ server, clock, metrics, acl: rights && { rights, datacenter: initial.datacenter } });
   const endTls = deps.httpsIdentity?.onChange(() => checkTls.reset());
   const unsubscribe = deps.onServersFound?.(() => cache.serversFound());
   if (initial.connect.enabled) {
@@ -109,8 +109,8 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
       new LeafManager({ server, cache, clock, random, metrics, config, registeredName, logger: logger.named('leaf-certs') }),
     );
   }
-  const checks = new CheckManager({ state, store, config, clock, random, logger, server, local: state, tls: checkTls });
-  const effective = new EffectiveServices({ state, cache, clock, config });
+  const checks = new CheckManager({ state, store, config, clock, random, logger, server, local: state, tls: checkTls, tokens });
+  const effective = new EffectiveServices({ state, cache, clock, config, rights, tokens });
   const services = new ServiceRegistry({ state, store, checks, effective, logger, config });
   const membership = new AgentMembership({
     config,
@@ -129,7 +129,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     nodeName: () => running.nodeName,
     services: () => state.liveServices.values(),
   });
-  const registrations = new ConfigRegistrations({ services, checks, logger, token: () => tokens.forConfigFiles() });
+  const registrations = new ConfigRegistrations({ services, checks, logger });
   const reaper = new CriticalServiceReaper({ state, clock, logger, deregister: (id) => services.deregister(id) });
   const syncer = new Syncer({
     state,
@@ -140,9 +140,10 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     logger,
     node: () => nodeInfo(running, deps.version),
     agentToken: () => tokens.forAgent(),
-    defaultToken: () => tokens.get('default'),
+    defaultToken: (source) => tokens.forRegistration(source),
     clusterSize: () => membership.clusterSize,
   });
+  tokens.onChange(() => syncer.tokensChanged());
   const coordinates = new CoordinateSender({
     server,
     clock,
@@ -161,6 +162,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     apply: async (next, nextTls) => {
       if (!isDeepStrictEqual({ ...next.nodeMeta }, { ...running.nodeMeta })) state.isNodeInSync = false;
       running = next;
+      tokens.reload(next.tokens);
       tls.replace(nextTls);
       checkTls.reset();
       await registrations.apply(next);

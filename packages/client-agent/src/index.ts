@@ -8,6 +8,7 @@ export { type HttpApi, startHttpApi } from './http/server.ts';
 export { CheckTls } from './checks/index.ts';
 export { fireInPool } from './events/index.ts';
 export { writeFileAtomic } from './local/atomic-file.ts';
+export { openAgentTokens } from './local/index.ts';
 export { type AgentTls, AgentTlsStore, loadAgentTls } from './tls/index.ts';
 export { type AgentMetrics, createLogHub, createStreamWriter, formatInterval, LogHub, startMetrics } from './telemetry/index.ts';
 export { type KnownServer, ServerList, ServerRouter, type ServerSource } from './servers/index.ts';

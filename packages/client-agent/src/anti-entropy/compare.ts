@@ -24,7 +24,7 @@ export interface RemoteNode {
  * Anti-entropy never removes these two rows: servers register their own service, and the leader writes the liveness check of every node.
  */
 const SERVER_SERVICE_ID = 'consul';
-const LIVENESS_CHECK_ID = 'serfHealth';
+export const LIVENESS_CHECK_ID = 'serfHealth';
 const RESERVED_TAG_PREFIX = 'consul-';
 
 /**

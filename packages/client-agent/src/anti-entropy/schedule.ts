@@ -35,6 +35,7 @@ export class SyncSchedule {
   readonly #random: Random;
   readonly #clusterSize: () => number;
   #state: SyncState = { kind: 'stopped' };
+  #isFullWanted = false;
 
   constructor(random: Random, clusterSize: () => number) {
     this.#random = random;
@@ -62,6 +63,13 @@ export class SyncSchedule {
     return this.#state.kind === 'idle' ? this.#run('partial') : NOTHING;
   }
 
+  /** Asks for a full sync: at once, or after the one that is running. */
+  compareNow(): SyncEffects {
+    if (this.#state.kind === 'idle' || this.#state.kind === 'retrying') return this.#run('full');
+    this.#isFullWanted = true;
+    return this.dirty();
+  }
+
   due(nowMs: number): SyncEffects {
     const state = this.#state;
     if (state.kind === 'retrying' && nowMs >= state.retryAtMs) return this.#run('full');
@@ -70,6 +78,7 @@ export class SyncSchedule {
 
   done(nowMs: number, fullAtMs?: number): SyncEffects {
     if (this.#state.kind !== 'syncing') return NOTHING;
+    if (this.#isFullWanted) return this.#run('full');
     const { sync, isDirty } = this.#state;
     const nextFullAtMs = sync === 'full' || fullAtMs === undefined ? nowMs + this.#fullIntervalMs() : fullAtMs;
     this.#state = { kind: 'idle', fullAtMs: nextFullAtMs };
@@ -78,15 +87,16 @@ export class SyncSchedule {
 
   failed(nowMs: number, error: unknown): SyncEffects {
     if (this.#state.kind !== 'syncing') return NOTHING;
-    // An election ends soon; other failures get a longer pause.
+    // An election ends soon, and a new token may help at once; other failures get a longer pause.
     const isElection = error instanceof LictorError && error.code === 'no-leader';
-    const baseMs = isElection ? NO_LEADER_RETRY_MS : RETRY_MS;
+    const baseMs = isElection || this.#isFullWanted ? NO_LEADER_RETRY_MS : RETRY_MS;
     const retryAtMs = nowMs + baseMs * (1 + this.#random.float());
     this.#state = { kind: 'retrying', retryAtMs };
     return { wakeAtMs: retryAtMs };
   }
 
   #run(sync: SyncKind): SyncEffects {
+    this.#isFullWanted = false;
     this.#state = { kind: 'syncing', sync, isDirty: false };
     return { run: sync };
   }

@@ -24,7 +24,9 @@ export interface SyncDeps {
   /** The token for the node's own row and for removals. */
   readonly agentToken: () => Secret;
   /** The token for registrations without one. */
-  readonly defaultToken: () => Secret;
+  readonly defaultToken: (source: ServiceRecord['source']) => Secret;
+  /** Called when ACLs deny a write. `markAgain` makes the next sync repeat it. */
+  readonly onDenied?: (markAgain: () => void) => void;
 }
 
 /** Reads this node's rows in the catalog, marks the differences and writes them. @throws the first LictorError */
@@ -68,7 +70,8 @@ async function registerNode(deps: SyncDeps, signal: AbortSignal): Promise<void> 
       state.isNodeInSync = false;
       throw error;
     }
-    logger.warn('Node info update blocked by ACLs');
+    logger.warn('Node info update blocked by ACLs', { error: LictorError.from(error).message });
+    deps.onDenied?.(() => (state.isNodeInSync = false));
   }
 }
 
@@ -76,7 +79,9 @@ async function sendService(deps: SyncDeps, record: ServiceRecord, signal: AbortS
   const { server, state, logger } = deps;
   const { service } = record;
   // Checks with the same token are written together with their service.
-  const checks = state.checksOf(service.ID).filter((check) => !check.isInSync && check.token.reveal() === record.token.reveal());
+  const checks = state
+    .checksOf(service.ID)
+    .filter((check) => !check.isInSync && tokenOf(deps, check).reveal() === tokenOf(deps, record).reveal());
   const sent: readonly { isInSync: boolean }[] = [record, ...checks];
   const request = {
     ...nodeRequest(deps, true),
@@ -124,7 +129,7 @@ const NO_IDS = { ServiceID: '', CheckID: '', Datacenter: '', Namespace: '', Part
 
 /**
  * Runs one write. The rows are marked as in sync when they are sent, so that a change during the write marks them again; a failure resets
- * the mark. A denial is final until the row changes, because repeating the write would be denied too.
+ * the mark. A denial keeps it, so that the changes of other rows do not repeat the write.
  * @returns false when ACLs deny the write
  */
 async function send(
@@ -142,7 +147,8 @@ async function send(
     return true;
   } catch (error) {
     if (isDenied(error)) {
-      deps.logger.warn(blocked, fields);
+      deps.logger.warn(blocked, { ...fields, error: LictorError.from(error).message });
+      for (const row of rows) deps.onDenied?.(() => (row.isInSync = false));
       deps.metrics.incrCounter('acl.blocked.registration', 1);
       return false;
     }
@@ -168,8 +174,8 @@ function nodeRequest(deps: SyncDeps, isKnown: boolean): RegisterRequest {
   };
 }
 
-function tokenOf(deps: SyncDeps, record: { readonly token: Secret }): Secret {
-  return record.token.isEmpty ? deps.defaultToken() : record.token;
+function tokenOf(deps: SyncDeps, record: ServiceRecord | CheckRecord): Secret {
+  return record.token.isEmpty ? deps.defaultToken(record.source) : record.token;
 }
 
 function cancelDeferred(record: CheckRecord): void {
@@ -177,7 +183,7 @@ function cancelDeferred(record: CheckRecord): void {
   record.deferred = undefined;
 }
 
-function isDenied(error: unknown): boolean {
+export function isDenied(error: unknown): boolean {
   return error instanceof LictorError && error.code === 'permission-denied';
 }
 

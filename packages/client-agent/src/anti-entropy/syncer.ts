@@ -1,6 +1,9 @@
 import type { Clock, Random, Timer } from '@lictor/protocol';
 import { type SyncEffects, SyncSchedule } from './schedule.ts';
-import { syncChanges, syncFull, type SyncDeps } from './sync.ts';
+import { isDenied, syncChanges, syncFull, type SyncDeps } from './sync.ts';
+
+/** The pauses after denials, whose cause is often a token or policy that is about to be written. The regular full syncs follow them. */
+const DENIAL_PAUSES_MS = [1_000, 2_000, 4_000, 8_000, 16_000, 32_000];
 
 export interface SyncerDeps extends SyncDeps {
   readonly clock: Clock;
@@ -20,9 +23,13 @@ export class Syncer {
   /** The callers that wait for the running sync, and those that wait for the next one. */
   #waitingForCurrent: (() => void)[] = [];
   #waitingForNext: (() => void)[] = [];
+  /** Marks the rows whose writes were denied since the last full sync. */
+  readonly #denied: (() => void)[] = [];
+  #denialRetries = 0;
+  #denialTimer: Timer | undefined;
 
   constructor(deps: SyncerDeps) {
-    this.#deps = deps;
+    this.#deps = { ...deps, onDenied: (markAgain) => this.#denied.push(markAgain) };
     this.#schedule = new SyncSchedule(deps.random, deps.clusterSize);
   }
 
@@ -35,8 +42,15 @@ export class Syncer {
     this.#unsubscribe?.();
     this.#schedule.stop();
     this.#timer?.cancel();
+    this.#denialTimer?.cancel();
     this.#stopped.abort(new Error('agent is shutting down'));
     this.#release();
+  }
+
+  /** Compares everything at once, because a new token may read and write what the former could not. */
+  tokensChanged(): void {
+    this.#denialRetries = 0;
+    this.#apply(this.#schedule.compareNow());
   }
 
   /**
@@ -80,18 +94,32 @@ export class Syncer {
     if (effects.run !== undefined) void this.#run(effects.run);
   }
 
+  #retryDenied(): void {
+    const pauseMs = DENIAL_PAUSES_MS[this.#denialRetries];
+    if (pauseMs === undefined || this.#stopped.signal.aborted) return;
+    this.#denialTimer ??= this.#deps.clock.setTimer(pauseMs, () => {
+      this.#denialTimer = undefined;
+      this.#denialRetries++;
+      this.#apply(this.#schedule.compareNow());
+    });
+  }
+
   async #run(kind: 'full' | 'partial'): Promise<void> {
     this.#waitingForCurrent = this.#waitingForNext;
     this.#waitingForNext = [];
     const { clock, logger } = this.#deps;
     const { signal } = this.#stopped;
+    if (kind === 'full') for (const markAgain of this.#denied.splice(0)) markAgain();
     try {
       await (kind === 'full' ? syncFull(this.#deps, signal) : syncChanges(this.#deps, signal));
+      if (this.#denied.length > 0) this.#retryDenied();
+      else this.#denialRetries = 0;
       const effects = this.#schedule.done(clock.monotonic(), kind === 'full' ? undefined : this.#fullAtMs);
       this.#release();
       this.#apply(effects);
     } catch (error) {
       if (signal.aborted) return;
+      if (isDenied(error)) this.#retryDenied();
       logger.error('failed to sync remote state', { error: error instanceof Error ? error.message : String(error) });
       this.#apply(this.#schedule.failed(clock.monotonic(), error));
       this.#release();

@@ -1,3 +1,4 @@
+import type { Authorizer } from '@lictor/mesh';
 import {
   type Clock,
   LictorError,
@@ -17,12 +18,13 @@ import type {
   CacheUpdate,
   CacheValue,
   LeafRequest,
+  TokenRights,
   WatchOptions,
 } from '../contracts/index.ts';
 import { coalesce } from './coalesce.ts';
 import { CacheEntry, type EntryEffects } from './entry.ts';
 import { EntryListeners } from './entry-listeners.ts';
-import { entryKey, isBackgroundType } from './types.ts';
+import { entryKey, isBackgroundType, rightsKey } from './types.ts';
 
 /** How long a background query blocks, and how long an entry is kept after its last use, as in Consul. */
 const REFRESH_WAIT_MS = 600_000;
@@ -38,6 +40,8 @@ const SWEEP_INTERVAL_MS = 60_000;
  */
 const MAX_ENTRIES = 8_000;
 const DEFAULT_WAIT_MS = 300_000;
+/** The agent does not hear of changed rights in other datacenters, so with ACLs their simple types are fetched again at this age. */
+const REMOTE_MAX_AGE_MS = 1_000;
 
 type OnUpdate<T extends CacheType> = (update: CacheUpdate<T>) => void | Promise<void>;
 
@@ -53,6 +57,8 @@ export interface CacheDeps {
   readonly server: ServerRpc;
   readonly clock: Clock;
   readonly metrics: Metrics;
+  /** What tokens allow in the agent's own datacenter. Undefined while ACLs are disabled. */
+  readonly acl?: { readonly rights: TokenRights; readonly datacenter: string } | undefined;
   readonly maxEntries?: number;
 }
 
@@ -142,18 +148,22 @@ export class Cache implements AgentCache {
   }
 
   async #get(method: ReadMethod, request: RpcRequest<ReadMethod>, options: CacheOptions): Promise<CacheResult<ReadMethod>> {
-    if (this.#isStopped) throw new LictorError('unavailable', 'agent is shutting down');
-    const { clock, metrics } = this.#deps;
-    const slot = this.#slot(method, request, options);
+    const { clock, metrics, acl } = this.#deps;
+    // Roots are public.
+    const rights = method === 'ConnectCA.Roots' ? undefined : acl?.rights;
     const deadlineMs = clock.monotonic() + (options.maxWaitMs ?? DEFAULT_WAIT_MS);
     const minIndex = options.minIndex ?? 0;
     let hasWaited = false;
     for (;;) {
+      // The token is looked at for every answer, because it also ends while the servers cannot say so.
+      const authorizer = rights && (rights.peek(options.token) ?? (await rights.resolve(options.token)));
+      if (this.#isStopped) throw new LictorError('unavailable', 'agent is shutting down');
+      const slot = this.#slot(method, request, options, authorizer);
       const nowMs = clock.monotonic();
-      const isStale = !hasWaited && isTooOld(slot.machine, options, nowMs);
+      const isStale = !hasWaited && isTooOld(slot.machine, options, nowMs, acl);
+      const joinsFetch = !hasWaited && slot.machine.state.kind === 'fetching';
       this.#apply(slot, slot.machine.request(nowMs, isStale));
-      const { state, known } = slot.machine;
-      if (state.kind === 'denied') throw state.error;
+      const { known } = slot.machine;
       const isAsked = known !== undefined && (minIndex === 0 || known.meta.index > minIndex || known.meta.index < minIndex);
       if (known !== undefined && !isStale && (isAsked || nowMs >= deadlineMs)) {
         metrics.incrCounter(`cache.${hasWaited ? 'miss' : 'hit'}`, 1);
@@ -161,7 +171,10 @@ export class Cache implements AgentCache {
       }
       if (known === undefined && nowMs >= deadlineMs) throw new LictorError('deadline-exceeded', 'timed out waiting for the servers');
       hasWaited = true;
-      await this.#wait(slot, isStale ? 0 : minIndex, known !== undefined, deadlineMs - nowMs, options);
+      await this.#wait(slot, isStale ? 0 : minIndex, known !== undefined, deadlineMs - nowMs, options).catch((error: unknown) => {
+        // A fetch that began before this request may have been denied a right that the token has by now.
+        if (!joinsFetch || LictorError.from(error).code !== 'permission-denied') throw error;
+      });
     }
   }
 
@@ -177,8 +190,8 @@ export class Cache implements AgentCache {
     }
   }
 
-  #slot(type: ReadMethod, request: unknown, options: EntryOptions): Slot {
-    const key = entryKey(type, request, options);
+  #slot(type: ReadMethod, request: unknown, options: EntryOptions, authorizer?: Authorizer): Slot {
+    const key = rightsKey(type, authorizer) + entryKey(type, request, options);
     const nowMs = this.#deps.clock.monotonic();
     let slot = this.#slots.get(key);
     if (slot === undefined) {
@@ -272,10 +285,12 @@ export class Cache implements AgentCache {
 }
 
 /** True when a value is older than the caller's Cache-Control allows. Types with a background refresh are always current. */
-function isTooOld(machine: CacheEntry, options: CacheOptions, nowMs: number): boolean {
+function isTooOld(machine: CacheEntry, options: CacheOptions, nowMs: number, acl: CacheDeps['acl']): boolean {
   const known = machine.known;
   if (machine.isBackground || known === undefined) return false;
   if (options.mustRevalidate === true) return true;
+  const hasRemoteRights = acl !== undefined && (options.datacenter || acl.datacenter) !== acl.datacenter;
+  if (hasRemoteRights && nowMs - known.receivedAtMs > REMOTE_MAX_AGE_MS) return true;
   return options.maxAgeMs !== undefined && nowMs - known.receivedAtMs > options.maxAgeMs;
 }
 

@@ -83,13 +83,12 @@ describe('a cache entry', () => {
     expect(entry.ageMs(nowMs + 50_000)).toBe(0);
   });
 
-  it('caches a denial for a second at most, and drops the value', () => {
+  it('drops the value after a denial, and asks again for the next caller', () => {
     const entry = filled();
     expect(entry.error(1_000, denied)).toEqual({ failure: denied });
     expect(entry.known).toBeUndefined();
-    expect(entry.request(1_999, false)).toEqual({});
     expect(entry.state.kind).toBe('denied');
-    expect(entry.request(2_000, false)).toEqual({ fetchMinIndex: 0 });
+    expect(entry.request(1_000, false)).toEqual({ fetchMinIndex: 0 });
   });
 
   it('reports the error of a first fetch and tries again for the next caller', () => {

@@ -8,8 +8,6 @@ const FAILURES_BEFORE_BACKOFF = 3;
 const MAX_BACKOFF_MS = 60_000;
 /** A blocking query without an answer for this long has reached the servers, as in Consul. */
 const CONNECTED_AFTER_MS = 31_000;
-/** How long a denial is cached. */
-const DENIAL_TTL_MS = 1_000;
 /** The interval at which a watched entry of a simple type is fetched again, as in Consul. */
 export const POLL_MS = 30_000;
 
@@ -25,7 +23,7 @@ export interface EntryValue {
  *
  * - `empty`: no value and no fetch
  * - `fetching`: the first fetch is running
- * - `denied`: the servers refused this token; cached for a second
+ * - `denied`: the servers refused this token. The next caller asks them again, because the right may have been granted since
  * - `fresh`: there is a value and no running query (simple types, or between two refreshes, the next of which is due at `retryAtMs`)
  * - `refreshing`: there is a value, and a blocking query waits for the next one
  * - `backoff`: there is a value, the last refresh failed, and the next one is due at `retryAtMs`
@@ -34,7 +32,7 @@ export interface EntryValue {
 export type EntryState =
   | { readonly kind: 'empty' }
   | { readonly kind: 'fetching' }
-  | { readonly kind: 'denied'; readonly error: LictorError; readonly untilMs: number }
+  | { readonly kind: 'denied' }
   | { readonly kind: 'fresh'; readonly known: EntryValue; readonly retryAtMs: number | undefined }
   | { readonly kind: 'refreshing'; readonly known: EntryValue; readonly sinceMs: number; readonly lostContactAtMs: number | undefined }
   | { readonly kind: 'backoff'; readonly known: EntryValue; readonly retryAtMs: number; readonly lostContactAtMs: number }
@@ -103,7 +101,7 @@ export class CacheEntry {
   /** Handles a caller's request. `refetch` means that the known value is too old for the caller (simple types). */
   request(nowMs: number, refetch: boolean): EntryEffects {
     const state = this.#state;
-    if (state.kind === 'empty' || (state.kind === 'denied' && nowMs >= state.untilMs)) {
+    if (state.kind === 'empty' || state.kind === 'denied') {
       this.#state = { kind: 'fetching' };
       return { fetchMinIndex: 0 };
     }
@@ -118,7 +116,6 @@ export class CacheEntry {
   watch(nowMs: number): EntryEffects {
     this.#isWatched = true;
     const state = this.#state;
-    if (state.kind === 'denied' && nowMs < state.untilMs) return { wakeAtMs: state.untilMs };
     if (state.kind === 'fresh' && !this.isBackground) return this.#keep(state.known, state.known.receivedAtMs + POLL_MS);
     return this.request(nowMs, false);
   }
@@ -157,7 +154,7 @@ export class CacheEntry {
     // The value is dropped after a denial: a token that lost its rights must not read it any longer.
     const isDenied = error.code === 'permission-denied';
     if (isDenied || state.kind === 'fetching') {
-      this.#state = isDenied ? { kind: 'denied', error, untilMs: nowMs + DENIAL_TTL_MS } : { kind: 'empty' };
+      this.#state = { kind: isDenied ? 'denied' : 'empty' };
       return this.#isWatched ? { failure: error, wakeAtMs: retryAtMs } : { failure: error };
     }
     if (!this.isBackground) return { ...this.#keep(state.known, retryAtMs), failure: error };

@@ -1,3 +1,4 @@
+import type { Authorizer } from '@lictor/mesh';
 import type { ReadMethod } from '@lictor/protocol';
 import type { CacheOptions, CacheType } from '../contracts/index.ts';
 
@@ -30,6 +31,17 @@ export function entryKey(type: CacheType, request: unknown, options: Pick<CacheO
   const token = options.token.reveal();
   const datacenter = options.datacenter ?? '';
   return `${type}|${datacenter.length}|${datacenter}|${token.length}|${token}|${requestKey(request)}`;
+}
+
+const rightsKeys = new WeakMap<Authorizer, string>();
+let rightsCount = 0;
+
+/** The servers do not tell a simple type when its token's rights change, so each version of the rights has an entry of its own. */
+export function rightsKey(type: ReadMethod, authorizer: Authorizer | undefined): string {
+  if (authorizer === undefined || isBackgroundType(type)) return '';
+  let key = rightsKeys.get(authorizer);
+  if (key === undefined) rightsKeys.set(authorizer, (key = `${++rightsCount}|`));
+  return key;
 }
 
 const known = new WeakMap<object, string>();

@@ -9,6 +9,7 @@ import {
   NO_TOKEN,
   Secret,
 } from '@lictor/protocol';
+import type { AgentTokenStore } from '../acl/index.ts';
 import type { CheckUpdateStatus, LocalChecks, RegisterOptions } from '../contracts/index.ts';
 import type { LocalStore } from '../local/persistence.ts';
 import { createCheckRow, type RowOrigin } from '../local/rows.ts';
@@ -20,6 +21,7 @@ import { TtlCheck } from './ttl.ts';
 
 export interface CheckManagerDeps extends RunnerDeps {
   readonly state: LocalState;
+  readonly tokens: Pick<AgentTokenStore, 'forRegistration'>;
   readonly store: LocalStore;
   readonly logger: Logger;
 }
@@ -110,7 +112,7 @@ export class CheckManager implements LocalChecks {
     const check = createCheckRow(config().nodeName, definition, service, previous, origin);
     state.putCheck({ check, definition, token: options.token, source: options.source });
     if (options.source === 'api') store.saveCheck({ check, definition, token: options.token.reveal() });
-    const token = (): Secret => (options.token.isEmpty ? config().tokens.default : options.token);
+    const token = (): Secret => (options.token.isEmpty ? this.#deps.tokens.forRegistration(options.source) : options.token);
     const runner = createRunner(id, definition, token, this.#deps, (status, output) => state.updateCheck(id, status, output));
     this.#runners.set(id, runner);
     runner.start();

@@ -1,4 +1,4 @@
-import type { Clock, Logger, Metrics, Random, ServerRpc } from '@lictor/protocol';
+import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';
 import type { AgentCache, RuntimeConfig } from '../contracts/index.ts';
 import { decodeRequest } from './decode.ts';
 import { fitResponse } from './fit.ts';
@@ -17,6 +17,8 @@ export interface DnsDeps {
   config(): RuntimeConfig;
   readonly server: ServerRpc;
   readonly cache?: Pick<AgentCache, 'get'>;
+  /** The token for reads. Default: the configuration's DNS token, or else its default token. */
+  readonly token?: () => Secret;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -88,7 +90,8 @@ function recursorsOf({ dns }: RuntimeConfig): RecursorOptions {
 
 function contextOf(deps: DnsDeps, config: RuntimeConfig, domain: string, source: string): ResolveContext {
   const { server, cache, clock, random, nodeNames = () => [] } = deps;
-  return { config, server, cache, clock, random, domain, source, asked: new Set(), nodeNames };
+  const token = deps.token?.() ?? (config.tokens.dns.isEmpty ? config.tokens.default : config.tokens.dns);
+  return { config, token, server, cache, clock, random, domain, source, asked: new Set(), nodeNames };
 }
 
 /** The client's address: the subnet that a resolver names (RFC 7871), or else the sender. */

@@ -91,8 +91,7 @@ export class AgentUserEvents implements UserEvents {
   }
 
   index(name?: string): bigint {
-    const last = this.list(name).at(-1);
-    return last === undefined ? NO_EVENTS_INDEX : indexOfId(last.ID);
+    return indexOfEvents(this.list(name));
   }
 
   waitForChange(index: bigint, waitMs: number, name: string | undefined, signal?: AbortSignal): Promise<void> {
@@ -158,4 +157,10 @@ function compileFilter(name: string, pattern: string): Regex | undefined {
 function indexOfId(id: string): bigint {
   const hex = id.replaceAll('-', '');
   return BigInt(`0x${hex.slice(0, 16)}`) ^ BigInt(`0x${hex.slice(16)}`);
+}
+
+/** The index of a list of events, which follows from its last one. */
+export function indexOfEvents(events: readonly UserEvent[]): bigint {
+  const last = events.at(-1);
+  return last === undefined ? NO_EVENTS_INDEX : indexOfId(last.ID);
 }

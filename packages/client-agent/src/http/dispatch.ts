@@ -10,7 +10,8 @@ import { ApiRequest, type RequestScope } from './request/api-request.ts';
 import { APPLIED_INDEX_HEADER } from './request/read-options.ts';
 import { isPrintablePath, parseQueryString, parseTarget, type RequestTarget } from './request/target.ts';
 import { ResponseScheduler } from './response-scheduler.ts';
-import { authorize } from './routing/authorize.ts';
+import { accessCheck, requireThroughout, watchAccess, withRights } from './routing/authorize.ts';
+import { denialReply, isAclDenial } from './routing/denial-reply.ts';
 import type { Route } from './routing/route.ts';
 import { type Endpoint, isCleanPath, KV_PATH, Router } from './routing/router.ts';
 import { foreignWriteError, isSafeMethod, refuseLeadingSlash } from './routing/write-access.ts';
@@ -96,7 +97,7 @@ export class Dispatcher {
     }
     const pathSuffix = endpoint.path.endsWith('/') ? target.path.slice(endpoint.path.length) : '';
     const scope: RequestScope = {
-      createSignal: () => this.#blocking.signalFor(response),
+      createSignal: () => this.#signalFor(request, response),
       defaultToken: () => this.#deps.tokens.get('default'),
     };
     const request = new ApiRequest(message, target, pathSuffix, query, settings.config, scope);
@@ -111,6 +112,20 @@ export class Dispatcher {
       });
   }
 
+  #signalFor(request: ApiRequest, response: ServerResponse): AbortSignal {
+    // The client may have left while its token was resolved.
+    if (response.destroyed) return AbortSignal.abort();
+    const signal = this.#blocking.signalFor(response);
+    if (request.accessCheck === undefined) return signal;
+    const refused = new AbortController();
+    const unwatch = watchAccess(request, this.#deps, request.accessCheck, (error) => {
+      request.refusal = error;
+      refused.abort(error);
+    });
+    response.once('close', unwatch);
+    return AbortSignal.any([signal, refused.signal]);
+  }
+
   async #answer(endpoint: Endpoint, request: ApiRequest, response: ServerResponse, settings: HttpSettings): Promise<void> {
     const blocked = settings.config.http.blockEndpoints.some((prefix) => request.target.path.startsWith(prefix));
     if (blocked) throw new LictorError('permission-denied', 'Endpoint is blocked by agent configuration');
@@ -122,9 +137,17 @@ export class Dispatcher {
     const refused = foreignWriteError(request.message, settings);
     if (refused !== undefined) throw refused;
     refuseLeadingSlash(endpoint.path, request);
-    if (route.acl.by === 'agent' && settings.config.aclEnabled) await authorize(route, request, this.#deps);
+    if (route.acl.by === 'agent' && settings.config.aclEnabled) {
+      const { resource, access, segment } = route.acl;
+      const check = accessCheck(resource, access, () => segment(request, this.#deps));
+      await requireThroughout(request, this.#deps, check);
+    }
     const reply = withAppliedIndex(await route.handle(request, this.#deps), request);
-    if (request.hasWaited) await this.#scheduler.turn();
+    if (request.hasWaited) {
+      await this.#scheduler.turn();
+      if (request.refusal !== undefined) throw request.refusal;
+      if (request.accessCheck !== undefined) await withRights(request, this.#deps, request.accessCheck);
+    }
     if (response.destroyed) return;
     if (this.#blocking.isStopping) response.shouldKeepAlive = false;
     if (reply.stream !== undefined) await sendStream(response, settings.baseHeaders, request, reply, reply.stream);
@@ -132,7 +155,7 @@ export class Dispatcher {
   }
 
   async #answerError(thrown: unknown, request: ApiRequest, response: ServerResponse, settings: HttpSettings): Promise<void> {
-    const error = LictorError.from(thrown);
+    const error = request.refusal ?? LictorError.from(thrown);
     this.#log.failed(request, error);
     if (response.headersSent || response.destroyed) {
       response.destroy();
@@ -140,7 +163,8 @@ export class Dispatcher {
     }
     const status = error.code === 'cancelled' ? 500 : error.httpStatus;
     if (this.#blocking.isStopping) response.shouldKeepAlive = false;
-    const reply = textReply(status, error.message, errorHeaders(error));
+    const headers = errorHeaders(error);
+    const reply = isAclDenial(error) ? denialReply(error, request, headers) : textReply(status, error.message, headers);
     if (request.message.complete || error.code !== 'too-large') await sendReply(response, settings.baseHeaders, request, reply);
     else refuseUpload(request.message, response, settings.baseHeaders, reply);
   }

@@ -165,13 +165,15 @@ export class LeafManager implements LeafSource {
     const { cert, listeners, machine } = leaf;
     leaf.lastError = error;
     machine.failed(clock.now(), error.code === 'rate-limited');
-    if (cert === undefined) listeners.failAll(error);
+    // The leaf of a token that has lost its right would otherwise be requested again for days.
+    const isUseless = cert === undefined || error.code === 'permission-denied';
+    if (isUseless) listeners.failAll(error);
     else {
       const { service } = leaf.request;
       logger.warn('leaf certificate is not renewed yet, the current one stays in use', { service, error: error.message });
     }
     listeners.notifyWatches();
-    if (cert === undefined && listeners.isEmpty) this.#drop(leaf);
+    if (isUseless && listeners.isEmpty) this.#drop(leaf);
   }
 
   async #issue(leaf: Leaf): Promise<IssuedCert> {

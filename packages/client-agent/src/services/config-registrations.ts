@@ -1,12 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type CheckDefinition, LictorError, type Logger, type Secret, type ServiceDefinition } from '@lictor/protocol';
+import { type CheckDefinition, LictorError, type Logger, NO_TOKEN, Secret, type ServiceDefinition } from '@lictor/protocol';
 import type { LocalChecks, LocalServices, RuntimeConfig } from '../contracts/index.ts';
 
 export interface ConfigRegistrationDeps {
   readonly services: LocalServices;
   readonly checks: LocalChecks;
   readonly logger: Logger;
-  readonly token: () => Secret;
 }
 
 /**
@@ -29,7 +28,7 @@ export class ConfigRegistrations {
   }
 
   async #applyServices(next: Map<string, ServiceDefinition>): Promise<void> {
-    const { services, token } = this.#deps;
+    const { services } = this.#deps;
     for (const id of this.#services.keys()) {
       if (!next.has(id)) await this.#forget(() => services.deregister(id));
     }
@@ -37,14 +36,14 @@ export class ConfigRegistrations {
       const known = this.#services.get(id);
       if (known !== undefined && services.get(id) !== undefined && isDeepStrictEqual(known, definition)) continue;
       await this.#register(`service ${JSON.stringify(definition.Name)}`, () =>
-        services.register(definition, { token: token(), source: 'config', replaceExistingChecks: true }),
+        services.register(definition, { token: NO_TOKEN, source: 'config', replaceExistingChecks: true }),
       );
     }
     this.#services = next;
   }
 
   async #applyChecks(next: Map<string, CheckDefinition>): Promise<void> {
-    const { checks, token } = this.#deps;
+    const { checks } = this.#deps;
     for (const id of this.#checks.keys()) {
       if (!next.has(id)) await this.#forget(() => checks.deregister(id));
     }
@@ -52,7 +51,7 @@ export class ConfigRegistrations {
       const known = this.#checks.get(id);
       if (known !== undefined && checks.get(id) !== undefined && isDeepStrictEqual(known, definition)) continue;
       await this.#register(`check ${JSON.stringify(definition.Name)}`, () =>
-        checks.register(definition, { token: token(), source: 'config' }),
+        checks.register(definition, { token: new Secret(definition.Token), source: 'config' }),
       );
     }
     this.#checks = next;

@@ -1,13 +1,16 @@
-import { mergeServiceConfig, upstreamKey } from '@lictor/mesh';
+import { mergeServiceConfig, unobserved, upstreamKey } from '@lictor/mesh';
 import type { Clock, NodeService, ResolvedServiceConfig, Secret } from '@lictor/protocol';
+import type { AgentTokenStore } from '../acl/index.ts';
 import { watchReads } from '../cache/index.ts';
-import type { AgentCache, EffectiveService, RuntimeConfig } from '../contracts/index.ts';
+import type { AgentCache, EffectiveService, RuntimeConfig, TokenRights } from '../contracts/index.ts';
 import { hashService } from './service-hash.ts';
 import type { LocalState } from '../local/state.ts';
 
 export interface EffectiveDeps {
   readonly state: LocalState;
   readonly cache: AgentCache;
+  readonly rights: TokenRights | undefined;
+  readonly tokens: Pick<AgentTokenStore, 'forAgent'>;
   readonly clock: Clock;
   readonly config: () => RuntimeConfig;
 }
@@ -32,7 +35,7 @@ export class EffectiveServices {
     const { state, cache } = this.#deps;
     const service = state.liveServices.get(id);
     if (service === undefined || !this.#usesCentral(service)) return service && this.#combine(service, undefined);
-    const { value } = await cache.get('ConfigEntry.ResolveServiceConfig', requestFor(service), { token });
+    const { value } = await cache.get('ConfigEntry.ResolveServiceConfig', requestFor(service), { token: this.#tokenFor(service, token) });
     // The service may have changed or been removed during the call.
     return state.liveServices.get(id) === service ? this.#combine(service, value) : this.get(id, token);
   }
@@ -46,6 +49,9 @@ export class EffectiveServices {
     signal?: AbortSignal,
   ): Promise<EffectiveService | undefined> {
     const { clock, state, cache } = this.#deps;
+    const present = state.liveServices.get(id);
+    if (present === undefined) return undefined;
+    const options = { token: this.#tokenFor(present, token) };
     const ended = new AbortController();
     const end = (): void => ended.abort();
     const check = watchReads(cache, ended.signal, (read) => {
@@ -53,7 +59,7 @@ export class EffectiveServices {
       if (service === undefined) return end();
       let resolved: ResolvedServiceConfig | undefined;
       if (this.#usesCentral(service)) {
-        const { value, error } = read('ConfigEntry.ResolveServiceConfig', requestFor(service), { token });
+        const { value, error } = read('ConfigEntry.ResolveServiceConfig', requestFor(service), options);
         // Without an answer the wait goes on. After an error without a value, `get` reports the error.
         if (value === undefined) return error === undefined ? undefined : end();
         resolved = value;
@@ -69,6 +75,18 @@ export class EffectiveServices {
     unsubscribe();
     signal?.removeEventListener('abort', end);
     return this.get(id, token);
+  }
+
+  /**
+   * The token that reads the central configuration. Consul takes that of the registration, or else the agent's. The caller's comes first here
+   * when it suffices, so that a proxy keeps its configuration after the token that registered it has expired.
+   */
+  #tokenFor(service: NodeService, caller: Secret): Secret {
+    const { rights, state, tokens } = this.#deps;
+    const authorizer = rights?.peek(caller);
+    if (authorizer === undefined || unobserved(authorizer).allows('service', requestFor(service).service, 'read')) return caller;
+    const registered = state.services.get(service.ID)?.token;
+    return registered === undefined || registered.isEmpty ? tokens.forAgent() : registered;
   }
 
   #usesCentral({ Kind }: NodeService): boolean {

@@ -6,6 +6,7 @@ import {
   type ReadMethod,
   type RpcRequest,
   type RpcValue,
+  type Secret,
   type ServerRpc,
 } from '@lictor/protocol';
 import type { AgentCache, RuntimeConfig } from '../../contracts/index.ts';
@@ -15,6 +16,7 @@ import { RCODE } from '../record.ts';
 /** The dependencies and the context of a question. `domain` is the one in the question, so that answers stay in it. */
 export interface ResolveContext {
   readonly config: RuntimeConfig;
+  readonly token: Secret;
   readonly server: ServerRpc;
   readonly cache: Pick<AgentCache, 'get'> | undefined;
   readonly clock: Clock;
@@ -35,8 +37,8 @@ export async function read<M extends ReadMethod>(
   request: RpcRequest<M>,
   datacenter: string,
 ): Promise<RpcValue<M>> {
-  const { dns, tokens } = context.config;
-  const token = tokens.dns.isEmpty ? tokens.default : tokens.dns;
+  const { token } = context;
+  const { dns } = context.config;
   if (dns.useCache && context.cache !== undefined) {
     const maxAge = dns.cacheMaxAgeMs > 0 ? { maxAgeMs: dns.cacheMaxAgeMs } : {};
     const cached = await context.cache.get<M>(method, request as never, { token, datacenter, ...maxAge });

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
-import { NO_TOKEN, Secret } from '@lictor/protocol';
+import type { Authorizer } from '@lictor/mesh';
+import { type LictorError, NO_TOKEN, Secret } from '@lictor/protocol';
 import type { RuntimeConfig } from '../../contracts/index.ts';
 import type { QueryString, RequestTarget } from './target.ts';
 
@@ -9,6 +10,9 @@ export interface RequestScope {
   /** The agent's default token, for requests without a token. */
   defaultToken(): Secret;
 }
+
+/** @throws LictorError `permission-denied` when the rights do not suffice */
+export type AccessCheck = (authorizer: Authorizer) => void;
 
 /** One matched API request. */
 export class ApiRequest {
@@ -20,6 +24,10 @@ export class ApiRequest {
   readonly query: QueryString;
   /** The log index at which the request's writes were applied; 0 before any. */
   appliedIndex = 0;
+  /** What the token must allow for as long as the request waits in the agent. */
+  accessCheck: AccessCheck | undefined;
+  /** Why `accessCheck` has ended the wait. */
+  refusal: LictorError | undefined;
   readonly #config: RuntimeConfig;
   readonly #scope: RequestScope;
   #token: Secret | undefined;
@@ -58,7 +66,7 @@ export class ApiRequest {
     return this.#config.devMode || this.query.has('pretty');
   }
 
-  /** Aborts when the client disconnects or the agent stops. It is created on first use, because most requests never wait. */
+  /** Aborts when the client disconnects, the agent stops or `accessCheck` fails. It is created on first use, because most requests never wait. */
   get signal(): AbortSignal {
     this.#signal ??= this.#scope.createSignal();
     return this.#signal;

@@ -1,35 +1,75 @@
-import { allowAll, type AclAccess, type AclResource, type Authorizer } from '@lictor/mesh';
+import { type AclAccess, type AclResource, allowAll, type Authorizer, requireAccess as requireOf } from '@lictor/mesh';
 import { LictorError, type Secret } from '@lictor/protocol';
 import type { ApiDeps } from '../deps.ts';
-import type { ApiRequest } from '../request/api-request.ts';
-import type { Route } from './route.ts';
+import type { AccessCheck, ApiRequest } from '../request/api-request.ts';
 
-/** Enforces the agent's own rules. For other routes the servers decide by the token of the call. */
-export async function authorize(route: Route, request: ApiRequest, deps: ApiDeps): Promise<void> {
-  if (route.acl.by !== 'agent' || !request.config.aclEnabled) return;
-  const { resource, access, segment } = route.acl;
-  await requireAccess(request, deps, resource, access, segment(request, deps));
+/**
+ * Runs `action` with the rights of the request's token. A refusal is final only after the leader was asked, because a right that was granted a
+ * moment ago may not have reached this agent yet. So `action` can run twice, and has to refuse synchronously before it changes anything.
+ * @throws LictorError `permission-denied`
+ */
+export async function withRights<T>(request: ApiRequest, deps: ApiDeps, action: (authorizer: Authorizer) => T | Promise<T>): Promise<T> {
+  const cached = request.config.aclEnabled ? deps.rights?.peek(request.token) : allowAll;
+  if (cached !== undefined) {
+    try {
+      return action(cached);
+    } catch (error) {
+      if (LictorError.from(error).code !== 'permission-denied') throw error;
+    }
+  }
+  return action(await confirmToken(request.token, deps));
 }
 
-/** Checks one rule. @throws LictorError `permission-denied` with Consul's text */
-export async function requireAccess(
+/** Checks one rule. Without a name, for an object that does not exist, the token only has to be valid. @throws LictorError `permission-denied` */
+export function requireAccess(
   request: ApiRequest,
   deps: ApiDeps,
   resource: AclResource,
   access: AclAccess,
-  segment: string,
+  segment: string | undefined,
 ): Promise<void> {
-  const authorizer = await resolveAuthorizer(request.token, request.config.aclEnabled, deps);
-  if (authorizer.allows(resource, segment, access)) return;
-  const on = segment === '' ? '' : ` on ${JSON.stringify(segment)}`;
-  const who = `token with AccessorID '${authorizer.accessorId}'`;
-  throw new LictorError('permission-denied', `Permission denied: ${who} lacks permission '${resource}:${access}'${on}`);
+  return withRights(
+    request,
+    deps,
+    accessCheck(resource, access, () => segment),
+  );
 }
 
-/** When ACLs are on and tokens cannot be resolved, everything is denied. */
-export async function resolveAuthorizer(token: Secret, aclEnabled: boolean, deps: ApiDeps): Promise<Authorizer> {
-  if (!aclEnabled) return allowAll;
-  if (deps.rights !== undefined) return deps.rights.resolve(token);
+/** The check of one rule. `segmentOf` is asked each time, because a service can be replaced while a request waits. */
+export function accessCheck(resource: AclResource, access: AclAccess, segmentOf: () => string | undefined): AccessCheck {
+  return (authorizer) => {
+    const segment = segmentOf();
+    if (segment !== undefined) requireOf(authorizer, resource, segment, access);
+  };
+}
+
+/** Requires that `check` passes now, and for as long as the request blocks or streams. @throws LictorError `permission-denied` */
+export function requireThroughout(request: ApiRequest, deps: ApiDeps, check: AccessCheck): Promise<void> {
+  if (request.config.aclEnabled) request.accessCheck = check;
+  return withRights(request, deps, check);
+}
+
+/** Repeats `check` whenever the token's rights change, and calls `onRefused` when it fails. @returns the function that ends this */
+export function watchAccess(request: ApiRequest, deps: ApiDeps, check: AccessCheck, onRefused: (error: LictorError) => void): () => void {
+  let unwatch: (() => void) | undefined;
+  let isEnded = false;
+  const checkAndWatch = (authorizer: Authorizer): void => {
+    check(authorizer);
+    // A watch ends when its token leaves the cache, so it is renewed after each look.
+    unwatch?.();
+    if (!isEnded) unwatch = deps.rights?.watch(request.token, look);
+  };
+  const look = (): void => void withRights(request, deps, checkAndWatch).catch((thrown: unknown) => onRefused(LictorError.from(thrown)));
+  look();
+  return () => {
+    isEnded = true;
+    unwatch?.();
+  };
+}
+
+/** The rights of a token as the leader knows them. When tokens cannot be resolved, everything is denied. */
+export async function confirmToken(token: Secret, deps: ApiDeps): Promise<Authorizer> {
+  if (deps.rights !== undefined) return deps.rights.confirm(token);
   if (deps.authorizer === undefined) throw new LictorError('permission-denied', 'Permission denied: tokens cannot be resolved');
   return deps.authorizer(token);
 }

@@ -8,17 +8,17 @@ export type HttpMethod = 'GET' | 'PUT' | 'POST' | 'DELETE';
 /**
  * Who may use a route. Every route states its rule; there is no default.
  * 1. `none`: every client, as Consul documents.
- * 2. `agent`: the agent decides, inside the matched route, before the handler runs.
+ * 2. `agent`: the agent decides, inside the matched route, before the handler runs and for as long as it blocks or streams.
  * 3. `server`: the servers decide by the token of the call and by the data that the request names.
- * 4. `items`: the handler returns only the items that the token may read.
+ * 4. `items`: the handler decides for each item that it returns or changes.
  */
 export type AclRule =
   | { readonly by: 'none' }
   | { readonly by: 'agent'; readonly resource: AclResource; readonly access: AclAccess; readonly segment: SegmentOf }
   | { readonly by: 'server' | 'items'; readonly resource: AclResource; readonly access: AclAccess };
 
-/** Returns the name of the resource that an agent rule protects. */
-export type SegmentOf = (request: ApiRequest, deps: ApiDeps) => string;
+/** Returns the name of the resource that an agent rule protects, or undefined when the handler will answer that it does not exist. */
+export type SegmentOf = (request: ApiRequest, deps: ApiDeps) => string | undefined;
 
 export interface Route {
   readonly method: HttpMethod;

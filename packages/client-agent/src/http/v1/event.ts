@@ -1,5 +1,5 @@
 import { firedEvent, schema } from '@lictor/protocol';
-import type { UserEvent } from '../../contracts/index.ts';
+import { indexOfEvents } from '../../events/index.ts';
 import type { ApiDeps } from '../deps.ts';
 import { badRequest } from '../errors.ts';
 import { encodeJson } from '../reply/encode-json.ts';
@@ -7,8 +7,9 @@ import { jsonReply, type Reply } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import { readBody } from '../request/body.ts';
 import { parseIndex, parseWait } from '../request/read-options.ts';
-import { resolveAuthorizer } from '../routing/authorize.ts';
+import { requireThroughout } from '../routing/authorize.ts';
 import { acl, type Route } from '../routing/route.ts';
+import { readableItems } from './agent/filtered.ts';
 
 /** /v1/event. The ACL rule depends on each event's name. */
 export const eventRoutes = [
@@ -36,18 +37,28 @@ async function fire(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   return jsonReply(encodeJson(encodeEvent({ ...event, LTime: 0 }), request.indent));
 }
 
+/** The index follows from the events that the token may read, so that others neither show in it nor end the wait. */
 async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { maxWaitMs } = parseWait(request);
   const index = parseIndex(request.query.get('index'));
   const name = request.query.get('name') || undefined;
-  if (index > 0n && index === deps.events.index(name)) {
-    await deps.events.waitForChange(index, maxWaitMs, name, request.signal);
+  const deadlineMs = deps.clock.monotonic() + maxWaitMs;
+  // Any token may wait, for as long as it exists.
+  await requireThroughout(request, deps, () => undefined);
+  for (;;) {
+    const all = deps.events.list(name);
+    const allIndex = deps.events.index(name);
+    const { items, headers } = await readableItems(
+      all,
+      (authorizer, event) => authorizer.allows('event', event.Name, 'read'),
+      request,
+      deps,
+    );
+    const shownIndex = items.length === all.length ? allIndex : indexOfEvents(items);
+    const restMs = deadlineMs - deps.clock.monotonic();
+    if (shownIndex !== index || restMs <= 0 || request.signal.aborted) {
+      return jsonReply(encodeJson(items.map(encodeEvent), request.indent), ['X-Consul-Index', String(shownIndex), ...headers]);
+    }
+    await deps.events.waitForChange(allIndex, restMs, name, request.signal);
   }
-  const events = await visible(request, deps, deps.events.list(name));
-  return jsonReply(encodeJson(events.map(encodeEvent), request.indent), ['X-Consul-Index', String(deps.events.index(name))]);
-}
-
-async function visible(request: ApiRequest, deps: ApiDeps, events: readonly UserEvent[]): Promise<readonly UserEvent[]> {
-  const authorizer = await resolveAuthorizer(request.token, request.config.aclEnabled, deps);
-  return events.filter((event) => authorizer.allows('event', event.Name, 'read'));
 }

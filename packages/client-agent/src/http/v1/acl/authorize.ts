@@ -6,7 +6,7 @@ import { encodeJson } from '../../reply/encode-json.ts';
 import { jsonReply, metaHeaders, type Reply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { readOptions } from '../../request/read-options.ts';
-import { resolveAuthorizer } from '../../routing/authorize.ts';
+import { confirmToken } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { readAclBody } from './common.ts';
 
@@ -48,7 +48,7 @@ async function decideHere(questions: readonly RequiredAccess[], { token }: ApiRe
     questions.map(({ resource, segment, access, isPrefix }) =>
       isPrefix === true ? rules.allowsPrefix(resource, segment, access) : rules.allows(resource, segment, access),
     );
-  const allowed = decide(unobserved(await resolveAuthorizer(token, true, deps)));
+  const allowed = decide(unobserved(await (deps.rights?.resolve(token) ?? confirmToken(token, deps))));
   // The rule that allows it may have been written a moment ago.
   return allowed.includes(false) && deps.rights !== undefined ? decide(unobserved(await deps.rights.confirm(token))) : allowed;
 }

@@ -38,8 +38,11 @@ export class ConnectAuthorizer {
   async authorize(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
     refuseNamespace(request);
     const connection = this.#readConnection(await readJsonBytes(request));
-    if (request.config.aclEnabled) await requireAccess(request, deps, 'service', 'write', connection.destination);
     const { token, datacenter } = request;
+    // A cached token that has the right costs no promise.
+    if (request.config.aclEnabled && deps.rights?.peek(token)?.allows('service', connection.destination, 'write') !== true) {
+      await requireAccess(request, deps, 'service', 'write', connection.destination);
+    }
     const matched = await deps.cache.get('Intention.Match', connection.match, { token, datacenter });
     return jsonReply(this.#answer(connection, matched.value[0] ?? NO_INTENTIONS, request), cacheHeaders(matched));
   }

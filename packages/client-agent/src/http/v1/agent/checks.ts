@@ -8,10 +8,11 @@ import type { ApiRequest } from '../../request/api-request.ts';
 import { refuseNamespace } from '../../request/enterprise.ts';
 import { readJsonBody } from '../../request/json-body.ts';
 import { badRequest } from '../../errors.ts';
-import { requireAccess } from '../../routing/authorize.ts';
+import { withRights } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { agentCheckJson } from '../../serializers/check.ts';
 import { filterItems } from './filtered.ts';
+import { requireCheckIds, requireCheckWrite } from './registration-access.ts';
 import { registrationToken } from './service.ts';
 
 /** The agent's own checks. ACL rules apply to the check's service, or to the node for checks without one. */
@@ -59,24 +60,29 @@ async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 async function register(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
   const definition = await readJsonBody(request, checkDefinition, { goStruct: '.Alias', ignoredKeys: ['Namespace', 'Partition'] });
-  await requireCheckWrite(request, deps, deps.services.get(definition.ServiceID)?.Service ?? definition.ServiceID);
-  await deps.checks.register(definition, { token: registrationToken(definition.Token, request), source: 'api' });
+  await withRights(request, deps, (authorizer) => {
+    const serviceName = definition.ServiceID === '' ? '' : deps.services.get(definition.ServiceID)?.Service;
+    // The registration itself refuses an unknown service.
+    if (request.config.aclEnabled && serviceName !== undefined) {
+      requireCheckWrite(authorizer, serviceName, deps);
+      requireCheckIds(authorizer, [definition.CheckID || definition.ID || definition.Name], deps);
+    }
+    return deps.checks.register(definition, { token: registrationToken(definition.Token, request), source: 'api' });
+  });
   await deps.synced();
   return EMPTY_REPLY;
 }
 
 async function deregister(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
-  await requireKnown(request, deps);
-  await deps.checks.deregister(request.pathSuffix);
+  await changeKnown(request, deps, () => deps.checks.deregister(request.pathSuffix));
   await deps.synced();
   return EMPTY_REPLY;
 }
 
 async function update(request: ApiRequest, deps: ApiDeps, status: CheckUpdateStatus, output?: string): Promise<Reply> {
   refuseNamespace(request);
-  await requireKnown(request, deps);
-  deps.checks.updateTtl(request.pathSuffix, status, output ?? request.query.get('note'));
+  await changeKnown(request, deps, () => deps.checks.updateTtl(request.pathSuffix, status, output ?? request.query.get('note')));
   await deps.synced();
   return EMPTY_REPLY;
 }
@@ -89,16 +95,15 @@ async function updateFromBody(request: ApiRequest, deps: ApiDeps): Promise<Reply
   return update(request, deps, status, Output);
 }
 
-async function requireKnown(request: ApiRequest, deps: ApiDeps): Promise<void> {
-  const check = deps.checks.get(request.pathSuffix);
-  await requireCheckWrite(request, deps, check?.ServiceName ?? '');
-  if (check !== undefined) return;
-  const text = `Unknown check ID ${JSON.stringify(request.pathSuffix)}. Ensure that the check ID is passed, not the check name.`;
-  throw new LictorError('not-found', text);
-}
-
-async function requireCheckWrite(request: ApiRequest, deps: ApiDeps, serviceName: string): Promise<void> {
-  if (!request.config.aclEnabled) return;
-  if (serviceName === '') await requireAccess(request, deps, 'node', 'write', request.config.nodeName);
-  else await requireAccess(request, deps, 'service', 'write', serviceName);
+/** Changes the check that the path names, when it exists and the token may write it. */
+function changeKnown(request: ApiRequest, deps: ApiDeps, change: () => void | Promise<void>): Promise<void> {
+  return withRights(request, deps, (authorizer) => {
+    const check = deps.checks.get(request.pathSuffix);
+    if (check === undefined) {
+      const text = `Unknown check ID ${JSON.stringify(request.pathSuffix)}. Ensure that the check ID is passed, not the check name.`;
+      throw new LictorError('not-found', text);
+    }
+    requireCheckWrite(authorizer, check.ServiceName, deps);
+    return change();
+  });
 }

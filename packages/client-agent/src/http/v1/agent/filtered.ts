@@ -3,7 +3,7 @@ import { compileFilter, FilterError, type FilterType } from '@lictor/mesh';
 import { LictorError } from '@lictor/protocol';
 import type { ApiDeps } from '../../deps.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
-import { resolveAuthorizer } from '../../routing/authorize.ts';
+import { withRights } from '../../routing/authorize.ts';
 
 export interface FilteredItems<T> {
   readonly items: readonly T[];
@@ -24,10 +24,19 @@ export async function filterItems<T>(
 ): Promise<FilteredItems<T>> {
   const expression = request.query.get('filter');
   const matches = expression === '' ? undefined : compile(expression, filterType);
-  const authorizer = await resolveAuthorizer(request.token, request.config.aclEnabled, deps);
-  const readable = items.filter((item) => mayRead(authorizer, item));
-  const headers = request.sentToken && readable.length < items.length ? ['X-Consul-Results-Filtered-By-Acls', 'true'] : [];
-  return { items: matches === undefined ? readable : readable.filter(matches), headers };
+  const readable = await readableItems(items, mayRead, request, deps);
+  return matches === undefined ? readable : { ...readable, items: readable.items.filter(matches) };
+}
+
+export async function readableItems<T>(
+  items: readonly T[],
+  mayRead: (authorizer: Authorizer, item: T) => boolean,
+  request: ApiRequest,
+  deps: ApiDeps,
+): Promise<FilteredItems<T>> {
+  const readable = await withRights(request, deps, (authorizer) => items.filter((item) => mayRead(authorizer, item)));
+  const headers = readable.length < items.length && request.sentToken ? ['X-Consul-Results-Filtered-By-Acls', 'true'] : [];
+  return { items: readable, headers };
 }
 
 function compile(expression: string, type: FilterType): (value: unknown) => boolean {

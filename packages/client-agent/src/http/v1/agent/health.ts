@@ -46,7 +46,7 @@ async function byId(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   if (id === '') throw badRequest('Missing serviceID');
   refuseNamespace(request);
   const service = deps.services.get(id);
-  if (request.config.aclEnabled) await requireAccess(request, deps, 'service', 'read', service?.Service ?? id);
+  if (request.config.aclEnabled) await requireAccess(request, deps, 'service', 'read', service?.Service);
   if (service === undefined) {
     return reply(request, 404, `ServiceId ${id} not found`, { AggregatedStatus: 'critical', Service: null, Checks: null });
   }

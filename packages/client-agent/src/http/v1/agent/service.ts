@@ -1,4 +1,6 @@
-import { LictorError, NO_TOKEN, Secret, serviceDefinition } from '@lictor/protocol';
+import { expandSidecar, normaliseService, validateService } from '@lictor/mesh';
+import { LictorError, NO_TOKEN, Secret, type ServiceDefinition, serviceDefinition } from '@lictor/protocol';
+import type { RegisterOptions } from '../../../contracts/index.ts';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import { EMPTY_REPLY, type Reply } from '../../reply/reply.ts';
@@ -6,8 +8,9 @@ import type { ApiRequest } from '../../request/api-request.ts';
 import { refuseNamespace } from '../../request/enterprise.ts';
 import { readJsonBody } from '../../request/json-body.ts';
 import { parseGoBoolean } from '../../request/strconv.ts';
-import { requireAccess } from '../../routing/authorize.ts';
+import { confirmToken, withRights } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
+import { requireServiceRegistration } from './registration-access.ts';
 
 /** Endpoints that change the agent's own services, and Lictor's own one by which a sidecar reports that it is ready. */
 export const agentServiceRoutes = [
@@ -18,8 +21,8 @@ export const agentServiceRoutes = [
 ] as const satisfies readonly Route[];
 
 /** The name for the ACL rule: rules name services, while paths name instances. */
-function serviceName(request: ApiRequest, deps: ApiDeps): string {
-  return deps.services.get(request.pathSuffix)?.Service ?? request.pathSuffix;
+function serviceName(request: ApiRequest, deps: ApiDeps): string | undefined {
+  return deps.services.get(request.pathSuffix)?.Service;
 }
 
 const GO_TYPE =
@@ -30,12 +33,32 @@ async function register(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
   const definition = await readJsonBody(request, serviceDefinition, { goType: GO_TYPE, goStruct: '.Alias', ignoredKeys: ['Locality'] });
   if (definition.Name === '') throw badRequest('Missing service name');
-  if (request.config.aclEnabled) await requireAccess(request, deps, 'service', 'write', definition.Name);
   const replace = request.query.get('replace-existing-checks');
   const replaceExistingChecks = request.query.has('replace-existing-checks') && (replace === '' || replace === 'true');
-  await deps.services.register(definition, { token: registrationToken(definition.Token, request), replaceExistingChecks, source: 'api' });
+  const options: RegisterOptions = { token: registrationToken(definition.Token, request), replaceExistingChecks, source: 'api' };
+  if (request.config.aclEnabled) await registerIfAllowed(definition, options, request, deps);
+  else await deps.services.register(definition, options);
   await deps.synced();
   return EMPTY_REPLY;
+}
+
+/** Checks and registers in one step, so that no other registration comes between. A sidecar with a token of its own is checked with that. */
+async function registerIfAllowed(
+  definition: ServiceDefinition,
+  options: RegisterOptions,
+  request: ApiRequest,
+  deps: ApiDeps,
+): Promise<void> {
+  validateService(definition);
+  // The port is not allocated yet. Any port gives the same names and IDs of checks.
+  const sidecar = expandSidecar(definition, 1);
+  const sidecarToken = new Secret(definition.Connect?.SidecarService?.Token ?? '');
+  const sidecarAuthorizer = sidecarToken.isEmpty ? undefined : await confirmToken(sidecarToken, deps);
+  await withRights(request, deps, (authorizer) => {
+    requireServiceRegistration(authorizer, normaliseService(definition), deps);
+    if (sidecar !== undefined) requireServiceRegistration(sidecarAuthorizer ?? authorizer, sidecar, deps);
+    return deps.services.register(definition, options);
+  });
 }
 
 /** The token in the registration, or else the caller's. The agent's default token is never used. */

@@ -7,7 +7,7 @@ import { jsonReply, type Reply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { refuseNamespace } from '../../request/enterprise.ts';
 import { parseWait } from '../../request/read-options.ts';
-import { requireAccess } from '../../routing/authorize.ts';
+import { accessCheck, requireAccess, requireThroughout } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { agentServiceJson } from '../../serializers/agent-service.ts';
 import { filterItems } from './filtered.ts';
@@ -39,16 +39,14 @@ async function get(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
   const id = request.pathSuffix;
   const hash = request.query.get('hash');
-  const found = await deps.services.effective(id, request.token);
-  await requireReadable(found, id, request, deps);
-  if (found === undefined || hash === '' || hash !== found.contentHash) return reply(found, id, request);
-  const changed = await deps.services.waitForChange(id, hash, maxWaitMs, request.token, request.signal);
-  await requireReadable(changed, id, request, deps);
-  return reply(changed, id, request);
-}
-
-async function requireReadable(found: EffectiveService | undefined, id: string, request: ApiRequest, deps: ApiDeps): Promise<void> {
-  if (request.config.aclEnabled) await requireAccess(request, deps, 'service', 'read', found?.service.Service ?? id);
+  const mayRead = accessCheck('service', 'read', () => deps.services.get(id)?.Service);
+  await requireThroughout(request, deps, mayRead);
+  let found = await deps.services.effective(id, request.token);
+  if (hash !== '' && hash === found?.contentHash)
+    found = await deps.services.waitForChange(id, hash, maxWaitMs, request.token, request.signal);
+  // Another service may have taken the ID meanwhile.
+  await requireAccess(request, deps, 'service', 'read', found?.service.Service);
+  return reply(found, id, request);
 }
 
 function reply(found: EffectiveService | undefined, id: string, request: ApiRequest): Reply {

@@ -34,5 +34,6 @@ async function setToken(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const kind = KINDS.get(request.pathSuffix);
   if (kind === undefined) throw new LictorError('not-found', `Token ${JSON.stringify(request.pathSuffix)} is unknown`);
   await deps.tokens.set(kind, new Secret(Token));
+  deps.logger.info("Updated agent's ACL token", { kind: request.pathSuffix });
   return EMPTY_REPLY;
 }

@@ -10,6 +10,7 @@ import { readJsonBody } from '../../request/json-body.ts';
 import { parseReadParameters, readOptions } from '../../request/read-options.ts';
 import { write } from '../../request/write.ts';
 import { acl, type Route } from '../../routing/route.ts';
+import { defaultPolicy } from '../agent/authorize.ts';
 import { onlyParameter, parseServiceName, refuse, sourceAndDestination } from './intention-names.ts';
 import { readThroughCache } from '../read.ts';
 
@@ -69,7 +70,9 @@ async function match(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const parsed = names.map((name) => parseServiceName(name, 'name', 'Name').name);
   const result = await readThroughCache('Intention.Match', { by, names: parsed }, request, deps, parameters);
   const body = Object.fromEntries(names.map((name, position) => [name, (result.value[position] ?? []).map(encodeIntention)]));
-  return jsonReply(encodeJson(body, request.indent), [...catalogMetaHeaders(result.meta), ...result.cacheHeaders]);
+  // A proxy's token may not read the agent's configuration, where this default also stands.
+  const policy = request.config.aclEnabled ? ['X-Lictor-Default-Intention-Policy', defaultPolicy(request.config).defaultVerdict] : [];
+  return jsonReply(encodeJson(body, request.indent), [...catalogMetaHeaders(result.meta), ...result.cacheHeaders, ...policy]);
 }
 
 async function check(request: ApiRequest, deps: ApiDeps): Promise<Reply> {

@@ -1,0 +1,56 @@
+import { type Denial, formatRule, hasNames, isTokenNotFound, parseDenial, ruleFor } from '@lictor/mesh';
+import type { LictorError } from '@lictor/protocol';
+import { type HeaderList, type Reply, textReply } from '../reply/reply.ts';
+import type { ApiRequest } from '../request/api-request.ts';
+
+const SOURCE_TEXTS = {
+  flag: 'from the flag -token',
+  'flag-file': 'from the file of the flag -token-file',
+  environment: 'from an environment variable',
+  'environment-file': 'from the file that an environment variable names',
+  header: 'from a header of the request',
+  query: 'from the query parameter "token"',
+  'agent-default': "the agent's default token, because the request had none",
+  anonymous: 'the anonymous token, because the request had none and the agent has no default token',
+} as const;
+
+/** Sources that only the client knows, and names in its request. */
+const CLIENT_SOURCES = ['flag', 'flag-file', 'environment', 'environment-file'] as const;
+
+/** False for the 403s that no token would avoid, such as that of a blocked endpoint. */
+export function isAclDenial(error: LictorError): boolean {
+  return isTokenNotFound(error) || (error.code === 'permission-denied' && error.message.startsWith('Permission denied'));
+}
+
+/** The first line is Consul's, because clients match it. For a missing permission, further lines say how to get it. */
+export function denialReply({ message }: LictorError, request: ApiRequest, headers: HeaderList): Reply {
+  const source = tokenSource(request);
+  const denial = parseDenial(message);
+  const lines =
+    denial === undefined
+      ? []
+      : [
+          `Token: ${denial.accessorId} (${SOURCE_TEXTS[source]})`,
+          `Missing rule: ${formatRule(ruleFor(denial))}`,
+          `Details: ${explainCommand(denial)}`,
+        ];
+  return textReply(403, [message, ...lines].join('\n'), [...headers, 'X-Lictor-Token-Source', source]);
+}
+
+function tokenSource(request: ApiRequest): keyof typeof SOURCE_TEXTS {
+  if (!request.sentToken) return request.token.isEmpty ? 'anonymous' : 'agent-default';
+  if (request.query.get('token') !== '') return 'query';
+  const named = request.header('x-lictor-token-source');
+  return CLIENT_SOURCES.find((source) => source === named) ?? 'header';
+}
+
+function explainCommand({ accessorId, resource, segment }: Denial): string {
+  const words = [accessorId, resource, ...(hasNames(resource) ? [segment] : [])];
+  return `lictor acl explain ${words.map(shellWord).join(' ')}`;
+}
+
+/** Operators paste the command, and others choose the names in it. */
+function shellWord(text: string): string {
+  if (/^[\w./:-]+$/.test(text)) return text;
+  return `'${text.replace(/\p{Cc}/gu, '?').replaceAll("'", String.raw`'\''`)}'`;
+}
