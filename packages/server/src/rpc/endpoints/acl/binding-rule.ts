@@ -1,6 +1,6 @@
 import { type AclBindingRule, LictorError, randomUuid } from '@lictor/protocol';
 import type { ServerAclConfig } from '../../../acl/config.ts';
-import { validateBindingRule } from '../../../auth-methods/bindings.ts';
+import { validateBindingRule } from '../../../acl/bindings.ts';
 import { refuse } from '../../../auth-methods/verifier.ts';
 import type { VerifierOf } from '../../../auth-methods/verifiers.ts';
 import { ACL_BINDING_RULE_DELETE, ACL_BINDING_RULE_SET } from '../../../fsm/commands/acl-auth.ts';
