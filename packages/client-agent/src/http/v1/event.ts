@@ -45,6 +45,7 @@ async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const deadlineMs = deps.clock.monotonic() + maxWaitMs;
   // Any token may wait, for as long as it exists.
   await requireThroughout(request, deps, () => undefined);
+  let isWaitOver = false;
   for (;;) {
     const all = deps.events.list(name);
     const allIndex = deps.events.index(name);
@@ -56,9 +57,10 @@ async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
     );
     const shownIndex = items.length === all.length ? allIndex : indexOfEvents(items);
     const restMs = deadlineMs - deps.clock.monotonic();
-    if (shownIndex !== index || restMs <= 0 || request.signal.aborted) {
+    if (shownIndex !== index || restMs <= 0 || isWaitOver) {
       return jsonReply(encodeJson(items.map(encodeEvent), request.indent), ['X-Consul-Index', String(shownIndex), ...headers]);
     }
     await deps.events.waitForChange(allIndex, restMs, name, request.signal);
+    isWaitOver = deps.events.index(name) === allIndex;
   }
 }
