@@ -28,7 +28,11 @@ export const aclOptions = [
   option('acl.enable_token_replication', 'bool', 'Replicate ACL tokens from the primary datacenter.'),
   option('acl.enable_token_persistence', 'bool', 'Store tokens that are set through the API in data_dir.', { default: false }),
   option('acl.enable_key_list_policy', 'bool', 'Require a `list` rule to list keys.', { default: false }),
-  option('acl.auth_method_allowed_hosts', 'strings', 'Let the auth methods of this server call only these hosts.'),
+  option(
+    'acl.auth_method_allowed_hosts',
+    'strings',
+    'Let auth methods call only these names or `*.suffix` patterns. Default: all hosts but link-local ones.',
+  ),
   option('acl.tokens.initial_management', 'string', 'Create the first management token with this secret.', secret),
   option('acl.tokens.agent', 'string', "Use this token for the agent's own requests.", secret),
   option('acl.tokens.agent_recovery', 'string', 'Accept this token for managing this agent, also while no server can be reached.', secret),
