@@ -1,5 +1,5 @@
 import { allowAll, type Authorizer } from '@lictor/mesh';
-import { type Clock, LictorError, type Logger, type Metrics, type Random, type Secret, type ServerRpc } from '@lictor/protocol';
+import { type Clock, LictorError, type Logger, type Metrics, NO_TOKEN, type Random, type Secret, type ServerRpc } from '@lictor/protocol';
 import { AclResolver } from './acl/resolver.ts';
 import { Cluster } from './cluster/cluster.ts';
 import { type MemberPool, type NodeDirectory, poolOfNodes, poolOfServers, type ServerDirectory } from './cluster/directory.ts';
@@ -85,13 +85,16 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
   const store = new StateStore();
   const fsm = new Fsm(store, COMMAND_HANDLERS, { clock, metrics, logger: logger.named('fsm') });
   const cluster = new Cluster(config, { ...ports, store, network: given.network, routeTo: given.routeTo, candidates: given.candidates });
+  const storage = createStorage(config, given, logger.named('raft'));
   const consensus = new RaftConsensus(config, fsm, {
     ...ports,
     logger: logger.named('raft'),
-    storage: createStorage(config, given, logger.named('raft')),
+    storage,
     createTransport: (clusterId) => cluster.createTransport(clusterId),
     nameOf: (id) => cluster.nameOf(id),
   });
+  // The ACL system makes calls itself, but only after the start.
+  const server: ServerRpc = { call: (...call) => forwarder.call(...call) };
   const leader = createLeader(config, {
     ...ports,
     caLogger: given.logger.named('connect.ca'),
@@ -100,9 +103,9 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     directory: cluster.directory,
     pool: given.pool ?? (given.nodes === undefined ? poolOfServers(cluster.directory) : poolOfNodes(given.nodes)),
     remote: cluster.remote,
+    server,
+    replicationToken: given.replicationToken ?? (() => NO_TOKEN),
   });
-  // The resolver makes calls itself, but only while it answers one.
-  const server: ServerRpc = { call: (...call) => forwarder.call(...call) };
   const resolver = config.acl
     ? new AclResolver(config.acl, config.datacenter, { clock, logger: logger.named('acl'), store, server })
     : undefined;
@@ -113,6 +116,8 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     consensus,
     remote: cluster.remote,
     toDatacenter: (datacenter) => cluster.toDatacenter(datacenter),
+    nodeName: config.nodeName,
+    dataDir: storage.dataDir,
     admission: cluster.admission,
     datacenters: given.datacenters ?? singleDatacenterDirectory(config.datacenter, config.nodeName, config.rpcAddress),
     keyrings: given.keyrings ?? singleServerKeyrings(config.nodeName, config.datacenter),

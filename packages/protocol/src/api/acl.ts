@@ -101,3 +101,8 @@ export interface AclReplicationStatus {
   readonly LastError: string;
   readonly LastErrorMessage: string;
 }
+
+export type AclReplicaKind = 'policy' | 'role' | 'token';
+
+/** The rows that secondary datacenters copy from the primary. */
+export type AclReplicaHashes = Readonly<Record<AclReplicaKind, readonly (readonly [id: string, hash: string])[]>>;

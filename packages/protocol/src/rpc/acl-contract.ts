@@ -6,6 +6,8 @@ import type {
   AclLoginRequest,
   AclObservation,
   AclPolicy,
+  AclReplicaHashes,
+  AclReplicaKind,
   AclReplicationStatus,
   AclResource,
   AclRole,
@@ -60,6 +62,13 @@ export interface AclContract {
   'ACL.RoleList': Read<{ readonly policy: string }, readonly AclRole[]>;
 
   'ACL.ReplicationStatus': Read<object, AclReplicationStatus>;
+  /** `knownIndex` is the index of the caller's last answer. The call fails when the server has not reached it. */
+  'ACL.ReplicaList': Read<{ readonly hasTokens: boolean; readonly knownIndex: number }, AclReplicaHashes>;
+  /** The stored rows in the order of `ids`, with null for those that are gone. A large answer ends early. */
+  'ACL.ReplicaRead': Read<
+    { readonly kind: AclReplicaKind; readonly ids: readonly string[] },
+    readonly (AclPolicy | AclRole | AclToken | null)[]
+  >;
 
   'ACL.AuthMethodSet': Write<AclAuthMethod, AclAuthMethod>;
   /** It also deletes the method's binding rules and tokens. */

@@ -10,7 +10,7 @@ import {
   oidcAuthUrlRequest,
   oidcCallbackRequest,
 } from '../api/index.ts';
-import { boolean, guard, list, object, oneOf, string } from '../schema/index.ts';
+import { boolean, guard, integer, list, object, oneOf, string } from '../schema/index.ts';
 import type { AclContract } from './acl-contract.ts';
 import { accessTo, checked, open, required } from './acl-rule.ts';
 import { byId, LOOKUP, type MethodTable, nothing, READ, WRITE } from './method-rules.ts';
@@ -45,7 +45,17 @@ export const ACL_METHODS: Pick<MethodTable, keyof AclContract> = {
   'ACL.RoleRead': { ...LOOKUP, isRequest: byIdOrName, acl: aclRead },
   'ACL.RoleList': { ...READ, isRequest: guard(object({ policy: string() })), acl: aclRead },
 
-  'ACL.ReplicationStatus': { ...READ, isRequest: nothing, acl: open },
+  'ACL.ReplicationStatus': { ...READ, runsOn: 'leader', isRequest: nothing, acl: open },
+  'ACL.ReplicaList': {
+    ...READ,
+    isRequest: guard(object({ hasTokens: boolean(), knownIndex: integer() })),
+    acl: required(({ hasTokens }) => accessTo('acl', hasTokens ? 'write' : 'read')),
+  },
+  'ACL.ReplicaRead': {
+    ...LOOKUP,
+    isRequest: guard(object({ kind: oneOf('policy', 'role', 'token'), ids: list(string()) })),
+    acl: required(({ kind }) => accessTo('acl', kind === 'token' ? 'write' : 'read')),
+  },
 
   'ACL.AuthMethodSet': { ...WRITE, isRequest: guard(aclAuthMethod), acl: aclWrite },
   'ACL.AuthMethodDelete': { ...WRITE, isRequest: byName, acl: aclWrite },

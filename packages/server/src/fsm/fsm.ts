@@ -22,6 +22,14 @@ export interface FsmDeps {
 
 /** Consul's metric names by command type. A fixed table, so that a log entry can never create a metric. */
 const COMMAND_METRICS: ReadonlyMap<string, string> = new Map([
+  ['acl.bootstrap', 'fsm.acl.token'],
+  ['acl.policy.delete', 'fsm.acl.policy'],
+  ['acl.policy.set', 'fsm.acl.policy'],
+  ['acl.role.delete', 'fsm.acl.role'],
+  ['acl.role.set', 'fsm.acl.role'],
+  ['acl.token.delete', 'fsm.acl.token'],
+  ['acl.token.reap', 'fsm.acl.token'],
+  ['acl.token.set', 'fsm.acl.token'],
   ['catalog.register', 'fsm.register'],
   ['catalog.deregister', 'fsm.deregister'],
   ['config-entry.apply', 'fsm.config_entry'],

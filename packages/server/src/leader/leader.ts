@@ -1,5 +1,18 @@
-import type { AutopilotFields, CaConfigurationRequest, Clock, Logger, Metrics, RaftTiming, Random, RpcReply } from '@lictor/protocol';
+import type {
+  AutopilotFields,
+  CaConfigurationRequest,
+  Clock,
+  Logger,
+  Metrics,
+  RaftTiming,
+  Random,
+  RpcReply,
+  Secret,
+  ServerRpc,
+} from '@lictor/protocol';
 import { LictorError } from '@lictor/protocol';
+import type { ServerAclConfig } from '../acl/config.ts';
+import { AclLeader } from '../acl/leader.ts';
 import { type Autopilot, createAutopilot } from '../autopilot/autopilot.ts';
 import type { ProbeTarget } from '../autopilot/probes.ts';
 import type { MemberPool, ServerDirectory } from '../cluster/directory.ts';
@@ -24,6 +37,8 @@ export interface LeaderConfig {
   readonly raftTiming: RaftTiming;
   /** The first autopilot configuration of a new cluster. */
   readonly autopilot: AutopilotFields;
+  /** Null or absent while ACLs are disabled. */
+  readonly acl?: ServerAclConfig | null;
   readonly connectEnabled: boolean;
   /** The first CA configuration of a new cluster; null for the built-in CA with defaults. */
   readonly caConfig: CaConfigurationRequest | null;
@@ -48,6 +63,9 @@ export interface LeaderDeps {
   readonly pool: MemberPool;
   /** Calls to the other servers, whose health autopilot watches. */
   readonly remote: RemoteCalls;
+  /** Reaches the primary datacenter. */
+  readonly server: ServerRpc;
+  readonly replicationToken: () => Secret;
 }
 
 /** The tasks that this server runs while it leads. */
@@ -58,6 +76,8 @@ export interface Leader extends LeaderTasks {
   readonly autopilot: Autopilot;
   /** Null when Connect is disabled. */
   readonly connectCa: ConnectCa | null;
+  /** Undefined while ACLs are disabled. */
+  readonly acl: AclLeader | undefined;
 }
 
 export function createLeader(config: LeaderConfig, { caLogger, remote, ...deps }: LeaderDeps): Leader {
@@ -90,9 +110,11 @@ export function createLeader(config: LeaderConfig, { caLogger, remote, ...deps }
     },
   );
   const connectCa = config.connectEnabled ? new ConnectCa(config, { ...taskDeps, random, logger: caLogger }) : null;
+  const acl = config.acl ? new AclLeader(config.acl, config.datacenter, { ...deps, ...taskDeps }) : undefined;
   const tasks = [
     // The first one, because commands of the others depend on the level.
     featureLevel,
+    ...(acl === undefined ? [] : [acl]),
     sessionTimers,
     new TombstoneGc(tombstones, { ...deps, logger }),
     coordinates,
@@ -101,7 +123,7 @@ export function createLeader(config: LeaderConfig, { caLogger, remote, ...deps }
     autopilot,
     ...(connectCa === null ? [] : [connectCa]),
   ];
-  return { ...runWhileLeading(tasks, { logger, metrics, consensus }), featureLevel, sessionTimers, coordinates, autopilot, connectCa };
+  return { ...runWhileLeading(tasks, { logger, metrics, consensus }), featureLevel, sessionTimers, coordinates, autopilot, connectCa, acl };
 }
 
 async function fetchStats(

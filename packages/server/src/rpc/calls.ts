@@ -1,6 +1,7 @@
-import type { Clock, Logger, Metrics, Random } from '@lictor/protocol';
+import type { Clock, Logger, Metrics, Random, ServerRpc } from '@lictor/protocol';
 import type { ServerAclConfig } from '../acl/config.ts';
 import { createVerifiers } from '../auth-methods/verifiers.ts';
+import { withPrimaryTokenReads } from '../acl/token-reads.ts';
 import { DatacenterCalls } from '../forward/datacenters.ts';
 import { Forwarder, type RemoteCalls } from '../forward/forwarder.ts';
 import { Dispatcher } from './dispatcher.ts';
@@ -42,7 +43,7 @@ export interface Calls {
   /** Answers calls itself or refuses them. */
   readonly dispatcher: Dispatcher;
   /** Answers calls itself, or forwards them to the leader or to another datacenter. */
-  readonly forwarder: Forwarder;
+  readonly forwarder: ServerRpc;
 }
 
 /** Creates what answers the calls of servers and agents. */
@@ -71,5 +72,5 @@ export function createCalls(config: CallsConfig, deps: CallsDeps): Calls {
   });
   const dispatcher = new Dispatcher({ datacenter, defaultWaitMs, maxWaitMs, hasAcls: Boolean(config.acl) }, endpoints, { ...deps, logger });
   const forwarder = new Forwarder({ datacenter, nodeId, ...retryLimits }, { ...deps, logger, local: dispatcher, remote, datacenters });
-  return { dispatcher, forwarder };
+  return { dispatcher, forwarder: config.acl ? withPrimaryTokenReads(forwarder, config.acl, datacenter) : forwarder };
 }

@@ -1,6 +1,8 @@
 import type { CommandHandlers } from '../types.ts';
+import { aclCommands } from './acl.ts';
 import { aclAuthCommands } from './acl-auth.ts';
 import { aclLearningCommands } from './acl-learning.ts';
+import { aclReplicationCommands } from './acl-replication.ts';
 import { autopilotCommands } from './autopilot.ts';
 import { catalogCommands } from './catalog.ts';
 import { configEntryCommands } from './config-entry.ts';
@@ -18,8 +20,10 @@ import { virtualIpCommands } from './virtual-ip.ts';
 
 /** The handlers of all commands in the log, by command type. */
 export const COMMAND_HANDLERS: CommandHandlers = {
+  ...aclCommands,
   ...aclAuthCommands,
   ...aclLearningCommands,
+  ...aclReplicationCommands,
   ...autopilotCommands,
   ...catalogCommands,
   ...configEntryCommands,

@@ -1,9 +1,17 @@
+import type { Clock } from '@lictor/protocol';
+import type { SnapshotFiles } from '@lictor/raft';
 import type { ServerAclConfig } from '../../acl/config.ts';
 import type { VerifierOf } from '../../auth-methods/verifiers.ts';
+import type { AclLeader } from '../../acl/leader.ts';
 import type { EndpointTable } from '../types.ts';
 import { createAclAccessReads, createAclAccessWrites, resolveToken } from './acl/access.ts';
 import { createAuthMethodReads, createAuthMethodWrites } from './acl/auth-method.ts';
 import { createBindingRuleReads, createBindingRuleWrites } from './acl/binding-rule.ts';
+import { createAclBootstrapWrites } from './acl/bootstrap.ts';
+import { aclPolicyReads, createAclPolicyWrites } from './acl/policy.ts';
+import { aclReplicationReads, createAclReplicationAsyncReads } from './acl/replication.ts';
+import { aclRoleReads, createAclRoleWrites } from './acl/role.ts';
+import { createAclTokenReads, createAclTokenWrites } from './acl/token.ts';
 import { type AutoEncryptServices, createAutoEncryptWrites } from './auto-encrypt.ts';
 import { catalogReads, catalogWrites } from './catalog.ts';
 import { catalogAddressReads, catalogAddressWrites } from './catalog-address.ts';
@@ -36,6 +44,11 @@ export interface EndpointServices extends SnapshotServices, PreparedQueryService
   /** Undefined while ACLs are disabled. */
   readonly aclConfig: ServerAclConfig | undefined;
   readonly verifierOf: VerifierOf;
+  readonly acl: AclLeader | undefined;
+  readonly clock: Clock;
+  readonly nodeName: string;
+  /** Undefined when everything is in memory. */
+  readonly dataDir: SnapshotFiles | undefined;
   readonly keyrings: GossipKeyrings;
   /** Undefined without a gossip pool. */
   readonly fireEvent: FireEvent | undefined;
@@ -51,13 +64,17 @@ export interface EndpointServices extends SnapshotServices, PreparedQueryService
 
 /** Collects the endpoints of all groups. */
 export function createEndpoints(services: EndpointServices): EndpointTable {
-  const { aclConfig, autopilot, consensus } = services;
+  const { acl, aclConfig, autopilot, consensus } = services;
   return {
     reads: {
       'ACL.ResolveToken': resolveToken,
       ...(aclConfig && createAclAccessReads(aclConfig)),
       ...(aclConfig && createAuthMethodReads(aclConfig)),
       ...(aclConfig && createBindingRuleReads(aclConfig)),
+      ...(aclConfig && createAclTokenReads(aclConfig, services.nodeName, services.clock)),
+      ...aclPolicyReads,
+      ...aclReplicationReads,
+      ...aclRoleReads,
       ...catalogReads,
       ...catalogAddressReads,
       ...healthReads,
@@ -73,6 +90,7 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...txnReads,
     },
     asyncReads: {
+      ...(acl && createAclReplicationAsyncReads(acl)),
       ...createDatacentersAsyncReads(services.datacenters),
       ...createEventAsyncReads(services.fireEvent),
       ...createOperatorAutopilotAsyncReads(autopilot),
@@ -86,6 +104,10 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...(aclConfig && createAclAccessWrites(aclConfig)),
       ...(aclConfig && createAuthMethodWrites(aclConfig, services.verifierOf)),
       ...(aclConfig && createBindingRuleWrites(aclConfig, services.verifierOf)),
+      ...(acl && createAclBootstrapWrites(acl, services.dataDir)),
+      ...(acl && createAclPolicyWrites(acl)),
+      ...(acl && createAclRoleWrites(acl)),
+      ...(acl && createAclTokenWrites(acl)),
       ...catalogWrites,
       ...catalogAddressWrites,
       ...createCoordinateWrites(services.coordinates),

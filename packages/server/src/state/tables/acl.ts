@@ -13,6 +13,14 @@ import {
 import type { Table } from '../types.ts';
 import { rowKey } from './keys.ts';
 
+/** Stands for the secret of a token in answers to callers without acl:write. */
+export const HIDDEN_SECRET = '<hidden>';
+
+/** The index `expiry` finds tokens by the minute since the epoch in which they expire. */
+export function minuteOf(timeMs: number): number {
+  return Math.floor(timeMs / 60_000);
+}
+
 /** Tokens by AccessorID. Ids and names ignore case in all ACL tables; secrets do not. */
 export const aclTokensTable: Table<AclToken> = {
   name: 'acl-tokens',
@@ -20,6 +28,7 @@ export const aclTokensTable: Table<AclToken> = {
   key: (token) => rowKey(token.AccessorID),
   indexes: {
     secret: (token) => [token.SecretID],
+    expiry: (token) => (token.ExpirationTime === '' ? [] : [String(minuteOf(Date.parse(token.ExpirationTime)))]),
     'auth-method': (token) => (token.AuthMethod === '' ? [] : [rowKey(token.AuthMethod)]),
   },
 };

@@ -1,5 +1,5 @@
-import type { WriteContext } from '../../types.ts';
-import { LictorError } from '@lictor/protocol';
+import type { WriteContext, WriteEndpoint } from '../../types.ts';
+import { LictorError, type WriteMethod } from '@lictor/protocol';
 
 /** Records how long `run` takes, in ms, whether it succeeds or fails. */
 export async function measure<Value>(context: WriteContext, name: string, run: () => Promise<Value>): Promise<Value> {
@@ -9,6 +9,11 @@ export async function measure<Value>(context: WriteContext, name: string, run: (
   } finally {
     context.metrics.addSample(name, context.clock.monotonic() - startMs);
   }
+}
+
+/** Measures every call of an endpoint. */
+export function timed<M extends WriteMethod>(name: string, endpoint: WriteEndpoint<M>): WriteEndpoint<M> {
+  return (request, context) => measure(context, name, () => endpoint(request, context));
 }
 
 /** Prefixes rejections by the state with their context, as Consul does: `raft apply failed: invalid session "x"`. */

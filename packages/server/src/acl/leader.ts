@@ -1,0 +1,86 @@
+import type { AclReplicationStatus, CallOptions, Random, RpcRequest, RpcValue, WriteMethod, WriteReply } from '@lictor/protocol';
+import { type LeaderTask, RetriedTask } from '../consensus/leader-task.ts';
+import { hasFeature } from '../fsm/features.ts';
+import type { StateStore } from '../state/store.ts';
+import { writeBuiltIns } from './built-ins.ts';
+import type { ServerAclConfig } from './config.ts';
+import { AclReplicator, NO_REPLICATION, type ReplicatorDeps } from './replication/replicator.ts';
+import { TokenReaper } from './token-reaper.ts';
+
+export interface AclLeaderDeps extends ReplicatorDeps {
+  readonly random: Random;
+  readonly store: StateStore;
+}
+
+/**
+ * The leader's part of the ACL system. It writes the built-ins in the primary datacenter, replicates in a secondary one, and deletes expired tokens
+ * in both. During an upgrade it waits for the feature `acls`.
+ */
+export class AclLeader implements LeaderTask {
+  readonly config: ServerAclConfig;
+  readonly isPrimary: boolean;
+  readonly #deps: AclLeaderDeps;
+  readonly #replicator: AclReplicator | undefined;
+  readonly #tasks: readonly LeaderTask[];
+  #awaitsFeature = false;
+  #initializing: Promise<void> | undefined;
+
+  constructor(config: ServerAclConfig, datacenter: string, deps: AclLeaderDeps) {
+    this.config = config;
+    this.isPrimary = config.primaryDatacenter === datacenter;
+    this.#deps = deps;
+    this.#replicator = this.isPrimary ? undefined : new AclReplicator(config, deps);
+    this.#tasks = [
+      this.#replicator ?? new RetriedTask('initializing ACLs', () => this.initialize(), deps),
+      new TokenReaper(this.isPrimary ? 'all' : 'local', deps),
+    ];
+    deps.store.onCommit(() => {
+      // The tasks make proposals, which must not begin while a batch is being applied.
+      if (this.#awaitsFeature) queueMicrotask(() => void this.#startWithFeature());
+    });
+  }
+
+  /** Whether this datacenter stores tokens, which local tokens and auth methods need. */
+  get hasTokens(): boolean {
+    return this.isPrimary || this.config.replicatesTokens;
+  }
+
+  get replicationStatus(): AclReplicationStatus {
+    return this.#replicator?.status ?? NO_REPLICATION;
+  }
+
+  start(): Promise<void> {
+    this.#awaitsFeature = true;
+    return this.#startWithFeature();
+  }
+
+  stop(): void {
+    this.#awaitsFeature = false;
+    for (const task of this.#tasks) task.stop();
+  }
+
+  /** Writes the built-ins that the primary datacenter lacks. Concurrent callers share one attempt. */
+  initialize(): Promise<void> {
+    this.#initializing ??= writeBuiltIns(this.config.initialManagementToken, this.#deps).finally(() => (this.#initializing = undefined));
+    return this.#initializing;
+  }
+
+  /**
+   * Has the primary datacenter carry out a write with the caller's token, and waits for its replication, so that the caller can use it here. The
+   * reply has an index of this datacenter: a read that asked for the primary's might wait forever.
+   */
+  async passOn<M extends WriteMethod>(method: M, request: RpcRequest<M>, options: CallOptions): Promise<WriteReply<RpcValue<M>>> {
+    const { server, store } = this.#deps;
+    const reply = (await server.call(method, request, { ...options, datacenter: this.config.primaryDatacenter })) as WriteReply<
+      RpcValue<M>
+    >;
+    if (this.hasTokens || !method.startsWith('ACL.Token')) await this.#replicator?.catchUp(reply.index);
+    return { index: store.appliedIndex, value: reply.value };
+  }
+
+  async #startWithFeature(): Promise<void> {
+    if (!this.#awaitsFeature || !hasFeature(this.#deps.store.plainReader(), 'acls')) return;
+    this.#awaitsFeature = false;
+    await Promise.all(this.#tasks.map(async (task) => task.start()));
+  }
+}

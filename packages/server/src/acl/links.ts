@@ -1,0 +1,55 @@
+import type { AclLink, AclPolicy, AclRole, AclToken } from '@lictor/protocol';
+import { aclPoliciesTable, aclRolesTable } from '../state/tables/acl.ts';
+import { rowKey } from '../state/tables/keys.ts';
+import type { StateReader, Table } from '../state/types.ts';
+import { rejected } from './rows.ts';
+
+type Linkable = AclPolicy | AclRole;
+
+/** The policy or role with the link's id, or with its name when it has no id. */
+export function findLinked<Row extends Linkable>(reader: StateReader, table: Table<Row>, { ID, Name }: AclLink): Row | undefined {
+  return ID === '' ? [...reader.find(table, 'name', rowKey(Name))][0] : reader.get(table, rowKey(ID));
+}
+
+/** The targets that still exist, each once. */
+export function followLinks<Row extends Linkable>(reader: StateReader, table: Table<Row>, links: readonly AclLink[]): Row[] {
+  return [...new Set(links.flatMap((link) => findLinked(reader, table, link) ?? []))];
+}
+
+/** Links as they are stored: each once, and by id alone, because names can change. @throws LictorError for an unknown target */
+export function normalizeLinks<Row extends Linkable>(
+  reader: StateReader,
+  table: Table<Row>,
+  noun: string,
+  links: readonly AclLink[],
+): AclLink[] {
+  const dead = links.find((link) => findLinked(reader, table, link) === undefined);
+  if (dead === undefined) return followLinks(reader, table, links).map(({ ID }) => ({ ID, Name: '' }));
+  throw rejected(`No such ACL ${noun} with ${dead.ID === '' ? 'name' : 'ID'} ${JSON.stringify(dead.ID || dead.Name)}`);
+}
+
+/** A token as answers show it: with the present names of its policies and roles, and without those that were deleted. */
+export function presentToken(reader: StateReader, token: AclToken): AclToken {
+  return {
+    ...token,
+    Policies: presentLinks(reader, aclPoliciesTable, token.Policies),
+    Roles: presentLinks(reader, aclRolesTable, token.Roles),
+  };
+}
+
+export function presentRole(reader: StateReader, role: AclRole): AclRole {
+  return { ...role, Policies: presentLinks(reader, aclPoliciesTable, role.Policies) };
+}
+
+export function linksTo(links: readonly AclLink[], id: string): boolean {
+  return links.some(({ ID }) => rowKey(ID) === rowKey(id));
+}
+
+function presentLinks<Row extends Linkable>(reader: StateReader, table: Table<Row>, links: readonly AclLink[]): AclLink[] {
+  const present: AclLink[] = [];
+  for (const { ID } of links) {
+    const target = reader.get(table, rowKey(ID));
+    if (target !== undefined) present.push({ ID, Name: target.Name });
+  }
+  return present;
+}

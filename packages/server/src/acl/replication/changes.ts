@@ -1,0 +1,118 @@
+import type { AclLink, AclPolicy, AclReplicaHashes, AclReplicaKind, AclRole, AclToken } from '@lictor/protocol';
+import type { ReplicatedChange } from '../../fsm/commands/acl-replication.ts';
+import { aclPoliciesTable, aclRolesTable, aclTokensTable } from '../../state/tables/acl.ts';
+import { rowKey } from '../../state/tables/keys.ts';
+import type { StateReader } from '../../state/types.ts';
+
+type Replica = AclPolicy | AclRole | AclToken;
+type Hashes = Readonly<Record<AclReplicaKind, Map<string, string>>>;
+
+/** Calls `ACL.ReplicaRead` of the primary datacenter. */
+export type FetchReplicas = (kind: AclReplicaKind, ids: readonly string[]) => Promise<readonly (Replica | null)[]>;
+
+/** An answer of the primary and a log entry of a secondary end with the row that reaches one of these limits. */
+const BATCH_ROWS = 128;
+const BATCH_BYTES = 256 * 1024;
+
+/** The hashes of all policies and roles, and of the global tokens when they are asked for. */
+export function listReplicas(reader: StateReader, hasTokens: boolean): AclReplicaHashes {
+  const tokens = hasTokens ? [...reader.scan(aclTokensTable)].filter(({ Local }) => !Local) : [];
+  return {
+    policy: Array.from(reader.scan(aclPoliciesTable), ({ ID, Hash }) => [ID, Hash]),
+    role: Array.from(reader.scan(aclRolesTable), ({ ID, Hash }) => [ID, Hash]),
+    token: tokens.map(({ AccessorID, Hash }) => [AccessorID, Hash]),
+  };
+}
+
+/** The stored rows for as many of the ids as fit into one batch, with null for those that are gone. */
+export function readReplicas(reader: StateReader, kind: AclReplicaKind, ids: readonly string[]): (Replica | null)[] {
+  const rows: (Replica | null)[] = [];
+  let bytes = 0;
+  for (const id of ids.slice(0, BATCH_ROWS)) {
+    const row = readReplica(reader, kind, rowKey(id)) ?? null;
+    rows.push(row);
+    bytes += sizeOf(row);
+    if (bytes >= BATCH_BYTES) break;
+  }
+  return rows;
+}
+
+/**
+ * The batches that turn this datacenter's rows into the primary's.
+ *
+ * 1. Deleted tokens come first and alone, so that no further call can delay a revocation.
+ * 2. Deleted roles and policies follow, then written policies, roles and tokens. They share batches, so that a small change is atomic: a token
+ *    whose policy was replaced is never without both.
+ */
+export async function* changeBatches(
+  local: AclReplicaHashes,
+  remote: AclReplicaHashes,
+  fetch: FetchReplicas,
+): AsyncGenerator<ReplicatedChange[]> {
+  const have = toMaps(local);
+  const want = toMaps(remote);
+  yield* inBatches(deletions('token', have, want));
+  yield* inBatches(deletions('role', have, want), deletions('policy', have, want), writes(have, want, fetch));
+}
+
+function* deletions(kind: AclReplicaKind, have: Hashes, want: Hashes): Generator<ReplicatedChange> {
+  for (const id of have[kind].keys()) if (!want[kind].has(id)) yield { deleted: { kind, id } };
+}
+
+async function* writes(have: Hashes, want: Hashes, fetch: FetchReplicas): AsyncGenerator<ReplicatedChange> {
+  for (const kind of ['policy', 'role', 'token'] as const) {
+    const ids = [...want[kind].keys()].filter((id) => have[kind].get(id) !== want[kind].get(id));
+    while (ids.length > 0) {
+      const rows = await fetch(kind, ids.slice(0, BATCH_ROWS));
+      if (rows.length === 0) throw new Error('the primary datacenter answered without rows');
+      for (const [position, id] of ids.splice(0, rows.length).entries()) {
+        const row = rows[position];
+        if (!row || isPremature(row, row.Hash === want[kind].get(id), have, want)) continue;
+        have[kind].set(id, row.Hash);
+        yield { [kind]: row };
+      }
+    }
+  }
+}
+
+/**
+ * Whether a row links to one that has not arrived, which may hold a `deny`. That happens when the primary changed after it made its list, so
+ * the next round follows at once. Only of a row that is still as listed is it known that an unlisted target has been deleted.
+ */
+function isPremature(row: Replica, isAsListed: boolean, have: Hashes, want: Hashes): boolean {
+  const lacks = (kind: AclReplicaKind, links: readonly AclLink[]): boolean =>
+    links.some(({ ID }) => !have[kind].has(ID) && (want[kind].has(ID) || !isAsListed));
+  return ('Policies' in row && lacks('policy', row.Policies)) || ('Roles' in row && lacks('role', row.Roles));
+}
+
+async function* inBatches(
+  ...sources: (Iterable<ReplicatedChange> | AsyncIterable<ReplicatedChange>)[]
+): AsyncGenerator<ReplicatedChange[]> {
+  const batch: ReplicatedChange[] = [];
+  let bytes = 0;
+  for (const source of sources) {
+    for await (const change of source) {
+      batch.push(change);
+      bytes += sizeOf(change);
+      if (batch.length < BATCH_ROWS && bytes < BATCH_BYTES) continue;
+      yield batch.splice(0);
+      bytes = 0;
+    }
+  }
+  if (batch.length > 0) yield batch;
+}
+
+function readReplica(reader: StateReader, kind: AclReplicaKind, key: string): Replica | undefined {
+  if (kind === 'policy') return reader.get(aclPoliciesTable, key);
+  if (kind === 'role') return reader.get(aclRolesTable, key);
+  const token = reader.get(aclTokensTable, key);
+  return token?.Local === false ? token : undefined;
+}
+
+function toMaps({ policy, role, token }: AclReplicaHashes): Hashes {
+  return { policy: new Map(policy), role: new Map(role), token: new Map(token) };
+}
+
+function sizeOf(value: object | null): number {
+  return Buffer.byteLength(JSON.stringify(value));
+}

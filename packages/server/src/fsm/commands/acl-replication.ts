@@ -1,0 +1,44 @@
+import { aclPolicy, aclRole, aclToken, schema } from '@lictor/protocol';
+import { aclPoliciesTable, aclRolesTable, aclTokensTable } from '../../state/tables/acl.ts';
+import { rowKey } from '../../state/tables/keys.ts';
+import type { StateTxn } from '../../state/types.ts';
+import { CommandFailure, type CommandHandlers } from '../types.ts';
+import { hasUsableSecret, removeToken } from './acl.ts';
+import { nonThrowingHandler } from './non-throwing-handler.ts';
+
+const { guard, list, object, oneOf, optional, string } = schema;
+
+export const ACL_REPLICATE = 'acl.replicate';
+
+/** One row that the primary datacenter has deleted or written. */
+const replicatedChange = object({
+  deleted: optional(object({ kind: oneOf('policy', 'role', 'token'), id: string() })),
+  policy: optional(aclPolicy),
+  role: optional(aclRole),
+  token: optional(aclToken),
+});
+export type ReplicatedChange = schema.Immutable<schema.Infer<typeof replicatedChange>>;
+
+export const aclReplicationCommands = {
+  [ACL_REPLICATE]: nonThrowingHandler(ACL_REPLICATE, guard(object({ changes: list(replicatedChange) })), replicate),
+} satisfies CommandHandlers;
+
+/** Names are not checked: the primary keeps them unique, and two rows that swap theirs share one until both have arrived. */
+function replicate(txn: StateTxn, { changes }: { readonly changes: readonly ReplicatedChange[] }): null | CommandFailure {
+  for (const { deleted, policy, role, token } of changes) {
+    if (deleted?.kind === 'token') removeToken(txn, deleted.id);
+    if (deleted?.kind === 'role') txn.remove(aclRolesTable, rowKey(deleted.id));
+    if (deleted?.kind === 'policy') txn.remove(aclPoliciesTable, rowKey(deleted.id));
+    if (policy) txn.put(aclPoliciesTable, policy);
+    if (role) txn.put(aclRolesTable, role);
+    if (!token) continue;
+    if (token.Local) return new CommandFailure('rejected', 'Cannot replicate local tokens');
+    if (!hasUsableSecret(token)) return new CommandFailure('rejected', 'Cannot replicate a token whose secret is hidden');
+    // A secret identifies one token, and the primary decides which.
+    for (const { AccessorID } of txn.find(aclTokensTable, 'secret', token.SecretID)) {
+      if (AccessorID !== token.AccessorID) removeToken(txn, AccessorID);
+    }
+    txn.put(aclTokensTable, token);
+  }
+  return null;
+}

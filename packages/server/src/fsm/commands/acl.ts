@@ -1,0 +1,146 @@
+import { type AclLink, type AclPolicy, aclPolicy, type AclRole, aclRole, type AclToken, aclToken, schema } from '@lictor/protocol';
+import { aclAuthMethodsTable, aclPoliciesTable, aclRolesTable, aclTokensTable, HIDDEN_SECRET } from '../../state/tables/acl.ts';
+import { rowKey } from '../../state/tables/keys.ts';
+import { systemMetadataTable } from '../../state/tables/system.ts';
+import type { StateReader, StateTxn, Table } from '../../state/types.ts';
+import { CommandFailure, type CommandHandlers } from '../types.ts';
+import { removeLearning } from './acl-learning.ts';
+import { nonThrowingHandler } from './non-throwing-handler.ts';
+
+const { boolean, guard, integer, list, object, string } = schema;
+
+export const ACL_BOOTSTRAP = 'acl.bootstrap';
+export const ACL_TOKEN_SET = 'acl.token.set';
+export const ACL_TOKEN_DELETE = 'acl.token.delete';
+export const ACL_TOKEN_REAP = 'acl.token.reap';
+export const ACL_POLICY_SET = 'acl.policy.set';
+export const ACL_POLICY_DELETE = 'acl.policy.delete';
+export const ACL_ROLE_SET = 'acl.role.set';
+export const ACL_ROLE_DELETE = 'acl.role.delete';
+
+const BOOTSTRAP_KEY = 'acl-bootstrap';
+
+export interface AclSetBody<Row> {
+  readonly row: Row;
+  /** True when the row must exist already, so that an update never brings a deleted one back. */
+  readonly isUpdate: boolean;
+}
+
+export interface AclBootstrapBody {
+  readonly row: AclToken;
+  /** What `bootstrapIndexOf` has to be. */
+  readonly resetIndex: number;
+}
+
+const isSetBody = <Row>(row: schema.Schema<Row>) =>
+  guard(object({ row, isUpdate: boolean() })) as (value: unknown) => value is AclSetBody<Row>;
+const isById = guard(object({ id: string() }));
+
+/** The proposer validates a row. The handlers check what concurrent proposals can change: what exists, and what is unique. */
+export const aclCommands = {
+  [ACL_BOOTSTRAP]: nonThrowingHandler(ACL_BOOTSTRAP, guard(object({ row: aclToken, resetIndex: integer() })), bootstrap),
+  [ACL_TOKEN_SET]: nonThrowingHandler(ACL_TOKEN_SET, isSetBody(aclToken), setToken),
+  [ACL_TOKEN_DELETE]: nonThrowingHandler(ACL_TOKEN_DELETE, isById, (txn, { id }) => removeToken(txn, id)),
+  [ACL_TOKEN_REAP]: nonThrowingHandler(ACL_TOKEN_REAP, guard(object({ ids: list(string()) })), reapTokens),
+  [ACL_POLICY_SET]: nonThrowingHandler(ACL_POLICY_SET, isSetBody(aclPolicy), setPolicy),
+  [ACL_POLICY_DELETE]: nonThrowingHandler(ACL_POLICY_DELETE, isById, (txn, { id }) => txn.remove(aclPoliciesTable, rowKey(id))),
+  [ACL_ROLE_SET]: nonThrowingHandler(ACL_ROLE_SET, isSetBody(aclRole), setRole),
+  [ACL_ROLE_DELETE]: nonThrowingHandler(ACL_ROLE_DELETE, isById, (txn, { id }) => txn.remove(aclRolesTable, rowKey(id))),
+} satisfies CommandHandlers;
+
+/** The log index of the last bootstrap, or 0 before the first. */
+export function bootstrapIndexOf(reader: StateReader): number {
+  return reader.peek(systemMetadataTable, BOOTSTRAP_KEY)?.ModifyIndex ?? 0;
+}
+
+/** Accessors are public, so no secret may equal one. */
+export function isTokenIdInUse(reader: StateReader, id: string): boolean {
+  return reader.peek(aclTokensTable, rowKey(id)) !== undefined || [...reader.find(aclTokensTable, 'secret', id)].length > 0;
+}
+
+export function hasExpired({ ExpirationTime }: AclToken, nowMs: number): boolean {
+  return ExpirationTime !== '' && Date.parse(ExpirationTime) <= nowMs;
+}
+
+/** Everybody knows the text that stands for a hidden secret, so it must never become one (CVE-2019-8336). */
+export function hasUsableSecret({ SecretID }: AclToken): boolean {
+  return SecretID !== '' && SecretID !== HIDDEN_SECRET;
+}
+
+/** Removes a token with what was recorded of it. False when there was none. */
+export function removeToken(txn: StateTxn, accessorId: string): boolean {
+  removeLearning(txn, accessorId);
+  return txn.remove(aclTokensTable, rowKey(accessorId));
+}
+
+/** Returns null when another bootstrap came first. */
+function bootstrap(txn: StateTxn, { row, resetIndex }: AclBootstrapBody): AclToken | null | CommandFailure {
+  if (bootstrapIndexOf(txn) !== resetIndex) return null;
+  txn.put(systemMetadataTable, { Key: BOOTSTRAP_KEY, Value: row.AccessorID, CreateIndex: 0, ModifyIndex: 0 });
+  return setToken(txn, { row, isUpdate: false });
+}
+
+function setToken(txn: StateTxn, { row, isUpdate }: AclSetBody<AclToken>): AclToken | CommandFailure {
+  const problem =
+    (isUpdate ? tokenUpdateProblem(txn, row) : newTokenProblem(txn, row)) ??
+    linkProblem(txn, aclPoliciesTable, 'policy', row.Policies) ??
+    linkProblem(txn, aclRolesTable, 'role', row.Roles);
+  return problem === undefined ? txn.put(aclTokensTable, row) : new CommandFailure('rejected', problem);
+}
+
+function newTokenProblem(txn: StateTxn, token: AclToken): string | undefined {
+  const { AccessorID, SecretID, AuthMethod, Local } = token;
+  if (!hasUsableSecret(token)) return 'Invalid Token: this SecretID is reserved';
+  if (isTokenIdInUse(txn, AccessorID)) return 'Invalid Token: AccessorID is already in use';
+  if (isTokenIdInUse(txn, SecretID) || rowKey(SecretID) === rowKey(AccessorID)) return 'Invalid Token: SecretID is already in use';
+  // The auth method of a global token may belong to another datacenter.
+  const hasLostMethod = Local && AuthMethod !== '' && txn.peek(aclAuthMethodsTable, rowKey(AuthMethod)) === undefined;
+  return hasLostMethod ? `No such auth method with Name: ${AuthMethod}` : undefined;
+}
+
+/** The accessor may have gone to a new token since the update was validated. */
+function tokenUpdateProblem(txn: StateTxn, { AccessorID, SecretID, CreateTime }: AclToken): string | undefined {
+  const stored = txn.peek(aclTokensTable, rowKey(AccessorID));
+  return stored?.SecretID === SecretID && stored.CreateTime === CreateTime ? undefined : `Cannot find token "${AccessorID}"`;
+}
+
+function reapTokens(txn: StateTxn, { ids }: { readonly ids: readonly string[] }): null {
+  for (const id of ids) {
+    const token = txn.peek(aclTokensTable, rowKey(id));
+    if (token !== undefined && hasExpired(token, txn.timeMs)) removeToken(txn, id);
+  }
+  return null;
+}
+
+function setPolicy(txn: StateTxn, body: AclSetBody<AclPolicy>): AclPolicy | CommandFailure {
+  const problem = namedRowProblem(txn, aclPoliciesTable, 'Policy', body);
+  return problem === undefined ? txn.put(aclPoliciesTable, body.row) : new CommandFailure('rejected', problem);
+}
+
+function setRole(txn: StateTxn, body: AclSetBody<AclRole>): AclRole | CommandFailure {
+  const problem = namedRowProblem(txn, aclRolesTable, 'Role', body) ?? linkProblem(txn, aclPoliciesTable, 'policy', body.row.Policies);
+  return problem === undefined ? txn.put(aclRolesTable, body.row) : new CommandFailure('rejected', problem);
+}
+
+/** The texts differ in case between a creation and an update, as Consul's do. */
+function namedRowProblem<Row extends AclPolicy | AclRole>(
+  txn: StateTxn,
+  table: Table<Row>,
+  title: 'Policy' | 'Role',
+  { row, isUpdate }: AclSetBody<Row>,
+): string | undefined {
+  const noun = title.toLowerCase();
+  if (isUpdate && txn.peek(table, table.key(row)) === undefined) return `cannot find ${noun} ${row.ID}`;
+  if ([...txn.find(table, 'name', rowKey(row.Name))].every((other) => table.key(other) === table.key(row))) return undefined;
+  return `Invalid ${title}: A ${isUpdate ? `${noun} with name` : `${title} with Name`} "${row.Name}" already exists`;
+}
+
+function linkProblem<Row extends AclPolicy | AclRole>(
+  txn: StateTxn,
+  table: Table<Row>,
+  noun: string,
+  links: readonly AclLink[],
+): string | undefined {
+  const dead = links.find(({ ID }) => txn.peek(table, rowKey(ID)) === undefined);
+  return dead === undefined ? undefined : `No such ${noun} with ID: ${dead.ID}`;
+}

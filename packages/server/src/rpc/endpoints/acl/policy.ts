@@ -1,0 +1,69 @@
+import { parseRules } from '@lictor/mesh';
+import { type AclPolicy, InputError, LictorError, randomUuid } from '@lictor/protocol';
+import { BUILT_IN_POLICIES } from '../../../acl/built-ins.ts';
+import type { AclLeader } from '../../../acl/leader.ts';
+import { findLinked } from '../../../acl/links.ts';
+import { checkDatacenters, checkSize, rejected, toRow } from '../../../acl/rows.ts';
+import { ACL_POLICY_DELETE, ACL_POLICY_SET } from '../../../fsm/commands/acl.ts';
+import { isUuid } from '../../../fsm/prepared-query/guards.ts';
+import { aclPoliciesTable } from '../../../state/tables/acl.ts';
+import { rowKey } from '../../../state/tables/keys.ts';
+import type { ReadEndpoints, WriteEndpoints } from '../../types.ts';
+import { timed } from '../shared/wrappers.ts';
+
+const MAX_NAME_LENGTH = 128;
+const MAX_RULES_BYTES = 512 * 1024;
+
+export const aclPolicyReads = {
+  'ACL.PolicyRead': (reader, { id, name }) => findLinked(reader, aclPoliciesTable, { ID: id, Name: name }) ?? null,
+  'ACL.PolicyList': (reader) =>
+    Array.from(reader.scan(aclPoliciesTable), ({ Rules: _rules, ...policy }) => policy).sort((a, b) =>
+      rowKey(a.Name) < rowKey(b.Name) ? -1 : 1,
+    ),
+} satisfies ReadEndpoints;
+
+export function createAclPolicyWrites(acl: AclLeader) {
+  return {
+    'ACL.PolicySet': timed<'ACL.PolicySet'>('acl.policy.upsert', async (policy, context) => {
+      if (!acl.isPrimary) return acl.passOn('ACL.PolicySet', policy, context.options);
+      checkPolicy(policy);
+      const { ID, Name, Description, Rules, Datacenters } = policy;
+      const row: AclPolicy = { ID: rowKey(ID) || randomUuid(context.random), ...toRow({ Name, Description, Rules, Datacenters }) };
+      const { index, result } = await context.propose<AclPolicy>(ACL_POLICY_SET, { row, isUpdate: ID !== '' });
+      return { index, value: result };
+    }),
+    'ACL.PolicyDelete': timed<'ACL.PolicyDelete'>('acl.policy.delete', async ({ id }, context) => {
+      if (!acl.isPrimary) return acl.passOn('ACL.PolicyDelete', { id }, context.options);
+      const builtIn = BUILT_IN_POLICIES.get(id);
+      if (builtIn !== undefined) throw rejected(`Delete operation not permitted on the builtin ${builtIn.Name} policy`);
+      const { index, result: existed } = await context.propose<boolean>(ACL_POLICY_DELETE, { id });
+      if (!existed) throw new LictorError('not-found', 'Cannot find policy to delete');
+      return { index, value: undefined };
+    }),
+  } satisfies WriteEndpoints;
+}
+
+function checkPolicy({ ID, Name, Rules, Datacenters }: AclPolicy): void {
+  const builtIn = BUILT_IN_POLICIES.get(ID);
+  if (Name !== builtIn?.Name) checkName(Name);
+  if (ID !== '' && !isUuid(ID)) throw rejected('Policy ID invalid UUID');
+  if (builtIn !== undefined) {
+    if (Datacenters.length > 0) throw rejected(`Changing the Datacenters of the ${builtIn.Name} policy is not permitted`);
+    if (Rules !== builtIn.Rules) throw rejected(`Changing the Rules for the builtin ${builtIn.Name} policy is not permitted`);
+  }
+  checkDatacenters(Datacenters);
+  checkSize('Rules', Rules, MAX_RULES_BYTES);
+  try {
+    parseRules(Rules);
+  } catch (thrown) {
+    throw thrown instanceof InputError ? rejected(`Failed to parse ACL rules: ${thrown.detail}`) : thrown;
+  }
+}
+
+function checkName(name: string): void {
+  const invalid = (rule: string): LictorError => rejected(`Invalid Policy: invalid Name. ${rule}`);
+  if (name === '') throw rejected('Invalid Policy: no Name is set');
+  if (name.length > MAX_NAME_LENGTH) throw invalid(`Length must be greater than 0 and less than ${MAX_NAME_LENGTH}`);
+  if (/^(?:builtin)?\//i.test(name)) throw invalid("Names cannot be prefixed with '/' or 'builtin/'");
+  if (!/^[\w-]+(?:\/[\w-]*)?$/.test(name)) throw invalid("Only alphanumeric characters, a single '/', '-' and '_' are allowed");
+}

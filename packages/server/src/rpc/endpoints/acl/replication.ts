@@ -1,0 +1,20 @@
+import type { AclLeader } from '../../../acl/leader.ts';
+import { listReplicas, readReplicas } from '../../../acl/replication/changes.ts';
+import { rejected } from '../../../acl/rows.ts';
+import type { AsyncReadEndpoints, ReadEndpoints } from '../../types.ts';
+
+/** What secondary datacenters read from the primary. */
+export const aclReplicationReads = {
+  'ACL.ReplicaList': (reader, { hasTokens, knownIndex }) => {
+    // The query would otherwise wait for an index that a rebuilt primary may not reach for a long time.
+    if (knownIndex > reader.appliedIndex) throw rejected('the index of the primary datacenter went backwards');
+    return listReplicas(reader, hasTokens);
+  },
+  'ACL.ReplicaRead': (reader, { kind, ids }) => readReplicas(reader, kind, ids),
+} satisfies ReadEndpoints;
+
+export function createAclReplicationAsyncReads(acl: AclLeader) {
+  return {
+    'ACL.ReplicationStatus': (_request, context) => Promise.resolve({ index: context.reader().appliedIndex, value: acl.replicationStatus }),
+  } satisfies AsyncReadEndpoints;
+}

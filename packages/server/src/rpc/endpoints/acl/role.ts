@@ -1,0 +1,44 @@
+import { type AclRole, LictorError, randomUuid } from '@lictor/protocol';
+import { normalizeGrants } from '../../../acl/grants.ts';
+import type { AclLeader } from '../../../acl/leader.ts';
+import { findLinked, linksTo, presentRole } from '../../../acl/links.ts';
+import { rejected, toRow } from '../../../acl/rows.ts';
+import { ACL_ROLE_DELETE, ACL_ROLE_SET } from '../../../fsm/commands/acl.ts';
+import { isUuid } from '../../../fsm/prepared-query/guards.ts';
+import { aclRolesTable } from '../../../state/tables/acl.ts';
+import { rowKey } from '../../../state/tables/keys.ts';
+import type { ReadEndpoints, WriteEndpoints } from '../../types.ts';
+import { timed } from '../shared/wrappers.ts';
+
+export const aclRoleReads = {
+  'ACL.RoleRead': (reader, { id, name }) => {
+    const role = findLinked(reader, aclRolesTable, { ID: id, Name: name });
+    return role === undefined ? null : presentRole(reader, role);
+  },
+  'ACL.RoleList': (reader, { policy }) =>
+    Array.from(reader.scan(aclRolesTable), (role) => presentRole(reader, role))
+      .filter(({ Policies }) => policy === '' || linksTo(Policies, policy))
+      .sort((a, b) => (rowKey(a.Name) < rowKey(b.Name) ? -1 : 1)),
+} satisfies ReadEndpoints;
+
+export function createAclRoleWrites(acl: AclLeader) {
+  return {
+    'ACL.RoleSet': timed<'ACL.RoleSet'>('acl.role.upsert', async (role, context) => {
+      if (!acl.isPrimary) return acl.passOn('ACL.RoleSet', role, context.options);
+      const { ID, Name, Description } = role;
+      if (Name === '') throw rejected('Invalid Role: no Name is set');
+      if (!/^[\w-]{1,256}$/.test(Name)) throw rejected("Invalid Role: invalid Name. Only alphanumeric characters, '-' and '_' are allowed");
+      if (ID !== '' && !isUuid(ID)) throw rejected('Role ID invalid UUID');
+      const grants = normalizeGrants(context.reader(), role, 'role');
+      const row: AclRole = { ID: rowKey(ID) || randomUuid(context.random), ...toRow({ Name, Description, ...grants }) };
+      const { index, result } = await context.propose<AclRole>(ACL_ROLE_SET, { row, isUpdate: ID !== '' });
+      return { index, value: presentRole(context.reader(), result) };
+    }),
+    'ACL.RoleDelete': timed<'ACL.RoleDelete'>('acl.role.delete', async ({ id }, context) => {
+      if (!acl.isPrimary) return acl.passOn('ACL.RoleDelete', { id }, context.options);
+      const { index, result: existed } = await context.propose<boolean>(ACL_ROLE_DELETE, { id });
+      if (!existed) throw new LictorError('not-found', 'Cannot find role to delete');
+      return { index, value: undefined };
+    }),
+  } satisfies WriteEndpoints;
+}
