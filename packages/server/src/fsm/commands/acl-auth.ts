@@ -2,7 +2,7 @@ import { aclAuthMethod, aclBindingRule, schema } from '@lictor/protocol';
 import { aclAuthMethodsTable, aclBindingRulesTable, aclTokensTable } from '../../state/tables/acl.ts';
 import { rowKey } from '../../state/tables/keys.ts';
 import { CommandFailure, type CommandHandlers } from '../types.ts';
-import { removeLearning } from './acl-learning.ts';
+import { removeToken } from './acl.ts';
 import { nonThrowingHandler } from './non-throwing-handler.ts';
 
 export const ACL_AUTH_METHOD_SET = 'acl.auth-method.set';
@@ -13,6 +13,7 @@ export const ACL_BINDING_RULE_DELETE = 'acl.binding-rule.delete';
 export const IMMUTABLE_METHOD_TYPE = 'the Type field of an Auth Method is immutable';
 
 const { boolean, guard, object, string } = schema;
+const deleteBody = object({ name: string(), isPrimary: boolean() });
 /** `methodType` is the type for which the rule was validated. */
 const ruleBody = object({ rule: aclBindingRule, isCreate: boolean(), methodType: string() });
 
@@ -21,15 +22,13 @@ export const aclAuthCommands = {
     const { Type } = txn.get(aclAuthMethodsTable, rowKey(method.Name)) ?? method;
     return Type === method.Type ? txn.put(aclAuthMethodsTable, method) : new CommandFailure('rejected', IMMUTABLE_METHOD_TYPE);
   }),
-  [ACL_AUTH_METHOD_DELETE]: nonThrowingHandler(ACL_AUTH_METHOD_DELETE, guard(object({ name: string() })), (txn, { name }) => {
+  [ACL_AUTH_METHOD_DELETE]: nonThrowingHandler(ACL_AUTH_METHOD_DELETE, guard(deleteBody), (txn, { name, isPrimary }) => {
     const key = rowKey(name);
     const rules = [...txn.find(aclBindingRulesTable, 'auth-method', key)];
     const tokens = [...txn.find(aclTokensTable, 'auth-method', key)];
     for (const { ID } of rules) txn.remove(aclBindingRulesTable, rowKey(ID));
-    for (const { AccessorID } of tokens) {
-      txn.remove(aclTokensTable, rowKey(AccessorID));
-      removeLearning(txn, AccessorID);
-    }
+    // Global tokens in a secondary datacenter come from the primary's method of the same name.
+    for (const { AccessorID, Local } of tokens) if (Local || isPrimary) removeToken(txn, AccessorID);
     txn.remove(aclAuthMethodsTable, key);
   }),
   [ACL_BINDING_RULE_SET]: nonThrowingHandler(ACL_BINDING_RULE_SET, guard(ruleBody), (txn, { rule, isCreate, methodType }) => {

@@ -8,6 +8,7 @@ import { createAclAccessReads, createAclAccessWrites, resolveToken } from './acl
 import { createAuthMethodReads, createAuthMethodWrites } from './acl/auth-method.ts';
 import { createBindingRuleReads, createBindingRuleWrites } from './acl/binding-rule.ts';
 import { createAclBootstrapWrites } from './acl/bootstrap.ts';
+import { createLoginWrites } from './acl/login.ts';
 import { aclPolicyReads, createAclPolicyWrites } from './acl/policy.ts';
 import { aclReplicationReads, createAclReplicationAsyncReads } from './acl/replication.ts';
 import { aclRoleReads, createAclRoleWrites } from './acl/role.ts';
@@ -104,6 +105,7 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...(aclConfig && createAclAccessWrites(aclConfig)),
       ...(aclConfig && createAuthMethodWrites(aclConfig, services.verifierOf)),
       ...(aclConfig && createBindingRuleWrites(aclConfig, services.verifierOf)),
+      ...(aclConfig && acl && createLoginWrites(aclConfig, acl, services.verifierOf)),
       ...(acl && createAclBootstrapWrites(acl, services.dataDir)),
       ...(acl && createAclPolicyWrites(acl)),
       ...(acl && createAclRoleWrites(acl)),

@@ -48,7 +48,7 @@ export function createAuthMethodWrites(config: ServerAclConfig, verifierOf: Veri
       if (context.reader().get(aclAuthMethodsTable, rowKey(name)) === undefined) {
         throw new LictorError('not-found', 'Cannot find auth method to delete');
       }
-      const { index } = await context.propose(ACL_AUTH_METHOD_DELETE, { name });
+      const { index } = await context.propose(ACL_AUTH_METHOD_DELETE, { name, isPrimary: context.datacenter === config.primaryDatacenter });
       return { index, value: undefined };
     },
   };
