@@ -1,6 +1,5 @@
 import { type AclBindingRule, LictorError, randomUuid } from '@lictor/protocol';
 import type { ServerAclConfig } from '../../../acl/config.ts';
-import { validateBindingRule } from '../../../acl/bindings.ts';
 import { refuse } from '../../../auth-methods/verifier.ts';
 import type { VerifierOf } from '../../../auth-methods/verifiers.ts';
 import { ACL_BINDING_RULE_DELETE, ACL_BINDING_RULE_SET } from '../../../fsm/commands/acl-auth.ts';
@@ -9,6 +8,7 @@ import { rowKey } from '../../../state/tables/keys.ts';
 import type { StateReader } from '../../../state/types.ts';
 import type { ReadEndpoints, WriteEndpoints } from '../../types.ts';
 import { requireAuthMethods } from './auth-method.ts';
+import { validateBindingRule } from './bindings.ts';
 
 export function createBindingRuleReads(config: ServerAclConfig): ReadEndpoints {
   return {

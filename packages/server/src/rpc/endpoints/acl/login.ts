@@ -1,7 +1,6 @@
 import { tokenNotFound } from '@lictor/mesh';
 import { type AclAuthMethod, type AclLoginRequest, type AclTokenRequest, LictorError } from '@lictor/protocol';
 import type { ServerAclConfig } from '../../../acl/config.ts';
-import { bindIdentity } from '../../../acl/bindings.ts';
 import type { AclLeader } from '../../../acl/leader.ts';
 import { createToken } from '../../../acl/token-writer.ts';
 import { type BrowserLogin, refuse, type VerifiedIdentity, type Verifier } from '../../../auth-methods/verifier.ts';
@@ -11,6 +10,7 @@ import { aclAuthMethodsTable, aclTokensTable } from '../../../state/tables/acl.t
 import { rowKey } from '../../../state/tables/keys.ts';
 import type { WriteContext, WriteEndpoints } from '../../types.ts';
 import { requireAuthMethods } from './auth-method.ts';
+import { bindIdentity } from './bindings.ts';
 
 const MAX_CREDENTIAL_BYTES = 64 * 1024;
 const MAX_META_BYTES = 4096;

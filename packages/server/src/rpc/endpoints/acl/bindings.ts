@@ -1,11 +1,11 @@
 import { compileFilter, type Filter, isIdentityName, POLICY_TEMPLATES } from '@lictor/mesh';
 import type { AclBindingRule, AclGrants, AclLink, AclPolicy, AclRole, AclToken } from '@lictor/protocol';
-import { refuse, refuseWithin, type VerifiedIdentity, type Verifier } from '../auth-methods/verifier.ts';
-import { checkNames, evaluateText } from '../fsm/prepared-query/evaluate-text.ts';
-import { parseInterpolation } from '../fsm/prepared-query/parse-text.ts';
-import { aclBindingRulesTable, aclPoliciesTable, aclRolesTable } from '../state/tables/acl.ts';
-import { rowKey } from '../state/tables/keys.ts';
-import type { StateReader, Table } from '../state/types.ts';
+import { refuse, refuseWithin, type VerifiedIdentity, type Verifier } from '../../../auth-methods/verifier.ts';
+import { checkNames, evaluateText } from '../../../fsm/prepared-query/evaluate-text.ts';
+import { parseInterpolation } from '../../../fsm/prepared-query/parse-text.ts';
+import { aclBindingRulesTable, aclPoliciesTable, aclRolesTable } from '../../../state/tables/acl.ts';
+import { rowKey } from '../../../state/tables/keys.ts';
+import type { StateReader, Table } from '../../../state/types.ts';
 
 type Variables = VerifiedIdentity['variables'];
 
