@@ -233,3 +233,26 @@ describe('a call that fails at the leader', () => {
     expect(harness.remotes).toHaveLength(1);
   });
 });
+
+describe("a follower's refusal of a stale read", () => {
+  const stale = { query: { consistency: 'stale' } } as const;
+
+  it('is checked with the leader, and stands while there is none', async () => {
+    const harness = new Harness();
+    harness.answerLocally = fail('permission-denied');
+    harness.follow('b', 'b:8300');
+    expect(await harness.get(stale)).toBe('remote');
+    harness.follow('', '');
+    await expect(harness.get(stale)).rejects.toMatchObject({ code: 'permission-denied' });
+  });
+
+  it('never says that a token does not exist', async () => {
+    const harness = new Harness();
+    harness.answerLocally = () => Promise.reject(new LictorError('permission-denied', 'ACL not found'));
+    harness.follow('', '');
+    const outcome = harness.get(stale).catch((error: unknown) => error);
+    await harness.clock.advance(0);
+    await harness.clock.advance(2 * HOLD_MS);
+    expect(await outcome).toMatchObject({ code: 'no-leader' });
+  });
+});
