@@ -8,6 +8,7 @@ import { connectCaRoutes } from './v1/connect/ca.ts';
 import { explainRoutes } from './v1/connect/explain.ts';
 import { intentionRoutes } from './v1/connect/intentions.ts';
 import { coordinateRoutes } from './v1/coordinate.ts';
+import { discoveryChainRoutes } from './v1/discovery-chain.ts';
 import { eventRoutes } from './v1/event.ts';
 import { healthRoutes } from './v1/health.ts';
 import { kvRoutes } from './v1/kv.ts';
@@ -33,6 +34,7 @@ const listApiRoutes = () => [
   ...intentionRoutes,
   ...explainRoutes,
   ...coordinateRoutes,
+  ...discoveryChainRoutes,
   ...eventRoutes,
   ...healthRoutes,
   ...kvRoutes,

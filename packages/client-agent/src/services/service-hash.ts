@@ -1,6 +1,8 @@
+import { goHash } from '@lictor/mesh';
 import { type NodeService, nodeService } from '@lictor/protocol';
 import { type SchemaField, type SchemaType, typeOf } from '@lictor/protocol/schema';
-import { hashBoolean, hashInteger, hashJson, hashList, hashMap, hashNil, hashString, hashStruct } from './go-hash.ts';
+
+const { hashBoolean, hashInteger, hashJson, hashList, hashMap, hashNil, hashString, hashStruct } = goHash;
 
 /** Fields of Consul's types that Lictor does not have. They count all the same. */
 const OTHER_FIELDS: Readonly<Record<string, Readonly<Record<string, bigint>>>> = {

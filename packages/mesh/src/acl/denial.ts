@@ -15,9 +15,8 @@ import { hasNames } from './rule.ts';
 const NOT_FOUND = 'ACL not found';
 const ANONYMOUS_NOTE = '. The anonymous token is used implicitly when a request does not specify a token.';
 const BELOW = ' and all names that begin with it';
-const DENIAL = new RegExp(
-  String.raw`^Permission denied: (?:anonymous token|token with AccessorID '([^']*)') lacks permission '(\w+):(\w+)'(?: on ("(?:[^"\\\0-\x1f]|\\["\\bfnrt]|\\u[\da-f]{4})*"))?(${BELOW})?`,
-);
+const DENIAL =
+  /^Permission denied: (?:anonymous token|token with AccessorID '([^']*)') lacks permission '(\w+):(\w+)'(?: on ("(?:[ !#-[\]-\uffff]|\\["\\bfnrt]|\\u[\da-f]{4})*"))?( and all names that begin with it)?/;
 
 /** A token and the permission that it lacks. */
 export interface Denial extends RequiredAccess {

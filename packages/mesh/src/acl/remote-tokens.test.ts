@@ -51,7 +51,7 @@ function start(downPolicy: AclSettings['downPolicy'] = 'extend-cache', maxTokens
     /** The accessor that counts for the token, or the code of the error. */
     use: async (token: Secret) => {
       try {
-        return (tokens.peek(token) ?? (await tokens.fetch(token)))?.accessorId;
+        return (tokens.peek(token) ?? (await tokens.refresh(token)))?.accessorId;
       } catch (error) {
         return LictorError.from(error).code;
       }
@@ -79,7 +79,7 @@ describe('a remote token', () => {
   it('stays the same object beyond its TTL while the servers answer', async () => {
     const { tokens, write, pass } = start('deny');
     await write(A, 'own');
-    const first = await tokens.fetch(A);
+    const first = await tokens.refresh(A);
     await pass(100);
     expect(tokens.peek(A)).toBe(first);
   });

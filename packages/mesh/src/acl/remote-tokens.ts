@@ -91,7 +91,7 @@ export class RemoteTokens {
     });
   }
 
-  /** The token as it counts now, or undefined when `fetch` has to be called first. @throws LictorError `permission-denied` */
+  /** The token as it counts now, or undefined when `refresh` has to be called first. @throws LictorError `permission-denied` */
   peek(token: Secret): ResolvedToken | null | undefined {
     const secret = token.reveal();
     const entry = this.#evictable.get(secret) ?? this.#entries.get(secret);
@@ -109,7 +109,7 @@ export class RemoteTokens {
    * Asks the servers, unless they are known to be down. Calls are not shared: one that is under way may have begun before the token was written.
    * @throws LictorError `permission-denied`, or the failure of the call when nothing is known about the token
    */
-  async fetch(token: Secret): Promise<ResolvedToken | null> {
+  async refresh(token: Secret): Promise<ResolvedToken | null> {
     const known = this.#entries.get(token.reveal());
     if (known?.isDown === true) return this.#valueOf(known);
     const outcome = await this.#call(token);

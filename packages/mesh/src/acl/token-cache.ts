@@ -42,7 +42,7 @@ export class TokenCache {
   /** Like `resolve`, but it asks the leader also for a cached token: rights that were granted a moment ago may still be on their way. */
   async confirm(token: Secret): Promise<Authorizer> {
     this.#deps.metrics.incrCounter('acl.token.cache_miss');
-    return this.#authorizerOf(token, await this.#tokens.fetch(token));
+    return this.#authorizerOf(token, await this.#tokens.refresh(token));
   }
 
   /** Calls `listener` whenever the rights of a token that was just resolved may have changed, until it is gone. @returns the unsubscriber */

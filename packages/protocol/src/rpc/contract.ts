@@ -5,11 +5,14 @@ import type {
   CaConfiguration,
   CaConfigurationRequest,
   CaRoots,
+  ChainOverrides,
   CheckServiceNode,
   CheckStatus,
   ConfigEntry,
+  Coordinate,
   CoordinateUpdateRequest,
   DeregisterRequest,
+  DiscoveryChain,
   FiredEvent,
   GatewayService,
   HealthCheck,
@@ -23,6 +26,7 @@ import type {
   KvWrite,
   Node,
   NodeCoordinate,
+  NodeService,
   NodeServices,
   PreparedQuery,
   PreparedQueryDefinition,
@@ -36,8 +40,6 @@ import type {
   SignedAgentCert,
   TxnOperation,
   TxnReply,
-  NodeService,
-  Coordinate,
 } from '../api/index.ts';
 import type { AclContract } from './acl-contract.ts';
 import type { CallOptions } from './query.ts';
@@ -175,6 +177,11 @@ export interface RpcContract extends AclContract {
   'ConfigEntry.Get': Read<{ readonly kind: string; readonly name: string }, ConfigEntry | null>;
   'ConfigEntry.List': Read<{ readonly kind: string; readonly filter?: string }, readonly ConfigEntry[]>;
   'ConfigEntry.ResolveServiceConfig': Read<{ readonly service: string; readonly upstreams: readonly string[] }, ResolvedServiceConfig>;
+  /** `compileDatacenter` is that of the proxies which use the chain; empty for the one that answers. */
+  'DiscoveryChain.Get': Read<
+    { readonly service: string; readonly compileDatacenter: string; readonly overrides?: ChainOverrides },
+    DiscoveryChain
+  >;
   /** The deprecated API by id. Returns the id of the new intention. */
   'Intention.Create': Write<IntentionRequest, string>;
   'Intention.Update': Write<{ readonly id: string; readonly intention: IntentionRequest }, void>;

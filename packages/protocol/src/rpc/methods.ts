@@ -1,6 +1,7 @@
 import {
   autopilotSettings,
   caConfigurationRequest,
+  chainOverrides,
   type CheckStatus,
   coordinateUpdateRequest,
   deregisterRequest,
@@ -174,7 +175,7 @@ export const METHODS: MethodTable = {
   'ConfigEntry.Apply': {
     ...WRITE,
     isRequest: guard(object({ entry: record(unknown()), cas: optional(integer()) })),
-    acl: checked('the write permission of the kind, once the entry is parsed'),
+    acl: checked('the write permission of the kind, and service:read for the services that the entry leads to'),
   },
   'ConfigEntry.Delete': {
     ...WRITE,
@@ -191,6 +192,11 @@ export const METHODS: MethodTable = {
     ...READ,
     isRequest: guard(object({ service: string(), upstreams: list(string()) })),
     acl: required(({ service }) => accessTo('service', 'read', service)),
+  },
+  'DiscoveryChain.Get': {
+    ...READ,
+    isRequest: guard(object({ service: string(), compileDatacenter: string(), overrides: optional(chainOverrides) })),
+    acl: required(({ service }) => accessTo('service', 'read', named(service, 'Must provide service name'))),
   },
   'Intention.Create': {
     ...WRITE,

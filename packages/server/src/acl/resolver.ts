@@ -91,7 +91,7 @@ export class AclResolver {
     const remote = this.#remote;
     if (remote === undefined || this.#stored(token, this.#deps.store.plainReader()) !== undefined || remote.peek(token) !== undefined)
       return undefined;
-    return remote.fetch(token).then(
+    return remote.refresh(token).then(
       () => undefined,
       (error: unknown) =>
         isTokenNotFound(error) && this.#countsAsAnonymous(token) ? this.prepare(NO_TOKEN) : Promise.reject(error as Error),

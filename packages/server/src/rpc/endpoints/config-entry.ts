@@ -6,6 +6,7 @@ import {
   isAuthorised,
   parseConfigEntry,
   permissionDenied,
+  requireAccess,
 } from '@lictor/mesh';
 import { type ConfigEntry, type ConfigEntryKind, LictorError } from '@lictor/protocol';
 import {
@@ -17,7 +18,7 @@ import {
 import { isName } from '../../fsm/catalog/guards.ts';
 import { currentNameRule } from '../../fsm/config-entries/name-rule.ts';
 import { isSameEntry, readConfigEntry } from '../../fsm/config-entries/write.ts';
-import { configEntriesTable, configEntryKindPrefix } from '../../state/tables/config-entries.ts';
+import { chainLinksOf, configEntriesTable, configEntryKindPrefix } from '../../state/tables/config-entries.ts';
 import type { ReadEndpoint, ReadEndpoints, WriteEndpoint, WriteEndpoints } from '../types.ts';
 import { visible } from '../../queries/acl.ts';
 import { configEntryFilter } from './shared/filter.ts';
@@ -33,6 +34,8 @@ const apply: WriteEndpoint<'ConfigEntry.Apply'> = async (request, context) => {
   if (!isName(entry.Name))
     throw new LictorError('invalid-argument', `Invalid name ${JSON.stringify(entry.Name)}: control characters are not allowed`);
   authorizeAny(context.authorizer, configEntryAcl(entry.Kind, entry.Name).write);
+  // The entry's chain shows the entries of these services.
+  for (const service of chainLinksOf(entry)) requireAccess(context.authorizer, 'service', service, 'read');
   const reader = context.reader();
   const existing = readConfigEntry(reader, entry.Kind, entry.Name);
   // The write replaces an entry with the name in another case, which the authorizer of an embedding program may distinguish.

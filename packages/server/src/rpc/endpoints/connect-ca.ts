@@ -50,14 +50,19 @@ export function askedAtEachCheck(caller: Pick<WriteContext, 'authorizer'>): Auth
   };
 }
 
+/** @throws LictorError when the CA is not initialized yet */
+export function readTrustDomain(reader: StateReader): string {
+  const config = readCaConfig(reader);
+  if (config === undefined) throw notInitialized();
+  return trustDomainOf(config.ClusterID);
+}
+
 /** The roots as the API shows them. @throws LictorError when the CA is not initialized yet */
 export function readPublicRoots(reader: StateReader): CaRoots {
-  const config = readCaConfig(reader);
   const rows = readCaRoots(reader);
-  if (config === undefined) throw notInitialized();
   return {
     ActiveRootID: rows.find((row) => row.Active)?.ID ?? '',
-    TrustDomain: trustDomainOf(config.ClusterID),
+    TrustDomain: readTrustDomain(reader),
     Roots: rows.map(toPublicRoot),
   };
 }

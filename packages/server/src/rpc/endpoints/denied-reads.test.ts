@@ -58,6 +58,7 @@ function rows(filter: string, nodeFilter: string): Rows {
     'ConfigEntry.Get': [{ kind: 'service-defaults', name: CANARY }],
     'ConfigEntry.List': [{ kind: '' }, { kind: 'service-defaults' }, { kind: 'service-defaults', filter: `Name == ${CANARY}` }],
     'ConfigEntry.ResolveServiceConfig': [{ service: CANARY, upstreams: [CANARY] }],
+    'DiscoveryChain.Get': [{ service: CANARY, compileDatacenter: '' }],
     'Intention.List': [{}, { filter: `SourceName == ${CANARY}` }],
     'Intention.Get': [{ id: '00000000-0000-0000-0000-000000000000' }],
     'Intention.GetExact': [{ source: CANARY, destination: CANARY }],

@@ -20,6 +20,7 @@ import { configEntryReads, configEntryWrites } from './config-entry.ts';
 import { type CaOperations, createConnectCaReads, createConnectCaWrites } from './connect-ca.ts';
 import { type CoordinateSink, coordinateReads, createCoordinateWrites } from './coordinate.ts';
 import { createDatacentersAsyncReads } from './datacenters.ts';
+import { createDiscoveryChainReads } from './discovery-chain.ts';
 import { createEventAsyncReads, type FireEvent } from './event.ts';
 import { healthReads } from './health.ts';
 import { createIntentionReads, intentionWrites } from './intention.ts';
@@ -82,6 +83,7 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...coordinateReads,
       ...configEntryReads,
       ...createConnectCaReads(services.connectCa !== null),
+      ...createDiscoveryChainReads(services.connectCa !== null),
       ...createIntentionReads(services.defaultIntentionPolicy),
       ...createKvReads(aclConfig?.hasKeyListPolicy ?? false),
       ...operatorAutopilotReads,

@@ -87,6 +87,7 @@ function samplesFor(ids: CanaryIds, csr: string): Samples {
     'ConfigEntry.Get': { request: { kind: 'service-defaults', name: CANARY }, needs: ['service:read'] },
     'ConfigEntry.List': { request: { kind: 'service-defaults' }, needs: ['service:read'] },
     'ConfigEntry.ResolveServiceConfig': { request: { service: CANARY, upstreams: [] }, needs: ['service:read'] },
+    'DiscoveryChain.Get': { request: { service: CANARY, compileDatacenter: '' }, needs: ['service:read'] },
     'Intention.Create': { request: intention, needs: ['intention:write'] },
     'Intention.Update': { request: { ...byId, intention }, needs: ['intention:write'] },
     'Intention.Delete': { request: byId, needs: ['intention:write'] },

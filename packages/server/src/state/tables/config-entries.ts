@@ -72,7 +72,7 @@ function sourcesOf(entry: ConfigEntry): readonly { readonly Name: string; readon
 }
 
 /** The services that a router, splitter or resolver forwards to. */
-function chainLinksOf(entry: ConfigEntry): readonly string[] {
+export function chainLinksOf(entry: ConfigEntry): readonly string[] {
   switch (entry.Kind) {
     case 'service-router':
       return namesOf(objectsOf(entry.Routes).map((route) => route.Destination));

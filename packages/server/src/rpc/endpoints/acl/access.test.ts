@@ -1,4 +1,13 @@
-import { aclPolicy, aclRole, aclTokenRequest, ANONYMOUS_ACCESSOR_ID, type CallOptions, decode, type ReadMethod, Secret } from '@lictor/protocol';
+import {
+  aclPolicy,
+  aclRole,
+  aclTokenRequest,
+  ANONYMOUS_ACCESSOR_ID,
+  type CallOptions,
+  decode,
+  type ReadMethod,
+  Secret,
+} from '@lictor/protocol';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { DEFAULT_ACL_CONFIG, type ServerAclConfig } from '../../../acl/config.ts';
 import { registration } from '../../../testing/endpoints.ts';
@@ -8,19 +17,30 @@ const root = { token: new Secret('root') };
 const entry = (Key: string) => ({ Key, Value: new Uint8Array(), Flags: 0, Session: '', ModifyIndex: 0 });
 
 async function start(acl: Partial<ServerAclConfig> = {}) {
-  const server = await createTestServer({ acl: { ...DEFAULT_ACL_CONFIG, defaultPolicy: 'deny', initialManagementToken: root.token, ...acl } });
+  const server = await createTestServer({
+    acl: { ...DEFAULT_ACL_CONFIG, defaultPolicy: 'deny', initialManagementToken: root.token, ...acl },
+  });
   onTestFinished(() => server.stop());
   const call = server.port.call.bind(server.port);
   let count = 0;
-  const policy = async (Rules: string, more = {}) => (await call('ACL.PolicySet', decode(aclPolicy, { Name: `p${++count}`, Rules, ...more }), root)).value;
+  const policy = async (Rules: string, more = {}) =>
+    (await call('ACL.PolicySet', decode(aclPolicy, { Name: `p${++count}`, Rules, ...more }), root)).value;
   return {
     server,
     call,
     policy,
     tokenWith: async (rules: string, more = {}) => {
       const own = await policy(rules);
-      const { value } = await call('ACL.TokenSet', { token: decode(aclTokenRequest, { Policies: [{ ID: own.ID }], ...more }), isCreate: true }, root);
-      return { id: value.AccessorID, token: new Secret(value.SecretID), setRules: (Rules: string) => call('ACL.PolicySet', { ...own, Rules }, root) };
+      const { value } = await call(
+        'ACL.TokenSet',
+        { token: decode(aclTokenRequest, { Policies: [{ ID: own.ID }], ...more }), isCreate: true },
+        root,
+      );
+      return {
+        id: value.AccessorID,
+        token: new Secret(value.SecretID),
+        setRules: (Rules: string) => call('ACL.PolicySet', { ...own, Rules }, root),
+      };
     },
     put: (key: string, as: CallOptions = root) => call('KVS.Apply', { operation: 'set', entry: entry(key) }, as),
     register: (body: Record<string, unknown>, as: CallOptions = root) => call('Catalog.Register', registration(body), as),
@@ -108,8 +128,17 @@ describe('a write needs the permission for what it replaces', () => {
     const { tokenWith, register } = await start();
     const ID = '11111111-2222-3333-4444-555555555555';
     await register({ Node: 'other', ID });
-    await expect(register({ Node: 'own', ID }, await tokenWith('node "own" { policy = "write" }'))).rejects.toThrow('the node to which the ID');
+    await expect(register({ Node: 'own', ID }, await tokenWith('node "own" { policy = "write" }'))).rejects.toThrow(
+      'the node to which the ID',
+    );
   });
+});
+
+it('a config entry needs service:read for the services that it leads to', async () => {
+  const { call, tokenWith } = await start();
+  const as = await tokenWith('service "web" { policy = "write" }');
+  const redirect = { entry: { Kind: 'service-resolver', Name: 'web', Redirect: { Service: 'db' } } };
+  await expect(call('ConfigEntry.Apply', redirect, as)).rejects.toThrow(`'service:read' on "db"`);
 });
 
 it('the key list policy asks for list on the prefix', async () => {
@@ -123,7 +152,8 @@ it('policies and identities count only in their datacenters', async () => {
   const { call, policy, tokenWith } = await start();
   const { ID } = await policy('operator = "read"', { Datacenters: ['dc2'] });
   const as = await tokenWith('', { Policies: [{ ID }], NodeIdentities: [{ NodeName: 'n', Datacenter: 'dc1' }] });
-  const origins = async (datacenter: string) => (await call('ACL.ResolveToken', { datacenter }, as)).value?.sources.map(({ origin }) => origin);
+  const origins = async (datacenter: string) =>
+    (await call('ACL.ResolveToken', { datacenter }, as)).value?.sources.map(({ origin }) => origin);
   expect([await origins('dc1'), await origins('dc2')]).toEqual([['node identity "n"'], ['policy "p1"']]);
 });
 
@@ -131,7 +161,10 @@ it('an explanation has the deciding rule first, and suggests only rules that wou
   const { call, tokenWith } = await start();
   const as = await tokenWith('service "db" { policy = "deny" }', { ServiceIdentities: [{ ServiceName: 'web' }] });
   expect((await call('ACL.Explain', { id: as.id, resource: 'service', segment: 'db' }, root)).value).toMatchObject({
-    Decisions: [{ Allow: false, Grant: '' }, { Allow: false, Grant: '' }],
+    Decisions: [
+      { Allow: false, Grant: '' },
+      { Allow: false, Grant: '' },
+    ],
     Rules: [
       { Rule: 'service "db" { policy = "deny" }', Origin: 'policy "p1"', Decides: true },
       { Rule: 'service_prefix "" { policy = "read" }', Origin: 'service identity "web"', Decides: false },

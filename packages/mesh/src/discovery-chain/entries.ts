@@ -1,0 +1,66 @@
+import {
+  type ChainLoadBalancer,
+  type ChainTarget,
+  type ConfigEntry,
+  LictorError,
+  type ServiceRoute,
+  type ServiceSplit,
+} from '@lictor/protocol';
+
+/** Finds a config entry, whatever the case of its name. */
+export type ConfigEntryLookup = (kind: ConfigEntry['Kind'], name: string) => ConfigEntry | undefined;
+
+/** The fields that a redirect or a failover replaces in a target. */
+export type TargetChange = Partial<Pick<ChainTarget, 'Service' | 'ServiceSubset' | 'Datacenter' | 'Peer'>>;
+
+export interface ResolverEntry {
+  readonly DefaultSubset?: string;
+  readonly Subsets?: Readonly<Record<string, ChainTarget['Subset']>>;
+  readonly Redirect?: TargetChange;
+  /** By subset, or `*` for all others. */
+  readonly Failover?: Readonly<
+    Record<string, TargetChange & { readonly Datacenters?: readonly string[]; readonly Targets?: readonly TargetChange[] }>
+  >;
+  readonly ConnectTimeout?: string;
+  readonly RequestTimeout?: string;
+  readonly LoadBalancer?: ChainLoadBalancer;
+}
+
+interface Defaults extends Partial<Pick<ChainTarget, 'MeshGateway' | 'TransparentProxy'>> {
+  readonly EnvoyExtensions?: readonly unknown[];
+}
+
+/** What a chain reads of each kind, in the stored form: that is the entry's JSON, in which empty fields are absent. */
+interface EntryFields {
+  'service-router': { readonly Routes: readonly ServiceRoute[] | null };
+  'service-splitter': { readonly Splits: readonly ServiceSplit[] };
+  'service-resolver': ResolverEntry;
+  'service-defaults': Defaults & { readonly Protocol: string; readonly ExternalSNI?: string };
+  'proxy-defaults': Defaults & { readonly Config: Readonly<Record<string, unknown>> | null };
+}
+
+export function readEntry<Kind extends keyof EntryFields>(
+  lookUp: ConfigEntryLookup,
+  kind: Kind,
+  name: string,
+): (ConfigEntry & EntryFields[Kind]) | undefined {
+  return lookUp(kind, name) as (ConfigEntry & EntryFields[Kind]) | undefined;
+}
+
+/** The protocol as Consul's discovery chain determines it: service-defaults without a protocol mean tcp, even when proxy-defaults set another one. */
+export function protocolOf(lookUp: ConfigEntryLookup, service: string): string {
+  const own = readEntry(lookUp, 'service-defaults', service);
+  const protocol = own === undefined ? readEntry(lookUp, 'proxy-defaults', 'global')?.Config?.['protocol'] : own.Protocol;
+  return typeof protocol === 'string' && protocol !== '' ? protocol.toLowerCase() : 'tcp';
+}
+
+export function isHttpLike(protocol: string): boolean {
+  return protocol === 'http' || protocol === 'http2' || protocol === 'grpc';
+}
+
+/** The config entries do not form a chain. Clients match the messages, so they are Consul's. */
+export class ChainError extends LictorError {
+  constructor(message: string) {
+    super('rejected', message);
+  }
+}
