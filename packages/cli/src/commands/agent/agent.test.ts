@@ -69,6 +69,26 @@ describe('lictor agent', () => {
     await agent.ended;
   });
 
+  it('with -log-only says so, and refuses nothing but the ACL system', async () => {
+    const agent = await start('-dev', '-log-only', '-hcl', 'acl { enabled = true default_policy = "deny" }');
+    expect(agent.output()).toContain('ACL Default Policy: deny (log only: not enforced)');
+    await expect.poll(() => agent.output()).toContain('acl.log_only is set');
+    expect((await fetch(`${agent.address}/v1/agent/self`)).status).toBe(200);
+    expect((await fetch(`${agent.address}/v1/snapshot`)).status).toBe(403);
+    agent.signal('SIGTERM');
+    await agent.ended;
+  });
+
+  it('runs each watch with its own token, or else with the default one', async () => {
+    const acl = 'acl { enabled = true default_policy = "deny" tokens { initial_management = "root" } }';
+    const watch = (token: string): string => `{ type = "services" token = "${token}" args = ["tee", "${join(folder, `seen-${token}`)}"] }`;
+    const agent = await start('-dev', '-hcl', acl, '-hcl', `watches = [${watch('root')}, ${watch('')}]`);
+    await expect.poll(() => readFileSync(join(folder, 'seen-root'), 'utf8')).toContain('consul');
+    await expect.poll(() => readFileSync(join(folder, 'seen-'), 'utf8').trim()).toBe('{}');
+    agent.signal('SIGTERM');
+    await agent.ended;
+  });
+
   it.each([
     ['SIGINT', 1, 'Graceful shutdown disabled. Exiting'],
     ['SIGTERM', 1, 'Graceful shutdown disabled. Exiting'],
