@@ -17,3 +17,11 @@ function zoneName(date: Date): string {
   const parts = new Intl.DateTimeFormat('en-US', { timeZoneName: 'short' }).formatToParts(date);
   return parts.find(({ type }) => type === 'timeZoneName')?.value ?? 'UTC';
 }
+
+/** Converts a time from RFC 3339 to the form of Go's Time.String: `2026-11-21 05:49:39.5 +0000 UTC`. */
+export function formatGoTime(rfc3339: string): string {
+  return rfc3339
+    .replace('T', ' ')
+    .replace(/([+-]\d\d):(\d\d)$/, ' $1$2 $1$2')
+    .replace(/Z$/, ' +0000 UTC');
+}

@@ -1,0 +1,21 @@
+import { parseRules } from '@lictor/mesh';
+import { CommandFailure } from '../../../framework/command.ts';
+import { loadTextArgument } from '../../../framework/data-source.ts';
+import { listFlag, stringFlag } from '../../../framework/flag-types.ts';
+import type { Io } from '../../../framework/io.ts';
+
+export const policyFlags = {
+  description: stringFlag('Set the description of the policy.'),
+  rules: stringFlag('Set the rules, in HCL or JSON: as text, as @FILE, or - for standard input.'),
+  'valid-datacenter': listFlag('Let the policy count only in this datacenter. May be given more than once. A new policy counts in all.'),
+};
+
+/** Reads rules and checks them before the servers do, so that an error names the user's file. @throws InputError */
+export async function loadRules(argument: string, io: Io): Promise<string> {
+  if (/^[^\s@={#]+\.(?:hcl|json)$/.test(argument)) throw new CommandFailure(`To read the rules from a file, write -rules @${argument}`);
+  const { text, name } = await loadTextArgument(argument, io);
+  // A command that fails at the start of a pipe must not empty a policy.
+  if (argument === '-' && text === '') throw new CommandFailure('Standard input is empty. For a policy without rules, write -rules ""');
+  parseRules(text, name);
+  return text;
+}
