@@ -22,7 +22,7 @@ function rowsOf(text: string): string[] {
 
 describe('docs/reference/metrics.md', () => {
   it('lists every metric of the server, and no other', () => {
-    const CALL = /(?:(?:setGauge|incrCounter|addSample)\(|measure\(context,)\s*'([\w.-]+)'/g;
+    const CALL = /(?:(?:setGauge|incrCounter|addSample)\(|timed<[^>]+>\(|measure\(context,)\s*'([\w.-]+)'/g;
     const measured = sources('packages/server/src').flatMap((text) => [...text.matchAll(CALL)].map(([, name = '']) => name));
     expect(rowsOf(section(page('metrics'), 'Of the server')).toSorted()).toEqual([...new Set(measured)].toSorted());
   });

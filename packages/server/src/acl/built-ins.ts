@@ -14,7 +14,7 @@ import { aclPoliciesTable } from '../state/tables/acl.ts';
 import { type AclWriterDeps, toRow } from './rows.ts';
 import { newTokenRow } from './token-writer.ts';
 
-/** By id. The descriptions are Consul's, because tools that manage policies compare them. */
+/** By id. Ids, names and descriptions are those that Consul answers with. */
 export const BUILT_IN_POLICIES: ReadonlyMap<string, Pick<AclPolicy, 'Name' | 'Description' | 'Rules'>> = new Map([
   [
     GLOBAL_MANAGEMENT_POLICY_ID,

@@ -101,7 +101,7 @@ function expirationTimeOf({ ExpirationTime, ExpirationTTL }: AclTokenRequest, no
   if (ttlMs < MIN_TTL_MS)
     throw rejected(`ExpirationTime cannot be less than ${formatDuration(MIN_TTL_MS)} in the future (was ${formatDuration(ttlMs)})`);
   if (ExpirationTTL > MAX_TTL_MS) throw rejected(`Token Expiration TTL cannot be more than ${formatDuration(MAX_TTL_MS)}`);
-  // A given time is kept as it was written, because clients compare it with nanoseconds.
+  // A given time is kept as it was written, because a Date would lose its nanoseconds.
   return atMs === undefined ? new Date(nowMs + ttlMs).toISOString() : ExpirationTime;
 }
 

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { AclLink, AclPolicy, AclReplicaHashes, AclReplicaKind, AclRole, AclToken } from '@lictor/protocol';
 import type { ReplicatedChange } from '../../fsm/commands/acl-replication.ts';
 import { aclPoliciesTable, aclRolesTable, aclTokensTable } from '../../state/tables/acl.ts';
@@ -49,8 +50,8 @@ export async function* changeBatches(
   remote: AclReplicaHashes,
   fetch: FetchReplicas,
 ): AsyncGenerator<ReplicatedChange[]> {
-  const have = toMaps(local);
-  const want = toMaps(remote);
+  const have = await toMaps(local);
+  const want = await toMaps(remote);
   yield* inBatches(deletions('token', have, want));
   yield* inBatches(deletions('role', have, want), deletions('policy', have, want), writes(have, want, fetch));
 }
@@ -109,7 +110,9 @@ function readReplica(reader: StateReader, kind: AclReplicaKind, key: string): Re
   return token?.Local === false ? token : undefined;
 }
 
-function toMaps({ policy, role, token }: AclReplicaHashes): Hashes {
+/** Lets other work run first, because each pass over 10,000 tokens takes some milliseconds. */
+async function toMaps({ policy, role, token }: AclReplicaHashes): Promise<Hashes> {
+  await nextTurn();
   return { policy: new Map(policy), role: new Map(role), token: new Map(token) };
 }
 

@@ -62,7 +62,7 @@ export function hasExpired({ ExpirationTime }: AclToken, nowMs: number): boolean
   return ExpirationTime !== '' && Date.parse(ExpirationTime) <= nowMs;
 }
 
-/** Everybody knows the text that stands for a hidden secret, so it must never become one (CVE-2019-8336). */
+/** The text that stands for a hidden secret is public, so it must never become one (CVE-2019-8336). */
 export function hasUsableSecret({ SecretID }: AclToken): boolean {
   return SecretID !== '' && SecretID !== HIDDEN_SECRET;
 }

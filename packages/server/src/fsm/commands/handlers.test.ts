@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { parseConfigEntry } from '@lictor/mesh';
-import { decode, intentionRequest, LictorError, preparedQueryDefinition } from '@lictor/protocol';
+import { aclPolicy, aclRole, aclToken, decode, intentionRequest, LictorError, preparedQueryDefinition } from '@lictor/protocol';
 import { describe, expect, it } from 'vitest';
 import { resolveQuery } from '../../queries/prepared-query.ts';
 import { catalogReads } from '../../rpc/endpoints/catalog.ts';
@@ -16,6 +16,8 @@ import { createEndpointHarness, type EndpointHarness, registration } from '../..
 import { encodeCommand } from '../codec.ts';
 import { checkMsgpack } from '../../msgpack/measure.ts';
 import { CommandFailure, type CommandHandler } from '../types.ts';
+import { aclCommands } from './acl.ts';
+import { aclReplicationCommands } from './acl-replication.ts';
 import { catalogCommands } from './catalog.ts';
 import { configEntryCommands } from './config-entry.ts';
 import { coordinateCommands } from './coordinate.ts';
@@ -24,6 +26,8 @@ import { preparedQueryCommands } from './prepared-query.ts';
 import { virtualIpCommands } from './virtual-ip.ts';
 
 const HANDLERS: Readonly<Record<string, unknown>> = {
+  ...aclCommands,
+  ...aclReplicationCommands,
   ...catalogCommands,
   ...configEntryCommands,
   ...coordinateCommands,
@@ -53,8 +57,20 @@ const preparedQuery = {
   }),
   ID: '00000000-0000-0000-0000-00000000000A',
 };
+const policy = decode(aclPolicy, { ID: 'p', Name: 'web' });
+const role = decode(aclRole, { ID: 'r', Name: 'web', Policies: [{ ID: 'p' }], TemplatedPolicies: [{ TemplateVariables: { name: 'a' } }] });
+const token = decode(aclToken, { AccessorID: 't', SecretID: 's', ExpirationTime: '2030-01-01T00:00:00Z' });
 /** One command of each type, as its endpoint proposes it. */
 const VALID: readonly (readonly [string, unknown])[] = [
+  ['acl.policy.set', { row: policy, isUpdate: false }],
+  ['acl.role.set', { row: role, isUpdate: false }],
+  ['acl.bootstrap', { row: token, resetIndex: 0 }],
+  ['acl.token.set', { row: token, isUpdate: true }],
+  ['acl.token.reap', { ids: ['t'] }],
+  ['acl.token.delete', { id: 't' }],
+  ['acl.role.delete', { id: 'r' }],
+  ['acl.policy.delete', { id: 'p' }],
+  ['acl.replicate', { changes: [{ deleted: { kind: 'token', id: 't' } }, { policy }, { role }, { token }] }],
   [
     'catalog.register',
     {

@@ -10,7 +10,7 @@ import { readSmallFile } from '../../../consensus/small-files.ts';
 import { ACL_BOOTSTRAP, type AclBootstrapBody, bootstrapIndexOf, isTokenIdInUse } from '../../../fsm/commands/acl.ts';
 import type { WriteEndpoints } from '../../types.ts';
 
-/** Whoever can write the index of the last bootstrap into this file of the leader's data directory may bootstrap again. */
+/** An operator who writes the index of the last bootstrap into this file of the leader's data directory may bootstrap again. */
 const RESET_FILE = 'acl-bootstrap-reset';
 
 /** @param dataDir undefined when everything is in memory */
