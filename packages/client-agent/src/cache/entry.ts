@@ -192,8 +192,7 @@ export class CacheEntry {
     if (!this.isBackground) return this.#isWatched && isDeepStrictEqual(previous.value, value);
     if (previous.meta.index !== meta.index) return false;
     // The permissions of a token from another datacenter change without an index, and the value with them.
-    const isFiltered = previous.meta.resultsFilteredByAcls || meta.resultsFilteredByAcls;
-    return !isFiltered || isDeepStrictEqual(previous.value, value);
+    return isDeepStrictEqual(previous.value, value);
   }
 
   /** Keeps the value of a simple type. It is fetched again at `refetchAtMs` for a watch only. */

@@ -137,7 +137,7 @@ export class Dispatcher implements ServerRpc {
       if (method.rules.runsOn !== 'any-server') await this.#admit(query, token, signal);
       const context = this.#authorize(method, request, token, options);
       const { index, value } = await read(request, context);
-      return replyOf({ index, value, resultsFilteredByAcls: context.isFiltered }, query, this.#deps.consensus);
+      return replyOf({ index, value, resultsFilteredByAcls: context.isFiltered }, { query, token }, this.#deps.consensus);
     } catch (thrown) {
       throw this.#fault(method.name, thrown);
     }

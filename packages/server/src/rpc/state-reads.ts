@@ -1,5 +1,13 @@
 import { allowAll, type Authorizer } from '@lictor/mesh';
-import type { Clock, LictorError, Metrics, QueryOptions, ReadReply, Secret } from '@lictor/protocol';
+import {
+  ANONYMOUS_SECRET_ID,
+  type Clock,
+  type LictorError,
+  type Metrics,
+  type QueryOptions,
+  type ReadReply,
+  type Secret,
+} from '@lictor/protocol';
 import type { Consensus } from '../consensus/types.ts';
 import { sameValue } from '../fsm/catalog/same-content.ts';
 import type { StateStore } from '../state/store.ts';
@@ -145,9 +153,9 @@ export class StateReads {
     return `${call.method.name} ${id} ${canonicalJson(call.request)}`;
   }
 
-  #reply({ query }: ReadCall, evaluation: Evaluation, lowestIndex: number): ReadReply<unknown> {
+  #reply(call: ReadCall, evaluation: Evaluation, lowestIndex: number): ReadReply<unknown> {
     const { index } = evaluation;
-    return replyOf(index >= lowestIndex ? evaluation : { ...evaluation, index: lowestIndex }, query, this.#deps.consensus);
+    return replyOf(index >= lowestIndex ? evaluation : { ...evaluation, index: lowestIndex }, call, this.#deps.consensus);
   }
 
   /** Many callers compare the same two answers, so the last result is kept. */
@@ -165,13 +173,18 @@ export class StateReads {
 }
 
 /** Adds the metadata of a read to its answer. */
-export function replyOf(evaluation: Evaluation, query: QueryOptions, consensus: Consensus): ReadReply<unknown> {
+export function replyOf(
+  evaluation: Evaluation,
+  { query, token }: Pick<ReadCall, 'query' | 'token'>,
+  consensus: Consensus,
+): ReadReply<unknown> {
   const meta = {
     index: evaluation.index,
     knownLeader: consensus.leaderAddress !== '',
     lastContactMs: consensus.lastContactMs,
     consistency: query.consistency ?? 'default',
-    resultsFilteredByAcls: evaluation.resultsFilteredByAcls,
+    // A caller without a token is not told that there is more to see.
+    resultsFilteredByAcls: evaluation.resultsFilteredByAcls && token?.isEmpty === false && token.reveal() !== ANONYMOUS_SECRET_ID,
   };
   return { meta, value: evaluation.value };
 }

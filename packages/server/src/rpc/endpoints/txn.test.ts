@@ -1,5 +1,5 @@
 import type { Authorizer } from '@lictor/mesh';
-import type { KvWrite, TxnOperation, TxnReply } from '@lictor/protocol';
+import { type KvWrite, Secret, type TxnOperation, type TxnReply } from '@lictor/protocol';
 import { afterEach, describe, expect, it } from 'vitest';
 import { NO_PROXY } from '../../fsm/catalog/rows.ts';
 import { createTestServer, type TestServer } from '../../testing/index.ts';
@@ -193,7 +193,7 @@ describe('ACLs of transactions', () => {
   it('remove results that the caller may not read, also those of its own writes', async () => {
     const server = await start(own);
     await server.consensus.propose({ type: 'kv.apply', version: 1, timeMs: 0, body: { operation: 'set', entry: hidden } });
-    const reply = await server.port.call('Txn.Read', { operations: [kv('get', 'x'), kv('get-tree', 'x')] });
+    const reply = await server.port.call('Txn.Read', { operations: [kv('get', 'x'), kv('get-tree', 'x')] }, { token: new Secret('own') });
     expect(reply).toMatchObject({ value: { Results: [], Errors: [] }, meta: { resultsFilteredByAcls: true } });
   });
 
