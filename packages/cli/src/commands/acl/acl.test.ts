@@ -11,7 +11,6 @@ import { run, type RunResult } from '../../testing/run.ts';
 
 const MANAGEMENT = randomUUID();
 const RULES = 'key_prefix "café/" { policy = "read" }\n';
-const PATIENCE = { timeout: 15_000 };
 const cwd = mkdtempSync(join(tmpdir(), 'lictor-acl-'));
 let agent: LiveAgent;
 let bootstrap: RunResult;
@@ -231,7 +230,7 @@ describe('acl learn', () => {
     await acl(`learn start ${id}`);
     await lictor(`kv get -token ${SecretID} café/menu`);
     expect((await lictor(`kv put -token ${SecretID} color blue`)).exitCode).toBe(1);
-    await expect.poll(() => acl(`learn show ${id}`), PATIENCE).toBe(`key "café/menu" { policy = "read" }\n${missing}`);
+    await expect.poll(() => acl(`learn show ${id}`)).toBe(`key "café/menu" { policy = "read" }\n${missing}`);
     await acl(`learn stop ${id}`);
     expect(await acl(`learn show -missing ${id}`)).toBe(missing);
     expect(await acl('learn list')).toContain(`Learning:     false\n   Missing rules:\n      ${missing}`);
