@@ -68,7 +68,7 @@ case $verb in
     for name in ${target:-$MACHINES client-1 client-2 echo echo-sidecar caller caller-sidecar}; do heal "$name"; done
     echo "healed ${target:-everything}"
     ;;
-  deny | allow) lictor client-1 intention create -replace "-$verb" caller echo ;;
+  deny | allow) target=$(leader) && lictor "$target" intention create -replace "-$verb" caller echo ;;
   watch) docker logs -f --tail 5 "$(container caller)" ;;
   *) sed -n '2,10s/^# \{0,1\}//p' "${0##*/}" ;;
 esac

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Creates the gossip key, a CA, and certificates for servers and for client agents, and writes them to two volumes that the compose
-# file mounts. No secret remains outside of these volumes, and the CA's key is deleted. Run it again to replace all of them.
+# Creates the gossip key, a CA, certificates for agents and the secrets of ACL tokens, and writes them to the volumes that the compose
+# file mounts. No secret remains outside of these volumes, and the CA's key is deleted. Run it again to replace all but the tokens.
 # Needs openssl and the image. Usage: secrets.sh
 set -euo pipefail
 cd "$(dirname "$0")"
@@ -30,13 +30,33 @@ certificate() {
 certificate server "server.$datacenter.consul"
 certificate client "client.$datacenter.consul"
 
-for role in server client; do
-  mkdir "$folder/$role"
-  cp "$folder"/{ca.pem,gossip.json} "$folder/$role/"
-  cp "$folder/$role.pem" "$folder/$role/cert.pem"
-  cp "$folder/$role-key.pem" "$folder/$role/key.pem"
-  # Runs as root in a container, because the image's user must own the volume.
-  tar -C "$folder/$role" -c . | docker run --rm -i --user 0 --network none --entrypoint sh -v "$project-$role-secrets:/secrets" "$image" \
-    -c 'tar -C /secrets -x && chown -R 8500:8500 /secrets && chmod 0500 /secrets && chmod 0400 /secrets/*'
+# in_volume NAME SCRIPT: runs as root in a container, because the image's user must own the volume.
+in_volume() { docker run --rm -i --user 0 --network none --entrypoint sh -w /secrets -v "$project-$1-secrets:/secrets" "$image" -c "$2"; }
+
+# The servers' volume has all tokens, for tokens.sh. Existing ones are kept, because they would stay valid in the servers' data.
+holders=(server client-1 client-2 echo caller)
+mkdir "${holders[@]/#/$folder/}"
+in_volume server 'tar -c .' </dev/null | tar -C "$folder/server" -x
+chmod -R u+w "$folder/server"
+for name in management dns "${holders[@]}"; do
+  file=$folder/server/$name.token
+  [ -s "$file" ] || openssl rand -hex 16 | sed -E 's/(.{8})(.{4})(.{4})(.{4})/\1-\2-\3-\4-/' >"$file"
 done
-echo "secrets are in the volumes $project-server-secrets and $project-client-secrets"
+token() { cat "$folder/server/$1.token"; }
+
+# agent NAME ROLE KEY TOKEN: the files of an agent. Besides its own token and that for DNS, it has TOKEN as acl.tokens.KEY.
+agent() {
+  cp "$folder"/{ca.pem,gossip.json} "$folder/$1/"
+  cp "$folder/$2.pem" "$folder/$1/cert.pem"
+  cp "$folder/$2-key.pem" "$folder/$1/key.pem"
+  printf '{"acl": {"tokens": {"agent": "%s", "dns": "%s", "%s": "%s"}}}\n' "$(token "$1")" "$(token dns)" "$3" "$(token "$4")" >"$folder/$1/acl.json"
+}
+agent server server initial_management management
+agent client-1 client config_file_service_registration echo
+agent client-2 client config_file_service_registration caller
+for service in echo caller; do token "$service" >"$folder/$service/service.token"; done
+
+for name in "${holders[@]}"; do
+  tar -C "$folder/$name" -c . | in_volume "$name" 'tar -x && chown -R 8500:8500 . && chmod 0500 . && chmod 0400 ./*'
+  echo "filled the volume $project-$name-secrets"
+done

@@ -1,4 +1,5 @@
 # Agents serve metrics when telemetry.prometheus_retention_time is positive. docs/reference/metrics.md lists their names.
+# With ACLs, add `authorization: { credentials_file: FILE }` to the first two jobs and to consul_sd_configs. ../README.md lists the rules.
 global:
   scrape_interval: 15s
 rule_files: [alerts.yml]

@@ -20,14 +20,18 @@ describe.skipIf(skipped)('the mesh of deploy/compose', () => {
   const [program, ...words] = composeCommand();
   const compose = (...args: readonly string[]): string => must(program, [...words, '-f', join(FOLDER, 'docker-compose.yml'), ...args], env);
   const fail = (...args: readonly string[]): string => must(join(FOLDER, 'fail.sh'), args, env);
-  const lictor = (service: string, ...args: readonly string[]): string => compose('exec', '-T', service, 'lictor', ...args);
-  const idOf = (service: string): string => compose('ps', '-q', service).trim();
+  let management: string;
+  const tokenOf = (name: string): string => compose('exec', '-T', 'server-1', 'cat', `/lictor/secrets/${name}.token`).trim();
+  const lictor = (service: string, ...args: readonly string[]): string =>
+    compose('exec', '-T', '-e', `CONSUL_HTTP_TOKEN=${management}`, service, 'lictor', ...args);
+  const idOf = (service: string): string => compose('ps', '-a', '-q', service).trim();
   const writeInside = (service: string, file: string, content: object): string =>
     must('docker', ['exec', idOf(service), 'sh', '-c', 'printf %s "$1" >"/dev/shm/$0"', file, JSON.stringify(content)]);
   /** Reads a node's CA roots (the active one first), echo's leaf and the node's checks from its agent. */
   const mesh = async (node: string): Promise<{ roots: string[]; leaf: X509Certificate; checks: string }> => {
     const paths = ['agent/connect/ca/roots', 'agent/connect/ca/leaf/echo', 'agent/checks'];
-    const script = `Promise.all(${JSON.stringify(paths)}.map((path) => fetch('http://127.0.0.1:8500/v1/' + path).then((each) => each.json())))
+    const script = `const init = { headers: { 'x-consul-token': '${management}' } };
+      Promise.all(${JSON.stringify(paths)}.map((path) => fetch('http://127.0.0.1:8500/v1/' + path, init).then((each) => each.json())))
       .then((answers) => console.log(JSON.stringify(answers)))`;
     const [roots, leaf, checks] = JSON.parse(must('docker', ['exec', idOf(node), 'node', '-e', script])) as [
       { ActiveRootID: string; Roots: { ID: string; RootCert: string }[] },
@@ -59,10 +63,11 @@ describe.skipIf(skipped)('the mesh of deploy/compose', () => {
   beforeAll(() => {
     must(join(FOLDER, 'secrets.sh'), [], env);
     compose('up', '-d');
+    management = tokenOf('management');
   });
   afterAll(() => {
     compose('down', '--volumes', '--timeout', '1');
-    must('docker', ['volume', 'rm', `${PROJECT}-server-secrets`, `${PROJECT}-client-secrets`]);
+    must('docker', ['volume', 'rm', ...['server', 'client-1', 'client-2', 'echo', 'caller'].map((name) => `${PROJECT}-${name}-secrets`)]);
   });
 
   it('connects the caller to echo on another node through both sidecars', async () => {
@@ -76,6 +81,13 @@ describe.skipIf(skipped)('the mesh of deploy/compose', () => {
     await expect(run('docker', ['exec', idOf('node-2'), 'node', '-e', direct])).resolves.toMatchObject({ code: 7 });
     const certificate = (service: string): string => compose('exec', '-T', service, 'cat', '/lictor/secrets/cert.pem');
     expect(certificate('server-2')).not.toBe(certificate('client-2'));
+  });
+
+  it("refuses requests without a token and a sidecar's for another service, and answers DNS", async () => {
+    expect((await fetch(`http://${compose('port', 'server-1', '8500').trim()}/v1/kv/a`)).status).toBe(403);
+    expect(() => compose('exec', '-T', 'caller-sidecar', 'lictor', 'services', 'register', '-name=echo')).toThrow('Permission denied');
+    const lookUp = "dns.setServers(['127.0.0.1:8600']); dns.promises.resolve4('echo.service.consul').then(console.log)";
+    expect(compose('exec', '-T', 'caller', 'node', '-e', lookUp)).toContain(`${env.LICTOR_SUBNET}.21`);
   });
 
   it('follows intentions that deny and allow', async () => {
@@ -132,7 +144,7 @@ describe.skipIf(skipped)('the mesh of deploy/compose', () => {
     must('docker', ['exec', '-d', idOf('caller'), 'node', '/apps/echo.mjs']);
     writeInside('client-2', 'echo.json', { service: { name: 'echo', port: 9090, connect: { sidecar_service: {} } } });
     lictor('client-2', 'services', 'register', '/dev/shm/echo.json');
-    must('docker', ['exec', '-d', idOf('caller-sidecar'), 'lictor', 'connect', 'proxy', '-sidecar-for=echo']);
+    must('docker', ['exec', '-d', idOf('caller-sidecar'), 'lictor', 'connect', 'proxy', '-sidecar-for=echo', `-token=${tokenOf('echo')}`]);
     fail('kill', 'echo-sidecar');
     await until(async () => /critical/.test(await mesh('client-1').then(({ checks }) => checks)), 'the old instance fails its check', {
       timeoutMs: TIMEOUT_MS,
@@ -148,5 +160,11 @@ describe.skipIf(skipped)('the mesh of deploy/compose', () => {
     fail('kill', 'client-1');
     expect(await callerSays(/(?:echo: hello \d+\n[^]*){3}/)).toMatch(/echo: hello \d+\n/);
     fail('heal', 'client-1');
+  });
+
+  it('keeps its tokens when both scripts run again', () => {
+    must(join(FOLDER, 'secrets.sh'), [], env);
+    expect(tokenOf('management')).toBe(management);
+    expect(must('docker', ['start', '--attach', idOf('tokens')])).toBe('');
   });
 });

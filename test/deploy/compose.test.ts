@@ -41,21 +41,27 @@ const load = (role: string) =>
 describe('deploy/compose', () => {
   it('has valid configuration for three servers and two client agents', () => {
     expect(agents.map(([name]) => name)).toEqual(['server-1', 'server-2', 'server-3', 'client-1', 'client-2']);
-    expect(load('config/server/server.hcl')).toMatchObject({ server: true, bootstrapExpect: 3 });
+    expect(load('config/server/server.hcl')).toMatchObject({
+      server: true,
+      bootstrapExpect: 3,
+      aclEnabled: true,
+      aclDefaultPolicy: 'deny',
+    });
     expect(load('config/node-1/client.hcl').server).toBe(false);
     expect(load('config/node-2/client.hcl').server).toBe(false);
     const [, joined = ''] = /^retry_join += \[(.*)\]$/m.exec(text('config/common.hcl')) ?? [];
     expect(joined.replaceAll('"', '').split(', ')).toEqual(agents.map(([name]) => name).filter((name) => name.startsWith('server')));
   });
 
-  it("mounts only existing folders and volumes, and the servers' key only into servers", () => {
+  it('mounts only existing folders and volumes, and secrets only into the containers that use them', () => {
     for (const [name, { volumes: mounts = [] }] of all) {
       for (const [source = ''] of mounts.map((mount) => mount.split(':'))) {
         expect([name, source, source.startsWith('.') ? existsSync(join(FOLDER, source)) : source in volumes]).toEqual([name, source, true]);
-        if (source === 'server-secrets') expect(name).toMatch(/^server-/);
+        if (!source.endsWith('-secrets')) continue;
+        expect(volumes[source]).toMatchObject({ external: true });
+        expect(name).toMatch(source === 'server-secrets' ? /^(?:server-\d|tokens)$/ : source.replace('-secrets', ''));
       }
     }
-    for (const name of ['server-secrets', 'client-secrets']) expect(volumes[name]).toMatchObject({ external: true });
     for (const [, { command = [], volumes: mounts = [] }] of agents) {
       const folders = command.flatMap((flag) => /^-config-dir=\/lictor\/(config\/[\w-]+)$/.exec(flag)?.[1] ?? []);
       expect(folders.map((folder) => existsSync(join(FOLDER, folder)))).toEqual([true]);

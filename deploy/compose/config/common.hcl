@@ -18,5 +18,8 @@ tls {
 
 telemetry { prometheus_retention_time = "5m" }
 
-# Calls are denied unless an intention allows them.
-default_intention_policy = "deny"
+# Requests are denied unless their token allows them, and calls between services unless an intention does.
+acl {
+  enabled        = true
+  default_policy = "deny"
+}
