@@ -9,3 +9,4 @@ export {
 } from './parse.ts';
 export { mergeServiceConfig } from './merge.ts';
 export { type ResolveInput, resolveServiceConfig, upstreamKey } from './resolve.ts';
+export { isHttpLike } from './kinds/meta.ts';

@@ -6,9 +6,10 @@ import {
   isSameName,
   type ServiceRoute,
 } from '@lictor/protocol';
+import { isHttpLike } from '../config-entry/kinds/meta.ts';
 import { hashInteger, hashString, hashStruct } from '../go-hash.ts';
 import { quote } from '../problems.ts';
-import { ChainError, isHttpLike, readEntry } from './entries.ts';
+import { ChainError, readEntry } from './entries.ts';
 import { type ChainInput, Resolvers } from './resolvers.ts';
 import { nodeKey, qualifiedName, Splitters } from './splitters.ts';
 

@@ -54,10 +54,6 @@ export function protocolOf(lookUp: ConfigEntryLookup, service: string): string {
   return typeof protocol === 'string' && protocol !== '' ? protocol.toLowerCase() : 'tcp';
 }
 
-export function isHttpLike(protocol: string): boolean {
-  return protocol === 'http' || protocol === 'http2' || protocol === 'grpc';
-}
-
 /** The config entries do not form a chain. Clients match the messages, so they are Consul's. */
 export class ChainError extends LictorError {
   constructor(message: string) {

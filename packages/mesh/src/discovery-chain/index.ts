@@ -1,3 +1,3 @@
 export { compileChain } from './compile.ts';
-export { ChainError, type ConfigEntryLookup, isHttpLike, protocolOf } from './entries.ts';
+export { ChainError, type ConfigEntryLookup, protocolOf } from './entries.ts';
 export type { ChainInput } from './resolvers.ts';

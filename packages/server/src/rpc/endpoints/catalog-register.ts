@@ -1,4 +1,4 @@
-import { type Authorizer, requireAccess, unobserved } from '@lictor/mesh';
+import { type Authorizer, requireAccess } from '@lictor/mesh';
 import {
   type HealthCheck,
   LictorError,
