@@ -1,7 +1,7 @@
 import { isTokenNotFound } from '@lictor/mesh';
 import { type AclToken, type AclTokenRequest, aclTokenRequest, LictorError, schema } from '@lictor/protocol';
 import type { ApiDeps } from '../../deps.ts';
-import { badRequest, ReplyHeadersError } from '../../errors.ts';
+import { badRequest } from '../../errors.ts';
 import { encodeJson } from '../../reply/encode-json.ts';
 import { jsonReply, metaHeaders, type Reply, TRUE_REPLY } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
@@ -56,7 +56,10 @@ function clone(sent: AclTokenRequest, request: ApiRequest, deps: ApiDeps): Promi
 }
 
 async function readSelf(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
-  const answer = deps.server.call('ACL.TokenSelf', {}, readOptions(request)).catch((error: unknown) => {
+  const options = readOptions(request);
+  // Clients ask here to learn whether they have a token, so the anonymous one must not stand in.
+  if (request.token.isEmpty) return withFailedMeta(Promise.reject(noSuchToken()));
+  const answer = deps.server.call('ACL.TokenSelf', {}, options).catch((error: unknown) => {
     throw isTokenNotFound(error) ? noSuchToken() : error;
   });
   const { value, meta } = await withFailedMeta(answer);
@@ -66,7 +69,7 @@ async function readSelf(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 async function read(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const id = requireSuffix(request, 'token AccessorID');
   const { value, meta } = await readAcl('ACL.TokenRead', { id, isExpanded: request.query.has('expanded') }, request, deps);
-  if (value === null) throw new ReplyHeadersError(noSuchToken(), metaHeaders(meta));
+  if (value === null) return withFailedMeta(Promise.reject(noSuchToken()));
   const json = value.expansion === undefined ? tokenJson(value.token) : expandedTokenJson(value.token, value.expansion);
   return jsonReply(encodeJson(json, request.indent), metaHeaders(meta));
 }
