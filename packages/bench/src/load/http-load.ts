@@ -53,9 +53,10 @@ export async function loadHttp(options: LoadOptions): Promise<LoadResult> {
   return { requestsPerSecond: (counted / elapsedMs) * 1000, completed, errors };
 }
 
-export function requestBytes(method: string, path: string, body = ''): Buffer {
+export function requestBytes(method: string, path: string, body = '', token = ''): Buffer {
+  const owner = token === '' ? '' : `X-Consul-Token: ${token}\r\n`;
   const length = body === '' && method === 'GET' ? '' : `Content-Length: ${Buffer.byteLength(body)}\r\n`;
-  return Buffer.from(`${method} ${path} HTTP/1.1\r\nHost: 127.0.0.1\r\n${length}\r\n${body}`);
+  return Buffer.from(`${method} ${path} HTTP/1.1\r\nHost: 127.0.0.1\r\n${owner}${length}\r\n${body}`);
 }
 
 /** Returns the statuses of complete responses in a byte stream, by Content-Length or chunked encoding. */

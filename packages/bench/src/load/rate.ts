@@ -1,5 +1,8 @@
 import { type LoadOptions, loadHttp } from './http-load.ts';
 
+/** The number of parts into which `compareRates` divides each load. */
+const TURNS = 32;
+
 /** A rate, and what one request costs the measured program. */
 export interface Rate {
   readonly perSecond: number;
@@ -20,4 +23,29 @@ export async function measureRate({ warmUpMs, processorMs, ...load }: RateOption
   const { requestsPerSecond, completed, errors } = await loadHttp(load);
   if (errors > 0) throw new Error(`${errors} requests failed`);
   return { perSecond: requestsPerSecond, processorUs: ((processorMs() - beforeMs) / completed) * 1000 };
+}
+
+/**
+ * Measures two loads in short turns (A B, B A, ...), so that changes in the machine's speed affect both alike.
+ * @throws Error when a request fails
+ */
+export async function compareRates(first: RateOptions, second: RateOptions): Promise<[Rate, Rate]> {
+  const sumsOf = (load: RateOptions) => ({ load, perSecond: 0, completed: 0, processorMs: 0 });
+  const sides = [sumsOf(first), sumsOf(second)] as const;
+  for (const { load } of sides) await loadHttp({ ...load, durationMs: load.warmUpMs });
+  for (let turn = 0; turn < TURNS; turn++) {
+    for (const side of turn % 2 === 0 ? sides : sides.toReversed()) {
+      const beforeMs = side.load.processorMs();
+      const { requestsPerSecond, completed, errors } = await loadHttp({ ...side.load, durationMs: side.load.durationMs / TURNS });
+      if (errors > 0) throw new Error(`${errors} requests failed`);
+      side.processorMs += side.load.processorMs() - beforeMs;
+      side.perSecond += requestsPerSecond / TURNS;
+      side.completed += completed;
+    }
+  }
+  const rateOf = ({ perSecond, processorMs, completed }: (typeof sides)[0]): Rate => ({
+    perSecond,
+    processorUs: (processorMs / completed) * 1000,
+  });
+  return [rateOf(sides[0]), rateOf(sides[1])];
 }

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import type { Row } from '../row.ts';
-import { DevAgent, type Target } from '../targets/target.ts';
+import { DevAgent, type DevAgentOptions, type Target } from '../targets/target.ts';
 
 const IDLE_MS = 5000;
 
@@ -33,8 +33,8 @@ export const agentRows: readonly Row[] = [
   },
 ];
 
-export async function withAgent<T>(target: Target, measure: (agent: DevAgent) => Promise<T>): Promise<T> {
-  const agent = await DevAgent.start(target);
+export async function withAgent<T>(target: Target, measure: (agent: DevAgent) => Promise<T>, options?: DevAgentOptions): Promise<T> {
+  const agent = await DevAgent.start(target, options);
   try {
     return await measure(agent);
   } finally {

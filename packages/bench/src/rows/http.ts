@@ -38,13 +38,17 @@ export const httpRows: readonly Row[] = [
 let authorizeRequest: Buffer = Buffer.alloc(0);
 
 async function prepareAuthorize(agent: DevAgent): Promise<void> {
+  authorizeRequest = requestBytes('POST', '/v1/agent/connect/authorize', await authorizeBody(agent));
+}
+
+export async function authorizeBody(agent: DevAgent): Promise<string> {
   const roots = (await (await agent.api('GET', '/v1/agent/connect/ca/roots')).json()) as { TrustDomain: string };
   const body = {
     Target: 'bench',
     ClientCertURI: `spiffe://${roots.TrustDomain}/ns/default/dc/dc1/svc/web`,
     ClientCertSerial: '01',
   };
-  authorizeRequest = requestBytes('POST', '/v1/agent/connect/authorize', JSON.stringify(body));
+  return JSON.stringify(body);
 }
 
 interface RateRowOptions {

@@ -1,4 +1,5 @@
 import type { Row } from '../row.ts';
+import { aclRows } from './acl.ts';
 import { agentRows } from './agent.ts';
 import { catalogRows } from './catalog.ts';
 import { clientRows } from './clients.ts';
@@ -13,6 +14,7 @@ import { raftRestartRows } from './raft-restart.ts';
 export const ROWS: readonly Row[] = [
   ...agentRows,
   ...httpRows,
+  ...aclRows,
   ...catalogRows,
   ...proxyRows,
   ...raftLoadRows,

@@ -1,7 +1,7 @@
 import type { Target } from '../targets/target.ts';
 
 /** Returns what the row measures of one run. */
-export type ReadRow<T> = (read: (measured: T) => number) => (target: Target) => Promise<number>;
+export type ReadRow<T> = <Value>(read: (measured: T) => Value) => (target: Target) => Promise<Value>;
 
 /**
  * Lets several rows show one measurement that takes long. The rows are measured one after the other, so the n-th round of each reads the n-th

@@ -20,6 +20,17 @@ export const CONSUL: Target | undefined =
 
 const PORTS = ['http', 'dns', 'grpc', 'server', 'serf-lan', 'serf-wan'] as const;
 
+/** The token that may do everything on an agent with ACLs. */
+export const MANAGEMENT_TOKEN = '5ec2e700-0000-4000-8000-000000000001';
+const ACL_CONFIG = `primary_datacenter = "dc1"
+acl { enabled = true default_policy = "deny" tokens { master = "${MANAGEMENT_TOKEN}" agent = "${MANAGEMENT_TOKEN}" } }`;
+const AS_MANAGER = { 'X-Consul-Token': MANAGEMENT_TOKEN };
+
+export interface DevAgentOptions {
+  /** Enables ACLs with default deny. */
+  readonly hasAcls?: boolean;
+}
+
 /** A running `agent -dev` of a target. */
 export class DevAgent {
   readonly target: Target;
@@ -28,6 +39,7 @@ export class DevAgent {
   readonly #agent: Program;
   readonly #folder: string;
   readonly #others: Program[] = [];
+  #headers: Record<string, string> = {};
 
   private constructor(target: Target, port: number, startMs: number, agent: Program, folder: string) {
     this.target = target;
@@ -38,12 +50,12 @@ export class DevAgent {
   }
 
   /** Resolves when the agent has a leader. `startMs` is the time since its process was started. */
-  static async start(target: Target): Promise<DevAgent> {
+  static async start(target: Target, { hasAcls = false }: DevAgentOptions = {}): Promise<DevAgent> {
     const ports = await freePorts(PORTS.length);
     const folder = mkdtempSync(join(tmpdir(), 'lictor-bench-'));
     const flags = PORTS.map((name, position) => `-${name}-port=${ports[position]}`);
     const startedMs = performance.now();
-    const args = ['agent', '-dev', '-node=bench', '-log-level=error', ...flags];
+    const args = ['agent', '-dev', '-node=bench', '-log-level=error', ...flags, ...(hasAcls ? [`-hcl=${ACL_CONFIG}`] : [])];
     const agent = new Program({ name: 'agent', command: target.command, args, folder });
     agent.start();
     const port = ports[0] ?? 0;
@@ -52,11 +64,13 @@ export class DevAgent {
         (response) => response.text(),
         () => '',
       );
-      if (leader.length > 2 && leader.startsWith('"')) break;
+      if (leader.length > 2 && leader.startsWith('"') && (!hasAcls || (await acceptsPolicies(port)))) break;
       if (!agent.isRunning || performance.now() - startedMs > 30_000) throw new Error(`${target.name} did not start`);
       await new Promise((wake) => setTimeout(wake, 5));
     }
-    return new DevAgent(target, port, performance.now() - startedMs, agent, folder);
+    const started = new DevAgent(target, port, performance.now() - startedMs, agent, folder);
+    if (hasAcls) started.#headers = AS_MANAGER;
+    return started;
   }
 
   /** Starts another command of the target that uses this agent. It is stopped with the agent. */
@@ -75,7 +89,7 @@ export class DevAgent {
 
   async api(method: string, path: string, body?: unknown): Promise<Response> {
     const init = body === undefined ? { method } : { method, body: typeof body === 'string' ? body : JSON.stringify(body) };
-    const response = await fetch(`http://127.0.0.1:${this.port}${path}`, init);
+    const response = await fetch(`http://127.0.0.1:${this.port}${path}`, { ...init, headers: this.#headers });
     if (!response.ok) throw new Error(`${this.target.name} ${method} ${path}: ${response.status} ${await response.text()}`);
     return response;
   }
@@ -104,6 +118,13 @@ export class DevAgent {
     for (const program of [...this.#others, this.#agent]) await program.kill();
     rmSync(this.#folder, { recursive: true, force: true });
   }
+}
+
+/** Consul 1.8.7 starts in its legacy ACL mode, and refuses policies until it has left it. */
+async function acceptsPolicies(port: number): Promise<boolean> {
+  const response = await fetch(`http://127.0.0.1:${port}/v1/acl/policy`, { method: 'PUT', headers: AS_MANAGER, body: '{"Name":"first"}' });
+  await response.text();
+  return response.ok;
 }
 
 function rssMib(program: Program): number {
