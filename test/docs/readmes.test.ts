@@ -30,9 +30,9 @@ const EXAMPLES: Readonly<Record<string, Example>> = {
 const COMMANDS = new Set(['bench', 'cli', 'conformance', 'sim']);
 
 /** The packages that the build contains. */
-const packages = (JSON.parse(readFileSync(join(ROOT, 'tsconfig.json'), 'utf8')) as { references: { path: string }[] }).references.map(
-  ({ path }) => path.replace('packages/', ''),
-);
+const packages = (JSON.parse(readFileSync(join(ROOT, 'tsconfig.json'), 'utf8')) as { references: { path: string }[] }).references
+  .filter(({ path }) => path.startsWith('packages/'))
+  .map(({ path }) => path.replace('packages/', ''));
 const hasReadme = (name: string): boolean => existsSync(join(ROOT, 'packages', name, 'README.md'));
 const readme = (name: string): string => (hasReadme(name) ? readFileSync(join(ROOT, 'packages', name, 'README.md'), 'utf8') : '');
 const blocks = (text: string, language: string): string[] =>

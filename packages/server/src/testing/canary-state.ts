@@ -3,6 +3,7 @@ import {
   intentionRequest,
   preparedQueryDefinition,
   type PreparedQueryExecuteRequest,
+  type ServerRpc,
   sessionCreateRequest,
 } from '@lictor/protocol';
 import { registration } from './endpoints.ts';
@@ -31,7 +32,7 @@ export interface CanaryIds {
 }
 
 /** Creates a node with a service and a check, a key, config entries, a session, an intention and a prepared query. */
-export async function populate({ port, clock }: TestServer): Promise<CanaryIds> {
+export async function populate({ port, clock }: Pick<TestServer, 'clock'> & { readonly port: ServerRpc }): Promise<CanaryIds> {
   const instance = {
     ID: CANARY,
     Service: CANARY,

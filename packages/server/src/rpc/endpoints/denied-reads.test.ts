@@ -1,19 +1,32 @@
-import type { Authorizer } from '@lictor/mesh';
-import type { IdempotentMethod, ReadMethod as ReadLikeMethod, RpcRequest } from '@lictor/protocol';
-import { allowAll } from '@lictor/mesh';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { CANARY, CANARY_EXECUTION, CANARY_QUERY, type CanaryIds, populate } from '../../testing/canary-state.ts';
-import { createTestServer, type TestServer } from '../../testing/index.ts';
+import { type IdempotentMethod, NO_TOKEN, type ReadMethod as ReadLikeMethod, type RpcRequest, type Secret } from '@lictor/protocol';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { CANARY, CANARY_EXECUTION, CANARY_QUERY } from '../../testing/canary-state.ts';
+import { createGuardedServer, type GuardedIds, type GuardedServer, MANAGER, UNKNOWN_TOKEN } from '../../testing/guarded-server.ts';
 
-const denyAll: Authorizer = { accessorId: 'nobody', allows: () => false, allowsPrefix: () => false, allowsAny: () => false };
-
-type ReadMethod = Exclude<ReadLikeMethod, IdempotentMethod | `ACL.${string}`>;
+type ReadMethod = Exclude<ReadLikeMethod, IdempotentMethod>;
 type Rows = { readonly [M in ReadMethod]: readonly RpcRequest<M>[] };
 
 /** Every read method of the contract. A missing method is a compile error. */
 function rows(filter: string, nodeFilter: string): Rows {
   const by = { filter };
   return {
+    'ACL.TokenRead': [{ id: '', isExpanded: true }],
+    'ACL.TokenSelf': [{}],
+    'ACL.TokenList': [{ policy: '', role: '', authMethod: '', serviceName: '' }],
+    'ACL.PolicyRead': [{ id: '', name: '' }],
+    'ACL.PolicyList': [{}],
+    'ACL.RoleRead': [{ id: '', name: '' }],
+    'ACL.RoleList': [{ policy: '' }],
+    'ACL.ReplicationStatus': [{}],
+    'ACL.ReplicaList': [{ hasTokens: true, knownIndex: 0 }],
+    'ACL.ReplicaRead': [{ kind: 'token', ids: [] }],
+    'ACL.AuthMethodRead': [{ name: CANARY }],
+    'ACL.AuthMethodList': [{}],
+    'ACL.BindingRuleRead': [{ id: '' }],
+    'ACL.BindingRuleList': [{ authMethod: '' }, { authMethod: CANARY }],
+    'ACL.ResolveToken': [{ datacenter: 'dc1' }],
+    'ACL.Explain': [{ id: '', resource: 'operator', segment: '' }],
+    'ACL.LearnList': [{ id: '' }],
     'Catalog.ListDatacenters': [{}],
     'Catalog.ListNodes': [{}, { filter: nodeFilter }, { nodeMeta: { canary: CANARY } }, { near: CANARY }],
     'Catalog.ListServices': [{}, { nodeMeta: { canary: CANARY } }],
@@ -86,30 +99,27 @@ function rows(filter: string, nodeFilter: string): Rows {
 }
 const MATCHING = rows(`ServiceMeta.secret == ${CANARY} or Meta.secret == ${CANARY}`, `Meta.canary == ${CANARY}`);
 
-let current: Authorizer = allowAll;
-let servers: TestServer[] = [];
-beforeEach(() => {
-  current = allowAll;
-});
-afterEach(async () => {
-  for (const server of servers) await server.stop();
-  servers = [];
-});
-
-async function start(): Promise<TestServer> {
-  const server = await createTestServer({}, { resolveToken: () => current });
-  servers.push(server);
+async function start(): Promise<GuardedServer> {
+  const server = await createGuardedServer();
+  onTestFinished(() => server.stop());
   return server;
 }
 
-function withId<M extends ReadMethod>(method: M, request: RpcRequest<M>, ids: CanaryIds): RpcRequest<M> {
-  return Object.hasOwn(ids, method) ? { ...request, id: ids[method as keyof CanaryIds] } : request;
+function withId<M extends ReadMethod>(method: M, request: RpcRequest<M>, ids: GuardedIds): RpcRequest<M> {
+  if (method === 'ACL.ReplicaRead') return { ...request, ids: [ids['ACL.TokenRead']] };
+  const id = ({ ...ids, 'ACL.Explain': ids['ACL.TokenRead'] } as Partial<Record<ReadMethod, string>>)[method];
+  return id === undefined ? request : { ...request, id };
+}
+
+/** The callers without any permission: no token, an unknown one, and one without rules. */
+async function callersOf(server: GuardedServer) {
+  return { anonymous: NO_TOKEN, unknown: UNKNOWN_TOKEN, powerless: await server.tokenWith('') };
 }
 
 /** The answer as the caller sees it. As in Consul, executing a query reveals its service name to callers that know the query’s name. */
-async function outcome<M extends ReadMethod>(server: TestServer, method: M, request: RpcRequest<M>): Promise<string> {
+async function outcome<M extends ReadMethod>(server: GuardedServer, method: M, request: RpcRequest<M>, token: Secret): Promise<string> {
   try {
-    const { value } = await server.port.call(method, request as never);
+    const { value } = await server.port.call(method, request as never, { token });
     return method === 'Snapshot.Save'
       ? 'an archive'
       : JSON.stringify(value, (_key, each: unknown) => (typeof each === 'bigint' ? String(each) : each)).replace(
@@ -133,6 +143,10 @@ const PUBLIC: ReadonlySet<ReadMethod> = new Set<ReadMethod>([
 /** Methods whose answers contain no names. */
 const NAMELESS: ReadonlySet<ReadMethod> = new Set<ReadMethod>([
   ...PUBLIC,
+  'ACL.ReplicaList',
+  'ACL.ReplicationStatus',
+  'ACL.ResolveToken',
+  'ACL.TokenSelf',
   'Catalog.VirtualIp',
   'ConnectCA.ConfigurationGet',
   'Coordinate.ListDatacenters',
@@ -157,20 +171,22 @@ const TELLING: ReadonlySet<ReadMethod> = new Set<ReadMethod>([
 describe('a read without permission (CVE-2020-7955, CVE-2022-3920, etcd CVE-2026-44283, CVE-2026-73499, CVE-2023-32082)', () => {
   it.each(Object.keys(MATCHING) as ReadMethod[])('through %s reveals nothing about existing data, whatever the filter', async (method) => {
     const full = await start();
-    const ids = await populate(full);
     const empty = await start();
+    // Both servers have the same seed, so their first tokens have the same AccessorID.
+    const [atFull, atEmpty] = [await callersOf(full), await callersOf(empty)];
+    const ids = await full.populate();
     let seenByAll = false;
     for (const row of MATCHING[method]) {
       const request = withId(method, row, ids);
-      current = allowAll;
-      seenByAll ||= (await outcome(full, method, request)).includes(CANARY);
-      current = denyAll;
-      const answer = await outcome(full, method, request);
+      seenByAll ||= (await outcome(full, method, request, MANAGER)).includes(CANARY);
       if (PUBLIC.has(method)) continue;
-      expect(answer).not.toBe('an archive');
-      // The error may contain the name of the object, because the caller sent it.
-      expect(answer.replace(/on "canary"$/, '')).not.toMatch(/canary(?!\\?")|"canary"/);
-      if (!TELLING.has(method)) expect(answer).toBe(await outcome(empty, method, request));
+      for (const caller of ['anonymous', 'unknown', 'powerless'] as const) {
+        const answer = await outcome(full, method, request, atFull[caller]);
+        expect(answer).not.toBe('an archive');
+        // The error may contain the name of the object, because the caller sent it.
+        expect(answer.replace(/on "canary"(?=$|\. The anonymous)/, '')).not.toMatch(/canary(?!\\?")|"canary"/);
+        if (!TELLING.has(method)) expect(answer).toBe(await outcome(empty, method, request, atEmpty[caller]));
+      }
     }
     // Without any visible result, the metadata must not show that results were removed.
     expect([method, seenByAll]).toEqual([method, !NAMELESS.has(method)]);
@@ -178,13 +194,13 @@ describe('a read without permission (CVE-2020-7955, CVE-2022-3920, etcd CVE-2026
 
   it('applies filters only to visible results, so a filter cannot reveal hidden data (Consul 1.20.2 note on filters)', async () => {
     const server = await start();
-    await populate(server);
-    current = denyAll;
+    await server.populate();
+    const token = await server.tokenWith('');
     const differing = rows(`ServiceMeta.secret == other or Meta.secret == other`, 'Meta.canary == other');
     for (const method of Object.keys(MATCHING) as ReadMethod[]) {
       for (const [position, request] of MATCHING[method].entries()) {
         const other = differing[method][position];
-        if (other !== undefined) expect(await outcome(server, method, request)).toBe(await outcome(server, method, other));
+        if (other !== undefined) expect(await outcome(server, method, request, token)).toBe(await outcome(server, method, other, token));
       }
     }
   });

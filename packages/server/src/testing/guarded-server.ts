@@ -1,0 +1,49 @@
+import { generateKeyPairSync } from 'node:crypto';
+import { aclAuthMethod, aclBindingRule, decode, Secret, type ServerRpc } from '@lictor/protocol';
+import { aclCaller, TEST_ACL_CONFIG } from './acl.ts';
+import { CANARY, type CanaryIds, populate } from './canary-state.ts';
+import { createTestServer, type TestServer } from './server.ts';
+
+export const MANAGER = TEST_ACL_CONFIG.initialManagementToken;
+export const UNKNOWN_TOKEN = new Secret('5ec2e700-0000-4000-8000-000000000002');
+
+const publicKey = generateKeyPairSync('ec', { namedCurve: 'P-256' }).publicKey.export({ type: 'spki', format: 'pem' });
+export const CANARY_METHOD = decode(aclAuthMethod, { Name: CANARY, Type: 'jwt', Config: { JWTValidationPubKeys: [publicKey] } });
+export const CANARY_BINDING = decode(aclBindingRule, { AuthMethod: CANARY, BindType: 'service', BindName: CANARY });
+
+/** The ids of the canaries, by the method that reads them. */
+export type GuardedIds = CanaryIds & Readonly<Record<`ACL.${'Token' | 'Policy' | 'Role' | 'BindingRule'}Read`, string>>;
+
+/** A server with ACLs and default deny. */
+export interface GuardedServer extends TestServer {
+  tokenWith(rules: string): Promise<Secret>;
+  /** Creates a canary of every kind of object, those of the ACL system included. */
+  populate(): Promise<GuardedIds>;
+}
+
+export async function createGuardedServer(): Promise<GuardedServer> {
+  const server = await createTestServer({ acl: TEST_ACL_CONFIG, autoEncryptAllowTls: true }, { fireEvent: () => undefined });
+  const port: ServerRpc = { call: (method, request) => server.port.call(method, request, { token: MANAGER }) };
+  const manager = aclCaller(server);
+  let count = 0;
+  return {
+    ...server,
+    tokenWith: async (Rules) => {
+      const { ID } = await manager.setPolicy({ Name: `caller-${count++}`, Rules });
+      return new Secret((await manager.createToken({ Policies: [{ ID }] })).SecretID);
+    },
+    populate: async () => {
+      const policy = await manager.setPolicy({ Name: CANARY, Rules: 'operator = "read"' });
+      const token = await manager.createToken({ Description: CANARY, Policies: [{ Name: CANARY }] });
+      await manager.call('ACL.LearnSet', { id: token.AccessorID, operation: 'start' });
+      await manager.call('ACL.AuthMethodSet', CANARY_METHOD);
+      return {
+        ...(await populate({ port, clock: server.clock })),
+        'ACL.TokenRead': token.AccessorID,
+        'ACL.PolicyRead': policy.ID,
+        'ACL.RoleRead': (await manager.setRole({ Name: CANARY })).ID,
+        'ACL.BindingRuleRead': (await manager.call('ACL.BindingRuleSet', CANARY_BINDING)).ID,
+      };
+    },
+  };
+}
