@@ -8,6 +8,9 @@ import { Variables } from './replay/variables.ts';
 
 export const RECORDED_HTTP = new URL('../testdata/observed/1.21/http.jsonl', import.meta.url);
 export const HTTP_DEVIATIONS = new URL('../deviations/http.json', import.meta.url);
+/** Recorded on an agent with ACLs and default deny, before its bootstrap. */
+export const RECORDED_HTTP_ACL = new URL('../testdata/observed/1.21/http-acl.jsonl', import.meta.url);
+export const HTTP_ACL_DEVIATIONS = new URL('../deviations/http-acl.json', import.meta.url);
 
 /** The groups of endpoints that Lictor has. */
 export const HTTP_GROUPS = [
@@ -29,6 +32,7 @@ export const HTTP_GROUPS = [
   'operator',
   'query',
   'snapshot',
+  'acl',
 ] as const;
 
 export interface ReplayOptions {
@@ -44,12 +48,13 @@ export async function replayHttp(options: ReplayOptions): Promise<RowResult[]> {
   const variables = new Variables();
   const results: RowResult[] = [];
   for (const [row, recorded] of options.rows.entries()) {
-    const { method, headers = {}, body } = recorded.request;
+    const { method, headers: named = {}, body } = recorded.request;
+    const headers = Object.fromEntries(Object.entries(named).map(([name, value]) => [name, variables.substitute(value)]));
     const path = encodeTarget(variables.substitute(recorded.request.path));
     const sent = requestBody(body);
     const answer = await exchange(options.baseUrl, method, path, headers, sent === undefined ? undefined : variables.substitute(sent));
     variables.learn(recorded, answer);
-    if (method === 'PUT' && recorded.request.path === '/v1/agent/reload') await forgetServices(options.baseUrl);
+    if (recorded.status === 200 && recorded.request.path === '/v1/agent/reload') await forgetServices(options.baseUrl);
     if (!options.groups.includes(recorded.group)) continue;
     results.push({ row, group: recorded.group, request: `${method} ${recorded.request.path}`, differences: compareRow(recorded, answer) });
   }

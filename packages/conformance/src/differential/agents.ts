@@ -10,6 +10,9 @@ const PORTS = ['http', 'dns', 'grpc', 'server', 'serf-lan', 'serf-wan'] as const
 const START_MS = 30_000;
 const POLL_MS = 20;
 
+/** The token that may do everything on agents with ACLs. */
+export const MANAGEMENT_TOKEN = '5ec2e700-0000-4000-8000-000000000001';
+
 /** A new `agent -dev -node=obs` process on free loopback ports. */
 export interface RunningAgent {
   readonly baseUrl: string;
@@ -39,10 +42,13 @@ export function findConsul(): string | undefined {
   return undefined;
 }
 
-export async function startPair(consul: string): Promise<AgentPair> {
+/** @param aclSettings enables ACLs, with these further settings of the `acl` block */
+export async function startPair(consul: string, aclSettings?: string): Promise<AgentPair> {
+  const tokens = `tokens { master = "${MANAGEMENT_TOKEN}" agent = "${MANAGEMENT_TOKEN}" }`;
+  const flags = aclSettings === undefined ? [] : [`-hcl=primary_datacenter = "dc1" acl { enabled = true ${aclSettings} ${tokens} }`];
   const [ours, theirs] = await Promise.all([
-    startAgent(process.execPath, ['--conditions=lictor-source', LICTOR_MAIN], 'error'),
-    startAgent(consul, [], 'err'),
+    startAgent(process.execPath, ['--conditions=lictor-source', LICTOR_MAIN], ['-log-level=error', ...flags]),
+    startAgent(consul, [], ['-log-level=err', ...flags]),
   ]);
   return {
     ours,
@@ -53,10 +59,10 @@ export async function startPair(consul: string): Promise<AgentPair> {
   };
 }
 
-async function startAgent(program: string, leadingArgs: readonly string[], logLevel: string): Promise<RunningAgent> {
+async function startAgent(program: string, leadingArgs: readonly string[], flags: readonly string[]): Promise<RunningAgent> {
   const free = await freePorts(PORTS.length);
   const portFlags = PORTS.map((name, position) => `-${name}-port=${free[position]}`);
-  const args = [...leadingArgs, 'agent', '-dev', '-node=obs', '-bind=127.0.0.1', `-log-level=${logLevel}`, ...portFlags];
+  const args = [...leadingArgs, 'agent', '-dev', '-node=obs', '-bind=127.0.0.1', ...flags, ...portFlags];
   const agent = new TestProcess(program, args);
   const baseUrl = `http://127.0.0.1:${free[0]}`;
   const deadlineMs = performance.now() + START_MS;
@@ -74,7 +80,7 @@ async function startAgent(program: string, leadingArgs: readonly string[], logLe
 async function isReady(baseUrl: string): Promise<boolean> {
   const expected = { '/v1/health/node/obs': 'serfHealth', '/v1/catalog/node/obs': '"lan"', '/v1/connect/ca/roots': 'RootCert' };
   const answers = Object.entries(expected).map(async ([path, text]) => {
-    const { status, body } = await exchange(baseUrl, 'GET', path, {}, undefined);
+    const { status, body } = await exchange(baseUrl, 'GET', path, { 'X-Consul-Token': MANAGEMENT_TOKEN }, undefined);
     return status === 200 && body.includes(text);
   });
   return (await Promise.all(answers).catch(() => [false])).every(Boolean);

@@ -38,7 +38,9 @@ function compareLists(expected: readonly unknown[], actual: readonly unknown[], 
 
 /** Sorts a list by the names of its items, because Consul returns some lists in the random order of a map. */
 function sorted(list: readonly unknown[]): readonly unknown[] {
-  const name = ['CheckID', 'Active'].find((field) => list.every((item) => isRecord(item) && Object.hasOwn(item, field)));
+  const allHave = (field: string): boolean => list.every((item) => isRecord(item) && Object.hasOwn(item, field));
+  // Tokens are listed by their random ids.
+  const name = allHave('AccessorID') ? 'Description' : ['CheckID', 'Active'].find(allHave);
   if (name === undefined) return list;
   return list.toSorted((a, b) => (keyOf(a, name) < keyOf(b, name) ? -1 : 1));
 }
@@ -52,7 +54,7 @@ export function maskVolatile(value: unknown): unknown {
   if (typeof value !== 'string') return value;
   return value
     .replace(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, '<uuid>')
-    .replace(/\b(index) \d+/g, '$1 <n>')
+    .replace(/\b(index:?) \d+/g, '$1 <n>')
     .replace(/(\d+\.\d+\.\d+\.\d+):\d+/g, '$1:<port>');
 }
 

@@ -12,7 +12,7 @@ const EXACT = [
   'x-consul-effective-consistency',
   'x-consul-knownleader',
 ];
-const ALSO_EXACT = ['x-consul-query-backend', 'x-consul-reason'];
+const ALSO_EXACT = ['x-consul-query-backend', 'x-consul-reason', 'x-consul-results-filtered-by-acls'];
 /** Headers whose format is compared. */
 const FORMS: Readonly<Record<string, RegExp>> = {
   'x-consul-index': /^[1-9]\d*$/,
@@ -33,9 +33,14 @@ export function compareRow(row: RecordedRow, answer: HttpAnswer): string[] {
   differences.push(...compareHeaders(row.headers, answer.headers));
   if (row.status !== answer.status) return differences;
   if ('body' in row) differences.push(...compareJsonBody(row, answer.body.toString()));
-  else if (row.text !== undefined) differences.push(...compareText(row.text, answer.body.toString()));
+  else if (row.text !== undefined) differences.push(...compareText(row.text, comparedText(answer)));
   else if (answer.body.length === 0) differences.push('body: expected bytes, got none');
   return differences;
+}
+
+/** After Consul's sentence, a 403 of Lictor has lines that say how to grant the permission. */
+function comparedText({ status, body }: HttpAnswer): string {
+  return status === 403 ? body.toString().replace(/\n.*/s, '') : body.toString();
 }
 
 function compareHeaders(expected: Readonly<Record<string, string>>, actual: Readonly<Record<string, string>>): string[] {

@@ -18,6 +18,14 @@ export class Variables {
     if (method === 'PUT' && path === '/v1/session/create') this.#firstOf(['sid', 'sid2'], body['ID']);
     if (method === 'POST' && path === '/v1/connect/intentions') this.#first('iid', body['ID']);
     if (method === 'POST' && path === '/v1/query') this.#first('qid', body['ID']);
+    if (path === '/v1/acl/policy') this.#first('pid', body['ID']);
+    if (path === '/v1/acl/bootstrap') this.#firstToken('boot', body);
+    if (path === '/v1/acl/token') this.#firstToken('ro', body);
+  }
+
+  #firstToken(name: string, token: Record<string, unknown>): void {
+    this.#first(name, token['SecretID']);
+    this.#first(`${name}acc`, token['AccessorID']);
   }
 
   #first(name: string, value: unknown): void {
