@@ -25,6 +25,9 @@ describe('the request log', () => {
     [`/v1/kv/a?raw&token=${CANARY}&token=${CANARY}`, '/v1/kv/a?raw&token=<hidden>&token=<hidden>'],
     [`/v1/kv/a?%74ok%65n=${CANARY}`, '/v1/kv/a?token=<hidden>'],
     [`http://elsewhere/v1/kv/a?token=${CANARY}`, '/v1/kv/a?token=<hidden>'],
+    [`/v1/acl/token/${CANARY}/clone`, '/v1/acl/token/canary-5.../clone'],
+    [`/v1/acl/learn/${CANARY}`, '/v1/acl/learn/canary-5...'],
+    [`/v1/acl/explain?accessor=${CANARY}&resource=acl`, '/v1/acl/explain?accessor=canary-5...&resource=acl'],
   ])('shows %s without its token', async (target, shown) => {
     await ask(target);
     await expect.poll(urls).toEqual([shown]);

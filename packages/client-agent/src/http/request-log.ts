@@ -6,7 +6,8 @@ interface MaybeLevelled {
   isEnabled?(level: LogLevel): boolean;
 }
 
-const ACL_TOKEN_PATH = /^(\/v1\/acl\/(?:create|update|destroy|info|clone|list)\/)[^?]+/;
+/** Users mistake secrets for accessors. The first 8 characters of an accessor suffice to find its token. */
+const ACCESSOR = /(^\/v1\/acl\/(?:token|learn)\/|[?&]accessor=)([^/?&]{8})[^/?&]+/g;
 
 /** Logs one line for each request: reads, which are most of the traffic, at trace level, writes and failures as Consul does. */
 export class RequestLog {
@@ -42,15 +43,15 @@ function describe(request: ApiRequest): Record<string, unknown> {
   return { method: request.method, url: loggableUrl(request), from };
 }
 
-/** The URL without tokens, which stand in the query and in old ACL paths. */
+/** The URL without tokens, and with accessors shortened. */
 function loggableUrl(request: ApiRequest): string {
-  const path = request.target.escapedPath.replace(ACL_TOKEN_PATH, '$1<hidden>');
+  const path = request.target.escapedPath.replace(ACCESSOR, '$1$2...');
   if (request.target.rawQuery === '') return path;
   const query = request.target.rawQuery
     .split('&')
     .map((pair) => (/^(token|%74oken)(=|$)/i.test(decodeName(pair)) ? 'token=<hidden>' : pair))
     .join('&');
-  return `${path}?${query}`;
+  return path + `?${query}`.replace(ACCESSOR, '$1$2...');
 }
 
 function decodeName(pair: string): string {
