@@ -13,6 +13,7 @@ import { hasNames } from './rule.ts';
 
 // Clients match the texts of this file, so they are Consul's.
 const NOT_FOUND = 'ACL not found';
+const NOT_BOOTSTRAPPED = `ACL system must be bootstrapped before making any requests that require authorization: ${NOT_FOUND}`;
 const ANONYMOUS_NOTE = '. The anonymous token is used implicitly when a request does not specify a token.';
 const BELOW = ' and all names that begin with it';
 const DENIAL =
@@ -24,12 +25,12 @@ export interface Denial extends RequiredAccess {
 }
 
 /** The error for a token that does not exist, or has expired. */
-export function tokenNotFound(): LictorError {
-  return new LictorError('permission-denied', NOT_FOUND);
+export function tokenNotFound({ needsBootstrap = false } = {}): LictorError {
+  return new LictorError('permission-denied', needsBootstrap ? NOT_BOOTSTRAPPED : NOT_FOUND);
 }
 
 export function isTokenNotFound(error: unknown): boolean {
-  return error instanceof LictorError && error.code === 'permission-denied' && error.message === NOT_FOUND;
+  return error instanceof LictorError && error.code === 'permission-denied' && [NOT_FOUND, NOT_BOOTSTRAPPED].includes(error.message);
 }
 
 export function aclsDisabled(): LictorError {

@@ -20,6 +20,7 @@ import {
   type Secret,
   type ServerRpc,
 } from '@lictor/protocol';
+import { bootstrapIndexOf } from '../fsm/commands/acl.ts';
 import type { StateStore } from '../state/store.ts';
 import { aclTokensTable } from '../state/tables/acl.ts';
 import type { StateReader, Table } from '../state/types.ts';
@@ -103,7 +104,7 @@ export class AclResolver {
     const authorizer = found === undefined ? undefined : this.#authorizerOf(token, found, reader);
     if (authorizer !== undefined && !isExpired(authorizer.token, this.#deps.clock)) return authorizer;
     if (this.#countsAsAnonymous(token)) return this.resolve(NO_TOKEN, reader);
-    throw tokenNotFound();
+    throw tokenNotFound({ needsBootstrap: this.#remote === undefined && bootstrapIndexOf(reader) === 0 });
   }
 
   /** Tells of the changes that the state does not show: a token's expiry, and what the primary says about it. */

@@ -27,7 +27,7 @@ export function denialReply({ message }: LictorError, request: ApiRequest, heade
   const source = tokenSource(request);
   const denial = parseDenial(message);
   const lines =
-    denial === undefined
+    denial === undefined || isGoClient(request)
       ? []
       : [
           `Token: ${denial.accessorId} (${SOURCE_TEXTS[source]})`,
@@ -35,6 +35,11 @@ export function denialReply({ message }: LictorError, request: ApiRequest, heade
           `Details: ${explainCommand(denial)}`,
         ];
   return textReply(403, [message, ...lines].join('\n'), [...headers, 'X-Lictor-Token-Source', source]);
+}
+
+/** Consul's Go client puts the whole body into its error, and programs compare that text, as the client's own tests do. */
+function isGoClient(request: ApiRequest): boolean {
+  return request.header('user-agent').startsWith('Go-http-client/');
 }
 
 function tokenSource(request: ApiRequest): keyof typeof SOURCE_TEXTS {

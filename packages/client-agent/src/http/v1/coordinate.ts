@@ -8,6 +8,7 @@ import { readJsonBody } from '../request/json-body.ts';
 import { readOptions } from '../request/read-options.ts';
 import { writeOptions } from '../request/write.ts';
 import { acl, type Route } from '../routing/route.ts';
+import { withFailedMeta } from './read.ts';
 
 /** /v1/coordinate. */
 export const coordinateRoutes = [
@@ -30,7 +31,7 @@ async function datacenters(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 async function nodes(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const options = readOptions(request);
   refusePartition(request);
-  const { value, meta } = await deps.server.call('Coordinate.ListNodes', {}, options);
+  const { value, meta } = await withFailedMeta(deps.server.call('Coordinate.ListNodes', {}, options));
   return jsonReply(encodeJson(inSegment(request, value), request.indent), metaHeaders(meta));
 }
 

@@ -10,7 +10,7 @@ import { parseGoBoolean } from '../request/strconv.ts';
 import { acl, type Route } from '../routing/route.ts';
 import { serializeHealthService } from '../serializers/catalog.ts';
 import { serializeChecks } from '../serializers/check.ts';
-import { catalogFilter, catalogReply, readThroughCache, serviceQuery } from './read.ts';
+import { catalogFilter, catalogReply, readThroughCache, serviceQuery, withFailedMeta } from './read.ts';
 
 /** /v1/health. */
 export const healthRoutes = [
@@ -41,7 +41,9 @@ async function nodeChecks(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
   const options = readOptions(request);
   if (request.pathSuffix === '') throw badRequest('Missing node name');
-  const { value, meta } = await deps.server.call('Health.NodeChecks', { ...catalogFilter(request), node: request.pathSuffix }, options);
+  const { value, meta } = await withFailedMeta(
+    deps.server.call('Health.NodeChecks', { ...catalogFilter(request), node: request.pathSuffix }, options),
+  );
   return jsonReply(await serializeChecks(value, request.indent), catalogMetaHeaders(meta));
 }
 
@@ -63,7 +65,7 @@ async function checksInState(request: ApiRequest, deps: ApiDeps): Promise<Reply>
   if (request.pathSuffix === '') throw badRequest('Missing check state');
   // An unknown state matches nothing; Consul does not refuse it.
   const state = request.pathSuffix as CheckStatus | 'any';
-  const { value, meta } = await deps.server.call('Health.ChecksInState', { ...catalogFilter(request), state }, options);
+  const { value, meta } = await withFailedMeta(deps.server.call('Health.ChecksInState', { ...catalogFilter(request), state }, options));
   return jsonReply(await serializeChecks(value, request.indent), catalogMetaHeaders(meta));
 }
 

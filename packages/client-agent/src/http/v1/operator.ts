@@ -5,6 +5,7 @@ import type { ApiRequest } from '../request/api-request.ts';
 import { refuseNamespace } from '../request/enterprise.ts';
 import { readOptions } from '../request/read-options.ts';
 import { acl, type Route } from '../routing/route.ts';
+import { withFailedMeta } from './read.ts';
 
 /** /v1/operator/usage. */
 export const operatorRoutes = [
@@ -16,7 +17,7 @@ const LEVELS = { default: 'leader', consistent: 'consistent', stale: 'stale' } a
 /** Consul answers its RPC type here, which includes the metadata of the read. */
 async function usage(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
-  const { value, meta } = await deps.server.call('Operator.Usage', {}, readOptions(request));
+  const { value, meta } = await withFailedMeta(deps.server.call('Operator.Usage', {}, readOptions(request)));
   const body = {
     Usage: {
       [request.datacenter]: {

@@ -11,6 +11,7 @@ import { readOptions } from '../request/read-options.ts';
 import { write } from '../request/write.ts';
 import { acl, type Route } from '../routing/route.ts';
 import { sessionJson, serializeSessions } from '../serializers/session.ts';
+import { withFailedMeta } from './read.ts';
 
 /** /v1/session. */
 export const sessionRoutes = [
@@ -99,7 +100,7 @@ async function nodeSessions(request: ApiRequest, deps: ApiDeps): Promise<Reply> 
 async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const options = readOptions(request);
   refuseNamespace(request);
-  const { value, meta } = await deps.server.call('Session.List', {}, options);
+  const { value, meta } = await withFailedMeta(deps.server.call('Session.List', {}, options));
   return jsonReply(await serializeSessions(value, request.indent), metaHeaders(meta));
 }
 

@@ -12,7 +12,7 @@ import { write } from '../../request/write.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { defaultPolicy } from '../agent/authorize.ts';
 import { onlyParameter, parseServiceName, refuse, sourceAndDestination } from './intention-names.ts';
-import { readThroughCache } from '../read.ts';
+import { readThroughCache, withFailedMeta } from '../read.ts';
 
 const serializeIntentions = sharedListSerializer(encodeIntention);
 
@@ -48,7 +48,7 @@ async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const options = readOptions(request);
   refuseNamespace(request);
   const filter = request.query.get('filter');
-  const { value, meta } = await deps.server.call('Intention.List', filter === '' ? {} : { filter }, options);
+  const { value, meta } = await withFailedMeta(deps.server.call('Intention.List', filter === '' ? {} : { filter }, options));
   return jsonReply(await serializeIntentions(value, request.indent), metaHeaders(meta));
 }
 
@@ -68,7 +68,7 @@ async function match(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const names = request.query.all('name');
   if (names.length === 0) throw refuse("required query parameter 'name' not set");
   const parsed = names.map((name) => parseServiceName(name, 'name', 'Name').name);
-  const result = await readThroughCache('Intention.Match', { by, names: parsed }, request, deps, parameters);
+  const result = await withFailedMeta(readThroughCache('Intention.Match', { by, names: parsed }, request, deps, parameters));
   const body = Object.fromEntries(names.map((name, position) => [name, (result.value[position] ?? []).map(encodeIntention)]));
   // A proxy's token may not read the agent's configuration, where this default also stands.
   const policy = request.config.aclEnabled ? ['X-Lictor-Default-Intention-Policy', defaultPolicy(request.config).defaultVerdict] : [];
