@@ -82,6 +82,12 @@ describe('acl policy', () => {
     expect(await acl(`explain ${AccessorID} key café/menu`)).toContain('read:  allowed');
   });
 
+  it('keeps its rules when the file is empty', async () => {
+    save('empty.hcl', '');
+    await expect(acl('policy update -name one -rules @empty.hcl')).rejects.toThrow('empty.hcl is empty');
+    expect(await acl('policy read -name one')).toContain(RULES);
+  });
+
   it('names the file and line of a mistake', async () => {
     save('web.hcl', `${RULES}servce "web" { policy = "read" }`);
     await expect(acl('policy create -name bad -rules @web.hcl')).rejects.toThrow(/web\.hcl:2.*did you mean service/);

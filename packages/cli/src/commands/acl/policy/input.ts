@@ -14,8 +14,8 @@ export const policyFlags = {
 export async function loadRules(argument: string, io: Io): Promise<string> {
   if (/^[^\s@={#]+\.(?:hcl|json)$/.test(argument)) throw new CommandFailure(`To read the rules from a file, write -rules @${argument}`);
   const { text, name } = await loadTextArgument(argument, io);
-  // A command that fails at the start of a pipe must not empty a policy.
-  if (argument === '-' && text === '') throw new CommandFailure('Standard input is empty. For a policy without rules, write -rules ""');
+  // The output of a command that failed must not empty a policy.
+  if (argument !== '' && text === '') throw new CommandFailure(`${name} is empty. For a policy without rules, write -rules ""`);
   parseRules(text, name);
   return text;
 }
