@@ -15,6 +15,8 @@ interface Paste {
   readonly shows: readonly RegExp[];
   /** The output matches none of these. */
   readonly hides?: RegExp;
+  /** The page shows an error on purpose. */
+  readonly fails?: boolean;
 }
 
 /** These commands build the checkout. They are tested separately and by CI. */
@@ -42,6 +44,14 @@ const PAGES: Readonly<Record<string, readonly Paste[]>> = {
     { terminal: 'second', shows: [/Intention deleted\./, /Allowed/, /^hello again\r?$/m] },
     { terminal: 'second', shows: [/socat-sidecar-proxy/, /alive/, /"ServiceName": ?"socat"|"Service": ?"socat/] },
     { terminal: 'second', shows: [] },
+  ],
+  'docs/acl.md': [
+    { terminal: 'first', shows: [/Consul agent running!/] },
+    { terminal: 'second', shows: [/"agent" set successfully/, /"dns" set successfully/] },
+    { terminal: 'second', shows: [/from the flag -token/, /Missing rule: key "shop\/color" \{ policy = "write" \}/], fails: true },
+    { terminal: 'second', shows: [/write: denied/, /\* key_prefix "shop\/" .* from policy "shop"/] },
+    { terminal: 'second', shows: [/key "shop\/color" \{ policy = "write" \}/, /has left learning mode/] },
+    { terminal: 'second', shows: [/Success! Data written to: shop\/color/] },
   ],
   'docs/cluster.md': [
     { terminal: 'first', shows: [/leader/] },
@@ -117,11 +127,11 @@ describe.skipIf(!canPaste)('every block of a page prints what the page says', ()
     const enter = await createNetwork(folder);
     const shells = { first: new Shell(folder, enter), second: new Shell(folder, enter) };
     cleanUp.push(async () => void (await Promise.all([shells.first.close(), shells.second.close()])));
-    for (const [position, { terminal, shows, hides }] of pastes.entries()) {
+    for (const [position, { terminal, shows, hides, fails }] of pastes.entries()) {
       const block = blocks[position] ?? '';
       const isLasting = /^lictor agent [^&]*\n$/.test(block.slice(block.trimEnd().lastIndexOf('\n') + 1));
       const text = await shells[terminal].paste(block, (shown) => shows.every((pattern) => pattern.test(shown)), !isLasting);
-      expect([block, REFUSED.exec(text)?.[0]]).toEqual([block, undefined]);
+      if (!fails) expect([block, REFUSED.exec(text)?.[0]]).toEqual([block, undefined]);
       if (hides !== undefined) expect(text).not.toMatch(hides);
     }
   });

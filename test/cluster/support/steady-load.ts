@@ -20,11 +20,11 @@ export const KEY_WRITES: SteadyRequest = {
 export class SteadyLoad<Kind extends string> {
   readonly counts: Record<Kind, number>;
   readonly failures: string[] = [];
-  readonly #agent: ClusterServer;
+  readonly #agent: Pick<ClusterServer, 'fetch'>;
   readonly #running: Promise<unknown>;
   #isStopped = false;
 
-  constructor(agent: ClusterServer, requests: Readonly<Record<Kind, SteadyRequest>>) {
+  constructor(agent: Pick<ClusterServer, 'fetch'>, requests: Readonly<Record<Kind, SteadyRequest>>) {
     this.#agent = agent;
     const kinds = Object.keys(requests) as Kind[];
     this.counts = Object.fromEntries(kinds.map((kind) => [kind, 0])) as Record<Kind, number>;
