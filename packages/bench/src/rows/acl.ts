@@ -38,11 +38,12 @@ export const aclRows: readonly Row[] = [
   ...manyTokenRows(),
 ];
 
+/** Both agents get the same bytes, so the time that node:http takes to parse the token's header counts for both. */
 function costRows(name: string, ratio: number, prepare: Prepare): Row[] {
   const read = shareMeasurement((target) =>
     withAgent(target, (open) =>
       withTokens(target, { policies: 1, tokens: 1 }, async (guarded) =>
-        compareRates(loadOf(open, [await prepare(open, '')]), loadOf(guarded, [await prepare(guarded, secretOf(0))])),
+        compareRates(loadOf(open, [await prepare(open, secretOf(0))]), loadOf(guarded, [await prepare(guarded, secretOf(0))])),
       ),
     ),
   );

@@ -22,7 +22,8 @@ import {
 } from '@lictor/protocol';
 import { bootstrapIndexOf } from '../fsm/commands/acl.ts';
 import type { StateStore } from '../state/store.ts';
-import { aclTokensTable } from '../state/tables/acl.ts';
+import { aclPoliciesTable, aclRolesTable, aclTokensTable } from '../state/tables/acl.ts';
+import { aclLearningModesTable } from '../state/tables/acl-learning.ts';
 import type { StateReader, Table } from '../state/types.ts';
 import type { ServerAclConfig } from './config.ts';
 import { learningModeOf, resolveStoredToken, type RowReader } from './token-rules.ts';
@@ -39,6 +40,11 @@ export interface AclResolverDeps {
 interface Compiled {
   readonly authorizer: ResolvedAuthorizer;
   readonly reads: readonly RowRead[];
+}
+
+interface IndexedAuthorizer {
+  readonly authorizer: ResolvedAuthorizer;
+  readonly index: number;
 }
 
 interface RowRead {
@@ -71,6 +77,8 @@ export class AclResolver {
   /** Undefined in the primary datacenter. */
   readonly #remote: RemoteTokens | undefined;
   readonly #compiled = new WeakMap<AclToken | ResolvedToken, Compiled>();
+  /** The stored tokens that were used since the last change of an ACL table, by secret. */
+  readonly #recent = new Map<string, IndexedAuthorizer>();
   readonly #stopped = new AbortController();
 
   constructor(config: ServerAclConfig, datacenter: string, deps: AclResolverDeps) {
@@ -107,6 +115,18 @@ export class AclResolver {
     throw tokenNotFound({ needsBootstrap: this.#remote === undefined && bootstrapIndexOf(reader) === 0 });
   }
 
+  rightsOf(token: Secret): IndexedAuthorizer {
+    const { clock, store } = this.#deps;
+    const known = this.#recent.get(token.reveal());
+    if (known !== undefined && !isExpired(known.authorizer.token, clock)) return known;
+    const reader = store.plainReader();
+    const rights = { authorizer: this.resolve(token, reader), index: reader.resultIndex() };
+    if (this.#stored(token, reader)?.AccessorID !== rights.authorizer.accessorId) return rights;
+    if (this.#recent.size === 0) this.#forgetAtNextChange();
+    this.#recent.set(token.reveal(), rights);
+    return rights;
+  }
+
   /** Tells of the changes that the state does not show: a token's expiry, and what the primary says about it. */
   watch(token: Secret, listener: () => void): () => void {
     const { clock, store } = this.#deps;
@@ -122,6 +142,16 @@ export class AclResolver {
   stop(): void {
     this.#stopped.abort();
     this.#remote?.stop();
+  }
+
+  #forgetAtNextChange(): void {
+    const { store } = this.#deps;
+    const reader = store.reader();
+    for (const table of [aclTokensTable, aclPoliciesTable, aclRolesTable, aclLearningModesTable]) reader.count(table);
+    const waiter = store.notifier.wait(reader.dependencies(), () => {
+      store.notifier.leave(waiter);
+      this.#recent.clear();
+    });
   }
 
   /** An open cluster ignores the tokens that clients send, so log-only mode must not refuse unknown ones. */

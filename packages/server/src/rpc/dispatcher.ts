@@ -24,7 +24,7 @@ import type { StateStore } from '../state/store.ts';
 import { ConsistencyGate } from './consistency.ts';
 import { type AsyncRead, checkForm, collectMethods, enforce, type Method, type Write } from './method.ts';
 import { type ReadCall, replyOf, StateReads } from './state-reads.ts';
-import type { TokenResolver } from './tokens.ts';
+import { rightsOf, type TokenResolver } from './tokens.ts';
 import type { AsyncReadContext, EndpointTable } from './types.ts';
 
 export interface DispatcherConfig extends WaitLimits {
@@ -232,6 +232,6 @@ class CallContext implements AsyncReadContext {
 
   #resolve(token: Secret): Authorizer {
     const { tokens, store } = this.#deps;
-    return tokens.resolve(token, store.plainReader());
+    return rightsOf(token, tokens, store).authorizer;
   }
 }

@@ -16,7 +16,7 @@ import { canonicalJson } from './canonical.ts';
 import type { ConsistencyGate } from './consistency.ts';
 import { enforce, type Method, type Read } from './method.ts';
 import { type Evaluate, type Evaluation, SharedQueries } from './shared-queries.ts';
-import { type TokenAuthorizer, type TokenResolver, TokenWatches } from './tokens.ts';
+import { type Rights, rightsOf, type TokenResolver, TokenWatches } from './tokens.ts';
 import type { ReadContext } from './types.ts';
 
 export interface StateReadsDeps {
@@ -39,11 +39,7 @@ export interface ReadCall {
   readonly signal: AbortSignal | undefined;
 }
 
-/** What a token allows, with the highest index of what that was read from. */
-interface Rights {
-  readonly authorizer: TokenAuthorizer;
-  readonly index: number;
-}
+const OPEN: Rights = { authorizer: allowAll, index: 0 };
 
 /**
  * Answers the reads that are pure functions of the state, blocking or not.
@@ -132,9 +128,9 @@ export class StateReads {
   }
 
   #rightsOf({ method, token }: ReadCall): Rights {
-    const reader = this.#deps.store.plainReader();
-    const authorizer = token === undefined ? allowAll : this.#deps.tokens.resolve(token, reader);
-    return { authorizer, index: method.rules.hasRowIndex === true ? 0 : reader.resultIndex() };
+    const { store, tokens } = this.#deps;
+    const rights = token === undefined ? OPEN : rightsOf(token, tokens, store);
+    return method.rules.hasRowIndex === true ? { authorizer: rights.authorizer, index: 0 } : rights;
   }
 
   #evaluate(call: ReadCall, rights: Rights): Evaluation {

@@ -9,6 +9,12 @@ export interface TokenAuthorizer extends Authorizer {
   readonly permissions?: object;
 }
 
+/** What a token allows, with the highest index of what that was read from. */
+export interface Rights {
+  readonly authorizer: TokenAuthorizer;
+  readonly index: number;
+}
+
 /**
  * Finds out what tokens allow.
  *
@@ -24,12 +30,21 @@ export interface TokenResolver {
   prepare?(token: Secret, signal: AbortSignal | undefined): Promise<void> | undefined;
   /** It runs for every call, so it has to be quick. @throws LictorError for a token that does not exist */
   resolve(token: Secret, reader: StateReader): TokenAuthorizer;
+  /** What `resolve` would give with the present state, from a resolver that can tell that without reading it again. */
+  rightsOf?(token: Secret): Rights;
   /**
    * Calls `listener` later, when something has changed that `prepare` had fetched for the token. Such a change has no index, so only queries
    * that are blocked at that time learn of it at once.
    * @returns the unsubscriber
    */
   watch?(token: Secret, listener: () => void): () => void;
+}
+
+/** @throws LictorError for a token that does not exist */
+export function rightsOf(token: Secret, resolver: TokenResolver, store: StateStore): Rights {
+  if (resolver.rightsOf !== undefined) return resolver.rightsOf(token);
+  const reader = store.plainReader();
+  return { authorizer: resolver.resolve(token, reader), index: reader.resultIndex() };
 }
 
 /** Tells whether the permissions of one token may have changed since its callers were blocked. */
