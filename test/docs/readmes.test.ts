@@ -97,7 +97,7 @@ describe('a command in the pages', () => {
       const lines = blocks(text(page), 'sh').flatMap((block) =>
         block.split('\n').map((line) => /^(?:\S*\/)?lictor (.*?)(?: +#.*| &.*)?$/.exec(line)?.[1] ?? ''),
       );
-      for (const line of [...spans, ...lines].filter((each) => each !== '')) {
+      for (const line of [...spans, ...lines].flatMap((each) => (each === '' ? [] : each.split(' | lictor ')))) {
         const words = line.replaceAll("'", '').split(/[ =]/);
         looked += 1;
         const match = findCommand(commandTable, words);

@@ -122,7 +122,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     name: 'does not count removals below a prefix as changes',
     file: 'server/src/state/reader.ts',
-    find: 'if (removedAt > highest) highest = removedAt;',
+    find: 'if (removedAt > highest && isVisible?.(key) !== false) highest = removedAt;',
     replace: '',
   },
   {

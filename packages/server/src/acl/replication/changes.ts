@@ -48,23 +48,23 @@ export function readReplicas(reader: StateReader, kind: AclReplicaKind, ids: rea
 export async function* changeBatches(
   local: AclReplicaHashes,
   remote: AclReplicaHashes,
-  fetch: FetchReplicas,
+  readRows: FetchReplicas,
 ): AsyncGenerator<ReplicatedChange[]> {
   const have = await toMaps(local);
   const want = await toMaps(remote);
   yield* inBatches(deletions('token', have, want));
-  yield* inBatches(deletions('role', have, want), deletions('policy', have, want), writes(have, want, fetch));
+  yield* inBatches(deletions('role', have, want), deletions('policy', have, want), writes(have, want, readRows));
 }
 
 function* deletions(kind: AclReplicaKind, have: Hashes, want: Hashes): Generator<ReplicatedChange> {
   for (const id of have[kind].keys()) if (!want[kind].has(id)) yield { deleted: { kind, id } };
 }
 
-async function* writes(have: Hashes, want: Hashes, fetch: FetchReplicas): AsyncGenerator<ReplicatedChange> {
+async function* writes(have: Hashes, want: Hashes, readRows: FetchReplicas): AsyncGenerator<ReplicatedChange> {
   for (const kind of ['policy', 'role', 'token'] as const) {
     const ids = [...want[kind].keys()].filter((id) => have[kind].get(id) !== want[kind].get(id));
     while (ids.length > 0) {
-      const rows = await fetch(kind, ids.slice(0, BATCH_ROWS));
+      const rows = await readRows(kind, ids.slice(0, BATCH_ROWS));
       if (rows.length === 0) throw new Error('the primary datacenter answered without rows');
       for (const [position, id] of ids.splice(0, rows.length).entries()) {
         const row = rows[position];

@@ -129,10 +129,10 @@ export class AclReplicator implements LeaderTask {
     const options = { token, signal, datacenter: this.#config.primaryDatacenter };
     const query = { minIndex: knownIndex, maxWaitMs: MAX_WAIT_MS };
     const remote = await server.call('ACL.ReplicaList', { hasTokens: this.#config.replicatesTokens, knownIndex }, { ...options, query });
-    const fetch: FetchReplicas = async (kind, ids) => (await server.call('ACL.ReplicaRead', { kind, ids }, options)).value;
+    const readRows: FetchReplicas = async (kind, ids) => (await server.call('ACL.ReplicaRead', { kind, ids }, options)).value;
     let nextBatchMs = -Infinity;
     // The local list always has the tokens, so that copies from a time with token replication are deleted.
-    for await (const changes of changeBatches(listReplicas(this.#deps.reader(), true), remote.value, fetch)) {
+    for await (const changes of changeBatches(listReplicas(this.#deps.reader(), true), remote.value, readRows)) {
       const delayMs = nextBatchMs - clock.monotonic();
       if (delayMs > 0) await sleep(clock, delayMs, signal);
       signal.throwIfAborted();

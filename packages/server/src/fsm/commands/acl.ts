@@ -89,12 +89,11 @@ function setToken(txn: StateTxn, { row, isUpdate }: AclSetBody<AclToken>): AclTo
 }
 
 function newTokenProblem(txn: StateTxn, token: AclToken): string | undefined {
-  const { AccessorID, SecretID, AuthMethod, Local } = token;
+  const { AccessorID, SecretID, AuthMethod } = token;
   if (!hasUsableSecret(token)) return 'Invalid Token: this SecretID is reserved';
   if (isTokenIdInUse(txn, AccessorID)) return 'Invalid Token: AccessorID is already in use';
   if (isTokenIdInUse(txn, SecretID) || rowKey(SecretID) === rowKey(AccessorID)) return 'Invalid Token: SecretID is already in use';
-  // The auth method of a global token may belong to another datacenter.
-  const hasLostMethod = Local && AuthMethod !== '' && txn.peek(aclAuthMethodsTable, rowKey(AuthMethod)) === undefined;
+  const hasLostMethod = AuthMethod !== '' && txn.peek(aclAuthMethodsTable, rowKey(AuthMethod)) === undefined;
   return hasLostMethod ? `No such auth method with Name: ${AuthMethod}` : undefined;
 }
 
