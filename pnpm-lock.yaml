@@ -250,6 +250,9 @@ importers:
       '@lictor/sdk':
         specifier: workspace:*
         version: link:../sdk
+      '@lictor/traffic':
+        specifier: workspace:*
+        version: link:../traffic
     devDependencies:
       '@lictor/test-kit':
         specifier: workspace:*
@@ -369,6 +372,22 @@ importers:
       testcontainers:
         specifier: 12.2.0
         version: 12.2.0(bare-buffer@3.7.1)
+
+  packages/traffic:
+    dependencies:
+      '@lictor/mesh':
+        specifier: workspace:*
+        version: link:../mesh
+      '@lictor/pki':
+        specifier: workspace:*
+        version: link:../pki
+      '@lictor/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+    devDependencies:
+      '@lictor/test-kit':
+        specifier: workspace:*
+        version: link:../test-kit
 
 packages:
 

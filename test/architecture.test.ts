@@ -14,8 +14,9 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   gossip: ['protocol'],
   server: ['protocol', 'pki', 'mesh', 'raft'],
   'client-agent': ['protocol', 'pki', 'mesh'],
-  sdk: ['protocol', 'pki'],
-  proxy: ['protocol', 'pki', 'mesh', 'sdk'],
+  traffic: ['protocol', 'pki', 'mesh'],
+  sdk: ['protocol', 'pki', 'mesh', 'traffic'],
+  proxy: ['protocol', 'pki', 'mesh', 'traffic', 'sdk'],
   agent: ['protocol', 'pki', 'mesh', 'gossip', 'server', 'client-agent'],
   cli: ['protocol', 'pki', 'mesh', 'server', 'client-agent', 'agent', 'proxy', 'sdk'],
   conformance: ['test-kit', 'protocol', 'sdk'],
@@ -54,7 +55,8 @@ const FOLDER_ORDER: Readonly<Record<string, string>> = {
   gossip: 'swim wire keyring serf driver',
   'client-agent': `contracts addresses telemetry acl cache leaf local checks services events membership tls config
     coordinates servers auto-encrypt anti-entropy lifecycle dns http`,
-  proxy: 'control-plane config identity authz registry balancer relay tunnel observe upstream inbound runtime',
+  traffic: 'identity registry balancer relay http http1 http2 inbound outbound',
+  proxy: 'control-plane config authz tunnel observe upstream inbound runtime',
   cli: 'framework text completion snapshot commands',
 };
 
@@ -84,9 +86,9 @@ const CORES = [
   'packages/server/src/rpc',
   'packages/client-agent/src/anti-entropy',
   'packages/client-agent/src/cache',
-  'packages/proxy/src/balancer',
+  'packages/traffic/src/balancer',
   'packages/proxy/src/config',
-  'packages/proxy/src/registry',
+  'packages/traffic/src/registry',
   'packages/raft/src/core',
   'packages/gossip/src/swim',
   'packages/gossip/src/serf',

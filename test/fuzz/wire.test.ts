@@ -8,8 +8,8 @@ import { createDnsHandler, type DnsHandler } from '../../packages/client-agent/s
 import { decodeRequest } from '../../packages/client-agent/src/dns/decode.ts';
 import { createTestConfig } from '../../packages/client-agent/src/testing/config.ts';
 import { createTestServer, type TestServer } from '../../packages/server/src/testing/index.ts';
-import type { ByteEnd } from '../../packages/proxy/src/relay/end.ts';
-import { REFUSAL } from '../../packages/proxy/src/relay/refusal.ts';
+import type { ByteEnd } from '../../packages/traffic/src/relay/end.ts';
+import { REFUSAL } from '../../packages/traffic/src/relay/refusal.ts';
 import { TunnelConnection, type TunnelEvents } from '../../packages/proxy/src/tunnel/connection.ts';
 import { encodeFrame, encodeRefusal, FRAME, FrameError } from '../../packages/proxy/src/tunnel/frame.ts';
 import { mutatedBytes } from './support/mutate.ts';

@@ -14,6 +14,7 @@ export * from './intention.ts';
 export * from './keyring.ts';
 export * from './kv.ts';
 export * from './prepared-query.ts';
+export * from './proxy-snapshot.ts';
 export * from './service.ts';
 export * from './service-ai.ts';
 export * from './session.ts';

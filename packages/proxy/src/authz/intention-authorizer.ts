@@ -1,6 +1,6 @@
 import { type CompiledIntentions, compileIntentions } from '@lictor/mesh';
+import type { AuthenticatedPeer } from '@lictor/traffic';
 import type { ControlPlane, IntentionSet } from '../control-plane/control-plane.ts';
-import type { AuthenticatedPeer } from '../identity/authenticate.ts';
 
 export interface AuthzVerdict {
   readonly allowed: boolean;

@@ -1,11 +1,8 @@
 import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
 import type { Timer } from '@lictor/protocol';
-import { type AuthenticatedPeer, authenticate } from '../identity/authenticate.ts';
-import type { Credentials } from '../identity/credentials.ts';
+import { authenticate, type AuthenticatedPeer, boundPort, type Credentials, listen, SocketEnd } from '@lictor/traffic';
 import { RateLimitedLog } from '../observe/rate-limited-log.ts';
-import { boundPort, listen } from '../relay/listen.ts';
-import { SocketEnd } from '../relay/socket-end.ts';
 import { TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
 import { type InboundContext, serveInbound } from './serve.ts';
 import { refuseTunnel, serveTunnel, type TunnelServer } from './tunnel-server.ts';

@@ -1,14 +1,19 @@
 import type { Socket } from 'node:net';
 import type { Clock, Logger } from '@lictor/protocol';
+import {
+  type AuthenticatedPeer,
+  type ByteEnd,
+  type OpenStream,
+  type Refusal,
+  REFUSAL,
+  type Relay,
+  relay,
+  SocketEnd,
+  type StreamRegistry,
+} from '@lictor/traffic';
 import type { IntentionAuthorizer } from '../authz/intention-authorizer.ts';
-import type { AuthenticatedPeer } from '../identity/authenticate.ts';
 import { type AccessLog, type AccessRecord, startStopwatch } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
-import type { OpenStream, StreamRegistry } from '../registry/registry.ts';
-import type { ByteEnd } from '../relay/end.ts';
-import { type Relay, relay } from '../relay/relay.ts';
-import { SocketEnd } from '../relay/socket-end.ts';
-import { REFUSAL, type Refusal } from '../relay/refusal.ts';
 import { type ApplicationAddress, dialApplication, formatAddress } from './dial-application.ts';
 
 /** What inbound streams need, whether they arrive in a tunnel or on a connection of their own. */

@@ -1,9 +1,7 @@
 import { isSameName } from '@lictor/protocol';
 import type { TLSSocket } from 'node:tls';
-import { type AuthenticatedPeer, reauthenticate } from '../identity/authenticate.ts';
-import type { Credentials } from '../identity/credentials.ts';
+import { type AuthenticatedPeer, type Credentials, reauthenticate, REFUSAL } from '@lictor/traffic';
 import { TunnelConnection } from '../tunnel/connection.ts';
-import { REFUSAL } from '../relay/refusal.ts';
 import { FrameError } from '../tunnel/frame.ts';
 import { type InboundContext, serveInbound } from './serve.ts';
 

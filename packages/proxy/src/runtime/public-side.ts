@@ -1,7 +1,6 @@
+import type { AuthenticatedPeer, Credentials } from '@lictor/traffic';
 import type { PublicListenerChange } from '../config/diff.ts';
 import type { PublicListenerConfig } from '../config/types.ts';
-import type { AuthenticatedPeer } from '../identity/authenticate.ts';
-import type { Credentials } from '../identity/credentials.ts';
 import { formatAddress } from '../inbound/dial-application.ts';
 import type { InboundContext } from '../inbound/serve.ts';
 import { PublicListener } from '../inbound/public-listener.ts';

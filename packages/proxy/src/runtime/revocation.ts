@@ -1,6 +1,5 @@
 import type { Timer } from '@lictor/protocol';
-import { reauthenticate } from '../identity/authenticate.ts';
-import type { OpenStream } from '../registry/registry.ts';
+import { type OpenStream, reauthenticate } from '@lictor/traffic';
 import type { PublicSide } from './public-side.ts';
 import type { ServiceContext } from './service-context.ts';
 

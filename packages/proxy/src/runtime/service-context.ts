@@ -1,8 +1,7 @@
+import { CredentialStore, StreamRegistry } from '@lictor/traffic';
 import { IntentionAuthorizer } from '../authz/intention-authorizer.ts';
-import { CredentialStore } from '../identity/credentials.ts';
 import { ListenerStats } from '../observe/listener-stats.ts';
 import type { ProxyDeps, ProxyOptions } from '../options.ts';
-import { StreamRegistry } from '../registry/registry.ts';
 import { TunnelPool } from '../upstream/tunnel-pool.ts';
 
 /** State that the listeners of one service share. */

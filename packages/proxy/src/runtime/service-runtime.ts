@@ -1,8 +1,8 @@
 import type { CaRoots, IssuedCert, Timer } from '@lictor/protocol';
+import { type LeafHealth, leafHealth } from '@lictor/traffic';
 import { diffConfig } from '../config/diff.ts';
 import type { ProxyConfig } from '../config/types.ts';
 import { watch } from '../control-plane/watch.ts';
-import { type LeafHealth, leafHealth } from '../identity/expiry.ts';
 import type { ProxyDeps, ProxyOptions } from '../options.ts';
 import { PublicSide } from './public-side.ts';
 import { Revocation } from './revocation.ts';

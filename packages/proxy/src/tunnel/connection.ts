@@ -1,8 +1,6 @@
 import type { TLSSocket } from 'node:tls';
 import type { Clock } from '@lictor/protocol';
-import { Outbox } from '../relay/outbox.ts';
-import { readShared } from '../relay/shared-read.ts';
-import type { Refusal } from '../relay/refusal.ts';
+import { Outbox, readShared, type Refusal } from '@lictor/traffic';
 import { decodeRefusal, encodeFrame, encodeRefusal, FRAME, FrameDecoder, FrameError, type FrameType } from './frame.ts';
 import { TunnelStream } from './stream.ts';
 

@@ -1,6 +1,6 @@
+import { REFUSAL } from '@lictor/traffic';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { REFUSAL } from '../relay/refusal.ts';
 import {
   decodeRefusal,
   encodeFrame,

@@ -1,4 +1,4 @@
-import { REFUSAL, type Refusal } from '../relay/refusal.ts';
+import { type Refusal, REFUSAL } from '@lictor/traffic';
 
 /**
  * Frames of a pooled tunnel (ALPN `lictor-tunnel/1`): an idle mTLS connection between two sidecars carries one application

@@ -1,7 +1,5 @@
 import type { TLSSocket } from 'node:tls';
-import { type ByteEnd, type EndHandler, StreamFailure } from '../relay/end.ts';
-import type { Outbox } from '../relay/outbox.ts';
-import type { Refusal } from '../relay/refusal.ts';
+import { type ByteEnd, type EndHandler, type Outbox, type Refusal, StreamFailure } from '@lictor/traffic';
 import { encodeFrame, encodeHeader, FRAME, FRAME_HEADER_BYTES, FrameError, MAX_DATA_BYTES } from './frame.ts';
 
 export interface StreamOwner {

@@ -1,8 +1,7 @@
 import type { TLSSocket } from 'node:tls';
 import type { Clock } from '@lictor/protocol';
-import type { AuthenticatedPeer } from '../identity/authenticate.ts';
+import { type AuthenticatedPeer, type Refusal, REFUSAL } from '@lictor/traffic';
 import { TunnelConnection } from '../tunnel/connection.ts';
-import { REFUSAL, type Refusal } from '../relay/refusal.ts';
 import type { TunnelStream } from '../tunnel/stream.ts';
 
 /** Receives a tunnel's events. The pool implements it. */

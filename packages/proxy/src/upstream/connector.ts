@@ -1,11 +1,7 @@
 import { type Clock, foldName, type Logger, type Random } from '@lictor/protocol';
 import { DEFAULT_PARTITION, type SpiffeId } from '@lictor/pki';
-import { Balancer, type Instance } from '../balancer/balancer.ts';
-import type { AuthenticatedPeer } from '../identity/authenticate.ts';
-import type { Credentials } from '../identity/credentials.ts';
-import { SocketEnd } from '../relay/socket-end.ts';
+import { type AuthenticatedPeer, Balancer, type Credentials, type Instance, type Refusal, REFUSAL, SocketEnd } from '@lictor/traffic';
 import { TunnelConnection } from '../tunnel/connection.ts';
-import { REFUSAL, type Refusal } from '../relay/refusal.ts';
 import { CallerTunnel } from './caller-tunnel.ts';
 import { type DialFailure, type DialedPeer, dialPeer } from './dial-peer.ts';
 import type { TunnelPool } from './tunnel-pool.ts';

@@ -1,9 +1,7 @@
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import type { Clock } from '@lictor/protocol';
 import type { SpiffeId } from '@lictor/pki';
-import type { Instance } from '../balancer/balancer.ts';
-import { type AuthenticatedPeer, authenticate } from '../identity/authenticate.ts';
-import type { Credentials } from '../identity/credentials.ts';
+import { authenticate, type AuthenticatedPeer, type Credentials, type Instance } from '@lictor/traffic';
 import { TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
 
 export interface DialedPeer {

@@ -1,5 +1,5 @@
 import type { CheckServiceNode } from '@lictor/protocol';
-import type { Instance } from '../balancer/balancer.ts';
+import type { Instance } from '@lictor/traffic';
 
 /**
  * Converts catalog entries to instances. An entry without an address of its own has its node's address.

@@ -1,5 +1,4 @@
-import { type ByteEnd, type EndHandler, StreamFailure } from '../relay/end.ts';
-import type { Refusal } from '../relay/refusal.ts';
+import { type ByteEnd, type EndHandler, type Refusal, StreamFailure } from '@lictor/traffic';
 
 /** Bytes buffered until an instance accepts the stream. An application that sends more has to wait. */
 const KEPT_BYTES = 32 * 1024;

@@ -1,13 +1,18 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Clock, Logger } from '@lictor/protocol';
+import {
+  boundPort,
+  listen,
+  type OpenStream,
+  REFUSAL,
+  type Relay,
+  relay,
+  SocketEnd,
+  StreamFailure,
+  type StreamRegistry,
+} from '@lictor/traffic';
 import { type AccessLog, type AccessRecord, startStopwatch } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
-import type { OpenStream, StreamRegistry } from '../registry/registry.ts';
-import { StreamFailure } from '../relay/end.ts';
-import { boundPort, listen } from '../relay/listen.ts';
-import { type Relay, relay } from '../relay/relay.ts';
-import { SocketEnd } from '../relay/socket-end.ts';
-import { REFUSAL } from '../relay/refusal.ts';
 import type { Connected, Connector } from './connector.ts';
 import { UpstreamEnd } from './upstream-end.ts';
 

@@ -1,0 +1,96 @@
+import { boolean, type Immutable, type Infer, list, object, string } from '../schema/index.ts';
+import type { ConfigEntry } from './config-entry.ts';
+import type { CaRoots, IssuedCert } from './connect-ca.ts';
+import type { DiscoveryChain } from './discovery-chain.ts';
+import type { Intention } from './intention.ts';
+import type { NodeService } from './service.ts';
+
+/** A service or a prepared query that a proxy or a program calls. An empty datacenter means the agent's own. */
+const upstreamName = object({ Name: string(), Datacenter: string(), IsQuery: boolean() });
+export type UpstreamName = Immutable<Infer<typeof upstreamName>>;
+
+/** The key of an upstream in a snapshot. */
+export function upstreamId({ Name, Datacenter, IsQuery }: UpstreamName): string {
+  return `${IsQuery ? 'query' : 'service'}/${Datacenter}/${Name}`;
+}
+
+/** Body of POST /v1/agent/lictor/proxy-snapshot. It names a registered proxy, or else a service with its upstreams. */
+export const proxySnapshotRequest = object({ ProxyID: string(), Service: string(), Upstreams: list(upstreamName, 1024) });
+export type ProxySnapshotRequest = Immutable<Infer<typeof proxySnapshotRequest>>;
+
+/**
+ * All that one proxy or native program needs to take part in the mesh.
+ *
+ * 1. It is complete: the agent sends none before it has the identity and the rules, and no chain before it has asked for the chain's endpoints.
+ * 2. Every field, and every upstream, stays the same object from one snapshot to the next while it is unchanged.
+ */
+export interface ProxySnapshot {
+  readonly Service: string;
+  readonly Datacenter: string;
+  /** Where the proxy runs; null when neither its registration nor its node says so. */
+  readonly Locality: MeshLocality | null;
+  /** The proxy's registration, merged with central configuration. Null when the request has named a service. */
+  readonly Registration: Pick<NodeService, 'ID' | 'Kind' | 'Address' | 'Port' | 'Proxy'> | null;
+  readonly Roots: CaRoots;
+  readonly Leaf: IssuedCert;
+  readonly Inbound: InboundSnapshot;
+  /** The config entry `mesh`. Config entries have the form of their JSON. */
+  readonly Mesh: ConfigEntry | null;
+  readonly ProxyDefaults: ConfigEntry | null;
+  /** By `upstreamId`. */
+  readonly Upstreams: Readonly<Record<string, UpstreamSnapshot>>;
+}
+
+/** The rules for calls to the service itself. */
+export interface InboundSnapshot {
+  /** `tcp`, `http`, `http2` or `grpc`. */
+  readonly Protocol: string;
+  /** The proxy's `config`, merged with central configuration. */
+  readonly Config: Readonly<Record<string, unknown>>;
+  /** Callers without TLS are accepted, too. */
+  readonly IsPermissive: boolean;
+  /** The intentions that have the service as destination, highest precedence first. */
+  readonly Intentions: readonly Intention[];
+  /** Whether a caller is allowed when no intention matches. */
+  readonly DefaultAllow: boolean;
+  /** The `jwt-provider` entries that the intentions name. */
+  readonly JwtProviders: readonly ConfigEntry[];
+  readonly ServiceDefaults: ConfigEntry | null;
+}
+
+export interface UpstreamSnapshot {
+  /** A prepared query has a chain with one target, whose endpoints are the query's results. */
+  readonly Chain: DiscoveryChain;
+  /** The instances that may be called, by the id of their target: those of its subset without a critical check, or with `OnlyPassing` a warning. */
+  readonly Endpoints: Readonly<Record<string, readonly MeshEndpoint[]>>;
+  /** The upstream's `config`, merged with central configuration: `limits`, `passive_health_check` and others. */
+  readonly Config: Readonly<Record<string, unknown>>;
+  /** The `upstreamId` of the service that gets a copy of requests (`mirror_service` in `Config`, `lictor-mirror-service` in the chain's meta), or empty. */
+  readonly Mirror: string;
+  /** Why the agent lacks the chain or some endpoints, or empty. */
+  readonly Error: string;
+}
+
+/** One address at which a service accepts mutual TLS. */
+export interface MeshEndpoint {
+  /** The node's name and the instance's id. */
+  readonly ID: string;
+  readonly Host: string;
+  readonly Port: number;
+  /** The service and the datacenter that its certificate has to name. */
+  readonly Service: string;
+  readonly Datacenter: string;
+  /** Its share of the traffic, at least 1. */
+  readonly Weight: number;
+  readonly Locality?: MeshLocality;
+}
+
+export interface MeshLocality {
+  readonly Region: string;
+  readonly Zone: string;
+}
+
+/** One line of the stream: the fields and upstreams that have changed, with null for a removed upstream. `{}` is a heartbeat. */
+export interface ProxySnapshotChange extends Partial<Omit<ProxySnapshot, 'Upstreams'>> {
+  readonly Upstreams?: Readonly<Record<string, UpstreamSnapshot | null>>;
+}

@@ -1,0 +1,54 @@
+import type { BodySink, HttpFailure, HttpHandler, HttpLayer, HttpRequest, ResponseSink } from './exchange.ts';
+import { getHeader, type HeaderList } from './headers.ts';
+
+/** An answer of the proxy itself. */
+export interface LocalReply {
+  readonly status: number;
+  readonly reason: string;
+  /** Envoy's response flags. */
+  readonly flags?: string;
+  readonly headers?: HeaderList;
+}
+
+const nothing = (): void => undefined;
+
+/** Takes the body of a request that has been answered already. */
+export const DISCARD: BodySink = { write: () => true, end: nothing, resume: nothing, abort: nothing };
+
+const GRPC_UNAVAILABLE = 14;
+const GRPC_STATUSES: Readonly<Record<number, number>> = { 400: 13, 401: 16, 403: 7, 404: 12, 429: 8, 504: 4 };
+const FAILURE_FLAGS = { connect: 'UF', refused: 'UR', stale: 'UC', overflow: 'UO', reset: 'UC', timeout: 'UT', cancelled: 'DC' } as const;
+
+/** Answers with the reason as text, or as a status for a gRPC client. */
+export function replyLocally(
+  request: HttpRequest,
+  response: ResponseSink,
+  { status, reason, flags = '', headers = [] }: LocalReply,
+): BodySink {
+  request.notes.flags = flags;
+  request.notes.reason = reason;
+  if (getHeader(request.headers, 'content-type')?.startsWith('application/grpc') === true) {
+    const outcome = ['grpc-status', String(GRPC_STATUSES[status] ?? GRPC_UNAVAILABLE), 'grpc-message', encodeURI(reason.toWellFormed())];
+    response.head(200, ['content-type', 'application/grpc', ...outcome, ...headers], false);
+    return DISCARD;
+  }
+  const body = Buffer.from(`${reason}\n`);
+  const hasBody = request.method !== 'HEAD';
+  const content = ['content-type', 'text/plain; charset=utf-8', 'x-content-type-options', 'nosniff', 'content-length', String(body.length)];
+  response.head(status, [...content, ...headers], hasBody);
+  if (hasBody) {
+    response.write(body);
+    response.end();
+  }
+  return DISCARD;
+}
+
+/** The answer for a request that has failed before its response began. */
+export function failureReply({ kind, reason }: HttpFailure): LocalReply {
+  return { status: kind === 'timeout' ? 504 : 503, reason, flags: FAILURE_FLAGS[kind] };
+}
+
+/** Puts layers in front of a handler. A request passes them in the order of the list. */
+export function stack(layers: readonly HttpLayer[], last: HttpHandler): HttpHandler {
+  return layers.reduceRight((next, layer) => layer(next), last);
+}
