@@ -53,7 +53,7 @@ const LAYERS: Readonly<Record<string, Readonly<Record<string, readonly string[]>
 const FOLDER_ORDER: Readonly<Record<string, string>> = {
   raft: 'core driver storage transport',
   gossip: 'swim wire keyring serf driver',
-  'client-agent': `contracts addresses telemetry acl cache leaf local checks services events membership tls config
+  'client-agent': `contracts addresses telemetry acl cache leaf local checks services proxy-snapshot events membership tls config
     coordinates servers auto-encrypt anti-entropy lifecycle dns http`,
   traffic: 'identity registry balancer relay http http1 http2 inbound outbound',
   proxy: 'control-plane config authz tunnel observe upstream inbound runtime',

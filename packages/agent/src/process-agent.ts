@@ -164,6 +164,7 @@ async function startHttp(options: ProcessAgentOptions, agent: Agent, role: NodeR
     build: BUILD,
     server: role.rpc,
     cache: agent.cache,
+    proxySnapshots: agent.proxySnapshots,
     services: agent.services,
     checks: agent.checks,
     membership: agent.membership,

@@ -11,6 +11,7 @@ import type {
   LocalChecks,
   LocalServices,
   Membership,
+  ProxySnapshots,
   RuntimeConfig,
   TokenRights,
   UserEvents,
@@ -21,6 +22,7 @@ import type { HttpsIdentity } from './http/deps.ts';
 import { LeafManager } from './leaf/index.ts';
 import { checkDefinitions, Lifecycle } from './lifecycle/index.ts';
 import { createFileStore, LocalState, memoryStore, openAgentTokens } from './local/index.ts';
+import { ProxySnapshotSource } from './proxy-snapshot/index.ts';
 import { ConfigRegistrations, EffectiveServices, ServiceRegistry } from './services/index.ts';
 import { AgentMembership } from './membership/index.ts';
 import { type AgentTls, AgentTlsStore, loadAgentTls } from './tls/index.ts';
@@ -63,6 +65,7 @@ export interface Agent {
   readonly services: LocalServices;
   readonly checks: LocalChecks;
   readonly cache: AgentCache;
+  readonly proxySnapshots: ProxySnapshots;
   readonly events: UserEvents;
   readonly membership: Membership;
   readonly lifecycle: AgentLifecycle;
@@ -180,6 +183,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     services,
     checks,
     cache,
+    proxySnapshots: new ProxySnapshotSource({ cache, state, config }),
     events,
     membership,
     lifecycle,
@@ -244,6 +248,7 @@ function nodeInfo(config: RuntimeConfig, version: string): NodeInfo {
     address: config.advertiseAddress,
     datacenter: config.datacenter,
     taggedAddresses: config.taggedAddresses,
+    locality: config.locality,
     meta: { ...config.nodeMeta, 'consul-network-segment': '', 'consul-version': version },
   };
 }

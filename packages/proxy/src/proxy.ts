@@ -1,10 +1,12 @@
-import { isSameName } from '@lictor/protocol';
+import { isSameName, type ProxySnapshot, type ProxySnapshotRequest } from '@lictor/protocol';
 import { configFromRegistration, describeUnreachableListener, describeUnusableSettings } from './config/from-registration.ts';
-import type { ProxyConfig } from './config/types.ts';
+import { nameOfUpstream, type ProxyConfig } from './config/types.ts';
+import type { ProxyRegistration } from './control-plane/control-plane.ts';
+import { followSnapshots } from './control-plane/follow-snapshots.ts';
 import { SelfRegistrar } from './control-plane/self-registrar.ts';
 import { watch } from './control-plane/watch.ts';
 import { PrometheusEndpoint } from './observe/prometheus-endpoint.ts';
-import { DEFAULT_DRAIN_TIMEOUT_MS, type ProxyDeps, type ProxyOptions } from './options.ts';
+import { type ConfigSource, DEFAULT_DRAIN_TIMEOUT_MS, type ProxyDeps, type ProxyOptions } from './options.ts';
 import { ServiceRuntime } from './runtime/service-runtime.ts';
 
 /** A running data plane for one service. */
@@ -34,8 +36,7 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
   let prometheus: PrometheusEndpoint | undefined;
   let registrar: SelfRegistrar | undefined;
   let stopping: Promise<void> | undefined;
-  /** The last warning about the registration, kept so that other changes do not repeat it. */
-  /** What the registration before this one was warned of. */
+  /** The warnings about the last registration, so that other changes do not repeat them. */
   let warned: ReadonlySet<string> = new Set();
   let skipDrain: (() => void) | undefined;
 
@@ -55,7 +56,6 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
     if (runtime === undefined) {
       runtime = new ServiceRuntime(config.service, options, deps, { onReady, onFatal: ready.reject });
       runtime.apply(config);
-      runtime.start();
     } else if (!isSameName(runtime.context.service, config.service)) {
       deps.logger.error('destination service changed: restart the proxy', { from: runtime.context.service, to: config.service });
     } else {
@@ -64,28 +64,45 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
     }
   };
 
+  const applyRegistration = (registration: ProxyRegistration): void => {
+    try {
+      apply(configFromRegistration(registration));
+      const problems = [describeUnreachableListener(registration) ?? [], describeUnusableSettings(registration)].flat();
+      for (const problem of problems) if (!warned.has(problem)) deps.logger.warn(problem, { service_id: registration.id });
+      warned = new Set(problems);
+    } catch (error) {
+      deps.logger.error(error instanceof Error ? error.message : String(error), { service_id: registration.id });
+    }
+  };
+  const onSnapshot = (snapshot: ProxySnapshot): void => {
+    const own = snapshot.Registration;
+    const isNew = own !== null && own !== runtime?.context.snapshot?.Registration && stopping === undefined;
+    if (isNew) applyRegistration({ id: own.ID, kind: own.Kind, address: own.Address, port: own.Port, proxy: own.Proxy });
+    if (runtime !== undefined && isSameName(runtime.context.service, snapshot.Service)) runtime.update(snapshot);
+  };
+  const onUnsupported = (): void => {
+    if (source.kind === 'static') return runtime?.watchSeparately();
+    watch('agent_service', deps.controlPlane.readRegistration(source.proxyId), deps, abort.signal, (registration) => {
+      const isFirst = runtime === undefined;
+      if (stopping === undefined) applyRegistration(registration);
+      if (isFirst) runtime?.watchSeparately();
+    });
+  };
+
   const start = (): void => {
     servePrometheus(options.prometheusBindAddr);
     if (source.kind === 'static') {
       if (source.registration !== undefined) registrar = new SelfRegistrar(source.registration, deps);
       apply(source.config);
-      return;
     }
-    const { proxyId } = source;
-    watch('agent_service', deps.controlPlane.readRegistration(proxyId), deps, abort.signal, (registration) => {
-      try {
-        apply(configFromRegistration(registration));
-        const problems = [describeUnreachableListener(registration) ?? [], describeUnusableSettings(registration)].flat();
-        for (const problem of problems) if (!warned.has(problem)) deps.logger.warn(problem, { service_id: proxyId });
-        warned = new Set(problems);
-      } catch (error) {
-        deps.logger.error(error instanceof Error ? error.message : String(error), { service_id: proxyId });
-      }
+    followSnapshots(snapshotRequestOf(source), deps, abort.signal, {
+      onSnapshot,
+      onUnsupported,
+      onDenied: (reason) => runtime?.tokenRefused(reason),
     });
   };
 
   const drain = async (): Promise<void> => {
-    abort.abort();
     await registrar?.stop();
     if (runtime !== undefined) {
       runtime.stopAccepting();
@@ -95,6 +112,8 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
       runtime.context.registry.closeAll('proxy is shutting down');
       runtime.close();
     }
+    // Rules and tokens count for open streams until the end.
+    abort.abort();
     prometheus?.stop();
     ready.reject(new Error('proxy stopped'));
   };
@@ -120,6 +139,11 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
       return runtime?.context.pool.reusedCount ?? 0;
     },
   };
+}
+
+function snapshotRequestOf(source: ConfigSource): ProxySnapshotRequest {
+  if (source.kind === 'agent') return { ProxyID: source.proxyId, Service: '', Upstreams: [] };
+  return { ProxyID: '', Service: source.config.service, Upstreams: source.config.upstreams.map(nameOfUpstream) };
 }
 
 /** Asks the agent to run the sidecar's TCP check now, so that it passes before its next interval. */

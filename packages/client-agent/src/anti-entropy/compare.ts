@@ -10,6 +10,7 @@ export interface NodeInfo {
   readonly address: string;
   readonly datacenter: string;
   readonly taggedAddresses: Readonly<Record<string, string>>;
+  readonly locality?: Readonly<Record<string, string>> | undefined;
   readonly meta: Readonly<Record<string, string>>;
 }
 
@@ -40,7 +41,9 @@ export function compareWithCatalog(state: LocalState, info: NodeInfo, remote: Re
 function isSameNode(info: NodeInfo, node: Node | null): boolean {
   if (node === null || node.ID !== info.id || node.Address !== info.address) return false;
   return (
-    isDeepStrictEqual({ ...node.TaggedAddresses }, { ...info.taggedAddresses }) && isDeepStrictEqual({ ...node.Meta }, { ...info.meta })
+    isDeepStrictEqual({ ...node.TaggedAddresses }, { ...info.taggedAddresses }) &&
+    isDeepStrictEqual({ ...node.Meta }, { ...info.meta }) &&
+    isDeepStrictEqual({ ...node.Locality }, { ...info.locality })
   );
 }
 

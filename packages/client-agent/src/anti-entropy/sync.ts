@@ -165,6 +165,7 @@ function nodeRequest(deps: SyncDeps, isKnown: boolean): RegisterRequest {
     Address: info.address,
     Datacenter: info.datacenter,
     TaggedAddresses: { ...info.taggedAddresses },
+    ...(info.locality !== undefined && { Locality: { ...info.locality } }),
     NodeMeta: { ...info.meta },
     Checks: [],
     SkipNodeUpdate: isKnown,

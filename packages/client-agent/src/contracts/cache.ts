@@ -1,4 +1,14 @@
-import type { IssuedCert, LictorError, QueryMeta, ReadMethod, RpcRequest, RpcValue, Secret } from '@lictor/protocol';
+import type {
+  IssuedCert,
+  LictorError,
+  ProxySnapshot,
+  ProxySnapshotRequest,
+  QueryMeta,
+  ReadMethod,
+  RpcRequest,
+  RpcValue,
+  Secret,
+} from '@lictor/protocol';
 
 /**
  * The request for a leaf. Cached reads have the name of their RPC method; the agent itself answers `ConnectCA.Leaf` (key, CSR, signature).
@@ -68,4 +78,18 @@ export interface AgentCache {
     onUpdate: (update: CacheUpdate<T>) => void | Promise<void>,
   ): void;
   readonly entryCount: number;
+}
+
+/** What proxies need, kept current from the cache. */
+export interface ProxySnapshots {
+  /**
+   * Calls `onSnapshot` with the first complete snapshot and after each change, until the signal aborts. Changes that happen while its promise is
+   * pending lead to one further call.
+   * @throws LictorError when there can be no snapshot: the proxy is not registered, the token is refused, or the servers have never answered
+   */
+  follow(
+    request: ProxySnapshotRequest,
+    options: WatchOptions,
+    onSnapshot: (snapshot: ProxySnapshot) => void | Promise<void>,
+  ): Promise<void>;
 }

@@ -35,6 +35,8 @@ export interface RuntimeConfig extends FirstReleaseSettings {
   readonly nodeName: string;
   readonly nodeId: string;
   readonly nodeMeta: Readonly<Record<string, string>>;
+  /** The node's `region` and `zone`. */
+  readonly locality?: Readonly<Record<string, string>> | undefined;
   /** The data folder; null with -dev. */
   readonly dataDir: string | null;
   readonly bindAddress: string;

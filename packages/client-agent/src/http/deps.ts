@@ -9,6 +9,7 @@ import type {
   LogStream,
   Membership,
   MetricsView,
+  ProxySnapshots,
   RuntimeConfig,
   TokenRights,
   UserEvents,
@@ -50,6 +51,8 @@ export interface ApiDeps {
   readonly build: BuildInfo;
   readonly server: ServerRpc;
   readonly cache: Omit<AgentCache, 'watch'>;
+  /** When absent, proxies fall back to Consul's endpoints. */
+  readonly proxySnapshots?: ProxySnapshots | undefined;
   readonly services: LocalServices;
   readonly checks: LocalChecks;
   readonly membership: Membership;

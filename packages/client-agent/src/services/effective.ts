@@ -35,7 +35,9 @@ export class EffectiveServices {
     const { state, cache } = this.#deps;
     const service = state.liveServices.get(id);
     if (service === undefined || !this.#usesCentral(service)) return service && this.#combine(service, undefined);
-    const { value } = await cache.get('ConfigEntry.ResolveServiceConfig', requestFor(service), { token: this.#tokenFor(service, token) });
+    const { value } = await cache.get('ConfigEntry.ResolveServiceConfig', centralConfigRequest(service), {
+      token: this.#tokenFor(service, token),
+    });
     // The service may have changed or been removed during the call.
     return state.liveServices.get(id) === service ? this.#combine(service, value) : this.get(id, token);
   }
@@ -59,7 +61,7 @@ export class EffectiveServices {
       if (service === undefined) return end();
       let resolved: ResolvedServiceConfig | undefined;
       if (this.#usesCentral(service)) {
-        const { value, error } = read('ConfigEntry.ResolveServiceConfig', requestFor(service), options);
+        const { value, error } = read('ConfigEntry.ResolveServiceConfig', centralConfigRequest(service), options);
         // Without an answer the wait goes on. After an error without a value, `get` reports the error.
         if (value === undefined) return error === undefined ? undefined : end();
         resolved = value;
@@ -84,7 +86,7 @@ export class EffectiveServices {
   #tokenFor(service: NodeService, caller: Secret): Secret {
     const { rights, state, tokens } = this.#deps;
     const authorizer = rights?.peek(caller);
-    if (authorizer === undefined || unobserved(authorizer).allows('service', requestFor(service).service, 'read')) return caller;
+    if (authorizer === undefined || unobserved(authorizer).allows('service', centralConfigRequest(service).service, 'read')) return caller;
     const registered = state.services.get(service.ID)?.token;
     return registered === undefined || registered.isEmpty ? tokens.forAgent() : registered;
   }
@@ -103,7 +105,7 @@ export class EffectiveServices {
   }
 }
 
-function requestFor(service: NodeService): { readonly service: string; readonly upstreams: readonly string[] } {
+export function centralConfigRequest(service: NodeService): { readonly service: string; readonly upstreams: readonly string[] } {
   const upstreams = service.Proxy.Upstreams.filter((entry) => entry.DestinationType !== 'prepared_query' && entry.DestinationName !== '*');
   return {
     service: service.Proxy.DestinationServiceName === '' ? service.Service : service.Proxy.DestinationServiceName,

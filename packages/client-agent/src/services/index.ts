@@ -1,3 +1,3 @@
 export { ConfigRegistrations } from './config-registrations.ts';
-export { EffectiveServices } from './effective.ts';
+export { centralConfigRequest, EffectiveServices } from './effective.ts';
 export { ServiceRegistry } from './services.ts';

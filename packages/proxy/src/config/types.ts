@@ -1,3 +1,5 @@
+import type { UpstreamName } from '@lictor/protocol';
+
 /** A proxy's complete configuration, with every default filled in. Immutable. */
 export interface ProxyConfig {
   /** The service that the proxy represents, and the name in its certificate. */
@@ -53,4 +55,9 @@ export const DEFAULTS = {
 export function describeUpstream(upstream: UpstreamConfig): string {
   const bind = upstream.socketPath === '' ? `${upstream.host}:${upstream.port}` : upstream.socketPath;
   return `${bind}->${upstream.destinationType}:${upstream.namespace}/${upstream.service}`;
+}
+
+/** The upstream as snapshots name it. */
+export function nameOfUpstream({ service, datacenter, destinationType }: UpstreamConfig): UpstreamName {
+  return { Name: service, Datacenter: datacenter, IsQuery: destinationType === 'prepared_query' };
 }

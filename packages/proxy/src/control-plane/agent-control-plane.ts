@@ -1,4 +1,12 @@
-import { type CheckServiceNode, connectProxyConfig, decode, type Intention, type Weights } from '@lictor/protocol';
+import {
+  type CheckServiceNode,
+  connectProxyConfig,
+  decode,
+  type Intention,
+  type ProxySnapshot,
+  type ProxySnapshotRequest,
+  type Weights,
+} from '@lictor/protocol';
 import { type Answer, ApiError, type ApiCheckServiceNode, apiPath, type LictorClient, type QueryOptions } from '@lictor/sdk';
 import type { ControlPlane, IntentionSet, ProxyRegistration, Read } from './control-plane.ts';
 
@@ -9,6 +17,7 @@ const STALE: QueryOptions = { consistency: 'stale' };
 export function createAgentControlPlane(client: LictorClient): ControlPlane {
   const policy = new DefaultPolicy(client);
   return {
+    readSnapshots: (request) => readSnapshots(client, request),
     readRegistration: (proxyId) => readRegistration(client, proxyId),
     readRoots: () => byIndex((options) => client.agent.connectRoots(options)),
     readLeaf: (service) => byIndex((options) => client.agent.connectLeaf(service, options)),
@@ -43,6 +52,24 @@ export function createAgentControlPlane(client: LictorClient): ControlPlane {
       }),
     passCheck: (checkId) => client.agent.updateCheck(checkId, 'passing'),
     deregister: (serviceId) => client.agent.deregisterService(serviceId),
+  };
+}
+
+/** A read without a cursor opens the stream, and one with a cursor takes its next snapshot. */
+function readSnapshots(client: LictorClient, request: ProxySnapshotRequest): Read<ProxySnapshot | undefined> {
+  let stream: AsyncIterator<ProxySnapshot, undefined> | undefined;
+  let count = 0;
+  return async (cursor, signal) => {
+    if (cursor === undefined || stream === undefined) {
+      await stream?.return?.();
+      stream = client.agent.proxySnapshots(request, { signal })[Symbol.asyncIterator]();
+    }
+    const { value } = await stream.next().catch((error: unknown) => {
+      const isUnknownPath = error instanceof ApiError && error.status === 404 && !error.body.startsWith('unknown service ID');
+      if (isUnknownPath) return { value: undefined };
+      throw error;
+    });
+    return { value, cursor: String(++count) };
   };
 }
 

@@ -1,4 +1,12 @@
-import type { CaRoots, CheckServiceNode, ConnectProxyConfig, Intention, IssuedCert } from '@lictor/protocol';
+import type {
+  CaRoots,
+  CheckServiceNode,
+  ConnectProxyConfig,
+  Intention,
+  IssuedCert,
+  ProxySnapshot,
+  ProxySnapshotRequest,
+} from '@lictor/protocol';
 
 /** The result of a read that can block: when its `cursor` is passed back, the next read returns after a change, or after minutes. */
 export interface Reading<T> {
@@ -47,6 +55,11 @@ export interface SelfRegistration {
  * that called them does.
  */
 export interface ControlPlane {
+  /**
+   * Reads all that the proxy needs over one stream. The value is undefined when the agent has no such stream. The proxy then uses the reads
+   * below, and carries TCP only.
+   */
+  readSnapshots?(request: ProxySnapshotRequest): Read<ProxySnapshot | undefined>;
   readRegistration(proxyId: string): Read<ProxyRegistration>;
   readRoots(): Read<CaRoots>;
   readLeaf(service: string): Read<IssuedCert>;

@@ -8,6 +8,8 @@ export interface WatchDeps {
   readonly logger: Logger;
   /** Called when the agent begins to refuse the token. The next value means that it accepts the token again. */
   readonly onDenied?: (reason: string) => void;
+  /** The longest pause after a failure. Default: 180 s. */
+  readonly maxRetryMs?: number;
 }
 
 /** When a read returns sooner than this without a change, the next one is delayed, so that the loop cannot spin. */
@@ -54,7 +56,7 @@ async function run<T>(what: string, read: Read<T>, deps: WatchDeps, signal: Abor
     } catch (error) {
       if (signal.aborted) return;
       const reason = denialOf(error);
-      const retryMs = reason === undefined ? retryDelayMs(++attempt, deps.random) : DENIED_RETRY_MS;
+      const retryMs = reason === undefined ? retryDelayMs(++attempt, deps) : DENIED_RETRY_MS;
       if (reason === undefined) report(what, error, retryMs, cursor !== undefined, deps.logger);
       else if (reason !== denial) {
         denial = reason;
@@ -81,7 +83,7 @@ function report(what: string, error: unknown, retryMs: number, hasValue: boolean
 }
 
 /** Retries as Consul's watches do, after 5 s times the attempt squared and at most 180 s. Jitter shortens the delay by up to a quarter. */
-function retryDelayMs(attempt: number, random: Random): number {
-  const fullMs = Math.min(RETRY_STEP_MS * attempt * attempt, MAX_RETRY_MS);
+function retryDelayMs(attempt: number, { random, maxRetryMs = MAX_RETRY_MS }: WatchDeps): number {
+  const fullMs = Math.min(RETRY_STEP_MS * attempt * attempt, maxRetryMs);
   return fullMs * (1 - random.float() / 4);
 }

@@ -1,3 +1,4 @@
+import type { ProxySnapshot } from '@lictor/protocol';
 import { CredentialStore, StreamRegistry } from '@lictor/traffic';
 import { IntentionAuthorizer } from '../authz/intention-authorizer.ts';
 import { ListenerStats } from '../observe/listener-stats.ts';
@@ -15,6 +16,10 @@ export interface ServiceContext {
   readonly inboundStats: ListenerStats;
   /** Statistics by destination. They outlive their listeners, so that counters never decrease. */
   readonly upstreamStats: Map<string, ListenerStats>;
+  /** Undefined before the first one, and at an agent that sends none. */
+  snapshot: ProxySnapshot | undefined;
+  /** The proxy has its certificate, and its listeners are open. */
+  isReady: boolean;
   isDraining: boolean;
 }
 
@@ -28,6 +33,8 @@ export function createServiceContext(service: string, options: ProxyOptions, dep
     pool: new TunnelPool(deps.clock, options.poolLimits),
     inboundStats: new ListenerStats(`proxy.${service}.inbound`, { dst: service }),
     upstreamStats: new Map(),
+    snapshot: undefined,
+    isReady: false,
     isDraining: false,
   };
 }

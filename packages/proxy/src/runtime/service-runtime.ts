@@ -1,7 +1,8 @@
-import type { CaRoots, IssuedCert, Timer } from '@lictor/protocol';
+import type { CaRoots, IssuedCert, ProxySnapshot, Timer } from '@lictor/protocol';
 import { type LeafHealth, leafHealth } from '@lictor/traffic';
 import { diffConfig } from '../config/diff.ts';
 import type { ProxyConfig } from '../config/types.ts';
+import type { IntentionSet } from '../control-plane/control-plane.ts';
 import { watch } from '../control-plane/watch.ts';
 import type { ProxyDeps, ProxyOptions } from '../options.ts';
 import { PublicSide } from './public-side.ts';
@@ -33,7 +34,6 @@ export class ServiceRuntime {
   #tick: Timer | undefined;
   #health: LeafHealth = 'valid';
   #identityLogged = false;
-  #announced = false;
 
   constructor(service: string, options: ProxyOptions, deps: ProxyDeps, events: RuntimeEvents) {
     this.context = createServiceContext(service, options, deps);
@@ -42,21 +42,37 @@ export class ServiceRuntime {
     this.#revocation = new Revocation(this.context, this.publicSide);
     this.#live = options.revocation !== 'new-connections';
     this.#events = events;
+    this.#scheduleTick();
   }
 
-  start(): void {
+  /** Applies the parts of a snapshot that have changed. The rules come before the certificate, which opens the public listener. */
+  update(snapshot: ProxySnapshot): void {
+    const before = this.context.snapshot;
+    const { Inbound, Roots, Leaf } = snapshot;
+    this.context.snapshot = snapshot;
+    if (Inbound !== before?.Inbound) this.#setIntentions({ intentions: Inbound.Intentions, defaultAllow: Inbound.DefaultAllow });
+    if (Roots !== before?.Roots) this.#setRoots(Roots);
+    if (Leaf !== before?.Leaf) this.#setLeaf(Leaf);
+    this.upstreamSide.update(snapshot);
+  }
+
+  tokenRefused(reason: string): void {
+    this.#revocation.tokenRefused(reason, this.#live);
+  }
+
+  /** Follows certificate, intentions and instances by a blocking query each, at an agent that sends no snapshots. */
+  watchSeparately(): void {
     const { deps, service, authorizer } = this.context;
     const { controlPlane } = deps;
     const { signal } = this.#abort;
     watch('connect_roots', controlPlane.readRoots(), deps, signal, (roots) => this.#setRoots(roots));
     // The agent ends the wait for the next leaf as soon as the token lacks service:write.
-    const onDenied = (reason: string): void => this.#revocation.tokenRefused(reason, this.#live);
+    const onDenied = (reason: string): void => this.tokenRefused(reason);
     watch('connect_leaf', controlPlane.readLeaf(service), { ...deps, onDenied }, signal, (leaf) => this.#setLeaf(leaf));
-    watch('intentions', controlPlane.readIntentions(service), { ...deps, onDenied: () => authorizer.forget() }, signal, (set) => {
-      authorizer.update(set);
-      if (this.#live) this.#revocation.intentionsChanged();
-    });
-    this.#scheduleTick();
+    watch('intentions', controlPlane.readIntentions(service), { ...deps, onDenied: () => authorizer.forget() }, signal, (set) =>
+      this.#setIntentions(set),
+    );
+    this.upstreamSide.watchSeparately();
   }
 
   /** Applies what has changed in the configuration. Calls run one after another. */
@@ -84,6 +100,11 @@ export class ServiceRuntime {
     this.context.pool.stop();
     this.publicSide.close();
     this.upstreamSide.close();
+  }
+
+  #setIntentions(set: IntentionSet): void {
+    this.context.authorizer.update(set);
+    if (this.#live) this.#revocation.intentionsChanged();
   }
 
   #setRoots(roots: CaRoots): void {
@@ -135,15 +156,15 @@ export class ServiceRuntime {
       this.#listenFailed(error);
       return;
     }
-    if (this.#announced) return;
-    this.#announced = true;
+    if (this.context.isReady) return;
+    this.context.isReady = true;
     this.#events.onReady();
   }
 
   #listenFailed(error: unknown): void {
     const failure = error instanceof Error ? error : new Error(String(error));
     this.context.deps.logger.error('failed to start public listener', { error: failure.message });
-    if (!this.#announced) this.#events.onFatal(failure);
+    if (!this.context.isReady) this.#events.onFatal(failure);
   }
 
   #scheduleTick(): void {

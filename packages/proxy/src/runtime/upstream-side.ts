@@ -1,5 +1,6 @@
+import { type ProxySnapshot, upstreamId } from '@lictor/protocol';
 import { type ConfigDiff, upstreamKey } from '../config/diff.ts';
-import { describeUpstream, type UpstreamConfig } from '../config/types.ts';
+import { describeUpstream, nameOfUpstream, type UpstreamConfig } from '../config/types.ts';
 import { watch } from '../control-plane/watch.ts';
 import { formatAddress } from '../inbound/dial-application.ts';
 import { ListenerStats } from '../observe/listener-stats.ts';
@@ -27,6 +28,7 @@ export class UpstreamSide {
   readonly #context: ServiceContext;
   readonly #running = new Map<string, RunningUpstream>();
   readonly #removed = new Set<UpstreamListener>();
+  #watchesSeparately = false;
 
   constructor(context: ServiceContext) {
     this.#context = context;
@@ -45,6 +47,16 @@ export class UpstreamSide {
       if (running !== undefined) running.config = config;
     }
     for (const config of changes.open) await this.#open(config);
+  }
+
+  update(snapshot: ProxySnapshot): void {
+    for (const running of this.#running.values()) this.#takeInstances(running, snapshot);
+  }
+
+  /** Watches the instances of each upstream, at an agent that sends no snapshots. */
+  watchSeparately(): void {
+    this.#watchesSeparately = true;
+    for (const running of this.#running.values()) if (running.query === undefined) this.#discover(running);
   }
 
   /** Continues streams that were waiting for the first credentials. */
@@ -73,8 +85,8 @@ export class UpstreamSide {
     }
     const running = this.#create(config);
     this.#running.set(upstreamKey(config), running);
-    await this.#listen(running);
     this.#discover(running);
+    await this.#listen(running);
   }
 
   #discover(running: RunningUpstream): void {
@@ -87,11 +99,29 @@ export class UpstreamSide {
       running.query = pollQuery(`prepared query ${service}`, execute, deps, abort.signal, (entries) =>
         connector.update(instancesOf(entries, undefined)),
       );
-    } else {
+    } else if (this.#context.snapshot !== undefined) {
+      this.#takeInstances(running, this.#context.snapshot);
+    } else if (this.#watchesSeparately) {
       watch(`connect instances of ${service}`, controlPlane.readInstances(service, datacenter), deps, abort.signal, (entries) =>
         connector.update(instancesOf(entries, service)),
       );
     }
+  }
+
+  #takeInstances({ config, connector, query }: RunningUpstream, snapshot: ProxySnapshot): void {
+    const upstream = snapshot.Upstreams[upstreamId(nameOfUpstream(config))];
+    if (upstream === undefined || query !== undefined) return;
+    const endpoints = Object.values(upstream.Endpoints).flat();
+    connector.update(
+      endpoints.map((each) => ({
+        id: each.ID,
+        host: each.Host,
+        port: each.Port,
+        datacenter: each.Datacenter,
+        service: each.Service,
+        weight: each.Weight,
+      })),
+    );
   }
 
   #create(config: UpstreamConfig): RunningUpstream {

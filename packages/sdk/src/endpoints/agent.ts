@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream';
-import type { CaRoots, ConnectAuthorizeRequest, IssuedCert } from '@lictor/protocol';
+import type { CaRoots, ConnectAuthorizeRequest, IssuedCert, ProxySnapshot, ProxySnapshotRequest } from '@lictor/protocol';
 import { apiPath, type HttpClient, type Parameters } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
 import type {
@@ -11,6 +11,7 @@ import type {
   CheckRegistration,
   ServiceRegistration,
 } from './agent-types.ts';
+import { followProxySnapshots } from '../proxy-snapshots.ts';
 
 export interface MembersOptions extends QueryOptions {
   readonly wan?: boolean;
@@ -120,6 +121,11 @@ export class AgentApi {
   /** Returns the service's certificate with its private key. Blocks with `index`. */
   connectLeaf(service: string, options: QueryOptions = {}): Promise<Answer<IssuedCert>> {
     return this.#http.query(apiPath('agent', 'connect', 'ca', 'leaf', service), options);
+  }
+
+  /** Follows all that a proxy or a native program needs, over one stream. Only Lictor's agents have it. @throws ApiError | TransportError */
+  proxySnapshots(request: ProxySnapshotRequest, options: WriteOptions = {}): AsyncIterable<ProxySnapshot> {
+    return followProxySnapshots(this.#http, request, options);
   }
 
   authorize(request: ConnectAuthorizeRequest, options: WriteOptions = {}): Promise<Authorization> {

@@ -45,6 +45,7 @@ export function buildRuntime(raw: RawReader, origins: Origins, environment: Buil
     nodeName: (raw.string('node_name') || environment.hostname).trim(),
     nodeId: raw.string('node_id').toLowerCase(),
     nodeMeta: raw.stringMap('node_meta'),
+    locality: readLocality(raw),
     dataDir: environment.isDevMode || dataDir === '' ? null : dataDir,
     log: {
       level: readLogLevel(raw.string('log_level')),
@@ -94,6 +95,12 @@ function buildChecks(raw: RawReader) {
     enableLocalScriptChecks: raw.boolean('enable_local_script_checks') || raw.boolean('enable_script_checks'),
     enableCentralServiceConfig: raw.boolean('enable_central_service_config'),
   };
+}
+
+function readLocality(raw: RawReader): RuntimeConfig['locality'] {
+  const { region, zone } = raw.map('locality');
+  if (typeof region !== 'string' || region === '') return undefined;
+  return typeof zone === 'string' && zone !== '' ? { region, zone } : { region };
 }
 
 function readLogLevel(written: string): LogLevel {

@@ -13,6 +13,8 @@ export interface Reply {
 }
 
 export interface StreamSink {
+  /** Writes a chunk that must not be dropped, and resolves when the connection has taken it. */
+  send(chunk: string): Promise<void>;
   /** Returns false when the client reads too slowly: the chunk was dropped, not queued. */
   write(chunk: string | Uint8Array): boolean;
   /** Aborts when the client disconnects or the agent stops. */

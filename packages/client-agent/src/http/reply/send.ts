@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { promisify } from 'node:util';
+import type { Writable } from 'node:stream';
 import { constants, createGzip, gzip, gzipSync } from 'node:zlib';
 import { JSON_TYPE, type Reply, type StreamWriter } from './reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
@@ -65,7 +66,7 @@ export async function sendStream(
   response.flushHeaders();
   const signal = request.signal;
   if (!compress) {
-    await stream({ write: (chunk) => response.writableLength < MAX_QUEUED_BYTES && response.write(chunk), signal });
+    await stream({ write: (chunk) => response.writableLength < MAX_QUEUED_BYTES && response.write(chunk), send: sendTo(response), signal });
     response.end();
     return;
   }
@@ -73,7 +74,11 @@ export async function sendStream(
   gzip.on('error', () => response.destroy());
   gzip.pipe(response);
   signal.addEventListener('abort', () => gzip.end(), { once: true });
-  await stream({ write: (chunk) => gzip.writable && response.writableLength < MAX_QUEUED_BYTES && gzip.write(chunk), signal });
+  await stream({
+    write: (chunk) => gzip.writable && response.writableLength < MAX_QUEUED_BYTES && gzip.write(chunk),
+    send: sendTo(gzip),
+    signal,
+  });
   gzip.end();
 }
 
@@ -128,4 +133,8 @@ function gzipBody(body: string | Buffer): Promise<Buffer> | Buffer {
 
 function compress(bytes: Buffer): Promise<Buffer> | Buffer {
   return bytes.length <= GZIP_SYNC_MAX_BYTES ? gzipSync(bytes, GZIP_OPTIONS) : gzipAsync(bytes, GZIP_OPTIONS);
+}
+
+function sendTo(output: Writable): (chunk: string) => Promise<void> {
+  return (chunk) => new Promise((resolve) => (output.writableEnded ? resolve() : output.write(chunk, () => resolve())));
 }

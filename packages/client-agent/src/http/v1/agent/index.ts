@@ -6,6 +6,7 @@ import { agentLifecycleRoutes } from './lifecycle.ts';
 import { agentMembersRoutes } from './members.ts';
 import { agentMetricsRoutes } from './metrics.ts';
 import { agentMonitorRoutes } from './monitor.ts';
+import { proxySnapshotRoutes } from './proxy-snapshot.ts';
 import { agentSelfRoutes } from './self.ts';
 import { agentServiceRoutes } from './service.ts';
 import { agentServicesRoutes } from './services.ts';
@@ -25,4 +26,5 @@ export const createAgentRoutes = () => [
   ...agentHealthRoutes,
   ...agentChecksRoutes,
   ...createAgentConnectRoutes(),
+  ...proxySnapshotRoutes,
 ];

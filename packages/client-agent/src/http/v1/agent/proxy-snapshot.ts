@@ -1,0 +1,57 @@
+import { requireAccess } from '@lictor/mesh';
+import { LictorError, type ProxySnapshot, proxySnapshotRequest, SNAPSHOT_HEARTBEAT_MS, sleep } from '@lictor/protocol';
+import { changeBetween } from '../../../proxy-snapshot/index.ts';
+import type { ApiDeps } from '../../deps.ts';
+import { badRequest } from '../../errors.ts';
+import { type Reply, type StreamSink, streamReply } from '../../reply/reply.ts';
+import type { ApiRequest } from '../../request/api-request.ts';
+import { readJsonBody } from '../../request/json-body.ts';
+import { requireThroughout } from '../../routing/authorize.ts';
+import { acl, type Route } from '../../routing/route.ts';
+
+/** POST /v1/agent/lictor/proxy-snapshot, Lictor's own endpoint: a line of JSON with a proxy's snapshot, then a line for each change. */
+export const proxySnapshotRoutes = [
+  {
+    method: 'POST',
+    path: '/v1/agent/lictor/proxy-snapshot',
+    acl: acl.items('service', 'write'),
+    handle: follow,
+    streams: true,
+    isRead: true,
+  },
+] as const satisfies readonly Route[];
+
+/** The answer begins with the first snapshot, so an error before it has its status. A later one ends the stream, and the next request gets it. */
+async function follow(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+  if (deps.proxySnapshots === undefined) throw new LictorError('not-found', 'This agent makes no snapshots for proxies');
+  const wanted = await readJsonBody(request, proxySnapshotRequest);
+  if ((wanted.ProxyID === '') === (wanted.Service === '')) throw badRequest('Exactly one of ProxyID and Service is required');
+  await requireThroughout(request, deps, (authorizer) => {
+    const service = wanted.Service || deps.services.get(wanted.ProxyID)?.Proxy.DestinationServiceName;
+    if (service) requireAccess(authorizer, 'service', service, 'write');
+  });
+
+  const first = Promise.withResolvers<void>();
+  const opened = Promise.withResolvers<StreamSink>();
+  let sent: ProxySnapshot | undefined;
+  const following = deps.proxySnapshots.follow(wanted, { token: request.token, signal: request.signal }, async (snapshot) => {
+    // The token was checked for one service, and the snapshot has its private key.
+    if (sent !== undefined && sent.Service !== snapshot.Service) throw new LictorError('rejected', 'The proxy has another service now');
+    const change = changeBetween(sent, snapshot);
+    sent = snapshot;
+    first.resolve();
+    await (await opened.promise).send(`${JSON.stringify(change)}\n`);
+  });
+  await Promise.race([first.promise, following]);
+  if (request.signal.aborted) throw new LictorError('unavailable', 'agent is shutting down');
+
+  return streamReply('application/x-ndjson', async (sink) => {
+    opened.resolve(sink);
+    const ended = new AbortController();
+    const beat = async (): Promise<void> => {
+      for (;;) await sleep(deps.clock, SNAPSHOT_HEARTBEAT_MS, ended.signal).then(() => sink.send('{}\n'));
+    };
+    await Promise.race([following, beat()]).catch((error: unknown) => deps.logger.debug('stream of a proxy has ended', { error }));
+    ended.abort();
+  });
+}

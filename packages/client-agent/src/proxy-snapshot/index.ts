@@ -1,0 +1,2 @@
+export { changeBetween } from './change.ts';
+export { ProxySnapshotSource } from './source.ts';
