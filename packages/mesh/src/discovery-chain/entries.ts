@@ -13,7 +13,7 @@ export type ConfigEntryLookup = (kind: ConfigEntry['Kind'], name: string) => Con
 /** The fields that a redirect or a failover replaces in a target. */
 export type TargetChange = Partial<Pick<ChainTarget, 'Service' | 'ServiceSubset' | 'Datacenter' | 'Peer'>>;
 
-export interface ResolverEntry {
+export interface ResolverEntry extends Pick<ChainTarget, 'PrioritizeByLocality'> {
   readonly DefaultSubset?: string;
   readonly Subsets?: Readonly<Record<string, ChainTarget['Subset']>>;
   readonly Redirect?: TargetChange;
@@ -26,7 +26,7 @@ export interface ResolverEntry {
   readonly LoadBalancer?: ChainLoadBalancer;
 }
 
-interface Defaults extends Partial<Pick<ChainTarget, 'MeshGateway' | 'TransparentProxy'>> {
+interface Defaults extends Partial<Pick<ChainTarget, 'MeshGateway' | 'TransparentProxy' | 'PrioritizeByLocality'>> {
   readonly EnvoyExtensions?: readonly unknown[];
 }
 

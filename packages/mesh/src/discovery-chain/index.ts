@@ -1,3 +1,4 @@
 export { compileChain } from './compile.ts';
 export { ChainError, type ConfigEntryLookup, protocolOf } from './entries.ts';
+export { compileRouteMatch } from './match-route.ts';
 export type { ChainInput } from './resolvers.ts';

@@ -24,7 +24,16 @@ type Place = Required<TargetChange>;
 
 const DEFAULT_CONNECT_TIMEOUT_MS = 5000;
 const NS_PER_MS = 1e6;
-const RESOLVER_FIELDS = ['DefaultSubset', 'Subsets', 'Redirect', 'Failover', 'ConnectTimeout', 'RequestTimeout', 'LoadBalancer'] as const;
+const RESOLVER_FIELDS = [
+  'DefaultSubset',
+  'Subsets',
+  'Redirect',
+  'Failover',
+  'ConnectTimeout',
+  'RequestTimeout',
+  'LoadBalancer',
+  'PrioritizeByLocality',
+] as const;
 const NOT_FOR_EXTERNAL = [
   ['Redirect', 'redirects'],
   ['Subsets', 'subsets'],
@@ -126,6 +135,7 @@ export class Resolvers {
       externalSni === undefined ? this.#override('OverrideMeshGateway', configuredMode, overrides?.OverrideMeshGateway.Mode) : '';
     const isDialedDirectly = externalSni === undefined && [own, shared].some((each) => each?.TransparentProxy?.DialedDirectly === true);
     const sni = dotted(ServiceSubset, Service, 'default', Datacenter, 'internal', trustDomain);
+    const byLocality = entry.PrioritizeByLocality ?? shared?.PrioritizeByLocality;
     const target: ChainTarget = {
       ConnectTimeout: formatDuration(
         this.#override('OverrideConnectTimeout', timeoutMs, Math.max(0, overrides?.OverrideConnectTimeout ?? 0)),
@@ -141,6 +151,7 @@ export class Resolvers {
       TransparentProxy: isDialedDirectly ? { DialedDirectly: true } : {},
       ...(externalSni !== undefined && { External: true }),
       ...(Peer === '' && { SNI: externalSni ?? sni, Name: sni }),
+      ...(byLocality !== undefined && { PrioritizeByLocality: byLocality }),
     };
     this.targets.set(keyOf(place), target);
     return target;

@@ -74,6 +74,8 @@ export interface ChainTarget {
   readonly External?: boolean;
   readonly SNI?: string;
   readonly Name?: string;
+  /** In the mode `failover`, callers prefer instances in their own zone, then those in their region. */
+  readonly PrioritizeByLocality?: { readonly Mode?: string };
 }
 
 export interface HeaderModifiers {

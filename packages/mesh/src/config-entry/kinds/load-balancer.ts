@@ -52,3 +52,8 @@ function findHashPolicyProblem(hash: LoadBalancer['HashPolicies'][number]): stri
   if (hash.Field !== 'cookie') return `cookie_config provided for ${field}`;
   return hash.CookieConfig.Session && hash.CookieConfig.TTL !== 0 ? 'a session cookie cannot have an associated TTL' : undefined;
 }
+
+export function validateLocalityMode(mode = ''): void {
+  if (['', 'none', 'failover'].includes(mode)) return;
+  throw rejected(`Bad PrioritizeByLocality mode: ${quote(mode)} is not one of "none" and "failover"`);
+}

@@ -2,6 +2,7 @@ import { LictorError, type schema } from '@lictor/protocol';
 import { findMetaProblems, joinProblems, quote, rejected } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { commonFields, kept, object, opaque, pointer, string } from '../../fields.ts';
+import { validateLocalityMode } from './load-balancer.ts';
 import {
   accessLogs,
   envoyExtensions,
@@ -48,7 +49,7 @@ export const proxyDefaults = defineKind<ProxyDefaults>({
     if (entry.FailoverPolicy !== undefined && entry.FailoverPolicy.Mode !== '') {
       throw rejected('Setting failover policies requires Consul Enterprise');
     }
-    if (entry.PrioritizeByLocality !== undefined) throw rejected('Prioritizing by locality requires Consul Enterprise');
+    validateLocalityMode(entry.PrioritizeByLocality?.Mode);
     validateMutualTlsMode(entry.MutualTLSMode);
   },
 });

@@ -3,7 +3,7 @@ import { FilterError, parseExpression } from '../../filter/index.ts';
 import { quote, rejected } from '../../problems.ts';
 import { boolean, commonFields, duration, list, object, pointer, record, string } from '../../fields.ts';
 import { defineKind } from '../kind.ts';
-import { loadBalancer, validateLoadBalancer } from './load-balancer.ts';
+import { loadBalancer, validateLoadBalancer, validateLocalityMode } from './load-balancer.ts';
 import { requireName, validateMeta } from './meta.ts';
 
 const target = {
@@ -50,9 +50,7 @@ export const serviceResolver = defineKind<ServiceResolver>({
     requireName(entry.Name);
     validateMeta(entry.Meta);
     validateSubsets(entry);
-    if (entry.PrioritizeByLocality !== undefined && entry.PrioritizeByLocality.Mode !== '') {
-      throw rejected('Prioritize-by-locality requires Consul Enterprise ');
-    }
+    validateLocalityMode(entry.PrioritizeByLocality?.Mode);
     if (entry.Redirect !== undefined) validateRedirect(entry, entry.Redirect);
     for (const [subset, failover] of Object.entries(entry.Failover)) validateFailover(entry, subset, failover);
     if (entry.ConnectTimeout < 0) throw rejected(`Bad ConnectTimeout '${formatDuration(entry.ConnectTimeout)}', must be >= 0`);
