@@ -85,7 +85,7 @@ describe('certificates (Node CVE-2021-44531, CVE-2021-44532, CVE-2021-44533, CVE
       pattern: /checkServerIdentity/,
       allowed: {
         'packages/pki/src/tls/server-identity.ts': 'the check for a name or an IP address, as Go makes it; rejectUnauthorized stays true',
-        'packages/proxy/src/upstream/dial-peer.ts': 'replaced by the SPIFFE check; rejectUnauthorized stays true',
+        'packages/traffic/src/outbound/dial-peer.ts': 'replaced by the SPIFFE check; rejectUnauthorized stays true',
         'packages/server/src/tls/outgoing.ts': 'replaced by the check for server.<dc>.<domain>; rejectUnauthorized stays true',
       },
     },

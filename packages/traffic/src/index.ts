@@ -5,6 +5,7 @@ export * from './http/local-reply.ts';
 export * from './identity/authenticate.ts';
 export * from './identity/credentials.ts';
 export * from './identity/expiry.ts';
+export * from './outbound/index.ts';
 export * from './registry/registry.ts';
 export * from './relay/end.ts';
 export * from './relay/listen.ts';

@@ -1,9 +1,20 @@
 import { type Clock, foldName, type Logger, type Random } from '@lictor/protocol';
 import { DEFAULT_PARTITION, type SpiffeId } from '@lictor/pki';
-import { type AuthenticatedPeer, Balancer, type Credentials, type Instance, type Refusal, REFUSAL, SocketEnd } from '@lictor/traffic';
+import {
+  type AuthenticatedPeer,
+  Balancer,
+  type Credentials,
+  type DialedPeer,
+  type DialFailure,
+  dialPeer,
+  type Instance,
+  type Refusal,
+  REFUSAL,
+  SocketEnd,
+} from '@lictor/traffic';
 import { TunnelConnection } from '../tunnel/connection.ts';
+import { TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
 import { CallerTunnel } from './caller-tunnel.ts';
-import { type DialFailure, type DialedPeer, dialPeer } from './dial-peer.ts';
 import type { TunnelPool } from './tunnel-pool.ts';
 import type { UpstreamEnd } from './upstream-end.ts';
 
@@ -135,10 +146,10 @@ export class Connector {
   }
 
   #dial(instance: Instance, credentials: Credentials, attempt: ConnectAttempt, timeoutMs: number): void {
-    const offerTunnel = !this.#withoutAlpn.has(addressOf(instance));
+    const alpn = this.#withoutAlpn.has(addressOf(instance)) ? [] : [TUNNEL_PROTOCOL];
     const expected = this.#expected(instance, credentials);
     dialPeer(
-      { instance, credentials, expected, offerTunnel, timeoutMs },
+      { instance, credentials, expected, alpn, timeoutMs },
       this.#deps.clock,
       (dialed) => this.#onPeer(dialed, instance, credentials, attempt, timeoutMs),
       (failure) => this.#onDialFailed(failure, instance, credentials, attempt, timeoutMs),
@@ -148,7 +159,7 @@ export class Connector {
   #onPeer(dialed: DialedPeer, instance: Instance, credentials: Credentials, attempt: ConnectAttempt, timeoutMs: number): void {
     const { clock, pool } = this.#deps;
     const { end } = attempt.handler;
-    if (dialed.isTunnel) {
+    if (dialed.socket.alpnProtocol === TUNNEL_PROTOCOL) {
       const tunnel = new CallerTunnel(dialed.socket, this.#keyOf(instance), dialed.peer, credentials.generation, pool, clock);
       if (end.isClosed) pool.idle(tunnel);
       else this.#openStream(tunnel, instance, attempt, timeoutMs, false);
@@ -213,7 +224,7 @@ export class Connector {
   }
 
   #reportWrongIdentity(failure: Extract<DialFailure, { kind: 'wrong-identity' }>): void {
-    if (!failure.isTunnel) {
+    if (failure.socket.alpnProtocol !== TUNNEL_PROTOCOL) {
       failure.socket.destroy();
       return;
     }

@@ -1,21 +1,20 @@
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import type { Clock } from '@lictor/protocol';
 import type { SpiffeId } from '@lictor/pki';
-import { authenticate, type AuthenticatedPeer, type Credentials, type Instance } from '@lictor/traffic';
-import { TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
+import type { Instance } from '../balancer/balancer.ts';
+import { authenticate, type AuthenticatedPeer } from '../identity/authenticate.ts';
+import type { Credentials } from '../identity/credentials.ts';
 
 export interface DialedPeer {
   readonly socket: TLSSocket;
   readonly peer: AuthenticatedPeer;
-  /** Whether both sides agreed on the tunnel protocol. */
-  readonly isTunnel: boolean;
 }
 
 export type DialFailure =
   /** The peer's TLS server does not accept the offered ALPN protocol. Dial again without ALPN. */
   | { readonly kind: 'no-alpn'; readonly reason: string }
   /** The peer proved another identity than expected. `socket` is still open, so that a tunnel's peer can be told. */
-  | { readonly kind: 'wrong-identity'; readonly reason: string; readonly socket: TLSSocket; readonly isTunnel: boolean }
+  | { readonly kind: 'wrong-identity'; readonly reason: string; readonly socket: TLSSocket }
   | { readonly kind: 'failed'; readonly reason: string };
 
 export interface DialRequest {
@@ -23,7 +22,8 @@ export interface DialRequest {
   readonly credentials: Credentials;
   /** The exact identity that the peer must prove (CVE-2021-32574). */
   readonly expected: SpiffeId;
-  readonly offerTunnel: boolean;
+  /** The application protocols to offer. The socket's `alpnProtocol` tells which one the peer has chosen. */
+  readonly alpn: readonly string[];
   readonly timeoutMs: number;
 }
 
@@ -46,7 +46,7 @@ export function dialPeer(
     // Peers have a SPIFFE ID and no host name. `authenticate` below verifies it before any byte is sent.
     rejectUnauthorized: true,
     checkServerIdentity: () => undefined,
-    ...(request.offerTunnel && { ALPNProtocols: [TUNNEL_PROTOCOL] }),
+    ...(request.alpn.length > 0 && { ALPNProtocols: [...request.alpn] }),
     allowHalfOpen: true,
   };
   const socket = connect(options);
@@ -69,8 +69,7 @@ export function dialPeer(
   socket.on('secureConnect', () => {
     if (settled) return;
     const peer = authenticate(socket, credentials, clock.now(), request.expected);
-    const isTunnel = socket.alpnProtocol === TUNNEL_PROTOCOL;
-    if (!peer.ok) fail({ kind: 'wrong-identity', reason: peer.reason, socket, isTunnel });
-    else if (settle()) onPeer({ socket, peer, isTunnel });
+    if (!peer.ok) fail({ kind: 'wrong-identity', reason: peer.reason, socket });
+    else if (settle()) onPeer({ socket, peer });
   });
 }
