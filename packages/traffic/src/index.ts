@@ -2,6 +2,7 @@ export * from './balancer/balancer.ts';
 export * from './http/exchange.ts';
 export * from './http/headers.ts';
 export * from './http/local-reply.ts';
+export * from './http1/index.ts';
 export * from './identity/authenticate.ts';
 export * from './identity/credentials.ts';
 export * from './identity/expiry.ts';

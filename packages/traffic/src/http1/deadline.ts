@@ -1,0 +1,44 @@
+import type { Clock, Timer } from '@lictor/protocol';
+
+export const NEVER = Number.POSITIVE_INFINITY;
+
+/** A deadline that moves with every request. Moving it later only stores a number: a timer that fires too early is set again. */
+export class Deadline {
+  readonly #clock: Clock;
+  readonly #onPassed: () => void;
+  #dueAt = NEVER;
+  #timerAt = NEVER;
+  #timer: Timer | undefined;
+
+  constructor(clock: Clock, onPassed: () => void) {
+    this.#clock = clock;
+    this.#onPassed = onPassed;
+  }
+
+  /** This can be true before the callback when the event loop is busy. */
+  get hasPassed(): boolean {
+    return this.#clock.monotonic() >= this.#dueAt;
+  }
+
+  set(delayMs: number): void {
+    this.#dueAt = delayMs === NEVER ? NEVER : this.#clock.monotonic() + delayMs;
+    if (this.#dueAt < this.#timerAt) this.#setTimer();
+  }
+
+  /** Also releases the timer, which `set(NEVER)` keeps for the next deadline. */
+  cancel(): void {
+    this.#timer?.cancel();
+    this.#dueAt = NEVER;
+    this.#timerAt = NEVER;
+  }
+
+  #setTimer(): void {
+    this.#timer?.cancel();
+    this.#timerAt = this.#dueAt;
+    this.#timer = this.#clock.setTimer(Math.max(0, this.#dueAt - this.#clock.monotonic()), () => {
+      this.#timerAt = NEVER;
+      if (this.hasPassed) this.#onPassed();
+      else if (this.#dueAt !== NEVER) this.#setTimer();
+    });
+  }
+}

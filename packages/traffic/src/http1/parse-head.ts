@@ -1,0 +1,85 @@
+import { type Caller, type HttpRequest, RequestNotes } from '../http/exchange.ts';
+import type { HeaderList } from '../http/headers.ts';
+import { Fields } from './fields.ts';
+import { type Framing, forbidsBody, InvalidMessage, TEXT, validateRequest, WEBSOCKET } from './syntax.ts';
+
+export interface RequestHead {
+  readonly request: HttpRequest;
+  readonly framing: Framing;
+  /** Whether the connection can carry another request. */
+  readonly isPersistent: boolean;
+  readonly expectsContinue: boolean;
+}
+
+export interface ResponseHead {
+  readonly status: number;
+  readonly headers: HeaderList;
+  readonly framing: Framing;
+  readonly isPersistent: boolean;
+  /** How long the server says that it keeps an idle connection. */
+  readonly keepAliveMs: number | undefined;
+}
+
+const REQUEST_LINE = /^([^ \r]+) ([^ \r]+) (HTTP\/\d\.\d)\r\n/;
+const STATUS_LINE = new RegExp(String.raw`^HTTP/1\.[01] [1-9]\d\d(?: ${TEXT})?\r\n`);
+const ABSOLUTE_FORM = /^https?:\/\/([^/?]+)\/?/i;
+const KEEP_ALIVE_TIMEOUT = /\btimeout=(\d+)/;
+
+/** `text` is the head without its empty line. @throws InvalidMessage */
+export function parseRequestHead(text: string, caller: Caller): RequestHead {
+  const line = REQUEST_LINE.exec(text);
+  if (line === null) throw new InvalidMessage('invalid request line');
+  const [{ length }, method = '', uri = '', version] = line;
+  if (version !== 'HTTP/1.1' && version !== 'HTTP/1.0') throw new InvalidMessage('unsupported version of HTTP', 505);
+  const isHttp11 = version === 'HTTP/1.1';
+  const fields = new Fields(text, length);
+  if (isHttp11 && fields.host === undefined) throw new InvalidMessage('missing host');
+  if (fields.expect !== '' && fields.expect !== '100-continue') throw new InvalidMessage('unsupported expectation', 417);
+
+  // The authority of an absolute target replaces the host header (RFC 9112 section 3.2.2).
+  const absolute = uri.startsWith('/') ? null : ABSOLUTE_FORM.exec(uri);
+  const target = absolute === null ? uri : `/${uri.slice(absolute[0].length)}`;
+  const authority = absolute?.[1] ?? fields.host ?? '';
+  validateRequest(method, target, authority);
+
+  const framing = framingOf(fields, isHttp11) ?? 0;
+  const isUpgrade = fields.upgrade === WEBSOCKET && fields.connection.includes('upgrade') && isHttp11 && method === 'GET' && framing === 0;
+  const hasBody = isUpgrade || framing !== 0;
+  const upgrade = isUpgrade ? WEBSOCKET : '';
+  return {
+    request: { method, target, authority, headers: fields.headers, hasBody, upgrade, version, caller, notes: new RequestNotes() },
+    framing,
+    isPersistent: persists(fields, isHttp11),
+    expectsContinue: isHttp11 && framing !== 0 && fields.expect !== '',
+  };
+}
+
+/** `method` and `isUpgrade` describe the request that is answered. @throws InvalidMessage */
+export function parseResponseHead(text: string, method: string, isUpgrade: boolean): ResponseHead {
+  if (!STATUS_LINE.test(text)) throw new InvalidMessage('invalid status line');
+  const isHttp11 = text.startsWith('HTTP/1.1');
+  const status = Number(text.slice('HTTP/1.1 '.length, 'HTTP/1.1 200'.length));
+  const fields = new Fields(text, text.indexOf('\n') + 1);
+  const { headers } = fields;
+  if (status === 101) {
+    if (!isUpgrade || fields.upgrade !== WEBSOCKET) throw new InvalidMessage('switch to a protocol that was not requested');
+    return { status, headers, framing: 'close', isPersistent: false, keepAliveMs: undefined };
+  }
+  const declared = framingOf(fields, isHttp11);
+  const declaresBody = declared !== undefined && declared !== 0;
+  if (status < 200 && declaresBody) throw new InvalidMessage('interim response with a body');
+  const framing = status < 200 || forbidsBody(method, status) ? 0 : (declared ?? 'close');
+  // A server that declares a body for a 204 may send it too, and it would be read as the next response.
+  const isPersistent = persists(fields, isHttp11) && framing !== 'close' && !(status === 204 && declaresBody);
+  const seconds = KEEP_ALIVE_TIMEOUT.exec(fields.keepAlive)?.[1];
+  return { status, headers, framing, isPersistent, keepAliveMs: seconds === undefined ? undefined : Number(seconds) * 1000 };
+}
+
+function framingOf({ isChunked, contentLength }: Fields, isHttp11: boolean): Framing | undefined {
+  if (isChunked && !isHttp11) throw new InvalidMessage('transfer-encoding in HTTP/1.0');
+  return isChunked ? 'chunked' : contentLength;
+}
+
+function persists({ connection }: Fields, isHttp11: boolean): boolean {
+  return !connection.includes('close') && (isHttp11 || connection.includes('keep-alive'));
+}

@@ -1,0 +1,149 @@
+import type { Socket } from 'node:net';
+import type { Clock } from '@lictor/protocol';
+import type { Dial, HttpFailure, HttpHandler, HttpPool } from '../http/exchange.ts';
+import { DISCARD } from '../http/local-reply.ts';
+import { ClientConnection, type ConnectionOwner, invalidRequest } from './client-connection.ts';
+import { ClientExchange } from './client-exchange.ts';
+
+export interface Http1PoolOptions {
+  readonly clock: Clock;
+  /** Without it, every request in progress gets a connection. */
+  readonly maxConnections?: number | undefined;
+  /** How many requests may wait because `maxConnections` is reached. The default is 1024, as in Envoy. */
+  readonly maxPendingRequests?: number | undefined;
+}
+
+const MAX_PENDING_REQUESTS = 1024;
+
+/** Sends requests over HTTP/1.1 connections that it opens on demand and keeps alive. It never pipelines. */
+export function createHttp1Pool(dial: Dial, options: Http1PoolOptions): HttpPool {
+  return new Pool(dial, options);
+}
+
+class Pool implements HttpPool, ConnectionOwner {
+  readonly #dial: Dial;
+  readonly #clock: Clock;
+  readonly #maxConnections: number;
+  readonly #maxPendingRequests: number;
+  readonly #connections = new Set<ClientConnection>();
+  /** The last one is used first, so that those which a burst has left behind expire. */
+  readonly #idle: ClientConnection[] = [];
+  /** In the order of arrival. The first gets the next connection, whether that is new or has become idle. */
+  readonly #waiting = new Set<ClientExchange>();
+  #dials = 0;
+  #retirements = 0;
+  #closedReason: string | undefined;
+
+  constructor(dial: Dial, { clock, maxConnections, maxPendingRequests }: Http1PoolOptions) {
+    this.#dial = dial;
+    this.#clock = clock;
+    this.#maxConnections = maxConnections ?? Number.POSITIVE_INFINITY;
+    this.#maxPendingRequests = maxPendingRequests ?? MAX_PENDING_REQUESTS;
+  }
+
+  readonly handle: HttpHandler = (request, response) => {
+    let exchange: ClientExchange;
+    try {
+      exchange = new ClientExchange(request, response, this.#withdraw);
+    } catch (error) {
+      response.abort(invalidRequest(error));
+      return DISCARD;
+    }
+    const connection = this.#takeIdle();
+    if (connection === undefined) this.#enqueue(exchange);
+    else connection.send(exchange);
+    return exchange;
+  };
+
+  retire(): void {
+    this.#retirements++;
+    for (const exchange of this.#waiting) exchange.isRetired = true;
+    for (const connection of this.#connections) connection.isReusable = false;
+    for (const connection of this.#idle.splice(0)) connection.close('retired');
+  }
+
+  close(reason: string): void {
+    this.#closedReason = reason;
+    this.#idle.length = 0;
+    this.#failWaiting(this.#waiting.size, { kind: 'cancelled', reason });
+    for (const connection of this.#connections) connection.abort({ kind: 'cancelled', reason });
+  }
+
+  onIdle(connection: ClientConnection): void {
+    const next = this.#firstWaiting();
+    if (next === undefined) {
+      connection.beginIdle();
+      this.#idle.push(connection);
+    } else {
+      this.#waiting.delete(next);
+      connection.send(next);
+    }
+  }
+
+  onClosed(connection: ClientConnection): void {
+    this.#connections.delete(connection);
+    const at = this.#idle.indexOf(connection);
+    if (at >= 0) this.#idle.splice(at, 1);
+    this.#dialAsNeeded();
+  }
+
+  readonly #withdraw = (exchange: ClientExchange): void => {
+    this.#waiting.delete(exchange);
+  };
+
+  #takeIdle(): ClientConnection | undefined {
+    for (let connection = this.#idle.pop(); connection !== undefined; connection = this.#idle.pop()) {
+      if (!connection.hasExpired) return connection;
+      connection.close('idle timeout');
+    }
+    return undefined;
+  }
+
+  #firstWaiting(): ClientExchange | undefined {
+    return this.#waiting.size === 0 ? undefined : this.#waiting.values().next().value;
+  }
+
+  #enqueue(exchange: ClientExchange): void {
+    if (this.#closedReason !== undefined) {
+      exchange.fail({ kind: 'connect', reason: this.#closedReason });
+    } else if (this.#connections.size + this.#waiting.size >= this.#maxConnections + this.#maxPendingRequests) {
+      exchange.fail({ kind: 'overflow', reason: `the limit of ${this.#maxPendingRequests} pending requests is reached` });
+    } else {
+      this.#waiting.add(exchange);
+      this.#dialAsNeeded();
+    }
+  }
+
+  #dialAsNeeded(): void {
+    while (this.#dials < this.#waiting.size && this.#connections.size + this.#dials < this.#maxConnections) {
+      const retirements = this.#retirements;
+      this.#dials++;
+      this.#dial((outcome) => {
+        this.#dials--;
+        if ('kind' in outcome) this.#onDialFailed(outcome);
+        else this.#onConnected(outcome, retirements !== this.#retirements);
+        this.#dialAsNeeded();
+      });
+    }
+  }
+
+  /** A connection that was being opened when the pool was retired may serve only a request from before that. */
+  #onConnected(socket: Socket, isRetired: boolean): void {
+    const connection = new ClientConnection(socket, this.#clock, this);
+    this.#connections.add(connection);
+    if (this.#closedReason !== undefined || (isRetired && this.#firstWaiting()?.isRetired !== true)) connection.close('retired');
+    else this.onIdle(connection);
+  }
+
+  /** When no connection works, the queue fails at once instead of waiting for one connect timeout after another. */
+  #onDialFailed(failure: HttpFailure): void {
+    const withoutDial = this.#waiting.size - this.#dials;
+    if (withoutDial > 0) this.#failWaiting(this.#connections.size === 0 ? withoutDial : 1, failure);
+  }
+
+  #failWaiting(count: number, failure: HttpFailure): void {
+    const failed = this.#waiting.values().take(count).toArray();
+    for (const exchange of failed) this.#waiting.delete(exchange);
+    for (const exchange of failed) exchange.fail(failure);
+  }
+}

@@ -1,0 +1,230 @@
+import type { Duplex } from 'node:stream';
+import type { Clock } from '@lictor/protocol';
+import type { Caller, HttpHandler, ServedConnection } from '../http/exchange.ts';
+import type { HeaderList } from '../http/headers.ts';
+import { Deadline, NEVER } from './deadline.ts';
+import { Decoder, type MessageHandler } from './decoder.ts';
+import { type EncodedHead, encodeResponseHead } from './encode-head.ts';
+import { Encoder } from './encoder.ts';
+import { parseRequestHead } from './parse-head.ts';
+import { ServerExchange, type ServerLink } from './server-exchange.ts';
+import { attachSocket, resetSocket, type SocketHandler } from './socket.ts';
+import type { InvalidMessage } from './syntax.ts';
+
+export interface Http1ServerOptions {
+  readonly clock: Clock;
+  /** How long the connection stays open without a request. The default is an hour, as in Envoy, and zero sets no limit. */
+  readonly idleTimeoutMs?: number | undefined;
+  /** What was read from the socket before. */
+  readonly firstBytes?: Buffer | undefined;
+}
+
+const IDLE_MS = 3_600_000;
+/** A draining connection waits this long for a request that may be on its way. */
+const DRAINING_IDLE_MS = 1000;
+/** From the first byte of a head to its last. */
+const HEAD_MS = 30_000;
+/** How long a client may stop sending its body, or stop reading the response. */
+const STALL_MS = 300_000;
+/** Closing with unread bytes sends a reset, which can erase the last response (RFC 9112 section 9.6). They are discarded for this long. */
+const LINGER_MS = 5000;
+/**
+ * A client that half-closes looks like one that has left, until a write fails. When its FIN closely follows the request, the response may
+ * be silent for the longer time. A later FIN most likely means that the client has given up.
+ */
+const HALF_CLOSED_MS = 60_000;
+const ABANDONED_MS = 1000;
+
+const CONTINUE: EncodedHead = { text: 'HTTP/1.1 100 Continue\r\n\r\n', framing: 0, isPersistent: true };
+
+/** Serves HTTP/1.1 and HTTP/1.0 on a paused socket. Pipelined requests reach the handler one after another. */
+export function serveHttp1(socket: Duplex, caller: Caller, handler: HttpHandler, options: Http1ServerOptions): ServedConnection {
+  return new ServerConnection(socket, caller, handler, options);
+}
+
+class ServerConnection implements ServedConnection, ServerLink, SocketHandler, MessageHandler {
+  readonly decoder: Decoder = new Decoder(this);
+  readonly encoder: Encoder;
+  readonly #socket: Duplex;
+  readonly #caller: Caller;
+  readonly #handler: HttpHandler;
+  readonly #clock: Clock;
+  readonly #deadline: Deadline;
+  readonly #idleMs: number;
+  #exchange: ServerExchange | undefined;
+  #isServing = true;
+  #isDraining = false;
+  #isDecoding = false;
+  #isPaused = false;
+  #isBacklogScheduled = false;
+  #isHeadTimed = false;
+  #hasClientFinished = false;
+  #lastReadAt: number;
+  /** How long the response may be silent. */
+  #silenceMs = NEVER;
+
+  constructor(socket: Duplex, caller: Caller, handler: HttpHandler, { clock, idleTimeoutMs = IDLE_MS, firstBytes }: Http1ServerOptions) {
+    this.#socket = socket;
+    this.#caller = caller;
+    this.#handler = handler;
+    this.#clock = clock;
+    this.#idleMs = idleTimeoutMs === 0 ? NEVER : idleTimeoutMs;
+    this.#lastReadAt = clock.monotonic();
+    this.#deadline = new Deadline(clock, () => this.#onTimeout());
+    this.encoder = new Encoder(socket, () => {
+      this.#exchange?.onDrain();
+      this.advance();
+    });
+    attachSocket(socket, this);
+    // These bytes become the backlog, so the handler is not called before the caller has the connection.
+    if (firstBytes !== undefined) this.decoder.push(firstBytes);
+    this.advance();
+  }
+
+  drain(): void {
+    if (this.#isDraining) return;
+    this.#isDraining = true;
+    if (this.#exchange?.response === 'awaited') this.#exchange.isPersistent = false;
+    this.advance();
+  }
+
+  close(reason: string): void {
+    this.#isServing = false;
+    this.decoder.stop();
+    this.#deadline.cancel();
+    this.encoder.flush();
+    if (this.encoder.endsByClose) resetSocket(this.#socket);
+    else this.#socket.destroy();
+    this.#exchange?.fail({ kind: 'cancelled', reason });
+  }
+
+  onData(chunk: Buffer): void {
+    this.#lastReadAt = this.#clock.monotonic();
+    this.#decode(chunk);
+  }
+
+  onFinish(): void {
+    this.#hasClientFinished = true;
+    const followsRequest = this.#exchange?.response !== 'open' && this.#clock.monotonic() - this.#lastReadAt < ABANDONED_MS;
+    this.#silenceMs = followsRequest ? HALF_CLOSED_MS : ABANDONED_MS;
+    this.advance();
+  }
+
+  onHead(text: string): void {
+    const head = parseRequestHead(text, this.#caller);
+    const exchange = new ServerExchange(this, head);
+    if (this.#isDraining) exchange.isPersistent = false;
+    this.#exchange = exchange;
+    this.#isHeadTimed = false;
+    this.decoder.expectBody(head.framing);
+    exchange.start(this.#handler, head.request);
+    if (head.expectsContinue && exchange.response === 'awaited' && !exchange.isOver) this.encoder.begin(CONTINUE);
+  }
+
+  onBody(chunk: Buffer): void {
+    this.#exchange?.onBody(chunk);
+  }
+
+  onBodyEnd(trailers?: HeaderList): void {
+    this.#exchange?.onBodyEnd(trailers);
+  }
+
+  onInvalid({ status, message }: InvalidMessage): void {
+    if (this.#exchange?.isOver === true) return;
+    this.#exchange?.fail({ kind: 'reset', reason: `invalid request: ${message}` });
+    this.refuse(status, message);
+  }
+
+  refuse(status: number, reason: string): void {
+    if (!this.#isServing) return;
+    const { response = 'awaited', method = 'GET' } = this.#exchange ?? {};
+    if (response !== 'awaited') {
+      this.close(reason);
+      return;
+    }
+    const body = Buffer.from(`${reason}\n`);
+    const headers = ['content-type', 'text/plain; charset=utf-8', 'content-length', String(body.length)];
+    this.encoder.begin(encodeResponseHead(status, headers, true, { method, isHttp11: true, isUpgrade: false, isPersistent: false }));
+    if (method !== 'HEAD') this.encoder.write(body);
+    this.#shutDown();
+  }
+
+  /** Derives from the present state whether to read, what to read and how long to wait. Every event ends here. */
+  advance(): void {
+    if (!this.#isServing || this.#isDecoding) return;
+    const isInputOver = this.#hasClientFinished && !this.decoder.hasBacklog;
+    if (isInputOver && this.#exchange?.isReceiving === true && !this.#exchange.isOver) {
+      if (this.#exchange.isTunnel) this.#exchange.onBodyEnd();
+      else this.close('the client closed the connection during its request');
+      if (!this.#isServing) return;
+    }
+    if (this.#exchange?.isOver === true && this.#exchange.isPersistent) this.#exchange = undefined;
+    if (this.#exchange?.isOver ?? isInputOver) {
+      this.#shutDown();
+      return;
+    }
+    // A client that does not read its responses gets no further request served.
+    if (this.#exchange === undefined && this.decoder.isWaiting && !this.encoder.isFull) this.decoder.expectHead();
+    if (this.decoder.hasBacklog && !this.decoder.isWaiting) this.#scheduleBacklog();
+    this.#setPaused(this.decoder.hasBacklog || this.#exchange?.isBlocked === true);
+    if (!this.#isHeadTimed) this.#deadline.set(this.#timeLimitMs());
+    this.#isHeadTimed = this.decoder.hasPartialHead;
+  }
+
+  #decode(input: Buffer | 'backlog'): void {
+    this.#isDecoding = true;
+    if (input === 'backlog') this.decoder.decodeBacklog();
+    else this.decoder.push(input);
+    this.#isDecoding = false;
+    this.advance();
+  }
+
+  /** Each pipelined request gets its own turn of the event loop, so that thousands of them do not hold up other connections. */
+  #scheduleBacklog(): void {
+    if (this.#isBacklogScheduled) return;
+    this.#isBacklogScheduled = true;
+    setImmediate(() => {
+      this.#isBacklogScheduled = false;
+      this.#decode('backlog');
+    });
+  }
+
+  #setPaused(isPaused: boolean): void {
+    if (isPaused === this.#isPaused) return;
+    this.#isPaused = isPaused;
+    if (isPaused) this.#socket.pause();
+    else this.#socket.resume();
+  }
+
+  /** Limits the waiting for the client. How long a handler may take is for the layers to decide. */
+  #timeLimitMs(): number {
+    const exchange = this.#exchange;
+    if (this.decoder.hasPartialHead) return HEAD_MS;
+    if (this.encoder.isFull) return STALL_MS;
+    if (exchange === undefined) return this.#isDraining ? DRAINING_IDLE_MS : this.#idleMs;
+    if (exchange.isTunnel) return this.#hasClientFinished || exchange.response === 'complete' ? STALL_MS : NEVER;
+    return exchange.isReceiving && !exchange.isBlocked && exchange.response === 'awaited' ? STALL_MS : this.#silenceMs;
+  }
+
+  #onTimeout(): void {
+    if (!this.#isServing || this.#hasClientFinished) {
+      this.close('the client closed the connection');
+    } else if (this.#exchange === undefined && !this.decoder.hasPartialHead) {
+      this.#shutDown();
+    } else {
+      const reason = 'the client was too slow';
+      this.#exchange?.fail({ kind: 'timeout', reason });
+      this.refuse(408, reason);
+    }
+  }
+
+  /** Sends what is queued and half-closes. The socket closes by itself when the client has done the same. */
+  #shutDown(): void {
+    this.#isServing = false;
+    this.decoder.stop();
+    this.#setPaused(false);
+    this.#deadline.set(STALL_MS);
+    this.#socket.once('finish', () => this.#deadline.set(LINGER_MS));
+    this.encoder.halfClose();
+  }
+}
