@@ -51,6 +51,7 @@ export const agentTrials: Trials<'/v1/agent/' | '/debug/'> = {
     changes: CHECKS,
   },
   'PUT /v1/agent/lictor/proxy-ready/': SERVICE_WRITE,
+  'POST /v1/agent/lictor/proxy-snapshot': { needs: ['service:write new'], body: { Service: 'new' } },
   'GET /v1/agent/health/service/name/': { ...SERVICE_READ, given: healthy },
   'GET /v1/agent/health/service/id/': { ...SERVICE_READ, given: healthy },
   'GET /v1/agent/checks': [

@@ -67,6 +67,11 @@ const INTENTION_WRITE: Trial = { ...INTENTION_READ, needs: ['intention:write web
 const WRITE_BY_ID: Trial = { needs: ['intention:write old'], given: intentionWithId, rest: '{id}', changes: INTENTIONS };
 
 export const meshTrials: Trials<'/v1/config' | '/v1/connect/' | '/v1/discovery-chain/' | '/v1/internal/service-virtual-ip'> = {
+  'PUT /v1/config-batch': {
+    needs: ['service:write new', 'mesh:write'],
+    body: [{ Kind: 'service-defaults', Name: 'new' }, { Kind: 'mesh' }],
+    changes: DEFAULTS,
+  },
   'PUT /v1/config': [
     { needs: ['service:write new'], body: { Kind: 'service-defaults', Name: 'new' }, changes: DEFAULTS },
     { needs: ['mesh:write'], body: { Kind: 'proxy-defaults', Name: 'global' }, changes: '/v1/config/proxy-defaults' },

@@ -58,6 +58,7 @@ export const commandTable: CommandTable = {
   'catalog services': { synopsis: 'List the services of a datacenter', load: () => import('./catalog/services.ts') },
   completion: { synopsis: 'Print a script for shell completion', load: () => import('./completion.ts') },
   config: { synopsis: 'Read and change config entries', load: () => import('./config/index.ts') },
+  'config apply': { synopsis: 'Store several config entries in one step', load: () => import('./config/apply.ts') },
   'config delete': { synopsis: 'Delete a config entry', load: () => import('./config/delete.ts') },
   'config list': { synopsis: 'List the config entries of one kind', load: () => import('./config/list.ts') },
   'config read': { synopsis: 'Print a config entry', load: () => import('./config/read.ts') },

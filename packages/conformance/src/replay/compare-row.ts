@@ -38,9 +38,9 @@ export function compareRow(row: RecordedRow, answer: HttpAnswer): string[] {
   return differences;
 }
 
-/** After Consul's sentence, a 403 of Lictor has lines that say how to grant the permission. */
+/** After Consul's sentence, a 403 of Lictor has lines that say how to grant the permission, and a broken chain one with what blocks it. */
 function comparedText({ status, body }: HttpAnswer): string {
-  return status === 403 ? body.toString().replace(/\n.*/s, '') : body.toString();
+  return status === 403 ? body.toString().replace(/\n.*/s, '') : body.toString().replace(/\nChange or delete .*/, '');
 }
 
 function compareHeaders(expected: Readonly<Record<string, string>>, actual: Readonly<Record<string, string>>): string[] {

@@ -35,3 +35,11 @@ export const configEntry = object({
   ...raftIndex,
 });
 export type ConfigEntry = Immutable<Infer<typeof configEntry>> & { readonly [field: string]: unknown };
+
+/** What a batch does to one entry. */
+export interface ConfigEntryChange {
+  readonly Action: 'create' | 'update' | 'none';
+  readonly Before: ConfigEntry | null;
+  /** The normalised entry, without indexes. */
+  readonly After: ConfigEntry;
+}

@@ -9,6 +9,7 @@ import type {
   CheckServiceNode,
   CheckStatus,
   ConfigEntry,
+  ConfigEntryChange,
   Coordinate,
   CoordinateUpdateRequest,
   DeregisterRequest,
@@ -173,6 +174,11 @@ export interface RpcContract extends AclContract {
   // config entries and intentions
   /** `entry` is the decoded JSON or HCL; the server normalises and validates it. Returns false when a compare-and-set did not apply. */
   'ConfigEntry.Apply': Write<{ readonly entry: Readonly<Record<string, unknown>>; readonly cas?: number }, boolean>;
+  /** Writes all entries or none. With `isPlan` it only finds out what that would do. */
+  'ConfigEntry.ApplyBatch': Write<
+    { readonly entries: readonly Readonly<Record<string, unknown>>[]; readonly isPlan: boolean },
+    readonly ConfigEntryChange[]
+  >;
   'ConfigEntry.Delete': Write<{ readonly kind: string; readonly name: string; readonly cas?: number }, boolean>;
   'ConfigEntry.Get': Read<{ readonly kind: string; readonly name: string }, ConfigEntry | null>;
   'ConfigEntry.List': Read<{ readonly kind: string; readonly filter?: string }, readonly ConfigEntry[]>;

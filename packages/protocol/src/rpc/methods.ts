@@ -177,6 +177,11 @@ export const METHODS: MethodTable = {
     isRequest: guard(object({ entry: record(unknown()), cas: optional(integer()) })),
     acl: checked('the write permission of the kind, and service:read for the services that the entry leads to'),
   },
+  'ConfigEntry.ApplyBatch': {
+    ...WRITE,
+    isRequest: guard(object({ entries: list(record(unknown())), isPlan: boolean() })),
+    acl: checked('for each entry what ConfigEntry.Apply asks for, and the read permission of one that exists'),
+  },
   'ConfigEntry.Delete': {
     ...WRITE,
     isRequest: guard(object({ ...configEntryName, cas: optional(integer()) })),

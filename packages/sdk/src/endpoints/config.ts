@@ -1,4 +1,4 @@
-import type { ConfigEntry } from '@lictor/protocol';
+import type { ConfigEntry, ConfigEntryChange, DiscoveryChain } from '@lictor/protocol';
 import { apiPath, type HttpClient } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
 
@@ -23,6 +23,30 @@ export class ConfigApi {
   /** Writes an entry. Returns false when `cas` does not match the entry's ModifyIndex. */
   set(entry: ConfigEntryInput, options: WriteOptions & { readonly cas?: number } = {}): Promise<boolean> {
     return this.#http.write('PUT', apiPath('config'), entry, { ...options, parameters: { cas: options.cas } });
+  }
+
+  /** Writes all entries or none, and returns what has changed. With `plan` it only checks them. Consul does not have this. */
+  apply(
+    entries: readonly ConfigEntryInput[],
+    options: WriteOptions & { readonly plan?: boolean } = {},
+  ): Promise<readonly ConfigEntryChange[]> {
+    return this.#http.write('PUT', apiPath('config-batch'), entries, {
+      ...options,
+      parameters: { plan: options.plan ? 'true' : undefined },
+    });
+  }
+
+  /** Returns what the router, splitters and resolvers of a service compile to, for proxies in `compileDatacenter`. Blocks with `index`. */
+  async discoveryChain(
+    service: string,
+    options: QueryOptions & { readonly compileDatacenter?: string } = {},
+  ): Promise<Answer<DiscoveryChain>> {
+    const parameters = { 'compile-dc': options.compileDatacenter };
+    const { value, meta } = await this.#http.query<{ readonly Chain: DiscoveryChain }>(apiPath('discovery-chain', service), {
+      ...options,
+      parameters,
+    });
+    return { value: value.Chain, meta };
   }
 
   async delete(kind: string, name: string, options: WriteOptions & { readonly cas?: number } = {}): Promise<boolean> {

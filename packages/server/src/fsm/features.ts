@@ -20,6 +20,8 @@ const FEATURES = {
   'nodes-have-locality': 1,
   /** The tables and commands of the ACL system. */
   acls: 2,
+  /** One command can write several config entries. */
+  'config-entry-batches': 2,
 } as const;
 
 /** The highest feature level that this version knows. The first release knows none and has level 0. */

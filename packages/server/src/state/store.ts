@@ -97,6 +97,15 @@ export class StateStore implements WritableTables {
     }
   }
 
+  /** Runs `write` on a copy of the state, which is then dropped, to find out what a command would do. */
+  rehearse<Result>(write: (txn: TableTxn) => Result): Result {
+    const copy = new StateStore();
+    copy.replace(this.snapshot().tables, this.#appliedIndex);
+    // The copy shares its tables, too, and has to clone them before it writes.
+    copy.snapshot();
+    return write(new TableTxn(copy, this.#appliedIndex + 1, 0));
+  }
+
   /** Ends a batch: wakes the waits that its changes affect. */
   commit(): void {
     this.notifier.flush();

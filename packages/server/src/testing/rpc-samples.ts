@@ -80,6 +80,10 @@ export function samplesFor(ids: GuardedIds, csr: string): Samples {
       needs: ['event:write'],
     },
     'ConfigEntry.Apply': { request: { entry: { Kind: 'service-defaults', Name: 'new' } }, needs: ['service:write'] },
+    'ConfigEntry.ApplyBatch': {
+      request: { entries: [{ Kind: 'service-defaults', Name: 'new' }], isPlan: false },
+      needs: ['service:write'],
+    },
     'ConfigEntry.Delete': { request: { kind: 'service-defaults', name: CANARY }, needs: ['service:write'] },
     'ConfigEntry.Get': { request: { kind: 'service-defaults', name: CANARY }, needs: ['service:read'] },
     'ConfigEntry.List': { request: { kind: 'service-defaults' }, needs: ['service:read'] },

@@ -20,6 +20,17 @@ export function parseEntryText({ text, name: file }: TextInput): WrittenEntry {
   return { kind, name, input: { ...written, Kind: kind } };
 }
 
+/** The warning for an entry that makes the mesh accept unencrypted connections, as in Consul. */
+export function permissiveWarning(entry: ConfigEntryInput): string | undefined {
+  if ((entry.Kind === 'service-defaults' || entry.Kind === 'proxy-defaults') && entry.MutualTLSMode === 'permissive') {
+    return `MutualTLSMode=permissive lets connections in that are neither encrypted nor authenticated (${entry.Kind}). Go back to strict as soon as every client is in the mesh.`;
+  }
+  if (entry.Kind === 'mesh' && entry.AllowEnablingPermissiveMutualTLS === true) {
+    return 'AllowEnablingPermissiveMutualTLS=true lets services take connections that are neither encrypted nor authenticated. Turn it off once every service is in the mesh.';
+  }
+  return undefined;
+}
+
 /** The members of `value` that `written` also has. One block can mean a list with one item, and several blocks can form one map. */
 function onlyWritten(value: unknown, written: unknown): unknown {
   if (Array.isArray(value)) {

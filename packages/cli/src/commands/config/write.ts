@@ -1,11 +1,10 @@
-import type { ConfigEntryInput } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { loadTextFile } from '../../framework/data-source.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { booleanFlag, uint64Flag } from '../../framework/flag-types.ts';
 import { serverFlags, tenancyFlags } from '../../framework/http-flags.ts';
 import { print, printError } from '../../framework/io.ts';
-import { parseEntryText } from './parse-entry.ts';
+import { parseEntryText, permissiveWarning } from './parse-entry.ts';
 
 export const command = defineApiCommand({
   synopsis: 'Store a config entry from a file',
@@ -39,14 +38,3 @@ Usage: {program} config write [options] FILE
     return EXIT.ok;
   },
 });
-
-/** The warning for an entry that makes the mesh accept unencrypted connections, as in Consul. */
-function permissiveWarning(entry: ConfigEntryInput): string | undefined {
-  if ((entry.Kind === 'service-defaults' || entry.Kind === 'proxy-defaults') && entry.MutualTLSMode === 'permissive') {
-    return `MutualTLSMode=permissive lets connections in that are neither encrypted nor authenticated (${entry.Kind}). Go back to strict as soon as every client is in the mesh.`;
-  }
-  if (entry.Kind === 'mesh' && entry.AllowEnablingPermissiveMutualTLS === true) {
-    return 'AllowEnablingPermissiveMutualTLS=true lets services take connections that are neither encrypted nor authenticated. Turn it off once every service is in the mesh.';
-  }
-  return undefined;
-}

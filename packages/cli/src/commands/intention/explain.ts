@@ -8,6 +8,7 @@ import { consistencyOf, serverFlags, tenancyFlags } from '../../framework/http-f
 import { print } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
 import { formatIntention } from './names.ts';
+import { formatWays, type Way, waysThrough } from './route.ts';
 
 interface Explanation {
   readonly decision: Decision;
@@ -54,7 +55,11 @@ Usage: {program} intention explain [options] SRC DST
       EXIT.other,
     );
     const explanation = await explain(connected, source, destination, intentions, request);
-    print(io, flags.format === 'json' ? formatJson(explanation) : formatPretty(explanation));
+    // The chain needs a permission of its own, and the verdict stands without it.
+    const chain = (await connected.config.discoveryChain(destination, consistencyOf(flags)).catch(() => undefined))?.value;
+    const ways = chain === undefined || chain.Default === true ? [] : waysThrough(chain, request);
+    print(io, flags.format === 'json' ? formatJson(explanation, ways) : formatPretty(explanation));
+    if (flags.format === 'pretty' && ways.length > 0) print(io, `\n${formatWays(ways, destination)}`);
     return explanation.decision.verdict === 'allow' ? EXIT.ok : EXIT.failure;
   },
 });
@@ -122,7 +127,7 @@ function indent(table: string): string {
   return table.replaceAll(/^/gm, '  ');
 }
 
-function formatJson({ decision, candidates, dependsOnRequest }: Explanation): string {
+function formatJson({ decision, candidates, dependsOnRequest }: Explanation, ways: readonly Way[]): string {
   const view = {
     Source: decision.source.name,
     Destination: decision.destination,
@@ -138,6 +143,7 @@ function formatJson({ decision, candidates, dependsOnRequest }: Explanation): st
       Precedence: intention.Precedence,
       Intention: formatIntention(intention),
     })),
+    ...(ways.length > 0 && { Chain: ways }),
   };
   return JSON.stringify(view, undefined, '    ');
 }

@@ -1,10 +1,11 @@
 import { type ConfigEntry, jsonInteger, LictorError, schema } from '@lictor/protocol';
 import type { ApiDeps } from '../deps.ts';
+import { encodeJson } from '../reply/encode-json.ts';
 import { booleanReply, jsonReply, metaHeaders, type Reply } from '../reply/reply.ts';
 import { type Serializer, sharedListSerializer, sharedSerializer, type SlicedSerializer } from '../reply/serializer.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import { refuseNamespace } from '../request/enterprise.ts';
-import { decodeJson, readJson } from '../request/json-body.ts';
+import { decodeJson, readJson, readJsonBody } from '../request/json-body.ts';
 import { readOptions } from '../request/read-options.ts';
 import { parseUint } from '../request/strconv.ts';
 import { write } from '../request/write.ts';
@@ -13,6 +14,7 @@ import { acl, type Route } from '../routing/route.ts';
 /** /v1/config. The ACL rule depends on the entry's kind, so the servers decide. */
 export const configRoutes = [
   { method: 'PUT', path: '/v1/config', acl: acl.server('service', 'write'), handle: apply },
+  { method: 'PUT', path: '/v1/config-batch', acl: acl.server('service', 'write'), handle: applyBatch },
   { method: 'GET', path: '/v1/config/', acl: acl.server('service', 'read'), handle: get },
   { method: 'DELETE', path: '/v1/config/', acl: acl.server('service', 'write'), handle: remove },
 ] as const satisfies readonly Route[];
@@ -40,6 +42,14 @@ async function apply(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
     throw thrown instanceof LictorError && thrown.code === 'invalid-argument' ? fail(thrown.message) : thrown;
   });
   return booleanReply(value);
+}
+
+/** Lictor's own endpoint. */
+async function applyBatch(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+  refuseNamespace(request);
+  const entries = await readJsonBody(request, schema.list(schema.record(schema.unknown())));
+  const changes = await write('ConfigEntry.ApplyBatch', { entries, isPlan: request.query.has('plan') }, request, deps);
+  return jsonReply(encodeJson(changes, request.indent));
 }
 
 async function get(request: ApiRequest, deps: ApiDeps): Promise<Reply> {

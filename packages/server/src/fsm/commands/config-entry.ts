@@ -47,10 +47,10 @@ function isCurrent(txn: StateTxn, kind: string, name: string, body: NameRule & {
 }
 
 function isApplyBody(value: unknown): value is ConfigEntryApplyBody {
-  return isObject(value) && isEntry(value.entry) && isCas(value.cas);
+  return isObject(value) && isStorableEntry(value.entry) && isCas(value.cas);
 }
 
-function isEntry(value: unknown): value is ConfigEntry {
+export function isStorableEntry(value: unknown): value is ConfigEntry {
   return isConfigEntry(value) && isName(value.Name) && (value.Kind !== 'service-intentions' || areSources(value.Sources));
 }
 

@@ -6,6 +6,7 @@ import { aclReplicationCommands } from './acl-replication.ts';
 import { autopilotCommands } from './autopilot.ts';
 import { catalogCommands } from './catalog.ts';
 import { configEntryCommands } from './config-entry.ts';
+import { configEntryBatchCommands } from './config-entry-batch.ts';
 import { connectCaCommands } from './connect-ca.ts';
 import { coordinateCommands } from './coordinate.ts';
 import { featureLevelCommands } from './feature-level.ts';
@@ -27,6 +28,7 @@ export const COMMAND_HANDLERS: CommandHandlers = {
   ...autopilotCommands,
   ...catalogCommands,
   ...configEntryCommands,
+  ...configEntryBatchCommands,
   ...connectCaCommands,
   ...coordinateCommands,
   ...featureLevelCommands,

@@ -77,7 +77,7 @@ function chainsAround(reader: StateReader, service: string): ReadonlySet<string>
   return new Set([service, ...linked]);
 }
 
-function chainsOfAll(reader: StateReader): ReadonlySet<string> {
+export function chainsOfAll(reader: StateReader): ReadonlySet<string> {
   const entries = CHAIN_KINDS.flatMap((kind) => [...reader.scan(configEntriesTable, configEntryKindPrefix(kind))]);
   return new Set(entries.map((entry) => entry.Name));
 }
@@ -108,7 +108,7 @@ function firstProblem<Item>(items: Iterable<Item>, find: (item: Item) => string 
   return undefined;
 }
 
-function protocolProblem(lookUp: EntryLookup, intentions: ConfigEntry): string | undefined {
+export function protocolProblem(lookUp: EntryLookup, intentions: ConfigEntry): string | undefined {
   const destination = intentions.Name;
   if (destination === WILDCARD || !hasPermissions(intentions)) return undefined;
   const protocol = protocolOf(lookUp, destination);
@@ -116,7 +116,7 @@ function protocolProblem(lookUp: EntryLookup, intentions: ConfigEntry): string |
   return `service ${JSON.stringify(destination)} has protocol ${JSON.stringify(protocol)}, which is incompatible with L7 intentions permissions`;
 }
 
-function mutualTlsProblem(reader: StateReader, change: ProposedChange): string | undefined {
+export function mutualTlsProblem(reader: StateReader, change: ProposedChange): string | undefined {
   if (change.next?.MutualTLSMode !== PERMISSIVE) return undefined;
   if (read(reader, change.kind, change.name)?.MutualTLSMode === PERMISSIVE) return undefined;
   if (read(reader, 'mesh', 'mesh')?.AllowEnablingPermissiveMutualTLS === true) return undefined;

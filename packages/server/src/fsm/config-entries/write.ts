@@ -29,7 +29,11 @@ export function putConfigEntry(txn: StateTxn, entry: ConfigEntry, keyOf: NameKey
   const existing = readConfigEntry(txn, entry.Kind, entry.Name, keyOf);
   if (existing !== undefined && isSameEntry(existing, entry)) return undefined;
   const problem = findGraphProblem(txn, { kind: entry.Kind, name: entry.Name, next: entry, keyOf });
-  if (problem !== undefined) return new CommandFailure('rejected', problem);
+  return problem === undefined ? storeConfigEntry(txn, entry, existing) : new CommandFailure('rejected', problem);
+}
+
+/** Writes an entry in the place of `existing`, without a look at other entries. */
+export function storeConfigEntry(txn: StateTxn, entry: ConfigEntry, existing: ConfigEntry | undefined): CommandFailure | undefined {
   if (holdsVirtualIp(entry.Kind, entry.Name)) {
     const address = assignVirtualIp(txn, entry.Name);
     if (address instanceof CommandFailure) return address;

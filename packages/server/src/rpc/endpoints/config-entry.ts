@@ -7,6 +7,7 @@ import {
   parseConfigEntry,
   permissionDenied,
   requireAccess,
+  unobserved,
 } from '@lictor/mesh';
 import { type ConfigEntry, type ConfigEntryKind, LictorError } from '@lictor/protocol';
 import {
@@ -19,28 +20,25 @@ import { isName } from '../../fsm/catalog/guards.ts';
 import { currentNameRule } from '../../fsm/config-entries/name-rule.ts';
 import { isSameEntry, readConfigEntry } from '../../fsm/config-entries/write.ts';
 import { chainLinksOf, configEntriesTable, configEntryKindPrefix } from '../../state/tables/config-entries.ts';
-import type { ReadEndpoint, ReadEndpoints, WriteEndpoint, WriteEndpoints } from '../types.ts';
+import type { ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
 import { visible } from '../../queries/acl.ts';
 import { configEntryFilter } from './shared/filter.ts';
 import { measure } from './shared/wrappers.ts';
 import { resolveConfigOf } from './shared/central-config.ts';
+import { type EntryChange, findChainConflict } from '../../queries/config-changes.ts';
 
 /** An Enterprise kind. Consul's community edition answers reads of it with an empty result. */
 const SAMENESS_GROUP = 'sameness-group';
 
 /** Writes one entry. Writing an unchanged entry succeeds without a log entry. */
 const apply: WriteEndpoint<'ConfigEntry.Apply'> = async (request, context) => {
-  const entry = parseConfigEntry(request.entry);
-  if (!isName(entry.Name))
-    throw new LictorError('invalid-argument', `Invalid name ${JSON.stringify(entry.Name)}: control characters are not allowed`);
-  authorizeAny(context.authorizer, configEntryAcl(entry.Kind, entry.Name).write);
-  // The entry's chain shows the entries of these services.
-  for (const service of chainLinksOf(entry)) requireAccess(context.authorizer, 'service', service, 'read');
+  const entry = parseAuthorizedEntry(request.entry, context.authorizer);
   const reader = context.reader();
   const existing = readConfigEntry(reader, entry.Kind, entry.Name);
   // The write replaces an entry with the name in another case, which the authorizer of an embedding program may distinguish.
   if (existing !== undefined) authorizeAny(context.authorizer, configEntryAcl(existing.Kind, existing.Name).write);
   if (existing !== undefined && isSameEntry(existing, entry)) return { index: reader.appliedIndex, value: true };
+  if (matchesCas(existing, request.cas)) refuseBrokenChains([{ kind: entry.Kind, name: entry.Name, next: entry }], context);
   const body: ConfigEntryApplyBody = { ...currentNameRule(reader), entry, ...(request.cas === undefined ? {} : { cas: request.cas }) };
   const { index, result } = await context.propose<boolean>(CONFIG_ENTRY_APPLY, body);
   return { index, value: result };
@@ -54,6 +52,7 @@ const remove: WriteEndpoint<'ConfigEntry.Delete'> = async (request, context) => 
   const existing = readConfigEntry(reader, kind, request.name);
   if (existing === undefined) return { index: reader.appliedIndex, value: true };
   authorizeAny(context.authorizer, configEntryAcl(existing.Kind, existing.Name).write);
+  if (matchesCas(existing, request.cas)) refuseBrokenChains([{ kind, name: existing.Name, next: undefined }], context);
   const body: ConfigEntryDeleteBody = {
     ...currentNameRule(reader),
     kind,
@@ -67,7 +66,7 @@ const remove: WriteEndpoint<'ConfigEntry.Delete'> = async (request, context) => 
 const get: ReadEndpoint<'ConfigEntry.Get'> = (reader, request, context) => {
   if (request.kind === SAMENESS_GROUP) return readConfigEntry(reader, SAMENESS_GROUP, request.name) ?? null;
   const kind = checkConfigEntryKind(request.kind);
-  authorizeAny(context.authorizer, configEntryAcl(kind, request.name).read);
+  authorizeEntryRead(context.authorizer, { Kind: kind, Name: request.name });
   return readConfigEntry(reader, kind, request.name) ?? null;
 };
 
@@ -94,6 +93,38 @@ export const configEntryWrites = {
   'ConfigEntry.Apply': (request, context) => measure(context, 'config_entry.apply', () => apply(request, context)),
   'ConfigEntry.Delete': (request, context) => measure(context, 'config_entry.delete', () => remove(request, context)),
 } satisfies WriteEndpoints;
+
+/** Parses an entry that the caller wants to write. @throws LictorError when it is invalid, or the caller may not */
+export function parseAuthorizedEntry(input: Readonly<Record<string, unknown>>, authorizer: Authorizer): ConfigEntry {
+  const entry = parseConfigEntry(input);
+  if (!isName(entry.Name))
+    throw new LictorError('invalid-argument', `Invalid name ${JSON.stringify(entry.Name)}: control characters are not allowed`);
+  authorizeAny(authorizer, configEntryAcl(entry.Kind, entry.Name).write);
+  // The entry's chain shows the entries of these services.
+  for (const service of chainLinksOf(entry)) requireAccess(authorizer, 'service', service, 'read');
+  return entry;
+}
+
+export function authorizeEntryRead(authorizer: Authorizer, { Kind, Name }: Pick<ConfigEntry, 'Kind' | 'Name'>): void {
+  authorizeAny(authorizer, configEntryAcl(Kind, Name).read);
+}
+
+/** @throws LictorError with Consul's message, and a second line with the entries that stand in the way */
+export function refuseBrokenChains(changes: readonly EntryChange[], context: WriteContext): void {
+  const conflict = findChainConflict(context.reader(), changes, context.datacenter);
+  if (conflict === undefined) return;
+  const rules = unobserved(context.authorizer);
+  const names = conflict.blockers.map(
+    ({ Kind, Name }) => `${Kind}/${isAuthorised(rules, configEntryAcl(Kind, Name).read) ? Name : '<hidden>'}`,
+  );
+  const advice = names.length === 0 ? '' : `\nChange or delete these entries first, in this order: ${names.join(', ')}`;
+  throw new LictorError('rejected', conflict.problem + advice);
+}
+
+/** A compare-and-set that does not match answers false, whatever else is wrong with it. */
+function matchesCas(existing: ConfigEntry | undefined, cas: number | undefined): boolean {
+  return cas === undefined || cas === (existing?.ModifyIndex ?? 0);
+}
 
 function filterFor(kind: string, filter: string | undefined): (entry: ConfigEntry) => boolean {
   if (filter === undefined || filter === '') return () => true;

@@ -17,6 +17,7 @@ import { type AutoEncryptServices, createAutoEncryptWrites } from './auto-encryp
 import { catalogReads, catalogWrites } from './catalog.ts';
 import { catalogAddressReads, catalogAddressWrites } from './catalog-address.ts';
 import { configEntryReads, configEntryWrites } from './config-entry.ts';
+import { createConfigEntryBatchWrites } from './config-entry-batch.ts';
 import { type CaOperations, createConnectCaReads, createConnectCaWrites } from './connect-ca.ts';
 import { type CoordinateSink, coordinateReads, createCoordinateWrites } from './coordinate.ts';
 import { createDatacentersAsyncReads } from './datacenters.ts';
@@ -116,6 +117,7 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...catalogAddressWrites,
       ...createCoordinateWrites(services.coordinates),
       ...configEntryWrites,
+      ...createConfigEntryBatchWrites(services.store),
       ...createConnectCaWrites(services.connectCa),
       ...createAutoEncryptWrites(services.connectCa, services.autoEncrypt),
       ...intentionWrites,

@@ -1,0 +1,44 @@
+import { type CanonicalRequest, compileRouteMatch } from '@lictor/mesh';
+import { type DiscoveryChain, isSameName } from '@lictor/protocol';
+import { columnize } from '../../text/columns.ts';
+
+/** One way through a discovery chain. */
+export interface Way {
+  /** The position of the route in the router, `default` for the one behind them, or empty without a router. */
+  readonly Route: string;
+  readonly Percent: number;
+  readonly Target: string;
+  readonly Service: string;
+  readonly Failover: readonly string[];
+}
+
+/** The ways that a request takes, or without one the ways of all routes. */
+export function waysThrough(chain: DiscoveryChain, request: CanonicalRequest | undefined): readonly Way[] {
+  const follow = (key: string, Route: string, Percent: number): Way[] => {
+    const node = chain.Nodes[key];
+    if (node === undefined) return [];
+    if (node.Type === 'splitter') return node.Splits.flatMap(({ NextNode, Weight = 0 }) => follow(NextNode, Route, Weight));
+    if (node.Type === 'resolver') {
+      const { Target, Failover } = node.Resolver;
+      return [{ Route, Percent, Target, Service: chain.Targets[Target]?.Service ?? '', Failover: Failover?.Targets ?? [] }];
+    }
+    const taken = request && node.Routes.find(({ Definition }) => compileRouteMatch(Definition.Match?.HTTP)(request));
+    return node.Routes.flatMap((route, position) =>
+      taken === undefined || taken === route
+        ? follow(route.NextNode, route === node.Routes.at(-1) ? 'default' : String(position), 100)
+        : [],
+    );
+  };
+  return follow(chain.StartNode, '', 100);
+}
+
+export function formatWays(ways: readonly Way[], destination: string): string {
+  const rows = ways.map(({ Route, Percent, Target, Failover }) => [
+    ...(Route === '' ? [] : [`route ${Route}`]),
+    `${Percent}%`,
+    [Target, ...Failover].join(', or else '),
+  ]);
+  const others = [...new Set(ways.map(({ Service }) => Service))].filter((service) => !isSameName(service, destination));
+  const note = others.length === 0 ? '' : `\nWhat goes to ${others.join(' or ')} is decided by the intentions of that service instead.`;
+  return `The discovery chain of ${destination} leads to:\n${columnize(rows).replaceAll(/^/gm, '  ')}${note}`;
+}
