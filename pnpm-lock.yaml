@@ -384,6 +384,9 @@ importers:
       '@lictor/protocol':
         specifier: workspace:*
         version: link:../protocol
+      jose:
+        specifier: 6.3.1
+        version: 6.3.1
     devDependencies:
       '@lictor/test-kit':
         specifier: workspace:*

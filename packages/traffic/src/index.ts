@@ -7,6 +7,7 @@ export * from './identity/authenticate.ts';
 export * from './identity/credentials.ts';
 export * from './identity/expiry.ts';
 export * from './outbound/index.ts';
+export * from './inbound/index.ts';
 export * from './registry/registry.ts';
 export * from './relay/end.ts';
 export * from './relay/listen.ts';

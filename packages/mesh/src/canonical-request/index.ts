@@ -1,4 +1,4 @@
-export { type CanonicalPath, canonicalisePath } from './canonical-path.ts';
+export { type CanonicalPath, canonicalisePath, spellRulePath } from './canonical-path.ts';
 export {
   type CanonicalisationResult,
   type CanonicalRequest,

@@ -1,16 +1,20 @@
 import { constants, X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
-import type { CaRoots, IssuedCert } from '@lictor/protocol';
+import { isDeepStrictEqual } from 'node:util';
+import type { CaRoots, ConfigEntry, IssuedCert } from '@lictor/protocol';
 import { TrustBundle } from '@lictor/pki';
+import { type MeshTls, parseMeshTls } from './mesh-tls.ts';
 
 /** What a TLS handshake needs. Immutable: a rotation creates new credentials, and open connections keep the old ones. */
 export interface Credentials {
-  /** Increases with every change of leaf or roots. */
+  /** Increases with every change of leaf, roots or TLS settings. */
   readonly generation: number;
   /** Options for a TLS server's `setSecureContext`. */
   readonly tls: SecureContextOptions;
-  /** The context for outgoing connections, made from the same options. */
+  /** The context for outgoing connections. */
   readonly context: SecureContext;
+  /** The key exchange groups of incoming connections, the preferred one first. */
+  readonly groups: readonly string[];
   readonly trustDomain: string;
   readonly bundle: TrustBundle;
   /** Common names of the roots, the active one first. */
@@ -22,19 +26,6 @@ export interface Credentials {
   readonly notAfterMs: number;
 }
 
-/** AES-128 comes first: Go and BoringSSL prefer it too, and it is a quarter faster than AES-256. CBC and RSA key exchange are excluded. */
-const CIPHERS = [
-  'TLS_AES_128_GCM_SHA256',
-  'TLS_AES_256_GCM_SHA384',
-  'TLS_CHACHA20_POLY1305_SHA256',
-  'ECDHE-ECDSA-AES128-GCM-SHA256',
-  'ECDHE-RSA-AES128-GCM-SHA256',
-  'ECDHE-ECDSA-AES256-GCM-SHA384',
-  'ECDHE-RSA-AES256-GCM-SHA384',
-  'ECDHE-ECDSA-CHACHA20-POLY1305',
-  'ECDHE-RSA-CHACHA20-POLY1305',
-].join(':');
-
 /** Session tickets are off so that every connection verifies the peer's certificate (Envoy CVE-2022-21654). Resumption would save little. */
 const SECURE_OPTIONS = constants.SSL_OP_NO_RENEGOTIATION | constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_COMPRESSION;
 
@@ -42,6 +33,7 @@ const SECURE_OPTIONS = constants.SSL_OP_NO_RENEGOTIATION | constants.SSL_OP_NO_T
 export class CredentialStore {
   #roots: CaRoots | undefined;
   #leaf: IssuedCert | undefined;
+  #mesh = parseMeshTls(null);
   #current: Credentials | undefined;
   #generation = 0;
 
@@ -59,10 +51,20 @@ export class CredentialStore {
     return this.#rebuild(this.#roots, leaf);
   }
 
+  /** Applies the TLS settings of the mesh entry. Returns whether the credentials changed. @throws Error when they cannot be used; the former ones stay */
+  setMesh(entry: ConfigEntry | null): boolean {
+    const mesh = parseMeshTls(entry);
+    if (isDeepStrictEqual(mesh, this.#mesh)) return false;
+    if (this.#roots !== undefined && this.#leaf !== undefined)
+      this.#current = createCredentials(this.#roots, this.#leaf, mesh, ++this.#generation);
+    this.#mesh = mesh;
+    return this.#current !== undefined;
+  }
+
   #rebuild(roots: CaRoots | undefined, leaf: IssuedCert | undefined): boolean {
     if (roots !== undefined && leaf !== undefined) {
       if (this.#current !== undefined && sameRoots(roots, this.#roots) && sameLeaf(leaf, this.#leaf)) return false;
-      this.#current = createCredentials(roots, leaf, ++this.#generation);
+      this.#current = createCredentials(roots, leaf, this.#mesh, ++this.#generation);
     }
     this.#roots = roots;
     this.#leaf = leaf;
@@ -70,24 +72,21 @@ export class CredentialStore {
   }
 }
 
-function createCredentials(roots: CaRoots, leaf: IssuedCert, generation: number): Credentials {
+function createCredentials(roots: CaRoots, leaf: IssuedCert, mesh: MeshTls, generation: number): Credentials {
   const rootPems = [...roots.Roots].sort((a, b) => Number(b.Active) - Number(a.Active)).map((root) => root.RootCert);
-  const tls: SecureContextOptions = {
+  const common: SecureContextOptions = {
     cert: leaf.CertPEM,
     key: leaf.PrivateKeyPEM ?? '',
     ca: rootPems,
-    minVersion: 'TLSv1.2',
-    // Node's default would follow --tls-max-v1.2 in NODE_OPTIONS.
-    maxVersion: 'TLSv1.3',
-    ciphers: CIPHERS,
     honorCipherOrder: true,
     secureOptions: SECURE_OPTIONS,
   };
   const certificate = new X509Certificate(leaf.CertPEM);
   return {
     generation,
-    tls,
-    context: createSecureContext(tls),
+    tls: { ...common, ...mesh.incoming.options },
+    context: createSecureContext({ ...common, ...mesh.outgoing.options }),
+    groups: mesh.incoming.groups,
     trustDomain: roots.TrustDomain,
     bundle: new TrustBundle([{ trustDomain: roots.TrustDomain, rootPems }]),
     rootNames: rootPems.map(commonNameOf),

@@ -26,7 +26,7 @@ const remote = object({
   ),
 });
 
-const entrySchema = object({
+export const jwtProviderSchema = object({
   ...commonFields,
   JSONWebKeySet: pointer(object({ Local: pointer(object({ JWKS: string(), Filename: string() })), Remote: pointer(remote) })),
   Issuer: string(),
@@ -42,7 +42,7 @@ const entrySchema = object({
   ClockSkewSeconds: integer(),
   CacheConfig: pointer(object({ Size: integer() })),
 });
-export type JwtProvider = schema.Infer<typeof entrySchema>;
+export type JwtProvider = schema.Infer<typeof jwtProviderSchema>;
 type KeySet = NonNullable<JwtProvider['JSONWebKeySet']>;
 type Remote = NonNullable<KeySet['Remote']>;
 
@@ -52,7 +52,7 @@ const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$
 
 export const jwtProvider = defineKind<JwtProvider>({
   kind: 'jwt-provider',
-  schema: entrySchema,
+  schema: jwtProviderSchema,
   normalise: (entry) => {
     if (entry.ClockSkewSeconds === 0) entry.ClockSkewSeconds = DEFAULT_CLOCK_SKEW_SECONDS;
   },

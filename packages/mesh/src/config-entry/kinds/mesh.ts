@@ -5,10 +5,10 @@ import { defineKind } from '../kind.ts';
 import { validateMeta } from './meta.ts';
 import { validateTlsParameters } from './tls-parameters.ts';
 
-const tlsDirection = object({ TLSMinVersion: string(), TLSMaxVersion: string(), CipherSuites: list(string()) });
+const tlsDirection = object({ TLSMinVersion: string(), TLSMaxVersion: string(), CipherSuites: list(string()), ECDHCurves: list(string()) });
 const { Name: _fixed, ...fields } = commonFields;
 
-const entrySchema = object({
+export const meshSchema = object({
   ...fields,
   TransparentProxy: object({ MeshDestinationsOnly: kept(boolean()) }),
   AllowEnablingPermissiveMutualTLS: boolean(),
@@ -33,7 +33,7 @@ const entrySchema = object({
   ),
   Peering: pointer(object({ PeerThroughMeshGateways: kept(boolean()) })),
 });
-export type Mesh = schema.Infer<typeof entrySchema>;
+export type Mesh = schema.Infer<typeof meshSchema>;
 
 export const MESH_NAME = 'mesh';
 const ESCAPED_SLASHES_ACTIONS = [
@@ -43,11 +43,12 @@ const ESCAPED_SLASHES_ACTIONS = [
   'UNESCAPE_AND_REDIRECT',
   'UNESCAPE_AND_FORWARD',
 ];
+const CURVES = ['X25519MLKEM768', 'X25519', 'P-256', 'P-384', 'P-521'];
 const UNDERSCORES_ACTIONS = ['ALLOW', 'REJECT_REQUEST', 'DROP_HEADER'];
 
 export const mesh = defineKind<Mesh>({
   kind: 'mesh',
-  schema: entrySchema,
+  schema: meshSchema,
   fixedName: MESH_NAME,
   validate: (entry) => {
     validateMeta(entry.Meta);
@@ -55,8 +56,11 @@ export const mesh = defineKind<Mesh>({
       ['incoming', entry.TLS?.Incoming],
       ['outgoing', entry.TLS?.Outgoing],
     ] as const) {
-      if (tls !== undefined)
-        validateTlsParameters(tls.TLSMinVersion, tls.TLSMaxVersion, tls.CipherSuites, `error in ${direction} TLS configuration: `);
+      if (tls === undefined) continue;
+      const prefix = `error in ${direction} TLS configuration: `;
+      validateTlsParameters(tls.TLSMinVersion, tls.TLSMaxVersion, tls.CipherSuites, prefix);
+      const unknown = tls.ECDHCurves.find((curve) => !CURVES.includes(curve));
+      if (unknown !== undefined) throw rejected(`${prefix}unsupported ECDH curve ${unknown}, please specify one of [${CURVES.join(', ')}]`);
     }
     const normalization = entry.HTTP?.Incoming?.RequestNormalization;
     if (normalization === undefined) return;

@@ -2,8 +2,9 @@ import { isIP } from 'node:net';
 import type { schema } from '@lictor/protocol';
 import { findMetaProblems, joinProblems, rejected } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
-import { commonFields, integer, kept, list, object, opaque, pointer, port, string } from '../../fields.ts';
+import { commonFields, integer, kept, list, object, pointer, port, string } from '../../fields.ts';
 import { envoyExtensions, expose, findExtensionProblems, meshGateway, transparentProxy, validateMutualTlsMode } from './common.ts';
+import { findRateLimitProblems, rateLimitsSchema } from './rate-limits.ts';
 import { findUpstreamConfigProblems, normaliseUpstreamConfig, upstreamConfig } from './upstream-config.ts';
 
 export const serviceDefaultsSchema = object({
@@ -21,7 +22,7 @@ export const serviceDefaultsSchema = object({
   LocalConnectTimeoutMs: integer(),
   LocalRequestTimeoutMs: integer(),
   BalanceInboundConnections: string(),
-  RateLimits: pointer(opaque()),
+  RateLimits: pointer(rateLimitsSchema),
   EnvoyExtensions: envoyExtensions,
 });
 export type ServiceDefaults = schema.Infer<typeof serviceDefaultsSchema>;
@@ -64,7 +65,7 @@ function findProblems(entry: ServiceDefaults): string[] {
   const found = defaults === undefined ? [] : findUpstreamConfigProblems(defaults, false);
   if (found.length > 0) problems.push(`error in upstream defaults: ${nest(found)}`);
   if (entry.Destination !== undefined) problems.push(...findDestinationProblems(entry.Destination));
-  if (entry.RateLimits !== undefined) problems.push('invalid rate_limits config. Rate limiting is a consul enterprise feature');
+  if (entry.RateLimits !== undefined) problems.push(...findRateLimitProblems(entry.RateLimits));
   problems.push(...findExtensionProblems(entry.EnvoyExtensions));
   return problems;
 }

@@ -36,7 +36,12 @@ describe.each<[string, readonly (readonly [Fields, string])[]]>([
       [{ Destination: { Addresses: ['a', 'a'], Port: 1 } }, "Duplicate address 'a' is not allowed"],
       [{ Destination: { Addresses: ['*.a'], Port: 1 } }, 'Could not validate address *.a as an IP or Hostname'],
       [{ Destination: { Addresses: ['a'], Port: 70_000 } }, 'Invalid Port number 70000'],
-      [{ RateLimits: {} }, 'Rate limiting is a consul enterprise feature'],
+      [{ RateLimits: { InstanceLevel: { RequestsMaxBurst: 5 } } }, 'InstanceLevel.RequestsPerSecond must be greater than 0'],
+      [
+        { RateLimits: { InstanceLevel: { Routes: [{ RequestsPerSecond: 1 }] } } },
+        'Routes[0].PathExact, PathPrefix or PathRegex must be set',
+      ],
+      [{ RateLimits: { InstanceLevel: { Routes: [{ PathRegex: '(', RequestsPerSecond: 1 }] } } }, 'Routes[0].PathRegex is invalid'],
       [{ EnvoyExtensions: [{}] }, 'invalid EnvoyExtensions[0]: Name is required'],
       [{ Destination: { Addresses: ['10.0.0.1', 'db.example.com'], Port: 443 } }, 'accepted'],
     ],

@@ -1,0 +1,38 @@
+import { hash, X509Certificate } from 'node:crypto';
+import type { AuthenticatedPeer } from '../identity/authenticate.ts';
+import type { Screen } from './screen.ts';
+
+/** Tells the application who calls, by `x-forwarded-client-cert` in Envoy's format. */
+export function forwardClientCert(ownUri: string): Screen {
+  const values = new WeakMap<AuthenticatedPeer, string>();
+  return ({ caller: { peer }, headers }) => {
+    if (peer === undefined) return undefined;
+    let value = values.get(peer);
+    if (value === undefined) {
+      value = encodeClientCert(ownUri, peer);
+      values.set(peer, value);
+    }
+    headers.push('x-forwarded-client-cert', value);
+    return undefined;
+  };
+}
+
+function encodeClientCert(ownUri: string, peer: AuthenticatedPeer): string {
+  const leaf = new X509Certificate(peer.leafDer);
+  const chain = [leaf, ...peer.intermediatesDer.map((der) => new X509Certificate(der))];
+  // Node gives an empty subject as undefined, although its type says otherwise.
+  const subject = (leaf.subject as string | undefined)?.split('\n').reverse().join(',') ?? '';
+  return [
+    `By=${escapeUri(ownUri)}`,
+    `Hash=${hash('sha256', peer.leafDer)}`,
+    `Cert="${encodeURIComponent(leaf.toString())}"`,
+    `Chain="${encodeURIComponent(chain.join(''))}"`,
+    `Subject="${subject.replace(/[^ -~]|["\\;]/gu, encodeURIComponent)}"`,
+    `URI=${escapeUri(peer.uri)}`,
+  ].join(';');
+}
+
+/** A service's name must not be able to add a field to the header. */
+function escapeUri(uri: string): string {
+  return uri.replace(/[^!-~]|[",;=]/gu, encodeURIComponent);
+}

@@ -1,0 +1,134 @@
+import type { BodySink, HttpFailure, HttpHandler, HttpRequest, ResponseSink } from '../http/exchange.ts';
+import type { HeaderList } from '../http/headers.ts';
+import { DISCARD, type LocalReply, replyLocally } from '../http/local-reply.ts';
+
+const CLOSED: ResponseSink = { ...DISCARD, head: () => undefined };
+
+/** An exchange that a layer can hold back before it reaches the next handler, and can end at any time. */
+export class GuardedExchange implements ResponseSink {
+  readonly body: RequestBody;
+  readonly #request: HttpRequest;
+  readonly #onOver: (exchange: GuardedExchange) => void;
+  #response: ResponseSink;
+  #status = 0;
+  #hasResponseEnded = false;
+
+  /** @param onOver Called once, when the exchange is complete or aborted */
+  constructor(request: HttpRequest, response: ResponseSink, onOver: (exchange: GuardedExchange) => void) {
+    this.#request = request;
+    this.#response = response;
+    this.#onOver = onOver;
+    this.body = new RequestBody(this);
+  }
+
+  get isOver(): boolean {
+    return this.#response === CLOSED;
+  }
+
+  /** Passes the request on, with what has arrived of its body. */
+  start(next: HttpHandler): void {
+    if (!this.isOver) this.body.connect(next(this.#request, this));
+  }
+
+  /** Answers with the reply, or aborts a response that has begun. */
+  refuse(reply: LocalReply, kind: HttpFailure['kind'] = 'cancelled'): void {
+    if (this.isOver) return;
+    const response = this.finish();
+    const failure = { kind, reason: reply.reason };
+    this.body.abort(failure);
+    if (this.#status === 0) {
+      replyLocally(this.#request, response, reply);
+      return;
+    }
+    this.#request.notes.flags = reply.flags ?? '';
+    this.#request.notes.reason = reply.reason;
+    response.abort(failure);
+  }
+
+  head(status: number, headers: HeaderList, hasBody: boolean): void {
+    this.#status = status;
+    (hasBody ? this.#response : this.finish()).head(status, headers, hasBody);
+  }
+
+  write(chunk: Buffer): boolean {
+    return this.#response.write(chunk);
+  }
+
+  end(trailers?: HeaderList): void {
+    this.#hasResponseEnded = true;
+    // After an upgrade this is a half-close, and the caller can go on sending.
+    (this.#status === 101 && !this.body.hasEnded ? this.#response : this.finish()).end(trailers);
+  }
+
+  resume(): void {
+    this.#response.resume();
+  }
+
+  abort(failure: HttpFailure): void {
+    this.finish().abort(failure);
+  }
+
+  requestEnded(): void {
+    if (this.#hasResponseEnded) this.finish();
+  }
+
+  /** Marks the exchange as over, and returns the caller's sink for a last call. */
+  finish(): ResponseSink {
+    const response = this.#response;
+    this.#response = CLOSED;
+    if (response !== CLOSED) this.#onOver(this);
+    return response;
+  }
+}
+
+/** Keeps what arrives before the next handler has the request. That is little, because it asks the writer to wait. */
+class RequestBody implements BodySink {
+  hasEnded = false;
+  readonly #exchange: GuardedExchange;
+  #sink: BodySink | undefined;
+  #held: Buffer[] | undefined;
+  #trailers: HeaderList | undefined;
+  #failure: HttpFailure | undefined;
+
+  constructor(exchange: GuardedExchange) {
+    this.#exchange = exchange;
+  }
+
+  connect(sink: BodySink): void {
+    if (this.#failure !== undefined) {
+      sink.abort(this.#failure);
+      return;
+    }
+    this.#sink = sink;
+    const mayResume = this.#held !== undefined && sink.write(Buffer.concat(this.#held));
+    this.#held = undefined;
+    if (this.hasEnded) sink.end(this.#trailers);
+    if (mayResume) this.#exchange.resume();
+  }
+
+  write(chunk: Buffer): boolean {
+    if (this.#sink !== undefined) return this.#sink.write(chunk);
+    this.#held ??= [];
+    this.#held.push(Buffer.from(chunk));
+    return false;
+  }
+
+  end(trailers?: HeaderList): void {
+    this.hasEnded = true;
+    this.#trailers = trailers;
+    this.#sink?.end(trailers);
+    this.#exchange.requestEnded();
+  }
+
+  resume(): void {
+    this.#sink?.resume();
+  }
+
+  abort(failure: HttpFailure): void {
+    const sink = this.#sink;
+    this.#sink = DISCARD;
+    this.#failure = failure;
+    this.#exchange.finish();
+    sink?.abort(failure);
+  }
+}

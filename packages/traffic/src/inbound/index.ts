@@ -1,0 +1,3 @@
+export { GuardedExchange } from './guarded-exchange.ts';
+export { InboundRules, type InboundRulesDeps } from './rules.ts';
+export { InboundSettings } from './settings.ts';

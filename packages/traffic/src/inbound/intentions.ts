@@ -1,0 +1,78 @@
+import { type CanonicalRequest, canonicaliseRequest, type CompiledIntentions, compileIntentions, type Decision } from '@lictor/mesh';
+import type { InboundSnapshot, Intention } from '@lictor/protocol';
+import type { HttpRequest } from '../http/exchange.ts';
+import type { LocalReply } from '../http/local-reply.ts';
+import type { AuthenticatedPeer } from '../identity/authenticate.ts';
+import type { Tokens } from './jwt/providers.ts';
+import { badRequest, pathOf } from './screen.ts';
+
+const NO_IDENTITY: LocalReply = { status: 403, reason: 'RBAC: access denied: this service requires mutual TLS' };
+
+/** Decides about connections and requests by the intentions of one snapshot. */
+export class Intentions {
+  readonly #compiled: CompiledIntentions;
+  readonly #isPermissive: boolean;
+  readonly #hasPathRules: boolean;
+  readonly #byPeer = new WeakMap<AuthenticatedPeer, Decision>();
+
+  constructor(service: string, inbound: InboundSnapshot) {
+    const defaultVerdict = inbound.DefaultAllow ? 'allow' : 'deny';
+    this.#compiled = compileIntentions(service, inbound.Intentions, { defaultVerdict, defaultOrigin: 'acl' });
+    this.#isPermissive = inbound.IsPermissive;
+    this.#hasPathRules = inbound.Intentions.some(hasPathRule);
+  }
+
+  /** The decision for a whole connection. A rule that depends on requests denies it, with the layer `L7`. */
+  decide(peer: AuthenticatedPeer): Decision {
+    let decision = this.#byPeer.get(peer);
+    if (decision === undefined) {
+      decision = this.#compiled.decide({ name: peer.id.service });
+      this.#byPeer.set(peer, decision);
+    }
+    return decision;
+  }
+
+  /** Returns the refusal, if any. The request is rewritten to the form that was decided on (CVE-2024-10005). */
+  authorize(request: HttpRequest, tokens: Tokens): LocalReply | undefined {
+    const { peer } = request.caller;
+    if (peer === undefined) return this.#isPermissive ? undefined : NO_IDENTITY;
+    const forConnection = this.decide(peer);
+    if (forConnection.layer !== 'L7') return refusalOf(forConnection);
+    const canonical = this.#canonicalise(request, tokens);
+    if (typeof canonical === 'string') return badRequest(canonical);
+    const decision = this.#compiled.decide({ name: peer.id.service }, canonical);
+    if (decision.verdict === 'allow' || tokens.failure === '') return refusalOf(decision);
+    return { status: 401, reason: `${tokens.failure}. ${decision.reason}`, headers: ['www-authenticate', 'Bearer error="invalid_token"'] };
+  }
+
+  /** What no rule reads is not ambiguous, so it is neither refused nor rewritten: the query, and the path unless a rule has one. */
+  #canonicalise(request: HttpRequest, { claims }: Tokens): CanonicalRequest | string {
+    const path = pathOf(request.target);
+    const lines: [string, string][] = [['host', request.authority]];
+    if (request.upgrade !== '') lines.push(['upgrade', request.upgrade]);
+    for (let at = 0; at < request.headers.length; at += 2) lines.push([request.headers[at] ?? '', request.headers[at + 1] ?? '']);
+    const result = canonicaliseRequest({ method: request.method, target: this.#hasPathRules ? path : '/', headers: lines });
+    if (!result.ok) return result.reason;
+    request.method = result.request.method;
+    if (this.#hasPathRules) request.target = result.request.path + request.target.slice(path.length);
+    // Rules that were written for Envoy may name pseudo-headers.
+    const headers = new Map(result.request.headers)
+      .set(':authority', [request.authority])
+      .set(':method', [request.method])
+      .set(':path', [request.target]);
+    return { ...result.request, headers, claims };
+  }
+}
+
+function hasPathRule({ Permissions }: Intention): boolean {
+  return (Permissions ?? []).some(
+    ({ HTTP }) =>
+      [HTTP?.PathExact, HTTP?.PathPrefix, HTTP?.PathRegex].some(Boolean) ||
+      (HTTP?.Header ?? []).some(({ Name }) => Name.toLowerCase() === ':path'),
+  );
+}
+
+/** The text begins with Envoy's, which clients match. */
+function refusalOf({ verdict, reason }: Decision): LocalReply | undefined {
+  return verdict === 'allow' ? undefined : { status: 403, reason: `RBAC: access denied: ${reason}` };
+}

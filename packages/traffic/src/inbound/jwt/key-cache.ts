@@ -1,0 +1,80 @@
+import { type Clock, type Logger, type Random, sleep } from '@lictor/protocol';
+import type { JWK } from 'jose';
+import { messageOf } from '../screen.ts';
+import { type KeySource, readKeys } from './read-keys.ts';
+
+export interface KeyCacheDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  /** Ends the downloads in progress. */
+  readonly signal: AbortSignal;
+}
+
+const DEFAULT_LIFETIME_MS = 300_000;
+/** Callers cannot make the proxy ask for keys more often than this. */
+const MIN_INTERVAL_MS = 5000;
+const MAX_RETRIES = 5;
+const DEFAULT_BACKOFF_MS = 1000;
+const MAX_BACKOFF_MS = 10_000;
+
+/** Keeps the keys of one provider. While their source fails, the last known ones stay in use. */
+export class KeyCache {
+  readonly #source: KeySource;
+  readonly #deps: KeyCacheDeps;
+  #keys: readonly JWK[] | undefined;
+  #loading: Promise<void> | undefined;
+  #triedMs = Number.NEGATIVE_INFINITY;
+  #isFailing = false;
+
+  constructor(source: KeySource, deps: KeyCacheDeps) {
+    this.#source = source;
+    this.#deps = deps;
+    if (source.Remote?.FetchAsynchronously !== false) void this.refresh();
+  }
+
+  /** The keys, unless a request has to wait for `refresh`. */
+  current(): readonly JWK[] | undefined {
+    if (this.#isFailing) {
+      void this.refresh();
+      return this.#keys;
+    }
+    const lifetimeMs = this.#source.Remote?.CacheDuration || DEFAULT_LIFETIME_MS;
+    return this.#deps.clock.monotonic() - this.#triedMs < lifetimeMs ? this.#keys : undefined;
+  }
+
+  /** Never rejects. Resolves with undefined when the keys have never been read. */
+  async refresh(): Promise<readonly JWK[] | undefined> {
+    if (this.#deps.clock.monotonic() - this.#triedMs >= MIN_INTERVAL_MS) this.#loading ??= this.#load();
+    await this.#loading;
+    return this.#keys;
+  }
+
+  async #load(): Promise<void> {
+    const { clock, logger, signal } = this.#deps;
+    try {
+      this.#keys = await this.#readWithRetries();
+      this.#isFailing = false;
+    } catch (error) {
+      this.#isFailing = true;
+      if (!signal.aborted) logger.error('failed to read the keys of a JWT provider', { error: messageOf(error) });
+    }
+    this.#triedMs = clock.monotonic();
+    this.#loading = undefined;
+  }
+
+  async #readWithRetries(): Promise<readonly JWK[]> {
+    const { clock, random, signal } = this.#deps;
+    const { NumRetries = 0, RetryPolicyBackOff: backOff } = this.#source.Remote?.RetryPolicy ?? {};
+    const baseMs = backOff?.BaseInterval || DEFAULT_BACKOFF_MS;
+    const maxMs = Math.min(backOff?.MaxInterval || MAX_BACKOFF_MS, MAX_BACKOFF_MS);
+    for (let retries = 0; ; retries++) {
+      try {
+        return await readKeys(this.#source, clock, signal);
+      } catch (error) {
+        if (retries >= Math.min(NumRetries, MAX_RETRIES)) throw error;
+      }
+      await sleep(clock, random.float() * Math.min(baseMs * 2 ** retries, maxMs), signal);
+    }
+  }
+}

@@ -1,0 +1,58 @@
+import type { JwtProvider } from '@lictor/mesh';
+import type { HttpRequest } from '../../http/exchange.ts';
+import { removeHeader } from '../../http/headers.ts';
+import { pathOf } from '../screen.ts';
+
+/** A place in a request where a provider looks for its token. */
+export interface Location {
+  find(request: HttpRequest): string[];
+  /** Absent when the application gets the token, too. */
+  remove?(request: HttpRequest): void;
+}
+
+/** Without locations in the entry, those of RFC 6750 apply. */
+export function compileLocations({ Locations }: JwtProvider): readonly Location[] {
+  if (Locations.length === 0) return [inHeader('authorization', 'Bearer ', false), inQuery('access_token')];
+  return Locations.map(({ Header, QueryParam, Cookie }) => {
+    if (Header !== undefined) return inHeader(Header.Name.toLowerCase(), Header.ValuePrefix, Header.Forward);
+    return QueryParam === undefined ? inCookie(Cookie?.Name ?? '') : inQuery(QueryParam.Name);
+  });
+}
+
+function inHeader(name: string, valuePrefix: string, isForwarded: boolean): Location {
+  const prefix = valuePrefix.toLowerCase();
+  const find: Location['find'] = (request) =>
+    valuesOf(request, name)
+      .filter((value) => value.slice(0, prefix.length).toLowerCase() === prefix)
+      .map((value) => value.slice(prefix.length).trim());
+  return isForwarded ? { find } : { find, remove: ({ headers }) => removeHeader(headers, name) };
+}
+
+function inQuery(name: string): Location {
+  return {
+    find: ({ target }) => (target.includes('?') ? new URLSearchParams(target.slice(target.indexOf('?'))).getAll(name) : []),
+    remove: (request) => {
+      const path = pathOf(request.target);
+      const others = request.target
+        .slice(path.length + 1)
+        .split('&')
+        .filter((parameter) => !new URLSearchParams(parameter).has(name));
+      request.target = others.length === 0 ? path : `${path}?${others.join('&')}`;
+    },
+  };
+}
+
+function inCookie(name: string): Location {
+  return {
+    find: (request) =>
+      valuesOf(request, 'cookie')
+        .flatMap((line) => line.split(';'))
+        .map((cookie) => cookie.trim())
+        .filter((cookie) => cookie.startsWith(`${name}=`))
+        .map((cookie) => cookie.slice(name.length + 1).replace(/^"|"$/g, '')),
+  };
+}
+
+function valuesOf({ headers }: HttpRequest, name: string): string[] {
+  return headers.filter((_value, at) => at % 2 === 1 && headers[at - 1] === name);
+}

@@ -1,0 +1,99 @@
+import { isDeepStrictEqual } from 'node:util';
+import { type JwtProvider, jwtProviderSchema } from '@lictor/mesh';
+import { type ConfigEntry, decode } from '@lictor/protocol';
+import type { HttpRequest } from '../../http/exchange.ts';
+import { setHeader } from '../../http/headers.ts';
+import { messageOf } from '../screen.ts';
+import type { KeyCacheDeps } from './key-cache.ts';
+import { compileLocations, type Location } from './locations.ts';
+import { JwtVerifier, type Verification } from './verifier.ts';
+
+/** What the tokens of one request have proved. */
+export interface Tokens {
+  /** By the name of the provider that has verified them. */
+  readonly claims: ReadonlyMap<string, unknown>;
+  /** Why the request's token is not valid. Empty when it has a valid one, or none. */
+  readonly failure: string;
+}
+
+export const NO_TOKENS: Tokens = { claims: new Map(), failure: '' };
+
+interface Provider {
+  readonly entry: JwtProvider;
+  readonly locations: readonly Location[];
+  readonly verifier: JwtVerifier;
+  /** The header in which the application gets the payload, or empty. */
+  readonly payloadHeader: string;
+}
+
+const HEADER_NAME = /^[!#$%&'*+\-.^_`|~0-9a-z]*$/;
+
+/** The jwt-provider entries of one snapshot. They only establish claims: the intentions decide whether a request needs any. */
+export class JwtProviders {
+  readonly #providers: Provider[] = [];
+
+  /** An entry that `former` has, too, keeps its keys and verified tokens. */
+  constructor(entries: readonly ConfigEntry[], deps: KeyCacheDeps, former: JwtProviders | undefined) {
+    const known = former === undefined ? [] : former.#providers;
+    for (const given of entries) {
+      const logger = deps.logger.with({ provider: given.Name });
+      try {
+        const entry = decode(jwtProviderSchema, given);
+        this.#providers.push(known.find((other) => isDeepStrictEqual(other.entry, entry)) ?? createProvider(entry, { ...deps, logger }));
+      } catch (error) {
+        logger.error('ignoring an unusable jwt-provider entry', { error: messageOf(error) });
+        this.#providers.push(...known.filter(({ entry }) => entry.Name === given.Name));
+      }
+    }
+  }
+
+  get payloadHeaders(): readonly string[] {
+    return this.#providers.map(({ payloadHeader }) => payloadHeader).filter((name) => name !== '');
+  }
+
+  /** Answers at once unless a signature has to be verified. What `earlier` has proved stays so. Never rejects. */
+  verify(request: HttpRequest, earlier = NO_TOKENS): Tokens | Promise<Tokens> {
+    if (this.#providers.length === 0) return NO_TOKENS;
+    const claims = new Map(earlier.claims);
+    const failures = new Set<string>();
+    const pending: Promise<unknown>[] = [];
+    for (const provider of this.#providers) {
+      const { Name } = provider.entry;
+      const [token, other] = findTokens(provider, request);
+      if (token === undefined || claims.has(Name)) continue;
+      const record = (result: Verification): unknown => (typeof result === 'string' ? failures.add(result) : claims.set(Name, result));
+      // The application might read another token than the one that was verified.
+      const outcome = other === undefined ? provider.verifier.verify(token) : 'Jwt is ambiguous: the request has several';
+      if (outcome instanceof Promise) pending.push(outcome.then(record));
+      else record(outcome);
+    }
+    const conclude = (): Tokens => ({ claims, failure: claims.size > 0 ? '' : [...failures].join('; ') });
+    return pending.length === 0 ? conclude() : Promise.all(pending).then(conclude);
+  }
+
+  /** Removes verified tokens and adds their payloads, as the providers ask. It leaves the former list of headers as it is. */
+  forward(request: HttpRequest, { claims }: Tokens): void {
+    if (claims.size === 0) return;
+    const received = { ...request };
+    request.headers = [...request.headers];
+    for (const provider of this.#providers) {
+      if (!claims.has(provider.entry.Name)) continue;
+      for (const location of provider.locations) if (location.find(received).length > 0) location.remove?.(request);
+      if (provider.payloadHeader === '') continue;
+      const [token = ''] = findTokens(provider, received);
+      const payload = Buffer.from(token.split('.')[1] ?? '', 'base64url').toString('base64url');
+      const length = provider.entry.Forwarding?.PadForwardPayloadHeader === true ? Math.ceil(payload.length / 4) * 4 : 0;
+      setHeader(request.headers, provider.payloadHeader, payload.padEnd(length, '='));
+    }
+  }
+}
+
+function createProvider(entry: JwtProvider, deps: KeyCacheDeps): Provider {
+  const payloadHeader = entry.Forwarding?.HeaderName.toLowerCase() ?? '';
+  if (!HEADER_NAME.test(payloadHeader)) throw new Error('Forwarding.HeaderName is not the name of a header');
+  return { entry, payloadHeader, locations: compileLocations(entry), verifier: new JwtVerifier(entry, deps) };
+}
+
+function findTokens({ locations }: Provider, request: HttpRequest): ReadonlySet<string> {
+  return new Set(locations.flatMap((location) => location.find(request)));
+}

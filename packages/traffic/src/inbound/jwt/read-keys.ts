@@ -1,0 +1,85 @@
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import type { IncomingMessage } from 'node:http';
+import type { JwtProvider } from '@lictor/mesh';
+import { type Clock, decode, schema } from '@lictor/protocol';
+import type { JWK } from 'jose';
+
+export type KeySource = NonNullable<JwtProvider['JSONWebKeySet']>;
+type Remote = NonNullable<KeySource['Remote']>;
+
+const MAX_BYTES = 1024 * 1024;
+const MAX_KEYS = 256;
+const DEFAULT_TIMEOUT_MS = 5000;
+const MAX_TIMEOUT_MS = 60_000;
+
+const keySet = schema.object({ keys: schema.list(schema.record(schema.unknown()), MAX_KEYS) });
+
+/** Reads a provider's keys from its entry, a file or a URL. @throws Error, whose message never has any of the content */
+export async function readKeys({ Local, Remote }: KeySource, clock: Clock, signal: AbortSignal): Promise<readonly JWK[]> {
+  if (Remote !== undefined) return parseKeys(await download(Remote, clock, signal));
+  if (Local === undefined) throw new Error('the provider has no key set');
+  return parseKeys(Local.Filename === '' ? Buffer.from(Local.JWKS, 'base64') : await readFile(Local.Filename));
+}
+
+function parseKeys(bytes: Buffer): readonly JWK[] {
+  try {
+    const document: unknown = JSON.parse(bytes.toString());
+    if (Object.hasOwn(document ?? {}, 'keys')) return decode(keySet, document).keys;
+  } catch {
+    // The parser's message would quote the content.
+  }
+  throw new Error(`the content is not a JSON Web Key Set of at most ${MAX_KEYS} keys`);
+}
+
+/** Follows no redirect, so that only the address in the entry is ever called (Istio CVE-2026-41413). */
+async function download(remote: Remote, clock: Clock, stopped: AbortSignal): Promise<Buffer> {
+  const url = new URL(remote.URI);
+  const { get } = url.protocol === 'http:' ? await import('node:http') : await import('node:https');
+  const ca = await readCa(remote);
+  const timeoutMs = remote.RequestTimeoutMs > 0 ? Math.min(remote.RequestTimeoutMs, MAX_TIMEOUT_MS) : DEFAULT_TIMEOUT_MS;
+  const timeout = new AbortController();
+  const timer = clock.setTimer(timeoutMs, () => timeout.abort());
+  const options = { agent: false, ca, rejectUnauthorized: true, signal: AbortSignal.any([stopped, timeout.signal]) };
+  try {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      get(url, options, resolve).on('error', reject);
+    });
+    if (response.statusCode === 200) return await readLimited(response);
+    response.destroy();
+    throw new Error(`${url.host} answered with status ${response.statusCode}`);
+  } catch (error) {
+    throw timeout.signal.aborted ? new Error(`${url.host} did not answer within ${timeoutMs} ms`) : error;
+  } finally {
+    timer.cancel();
+  }
+}
+
+/** Undefined stands for the system's roots. */
+async function readCa({ JWKSCluster }: Remote): Promise<Buffer | string | undefined> {
+  if (JWKSCluster?.TLSCertificates === undefined) return undefined;
+  const trusted = JWKSCluster.TLSCertificates.TrustedCA;
+  if (trusted === undefined) throw new Error('CaCertificateProviderInstance works only with Envoy: use TrustedCA');
+  if (trusted.Filename !== '') return readFile(trusted.Filename);
+  if (trusted.InlineBytes !== '') return Buffer.from(trusted.InlineBytes, 'base64');
+  if (trusted.InlineString !== '') return trusted.InlineString;
+  const pem = process.env[trusted.EnvironmentVariable] ?? '';
+  if (pem === '') throw new Error(`the environment variable ${trusted.EnvironmentVariable} is not set`);
+  return pem;
+}
+
+async function readFile(path: string): Promise<Buffer> {
+  if (!(await stat(path)).isFile()) throw new Error(`${path} is not a regular file`);
+  return readLimited(createReadStream(path));
+}
+
+async function readLimited(stream: AsyncIterable<Buffer>): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of stream) {
+    size += chunk.length;
+    if (size > MAX_BYTES) throw new Error(`the content is larger than ${MAX_BYTES} bytes`);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}

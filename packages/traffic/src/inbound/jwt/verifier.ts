@@ -1,0 +1,91 @@
+import type { JwtProvider } from '@lictor/mesh';
+import type { Clock } from '@lictor/protocol';
+import type { JWK, JWTPayload } from 'jose';
+import { KeyCache, type KeyCacheDeps } from './key-cache.ts';
+
+/** The claims of a valid token, or why it is not valid. The reasons are Envoy's, and callers see them. */
+export type Verification = JWTPayload | string;
+
+const MAX_TOKEN_LENGTH = 32 * 1024;
+const DEFAULT_CACHE_SIZE = 100;
+const MAX_CACHE_SIZE = 10_000;
+const BAD_SIGNATURE = 'Jwt verification fails';
+const BAD_CLAIMS: Readonly<Record<string, string>> = {
+  iss: 'Jwt issuer is not configured',
+  aud: 'Audiences in Jwt are not allowed',
+  exp: 'Jwt is expired',
+  nbf: 'Jwt not yet valid',
+};
+
+/** Verifies the tokens of one provider, and remembers valid ones until they expire or the keys are read again. */
+export class JwtVerifier {
+  readonly #provider: JwtProvider;
+  readonly #clock: Clock;
+  readonly #keys: KeyCache;
+  readonly #valid = new Map<string, { readonly claims: JWTPayload; readonly keys: readonly JWK[] }>();
+
+  constructor(provider: JwtProvider, deps: KeyCacheDeps) {
+    this.#provider = provider;
+    this.#clock = deps.clock;
+    this.#keys = new KeyCache(provider.JSONWebKeySet ?? {}, deps);
+  }
+
+  /** Answers at once for a token that it remembers. Never rejects. */
+  verify(token: string): Verification | Promise<Verification> {
+    if (token.length > MAX_TOKEN_LENGTH) return `Jwt is longer than ${MAX_TOKEN_LENGTH} characters`;
+    const known = this.#valid.get(token);
+    if (known !== undefined && known.keys === this.#keys.current() && !this.#hasExpired(known.claims)) return known.claims;
+    this.#valid.delete(token);
+    return this.#verifyAnew(token).catch(() => 'Jwt is not in the form of Header.Payload.Signature');
+  }
+
+  #hasExpired({ exp }: JWTPayload): boolean {
+    return exp !== undefined && this.#clock.now() / 1000 >= exp + this.#provider.ClockSkewSeconds;
+  }
+
+  async #verifyAnew(token: string): Promise<Verification> {
+    const { decodeJwt, decodeProtectedHeader } = await import('jose');
+    const { kid } = decodeProtectedHeader(token);
+    // A token that is meant for another provider must not wait for the keys of this one.
+    if (this.#provider.Issuer !== '' && decodeJwt(token).iss !== this.#provider.Issuer) return describeClaim('iss');
+    const keys = this.#keys.current() ?? (await this.#keys.refresh());
+    if (keys === undefined) return 'Jwks could not be read';
+    const outcome = await this.#verifyWith(keys, token, kid);
+    if (outcome !== BAD_SIGNATURE) return outcome;
+    // The provider may have rotated its keys.
+    const newest = (await this.#keys.refresh()) ?? keys;
+    return newest === keys ? outcome : this.#verifyWith(newest, token, kid);
+  }
+
+  async #verifyWith(keys: readonly JWK[], token: string, kid: string | undefined): Promise<Verification> {
+    const { errors, jwtVerify } = await import('jose');
+    const { Audiences, ClockSkewSeconds } = this.#provider;
+    const options = {
+      currentDate: new Date(this.#clock.now()),
+      clockTolerance: ClockSkewSeconds,
+      ...(Audiences.length > 0 && { audience: Audiences }),
+    };
+    for (const key of keys) {
+      if (kid !== undefined && key.kid !== undefined && key.kid !== kid) continue;
+      try {
+        // The library refuses `none`, and any algorithm that does not belong to the type of the key.
+        const { payload } = await jwtVerify(token, key, options);
+        this.#remember(token, payload, keys);
+        return payload;
+      } catch (error) {
+        if (error instanceof errors.JWTExpired || error instanceof errors.JWTClaimValidationFailed) return describeClaim(error.claim);
+      }
+    }
+    return BAD_SIGNATURE;
+  }
+
+  #remember(token: string, claims: JWTPayload, keys: readonly JWK[]): void {
+    const size = Math.min(this.#provider.CacheConfig?.Size || DEFAULT_CACHE_SIZE, MAX_CACHE_SIZE);
+    if (this.#valid.size >= size) this.#valid.delete(this.#valid.keys().next().value ?? '');
+    this.#valid.set(token, { claims, keys });
+  }
+}
+
+function describeClaim(claim: string): string {
+  return BAD_CLAIMS[claim] ?? `Jwt has an invalid claim ${claim}`;
+}

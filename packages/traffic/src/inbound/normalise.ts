@@ -1,0 +1,54 @@
+import type { Mesh } from '@lictor/mesh';
+import { badRequest, pathOf, type Screen } from './screen.ts';
+
+type Normalization = NonNullable<NonNullable<Mesh['HTTP']>['Incoming']>['RequestNormalization'];
+
+/** Most paths have nothing that a setting could change. */
+const UNUSUAL = /[%\\]|\/[./]/;
+const ESCAPED_SLASH = /%2f|%5c/gi;
+
+/** Applies the mesh entry's settings for paths as Envoy does. By default that resolves dot segments and refuses nothing. */
+export function normalisePath(settings: Normalization): Screen {
+  const action = settings?.PathWithEscapedSlashesAction ?? '';
+  return (request) => {
+    const given = pathOf(request.target);
+    if (!UNUSUAL.test(given)) return undefined;
+    const unescaped = given.replace(ESCAPED_SLASH, decodeURIComponent);
+    if (unescaped !== given && action === 'REJECT_REQUEST') return badRequest('encoded slash in path');
+    let path = action.startsWith('UNESCAPE_') ? unescaped : given;
+    if (settings?.InsecureDisablePathNormalization !== true) path = resolveDotSegments(path);
+    if (settings?.MergeSlashes === true) path = path.replace(/\/{2,}/g, '/');
+    request.target = path + request.target.slice(given.length);
+    if (unescaped === given || action !== 'UNESCAPE_AND_REDIRECT') return undefined;
+    // A location that begins with two slashes would name another host.
+    return { status: 307, reason: 'encoded slash in path', headers: ['location', request.target.replace(/^[/\\]+/, '/')] };
+  };
+}
+
+/** Applies `HeadersWithUnderscoresAction`; undefined when such headers are allowed. */
+export function screenUnderscores(settings: Normalization): Screen | undefined {
+  const action = settings?.HeadersWithUnderscoresAction;
+  if (action !== 'REJECT_REQUEST' && action !== 'DROP_HEADER') return undefined;
+  return ({ headers }) => {
+    for (let at = headers.length - 2; at >= 0; at -= 2) {
+      if (headers[at]?.includes('_') !== true) continue;
+      if (action === 'REJECT_REQUEST') return badRequest('underscore in a header name');
+      headers.splice(at, 2);
+    }
+    return undefined;
+  };
+}
+
+/** RFC 3986 section 5.2.4, with backslashes as separators and `%2e` as a dot. */
+function resolveDotSegments(path: string): string {
+  const segments: string[] = [];
+  let endsWithDots = false;
+  for (const segment of path.split(/[/\\]/).slice(1)) {
+    const plain = segment.replace(/%2e/gi, '.');
+    endsWithDots = plain === '.' || plain === '..';
+    if (plain === '..') segments.pop();
+    if (!endsWithDots) segments.push(segment);
+  }
+  if (endsWithDots) segments.push('');
+  return `/${segments.join('/')}`;
+}

@@ -1,0 +1,55 @@
+import { isDeepStrictEqual } from 'node:util';
+import { meshSchema, rateLimitsSchema } from '@lictor/mesh';
+import { decode, type InboundSnapshot, type ProxySnapshot } from '@lictor/protocol';
+import { forwardClientCert } from './client-cert.ts';
+import { Intentions } from './intentions.ts';
+import { stripInternalHeaders } from './internal-headers.ts';
+import type { KeyCacheDeps } from './jwt/key-cache.ts';
+import { JwtProviders } from './jwt/providers.ts';
+import { normalisePath, screenUnderscores } from './normalise.ts';
+import { type Limits, limitRate } from './rate-limit.ts';
+import { messageOf, type Screen } from './screen.ts';
+import type { InboundSettings } from './settings.ts';
+
+/** The inbound layers of one snapshot, in the order in which a request passes them. */
+export interface Policy {
+  readonly screens: readonly Screen[];
+  readonly jwt: JwtProviders;
+  readonly intentions: Intentions;
+  /** It comes last, so that callers who are denied cannot use up the limit. */
+  readonly rate: { readonly limits: Limits; readonly screen: Screen | undefined } | undefined;
+}
+
+export interface PolicyDeps extends KeyCacheDeps {
+  readonly settings: InboundSettings;
+}
+
+/** Layers with state, such as keys and token buckets, are taken over from `former` while their settings are the same. */
+export function compilePolicy({ Service, Inbound, Mesh, Leaf }: ProxySnapshot, deps: PolicyDeps, former: Policy | undefined): Policy {
+  const { HTTP } = decode(meshSchema, Mesh ?? {});
+  const normalization = HTTP?.Incoming?.RequestNormalization;
+  const jwt = new JwtProviders(Inbound.JwtProviders, deps, former?.jwt);
+  const screens = [
+    screenUnderscores(normalization),
+    stripInternalHeaders(jwt.payloadHeaders),
+    HTTP?.SanitizeXForwardedClientCert === true ? undefined : forwardClientCert(Leaf.ServiceURI ?? ''),
+    normalisePath(normalization),
+  ].filter((screen) => screen !== undefined);
+  return { screens, jwt, intentions: new Intentions(Service, Inbound), rate: compileRate(Inbound, deps, former?.rate) };
+}
+
+function compileRate(inbound: InboundSnapshot, { settings, clock, logger }: PolicyDeps, former: Policy['rate']): Policy['rate'] {
+  try {
+    const limits: Limits = {
+      ...decode(rateLimitsSchema, inbound.ServiceDefaults?.RateLimits ?? {}),
+      PerSource: {
+        RequestsPerSecond: settings.number(inbound, 'source_requests_per_second'),
+        RequestsMaxBurst: settings.number(inbound, 'source_requests_max_burst'),
+      },
+    };
+    return isDeepStrictEqual(limits, former?.limits) ? former : { limits, screen: limitRate(limits, clock) };
+  } catch (error) {
+    logger.warn('ignoring unusable rate limits', { error: messageOf(error) });
+    return former;
+  }
+}

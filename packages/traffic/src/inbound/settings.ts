@@ -1,0 +1,40 @@
+import { type InboundSnapshot, type Logger, parseDuration } from '@lictor/protocol';
+
+/** Node's longest timer, 24 days in milliseconds. */
+const MAX_VALUE = 2 ** 31 - 1;
+
+/** Reads a key from the proxy's `config`, or else from the Meta of its service-defaults. An unusable value is logged once and ignored. */
+export class InboundSettings {
+  readonly #logger: Logger;
+  readonly #reported = new Map<string, string>();
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  /** 0 when the key is not set. */
+  number(inbound: InboundSnapshot, key: string): number {
+    return this.#read(inbound, key, `a number from 0 to ${MAX_VALUE}`, Number);
+  }
+
+  /** 0 when the key is not set. */
+  durationMs(inbound: InboundSnapshot, key: string): number {
+    return this.#read(inbound, key, 'a duration such as "30m", of at most 24 days', parseDuration);
+  }
+
+  #read(inbound: InboundSnapshot, key: string, expected: string, parse: (text: string) => number | undefined): number {
+    const metaKey = `lictor-${key.replaceAll('_', '-')}`;
+    for (const [setting, given] of [
+      [key, inbound.Config[key]],
+      [metaKey, inbound.ServiceDefaults?.Meta?.[metaKey]],
+    ] as const) {
+      if (given === undefined) continue;
+      const value = typeof given === 'string' ? given : JSON.stringify(given);
+      const parsed = parse(value);
+      if (parsed !== undefined && parsed >= 0 && parsed <= MAX_VALUE) return parsed;
+      if (this.#reported.get(setting) !== value) this.#logger.warn('ignoring an unusable setting', { setting, value, expected });
+      this.#reported.set(setting, value);
+    }
+    return 0;
+  }
+}
