@@ -388,6 +388,9 @@ importers:
         specifier: 6.3.1
         version: 6.3.1
     devDependencies:
+      '@grpc/grpc-js':
+        specifier: 1.14.7
+        version: 1.14.7
       '@lictor/test-kit':
         specifier: workspace:*
         version: link:../test-kit

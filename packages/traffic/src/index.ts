@@ -3,6 +3,7 @@ export * from './http/exchange.ts';
 export * from './http/headers.ts';
 export * from './http/local-reply.ts';
 export * from './http1/index.ts';
+export * from './http2/index.ts';
 export * from './identity/authenticate.ts';
 export * from './identity/credentials.ts';
 export * from './identity/expiry.ts';

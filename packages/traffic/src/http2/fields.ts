@@ -1,0 +1,66 @@
+import type { HeaderList } from '../http/headers.ts';
+import { MAX_HEADER_BYTES } from './session.ts';
+
+/** RFC 9113, section 8.2.2 forbids all but `host`, whose place `:authority` takes. */
+const DROPPED = new Set(['connection', 'host', 'http2-settings', 'keep-alive', 'proxy-connection', 'transfer-encoding', 'upgrade']);
+const NAME = /^[-!#$%&'*+.^_`|~0-9a-z]+$/;
+const VALUE = /^[\t\x20-\x7e\x80-\xff]*$/;
+const FIELD_OVERHEAD_BYTES = 32;
+
+/** Turns a received block into a header list. Cookies are joined, as HTTP/1 needs them (RFC 9113, section 8.2.3). */
+export function decodeFields(fields: readonly string[]): HeaderList {
+  const headers: HeaderList = [];
+  let cookieAt = -1;
+  for (let at = 0; at < fields.length; at += 2) {
+    const name = fields[at] ?? '';
+    const value = fields[at + 1] ?? '';
+    if (name.startsWith(':') || name === 'host') continue;
+    if (name !== 'cookie') headers.push(name, value);
+    else if (cookieAt < 0) cookieAt = headers.push(name, value) - 1;
+    else headers[cookieAt] += `; ${value}`;
+  }
+  return headers;
+}
+
+/** Returns the block to send, or undefined when it is malformed or too large. Node checks no values, and takes a NUL in one for a separator. */
+export function encodeFields(pseudoHeaders: HeaderList, headers: HeaderList): HeaderList | undefined {
+  if (!pseudoHeaders.every((text) => VALUE.test(text))) return undefined;
+  const fields = pseudoHeaders.slice();
+  for (let at = 0; at < headers.length; at += 2) {
+    const name = headers[at] ?? '';
+    const value = headers[at + 1] ?? '';
+    if (DROPPED.has(name) || (name === 'te' && value !== 'trailers')) continue;
+    if (!NAME.test(name) || !VALUE.test(value)) return undefined;
+    fields.push(name, trimBlanks(value));
+  }
+  return isTooLarge(fields) ? undefined : fields;
+}
+
+/** Like `encodeFields`, but as an object, which is the only form in which Node takes trailers. */
+export function encodeTrailers(trailers: HeaderList): Record<string, string[]> | undefined {
+  const fields = encodeFields([], trailers);
+  if (fields === undefined) return undefined;
+  const grouped = Object.create(null) as Record<string, string[]>;
+  for (let at = 0; at < fields.length; at += 2) (grouped[fields[at] ?? ''] ??= []).push(fields[at + 1] ?? '');
+  return grouped;
+}
+
+export function isTooLarge(fields: readonly string[]): boolean {
+  let bytes = (fields.length / 2) * FIELD_OVERHEAD_BYTES;
+  for (const text of fields) bytes += text.length;
+  return bytes > MAX_HEADER_BYTES;
+}
+
+/** Whether a response has no body, whatever its frames say. */
+export function forbidsBody(method: string, status: number): boolean {
+  return method === 'HEAD' || status === 204 || status === 304;
+}
+
+/** Receivers refuse a value with blanks around it. `trim` would also remove the byte 0xA0, in which UTF-8 text can end. */
+function trimBlanks(value: string): string {
+  let start = 0;
+  let end = value.length;
+  while (start < end && value.charCodeAt(start) <= 0x20) start++;
+  while (end > start && value.charCodeAt(end - 1) <= 0x20) end--;
+  return value.slice(start, end);
+}

@@ -1,0 +1,2 @@
+export { createHttp2Pool, type Http2PoolOptions } from './pool.ts';
+export { type Http2ServerOptions, serveHttp2 } from './server.ts';

@@ -1,0 +1,127 @@
+import type { Socket } from 'node:net';
+import type { Clock } from '@lictor/protocol';
+import type { Dial, HttpFailure, HttpHandler, HttpPool } from '../http/exchange.ts';
+import { DISCARD, type LocalReply, replyLocally } from '../http/local-reply.ts';
+import { ClientConnection } from './client-connection.ts';
+import { ClientExchange } from './client-exchange.ts';
+import { encodeFields } from './fields.ts';
+
+export interface Http2PoolOptions {
+  readonly clock: Clock;
+  readonly scheme: 'http' | 'https';
+  /** Counts the requests on all connections and those that wait for one. The default is 16,384. */
+  readonly maxConcurrentRequests?: number;
+}
+
+const DEFAULT_MAX_CONCURRENT_REQUESTS = 16_384;
+// These are answers and not failures, since a client's mistake must not count against the server's health.
+const NO_UPGRADE: LocalReply = { status: 400, reason: 'upgrades such as WebSocket need a service with the protocol "http"' };
+const BAD_HEAD: LocalReply = { status: 400, reason: 'the headers of the request are malformed or too large for HTTP/2' };
+
+/** Sends requests over one connection, and opens another when those that it has are at the server's limit of streams. */
+export function createHttp2Pool(dial: Dial, options: Http2PoolOptions): HttpPool {
+  return new Http2Pool(dial, options);
+}
+
+class Http2Pool implements HttpPool {
+  readonly #dial: Dial;
+  readonly #options: Http2PoolOptions;
+  readonly #connections = new Set<ClientConnection>();
+  readonly #exchanges = new Set<ClientExchange>();
+  /** The exchanges that have no stream yet, oldest first. */
+  readonly #waiting = new Set<ClientExchange>();
+  /** The connection that is being made. There is one at a time, since it may have room for all that wait. */
+  #attempt: { isRetired: boolean; connection?: ClientConnection } | undefined;
+  #closed: HttpFailure | undefined;
+
+  constructor(dial: Dial, options: Http2PoolOptions) {
+    this.#dial = dial;
+    this.#options = options;
+  }
+
+  readonly handle: HttpHandler = (request, response) => {
+    const { clock, scheme, maxConcurrentRequests = DEFAULT_MAX_CONCURRENT_REQUESTS } = this.#options;
+    if (this.#closed !== undefined || this.#exchanges.size >= maxConcurrentRequests) {
+      response.abort(this.#closed ?? { kind: 'overflow', reason: `the limit of ${maxConcurrentRequests} concurrent requests is reached` });
+      return DISCARD;
+    }
+    if (request.upgrade !== '') return replyLocally(request, response, NO_UPGRADE);
+    const pseudoHeaders = [':method', request.method, ':scheme', scheme, ':path', request.target];
+    if (request.authority !== '') pseudoHeaders.push(':authority', request.authority);
+    const fields = encodeFields(pseudoHeaders, request.headers);
+    if (fields === undefined) return replyLocally(request, response, BAD_HEAD);
+
+    const exchange = new ClientExchange(request, fields, response, clock, this.#forget);
+    this.#exchanges.add(exchange);
+    this.#waiting.add(exchange);
+    this.#sendWaiting();
+    this.#maybeConnect();
+    return exchange;
+  };
+
+  retire(): void {
+    if (this.#attempt !== undefined) this.#attempt.isRetired = true;
+    for (const connection of this.#connections) if (connection !== this.#attempt?.connection) connection.retire();
+  }
+
+  close(reason: string): void {
+    this.#closed = { kind: 'connect', reason };
+    this.#failWaiting(this.#closed);
+    for (const exchange of this.#exchanges) exchange.fail({ kind: 'reset', reason });
+    for (const connection of this.#connections) connection.close();
+  }
+
+  readonly #forget = (exchange: ClientExchange): void => {
+    this.#exchanges.delete(exchange);
+    this.#waiting.delete(exchange);
+  };
+
+  #sendWaiting(): void {
+    for (const connection of this.#connections) {
+      for (const exchange of this.#waiting) {
+        if (!connection.hasRoom) break;
+        this.#waiting.delete(exchange);
+        connection.send(exchange);
+      }
+    }
+  }
+
+  #maybeConnect(): void {
+    if (this.#waiting.size === 0 || this.#attempt !== undefined) return;
+    this.#attempt = { isRetired: false };
+    this.#dial((outcome) => {
+      if ('kind' in outcome) this.#settle(outcome);
+      else if (this.#closed !== undefined) outcome.destroy();
+      else if (outcome.destroyed) this.#settle({ kind: 'connect', reason: 'the connection closed as soon as it was made' });
+      else this.#adopt(outcome);
+    });
+  }
+
+  #adopt(socket: Socket): void {
+    const connection = new ClientConnection(socket, this.#options.clock, (failure) => {
+      if (failure !== undefined || connection.hasRoom) return this.#settle(failure);
+      // To dial again would go on without end.
+      connection.retire();
+      this.#settle({ kind: 'refused', reason: 'the server accepts no streams' });
+    });
+    if (this.#attempt !== undefined) this.#attempt.connection = connection;
+    this.#connections.add(connection);
+    socket.once('close', () => this.#connections.delete(connection));
+  }
+
+  /** Ends the attempt to connect. A connection that was retired meanwhile still serves those that have waited for it. */
+  #settle(failure: HttpFailure | undefined): void {
+    this.#sendWaiting();
+    if (this.#attempt?.isRetired === true) this.#attempt.connection?.retire();
+    this.#attempt = undefined;
+    if (failure === undefined) this.#maybeConnect();
+    else this.#failWaiting(failure);
+  }
+
+  #failWaiting(failure: HttpFailure): void {
+    // A caller may try again at once, and that request waits for the next connection.
+    const waiting = [...this.#waiting];
+    this.#waiting.clear();
+    for (const exchange of waiting) exchange.fail(failure);
+  }
+}
