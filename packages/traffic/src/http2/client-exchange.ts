@@ -40,7 +40,9 @@ export class ClientExchange implements BodySink {
     stream.on('error', ignoreError);
     stream.on('response', (head, flags, fields) => this.#readResponse(stream, head[':status'] ?? 0, flags, fields));
     // An end without END_STREAM is a failure, which `streamClosed` reports.
-    stream.on('end', () => (this.#hasEndStream && this.#hasHead ? this.#complete(stream)?.end(this.#responseTrailers) : stream.destroy()));
+    stream.on('end', () =>
+      this.#hasEndStream && this.#hasHead ? this.#complete(stream)?.end(this.#responseTrailers) : reset(stream, CANCEL),
+    );
     if (!this.hasBody) return;
 
     stream.on('drain', () => this.#response?.resume());

@@ -89,7 +89,7 @@ class ServerConnection implements ServedConnection {
     this.#exchanges.add(exchange);
     this.#restartIdleTimer();
     // After a reset without an error code, a paused stream would not close until its body has been read.
-    stream.on('aborted', () => queueMicrotask(() => exchange.fail(CANCELLED)));
+    stream.on('aborted', () => exchange.fail(CANCELLED));
     stream.on('close', () => {
       this.#exchanges.delete(exchange);
       this.#restartIdleTimer();

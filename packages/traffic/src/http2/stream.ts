@@ -41,9 +41,15 @@ export function endBody(stream: Http2Stream, trailers: HeaderList | undefined): 
   stream.end();
 }
 
+/**
+ * Resets a stream after the present read. Node 26 aborts the process (in `Http2Stream::OnTrailers`) when a stream that waits for trailers is
+ * destroyed while its session is reading.
+ */
 export function reset(stream: Http2Stream, code: number): void {
-  if (isOpen(stream) && code !== NO_ERROR) stream.close(code);
-  else stream.destroy();
+  setImmediate(() => {
+    if (isOpen(stream) && code !== NO_ERROR) stream.close(code);
+    else stream.destroy();
+  });
 }
 
 /** Gives a stream whose exchange is over a moment to end by itself. A reset at once could overtake its last frames. */

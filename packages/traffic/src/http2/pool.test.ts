@@ -1,0 +1,145 @@
+import { once } from 'node:events';
+import { createServer as createHttp1Server } from 'node:http';
+import { createServer, type ServerHttp2Stream, type Settings } from 'node:http2';
+import { createServer as createTcpServer } from 'node:net';
+import { FakeClock, freePort } from '@lictor/protocol/testing';
+import { describe, expect, it } from 'vitest';
+import type { HttpPool, HttpRequest } from '../http/exchange.ts';
+import type { Http2PoolOptions } from './pool.ts';
+import { CANCEL, INTERNAL_ERROR, ignoreError, NO_ERROR, REFUSED_STREAM } from './stream.ts';
+import { closeOf, itemOf, listenForTest, poolFor, Recorder, requestOf } from './testing/peers.ts';
+
+const POST = { method: 'POST', hasBody: true };
+
+async function start(settings: Settings = {}, options: Partial<Http2PoolOptions> = {}) {
+  const streams: ServerHttp2Stream[] = [];
+  const server = createServer({ settings }).on('stream', (stream: ServerHttp2Stream) => streams.push(stream.on('error', ignoreError)));
+  const { port, sockets } = await listenForTest(server);
+  return { streams, sockets, pool: poolFor(port, options) };
+}
+
+function send(pool: HttpPool, fields: Partial<HttpRequest> = {}) {
+  const response = new Recorder();
+  return { response, body: pool.handle(requestOf(fields), response) };
+}
+
+describe('an HTTP/2 pool', () => {
+  it('holds the writer back until it is connected, and sends trailers', async () => {
+    const { pool, streams } = await start();
+    const { response, body } = send(pool, POST);
+    expect(body.write(Buffer.from('early'))).toBe(false);
+    const stream = await itemOf(streams);
+    expect(response.resumes).toBe(1);
+    stream.pipe(stream);
+    body.end(['sum', '1']);
+    expect((await once(stream, 'trailers'))[2]).toEqual(['sum', '1']);
+    expect([await response.outcome, response.status, response.body]).toEqual(['complete', 200, 'early']);
+  });
+
+  it("opens further connections at the server's limit of streams, up to its own limit of requests", async () => {
+    const { pool, streams, sockets } = await start({ maxConcurrentStreams: 2 }, { maxConcurrentRequests: 5 });
+    const outcomes = Array.from({ length: 6 }, () => send(pool).response.outcome);
+    await itemOf(streams, 4);
+    for (const stream of streams) stream.end('ok');
+    expect(await Promise.all(outcomes)).toEqual(['complete', 'complete', 'complete', 'complete', 'complete', 'overflow']);
+    send(pool);
+    await itemOf(streams, 5);
+    expect(sockets).toHaveLength(3);
+  });
+
+  it('gives up on a server that accepts no streams', async () => {
+    const { pool, sockets } = await start({ maxConcurrentStreams: 0 });
+    expect([await send(pool).response.outcome, sockets.length]).toEqual(['refused', 1]);
+  });
+
+  it.each([
+    [REFUSED_STREAM, 'refused'],
+    [INTERNAL_ERROR, 'reset'],
+    [NO_ERROR, 'reset'],
+  ])('reports a reset with the code %d as %s', async (code, kind) => {
+    const { pool, streams } = await start();
+    const { response } = send(pool);
+    (await itemOf(streams)).close(code);
+    expect(await response.outcome).toBe(kind);
+  });
+
+  it('reports a request that crosses a GOAWAY as refused, and then connects anew', async () => {
+    const { pool, streams, sockets } = await start();
+    const first = send(pool);
+    (await itemOf(streams)).session?.close();
+    expect(await send(pool).response.outcome).toBe('refused');
+    const third = send(pool);
+    await itemOf(streams, 1);
+    for (const stream of streams) stream.end('ok');
+    expect([await first.response.outcome, await third.response.outcome, sockets.length]).toEqual(['complete', 'complete', 2]);
+  });
+
+  it.each(['stream', 'socket'])('does not take a body for complete when the server destroys its %s', async (what) => {
+    const { pool, streams, sockets } = await start();
+    const { response } = send(pool);
+    const stream = await itemOf(streams);
+    stream.respond({}, { waitForTrailers: true });
+    stream.write('half');
+    await expect.poll(() => response.body).toBe('half');
+    (what === 'stream' ? stream : sockets[0])?.destroy();
+    expect(await response.outcome).toBe('reset');
+  });
+
+  it('gives a slow reader the whole response of a server that has left', async () => {
+    const { pool, streams, sockets } = await start();
+    const { response } = send(pool);
+    response.isFull = true;
+    await closeOf((await itemOf(streams)).end('a'.repeat(200_000)));
+    expect(response.body.length).toBeLessThan(200_000);
+    sockets[0]?.end();
+    expect([await response.outcome, response.body.length]).toEqual(['complete', 200_000]);
+  });
+
+  it('cancels the stream of a request that is aborted, and does not send one that still waits', async () => {
+    const { pool, streams } = await start();
+    send(pool).body.abort({ kind: 'cancelled', reason: '' });
+    const { body } = send(pool, POST);
+    const stream = await itemOf(streams);
+    body.abort({ kind: 'timeout', reason: '' });
+    await closeOf(stream);
+    expect([stream.rstCode, streams.length]).toEqual([CANCEL, 1]);
+  });
+
+  it.each(['connecting', 'connected'])('completes its requests when it is retired while %s', async (state) => {
+    const { pool, streams, sockets } = await start();
+    const { response } = send(pool);
+    if (state === 'connected') await itemOf(streams);
+    pool.retire();
+    const stream = await itemOf(streams);
+    send(pool);
+    stream.end('ok');
+    expect(await response.outcome).toBe('complete');
+    await expect.poll(() => sockets.map(({ destroyed }) => destroyed)).toEqual([true, false]);
+  });
+
+  it('aborts its requests when it is closed, and takes no more', async () => {
+    const { pool, streams } = await start();
+    const { response } = send(pool);
+    await itemOf(streams);
+    pool.close('removed');
+    expect([await response.outcome, await send(pool).response.outcome]).toEqual(['reset', 'connect']);
+  });
+
+  it('reports that nothing was sent to a closed port, a server of HTTP/1 or a silent one', async () => {
+    expect(await send(poolFor(await freePort())).response.outcome).toBe('connect');
+    expect(await send(poolFor((await listenForTest(createHttp1Server())).port)).response.outcome).toBe('connect');
+    const clock = new FakeClock();
+    const { response } = send(poolFor((await listenForTest(createTcpServer())).port, { clock }));
+    await expect.poll(() => clock.pendingTimers).toBe(1);
+    await clock.advance(10_000);
+    expect(await response.outcome).toBe('connect');
+  });
+
+  it.each([{ upgrade: 'websocket', hasBody: true }, { headers: ['x', 'a\r\nb'] }, { target: '/\0' }])(
+    'answers 400 to %j',
+    async (fields) => {
+      const { pool } = await start();
+      expect([send(pool, fields).response.status, pool.sockets]).toEqual([400, []]);
+    },
+  );
+});

@@ -1,0 +1,179 @@
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { describe, expect, it } from 'vitest';
+import type { HttpRequest, ResponseSink } from '../http/exchange.ts';
+import { replyLocally } from '../http/local-reply.ts';
+import { CANCEL, INTERNAL_ERROR, ignoreError, NO_ERROR } from './stream.ts';
+import { clientFor, closeOf, itemOf, Recorder, serveForTest } from './testing/peers.ts';
+
+const POST = { ':method': 'POST' };
+
+async function start() {
+  const calls: { request: HttpRequest; response: ResponseSink; body: Recorder }[] = [];
+  const server = await serveForTest((request, response) => {
+    const body = new Recorder();
+    calls.push({ request, response, body });
+    if (request.target === '/denied') replyLocally(request, response, { status: 403, reason: 'denied' });
+    return body;
+  });
+  return { ...server, calls };
+}
+
+describe('an HTTP/2 server', () => {
+  it('keeps repeated headers, joins cookies and drops the headers of a connection', async () => {
+    const { port, calls } = await start();
+    const stream = clientFor(port).request([':path', '/a?b', ':authority', 'api', 'cookie', 'a=1', 'x', '1', 'cookie', 'b=2', 'x', '2']);
+    const { request, response } = await itemOf(calls);
+    expect(request).toMatchObject({ method: 'GET', target: '/a?b', authority: 'api', hasBody: false });
+    expect(request.headers).toEqual(['cookie', 'a=1; b=2', 'x', '1', 'x', '2']);
+    const repeated = ['set-cookie', 'a=1', 'set-cookie', 'b=2', 'etag', '1', 'etag', '2'];
+    response.head(200, [...repeated, 'connection', 'close', 'te', 'gzip', 'x', ' voil\xc3\xa0 '], false);
+    expect((await once(stream, 'response'))[2]).toEqual([':status', '200', ...repeated, 'x', 'voil\xc3\xa0']);
+  });
+
+  it('answers an expectation, and carries bodies and trailers in both directions', async () => {
+    const { port, calls } = await start();
+    const stream = clientFor(port).request({ ...POST, expect: '100-continue' }, { waitForTrailers: true });
+    await once(stream, 'continue');
+    stream.on('wantTrailers', () => stream.sendTrailers({ sum: '1' })).end('ping');
+    const { request, response, body } = await itemOf(calls);
+    expect([await body.outcome, body.body, body.trailers, request.headers]).toEqual(['complete', 'ping', ['sum', '1'], []]);
+    const chunk = Buffer.from('pong');
+    response.head(200, [], true);
+    response.write(chunk);
+    chunk.fill(0);
+    response.end(['sum', '2', 'sum', '3']);
+    const [answer, trailers] = await Promise.all([text(stream), once(stream, 'trailers')]);
+    expect([answer, trailers[2]]).toEqual(['pong', ['sum', '2', 'sum', '3']]);
+  });
+
+  it('aborts a request that is answered before its end, and frees its stream', async () => {
+    const { port, calls, clock } = await start();
+    const stream = clientFor(port).request({ ...POST, ':path': '/denied' });
+    await once(stream.resume(), 'end');
+    expect(await calls[0]?.body.outcome).toBe('cancelled');
+    await Promise.all([once(stream, 'aborted'), clock.advance(1000)]);
+    expect(stream.rstCode).toBe(NO_ERROR);
+  });
+
+  it.each([NO_ERROR, CANCEL, 'a lost connection'])('does not take a body that is cut short for complete: %s', async (cause) => {
+    const { port, calls, sockets } = await start();
+    const stream = clientFor(port).request(POST, { waitForTrailers: true }).on('error', ignoreError);
+    stream.write('half');
+    await expect.poll(() => calls[0]?.body.body).toBe('half');
+    if (typeof cause === 'number') stream.close(cause);
+    else sockets[0]?.destroy();
+    expect(await calls[0]?.body.outcome).toBe('cancelled');
+  });
+
+  it.each<[string, number, string[]]>([
+    ['a NUL', 200, ['x', 'a\0b']],
+    ['a bad name', 200, ['a b', '1']],
+    ['a pseudo-header', 200, [':status', '500']],
+    ['too many bytes', 200, ['x', 'a'.repeat(200_000)]],
+    ['a bad status', 101, []],
+  ])('resets only the stream whose response has %s', async (_name, status, headers) => {
+    const { port, calls } = await start();
+    const client = clientFor(port);
+    const stream = client.request();
+    const { response, body } = await itemOf(calls);
+    response.head(status, headers, true);
+    response.write(Buffer.from('ignored'));
+    response.end();
+    await closeOf(stream);
+    expect([stream.rstCode, await body.outcome]).toEqual([INTERNAL_ERROR, 'reset']);
+    expect(await text(client.request({ ':path': '/denied' }))).toBe('denied\n');
+  });
+
+  it.each([
+    [405, { ':method': 'CONNECT', ':authority': 'api:80' }],
+    [400, { ':scheme': 'other', ':path': 'admin' }],
+  ])('answers %d to %o', async (status, head) => {
+    const { port, calls } = await start();
+    const [answer] = await once(clientFor(port).request(head).on('error', ignoreError), 'response');
+    expect([answer[':status'], calls]).toEqual([status, []]);
+  });
+
+  it('drains by GOAWAY and completes the request in progress', async () => {
+    const { port, calls, served, sockets } = await start();
+    const client = clientFor(port);
+    const stream = client.request();
+    const { request, response } = await itemOf(calls);
+    served[0]?.drain();
+    await once(client, 'goaway');
+    replyLocally(request, response, { status: 200, reason: 'late' });
+    expect(await text(stream)).toBe('late\n');
+    await expect.poll(() => sockets[0]?.destroyed).toBe(true);
+  });
+
+  it('aborts its requests when it is closed', async () => {
+    const { port, calls, served, clock } = await start();
+    const closed = closeOf(clientFor(port).request());
+    const { body } = await itemOf(calls);
+    served[0]?.close('revoked');
+    await closed;
+    expect([await body.outcome, clock.pendingTimers]).toEqual(['cancelled', 0]);
+  });
+
+  it('closes an idle connection, even if the client does not', async () => {
+    const { port, sockets, clock } = await start();
+    connect({ port, host: '127.0.0.1', allowHalfOpen: true }).on('error', ignoreError);
+    const socket = await itemOf(sockets);
+    await clock.advance(3_615_000);
+    expect(socket.destroyed).toBe(true);
+  });
+});
+
+describe('the limits of an HTTP/2 server', () => {
+  const [HEADERS, RST_STREAM, SETTINGS, CONTINUATION] = [1, 3, 4, 9];
+  const WHOLE_REQUEST = 5;
+  /** `GET http://a/` in HPACK. */
+  const GET = [0x82, 0x86, 0x84, 0x01, 1, 0x61];
+
+  function frame(type: number, flags: number, streamId: number, payload: readonly number[]): Buffer {
+    const bytes = Buffer.from([0, 0, 0, type, flags, 0, 0, 0, 0, ...payload]);
+    bytes.writeUIntBE(payload.length, 0, 3);
+    bytes.writeUInt32BE(streamId, 5);
+    return bytes;
+  }
+
+  /** Returns the requests that the frames have brought to the handler when the connection has closed. */
+  async function send(frames: readonly Buffer[], how: 'write' | 'end'): Promise<HttpRequest[]> {
+    const { port, calls } = await start();
+    const socket = connect(port, '127.0.0.1').resume();
+    socket[how](Buffer.concat([Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), frame(SETTINGS, 0, 0, []), ...frames]));
+    await closeOf(socket);
+    return calls.map(({ request }) => request);
+  }
+
+  const streamIds = (count: number): number[] => Array.from({ length: count }, (_, position) => 2 * position + 1);
+
+  it('allow 1,024 streams at a time', async () => {
+    expect(
+      await send(
+        streamIds(1100).map((id) => frame(HEADERS, WHOLE_REQUEST, id, GET)),
+        'end',
+      ),
+    ).toHaveLength(1024);
+  });
+
+  it('stop a client that resets streams rapidly (CVE-2023-44487)', async () => {
+    const frames = streamIds(20_000).flatMap((id) => [frame(HEADERS, WHOLE_REQUEST, id, GET), frame(RST_STREAM, 0, id, [0, 0, 0, CANCEL])]);
+    expect((await send(frames, 'end')).length).toBeLessThan(20_000);
+  });
+
+  it('close a connection whose headers never end (CVE-2024-27919, CVE-2024-30255)', async () => {
+    expect(await send([frame(HEADERS, 0, 1, GET), ...streamIds(100).map(() => frame(CONTINUATION, 0, 1, []))], 'write')).toEqual([]);
+  });
+
+  it('count cookies by their decoded size (CVE-2026-47774)', async () => {
+    // A cookie of 126 bytes enters the dynamic table, and each further byte repeats it.
+    const cookies = [0x60, 126, ...Buffer.alloc(126, 'a'), ...Buffer.alloc(900, 0xbe)];
+    const requests = await send(
+      [frame(HEADERS, WHOLE_REQUEST, 1, [...GET, ...cookies]), frame(HEADERS, WHOLE_REQUEST, 3, [...GET, 0xbe])],
+      'end',
+    );
+    expect(requests.map(({ headers }) => headers)).toEqual([['cookie', 'a'.repeat(126)]]);
+  });
+});
