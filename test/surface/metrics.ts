@@ -32,12 +32,12 @@ function agentMetrics(): string[] {
 /** Returns the series that Prometheus reads from a sidecar, each for both sides of it where they have one. */
 function sidecarMetrics(): string[] {
   return sourcesOf('proxy/src/observe').flatMap((text) => {
-    const sides = [...text.matchAll(/addSide\(lines, '(\w+)'/g)].map(([, side]) => side);
+    const sides = [...text.matchAll(/sideMetrics\('(\w+)'/g)].map(([, side]) => side);
     const families = [...text.matchAll(/suffix: '(\w+)',\s*type: '(\w+)'/g)];
-    const single = [...text.matchAll(/addGauge\(\s*lines,\s*'(\w+)'/g)];
+    const single = [...text.matchAll(/(?:singleMetric\(|name:)\s*'(\w+)',\s*(?:type: )?'(\w+)'/g)];
     return [
       ...families.flatMap(([, suffix, kind]) => sides.map((side) => `lictor_proxy_${side}_${suffix} ${kind}`)),
-      ...single.map(([, name = '']) => `${name} ${name.endsWith('_total') ? 'counter' : 'gauge'}`),
+      ...single.map(([, name, kind]) => `${name} ${kind}`),
     ];
   });
 }

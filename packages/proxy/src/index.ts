@@ -10,7 +10,9 @@ export type {
   Reading,
   SelfRegistration,
 } from './control-plane/control-plane.ts';
-export { type AccessLog, type AccessRecord, jsonAccessLog } from './observe/access-log.ts';
+export { type AccessLog, type AccessRecord, type HttpAccess, jsonAccessLog } from './observe/access-log.ts';
+export { LogFile } from './observe/log-file.ts';
+export type { ProxyStatus } from './observe/status.ts';
 export { createTextLogger, type TextLoggerOptions } from './observe/text-logger.ts';
 export type { ConfigSource, ProxyDeps, ProxyOptions, ProxyPorts } from './options.ts';
 export { createProxy, type Proxy } from './proxy.ts';

@@ -17,8 +17,10 @@ export interface ProxyOptions {
   readonly revocation?: 'live' | 'new-connections';
   /** How long `stop` waits for open streams; 30 s by default. */
   readonly drainTimeoutMs?: number;
-  /** `host:port` of the Prometheus endpoint `/metrics`. Without it there is no endpoint. */
+  /** `host:port` of the admin endpoint with `/metrics`, `/ready` and `/status`. Without it there is no endpoint. */
   readonly prometheusBindAddr?: string;
+  /** The process's variables, of which those of OpenTelemetry (`OTEL_*`) are read. */
+  readonly environment?: Readonly<Record<string, string | undefined>>;
   readonly poolLimits?: PoolLimits;
 }
 
@@ -30,6 +32,8 @@ export interface ProxyDeps {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly accessLog?: AccessLog;
+  /** Where the access log of proxy-defaults goes unless it names a file. Both take a line without its break, and must not block. */
+  readonly standardStreams?: Readonly<Record<'stdout' | 'stderr', (line: string) => void>>;
 }
 
 /** @deprecated Use `ProxyDeps`. */

@@ -5,7 +5,7 @@ import type { ProxyRegistration } from './control-plane/control-plane.ts';
 import { followSnapshots } from './control-plane/follow-snapshots.ts';
 import { SelfRegistrar } from './control-plane/self-registrar.ts';
 import { watch } from './control-plane/watch.ts';
-import { PrometheusEndpoint } from './observe/prometheus-endpoint.ts';
+import { AdminEndpoint } from './observe/admin-endpoint.ts';
 import { type ConfigSource, DEFAULT_DRAIN_TIMEOUT_MS, type ProxyDeps, type ProxyOptions } from './options.ts';
 import { ServiceRuntime } from './runtime/service-runtime.ts';
 
@@ -33,7 +33,7 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
   const abort = new AbortController();
   const { source } = options;
   let runtime: ServiceRuntime | undefined;
-  let prometheus: PrometheusEndpoint | undefined;
+  let admin: AdminEndpoint | undefined;
   let registrar: SelfRegistrar | undefined;
   let stopping: Promise<void> | undefined;
   /** The warnings about the last registration, so that other changes do not repeat them. */
@@ -46,13 +46,13 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
     else registrar?.start();
   };
   /** Starts the endpoint once. The flag takes precedence over the registration, and a new address needs a restart. */
-  const servePrometheus = (bindAddr: string | undefined): void => {
-    if (bindAddr === undefined || prometheus !== undefined) return;
-    prometheus = new PrometheusEndpoint(bindAddr, () => runtime?.context, deps.logger, deps.clock);
-    prometheus.start();
+  const serveAdmin = (bindAddr: string | undefined): void => {
+    if (bindAddr === undefined || admin !== undefined) return;
+    admin = new AdminEndpoint(() => runtime?.context, deps.logger, deps.clock);
+    admin.start(bindAddr);
   };
   const apply = (config: ProxyConfig): void => {
-    servePrometheus(config.prometheusBindAddr);
+    serveAdmin(config.prometheusBindAddr);
     if (runtime === undefined) {
       runtime = new ServiceRuntime(config.service, options, deps, { onReady, onFatal: ready.reject });
       runtime.apply(config);
@@ -90,7 +90,7 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
   };
 
   const start = (): void => {
-    servePrometheus(options.prometheusBindAddr);
+    serveAdmin(options.prometheusBindAddr);
     if (source.kind === 'static') {
       if (source.registration !== undefined) registrar = new SelfRegistrar(source.registration, deps);
       apply(source.config);
@@ -114,7 +114,8 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
     }
     // Rules and tokens count for open streams until the end.
     abort.abort();
-    prometheus?.stop();
+    admin?.stop();
+    await runtime?.context.telemetry.stop();
     ready.reject(new Error('proxy stopped'));
   };
 

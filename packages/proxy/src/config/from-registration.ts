@@ -11,7 +11,7 @@ export function configFromRegistration(registration: ProxyRegistration): ProxyCo
   if (registration.kind !== 'connect-proxy') throw new Error('service is not a valid connect proxy');
   const { proxy } = registration;
   const publicListener = publicListenerOf(registration);
-  const prometheusBindAddr = text(proxy.Config, 'prometheus_bind_addr');
+  const prometheusBindAddr = text(proxy.Config, 'prometheus_bind_addr') || text(proxy.Config, 'envoy_prometheus_bind_addr');
   return {
     service: proxy.DestinationServiceName,
     ...(publicListener.port > 0 && { publicListener }),
@@ -49,7 +49,7 @@ export function describeUnreachableListener(registration: ProxyRegistration): st
 }
 
 const NUMBERS = ['bind_port', 'local_connect_timeout_ms', 'handshake_timeout_ms', 'max_inbound_connections'];
-const TEXTS = ['bind_address', 'prometheus_bind_addr'];
+const TEXTS = ['bind_address', 'prometheus_bind_addr', 'envoy_prometheus_bind_addr'];
 
 /** The catalog keeps this configuration as it was written. Explains each setting of ours whose value cannot be used, and so has no effect. */
 export function describeUnusableSettings({ proxy }: ProxyRegistration): readonly string[] {

@@ -2,6 +2,7 @@ import type { ProxySnapshot } from '@lictor/protocol';
 import { CredentialStore, StreamRegistry } from '@lictor/traffic';
 import { IntentionAuthorizer } from '../authz/intention-authorizer.ts';
 import { ListenerStats } from '../observe/listener-stats.ts';
+import { Telemetry } from '../observe/telemetry.ts';
 import type { ProxyDeps, ProxyOptions } from '../options.ts';
 import { TunnelPool } from '../upstream/tunnel-pool.ts';
 
@@ -13,6 +14,7 @@ export interface ServiceContext {
   readonly authorizer: IntentionAuthorizer;
   readonly registry: StreamRegistry;
   readonly pool: TunnelPool;
+  readonly telemetry: Telemetry;
   readonly inboundStats: ListenerStats;
   /** Statistics by destination. They outlive their listeners, so that counters never decrease. */
   readonly upstreamStats: Map<string, ListenerStats>;
@@ -24,9 +26,11 @@ export interface ServiceContext {
 }
 
 export function createServiceContext(service: string, options: ProxyOptions, deps: ProxyDeps): ServiceContext {
+  const telemetry = new Telemetry(deps, options);
   return {
     service,
-    deps,
+    deps: { ...deps, accessLog: telemetry.accessLog },
+    telemetry,
     credentials: new CredentialStore(),
     authorizer: new IntentionAuthorizer(service, deps.controlPlane),
     registry: new StreamRegistry(),

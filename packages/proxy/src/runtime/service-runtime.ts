@@ -42,6 +42,7 @@ export class ServiceRuntime {
     this.#revocation = new Revocation(this.context, this.publicSide);
     this.#live = options.revocation !== 'new-connections';
     this.#events = events;
+    this.context.telemetry.start(this.context);
     this.#scheduleTick();
   }
 
@@ -50,6 +51,7 @@ export class ServiceRuntime {
     const before = this.context.snapshot;
     const { Inbound, Roots, Leaf } = snapshot;
     this.context.snapshot = snapshot;
+    this.context.telemetry.update(snapshot);
     if (Inbound !== before?.Inbound) this.#setIntentions({ intentions: Inbound.Intentions, defaultAllow: Inbound.DefaultAllow });
     if (Roots !== before?.Roots) this.#setRoots(Roots);
     if (Leaf !== before?.Leaf) this.#setLeaf(Leaf);

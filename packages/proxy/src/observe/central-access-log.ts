@@ -1,0 +1,60 @@
+import type { ConfigEntry, ConnectProxyConfig } from '@lictor/protocol';
+import type { ProxyDeps } from '../options.ts';
+import { type AccessFormat, compileJsonFormat, compileTextFormat, DEFAULT_FIELDS } from './access-format.ts';
+import type { AccessRecord } from './access-log.ts';
+import { LogFile } from './log-file.ts';
+import type { ObservedExchange } from './observed-exchange.ts';
+
+type Settings = Partial<NonNullable<ConnectProxyConfig['AccessLogs']>>;
+type Deps = Pick<ProxyDeps, 'clock' | 'logger' | 'standardStreams'>;
+
+/**
+ * The access log that `AccessLogs` of proxy-defaults asks for. The same field of a registration is not read: it would let everyone who can
+ * register the service write any text to any file of the proxy's user.
+ */
+export class CentralAccessLog {
+  readonly #deps: Deps;
+  #format: AccessFormat | undefined;
+  #writeLine: ((line: string) => void) | undefined;
+  #file: LogFile | undefined;
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+  }
+
+  get isEnabled(): boolean {
+    return this.#format !== undefined;
+  }
+
+  /** Settings that cannot be used leave the log as it is. */
+  configure(proxyDefaults: ConfigEntry | null, warn: (problem: string) => void): void {
+    const { Enabled, Type, Path = '', JSONFormat, TextFormat } = (proxyDefaults?.AccessLogs ?? {}) as Settings;
+    if (!Enabled) return void this.close();
+    try {
+      const fields: unknown = JSONFormat ? JSON.parse(JSONFormat) : DEFAULT_FIELDS;
+      const format = TextFormat ? compileTextFormat(TextFormat, warn) : compileJsonFormat(fields, warn);
+      const file = Type === 'file' ? this.#fileAt(Path) : undefined;
+      if (file !== this.#file) void this.#file?.close();
+      this.#file = file;
+      this.#format = format;
+      this.#writeLine = file?.writeLine ?? this.#deps.standardStreams?.[Type === 'stderr' ? 'stderr' : 'stdout'];
+    } catch (error) {
+      warn(`AccessLogs has no effect: ${error instanceof Error ? error.message : String(error)}`);
+    }
+  }
+
+  write(record: AccessRecord, exchange?: ObservedExchange): void {
+    if (this.#format !== undefined) this.#writeLine?.(this.#format(record, exchange));
+  }
+
+  async close(): Promise<void> {
+    const file = this.#file;
+    this.#file = undefined;
+    this.#format = undefined;
+    await file?.close();
+  }
+
+  #fileAt(path: string): LogFile {
+    return this.#file?.path === path ? this.#file : new LogFile(path, this.#deps.clock, this.#deps.logger);
+  }
+}

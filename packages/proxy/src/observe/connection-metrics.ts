@@ -1,0 +1,55 @@
+import type { ListenerStats, ListenerTotals } from './listener-stats.ts';
+import { type Metric, singleMetric } from './metric.ts';
+
+interface Family {
+  readonly suffix: string;
+  readonly type: 'gauge' | 'counter';
+  readonly help: string;
+  readonly value: (totals: ListenerTotals) => number;
+}
+
+const FAMILIES: readonly Family[] = [
+  { suffix: 'conns', type: 'gauge', help: 'Open streams.', value: (totals) => totals.active },
+  { suffix: 'connections_total', type: 'counter', help: 'Streams since the proxy started.', value: (totals) => totals.connections },
+  { suffix: 'refused_total', type: 'counter', help: 'Streams and peers that were refused.', value: (totals) => totals.refused },
+  { suffix: 'failed_total', type: 'counter', help: 'Streams that could not be connected.', value: (totals) => totals.failed },
+  {
+    suffix: 'protocol_errors_total',
+    type: 'counter',
+    help: 'Tunnels that were closed for broken framing.',
+    value: (totals) => totals.protocolErrors,
+  },
+  { suffix: 'rx_bytes_total', type: 'counter', help: 'Bytes received from connecting clients.', value: (totals) => totals.rxBytes },
+  { suffix: 'tx_bytes_total', type: 'counter', help: 'Bytes sent to connecting clients.', value: (totals) => totals.txBytes },
+];
+
+/** What the metrics show of the service beside the proxy. */
+export interface MeasuredService {
+  readonly service: string;
+  readonly inboundStats: ListenerStats;
+  /** By destination. */
+  readonly upstreamStats: ReadonlyMap<string, ListenerStats>;
+  readonly pool: { readonly idleCount: number; readonly reusedCount: number };
+  readonly credentials: { readonly current: { readonly notAfterMs: number } | undefined };
+}
+
+/** The metrics of TCP streams, tunnels and the certificate. */
+export function* connectionMetrics({ inboundStats, upstreamStats, pool, credentials }: MeasuredService, nowMs: number): Generator<Metric> {
+  yield* sideMetrics('inbound', [inboundStats]);
+  yield* sideMetrics('upstream', [...upstreamStats.values()]);
+  yield singleMetric('lictor_proxy_idle_tunnels', 'gauge', 'Kept connections to other sidecars.', pool.idleCount);
+  yield singleMetric('lictor_proxy_reused_tunnels_total', 'counter', 'Streams that needed no handshake.', pool.reusedCount);
+  if (credentials.current === undefined) return;
+  const seconds = Math.round((credentials.current.notAfterMs - nowMs) / 1000);
+  yield singleMetric('lictor_proxy_leaf_expiry_seconds', 'gauge', 'Time until the certificate runs out.', seconds);
+}
+
+function sideMetrics(side: string, all: readonly ListenerStats[]): Metric[] {
+  const rows = all.map((stats) => ({ labels: stats.labels, totals: stats.totals() }));
+  return FAMILIES.map(({ suffix, type, help, value }) => ({
+    name: `lictor_proxy_${side}_${suffix}`,
+    type,
+    help,
+    samples: rows.map(({ labels, totals }) => ({ labels, value: value(totals) })),
+  }));
+}

@@ -1,0 +1,51 @@
+import * as http from 'node:http';
+import * as https from 'node:https';
+import { finished } from 'node:stream';
+import type { Clock, Logger } from '@lictor/protocol';
+import type { Collector } from './otlp-settings.ts';
+
+export const EXPORT_TIMEOUT_MS = 10_000;
+
+/** Posts the requests of one signal to a collector. It logs the first failure of a series, and the recovery. */
+export class OtlpClient {
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  readonly #stopped: AbortSignal;
+  #isFailing = false;
+
+  constructor(clock: Clock, logger: Logger, stopped: AbortSignal) {
+    this.#clock = clock;
+    this.#logger = logger;
+    this.#stopped = stopped;
+  }
+
+  /** Resolves with whether the collector has accepted the request. Never rejects. */
+  async post(collector: Collector, body: string): Promise<boolean> {
+    const fields = { collector: collector.url.origin };
+    try {
+      const status = await this.#send(collector, body);
+      if (status >= 300) throw new Error(`the collector answered with status ${status}`);
+      if (this.#isFailing) this.#logger.info('export works again', fields);
+      this.#isFailing = false;
+    } catch (error) {
+      if (!this.#isFailing)
+        this.#logger.warn('export failed', { ...fields, error: error instanceof Error ? error.message : String(error) });
+      this.#isFailing = true;
+    }
+    return !this.#isFailing;
+  }
+
+  #send({ url, headers }: Collector, body: string): Promise<number> {
+    return new Promise((resolve, reject) => {
+      this.#stopped.throwIfAborted();
+      const options = { method: 'POST', headers: { ...headers, 'content-type': 'application/json' }, signal: this.#stopped };
+      const request = (url.protocol === 'https:' ? https : http).request(url, options, (response) => {
+        finished(response.resume(), (error) => (error ? reject(error) : resolve(response.statusCode ?? 0)));
+      });
+      const timer = this.#clock.setTimer(EXPORT_TIMEOUT_MS, () => request.destroy(new Error('the collector did not answer in time')));
+      request.on('error', reject);
+      request.on('close', () => timer.cancel());
+      request.end(body);
+    });
+  }
+}

@@ -1,0 +1,90 @@
+import type { Clock, Logger, Random, Timer } from '@lictor/protocol';
+import type { HeaderList } from '@lictor/traffic';
+import type { Metric } from './metric.ts';
+import { OtlpClient } from './otlp-client.ts';
+import { type Attributes, encodeMetrics, encodeTraces } from './otlp-json.ts';
+import type { OtlpSettings } from './otlp-settings.ts';
+import { SpanExporter } from './span-exporter.ts';
+import { type SpanContext, startSpan } from './trace-context.ts';
+
+interface OtlpDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/** Exports traces and metrics to the collectors of the present settings. */
+export class OtlpExport {
+  readonly spans: SpanExporter;
+  readonly #deps: OtlpDeps;
+  readonly #collect: () => Iterable<Metric>;
+  readonly #abort = new AbortController();
+  readonly #metricsClient: OtlpClient;
+  readonly #startedMs: number;
+  /** Tells the totals of this process from those of the service's other proxies. */
+  readonly #instanceId: string;
+  #settings: OtlpSettings | undefined;
+  #resource: Attributes = {};
+  #timer: Timer | undefined;
+  #exporting: Promise<void> | undefined;
+
+  constructor(deps: OtlpDeps, collect: () => Iterable<Metric>) {
+    const { clock, logger, random } = deps;
+    this.#deps = deps;
+    this.#collect = collect;
+    this.#startedMs = clock.now();
+    this.#instanceId = Buffer.from(random.bytes(16)).toString('hex');
+    this.#metricsClient = new OtlpClient(clock, logger.named('metrics'), this.#abort.signal);
+    const tracesClient = new OtlpClient(clock, logger.named('traces'), this.#abort.signal);
+    this.spans = new SpanExporter(clock, async (spans) => {
+      const collector = this.#settings?.traces;
+      return collector !== undefined && tracesClient.post(collector, encodeTraces(this.#resource, spans));
+    });
+  }
+
+  configure(service: string, settings: OtlpSettings): void {
+    const formerIntervalMs = this.#intervalMs;
+    this.#settings = settings;
+    this.#resource = { 'service.name': service, 'service.instance.id': this.#instanceId, ...settings.resource };
+    if (this.#intervalMs !== formerIntervalMs) this.#scheduleMetrics();
+  }
+
+  /** Without a collector for traces the headers stay as they are. */
+  startSpan(headers: HeaderList): SpanContext | undefined {
+    return this.#settings?.traces === undefined ? undefined : startSpan(headers, this.#settings.sampler, this.#deps.random);
+  }
+
+  /** Sends the waiting spans and the present totals. */
+  async flush(): Promise<void> {
+    await Promise.all([this.spans.flush(), Promise.resolve(this.#exporting).then(() => this.#exportMetrics())]);
+  }
+
+  close(): void {
+    this.#timer?.cancel();
+    this.#abort.abort();
+  }
+
+  get #intervalMs(): number | undefined {
+    return this.#settings?.metrics === undefined ? undefined : this.#settings.metricsIntervalMs;
+  }
+
+  #scheduleMetrics(): void {
+    this.#timer?.cancel();
+    if (this.#intervalMs === undefined) return;
+    this.#timer = this.#deps.clock.setTimer(this.#intervalMs, () => {
+      this.#scheduleMetrics();
+      this.#exporting ??= this.#exportMetrics().then(() => {
+        this.#exporting = undefined;
+      });
+    });
+  }
+
+  /** A failed export is not repeated, because the next one contains its totals. */
+  async #exportMetrics(): Promise<void> {
+    const collector = this.#settings?.metrics;
+    if (collector === undefined) return;
+    for (const body of encodeMetrics(this.#resource, this.#collect(), this.#startedMs, this.#deps.clock.now())) {
+      if (!(await this.#metricsClient.post(collector, body))) return;
+    }
+  }
+}

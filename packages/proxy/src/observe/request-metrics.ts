@@ -1,0 +1,93 @@
+import type { MetricLabels } from '@lictor/protocol';
+import type { Metric, Sample } from './metric.ts';
+import type { Direction, ObservedExchange } from './observed-exchange.ts';
+import { ListenerRequests, Tallies, type Tally } from './request-stats.ts';
+
+interface Family extends Omit<Metric, 'samples'> {
+  /** A value, or several with a label that tells them apart. */
+  readonly read: (tally: Tally) => Sample['value'] | Sample[];
+}
+
+const byClass = (tally: Tally): Sample[] =>
+  [1, 2, 3, 4, 5].map((digit) => ({ labels: { envoy_response_code_class: String(digit) }, value: tally.byClass[digit] ?? 0 }));
+const byStatus = (tally: Tally): Sample[] =>
+  [...tally.byStatus].map(([status, value]) => ({ labels: { envoy_response_code: String(status) }, value }));
+
+const LISTENER_FAMILIES: readonly Family[] = [
+  { name: 'envoy_http_downstream_rq_total', type: 'counter', help: 'Requests that have ended.', read: (tally) => tally.time.count },
+  { name: 'envoy_http_downstream_rq_completed', type: 'counter', help: 'Requests with a response.', read: (tally) => tally.completed },
+  { name: 'envoy_http_downstream_rq_xx', type: 'counter', help: 'Responses by the class of their status.', read: byClass },
+  { name: 'envoy_listener_http_downstream_rq_xx', type: 'counter', help: 'Responses by the class of their status.', read: byClass },
+  { name: 'envoy_http_downstream_rq_time', type: 'histogram', help: 'Duration of requests in ms.', read: (tally) => tally.time },
+];
+
+const CLUSTER_FAMILIES: readonly Family[] = [
+  { name: 'envoy_cluster_upstream_rq_total', type: 'counter', help: 'Attempts.', read: (tally) => tally.time.count + tally.retries },
+  { name: 'envoy_cluster_upstream_rq_completed', type: 'counter', help: 'Requests with a response.', read: (tally) => tally.completed },
+  { name: 'envoy_cluster_upstream_rq', type: 'counter', help: 'Responses by their status.', read: byStatus },
+  { name: 'envoy_cluster_upstream_rq_xx', type: 'counter', help: 'Responses by the class of their status.', read: byClass },
+  { name: 'envoy_cluster_upstream_rq_retry', type: 'counter', help: 'Repeated attempts.', read: (tally) => tally.retries },
+  { name: 'envoy_cluster_upstream_rq_timeout', type: 'counter', help: 'Requests that timed out.', read: (tally) => tally.timeouts },
+  { name: 'envoy_cluster_upstream_rq_time', type: 'histogram', help: 'Duration of requests in ms.', read: (tally) => tally.time },
+];
+
+/** Counts HTTP requests under Envoy's names, with the labels that `consul connect envoy` configures. */
+export class RequestMetrics {
+  readonly #listeners = new Map<string, ListenerRequests>();
+  readonly #clusters = new Tallies('envoy_cluster_name', destinationLabels);
+
+  /** The counters outlive their listener, so that they never decrease. */
+  listener(direction: Direction, service: string, datacenter: string): ListenerRequests {
+    const labels =
+      direction === 'inbound'
+        ? { envoy_http_conn_manager_prefix: 'public_listener' }
+        : { envoy_http_conn_manager_prefix: 'upstream', ...serviceLabels('upstream', service, datacenter) };
+    const key = JSON.stringify(labels);
+    const listener = this.#listeners.get(key) ?? new ListenerRequests(direction, labels);
+    this.#listeners.set(key, listener);
+    return listener;
+  }
+
+  ended(listener: ListenerRequests, exchange: ObservedExchange): void {
+    const { cluster } = exchange;
+    listener.ended(exchange);
+    if (cluster !== '') this.#clusters.add(cluster, exchange);
+  }
+
+  *collect(service: string, datacenter: string): Generator<Metric> {
+    const source = { local_cluster: service, ...serviceLabels('source', service, datacenter) };
+    const listeners = [...this.#listeners.values()];
+    const samples = listeners.map(({ labels, active }) => ({ labels: { ...source, ...labels }, value: active }));
+    yield { name: 'envoy_http_downstream_rq_active', type: 'gauge', help: 'Requests in progress.', samples };
+    for (const { read, ...metric } of LISTENER_FAMILIES) {
+      yield { ...metric, samples: listeners.values().flatMap(({ labels, tallies }) => samplesOf(tallies, read, { ...source, ...labels })) };
+    }
+    for (const { read, ...metric } of CLUSTER_FAMILIES) yield { ...metric, samples: samplesOf(this.#clusters, read, source) };
+  }
+}
+
+function* samplesOf(tallies: Tallies, read: Family['read'], common: MetricLabels): Generator<Sample, undefined> {
+  for (const tally of tallies.all()) {
+    const reading = read(tally);
+    for (const { labels, value } of Array.isArray(reading) ? reading : [{ labels: {}, value: reading }]) {
+      yield { labels: { ...common, ...tally.labels, ...labels }, value };
+    }
+  }
+}
+
+function serviceLabels(role: 'source' | 'upstream' | 'destination', service: string, datacenter: string): MetricLabels {
+  return {
+    [`consul_${role}_service`]: service,
+    [`consul_${role}_namespace`]: 'default',
+    [`consul_${role}_partition`]: 'default',
+    [`consul_${role}_datacenter`]: datacenter,
+  };
+}
+
+function destinationLabels({ direction, request: { notes } }: ObservedExchange): MetricLabels {
+  if (direction === 'inbound') return {};
+  return {
+    ...serviceLabels('destination', notes.service, notes.datacenter),
+    ...(notes.subset !== '' && { consul_destination_service_subset: notes.subset }),
+  };
+}

@@ -1,0 +1,82 @@
+import type { ProxySnapshot } from '@lictor/protocol';
+import type { Credentials, StreamRegistry } from '@lictor/traffic';
+import type { PlaintextCaller } from './plaintext-callers.ts';
+import type { Telemetry } from './telemetry.ts';
+
+/** A proxy serves new connections only while it is `ready`. */
+export type ProxyState = 'starting' | 'ready' | 'draining' | 'token-refused' | 'certificate-expired';
+
+/** The answer of `GET /status`. Its fields are copied one by one, because the snapshot contains the private key. */
+export interface ProxyStatus {
+  readonly State: ProxyState;
+  readonly Service: string;
+  readonly Protocol: string;
+  /** Null until the certificate has arrived. */
+  readonly Identity: { readonly URI: string; readonly ValidBefore: string; readonly Roots: readonly string[] } | null;
+  /** The groups that the public listener accepts, the preferred one first. */
+  readonly KeyExchangeGroups: readonly string[];
+  readonly MutualTLSMode: 'strict' | 'permissive';
+  /** The time since the agent has last sent a change. Null before the first snapshot, and at an agent that sends none. */
+  readonly SnapshotAgeMs: number | null;
+  readonly Upstreams: readonly UpstreamReport[];
+  readonly PlaintextCallers: readonly PlaintextCaller[];
+}
+
+export interface UpstreamReport {
+  readonly Name: string;
+  readonly Protocol: string;
+  readonly Targets: readonly { readonly ID: string; readonly Endpoints: number; readonly Ejected: number; readonly Active: number }[];
+  /** Why the agent lacks the chain or some endpoints, or empty. */
+  readonly Error: string;
+}
+
+/** What the admin endpoint reads of the service beside the proxy. */
+export interface ObservedService {
+  readonly service: string;
+  readonly credentials: { readonly current: Credentials | undefined };
+  readonly registry: StreamRegistry;
+  readonly telemetry: Telemetry;
+  readonly upstreams?: {
+    get(
+      id: string,
+    ): { status(): { targets: readonly { id: string; endpoints: number; ejected: number; activeRequests: number }[] } } | undefined;
+  };
+  readonly snapshot: ProxySnapshot | undefined;
+  readonly isReady: boolean;
+  readonly isDraining: boolean;
+}
+
+export function proxyState(observed: ObservedService | undefined, nowMs: number): ProxyState {
+  if (observed?.isDraining) return 'draining';
+  if (observed?.registry.suspension !== undefined) return 'token-refused';
+  if (!observed?.isReady || observed.credentials.current === undefined) return 'starting';
+  return nowMs < observed.credentials.current.notAfterMs ? 'ready' : 'certificate-expired';
+}
+
+export function proxyStatus(observed: ObservedService | undefined, nowMs: number): ProxyStatus {
+  const own = observed?.credentials.current;
+  const inbound = observed?.snapshot?.Inbound;
+  return {
+    State: proxyState(observed, nowMs),
+    Service: observed?.service ?? '',
+    Protocol: inbound?.Protocol ?? 'tcp',
+    Identity: own === undefined ? null : { URI: own.uri, ValidBefore: new Date(own.notAfterMs).toISOString(), Roots: own.rootNames },
+    KeyExchangeGroups: own?.groups ?? [],
+    MutualTLSMode: inbound?.IsPermissive ? 'permissive' : 'strict',
+    SnapshotAgeMs: observed?.telemetry.snapshotAgeMs ?? null,
+    Upstreams: observed === undefined ? [] : upstreamReports(observed),
+    PlaintextCallers: observed?.telemetry.plaintextCallers.list() ?? [],
+  };
+}
+
+function upstreamReports({ snapshot, upstreams }: ObservedService): UpstreamReport[] {
+  return Object.entries(snapshot?.Upstreams ?? {}).map(([id, upstream]) => {
+    const targets = upstreams?.get(id)?.status().targets ?? [];
+    return {
+      Name: upstream.Chain.ServiceName,
+      Protocol: upstream.Chain.Protocol,
+      Targets: targets.map((each) => ({ ID: each.id, Endpoints: each.endpoints, Ejected: each.ejected, Active: each.activeRequests })),
+      Error: upstream.Error,
+    };
+  });
+}

@@ -1,0 +1,123 @@
+import type { ProxySnapshot } from '@lictor/protocol';
+import type { HttpLayer } from '@lictor/traffic';
+import type { ProxyDeps, ProxyOptions } from '../options.ts';
+import { type AccessLog, recordOfExchange } from './access-log.ts';
+import { CentralAccessLog } from './central-access-log.ts';
+import { connectionMetrics, type MeasuredService } from './connection-metrics.ts';
+import { type Metric, singleMetric } from './metric.ts';
+import { type Direction, type ExchangeObserver, ObservedExchange } from './observed-exchange.ts';
+import { OtlpExport } from './otlp-export.ts';
+import { type Environment, parseOtlpSettings } from './otlp-settings.ts';
+import { PlaintextCallers } from './plaintext-callers.ts';
+import { RequestMetrics } from './request-metrics.ts';
+import type { ListenerRequests } from './request-stats.ts';
+
+/** How long the proxy's exit waits for a collector or a disk. */
+export const FLUSH_TIMEOUT_MS = 2000;
+
+export type TelemetryDeps = Omit<ProxyDeps, 'controlPlane' | 'metrics'>;
+export type TelemetrySnapshot = Pick<ProxySnapshot, 'Service' | 'Datacenter' | 'ProxyDefaults' | 'Upstreams'> & {
+  readonly Inbound: Pick<ProxySnapshot['Inbound'], 'Config'>;
+};
+
+/** The metrics, traces and access logs of one proxy. */
+export class Telemetry {
+  readonly plaintextCallers = new PlaintextCallers();
+  readonly #deps: TelemetryDeps;
+  readonly #environment: Environment;
+  readonly #requests = new RequestMetrics();
+  readonly #centralLog: CentralAccessLog;
+  readonly #otlp: OtlpExport;
+  #measured: MeasuredService | undefined;
+  #snapshot: TelemetrySnapshot | undefined;
+  #updatedMs = 0;
+  /** The problems of the present settings, so that other changes do not repeat their warnings. */
+  #problems: ReadonlySet<string> = new Set();
+
+  constructor(deps: TelemetryDeps, options: Pick<ProxyOptions, 'environment'>) {
+    this.#deps = deps;
+    this.#environment = options.environment ?? {};
+    this.#centralLog = new CentralAccessLog(deps);
+    this.#otlp = new OtlpExport(deps, () => this.metrics());
+  }
+
+  /** The time since the agent has last sent a change; null before the first snapshot. */
+  get snapshotAgeMs(): number | null {
+    return this.#snapshot === undefined ? null : Math.round(this.#deps.clock.monotonic() - this.#updatedMs);
+  }
+
+  /** Adds the metrics of the service's connections, and starts the export that the environment asks for. It needs no snapshot. */
+  start(measured: MeasuredService): void {
+    this.#measured = measured;
+    this.#configure(measured.service);
+  }
+
+  update(snapshot: TelemetrySnapshot): void {
+    const before = this.#snapshot;
+    this.#snapshot = snapshot;
+    this.#updatedMs = this.#deps.clock.monotonic();
+    if (snapshot.Inbound !== before?.Inbound || snapshot.ProxyDefaults !== before.ProxyDefaults) this.#configure(snapshot.Service);
+  }
+
+  /** The outermost layer of a listener. It follows updates. `name` is the upstream's id in the snapshot, or a service's name. */
+  layer(direction: Direction, name: string): HttpLayer {
+    // A listener may be older than the first snapshot, which has its labels.
+    let counters: ListenerRequests | undefined;
+    const listener = (): ListenerRequests => (counters ??= this.#listener(direction, name));
+    const observer: ExchangeObserver = { direction, clock: this.#deps.clock, ended: (exchange) => this.#ended(listener(), exchange) };
+    return (next) => (request, response) => {
+      listener().active++;
+      return new ObservedExchange(request, response, observer, this.#otlp.startSpan(request.headers)).sendTo(next);
+    };
+  }
+
+  /** Logs a TCP stream. */
+  readonly accessLog: AccessLog = (record) => {
+    this.#deps.accessLog?.(record);
+    this.#centralLog.write(record);
+  };
+
+  plaintextCaller(host: string): void {
+    this.plaintextCallers.add(host, this.#deps.clock.now());
+  }
+
+  *metrics(): Generator<Metric> {
+    if (this.#measured !== undefined) yield* connectionMetrics(this.#measured, this.#deps.clock.now());
+    if (this.#snapshot !== undefined) yield* this.#requests.collect(this.#snapshot.Service, this.#snapshot.Datacenter);
+    yield singleMetric('lictor_proxy_plaintext_connections_total', 'counter', 'Connections without TLS.', this.plaintextCallers.total);
+    yield singleMetric('lictor_proxy_dropped_spans_total', 'counter', 'Spans that no collector has taken.', this.#otlp.spans.dropped);
+  }
+
+  /** Writes and exports what is waiting. */
+  async stop(): Promise<void> {
+    const timeout = Promise.withResolvers<void>();
+    const timer = this.#deps.clock.setTimer(FLUSH_TIMEOUT_MS, timeout.resolve);
+    await Promise.race([Promise.all([this.#otlp.flush(), this.#centralLog.close()]), timeout.promise]);
+    timer.cancel();
+    this.#otlp.close();
+  }
+
+  #configure(service: string): void {
+    const problems = new Set<string>();
+    const warn = (problem: string): void => void problems.add(problem);
+    this.#otlp.configure(service, parseOtlpSettings(this.#environment, this.#snapshot?.Inbound.Config ?? {}, warn));
+    this.#centralLog.configure(this.#snapshot?.ProxyDefaults ?? null, warn);
+    for (const problem of problems) if (!this.#problems.has(problem)) this.#deps.logger.warn(problem);
+    this.#problems = problems;
+  }
+
+  #listener(direction: Direction, name: string): ListenerRequests {
+    const chain = this.#snapshot?.Upstreams[name]?.Chain;
+    return this.#requests.listener(direction, chain?.ServiceName ?? name, chain?.Datacenter ?? this.#snapshot?.Datacenter ?? '');
+  }
+
+  #ended(listener: ListenerRequests, exchange: ObservedExchange): void {
+    const { accessLog, clock } = this.#deps;
+    this.#requests.ended(listener, exchange);
+    if (exchange.span !== undefined) this.#otlp.spans.add(exchange);
+    if (accessLog === undefined && !this.#centralLog.isEnabled) return;
+    const record = recordOfExchange(exchange, clock.now());
+    accessLog?.(record);
+    this.#centralLog.write(record, exchange);
+  }
+}

@@ -1,0 +1,44 @@
+import type { Random } from '@lictor/protocol';
+import { getHeader, type HeaderList, removeHeader, setHeader } from '@lictor/traffic';
+
+/** The ids of a span, in hexadecimal. */
+export interface SpanContext {
+  readonly traceId: string;
+  readonly spanId: string;
+  /** Empty for the first span of a trace. */
+  readonly parentSpanId: string;
+}
+
+export interface Sampler {
+  /** The share of traces that are recorded, from 0 to 1. */
+  readonly ratio: number;
+  /** Whether the decision in a request's `traceparent` takes precedence. */
+  readonly followsParent: boolean;
+}
+
+/** https://www.w3.org/TR/trace-context/#traceparent-header: ids are not zero, and only later versions than 00 may have more fields. */
+const TRACEPARENT = /^(?!ff|00.{54})[\da-f]{2}-(?!0{32})([\da-f]{32})-(?!0{16})([\da-f]{16})-([\da-f]{2})(?:-|$)/;
+const SAMPLED = 1;
+
+/** Continues the request's trace or begins one, and writes the decision into its headers. Returns undefined when it is not sampled. */
+export function startSpan(headers: HeaderList, sampler: Sampler, random: Random): SpanContext | undefined {
+  const [, parentTraceId, parentSpanId = '', flags = ''] = TRACEPARENT.exec(getHeader(headers, 'traceparent') ?? '') ?? [];
+  const hasParent = parentTraceId !== undefined;
+  const traceId = parentTraceId ?? randomId(random, 16);
+  const isSampled = hasParent && sampler.followsParent ? (Number.parseInt(flags, 16) & SAMPLED) !== 0 : fractionOf(traceId) < sampler.ratio;
+  // The next span must not name a parent that is never exported.
+  if (hasParent && !isSampled) return undefined;
+  if (!hasParent) removeHeader(headers, 'tracestate');
+  const spanId = randomId(random, 8);
+  setHeader(headers, 'traceparent', `00-${traceId}-${spanId}-${isSampled ? '01' : '00'}`);
+  return isSampled ? { traceId, spanId, parentSpanId } : undefined;
+}
+
+/** Maps a trace to [0, 1), so that all proxies with the same ratio decide alike. */
+function fractionOf(traceId: string): number {
+  return Number.parseInt(traceId.slice(-12), 16) / 2 ** 48;
+}
+
+function randomId(random: Random, length: number): string {
+  return Buffer.from(random.bytes(length)).toString('hex');
+}
