@@ -1,5 +1,5 @@
 import type { RouteMatch, RouteValueMatch } from '@lictor/protocol';
-import type { CanonicalRequest } from '../canonical-request/index.ts';
+import { type CanonicalRequest, spellRulePath } from '../canonical-request/index.ts';
 import { compileRegex } from '../regex.ts';
 
 type Condition = (request: CanonicalRequest) => boolean;
@@ -21,7 +21,7 @@ function pathCondition({ PathExact, PathPrefix = '/', PathRegex, CaseInsensitive
     return ({ path }) => regex.matchesWhole(path);
   }
   const fold = (text: string): string => (CaseInsensitive ? text.toLowerCase() : text);
-  const wanted = fold(PathExact ?? PathPrefix);
+  const wanted = fold(spellRulePath(PathExact ?? PathPrefix));
   if (PathExact !== undefined) return ({ path }) => fold(path) === wanted;
   // The default route has to take `OPTIONS *`, too.
   return wanted === '/' ? () => true : ({ path }) => fold(path).startsWith(wanted);

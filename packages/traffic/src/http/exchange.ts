@@ -51,6 +51,8 @@ export class RequestNotes {
   /** The `host:port` that the request was last sent to. */
   upstreamAddress = '';
   retries = 0;
+  /** What the hash policies make of the request. It decides on the split and the instance. */
+  hash: number | undefined;
   /** Envoy's response flags, such as `UH` or `UT`, when the proxy has answered or ended the request itself, and why it has. */
   flags = '';
   reason = '';

@@ -1,1 +1,5 @@
+export type { TargetStatus } from './clusters.ts';
+export type { ConnectOptions } from './connect.ts';
 export * from './dial-peer.ts';
+export type { Upstream, UpstreamStatus } from './upstream.ts';
+export { Upstreams, type UpstreamsDeps } from './upstreams.ts';

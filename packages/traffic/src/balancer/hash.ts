@@ -1,0 +1,16 @@
+export const HASH_RANGE = 2 ** 32;
+
+/** FNV-1a with a final mix. It has no secret, because all proxies have to send one key to the same instance. */
+export function hashText(text: string, seed = 0): number {
+  let hash = 0x811c9dc5 ^ seed;
+  for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
+  return rehash(hash, 0);
+}
+
+/** Derives an independent hash for each `round`, by the finalizer of MurmurHash3. */
+export function rehash(hash: number, round: number): number {
+  let mixed = hash ^ Math.imul(round, 0x9e3779b9);
+  mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b);
+  mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
+  return (mixed ^ (mixed >>> 16)) >>> 0;
+}

@@ -1,0 +1,57 @@
+/** An upstream's `passive_health_check`. */
+export interface OutlierPolicy {
+  readonly maxFailures: number;
+  /** The chance that `maxFailures` lead to an ejection. */
+  readonly enforcingPercent: number;
+  /** The same two settings for the statuses 502, 503 and 504 alone. */
+  readonly maxGatewayFailures: number;
+  readonly enforcingGatewayPercent: number;
+  readonly maxEjectionPercent: number;
+  readonly baseEjectionMs: number;
+  /** Each interval in service makes up for one former ejection. */
+  readonly intervalMs: number;
+}
+
+const MAX_EJECTION_MS = 300_000;
+const UNREACHABLE_MS = 1000;
+
+export function isGatewayError(status: number): boolean {
+  return status >= 502 && status <= 504;
+}
+
+/** The recent failures of one instance. It reads no clock: times are arguments. */
+export class OutlierState {
+  ejectedUntilMs = -Infinity;
+  /** Until then the instance is called only when no other is left, since it is ejected or has just been unreachable. */
+  avoidedUntilMs = -Infinity;
+  #failures = 0;
+  #gatewayFailures = 0;
+  #ejections = 0;
+
+  succeeded(): void {
+    this.#failures = 0;
+    this.#gatewayFailures = 0;
+  }
+
+  /** Returns the chance in percent with which the instance is to be ejected now. */
+  failed(status: number, policy: OutlierPolicy): number {
+    this.#failures++;
+    this.#gatewayFailures = isGatewayError(status) ? this.#gatewayFailures + 1 : 0;
+    return Math.max(
+      this.#failures % policy.maxFailures === 0 ? policy.enforcingPercent : 0,
+      isGatewayError(status) && this.#gatewayFailures % policy.maxGatewayFailures === 0 ? policy.enforcingGatewayPercent : 0,
+    );
+  }
+
+  unreachable(nowMs: number): void {
+    this.avoidedUntilMs = nowMs + UNREACHABLE_MS;
+  }
+
+  eject(nowMs: number, { baseEjectionMs, intervalMs }: OutlierPolicy): void {
+    const intervalsInService = Math.floor((nowMs - this.ejectedUntilMs) / intervalMs);
+    this.#ejections = Math.max(0, this.#ejections - intervalsInService) + 1;
+    this.ejectedUntilMs = nowMs + Math.min(baseEjectionMs * this.#ejections, Math.max(baseEjectionMs, MAX_EJECTION_MS));
+    this.avoidedUntilMs = this.ejectedUntilMs;
+    this.succeeded();
+  }
+}

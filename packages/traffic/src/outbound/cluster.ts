@@ -1,0 +1,173 @@
+import { type ChainLoadBalancer, type ChainTarget, type Clock, type Logger, type Random, randomInteger } from '@lictor/protocol';
+import type { OutlierPolicy } from '../balancer/outlier.ts';
+import { createPicker, type Picker } from '../balancer/policies.ts';
+import type { Host } from './host.ts';
+import type { Transport } from './transport.ts';
+
+/** Hosts of one target that are preferred alike, sorted by address. */
+export interface Tier {
+  readonly target: ChainTarget;
+  readonly hosts: readonly Host[];
+}
+
+export interface Choice {
+  readonly target: ChainTarget;
+  readonly host: Host;
+}
+
+export interface ClusterConfig {
+  readonly primary: ChainTarget;
+  /** What Envoy puts before the names of targets when overrides have changed the chain. */
+  readonly namePrefix: string;
+  /** In the order of failover and locality. None is empty. */
+  readonly tiers: readonly Tier[];
+  readonly emptyReason: string;
+  readonly balancer: ChainLoadBalancer;
+  readonly outliers: OutlierPolicy;
+  /** Requests beyond `maxActive` are refused. Those beyond `maxConnections` wait, at most `maxPending` of them. */
+  readonly maxActive: number;
+  readonly maxConnections: number;
+  readonly maxPending: number;
+}
+
+export interface ClusterDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly transport: Transport;
+  /** A host is avoided from now on, which concerns every cluster that contains it. */
+  onAvoided(): void;
+}
+
+interface Selection extends Tier {
+  readonly picker: Picker;
+  /** When the next avoided host returns. */
+  readonly validUntilMs: number;
+}
+
+/** How long a call waits for a first instance, so that services that start at the same time find each other. */
+export const EMPTY_WAIT_MS = 1000;
+
+/** The hosts of one resolver, those of its failover included. It outlives updates, so a waiting or repeated request sees the newest hosts. */
+export class Cluster {
+  readonly deps: ClusterDeps;
+  /** Requests and connections in progress, and the requests that hold a part of the retry budget. */
+  active = 0;
+  retrying = 0;
+  /** Calls that wait for a first host or a free connection, oldest first. Each is removed and called when the cluster is ready. */
+  readonly waiting = new Set<() => void>();
+  #config: ClusterConfig;
+  #selection: Selection | undefined;
+
+  constructor(config: ClusterConfig, deps: ClusterDeps) {
+    this.#config = config;
+    this.deps = deps;
+  }
+
+  get config(): ClusterConfig {
+    return this.#config;
+  }
+
+  get isEmpty(): boolean {
+    return this.#config.tiers.length === 0;
+  }
+
+  get isReady(): boolean {
+    return !this.isEmpty && this.active < this.#config.maxConnections;
+  }
+
+  update(config: ClusterConfig): void {
+    this.#config = config;
+    this.reselect();
+    this.#wake();
+  }
+
+  reselect(): void {
+    this.#selection = undefined;
+  }
+
+  /** The hosts that get traffic now. */
+  hosts(): readonly Host[] {
+    return this.#select().hosts;
+  }
+
+  /** Prefers a host that is not among those `tried`. Undefined when the cluster is empty. */
+  pick(hash: number | undefined, tried?: readonly Host[]): Choice | undefined {
+    const { target, hosts, picker } = this.#select();
+    const host = hosts[picker(hash)];
+    if (host === undefined) return undefined;
+    return (tried?.includes(host) === true ? this.#pickUntried(tried) : undefined) ?? { target, host };
+  }
+
+  started(host: Host): void {
+    this.active++;
+    host.started();
+  }
+
+  finished(host: Host): void {
+    this.active--;
+    host.finished();
+    this.#wake();
+  }
+
+  /** Counts an answer, or the status that stands for a failure, towards the ejection of its host. */
+  record({ host, target }: Choice, status: number, isUnreachable = false): void {
+    const { outlier } = host;
+    if (status < 500) return outlier.succeeded();
+    const { clock, random, logger } = this.deps;
+    const nowMs = clock.monotonic();
+    // One outage fails all requests in progress, which must not count as a series of failures.
+    if (outlier.avoidedUntilMs > nowMs) return;
+    if (random.float() * 100 < outlier.failed(status, this.#config.outliers) && this.#mayEject(target, nowMs)) {
+      outlier.eject(nowMs, this.#config.outliers);
+      logger.warn('ejected an instance after repeated failures', { target: target.ID, address: host.address });
+    } else if (isUnreachable) outlier.unreachable(nowMs);
+    if (outlier.avoidedUntilMs > nowMs) this.deps.onAvoided();
+  }
+
+  #mayEject({ ID }: ChainTarget, nowMs: number): boolean {
+    const hosts = this.#config.tiers.flatMap((tier) => (tier.target.ID === ID ? tier.hosts : []));
+    const ejected = hosts.filter(({ outlier }) => outlier.ejectedUntilMs > nowMs).length;
+    return ejected * 100 < hosts.length * this.#config.outliers.maxEjectionPercent;
+  }
+
+  #select(): Selection {
+    const known = this.#selection;
+    if (known?.validUntilMs === Infinity) return known;
+    const nowMs = this.deps.clock.monotonic();
+    if (known !== undefined && nowMs < known.validUntilMs) return known;
+    const { tiers, primary, balancer } = this.#config;
+    const tier = this.#firstTier(({ outlier }) => outlier.avoidedUntilMs <= nowMs) ?? tiers[0] ?? { target: primary, hosts: [] };
+    const returns = tiers.flatMap(({ hosts }) => hosts.map(({ outlier }) => outlier.avoidedUntilMs)).filter((atMs) => atMs > nowMs);
+    this.#selection = { ...tier, picker: createPicker(tier.hosts, balancer, this.deps.random), validUntilMs: Math.min(...returns) };
+    return this.#selection;
+  }
+
+  /** While a tier has hosts that answer, a retry stays in it: an error status is no reason to fail over. */
+  #pickUntried(tried: readonly Host[]): Choice | undefined {
+    const nowMs = this.deps.clock.monotonic();
+    const { target, hosts } = this.#select();
+    const isUntried = (host: Host): boolean => !tried.includes(host);
+    const isUsable = hosts.some(({ outlier }) => outlier.avoidedUntilMs <= nowMs);
+    const tier = isUsable ? { target, hosts: hosts.filter(isUntried) } : this.#firstTier(isUntried);
+    const host = tier?.hosts[randomInteger(this.deps.random, tier.hosts.length)];
+    return tier === undefined || host === undefined ? undefined : { target: tier.target, host };
+  }
+
+  #firstTier(accepts: (host: Host) => boolean): Tier | undefined {
+    const tier = this.#config.tiers.find(({ hosts }) => hosts.some(accepts));
+    return tier === undefined ? undefined : { target: tier.target, hosts: tier.hosts.filter(accepts) };
+  }
+
+  /** It is deferred, so that the pool has taken the connection back before the next request asks for one. */
+  #wake(): void {
+    if (this.waiting.size === 0) return;
+    queueMicrotask(() => {
+      for (const proceed of this.waiting) {
+        if (!this.isReady) return;
+        this.waiting.delete(proceed);
+        proceed();
+      }
+    });
+  }
+}

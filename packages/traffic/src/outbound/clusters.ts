@@ -1,0 +1,102 @@
+import { type ChainTarget, foldName, type MeshEndpoint, parseDuration, type ResolverNode, type UpstreamSnapshot } from '@lictor/protocol';
+import { Cluster, type ClusterConfig, type ClusterDeps, type Tier } from './cluster.ts';
+import { Host } from './host.ts';
+import type { UpstreamSettings } from './settings.ts';
+import { endpointTiers, type Origin, whyEmpty } from './tiers.ts';
+import { usesHttp2 } from './transport.ts';
+
+export interface TargetStatus {
+  readonly id: string;
+  readonly endpoints: number;
+  readonly ejected: number;
+  readonly activeRequests: number;
+}
+
+const DEFAULT_CONNECT_TIMEOUT_MS = 5000;
+
+/** The clusters and hosts of one upstream. An update keeps those that remain, and drains the hosts that do not. */
+export class Clusters {
+  /** By the key of their resolver in the chain. */
+  readonly byNode = new Map<string, Cluster>();
+  /** By protocol, identity and address, so that a connection never serves another identity than the one that it has proved. */
+  readonly hosts = new Map<string, Host>();
+  readonly #deps: ClusterDeps;
+  #tiersByTarget = new Map<string, readonly Tier[]>();
+
+  constructor({ clock, random, logger, transport }: Omit<ClusterDeps, 'onAvoided'>) {
+    const onAvoided = (): void => {
+      for (const cluster of this.byNode.values()) cluster.reselect();
+    };
+    this.#deps = { clock, random, logger, transport, onAvoided };
+  }
+
+  update(snapshot: UpstreamSnapshot, settings: UpstreamSettings, origin: Origin): void {
+    const { Nodes, Targets } = snapshot.Chain;
+    this.#tiersByTarget = new Map(Object.values(Targets).map((target) => [target.ID, this.#tiersOf(target, snapshot, origin)]));
+    this.#drainUnusedHosts();
+    for (const key of this.byNode.keys()) if (!Object.hasOwn(Nodes, key)) this.byNode.delete(key);
+    for (const [key, node] of Object.entries(Nodes)) {
+      const config = node.Type === 'resolver' ? this.#configOf(node, snapshot, settings, origin) : undefined;
+      if (config === undefined) continue;
+      const known = this.byNode.get(key);
+      if (known === undefined) this.byNode.set(key, new Cluster(config, this.#deps));
+      else known.update(config);
+    }
+  }
+
+  status(): readonly TargetStatus[] {
+    const nowMs = this.#deps.clock.monotonic();
+    return [...this.#tiersByTarget].map(([id, tiers]) => {
+      const hosts = tiers.flatMap((tier) => tier.hosts);
+      const ejected = hosts.filter(({ outlier }) => outlier.ejectedUntilMs > nowMs).length;
+      return { id, endpoints: hosts.length, ejected, activeRequests: hosts.reduce((sum, { active }) => sum + active, 0) };
+    });
+  }
+
+  #tiersOf(target: ChainTarget, snapshot: UpstreamSnapshot, origin: Origin): readonly Tier[] {
+    const timeoutMs = parseDuration(target.ConnectTimeout) || DEFAULT_CONNECT_TIMEOUT_MS;
+    const hostOf = (endpoint: MeshEndpoint): Host => this.#hostOf(endpoint, snapshot.Chain.Protocol, timeoutMs);
+    return endpointTiers(target, snapshot, origin)
+      .filter((endpoints) => endpoints.length > 0)
+      .map((endpoints) => ({ target, hosts: endpoints.map(hostOf).sort((a, b) => (a.address < b.address ? -1 : 1)) }));
+  }
+
+  #hostOf(endpoint: MeshEndpoint, protocol: string, connectTimeoutMs: number): Host {
+    const { ID: id, Port: port, Service: service, Datacenter: datacenter, Weight: weight } = endpoint;
+    const instance = { id, host: endpoint.Host, port, service, datacenter, weight };
+    const key = JSON.stringify([protocol, foldName(service), datacenter, instance.host, port]);
+    const host = this.hosts.get(key) ?? new Host(instance, protocol, this.#deps.transport);
+    host.instance = instance;
+    host.connectTimeoutMs = connectTimeoutMs;
+    this.hosts.set(key, host);
+    return host;
+  }
+
+  #drainUnusedHosts(): void {
+    const used = new Set([...this.#tiersByTarget.values()].flat().flatMap(({ hosts }) => hosts));
+    for (const [key, host] of this.hosts) {
+      if (used.has(host)) continue;
+      this.hosts.delete(key);
+      host.drain();
+    }
+  }
+
+  #configOf(node: ResolverNode, snapshot: UpstreamSnapshot, settings: UpstreamSettings, origin: Origin): ClusterConfig | undefined {
+    const { Targets, Protocol, CustomizationHash } = snapshot.Chain;
+    const { limits, outliers } = settings;
+    const targets = [node.Resolver.Target, ...(node.Resolver.Failover?.Targets ?? [])].flatMap((id) => Targets[id] ?? []);
+    const [primary] = targets;
+    if (primary === undefined) return undefined;
+    return {
+      primary,
+      namePrefix: CustomizationHash === undefined ? '' : `${CustomizationHash}~`,
+      tiers: targets.flatMap(({ ID }) => this.#tiersByTarget.get(ID) ?? []),
+      emptyReason: whyEmpty(targets, snapshot, origin),
+      balancer: node.LoadBalancer ?? {},
+      outliers,
+      maxActive: limits.maxConcurrentRequests,
+      maxConnections: usesHttp2(Protocol) ? Infinity : limits.maxConnections,
+      maxPending: limits.maxPendingRequests,
+    };
+  }
+}

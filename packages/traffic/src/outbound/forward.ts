@@ -1,0 +1,166 @@
+import type { ChainTarget, Timer } from '@lictor/protocol';
+import type { BodySink, HttpFailure, HttpHandler, HttpRequest, ResponseSink } from '../http/exchange.ts';
+import type { HeaderList } from '../http/headers.ts';
+import { failureReply, type LocalReply, replyLocally } from '../http/local-reply.ts';
+import { Attempt, type AttemptOwner } from './attempt.ts';
+import { BodyBuffer } from './body-buffer.ts';
+import { type Choice, type Cluster, EMPTY_WAIT_MS } from './cluster.ts';
+import type { Host } from './host.ts';
+import { backoffMs, isSafeToRetry, MAX_SAFE_RETRIES, retryBudget, type RetryPolicy } from './retry-policy.ts';
+
+/** A request is not repeated once more than this of its body has been sent. */
+const MAX_REPLAY_BYTES = 256 * 1024;
+
+/** The last handler of a route: it waits for its turn, picks a host and retries. */
+export function forwardTo(cluster: Cluster, policy: RetryPolicy): HttpHandler {
+  return (request, response) => {
+    const forwarding = new Forwarding(cluster, policy, request, response);
+    forwarding.start();
+    return forwarding;
+  };
+}
+
+class Forwarding implements BodySink, AttemptOwner {
+  readonly #cluster: Cluster;
+  readonly #policy: RetryPolicy;
+  readonly #request: HttpRequest;
+  readonly #response: ResponseSink;
+  /** Undefined while the request waits. */
+  #attempt: Attempt | undefined;
+  #body: BodyBuffer | undefined;
+  /** No further attempt will be made. */
+  #isCommitted = false;
+  #tried: Host[] | undefined;
+  #safeRetries = 0;
+  #policyRetries = 0;
+  #timer: Timer | undefined;
+  #waiter: (() => void) | undefined;
+
+  constructor(cluster: Cluster, policy: RetryPolicy, request: HttpRequest, response: ResponseSink) {
+    this.#cluster = cluster;
+    this.#policy = policy;
+    this.#request = request;
+    this.#response = response;
+    if (request.hasBody) this.#body = new BodyBuffer();
+  }
+
+  start(): void {
+    const cluster = this.#cluster;
+    if (cluster.isReady && cluster.waiting.size === 0) return this.#send();
+    this.#note(cluster.config.primary);
+    if (cluster.waiting.size >= cluster.config.maxPending) return this.#overflow('max_pending_requests');
+    this.#waiter = () => this.#send();
+    cluster.waiting.add(this.#waiter);
+    this.#watchForEmptiness();
+  }
+
+  write(chunk: Buffer): boolean {
+    const attempt = this.#attempt;
+    if (attempt !== undefined && (this.#body?.size ?? 0) + chunk.length > MAX_REPLAY_BYTES) this.#commit();
+    this.#body?.write(chunk);
+    return attempt === undefined ? this.#isCommitted : attempt.sink.write(chunk);
+  }
+
+  end(trailers?: HeaderList): void {
+    this.#body?.end(trailers);
+    this.#attempt?.endRequest(trailers);
+  }
+
+  resume(): void {
+    this.#attempt?.sink.resume();
+  }
+
+  abort(failure: HttpFailure): void {
+    this.#commit();
+    this.#attempt?.cancel(failure);
+  }
+
+  accepts(status: number, headers: HeaderList, { host }: Choice): boolean {
+    const retries = !this.#isCommitted && this.#policy.coversResponse(status, headers) && this.#takePolicyRetry();
+    if (retries) this.#retry(host);
+    else this.#commit();
+    return !retries;
+  }
+
+  failed(failure: HttpFailure, { host }: Choice): void {
+    if (this.#isCommitted) this.#reply(failureReply(failure));
+    else if (isSafeToRetry(failure, this.#request.method) && this.#safeRetries++ < MAX_SAFE_RETRIES) this.#retry(host);
+    else if (this.#policy.coversFailure(failure) && this.#takePolicyRetry()) this.#retry(host);
+    else this.#reply(failureReply(failure));
+  }
+
+  /** A request that waits for a connection may see the last host leave, so the check is repeated. */
+  #watchForEmptiness(): void {
+    this.#timer = this.#cluster.deps.clock.setTimer(EMPTY_WAIT_MS, () => {
+      if (this.#cluster.isEmpty) this.#send();
+      else this.#watchForEmptiness();
+    });
+  }
+
+  #send(): void {
+    const cluster = this.#cluster;
+    const { notes } = this.#request;
+    this.#timer?.cancel();
+    const choice = cluster.pick(notes.hash, this.#tried);
+    this.#note(choice?.target ?? cluster.config.primary);
+    const refusal = cluster.deps.transport.refusal();
+    if (refusal !== undefined) return this.#reply({ status: 503, reason: refusal, flags: 'UF' });
+    if (choice === undefined) return this.#reply({ status: 503, reason: cluster.config.emptyReason, flags: 'UH' });
+    if (cluster.active >= cluster.config.maxActive) return this.#overflow('max_concurrent_requests');
+    notes.upstreamAddress = choice.host.address;
+    // A response that begins at once releases the buffer, which the attempt still needs.
+    const body = this.#body;
+    const attempt = new Attempt(this, cluster, choice, this.#response);
+    this.#attempt = attempt;
+    attempt.send(this.#request);
+    if (body?.replay(attempt.sink) === true) attempt.resume();
+  }
+
+  #note(target: ChainTarget): void {
+    const { notes } = this.#request;
+    notes.cluster = this.#cluster.config.namePrefix + (target.Name ?? target.ID);
+    notes.service = target.Service;
+    notes.subset = target.ServiceSubset ?? '';
+    notes.datacenter = target.Datacenter ?? '';
+  }
+
+  /** A request holds one unit of the budget from its first retry until it is committed. */
+  #takePolicyRetry(): boolean {
+    const cluster = this.#cluster;
+    const isFirst = this.#policyRetries === 0;
+    const isExhausted = this.#policyRetries >= this.#policy.maxRetries;
+    if (isExhausted || (isFirst && cluster.retrying >= retryBudget(cluster.active))) {
+      this.#request.notes.flags = isExhausted ? 'URX' : 'UO';
+      return false;
+    }
+    if (isFirst) cluster.retrying++;
+    this.#policyRetries++;
+    return true;
+  }
+
+  #retry(failed: Host): void {
+    const { clock, random } = this.#cluster.deps;
+    this.#attempt = undefined;
+    this.#tried = [...(this.#tried ?? []), failed];
+    this.#timer = clock.setTimer(backoffMs(this.#request.notes.retries++, random), () => this.start());
+  }
+
+  #overflow(limit: string): void {
+    this.#reply(failureReply({ kind: 'overflow', reason: `upstream overflow: ${limit} is reached` }));
+  }
+
+  #reply(reply: LocalReply): void {
+    this.#commit();
+    this.#attempt = undefined;
+    replyLocally(this.#request, this.#response, reply);
+  }
+
+  #commit(): void {
+    if (this.#isCommitted) return;
+    this.#isCommitted = true;
+    this.#body = undefined;
+    this.#timer?.cancel();
+    if (this.#waiter !== undefined) this.#cluster.waiting.delete(this.#waiter);
+    if (this.#policyRetries > 0) this.#cluster.retrying--;
+  }
+}

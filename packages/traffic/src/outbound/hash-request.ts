@@ -1,0 +1,67 @@
+import type { ChainLoadBalancer, Random } from '@lictor/protocol';
+import { hashText } from '../balancer/hash.ts';
+import type { HttpLayer, HttpRequest } from '../http/exchange.ts';
+import type { HeaderList } from '../http/headers.ts';
+import { EditedResponse } from './edited-response.ts';
+import { requestHeader, TOKEN } from './header-values.ts';
+import { NS_PER_MS, type Warn } from './settings.ts';
+
+type HashPolicy = NonNullable<ChainLoadBalancer['HashPolicies']>[number];
+/** Reads the value to hash. One that generates a cookie adds it to the headers of the response. */
+type KeyReader = (request: HttpRequest, responseHeaders: HeaderList) => string | undefined;
+
+const COOKIE_PATH = /^[ -:<-~]*$/;
+
+/** Sets `notes.hash`, which decides on the split and the instance. Undefined without hash policies. */
+export function hashLayer(balancer: ChainLoadBalancer | undefined, random: Random, warn: Warn): HttpLayer | undefined {
+  const policies = (balancer?.HashPolicies ?? []).map((policy) => ({ read: keyReader(policy, random, warn), isTerminal: policy.Terminal }));
+  if (policies.length === 0) return undefined;
+  return (next) => (request, response) => {
+    const cookies: HeaderList = [];
+    let hash: number | undefined;
+    for (const { read, isTerminal } of policies) {
+      const key = read(request, cookies);
+      if (key !== undefined) hash = hashText(key, hash);
+      if (isTerminal === true && hash !== undefined) break;
+    }
+    request.notes.hash = hash;
+    return next(request, cookies.length === 0 ? response : new EditedResponse(response, (headers) => void headers.push(...cookies)));
+  };
+}
+
+function keyReader({ SourceIP, Field, FieldValue: name = '', CookieConfig }: HashPolicy, random: Random, warn: Warn): KeyReader {
+  if (SourceIP === true) return ({ caller }) => caller.host;
+  if (Field === 'cookie') return cookieReader(name, CookieConfig, random, warn);
+  if (Field === 'query_parameter')
+    return ({ target }) => (target.includes('?') ? findValue(target.slice(target.indexOf('?') + 1).split('&'), name) : undefined);
+  const header = name.toLowerCase();
+  return (request) => requestHeader(request, header);
+}
+
+function cookieReader(name: string, config: HashPolicy['CookieConfig'], random: Random, warn: Warn): KeyReader {
+  const { Session = false, TTL = 0, Path = '' } = config ?? {};
+  const readOnly: KeyReader = ({ headers }) => findCookie(headers, name);
+  if (!Session && TTL <= 0) return readOnly;
+  if (!TOKEN.test(name) || !COOKIE_PATH.test(Path)) {
+    warn(`cookie ${JSON.stringify(name)}: its name or path has a character that a cookie cannot hold`);
+    return readOnly;
+  }
+  const attributes = `${TTL > 0 ? `; Max-Age=${Math.ceil(TTL / NS_PER_MS / 1000)}` : ''}${Path === '' ? '' : `; Path=${Path}`}; HttpOnly`;
+  return ({ headers }, responseHeaders) => {
+    const sent = findCookie(headers, name);
+    if (sent !== undefined) return sent;
+    const value = Buffer.from(random.bytes(8)).toString('hex');
+    responseHeaders.push('set-cookie', `${name}="${value}"${attributes}`);
+    return value;
+  };
+}
+
+function findCookie(headers: HeaderList, name: string): string | undefined {
+  const lines = headers.filter((_, at) => at % 2 === 1 && headers[at - 1] === 'cookie');
+  const cookies = lines.flatMap((line) => line.split(';')).map((cookie) => cookie.trim());
+  return findValue(cookies, name)?.replaceAll('"', '') || undefined;
+}
+
+function findValue(pairs: readonly string[], name: string): string | undefined {
+  return pairs.find((pair) => pair.startsWith(`${name}=`))?.slice(name.length + 1);
+}

@@ -1,0 +1,54 @@
+import { joinHostPort } from '@lictor/protocol';
+import type { Instance } from '../balancer/balancer.ts';
+import { OutlierState } from '../balancer/outlier.ts';
+import type { Candidate } from '../balancer/policies.ts';
+import type { HttpPool } from '../http/exchange.ts';
+import type { Destination, Transport } from './transport.ts';
+
+/** One identity at one address, with its connections, load and failures. All targets of an upstream that contain it share it. */
+export class Host implements Candidate, Destination {
+  readonly address: string;
+  readonly outlier = new OutlierState();
+  instance: Instance;
+  connectTimeoutMs = 0;
+  active = 0;
+  readonly #protocol: string;
+  readonly #transport: Transport;
+  #pool: HttpPool | undefined;
+  #isDraining = false;
+
+  constructor(instance: Instance, protocol: string, transport: Transport) {
+    this.address = joinHostPort(instance.host, instance.port);
+    this.instance = instance;
+    this.#protocol = protocol;
+    this.#transport = transport;
+  }
+
+  get weight(): number {
+    return this.instance.weight;
+  }
+
+  get pool(): HttpPool {
+    this.#pool ??= this.#transport.createPool(this, this.#protocol);
+    return this.#pool;
+  }
+
+  started(): void {
+    this.active++;
+  }
+
+  finished(): void {
+    // The pool is still delivering the end of the response.
+    if (--this.active === 0 && this.#isDraining) queueMicrotask(() => this.retire());
+  }
+
+  retire(): void {
+    this.#pool?.retire();
+  }
+
+  /** From now on its connections close whenever no request is in progress. */
+  drain(): void {
+    this.#isDraining = true;
+    this.retire();
+  }
+}

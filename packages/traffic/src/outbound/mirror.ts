@@ -1,0 +1,112 @@
+import type { Clock, Random, Timer } from '@lictor/protocol';
+import { type BodySink, type HttpHandler, type HttpLayer, type HttpRequest, RequestNotes, type ResponseSink } from '../http/exchange.ts';
+import type { HeaderList } from '../http/headers.ts';
+import { DISCARD } from '../http/local-reply.ts';
+
+export interface Mirror {
+  readonly percent: number;
+  /** The handler of the service that gets the copies, if it is known. */
+  readonly target: () => HttpHandler | undefined;
+  /** The copies in progress. The set outlives the layer, so that an update does not reset its limit. */
+  readonly copies: Set<ResponseSink>;
+}
+
+const MAX_COPIES = 128;
+const MAX_BACKLOG_BYTES = 1024 * 1024;
+const MAX_DURATION_MS = 15_000;
+
+/** Sends a copy of requests to another service and discards its answers. A copy that cannot keep up is given up. */
+export function mirrorLayer({ percent, target, copies }: Mirror, clock: Clock, random: Random): HttpLayer {
+  return (next) => (request, response) => {
+    const handler = request.upgrade === '' && copies.size < MAX_COPIES && random.float() * 100 < percent ? target() : undefined;
+    if (handler === undefined) return next(request, response);
+    const shadow = shadowOf(request);
+    const sink = next(request, response);
+    const copy = new Copy(copies, clock);
+    copy.send(handler, shadow);
+    return request.hasBody ? tee(sink, copy) : sink;
+  };
+}
+
+/** As with Envoy, a service can tell a copy by the suffix of its host. */
+function shadowOf(request: HttpRequest): HttpRequest {
+  const { method, target, headers, hasBody, upgrade, version, caller } = request;
+  const authority = request.authority.replace(/^[^:[]+/, '$&-shadow');
+  return { method, target, authority, headers: [...headers], hasBody, upgrade, version, caller, notes: new RequestNotes() };
+}
+
+function tee(sink: BodySink, copy: Copy): BodySink {
+  return {
+    write(chunk) {
+      copy.writeRequest(chunk);
+      return sink.write(chunk);
+    },
+    end(trailers) {
+      copy.endRequest(trailers?.slice());
+      sink.end(trailers);
+    },
+    resume: () => sink.resume(),
+    abort(failure) {
+      copy.abort();
+      sink.abort(failure);
+    },
+  };
+}
+
+class Copy implements ResponseSink {
+  readonly #copies: Set<ResponseSink>;
+  readonly #timer: Timer;
+  #sink = DISCARD;
+  #isSent = false;
+  #backlogBytes = 0;
+
+  constructor(copies: Set<ResponseSink>, clock: Clock) {
+    this.#copies = copies.add(this);
+    this.#timer = clock.setTimer(MAX_DURATION_MS, () => this.abort());
+  }
+
+  send(handler: HttpHandler, request: HttpRequest): void {
+    this.#isSent = !request.hasBody;
+    this.#sink = handler(request, this);
+    if (!this.#copies.has(this)) this.end();
+  }
+
+  writeRequest(chunk: Buffer): void {
+    if (!this.#sink.write(chunk)) this.#backlogBytes += chunk.length;
+    if (this.#backlogBytes > MAX_BACKLOG_BYTES) this.abort();
+  }
+
+  endRequest(trailers: HeaderList | undefined): void {
+    this.#isSent = true;
+    this.#sink.end(trailers);
+  }
+
+  head(_status: number, _headers: HeaderList, hasBody: boolean): void {
+    if (!hasBody) this.end();
+  }
+
+  write(): boolean {
+    return true;
+  }
+
+  end(): void {
+    if (this.#isSent) this.#release();
+    else this.abort();
+  }
+
+  resume(): void {
+    this.#backlogBytes = 0;
+  }
+
+  abort(): void {
+    const sink = this.#sink;
+    this.#release();
+    sink.abort({ kind: 'cancelled', reason: 'the mirrored request is given up' });
+  }
+
+  #release(): void {
+    this.#sink = DISCARD;
+    this.#timer.cancel();
+    this.#copies.delete(this);
+  }
+}

@@ -1,0 +1,67 @@
+import type { Random, ServiceRoute } from '@lictor/protocol';
+import { isGatewayError } from '../balancer/outlier.ts';
+import type { HttpFailure } from '../http/exchange.ts';
+import { getHeader, type HeaderList } from '../http/headers.ts';
+
+/** The retries that a route asks for. */
+export interface RetryPolicy {
+  readonly maxRetries: number;
+  coversFailure(failure: HttpFailure): boolean;
+  coversResponse(status: number, headers: HeaderList): boolean;
+}
+
+type ResponseTest = RetryPolicy['coversResponse'];
+
+/** How often a request is repeated without a policy, where that is safe. */
+export const MAX_SAFE_RETRIES = 5;
+const BACKOFF_BASE_MS = 25;
+const BACKOFF_CAP_MS = 250;
+const BUDGET_SHARE = 0.2;
+const MIN_BUDGET = 32;
+/** RFC 9110 section 9.2.2. */
+const IDEMPOTENT = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE', 'PUT', 'DELETE']);
+
+const RESPONSE_TESTS: Readonly<Record<string, ResponseTest>> = {
+  '5xx': (status) => status >= 500,
+  'gateway-error': isGatewayError,
+  'retriable-4xx': (status) => status === 409,
+  'envoy-ratelimited': (_, headers) => getHeader(headers, 'x-envoy-ratelimited') !== undefined,
+  cancelled: hasGrpcStatus('1'),
+  'deadline-exceeded': hasGrpcStatus('4'),
+  'resource-exhausted': hasGrpcStatus('8'),
+  internal: hasGrpcStatus('13'),
+  unavailable: hasGrpcStatus('14'),
+};
+
+export function compileRetryPolicy(destination: ServiceRoute['Destination'] = {}): RetryPolicy {
+  const { NumRetries = 1, RetryOn = [], RetryOnStatusCodes = [], RetryOnConnectFailure = false } = destination;
+  const tests = RetryOn.flatMap((condition) => RESPONSE_TESTS[condition] ?? []);
+  if (RetryOnStatusCodes.length > 0) tests.push((status) => RetryOnStatusCodes.includes(status));
+  const coversReset = ['5xx', 'gateway-error', 'reset'].some((condition) => RetryOn.includes(condition));
+  const kinds = new Set<HttpFailure['kind']>(coversReset ? ['connect', 'refused', 'stale', 'reset'] : []);
+  if (RetryOnConnectFailure || RetryOn.includes('connect-failure')) kinds.add('connect');
+  if (RetryOn.includes('refused-stream')) kinds.add('refused');
+  return {
+    maxRetries: NumRetries,
+    coversFailure: ({ kind }) => kinds.has(kind),
+    coversResponse: (status, headers) => tests.length > 0 && tests.some((test) => test(status, headers)),
+  };
+}
+
+/** Whether the request has had no effect, or may have it twice. */
+export function isSafeToRetry({ kind }: HttpFailure, method: string): boolean {
+  return kind === 'connect' || kind === 'refused' || (kind === 'stale' && IDEMPOTENT.has(method));
+}
+
+/** How many requests of a cluster may be repeated by a policy at one time, so that retries cannot multiply an overload. */
+export function retryBudget(activeRequests: number): number {
+  return Math.max(MIN_BUDGET, activeRequests * BUDGET_SHARE);
+}
+
+export function backoffMs(formerRetries: number, random: Random): number {
+  return Math.ceil(random.float() * Math.min(BACKOFF_BASE_MS * 2 ** formerRetries, BACKOFF_CAP_MS));
+}
+
+function hasGrpcStatus(code: string): ResponseTest {
+  return (_, headers) => getHeader(headers, 'grpc-status') === code;
+}

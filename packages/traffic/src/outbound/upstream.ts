@@ -1,0 +1,100 @@
+import type { TLSSocket } from 'node:tls';
+import type { DiscoveryChain, UpstreamSnapshot } from '@lictor/protocol';
+import type { Instance } from '../balancer/balancer.ts';
+import { weightedChoice } from '../balancer/policies.ts';
+import type { HttpHandler, ResponseSink } from '../http/exchange.ts';
+import type { Cluster, ClusterDeps } from './cluster.ts';
+import { Clusters, type TargetStatus } from './clusters.ts';
+import { type ConnectOptions, connectTo, unavailable } from './connect.ts';
+import { chainHandler, NO_CHAIN, noChain, upstreamHandler } from './layers.ts';
+import { readSettings } from './settings.ts';
+import type { Origin } from './tiers.ts';
+
+/** A service or prepared query that can be called. It follows updates. */
+export interface Upstream {
+  /** `tcp`, `http`, `http2` or `grpc`. */
+  readonly protocol: string;
+  /** Always answers, by a local reply on failure. With the protocol `tcp` it speaks HTTP/1.1. */
+  readonly handle: HttpHandler;
+  /** The instances that a TCP connection may use now: those of the default route, after failover and locality. */
+  instances(): readonly Instance[];
+  /**
+   * Opens a verified connection by the default route, which allows half-closes. It tries up to three instances.
+   * @throws LictorError `unavailable`, or the signal's reason
+   */
+  connect(options?: ConnectOptions): Promise<TLSSocket>;
+  status(): UpstreamStatus;
+}
+
+export interface UpstreamStatus {
+  readonly targets: readonly TargetStatus[];
+}
+
+export interface UpstreamDeps extends Omit<ClusterDeps, 'onAvoided'> {
+  /** Finds the `routed` handler of another upstream. */
+  readonly mirrorTarget: (upstreamId: string) => HttpHandler | undefined;
+}
+
+export class ChainUpstream implements Upstream {
+  protocol = 'tcp';
+  /** The chain without faults and mirroring. Copies enter here, so two services that mirror each other cause no loop. */
+  routed = noChain;
+  readonly handle: HttpHandler = (request, response) => this.#handler(request, response);
+  readonly #deps: UpstreamDeps;
+  readonly #clusters: Clusters;
+  readonly #copies = new Set<ResponseSink>();
+  #handler = noChain;
+  #defaultRoute: readonly { readonly cluster: Cluster | undefined; readonly weight: number }[] = [];
+  #problems = new Set<string>();
+
+  constructor(deps: UpstreamDeps) {
+    this.#deps = deps;
+    this.#clusters = new Clusters(deps);
+  }
+
+  update(snapshot: UpstreamSnapshot, origin: Origin): void {
+    const { clock, random, logger, mirrorTarget } = this.#deps;
+    const { Chain: chain, Mirror: mirrorId } = snapshot;
+    const problems = new Set<string>();
+    const context = { clock, random, chain, clusters: this.#clusters.byNode, warn: (problem: string) => void problems.add(problem) };
+    const settings = readSettings(snapshot, context.warn);
+    const mirror = { percent: settings.mirrorPercent, target: () => mirrorTarget(mirrorId), copies: this.#copies };
+    this.#clusters.update(snapshot, settings, origin);
+    this.protocol = chain.Protocol;
+    this.routed = chainHandler(context);
+    this.#handler = upstreamHandler(this.routed, settings.faults, mirrorId === '' ? undefined : mirror, context);
+    this.#defaultRoute = defaultResolvers(chain, chain.StartNode).map(([key, weight]) => ({ cluster: context.clusters.get(key), weight }));
+    for (const problem of problems) if (!this.#problems.has(problem)) logger.warn('ignoring a setting', { problem });
+    this.#problems = problems;
+  }
+
+  instances(): readonly Instance[] {
+    const hosts = new Set(this.#defaultRoute.flatMap(({ cluster }) => cluster?.hosts() ?? []));
+    return [...hosts].map(({ instance }) => instance);
+  }
+
+  connect(options: ConnectOptions = {}): Promise<TLSSocket> {
+    const choose = weightedChoice(this.#defaultRoute.map(({ weight }) => weight));
+    const cluster = this.#defaultRoute[choose(this.#deps.random.float())]?.cluster;
+    return cluster === undefined ? Promise.reject(unavailable(NO_CHAIN)) : connectTo(cluster, options);
+  }
+
+  status(): UpstreamStatus {
+    return { targets: this.#clusters.status() };
+  }
+
+  retire(): void {
+    for (const host of this.#clusters.hosts.values()) host.retire();
+  }
+
+  drain(): void {
+    for (const host of this.#clusters.hosts.values()) host.drain();
+  }
+}
+
+function defaultResolvers(chain: DiscoveryChain, key: string): readonly (readonly [key: string, weight: number])[] {
+  const node = chain.Nodes[key];
+  if (node?.Type === 'router') return defaultResolvers(chain, node.Routes.at(-1)?.NextNode ?? '');
+  if (node?.Type !== 'splitter') return [[key, 100]];
+  return node.Splits.map(({ NextNode, Weight = 0 }) => [NextNode, Weight] as const).filter(([, weight]) => weight > 0);
+}

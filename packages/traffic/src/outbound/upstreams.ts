@@ -1,0 +1,76 @@
+import type { Logger, ProxySnapshot, Random } from '@lictor/protocol';
+import { TlsTransport, type TransportDeps } from './transport.ts';
+import { ChainUpstream, type Upstream } from './upstream.ts';
+
+export interface UpstreamsDeps extends TransportDeps {
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+type OutboundSnapshot = Pick<ProxySnapshot, 'Datacenter' | 'Locality' | 'Upstreams'>;
+
+/** All that one proxy or program calls. */
+export class Upstreams {
+  readonly #deps: UpstreamsDeps;
+  readonly #transport: TlsTransport;
+  readonly #byId = new Map<string, ChainUpstream>();
+  #snapshot: OutboundSnapshot | undefined;
+  #isDraining = false;
+
+  constructor(deps: UpstreamsDeps) {
+    this.#deps = deps;
+    this.#transport = new TlsTransport(deps);
+  }
+
+  /** Keeps the connections, load and ejections of the instances that remain. Requests to removed ones run to their end. */
+  update(snapshot: OutboundSnapshot): void {
+    const former = this.#snapshot;
+    this.#snapshot = snapshot;
+    for (const [id, upstream] of this.#byId) {
+      if (Object.hasOwn(snapshot.Upstreams, id)) continue;
+      this.#byId.delete(id);
+      upstream.drain();
+    }
+    for (const [id, next] of Object.entries(snapshot.Upstreams)) {
+      if (former?.Upstreams[id] === next && former.Locality === snapshot.Locality) continue;
+      const upstream = this.#byId.get(id) ?? this.#add(id);
+      upstream.update(next, snapshot);
+      if (this.#isDraining) upstream.drain();
+    }
+  }
+
+  /** The same object for as long as the snapshots contain the upstream. */
+  get(upstreamId: string): Upstream | undefined {
+    return this.#byId.get(upstreamId);
+  }
+
+  /** Later requests get new connections, which show the new certificate. */
+  credentialsChanged(): void {
+    for (const upstream of this.#byId.values()) upstream.retire();
+  }
+
+  /** Goes on serving, but keeps no idle connections, so that the registry empties when the last request has ended. */
+  drain(): void {
+    this.#isDraining = true;
+    for (const upstream of this.#byId.values()) upstream.drain();
+  }
+
+  /** Closes all connections, and refuses later calls. */
+  close(): void {
+    this.#transport.close();
+    this.drain();
+  }
+
+  #add(id: string): ChainUpstream {
+    const { clock, random, logger } = this.#deps;
+    const upstream = new ChainUpstream({
+      clock,
+      random,
+      logger: logger.with({ upstream: id }),
+      transport: this.#transport,
+      mirrorTarget: (other) => this.#byId.get(other)?.routed,
+    });
+    this.#byId.set(id, upstream);
+    return upstream;
+  }
+}
