@@ -18,6 +18,7 @@ const MAGLEV_SIZE = 16_381;
 /** A point of the ring is one number: its hash times this, plus the position of its candidate. */
 const POSITIONS = 2 ** 20;
 const MAX_CHOICES = 64;
+const FIRST_TURNS = 2 ** 20;
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
 
 /** The candidates are sorted by address, so that all proxies build the same tables. */
@@ -49,7 +50,7 @@ export function weightedChoice(weights: readonly number[]): (fraction: number) =
 
 /** It starts at random, or else all proxies would call the first instance after every change. */
 function roundRobin(candidates: readonly Candidate[], byWeight: (fraction: number) => number, random: Random): Picker {
-  let turn = randomInteger(random, candidates.length);
+  let turn = randomInteger(random, FIRST_TURNS);
   if (candidates.every(({ weight }) => weight === candidates[0]?.weight)) return () => turn++ % candidates.length;
   // Multiples of the golden ratio cover the range evenly, so the turns of a heavy candidate are spread out.
   return () => byWeight((turn++ * GOLDEN_RATIO) % 1);

@@ -1,8 +1,9 @@
-import { type Clock, joinHostPort } from '@lictor/protocol';
+import { joinHostPort } from '@lictor/protocol';
 import type { HttpRequest } from '../http/exchange.ts';
 import { getHeader } from '../http/headers.ts';
 
-export type HeaderValue = (request: HttpRequest, clock: Clock) => string;
+/** `startedMs` is the wall-clock time at which the request was routed. */
+export type HeaderValue = (request: HttpRequest, startedMs: number) => string;
 
 /** A token of RFC 9110 section 5.6.2, as names of headers and cookies are. */
 export const TOKEN = /^[!#$%&'*+\-.^_`|~0-9A-Za-z]+$/;
@@ -16,7 +17,7 @@ const VARIABLES: Readonly<Record<string, HeaderValue>> = {
   DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT: ({ caller }) => caller.host,
   DOWNSTREAM_REMOTE_PORT: ({ caller }) => String(caller.port),
   PROTOCOL: ({ version }) => version,
-  START_TIME: (_, clock) => new Date(clock.now()).toISOString(),
+  START_TIME: (_, startedMs) => new Date(startedMs).toISOString(),
   UPSTREAM_HOST: upstreamAddress,
   UPSTREAM_REMOTE_ADDRESS: upstreamAddress,
   RESPONSE_FLAGS: ({ notes }) => notes.flags,
@@ -31,7 +32,7 @@ export function compileHeaderValue(text: string): HeaderValue | string {
     if (part === undefined) return `the variable %${piece}% is not supported`;
     parts.push(part);
   }
-  return (request, clock) => parts.reduce((value, part) => value + part(request, clock), '');
+  return (request, startedMs) => parts.reduce((value, part) => value + part(request, startedMs), '');
 }
 
 /** Also knows `host` and the pseudo-headers, which are not in the list of headers. */

@@ -86,7 +86,7 @@ export class TlsTransport implements Transport {
     const dial: Dial = (done) => this.dial(destination, [usesHttp2(protocol) ? 'h2' : 'http/1.1'], done);
     return usesHttp2(protocol)
       ? createHttp2Pool(dial, { clock, scheme: 'https', maxConcurrentRequests: UNLIMITED })
-      : createHttp1Pool(dial, { clock, maxConnections: UNLIMITED, maxPendingRequests: UNLIMITED });
+      : createHttp1Pool(dial, { clock });
   }
 
   close(): void {
