@@ -3,7 +3,7 @@ import { hashText } from '../balancer/hash.ts';
 import type { HttpLayer, HttpRequest } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';
 import { EditedResponse } from './edited-response.ts';
-import { requestHeader, TOKEN } from './header-values.ts';
+import { requestHeader, VALID_NAME } from './header-values.ts';
 import { NS_PER_MS, type Warn } from './settings.ts';
 
 type HashPolicy = NonNullable<ChainLoadBalancer['HashPolicies']>[number];
@@ -42,7 +42,7 @@ function cookieReader(name: string, config: HashPolicy['CookieConfig'], random: 
   const { Session = false, TTL = 0, Path = '' } = config ?? {};
   const readOnly: KeyReader = ({ headers }) => findCookie(headers, name);
   if (!Session && TTL <= 0) return readOnly;
-  if (!TOKEN.test(name) || !COOKIE_PATH.test(Path)) {
+  if (!VALID_NAME.test(name) || !COOKIE_PATH.test(Path)) {
     warn(`cookie ${JSON.stringify(name)}: its name or path has a character that a cookie cannot hold`);
     return readOnly;
   }

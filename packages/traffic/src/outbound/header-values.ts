@@ -6,7 +6,7 @@ import { getHeader } from '../http/headers.ts';
 export type HeaderValue = (request: HttpRequest, startedMs: number) => string;
 
 /** A token of RFC 9110 section 5.6.2, as names of headers and cookies are. */
-export const TOKEN = /^[!#$%&'*+\-.^_`|~0-9A-Za-z]+$/;
+export const VALID_NAME = /^[!#$%&'*+\-.^_`|~0-9A-Za-z]+$/;
 const CONTROL_CHARACTER = /[^\t -~\u0080-\uffff]/;
 const VARIABLE = /%([A-Z][A-Z_]{2,}(?:\([^)]*\))?|)%/;
 const REQUEST_HEADER = /^REQ\(([^?]+)(?:\?(.+))?\)$/;

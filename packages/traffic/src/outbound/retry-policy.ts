@@ -44,7 +44,7 @@ export function compileRetryPolicy(destination: ServiceRoute['Destination'] = {}
   return {
     maxRetries: NumRetries,
     coversFailure: ({ kind }) => kinds.has(kind),
-    coversResponse: (status, headers) => tests.length > 0 && tests.some((test) => test(status, headers)),
+    coversResponse: (status, headers) => tests.some((test) => test(status, headers)),
   };
 }
 

@@ -4,7 +4,7 @@ import type { OutlierPolicy } from '../balancer/outlier.ts';
 /** Reports a part of the configuration that is ignored. */
 export type Warn = (problem: string) => void;
 
-export interface Limits {
+export interface UpstreamLimits {
   readonly maxConnections: number;
   readonly maxPendingRequests: number;
   readonly maxConcurrentRequests: number;
@@ -18,7 +18,7 @@ export interface Faults {
 }
 
 export interface UpstreamSettings {
-  readonly limits: Limits;
+  readonly limits: UpstreamLimits;
   readonly outliers: OutlierPolicy;
   readonly faults: Faults;
   readonly mirrorPercent: number;
