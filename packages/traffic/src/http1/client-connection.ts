@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import type { Clock } from '@lictor/protocol';
 import type { BodySink, HttpFailure } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';
-import type { ClientExchange } from './client-exchange.ts';
+import type { Http1ClientExchange } from './client-exchange.ts';
 import { Deadline, NEVER } from './deadline.ts';
 import { Decoder, type MessageHandler } from './decoder.ts';
 import { Encoder } from './encoder.ts';
@@ -18,22 +18,22 @@ const TUNNEL_FLUSH_MS = 300_000;
 const MAX_INTERIM_RESPONSES = 128;
 
 export interface ConnectionOwner {
-  onIdle(connection: ClientConnection): void;
-  onClosed(connection: ClientConnection): void;
+  onIdle(connection: Http1ClientConnection): void;
+  onClosed(connection: Http1ClientConnection): void;
 }
 
 /**
  * A connection of a pool, which carries one exchange at a time. It becomes idle only when the request and the response were both complete
  * and no byte followed the response.
  */
-export class ClientConnection implements BodySink, SocketHandler, MessageHandler {
+export class Http1ClientConnection implements BodySink, SocketHandler, MessageHandler {
   isReusable = true;
   readonly #socket: Socket;
   readonly #owner: ConnectionOwner;
   readonly #decoder: Decoder = new Decoder(this);
   readonly #encoder: Encoder;
   readonly #deadline: Deadline;
-  #exchange: ClientExchange | undefined;
+  #exchange: Http1ClientExchange | undefined;
   #idleMs = IDLE_MS;
   #interimResponses = 0;
   #isRequestOpen = false;
@@ -60,7 +60,7 @@ export class ClientConnection implements BodySink, SocketHandler, MessageHandler
     return !this.#socket.writable || this.#deadline.hasPassed;
   }
 
-  send(exchange: ClientExchange): void {
+  send(exchange: Http1ClientExchange): void {
     this.#exchange = exchange;
     this.#interimResponses = 0;
     this.#isRequestOpen = exchange.hasBody;

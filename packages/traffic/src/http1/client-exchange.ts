@@ -9,7 +9,7 @@ const EARLY_BYTES = 16 * 1024;
  * One request to a pool, and the sink for its body. It keeps the body until there is a connection, and does nothing once the exchange is
  * over, when that connection may be carrying another.
  */
-export class ClientExchange implements BodySink {
+export class Http1ClientExchange implements BodySink {
   readonly head: EncodedHead;
   readonly method: string;
   readonly hasBody: boolean;
@@ -17,7 +17,7 @@ export class ClientExchange implements BodySink {
   readonly response: ResponseSink;
   /** Whether the pool was retired while this request waited. */
   isRetired = false;
-  readonly #onWithdrawn: (exchange: ClientExchange) => void;
+  readonly #onWithdrawn: (exchange: Http1ClientExchange) => void;
   #connection: BodySink | undefined;
   #early: Buffer[] | undefined;
   #earlyBytes = 0;
@@ -26,7 +26,7 @@ export class ClientExchange implements BodySink {
   #isOver = false;
 
   /** `onWithdrawn` is called when the request is aborted before it has a connection. @throws InvalidMessage */
-  constructor(request: HttpRequest, response: ResponseSink, onWithdrawn: (exchange: ClientExchange) => void) {
+  constructor(request: HttpRequest, response: ResponseSink, onWithdrawn: (exchange: Http1ClientExchange) => void) {
     this.head = encodeRequestHead(request);
     this.method = request.method;
     this.hasBody = request.hasBody;

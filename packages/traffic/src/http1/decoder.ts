@@ -1,6 +1,6 @@
 import type { HeaderList } from '../http/headers.ts';
 import { Fields } from './fields.ts';
-import { type Framing, InvalidMessage, TOKEN } from './syntax.ts';
+import { type Framing, InvalidMessage } from './syntax.ts';
 
 /** The limit for a head, and for trailers. */
 const MAX_HEAD_BYTES = 64 * 1024;
@@ -10,8 +10,9 @@ const MAX_EXTENSION_BYTES = 16 * 1024;
 const CR = 0x0d;
 const LF = 0x0a;
 const HEAD_END = Buffer.from('\r\n\r\n');
-const QUOTED = String.raw`"(?:[\t !#-[\]-~\x80-\xff]|\\[\t -~\x80-\xff])*"`;
-const CHUNK_LINE = new RegExp(String.raw`^([0-9a-f]{1,16})((?:[ \t]*;[ \t]*${TOKEN}(?:=(?:${TOKEN}|${QUOTED}))?)*)\r\n$`, 'i');
+/** A size, then extensions of the forms `;name`, `;name=token` and `;name="quoted"` (RFC 9112 section 7.1.1). */
+const CHUNK_LINE =
+  /^([0-9a-f]{1,16})((?:[ \t]*;[ \t]*[\w!#$%&'*+.^`|~-]+(?:=(?:[\w!#$%&'*+.^`|~-]+|"(?:[\t !#-[\]-~\x80-\xff]|\\[\t -~\x80-\xff])*"))?)*)\r\n$/i;
 
 export interface MessageHandler {
   /** Gets a head without its empty line. It may throw `InvalidMessage`. */

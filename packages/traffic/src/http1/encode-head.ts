@@ -1,17 +1,7 @@
 import { STATUS_CODES } from 'node:http';
 import type { HttpRequest } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';
-import {
-  type Framing,
-  forbidsBody,
-  InvalidMessage,
-  isCodecHeader,
-  parseContentLength,
-  TEXT,
-  TOKEN,
-  validateRequest,
-  WEBSOCKET,
-} from './syntax.ts';
+import { type Framing, endsWithHead, InvalidMessage, isCodecHeader, parseContentLength, validateRequest, WEBSOCKET } from './syntax.ts';
 
 /** A head with its empty line, and the framing that it announces. */
 export interface EncodedHead {
@@ -28,8 +18,9 @@ export interface Recipient {
   readonly isPersistent: boolean;
 }
 
-const NAME = new RegExp(`^${TOKEN}$`);
-const VALUE = new RegExp(`^${TEXT}$`);
+const NAME = /^[a-z0-9!#$%&'*+.^_`|~-]+$/;
+/** Characters above 0xFF are refused too: as latin1, U+010A would become a line feed. */
+const VALUE = /^[\t -~\x80-\xff]*$/;
 const UPGRADE_LINES = `connection: upgrade\r\nupgrade: ${WEBSOCKET}\r\n`;
 /** Some servers answer 411 when these come without a length, even if they have no body. */
 const METHODS_WITH_CONTENT = new Set(['POST', 'PUT', 'PATCH']);
@@ -37,7 +28,7 @@ const METHODS_WITH_CONTENT = new Set(['POST', 'PUT', 'PATCH']);
 /** @throws InvalidMessage */
 export function encodeRequestHead({ method, target, authority, headers, hasBody, upgrade }: HttpRequest): EncodedHead {
   validateRequest(method, target, authority);
-  const start = `${method} ${target} HTTP/1.1\r\nhost: ${authority}\r\n${encodeFields(headers)}`;
+  const start = `${method} ${target} HTTP/1.1\r\nhost: ${authority}\r\n${encodeFieldLines(headers)}`;
   const length = declaredLength(headers);
   if (upgrade !== '') {
     if (upgrade !== WEBSOCKET) throw new InvalidMessage('unsupported upgrade');
@@ -50,12 +41,12 @@ export function encodeRequestHead({ method, target, authority, headers, hasBody,
 
 /** @throws InvalidMessage */
 export function encodeResponseHead(status: number, headers: HeaderList, hasBody: boolean, recipient: Recipient): EncodedHead {
-  let text = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ''}\r\n${encodeFields(headers)}`;
+  let text = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ''}\r\n${encodeFieldLines(headers)}`;
   if (status === 101 && recipient.isUpgrade) return { text: `${text}${UPGRADE_LINES}\r\n`, framing: 'close', isPersistent: false };
   if (!Number.isInteger(status) || status < 200 || status > 999) throw new InvalidMessage(`unexpected status ${status}`);
   const length = declaredLength(headers);
   let framing: Framing = 0;
-  if (!forbidsBody(recipient.method, status)) {
+  if (!endsWithHead(recipient.method, status)) {
     framing = chooseFraming(hasBody, length, recipient.isHttp11 ? 'chunked' : 'close');
     text += framingLine(framing);
   } else if (length !== undefined && status !== 204) {
@@ -68,7 +59,7 @@ export function encodeResponseHead(status: number, headers: HeaderList, hasBody:
 }
 
 /** Leaves out the headers that the codec writes itself, so that no layer can change how a message is framed. @throws InvalidMessage */
-export function encodeFields(headers: HeaderList): string {
+export function encodeFieldLines(headers: HeaderList): string {
   let text = '';
   for (let at = 0; at < headers.length; at += 2) {
     const name = headers[at] ?? '';

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { HeaderList } from '../http/headers.ts';
 import { Outbox } from '../relay/outbox.ts';
-import { type EncodedHead, encodeFields } from './encode-head.ts';
+import { type EncodedHead, encodeFieldLines } from './encode-head.ts';
 import { type Framing, InvalidMessage } from './syntax.ts';
 
 const GATHER_BYTES = 4096;
@@ -71,7 +71,7 @@ export class Encoder {
       this.halfClose();
       return;
     }
-    if (this.#framing === 'chunked') this.#gathered += `0\r\n${trailers === undefined ? '' : encodeFields(trailers)}\r\n`;
+    if (this.#framing === 'chunked') this.#gathered += `0\r\n${trailers === undefined ? '' : encodeFieldLines(trailers)}\r\n`;
     else if (this.#framing > 0) throw new InvalidMessage('body shorter than content-length');
     this.flush();
   }

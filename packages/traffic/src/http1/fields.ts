@@ -1,8 +1,9 @@
 import type { HeaderList } from '../http/headers.ts';
-import { InvalidMessage, isCodecHeader, parseContentLength, TEXT, TOKEN } from './syntax.ts';
+import { InvalidMessage, isCodecHeader, parseContentLength } from './syntax.ts';
 
 const MAX_HEADERS = 256;
-const FIELD_LINES = new RegExp(String.raw`(?:${TOKEN}:${TEXT}\r\n)*$`, 'iy');
+/** Lines of a token, a colon and text without control bytes (RFC 9112 section 5). */
+const FIELD_LINES = /(?:[\w!#$%&'*+.^`|~-]+:[\t -~\x80-\xff]*\r\n)*$/y;
 const NO_OPTIONS: readonly string[] = [];
 const KEEP_ALIVE: readonly string[] = ['keep-alive'];
 

@@ -1,7 +1,7 @@
 import { type Caller, type HttpRequest, RequestNotes } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';
 import { Fields } from './fields.ts';
-import { type Framing, forbidsBody, InvalidMessage, TEXT, validateRequest, WEBSOCKET } from './syntax.ts';
+import { type Framing, endsWithHead, InvalidMessage, validateRequest, WEBSOCKET } from './syntax.ts';
 
 export interface RequestHead {
   readonly request: HttpRequest;
@@ -21,7 +21,7 @@ export interface ResponseHead {
 }
 
 const REQUEST_LINE = /^([^ \r]+) ([^ \r]+) (HTTP\/\d\.\d)\r\n/;
-const STATUS_LINE = new RegExp(String.raw`^HTTP/1\.[01] [1-9]\d\d(?: ${TEXT})?\r\n`);
+const STATUS_LINE = /^HTTP\/1\.[01] [1-9]\d\d(?: [\t -~\x80-\xff]*)?\r\n/;
 const ABSOLUTE_FORM = /^https?:\/\/([^/?]+)\/?/i;
 const KEEP_ALIVE_TIMEOUT = /\btimeout=(\d+)/;
 
@@ -68,7 +68,7 @@ export function parseResponseHead(text: string, method: string, isUpgrade: boole
   const declared = framingOf(fields, isHttp11);
   const declaresBody = declared !== undefined && declared !== 0;
   if (status < 200 && declaresBody) throw new InvalidMessage('interim response with a body');
-  const framing = status < 200 || forbidsBody(method, status) ? 0 : (declared ?? 'close');
+  const framing = status < 200 || endsWithHead(method, status) ? 0 : (declared ?? 'close');
   // A server that declares a body for a 204 may send it too, and it would be read as the next response.
   const isPersistent = persists(fields, isHttp11) && framing !== 'close' && !(status === 204 && declaresBody);
   const seconds = KEEP_ALIVE_TIMEOUT.exec(fields.keepAlive)?.[1];

@@ -2,8 +2,8 @@ import type { Socket } from 'node:net';
 import type { Clock } from '@lictor/protocol';
 import type { Dial, HttpFailure, HttpHandler, HttpPool } from '../http/exchange.ts';
 import { DISCARD } from '../http/local-reply.ts';
-import { ClientConnection, type ConnectionOwner, invalidRequest } from './client-connection.ts';
-import { ClientExchange } from './client-exchange.ts';
+import { Http1ClientConnection, type ConnectionOwner, invalidRequest } from './client-connection.ts';
+import { Http1ClientExchange } from './client-exchange.ts';
 
 export interface Http1PoolOptions {
   readonly clock: Clock;
@@ -25,11 +25,11 @@ class Pool implements HttpPool, ConnectionOwner {
   readonly #clock: Clock;
   readonly #maxConnections: number;
   readonly #maxPendingRequests: number;
-  readonly #connections = new Set<ClientConnection>();
+  readonly #connections = new Set<Http1ClientConnection>();
   /** The last one is used first, so that those which a burst has left behind expire. */
-  readonly #idle: ClientConnection[] = [];
+  readonly #idle: Http1ClientConnection[] = [];
   /** In the order of arrival. The first gets the next connection, whether that is new or has become idle. */
-  readonly #waiting = new Set<ClientExchange>();
+  readonly #waiting = new Set<Http1ClientExchange>();
   #dials = 0;
   #retirements = 0;
   #closedReason: string | undefined;
@@ -42,9 +42,9 @@ class Pool implements HttpPool, ConnectionOwner {
   }
 
   readonly handle: HttpHandler = (request, response) => {
-    let exchange: ClientExchange;
+    let exchange: Http1ClientExchange;
     try {
-      exchange = new ClientExchange(request, response, this.#withdraw);
+      exchange = new Http1ClientExchange(request, response, this.#withdraw);
     } catch (error) {
       response.abort(invalidRequest(error));
       return DISCARD;
@@ -69,7 +69,7 @@ class Pool implements HttpPool, ConnectionOwner {
     for (const connection of this.#connections) connection.abort({ kind: 'cancelled', reason });
   }
 
-  onIdle(connection: ClientConnection): void {
+  onIdle(connection: Http1ClientConnection): void {
     const next = this.#firstWaiting();
     if (next === undefined) {
       connection.beginIdle();
@@ -80,18 +80,18 @@ class Pool implements HttpPool, ConnectionOwner {
     }
   }
 
-  onClosed(connection: ClientConnection): void {
+  onClosed(connection: Http1ClientConnection): void {
     this.#connections.delete(connection);
     const at = this.#idle.indexOf(connection);
     if (at >= 0) this.#idle.splice(at, 1);
     this.#dialAsNeeded();
   }
 
-  readonly #withdraw = (exchange: ClientExchange): void => {
+  readonly #withdraw = (exchange: Http1ClientExchange): void => {
     this.#waiting.delete(exchange);
   };
 
-  #takeIdle(): ClientConnection | undefined {
+  #takeIdle(): Http1ClientConnection | undefined {
     for (let connection = this.#idle.pop(); connection !== undefined; connection = this.#idle.pop()) {
       if (!connection.hasExpired) return connection;
       connection.close('idle timeout');
@@ -99,11 +99,11 @@ class Pool implements HttpPool, ConnectionOwner {
     return undefined;
   }
 
-  #firstWaiting(): ClientExchange | undefined {
+  #firstWaiting(): Http1ClientExchange | undefined {
     return this.#waiting.size === 0 ? undefined : this.#waiting.values().next().value;
   }
 
-  #enqueue(exchange: ClientExchange): void {
+  #enqueue(exchange: Http1ClientExchange): void {
     if (this.#closedReason !== undefined) {
       exchange.fail({ kind: 'connect', reason: this.#closedReason });
     } else if (this.#connections.size + this.#waiting.size >= this.#maxConnections + this.#maxPendingRequests) {
@@ -129,7 +129,7 @@ class Pool implements HttpPool, ConnectionOwner {
 
   /** A connection that was being opened when the pool was retired may serve only a request from before that. */
   #onConnected(socket: Socket, isRetired: boolean): void {
-    const connection = new ClientConnection(socket, this.#clock, this);
+    const connection = new Http1ClientConnection(socket, this.#clock, this);
     this.#connections.add(connection);
     if (this.#closedReason !== undefined || (isRetired && this.#firstWaiting()?.isRetired !== true)) connection.close('retired');
     else this.onIdle(connection);

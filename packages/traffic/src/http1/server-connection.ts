@@ -7,7 +7,7 @@ import { Decoder, type MessageHandler } from './decoder.ts';
 import { type EncodedHead, encodeResponseHead } from './encode-head.ts';
 import { Encoder } from './encoder.ts';
 import { parseRequestHead } from './parse-head.ts';
-import { ServerExchange, type ServerLink } from './server-exchange.ts';
+import { Http1ServerExchange, type ServerLink } from './server-exchange.ts';
 import { attachSocket, resetSocket, type SocketHandler } from './socket.ts';
 import type { InvalidMessage } from './syntax.ts';
 
@@ -39,10 +39,10 @@ const CONTINUE: EncodedHead = { text: 'HTTP/1.1 100 Continue\r\n\r\n', framing: 
 
 /** Serves HTTP/1.1 and HTTP/1.0 on a paused socket. Pipelined requests reach the handler one after another. */
 export function serveHttp1(socket: Duplex, caller: Caller, handler: HttpHandler, options: Http1ServerOptions): ServedConnection {
-  return new ServerConnection(socket, caller, handler, options);
+  return new Http1ServerConnection(socket, caller, handler, options);
 }
 
-class ServerConnection implements ServedConnection, ServerLink, SocketHandler, MessageHandler {
+class Http1ServerConnection implements ServedConnection, ServerLink, SocketHandler, MessageHandler {
   readonly decoder: Decoder = new Decoder(this);
   readonly encoder: Encoder;
   readonly #socket: Duplex;
@@ -51,7 +51,7 @@ class ServerConnection implements ServedConnection, ServerLink, SocketHandler, M
   readonly #clock: Clock;
   readonly #deadline: Deadline;
   readonly #idleMs: number;
-  #exchange: ServerExchange | undefined;
+  #exchange: Http1ServerExchange | undefined;
   #isServing = true;
   #isDraining = false;
   #isDecoding = false;
@@ -112,7 +112,7 @@ class ServerConnection implements ServedConnection, ServerLink, SocketHandler, M
 
   onHead(text: string): void {
     const head = parseRequestHead(text, this.#caller);
-    const exchange = new ServerExchange(this, head);
+    const exchange = new Http1ServerExchange(this, head);
     if (this.#isDraining) exchange.isPersistent = false;
     this.#exchange = exchange;
     this.#isHeadTimed = false;

@@ -5,7 +5,7 @@ import type { Decoder } from './decoder.ts';
 import { type EncodedHead, encodeResponseHead, type Recipient } from './encode-head.ts';
 import type { Encoder } from './encoder.ts';
 import type { RequestHead } from './parse-head.ts';
-import { forbidsBody, InvalidMessage } from './syntax.ts';
+import { endsWithHead, InvalidMessage } from './syntax.ts';
 
 const ANSWERED_EARLY: HttpFailure = { kind: 'cancelled', reason: 'the response was complete before the request' };
 
@@ -20,7 +20,7 @@ export interface ServerLink {
 }
 
 /** One request on an accepted connection. It is the handler's response sink, and does nothing once the exchange is over. */
-export class ServerExchange implements ResponseSink, Recipient {
+export class Http1ServerExchange implements ResponseSink, Recipient {
   readonly method: string;
   readonly isHttp11: boolean;
   readonly isUpgrade: boolean;
@@ -95,7 +95,7 @@ export class ServerExchange implements ResponseSink, Recipient {
     this.response = 'open';
     this.isPersistent = head.isPersistent;
     this.isTunnel = status === 101;
-    this.#discardsBody = forbidsBody(this.method, status);
+    this.#discardsBody = endsWithHead(this.method, status);
     this.#link.encoder.begin(head);
     if (this.isTunnel) this.#link.decoder.expectBody('close');
     if (hasBody) this.#link.advance();

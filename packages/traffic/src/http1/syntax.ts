@@ -22,10 +22,6 @@ export type Framing = number | 'chunked' | 'close';
 /** The only protocol that a connection switches to. After `h2c` or `TLS/1.2` it would carry requests that no rule has seen. */
 export const WEBSOCKET = 'websocket';
 
-/** Sources of regular expressions for RFC 9110 sections 5.6.2 and 5.5. `TOKEN` matches upper case only with the flag `i`. */
-export const TOKEN = "[a-z0-9!#$%&'*+.^_`|~-]+";
-export const TEXT = String.raw`[\t -~\x80-\xff]*`;
-
 /** Lower case is refused because some servers read `head` as `HEAD`, and would then frame their response differently. */
 const METHOD = /^[A-Z][A-Z0-9_-]*$/;
 /** Bytes above ASCII pass because clients such as curl send UTF-8 in a query without escaping it. */
@@ -65,6 +61,6 @@ export function isCodecHeader(name: string): boolean {
 }
 
 /** Whether a final response ends with its head, whatever its headers say. */
-export function forbidsBody(method: string, status: number): boolean {
+export function endsWithHead(method: string, status: number): boolean {
   return method === 'HEAD' || status === 204 || status === 304;
 }
