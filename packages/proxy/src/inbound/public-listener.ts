@@ -1,10 +1,11 @@
-import type { Socket } from 'node:net';
-import { createServer, type Server, type TLSSocket } from 'node:tls';
+import { createServer, type Server, type Socket } from 'node:net';
+import { createServer as createTlsServer, type Server as TlsServer, type TLSSocket } from 'node:tls';
 import type { Timer } from '@lictor/protocol';
 import { authenticate, type AuthenticatedPeer, boundPort, type Credentials, listen, SocketEnd } from '@lictor/traffic';
 import { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import { TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
-import { type InboundContext, serveInbound } from './serve.ts';
+import { detectTls } from './first-byte.ts';
+import { callerOf, type ListenerContext, serveInbound } from './serve.ts';
 import { refuseTunnel, serveTunnel, type TunnelServer } from './tunnel-server.ts';
 
 export interface PublicListenerOptions {
@@ -19,6 +20,8 @@ export interface PublicListenerOptions {
 const MAX_HANDSHAKES = 1024;
 /** Callers close idle tunnels after 60 s. This limit is longer, so that the callee closes only what a caller forgot. */
 const TUNNEL_IDLE_MS = 150_000;
+/** In permissive mode, a caller of a TCP service that is silent for this long waits for the server to speak first. */
+const SILENCE_MS = 1000;
 
 /** Node's longest timer, 24 days. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
@@ -26,34 +29,35 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 /** Accepts mTLS connections for the local service. A failure closes only the connection that it happened on. */
 export class PublicListener {
   readonly #options: PublicListenerOptions;
-  readonly #context: InboundContext;
+  readonly #context: ListenerContext;
   readonly #credentials: () => Credentials | undefined;
   readonly #server: Server;
+  /** It does not listen itself, because in permissive mode it gets only some of the connections. */
+  readonly #tls: TlsServer;
   readonly #sockets = new Set<Socket>();
   /** Timers by remote address, because TLS events name the TLS socket and not the TCP one. */
   readonly #handshakes = new Map<string, Timer>();
   readonly #tunnels = new Set<TunnelServer>();
   readonly #rateLimitedLog: RateLimitedLog;
 
-  constructor(options: PublicListenerOptions, context: InboundContext, credentials: () => Credentials | undefined) {
+  constructor(options: PublicListenerOptions, context: ListenerContext, credentials: () => Credentials | undefined) {
     this.#options = options;
     this.#context = context;
     this.#credentials = credentials;
     this.#rateLimitedLog = new RateLimitedLog(context.logger, context.clock);
-    this.#server = createServer({
+    this.#server = createServer({ noDelay: true }, (socket) => this.#onConnection(socket));
+    this.#tls = createTlsServer({
       // `authenticate` verifies the certificate after the handshake, so that the peer can be told why it is refused. With
       // `rejectUnauthorized: true` Node would close the connection without a reason.
       requestCert: true,
       rejectUnauthorized: false,
-      noDelay: true,
       // Node's own timeout is off (0 would mean two minutes): the timer in #onConnection follows the configuration and logs the peer.
       handshakeTimeout: MAX_TIMER_MS,
-      ALPNCallback: chooseProtocol,
+      ALPNCallback: ({ protocols }) => chooseProtocol(protocols, context.http.alpn),
       ...credentials()?.tls,
     });
-    this.#server.prependListener('connection', (socket: Socket) => this.#onConnection(socket));
-    this.#server.on('secureConnection', (socket) => this.#onSecure(socket));
-    this.#server.on('tlsClientError', (error, socket) => this.#onHandshakeFailed(error, socket));
+    this.#tls.on('secureConnection', (socket) => this.#onSecure(socket));
+    this.#tls.on('tlsClientError', (error, socket) => this.#onHandshakeFailed(error, socket));
   }
 
   /** Resolves when it accepts connections. @throws the error of listen(2) */
@@ -67,7 +71,7 @@ export class PublicListener {
 
   /** Uses the new credentials for new connections and retires open tunnels. Open streams continue. */
   credentialsChanged(credentials: Credentials): void {
-    this.#server.setSecureContext(credentials.tls);
+    this.#tls.setSecureContext(credentials.tls);
     for (const tunnel of this.#tunnels) tunnel.retire();
   }
 
@@ -119,6 +123,23 @@ export class PublicListener {
       this.#sockets.delete(socket);
       this.#endHandshake(key);
     });
+    if (this.#context.isPermissive()) this.#serveEither(socket, key);
+    else this.#tls.emit('connection', socket);
+  }
+
+  #serveEither(socket: Socket, key: string): void {
+    const context = this.#context;
+    detectTls(socket, context.clock, context.http.isEnabled ? undefined : SILENCE_MS, (isTls) => {
+      // The mode may have become strict while the caller was silent.
+      if (isTls || !context.isPermissive()) {
+        this.#tls.emit('connection', socket);
+        return;
+      }
+      this.#endHandshake(key);
+      socket.allowHalfOpen = true;
+      context.reportPlaintextCaller(socket.remoteAddress ?? '');
+      this.#serveConnection(socket, undefined);
+    });
   }
 
   #reasonToRefuse(): string | undefined {
@@ -152,7 +173,7 @@ export class PublicListener {
       return;
     }
     if (isTunnel) this.#serveTunnel(socket, peer);
-    else this.#serveConnection(socket, peer, remoteAddress);
+    else this.#serveConnection(socket, peer);
   }
 
   #serveTunnel(socket: TLSSocket, peer: AuthenticatedPeer): void {
@@ -161,14 +182,14 @@ export class PublicListener {
   }
 
   /** Serves a connection that carries a single stream, as Consul's proxies, Envoy and native applications open them. */
-  #serveConnection(socket: TLSSocket, peer: AuthenticatedPeer, remoteAddress: string): void {
+  #serveConnection(socket: Socket, peer: AuthenticatedPeer | undefined): void {
     socket.pause();
     serveInbound(
       {
-        transport: 'tls',
-        remoteAddress,
-        peer,
+        transport: peer === undefined ? 'plaintext' : 'tls',
+        caller: callerOf(socket, peer),
         accept: () => (socket.destroyed ? undefined : new SocketEnd(socket)),
+        acceptHttp: () => socket,
         refuse: () => socket.destroy(),
       },
       this.#context,
@@ -190,12 +211,11 @@ export class PublicListener {
 }
 
 /**
- * Chooses the tunnel when the peer offers it, as Lictor's sidecars do. Other peers offer the application's protocol, which does not matter
- * at layer 4: accept HTTP/1.1 or else their first offer, because Node would otherwise refuse the connection.
+ * Chooses the tunnel when the peer offers it, as Lictor's sidecars do. Other peers offer the application's protocol: accept the service's
+ * own, HTTP/1.1 or else their first offer, because Node would otherwise refuse the connection.
  */
-function chooseProtocol({ protocols }: { protocols: readonly string[] }): string | undefined {
-  if (protocols.includes(TUNNEL_PROTOCOL)) return TUNNEL_PROTOCOL;
-  return protocols.includes('http/1.1') ? 'http/1.1' : protocols[0];
+function chooseProtocol(protocols: readonly string[], own: string): string | undefined {
+  return [TUNNEL_PROTOCOL, own, 'http/1.1'].find((protocol) => protocols.includes(protocol)) ?? protocols[0];
 }
 
 function addressOf(socket: Socket): string {

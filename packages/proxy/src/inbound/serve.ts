@@ -1,56 +1,43 @@
 import type { Socket } from 'node:net';
-import type { Clock, Logger } from '@lictor/protocol';
-import {
-  type AuthenticatedPeer,
-  type ByteEnd,
-  type OpenStream,
-  type Refusal,
-  REFUSAL,
-  type Relay,
-  relay,
-  SocketEnd,
-  type StreamRegistry,
-} from '@lictor/traffic';
-import type { IntentionAuthorizer } from '../authz/intention-authorizer.ts';
-import { type AccessLog, type AccessRecord, startStopwatch } from '../observe/access-log.ts';
-import type { ListenerStats } from '../observe/listener-stats.ts';
-import { type ApplicationAddress, dialApplication, formatAddress } from './dial-application.ts';
+import { type AuthenticatedPeer, type ByteEnd, type Caller, type Refusal, REFUSAL, type Relay, relay, SocketEnd } from '@lictor/traffic';
+import { type AccessRecord, startStopwatch } from '../observe/access-log.ts';
+import type { InboundContext } from './context.ts';
+import { dialApplication, formatAddress } from './dial-application.ts';
+import type { CountedSocket, HttpService } from './http-service.ts';
 
-/** What inbound streams need, whether they arrive in a tunnel or on a connection of their own. */
-export interface InboundContext {
-  readonly service: string;
-  readonly authorizer: IntentionAuthorizer;
-  readonly registry: StreamRegistry;
-  readonly stats: ListenerStats;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly authzLogger: Logger;
-  readonly accessLog: AccessLog | undefined;
-  application(): ApplicationAddress;
-  localConnectTimeoutMs(): number;
-  isDraining(): boolean;
+export interface ListenerContext extends InboundContext {
+  readonly http: HttpService;
 }
 
-/** A stream that a peer requests, over its own TLS connection or in a tunnel. */
+/** A stream that a peer requests, over its own connection or in a tunnel. */
 export interface InboundRequest {
-  readonly transport: 'tls' | 'tunnel';
-  readonly remoteAddress: string;
-  readonly peer: AuthenticatedPeer;
+  readonly transport: AccessRecord['transport'];
+  readonly caller: Caller;
   /** Accepts the stream after the application has been dialled. Returns undefined when the peer has disconnected meanwhile. */
   accept(): ByteEnd | undefined;
+  /** Accepts the stream at once, to serve HTTP on it. */
+  acceptHttp(): CountedSocket;
   refuse(refusal: Refusal): void;
 }
 
-/** Serves an inbound stream: authorises the peer, dials the application, and relays the bytes. */
-export function serveInbound(request: InboundRequest, context: InboundContext): void {
+export function callerOf(socket: Socket, peer: AuthenticatedPeer | undefined): Caller {
+  return { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0, peer };
+}
+
+/**
+ * Serves an inbound stream. The service's protocol decides how, and nothing that the caller offers: as HTTP, or else by authorising the
+ * peer, dialling the application and relaying the bytes.
+ */
+export function serveInbound(request: InboundRequest, context: ListenerContext): void {
+  const { host, port, peer } = request.caller;
   const stopwatch = startStopwatch(context.clock);
   const report = (outcome: AccessRecord['outcome'], reason: string, running?: Relay): void =>
     context.accessLog?.({
       startedMs: stopwatch.startedMs,
       durationMs: stopwatch.elapsedMs(),
       direction: 'inbound',
-      peer: request.peer.uri,
-      from: request.remoteAddress,
+      peer: peer?.uri ?? '',
+      from: `${host}:${port}`,
       to: formatAddress(context.application()),
       transport: request.transport,
       rxBytes: running?.counters.forward ?? 0,
@@ -58,7 +45,8 @@ export function serveInbound(request: InboundRequest, context: InboundContext): 
       outcome,
       reason,
     });
-  if (context.isDraining()) {
+  // Outside a tunnel, an HTTP caller may have sent a request already, and could not know that it is safe to send it elsewhere.
+  if (context.isDraining() && (request.transport === 'tunnel' || !context.http.isEnabled)) {
     request.refuse({ code: REFUSAL.unavailable, reason: 'proxy is shutting down' });
     return;
   }
@@ -70,10 +58,16 @@ export function serveInbound(request: InboundRequest, context: InboundContext): 
     report('denied', suspension);
     return;
   }
-  context.authorizer.authorize(request.peer, (verdict) => {
+  if (context.http.isEnabled) context.http.serve(request.acceptHttp(), request.caller);
+  else if (peer === undefined) serveAllowed(request, context, report);
+  else authorize(request, peer, context, report);
+}
+
+function authorize(request: InboundRequest, peer: AuthenticatedPeer, context: InboundContext, report: Report): void {
+  context.authorizer.authorize(peer, (verdict) => {
     if (!verdict.allowed) {
       context.stats.refused();
-      context.authzLogger.error('authz call denied', { service: context.service, reason: verdict.reason, client: request.peer.uri });
+      context.authzLogger.error('authz call denied', { service: context.service, reason: verdict.reason, client: peer.uri });
       request.refuse({ code: REFUSAL.denied, reason: verdict.reason });
       report('denied', verdict.reason);
       return;
@@ -88,20 +82,17 @@ type Report = (outcome: AccessRecord['outcome'], reason: string, running?: Relay
 function serveAllowed(request: InboundRequest, context: InboundContext, report: Report): void {
   let running: Relay | undefined;
   let revoked: string | undefined;
-  const stream: OpenStream = {
-    direction: 'inbound',
-    peer: request.peer,
-    authenticatedMs: context.clock.now(),
-    close: (reason) => {
-      revoked = reason;
-      if (running !== undefined) running.abort({ code: REFUSAL.denied, reason });
-      else {
-        cancelDial();
-        request.refuse({ code: REFUSAL.denied, reason });
-        onClosed();
-      }
-    },
+  const close = (reason: string): void => {
+    revoked = reason;
+    if (running !== undefined) running.abort({ code: REFUSAL.denied, reason });
+    else {
+      cancelDial();
+      request.refuse({ code: REFUSAL.denied, reason });
+      onClosed();
+    }
   };
+  const { peer } = request.caller;
+  const stream = peer === undefined ? { close } : ({ direction: 'inbound', peer, authenticatedMs: context.clock.now(), close } as const);
   const onClosed = (error?: Error): void => {
     context.registry.remove(stream);
     if (running !== undefined) context.stats.closed(running.counters);

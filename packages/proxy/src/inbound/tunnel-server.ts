@@ -3,7 +3,8 @@ import type { TLSSocket } from 'node:tls';
 import { type AuthenticatedPeer, type Credentials, reauthenticate, REFUSAL } from '@lictor/traffic';
 import { TunnelConnection } from '../tunnel/connection.ts';
 import { FrameError } from '../tunnel/frame.ts';
-import { type InboundContext, serveInbound } from './serve.ts';
+import { EndDuplex } from './end-duplex.ts';
+import { callerOf, type ListenerContext, serveInbound } from './serve.ts';
 
 /** The callee's side of one tunnel. */
 export interface TunnelServer {
@@ -21,12 +22,12 @@ export interface TunnelServer {
 export function serveTunnel(
   socket: TLSSocket,
   peer: AuthenticatedPeer,
-  context: InboundContext,
+  context: ListenerContext,
   credentials: () => Credentials | undefined,
   onClosed: (error?: Error) => void,
 ): TunnelServer {
   let idleSinceMs: number | undefined = context.clock.monotonic();
-  const remoteAddress = `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`;
+  const caller = callerOf(socket, peer);
 
   const onOpen = (service: string): void => {
     idleSinceMs = undefined;
@@ -46,9 +47,9 @@ export function serveTunnel(
     serveInbound(
       {
         transport: 'tunnel',
-        remoteAddress,
-        peer,
+        caller,
         accept: () => (connection.isClosed ? undefined : connection.accept()),
+        acceptHttp: () => new EndDuplex(connection.accept()),
         refuse: (refusal) => connection.refuse(refusal),
       },
       context,
@@ -78,7 +79,7 @@ export function serveTunnel(
 }
 
 /** Refuses a tunnel and tells the caller the reason. */
-export function refuseTunnel(socket: TLSSocket, reason: string, context: Pick<InboundContext, 'clock'>): void {
+export function refuseTunnel(socket: TLSSocket, reason: string, context: Pick<ListenerContext, 'clock'>): void {
   const nothing = (): void => undefined;
   const connection = new TunnelConnection(socket, 'callee', { onIdle: nothing, onRetire: nothing, onClosed: nothing }, context.clock);
   connection.refuse({ code: REFUSAL.unauthenticated, reason });

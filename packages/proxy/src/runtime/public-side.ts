@@ -1,21 +1,26 @@
+import type { ProxySnapshot } from '@lictor/protocol';
 import type { AuthenticatedPeer, Credentials } from '@lictor/traffic';
 import type { PublicListenerChange } from '../config/diff.ts';
 import type { PublicListenerConfig } from '../config/types.ts';
 import { formatAddress } from '../inbound/dial-application.ts';
-import type { InboundContext } from '../inbound/serve.ts';
+import type { InboundContext } from '../inbound/context.ts';
+import { HttpService } from '../inbound/http-service.ts';
 import { PublicListener } from '../inbound/public-listener.ts';
+import type { ProxyOptions } from '../options.ts';
 import type { ServiceContext } from './service-context.ts';
 
 /** Manages the public listener: opens it when there is a certificate and replaces it when its address changes. */
 export class PublicSide {
   readonly #context: ServiceContext;
   readonly #inbound: InboundContext;
+  readonly #http: HttpService;
+  #snapshot: ProxySnapshot | undefined;
   #config: PublicListenerConfig | undefined;
   #listener: PublicListener | undefined;
 
-  constructor(context: ServiceContext) {
+  constructor(context: ServiceContext, { revocation = 'live' }: ProxyOptions) {
     this.#context = context;
-    const { clock, logger, accessLog } = context.deps;
+    const { clock, random, logger, accessLog } = context.deps;
     this.#inbound = {
       service: context.service,
       authorizer: context.authorizer,
@@ -32,7 +37,11 @@ export class PublicSide {
       }),
       localConnectTimeoutMs: () => this.#config?.localConnectTimeoutMs ?? 0,
       isDraining: () => context.isDraining,
+      isPermissive: () => this.#snapshot?.Inbound.IsPermissive === true,
+      reportPlaintextCaller: (host) => context.telemetry.plaintextCaller(host),
     };
+    const observe = context.telemetry.layer('inbound', context.service);
+    this.#http = new HttpService(this.#inbound, { clock, random, logger: this.#inbound.logger, revocation, observe });
   }
 
   /** Undefined while the listener is not open. */
@@ -40,11 +49,19 @@ export class PublicSide {
     return this.#listener?.port;
   }
 
+  /** Applies the service's protocol and rules. Until it is called, the service is one of TCP with strict mutual TLS. */
+  update(snapshot: ProxySnapshot): void {
+    this.#snapshot = snapshot;
+    this.#http.update(snapshot);
+    if (!snapshot.Inbound.IsPermissive) this.#context.registry.closePlaintext('this service requires mutual TLS');
+  }
+
   /** Applies the new settings and closes a listener that they replace. `open` opens the new one. */
   apply(change: PublicListenerChange, config: PublicListenerConfig | undefined): void {
     this.#config = config;
+    if (this.#snapshot !== undefined) this.#http.update(this.#snapshot);
     if (change === 'close' || change === 'replace') {
-      this.#listener?.stopAccepting();
+      this.stopAccepting();
       this.#listener = undefined;
       if (change === 'close') this.#context.deps.logger.info('listener stopped', { listener: 'public listener' });
     }
@@ -66,7 +83,7 @@ export class PublicSide {
         maxConnections: config.maxConnections,
         handshakeTimeoutMs: () => this.#config?.handshakeTimeoutMs ?? config.handshakeTimeoutMs,
       },
-      this.#inbound,
+      { ...this.#inbound, http: this.#http },
       () => this.#context.credentials.current,
     );
     this.#listener = listener;
@@ -86,15 +103,22 @@ export class PublicSide {
     this.#listener?.closeIdleTunnels(isDenied);
   }
 
+  drainHttp(): void {
+    this.#http.drain();
+  }
+
   tick(): void {
+    this.#http.tick();
     this.#listener?.tick();
   }
 
   stopAccepting(): void {
     this.#listener?.stopAccepting();
+    this.#http.drain();
   }
 
   close(): void {
+    this.#http.close('proxy is shutting down');
     this.#listener?.close();
   }
 }

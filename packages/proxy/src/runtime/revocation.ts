@@ -36,6 +36,7 @@ export class Revocation {
     registry.suspension = TOKEN_REFUSED;
     pool.retire(Number.POSITIVE_INFINITY);
     if (closesStreams) registry.closeAll(TOKEN_REFUSED);
+    else this.#publicSide.drainHttp();
     this.#publicSide.closeIdleTunnels(() => true);
   }
 
@@ -69,7 +70,7 @@ export class Revocation {
   }
 
   #denied(stream: OpenStream): string | undefined {
-    if (stream.direction !== 'inbound') return undefined;
+    if (stream.direction !== 'inbound' || stream.isHttp === true) return undefined;
     const verdict = this.#context.authorizer.decide(stream.peer.id.service);
     return verdict === undefined || verdict.allowed ? undefined : verdict.reason;
   }

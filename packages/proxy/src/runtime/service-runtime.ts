@@ -37,7 +37,7 @@ export class ServiceRuntime {
 
   constructor(service: string, options: ProxyOptions, deps: ProxyDeps, events: RuntimeEvents) {
     this.context = createServiceContext(service, options, deps);
-    this.publicSide = new PublicSide(this.context);
+    this.publicSide = new PublicSide(this.context, options);
     this.upstreamSide = new UpstreamSide(this.context);
     this.#revocation = new Revocation(this.context, this.publicSide);
     this.#live = options.revocation !== 'new-connections';
@@ -49,10 +49,12 @@ export class ServiceRuntime {
   /** Applies the parts of a snapshot that have changed. The rules come before the certificate, which opens the public listener. */
   update(snapshot: ProxySnapshot): void {
     const before = this.context.snapshot;
-    const { Inbound, Roots, Leaf } = snapshot;
+    const { Inbound, Mesh, Roots, Leaf } = snapshot;
     this.context.snapshot = snapshot;
     this.context.telemetry.update(snapshot);
     if (Inbound !== before?.Inbound) this.#setIntentions({ intentions: Inbound.Intentions, defaultAllow: Inbound.DefaultAllow });
+    this.publicSide.update(snapshot);
+    if (Mesh !== before?.Mesh) this.#changeCredentials('TLS settings', () => this.context.credentials.setMesh(Mesh));
     if (Roots !== before?.Roots) this.#setRoots(Roots);
     if (Leaf !== before?.Leaf) this.#setLeaf(Leaf);
     this.upstreamSide.update(snapshot);

@@ -7,6 +7,8 @@ const CLOSED: ResponseSink = { ...DISCARD, head: () => undefined };
 /** An exchange that a layer can hold back before it reaches the next handler, and can end at any time. */
 export class GuardedExchange implements ResponseSink {
   readonly body: RequestBody;
+  /** Called when the request's body ends while the exchange is in progress. */
+  onRequestEnd: (() => void) | undefined;
   readonly #request: HttpRequest;
   readonly #onOver: (exchange: GuardedExchange) => void;
   #response: ResponseSink;
@@ -70,6 +72,7 @@ export class GuardedExchange implements ResponseSink {
 
   requestEnded(): void {
     if (this.#hasResponseEnded) this.finish();
+    else if (!this.isOver) this.onRequestEnd?.();
   }
 
   /** Marks the exchange as over, and returns the caller's sink for a last call. */

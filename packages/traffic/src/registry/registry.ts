@@ -4,11 +4,16 @@ import type { AuthenticatedPeer } from '../identity/authenticate.ts';
 export interface OpenStream {
   readonly direction: 'inbound' | 'upstream';
   readonly peer: AuthenticatedPeer;
+  /** Intentions decide about each of its requests, and not about the stream. */
+  readonly isHttp?: boolean;
   /** Wall-clock time at which the peer's certificate was checked. */
   readonly authenticatedMs: number;
   /** Ends the stream at once; the reason goes to the log and, over a tunnel, to the peer. */
   close(reason: string): void;
 }
+
+/** The stream of a caller without TLS, in permissive mode. */
+export type PlaintextStream = Pick<OpenStream, 'close'>;
 
 export interface ClosedGroup {
   readonly direction: OpenStream['direction'];
@@ -22,6 +27,7 @@ export class StreamRegistry {
   /** Why no new stream may open; undefined while they may. */
   suspension: string | undefined;
   readonly #byPeer = new Map<string, Set<OpenStream>>();
+  readonly #plaintext = new Set<PlaintextStream>();
   #size = 0;
   #onEmpty: (() => void)[] = [];
 
@@ -29,11 +35,11 @@ export class StreamRegistry {
     return this.#size;
   }
 
-  add(stream: OpenStream): void {
-    const key = keyOf(stream);
-    const streams = this.#byPeer.get(key);
-    if (streams === undefined) this.#byPeer.set(key, new Set([stream]));
-    else streams.add(stream);
+  add(stream: OpenStream | PlaintextStream): void {
+    if ('peer' in stream) {
+      const key = keyOf(stream);
+      this.#byPeer.set(key, (this.#byPeer.get(key) ?? new Set<OpenStream>()).add(stream));
+    } else this.#plaintext.add(stream);
     this.#size++;
     // The stream was being connected when the suspension began. Its owner first has to finish setting it up.
     const reason = this.suspension;
@@ -41,11 +47,13 @@ export class StreamRegistry {
   }
 
   /** Idempotent. */
-  remove(stream: OpenStream): void {
-    const key = keyOf(stream);
-    const streams = this.#byPeer.get(key);
-    if (streams === undefined || !streams.delete(stream)) return;
-    if (streams.size === 0) this.#byPeer.delete(key);
+  remove(stream: OpenStream | PlaintextStream): void {
+    if ('peer' in stream) {
+      const key = keyOf(stream);
+      const streams = this.#byPeer.get(key);
+      if (streams === undefined || !streams.delete(stream)) return;
+      if (streams.size === 0) this.#byPeer.delete(key);
+    } else if (!this.#plaintext.delete(stream)) return;
     this.#size--;
     if (this.#size > 0) return;
     const waiting = this.#onEmpty;
@@ -53,7 +61,7 @@ export class StreamRegistry {
     for (const resolve of waiting) resolve();
   }
 
-  /** Calls `reasonToClose` once per certificate. If it returns a reason, all streams of that certificate are closed with it. */
+  /** Calls `reasonToClose` once per certificate and kind of stream. If it returns a reason, all such streams are closed with it. */
   closeWhere(reasonToClose: (stream: OpenStream) => string | undefined): readonly ClosedGroup[] {
     const closed: ClosedGroup[] = [];
     for (const streams of this.#byPeer.values()) {
@@ -68,6 +76,11 @@ export class StreamRegistry {
 
   closeAll(reason: string): void {
     for (const streams of this.#byPeer.values()) for (const stream of streams) stream.close(reason);
+    this.closePlaintext(reason);
+  }
+
+  closePlaintext(reason: string): void {
+    for (const stream of this.#plaintext) stream.close(reason);
   }
 
   /** Resolves once no stream is open. */
@@ -78,5 +91,5 @@ export class StreamRegistry {
 }
 
 function keyOf(stream: OpenStream): string {
-  return `${stream.direction} ${stream.peer.uri} ${stream.peer.serial}`;
+  return `${stream.direction} ${stream.peer.uri} ${stream.peer.serial} ${stream.isHttp === true}`;
 }

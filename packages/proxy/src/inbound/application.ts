@@ -1,0 +1,49 @@
+import { isDeepStrictEqual } from 'node:util';
+import { createHttp1Pool, createHttp2Pool, type Dial, type HttpHandler, type HttpPool } from '@lictor/traffic';
+import { ApplicationExchange } from './application-exchange.ts';
+import type { InboundContext } from './context.ts';
+import { type ApplicationAddress, dialApplication, formatAddress } from './dial-application.ts';
+
+/** The HTTP connections to the local application. */
+export class Application {
+  readonly #context: InboundContext;
+  readonly #http1: HttpPool;
+  readonly #http2: HttpPool;
+  #pool: HttpPool;
+  #address: ApplicationAddress | undefined;
+  #addressText = '';
+
+  constructor(context: InboundContext) {
+    const { clock } = context;
+    const dial: Dial = (done) =>
+      void dialApplication(context.application(), context.localConnectTimeoutMs(), clock, (error, socket) => {
+        if (socket === undefined) context.stats.failed();
+        done(socket ?? { kind: 'connect', reason: error?.message ?? 'dial failed' });
+      });
+    this.#context = context;
+    this.#http1 = createHttp1Pool(dial, { clock });
+    this.#http2 = createHttp2Pool(dial, { clock, scheme: 'http' });
+    this.#pool = this.#http1;
+  }
+
+  /** Always answers, by a local reply when the application does not. */
+  readonly handle: HttpHandler = (request, response) => {
+    request.notes.upstreamAddress = this.#addressText;
+    return new ApplicationExchange(request, response, this.#pool.handle).send();
+  };
+
+  /** Follows the protocol and the application's address. Requests in progress finish on their connections. */
+  update(protocol: string): void {
+    const pool = protocol === 'http' ? this.#http1 : this.#http2;
+    const address = this.#context.application();
+    if (pool !== this.#pool || !isDeepStrictEqual(address, this.#address)) this.#pool.retire();
+    this.#pool = pool;
+    this.#address = address;
+    this.#addressText = formatAddress(address);
+  }
+
+  close(reason: string): void {
+    this.#http1.close(reason);
+    this.#http2.close(reason);
+  }
+}

@@ -1,0 +1,142 @@
+import type { Duplex } from 'node:stream';
+import { isHttpLike } from '@lictor/mesh';
+import type { ProxySnapshot, Timer } from '@lictor/protocol';
+import {
+  type Caller,
+  type HttpHandler,
+  type HttpLayer,
+  InboundRules,
+  type InboundRulesDeps,
+  InboundSettings,
+  type RelayCounters,
+  type ServedConnection,
+  serveHttp,
+  stack,
+} from '@lictor/traffic';
+import { Application } from './application.ts';
+import type { InboundContext } from './context.ts';
+import { requestTimeout } from './request-timeout.ts';
+
+export interface HttpServiceDeps extends InboundRulesDeps {
+  /** The outermost layer, for metrics, traces and the access log. */
+  readonly observe: HttpLayer;
+}
+
+export type CountedSocket = Duplex & { readonly bytesRead: number; readonly bytesWritten: number };
+
+interface Connection {
+  readonly served: ServedConnection;
+  readonly caller: Caller;
+  readonly openedMs: number;
+  ageTimer?: Timer | undefined;
+}
+
+/** Connections end up to this share of their maximum age early, so that those that began together do not reconnect together. */
+const AGE_JITTER = 0.1;
+
+/** Serves the connections of a service whose protocol is `http`, `http2` or `grpc`. */
+export class HttpService {
+  readonly #context: InboundContext;
+  readonly #deps: HttpServiceDeps;
+  readonly #rules: InboundRules;
+  readonly #settings: InboundSettings;
+  readonly #application: Application;
+  readonly #connections = new Set<Connection>();
+  readonly #handle: HttpHandler;
+  #toApplication: HttpHandler;
+  #protocol = 'tcp';
+  #maxAgeMs = 0;
+
+  constructor(context: InboundContext, deps: HttpServiceDeps) {
+    this.#context = context;
+    this.#deps = deps;
+    this.#rules = new InboundRules(deps);
+    this.#settings = new InboundSettings(deps.logger);
+    this.#application = new Application(context);
+    this.#toApplication = this.#application.handle;
+    this.#handle = stack([deps.observe, this.#rules.layer], (request, response) => this.#toApplication(request, response));
+  }
+
+  /** Whether new connections are served as HTTP. */
+  get isEnabled(): boolean {
+    return isHttpLike(this.#protocol);
+  }
+
+  /** The protocol that callers should choose in the TLS handshake. */
+  get alpn(): string {
+    return this.isEnabled && this.#protocol !== 'http' ? 'h2' : 'http/1.1';
+  }
+
+  update(snapshot: ProxySnapshot): void {
+    const { Inbound } = snapshot;
+    this.#protocol = Inbound.Protocol;
+    this.#rules.update(snapshot);
+    if (this.isEnabled) this.#application.update(this.#protocol);
+    else this.drain();
+    const timeoutMs = this.#settings.number(Inbound, 'local_request_timeout_ms');
+    this.#toApplication = stack(timeoutMs > 0 ? [requestTimeout(timeoutMs, this.#deps.clock)] : [], this.#application.handle);
+    const maxAgeMs = this.#settings.durationMs(Inbound, 'max_connection_age');
+    if (maxAgeMs === this.#maxAgeMs) return;
+    this.#maxAgeMs = maxAgeMs;
+    for (const connection of this.#connections) this.#limitAge(connection);
+  }
+
+  /** Serves a paused socket. The intentions decide about each request, so that a denied caller learns why. */
+  serve(socket: CountedSocket, caller: Caller): void {
+    const { clock, registry, stats } = this.#context;
+    const served = serveHttp(socket, caller, this.#handle, { clock });
+    const connection: Connection = { served, caller, openedMs: clock.monotonic() };
+    const close = (reason: string): void => served.close(reason);
+    const { peer } = caller;
+    const stream =
+      peer === undefined ? { close } : ({ direction: 'inbound', peer, isHttp: true, authenticatedMs: clock.now(), close } as const);
+    const counters = countersOf(socket);
+    this.#connections.add(connection);
+    registry.add(stream);
+    stats.opened(counters);
+    this.#limitAge(connection);
+    socket.once('close', () => {
+      connection.ageTimer?.cancel();
+      this.#connections.delete(connection);
+      registry.remove(stream);
+      stats.closed(counters);
+    });
+    if (this.#context.isDraining()) served.drain();
+  }
+
+  /** Drains the connections whose caller's certificate has expired. Called every few seconds. */
+  tick(): void {
+    const nowMs = this.#deps.clock.now();
+    for (const { caller, served } of this.#connections) if (nowMs > (caller.peer?.validUntilMs ?? nowMs)) served.drain();
+  }
+
+  /** Ends the open connections without the loss of a request. */
+  drain(): void {
+    for (const { served } of this.#connections) served.drain();
+  }
+
+  close(reason: string): void {
+    for (const { served } of this.#connections) served.close(reason);
+    this.#application.close(reason);
+    this.#rules.close();
+  }
+
+  #limitAge(connection: Connection): void {
+    const { clock, random } = this.#deps;
+    connection.ageTimer?.cancel();
+    if (this.#maxAgeMs === 0) return;
+    const endMs = connection.openedMs + this.#maxAgeMs * (1 - AGE_JITTER * random.float());
+    connection.ageTimer = clock.setTimer(Math.max(0, endMs - clock.monotonic()), () => connection.served.drain());
+  }
+}
+
+function countersOf(socket: CountedSocket): RelayCounters {
+  return {
+    get forward() {
+      return socket.bytesRead;
+    },
+    get backward() {
+      return socket.bytesWritten;
+    },
+  };
+}
