@@ -1,0 +1,157 @@
+import { once } from 'node:events';
+import {
+  createServer,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  request,
+  type RequestListener,
+  type RequestOptions,
+} from 'node:http';
+import type { Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
+import type { TLSSocket } from 'node:tls';
+import { intentionsOfEntry, parseConfigEntry } from '@lictor/mesh';
+import { type InboundSnapshot, type Intention, type ProxySnapshot, silentMetrics } from '@lictor/protocol';
+import { systemRandom } from '@lictor/protocol/system';
+import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
+import { onTestFinished } from 'vitest';
+import type { ProxyOptions } from '../options.ts';
+import { ServiceRuntime } from '../runtime/service-runtime.ts';
+import { Harness, publicListener } from './harness.ts';
+import { rawClient, type RawOptions } from './raw-client.ts';
+
+export interface Answer {
+  readonly status: number | undefined;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: string;
+}
+
+export type CallOptions = RequestOptions & { readonly body?: string; readonly from?: string };
+
+const OPEN_HTTP: InboundSnapshot = {
+  Protocol: 'http',
+  Config: {},
+  IsPermissive: false,
+  Intentions: [],
+  DefaultAllow: true,
+  JwtProviders: [],
+  ServiceDefaults: null,
+};
+
+/** The HTTP service `api` with its sidecar, whose snapshots and clock the test controls. It ends with the test. */
+export class Callee {
+  readonly clock = new FakeClock(Date.now() + 10_000);
+  readonly log = new MemoryLogger('proxy');
+  /** The requests that have reached the application. */
+  readonly seen: IncomingMessage[] = [];
+  readonly harness: Harness;
+  readonly runtime: ServiceRuntime;
+  readonly server = createServer((incoming, response) => {
+    this.seen.push(incoming);
+    this.respond(incoming, response);
+  });
+  respond: RequestListener = (incoming, response) => void incoming.pipe(response);
+  onConnection = (socket: Socket): unknown => this.server.emit('connection', socket);
+  readonly #ready = Promise.withResolvers<void>();
+  #snapshot: ProxySnapshot;
+
+  static async start(inbound: Partial<InboundSnapshot> = {}, options: Partial<ProxyOptions> = {}): Promise<Callee> {
+    const harness = await Harness.create();
+    const { root, trustDomain } = harness.authority;
+    const callee = new Callee(harness, options, {
+      Service: 'api',
+      Datacenter: 'dc1',
+      Locality: null,
+      Registration: null,
+      Roots: { ActiveRootID: root.ID, TrustDomain: trustDomain, Roots: [root] },
+      Leaf: await harness.authority.issue({ service: 'api' }),
+      Inbound: OPEN_HTTP,
+      Mesh: null,
+      ProxyDefaults: null,
+      Upstreams: {},
+    });
+    onTestFinished(() => {
+      callee.runtime.close();
+      return harness.close();
+    });
+    callee.moveApplication(await harness.application((socket) => void callee.onConnection(socket)));
+    callee.set(inbound);
+    await callee.#ready.promise;
+    return callee;
+  }
+
+  private constructor(harness: Harness, options: Partial<ProxyOptions>, snapshot: ProxySnapshot) {
+    this.harness = harness;
+    this.#snapshot = snapshot;
+    this.runtime = new ServiceRuntime(
+      'api',
+      { source: { kind: 'agent', proxyId: 'api-sidecar-proxy' }, ...options },
+      { controlPlane: harness.mesh.controlPlane(), clock: this.clock, random: systemRandom, logger: this.log, metrics: silentMetrics },
+      { onReady: this.#ready.resolve, onFatal: this.#ready.reject },
+    );
+  }
+
+  get port(): number {
+    return this.runtime.publicSide.port ?? 0;
+  }
+
+  moveApplication(port: number): void {
+    this.runtime.apply({ service: 'api', upstreams: [], publicListener: publicListener(port) });
+  }
+
+  set(inbound: Partial<InboundSnapshot>): void {
+    this.update({ Inbound: { ...this.#snapshot.Inbound, ...inbound } });
+  }
+
+  setMesh(fields: object): void {
+    this.update({ Mesh: parseConfigEntry({ Kind: 'mesh', ...fields }) });
+  }
+
+  update(change: Partial<ProxySnapshot>): void {
+    this.#snapshot = { ...this.#snapshot, ...change };
+    this.runtime.update(this.#snapshot);
+  }
+
+  async connect(service = 'web', options: RawOptions = {}): Promise<TLSSocket> {
+    const socket = await rawClient(this.port, await this.harness.authority.issue({ service }), options);
+    return socket.on('error', () => undefined);
+  }
+
+  /** Sends a request on a connection of its own, by default as `web`. */
+  async call(path: string, options: CallOptions = {}): Promise<Answer> {
+    return send(await this.connect(options.from), path, options);
+  }
+
+  /** Sends a request, and resolves when the head of its response has arrived. */
+  async open(path: string, options: CallOptions = {}): Promise<IncomingMessage> {
+    return begin(await this.connect(options.from), path, options);
+  }
+}
+
+export async function send(socket: Socket, path: string, options: CallOptions = {}): Promise<Answer> {
+  const response = await begin(socket, path, options);
+  return { status: response.statusCode, headers: response.headers, body: await text(response) };
+}
+
+function begin(socket: Socket, path: string, { body, ...options }: CallOptions): Promise<IncomingMessage> {
+  return new Promise((resolve, reject) => {
+    request({ ...options, path, createConnection: () => socket }, resolve)
+      .on('error', reject)
+      .end(body);
+  });
+}
+
+/** Sends a HEAD request and leaves the connection open. Returns the head of the response. */
+export async function probe(socket: Socket, path = '/'): Promise<string> {
+  socket.write(`HEAD ${path} HTTP/1.1\r\nhost: api\r\n\r\n`);
+  return String(await once(socket, 'data'));
+}
+
+/** The intention from `web` to `api`. */
+export function fromWeb(source: object, entry: object = {}): Intention[] {
+  return intentionsOfEntry(parseConfigEntry({ Kind: 'service-intentions', Name: 'api', Sources: [{ Name: 'web', ...source }], ...entry }));
+}
+
+export function denyWeb(HTTP: object): Intention[] {
+  return fromWeb({ Permissions: [{ Action: 'deny', HTTP }] });
+}
