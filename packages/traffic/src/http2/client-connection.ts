@@ -48,7 +48,7 @@ export class ClientConnection {
       this.#restartIdleTimer();
       onSettled();
     });
-    startSession(this.#session, socket);
+    startSession(this.#session, socket, clock);
   }
 
   get hasRoom(): boolean {

@@ -1,24 +1,14 @@
 import { once } from 'node:events';
-import { promisify } from 'node:util';
 import * as grpc from '@grpc/grpc-js';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { ignoreError } from './stream.ts';
+import { type ChatHandler, connectChat, serveChat } from './testing/grpc.ts';
 import { itemOf, poolFor, serveForTest } from './testing/peers.ts';
 
-const encode = (message: string): Buffer => Buffer.from(message);
-
 /** Puts a server and a pool, as in a proxy, between a client and a server of grpc-js. */
-async function start(handler: (call: grpc.ServerDuplexStream<string, string>) => unknown) {
-  const server = new grpc.Server();
-  server.register('/test/Chat', handler, encode, String, 'bidi');
-  const port = await promisify(server.bindAsync.bind(server))('127.0.0.1:0', grpc.ServerCredentials.createInsecure());
-  const proxy = await serveForTest(poolFor(port).handle);
-  const client = new grpc.Client(`127.0.0.1:${proxy.port}`, grpc.credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 });
-  onTestFinished(() => {
-    client.close();
-    server.forceShutdown();
-  });
-  return (path = '/test/Chat') => client.makeBidiStreamRequest<string, string>(path, encode, String);
+async function start(handler: ChatHandler) {
+  const proxy = await serveForTest(poolFor(await serveChat(handler)).handle);
+  return connectChat(proxy.port);
 }
 
 describe('gRPC through a server and a pool', () => {

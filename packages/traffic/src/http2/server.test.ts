@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { HttpRequest, ResponseSink } from '../http/exchange.ts';
 import { replyLocally } from '../http/local-reply.ts';
 import { CANCEL, INTERNAL_ERROR, ignoreError, NO_ERROR } from './stream.ts';
+import { CLIENT_PREFACE, CONTINUATION, frame, GET, HEADERS, RST_STREAM, WHOLE_MESSAGE } from './testing/frames.ts';
 import { clientFor, closeOf, itemOf, Recorder, serveForTest } from './testing/peers.ts';
 
 const POST = { ':method': 'POST' };
@@ -95,13 +96,19 @@ describe('an HTTP/2 server', () => {
     expect([answer[':status'], calls]).toEqual([status, []]);
   });
 
-  it('drains by GOAWAY and completes the request in progress', async () => {
-    const { port, calls, served, sockets } = await start();
+  it('drains by GOAWAY and completes the request in progress, however long it takes', async () => {
+    const { port, calls, served, sockets, clock } = await start();
     const client = clientFor(port);
     const stream = client.request();
     const { request, response } = await itemOf(calls);
+    await new Promise((resolve) => client.ping(resolve));
     served[0]?.drain();
     await once(client, 'goaway');
+    for (let probe = 0; probe < 3; probe++) {
+      await Promise.all([once(client, 'remoteSettings'), clock.advance(30_000)]);
+      // The answer to these settings shows that the server has read the answer to its own.
+      await new Promise((resolve) => client.settings({}, resolve));
+    }
     replyLocally(request, response, { status: 200, reason: 'late' });
     expect(await text(stream)).toBe('late\n');
     await expect.poll(() => sockets[0]?.destroyed).toBe(true);
@@ -126,23 +133,11 @@ describe('an HTTP/2 server', () => {
 });
 
 describe('the limits of an HTTP/2 server', () => {
-  const [HEADERS, RST_STREAM, SETTINGS, CONTINUATION] = [1, 3, 4, 9];
-  const WHOLE_REQUEST = 5;
-  /** `GET http://a/` in HPACK. */
-  const GET = [0x82, 0x86, 0x84, 0x01, 1, 0x61];
-
-  function frame(type: number, flags: number, streamId: number, payload: readonly number[]): Buffer {
-    const bytes = Buffer.from([0, 0, 0, type, flags, 0, 0, 0, 0, ...payload]);
-    bytes.writeUIntBE(payload.length, 0, 3);
-    bytes.writeUInt32BE(streamId, 5);
-    return bytes;
-  }
-
   /** Returns the requests that the frames have brought to the handler when the connection has closed. */
   async function send(frames: readonly Buffer[], how: 'write' | 'end'): Promise<HttpRequest[]> {
     const { port, calls } = await start();
     const socket = connect(port, '127.0.0.1').resume();
-    socket[how](Buffer.concat([Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), frame(SETTINGS, 0, 0, []), ...frames]));
+    socket[how](Buffer.concat([CLIENT_PREFACE, ...frames]));
     await closeOf(socket);
     return calls.map(({ request }) => request);
   }
@@ -152,14 +147,14 @@ describe('the limits of an HTTP/2 server', () => {
   it('allow 1,024 streams at a time', async () => {
     expect(
       await send(
-        streamIds(1100).map((id) => frame(HEADERS, WHOLE_REQUEST, id, GET)),
+        streamIds(1100).map((id) => frame(HEADERS, WHOLE_MESSAGE, id, GET)),
         'end',
       ),
     ).toHaveLength(1024);
   });
 
   it('stop a client that resets streams rapidly (CVE-2023-44487)', async () => {
-    const frames = streamIds(20_000).flatMap((id) => [frame(HEADERS, WHOLE_REQUEST, id, GET), frame(RST_STREAM, 0, id, [0, 0, 0, CANCEL])]);
+    const frames = streamIds(20_000).flatMap((id) => [frame(HEADERS, WHOLE_MESSAGE, id, GET), frame(RST_STREAM, 0, id, [0, 0, 0, CANCEL])]);
     expect((await send(frames, 'end')).length).toBeLessThan(20_000);
   });
 
@@ -171,7 +166,7 @@ describe('the limits of an HTTP/2 server', () => {
     // A cookie of 126 bytes enters the dynamic table, and each further byte repeats it.
     const cookies = [0x60, 126, ...Buffer.alloc(126, 'a'), ...Buffer.alloc(900, 0xbe)];
     const requests = await send(
-      [frame(HEADERS, WHOLE_REQUEST, 1, [...GET, ...cookies]), frame(HEADERS, WHOLE_REQUEST, 3, [...GET, 0xbe])],
+      [frame(HEADERS, WHOLE_MESSAGE, 1, [...GET, ...cookies]), frame(HEADERS, WHOLE_MESSAGE, 3, [...GET, 0xbe])],
       'end',
     );
     expect(requests.map(({ headers }) => headers)).toEqual([['cookie', 'a'.repeat(126)]]);

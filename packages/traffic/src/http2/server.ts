@@ -13,7 +13,7 @@ import { removeHeader } from '../http/headers.ts';
 import { type LocalReply, replyLocally } from '../http/local-reply.ts';
 import { decodeFields, isTooLarge } from './fields.ts';
 import { ServerExchange } from './server-exchange.ts';
-import { SESSION_OPTIONS, startSession } from './session.ts';
+import { SESSION_OPTIONS, startSession, watchClosingSession } from './session.ts';
 import { ignoreError, isOpen } from './stream.ts';
 
 export interface Http2ServerOptions {
@@ -57,11 +57,12 @@ class ServerConnection implements ServedConnection {
     this.#session.on('error', ignoreError);
     this.#session.on('stream', (stream, head, _flags, fields) => this.#accept(stream, head, fields));
     socket.once('close', () => this.#idleTimer?.cancel());
-    startSession(this.#session, socket);
+    startSession(this.#session, socket, this.#clock);
     this.#restartIdleTimer();
   }
 
   drain(): void {
+    watchClosingSession(this.#session, this.#socket, this.#clock);
     this.#session.close();
     this.#restartIdleTimer();
   }
