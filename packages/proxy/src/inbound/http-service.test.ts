@@ -8,6 +8,7 @@ import { closed } from '@lictor/test-kit';
 import { describe, expect, it } from 'vitest';
 import { createAuthority } from '../testing/authority.ts';
 import { Callee, denyWeb, fromWeb, probe, send } from '../testing/callee.ts';
+import { rawClient } from '../testing/raw-client.ts';
 
 const NO_ADMIN = denyWeb({ PathPrefix: '/admin' });
 const LARGE = 'abcdefg'.repeat(500_000);
@@ -109,6 +110,17 @@ describe('an HTTP service', () => {
     expect(await probe(socket)).not.toContain('connection: close');
     await callee.clock.advance(101);
     expect(await probe(socket)).toMatch(/200 OK.*connection: close/s);
+  });
+
+  it("ends a connection when its caller's certificate has expired", async () => {
+    const callee = await Callee.start();
+    const socket = await rawClient(
+      callee.port,
+      await callee.harness.authority.issue({ service: 'web', notAfterMs: callee.clock.now() + 3000 }),
+    );
+    await probe(socket);
+    await callee.clock.advance(5000);
+    expect(await probe(socket)).toContain('connection: close');
   });
 
   it('drains: a request in progress finishes, and an idle connection ends', async () => {

@@ -1,6 +1,8 @@
 import { parseConfigEntry } from '@lictor/mesh';
 import type { ConfigEntry } from '@lictor/protocol';
-import { describe, expect, it } from 'vitest';
+import { systemRandom } from '@lictor/protocol/system';
+import { authenticate, type HttpRequest, InboundRules, RequestNotes } from '@lictor/traffic';
+import { assert, describe, expect, it } from 'vitest';
 import { Callee, denyWeb, fromWeb, probe } from '../testing/callee.ts';
 
 const defaults = (fields: object): ConfigEntry => parseConfigEntry({ Kind: 'service-defaults', Name: 'api', ...fields });
@@ -84,6 +86,38 @@ describe('intentions', () => {
   it.each(['Host', ':authority'])('see the header %s', async (Name) => {
     const callee = await Callee.start({ Intentions: denyWeb({ Header: [{ Name, Exact: 'internal' }] }) });
     expect(await callee.call('/', { headers: { host: 'internal' } })).toMatchObject({ status: 403 });
+  });
+
+  it('cannot be left behind by an upgrade to HTTP/2', async () => {
+    const callee = await Callee.start({ Intentions: denyWeb({ PathPrefix: '/admin' }) });
+    for (const upgrade of ['h2c', 'H2C', 'websocket, h2c']) await callee.call('/', { headers: { connection: 'upgrade', upgrade } });
+    expect(callee.seen.map(({ headers }) => headers.upgrade ?? '').join()).not.toMatch(/h2c/i);
+  });
+
+  it('decide at once for a program with its own server, and refuse until they are known', async () => {
+    const callee = await Callee.start({
+      Intentions: fromWeb({ Name: 'api', Permissions: [{ Action: 'deny', HTTP: { PathExact: '/admin' } }] }),
+    });
+    const { snapshot, credentials } = callee.runtime.context;
+    assert(snapshot !== undefined && credentials.current !== undefined);
+    const socket = await callee.connect('web', { secureContext: credentials.current.context, checkServerIdentity: () => undefined });
+    const peer = authenticate(socket, credentials.current, callee.clock.now());
+    assert(peer.ok);
+    const rules = new InboundRules({ clock: callee.clock, random: systemRandom, logger: callee.log });
+    const outcomes: unknown[] = [];
+    const check = (target: string): void => {
+      const head = { method: 'GET', target, authority: 'api', headers: [], hasBody: false, upgrade: '' };
+      const request: HttpRequest = { ...head, version: 'HTTP/1.1', caller: { host: '', port: 0, peer }, notes: new RequestNotes() };
+      rules.check(request, (refusal) => void outcomes.push(refusal?.status ?? request.target));
+    };
+    check('/');
+    rules.update(snapshot);
+    check('/admin');
+    check('//other');
+    expect(outcomes).toEqual([503, 403, '/other']);
+    expect(rules.admit(peer).allowed).toBe(false);
+    rules.update({ ...snapshot, Inbound: { ...snapshot.Inbound, Intentions: [] } });
+    expect(rules.admit(peer).allowed).toBe(true);
   });
 
   it('allow nothing by a lone deny under default deny (CVE-2021-36213)', async () => {

@@ -81,17 +81,19 @@ export class InboundRules {
     this.#abort.abort();
   }
 
-  #screen(request: HttpRequest, done: (outcome: Outcome) => void): void {
+  #screen(request: HttpRequest, conclude: (outcome: Outcome) => void): void {
     const policy = this.#policy;
-    if (policy === undefined) return done(NO_RULES);
+    if (policy === undefined) return conclude(NO_RULES);
     for (const screen of policy.screens) {
       const refusal = screen(request);
-      if (refusal !== undefined) return done(refusal);
+      if (refusal !== undefined) return conclude(refusal);
     }
     const tokens = policy.jwt.verify(request);
-    if (!(tokens instanceof Promise)) return done(decide(policy, request, tokens));
+    if (!(tokens instanceof Promise)) return conclude(decide(policy, request, tokens));
     // The rules may change while the token is verified, and the newest ones count.
-    void tokens.then((verified) => (policy === this.#policy ? done(decide(policy, request, verified)) : this.#screen(request, done)));
+    void tokens.then((verified) =>
+      policy === this.#policy ? conclude(decide(policy, request, verified)) : this.#screen(request, conclude),
+    );
   }
 
   /** A token that was valid when its request began stays so, like the certificate of an open connection. */
