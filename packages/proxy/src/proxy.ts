@@ -164,11 +164,13 @@ async function waitForStreams(
 ): Promise<void> {
   const timeoutMs = options.drainTimeoutMs ?? DEFAULT_DRAIN_TIMEOUT_MS;
   const { registry } = runtime.context;
-  if (registry.size === 0) return;
-  deps.logger.info('draining', { connections: registry.size, timeout: `${timeoutMs / 1000}s` });
+  const { upstreamSide } = runtime;
+  const connections = registry.size + upstreamSide.httpConnections;
+  if (connections === 0) return;
+  deps.logger.info('draining', { connections, timeout: `${timeoutMs / 1000}s` });
   const skipped = Promise.withResolvers<void>();
   onSkip(skipped.resolve);
   const timer = deps.clock.setTimer(timeoutMs, () => skipped.resolve());
-  await Promise.race([registry.whenEmpty(), skipped.promise]);
+  await Promise.race([upstreamSide.whenHttpClosed().then(() => registry.whenEmpty()), skipped.promise]);
   timer.cancel();
 }

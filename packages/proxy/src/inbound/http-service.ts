@@ -8,7 +8,6 @@ import {
   InboundRules,
   type InboundRulesDeps,
   InboundSettings,
-  type RelayCounters,
   type ServedConnection,
   serveHttp,
   stack,
@@ -16,6 +15,7 @@ import {
 import { Application } from './application.ts';
 import type { InboundContext } from './context.ts';
 import { requestTimeout } from './request-timeout.ts';
+import { countersOf } from '../observe/listener-stats.ts';
 
 export interface HttpServiceDeps extends InboundRulesDeps {
   /** The outermost layer, for metrics, traces and the access log. */
@@ -128,15 +128,4 @@ export class HttpService {
     const endMs = connection.openedMs + this.#maxAgeMs * (1 - AGE_JITTER * random.float());
     connection.ageTimer = clock.setTimer(Math.max(0, endMs - clock.monotonic()), () => connection.served.drain());
   }
-}
-
-function countersOf(socket: CountedSocket): RelayCounters {
-  return {
-    get forward() {
-      return socket.bytesRead;
-    },
-    get backward() {
-      return socket.bytesWritten;
-    },
-  };
 }

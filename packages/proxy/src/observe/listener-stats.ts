@@ -86,3 +86,15 @@ export class ListenerStats {
     this.#flushedTx = txBytes;
   }
 }
+
+/** The counters of a connection that is served as HTTP, and so has no relay to count its bytes. */
+export function countersOf(socket: { readonly bytesRead: number; readonly bytesWritten: number }): RelayCounters {
+  return {
+    get forward() {
+      return socket.bytesRead;
+    },
+    get backward() {
+      return socket.bytesWritten;
+    },
+  };
+}

@@ -1,5 +1,5 @@
 import type { ProxySnapshot } from '@lictor/protocol';
-import { CredentialStore, StreamRegistry } from '@lictor/traffic';
+import { CredentialStore, StreamRegistry, Upstreams } from '@lictor/traffic';
 import { IntentionAuthorizer } from '../authz/intention-authorizer.ts';
 import { ListenerStats } from '../observe/listener-stats.ts';
 import { Telemetry } from '../observe/telemetry.ts';
@@ -14,6 +14,7 @@ export interface ServiceContext {
   readonly authorizer: IntentionAuthorizer;
   readonly registry: StreamRegistry;
   readonly pool: TunnelPool;
+  readonly upstreams: Upstreams;
   readonly telemetry: Telemetry;
   readonly inboundStats: ListenerStats;
   /** Statistics by destination. They outlive their listeners, so that counters never decrease. */
@@ -27,13 +28,17 @@ export interface ServiceContext {
 
 export function createServiceContext(service: string, options: ProxyOptions, deps: ProxyDeps): ServiceContext {
   const telemetry = new Telemetry(deps, options);
+  const credentials = new CredentialStore();
+  const registry = new StreamRegistry();
+  const { clock, random, logger } = deps;
   return {
     service,
     deps: { ...deps, accessLog: telemetry.accessLog },
     telemetry,
-    credentials: new CredentialStore(),
+    credentials,
     authorizer: new IntentionAuthorizer(service, deps.controlPlane),
-    registry: new StreamRegistry(),
+    registry,
+    upstreams: new Upstreams({ clock, random, logger: logger.named('upstream'), credentials: () => credentials.current, registry }),
     pool: new TunnelPool(deps.clock, options.poolLimits),
     inboundStats: new ListenerStats(`proxy.${service}.inbound`, { dst: service }),
     upstreamStats: new Map(),

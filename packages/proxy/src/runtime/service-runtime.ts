@@ -122,7 +122,7 @@ export class ServiceRuntime {
   }
 
   #changeCredentials(what: string, change: () => boolean): void {
-    const { credentials, pool, deps } = this.context;
+    const { credentials, pool, upstreams, deps } = this.context;
     const hadSome = credentials.current !== undefined;
     try {
       if (!change()) return;
@@ -135,6 +135,7 @@ export class ServiceRuntime {
     const current = credentials.current;
     if (current === undefined) return;
     pool.retire(current.generation);
+    upstreams.credentialsChanged();
     this.publicSide.credentialsChanged(current);
     this.#health = 'valid';
     if (hadSome) deps.logger.debug('TLS identity changed', { changed: what, uri: current.uri });

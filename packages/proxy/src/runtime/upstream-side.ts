@@ -1,4 +1,6 @@
-import { type ProxySnapshot, upstreamId } from '@lictor/protocol';
+import { isHttpLike } from '@lictor/mesh';
+import { type ProxySnapshot, type UpstreamSnapshot, upstreamId } from '@lictor/protocol';
+import type { HttpHandler, Upstream } from '@lictor/traffic';
 import { type ConfigDiff, upstreamKey } from '../config/diff.ts';
 import { describeUpstream, nameOfUpstream, type UpstreamConfig } from '../config/types.ts';
 import { watch } from '../control-plane/watch.ts';
@@ -17,13 +19,15 @@ interface RunningUpstream {
   readonly abort: AbortController;
   /** Set when the destination is a prepared query, which is polled. The instances of services are watched. */
   query?: QueryPoll;
+  /** What the last snapshot has given it. */
+  applied?: { readonly part: UpstreamSnapshot; readonly upstream: Upstream; readonly handler: HttpHandler };
 }
 
 const PREPARED_QUERY = 'prepared_query';
 /** Delay before a listener whose address was in use is opened again. */
 const RETRY_LISTEN_MS = 5000;
 
-/** Manages the upstream listeners, each with a watch of its destination's instances. */
+/** Manages the upstream listeners, and gives each the protocol and the instances of its destination. */
 export class UpstreamSide {
   readonly #context: ServiceContext;
   readonly #running = new Map<string, RunningUpstream>();
@@ -50,13 +54,14 @@ export class UpstreamSide {
   }
 
   update(snapshot: ProxySnapshot): void {
-    for (const running of this.#running.values()) this.#takeInstances(running, snapshot);
+    this.#context.upstreams.update(snapshot);
+    for (const running of this.#running.values()) this.#follow(running, snapshot);
   }
 
   /** Watches the instances of each upstream, at an agent that sends no snapshots. */
   watchSeparately(): void {
     this.#watchesSeparately = true;
-    for (const running of this.#running.values()) if (running.query === undefined) this.#discover(running);
+    for (const running of this.#running.values()) this.#watch(running);
   }
 
   /** Continues streams that were waiting for the first credentials. */
@@ -66,14 +71,26 @@ export class UpstreamSide {
 
   stopAccepting(): void {
     for (const { listener } of this.#running.values()) listener.stopAccepting();
+    this.#context.upstreams.drain();
+  }
+
+  /** The application's HTTP connections have no single peer, so the registry does not count them. */
+  get httpConnections(): number {
+    return this.#listeners().reduce((sum, { http }) => sum + http.size, 0);
+  }
+
+  async whenHttpClosed(): Promise<void> {
+    await Promise.all(this.#listeners().map(({ http }) => http.whenClosed()));
   }
 
   close(): void {
-    for (const { listener, abort } of this.#running.values()) {
-      abort.abort();
-      listener.close();
-    }
-    for (const listener of this.#removed) listener.close();
+    for (const { abort } of this.#running.values()) abort.abort();
+    for (const listener of this.#listeners()) listener.close();
+    this.#context.upstreams.close();
+  }
+
+  #listeners(): UpstreamListener[] {
+    return [...this.#running.values().map(({ listener }) => listener), ...this.#removed];
   }
 
   async #open(config: UpstreamConfig): Promise<void> {
@@ -99,29 +116,35 @@ export class UpstreamSide {
       running.query = pollQuery(`prepared query ${service}`, execute, deps, abort.signal, (entries) =>
         connector.update(instancesOf(entries, undefined)),
       );
-    } else if (this.#context.snapshot !== undefined) {
-      this.#takeInstances(running, this.#context.snapshot);
-    } else if (this.#watchesSeparately) {
-      watch(`connect instances of ${service}`, controlPlane.readInstances(service, datacenter), deps, abort.signal, (entries) =>
-        connector.update(instancesOf(entries, service)),
-      );
     }
+    if (this.#context.snapshot !== undefined) this.#follow(running, this.#context.snapshot);
+    else if (this.#watchesSeparately) this.#watch(running);
   }
 
-  #takeInstances({ config, connector, query }: RunningUpstream, snapshot: ProxySnapshot): void {
-    const upstream = snapshot.Upstreams[upstreamId(nameOfUpstream(config))];
-    if (upstream === undefined || query !== undefined) return;
-    const endpoints = Object.values(upstream.Endpoints).flat();
-    connector.update(
-      endpoints.map((each) => ({
-        id: each.ID,
-        host: each.Host,
-        port: each.Port,
-        datacenter: each.Datacenter,
-        service: each.Service,
-        weight: each.Weight,
-      })),
+  #watch({ config, connector, listener, abort, query }: RunningUpstream): void {
+    const { deps } = this.#context;
+    const { service, datacenter } = config;
+    listener.setRoute('tcp');
+    if (query !== undefined) return;
+    watch(`connect instances of ${service}`, deps.controlPlane.readInstances(service, datacenter), deps, abort.signal, (entries) =>
+      connector.update(instancesOf(entries, service)),
     );
+  }
+
+  #follow(running: RunningUpstream, snapshot: ProxySnapshot): void {
+    const { upstreams, telemetry, deps } = this.#context;
+    const { config, connector, listener, query, applied } = running;
+    const id = upstreamId(nameOfUpstream(config));
+    const part = snapshot.Upstreams[id];
+    const upstream = upstreams.get(id);
+    if (part === undefined || upstream === undefined) return;
+    if (part.Error !== '' && part.Error !== applied?.part.Error)
+      deps.logger.warn('upstream is incomplete', { upstream: id, error: part.Error });
+    const handler = upstream === applied?.upstream ? applied.handler : telemetry.layer('upstream', id)(upstream.handle);
+    running.applied = { part, upstream, handler };
+    if (isHttpLike(upstream.protocol)) return listener.setRoute(handler);
+    if (query === undefined) connector.update(upstream.instances());
+    listener.setRoute('tcp');
   }
 
   #create(config: UpstreamConfig): RunningUpstream {

@@ -1,7 +1,8 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import type { Clock, Logger } from '@lictor/protocol';
+import type { Clock, Logger, Timer } from '@lictor/protocol';
 import {
   boundPort,
+  type HttpHandler,
   listen,
   type OpenStream,
   REFUSAL,
@@ -14,6 +15,7 @@ import {
 import { type AccessLog, type AccessRecord, startStopwatch } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
 import type { Connected, Connector } from './connector.ts';
+import { HttpConnections } from './http-connections.ts';
 import { UpstreamEnd } from './upstream-end.ts';
 
 export interface UpstreamListenerOptions {
@@ -33,16 +35,21 @@ export interface UpstreamContext {
   readonly accessLog: AccessLog | undefined;
 }
 
-/** Accepts the local application's connections in clear text and relays each to an instance of the destination. */
+/** Accepts the local application's connections in clear text and passes each, or each of its requests, to an instance of the destination. */
 export class UpstreamListener {
+  readonly http: HttpConnections;
   readonly #options: UpstreamListenerOptions;
   readonly #context: UpstreamContext;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
+  /** Connections that came before the destination's protocol was known. */
+  readonly #held = new Map<Socket, Timer>();
+  #route: HttpHandler | 'tcp' | undefined;
 
   constructor(options: UpstreamListenerOptions, context: UpstreamContext) {
     this.#options = options;
     this.#context = context;
+    this.http = new HttpConnections(context.clock, context.stats);
     this.#server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (socket) => this.#onConnection(socket));
   }
 
@@ -55,17 +62,26 @@ export class UpstreamListener {
     return boundPort(this.#server, this.#options.port);
   }
 
+  /** Sets how new connections are served. HTTP connections of the former route are drained; relayed ones stay as they are. */
+  setRoute(route: HttpHandler | 'tcp'): void {
+    if (route === this.#route) return;
+    this.#route = route;
+    this.http.drain();
+    for (const socket of this.#held.keys()) this.#release(socket, this.#options.connectTimeoutMs());
+  }
+
   stopAccepting(): void {
     this.#server.close();
+    this.http.drain();
   }
 
   close(): void {
     this.#server.close();
+    for (const timer of this.#held.values()) timer.cancel();
     for (const socket of this.#sockets) socket.destroy();
   }
 
   #onConnection(socket: Socket): void {
-    const end = new SocketEnd(socket);
     const { maxConnections } = this.#options;
     const refusal = this.#sockets.size >= maxConnections ? `${maxConnections} connections are open` : this.#context.registry.suspension;
     if (refusal !== undefined) {
@@ -75,10 +91,32 @@ export class UpstreamListener {
     }
     this.#sockets.add(socket);
     socket.once('close', () => this.#sockets.delete(socket));
-    this.#serve(end, this.#startRecord(socket));
+    if (this.#route === undefined) this.#hold(socket);
+    else this.#serve(socket, this.#options.connectTimeoutMs());
   }
 
-  #serve(application: SocketEnd, report: ReportOutcome): void {
+  /** Relaying an HTTP connection would take all its requests past the routes, so it waits. The connector reports a timeout. */
+  #hold(socket: Socket): void {
+    socket.on('error', () => undefined);
+    this.#held.set(
+      socket,
+      this.#context.clock.setTimer(this.#options.connectTimeoutMs(), () => this.#release(socket, 0)),
+    );
+  }
+
+  #release(socket: Socket, connectTimeoutMs: number): void {
+    this.#held.get(socket)?.cancel();
+    this.#held.delete(socket);
+    if (!socket.destroyed) this.#serve(socket, connectTimeoutMs);
+  }
+
+  #serve(socket: Socket, connectTimeoutMs: number): void {
+    if (typeof this.#route !== 'function') return this.#relay(new SocketEnd(socket), connectTimeoutMs, this.#startRecord(socket));
+    const served = this.http.serve(socket, this.#route);
+    if (!this.#server.listening) served.drain();
+  }
+
+  #relay(application: SocketEnd, connectTimeoutMs: number, report: ReportOutcome): void {
     const { connector, registry, stats, logger } = this.#context;
     const destination = this.#options.destination;
     let connected: Connected | undefined;
@@ -96,7 +134,7 @@ export class UpstreamListener {
     };
     const end = new UpstreamEnd();
     const running: Relay = relay(application, end, onClosed);
-    connector.connect(this.#options.connectTimeoutMs(), {
+    connector.connect(connectTimeoutMs, {
       end,
       onConnected: (present) => {
         connected = present;
