@@ -19,7 +19,7 @@ function agentSeries(): string[] {
 }
 
 function sidecarSeries(): string[] {
-  const [, section = ''] = text('docs/reference/proxy.md').split('\n## Metrics\n');
+  const [, section = ''] = text('docs/reference/telemetry.md').split('\n## Metrics\n');
   const [, prometheus = ''] = section.split('Prometheus gets ');
   const names = [...(prometheus.split('\n## ')[0] ?? '').matchAll(/`([a-z_]+)`/g)].map(([, name = '']) => name);
   const whole = names.filter((name) => name.startsWith('lictor_proxy_'));

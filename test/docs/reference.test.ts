@@ -4,8 +4,10 @@ import { describe, expect, it } from 'vitest';
 import { loadTexts } from '../../packages/client-agent/src/config/testing/environment.ts';
 import { run } from '../../packages/cli/src/testing/run.ts';
 import { DEFAULTS } from '../../packages/proxy/src/config/types.ts';
+import { OPERATORS } from '../../packages/proxy/src/observe/access-operators.ts';
 import { FRAME, MAX_CONTROL_BYTES, MAX_DATA_BYTES, TUNNEL_PROTOCOL } from '../../packages/proxy/src/tunnel/frame.ts';
 import { ROOT } from '../support/process.ts';
+import { metricEntries } from '../surface/metrics.ts';
 
 /** These pages and the code must list the same things. The pages about routes, options, commands, DNS and the agent's metrics are tested beside the code. */
 const page = (name: string): string => readFileSync(join(ROOT, 'docs/reference', `${name}.md`), 'utf8');
@@ -63,16 +65,19 @@ describe('docs/reference/proxy.md', () => {
     for (const [name, type] of Object.entries(FRAME)) expect(text).toMatch(new RegExp(`\`${name}\` ${type}\\b`));
     expect(text).toContain(`up to ${MAX_DATA_BYTES / 1024} KiB, others ${MAX_CONTROL_BYTES / 1024} KiB`);
   });
+});
 
-  it('lists every Prometheus series, and no other', () => {
-    const text = section(page('proxy'), 'Metrics');
-    const shown = sources('packages/proxy/src/observe').flatMap((source) =>
-      [...source.matchAll(/['"`]((?:lictor_proxy_)?[a-z]+(?:_[a-z]+)*(?:_total|_tunnels|_seconds)|conns)['"`]/g)].map(
-        ([, name = '']) => name,
-      ),
-    );
-    expect(shown.length).toBeGreaterThan(5);
-    for (const name of new Set(shown)) expect([name, text.includes(name.replace(/^lictor_proxy_/, ''))]).toEqual([name, true]);
+describe('docs/reference/telemetry.md', () => {
+  it("lists every series of the proxy, and none of Envoy's that it lacks", () => {
+    const text = section(page('telemetry'), 'Metrics');
+    const names = metricEntries().flatMap((entry) => /^(?:envoy|lictor_proxy)_\w+/.exec(entry) ?? []);
+    expect(names.length).toBeGreaterThan(25);
+    for (const name of names) expect(text).toContain(`\`${name.replace(/^lictor_proxy_(?:inbound|upstream)_/, '')}\``);
+    for (const name of rowsOf(text)) expect(names).toContain(name);
+  });
+
+  it('lists every operator of the access log', () => {
+    for (const name of Object.keys(OPERATORS)) expect(page('telemetry')).toContain(`\`${name}\``);
   });
 });
 

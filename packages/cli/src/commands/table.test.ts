@@ -37,7 +37,8 @@ describe('docs/reference/cli.md', () => {
   it('names exactly the flags of each command', async () => {
     for (const name of documented) {
       const { command } = (await commandTable[name]?.load()) ?? {};
-      const section = REFERENCE.split(`### \`lictor ${name}\`\n`)[1]?.split('\n#')[0] ?? '';
+      const describedAt = name === 'proxy run' ? 'connect proxy' : name;
+      const section = REFERENCE.split(`### \`lictor ${describedAt}\`\n`)[1]?.split('\n#')[0] ?? '';
       const shared = new Set([
         'http-addr',
         'token',

@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { constants } from 'node:os';
 import type { Io } from './io.ts';
 
 export interface ChildOptions {
@@ -18,6 +19,8 @@ export interface RunningChild {
   readonly pid: number | undefined;
   /** Resolves with undefined after success, or with the reason in Go's words: `exit status 1`, `signal: killed`. It never rejects. */
   readonly ended: Promise<string | undefined>;
+  /** Resolves with the status that a shell would report: the exit code, or 128 and the number of the signal. */
+  readonly status: Promise<number>;
   kill(signal: NodeJS.Signals): void;
 }
 
@@ -49,7 +52,8 @@ export async function startChild(words: readonly string[], io: ChildIo, options:
     child.stdin?.once('error', () => undefined);
     child.stdin?.end(options.input);
   }
-  return { pid: child.pid, ended, kill: (signal) => void child.kill(signal) };
+  const status = ended.then(() => (child.signalCode === null ? (child.exitCode ?? 1) : 128 + constants.signals[child.signalCode]));
+  return { pid: child.pid, ended, status, kill: (signal) => void child.kill(signal) };
 }
 
 function forwardOutput(child: ChildProcess, io: ChildIo): void {

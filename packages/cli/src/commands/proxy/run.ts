@@ -1,0 +1,45 @@
+import { startChild } from '../../framework/child-process.ts';
+import { CommandFailure, defineApiCommand, messageOf } from '../../framework/command.ts';
+import { EXIT } from '../../framework/exit-codes.ts';
+import type { Io } from '../../framework/io.ts';
+import { proxyFlags } from './flags.ts';
+import { runSidecar } from './sidecar.ts';
+
+/** The status of a shell for a command that it cannot find. */
+const NOT_STARTED = 127;
+
+export const command = defineApiCommand({
+  synopsis: 'Run a program together with its sidecar',
+  usage: `
+Usage: {program} proxy run [options] -- PROGRAM [args]
+
+  Starts the sidecar, waits until it is ready, and then starts the program.
+  Signals go to the program, and its upstreams work until it has ended. Then the
+  sidecar drains, and the command exits with the program's status. The sidecar
+  logs to standard error.
+
+      $ {program} proxy run -sidecar-for web -- node app.js
+
+      $ {program} proxy run -service migration -upstream db:5432 -- ./migrate.sh
+`,
+  handlesSignals: true,
+  handlesHangup: true,
+  outlives: 'any reader',
+  flags: proxyFlags,
+  run: async ({ flags, args, io, client }) => {
+    if (args.length === 0)
+      throw new CommandFailure(`A program is required, as in: ${io.program} proxy run -sidecar-for web -- node app.js`);
+    // A program that has never run must not look like one that has succeeded.
+    return (await runSidecar({ flags, io, client, logTo: 'stderr' }, () => runProgram(args, io))) ?? EXIT.failure;
+  },
+});
+
+async function runProgram(words: readonly string[], io: Io): Promise<number> {
+  const child = await startChild(words, io, { shell: false, env: {}, passStdin: true }).catch((error: unknown) => {
+    throw new CommandFailure(`Error starting the program: ${messageOf(error)}`, NOT_STARTED, { cause: error });
+  });
+  // A third signal ends this process at once. The program must not stay behind without its sidecar.
+  const kill = (): void => child.kill('SIGKILL');
+  process.once('exit', kill);
+  return child.status.finally(() => process.off('exit', kill));
+}

@@ -1,0 +1,91 @@
+import { formatDuration, joinHostPort } from '@lictor/protocol';
+import { systemClock } from '@lictor/protocol/system';
+import type { ProxyStatus } from '@lictor/proxy';
+import { CommandFailure, defineCommand, messageOf } from '../../framework/command.ts';
+import { EXIT } from '../../framework/exit-codes.ts';
+import { stringFlag } from '../../framework/flag-types.ts';
+import { print } from '../../framework/io.ts';
+import { columnize } from '../../text/columns.ts';
+import { parseHostPort } from './config-source.ts';
+
+const TIMEOUT_MS = 10_000;
+
+export const command = defineCommand({
+  synopsis: 'Show the state of a running sidecar',
+  usage: `
+Usage: {program} proxy status -admin-addr ADDRESS [options]
+
+  Shows the identity, the upstreams and the callers without TLS of a sidecar on
+  this machine. The exit status is 0 when the sidecar is ready, 2 when it is
+  not, and 1 when it cannot be asked.
+
+      $ {program} connect proxy -sidecar-for web -admin-addr :19000 &
+      $ {program} proxy status -admin-addr :19000
+`,
+  flags: {
+    'admin-addr': stringFlag('Ask the sidecar whose admin endpoint is at this host:port.', '', 'address'),
+    format: stringFlag('Set the output format: pretty or json. Default: pretty.', 'pretty'),
+  },
+  run: async ({ flags: { 'admin-addr': address, format }, args, io }) => {
+    if (args.length > 0) throw new CommandFailure(`Too many arguments (expected 0, got ${args.length})`);
+    if (format !== 'pretty' && format !== 'json') throw new CommandFailure(`Unknown format: ${format}`);
+    if (address === '')
+      throw new CommandFailure('-admin-addr is required: start the sidecar with this flag, and give the same address here.');
+    const status = await readStatus(address).catch((error: unknown) => {
+      const cause = error instanceof Error ? (error.cause ?? error) : error;
+      throw new CommandFailure(`Error asking the sidecar at ${address}: ${messageOf(cause)}`, EXIT.failure, { cause });
+    });
+    print(io, format === 'json' ? JSON.stringify(status, null, 2) : formatStatus(status, systemClock.now()));
+    return status.State === 'ready' ? EXIT.ok : EXIT.other;
+  },
+});
+
+async function readStatus(address: string): Promise<ProxyStatus> {
+  const { host, port } = parseHostPort(address);
+  const url = `http://${joinHostPort(host || '127.0.0.1', port)}/status`;
+  const response = await fetch(url, { redirect: 'manual', signal: AbortSignal.timeout(TIMEOUT_MS) });
+  const body = (await response.json().catch(() => null)) as Partial<ProxyStatus> | null;
+  if (response.status === 403) throw new Error('a sidecar shows its status only on its own machine');
+  if (body?.PlaintextCallers === undefined) throw new Error(`this is not the admin endpoint of a sidecar (status ${response.status})`);
+  return body as ProxyStatus;
+}
+
+export function formatStatus(status: ProxyStatus, nowMs: number): string {
+  const { Upstreams, PlaintextCallers } = status;
+  const targets = Upstreams.flatMap(({ Name, Protocol, Targets }) =>
+    Targets.map(({ ID, Endpoints, Ejected, Active }) => [Name, Protocol, ID, Endpoints, Ejected, Active].map(String)),
+  );
+  const errors = Upstreams.filter((upstream) => upstream.Error !== '').map((upstream) => [upstream.Name, upstream.Error]);
+  const callers = PlaintextCallers.map(({ Host, Connections, LastSeen }) => [
+    Host,
+    String(Connections),
+    fromNow(Date.parse(LastSeen) - nowMs),
+  ]);
+  const tables = [
+    [['Upstream', 'Protocol', 'Target', 'Endpoints', 'Ejected', 'Active'], ...targets],
+    [['Upstream', 'Error'], ...errors],
+    [['Plaintext caller', 'Connections', 'Last seen'], ...callers],
+  ];
+  return [summary(status, nowMs), ...tables.filter((rows) => rows.length > 1)].map((rows) => columnize(rows)).join('\n\n');
+}
+
+function summary(status: ProxyStatus, nowMs: number): string[][] {
+  const { State, Identity, SnapshotAgeMs } = status;
+  if (Identity === null) return [['State:', `${State} (no certificate yet)`]];
+  return [
+    ['State:', State],
+    ['Service:', status.Service],
+    ['Protocol:', status.Protocol],
+    ['Identity:', Identity.URI],
+    ['Expires:', `${Identity.ValidBefore} (${fromNow(Date.parse(Identity.ValidBefore) - nowMs)})`],
+    ['Roots:', Identity.Roots.join(', ')],
+    ['Mutual TLS:', status.MutualTLSMode],
+    ['Key exchange:', status.KeyExchangeGroups.map((group) => (group.includes('MLKEM') ? `${group} (post-quantum)` : group)).join(', ')],
+    ['Snapshot:', SnapshotAgeMs === null ? 'none from this agent: TCP only' : `changed ${fromNow(-SnapshotAgeMs)}`],
+  ];
+}
+
+function fromNow(offsetMs: number): string {
+  const duration = formatDuration(Math.round(Math.abs(offsetMs) / 1000) * 1000);
+  return offsetMs > 0 ? `in ${duration}` : `${duration} ago`;
+}
