@@ -46,6 +46,7 @@ await runMainJob(packed);
 for (const name of names) checkContents(name);
 await checkContainersWithoutTestcontainers();
 symlinkSync(join(ROOT, 'packages', 'testing', 'node_modules', 'testcontainers'), join(packed, 'node_modules', 'testcontainers'));
+await checkNodeGuide();
 for (const name of names) await checkEntryPoints(name);
 await checkTypes('all packages, for a bundler', names.map(consumerOf), BUNDLER);
 await checkFirstRelease();
@@ -109,6 +110,24 @@ async function checkContainersWithoutTestcontainers() {
   const { output } = await run(pinnedNode(), ['--input-type=module', '--eval', "import '@lictor/testing/containers'"], packed);
   const isExplained = output.includes('needs the package testcontainers: npm install --save-dev testcontainers');
   report('@lictor/testing/containers: says that testcontainers is missing', isExplained, output);
+}
+
+/** The examples of docs/node.md compile as ESM and as CommonJS. The first one does so before the optional peers are there. */
+async function checkNodeGuide() {
+  const examples = readFileSync(join(ROOT, 'docs', 'node.md'), 'utf8').matchAll(/^```ts\n((?:import [^\n]*\n)+)(.*?)^```$/gms);
+  const [plain, ...withPeers] = [...examples].map(([, imports, body], position) =>
+    ['mts', 'cts'].map((extension) => {
+      const file = join(packed, `node-guide-${position}.${extension}`);
+      writeFileSync(file, `${imports}export async function main() {${body}}\n`);
+      return file;
+    }),
+  );
+  await checkTypes('@lictor/sdk/connect in ESM and CommonJS', plain, ['--module', 'nodenext']);
+  const { code, output } = await run(pinnedNode(), ['--input-type=commonjs', '--eval', "require('@lictor/sdk/connect')"], packed);
+  report('@lictor/sdk/connect: can be required', code === 0, output);
+  for (const peer of ['fastify', 'undici'])
+    symlinkSync(join(ROOT, 'packages', 'sdk', 'node_modules', peer), join(packed, 'node_modules', peer));
+  await checkTypes('@lictor/sdk/connect with its peers in ESM and CommonJS', withPeers.flat(), ['--module', 'nodenext']);
 }
 
 /** Each package by itself, since one may bring types along that another lacks. */

@@ -1,7 +1,10 @@
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { join as joinMesh } from '../packages/sdk/src/connect/index.ts';
+import { createClient } from '../packages/sdk/src/index.ts';
 import { TestAgent } from './support/agent.ts';
 import { ConsulAgent, findConsul } from './support/consul.ts';
 import { until, type Finished, freePorts, LICTOR, missingPrograms, run, TestProcess } from './support/process.ts';
@@ -101,6 +104,18 @@ describe.skipIf(skipped)("Consul's commands work with Lictor's agent", () => {
     const proxy = agent.spawn(consul, 'connect', 'proxy', '-service', 'web', '-upstream', `echo-by-lictor:${consulToLictor}`);
     await proxy.waitFor(/Starting listener/);
     expect(await until(async () => (await echoThrough(consulToLictor, 'to lictor\n')) === 'to lictor\n', 'the echo')).toBe(true);
+  });
+
+  it("connect proxy: a Node program calls Consul's proxy, and is called by it", async () => {
+    await using client = createClient({ address: agent.environment['CONSUL_HTTP_ADDR'] ?? '' });
+    await using mesh = await joinMesh('native', { client });
+    const socket = await mesh.connect('echo');
+    socket.write('from a program');
+    expect(String(await once(socket, 'data'))).toBe('from a program');
+    mesh.createServer(({ caller }, response) => response.end(caller.service)).listen(0, '127.0.0.1');
+    const [port = 0] = await freePorts(1);
+    await agent.spawn(consul, 'connect', 'proxy', '-service', 'web', '-upstream', `native:${port}`).waitFor(/Starting listener/);
+    await expect.poll(async () => (await fetch(`http://127.0.0.1:${port}`)).text()).toBe('web');
   });
 
   it('connect proxy: intentions deny and allow connections in both directions', async () => {

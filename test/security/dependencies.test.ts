@@ -12,9 +12,6 @@ const locked = [
   ...lock.slice(lock.indexOf('\npackages:'), lock.indexOf('\nsnapshots:')).matchAll(/^ {2}'?((?:@[^/]+\/)?[^\s'@][^@\n]*)@([^':()\n]+)/gm),
 ].map(([, name = '', version = '']) => ({ name, version }));
 
-/** These packages are not used at present. If they are added again, their minimum versions apply. */
-const UNUSED = new Set(['fastify', '@fastify/proxy-addr']);
-
 describe('dependencies', () => {
   it('are read from the lockfile', () => {
     expect(locked.length).toBeGreaterThan(50);
@@ -22,8 +19,7 @@ describe('dependencies', () => {
 
   it.each(dependencies.minimum)('$name is at least $minimum, for $advisories', ({ name, minimum }) => {
     const versions = locked.filter((each) => each.name === name).map(({ version }) => version);
-    if (UNUSED.has(name)) expect(versions).toEqual([]);
-    else expect(versions).not.toEqual([]);
+    expect(versions).not.toEqual([]);
     expect(versions.filter((version) => isBelow(version, minimum))).toEqual([]);
   });
 

@@ -1,0 +1,2 @@
+export { grpcChannel } from './channel.ts';
+export { createGrpcServer, grpcCallerOf } from './server.ts';

@@ -1,0 +1,85 @@
+import { createServer, type Server } from 'node:net';
+import * as grpc from '@grpc/grpc-js';
+import { getHeader, type HeaderList } from '@lictor/traffic';
+import { groupHeaders } from '../header-list.ts';
+import { Mesh } from '../mesh.ts';
+import { connectionKey } from '../server/acceptor.ts';
+import type { Authorize } from '../server/authorize.ts';
+import { callerOf, maybeCaller, type MeshCaller, type VerifiedCaller } from '../server/caller.ts';
+import type { MeshServerOptions } from '../server/servers.ts';
+
+const CALLER = 'lictor.caller';
+
+/**
+ * Serves a gRPC server over the mesh: `listen` of the result takes the place of `bindAsync`. Credentials for `bindAsync` would learn
+ * neither the port to register nor the connections to verify and to close.
+ */
+export function createGrpcServer(mesh: Mesh, grpcServer: grpc.Server, options: MeshServerOptions = {}): Server {
+  const { servers } = Mesh.partsOf(mesh);
+  const callers = new Map<string, VerifiedCaller | undefined>();
+  const interceptor: grpc.ServerInterceptor = ({ path }, call) =>
+    guardCall(call, path, callers.get(connectionKey(call.getConnectionInfo())), servers.authorize);
+  // The injected connections have finished their handshake already.
+  const credentials = grpc.experimental.createServerCredentialsWithInterceptors(grpc.ServerCredentials.createInsecure(), [interceptor]);
+  let injector: grpc.ConnectionInjector | undefined;
+  const server = createServer((socket) => {
+    const key = connectionKey(socket);
+    callers.set(key, maybeCaller(socket));
+    socket.once('close', () => callers.delete(key));
+    (injector ??= grpcServer.createConnectionInjector(credentials)).injectConnection(socket);
+  });
+  const close = server.close.bind(server);
+  server.close = (callback) => {
+    // This sends GOAWAY, and lets the calls in progress finish.
+    injector?.destroy();
+    injector = undefined;
+    return close(callback);
+  };
+  servers.add(server, 'grpc', options);
+  return server;
+}
+
+/** Who has made a call. @throws MeshError when the call has not come over the mesh */
+export function grpcCallerOf(call: { readonly metadata: grpc.Metadata }): MeshCaller {
+  return callerOf({ caller: call.metadata.getOpaque(CALLER) });
+}
+
+function guardCall(
+  call: grpc.ServerInterceptingCallInterface,
+  target: string,
+  caller: VerifiedCaller | undefined,
+  authorize: Authorize,
+): grpc.ServerInterceptingCall {
+  let end: (() => void) | undefined;
+  const deny = (details: string, code = grpc.status.PERMISSION_DENIED): void => call.sendStatus({ code, details });
+  const listener: grpc.ServerListener = {
+    onReceiveMetadata(metadata, next) {
+      if (caller === undefined) return deny('the call has not come over the mesh');
+      const sent = headersOf(metadata);
+      end = authorize(
+        { method: 'POST', target, authority: call.getHost(), headers: sent, upgrade: '', version: 'HTTP/2', caller },
+        {
+          allow({ headers }) {
+            const allowed = grpc.Metadata.fromHttp2Headers(groupHeaders(headers));
+            allowed.remove('content-type');
+            allowed.setOpaque(CALLER, caller.identity);
+            next(allowed);
+          },
+          refuse: ({ headers }) => deny(decodeURI(getHeader(headers, 'grpc-message') ?? ''), Number(getHeader(headers, 'grpc-status'))),
+          revoke: deny,
+        },
+      );
+    },
+    // grpc-js calls this at the end of every call, also of a successful one.
+    onCancel: () => end?.(),
+  };
+  return new grpc.ServerInterceptingCall(call, { start: (next) => next(listener) });
+}
+
+/** grpc-js leaves the content type out of the metadata, and by it the rules know to refuse with a gRPC status. */
+function headersOf(metadata: grpc.Metadata): HeaderList {
+  const headers = ['content-type', 'application/grpc'];
+  for (const [name, values] of Object.entries(metadata.toHttp2Headers()))
+    for (const value of [values].flat()) headers.push(name, String(value));
+  return headers;
+}

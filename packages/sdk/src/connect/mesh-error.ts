@@ -1,0 +1,21 @@
+/** A program cannot take part in the mesh, or cannot call a service. */
+export class MeshError extends Error {
+  override readonly name = 'MeshError';
+  /**
+   * - `unsupported`: the agent or the server cannot be used for the mesh
+   * - `invalid`: a name or a request is malformed, or the host is outside of the mesh
+   * - `unavailable`: the upstream cannot be reached now
+   * - `broken`: an exchange has ended before it was complete
+   * - `closed`: the program has left the mesh
+   */
+  readonly kind: 'unsupported' | 'invalid' | 'unavailable' | 'broken' | 'closed';
+
+  constructor(kind: MeshError['kind'], message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.kind = kind;
+  }
+}
+
+export function toError(thrown: unknown): Error {
+  return thrown instanceof Error ? thrown : new Error(String(thrown));
+}

@@ -1,0 +1,40 @@
+import type { Socket } from 'node:net';
+import type { AuthenticatedPeer, Caller } from '@lictor/traffic';
+import { MeshError } from '../mesh-error.ts';
+
+/** Who calls, as its verified certificate says. */
+export interface MeshCaller {
+  readonly service: string;
+  readonly datacenter: string;
+  /** The SPIFFE ID. */
+  readonly uri: string;
+}
+
+/** A request or a socket that a server of the mesh has accepted. */
+export type WithCaller<T> = T & { readonly caller: MeshCaller };
+
+/** The other end of an accepted connection, as the rules and as the program see it. */
+export interface VerifiedCaller extends Caller {
+  readonly peer: AuthenticatedPeer;
+  readonly identity: MeshCaller;
+}
+
+/** A property serves where a WeakMap would not, because HTTP/2 shows only a proxy of its socket. */
+const VERIFIED = Symbol('lictor.caller');
+
+export function attachCaller(socket: Socket, peer: AuthenticatedPeer): void {
+  const identity = Object.freeze({ service: peer.id.service, datacenter: peer.id.datacenter, uri: peer.uri });
+  const verified: VerifiedCaller = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0, peer, identity };
+  Object.assign(socket, { [VERIFIED]: verified, caller: identity });
+}
+
+export function maybeCaller(socket: object | undefined): VerifiedCaller | undefined {
+  return (socket as { [VERIFIED]?: VerifiedCaller } | undefined)?.[VERIFIED];
+}
+
+/** Returns `request.caller` where a framework's types lack it. @throws MeshError when the request has not come over the mesh */
+export function callerOf(request: object): MeshCaller {
+  const { caller } = request as { caller?: MeshCaller };
+  if (caller === undefined) throw new MeshError('invalid', 'the request has not come over the mesh');
+  return caller;
+}

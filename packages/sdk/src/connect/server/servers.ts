@@ -1,0 +1,70 @@
+import type { Server } from 'node:net';
+import { doneWithin } from '@lictor/protocol';
+import type { Membership } from '../membership.ts';
+import { MeshError } from '../mesh-error.ts';
+import { Acceptor, type ServerProtocol } from './acceptor.ts';
+import { type Authorize, createAuthorize } from './authorize.ts';
+import { guardHttp1 } from './http1.ts';
+import { guardHttp2 } from './http2.ts';
+import { keepRegistered, type RegistrationOptions } from './registration.ts';
+
+export interface MeshServerOptions {
+  /** By default a server is registered as a Connect-native instance while it listens. False leaves that to you. */
+  readonly register?: boolean | RegistrationOptions;
+}
+
+/** The servers of one service in this program. */
+export class Servers {
+  readonly authorize: Authorize;
+  readonly #membership: Membership;
+  /** From `listening` until the last connection has ended. */
+  readonly #open = new Map<Server, Acceptor>();
+  readonly #registrations = new Set<Promise<void>>();
+
+  constructor(membership: Membership) {
+    this.#membership = membership;
+    this.authorize = createAuthorize(membership.rules);
+    membership.watch(() => {
+      for (const acceptor of this.#open.values()) acceptor.revoke();
+    });
+  }
+
+  /** Makes a plain server serve only what the rules allow. The calls of a gRPC server are checked by its interceptor. */
+  add(server: Server, protocol: ServerProtocol, { register = true }: MeshServerOptions): void {
+    const acceptor = new Acceptor(server, protocol, this.#membership);
+    if (protocol === 'http') guardHttp1(server, this.authorize);
+    if (protocol === 'http2') guardHttp2(server, this.authorize);
+    let listening: AbortController | undefined;
+    server.prependListener('listening', () => {
+      const bound = server.address();
+      if (bound === null || typeof bound === 'string')
+        return fail(server, new MeshError('unsupported', 'a server of the mesh needs a TCP port'));
+      if (this.#membership.isClosed) return fail(server, new MeshError('closed', 'the program has left the mesh'));
+      this.#open.set(server, acceptor);
+      if (register === false) return;
+      listening = new AbortController();
+      const registration = keepRegistered(this.#membership, bound, register === true ? {} : register, listening.signal);
+      this.#registrations.add(registration);
+      void registration.then(() => this.#registrations.delete(registration));
+    });
+    server.on('close', () => server.listening || this.#open.delete(server));
+    // The event `close` waits for the last connection, but callers have to turn to other instances at once.
+    const close = server.close.bind(server);
+    server.close = (callback) => {
+      listening?.abort();
+      acceptor.abortHandshakes();
+      return close(callback);
+    };
+  }
+
+  /** Closes and deregisters all servers, and waits up to `drainMs` for their connections to end. */
+  async close(drainMs: number): Promise<void> {
+    const closed = [...this.#open.keys()].map((server) => new Promise((resolve) => server.close(resolve)));
+    if (drainMs > 0) await doneWithin(this.#membership.clock, drainMs, Promise.all(closed));
+    await Promise.all(this.#registrations);
+  }
+}
+
+function fail(server: Server, error: MeshError): void {
+  server.close().emit('error', error);
+}

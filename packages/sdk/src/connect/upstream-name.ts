@@ -1,0 +1,19 @@
+import type { UpstreamName } from '@lictor/protocol';
+import { MeshError } from './mesh-error.ts';
+
+const HOST = /^([\w-]{1,256})\.(service|connect|virtual|query)(?:\.([\w-]{1,64}))?\.consul\.?$/i;
+
+/** Parses a host as Consul's DNS names it: `api.service.consul`, `api.service.dc2.consul` or `nearest-api.query.consul`. @throws MeshError */
+export function parseMeshHost(host: string): UpstreamName {
+  const [, Name, kind = '', Datacenter = ''] = HOST.exec(host) ?? [];
+  if (Name === undefined) {
+    const forms = 'NAME.service[.DATACENTER].consul or NAME.query[.DATACENTER].consul';
+    throw new MeshError('invalid', `${JSON.stringify(host)} is not a host of the mesh: use ${forms}`);
+  }
+  return { Name, Datacenter, IsQuery: kind.toLowerCase() === 'query' };
+}
+
+/** Parses the name of a service, or a host of the mesh. @throws MeshError */
+export function parseUpstreamName(name: string): UpstreamName {
+  return name === '' || /\.consul\.?$/i.test(name) ? parseMeshHost(name) : { Name: name, Datacenter: '', IsQuery: false };
+}

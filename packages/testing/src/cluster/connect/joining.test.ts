@@ -1,0 +1,42 @@
+import { createServer } from 'node:http';
+import { describe, expect, it } from 'vitest';
+import { createClient } from '@lictor/sdk';
+import { join } from '@lictor/sdk/connect';
+import { serviceRules } from '../acl/testing/harness.ts';
+import { closed, echoes, get, listen, startPrograms } from './testing/harness.ts';
+
+describe('a program', () => {
+  it('cannot join as another service, nor at an agent without snapshots', async () => {
+    const { web, agent } = await startPrograms();
+    await expect(join('api', { client: agent.clientWith(web.token.secret) })).rejects.toMatchObject({ status: 403 });
+    const port = await listen(createServer((_, response) => response.writeHead(404).end()));
+    await using client = createClient({ address: `127.0.0.1:${port}` });
+    await expect(join('web', { client })).rejects.toMatchObject({ kind: 'unsupported' });
+  });
+
+  it.each(['web', 'api'] as const)('has no connections while the token of %s lacks service:write', async (name) => {
+    const programs = await startPrograms();
+    const { web, api, serve, cluster, warnings } = programs;
+    await serve(api.createTlsServer((socket) => socket.pipe(socket)));
+    const connects = () => web.connect('api').then(echoes, () => false);
+    const socket = await web.connect('api');
+    expect(await echoes(socket)).toBe(true);
+    await Promise.all([closed(socket), programs[name].token.setRules(`service "${name}" { policy = "deny" }`)]);
+    expect(await connects()).toBe(false);
+    expect(warnings).toContain("no connections while the service's ACL token is refused");
+    await programs[name].token.setRules(serviceRules('read', name));
+    await cluster.clock.advance(3000);
+    await expect.poll(connects).toBe(true);
+  });
+
+  it('goes on while its agent is away, and follows the rules again afterwards', async () => {
+    const { web, api, serve, agent, cluster, intend, warnings } = await startPrograms('http', { clients: 1 });
+    await serve(api.createServer((_, response) => response.setHeader('connection', 'close').end('up')));
+    await agent.kill();
+    await expect.poll(() => warnings).toContain('keeping the last configuration of the mesh');
+    await intend({ Action: 'deny' });
+    expect(await get(web)).toBe('200 up');
+    await agent.start();
+    await expect.poll(() => cluster.clock.advance(1000).then(() => get(web))).toMatch(/^403 /);
+  });
+});
