@@ -1,3 +1,4 @@
+import { isHttpLike } from '@lictor/mesh';
 import type { ProxySnapshot } from '@lictor/protocol';
 import type { HttpLayer } from '@lictor/traffic';
 import type { ProxyDeps, ProxyOptions } from '../options.ts';
@@ -17,7 +18,7 @@ export const FLUSH_TIMEOUT_MS = 2000;
 
 export type TelemetryDeps = Omit<ProxyDeps, 'controlPlane' | 'metrics'>;
 export type TelemetrySnapshot = Pick<ProxySnapshot, 'Service' | 'Datacenter' | 'ProxyDefaults' | 'Upstreams'> & {
-  readonly Inbound: Pick<ProxySnapshot['Inbound'], 'Config'>;
+  readonly Inbound: Pick<ProxySnapshot['Inbound'], 'Config'> & { readonly Protocol?: string };
 };
 
 /** The metrics, traces and access logs of one proxy. */
@@ -56,6 +57,8 @@ export class Telemetry {
     const before = this.#snapshot;
     this.#snapshot = snapshot;
     this.#updatedMs = this.#deps.clock.monotonic();
+    // As in Envoy, the public listener is listed before its first request.
+    if (isHttpLike(snapshot.Inbound.Protocol ?? 'tcp')) this.#listener('inbound', snapshot.Service);
     if (snapshot.Inbound !== before?.Inbound || snapshot.ProxyDefaults !== before.ProxyDefaults) this.#configure(snapshot.Service);
   }
 
