@@ -32,8 +32,8 @@ export function startSession(session: Http2Session, socket: Duplex, clock: Clock
 }
 
 /**
- * Destroys the socket of a session that stops answering after a GOAWAY. When a protocol error follows the GOAWAY, Node stops reading and tells
- * nobody, so the streams would stay for ever. The probe is an empty SETTINGS frame, since Node sends no PING on a closing session.
+ * Destroys the socket of a session that stops answering after a GOAWAY. When a protocol error follows the GOAWAY, Node stops reading without
+ * an event, so the streams would stay for ever. The probe is an empty SETTINGS frame, since Node sends no PING on a closing session.
  */
 export function watchClosingSession(session: Http2Session, socket: Duplex, clock: Clock): void {
   // A session that is closed already has its watch.
