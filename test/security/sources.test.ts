@@ -109,6 +109,7 @@ describe('HTTP (Node CVE-2026-21710, CVE-2024-27982; @fastify/http-proxy CVE-202
       pattern: /x-forwarded|trustProxy/i,
       allowed: {
         'packages/client-agent/src/http/v1/prepared-query.ts': 'near=_ip orders an answer by it, as Consul does, and decides nothing',
+        'packages/proxy/src/observe/access-format.ts': 'the default access log shows it beside the real address, as in Consul',
       },
     },
     {

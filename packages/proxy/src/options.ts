@@ -2,6 +2,7 @@ import type { Clock, Logger, Metrics, Random } from '@lictor/protocol';
 import type { ProxyConfig } from './config/types.ts';
 import type { ControlPlane, SelfRegistration } from './control-plane/control-plane.ts';
 import type { AccessLog } from './observe/access-log.ts';
+import type { StandardStreams } from './observe/central-access-log.ts';
 import type { PoolLimits } from './tunnel/idle-pool.ts';
 
 /** Where the configuration comes from. */
@@ -32,8 +33,8 @@ export interface ProxyDeps {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly accessLog?: AccessLog;
-  /** Where the access log of proxy-defaults goes unless it names a file. Both take a line without its break, and must not block. */
-  readonly standardStreams?: Readonly<Record<'stdout' | 'stderr', (line: string) => void>>;
+  /** Where the access log of proxy-defaults goes unless it names a file. */
+  readonly standardStreams?: StandardStreams;
 }
 
 /** @deprecated Use `ProxyDeps`. */

@@ -1,24 +1,31 @@
-import type { ConfigEntry, ConnectProxyConfig } from '@lictor/protocol';
-import type { ProxyDeps } from '../options.ts';
+import type { Clock, ConfigEntry, ConnectProxyConfig, Logger } from '@lictor/protocol';
 import { type AccessFormat, compileJsonFormat, compileTextFormat, DEFAULT_FIELDS } from './access-format.ts';
 import type { AccessRecord } from './access-log.ts';
 import { LogFile } from './log-file.ts';
 import type { ObservedExchange } from './observed-exchange.ts';
 
 type Settings = Partial<NonNullable<ConnectProxyConfig['AccessLogs']>>;
-type Deps = Pick<ProxyDeps, 'clock' | 'logger' | 'standardStreams'>;
+
+/** Both functions take a line without its break, and must not block. */
+export type StandardStreams = Readonly<Record<'stdout' | 'stderr', (line: string) => void>>;
+
+export interface CentralAccessLogDeps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly standardStreams?: StandardStreams;
+}
 
 /**
  * The access log that `AccessLogs` of proxy-defaults asks for. The same field of a registration is not read: it would let everyone who can
  * register the service write any text to any file of the proxy's user.
  */
 export class CentralAccessLog {
-  readonly #deps: Deps;
+  readonly #deps: CentralAccessLogDeps;
   #format: AccessFormat | undefined;
   #writeLine: ((line: string) => void) | undefined;
   #file: LogFile | undefined;
 
-  constructor(deps: Deps) {
+  constructor(deps: CentralAccessLogDeps) {
     this.#deps = deps;
   }
 

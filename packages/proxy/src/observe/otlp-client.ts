@@ -1,7 +1,6 @@
-import * as http from 'node:http';
-import * as https from 'node:https';
 import { finished } from 'node:stream';
 import type { Clock, Logger } from '@lictor/protocol';
+import { requestOutside } from '@lictor/protocol/system';
 import type { Collector } from './otlp-settings.ts';
 
 export const EXPORT_TIMEOUT_MS = 10_000;
@@ -39,7 +38,7 @@ export class OtlpClient {
     return new Promise((resolve, reject) => {
       this.#stopped.throwIfAborted();
       const options = { method: 'POST', headers: { ...headers, 'content-type': 'application/json' }, signal: this.#stopped };
-      const request = (url.protocol === 'https:' ? https : http).request(url, options, (response) => {
+      const request = requestOutside(url, options).on('response', (response) => {
         finished(response.resume(), (error) => (error ? reject(error) : resolve(response.statusCode ?? 0)));
       });
       const timer = this.#clock.setTimer(EXPORT_TIMEOUT_MS, () => request.destroy(new Error('the collector did not answer in time')));

@@ -52,7 +52,7 @@ function parseCollector(signal: 'TRACES' | 'METRICS', env: Environment, config: 
     if (variable('PROTOCOL') !== 'grpc') return { url: fromEnv, headers: parsePairs(variable('HEADERS')) };
     warn('the OTLP endpoint of the environment has no effect: its protocol is grpc, and the proxy exports over HTTP');
   }
-  // The headers are credentials of this machine. Whoever can write the proxy's config must not be able to redirect them.
+  // The headers are credentials of this machine. A change of the proxy's config must not send them elsewhere.
   const url = endpoint(config, `otlp_${name}_endpoint`, 'otlp_endpoint');
   return url && { url, headers: {} };
 }

@@ -1,5 +1,5 @@
 import type { ProxySnapshot } from '@lictor/protocol';
-import type { Credentials, StreamRegistry } from '@lictor/traffic';
+import type { Credentials, StreamRegistry, Upstreams } from '@lictor/traffic';
 import type { PlaintextCaller } from './plaintext-callers.ts';
 import type { Telemetry } from './telemetry.ts';
 
@@ -36,11 +36,7 @@ export interface ObservedService {
   readonly credentials: { readonly current: Credentials | undefined };
   readonly registry: StreamRegistry;
   readonly telemetry: Telemetry;
-  readonly upstreams?: {
-    get(
-      id: string,
-    ): { status(): { targets: readonly { id: string; endpoints: number; ejected: number; activeRequests: number }[] } } | undefined;
-  };
+  readonly upstreams: Upstreams;
   readonly snapshot: ProxySnapshot | undefined;
   readonly isReady: boolean;
   readonly isDraining: boolean;
@@ -71,7 +67,7 @@ export function proxyStatus(observed: ObservedService | undefined, nowMs: number
 
 function upstreamReports({ snapshot, upstreams }: ObservedService): UpstreamReport[] {
   return Object.entries(snapshot?.Upstreams ?? {}).map(([id, upstream]) => {
-    const targets = upstreams?.get(id)?.status().targets ?? [];
+    const targets = upstreams.get(id)?.status().targets ?? [];
     return {
       Name: upstream.Chain.ServiceName,
       Protocol: upstream.Chain.Protocol,

@@ -1,9 +1,8 @@
 import { isHttpLike } from '@lictor/mesh';
-import type { ProxySnapshot } from '@lictor/protocol';
+import type { ProxySnapshot, Random } from '@lictor/protocol';
 import type { HttpLayer } from '@lictor/traffic';
-import type { ProxyDeps, ProxyOptions } from '../options.ts';
 import { type AccessLog, recordOfExchange } from './access-log.ts';
-import { CentralAccessLog } from './central-access-log.ts';
+import { CentralAccessLog, type CentralAccessLogDeps } from './central-access-log.ts';
 import { connectionMetrics, type MeasuredService } from './connection-metrics.ts';
 import { type Metric, singleMetric } from './metric.ts';
 import { type Direction, type ExchangeObserver, ObservedExchange } from './observed-exchange.ts';
@@ -16,7 +15,11 @@ import type { ListenerRequests } from './request-stats.ts';
 /** How long the proxy's exit waits for a collector or a disk. */
 export const FLUSH_TIMEOUT_MS = 2000;
 
-export type TelemetryDeps = Omit<ProxyDeps, 'controlPlane' | 'metrics'>;
+export interface TelemetryDeps extends CentralAccessLogDeps {
+  readonly random: Random;
+  readonly accessLog?: AccessLog;
+}
+
 export type TelemetrySnapshot = Pick<ProxySnapshot, 'Service' | 'Datacenter' | 'ProxyDefaults' | 'Upstreams'> & {
   readonly Inbound: Pick<ProxySnapshot['Inbound'], 'Config'> & { readonly Protocol?: string };
 };
@@ -35,7 +38,7 @@ export class Telemetry {
   /** The problems of the present settings, so that other changes do not repeat their warnings. */
   #problems: ReadonlySet<string> = new Set();
 
-  constructor(deps: TelemetryDeps, options: Pick<ProxyOptions, 'environment'>) {
+  constructor(deps: TelemetryDeps, options: { readonly environment?: Environment }) {
     this.#deps = deps;
     this.#environment = options.environment ?? {};
     this.#centralLog = new CentralAccessLog(deps);

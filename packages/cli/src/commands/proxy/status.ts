@@ -1,4 +1,6 @@
-import { formatDuration, joinHostPort } from '@lictor/protocol';
+import { get, type IncomingMessage } from 'node:http';
+import { json } from 'node:stream/consumers';
+import { formatDuration } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
 import type { ProxyStatus } from '@lictor/proxy';
 import { CommandFailure, defineCommand, messageOf } from '../../framework/command.ts';
@@ -42,11 +44,11 @@ Usage: {program} proxy status -admin-addr ADDRESS [options]
 
 async function readStatus(address: string): Promise<ProxyStatus> {
   const { host, port } = parseHostPort(address);
-  const url = `http://${joinHostPort(host || '127.0.0.1', port)}/status`;
-  const response = await fetch(url, { redirect: 'manual', signal: AbortSignal.timeout(TIMEOUT_MS) });
-  const body = (await response.json().catch(() => null)) as Partial<ProxyStatus> | null;
-  if (response.status === 403) throw new Error('a sidecar shows its status only on its own machine');
-  if (body?.PlaintextCallers === undefined) throw new Error(`this is not the admin endpoint of a sidecar (status ${response.status})`);
+  const options = { host: host || '127.0.0.1', port, path: '/status', agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) };
+  const response = await new Promise<IncomingMessage>((resolve, reject) => get(options, resolve).on('error', reject));
+  const body = (await json(response).catch(() => null)) as Partial<ProxyStatus> | null;
+  if (response.statusCode === 403) throw new Error('a sidecar shows its status only on its own machine');
+  if (body?.PlaintextCallers === undefined) throw new Error(`this is not the admin endpoint of a sidecar (status ${response.statusCode})`);
   return body as ProxyStatus;
 }
 
