@@ -7,8 +7,8 @@ export interface Row {
   readonly unit: string;
   /** Whether more or less is better. Ratios are computed so that above 1 always means that Lictor is better. */
   readonly better: 'more' | 'less';
-  /** The lowest acceptable ratio, or the highest acceptable value. */
-  readonly goal: { readonly ratio: number } | { readonly atMost: number };
+  /** The lowest acceptable ratio, or the highest or lowest acceptable value. */
+  readonly goal: { readonly ratio: number } | { readonly atMost: number } | { readonly atLeast: number };
   /** Set for a measurement that only one target supports. */
   readonly only?: Target['name'];
   measure(target: Target): Promise<number | Rate>;
@@ -50,6 +50,7 @@ export function ratioOf({ row, lictor, consul }: RowResult): number | undefined 
 
 export function meetsGoal(result: RowResult): boolean | undefined {
   if ('atMost' in result.row.goal) return result.lictor.value <= result.row.goal.atMost;
+  if ('atLeast' in result.row.goal) return result.lictor.value >= result.row.goal.atLeast;
   const ratio = ratioOf(result);
   return ratio === undefined ? undefined : ratio >= result.row.goal.ratio;
 }

@@ -8,7 +8,7 @@ export const TABLE_HEAD = [
 export function formatRow(result: RowResult): string {
   const { goal, unit } = result.row;
   const isMet = meetsGoal(result);
-  const wanted = 'ratio' in goal ? `${goal.ratio}x` : `<= ${goal.atMost} ${unit}`;
+  const wanted = 'ratio' in goal ? `${goal.ratio}x` : `${'atMost' in goal ? `<= ${goal.atMost}` : `>= ${goal.atLeast}`} ${unit}`;
   return formatCells([...cellsOf(result).map((cell) => cell || '-'), wanted, isMet === undefined ? '-' : isMet ? 'yes' : '**no**']);
 }
 

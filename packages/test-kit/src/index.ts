@@ -1,5 +1,6 @@
 /// <reference types="node" preserve="true" />
 export { closed } from './closed.ts';
+export { type EnvoySidecar, envoyArguments, findEnvoy } from './envoy.ts';
 export { json, type Responder, type SeenRequest, startServer, type TestServer } from './http-server.ts';
 export { type MutantOptions, Mutants, type PlantedBug } from './mutants.ts';
 export { type ProcessStats, readProcessStats } from './process-stats.ts';

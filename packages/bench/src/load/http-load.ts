@@ -14,6 +14,8 @@ export interface LoadOptions {
   readonly durationMs: number;
   /** Returns the bytes of the n-th request. It is called for every request and should be fast. */
   readonly request: (sequence: number) => Buffer;
+  /** Gets the time that each request took. */
+  readonly latenciesMs?: number[] | undefined;
 }
 
 /**
@@ -25,7 +27,13 @@ export async function loadHttp(options: LoadOptions): Promise<LoadResult> {
   let errors = 0;
   let sequence = 0;
   let running = true;
+  const sentMs = new Map<Socket, number>();
   const onStatus = (status: number, socket: Socket): void => {
+    if (options.latenciesMs !== undefined) {
+      const nowMs = performance.now();
+      options.latenciesMs.push(nowMs - (sentMs.get(socket) ?? startedMs));
+      sentMs.set(socket, nowMs);
+    }
     completed++;
     if (status >= 400) errors++;
     if (running) socket.write(options.request(sequence++));

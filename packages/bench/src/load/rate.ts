@@ -32,7 +32,7 @@ export async function measureRate({ warmUpMs, processorMs, ...load }: RateOption
 export async function compareRates(first: RateOptions, second: RateOptions): Promise<[Rate, Rate]> {
   const sumsOf = (load: RateOptions) => ({ load, perSecond: 0, completed: 0, processorMs: 0 });
   const sides = [sumsOf(first), sumsOf(second)] as const;
-  for (const { load } of sides) await loadHttp({ ...load, durationMs: load.warmUpMs });
+  for (const { load } of sides) await loadHttp({ ...load, durationMs: load.warmUpMs, latenciesMs: undefined });
   for (let turn = 0; turn < TURNS; turn++) {
     for (const side of turn % 2 === 0 ? sides : sides.toReversed()) {
       const beforeMs = side.load.processorMs();

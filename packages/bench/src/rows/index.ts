@@ -6,10 +6,12 @@ import { clientRows } from './clients.ts';
 import { clientWatcherRows } from './client-watchers.ts';
 import { httpRows } from './http.ts';
 import { proxyRows } from './proxy.ts';
+import { proxyHttpRows } from './proxy-http.ts';
 import { raftFaultRows } from './raft-faults.ts';
 import { raftLargeRows } from './raft-large.ts';
 import { raftLoadRows } from './raft-load.ts';
 import { raftRestartRows } from './raft-restart.ts';
+import { sdkRows } from './sdk.ts';
 
 export const ROWS: readonly Row[] = [
   ...agentRows,
@@ -17,6 +19,8 @@ export const ROWS: readonly Row[] = [
   ...aclRows,
   ...catalogRows,
   ...proxyRows,
+  ...proxyHttpRows,
+  ...sdkRows,
   ...raftLoadRows,
   ...raftLargeRows,
   ...raftFaultRows,

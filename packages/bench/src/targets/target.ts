@@ -75,10 +75,14 @@ export class DevAgent {
 
   /** Starts another command of the target that uses this agent. It is stopped with the agent. */
   spawn(...args: readonly string[]): void {
+    this.spawnProgram(this.target.command, args);
+  }
+
+  spawnProgram(command: string, args: readonly string[]): void {
     const environment = { CONSUL_HTTP_ADDR: `127.0.0.1:${this.port}` };
     const program = new Program({
       name: `other-${this.#others.length}`,
-      command: this.target.command,
+      command,
       args,
       folder: this.#folder,
       environment,

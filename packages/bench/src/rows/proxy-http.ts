@@ -1,0 +1,92 @@
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
+import type { CaRoots, IssuedCert } from '@lictor/protocol';
+import { freePorts } from '@lictor/protocol/testing';
+import { envoyArguments, findEnvoy, until } from '@lictor/test-kit';
+import { requestBytes } from '../load/http-load.ts';
+import { compareRates, measureRate, type Rate, type RateOptions } from '../load/rate.ts';
+import type { Row } from '../row.ts';
+import type { DevAgent, Target } from '../targets/target.ts';
+import { withAgent } from './agent.ts';
+import { shareMeasurement } from './shared-measurement.ts';
+
+const REQUEST = requestBytes('GET', '/items/42?view=full');
+const RESPONSE = Buffer.from(`HTTP/1.1 200 OK\r\ncontent-type: text/plain\r\ncontent-length: 256\r\n\r\n${'x'.repeat(256)}`);
+
+interface Measured extends Rate {
+  readonly p99Ms: number;
+}
+
+/** Consul's built-in sidecars do not look at HTTP, and relay its bytes. */
+export const proxyHttpRows: readonly Row[] = [
+  {
+    name: 'L7: HTTP through two sidecars, 32 connections',
+    unit: 'req/s',
+    better: 'more',
+    goal: { ratio: 0.7 },
+    measure: (target) => withApplication(target, async (agent, port) => measureRate(await startSidecars(agent, port))),
+  },
+  ...envoyRows(),
+];
+
+/** They are left out until scripts/fetch-envoy.sh has been run. */
+function envoyRows(): Row[] {
+  const program = findEnvoy();
+  if (program === undefined) return [];
+  const read = shareMeasurement((target) =>
+    withApplication(target, (own, port) => withAgent(target, async (other) => compare(await startSidecars(own, port), await startEnvoys(program, other, port)))),
+  );
+  const rate = { only: 'lictor', unit: 'req/s', better: 'more', goal: { ratio: 1 } } as const;
+  const time = { ...rate, unit: 'ms', better: 'less' } as const;
+  const name = 'L7 beside Envoy';
+  return [
+    { ...rate, name: `${name}: two built-in sidecars`, measure: read(([own]) => own) },
+    { ...rate, name: `${name}: two Envoys`, measure: read(([, envoy]) => envoy) },
+    { ...rate, name: `${name}: rate against Envoy's`, unit: '%', goal: { atLeast: 70 }, measure: read(([own, envoy]) => (own.perSecond / envoy.perSecond) * 100) },
+    { ...time, name: `${name}: p99 of two built-in sidecars`, measure: read(([own]) => own.p99Ms) },
+    { ...time, name: `${name}: p99 against Envoy's`, unit: '%', goal: { atMost: 150 }, measure: read(([own, envoy]) => (own.p99Ms / envoy.p99Ms) * 100) },
+  ];
+}
+
+async function compare(own: RateOptions, envoy: RateOptions): Promise<readonly [Measured, Measured]> {
+  const latencies: [number[], number[]] = [[], []];
+  const rates = await compareRates({ ...own, latenciesMs: latencies[0] }, { ...envoy, latenciesMs: latencies[1] });
+  const measured = (side: 0 | 1): Measured => {
+    const sorted = Float64Array.from(latencies[side]).sort();
+    return { ...rates[side], p99Ms: sorted[Math.floor(sorted.length * 0.99)] ?? Number.NaN };
+  };
+  return [measured(0), measured(1)];
+}
+
+/** The application answers every chunk without parsing it, so that it leaves the machine to the sidecars. */
+async function withApplication<T>(target: Target, measure: (agent: DevAgent, port: number) => Promise<T>): Promise<T> {
+  const server = createServer({ noDelay: true }, (socket) => socket.on('error', () => undefined).on('data', () => socket.write(RESPONSE)));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return withAgent(target, (agent) => measure(agent, (server.address() as AddressInfo).port)).finally(() => server.close());
+}
+
+async function startSidecars(agent: DevAgent, applicationPort: number): Promise<RateOptions> {
+  const [port = 0] = await freePorts(1);
+  const Proxy = { Upstreams: [{ DestinationName: 'api', LocalBindPort: port }] };
+  await agent.api('PUT', '/v1/config', { Kind: 'service-defaults', Name: 'api', Protocol: 'http' });
+  await agent.api('PUT', '/v1/agent/service/register', { Name: 'api', Port: applicationPort, Connect: { SidecarService: {} } });
+  await agent.api('PUT', '/v1/agent/service/register', { Name: 'web', Connect: { SidecarService: { Proxy } } });
+  for (const name of ['api', 'web']) agent.spawn('connect', 'proxy', '-sidecar-for', name, '-log-level', 'error');
+  return loadThrough(agent, port);
+}
+
+async function startEnvoys(envoy: string, agent: DevAgent, applicationPort: number): Promise<RateOptions> {
+  const [port = 0, publicPort = 0] = await freePorts(2);
+  const read = async <T>(path: string): Promise<T> => (await (await agent.api('GET', `/v1/agent/connect/ca/${path}`)).json()) as T;
+  const [api, web] = await Promise.all([read<IssuedCert>('leaf/api'), read<IssuedCert>('leaf/web')]);
+  const rootPem = (await read<CaRoots>('roots')).Roots[0]?.RootCert ?? '';
+  agent.spawnProgram(envoy, envoyArguments({ direction: 'inbound', port: publicPort, targetPort: applicationPort, leaf: api, rootPem }));
+  agent.spawnProgram(envoy, envoyArguments({ direction: 'upstream', port, targetPort: publicPort, leaf: web, rootPem }));
+  return loadThrough(agent, port);
+}
+
+async function loadThrough(agent: DevAgent, port: number): Promise<RateOptions> {
+  await until(() => fetch(`http://127.0.0.1:${port}/`).then(({ ok }) => ok, () => false), 'the sidecars carry a request');
+  const load = { host: '127.0.0.1', port, connections: 32, warmUpMs: 4000, durationMs: 8000 };
+  return { ...load, request: () => REQUEST, processorMs: () => agent.othersProcessorMs() };
+}

@@ -1,0 +1,54 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+
+/** One listener of an Envoy that carries HTTP as a sidecar does. All addresses are on loopback. */
+export interface EnvoySidecar {
+  /** `inbound` accepts mutual TLS and calls the application. `upstream` accepts the application and calls with mutual TLS. */
+  readonly direction: 'inbound' | 'upstream';
+  readonly port: number;
+  readonly targetPort: number;
+  readonly isHttp2?: boolean;
+  readonly leaf: { readonly CertPEM: string; readonly PrivateKeyPEM?: string };
+  readonly rootPem: string;
+}
+
+/** The Envoy in `LICTOR_ENVOY`, or the one of scripts/fetch-envoy.sh. @throws Error in CI when there is none */
+export function findEnvoy(): string | undefined {
+  const path = process.env['LICTOR_ENVOY'] ?? resolve(import.meta.dirname, '../../../node_modules/.cache/envoy/envoy');
+  if (existsSync(path)) return path;
+  if (process.env['CI'] === 'true') throw new Error('CI must have Envoy (scripts/fetch-envoy.sh)');
+  return undefined;
+}
+
+/** Envoy's arguments for a static configuration, which has no filter for intentions. */
+export function envoyArguments({ direction, port, targetPort, isHttp2, leaf, rootPem }: EnvoySidecar): string[] {
+  const common_tls_context = {
+    tls_certificates: [{ certificate_chain: { inline_string: leaf.CertPEM }, private_key: { inline_string: leaf.PrivateKeyPEM } }],
+    validation_context: { trusted_ca: { inline_string: rootPem } },
+  };
+  const tls = (type: string, more = {}) => ({ transport_socket: extension(`transport_sockets.tls.v3.${type}`, { common_tls_context, ...more }) });
+  const manager = extension('filters.network.http_connection_manager.v3.HttpConnectionManager', {
+    stat_prefix: direction,
+    route_config: { virtual_hosts: [{ name: 'all', domains: ['*'], routes: [{ match: { prefix: '/' }, route: { cluster: 'target' } }] }] },
+    http_filters: [extension('filters.http.router.v3.Router')],
+  });
+  const chain = { filters: [manager], ...(direction === 'inbound' && tls('DownstreamTlsContext', { require_client_certificate: true })) };
+  const http2 = extension('upstreams.http.v3.HttpProtocolOptions', { explicit_http_config: { http2_protocol_options: {} } });
+  const cluster = {
+    name: 'target',
+    load_assignment: { cluster_name: 'target', endpoints: [{ lb_endpoints: [{ endpoint: onLoopback(targetPort) }] }] },
+    ...(isHttp2 === true && { typed_extension_protocol_options: { [http2.name]: http2.typed_config } }),
+    ...(direction === 'upstream' && tls('UpstreamTlsContext')),
+  };
+  const config = { static_resources: { listeners: [{ ...onLoopback(port), filter_chains: [chain] }], clusters: [cluster] } };
+  return ['--disable-hot-restart', '--log-level', 'error', '--cpuset-threads', '--config-yaml', JSON.stringify(config)];
+}
+
+function extension(type: string, fields: object = {}) {
+  const name = `envoy.extensions.${type}`;
+  return { name, typed_config: { '@type': `type.googleapis.com/${name}`, ...fields } };
+}
+
+function onLoopback(port_value: number): object {
+  return { address: { socket_address: { address: '127.0.0.1', port_value } } };
+}
