@@ -18,14 +18,26 @@ function entriesOf(round: number): object[] {
   const rule = round % 2 === 0 ? { Action: 'allow' } : { Permissions: [{ Action: 'allow', HTTP: { PathPrefix: '/' } }] };
   return [
     { Kind: 'service-defaults', Name: 'api', Protocol: 'http', LocalRequestTimeoutMs: 60_000 + round, LocalConnectTimeoutMs: 10_000 },
-    { Kind: 'service-resolver', Name: 'api', Subsets, ConnectTimeout: `${10 + (round % 3)}s`, LoadBalancer: { Policy: POLICIES[round % 5] } },
-    { Kind: 'service-splitter', Name: 'api', Splits: names.map((ServiceSubset, at) => ({ ServiceSubset, Weight: at === 0 ? weight : 100 - weight })) },
+    {
+      Kind: 'service-resolver',
+      Name: 'api',
+      Subsets,
+      ConnectTimeout: `${10 + (round % 3)}s`,
+      LoadBalancer: { Policy: POLICIES[round % 5] },
+    },
+    {
+      Kind: 'service-splitter',
+      Name: 'api',
+      Splits: names.map((ServiceSubset, at) => ({ ServiceSubset, Weight: at === 0 ? weight : 100 - weight })),
+    },
     { Kind: 'service-router', Name: 'api', Routes: [{ Destination: { ResponseHeaders: { Set: { round: String(round) } } } }] },
     { Kind: 'service-intentions', Name: 'api', Sources: [{ Name: 'web', ...rule }] },
   ];
 }
 
-it('changes of config entries under load lose no request, and bad entries change nothing', { timeout: (SECONDS + 300) * 1000 }, async () => {
+it('changes of config entries under load lose no request, and bad entries change nothing', {
+  timeout: (SECONDS + 300) * 1000,
+}, async () => {
   const agent = await (await TestAgent.create()).start('-dev');
   onTestFinished(() => agent.stop());
   const put = (path: string, body: unknown) => agent.json(`/v1/${path}`, { method: 'PUT', body: JSON.stringify(body) });
@@ -35,8 +47,12 @@ it('changes of config entries under load lose no request, and bad entries change
   const [port] = await freePorts(1);
   await put('config-batch', entriesOf(0));
   const Port = (application.address() as AddressInfo).port;
-  for (const version of ['0', '1']) await put('agent/service/register', { ID: `api-${version}`, Name: 'api', Port, Meta: { version }, Connect: { SidecarService: {} } });
-  await put('agent/service/register', { Name: 'web', Connect: { SidecarService: { Proxy: { Upstreams: [{ DestinationName: 'api', LocalBindPort: port }] } } } });
+  for (const version of ['0', '1'])
+    await put('agent/service/register', { ID: `api-${version}`, Name: 'api', Port, Meta: { version }, Connect: { SidecarService: {} } });
+  await put('agent/service/register', {
+    Name: 'web',
+    Connect: { SidecarService: { Proxy: { Upstreams: [{ DestinationName: 'api', LocalBindPort: port }] } } },
+  });
   for (const id of ['api-0', 'api-1', 'web']) agent.spawn('lictor', 'connect', 'proxy', '-sidecar-for', id);
   const passing = async (name: string) => (await agent.json<unknown[]>(`/v1/health/connect/${name}?passing`)).length;
   await until(async () => (await passing('api')) + (await passing('web')) === 3, 'the sidecars are ready');

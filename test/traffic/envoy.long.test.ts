@@ -36,7 +36,13 @@ describe.skipIf(ENVOY === undefined).each(['http', 'http2'])('real Envoy with a 
       onTestFinished(async () => void (await envoy.stop('SIGTERM')));
       return port;
     };
-    return { agent: cluster.agent, client, mesh, startEnvoy, port: await listen(isHttp2 ? http2.createServer(hello) : http.createServer(hello)) };
+    return {
+      agent: cluster.agent,
+      client,
+      mesh,
+      startEnvoy,
+      port: await listen(isHttp2 ? http2.createServer(hello) : http.createServer(hello)),
+    };
   }
 
   it('is called by the built-in proxy and by a Node program', async () => {
@@ -51,7 +57,10 @@ describe.skipIf(ENVOY === undefined).each(['http', 'http2'])('real Envoy with a 
   it('calls both of them, until an intention denies it', async () => {
     const { agent, client, mesh, startEnvoy, port } = await start();
     await agent.addService({ name: 'api', port });
-    const targets = [(await client.agent.service('api-sidecar-proxy')).value.Port, await listen(isHttp2 ? mesh.createHttp2Server(hello) : mesh.createServer(hello))];
+    const targets = [
+      (await client.agent.service('api-sidecar-proxy')).value.Port,
+      await listen(isHttp2 ? mesh.createHttp2Server(hello) : mesh.createServer(hello)),
+    ];
     const ports = await Promise.all(targets.map((target) => startEnvoy('upstream', target)));
     for (const each of ports) await expect.poll(() => textAt(each)).toBe('hello');
     await client.config.set({ Kind: 'service-intentions', Name: '*', Sources: [{ Name: 'envoy', Action: 'deny' }] });

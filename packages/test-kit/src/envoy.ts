@@ -26,7 +26,9 @@ export function envoyArguments({ direction, port, targetPort, isHttp2, leaf, roo
     tls_certificates: [{ certificate_chain: { inline_string: leaf.CertPEM }, private_key: { inline_string: leaf.PrivateKeyPEM } }],
     validation_context: { trusted_ca: { inline_string: rootPem } },
   };
-  const tls = (type: string, more = {}) => ({ transport_socket: extension(`transport_sockets.tls.v3.${type}`, { common_tls_context, ...more }) });
+  const tls = (type: string, more = {}) => ({
+    transport_socket: extension(`transport_sockets.tls.v3.${type}`, { common_tls_context, ...more }),
+  });
   const manager = extension('filters.network.http_connection_manager.v3.HttpConnectionManager', {
     stat_prefix: direction,
     route_config: { virtual_hosts: [{ name: 'all', domains: ['*'], routes: [{ match: { prefix: '/' }, route: { cluster: 'target' } }] }] },

@@ -34,7 +34,9 @@ function envoyRows(): Row[] {
   const program = findEnvoy();
   if (program === undefined) return [];
   const read = shareMeasurement((target) =>
-    withApplication(target, (own, port) => withAgent(target, async (other) => compare(await startSidecars(own, port), await startEnvoys(program, other, port)))),
+    withApplication(target, (own, port) =>
+      withAgent(target, async (other) => compare(await startSidecars(own, port), await startEnvoys(program, other, port))),
+    ),
   );
   const rate = { only: 'lictor', unit: 'req/s', better: 'more', goal: { ratio: 1 } } as const;
   const time = { ...rate, unit: 'ms', better: 'less' } as const;
@@ -42,9 +44,21 @@ function envoyRows(): Row[] {
   return [
     { ...rate, name: `${name}: two built-in sidecars`, measure: read(([own]) => own) },
     { ...rate, name: `${name}: two Envoys`, measure: read(([, envoy]) => envoy) },
-    { ...rate, name: `${name}: rate against Envoy's`, unit: '%', goal: { atLeast: 70 }, measure: read(([own, envoy]) => (own.perSecond / envoy.perSecond) * 100) },
+    {
+      ...rate,
+      name: `${name}: rate against Envoy's`,
+      unit: '%',
+      goal: { atLeast: 70 },
+      measure: read(([own, envoy]) => (own.perSecond / envoy.perSecond) * 100),
+    },
     { ...time, name: `${name}: p99 of two built-in sidecars`, measure: read(([own]) => own.p99Ms) },
-    { ...time, name: `${name}: p99 against Envoy's`, unit: '%', goal: { atMost: 150 }, measure: read(([own, envoy]) => (own.p99Ms / envoy.p99Ms) * 100) },
+    {
+      ...time,
+      name: `${name}: p99 against Envoy's`,
+      unit: '%',
+      goal: { atMost: 150 },
+      measure: read(([own, envoy]) => (own.p99Ms / envoy.p99Ms) * 100),
+    },
   ];
 }
 
@@ -86,7 +100,14 @@ async function startEnvoys(envoy: string, agent: DevAgent, applicationPort: numb
 }
 
 async function loadThrough(agent: DevAgent, port: number): Promise<RateOptions> {
-  await until(() => fetch(`http://127.0.0.1:${port}/`).then(({ ok }) => ok, () => false), 'the sidecars carry a request');
+  await until(
+    () =>
+      fetch(`http://127.0.0.1:${port}/`).then(
+        ({ ok }) => ok,
+        () => false,
+      ),
+    'the sidecars carry a request',
+  );
   const load = { host: '127.0.0.1', port, connections: 32, warmUpMs: 4000, durationMs: 8000 };
   return { ...load, request: () => REQUEST, processorMs: () => agent.othersProcessorMs() };
 }

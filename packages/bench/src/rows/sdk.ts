@@ -24,7 +24,13 @@ export const sdkRows: readonly Row[] = (['fetch', 'node:http'] as const).flatMap
   const row = { only: 'lictor', better: 'more' } as const;
   return [
     { ...row, name: `SDK: ${kind}`, unit: 'req/s', goal: { ratio: 1 }, measure: read((rates) => rates[kind].mesh) },
-    { ...row, name: `SDK: ${kind} against plain mTLS`, unit: '%', goal: { atLeast: 80 }, measure: read((rates) => (rates[kind].mesh / rates[kind].plain) * 100) },
+    {
+      ...row,
+      name: `SDK: ${kind} against plain mTLS`,
+      unit: '%',
+      goal: { atLeast: 80 },
+      measure: read((rates) => (rates[kind].mesh / rates[kind].plain) * 100),
+    },
   ];
 });
 
@@ -37,7 +43,12 @@ async function measure(agent: DevAgent) {
   await web.waitFor('api');
 
   const { CertPEM: cert, PrivateKeyPEM: key = '' } = (await client.agent.connectLeaf('api')).value;
-  const tls = { cert, key, ca: (await client.agent.connectRoots()).value.Roots.map(({ RootCert }) => RootCert), checkServerIdentity: () => undefined };
+  const tls = {
+    cert,
+    key,
+    ca: (await client.agent.connectRoots()).value.Roots.map(({ RootCert }) => RootCert),
+    checkServerIdentity: () => undefined,
+  };
   const server = https.createServer({ ...tls, requestCert: true }, answer);
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const [meshUrl, plainUrl] = ['http://api.service.consul/', `https://127.0.0.1:${(server.address() as AddressInfo).port}/`];
@@ -46,7 +57,10 @@ async function measure(agent: DevAgent) {
   try {
     return {
       fetch: await inTurns({ mesh: () => web.fetch(meshUrl).then(textOf), plain: () => fetch(plainUrl, through).then(textOf) }),
-      'node:http': await inTurns({ mesh: () => endOf(http.get(meshUrl, { agent: web.httpAgent })), plain: () => endOf(https.get(plainUrl, { agent: plainAgent })) }),
+      'node:http': await inTurns({
+        mesh: () => endOf(http.get(meshUrl, { agent: web.httpAgent })),
+        plain: () => endOf(https.get(plainUrl, { agent: plainAgent })),
+      }),
     };
   } finally {
     server.close().closeAllConnections();

@@ -6,12 +6,11 @@ import {
   type HttpFailure,
   type HttpHandler,
   type HttpRequest,
+  isSafeToRetry,
   replyLocally,
   type ResponseSink,
 } from '@lictor/traffic';
 
-/** RFC 9110 section 9.2.2. */
-const IDEMPOTENT = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE', 'PUT', 'DELETE']);
 /** An application that closes one idle connection often closes several. */
 const MAX_ATTEMPTS = 3;
 
@@ -61,9 +60,9 @@ export class ApplicationExchange implements ResponseSink {
     else replyLocally(this.#request, this.#response, failureReply({ ...failure, reason: `local application: ${failure.reason}` }));
   }
 
-  #mayRepeat({ kind }: HttpFailure): boolean {
+  #mayRepeat(failure: HttpFailure): boolean {
     if (this.#request.hasBody || this.#attempts >= MAX_ATTEMPTS) return false;
-    return kind === 'refused' || (kind === 'stale' && IDEMPOTENT.has(this.#request.method));
+    return failure.kind !== 'connect' && isSafeToRetry(failure, this.#request.method);
   }
 }
 

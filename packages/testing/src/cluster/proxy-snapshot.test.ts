@@ -24,7 +24,13 @@ function portsOf(snapshot: ProxySnapshot | undefined): number[] {
 async function start() {
   const started = await startAclCluster({ hcl: 'locality { region = "eu" zone = "a" }' });
   for (const [at, Status] of ['passing', 'warning', 'critical'].entries()) {
-    await started.manage('PUT agent/service/register', { ID: Status, Name: 'api', Port: at + 1, Connect: { Native: true }, Check: { TTL: '1h', Status } });
+    await started.manage('PUT agent/service/register', {
+      ID: Status,
+      Name: 'api',
+      Port: at + 1,
+      Connect: { Native: true },
+      Check: { TTL: '1h', Status },
+    });
   }
   const web = follow(started.agent.client);
   await expect.poll(web.ports).toEqual([1, 2]);
@@ -35,7 +41,9 @@ describe("a proxy's snapshot", () => {
   it('has the localities of the agents', async () => {
     const { web } = await start();
     const Locality = { Region: 'eu', Zone: 'a' };
-    await expect.poll(() => web.all.at(-1)).toMatchObject({ Locality, Upstreams: { [API]: { Endpoints: { 'api.default.default.dc1': [{ Locality }, { Locality }] } } } });
+    await expect
+      .poll(() => web.all.at(-1))
+      .toMatchObject({ Locality, Upstreams: { [API]: { Endpoints: { 'api.default.default.dc1': [{ Locality }, { Locality }] } } } });
   });
 
   it('gets a new chain together with its endpoints, and keeps what has not changed', async () => {

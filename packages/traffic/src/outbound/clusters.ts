@@ -36,7 +36,7 @@ export class Clusters {
     this.#drainUnusedHosts();
     for (const key of this.byNode.keys()) if (!Object.hasOwn(Nodes, key)) this.byNode.delete(key);
     for (const [key, node] of Object.entries(Nodes)) {
-      const config = node.Type === 'resolver' ? this.#configOf(node, snapshot, settings, origin) : undefined;
+      const config = node.Type === 'resolver' ? this.#configOf(node, snapshot, settings) : undefined;
       if (config === undefined) continue;
       const known = this.byNode.get(key);
       if (known === undefined) this.byNode.set(key, new Cluster(config, this.#deps));
@@ -81,7 +81,7 @@ export class Clusters {
     }
   }
 
-  #configOf(node: ResolverNode, snapshot: UpstreamSnapshot, settings: UpstreamSettings, origin: Origin): ClusterConfig | undefined {
+  #configOf(node: ResolverNode, snapshot: UpstreamSnapshot, settings: UpstreamSettings): ClusterConfig | undefined {
     const { Targets, Protocol, CustomizationHash } = snapshot.Chain;
     const { limits, outliers } = settings;
     const targets = [node.Resolver.Target, ...(node.Resolver.Failover?.Targets ?? [])].flatMap((id) => Targets[id] ?? []);
@@ -91,7 +91,7 @@ export class Clusters {
       primary,
       namePrefix: CustomizationHash === undefined ? '' : `${CustomizationHash}~`,
       tiers: targets.flatMap(({ ID }) => this.#tiersByTarget.get(ID) ?? []),
-      emptyReason: whyEmpty(targets, snapshot, origin),
+      emptyReason: whyEmpty(targets, snapshot),
       balancer: node.LoadBalancer ?? {},
       outliers,
       maxActive: limits.maxConcurrentRequests,

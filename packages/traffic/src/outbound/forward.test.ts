@@ -152,10 +152,14 @@ describe('targets', () => {
     expect([sent.status, mesh.clock.pendingTimers]).toEqual([200, 0]);
   });
 
+  it('in other datacenters are called directly, whatever the mode of mesh gateways is', () => {
+    const mesh = new Harness({ resolver: { Redirect: { Datacenter: 'dc2' } }, proxyDefaults: { MeshGateway: { Mode: 'local' } } });
+    expect(mesh.call()).toMatchObject({ status: 200, notes: { datacenter: 'dc2' } });
+  });
+
   it.each([
     [{ endpoints: {} }, 'has no healthy instances'],
     [{ resolver: { Redirect: { Service: 'other', Peer: 'far' } } }, 'is in a peer'],
-    [{ resolver: { Redirect: { Datacenter: 'dc2' } }, proxyDefaults: { MeshGateway: { Mode: 'local' } } }, 'is behind a mesh gateway'],
   ])('say why they are empty: %j', async (plan, reason) => {
     const mesh = new Harness(plan);
     const sent = mesh.call();

@@ -33,7 +33,8 @@ interface ValueKind {
 type Read = (key: string, kind: ValueKind) => number | undefined;
 
 export const NS_PER_MS = 1e6;
-const DEFAULT_LIMIT = 1024;
+/** As many as a listener accepts connections. Envoy's 1,024 are soon used up by WebSockets. */
+const DEFAULT_LIMIT = 16_384;
 
 const COUNT = numberKind('a whole number', (value) => Number.isSafeInteger(value) && value >= 0);
 const PERCENT = numberKind('a number from 0 to 100', (value) => value >= 0 && value <= 100);

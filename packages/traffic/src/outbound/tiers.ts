@@ -5,7 +5,7 @@ export type Origin = Pick<ProxySnapshot, 'Datacenter' | 'Locality'>;
 
 /** A target's endpoints in the order of preference: by zone, region and the rest where locality counts, else as one group. */
 export function endpointTiers(target: ChainTarget, { Endpoints }: UpstreamSnapshot, origin: Origin): readonly (readonly MeshEndpoint[])[] {
-  if (whyUnsupported(target, origin) !== undefined) return [];
+  if (target.Peer !== undefined) return [];
   const endpoints = Endpoints[target.ID] ?? [];
   const own = origin.Locality;
   if (own === null || target.PrioritizeByLocality?.Mode !== 'failover') return [endpoints];
@@ -13,15 +13,16 @@ export function endpointTiers(target: ChainTarget, { Endpoints }: UpstreamSnapsh
 }
 
 /** What a caller is told when none of the targets has an endpoint. It begins with Envoy's text, which clients match. */
-export function whyEmpty(targets: readonly ChainTarget[], snapshot: UpstreamSnapshot, origin: Origin): string {
-  const causes = targets.map((target) => whyUnsupported(target, origin) ?? (snapshot.Error || `${target.ID} has no healthy instances`));
+export function whyEmpty(targets: readonly ChainTarget[], snapshot: UpstreamSnapshot): string {
+  const causes = targets.map(({ ID, Peer }) =>
+    Peer === undefined ? snapshot.Error || `${ID} has no healthy instances` : `${ID} is in a peer, which is not supported yet`,
+  );
   return `no healthy upstream: ${[...new Set(causes)].join('; ')}`;
 }
 
-function whyUnsupported({ ID, Peer, Datacenter, MeshGateway }: ChainTarget, origin: Origin): string | undefined {
-  if (Peer !== undefined) return `${ID} is in a peer, which is not supported yet`;
-  const needsGateway = Datacenter !== origin.Datacenter && (MeshGateway.Mode === 'local' || MeshGateway.Mode === 'remote');
-  return needsGateway ? `${ID} is behind a mesh gateway, which is not supported yet` : undefined;
+/** Such a target is called directly, as Consul's built-in proxy does. */
+export function asksForGateway({ Datacenter, MeshGateway }: ChainTarget, origin: Origin): boolean {
+  return Datacenter !== origin.Datacenter && (MeshGateway.Mode === 'local' || MeshGateway.Mode === 'remote');
 }
 
 function distance(own: MeshLocality, other: MeshLocality | undefined): number {
