@@ -87,6 +87,9 @@ importers:
       '@lictor/test-kit':
         specifier: workspace:*
         version: link:../test-kit
+      undici:
+        specifier: 8.12.4
+        version: 8.12.4
 
   packages/cli:
     dependencies:

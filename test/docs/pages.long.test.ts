@@ -35,6 +35,7 @@ const PAGES: Readonly<Record<string, readonly Paste[]>> = {
       shows: [/^hello\r?$/m, /Created: web => echo \(deny\)/, /Verdict:\s+deny/, /Intention deleted\./],
       hides: /^hello again\r?$/m,
     },
+    { terminal: 'second', shows: [/^hello, web\r?$/m] },
   ],
   'docs/tutorial.md': [
     { terminal: 'first', shows: [/Consul agent running!/] },
