@@ -144,7 +144,9 @@ describe('packages', () => {
   it('reach into each other through declared entry points only', () => {
     const wrong = production.flatMap((file) =>
       file.imports
-        .filter((specifier) => /^@lictor\/[^/]+\/(?!testing$|schema$|system$|internal$|agent-rpc$|tls$|connect$|connect\/undici$)/.test(specifier))
+        .filter((specifier) =>
+          /^@lictor\/[^/]+\/(?!testing$|schema$|system$|internal$|agent-rpc$|tls$|connect$|connect\/undici$)/.test(specifier),
+        )
         .map((to) => `${file.path} -> ${to}`),
     );
     expect(wrong).toEqual([]);

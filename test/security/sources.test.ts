@@ -78,6 +78,7 @@ describe('certificates (Node CVE-2021-44531, CVE-2021-44532, CVE-2021-44533, CVE
       pattern: /rejectUnauthorized: false/,
       allowed: {
         'packages/proxy/src/inbound/public-listener.ts': 'verified by our own rules in authenticate.ts, so that the reason can be told',
+        'packages/sdk/src/connect/server/acceptor.ts': 'verified in the same way',
       },
     },
     {
@@ -86,6 +87,7 @@ describe('certificates (Node CVE-2021-44531, CVE-2021-44532, CVE-2021-44533, CVE
       allowed: {
         'packages/pki/src/tls/server-identity.ts': 'the check for a name or an IP address, as Go makes it; rejectUnauthorized stays true',
         'packages/traffic/src/outbound/dial-peer.ts': 'replaced by the SPIFFE check; rejectUnauthorized stays true',
+        'packages/sdk/src/connect/grpc/channel.ts': 'replaced by the SPIFFE check; rejectUnauthorized stays true',
         'packages/server/src/tls/outgoing.ts': 'replaced by the check for server.<dc>.<domain>; rejectUnauthorized stays true',
       },
     },
@@ -103,13 +105,14 @@ describe('HTTP (Node CVE-2026-21710, CVE-2024-27982; @fastify/http-proxy CVE-202
           "answers to checks, one a connection, which decide about the check's status alone",
       },
     },
-    { what: 'headersDistinct, which throws for __proto__', pattern: /(?:headers|trailers)Distinct/ },
+    { what: 'headersDistinct, which throws for __proto__', pattern: /(?:headers|trailers)Distinct(?! = )/ },
     {
       what: 'trust in X-Forwarded headers',
       pattern: /x-forwarded|trustProxy/i,
       allowed: {
         'packages/client-agent/src/http/v1/prepared-query.ts': 'near=_ip orders an answer by it, as Consul does, and decides nothing',
         'packages/proxy/src/observe/access-format.ts': 'the default access log shows it beside the real address, as in Consul',
+        'packages/traffic/src/inbound/client-cert.ts': 'writes the header from the verified certificate, and never reads it',
       },
     },
     {
@@ -118,15 +121,17 @@ describe('HTTP (Node CVE-2026-21710, CVE-2024-27982; @fastify/http-proxy CVE-202
     },
     {
       what: 'HTTP/2 server, which has limits of its own to test',
-      pattern: /createSecureServer|from 'node:http2'/,
+      pattern: /createSecureServer|performServerHandshake|import (?!type)[^;]*from 'node:http2'/,
       allowed: {
         'packages/client-agent/src/checks/probes/h2ping.ts': 'a client that sends one ping',
-        'packages/server/src/tls/server-credentials.ts': "types of grpc-js' own server, whose limits peer-rpc tests",
+        'packages/traffic/src/http2/server.ts': 'server.test.ts and frames.test.ts beside it test its limits',
+        'packages/sdk/src/connect/mesh.ts': "the program's own server with its own options, which only verified callers reach",
       },
     },
     {
       what: 'fetch, which follows redirects with what it was given',
       pattern: /(?<![.\w#])fetch\(/,
+      allowed: { 'packages/sdk/src/connect/mesh.ts': 'the standard fetch for programs; its dispatcher refuses hosts outside the mesh' },
     },
   ])('no $what', check);
 });

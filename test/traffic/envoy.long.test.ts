@@ -5,7 +5,7 @@ import type { AddressInfo, Server } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { join } from '../../packages/sdk/src/connect/index.ts';
 import { type EnvoySidecar, envoyArguments, findEnvoy } from '../../packages/test-kit/src/index.ts';
-import { startCluster } from '../../packages/testing/src/index.ts';
+import { startCluster } from '../../packages/testing/src/cluster/index.ts';
 import { freePorts, TestProcess } from '../support/process.ts';
 
 const ENVOY = findEnvoy();
