@@ -15,5 +15,6 @@ export function parseMeshHost(host: string): UpstreamName {
 
 /** Parses the name of a service, or a host of the mesh. @throws MeshError */
 export function parseUpstreamName(name: string): UpstreamName {
-  return name === '' || /\.consul\.?$/i.test(name) ? parseMeshHost(name) : { Name: name, Datacenter: '', IsQuery: false };
+  if (name === '' || name === '*') throw new MeshError('invalid', `${JSON.stringify(name)} is not the name of a service`);
+  return /\.consul\.?$/i.test(name) ? parseMeshHost(name) : { Name: name, Datacenter: '', IsQuery: false };
 }
