@@ -61,7 +61,7 @@ describe('HTTP/2 over two hops', () => {
       if (turn % 3 !== 2) return body.abort({ kind: 'cancelled', reason: '' });
       expect([await response.outcome, response.body.length]).toEqual(['complete', isDenied ? 7 : (turn % 7) * CHUNK.length]);
     };
-    for (let round = 0; round < 2; round++) await Promise.all(Array.from({ length: 105 }, (_, turn) => run(turn)));
+    for (let round = 0; round < 10; round++) await Promise.all(Array.from({ length: 105 }, (_, turn) => run(turn)));
     expect(app.sockets).toHaveLength(1);
   });
 });

@@ -5,7 +5,11 @@ import type { Clock } from '@lictor/protocol';
 /** The size of a header block as RFC 9113, section 6.5.2 counts it: decoded, with 32 bytes added for each field. */
 export const MAX_HEADER_BYTES = 96 * 1024;
 export const MAX_STREAMS = 1024;
-const CONNECTION_WINDOW_BYTES = 16 * 1024 * 1024;
+/**
+ * Node 24 does not read while a write is unfinished, so two sidecars that both fill the buffers of TCP wait for each other for ever. A small
+ * window keeps the data in flight within those buffers. Paused streams do not use it up.
+ */
+const CONNECTION_WINDOW_BYTES = 512 * 1024;
 const PROBE_INTERVAL_MS = 30_000;
 
 /** What clients and servers have in common. */

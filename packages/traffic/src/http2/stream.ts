@@ -42,13 +42,13 @@ export function endBody(stream: Http2Stream, trailers: HeaderList | undefined): 
 }
 
 /**
- * Resets a stream after the present read. Node 26 aborts the process (in `Http2Stream::OnTrailers`) when a stream that waits for trailers is
- * destroyed while its session is reading.
+ * Resets and destroys a stream in one step, outside of any read. Node 26 can lose the RST_STREAM of a closed stream that it destroys later
+ * or during a read. It then aborts the process (in `Http2Stream::OnTrailers`), or sends empty frames until the memory is used up.
  */
 export function reset(stream: Http2Stream, code: number): void {
   setImmediate(() => {
     if (isOpen(stream) && code !== NO_ERROR) stream.close(code);
-    else stream.destroy();
+    stream.destroy();
   });
 }
 
