@@ -80,6 +80,11 @@ export interface AgentCache {
   readonly entryCount: number;
 }
 
+export interface SnapshotOptions extends WatchOptions {
+  /** Whether the token may have a service's private key now. The cache keeps a leaf after that right is gone. */
+  readonly mayRepresent: (service: string) => boolean;
+}
+
 /** What proxies need, kept current from the cache. */
 export interface ProxySnapshots {
   /**
@@ -89,7 +94,7 @@ export interface ProxySnapshots {
    */
   follow(
     request: ProxySnapshotRequest,
-    options: WatchOptions,
+    options: SnapshotOptions,
     onSnapshot: (snapshot: ProxySnapshot) => void | Promise<void>,
   ): Promise<void>;
 }

@@ -1,2 +1,2 @@
 export { changeBetween } from './change.ts';
-export { ProxySnapshotSource } from './source.ts';
+export { ProxySnapshotSource, representedBy } from './source.ts';

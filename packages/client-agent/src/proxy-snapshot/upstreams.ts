@@ -3,15 +3,14 @@ import {
   type ChainOverrides,
   type ChainTarget,
   type DiscoveryChain,
-  type LictorError,
   type MeshEndpoint,
-  type Secret,
   type UpstreamName,
   type UpstreamSnapshot,
   upstreamId,
 } from '@lictor/protocol';
-import type { WatchedRead } from '../cache/index.ts';
+import { translateCheckedInstances } from '../addresses/translate-results.ts';
 import { endpointsOf } from './endpoints.ts';
+import type { Outcome, SnapshotReads } from './reads.ts';
 
 /** An upstream with its settings, merged with central configuration. */
 export interface WantedUpstream extends UpstreamName {
@@ -19,18 +18,8 @@ export interface WantedUpstream extends UpstreamName {
   readonly gatewayMode: string;
 }
 
-export interface UpstreamReads {
-  readonly read: WatchedRead;
-  readonly token: Secret;
-  readonly nodeName: string;
-  readonly datacenter: string;
+interface UpstreamReads extends SnapshotReads {
   readonly trustDomain: string;
-}
-
-/** Neither is there while the servers have not answered. */
-interface Outcome<T> {
-  readonly value: T | undefined;
-  readonly error?: LictorError | undefined;
 }
 
 /** Reads the upstreams, and the services that mirror them, by `upstreamId`. One whose answers are still on their way is undefined. */
@@ -71,8 +60,8 @@ function readChain(upstream: WantedUpstream, reads: UpstreamReads): Outcome<Disc
 }
 
 /** The chain of a name without config entries. */
-function plainChain(upstream: WantedUpstream, { datacenter, trustDomain }: UpstreamReads): DiscoveryChain {
-  const place = { service: upstream.Name, datacenter: upstream.Datacenter || datacenter, trustDomain };
+function plainChain(upstream: WantedUpstream, { config, trustDomain }: UpstreamReads): DiscoveryChain {
+  const place = { service: upstream.Name, datacenter: upstream.Datacenter || config.datacenter, trustDomain };
   return compileChain({ ...place, overrides: overridesOf(upstream), lookUp: () => undefined });
 }
 
@@ -86,19 +75,20 @@ function overridesOf({ Config: { protocol, connect_timeout_ms: timeout }, gatewa
 
 function readTarget(
   { Service, Subset, Datacenter, Peer }: ChainTarget,
-  { read, token, datacenter }: UpstreamReads,
+  { read, token, config }: UpstreamReads,
 ): Outcome<readonly MeshEndpoint[]> {
   if (Peer !== undefined) return { value: [] };
   const query = { service: Service, connect: true, filter: Subset.Filter ?? '', passingOnly: Subset.OnlyPassing ?? false };
-  const { value, error } = read('Health.ServiceNodes', query, { token, datacenter: Datacenter ?? datacenter });
-  return { value: value && endpointsOf(value, Service), error };
+  const datacenter = Datacenter ?? config.datacenter;
+  const { value, error } = read('Health.ServiceNodes', query, { token, datacenter });
+  return { value: value && endpointsOf(translateCheckedInstances(config, datacenter, value), Service), error };
 }
 
-function readQuery(
-  { Service, Datacenter }: ChainTarget,
-  { read, token, nodeName, datacenter }: UpstreamReads,
-): Outcome<readonly MeshEndpoint[]> {
+function readQuery({ Service, Datacenter }: ChainTarget, { read, token, config }: UpstreamReads): Outcome<readonly MeshEndpoint[]> {
+  const { nodeName, datacenter } = config;
   const query = { idOrName: Service, limit: 0, connect: true, near: '', ip: '', agent: { node: nodeName, datacenter, segment: '' } };
   const { value, error } = read('PreparedQuery.Execute', query, { token, datacenter: Datacenter ?? datacenter });
-  return error?.code === 'not-found' ? { value: [] } : { value: value && endpointsOf(value.Nodes), error };
+  return error?.code === 'not-found'
+    ? { value: [] }
+    : { value: value && endpointsOf(translateCheckedInstances(config, value.Datacenter, value.Nodes)), error };
 }

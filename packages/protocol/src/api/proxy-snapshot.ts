@@ -2,6 +2,7 @@ import { boolean, type Immutable, type Infer, list, object, string } from '../sc
 import type { ConfigEntry } from './config-entry.ts';
 import type { CaRoots, IssuedCert } from './connect-ca.ts';
 import type { DiscoveryChain } from './discovery-chain.ts';
+import type { GatewayService } from './gateway.ts';
 import type { Intention } from './intention.ts';
 import type { NodeService } from './service.ts';
 
@@ -14,12 +15,12 @@ export function upstreamId({ Name, Datacenter, IsQuery }: UpstreamName): string 
   return `${IsQuery ? 'query' : 'service'}/${Datacenter}/${Name}`;
 }
 
-/** Body of POST /v1/agent/lictor/proxy-snapshot. It names a registered proxy, or else a service with its upstreams. */
+/** Body of POST /v1/agent/lictor/proxy-snapshot. It names a registered proxy or gateway, or else a service with its upstreams. */
 export const proxySnapshotRequest = object({ ProxyID: string(), Service: string(), Upstreams: list(upstreamName, 1024) });
 export type ProxySnapshotRequest = Immutable<Infer<typeof proxySnapshotRequest>>;
 
 /**
- * All that one proxy or native program needs to take part in the mesh.
+ * All that one proxy, gateway or native program needs to take part in the mesh.
  *
  * 1. It is complete: the agent sends none before it has the identity and the rules, and no chain before it has asked for the chain's endpoints.
  * 2. Every field, and every upstream, stays the same object from one snapshot to the next while it is unchanged.
@@ -37,8 +38,29 @@ export interface ProxySnapshot {
   /** The config entry `mesh`. Config entries have the form of their JSON. */
   readonly Mesh: ConfigEntry | null;
   readonly ProxyDefaults: ConfigEntry | null;
-  /** By `upstreamId`. */
+  /** By `upstreamId`. For an ingress or API gateway they are the services that it exposes, for a mesh gateway all of its datacenter. */
   readonly Upstreams: Readonly<Record<string, UpstreamSnapshot>>;
+  readonly Gateway?: GatewaySnapshot;
+}
+
+/** What only gateways need. Fields that do not concern a gateway's kind are empty. */
+export interface GatewaySnapshot {
+  /** The config entry with the gateway's kind and name. */
+  readonly Entry: ConfigEntry | null;
+  /** The services of an ingress or terminating gateway, with wildcards expanded. */
+  readonly Links: readonly GatewayService[];
+  /** The `http-route` and `tcp-route` entries that name an API gateway as a parent. */
+  readonly Routes: readonly ConfigEntry[];
+  /** The linked services of a terminating gateway for which its token has `service:write`. */
+  readonly Terminated: readonly TerminatedService[];
+  /** For a mesh gateway, the mesh gateways of the other datacenters, at their WAN addresses. */
+  readonly RemoteGateways: readonly MeshEndpoint[];
+}
+
+/** A service outside the mesh, in whose name a terminating gateway accepts calls. */
+export interface TerminatedService extends Pick<ProxySnapshot, 'Service' | 'Leaf' | 'Inbound'> {
+  /** Its own instances, which know nothing of the mesh. */
+  readonly Endpoints: readonly MeshEndpoint[];
 }
 
 /** The rules for calls to the service itself. */

@@ -1,17 +1,17 @@
 import type { ProxySnapshot } from '@lictor/protocol';
 import type { LictorClient } from '@lictor/sdk';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { serviceRules, startAclCluster } from './acl/testing/harness.ts';
+import { READ_NODES, serviceRules, startAclCluster } from './acl/testing/harness.ts';
 
 const API = 'service//api';
 
-/** Collects the snapshots of `web`, which calls `api`. */
-function follow(client: LictorClient) {
+/** Collects the snapshots of `web`, which calls `api`, or of a registered gateway. */
+function follow(client: LictorClient, ProxyID = '') {
   const stop = new AbortController();
   onTestFinished(() => stop.abort());
   const all: ProxySnapshot[] = [];
   const collect = async (): Promise<void> => {
-    const request = { ProxyID: '', Service: 'web', Upstreams: [{ Name: 'api', Datacenter: '', IsQuery: false }] };
+    const request = { ProxyID, Service: ProxyID === '' ? 'web' : '', Upstreams: [{ Name: 'api', Datacenter: '', IsQuery: false }] };
     for await (const snapshot of client.agent.proxySnapshots(request, { signal: stop.signal })) all.push(snapshot);
   };
   return { all, ended: collect().catch((error: unknown) => error), ports: () => portsOf(all.at(-1)) };
@@ -70,5 +70,56 @@ describe("a proxy's snapshot", () => {
     await expect.poll(() => all.at(-1)?.Upstreams[API]?.Error).toContain(`'service:read' on "api"`);
     await token.remove();
     expect(await ended).toMatchObject({ status: 403 });
+  });
+});
+
+describe("a gateway's snapshot", () => {
+  const Services = [{ Name: 'api' }];
+  const Parents = [{ Name: 'edge' }];
+
+  async function startGateway(Kind: string) {
+    const started = await start();
+    await started.manage('PUT agent/service/register', { Kind, Name: 'edge', Port: 9 }, started.agent);
+    return started;
+  }
+
+  it.each([
+    ['ingress-gateway', { Kind: 'ingress-gateway', Listeners: [{ Port: 80, Services }] }, { Links: [{ Port: 80 }] }],
+    ['api-gateway', { Kind: 'tcp-route', Parents, Services }, { Routes: [{ Kind: 'tcp-route' }] }],
+    ['api-gateway', { Kind: 'http-route', Parents, Rules: [{ Services }] }, { Routes: [{ Kind: 'http-route' }] }],
+  ])('of an %s has the services that %j exposes', async (kind, entry, Gateway) => {
+    const { agent, manage } = await startGateway(kind);
+    const edge = follow(agent.client, 'edge');
+    await manage('PUT config', { ...entry, Name: 'edge' });
+    await expect.poll(edge.ports).toEqual([1, 2]);
+    expect(edge.all.at(-1)).toMatchObject({ Leaf: { Service: 'edge' }, Gateway });
+    await manage(`DELETE config/${entry.Kind}/edge`);
+    await expect.poll(edge.ports).toEqual([]);
+  });
+
+  it('of a mesh gateway has all services, and needs the right to write the gateway', async () => {
+    const { agent, createToken } = await startGateway('mesh-gateway');
+    await expect.poll(follow(agent.client, 'edge').ports).toEqual([1, 2]);
+    const { secret } = await createToken(serviceRules('read', 'edge'));
+    expect(await follow(agent.clientWith(secret), 'edge').ended).toMatchObject({ status: 403 });
+  });
+
+  it('of a terminating gateway has the key and the rules of a service for as long as the token may write it', async () => {
+    const { agent, manage, createToken } = await startGateway('terminating-gateway');
+    await manage('PUT config', { Kind: 'terminating-gateway', Name: 'edge', Services });
+    await manage('PUT config', { Kind: 'service-intentions', Name: 'api', Sources: [{ Name: 'web', Action: 'allow' }] });
+    const rules = (level: 'read' | 'write'): string => serviceRules('write', 'edge') + serviceRules(level, 'api') + READ_NODES;
+    const token = await createToken(rules('read'));
+    const { all } = follow(agent.clientWith(token.secret), 'edge');
+    const terminated = () => all.at(-1)?.Gateway?.Terminated;
+    await expect.poll(terminated).toEqual([]);
+    await token.setRules(rules('write'));
+    await expect
+      .poll(terminated)
+      .toMatchObject([
+        { Leaf: { Service: 'api' }, Inbound: { Intentions: [{ SourceName: 'web' }] }, Endpoints: [{ Port: 1 }, { Port: 2 }] },
+      ]);
+    await token.setRules(rules('read'));
+    await expect.poll(terminated).toEqual([]);
   });
 });

@@ -1,6 +1,13 @@
-import { requireAccess } from '@lictor/mesh';
-import { LictorError, type ProxySnapshot, proxySnapshotRequest, SNAPSHOT_HEARTBEAT_MS, sleep } from '@lictor/protocol';
-import { changeBetween } from '../../../proxy-snapshot/index.ts';
+import { type Authorizer, requireAccess } from '@lictor/mesh';
+import {
+  LictorError,
+  type ProxySnapshot,
+  type ProxySnapshotRequest,
+  proxySnapshotRequest,
+  SNAPSHOT_HEARTBEAT_MS,
+  sleep,
+} from '@lictor/protocol';
+import { changeBetween, representedBy } from '../../../proxy-snapshot/index.ts';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import { type Reply, type StreamSink, streamReply } from '../../reply/reply.ts';
@@ -26,17 +33,15 @@ async function follow(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   if (deps.proxySnapshots === undefined) throw new LictorError('not-found', 'This agent makes no snapshots for proxies');
   const wanted = await readJsonBody(request, proxySnapshotRequest);
   if ((wanted.ProxyID === '') === (wanted.Service === '')) throw badRequest('Exactly one of ProxyID and Service is required');
-  await requireThroughout(request, deps, (authorizer) => {
-    const service = wanted.Service || deps.services.get(wanted.ProxyID)?.Proxy.DestinationServiceName;
-    if (service) requireAccess(authorizer, 'service', service, 'write');
-  });
+  const mayRepresent = await requireRights(wanted, request, deps);
 
   const first = Promise.withResolvers<void>();
   const opened = Promise.withResolvers<StreamSink>();
   let sent: ProxySnapshot | undefined;
-  const following = deps.proxySnapshots.follow(wanted, { token: request.token, signal: request.signal }, async (snapshot) => {
-    // The token was checked for one service, and the snapshot has its private key.
-    if (sent !== undefined && sent.Service !== snapshot.Service) throw new LictorError('rejected', 'The proxy has another service now');
+  const following = deps.proxySnapshots.follow(wanted, { token: request.token, signal: request.signal, mayRepresent }, async (snapshot) => {
+    // The registration may have changed since the token was checked, and the snapshot has the service's private key.
+    const isOther = (sent !== undefined && sent.Service !== snapshot.Service) || !mayRepresent(snapshot.Service);
+    if (isOther) throw new LictorError('rejected', 'The proxy has another service now');
     const change = changeBetween(sent, snapshot);
     sent = snapshot;
     first.resolve();
@@ -54,4 +59,27 @@ async function follow(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
     await Promise.race([following, beat()]).catch((error: unknown) => deps.logger.debug('stream of a proxy has ended', { error }));
     ended.abort();
   });
+}
+
+/**
+ * Requires `service:write` for the proxy's service.
+ * @returns a test for the further services of a terminating gateway. The stream ends when one of its answers no longer holds
+ */
+async function requireRights(wanted: ProxySnapshotRequest, request: ApiRequest, deps: ApiDeps): Promise<(service: string) => boolean> {
+  const answers = new Map<string, boolean>();
+  let rights: Authorizer | undefined;
+  const mayWrite = (service: string): boolean => rights?.allows('service', service, 'write') === true;
+  await requireThroughout(request, deps, (authorizer) => {
+    rights = authorizer;
+    const registered = deps.services.get(wanted.ProxyID);
+    const service = wanted.Service || (registered && representedBy(registered));
+    if (service) requireAccess(authorizer, 'service', service, 'write');
+    for (const [name, answer] of answers)
+      if (mayWrite(name) !== answer) throw new LictorError('rejected', 'The rights of the token have changed');
+  });
+  return (service) => {
+    const answer = answers.get(service) ?? mayWrite(service);
+    answers.set(service, answer);
+    return answer;
+  };
 }

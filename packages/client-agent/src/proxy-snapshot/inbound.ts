@@ -1,0 +1,40 @@
+import type { ConfigEntry, InboundSnapshot, Intention } from '@lictor/protocol';
+import { needed, readEntry, type SnapshotReads } from './reads.ts';
+
+/** @param Config the `config` of the service's proxy; undefined while it is not known, so that the other calls can begin */
+export function readInbound(
+  service: string,
+  Config: InboundSnapshot['Config'] | undefined,
+  IsPermissive: boolean,
+  reads: SnapshotReads,
+): InboundSnapshot | undefined {
+  const ServiceDefaults = readEntry('service-defaults', service, reads);
+  const rules = readRules(service, reads);
+  if (Config === undefined || ServiceDefaults === undefined || rules === undefined) return undefined;
+  const Protocol = (typeof Config['protocol'] === 'string' && Config['protocol'].toLowerCase()) || 'tcp';
+  return { Protocol, Config, IsPermissive, ...rules, ServiceDefaults };
+}
+
+function readRules(
+  service: string,
+  { read, token, config }: SnapshotReads,
+): Pick<InboundSnapshot, 'Intentions' | 'DefaultAllow' | 'JwtProviders'> | undefined {
+  const options = { token, datacenter: config.datacenter };
+  const matched = read('Intention.Match', { by: 'destination', names: [service] }, options);
+  // A token that may not read the intentions can still call upstreams.
+  if (matched.error?.code === 'permission-denied') return { Intentions: [], DefaultAllow: false, JwtProviders: [] };
+  const [Intentions] = needed(matched) ?? [];
+  if (Intentions === undefined) return undefined;
+  const providers = providerNamesOf(Intentions).map((name) => read('ConfigEntry.Get', { kind: 'jwt-provider', name }, options));
+  if (providers.some(({ value, error }) => value === undefined && error === undefined)) return undefined;
+  return {
+    Intentions,
+    DefaultAllow: config.serverSettings.defaultIntentionPolicy === 'allow',
+    JwtProviders: providers.flatMap(({ value }): ConfigEntry[] => (value ? [value] : [])),
+  };
+}
+
+function providerNamesOf(intentions: readonly Intention[]): readonly string[] {
+  const rules = intentions.flatMap((intention) => [intention, ...(intention.Permissions ?? [])]);
+  return [...new Set(rules.flatMap(({ JWT }) => JWT?.Providers ?? []).map(({ Name }) => Name))];
+}
