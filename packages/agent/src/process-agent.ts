@@ -104,7 +104,7 @@ export async function startProcessAgent(options: ProcessAgentOptions): Promise<P
       },
       onReloading: (ended) => options.service?.reloading(ended),
       tls,
-      tokens,
+      agentTokens: tokens,
       ...(role.httpsIdentity !== undefined && { httpsIdentity: role.httpsIdentity }),
       ...(gossip !== undefined && { pools: gossip.pools }),
       // Other agents stop sending calls to this server, which still answers those that it has.

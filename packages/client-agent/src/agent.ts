@@ -44,7 +44,7 @@ export interface AgentDeps {
   /** The contents of the TLS files. When absent, they are read from the files of the configuration. */
   readonly tls?: AgentTls;
   /** The agent's own tokens, for a caller that needs them before the agent exists. Default: those of `openAgentTokens`. */
-  readonly tokens?: AgentTokenStore;
+  readonly agentTokens?: AgentTokenStore;
   /** The certificate from the servers, when auto_encrypt is on. */
   readonly httpsIdentity?: HttpsIdentity;
   /** Calls `listener` when new servers are found; returns the unsubscriber. */
@@ -99,7 +99,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     checkUpdateIntervalMs: () => running.checkUpdateIntervalMs,
     discardCheckOutput: () => running.discardCheckOutput,
   });
-  const tokens = deps.tokens ?? openAgentTokens(initial, logger);
+  const tokens = deps.agentTokens ?? openAgentTokens(initial, logger);
   const rights = initial.aclEnabled ? new AgentRights(initial, tokens, deps) : undefined;
   const tls = new AgentTlsStore(deps.tls ?? loadAgentTls(initial, clock.now()));
   const checkTls = new CheckTls(() => (running.enableAgentTlsForChecks ? checkTlsMaterialOf(running, tls, deps.httpsIdentity) : undefined));

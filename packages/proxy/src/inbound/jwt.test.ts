@@ -68,13 +68,13 @@ describe('a JWT', () => {
     ['another audience', token({ aud: 'x' }), 'Audiences'],
     ['a future start', token({ nbf: 2 ** 40 }), 'not yet valid'],
     ['no form', 'x', 'not in the form'],
-  ])('with %s gets 401', async (_name, value, reason) => {
+  ])('with %s gets 403', async (_name, value, reason) => {
     const { status, body } = await (await start()).call('/', bearer(value));
-    expect([status, body]).toEqual([401, expect.stringContaining(reason)]);
+    expect([status, body]).toEqual([403, expect.stringContaining(reason)]);
   });
 
   it('does not vouch for a second one', async () => {
-    expect(await (await start()).call('/?access_token=x', bearer(token()))).toMatchObject({ status: 401 });
+    expect(await (await start()).call('/?access_token=x', bearer(token()))).toMatchObject({ status: 403 });
   });
 
   it('expires after the skew although it is cached, but not for a request in progress', async () => {
@@ -132,10 +132,10 @@ describe('the keys of a provider', () => {
     expect(await callee.call('/', older)).toMatchObject({ status: 200 });
     key = OTHER_KEY;
     callee.set({});
-    expect(await callee.call('/', newer)).toMatchObject({ status: 401 });
+    expect(await callee.call('/', newer)).toMatchObject({ status: 403 });
     await callee.clock.advance(5000);
     expect(await callee.call('/', newer)).toMatchObject({ status: 200 });
-    expect(await callee.call('/', older)).toMatchObject({ status: 401 });
+    expect(await callee.call('/', older)).toMatchObject({ status: 403 });
     expect(issuer.requests).toHaveLength(2);
   });
 
@@ -154,7 +154,7 @@ describe('the keys of a provider', () => {
     ['not a JSON Web Key Set', (_request, response) => void response.end('{}')],
   ])('come only from the configured address, within limits (CVE-2026-41413): %s', async (reason, respond) => {
     const { callee, issuer } = await startRemote(respond);
-    expect(await callee.call('/', bearer(token()))).toMatchObject({ status: 401 });
+    expect(await callee.call('/', bearer(token()))).toMatchObject({ status: 403 });
     await logged(callee.log, READ_FAILED, reason);
     expect(issuer.requests).toHaveLength(1);
   });
@@ -165,7 +165,7 @@ describe('the keys of a provider', () => {
     const answer = callee.call('/', bearer(token()));
     await asked.promise;
     await callee.clock.advance(200);
-    expect(await answer).toMatchObject({ status: 401 });
+    expect(await answer).toMatchObject({ status: 403 });
   });
 
   it('do not let a request pass by rules that have changed while it waited', async () => {

@@ -69,9 +69,8 @@ describe('intentions', () => {
     expect(await statuses(callee, paths)).toEqual(paths.map(() => 400));
   });
 
-  it('forward the path that they have decided on, also when normalisation is off', async () => {
+  it('forward the path that they have decided on', async () => {
     const callee = await Callee.start({ Intentions: denyWeb({ PathPrefix: '/admin' }) });
-    callee.setMesh({ HTTP: { Incoming: { RequestNormalization: { InsecureDisablePathNormalization: true } } } });
     await callee.call('/admin/..//%70ublic?q=a\\b%2f');
     expect(callee.seen[0]?.url).toBe('/public?q=a\\b%2f');
   });

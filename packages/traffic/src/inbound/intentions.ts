@@ -12,14 +12,15 @@ const NO_IDENTITY: LocalReply = { status: 403, reason: 'RBAC: access denied: thi
 export class Intentions {
   readonly #compiled: CompiledIntentions;
   readonly #isPermissive: boolean;
-  readonly #hasPathRules: boolean;
+  readonly #canonicalisesPaths: boolean;
   readonly #byPeer = new WeakMap<AuthenticatedPeer, Decision>();
 
-  constructor(service: string, inbound: InboundSnapshot) {
+  /** @param comparesRawPaths the operator has turned normalisation off, so another spelling of a path escapes its rule, as with Envoy */
+  constructor(service: string, inbound: InboundSnapshot, comparesRawPaths: boolean) {
     const defaultVerdict = inbound.DefaultAllow ? 'allow' : 'deny';
     this.#compiled = compileIntentions(service, inbound.Intentions, { defaultVerdict, defaultOrigin: 'acl' });
     this.#isPermissive = inbound.IsPermissive;
-    this.#hasPathRules = inbound.Intentions.some(hasPathRule);
+    this.#canonicalisesPaths = !comparesRawPaths && inbound.Intentions.some(hasPathRule);
   }
 
   /** The decision for a whole connection. A rule that depends on requests denies it, with the layer `L7`. */
@@ -42,7 +43,11 @@ export class Intentions {
     if (typeof canonical === 'string') return badRequest(canonical);
     const decision = this.#compiled.decide({ name: peer.id.service }, canonical);
     if (decision.verdict === 'allow' || tokens.failure === '') return refusalOf(decision);
-    return { status: 401, reason: `${tokens.failure}. ${decision.reason}`, headers: ['www-authenticate', 'Bearer error="invalid_token"'] };
+    return {
+      status: 403,
+      reason: `RBAC: access denied: ${tokens.failure}. ${decision.reason}`,
+      headers: ['www-authenticate', 'Bearer error="invalid_token"'],
+    };
   }
 
   /** What no rule reads is not ambiguous, so it is neither refused nor rewritten: the query, and the path unless a rule has one. */
@@ -51,16 +56,16 @@ export class Intentions {
     const lines: [string, string][] = [['host', request.authority]];
     if (request.upgrade !== '') lines.push(['upgrade', request.upgrade]);
     for (let at = 0; at < request.headers.length; at += 2) lines.push([request.headers[at] ?? '', request.headers[at + 1] ?? '']);
-    const result = canonicaliseRequest({ method: request.method, target: this.#hasPathRules ? path : '/', headers: lines });
+    const result = canonicaliseRequest({ method: request.method, target: this.#canonicalisesPaths ? path : '/', headers: lines });
     if (!result.ok) return result.reason;
     request.method = result.request.method;
-    if (this.#hasPathRules) request.target = result.request.path + request.target.slice(path.length);
+    if (this.#canonicalisesPaths) request.target = result.request.path + request.target.slice(path.length);
     // Rules that were written for Envoy may name pseudo-headers.
     const headers = new Map(result.request.headers)
       .set(':authority', [request.authority])
       .set(':method', [request.method])
       .set(':path', [request.target]);
-    return { ...result.request, headers, claims };
+    return { ...result.request, ...(!this.#canonicalisesPaths && { path, pathReadings: [path] }), headers, claims };
   }
 }
 

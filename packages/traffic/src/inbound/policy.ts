@@ -35,7 +35,8 @@ export function compilePolicy({ Service, Inbound, Mesh, Leaf }: ProxySnapshot, d
     HTTP?.SanitizeXForwardedClientCert === true ? undefined : forwardClientCert(Leaf.ServiceURI ?? ''),
     normalisePath(normalization),
   ].filter((screen) => screen !== undefined);
-  return { screens, jwt, intentions: new Intentions(Service, Inbound), rate: compileRate(Inbound, deps, former?.rate) };
+  const intentions = new Intentions(Service, Inbound, normalization?.InsecureDisablePathNormalization === true);
+  return { screens, jwt, intentions, rate: compileRate(Inbound, deps, former?.rate) };
 }
 
 function compileRate(inbound: InboundSnapshot, { settings, clock, logger }: PolicyDeps, former: Policy['rate']): Policy['rate'] {
