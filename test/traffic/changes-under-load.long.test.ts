@@ -57,7 +57,7 @@ it('changes of config entries under load lose no request, and bad entries change
   const passing = async (name: string) => (await agent.json<unknown[]>(`/v1/health/connect/${name}?passing`)).length;
   await until(async () => (await passing('api')) + (await passing('web')) === 3, 'the sidecars are ready');
 
-  const failures: string[] = [];
+  const failures: unknown[] = [];
   const load = { isRunning: true, sent: 0, seenRound: -1 };
   // A POST is never sent twice, so no retry hides a lost one.
   const caller = async (): Promise<void> => {
@@ -69,7 +69,7 @@ it('changes of config entries under load lose no request, and bad entries change
       load.seenRound = Math.max(load.seenRound, Number(response.headers.get('round')));
     }
   };
-  const callers = Array.from({ length: 8 }, () => caller().catch((error: Error) => failures.push(String(error.cause ?? error))));
+  const callers = Array.from({ length: 8 }, () => caller().catch((error: unknown) => failures.push(error)));
   const endMs = performance.now() + SECONDS * 1000;
   let round = 0;
   while (performance.now() < endMs && failures.length === 0) {

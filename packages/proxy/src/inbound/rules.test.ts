@@ -1,7 +1,7 @@
 import { parseConfigEntry } from '@lictor/mesh';
 import type { ConfigEntry } from '@lictor/protocol';
 import { systemRandom } from '@lictor/protocol/system';
-import { authenticate, type HttpRequest, InboundRules, RequestNotes } from '@lictor/traffic';
+import { authenticate, DISCARD, type HttpRequest, InboundRules, RequestNotes } from '@lictor/traffic';
 import { assert, describe, expect, it } from 'vitest';
 import { Callee, denyWeb, fromWeb, probe } from '../testing/callee.ts';
 
@@ -107,7 +107,11 @@ describe('intentions', () => {
     const check = (target: string): void => {
       const head = { method: 'GET', target, authority: 'api', headers: [], hasBody: false, upgrade: '' };
       const request: HttpRequest = { ...head, version: 'HTTP/1.1', caller: { host: '', port: 0, peer }, notes: new RequestNotes() };
-      rules.check(request, (refusal) => void outcomes.push(refusal?.status ?? request.target));
+      const handle = rules.layer((allowed) => {
+        outcomes.push(allowed.target);
+        return DISCARD;
+      });
+      handle(request, { ...DISCARD, head: (status) => void outcomes.push(status) });
     };
     check('/');
     rules.update(snapshot);

@@ -69,14 +69,6 @@ export class InboundRules {
     return { allowed: decision?.verdict === 'allow', reason: (decision ?? NO_RULES).reason };
   }
 
-  /**
-   * Applies the rules for a server that owns the response, and rewrites the request's method, target and headers. It calls back before it
-   * returns unless a JWT has to be verified.
-   */
-  check(request: HttpRequest, done: (refusal: LocalReply | undefined) => void): void {
-    this.#screen(request, (outcome) => done('status' in outcome ? outcome : undefined));
-  }
-
   close(): void {
     this.#abort.abort();
   }
