@@ -14,7 +14,7 @@ export interface InboundContext {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly authzLogger: Logger;
-  readonly accessLog: AccessLog | undefined;
+  accessLog(): AccessLog | undefined;
   application(): ApplicationAddress;
   localConnectTimeoutMs(): number;
   isDraining(): boolean;

@@ -27,6 +27,12 @@ async function tunnelTo({ harness, port }: Callee): Promise<number> {
 }
 
 describe('an HTTP service', () => {
+  it.each(['br', 'gzip', 'zstd'])('gets a body in %s without an attempt to inflate it (CVE-2024-32976, CVE-2026-48044)', async (coding) => {
+    const callee = await Callee.start();
+    const answer = await callee.call('/', { method: 'POST', headers: { 'content-encoding': coding }, body: 'not compressed' });
+    expect([answer.body, callee.seen[0]?.headers['content-encoding']]).toEqual(['not compressed', coding]);
+  });
+
   it('gets the requests of many connections over a pooled one', async () => {
     const callee = await Callee.start();
     expect((await callee.call('/', { method: 'POST', body: LARGE })).body === LARGE).toBe(true);

@@ -32,7 +32,7 @@ export function serveInbound(request: InboundRequest, context: ListenerContext):
   const { host, port, peer } = request.caller;
   const stopwatch = startStopwatch(context.clock);
   const report = (outcome: AccessRecord['outcome'], reason: string, running?: Relay): void =>
-    context.accessLog?.({
+    context.accessLog()?.({
       startedMs: stopwatch.startedMs,
       durationMs: stopwatch.elapsedMs(),
       direction: 'inbound',

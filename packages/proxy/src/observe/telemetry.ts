@@ -77,6 +77,10 @@ export class Telemetry {
     };
   }
 
+  /** Undefined while no log is configured, so that a stream makes no record. */
+  readonly enabledAccessLog = (): AccessLog | undefined =>
+    this.#deps.accessLog !== undefined || this.#centralLog.isEnabled ? this.accessLog : undefined;
+
   /** Logs a TCP stream. */
   readonly accessLog: AccessLog = (record) => {
     this.#deps.accessLog?.(record);

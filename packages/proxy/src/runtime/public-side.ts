@@ -20,7 +20,7 @@ export class PublicSide {
 
   constructor(context: ServiceContext, { revocation = 'live' }: ProxyOptions) {
     this.#context = context;
-    const { clock, random, logger, accessLog } = context.deps;
+    const { clock, random, logger } = context.deps;
     this.#inbound = {
       service: context.service,
       authorizer: context.authorizer,
@@ -29,7 +29,7 @@ export class PublicSide {
       clock,
       logger: logger.named('inbound'),
       authzLogger: logger.named('connect'),
-      accessLog,
+      accessLog: context.telemetry.enabledAccessLog,
       application: () => ({
         host: this.#config?.applicationHost ?? '',
         port: this.#config?.applicationPort ?? 0,

@@ -27,14 +27,13 @@ export interface ServiceContext {
 }
 
 export function createServiceContext(service: string, options: ProxyOptions, deps: ProxyDeps): ServiceContext {
-  const telemetry = new Telemetry(deps, options);
   const credentials = new CredentialStore();
   const registry = new StreamRegistry();
   const { clock, random, logger } = deps;
   return {
     service,
-    deps: { ...deps, accessLog: telemetry.accessLog },
-    telemetry,
+    deps,
+    telemetry: new Telemetry(deps, options),
     credentials,
     authorizer: new IntentionAuthorizer(service, deps.controlPlane),
     registry,

@@ -148,7 +148,7 @@ export class UpstreamSide {
   }
 
   #create(config: UpstreamConfig): RunningUpstream {
-    const { deps, credentials, pool, registry } = this.#context;
+    const { deps, credentials, pool, registry, telemetry } = this.#context;
     const logger = deps.logger.named('upstream');
     const connector = new Connector(config.namespace, {
       clock: deps.clock,
@@ -170,7 +170,7 @@ export class UpstreamSide {
           maxConnections: config.maxConnections,
           connectTimeoutMs: () => running.config.connectTimeoutMs,
         },
-        { connector, registry, stats: this.#statsOf(config), clock: deps.clock, logger, accessLog: deps.accessLog },
+        { connector, registry, stats: this.#statsOf(config), clock: deps.clock, logger, accessLog: telemetry.enabledAccessLog },
       ),
     };
     return running;

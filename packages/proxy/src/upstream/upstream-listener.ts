@@ -32,7 +32,7 @@ export interface UpstreamContext {
   readonly stats: ListenerStats;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly accessLog: AccessLog | undefined;
+  accessLog(): AccessLog | undefined;
 }
 
 /** Accepts the local application's connections in clear text and passes each, or each of its requests, to an instance of the destination. */
@@ -153,9 +153,9 @@ export class UpstreamListener {
   }
 
   #startRecord(socket: Socket): ReportOutcome {
-    const { accessLog, clock } = this.#context;
+    const accessLog = this.#context.accessLog();
     if (accessLog === undefined) return () => undefined;
-    const stopwatch = startStopwatch(clock);
+    const stopwatch = startStopwatch(this.#context.clock);
     const from = `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`;
     return (outcome, reason, connected, running) =>
       accessLog({

@@ -122,7 +122,7 @@ describe('mirroring', () => {
     expect(mesh.clock.pendingTimers).toBe(0);
   });
 
-  it('copies the body, and gives a slow copy up instead of waiting', () => {
+  it('copies the body, and gives a slow copy up instead of waiting (CVE-2024-34364)', () => {
     const mesh = new Harness({ mirror }, () => 'hold');
     const { sink } = mesh.call({ hasBody: true });
     mesh.last.takesMore = false;

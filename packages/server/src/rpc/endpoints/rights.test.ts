@@ -44,7 +44,7 @@ const ownToken: readonly RpcMethod[] = ['ACL.TokenSelf', 'ACL.Logout', 'ACL.Reso
 const guarded = methods.filter((method) => !open.includes(method) && !ownToken.includes(method));
 
 describe('the rights of RPC methods (CVE-2020-7955, CVE-2021-38698, CVE-2022-3920)', () => {
-  it.each(guarded)('%s needs exactly its permissions', async (method) => {
+  it.each(guarded)('%s needs exactly its permissions (etcd CVE-2026-33413)', async (method) => {
     const { server, samples } = await start();
     const { request, needs, or } = samples[method];
     const exact = await server.tokenWith(rulesWith(needs));
