@@ -50,6 +50,7 @@ await checkNodeGuide();
 for (const name of names) await checkEntryPoints(name);
 await checkTypes('all packages, for a bundler', names.map(consumerOf), BUNDLER);
 await checkFirstRelease();
+await checkExpress();
 await runMainJob(await cloning);
 
 process.stdout.write(`${counts.passed} passed, ${counts.failed} failed\n`);
@@ -150,6 +151,14 @@ async function checkFirstRelease() {
     const { code, output } = await run(pinnedNode(), [file], packed);
     report(`${file.slice(packed.length + 1)} runs`, code === 0, output);
   }
+}
+
+/** It is a project below the packed one, so it finds the packages there and lends them none of its own. */
+async function checkExpress() {
+  const project = await npmInstall('packed/with-express', ['express@5.3.0']);
+  cpSync(join(ROOT, 'test', 'traffic', 'support', 'express-program.mjs'), join(project, 'program.mjs'));
+  const { code, output } = await run(pinnedNode(), ['program.mjs'], project);
+  report('@lictor/sdk/connect: serves an Express application', code === 0, output);
 }
 
 async function checkTypes(what, files, flags) {

@@ -13,7 +13,7 @@ import {
 } from '@lictor/traffic';
 import type { LictorClient } from '../client.ts';
 import { ApiError } from '../errors.ts';
-import { MeshError } from './mesh-error.ts';
+import { MeshError, toError } from './mesh-error.ts';
 import { SnapshotFeed } from './snapshot-feed.ts';
 
 /** The agent's limit for one stream. */
@@ -162,7 +162,12 @@ export class Membership {
 
   #updateCredentials({ Mesh, Roots, Leaf }: ProxySnapshot): void {
     const before = this.#store.current;
-    this.#store.setMesh(Mesh);
+    try {
+      if (Mesh !== this.#snapshot?.Mesh) this.#store.setMesh(Mesh);
+    } catch (error) {
+      // Certificates and rules have to stay current whatever the entry says.
+      this.warn('keeping the former TLS settings', toError(error).message);
+    }
     this.#store.setRoots(Roots);
     this.#store.setLeaf(Leaf);
     const { current } = this.#store;

@@ -1,5 +1,6 @@
 import { createServer } from 'node:http';
 import { describe, expect, it } from 'vitest';
+import { silentLogger } from '@lictor/protocol';
 import { createClient } from '@lictor/sdk';
 import { join } from '@lictor/sdk/connect';
 import { serviceRules } from '../acl/testing/harness.ts';
@@ -27,6 +28,15 @@ describe('a program', () => {
     await programs[name].token.setRules(serviceRules('read', name));
     await cluster.clock.advance(3000);
     await expect.poll(connects).toBe(true);
+  });
+
+  it('joins and serves although it cannot use the TLS settings of the mesh entry', async () => {
+    const { api, serve, agent, warnings } = await startPrograms('http');
+    await agent.client.config.set({ Kind: 'mesh', TLS: { Incoming: { TLSMinVersion: 'TLSv1_0', TLSMaxVersion: 'TLSv1_1' } } });
+    await expect.poll(() => warnings).toContain('keeping the former TLS settings');
+    await serve(api.createServer((_, response) => response.end('up')));
+    await using late = await join('web', { client: agent.client, logger: silentLogger });
+    expect(await get(late)).toBe('200 up');
   });
 
   it('goes on while its agent is away, and follows the rules again afterwards', async () => {
