@@ -60,11 +60,15 @@ export class Membership {
     });
   }
 
-  /** Resolves with the first snapshot. @throws the first error of the stream */
+  /** Resolves with the first snapshot. @throws the error of the stream */
   async start(upstreams: readonly UpstreamName[], signal: AbortSignal | undefined): Promise<void> {
     for (const name of upstreams) this.#wanted.set(upstreamId(name), name);
     this.#feed.open();
-    const outcome = await this.until(() => this.#failure ?? this.#snapshot, signal);
+    // A cluster that starts together with the program has no leader and no CA for a moment.
+    const patientUntilMs = this.clock.monotonic() + RESOLVE_TIMEOUT_MS;
+    const mayPass = (): boolean =>
+      this.#failure instanceof ApiError && this.#failure.status >= 500 && this.clock.monotonic() < patientUntilMs;
+    const outcome = await this.until(() => (mayPass() ? undefined : (this.#failure ?? this.#snapshot)), signal);
     if (outcome instanceof ApiError && outcome.status === 404)
       throw new MeshError('unsupported', 'the agent sends no proxy snapshots: joining needs a current Lictor agent', { cause: outcome });
     if (outcome instanceof Error) throw outcome;

@@ -21,8 +21,14 @@ function portsOf(snapshot: ProxySnapshot | undefined): number[] {
   return Object.values(snapshot?.Upstreams[API]?.Endpoints ?? {}).flatMap((endpoints) => endpoints.map(({ Port }) => Port));
 }
 
+async function startWithCa(options: Parameters<typeof startAclCluster>[0]) {
+  const started = await startAclCluster(options);
+  await expect.poll(() => started.manage('GET agent/connect/ca/leaf/first')).toContain('CertPEM');
+  return started;
+}
+
 async function start() {
-  const started = await startAclCluster({ hcl: 'locality { region = "eu" zone = "a" }' });
+  const started = await startWithCa({ hcl: 'locality { region = "eu" zone = "a" }' });
   for (const [at, Status] of ['passing', 'warning', 'critical'].entries()) {
     await started.manage('PUT agent/service/register', {
       ID: Status,
@@ -61,6 +67,25 @@ describe("a proxy's snapshot", () => {
     await cluster.clock.advance(40_000);
     await expect.poll(follow(agent.client).ports).toEqual([1, 2]);
     expect(web.ports()).toEqual([1, 2]);
+  });
+
+  it('is not made from the state of a server that lags', async () => {
+    const { cluster, leader, manage } = await startWithCa({ servers: 3, clients: 0, faults: true });
+    const [lagging = leader] = cluster.servers.filter((server) => server !== leader);
+    // The cache then has all but the upstream.
+    for await (const _ of lagging.client.agent.proxySnapshots({ ProxyID: '', Service: 'web', Upstreams: [] })) break;
+    cluster.faults.isolate(lagging);
+    await manage('PUT catalog/register', {
+      Node: 'other',
+      Address: '127.0.0.1',
+      Service: { Service: 'api', Port: 1, Connect: { Native: true } },
+    });
+    const web = follow(lagging.client);
+    expect(await manage('GET health/connect/api?stale', undefined, lagging)).toBe('[]');
+    await cluster.clock.advance(500);
+    cluster.faults.heal();
+    await expect.poll(web.ports).toEqual([1]);
+    expect(web.all.filter(({ Upstreams }) => Upstreams[API]?.Error === '').map(portsOf)).not.toContainEqual([]);
   });
 
   it('says why an upstream is missing, and ends with its token', async () => {

@@ -15,6 +15,13 @@ describe('a program', () => {
     await expect(join('web', { client })).rejects.toMatchObject({ kind: 'unsupported' });
   });
 
+  it('asks again while the servers are not ready', async () => {
+    const statuses = [500, 500, 403];
+    const port = await listen(createServer((_, response) => response.writeHead(statuses.shift() ?? 400).end()));
+    await using client = createClient({ address: `127.0.0.1:${port}` });
+    await expect(join('web', { client })).rejects.toMatchObject({ status: 403 });
+  });
+
   it.each(['web', 'api'] as const)('has no connections while the token of %s lacks service:write', async (name) => {
     const programs = await startPrograms();
     const { web, api, serve, cluster, warnings } = programs;
