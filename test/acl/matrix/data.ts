@@ -68,8 +68,8 @@ const WRITE_BY_ID: Trial = { needs: ['intention:write old'], given: intentionWit
 
 export const meshTrials: Trials<'/v1/config' | '/v1/connect/' | '/v1/discovery-chain/' | '/v1/internal/service-virtual-ip'> = {
   'PUT /v1/config-batch': {
-    needs: ['service:write new', 'mesh:write'],
-    body: [{ Kind: 'service-defaults', Name: 'new' }, { Kind: 'mesh' }],
+    needs: ['service:write batched', 'mesh:write'],
+    body: [{ Kind: 'service-defaults', Name: 'batched' }, { Kind: 'mesh' }],
     changes: DEFAULTS,
   },
   'PUT /v1/config': [
