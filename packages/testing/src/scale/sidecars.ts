@@ -1,6 +1,6 @@
 import { silentLogger, silentMetrics } from '@lictor/protocol';
 import { systemClock, systemRandom } from '@lictor/protocol/system';
-import { createAgentControlPlane, createProxy, type ControlPlane, type Proxy, type Read } from '@lictor/proxy';
+import { createAgentControlPlane, createProxy, type ControlPlane, type Proxy } from '@lictor/proxy';
 import { createClient, type LictorClient } from '@lictor/sdk';
 
 /** A value that a sidecar has read. */
@@ -49,16 +49,20 @@ export class Sidecar {
 }
 
 function overheard(plane: ControlPlane, sidecar: string, onHeard: SidecarPlan['onHeard']): ControlPlane {
-  const listen =
-    <T>(read: Read<T>, what: Heard['what'], valueOf: (value: T) => readonly unknown[]): Read<T> =>
-    async (cursor, signal) => {
-      const reading = await read(cursor, signal);
-      onHeard({ sidecar, what, value: valueOf(reading.value) });
-      return reading;
-    };
   return {
     ...plane,
-    readInstances: (service, datacenter) => listen(plane.readInstances(service, datacenter), 'instances', (instances) => instances),
-    readIntentions: (destination) => listen(plane.readIntentions(destination), 'intentions', ({ intentions }) => intentions),
+    readSnapshots: (request) => {
+      const read = plane.readSnapshots?.(request);
+      if (read === undefined) throw new Error('the control plane has no snapshots');
+      return async (cursor, signal) => {
+        const reading = await read(cursor, signal);
+        if (reading.value === undefined) return reading;
+        const { Inbound, Upstreams } = reading.value;
+        onHeard({ sidecar, what: 'intentions', value: Inbound.Intentions });
+        for (const { Endpoints } of Object.values(Upstreams))
+          onHeard({ sidecar, what: 'instances', value: Object.values(Endpoints).flat() });
+        return reading;
+      };
+    },
   };
 }
