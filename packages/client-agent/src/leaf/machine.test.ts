@@ -11,6 +11,17 @@ function renewAt(machine: LeafMachine): number {
   return machine.state.renewAtMs;
 }
 
+it('a first leaf that meets the rate limit is requested again after a second', () => {
+  fc.assert(
+    fc.property(fc.integer(), (seed) => {
+      const machine = new LeafMachine(seededRandom(seed), 30_000);
+      machine.request();
+      machine.failed(0, true);
+      expect(machine.tick(1000, true)).toBe(true);
+    }),
+  );
+});
+
 describe('the renewal of a leaf', () => {
   it('happens at a random time between 60 and 90 percent of its life', () => {
     const points = new Set<number>();

@@ -3,7 +3,7 @@ import type { Random } from '@lictor/protocol';
 /** A leaf is renewed at a random point in this part of its life, as in Consul. */
 const RENEW_FROM = 0.6;
 const RENEW_TO = 0.9;
-/** After a rate limit the next attempt follows at a random time within this window. */
+/** After a rate limit a renewal follows at a random time within this window. A first leaf only backs off, since a proxy waits for it. */
 const RATE_LIMIT_WINDOW_MS = 30_000;
 const MIN_BACKOFF_MS = 1_000;
 const MAX_BACKOFF_MS = 60_000;
@@ -73,7 +73,8 @@ export class LeafMachine {
     const life = this.#state.kind === 'signing' ? this.#state.life : undefined;
     this.#failures += 1;
     const backoffMs = Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS * 2 ** (this.#failures - 1));
-    const delayMs = isRateLimited ? this.#random.float() * RATE_LIMIT_WINDOW_MS : backoffMs * (0.5 + this.#random.float() / 2);
+    const delayMs =
+      isRateLimited && life !== undefined ? this.#random.float() * RATE_LIMIT_WINDOW_MS : backoffMs * (0.5 + this.#random.float() / 2);
     const retryAtMs = nowMs + delayMs;
     this.#state = life === undefined ? { kind: 'none', retryAtMs } : { kind: 'valid', life, renewAtMs: retryAtMs };
   }
