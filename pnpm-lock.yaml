@@ -75,6 +75,9 @@ importers:
       '@lictor/server':
         specifier: workspace:*
         version: link:../server
+      '@lictor/xds':
+        specifier: workspace:*
+        version: link:../xds
 
   packages/bench:
     dependencies:
@@ -123,6 +126,9 @@ importers:
       '@lictor/server':
         specifier: workspace:*
         version: link:../server
+      '@lictor/xds':
+        specifier: workspace:*
+        version: link:../xds
       '@smithy/core':
         specifier: 3.43.3
         version: 3.43.3
@@ -167,6 +173,9 @@ importers:
       '@lictor/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@lictor/xds':
+        specifier: workspace:*
+        version: link:../xds
       dns-packet:
         specifier: 5.6.1
         version: 5.6.1
@@ -416,6 +425,25 @@ importers:
         specifier: workspace:*
         version: link:../test-kit
 
+  packages/xds:
+    dependencies:
+      '@bufbuild/protobuf':
+        specifier: 2.17.0
+        version: 2.17.0
+      '@lictor/mesh':
+        specifier: workspace:*
+        version: link:../mesh
+      '@lictor/pki':
+        specifier: workspace:*
+        version: link:../pki
+      '@lictor/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+    devDependencies:
+      '@lictor/test-kit':
+        specifier: workspace:*
+        version: link:../test-kit
+
 packages:
 
   '@aws-sdk/core@3.982.2':
@@ -549,6 +577,9 @@ packages:
     engines: {node: '>=14.21.3'}
     cpu: [x64]
     os: [win32]
+
+  '@bufbuild/protobuf@2.17.0':
+    resolution: {integrity: sha512-hcPkSz6D7MiTU/5VBBhK+kxaYDoOdQ6yJRFJ3kS8Nydp+VZXfg1vrpABKPNod8bXMufsVCmiUJVIKFzCzta4uw==}
 
   '@emnapi/core@2.0.0-beta.2':
     resolution: {integrity: sha512-MzCVoWtcg4Pm2B3je5mMvYMvj3MmBKw+fU7vbsJc9/iT8ip6/eYIHo/Dsm/mr+wsHB6SEyJDuxB09Yy6r/8+4A==}
@@ -2504,6 +2535,8 @@ snapshots:
 
   '@biomejs/cli-win32-x64@2.6.8':
     optional: true
+
+  '@bufbuild/protobuf@2.17.0': {}
 
   '@emnapi/core@2.0.0-beta.2':
     dependencies:

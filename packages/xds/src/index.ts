@@ -1,0 +1,9 @@
+export {
+  decodeMessage,
+  encodeMessage,
+  type MessageName,
+  type ProtoMessage,
+  RESOURCE_TYPES,
+  type ResourceKind,
+  type Resources,
+} from './proto/index.ts';

@@ -1,0 +1,4 @@
+export * from './envoy.ts';
+export type { TypedMessage } from './generated/messages.ts';
+export * from './messages.ts';
+export { findProtoFile, findProtoType } from './registry.ts';

@@ -1,0 +1,49 @@
+import {
+  createFileRegistry,
+  createRegistry,
+  type DescFile,
+  type DescMessage,
+  type DescService,
+  fromBinary,
+  type Registry,
+} from '@bufbuild/protobuf';
+import { nestedTypes } from '@bufbuild/protobuf/reflect';
+import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt';
+import { PROTO_FILES } from './generated/descriptors.ts';
+
+const files = new Map<string, DescFile>();
+const types = new Map<string, DescMessage | DescService>();
+let pathsByName: ReadonlyMap<string, string> | undefined;
+
+/** Finds the types that `Any` fields name. A file is decoded when its first type is needed, because a proxy uses few of them. */
+export const protoRegistry: Registry = {
+  ...createRegistry(),
+  getMessage: (name) => {
+    const type = findProtoType(name);
+    return type?.kind === 'message' ? type : undefined;
+  },
+};
+
+/** The message or service with this full name. */
+export function findProtoType(name: string): DescMessage | DescService | undefined {
+  if (!types.has(name)) findProtoFile(pathOf(name));
+  return types.get(name);
+}
+
+/** The file with this path, such as `pbdns/dns.proto`. */
+export function findProtoFile(path: string): DescFile | undefined {
+  if (files.has(path) || !Object.hasOwn(PROTO_FILES, path)) return files.get(path);
+  const [, , base64] = PROTO_FILES[path]!;
+  const file = createFileRegistry(fromBinary(FileDescriptorProtoSchema, Buffer.from(base64, 'base64')), findProtoFile).getFile(path)!;
+  files.set(path, file);
+  for (const type of nestedTypes(file)) if (type.kind === 'message' || type.kind === 'service') types.set(type.typeName, type);
+  return file;
+}
+
+function pathOf(name: string): string {
+  pathsByName ??= new Map(
+    Object.entries(PROTO_FILES).flatMap(([path, [packageName, names]]) => names.split(' ').map((own) => [`${packageName}.${own}`, path])),
+  );
+  // Packages are in lower case, so the first capital begins the name of the top-level type.
+  return pathsByName.get(/^[^A-Z]*\w+/.exec(name)?.[0] ?? '') ?? '';
+}
