@@ -1,5 +1,10 @@
 import { isSameName, type ProxySnapshot, type ProxySnapshotRequest } from '@lictor/protocol';
-import { configFromRegistration, describeUnreachableListener, describeUnusableSettings } from './config/from-registration.ts';
+import {
+  configFromRegistration,
+  configOfGateway,
+  describeUnreachableListener,
+  describeUnusableSettings,
+} from './config/from-registration.ts';
 import { nameOfUpstream, type ProxyConfig } from './config/types.ts';
 import type { ProxyRegistration } from './control-plane/control-plane.ts';
 import { followSnapshots } from './control-plane/follow-snapshots.ts';
@@ -77,7 +82,8 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
   const onSnapshot = (snapshot: ProxySnapshot): void => {
     const own = snapshot.Registration;
     const isNew = own !== null && own !== runtime?.context.snapshot?.Registration && stopping === undefined;
-    if (isNew) applyRegistration({ id: own.ID, kind: own.Kind, address: own.Address, port: own.Port, proxy: own.Proxy });
+    if (isNew && snapshot.Gateway !== undefined) apply(configOfGateway(snapshot.Service, own.Proxy.Config));
+    else if (isNew) applyRegistration({ id: own.ID, kind: own.Kind, address: own.Address, port: own.Port, proxy: own.Proxy });
     if (runtime !== undefined && isSameName(runtime.context.service, snapshot.Service)) runtime.update(snapshot);
   };
   const onUnsupported = (): void => {
@@ -164,13 +170,14 @@ async function waitForStreams(
 ): Promise<void> {
   const timeoutMs = options.drainTimeoutMs ?? DEFAULT_DRAIN_TIMEOUT_MS;
   const { registry } = runtime.context;
-  const { upstreamSide } = runtime;
-  const connections = registry.size + upstreamSide.httpConnections;
+  const { upstreamSide, gatewaySide } = runtime;
+  const connections = registry.size + upstreamSide.httpConnections + gatewaySide.connections;
   if (connections === 0) return;
   deps.logger.info('draining', { connections, timeout: `${timeoutMs / 1000}s` });
   const skipped = Promise.withResolvers<void>();
   onSkip(skipped.resolve);
   const timer = deps.clock.setTimer(timeoutMs, () => skipped.resolve());
-  await Promise.race([upstreamSide.whenHttpClosed().then(() => registry.whenEmpty()), skipped.promise]);
+  const callersGone = Promise.all([upstreamSide.whenHttpClosed(), gatewaySide.whenDrained()]);
+  await Promise.race([callersGone.then(() => registry.whenEmpty()), skipped.promise]);
   timer.cancel();
 }

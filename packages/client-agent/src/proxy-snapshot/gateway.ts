@@ -13,7 +13,7 @@ import { needed, readEntry, type SnapshotReads } from './reads.ts';
 
 /** A gateway's own part of the snapshot, and the services that are its upstreams. */
 export interface GatewayPart {
-  readonly snapshot: GatewaySnapshot;
+  readonly snapshot: Omit<GatewaySnapshot, 'Addresses'>;
   readonly destinations: readonly string[];
 }
 
@@ -24,7 +24,7 @@ type RouteEntry = ConfigEntry & {
   readonly Rules?: readonly { readonly Services?: Names }[] | null;
 };
 
-const EMPTY: GatewaySnapshot = { Entry: null, Links: [], Routes: [], Terminated: [], RemoteGateways: [] };
+const EMPTY: GatewayPart['snapshot'] = { Entry: null, Links: [], Routes: [], Terminated: [], RemoteGateways: [] };
 
 export function readGateway(gateway: NodeService, reads: SnapshotReads): GatewayPart | undefined {
   if (gateway.Kind === 'mesh-gateway') return readMeshGateway(reads);

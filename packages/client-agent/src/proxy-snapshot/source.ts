@@ -15,6 +15,7 @@ import { centralConfigRequest } from '../services/index.ts';
 import { reuseUnchanged } from './change.ts';
 import { localityOf } from './endpoints.ts';
 import { readGateway } from './gateway.ts';
+import { gatewayAddresses } from './gateway-addresses.ts';
 import { readInbound } from './inbound.ts';
 import { needed, readEntry, type SnapshotReads } from './reads.ts';
 import { readUpstreams, type WantedUpstream } from './upstreams.ts';
@@ -108,7 +109,9 @@ export class ProxySnapshotSource implements ProxySnapshots {
       Mesh,
       ProxyDefaults,
       Upstreams: reuseUnchanged(last?.Upstreams, Object.fromEntries(ready)),
-      ...(gateway !== null && { Gateway: gateway.snapshot }),
+      ...(gateway !== null && {
+        Gateway: reuseUnchanged(last?.Gateway, { ...gateway.snapshot, Addresses: gatewayAddresses({ ...own, Proxy }) }),
+      }),
     });
   }
 }

@@ -45,6 +45,8 @@ export interface ProxySnapshot {
 
 /** What only gateways need. Fields that do not concern a gateway's kind are empty. */
 export interface GatewaySnapshot {
+  /** Where the gateway listens. Ingress and API gateways use the hosts, with the ports of their own listeners. */
+  readonly Addresses: readonly GatewayAddress[];
   /** The config entry with the gateway's kind and name. */
   readonly Entry: ConfigEntry | null;
   /** The services of an ingress or terminating gateway, with wildcards expanded. */
@@ -55,6 +57,13 @@ export interface GatewaySnapshot {
   readonly Terminated: readonly TerminatedService[];
   /** For a mesh gateway, the mesh gateways of the other datacenters, at their WAN addresses. */
   readonly RemoteGateways: readonly MeshEndpoint[];
+}
+
+export interface GatewayAddress {
+  /** `default`, or the key of a tagged address or of `envoy_gateway_bind_addresses`. */
+  readonly Name: string;
+  readonly Host: string;
+  readonly Port: number;
 }
 
 /** A service outside the mesh, in whose name a terminating gateway accepts calls. */

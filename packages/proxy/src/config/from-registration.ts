@@ -11,13 +11,30 @@ export function configFromRegistration(registration: ProxyRegistration): ProxyCo
   if (registration.kind !== 'connect-proxy') throw new Error('service is not a valid connect proxy');
   const { proxy } = registration;
   const publicListener = publicListenerOf(registration);
-  const prometheusBindAddr = text(proxy.Config, 'prometheus_bind_addr') || text(proxy.Config, 'envoy_prometheus_bind_addr');
   return {
     service: proxy.DestinationServiceName,
     ...(publicListener.port > 0 && { publicListener }),
     upstreams: proxy.Upstreams.map(upstreamOf),
-    ...(prometheusBindAddr !== '' && { prometheusBindAddr }),
+    ...adminAddressOf(proxy.Config),
   };
+}
+
+/** A gateway has none of a sidecar's listeners. Its own follow from its snapshots. */
+export function configOfGateway(service: string, config: Opaque): ProxyConfig {
+  return { service, upstreams: [], ...adminAddressOf(config) };
+}
+
+export function maxInboundConnections(config: Opaque): number {
+  return positive(config, 'max_inbound_connections') ?? DEFAULTS.maxConnections;
+}
+
+export function handshakeTimeoutMs(config: Opaque): number {
+  return positive(config, 'handshake_timeout_ms') ?? DEFAULTS.handshakeTimeoutMs;
+}
+
+function adminAddressOf(config: Opaque): Pick<ProxyConfig, 'prometheusBindAddr'> {
+  const prometheusBindAddr = text(config, 'prometheus_bind_addr') || text(config, 'envoy_prometheus_bind_addr');
+  return prometheusBindAddr === '' ? {} : { prometheusBindAddr };
 }
 
 /** `bind_address` and `bind_port` take precedence over the registered address, which may be a translated one. */
@@ -30,8 +47,8 @@ function publicListenerOf({ address, port, proxy }: ProxyRegistration): PublicLi
     applicationPort: connectable(proxy.LocalServicePort) || defaultPort(proxy.LocalServicePorts) || 0,
     ...(proxy.LocalServiceSocketPath !== '' && { applicationSocketPath: proxy.LocalServiceSocketPath }),
     localConnectTimeoutMs: positive(config, 'local_connect_timeout_ms') ?? DEFAULTS.localConnectTimeoutMs,
-    handshakeTimeoutMs: positive(config, 'handshake_timeout_ms') ?? DEFAULTS.handshakeTimeoutMs,
-    maxConnections: positive(config, 'max_inbound_connections') ?? DEFAULTS.maxConnections,
+    handshakeTimeoutMs: handshakeTimeoutMs(config),
+    maxConnections: maxInboundConnections(config),
   };
 }
 

@@ -20,6 +20,22 @@ export interface ProxyStatus {
   readonly SnapshotAgeMs: number | null;
   readonly Upstreams: readonly UpstreamReport[];
   readonly PlaintextCallers: readonly PlaintextCaller[];
+  readonly Gateway?: GatewayReport;
+}
+
+export interface GatewayReport {
+  readonly Kind: string;
+  readonly Listeners: readonly ListenerReport[];
+  /** The parts of the configuration that have no effect. */
+  readonly Problems: readonly string[];
+}
+
+export interface ListenerReport {
+  readonly Name: string;
+  readonly Address: string;
+  readonly Connections: number;
+  /** Why the address cannot be listened on, or empty. */
+  readonly Error: string;
 }
 
 export interface UpstreamReport {
@@ -40,6 +56,7 @@ export interface ObservedService {
   readonly snapshot: ProxySnapshot | undefined;
   readonly isReady: boolean;
   readonly isDraining: boolean;
+  readonly gatewayReport?: () => GatewayReport;
 }
 
 export function proxyState(observed: ObservedService | undefined, nowMs: number): ProxyState {
@@ -62,6 +79,7 @@ export function proxyStatus(observed: ObservedService | undefined, nowMs: number
     SnapshotAgeMs: observed?.telemetry.snapshotAgeMs ?? null,
     Upstreams: observed === undefined ? [] : upstreamReports(observed),
     PlaintextCallers: observed?.telemetry.plaintextCallers.list() ?? [],
+    ...(observed?.gatewayReport && { Gateway: observed.gatewayReport() }),
   };
 }
 

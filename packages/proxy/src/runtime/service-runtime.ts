@@ -4,6 +4,7 @@ import { diffConfig } from '../config/diff.ts';
 import type { ProxyConfig } from '../config/types.ts';
 import type { IntentionSet } from '../control-plane/control-plane.ts';
 import { watch } from '../control-plane/watch.ts';
+import { GatewaySide } from '../gateway/gateway-side.ts';
 import type { ProxyDeps, ProxyOptions } from '../options.ts';
 import { PublicSide } from './public-side.ts';
 import { Revocation } from './revocation.ts';
@@ -20,11 +21,12 @@ export interface RuntimeEvents {
   onFatal(error: Error): void;
 }
 
-/** Runs the proxy for one service: its watches, its certificate and its listeners. */
+/** Runs the proxy for one service or gateway: its watches, its certificate and its listeners. */
 export class ServiceRuntime {
   readonly context: ServiceContext;
   readonly publicSide: PublicSide;
   readonly upstreamSide: UpstreamSide;
+  readonly gatewaySide: GatewaySide;
   readonly #live: boolean;
   readonly #revocation: Revocation;
   readonly #events: RuntimeEvents;
@@ -39,6 +41,7 @@ export class ServiceRuntime {
     this.context = createServiceContext(service, options, deps);
     this.publicSide = new PublicSide(this.context, options);
     this.upstreamSide = new UpstreamSide(this.context);
+    this.gatewaySide = new GatewaySide(this.context, options);
     this.#revocation = new Revocation(this.context, this.publicSide);
     this.#live = options.revocation !== 'new-connections';
     this.#events = events;
@@ -58,10 +61,13 @@ export class ServiceRuntime {
     if (Roots !== before?.Roots) this.#setRoots(Roots);
     if (Leaf !== before?.Leaf) this.#setLeaf(Leaf);
     this.upstreamSide.update(snapshot);
+    this.gatewaySide.update(snapshot);
+    if (snapshot.Gateway !== undefined) this.#applying = this.#applying.then(() => this.#serve());
   }
 
   tokenRefused(reason: string): void {
     this.#revocation.tokenRefused(reason, this.#live);
+    this.gatewaySide.tokenRefused(this.#live);
   }
 
   /** Follows certificate, intentions and instances by a blocking query each, at an agent that sends no snapshots. */
@@ -94,6 +100,7 @@ export class ServiceRuntime {
     this.context.isDraining = true;
     this.publicSide.stopAccepting();
     this.upstreamSide.stopAccepting();
+    this.gatewaySide.stopAccepting();
   }
 
   close(): void {
@@ -104,6 +111,7 @@ export class ServiceRuntime {
     this.context.pool.stop();
     this.publicSide.close();
     this.upstreamSide.close();
+    this.gatewaySide.close();
   }
 
   #setIntentions(set: IntentionSet): void {
@@ -145,7 +153,7 @@ export class ServiceRuntime {
     }
   }
 
-  /** Opens the public listener once there is a certificate. Called after each change of the configuration too. */
+  /** Opens the public listener, or those of a gateway, once there is a certificate. Called after each change of the configuration too. */
   async #serve(): Promise<void> {
     const { credentials, deps } = this.context;
     const { current } = credentials;
@@ -157,6 +165,7 @@ export class ServiceRuntime {
     }
     try {
       await this.publicSide.open();
+      await this.gatewaySide.open();
     } catch (error) {
       this.#listenFailed(error);
       return;
@@ -176,6 +185,7 @@ export class ServiceRuntime {
     this.#tick = this.context.deps.clock.setTimer(TICK_MS, () => {
       this.#flush();
       this.publicSide.tick();
+      this.gatewaySide.tick();
       this.#checkLeaf();
       this.#scheduleTick();
     });

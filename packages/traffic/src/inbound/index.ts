@@ -1,3 +1,4 @@
 export { GuardedExchange } from './guarded-exchange.ts';
 export { InboundRules, type InboundRulesDeps } from './rules.ts';
 export { InboundSettings } from './settings.ts';
+export { messageOf } from './screen.ts';

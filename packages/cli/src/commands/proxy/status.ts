@@ -63,7 +63,11 @@ export function formatStatus(status: ProxyStatus, nowMs: number): string {
     String(Connections),
     fromNow(Date.parse(LastSeen) - nowMs),
   ]);
+  const { Listeners = [], Problems = [] } = status.Gateway ?? {};
+  const listeners = Listeners.map((each) => [each.Name, each.Address, String(each.Connections), each.Error || 'open']);
   const tables = [
+    [['Listener', 'Address', 'Connections', 'State'], ...listeners],
+    [['Problem'], ...Problems.map((problem) => [problem])],
     [['Upstream', 'Protocol', 'Target', 'Endpoints', 'Ejected', 'Active'], ...targets],
     [['Upstream', 'Error'], ...errors],
     [['Plaintext caller', 'Connections', 'Last seen'], ...callers],
@@ -77,7 +81,7 @@ function summary(status: ProxyStatus, nowMs: number): string[][] {
   return [
     ['State:', State],
     ['Service:', status.Service],
-    ['Protocol:', status.Protocol],
+    status.Gateway === undefined ? ['Protocol:', status.Protocol] : ['Kind:', status.Gateway.Kind],
     ['Identity:', Identity.URI],
     ['Expires:', `${Identity.ValidBefore} (${fromNow(Date.parse(Identity.ValidBefore) - nowMs)})`],
     ['Roots:', Identity.Roots.join(', ')],

@@ -1,0 +1,91 @@
+import { createServer, type Server, type Socket } from 'node:net';
+import { joinHostPort, type Logger } from '@lictor/protocol';
+import { boundPort, listen, messageOf } from '@lictor/traffic';
+import { countersOf, type ListenerStats } from '../observe/listener-stats.ts';
+import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
+import type { ListenerReport } from '../observe/status.ts';
+import type { Drainable, ListenerPlan } from './gateway.ts';
+
+export interface GatewayListenerDeps {
+  readonly logger: Logger;
+  readonly rateLimitedLog: RateLimitedLog;
+  readonly stats: ListenerStats;
+  reasonToRefuse(openConnections: number): string | undefined;
+}
+
+/** One address of a gateway, with the connections that it has accepted. */
+export class GatewayListener {
+  /** Serves the connections that come from now on. */
+  plan: ListenerPlan;
+  readonly #deps: GatewayListenerDeps;
+  readonly #server: Server;
+  readonly #connections = new Map<Socket, Drainable | undefined>();
+  #opening: Promise<void> | undefined;
+  #error = '';
+
+  constructor(plan: ListenerPlan, deps: GatewayListenerDeps) {
+    this.plan = plan;
+    this.#deps = deps;
+    // Keep-alive probes free the connections of clients that have vanished.
+    const options = { allowHalfOpen: true, pauseOnConnect: true, noDelay: true, keepAlive: true };
+    this.#server = createServer(options, (socket) => this.#accept(socket));
+  }
+
+  report(): ListenerReport {
+    const Address = joinHostPort(this.plan.host, boundPort(this.#server, this.plan.port));
+    return { Name: this.plan.name, Address, Connections: this.#connections.size, Error: this.#error };
+  }
+
+  /** Listens, unless it already does. A failure is logged once, and stays in the report until a later call succeeds. */
+  async open(): Promise<void> {
+    if (!this.#server.listening) this.#opening ??= this.#listen().finally(() => (this.#opening = undefined));
+    await this.#opening;
+  }
+
+  /** Frees the address at once, and resolves when the last connection has closed. */
+  async stopAccepting(): Promise<void> {
+    // Node never answers `listen` when the server is closed meanwhile.
+    if (this.#opening !== undefined) await this.#opening;
+    this.drainConnections();
+    return new Promise((resolve) => this.#server.close(() => resolve()));
+  }
+
+  drainConnections(): void {
+    for (const connection of this.#connections.values()) connection?.drain();
+  }
+
+  closeConnections(): void {
+    for (const socket of this.#connections.keys()) socket.destroy();
+  }
+
+  async #listen(): Promise<void> {
+    const { logger } = this.#deps;
+    try {
+      await listen(this.#server, this.plan, logger);
+      this.#error = '';
+      logger.info('Starting listener', { listener: this.plan.name, bind_addr: this.report().Address });
+    } catch (thrown) {
+      const error = messageOf(thrown);
+      if (error !== this.#error) logger.error('failed to start listener', { listener: this.plan.name, error });
+      this.#error = error;
+    }
+  }
+
+  #accept(socket: Socket): void {
+    const { stats, rateLimitedLog } = this.#deps;
+    socket.on('error', () => undefined);
+    const refusal = this.#deps.reasonToRefuse(this.#connections.size);
+    if (refusal !== undefined) {
+      socket.destroy();
+      stats.refused();
+      return rateLimitedLog.error('connection refused', { listener: this.plan.name, error: refusal });
+    }
+    const counters = countersOf(socket);
+    stats.opened(counters);
+    socket.once('close', () => {
+      this.#connections.delete(socket);
+      stats.closed(counters);
+    });
+    this.#connections.set(socket, this.plan.accept(socket));
+  }
+}

@@ -1,0 +1,35 @@
+import type { Socket } from 'node:net';
+import type { GatewaySnapshot, ProxySnapshot } from '@lictor/protocol';
+import type { ListenAddress } from '@lictor/traffic';
+import type { ProxyOptions } from '../options.ts';
+import type { ServiceContext } from '../runtime/service-context.ts';
+
+/** What one kind of gateway does with connections. `GatewaySide` opens, limits, counts and drains its listeners. */
+export interface Gateway {
+  /** Called for every snapshot, after the context has its credentials and upstreams. When it throws, the former plan stays. */
+  update(snapshot: ProxySnapshot, gateway: GatewaySnapshot): GatewayPlan;
+  /** Called every few seconds. */
+  tick?(): void;
+  /** Releases what the gateway holds besides accepted connections. */
+  close?(): void;
+}
+
+export type CreateGateway = (context: ServiceContext, options: ProxyOptions) => Gateway;
+
+export interface GatewayPlan {
+  /** A listener stays open, with its connections, for as long as the plans contain its address. */
+  readonly listeners: readonly ListenerPlan[];
+  /** The parts of the configuration that have no effect. Each is logged once, and shown in the status. */
+  readonly problems: readonly string[];
+}
+
+export interface ListenerPlan extends ListenAddress {
+  readonly name: string;
+  /** Takes over a socket that is paused, allows half-closes and ignores errors. */
+  accept(socket: Socket): Drainable | undefined;
+}
+
+/** A connection that can be asked to end without the loss of a request. */
+export interface Drainable {
+  drain(): void;
+}
