@@ -6,6 +6,7 @@ export * from './filter/index.ts';
 export * as goHash from './go-hash.ts';
 export * from './intention/index.ts';
 export { joinProblems } from './problems.ts';
+export * from './proxy-settings/index.ts';
 export { compileRegex, MAX_PATTERN_LENGTH, MAX_PATTERN_SIZE, type Regex } from './regex.ts';
 export { regexSize } from './regex-size.ts';
 export * from './service/index.ts';

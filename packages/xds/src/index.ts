@@ -7,3 +7,5 @@ export {
   type ResourceKind,
   type Resources,
 } from './proto/index.ts';
+export { buildResources } from './resources/build.ts';
+export { explainRejection } from './resources/explain.ts';

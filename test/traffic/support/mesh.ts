@@ -1,8 +1,15 @@
 import { once } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
+import { findEnvoy } from '../../../packages/test-kit/src/index.ts';
 import { TestAgent } from '../../support/agent.ts';
 import { freePorts, type TestProcess, until } from '../../support/process.ts';
 import { createEchoApp } from './apps.ts';
+
+export type ProxyKind = 'built-in' | 'Envoy';
+
+export const ENVOY = findEnvoy();
+/** The kinds of proxy that this machine can run, for `describe.each`. */
+export const PROXIES: readonly ProxyKind[] = ENVOY === undefined ? ['built-in'] : ['built-in', 'Envoy'];
 
 interface ServiceOptions {
   /** Goes into the instance's Meta, and makes its id `NAME-VERSION`. */
@@ -10,6 +17,7 @@ interface ServiceOptions {
   /** The application, or the port on which it listens. The default is an echo application with the instance's id as its name. */
   readonly app?: Server | number;
   readonly proxy?: object;
+  readonly kind?: ProxyKind;
 }
 
 export const HTTP_EVERYWHERE = { Kind: 'proxy-defaults', Name: 'global', Config: { protocol: 'http' } };
@@ -18,14 +26,22 @@ export const SUBSETS = { v1: { Filter: 'Service.Meta.version == v1' }, v2: { Fil
 /** A development agent and sidecars as processes of the built command. The applications run in the test's process. */
 export class TestMesh {
   readonly agent: TestAgent;
+  readonly kind: ProxyKind;
+  /** The admin port of each Envoy, by the id of its proxy or gateway. */
+  readonly adminPorts = new Map<string, number>();
   readonly #apps: Server[] = [];
 
-  private constructor(agent: TestAgent) {
+  constructor(agent: TestAgent, kind: ProxyKind) {
     this.agent = agent;
+    this.kind = kind;
   }
 
-  static async start(...flags: readonly string[]): Promise<TestMesh> {
-    return new TestMesh(await (await TestAgent.create()).start('-dev', ...flags));
+  static start(...flags: readonly string[]): Promise<TestMesh> {
+    return TestMesh.startWith('built-in', ...flags);
+  }
+
+  static async startWith(kind: ProxyKind, ...flags: readonly string[]): Promise<TestMesh> {
+    return new TestMesh(await (await TestAgent.create()).start('-dev', ...flags), kind);
   }
 
   async put(path: string, body?: object): Promise<void> {
@@ -47,7 +63,7 @@ export class TestMesh {
   }
 
   /** Starts an instance and returns its sidecar when that is healthy. The TTL check `service:ID` sets the instance's health. */
-  async service(name: string, { version, app, proxy }: ServiceOptions = {}): Promise<TestProcess> {
+  async service(name: string, { version, app, proxy, kind }: ServiceOptions = {}): Promise<TestProcess> {
     const id = version === undefined ? name : `${name}-${version}`;
     const [port] = await freePorts(1);
     // These are the default checks, with a shorter interval.
@@ -63,13 +79,42 @@ export class TestMesh {
       Check: { TTL: '1h', Status: 'passing' },
       Connect: { SidecarService: { Port: port, Checks: checks, Proxy: proxy } },
     });
-    const sidecar = this.agent.spawn('lictor', 'connect', 'proxy', '-sidecar-for', id);
+    const sidecar = await this.run(`${id}-sidecar-proxy`, kind);
     const isHealthy = async (): Promise<boolean> => {
       const passing = await this.agent.json<{ Service: { Port: number } }[]>(`/v1/health/connect/${name}?passing`);
       return passing.some(({ Service }) => Service.Port === port);
     };
     await until(isHealthy, () => `the sidecar of ${id} is healthy:\n${sidecar.output}`);
     return sidecar;
+  }
+
+  /** Registers a gateway under the name of its kind, or the one in `fields`, and starts it. */
+  async gateway(
+    Kind: string,
+    fields: { readonly Name?: string; readonly [field: string]: unknown } = {},
+  ): Promise<{ port: number; process: TestProcess }> {
+    const [port = 0] = await freePorts(1);
+    await this.put('/v1/agent/service/register', { Kind, Name: Kind, Address: '127.0.0.1', Port: port, ...fields });
+    return { port, process: await this.run(fields.Name ?? Kind) };
+  }
+
+  /** Starts the process of a registered proxy or gateway. An Envoy has its configuration when this resolves. */
+  async run(id: string, kind = this.kind): Promise<TestProcess> {
+    if (kind === 'built-in') return this.agent.spawn('lictor', 'connect', 'proxy', '-proxy-id', id);
+    const [port = 0] = await freePorts(1);
+    this.adminPorts.set(id, port);
+    const flags = [`-proxy-id=${id}`, `-envoy-binary=${ENVOY}`, `-admin-bind=127.0.0.1:${port}`];
+    const envoy = this.agent.spawn('lictor', 'connect', 'envoy', ...flags, '--', '--concurrency', '1', '--drain-time-s', '1');
+    await until(
+      async () => (await this.admin(id, '/ready').catch(String)).startsWith('LIVE'),
+      () => `the Envoy of ${id} is ready:\n${envoy.output.slice(-3000)}`,
+    );
+    return envoy;
+  }
+
+  /** Reads a page of an Envoy's admin interface. */
+  async admin(id: string, path: string): Promise<string> {
+    return (await fetch(`http://127.0.0.1:${this.adminPorts.get(id)}${path}`)).text();
   }
 
   /** Starts the service `web` and returns the local ports of its upstreams. */

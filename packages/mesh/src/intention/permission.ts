@@ -1,5 +1,6 @@
 import {
   decode,
+  type Intention,
   type IntentionHttpPermission,
   type IntentionJwtRequirement,
   type IntentionPermission,
@@ -95,4 +96,13 @@ function claimHolds(payload: unknown, path: readonly string[], expected: string)
     current = (current as Record<string, unknown>)[step];
   }
   return Array.isArray(current) ? current.includes(expected) : current === expected;
+}
+
+/** Whether the decision depends on how a request spells its path. */
+export function hasPathRule({ Permissions }: Intention): boolean {
+  return (Permissions ?? []).some(
+    ({ HTTP }) =>
+      [HTTP?.PathExact, HTTP?.PathPrefix, HTTP?.PathRegex].some(Boolean) ||
+      (HTTP?.Header ?? []).some(({ Name }) => Name.toLowerCase() === ':path'),
+  );
 }

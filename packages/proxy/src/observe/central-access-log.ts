@@ -1,5 +1,6 @@
+import { DEFAULT_ACCESS_LOG_FIELDS } from '@lictor/mesh';
 import type { Clock, ConfigEntry, ConnectProxyConfig, Logger } from '@lictor/protocol';
-import { type AccessFormat, compileJsonFormat, compileTextFormat, DEFAULT_FIELDS } from './access-format.ts';
+import { type AccessFormat, compileJsonFormat, compileTextFormat } from './access-format.ts';
 import type { AccessRecord } from './access-log.ts';
 import { LogFile } from './log-file.ts';
 import type { ObservedExchange } from './observed-exchange.ts';
@@ -38,7 +39,7 @@ export class CentralAccessLog {
     const { Enabled, Type, Path = '', JSONFormat, TextFormat } = (proxyDefaults?.AccessLogs ?? {}) as Settings;
     if (!Enabled) return void this.close();
     try {
-      const fields: unknown = JSONFormat ? JSON.parse(JSONFormat) : DEFAULT_FIELDS;
+      const fields: unknown = JSONFormat ? JSON.parse(JSONFormat) : DEFAULT_ACCESS_LOG_FIELDS;
       const format = TextFormat ? compileTextFormat(TextFormat, warn) : compileJsonFormat(fields, warn);
       const file = Type === 'file' ? this.#fileAt(Path) : undefined;
       if (file !== this.#file) void this.#file?.close();

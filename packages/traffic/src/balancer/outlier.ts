@@ -1,16 +1,4 @@
-/** An upstream's `passive_health_check`. */
-export interface OutlierPolicy {
-  readonly maxFailures: number;
-  /** The chance that `maxFailures` lead to an ejection. */
-  readonly enforcingPercent: number;
-  /** The same two settings for the statuses 502, 503 and 504 alone. */
-  readonly maxGatewayFailures: number;
-  readonly enforcingGatewayPercent: number;
-  readonly maxEjectionPercent: number;
-  readonly baseEjectionMs: number;
-  /** Each interval in service makes up for one former ejection. */
-  readonly intervalMs: number;
-}
+import type { OutlierPolicy } from '@lictor/mesh';
 
 const MAX_EJECTION_MS = 300_000;
 const UNREACHABLE_MS = 1000;

@@ -1,5 +1,12 @@
-import { type CanonicalRequest, canonicaliseRequest, type CompiledIntentions, compileIntentions, type Decision } from '@lictor/mesh';
-import type { InboundSnapshot, Intention } from '@lictor/protocol';
+import {
+  canonicaliseRequest,
+  type CanonicalRequest,
+  type CompiledIntentions,
+  compileIntentions,
+  type Decision,
+  hasPathRule,
+} from '@lictor/mesh';
+import type { InboundSnapshot } from '@lictor/protocol';
 import type { HttpRequest } from '../http/exchange.ts';
 import type { LocalReply } from '../http/local-reply.ts';
 import type { AuthenticatedPeer } from '../identity/authenticate.ts';
@@ -67,14 +74,6 @@ export class Intentions {
       .set(':path', [request.target]);
     return { ...result.request, ...(!this.#canonicalisesPaths && { path, pathReadings: [path] }), headers, claims };
   }
-}
-
-function hasPathRule({ Permissions }: Intention): boolean {
-  return (Permissions ?? []).some(
-    ({ HTTP }) =>
-      [HTTP?.PathExact, HTTP?.PathPrefix, HTTP?.PathRegex].some(Boolean) ||
-      (HTTP?.Header ?? []).some(({ Name }) => Name.toLowerCase() === ':path'),
-  );
 }
 
 /** The text begins with Envoy's, which clients match. */

@@ -1,5 +1,5 @@
+import type { OutlierPolicy } from '@lictor/mesh';
 import { type ChainLoadBalancer, type ChainTarget, type Clock, type Logger, type Random, randomInteger } from '@lictor/protocol';
-import type { OutlierPolicy } from '../balancer/outlier.ts';
 import { createPicker, type Picker } from '../balancer/policies.ts';
 import type { Host } from './host.ts';
 import type { Transport } from './transport.ts';

@@ -1,7 +1,7 @@
+import type { UpstreamSettings } from '@lictor/mesh';
 import { type ChainTarget, foldName, type MeshEndpoint, parseDuration, type ResolverNode, type UpstreamSnapshot } from '@lictor/protocol';
 import { Cluster, type ClusterConfig, type ClusterDeps, type Tier } from './cluster.ts';
 import { Host } from './host.ts';
-import type { UpstreamSettings } from './settings.ts';
 import { endpointTiers, type Origin, whyEmpty } from './tiers.ts';
 import { usesHttp2 } from './transport.ts';
 

@@ -1,8 +1,8 @@
+import type { Faults } from '@lictor/mesh';
 import type { Clock, Random } from '@lictor/protocol';
 import type { BodySink, HttpFailure, HttpLayer, ResponseSink } from '../http/exchange.ts';
 import { replyLocally } from '../http/local-reply.ts';
 import { BodyBuffer } from './body-buffer.ts';
-import type { Faults } from './settings.ts';
 
 /** Answers a share of the requests with an error. Undefined when that is not configured. */
 export function abortLayer({ abortPercent, abortStatus }: Faults, random: Random): HttpLayer | undefined {

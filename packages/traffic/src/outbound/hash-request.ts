@@ -1,10 +1,10 @@
+import { NS_PER_MS, type Warn } from '@lictor/mesh';
 import type { ChainLoadBalancer, Random } from '@lictor/protocol';
 import { hashText } from '../balancer/hash.ts';
 import type { HttpLayer, HttpRequest } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';
 import { EditedResponse } from './edited-response.ts';
 import { requestHeader, VALID_NAME } from './header-values.ts';
-import { NS_PER_MS, type Warn } from './settings.ts';
 
 type HashPolicy = NonNullable<ChainLoadBalancer['HashPolicies']>[number];
 /** Reads the value to hash. One that generates a cookie adds it to the headers of the response. */

@@ -1,3 +1,4 @@
+import { type Faults, NS_PER_MS, type Warn } from '@lictor/mesh';
 import { type ChainDestination, type Clock, type DiscoveryChain, parseDuration, type Random, type ServiceRoute } from '@lictor/protocol';
 import { HASH_RANGE, rehash } from '../balancer/hash.ts';
 import { weightedChoice } from '../balancer/policies.ts';
@@ -11,7 +12,6 @@ import { type Mirror, mirrorLayer } from './mirror.ts';
 import { headerLayer } from './modify-headers.ts';
 import { compileRetryPolicy } from './retry-policy.ts';
 import { createRouter } from './router.ts';
-import { type Faults, NS_PER_MS, type Warn } from './settings.ts';
 import { timeoutLayer, type Timeouts } from './timeouts.ts';
 
 export interface LayerContext {

@@ -1,9 +1,9 @@
+import type { Warn } from '@lictor/mesh';
 import type { ChainDestination, Clock, HeaderModifiers } from '@lictor/protocol';
 import type { HttpLayer, HttpRequest } from '../http/exchange.ts';
 import { type HeaderList, removeHeader } from '../http/headers.ts';
 import { EditedResponse } from './edited-response.ts';
 import { compileHeaderValue, VALID_NAME } from './header-values.ts';
-import type { Warn } from './settings.ts';
 
 type Edit = (headers: HeaderList, request: HttpRequest, startedMs: number) => void;
 

@@ -1,9 +1,8 @@
-import { type CanonicalRequest, canonicalisePath, compileRouteMatch, spellRulePath } from '@lictor/mesh';
+import { canonicalisePath, type CanonicalRequest, compileRouteMatch, spellRulePath, type Warn } from '@lictor/mesh';
 import type { ServiceRoute } from '@lictor/protocol';
 import type { HttpHandler, HttpRequest } from '../http/exchange.ts';
 import { setHeader } from '../http/headers.ts';
 import { replyLocally } from '../http/local-reply.ts';
-import type { Warn } from './settings.ts';
 
 export interface Route {
   readonly definition: ServiceRoute;

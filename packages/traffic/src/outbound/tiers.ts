@@ -1,15 +1,13 @@
-import type { ChainTarget, MeshEndpoint, MeshLocality, ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol';
+import { localityTiers } from '@lictor/mesh';
+import type { ChainTarget, MeshEndpoint, ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol';
 
 /** Where the caller runs. */
 export type Origin = Pick<ProxySnapshot, 'Datacenter' | 'Locality'>;
 
-/** A target's endpoints in the order of preference: by zone, region and the rest where locality counts, else as one group. */
+/** A target's endpoints in the order of preference. */
 export function endpointTiers(target: ChainTarget, { Endpoints }: UpstreamSnapshot, origin: Origin): readonly (readonly MeshEndpoint[])[] {
   if (target.Peer !== undefined) return [];
-  const endpoints = Endpoints[target.ID] ?? [];
-  const own = origin.Locality;
-  if (own === null || target.PrioritizeByLocality?.Mode !== 'failover') return [endpoints];
-  return [0, 1, 2].map((tier) => endpoints.filter(({ Locality }) => distance(own, Locality) === tier));
+  return localityTiers(target, Endpoints[target.ID] ?? [], origin.Locality);
 }
 
 /** What a caller is told when none of the targets has an endpoint. It begins with Envoy's text, which clients match. */
@@ -23,9 +21,4 @@ export function whyEmpty(targets: readonly ChainTarget[], snapshot: UpstreamSnap
 /** Such a target is called directly, as Consul's built-in proxy does. */
 export function asksForGateway({ Datacenter, MeshGateway }: ChainTarget, origin: Origin): boolean {
   return Datacenter !== origin.Datacenter && (MeshGateway.Mode === 'local' || MeshGateway.Mode === 'remote');
-}
-
-function distance(own: MeshLocality, other: MeshLocality | undefined): number {
-  if (other?.Region !== own.Region) return 2;
-  return own.Zone !== '' && other.Zone === own.Zone ? 0 : 1;
 }

@@ -1,4 +1,5 @@
 import type { TLSSocket } from 'node:tls';
+import { readUpstreamSettings } from '@lictor/mesh';
 import type { DiscoveryChain, UpstreamSnapshot } from '@lictor/protocol';
 import type { Instance } from '../balancer/balancer.ts';
 import { weightedChoice } from '../balancer/policies.ts';
@@ -7,7 +8,6 @@ import type { Cluster, ClusterDeps } from './cluster.ts';
 import { Clusters, type TargetStatus } from './clusters.ts';
 import { type ConnectOptions, connectTo, unavailable } from './connect.ts';
 import { chainHandler, NO_CHAIN, noChain, upstreamHandler } from './layers.ts';
-import { readSettings } from './settings.ts';
 import { asksForGateway, type Origin } from './tiers.ts';
 
 /** A service or prepared query that can be called. It follows updates. */
@@ -59,7 +59,7 @@ export class ChainUpstream implements Upstream {
     const { Chain: chain, Mirror: mirrorId } = snapshot;
     const problems = new Set<string>();
     const context = { clock, random, chain, clusters: this.#clusters.byNode, warn: (problem: string) => void problems.add(problem) };
-    const settings = readSettings(snapshot, context.warn);
+    const settings = readUpstreamSettings(snapshot, context.warn);
     const mirror = { percent: settings.mirrorPercent, target: () => mirrorTarget(mirrorId), copies: this.#copies };
     this.#clusters.update(snapshot, settings, origin);
     this.protocol = chain.Protocol;

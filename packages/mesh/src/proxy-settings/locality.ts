@@ -1,0 +1,16 @@
+import type { ChainTarget, MeshEndpoint, MeshLocality } from '@lictor/protocol';
+
+/** A target's endpoints in the order of preference: by zone, region and the rest where locality counts, else as one group. */
+export function localityTiers(
+  target: ChainTarget,
+  endpoints: readonly MeshEndpoint[],
+  own: MeshLocality | null,
+): readonly (readonly MeshEndpoint[])[] {
+  if (own === null || target.PrioritizeByLocality?.Mode !== 'failover') return [endpoints];
+  return [0, 1, 2].map((tier) => endpoints.filter(({ Locality }) => distance(own, Locality) === tier));
+}
+
+function distance(own: MeshLocality, other: MeshLocality | undefined): number {
+  if (other?.Region !== own.Region) return 2;
+  return own.Zone !== '' && other.Zone === own.Zone ? 0 : 1;
+}

@@ -1,0 +1,77 @@
+import type { UpstreamSnapshot } from '@lictor/protocol';
+import { OpaqueConfig, type Warn } from './opaque-config.ts';
+
+/** An upstream's `passive_health_check`. */
+export interface OutlierPolicy {
+  readonly maxFailures: number;
+  /** The chance that `maxFailures` lead to an ejection. */
+  readonly enforcingPercent: number;
+  /** The same two settings for the statuses 502, 503 and 504 alone. */
+  readonly maxGatewayFailures: number;
+  readonly enforcingGatewayPercent: number;
+  readonly maxEjectionPercent: number;
+  readonly baseEjectionMs: number;
+  /** Each interval in service makes up for one former ejection. */
+  readonly intervalMs: number;
+}
+
+export interface UpstreamLimits {
+  readonly maxConnections: number;
+  readonly maxPendingRequests: number;
+  readonly maxConcurrentRequests: number;
+}
+
+export interface Faults {
+  readonly abortPercent: number;
+  readonly abortStatus: number;
+  readonly delayPercent: number;
+  readonly delayMs: number;
+}
+
+export interface UpstreamSettings {
+  readonly limits: UpstreamLimits;
+  readonly outliers: OutlierPolicy;
+  readonly faults: Faults;
+  readonly mirrorPercent: number;
+}
+
+/** As many as a listener accepts connections. Envoy's 1,024 are soon used up by WebSockets. */
+const DEFAULT_LIMIT = 16_384;
+
+type Read = (config: OpaqueConfig, key: string) => number | undefined;
+const COUNT: Read = (config, key) => config.count(key);
+const PERCENT: Read = (config, key) => config.percent(key);
+const STATUS: Read = (config, key) =>
+  config.number(key, 'a status from 400 to 599', (value) => Number.isInteger(value) && value >= 400 && value <= 599);
+
+/** The defaults are Envoy's. Where `||` stands, zero means that a field is not set. */
+export function readUpstreamSettings({ Config, Chain }: UpstreamSnapshot, warn: Warn): UpstreamSettings {
+  const local = new OpaqueConfig(Config, warn);
+  const central = new OpaqueConfig(Chain.ServiceMeta, warn);
+  const limits = local.block('limits');
+  const health = local.block('passive_health_check');
+  const either = (key: string, read: Read) => read(local, key) ?? read(central, `lictor-${key.replaceAll('_', '-')}`);
+  return {
+    limits: {
+      maxConnections: limits.count('max_connections') || DEFAULT_LIMIT,
+      maxPendingRequests: limits.count('max_pending_requests') || DEFAULT_LIMIT,
+      maxConcurrentRequests: limits.count('max_concurrent_requests') || DEFAULT_LIMIT,
+    },
+    outliers: {
+      maxFailures: health.count('consecutive_5xx') || health.count('max_failures') || 5,
+      enforcingPercent: health.percent('enforcing_consecutive_5xx') ?? 100,
+      maxGatewayFailures: health.count('consecutive_gateway_failure') || 5,
+      enforcingGatewayPercent: health.percent('enforcing_consecutive_gateway_failure') ?? 0,
+      maxEjectionPercent: health.percent('max_ejection_percent') ?? 10,
+      baseEjectionMs: health.durationMs('base_ejection_time') || 30_000,
+      intervalMs: health.durationMs('interval') || 10_000,
+    },
+    faults: {
+      abortPercent: either('fault_abort_percent', PERCENT) ?? 0,
+      abortStatus: either('fault_abort_status', STATUS) ?? 503,
+      delayPercent: either('fault_delay_percent', PERCENT) ?? 100,
+      delayMs: either('fault_delay_ms', COUNT) ?? 0,
+    },
+    mirrorPercent: either('mirror_percent', PERCENT) ?? 100,
+  };
+}

@@ -1,0 +1,35 @@
+import type { OpaqueConfig, Warn } from '@lictor/mesh';
+import { type MessageName, normalizeMessage, type ProtoMessage } from '../proto/index.ts';
+
+/**
+ * Reads a setting whose value is a message of Envoy as JSON.
+ * @throws Error that names the setting, when it is not such a message
+ */
+export function mustReadHatch<Name extends MessageName>(config: OpaqueConfig, key: string, type: Name): ProtoMessage<Name> | undefined {
+  const text = config.text(key);
+  if (text === undefined) return undefined;
+  try {
+    const { '@type': _type, ...fields } = JSON.parse(text) as Record<string, unknown>;
+    return normalizeMessage(type, fields);
+  } catch (cause) {
+    // The parser's message quotes the text, which may hold a key.
+    const { message } = cause as Error;
+    const reason = cause instanceof SyntaxError ? `malformed JSON${/ \(line \d+ column \d+\)/.exec(message)?.[0] ?? ''}` : message;
+    throw new Error(`${key} is not a valid ${type}: ${reason}`);
+  }
+}
+
+/** Ignores an unusable setting, which would otherwise hold back new intentions and certificates. */
+export function readHatch<Name extends MessageName>(
+  config: OpaqueConfig,
+  key: string,
+  type: Name,
+  warn: Warn,
+): ProtoMessage<Name> | undefined {
+  try {
+    return mustReadHatch(config, key, type);
+  } catch (error) {
+    warn((error as Error).message);
+    return undefined;
+  }
+}

@@ -1,0 +1,95 @@
+import { hasPathRule, isHttpLike, OpaqueConfig } from '@lictor/mesh';
+import type { InboundSnapshot, IssuedCert } from '@lictor/protocol';
+import { type FilterChain, type HttpFilter, type HttpManager, type NetworkFilter, namedConfig } from '../proto/index.ts';
+import { jwtFilters } from './jwt.ts';
+import { forAllHosts, httpManager, tcpProxy } from './listeners.ts';
+import { limitRates } from './rate-limits.ts';
+import { rbacRules } from './rbac/rules.ts';
+import { maybeDuration, type ResourceSet } from './resource-set.ts';
+import type { RouteAction } from './routes.ts';
+import { inboundTls } from './tls.ts';
+
+/** A service in whose name a sidecar or a terminating gateway accepts calls. */
+export interface Callee {
+  readonly leaf: IssuedCert;
+  readonly inbound: InboundSnapshot;
+  readonly statPrefix: string;
+  readonly cluster: string;
+  readonly action: RouteAction;
+}
+
+/** Mutual TLS, then the intentions, then the service. */
+export function inboundChain(set: ResourceSet, { leaf, inbound, statPrefix, cluster, action }: Callee): FilterChain {
+  const transport_socket = inboundTls(set, leaf, inbound.Protocol);
+  const config = new OpaqueConfig(inbound.Config, set.warn);
+  const limit = connectionLimit(config.count('max_inbound_connections'));
+  if (!isHttpLike(inbound.Protocol)) {
+    return { transport_socket, filters: [authorizeConnections(set, inbound), ...limit, tcpProxy(set, statPrefix, cluster)] };
+  }
+  const central = new OpaqueConfig(inbound.ServiceDefaults?.Meta, set.warn);
+  const maxAgeMs = config.durationMs('max_connection_age') ?? central.durationMs('lictor-max-connection-age');
+  if (config.count('source_requests_per_second') ?? central.count('lictor-source-requests-per-second')) {
+    set.warn('source_requests_per_second is ignored, because only the built-in proxy has it');
+  }
+  const { filters, routes } = limitRates(inbound, { cluster, ...action });
+  const manager = authorizeRequests(set, inbound, {
+    stat_prefix: statPrefix,
+    route_config: forAllHosts(statPrefix, routes),
+    common_http_protocol_options: { max_connection_duration: maybeDuration(maxAgeMs || undefined) },
+    http_filters: [...callerMetadata(set), ...filters],
+    ...(set.mesh.HTTP?.SanitizeXForwardedClientCert !== true && {
+      // Appending would let a caller put a forged identity first.
+      forward_client_cert_details: 'SANITIZE_SET',
+      set_current_client_cert_details: { subject: true, cert: true, chain: true, dns: true, uri: true },
+    }),
+  });
+  return { transport_socket, filters: [...limit, httpManager(set, inbound.Protocol, manager)] };
+}
+
+export function authorizeConnections(set: ResourceSet, inbound: InboundSnapshot): NetworkFilter {
+  const rules = rbacRules(inbound, { trustDomain: set.snapshot.Roots.TrustDomain, subject: 'connections' });
+  return namedConfig('envoy.filters.network.rbac', 'envoy.extensions.filters.network.rbac.v3.RBAC', {
+    stat_prefix: 'connect_authz',
+    rules,
+  });
+}
+
+/** Puts normalisation, JWTs and intentions in front of a connection manager's own filters. */
+export function authorizeRequests(set: ResourceSet, inbound: InboundSnapshot, manager: HttpManager): HttpManager {
+  const settings = set.mesh.HTTP?.Incoming?.RequestNormalization;
+  const normalizes = settings?.InsecureDisablePathNormalization !== true;
+  const rules = rbacRules(inbound, { trustDomain: set.snapshot.Roots.TrustDomain, subject: normalizes ? 'requests' : 'raw-requests' });
+  const rbac = namedConfig('envoy.filters.http.rbac', 'envoy.extensions.filters.http.rbac.v3.RBAC', { rules });
+  const underscores = settings?.HeadersWithUnderscoresAction as 'ALLOW' | 'REJECT_REQUEST' | 'DROP_HEADER' | '' | undefined;
+  const slashes = settings?.PathWithEscapedSlashesAction as HttpManager['path_with_escaped_slashes_action'] | '';
+  return {
+    ...manager,
+    normalize_path: normalizes,
+    merge_slashes: manager.merge_slashes || settings?.MergeSlashes || (normalizes && inbound.Intentions.some(hasPathRule)),
+    path_with_escaped_slashes_action: slashes || manager.path_with_escaped_slashes_action,
+    common_http_protocol_options: {
+      ...manager.common_http_protocol_options,
+      ...(underscores && { headers_with_underscores_action: underscores }),
+    },
+    http_filters: [...jwtFilters(set, inbound.JwtProviders), rbac, ...(manager.http_filters ?? [])],
+  };
+}
+
+function connectionLimit(max_connections: number | undefined): readonly NetworkFilter[] {
+  if (!max_connections) return [];
+  const type = 'envoy.extensions.filters.network.connection_limit.v3.ConnectionLimit';
+  return [namedConfig('envoy.filters.network.connection_limit', type, { stat_prefix: 'inbound_connection_limit', max_connections })];
+}
+
+/** Puts the parts of the caller's identity into the metadata `consul`. It costs every request, so it is left out where nothing can read it. */
+function callerMetadata({ registration: { Proxy } }: ResourceSet): readonly HttpFilter[] {
+  if ((Proxy.EnvoyExtensions ?? []).length === 0 && Proxy.AccessLogs?.Enabled !== true) return [];
+  const pattern = { regex: '^.*;URI=spiffe://([^/]+)(?:/ap/([^/]+))?/ns/([^/]+)/dc/([^/]+)/svc/([^;,]+).*$' };
+  const request_rules = ['trust-domain', 'partition', 'namespace', 'datacenter', 'service'].map((key, at) => ({
+    header: 'x-forwarded-client-cert',
+    on_header_present: { metadata_namespace: 'consul', key, regex_value_rewrite: { pattern, substitution: `\\${at + 1}` } },
+  }));
+  return [
+    namedConfig('envoy.filters.http.header_to_metadata', 'envoy.extensions.filters.http.header_to_metadata.v3.Config', { request_rules }),
+  ];
+}

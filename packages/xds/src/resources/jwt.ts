@@ -1,0 +1,86 @@
+import { isIP } from 'node:net';
+import { type JwtProvider, jwtProviderSchema, NS_PER_MS } from '@lictor/mesh';
+import { type ConfigEntry, decode } from '@lictor/protocol';
+import { type HttpFilter, namedConfig, type ProtoMessage, protoDuration, socketAddress, type TransportSocket } from '../proto/index.ts';
+import { addFixedCluster, DEFAULT_CONNECT_TIMEOUT_MS } from './clusters.ts';
+import { JWT_FILTER, payloadKeyOf } from './rbac/claims.ts';
+import { maybeDuration, type ResourceSet } from './resource-set.ts';
+import { tlsParameters, UPSTREAM_TLS } from './tls.ts';
+
+type Provider = ProtoMessage<'envoy.extensions.filters.http.jwt_authn.v3.JwtProvider'>;
+type RemoteKeys = NonNullable<NonNullable<JwtProvider['JSONWebKeySet']>['Remote']>;
+
+const DEFAULT_FETCH_TIMEOUT_MS = 5000;
+/** Where Debian, Alpine and Envoy's own images keep the system's roots. */
+const SYSTEM_ROOTS = '/etc/ssl/certs/ca-certificates.crt';
+
+/** The filter only establishes claims. The intentions decide whether a request needs any. */
+export function jwtFilters(set: ResourceSet, entries: readonly ConfigEntry[]): readonly HttpFilter[] {
+  if (entries.length === 0) return [];
+  const providers = Object.fromEntries(entries.map((entry) => [entry.Name, providerOf(set, decode(jwtProviderSchema, entry))]));
+  const requirements = entries.map(({ Name }) => ({
+    requires_any: { requirements: [{ provider_name: Name }, { allow_missing_or_failed: {} }] },
+  }));
+  const rules = [{ match: { prefix: '' }, requires: requirements.length === 1 ? requirements[0] : { requires_all: { requirements } } }];
+  return [namedConfig(JWT_FILTER, 'envoy.extensions.filters.http.jwt_authn.v3.JwtAuthentication', { providers, rules })];
+}
+
+function providerOf(set: ResourceSet, entry: JwtProvider): Provider {
+  const { Name, Locations, Forwarding, CacheConfig, JSONWebKeySet: keys } = entry;
+  const headers = Locations.flatMap(({ Header }) => Header ?? []);
+  return {
+    issuer: entry.Issuer,
+    audiences: entry.Audiences,
+    clock_skew_seconds: entry.ClockSkewSeconds,
+    payload_in_metadata: payloadKeyOf(Name),
+    local_jwks: keys?.Local && (keys.Local.JWKS ? { inline_bytes: keys.Local.JWKS } : { filename: keys.Local.Filename }),
+    remote_jwks: keys?.Remote && remoteKeys(set, Name, keys.Remote),
+    from_headers: headers.map((header) => ({ name: header.Name, value_prefix: header.ValuePrefix })),
+    from_params: Locations.flatMap(({ QueryParam }) => QueryParam?.Name ?? []),
+    from_cookies: Locations.flatMap(({ Cookie }) => Cookie?.Name ?? []),
+    forward: headers.some(({ Forward }) => Forward),
+    forward_payload_header: Forwarding?.HeaderName,
+    pad_forward_payload_header: Forwarding?.PadForwardPayloadHeader,
+    jwt_cache_config: CacheConfig && { jwt_cache_size: CacheConfig.Size },
+  };
+}
+
+function remoteKeys(set: ResourceSet, provider: string, remote: RemoteKeys): Provider['remote_jwks'] {
+  const fromNs = (ns = 0) => maybeDuration(ns / NS_PER_MS || undefined);
+  const { JWKSCluster, RetryPolicy } = remote;
+  const url = new URL(remote.URI);
+  const host = url.hostname.replace(/^\[|\]$/g, '');
+  const isSecure = url.protocol === 'https:';
+  const cluster = addFixedCluster(set, `jwks_cluster_${provider}`, socketAddress(host, Number(url.port) || (isSecure ? 443 : 80)), {
+    ...(JWKSCluster?.DiscoveryType === 'LOGICAL_DNS' && { type: 'LOGICAL_DNS' }),
+    connect_timeout: fromNs(JWKSCluster?.ConnectTimeout) ?? protoDuration(DEFAULT_CONNECT_TIMEOUT_MS),
+    transport_socket: isSecure ? verifiedTls(host, remote) : undefined,
+  });
+  const backOff = RetryPolicy?.RetryPolicyBackOff;
+  return {
+    http_uri: { uri: remote.URI, cluster, timeout: protoDuration(remote.RequestTimeoutMs || DEFAULT_FETCH_TIMEOUT_MS) },
+    cache_duration: fromNs(remote.CacheDuration),
+    async_fetch: remote.FetchAsynchronously ? { fast_listener: true } : undefined,
+    retry_policy: RetryPolicy && {
+      num_retries: RetryPolicy.NumRetries,
+      retry_back_off: backOff && { base_interval: fromNs(backOff.BaseInterval) ?? '1s', max_interval: fromNs(backOff.MaxInterval) },
+    },
+  };
+}
+
+/** Whoever can replace the keys can forge tokens, and without roots and a name Envoy verifies nothing. */
+function verifiedTls(host: string, { JWKSCluster }: RemoteKeys): TransportSocket {
+  const roots = JWKSCluster?.TLSCertificates?.TrustedCA;
+  const trusted_ca = {
+    filename: roots === undefined ? SYSTEM_ROOTS : roots.Filename || undefined,
+    environment_variable: roots?.EnvironmentVariable || undefined,
+    inline_string: roots?.InlineString || undefined,
+    inline_bytes: roots?.InlineBytes || undefined,
+  };
+  const isName = isIP(host) === 0;
+  const match_typed_subject_alt_names = [{ san_type: isName ? 'DNS' : 'IP_ADDRESS', matcher: { exact: host } }] as const;
+  return namedConfig('tls', UPSTREAM_TLS, {
+    sni: isName ? host : undefined,
+    common_tls_context: { tls_params: tlsParameters(), validation_context: { trusted_ca, match_typed_subject_alt_names } },
+  });
+}

@@ -1,0 +1,76 @@
+import { isHttpLike } from '@lictor/mesh';
+import {
+  type FilterChain,
+  HTTP_MANAGER,
+  type HttpManager,
+  type Listener,
+  protoDuration,
+  RESOURCE_TYPES,
+  socketAddress,
+  typed,
+  typeUrlOf,
+} from '../proto/index.ts';
+import { addFixedCluster, DEFAULT_CONNECT_TIMEOUT_MS, protocolOptions } from './clusters.ts';
+import { mustReadHatch, readHatch } from './escape-hatches.ts';
+import { authorizeConnections, authorizeRequests, inboundChain } from './inbound.ts';
+import { addListener, connectionBalance } from './listeners.ts';
+import { maybeDuration, type ResourceSet } from './resource-set.ts';
+import { inboundTls } from './tls.ts';
+
+const PUBLIC_LISTENER = 'public_listener';
+const LOCAL_APP = 'local_app';
+
+/** Adds the listener on which a sidecar accepts calls to its service. */
+export function addPublicListener(set: ResourceSet): void {
+  const { config, registration, snapshot } = set;
+  const cluster = addLocalCluster(set);
+  // The user's listener may have filters that refuse callers, so the default must not stand in for one that is unusable.
+  const custom = mustReadHatch(config, 'envoy_public_listener_json', RESOURCE_TYPES.listeners);
+  if (custom !== undefined) return addCustomListener(set, custom);
+  const port = config.count('bind_port') || registration.Port;
+  if (port <= 0) return;
+  const action = {
+    timeout: maybeDuration(config.count('local_request_timeout_ms')),
+    idle_timeout: maybeDuration(config.count('local_idle_timeout_ms')),
+  };
+  addListener(set, PUBLIC_LISTENER, socketAddress(config.text('bind_address') ?? (registration.Address || '0.0.0.0'), port), {
+    traffic_direction: 'INBOUND',
+    connection_balance_config: connectionBalance(config.text('balance_inbound_connections')),
+    filter_chains: [inboundChain(set, { leaf: snapshot.Leaf, inbound: snapshot.Inbound, statPrefix: PUBLIC_LISTENER, cluster, action })],
+  });
+}
+
+/** Adds the cluster of the sidecar's own application. */
+export function addLocalCluster(set: ResourceSet): string {
+  const { config, registration, snapshot } = set;
+  const custom = readHatch(config, 'envoy_local_cluster_json', RESOURCE_TYPES.clusters, set.warn);
+  if (custom !== undefined) return set.add('clusters', custom.name ?? LOCAL_APP, custom);
+  const { LocalServiceAddress, LocalServicePort, LocalServicePorts: named = [], LocalServiceSocketPath: path } = registration.Proxy;
+  const port = LocalServicePort || ((named.find(({ Default }) => Default) ?? named[0])?.Port ?? 0);
+  const max_connections = config.count('max_inbound_connections');
+  return addFixedCluster(set, LOCAL_APP, path === '' ? socketAddress(LocalServiceAddress || '127.0.0.1', port) : { pipe: { path } }, {
+    connect_timeout: protoDuration(config.count('local_connect_timeout_ms') || DEFAULT_CONNECT_TIMEOUT_MS),
+    circuit_breakers: max_connections ? { thresholds: [{ max_connections }] } : undefined,
+    ...protocolOptions(snapshot.Inbound.Protocol),
+  });
+}
+
+function addCustomListener(set: ResourceSet, custom: Listener): void {
+  set.add('listeners', custom.name ?? PUBLIC_LISTENER, {
+    ...custom,
+    filter_chains: custom.filter_chains?.map((chain) => secure(set, chain)),
+    default_filter_chain: custom.default_filter_chain && secure(set, custom.default_filter_chain),
+  });
+}
+
+/** Every chain gets mutual TLS and the intentions. They apply to requests where the chain reads HTTP, and otherwise to connections. */
+function secure(set: ResourceSet, { filters = [], ...chain }: FilterChain): FilterChain {
+  const { Leaf, Inbound } = set.snapshot;
+  const secured = { ...chain, transport_socket: inboundTls(set, Leaf, Inbound.Protocol) };
+  const last = filters.at(-1);
+  if (!isHttpLike(Inbound.Protocol) || last?.typed_config?.['@type'] !== typeUrlOf(HTTP_MANAGER)) {
+    return { ...secured, filters: [authorizeConnections(set, Inbound), ...filters] };
+  }
+  const typed_config = typed(HTTP_MANAGER, authorizeRequests(set, Inbound, last.typed_config as HttpManager));
+  return { ...secured, filters: filters.with(-1, { ...last, typed_config }) };
+}

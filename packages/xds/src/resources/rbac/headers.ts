@@ -1,0 +1,43 @@
+import type { IntentionHeaderMatch } from '@lictor/protocol';
+import type { ProtoMessage } from '../../proto/index.ts';
+import { allOf, anyOf, type Condition, escapePattern, not } from './condition.ts';
+
+/** In RE2 `\C` is any byte, while `.` matches only valid UTF-8. */
+const ANYTHING = String.raw`\C*`;
+/** An anchor, or else in the first group an escape or a class, in which `^` and `$` mean something else. */
+const ANCHOR = /[$^]|\\[Az]|(\\Q.*?\\E|\\[pP]\{[^}]*\}|\\.|\[\^?\]?(?:\[:\^?\w+:\]|\\.|[^\]\\])*\])/gs;
+
+/**
+ * Envoy joins the lines of a header with commas. A value that counts against the caller is looked for in every element, so that a second value
+ * cannot hide it (CVE-2024-10006). One that counts in its favour has to be the whole header.
+ */
+export function headerCondition(match: IntentionHeaderMatch, isDenial: boolean): Condition {
+  const name = match.Name.toLowerCase().replace(/^host$/, ':authority');
+  const isPresent = { header: { name, present_match: true } };
+  if (match.Present) return match.Invert ? not(isPresent) : isPresent;
+  if (isDenial) return match.Invert ? not(asWhole(name, match)) : inAnyElement(name, match);
+  return match.Invert ? allOf(isPresent, not(inAnyElement(name, match))) : asWhole(name, match);
+}
+
+export function headerIs(name: string, string_match: ProtoMessage<'envoy.type.matcher.v3.StringMatcher'>): Condition {
+  return { header: { name, string_match } };
+}
+
+function asWhole(name: string, { Exact, Prefix, Suffix, Contains, Regex, IgnoreCase }: IntentionHeaderMatch): Condition {
+  if (Regex !== '') return headerIs(name, { safe_regex: { regex: Regex } });
+  const [exact, prefix, suffix, contains] = [Exact, Prefix, Suffix, Contains].map((text) => text || undefined);
+  return headerIs(name, { exact, prefix, suffix, contains, ignore_case: IgnoreCase });
+}
+
+function inAnyElement(name: string, match: IntentionHeaderMatch): Condition {
+  const { Exact, Prefix, Suffix, Contains, Regex, IgnoreCase } = match;
+  const matches = (regex: string): Condition => headerIs(name, { safe_regex: { regex } });
+  const hasElement = (pattern: string): Condition =>
+    matches(`(?:${ANYTHING},\\s*)?(?${IgnoreCase ? 'i' : ''}:${pattern})(?:\\s*,${ANYTHING})?`);
+  if (Regex === '') {
+    const text = escapePattern(Exact + Prefix + Suffix + Contains).replaceAll(', ', ', ?');
+    return hasElement(`${Suffix || Contains ? ANYTHING : ''}${text}${Prefix || Contains ? ANYTHING : ''}`);
+  }
+  // No pattern matches a value that is not UTF-8, which must not get it past a rule (Envoy CVE-2026-73552).
+  return anyOf(hasElement(Regex.replace(ANCHOR, '$1')), allOf(matches(ANYTHING), not(matches('.*'))));
+}

@@ -1,0 +1,132 @@
+import { NS_PER_MS, type Warn } from '@lictor/mesh';
+import {
+  type ChainDestination,
+  type ChainLoadBalancer,
+  type HeaderModifiers,
+  parseDuration,
+  type RouteMatch,
+  type RouteValueMatch,
+  type ServiceRoute,
+} from '@lictor/protocol';
+import type { ProtoMessage, Route } from '../proto/index.ts';
+import { maybeDuration } from './resource-set.ts';
+import type { EnvoyUpstream } from './upstream.ts';
+
+export type RouteAction = NonNullable<Route['route']>;
+type HeaderEdits = Pick<Route, `${'request' | 'response'}_headers_to_${'add' | 'remove'}`>;
+
+/** Envoy refuses all routes when one of them changes such a header. */
+const FIXED_HEADER = /^(:|host$)/i;
+
+/** The routes of an upstream's chain, of which the last matches every request. It adds their clusters. */
+export function chainRoutes(upstream: EnvoyUpstream): readonly Route[] {
+  const { Nodes, StartNode } = upstream.chain;
+  const start = Nodes[StartNode]!;
+  if (start.Type === 'router') return start.Routes.map(({ Definition, NextNode }) => routeTo(upstream, NextNode, Definition));
+  const timeoutNs = start.Type === 'resolver' ? start.Resolver.RequestTimeout : undefined;
+  return [
+    { match: { prefix: '/' }, route: { ...actionOf(upstream, StartNode), timeout: maybeDuration(timeoutNs && timeoutNs / NS_PER_MS) } },
+  ];
+}
+
+function routeTo(upstream: EnvoyUpstream, nodeName: string, { Match, Destination = {} }: ServiceRoute): Route {
+  const timeout = (text: string | undefined) => maybeDuration(parseDuration(text ?? '') || undefined);
+  return {
+    match: routeMatch(Match?.HTTP),
+    route: {
+      ...actionOf(upstream, nodeName),
+      prefix_rewrite: Destination.PrefixRewrite,
+      timeout: timeout(Destination.RequestTimeout),
+      idle_timeout: timeout(Destination.IdleTimeout),
+      retry_policy: retryPolicy(Destination),
+    },
+    ...headerEdits(Destination, upstream.warn),
+  };
+}
+
+function actionOf(upstream: EnvoyUpstream, nodeName: string): RouteAction {
+  const node = upstream.chain.Nodes[nodeName]!;
+  const mirror = upstream.mirror?.addCluster();
+  const common: RouteAction = {
+    hash_policy: node.Type === 'router' ? undefined : hashPolicies(node.LoadBalancer),
+    ...(mirror !== undefined && {
+      request_mirror_policies: [{ cluster: mirror, runtime_fraction: { default_value: fractionOf(upstream.settings.mirrorPercent) } }],
+    }),
+  };
+  if (node.Type !== 'splitter') return { cluster: upstream.addCluster(nodeName), ...common };
+  const clusters = node.Splits.map(({ Definition, Weight = 0, NextNode }) => ({
+    name: upstream.addCluster(NextNode),
+    weight: Math.round(Weight * 100),
+    ...headerEdits(Definition, upstream.warn),
+  }));
+  return { weighted_clusters: { clusters }, ...common };
+}
+
+export function routeMatch(match: RouteMatch = {}): NonNullable<Route['match']> {
+  const { PathExact, PathPrefix, PathRegex, CaseInsensitive, Header = [], QueryParam, Methods = [] } = match;
+  const headers: readonly RouteValueMatch[] = Methods.length === 0 ? Header : [...Header, { Name: ':method', Regex: Methods.join('|') }];
+  const path = PathExact ? { path: PathExact } : { prefix: PathPrefix || '/' };
+  return {
+    ...(PathRegex ? { safe_regex: { regex: PathRegex } } : path),
+    case_sensitive: CaseInsensitive === true ? false : undefined,
+    headers: headers.map((header) => ({ ...valueMatch(header), invert_match: header.Invert })),
+    query_parameters: QueryParam?.map(valueMatch),
+  };
+}
+
+function valueMatch({
+  Name,
+  Present,
+  Exact,
+  Prefix,
+  Suffix,
+  Regex,
+}: RouteValueMatch): ProtoMessage<'envoy.config.route.v3.QueryParameterMatcher'> {
+  if (Present === true) return { name: Name, present_match: true };
+  return {
+    name: Name,
+    string_match: Regex === undefined ? { exact: Exact, prefix: Prefix, suffix: Suffix } : { safe_regex: { regex: Regex } },
+  };
+}
+
+export function retryPolicy(destination: NonNullable<ServiceRoute['Destination']>): RouteAction['retry_policy'] {
+  const { NumRetries, RetryOn = [], RetryOnConnectFailure, RetryOnStatusCodes = [] } = destination;
+  const conditions = new Set(RetryOn);
+  if (RetryOnConnectFailure === true) conditions.add('connect-failure');
+  if (RetryOnStatusCodes.length > 0) conditions.add('retriable-status-codes');
+  if (conditions.size === 0 && NumRetries === undefined) return undefined;
+  return { retry_on: [...conditions].join(), num_retries: NumRetries, retriable_status_codes: RetryOnStatusCodes };
+}
+
+/** The fields with which a route, a weighted cluster or a virtual host changes headers. */
+export function headerEdits({ RequestHeaders, ResponseHeaders }: ChainDestination, warn: Warn): HeaderEdits {
+  const mayChange = (name: string): boolean => {
+    if (FIXED_HEADER.test(name)) warn(`the header ${name} cannot be changed`);
+    return !FIXED_HEADER.test(name);
+  };
+  const options = (values: HeaderModifiers['Set'], append_action: 'OVERWRITE_IF_EXISTS_OR_ADD' | 'APPEND_IF_EXISTS_OR_ADD') =>
+    Object.entries(values ?? {}).flatMap(([key, value]) => (mayChange(key) ? { header: { key, value }, append_action } : []));
+  const additions = (edits: HeaderModifiers | undefined) =>
+    edits && [...options(edits.Set, 'OVERWRITE_IF_EXISTS_OR_ADD'), ...options(edits.Add, 'APPEND_IF_EXISTS_OR_ADD')];
+  return {
+    request_headers_to_add: additions(RequestHeaders),
+    request_headers_to_remove: RequestHeaders?.Remove?.filter(mayChange),
+    response_headers_to_add: additions(ResponseHeaders),
+    response_headers_to_remove: ResponseHeaders?.Remove?.filter(mayChange),
+  };
+}
+
+export function hashPolicies(balancer: ChainLoadBalancer | undefined): RouteAction['hash_policy'] {
+  return balancer?.HashPolicies?.map(({ Field, FieldValue: name, CookieConfig: cookie, SourceIP, Terminal: terminal }) => {
+    if (SourceIP === true) return { connection_properties: { source_ip: true }, terminal };
+    if (Field === 'header') return { header: { header_name: name }, terminal };
+    if (Field === 'query_parameter') return { query_parameter: { name }, terminal };
+    // A lifetime of zero makes a session cookie.
+    const ttlMs = cookie?.Session === true ? 0 : cookie?.TTL && cookie.TTL / NS_PER_MS;
+    return { cookie: { name, path: cookie?.Path, ttl: maybeDuration(ttlMs) }, terminal };
+  });
+}
+
+export function fractionOf(percent: number): ProtoMessage<'envoy.type.v3.FractionalPercent'> {
+  return { numerator: Math.round(percent * 10_000), denominator: 'MILLION' };
+}
