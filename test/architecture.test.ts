@@ -55,7 +55,7 @@ const FOLDER_ORDER: Readonly<Record<string, string>> = {
   raft: 'core driver storage transport',
   gossip: 'swim wire keyring serf driver',
   'client-agent': `contracts addresses telemetry acl cache leaf local checks services proxy-snapshot events membership tls config
-    coordinates servers auto-encrypt anti-entropy lifecycle dns http`,
+    coordinates servers auto-encrypt anti-entropy lifecycle listen dns grpc xds grpc-api http`,
   traffic: 'identity registry balancer relay http http1 http2 inbound outbound',
   proxy: 'control-plane config authz tunnel observe upstream inbound runtime',
   cli: 'framework text completion snapshot commands',

@@ -30,7 +30,9 @@ export class TestAgent {
   /** Starts `lictor agent ARGS` on this agent's ports. Resolves when it has a leader. */
   async start(...args: readonly string[]): Promise<this> {
     const portFlags = PORT_FLAGS.map((name) => `-${name}-port=${this.ports[name]}`);
-    this.process = new TestProcess(LICTOR, ['agent', ...args, sidecarPortsFlag(this.sidecarPorts), ...portFlags], { cwd: this.folder });
+    this.process = new TestProcess(LICTOR, ['agent', '-grpc-tls-port=-1', ...args, sidecarPortsFlag(this.sidecarPorts), ...portFlags], {
+      cwd: this.folder,
+    });
     await this.process.waitFor(/Consul agent running!|agent running!/);
     await this.leader();
     return this;

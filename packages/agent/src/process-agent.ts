@@ -1,6 +1,7 @@
 import {
   type Agent,
   type AgentMetrics,
+  type ApiDeps,
   createAgent,
   createDnsHandler,
   formatInterval,
@@ -10,6 +11,7 @@ import {
   type LogHub,
   openAgentTokens,
   type RuntimeConfig,
+  startGrpcApi,
   startHttpApi,
   startMetrics,
 } from '@lictor/client-agent';
@@ -54,7 +56,7 @@ export interface ProcessAgentOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Starts server, agent, HTTP and DNS in this process. A failure stops what was started before it. @throws LictorError */
+/** Starts server, agent, gRPC, HTTP and DNS in this process. A failure stops what was started before it. @throws LictorError */
 export async function startProcessAgent(options: ProcessAgentOptions): Promise<ProcessAgent> {
   const { config, logger, machine = REAL_SYSTEM } = options;
   const { clock } = machine;
@@ -116,7 +118,16 @@ export async function startProcessAgent(options: ProcessAgentOptions): Promise<P
     });
     stops.push(() => agent.stop());
     await agent.start();
-    const http = await startHttp(options, agent, role, metrics);
+    const grpc = await startGrpcApi({
+      ...agent,
+      ...deps,
+      logger: logger.named('grpc'),
+      httpsIdentity: role.httpsIdentity,
+      sniService: role.sniService,
+      defaultToken: () => tokens.get('default'),
+    });
+    stops.push(() => grpc.close());
+    const http = await startHttp(options, agent, role, metrics, grpc.ports);
     stops.push(() => http.close(DRAIN_MS));
     const nodeNames = (): readonly string[] => gossip?.pools.lan?.members().map(({ name }) => name) ?? [config.nodeName];
     for (const dns of await startDns(options, agent, role, metrics, nodeNames)) stops.push(() => dns.stop());
@@ -158,10 +169,17 @@ async function createNodeRole(config: RuntimeConfig, deps: RoleDeps): Promise<No
   return (await import('./role/client-role.ts')).createClientRole(config, deps.lan, deps);
 }
 
-async function startHttp(options: ProcessAgentOptions, agent: Agent, role: NodeRole, metrics: AgentMetrics): Promise<HttpApi> {
+async function startHttp(
+  options: ProcessAgentOptions,
+  agent: Agent,
+  role: NodeRole,
+  metrics: AgentMetrics,
+  grpcPorts: NonNullable<ApiDeps['grpcPorts']>,
+): Promise<HttpApi> {
   const http = await startHttpApi({
     config: () => agent.config(),
     build: BUILD,
+    grpcPorts,
     server: role.rpc,
     cache: agent.cache,
     proxySnapshots: agent.proxySnapshots,

@@ -8,6 +8,7 @@ export { MSGPACK_OPTIONS } from './encoding/msgpack-options.ts';
 export { jsonInteger } from './encoding/json-integer.ts';
 export { decodeText, TextEncodingError } from './encoding/text.ts';
 export { type HostPort, joinHostPort, parseHostPort, parseHostPortOr, splitHostPort } from './encoding/host-port.ts';
+export { ENVOY_VERSIONS, envoyVersionWarning } from './envoy-versions.ts';
 export { assert, ERROR_CODES, type ErrorCode, LictorError } from './errors.ts';
 export { hostOfMember, isServerMember, type Member, type MemberStatus, portOfMember, type PortTag } from './member.ts';
 export * from './ports/index.ts';

@@ -1,6 +1,9 @@
+export * from './ads/index.ts';
 export {
   decodeMessage,
+  decodeUntrusted,
   encodeMessage,
+  loadProtoType,
   type MessageName,
   type ProtoMessage,
   RESOURCE_TYPES,

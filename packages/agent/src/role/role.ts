@@ -1,4 +1,4 @@
-import type { AgentStats, HttpsIdentity, RuntimeConfig } from '@lictor/client-agent';
+import type { AgentStats, HttpsIdentity, RuntimeConfig, SniService } from '@lictor/client-agent';
 import type { GossipPool } from '@lictor/gossip';
 import type { TlsMaterial } from '@lictor/pki/tls';
 import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';
@@ -35,6 +35,8 @@ export interface NodeRole {
   readonly rpc: ServerRpc;
   /** The certificate for HTTPS, when a client gets it from the servers. */
   readonly httpsIdentity?: HttpsIdentity;
+  /** A service of the role that shares `ports.grpc_tls`. */
+  readonly sniService?: SniService;
   /** `signal` ends the wait for what the role needs from the servers. @throws LictorError `cancelled` then */
   start(signal?: AbortSignal): Promise<void>;
   /** Leaves the cluster for good. */

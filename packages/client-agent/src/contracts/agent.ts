@@ -1,4 +1,4 @@
-import type { CallOptions, Coordinate, FiredEvent, LogLevel } from '@lictor/protocol';
+import type { CallOptions, Coordinate, FiredEvent, LogLevel, Secret } from '@lictor/protocol';
 
 /** A member of the gossip pool in the form of /v1/agent/members. */
 export interface AgentMember {
@@ -65,4 +65,11 @@ export interface MetricsView {
   prometheus(): string;
   /** Called after each interval with its JSON; returns the unsubscriber. */
   onInterval(listener: (interval: unknown) => void): () => void;
+}
+
+/** The certificate from the servers (auto_encrypt), which HTTPS uses when the configuration names none. */
+export interface HttpsIdentity {
+  current(): { readonly certPem: string; readonly keyPem: Secret; readonly caPems: readonly string[] };
+  /** Calls `listener` after each renewal; returns the unsubscriber. */
+  onChange(listener: () => void): () => void;
 }

@@ -19,6 +19,15 @@ export interface TlsSettings extends TlsFiles, TlsParameters {
   readonly verifyIncoming: boolean;
 }
 
+/** The settings of the ports for xDS and the other gRPC services. */
+export interface GrpcSettings {
+  readonly tls: TlsSettings;
+  /** The certificate of auto_encrypt is used when `tls` names none. */
+  readonly useAutoCert: boolean;
+  readonly keepaliveIntervalMs: number;
+  readonly keepaliveTimeoutMs: number;
+}
+
 /**
  * The agent's complete, frozen configuration with all defaults. It is built from flags and files at start and at each reload
  * (config/load.ts). docs/reference/config.md lists the options by their names in files.
@@ -46,6 +55,8 @@ export interface RuntimeConfig extends FirstReleaseSettings {
   readonly clientAddresses: readonly string[];
   readonly httpListen: readonly ListenAddress[];
   readonly httpsListen: readonly ListenAddress[];
+  readonly grpcListen: readonly ListenAddress[];
+  readonly grpcTlsListen: readonly ListenAddress[];
   readonly dnsListen: readonly { readonly host: string; readonly port: number }[];
   /** The configured ports; -1 turns a listener off. */
   readonly ports: Readonly<Record<'dns' | 'http' | 'https' | 'grpc' | 'grpcTls' | 'serfLan' | 'serfWan' | 'server', number>>;
@@ -68,6 +79,9 @@ export interface RuntimeConfig extends FirstReleaseSettings {
     readonly maxConnectionsPerClient: number;
     readonly handshakeTimeoutMs: number;
   } & TlsSettings;
+  readonly grpc: GrpcSettings;
+  /** How many configurations of Envoys are built in a second; 0 or less means no limit. */
+  readonly xdsUpdatesPerSecond: number;
   /** TLS between agents; it is used when either side is verified. */
   readonly internalRpcTls: TlsSettings & {
     /** Always true when `verifyServerHostname` is. */

@@ -4,6 +4,7 @@ import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/
 import type {
   AgentCache,
   AgentLifecycle,
+  HttpsIdentity,
   LocalChecks,
   LocalServices,
   LogStream,
@@ -37,12 +38,7 @@ export interface AgentTokens {
 /** Counters by part of the process (`agent`, `consul`, `raft`, `serf_lan`, ...), as GET /v1/agent/self shows them. */
 export type AgentStats = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-/** The certificate from the servers (auto_encrypt), which HTTPS uses when the configuration names none. */
-export interface HttpsIdentity {
-  current(): { readonly certPem: string; readonly keyPem: Secret; readonly caPems: readonly string[] };
-  /** Calls `listener` after each renewal; returns the unsubscriber. */
-  onChange(listener: () => void): () => void;
-}
+export type { HttpsIdentity };
 
 /** The dependencies of the HTTP API. */
 export interface ApiDeps {
@@ -53,6 +49,8 @@ export interface ApiDeps {
   readonly cache: Omit<AgentCache, 'watch'>;
   /** When absent, proxies fall back to Consul's endpoints. */
   readonly proxySnapshots?: ProxySnapshots | undefined;
+  /** The gRPC ports that are open. When absent, the configured ones are shown. */
+  readonly grpcPorts?: Pick<RuntimeConfig['ports'], 'grpc' | 'grpcTls'>;
   readonly services: LocalServices;
   readonly checks: LocalChecks;
   readonly membership: Membership;

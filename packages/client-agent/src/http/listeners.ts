@@ -1,11 +1,10 @@
-import { chmodSync, rmSync, statSync } from 'node:fs';
 import { createServer as createHttpServer, type RequestListener, type Server as HttpServer, type ServerOptions } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import type { Server, Socket } from 'node:net';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { secureContextOptions } from '@lictor/pki/tls';
-import { LictorError } from '@lictor/protocol';
 import type { ListenAddress, RuntimeConfig } from '../contracts/index.ts';
+import { listenOn } from '../listen/index.ts';
 import type { AgentTlsStore } from '../tls/index.ts';
 import type { HttpsIdentity } from './deps.ts';
 
@@ -129,44 +128,12 @@ function configure<S extends HttpServer>(server: S): S {
   return server;
 }
 
-function listen(
+async function listen(
   server: HttpServer,
   scheme: 'http' | 'https',
   address: ListenAddress,
   prepare: (server: Server) => void,
 ): Promise<Listener> {
   prepare(server);
-  return new Promise((resolve, reject) => {
-    server.once('error', (error: NodeJS.ErrnoException) => reject(listenError(error, address)));
-    const onListening = (): void => {
-      server.removeAllListeners('error');
-      server.on('error', () => undefined);
-      resolve({ server, address: boundAddress(server, scheme, address) });
-    };
-    if ('socketPath' in address) {
-      removeStaleSocket(address.socketPath);
-      server.listen(address.socketPath, () => {
-        if (address.mode !== undefined) chmodSync(address.socketPath, address.mode);
-        onListening();
-      });
-    } else server.listen(address.port, address.host, onListening);
-  });
-}
-
-function boundAddress(server: HttpServer, scheme: 'http' | 'https', address: ListenAddress): BoundAddress {
-  if ('socketPath' in address) return { scheme, socketPath: address.socketPath };
-  const bound = server.address();
-  return { scheme, host: address.host, port: typeof bound === 'object' && bound !== null ? bound.port : address.port };
-}
-
-/** Removes the socket of a killed agent, which would make every later start fail. Other kinds of files are kept. */
-function removeStaleSocket(path: string): void {
-  const found = statSync(path, { throwIfNoEntry: false });
-  if (found?.isSocket()) rmSync(path);
-}
-
-function listenError(error: NodeJS.ErrnoException, address: ListenAddress): LictorError {
-  const where = 'socketPath' in address ? `unix ${address.socketPath}` : `tcp ${address.host}:${address.port}`;
-  const why = error.code === 'EADDRINUSE' ? 'bind: address already in use' : error.message;
-  return new LictorError('unavailable', `listen ${where}: ${why}`, { cause: error });
+  return { server, address: { scheme, ...(await listenOn(server, address)) } };
 }

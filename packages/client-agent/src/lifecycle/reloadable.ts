@@ -14,6 +14,7 @@ const RELOADABLE = [
   'raftSnapshots',
   'nodeMeta',
   'enableCentralServiceConfig',
+  'xdsUpdatesPerSecond',
   'warnings',
 ] as const satisfies readonly (keyof RuntimeConfig)[];
 
@@ -33,6 +34,7 @@ export function mergeReloaded(running: RuntimeConfig, loaded: RuntimeConfig): Ru
       ciphers: loaded.http.ciphers,
       maxConnectionsPerClient: loaded.http.maxConnectionsPerClient,
     }),
+    grpc: Object.freeze({ ...running.grpc, tls: Object.freeze({ ...loaded.grpc.tls, verifyIncoming: running.grpc.tls.verifyIncoming }) }),
     internalRpcTls: hasSameParts(running.internalRpcTls, loaded.internalRpcTls)
       ? Object.freeze({ ...running.internalRpcTls, ...tlsFilesOf(loaded.internalRpcTls) })
       : running.internalRpcTls,
@@ -76,6 +78,9 @@ const OPTION_NAMES: Readonly<Partial<Record<SettingName, string>>> = {
   clientAddresses: 'client_addr',
   httpListen: 'ports.http',
   httpsListen: 'ports.https',
+  grpcListen: 'ports.grpc',
+  grpcTlsListen: 'ports.grpc_tls',
+  grpc: 'tls.grpc',
   dnsListen: 'ports.dns',
   sidecarPorts: 'ports.sidecar_min_port',
   exposePorts: 'ports.expose_min_port',

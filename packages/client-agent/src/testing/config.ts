@@ -11,6 +11,8 @@ export function createTestConfig(overrides: Partial<RuntimeConfig> = {}): Runtim
     nodeId: 'b7954a44-6b47-d167-ce15-bd81dcdc2d54',
     httpListen: [loopback],
     httpsListen: [],
+    grpcListen: [loopback],
+    grpcTlsListen: [],
     dnsListen: [loopback],
     ...overrides,
   };

@@ -1,4 +1,5 @@
 export * from './envoy.ts';
 export type { TypedMessage } from './generated/messages.ts';
 export * from './messages.ts';
-export { findProtoFile, findProtoType } from './registry.ts';
+export { findProtoFile, findProtoType, loadProtoType } from './registry.ts';
+export * from './wire.ts';

@@ -32,12 +32,27 @@ export function findProtoType(name: string): DescMessage | DescService | undefin
 
 /** The file with this path, such as `pbdns/dns.proto`. */
 export function findProtoFile(path: string): DescFile | undefined {
-  if (files.has(path) || !Object.hasOwn(PROTO_FILES, path)) return files.get(path);
+  Array.from(loadFile(path));
+  return files.get(path);
+}
+
+/** Decodes the files that a type needs, one in each step. All those of a listener would block the event loop for tens of milliseconds. */
+export function* loadProtoType(name: string): Generator<void, void> {
+  if (!types.has(name)) yield* loadFile(pathOf(name));
+}
+
+function* loadFile(path: string): Generator<void, void> {
+  if (files.has(path) || !Object.hasOwn(PROTO_FILES, path)) return;
   const [, , base64] = PROTO_FILES[path]!;
-  const file = createFileRegistry(fromBinary(FileDescriptorProtoSchema, Buffer.from(base64, 'base64')), findProtoFile).getFile(path)!;
+  const proto = fromBinary(FileDescriptorProtoSchema, Buffer.from(base64, 'base64'));
+  yield;
+  for (const dependency of proto.dependency) yield* loadFile(dependency);
+  // Another caller may have loaded it between two steps.
+  if (files.has(path)) return;
+  const file = createFileRegistry(proto, (dependency) => files.get(dependency)).getFile(path)!;
   files.set(path, file);
   for (const type of nestedTypes(file)) if (type.kind === 'message' || type.kind === 'service') types.set(type.typeName, type);
-  return file;
+  yield;
 }
 
 function pathOf(name: string): string {

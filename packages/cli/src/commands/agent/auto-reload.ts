@@ -13,8 +13,8 @@ const INTERVAL_MS = 1_000;
  */
 export function autoReload({ configPaths }: LoadRequest, agent: Agent, clock: Clock, logger: Logger): () => void {
   const paths = (): readonly string[] => {
-    const { http, internalRpcTls } = agent.config();
-    const pairs = [http.certFile, http.keyFile, internalRpcTls.certFile, internalRpcTls.keyFile];
+    const { http, grpc, internalRpcTls } = agent.config();
+    const pairs = [http, grpc.tls, internalRpcTls].flatMap(({ certFile, keyFile }) => [certFile, keyFile]);
     return [...configPaths, ...new Set(pairs.filter((file) => file !== ''))];
   };
   let known = describeFiles(paths());

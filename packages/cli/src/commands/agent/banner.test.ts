@@ -53,7 +53,7 @@ describe('the banner', () => {
     expect(bannerOf('')).toContain('Cluster Addr: 127.0.0.1 (LAN: 8301, WAN: -1)');
     expect(bannerOf('server = true bootstrap = true ports { grpc = 8502 }')).toContain('Cluster Addr: 127.0.0.1 (LAN: 8301, WAN: 8302)');
     expect(bannerOf('server = true bootstrap = true ports { grpc = 8502 }')).toContain(
-      `Client Addr: [127.0.0.1] (HTTP: 8500, ${off}, DNS: 8600)`,
+      'Client Addr: [127.0.0.1] (HTTP: 8500, HTTPS: -1, gRPC: 8502, gRPC-TLS: 8503, DNS: 8600)',
     );
   });
 });

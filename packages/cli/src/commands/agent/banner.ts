@@ -17,7 +17,7 @@ export function formatBanner(config: RuntimeConfig, isGossipEncrypted: boolean):
     ['Server', `${config.server} (Bootstrap: ${config.bootstrap})`],
     [
       'Client Addr',
-      `[${config.clientAddresses.join(' ')}] (HTTP: ${ports.http}, HTTPS: ${ports.https}, gRPC: ${OFF}, gRPC-TLS: ${OFF}, DNS: ${ports.dns})`,
+      `[${config.clientAddresses.join(' ')}] (HTTP: ${ports.http}, HTTPS: ${ports.https}, gRPC: ${ports.grpc}, gRPC-TLS: ${ports.grpcTls}, DNS: ${ports.dns})`,
     ],
     ['Cluster Addr', `${config.advertiseAddress} (LAN: ${ports.serfLan}, WAN: ${config.gossip.wan === null ? OFF : ports.serfWan})`],
     ['Gossip Encryption', String(isGossipEncrypted)],
@@ -25,7 +25,7 @@ export function formatBanner(config: RuntimeConfig, isGossipEncrypted: boolean):
     ['ACL Enabled', String(config.aclEnabled)],
     ['ACL Default Policy', config.aclDefaultPolicy + (config.aclOptions.isLogOnly ? ' (log only: not enforced)' : '')],
     ['HTTPS TLS', `Verify Incoming: ${config.http.verifyIncoming}, Verify Outgoing: false, Min Version: ${formatVersion(config.http)}`],
-    ['gRPC TLS', 'Verify Incoming: false, Min Version: TLSv1_2'],
+    ['gRPC TLS', `Verify Incoming: ${config.grpc.tls.verifyIncoming}, Min Version: ${formatVersion(config.grpc.tls)}`],
     ['Internal RPC TLS', formatRpcTls(config.internalRpcTls)],
   ];
   const width = Math.max(...rows.map(([label]) => label.length));

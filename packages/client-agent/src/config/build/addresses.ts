@@ -18,6 +18,8 @@ type AddressParts = Pick<
   | 'clientAddresses'
   | 'httpListen'
   | 'httpsListen'
+  | 'grpcListen'
+  | 'grpcTlsListen'
   | 'dnsListen'
   | 'ports'
   | 'sidecarPorts'
@@ -33,8 +35,6 @@ export function buildAddresses(raw: RawReader, expander: AddressExpander, isDevM
   const clientAddresses = expand('client_addr');
   if (clientAddresses.some((address) => address.startsWith('unix://')))
     throw new ConfigError('client_addr cannot be a unix socket: addresses.http can', { key: 'client_addr' });
-  // Nothing listens on these addresses yet, but errors in them are reported.
-  for (const key of ['addresses.grpc', 'addresses.grpc_tls'] as const) expand(key);
   const listen = (key: KeyOf<'string'>, port: number): ListenAddress[] => {
     const own = expand(key);
     return (own.length > 0 ? own : clientAddresses).flatMap((address) => listenAddress(raw, address, port));
@@ -46,6 +46,8 @@ export function buildAddresses(raw: RawReader, expander: AddressExpander, isDevM
     clientAddresses,
     httpListen: listen('addresses.http', ports.http),
     httpsListen: listen('addresses.https', ports.https),
+    grpcListen: listen('addresses.grpc', ports.grpc),
+    grpcTlsListen: listen('addresses.grpc_tls', ports.grpcTls),
     dnsListen: dns.map((address) => {
       if ('socketPath' in address) throw new ConfigError('DNS address cannot be a unix socket', { key: 'addresses.dns' });
       return address;

@@ -5,11 +5,18 @@ import type { RawReader } from '../source/index.ts';
 import type { AddressExpander } from './expand.ts';
 import { buildTls } from './tls.ts';
 
-type ListenerParts = Pick<RuntimeConfig, 'http' | 'limits' | 'dns' | 'telemetry' | 'ui' | 'tokens'>;
+type ListenerParts = Pick<RuntimeConfig, 'http' | 'grpc' | 'xdsUpdatesPerSecond' | 'limits' | 'dns' | 'telemetry' | 'ui' | 'tokens'>;
 
 export function buildListeners(raw: RawReader, expander: AddressExpander): ListenerParts {
   return {
     http: buildHttp(raw),
+    grpc: {
+      tls: buildTls(raw, 'grpc'),
+      useAutoCert: raw.boolean('tls.grpc.use_auto_cert'),
+      keepaliveIntervalMs: raw.durationMs('performance.grpc_keepalive_interval'),
+      keepaliveTimeoutMs: raw.durationMs('performance.grpc_keepalive_timeout'),
+    },
+    xdsUpdatesPerSecond: raw.float('xds.update_max_per_second'),
     limits: {
       kvMaxValueBytes: raw.integer('limits.kv_max_value_size'),
       txnMaxRequestBytes: raw.integer('limits.txn_max_req_len'),

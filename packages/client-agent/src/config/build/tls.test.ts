@@ -72,7 +72,6 @@ describe('a TLS setting that nothing reads gets a warning', () => {
     ['tls { https { ca_file = "a" ca_path = "b" } }', 'tls.https: ca_path is not read, because ca_file is set'],
     ['tls { https { cert_file = "a" } }', 'tls.https: cert_file is not read without a key_file'],
     ['tls { internal_rpc { key_file = "a" } }', 'tls.internal_rpc: key_file is not read without a cert_file'],
-    ['tls { grpc { verify_incoming = false } }', '"tls.grpc.verify_incoming" is accepted for compatibility and has no effect'],
     [
       'tls { https { verify_outgoing = true ca_file = "a" } }',
       '"tls.https.verify_outgoing" is accepted for compatibility and has no effect',

@@ -49,13 +49,6 @@ export function validateRuntime(config: RuntimeConfig, { raw, origins, files }: 
   );
   if (config.enableScriptChecks && (!config.aclEnabled || config.aclOptions.isLogOnly) && config.http.allowWriteFrom.length === 0)
     warnings.push(SCRIPTS_WARNING);
-  for (const [key, port] of [
-    ['ports.grpc', config.ports.grpc],
-    ['ports.grpc_tls', config.ports.grpcTls],
-  ] as const) {
-    if (port > 0 && origins.placeOf(key) !== undefined)
-      warnings.push(`${key}: nothing listens there, for this version of Lictor has no xDS`);
-  }
   if (config.clientAddresses.length === 0) {
     warnings.push('client_addr is empty: nothing listens for DNS, HTTP, HTTPS and gRPC');
   }

@@ -26,8 +26,8 @@ export const addressOptions = [
   option('addresses.dns', 'string', 'Listen on this address for DNS, instead of client_addr.'),
   option('addresses.http', 'string', 'Listen on this address or `unix:///path` for HTTP, instead of client_addr.'),
   option('addresses.https', 'string', 'Listen on this address for HTTPS, instead of client_addr.'),
-  option('addresses.grpc', 'string', 'Listen on this address for gRPC, instead of client_addr.', { status: 'inert' }),
-  option('addresses.grpc_tls', 'string', 'Listen on this address for gRPC with TLS, instead of client_addr.', { status: 'inert' }),
+  option('addresses.grpc', 'string', 'Listen on this address or `unix:///path` for gRPC, instead of client_addr.'),
+  option('addresses.grpc_tls', 'string', 'Listen on this address for gRPC with TLS, instead of client_addr.'),
   option('ports.dns', 'int', 'Set the port for DNS over UDP and TCP; -1 disables it.', { flag: 'dns-port', default: 8600 }),
   option('ports.http', 'int', 'Set the port of the HTTP API; -1 disables it.', { flag: 'http-port', default: 8500 }),
   option('ports.https', 'int', 'Set the port of the HTTPS API; -1 disables it.', { flag: 'https-port', default: -1 }),
@@ -60,5 +60,5 @@ export const addressOptions = [
   option('serf_wan', 'string', 'Listen on this address for gossip between datacenters.', { flag: 'serf-wan-bind' }),
   option('unix_sockets.user', 'string', 'Set the owner of the Unix sockets for HTTP.', { status: 'inert' }),
   option('unix_sockets.group', 'string', 'Set the group of the Unix sockets for HTTP.', { status: 'inert' }),
-  option('unix_sockets.mode', 'string', 'Set the mode of the Unix sockets for HTTP, in octal.'),
+  option('unix_sockets.mode', 'string', 'Set the mode of the Unix sockets for HTTP and gRPC, in octal.'),
 ] as const;

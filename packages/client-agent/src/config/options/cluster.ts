@@ -79,11 +79,8 @@ export const clusterOptions = [
     },
   ),
   option('performance.rpc_hold_timeout', 'duration', 'Let a request wait for a leader for at most this long.', { default: '7s' }),
-  option('performance.grpc_keepalive_interval', 'duration', 'Send gRPC keepalives this often.', { default: '30s', ...inert }),
-  option('performance.grpc_keepalive_timeout', 'duration', 'Wait this long for the answer to a gRPC keepalive.', {
-    default: '20s',
-    ...inert,
-  }),
+  option('performance.grpc_keepalive_interval', 'duration', 'Send gRPC keepalives this often.', { default: '30s' }),
+  option('performance.grpc_keepalive_timeout', 'duration', 'Wait this long for the answer to a gRPC keepalive.', { default: '20s' }),
   option('autopilot.cleanup_dead_servers', 'bool', 'Remove failed servers from the cluster.', { default: true }),
   option('autopilot.last_contact_threshold', 'duration', 'Treat a server as unhealthy if it has not heard from the leader for this long.', {
     default: '200ms',

@@ -93,9 +93,8 @@ export const listenerOptions = [
       isSecret: name === 'api_token',
     }),
   ),
-  option('xds.update_max_per_second', 'float', 'Build at most this many proxy configurations per second.', {
+  option('xds.update_max_per_second', 'float', 'Build at most this many proxy configurations per second; 0 means no limit.', {
     default: 250,
-    status: 'inert',
   }),
   option('rpc.enable_streaming', 'bool', 'Enable the streaming backend on servers.', { status: 'inert' }),
   option('use_streaming_backend', 'bool', 'Use the streaming backend on clients.', { status: 'inert' }),

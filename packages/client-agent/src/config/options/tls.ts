@@ -6,28 +6,19 @@ const inert = { status: 'inert' } as const;
 
 /** TLS of the agent's listeners and of traffic between nodes. */
 export const tlsOptions = [
-  ...protocols.flatMap((protocol) => {
-    const extra = protocol === 'grpc' ? inert : {};
-    return [
-      option(`tls.${protocol}.ca_file`, 'string', 'Accept certificates of the CA in this PEM file.', extra),
-      option(`tls.${protocol}.cert_file`, 'string', 'Read the certificate from this PEM file.', extra),
-      option(`tls.${protocol}.key_file`, 'string', 'Read the private key from this PEM file.', extra),
-      option(
-        `tls.${protocol}.ca_path`,
-        'string',
-        'Accept certificates of the CAs in the PEM files of this directory. `ca_file` takes precedence.',
-        extra,
-      ),
-      option(`tls.${protocol}.tls_min_version`, 'string', 'Set the lowest allowed version of TLS: TLSv1_2 or TLSv1_3.', extra),
-      option(
-        `tls.${protocol}.tls_cipher_suites`,
-        'string',
-        'Allow these cipher suites for TLS 1.2: IANA names, separated by commas.',
-        extra,
-      ),
-      option(`tls.${protocol}.verify_incoming`, 'bool', 'Require clients to present a certificate of the configured CA.', extra),
-    ];
-  }),
+  ...protocols.flatMap((protocol) => [
+    option(`tls.${protocol}.ca_file`, 'string', 'Accept certificates of the CA in this PEM file.'),
+    option(`tls.${protocol}.cert_file`, 'string', 'Read the certificate from this PEM file.'),
+    option(`tls.${protocol}.key_file`, 'string', 'Read the private key from this PEM file.'),
+    option(
+      `tls.${protocol}.ca_path`,
+      'string',
+      'Accept certificates of the CAs in the PEM files of this directory. `ca_file` takes precedence.',
+    ),
+    option(`tls.${protocol}.tls_min_version`, 'string', 'Set the lowest allowed version of TLS: TLSv1_2 or TLSv1_3.'),
+    option(`tls.${protocol}.tls_cipher_suites`, 'string', 'Allow these cipher suites for TLS 1.2: IANA names, separated by commas.'),
+    option(`tls.${protocol}.verify_incoming`, 'bool', 'Require clients to present a certificate of the configured CA.'),
+  ]),
   ...protocols.map((protocol) => {
     if (protocol === 'grpc')
       return option(`tls.${protocol}.verify_outgoing`, 'bool', 'This option is an error, because the gRPC listener opens no connections.');
@@ -46,7 +37,7 @@ export const tlsOptions = [
     return option(`tls.${protocol}.verify_server_hostname`, 'bool', doc);
   }),
   ...protocols.map((protocol) => {
-    if (protocol === 'grpc') return option(`tls.${protocol}.use_auto_cert`, 'bool', 'Use the certificate of auto_encrypt.', inert);
+    if (protocol === 'grpc') return option(`tls.${protocol}.use_auto_cert`, 'bool', 'Use the certificate of auto_encrypt.');
     return option(`tls.${protocol}.use_auto_cert`, 'bool', 'This option is an error here. Set it in tls.grpc.');
   }),
   option('ca_file', 'string', 'This is an old name.', { status: 'deprecated', replacedBy: 'tls.defaults.ca_file' }),

@@ -1,3 +1,4 @@
+import { ENVOY_VERSIONS } from '@lictor/protocol';
 import type { ApiDeps, BuildInfo } from '../../deps.ts';
 import { encodeJson } from '../../reply/encode-json.ts';
 import { jsonReply, type Reply } from '../../reply/reply.ts';
@@ -13,7 +14,7 @@ export const agentSelfRoutes = [
 
 function self(request: ApiRequest, deps: ApiDeps): Reply {
   const { config } = request;
-  const { build } = deps;
+  const { build, grpcPorts = config.ports } = deps;
   const body = {
     Config: {
       Datacenter: config.datacenter,
@@ -30,7 +31,7 @@ function self(request: ApiRequest, deps: ApiDeps): Reply {
     Member: deps.membership.members(false).find((member) => member.Name === config.nodeName) ?? null,
     Stats: { build: buildStats(build), ...deps.stats() },
     Meta: { ...config.nodeMeta, 'consul-network-segment': '', 'consul-version': build.version },
-    xDS: xdsJson(config.ports.grpc, config.ports.grpcTls),
+    xDS: xdsJson(grpcPorts.grpc, grpcPorts.grpcTls),
   };
   return jsonReply(encodeJson(body, request.indent));
 }
@@ -41,7 +42,7 @@ function buildStats({ prerelease, revision, version }: BuildInfo): Readonly<Reco
 
 /** `Port` is the TLS port when there is one, as clients expect that know no other field. */
 function xdsJson(plaintext: number, tls: number): object {
-  return { SupportedProxies: { envoy: [] }, Port: tls > 0 ? tls : plaintext, Ports: { Plaintext: plaintext, TLS: tls } };
+  return { SupportedProxies: { envoy: ENVOY_VERSIONS }, Port: tls > 0 ? tls : plaintext, Ports: { Plaintext: plaintext, TLS: tls } };
 }
 
 function version(request: ApiRequest, { build }: ApiDeps): Reply {

@@ -1,0 +1,25 @@
+import type { Secret } from '@lictor/protocol';
+
+/** One call. On the wire a unary call is a stream with one message each way, so all methods have this form. */
+export interface GrpcCall {
+  /** From `x-consul-token`, or else the agent's default token. */
+  readonly token: Secret;
+  /** The caller's address. */
+  readonly peer: string;
+  /** Aborts when the call has ended for any reason. */
+  readonly signal: AbortSignal;
+  /** The first message. A method is called when it has arrived. */
+  readonly first: Uint8Array;
+  /** The next message, or undefined after the last. A caller whose messages are not read is slowed down by flow control. */
+  read(): Promise<Uint8Array | undefined>;
+  /** Resolves when the connection has taken the message, or the call has ended. */
+  send(message: Uint8Array): Promise<void>;
+  /** Ends the call with the status for an error. */
+  fail(error: unknown): void;
+}
+
+/** The call ends when the promise settles. */
+export type GrpcMethod = (call: GrpcCall) => Promise<void>;
+
+/** Methods by the full name of their service, and their own name. */
+export type GrpcServices = Readonly<Record<string, Readonly<Record<string, GrpcMethod>>>>;

@@ -1,0 +1,37 @@
+import { allowAll, type Authorizer } from '@lictor/mesh';
+import { LictorError } from '@lictor/protocol';
+import type { TokenRights } from '../contracts/index.ts';
+import type { GrpcCall } from './call.ts';
+
+/**
+ * Requires that `check` passes now, and ends the call when it fails after a change of the token's rights. A refusal is final only after the
+ * leader was asked, because a token that was made a moment ago may not have reached this agent.
+ * @param rights undefined while ACLs are disabled
+ * @throws LictorError `permission-denied`
+ */
+export async function requireDuringCall(
+  call: GrpcCall,
+  rights: TokenRights | undefined,
+  check: (authorizer: Authorizer) => void,
+): Promise<void> {
+  if (rights === undefined) return check(allowAll);
+  const { token, signal } = call;
+  let unwatch: (() => void) | undefined;
+  const checkAndWatch = (authorizer: Authorizer): void => {
+    check(authorizer);
+    // A watch ends when its token leaves the cache, so it is renewed after each look.
+    unwatch?.();
+    if (!signal.aborted) unwatch = rights.watch(token, () => void look().catch((error: unknown) => call.fail(error)));
+  };
+  const look = async (): Promise<void> => {
+    try {
+      const cached = rights.peek(token);
+      if (cached !== undefined) return checkAndWatch(cached);
+    } catch (error) {
+      if (LictorError.from(error).code !== 'permission-denied') throw error;
+    }
+    checkAndWatch(await rights.confirm(token));
+  };
+  signal.addEventListener('abort', () => unwatch?.(), { once: true });
+  await look();
+}

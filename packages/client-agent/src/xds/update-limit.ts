@@ -1,0 +1,25 @@
+import { type Clock, sleep } from '@lictor/protocol';
+
+const BURST_MS = 1_000;
+
+/** `xds.update_max_per_second` for all streams of an agent together. The updates of one second may start at once. */
+export class UpdateLimit {
+  readonly #clock: Clock;
+  readonly #perSecond: () => number;
+  #nextAtMs = -Infinity;
+
+  /** @param perSecond 0 or less means no limit */
+  constructor(clock: Clock, perSecond: () => number) {
+    this.#clock = clock;
+    this.#perSecond = perSecond;
+  }
+
+  /** Resolves when the caller may build a configuration. Callers are served in order. @throws the signal's reason */
+  async wait(signal: AbortSignal): Promise<void> {
+    const perSecond = this.#perSecond();
+    if (perSecond <= 0) return;
+    const nowMs = this.#clock.monotonic();
+    this.#nextAtMs = Math.max(this.#nextAtMs, nowMs - BURST_MS) + 1_000 / perSecond;
+    if (this.#nextAtMs > nowMs) await sleep(this.#clock, this.#nextAtMs - nowMs, signal);
+  }
+}

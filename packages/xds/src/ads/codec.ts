@@ -1,0 +1,98 @@
+import { hash } from 'node:crypto';
+import { decodeUntrusted, encodeField, type ProtoMessage, RESOURCE_TYPES, type ResourceKind, typeUrlOf } from '../proto/index.ts';
+import type { AdsRequest, AdsResponse, AdsVariant, EncodedResource } from './types.ts';
+
+export const ADS_SERVICE = 'envoy.service.discovery.v3.AggregatedDiscoveryService';
+
+const DELTA_REQUEST = 'envoy.service.discovery.v3.DeltaDiscoveryRequest';
+const DELTA_RESPONSE = 'envoy.service.discovery.v3.DeltaDiscoveryResponse';
+const DELTA_RESOURCE = 'envoy.service.discovery.v3.Resource';
+const SOTW_REQUEST = 'envoy.service.discovery.v3.DiscoveryRequest';
+const SOTW_RESPONSE = 'envoy.service.discovery.v3.DiscoveryResponse';
+
+const KINDS = new Map(Object.entries(RESOURCE_TYPES).map(([kind, type]) => [typeUrlOf(type), kind as ResourceKind]));
+const MAX_DETAIL_LENGTH = 4_096;
+const MAX_NODE_TEXT_LENGTH = 1_024;
+
+/** What a proxy says about itself in its first request. */
+export interface AdsNode {
+  /** The id of its registration. */
+  readonly proxyId: string;
+  /** The node of the catalog on which it is registered, or empty. */
+  readonly nodeName: string;
+  /** Such as `envoy` and `1.40.0`; empty when it does not say. */
+  readonly software: string;
+  readonly version: string;
+}
+
+/** @throws LictorError `invalid-argument`, `too-large` */
+export function decodeAdsNode(variant: AdsVariant, bytes: Uint8Array): AdsNode {
+  // Envoy lists hundreds of extensions.
+  const ignored = ['extensions', 'error_detail', 'initial_resource_versions', 'resource_names_subscribe', 'resource_names'];
+  const { node = {} } = decodeUntrusted(variant === 'delta' ? DELTA_REQUEST : SOTW_REQUEST, bytes, ignored);
+  const text = (value: unknown): string => (typeof value === 'string' ? value.slice(0, MAX_NODE_TEXT_LENGTH) : '');
+  const build = node.user_agent_build_version?.version;
+  return {
+    proxyId: text(node.id),
+    nodeName: text(node.metadata?.['node_name']),
+    software: text(node.user_agent_name),
+    version: build ? `${build.major_number ?? 0}.${build.minor_number ?? 0}.${build.patch ?? 0}` : text(node.user_agent_version),
+  };
+}
+
+/** Undefined for a type of resources that Lictor does not have. @throws LictorError `invalid-argument`, `too-large` */
+export function decodeAdsRequest(variant: AdsVariant, bytes: Uint8Array): AdsRequest | undefined {
+  const type = variant === 'delta' ? DELTA_REQUEST : SOTW_REQUEST;
+  const request: ProtoMessage<typeof DELTA_REQUEST> & ProtoMessage<typeof SOTW_REQUEST> = decodeUntrusted(type, bytes, ['node', 'details']);
+  const kind = KINDS.get(request.type_url ?? '');
+  if (kind === undefined) return undefined;
+  return {
+    kind,
+    subscribe: request.resource_names_subscribe ?? request.resource_names ?? [],
+    unsubscribe: request.resource_names_unsubscribe ?? [],
+    initialVersions: request.initial_resource_versions ?? {},
+    nonce: request.response_nonce ?? '',
+    error: request.error_detail && withoutKeys((request.error_detail.message ?? '').slice(0, MAX_DETAIL_LENGTH)),
+  };
+}
+
+export function encodeAdsResponse(variant: AdsVariant, { kind, nonce, resources, removed }: AdsResponse): Uint8Array {
+  const type = variant === 'delta' ? DELTA_RESPONSE : SOTW_RESPONSE;
+  const version = combinedVersion(resources);
+  const own =
+    variant === 'delta'
+      ? [
+          encodeField(DELTA_RESPONSE, 'system_version_info', version),
+          ...resources.map((resource) => encodeField(DELTA_RESPONSE, 'resources', encodeDeltaResource(resource))),
+          ...removed.map((name) => encodeField(DELTA_RESPONSE, 'removed_resources', name)),
+        ]
+      : [
+          encodeField(SOTW_RESPONSE, 'version_info', version),
+          ...resources.map(({ bytes }) => encodeField(SOTW_RESPONSE, 'resources', bytes)),
+        ];
+  return Buffer.concat([...own, encodeField(type, 'type_url', typeUrlOf(RESOURCE_TYPES[kind])), encodeField(type, 'nonce', nonce)]);
+}
+
+/** One short version for several resources. */
+export function combinedVersion(resources: readonly { readonly version: string }[]): string {
+  return hash(
+    'sha256',
+    resources
+      .map(({ version }) => version)
+      .sort()
+      .join(),
+  ).slice(0, 12);
+}
+
+function encodeDeltaResource({ name, version, bytes }: EncodedResource): Uint8Array {
+  return Buffer.concat([
+    encodeField(DELTA_RESOURCE, 'name', name),
+    encodeField(DELTA_RESOURCE, 'version', version),
+    encodeField(DELTA_RESOURCE, 'resource', bytes),
+  ]);
+}
+
+/** Envoy quotes the resource in some errors, and they go into the log. */
+function withoutKeys(detail: string): string {
+  return detail.replace(/-----BEGIN [A-Z ]*PRIVATE KEY-----.*?(?:-----END [A-Z ]*-----|$)/gs, '<hidden>').trim();
+}

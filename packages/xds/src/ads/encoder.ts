@@ -1,0 +1,103 @@
+import { hash } from 'node:crypto';
+import { LictorError } from '@lictor/protocol';
+import {
+  type Cluster,
+  encodeField,
+  encodeMessage,
+  loadProtoType,
+  RESOURCE_TYPES,
+  type Resource,
+  type ResourceKind,
+  type Resources,
+  typeUrlOf,
+} from '../proto/index.ts';
+import type { EncodedResource, EncodedResources, ResourcesByName } from './types.ts';
+
+/** 128 bits, so that nobody can make a resource that is taken for another proxy's. */
+const VERSION_LENGTH = 32;
+
+/** Encodes each distinct resource once, and forgets it when no stream has it any longer. */
+export class ResourceEncoder {
+  readonly #byIdentity = new WeakMap<Resource, EncodedResource>();
+  readonly #byVersion = new Map<string, WeakRef<EncodedResource>>();
+  readonly #collected = new FinalizationRegistry<string>((version) => {
+    if (this.#byVersion.get(version)?.deref() === undefined) this.#byVersion.delete(version);
+  });
+
+  /**
+   * Works in short steps, between which the caller can let the event loop turn.
+   * @throws LictorError `invalid-argument` that names the resource which does not fit its type
+   */
+  *encode(resources: Resources): Generator<void, EncodedResources> {
+    return {
+      secrets: yield* this.#encodeAll('secrets', resources),
+      clusters: yield* this.#encodeAll('clusters', resources),
+      endpoints: yield* this.#encodeAll('endpoints', resources),
+      listeners: yield* this.#encodeAll('listeners', resources),
+      routes: yield* this.#encodeAll('routes', resources),
+    };
+  }
+
+  *#encodeAll(kind: ResourceKind, resources: Resources): Generator<void, ResourcesByName> {
+    const byName = new Map<string, EncodedResource>();
+    for (const resource of resources[kind]) {
+      const encoded = this.#byIdentity.get(resource) ?? (yield* this.#encodeOne(kind, resource));
+      byName.set(encoded.name, encoded);
+    }
+    return byName;
+  }
+
+  *#encodeOne(kind: ResourceKind, resource: Resource): Generator<void, EncodedResource> {
+    const version = hash('sha256', kind + JSON.stringify(resource)).slice(0, VERSION_LENGTH);
+    let encoded = this.#byVersion.get(version)?.deref();
+    if (encoded === undefined) {
+      const { types, routes, clusters } = referencesOf(resource);
+      for (const type of [RESOURCE_TYPES[kind], ...types]) yield* loadProtoType(type);
+      const children = kind === 'clusters' ? endpointNamesOf(resource as Cluster) : [...routes];
+      encoded = { name: resourceNameOf(resource), version, children, clusters: [...clusters], bytes: encodeAny(kind, resource) };
+      this.#byVersion.set(version, new WeakRef(encoded));
+      this.#collected.register(encoded, version);
+    }
+    this.#byIdentity.set(resource, encoded);
+    yield;
+    return encoded;
+  }
+}
+
+export function resourceNameOf(resource: { readonly name?: string | undefined; readonly cluster_name?: string | undefined }): string {
+  return resource.name ?? resource.cluster_name ?? '';
+}
+
+function encodeAny(kind: ResourceKind, resource: Resource): Uint8Array {
+  const type = RESOURCE_TYPES[kind];
+  try {
+    const value = encodeMessage(type, resource);
+    return Buffer.concat([
+      encodeField('google.protobuf.Any', 'type_url', typeUrlOf(type)),
+      encodeField('google.protobuf.Any', 'value', value),
+    ]);
+  } catch (error) {
+    // The library's message quotes the value.
+    const reason = kind === 'secrets' ? 'malformed' : LictorError.from(error).message;
+    throw new LictorError('invalid-argument', `${resourceNameOf(resource)} (${kind}): ${reason}`);
+  }
+}
+
+function endpointNamesOf({ name = '', type, eds_cluster_config }: Cluster): readonly string[] {
+  return type === 'EDS' ? [eds_cluster_config?.service_name || name] : [];
+}
+
+/** Goes by the names of fields, which all of Envoy's filters use alike, so it also covers escape hatches and extensions. */
+function referencesOf(resource: Resource): Record<'types' | 'routes' | 'clusters', ReadonlySet<string>> {
+  const found = { types: new Set<string>(), routes: new Set<string>(), clusters: new Set<string>() };
+  const visit = (value: unknown, field: string, parent: string): void => {
+    if (typeof value === 'string') {
+      if (field === '@type') found.types.add(value.slice(value.lastIndexOf('/') + 1));
+      else if (field === 'route_config_name') found.routes.add(value);
+      else if (field === 'cluster' || field === 'cluster_name' || (field === 'name' && parent === 'clusters')) found.clusters.add(value);
+    } else if (Array.isArray(value)) for (const item of value) visit(item, field, parent);
+    else if (typeof value === 'object' && value !== null) for (const [key, member] of Object.entries(value)) visit(member, key, field);
+  };
+  visit(resource, '', '');
+  return found;
+}

@@ -1,0 +1,109 @@
+import type { ResourceKind } from '../proto/index.ts';
+import { Subscription } from './subscription.ts';
+import type { AdsRequest, AdsResponse, AdsVariant, EncodedResource, EncodedResources, Rejection } from './types.ts';
+
+const PUSH_ORDER = ['secrets', 'clusters', 'endpoints', 'listeners', 'routes'] as const;
+const CHILD_KINDS: Partial<Record<ResourceKind, ResourceKind>> = { clusters: 'endpoints', listeners: 'routes' };
+
+/**
+ * One stream of the aggregated discovery service, without I/O. It takes requests and resources, and returns responses in an order that
+ * makes before it breaks (https://www.envoyproxy.io/docs/envoy/latest/api-docs/xds_protocol).
+ *
+ * 1. Nothing is sent before the first `update`, so a proxy keeps what it has while the agent knows nothing.
+ * 2. Secrets, clusters and endpoints wait for no other kind. Envoy acknowledges a cluster only when it has its endpoints and secrets.
+ * 3. A listener or route waits until the proxy has the clusters that it names, and for no others.
+ * 4. The children of a cluster or listener follow it even when they are unchanged, because its replacement waits for them.
+ * 5. Clusters are removed when the proxy has accepted all listeners and routes; endpoints and secrets after that.
+ */
+export class AdsSession {
+  readonly #of: Readonly<Record<ResourceKind, Subscription>>;
+  #hasResources = false;
+  #sentCount = 0;
+
+  constructor(variant: AdsVariant) {
+    this.#of = {
+      secrets: new Subscription('secrets', variant),
+      clusters: new Subscription('clusters', variant),
+      endpoints: new Subscription('endpoints', variant),
+      listeners: new Subscription('listeners', variant),
+      routes: new Subscription('routes', variant),
+    };
+  }
+
+  /** @returns whether the request is the ACK or NACK of a response. @throws LictorError `too-large` */
+  receive(request: AdsRequest): boolean {
+    return this.#of[request.kind].receive(request);
+  }
+
+  update(resources: EncodedResources): void {
+    this.#hasResources = true;
+    for (const kind of PUSH_ORDER) this.#of[kind].available = resources[kind];
+  }
+
+  /** Offers the rejected resources again. The cause may have been outside of them, such as a port that was taken. */
+  retry(): void {
+    for (const { kind, names } of this.rejections()) this.#of[kind].owe(names);
+  }
+
+  /** The responses that can be sent now. The caller sends all of them, in this order. */
+  takeResponses(): AdsResponse[] {
+    return this.#hasResources ? PUSH_ORDER.flatMap((kind) => this.#respond(kind) ?? []) : [];
+  }
+
+  rejections(): Rejection[] {
+    return PUSH_ORDER.flatMap((kind) => this.#of[kind].rejections());
+  }
+
+  /** True when the proxy has accepted all of the last update. */
+  isCurrent(): boolean {
+    return this.#hasResources && this.#hasMovedTraffic() && PUSH_ORDER.every((kind) => this.#of[kind].isCurrent());
+  }
+
+  #respond(kind: ResourceKind): AdsResponse | undefined {
+    const subscription = this.#of[kind];
+    if (!subscription.canSend) return undefined;
+    const due = subscription.due();
+    const ready = due.filter((resource) => !this.#lacksCluster(kind, resource));
+    const isComplete = ready.length === due.length;
+    if (!isComplete && subscription.expectsAll) return undefined;
+    const obsolete = subscription.obsolete();
+    const removed = obsolete.length > 0 && isComplete && this.#mayRemove(kind) ? obsolete : [];
+    const response = subscription.send(ready, removed, String(this.#sentCount + 1));
+    if (response === undefined) return undefined;
+    this.#sentCount += 1;
+    const childKind = CHILD_KINDS[kind];
+    if (childKind !== undefined) {
+      const replaced = response.resources.filter(({ name, version }) => subscription.versionOf(name) !== version);
+      this.#of[childKind].owe(replaced.flatMap(({ children }) => children));
+    }
+    return response;
+  }
+
+  #lacksCluster(kind: ResourceKind, resource: EncodedResource): boolean {
+    if (kind !== 'listeners' && kind !== 'routes') return false;
+    const { clusters, routes } = this.#of;
+    const lacking = resource.clusters.filter(
+      (name) => clusters.available.has(name) && clusters.wants(name) && clusters.versionOf(name) === '',
+    );
+    // A route that works is better than one to a rejected cluster. A listener cannot wait that long, because it carries the intentions.
+    const hasWorkingRoute = kind === 'routes' && routes.versionOf(resource.name) !== '';
+    return lacking.some((name) => hasWorkingRoute || !clusters.isRejected(name));
+  }
+
+  #mayRemove(kind: ResourceKind): boolean {
+    // A listener's successor may need its port, so both go into one response.
+    if (kind === 'listeners') return true;
+    if (!this.#hasMovedTraffic()) return false;
+    const { clusters } = this.#of;
+    return kind === 'clusters' || kind === 'routes' || (clusters.isCurrent() && clusters.obsolete().length === 0);
+  }
+
+  /** True when no listener or route of an earlier update takes new traffic. */
+  #hasMovedTraffic(): boolean {
+    const { listeners, routes } = this.#of;
+    if (!listeners.isAsked || !listeners.isCurrent() || listeners.obsolete().length > 0 || !routes.isCurrent()) return false;
+    // A listener that has not yet asked for its routes is still warming, and its predecessor serves.
+    const isWarm = ({ children }: EncodedResource): boolean => children.every((name) => routes.wants(name) || !routes.available.has(name));
+    return listeners.available.values().every((listener) => !listeners.wants(listener.name) || isWarm(listener));
+  }
+}

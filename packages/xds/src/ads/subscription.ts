@@ -1,0 +1,180 @@
+import { LictorError } from '@lictor/protocol';
+import type { ResourceKind } from '../proto/index.ts';
+import type { AdsRequest, AdsResponse, AdsVariant, EncodedResource, Rejection, ResourcesByName } from './types.ts';
+
+const WILDCARD_NAME = '*';
+const MAX_NAMES = 10_000;
+const MAX_NAME_LENGTH = 1_024;
+/** The version of a resource that the proxy may have in any version, or not at all. */
+const UNCERTAIN = { version: '' };
+
+/**
+ * What one proxy wants and has of one kind of resources.
+ *
+ * 1. At most one response is unanswered. Changes in the meantime go into the next one, so a slow proxy needs no queue.
+ * 2. A rejected version is sent again only after `owe`.
+ * 3. After a NACK of several resources the delta variant sends them one by one. That finds the faulty one, and delivers the others.
+ */
+export class Subscription {
+  /** The resources that exist for this proxy. */
+  available: ResourcesByName = new Map();
+  readonly #kind: ResourceKind;
+  readonly #variant: AdsVariant;
+  readonly #names = new Set<string>();
+  /** What the proxy has accepted. Of an earlier stream's resources only the version is known. */
+  readonly #held = new Map<string, EncodedResource | { readonly version: string }>();
+  /** Names for which the proxy waits, whatever version it has. */
+  readonly #owed = new Set<string>();
+  readonly #rejected = new Map<string, { readonly version: string; readonly detail: string }>();
+  #pending: AdsResponse | undefined;
+  #phase: 'unasked' | 'asked' | 'answered' = 'unasked';
+  #hasNamed = false;
+
+  constructor(kind: ResourceKind, variant: AdsVariant) {
+    this.#kind = kind;
+    this.#variant = variant;
+  }
+
+  get isAsked(): boolean {
+    return this.#phase !== 'unasked';
+  }
+
+  get canSend(): boolean {
+    return this.isAsked && this.#pending === undefined;
+  }
+
+  /** True when the proxy takes the next response for all that there is, so that nothing may be left out of it. */
+  get expectsAll(): boolean {
+    return this.#isRoot && (this.#variant === 'sotw' || (this.#phase === 'asked' && this.#held.size === 0));
+  }
+
+  /** Listeners and clusters name the resources of the other kinds, and only they have wildcards. */
+  get #isRoot(): boolean {
+    return this.#kind === 'listeners' || this.#kind === 'clusters';
+  }
+
+  wants(name: string): boolean {
+    return this.#names.has(name) || (this.#isRoot && this.#names.has(WILDCARD_NAME));
+  }
+
+  /** The version that the proxy has for certain, or empty. */
+  versionOf(name: string): string {
+    return this.#held.get(name)?.version ?? '';
+  }
+
+  isRejected(name: string): boolean {
+    return this.#rejected.has(name) && this.#rejected.get(name)?.version === this.available.get(name)?.version;
+  }
+
+  /** @returns whether the request answers the pending response. @throws LictorError `too-large` */
+  receive(request: AdsRequest): boolean {
+    const answered = this.#pending?.nonce === request.nonce ? this.#pending : undefined;
+    if (answered !== undefined) {
+      this.#pending = undefined;
+      if (request.error === undefined) this.#accept(answered);
+      else this.#reject(answered, request.error);
+    }
+    this.#changeNames(request);
+    if (!this.isAsked) this.#resume(request.initialVersions);
+    for (const name of this.#held.keys()) if (!this.wants(name)) this.#held.delete(name);
+    for (const name of this.#rejected.keys()) if (!this.wants(name) || !this.isRejected(name)) this.#rejected.delete(name);
+    return answered !== undefined;
+  }
+
+  owe(names: readonly string[]): void {
+    for (const name of names) if (this.wants(name)) this.#owed.add(name);
+  }
+
+  /** The resources that have to be sent. */
+  due(): EncodedResource[] {
+    return this.#wanted().filter(
+      ({ name, version }) => this.#owed.has(name) || (this.versionOf(name) !== version && !this.isRejected(name)),
+    );
+  }
+
+  /** The names that the proxy has, and that no longer exist. */
+  obsolete(): string[] {
+    return [...this.#held.keys()].filter((name) => !this.available.has(name));
+  }
+
+  /** True when the proxy has accepted the present version of all that it wants. */
+  isCurrent(): boolean {
+    return this.#pending === undefined && this.#wanted().every(({ name, version }) => this.versionOf(name) === version);
+  }
+
+  rejections(): Rejection[] {
+    const names = [...this.#rejected.keys()].filter((name) => this.isRejected(name));
+    const byDetail = Map.groupBy(names, (name) => this.#rejected.get(name)!.detail);
+    return [...byDetail].map(([detail, group]) => ({ kind: this.#kind, names: group, detail }));
+  }
+
+  /** Makes the next response, unless there is nothing to say. */
+  send(due: readonly EncodedResource[], obsolete: readonly string[], nonce: string): AdsResponse | undefined {
+    // A proxy that is told that a name does not exist stops waiting for it.
+    const removed = [...new Set([...obsolete, ...[...this.#owed].filter((name) => !this.available.has(name))])];
+    if (due.length + removed.length === 0 && !(this.#isRoot && this.#phase === 'asked')) return undefined;
+    const resources = this.#variant === 'delta' ? this.#isolate(due) : this.#isRoot ? this.#wholeState(removed) : due;
+    for (const name of [...removed, ...resources.map((resource) => resource.name)]) this.#owed.delete(name);
+    this.#phase = 'answered';
+    return (this.#pending = { kind: this.#kind, nonce, resources, removed });
+  }
+
+  #wanted(): EncodedResource[] {
+    return [...this.available.values()].filter(({ name }) => this.wants(name));
+  }
+
+  #isolate(due: readonly EncodedResource[]): readonly EncodedResource[] {
+    const unsuspected = due.filter(({ name }) => this.#held.get(name) !== UNCERTAIN && !this.isRejected(name));
+    return unsuspected.length > 0 ? unsuspected : due.slice(0, 1);
+  }
+
+  #wholeState(removed: readonly string[]): readonly EncodedResource[] {
+    const gone = new Set(removed);
+    const kept = this.obsolete().flatMap((name) => (gone.has(name) ? [] : this.#held.get(name)!));
+    return [...this.#wanted(), ...kept.filter((held): held is EncodedResource => 'bytes' in held)];
+  }
+
+  #accept({ resources, removed }: AdsResponse): void {
+    for (const name of removed) this.#held.delete(name);
+    for (const resource of resources) {
+      this.#held.set(resource.name, resource);
+      this.#rejected.delete(resource.name);
+    }
+  }
+
+  #reject({ resources, removed }: AdsResponse, detail: string): void {
+    const changed = resources.filter(({ name, version }) => this.versionOf(name) !== version);
+    // A removal that is refused by itself would be refused for ever.
+    if (changed.length === 0 || this.#variant === 'sotw') for (const name of removed) this.#held.delete(name);
+    for (const { name, version } of changed) {
+      // Envoy applies the valid part of some responses that it rejects.
+      if (changed.length > 1 || this.#variant === 'sotw') this.#held.set(name, UNCERTAIN);
+      if (changed.length === 1 || this.#variant === 'sotw') this.#rejected.set(name, { version, detail });
+    }
+  }
+
+  #changeNames({ subscribe, unsubscribe }: AdsRequest): void {
+    const isDelta = this.#variant === 'delta';
+    this.#hasNamed ||= subscribe.length + unsubscribe.length > 0;
+    // A proxy that has never named a resource wants all of them.
+    const named = new Set(this.#hasNamed ? subscribe : [WILDCARD_NAME]);
+    for (const name of isDelta ? unsubscribe : this.#names.difference(named)) {
+      this.#names.delete(name);
+      this.#owed.delete(name);
+    }
+    for (const name of named) {
+      if (name !== WILDCARD_NAME && (isDelta || !this.#names.has(name))) this.#owed.add(name);
+      if (this.#names.add(name).size > MAX_NAMES || name.length > MAX_NAME_LENGTH) {
+        throw new LictorError('too-large', `a stream may name ${MAX_NAMES} ${this.#kind} of ${MAX_NAME_LENGTH} characters`);
+      }
+    }
+  }
+
+  #resume(versions: AdsRequest['initialVersions']): void {
+    this.#phase = 'asked';
+    for (const [name, version] of Object.entries(versions)) {
+      this.#held.set(name, { version });
+      this.#owed.delete(name);
+    }
+  }
+}

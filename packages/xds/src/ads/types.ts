@@ -1,0 +1,48 @@
+import type { ResourceKind } from '../proto/index.ts';
+
+/** The two variants of the protocol: incremental, and state of the world. */
+export type AdsVariant = 'delta' | 'sotw';
+
+/** A resource as it is sent. All proxies that have an equal resource share this object. */
+export interface EncodedResource {
+  readonly name: string;
+  /** A hash of the content, so every agent gives the same version to the same resource. */
+  readonly version: string;
+  /** The endpoints of a cluster, or the routes of a listener. */
+  readonly children: readonly string[];
+  /** The clusters to which a listener or a route sends traffic. */
+  readonly clusters: readonly string[];
+  /** A `google.protobuf.Any`. */
+  readonly bytes: Uint8Array;
+}
+
+export type ResourcesByName = ReadonlyMap<string, EncodedResource>;
+export type EncodedResources = Readonly<Record<ResourceKind, ResourcesByName>>;
+
+/** A request of either variant. */
+export interface AdsRequest {
+  readonly kind: ResourceKind;
+  /** In the state-of-the-world variant these are all the names that the proxy wants. */
+  readonly subscribe: readonly string[];
+  readonly unsubscribe: readonly string[];
+  /** What the proxy has from an earlier stream. */
+  readonly initialVersions: Readonly<Record<string, string>>;
+  /** The response that this request answers, or empty. */
+  readonly nonce: string;
+  /** Why the proxy rejects that response (NACK). Undefined when it accepts it (ACK). */
+  readonly error: string | undefined;
+}
+
+export interface AdsResponse {
+  readonly kind: ResourceKind;
+  readonly nonce: string;
+  readonly resources: readonly EncodedResource[];
+  readonly removed: readonly string[];
+}
+
+/** Resources that the proxy has refused, and whose content is still the same. */
+export interface Rejection {
+  readonly kind: ResourceKind;
+  readonly names: readonly string[];
+  readonly detail: string;
+}

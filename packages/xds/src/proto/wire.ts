@@ -1,0 +1,75 @@
+import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
+import { LictorError } from '@lictor/protocol';
+import { decodeMessage, type MessageName, type ProtoMessage, schemaOf } from './messages.ts';
+
+/** A field can be two bytes long, so a limit on bytes alone does not limit the time for decoding. */
+const MAX_FIELDS = 40_000;
+/** A nested message costs about as much to decode as this many strings. */
+const FIELDS_PER_MESSAGE = 40;
+
+/** What measuring needs of a message's descriptor. */
+interface Layout {
+  readonly fields: readonly {
+    readonly number: number;
+    readonly name: string;
+    readonly fieldKind?: string;
+    readonly message?: Layout | undefined;
+  }[];
+}
+
+/**
+ * Decodes a message from a peer, which is measured first.
+ * @param ignored names of fields, at any depth, that are skipped unread
+ * @throws LictorError `invalid-argument`, `too-large`
+ */
+export function decodeUntrusted<Name extends MessageName>(
+  name: Name,
+  bytes: Uint8Array,
+  ignored: readonly string[] = [],
+): ProtoMessage<Name> {
+  let budget = MAX_FIELDS;
+  const prune = (schema: Layout, whole: Uint8Array): Uint8Array => {
+    const reader = new BinaryReader(whole);
+    const kept: Uint8Array[] = [];
+    while (reader.pos < reader.len) {
+      const start = reader.pos;
+      const [number, wireType] = reader.tag();
+      const field = schema.fields.find((candidate) => candidate.number === number && !ignored.includes(candidate.name));
+      budget -= field?.message === undefined ? 1 : FIELDS_PER_MESSAGE;
+      if (budget < 0) throw new LictorError('too-large', `${name} has too many fields`);
+      if (wireType === WireType.StartGroup) throw new Error('proto3 has no groups');
+      if (field?.fieldKind === 'map') kept.push(lengthDelimited(number, prune(entrySchema(field.message), reader.bytes())));
+      else if (field?.message !== undefined) kept.push(lengthDelimited(number, prune(field.message, reader.bytes())));
+      else {
+        reader.skip(wireType);
+        if (field !== undefined) kept.push(whole.subarray(start, reader.pos));
+      }
+    }
+    return Buffer.concat(kept);
+  };
+  try {
+    return decodeMessage(name, prune(schemaOf(name), bytes));
+  } catch (cause) {
+    throw cause instanceof LictorError ? cause : new LictorError('invalid-argument', `malformed ${name}`, { cause });
+  }
+}
+
+/** One field whose value is a string or is encoded already. A message is the concatenation of its fields, so these can be shared. */
+export function encodeField<Name extends MessageName>(name: Name, field: keyof ProtoMessage<Name>, value: Uint8Array | string): Uint8Array {
+  const { number } = schemaOf(name).fields.find((candidate) => candidate.name === field)!;
+  return lengthDelimited(number, typeof value === 'string' ? Buffer.from(value) : value);
+}
+
+function lengthDelimited(number: number, value: Uint8Array): Uint8Array {
+  return new BinaryWriter().tag(number, WireType.LengthDelimited).bytes(value).finish();
+}
+
+/** On the wire each entry of a map is a message of two fields. */
+function entrySchema(message: Layout | undefined): Layout {
+  return {
+    fields: [
+      { number: 1, name: 'key' },
+      { number: 2, name: 'value', message },
+    ],
+  };
+}
