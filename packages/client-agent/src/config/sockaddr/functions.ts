@@ -1,5 +1,5 @@
 import { filterInterfaces } from './filters.ts';
-import { isList, printValue, type TemplateFunction, type TemplateFunctions, type Value } from './go-template/values.ts';
+import { isList, printValue, type TemplateFunction, type TemplateFunctions, type Value } from '@lictor/mesh/go-template';
 import { InterfaceValue } from './interface-value.ts';
 import { calculate } from './math.ts';
 import { sortInterfaces } from './sort.ts';

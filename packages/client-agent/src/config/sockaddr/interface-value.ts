@@ -1,4 +1,4 @@
-import type { GoObject, Value } from './go-template/values.ts';
+import type { GoObject, Value } from '@lictor/mesh/go-template';
 import type { InterfaceAddress } from './interfaces.ts';
 import {
   firstAddress,

@@ -1,5 +1,5 @@
 import { sockaddrFunctions } from './functions.ts';
-import { executeTemplate } from './go-template/execute.ts';
+import { executeTemplate } from '@lictor/mesh/go-template';
 import { toInterfaceValues } from './interface-value.ts';
 import type { ListInterfaces } from './interfaces.ts';
 
