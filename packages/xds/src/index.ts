@@ -1,4 +1,5 @@
 export * from './ads/index.ts';
+export * from './bootstrap/index.ts';
 export {
   decodeMessage,
   decodeUntrusted,

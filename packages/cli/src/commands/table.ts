@@ -73,6 +73,11 @@ export const commandTable: CommandTable = {
     synopsis: 'Change the settings of the CA',
     load: () => import('./connect/ca/set-config.ts'),
   },
+  'connect envoy': { synopsis: 'Run Envoy as a sidecar or gateway', load: () => import('./connect/envoy/index.ts') },
+  'connect envoy pipe-bootstrap': {
+    synopsis: 'Hand a bootstrap to Envoy through a named pipe',
+    load: () => import('./connect/envoy/pipe-bootstrap.ts'),
+  },
   'connect proxy': { synopsis: 'Run a sidecar proxy', load: () => import('./connect/proxy.ts') },
   event: { synopsis: 'Send a user event to the agents', load: () => import('./event.ts') },
   'force-leave': { synopsis: 'Make a failed member count as left', load: () => import('./force-leave.ts') },

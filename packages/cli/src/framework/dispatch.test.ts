@@ -59,7 +59,7 @@ describe('a command line', () => {
     ['intentions list', 'There is no command "intentions". Did you mean "intention"?'],
     ['bogus', 'There is no command "bogus".'],
     ['peering list', 'Consul\'s command "peering" is not in this version of Lictor.'],
-    ['connect envoy -sidecar-for=web', 'Consul\'s command "envoy" is not in this version of Lictor.'],
+    ['resource list', 'Consul\'s command "resource" is not in this version of Lictor.'],
     ['kv gte foo', 'There is no command "gte". Did you mean "get"?'],
     ['connect ca set-confg', 'There is no command "set-confg". Did you mean "set-config"?'],
     ['agent -data_dir=x', 'There is no flag -data_dir. Did you mean -data-dir?'],

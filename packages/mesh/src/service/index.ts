@@ -12,3 +12,4 @@ export {
 } from './upstream.ts';
 export { findAgentServiceProblems, findPortProblems, findServiceProblems, type NestedSidecar } from './validate.ts';
 export { isAnyAddress, validateCheckDefinition, validateService, validateTaggedAddresses } from './validate-definition.ts';
+export { telemetrySocketPath } from './telemetry-socket.ts';

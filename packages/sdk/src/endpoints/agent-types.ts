@@ -61,6 +61,8 @@ export interface AgentSelf {
   readonly DebugConfig: Readonly<Record<string, unknown>>;
   readonly Stats: Readonly<Record<string, Readonly<Record<string, string>>>>;
   readonly Member: AgentMember;
+  /** The gRPC ports. It is absent when both are closed. */
+  readonly xDS?: { readonly Ports?: { readonly Plaintext: number; readonly TLS: number } };
   readonly Meta: Readonly<Record<string, string>> | null;
 }
 

@@ -88,6 +88,14 @@ export class CatalogApi {
     return this.#http.query(apiPath('catalog', 'node', name), options);
   }
 
+  /** Like `node`, with the services in a list. Only this call heeds `mergeCentralConfig`. */
+  nodeServices(
+    name: string,
+    options: QueryOptions = {},
+  ): Promise<Answer<{ readonly Node: Node | null; readonly Services: readonly AgentService[] | null } | null>> {
+    return this.#http.query(apiPath('catalog', 'node-services', name), options);
+  }
+
   async register(registration: Registration, options: WriteOptions = {}): Promise<void> {
     await this.#http.text('PUT', apiPath('catalog', 'register'), { ...options, body: JSON.stringify(registration) });
   }

@@ -21,7 +21,8 @@ export async function configSource(values: ProxyFlagValues, client: LictorClient
     return { kind: 'agent', proxyId };
   }
   if (sidecarFor !== '') {
-    const found = await findSidecar(client, sidecarFor, io);
+    await waitForAgent(client, io);
+    const found = await findSidecar(client, sidecarFor);
     printInfo(io, 'Configuration mode', 'Agent API');
     printInfo(io, 'Sidecar for ID', sidecarFor);
     printInfo(io, 'Proxy ID', found);
@@ -34,9 +35,8 @@ export async function configSource(values: ProxyFlagValues, client: LictorClient
 }
 
 /** The ID of the single proxy that is registered for a service instance. */
-async function findSidecar(client: LictorClient, sidecarFor: string, io: Io): Promise<string> {
+export async function findSidecar(client: LictorClient, sidecarFor: string): Promise<string> {
   let services: Readonly<Record<string, AgentService>>;
-  await waitForAgent(client, io);
   try {
     services = await client.agent.services();
   } catch (error) {
@@ -58,7 +58,7 @@ async function findSidecar(client: LictorClient, sidecarFor: string, io: Io): Pr
 }
 
 /** Waits until the agent's address answers or a signal arrives, because a machine may start its sidecars before its agent. */
-async function waitForAgent(client: LictorClient, io: Io): Promise<void> {
+export async function waitForAgent(client: LictorClient, io: Io): Promise<void> {
   let hasTold = false;
   while (!io.signal.aborted) {
     try {

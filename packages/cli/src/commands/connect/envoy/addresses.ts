@@ -1,0 +1,63 @@
+import { lookup } from 'node:dns/promises';
+import { loadCas } from '@lictor/pki/tls';
+import { type HostPort, parseHostPort } from '@lictor/protocol';
+import { systemClock } from '@lictor/protocol/system';
+import { ApiError, type LictorClient } from '@lictor/sdk';
+import type { BootstrapOptions } from '@lictor/xds';
+import { CommandFailure, messageOf, withErrorPrefix } from '../../../framework/command.ts';
+import { clientConfig } from '../../../framework/http-flags.ts';
+import { type Io, printError } from '../../../framework/io.ts';
+import type { EnvoyFlagValues } from './flags.ts';
+
+const DEFAULT_GRPC_ADDRESS = 'localhost:8502';
+
+/** Finds out where Envoy gets its configuration, and how it verifies that server. */
+export async function findXdsServer(
+  flags: EnvoyFlagValues,
+  client: LictorClient,
+  io: Io,
+): Promise<Pick<BootstrapOptions, 'xdsAddress' | 'xdsTls'>> {
+  const own = {
+    caFile: flags['grpc-ca-file'] || (io.env.CONSUL_GRPC_CACERT ?? ''),
+    caPath: flags['grpc-ca-path'] || (io.env.CONSUL_GRPC_CAPATH ?? ''),
+    serverName: undefined,
+  };
+  const hasOwnCa = own.caFile !== '' || own.caPath !== '';
+  const { caFile = '', caPath = '', serverName } = hasOwnCa ? own : (clientConfig(flags, io).tls ?? {});
+  const hasCa = caFile !== '' || caPath !== '';
+  const url = flags['grpc-addr'] || io.env.CONSUL_GRPC_ADDR || (await askForGrpcUrl(client, hasCa, io));
+  const isSocket = /^unix:\/\//i.test(url);
+  const address = url.replace(/^(?:unix|https?):\/\//i, '');
+  const xdsAddress = isSocket ? { path: address } : await resolveAddress('-grpc-addr', address);
+  const usesTls = isSocket ? hasOwnCa : /^https:/i.test(url);
+  if (!usesTls) return { xdsAddress };
+  if (!hasCa) throw new CommandFailure(`Envoy needs a CA to verify ${url}: set -grpc-ca-file or -grpc-ca-path`);
+  return { xdsAddress, xdsTls: { caPem: readCaPem(caFile, caPath), serverName } };
+}
+
+async function askForGrpcUrl(client: LictorClient, hasCa: boolean, io: Io): Promise<string> {
+  const self = await client.agent.self().catch((error: unknown) => {
+    if (error instanceof ApiError && error.status === 403) return undefined;
+    throw new CommandFailure(`Error looking up xDS port: ${messageOf(error)}`);
+  });
+  if (self === undefined) {
+    printError(io, `Warning: the token lacks agent:read to ask for the gRPC port, so Envoy uses ${DEFAULT_GRPC_ADDRESS}. Set -grpc-addr.`);
+    return DEFAULT_GRPC_ADDRESS;
+  }
+  const { Plaintext = 0, TLS = 0 } = self.xDS?.Ports ?? {};
+  if (TLS > 0 && (hasCa || Plaintext <= 0)) return `https://localhost:${TLS}`;
+  if (Plaintext > 0) return `localhost:${Plaintext}`;
+  throw new CommandFailure('Error looking up xDS port: agent has grpc disabled. Set ports.grpc or ports.grpc_tls in its configuration.');
+}
+
+/** Envoy's static addresses cannot be names. IPv4 is preferred, because an agent listens at 127.0.0.1 by default. */
+export async function resolveAddress(flag: string, text: string): Promise<HostPort> {
+  const parsed = parseHostPort(text);
+  if (!parsed?.host) throw new CommandFailure(`${flag} must have a host and a port, not ${JSON.stringify(text)}`);
+  const { address } = await withErrorPrefix(`Failed to resolve ${flag}`, () => lookup(parsed.host, { order: 'ipv4first' }));
+  return { host: address, port: parsed.port };
+}
+
+export function readCaPem(caFile: string, caPath: string): string {
+  return loadCas({ caFile, caPath }, systemClock.now()).pems.join('\n');
+}

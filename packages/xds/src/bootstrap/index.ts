@@ -1,0 +1,2 @@
+export { buildBootstrap } from './bootstrap.ts';
+export type { BootstrapOptions, PrometheusOptions, SocketTarget } from './options.ts';

@@ -1,0 +1,65 @@
+import { telemetrySocketPath } from '@lictor/mesh';
+import { parseDuration, parseHostPort } from '@lictor/protocol';
+import { type Cluster, namedConfig, type ProtoMessage, protoDuration } from '../proto/index.ts';
+import { type Bootstrap, type BootstrapOptions, type BootstrapSettings, parseFragments, type SocketTarget } from './options.ts';
+import { fixedCluster, targetAddress } from './static-cluster.ts';
+
+type StatsSink = ProtoMessage<'envoy.config.metrics.v3.StatsSink'>;
+
+const COLLECTOR_CLUSTER = 'consul_telemetry_collector_loopback';
+const STATSD_SINKS = [
+  { key: 'envoy_statsd_url', name: 'envoy.stat_sinks.statsd', type: 'envoy.config.metrics.v3.StatsdSink' },
+  { key: 'envoy_dogstatsd_url', name: 'envoy.stat_sinks.dog_statsd', type: 'envoy.config.metrics.v3.DogStatsdSink' },
+] as const;
+
+interface StatsSinks {
+  readonly sinks: readonly StatsSink[];
+  readonly clusters: readonly Cluster[];
+  readonly flushInterval: Bootstrap['stats_flush_interval'];
+}
+
+/** Where Envoy sends its statistics, and how often. */
+export function buildStatsSinks({ environment, proxyId }: BootstrapOptions, settings: BootstrapSettings): StatsSinks {
+  const sinks = [
+    ...STATSD_SINKS.filter(({ key }) => settings[key] !== '').map(({ key, name, type }) =>
+      namedConfig(name, type, { address: targetAddress(parseSinkUrl(key, settings[key], environment)) }),
+    ),
+    ...parseFragments<StatsSink>(settings, 'envoy_extra_stats_sinks_json'),
+  ];
+  const flushInterval = parseFlushInterval(settings.envoy_stats_flush_interval);
+  const folder = settings.envoy_telemetry_collector_bind_socket_dir;
+  if (folder === '') return { sinks, clusters: [], flushInterval };
+  const collector = namedConfig('envoy.stat_sinks.metrics_service', 'envoy.config.metrics.v3.MetricsServiceConfig', {
+    transport_api_version: 'V3',
+    grpc_service: { envoy_grpc: { cluster_name: COLLECTOR_CLUSTER } },
+    emit_tags_as_labels: true,
+  });
+  return {
+    sinks: [...sinks, collector],
+    clusters: [fixedCluster(COLLECTOR_CLUSTER, { path: telemetrySocketPath(folder, proxyId) }, 'http2')],
+    // All sinks share the interval, so the collector's long one applies only when it is alone.
+    flushInterval: flushInterval ?? (sinks.length === 0 ? '60s' : undefined),
+  };
+}
+
+/**
+ * `$NAME` stands for a whole URL, and only `HOST_IP` for a part of one. Otherwise central configuration could put any secret of the proxy's
+ * environment into an address. For the same reason the error shows the text before its expansion.
+ */
+function parseSinkUrl(key: string, text: string, environment: BootstrapOptions['environment']): SocketTarget {
+  const url = text.startsWith('$')
+    ? environment[text.slice(1)]
+    : text.replaceAll(/\$\{HOST_IP\}|\$HOST_IP\b/g, () => environment.HOST_IP ?? '');
+  const [, scheme, rest = ''] = /^(udp|unix):\/\/(.+?)\/?$/.exec(url ?? '') ?? [];
+  if (scheme === 'unix') return { path: rest };
+  const address = parseHostPort(rest);
+  if (!address?.host) throw new Error(`${key} must be udp://IP:PORT or unix://PATH, and ${JSON.stringify(text)} gives neither`);
+  return address;
+}
+
+function parseFlushInterval(text: string): StatsSinks['flushInterval'] {
+  if (text === '') return undefined;
+  const intervalMs = parseDuration(text) ?? 0;
+  if (intervalMs <= 0) throw new Error(`envoy_stats_flush_interval must be a duration such as "10s", not ${JSON.stringify(text)}`);
+  return protoDuration(intervalMs);
+}
