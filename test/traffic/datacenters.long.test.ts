@@ -25,7 +25,9 @@ it('snapshots have the instances and the mesh gateways of another datacenter at 
     for await (const first of client.agent.proxySnapshots({ ProxyID: '', Service: '', Upstreams: [], ...request })) return first;
     return undefined;
   };
-  await expect.poll(() => snapshot({ ProxyID: 'gateway' })).toMatchObject({ Gateway: { RemoteGateways: AT_WAN } });
+  await expect
+    .poll(async () => (await snapshot({ ProxyID: 'gateway' }))?.Gateway?.Passthroughs.at(-1))
+    .toMatchObject({ Endpoints: AT_WAN });
   const web = await snapshot({ Service: 'web', Upstreams: [{ Name: 'api', Datacenter: 'dc2', IsQuery: false }] });
   expect(web?.Upstreams['service/dc2/api']?.Endpoints).toMatchObject({ 'api.default.default.dc2': AT_WAN });
 });

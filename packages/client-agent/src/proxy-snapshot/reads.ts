@@ -1,4 +1,4 @@
-import type { ConfigEntry, LictorError } from '@lictor/protocol';
+import type { ConfigEntry, LictorError, ProxySnapshot } from '@lictor/protocol';
 import type { WatchedRead } from '../cache/index.ts';
 import type { RuntimeConfig, SnapshotOptions } from '../contracts/index.ts';
 
@@ -6,6 +6,8 @@ import type { RuntimeConfig, SnapshotOptions } from '../contracts/index.ts';
 export interface SnapshotReads extends Pick<SnapshotOptions, 'token' | 'mayRepresent'> {
   readonly read: WatchedRead;
   readonly config: RuntimeConfig;
+  /** The snapshot that the proxy has. */
+  readonly last?: ProxySnapshot | undefined;
 }
 
 /** Neither is there while the servers have not answered. */

@@ -86,7 +86,7 @@ export class ProxySnapshotSource implements ProxySnapshots {
     const central = needed(read('ConfigEntry.ResolveServiceConfig', centralConfigRequest(own), options));
     const Mesh = readEntry('mesh', 'mesh', reads);
     const ProxyDefaults = readEntry('proxy-defaults', 'global', reads);
-    const gateway = own.Kind === 'connect-proxy' ? null : readGateway(own, reads);
+    const gateway = own.Kind === 'connect-proxy' ? null : readGateway(own, { ...reads, last });
     const { ID, Kind, Address, Port, Proxy } = central && config.enableCentralServiceConfig ? mergeServiceConfig(own, central) : own;
     const Inbound = readInbound(Service, Proxy.Config ?? {}, Proxy.MutualTLSMode === 'permissive', reads);
     if (Roots === undefined || central === undefined || gateway === undefined) return undefined;

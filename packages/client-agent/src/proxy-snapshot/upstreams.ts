@@ -10,6 +10,7 @@ import {
 } from '@lictor/protocol';
 import { translateCheckedInstances } from '../addresses/translate-results.ts';
 import { endpointsOf } from './endpoints.ts';
+import { readMeshGateways } from './mesh-gateway.ts';
 import type { Outcome, SnapshotReads } from './reads.ts';
 
 /** An upstream with its settings, merged with central configuration. */
@@ -73,15 +74,22 @@ function overridesOf({ Config: { protocol, connect_timeout_ms: timeout }, gatewa
   };
 }
 
-function readTarget(
-  { Service, Subset, Datacenter, Peer }: ChainTarget,
-  { read, token, config }: UpstreamReads,
-): Outcome<readonly MeshEndpoint[]> {
+function readTarget(target: ChainTarget, reads: UpstreamReads): Outcome<readonly MeshEndpoint[]> {
+  const { read, token, config } = reads;
+  const { Service, Subset, Datacenter = config.datacenter, Peer, MeshGateway, SNI: ServerName = '' } = target;
   if (Peer !== undefined) return { value: [] };
   const query = { service: Service, connect: true, filter: Subset.Filter ?? '', passingOnly: Subset.OnlyPassing ?? false };
-  const datacenter = Datacenter ?? config.datacenter;
-  const { value, error } = read('Health.ServiceNodes', query, { token, datacenter });
-  return { value: value && endpointsOf(translateCheckedInstances(config, datacenter, value), Service), error };
+  const { value, error } = read('Health.ServiceNodes', query, { token, datacenter: Datacenter });
+  const wantsGateway = Datacenter !== config.datacenter && (MeshGateway.Mode === 'local' || MeshGateway.Mode === 'remote');
+  const gateways = wantsGateway ? readMeshGateways(MeshGateway.Mode === 'local' ? config.datacenter : Datacenter, reads) : undefined;
+  if (value === undefined) return { value, error };
+  const instances = endpointsOf(translateCheckedInstances(config, Datacenter, value), Service);
+  const named = (endpoint: MeshEndpoint): MeshEndpoint => ({ ...endpoint, Service, Datacenter, ServerName });
+  // Gateways stand in only for a target that has instances, so that failover still works. Where none is registered the call goes directly, as
+  // in the first release.
+  if (gateways?.isRegistered === true && instances.length > 0) return { value: gateways.value?.map(named), error: gateways.error };
+  const needsName = target.External === true || value.some((instance) => instance.Service.Kind === 'terminating-gateway');
+  return { value: needsName ? instances.map(named) : instances };
 }
 
 function readQuery({ Service, Datacenter }: ChainTarget, { read, token, config }: UpstreamReads): Outcome<readonly MeshEndpoint[]> {

@@ -36,7 +36,7 @@ export interface UpstreamSettings {
 }
 
 /** As many as a listener accepts connections. Envoy's 1,024 are soon used up by WebSockets. */
-const DEFAULT_LIMIT = 16_384;
+export const DEFAULT_UPSTREAM_LIMIT = 16_384;
 
 type Read = (config: OpaqueConfig, key: string) => number | undefined;
 const COUNT: Read = (config, key) => config.count(key);
@@ -53,9 +53,9 @@ export function readUpstreamSettings({ Config, Chain }: UpstreamSnapshot, warn: 
   const either = (key: string, read: Read) => read(local, key) ?? read(central, `lictor-${key.replaceAll('_', '-')}`);
   return {
     limits: {
-      maxConnections: limits.count('max_connections') || DEFAULT_LIMIT,
-      maxPendingRequests: limits.count('max_pending_requests') || DEFAULT_LIMIT,
-      maxConcurrentRequests: limits.count('max_concurrent_requests') || DEFAULT_LIMIT,
+      maxConnections: limits.count('max_connections') || DEFAULT_UPSTREAM_LIMIT,
+      maxPendingRequests: limits.count('max_pending_requests') || DEFAULT_UPSTREAM_LIMIT,
+      maxConcurrentRequests: limits.count('max_concurrent_requests') || DEFAULT_UPSTREAM_LIMIT,
     },
     outliers: {
       maxFailures: health.count('consecutive_5xx') || health.count('max_failures') || 5,

@@ -1,7 +1,7 @@
 import { boolean, type Immutable, type Infer, list, object, string } from '../schema/index.ts';
 import type { ConfigEntry } from './config-entry.ts';
 import type { CaRoots, IssuedCert } from './connect-ca.ts';
-import type { DiscoveryChain } from './discovery-chain.ts';
+import type { ChainLoadBalancer, DiscoveryChain } from './discovery-chain.ts';
 import type { GatewayService } from './gateway.ts';
 import type { Intention } from './intention.ts';
 import type { NodeService } from './service.ts';
@@ -38,7 +38,7 @@ export interface ProxySnapshot {
   /** The config entry `mesh`. Config entries have the form of their JSON. */
   readonly Mesh: ConfigEntry | null;
   readonly ProxyDefaults: ConfigEntry | null;
-  /** By `upstreamId`. For an ingress or API gateway they are the services that it exposes, for a mesh gateway all of its datacenter. */
+  /** By `upstreamId`. For an ingress or API gateway they are the services that it exposes. */
   readonly Upstreams: Readonly<Record<string, UpstreamSnapshot>>;
   readonly Gateway?: GatewaySnapshot;
 }
@@ -55,8 +55,8 @@ export interface GatewaySnapshot {
   readonly Routes: readonly ConfigEntry[];
   /** The linked services of a terminating gateway for which its token has `service:write`. */
   readonly Terminated: readonly TerminatedService[];
-  /** For a mesh gateway, the mesh gateways of the other datacenters, at their WAN addresses. */
-  readonly RemoteGateways: readonly MeshEndpoint[];
+  /** Where a mesh gateway passes connections without decrypting them. */
+  readonly Passthroughs: readonly GatewayTarget[];
 }
 
 export interface GatewayAddress {
@@ -66,10 +66,22 @@ export interface GatewayAddress {
   readonly Port: number;
 }
 
-/** A service outside the mesh, in whose name a terminating gateway accepts calls. */
-export interface TerminatedService extends Pick<ProxySnapshot, 'Service' | 'Leaf' | 'Inbound'> {
-  /** Its own instances, which know nothing of the mesh. */
+/** The instances to which a mesh or terminating gateway leads the connections for one TLS server name. */
+export interface GatewayTarget {
+  /** In lower case. A name that begins with `*.` stands for all names below it. */
+  readonly ServerName: string;
   readonly Endpoints: readonly MeshEndpoint[];
+  /** The endpoints are in another datacenter. */
+  readonly IsRemote?: boolean;
+  /** These are from the service's resolver. */
+  readonly LoadBalancer?: ChainLoadBalancer | undefined;
+  readonly ConnectTimeoutMs?: number | undefined;
+  readonly RequestTimeoutMs?: number | undefined;
+}
+
+/** A service outside the mesh, or one of its subsets, in whose name a terminating gateway accepts calls. */
+export interface TerminatedService extends GatewayTarget, Pick<ProxySnapshot, 'Service' | 'Leaf' | 'Inbound'> {
+  readonly Link: GatewayService;
 }
 
 /** The rules for calls to the service itself. */
@@ -114,6 +126,8 @@ export interface MeshEndpoint {
   /** Its share of the traffic, at least 1. */
   readonly Weight: number;
   readonly Locality?: MeshLocality;
+  /** Set when the address is a gateway's, which finds the service by this TLS server name. */
+  readonly ServerName?: string;
 }
 
 export interface MeshLocality {

@@ -1,4 +1,9 @@
 import type { CreateGateway } from './gateway.ts';
+import { MeshGateway } from './sni/mesh-gateway.ts';
+import { TerminatingGateway } from './sni/terminating-gateway.ts';
 
 /** The gateways that the built-in proxy runs, by the kind of their registration. */
-export const GATEWAY_KINDS: Readonly<Record<string, CreateGateway>> = {};
+export const GATEWAY_KINDS: Readonly<Record<string, CreateGateway>> = {
+  'mesh-gateway': (context) => new MeshGateway(context),
+  'terminating-gateway': (context, options) => new TerminatingGateway(context, options),
+};

@@ -1,8 +1,6 @@
-import { isDeepStrictEqual } from 'node:util';
 import { createHttp1Pool, createHttp2Pool, type Dial, type HttpHandler, type HttpPool } from '@lictor/traffic';
 import { ApplicationExchange } from './application-exchange.ts';
 import type { InboundContext } from './context.ts';
-import { type ApplicationAddress, dialApplication, formatAddress } from './dial-application.ts';
 
 /** The HTTP connections to the local application. */
 export class Application {
@@ -10,13 +8,12 @@ export class Application {
   readonly #http1: HttpPool;
   readonly #http2: HttpPool;
   #pool: HttpPool;
-  #address: ApplicationAddress | undefined;
-  #addressText = '';
+  #destination = '';
 
   constructor(context: InboundContext) {
     const { clock } = context;
     const dial: Dial = (done) =>
-      void dialApplication(context.application(), context.localConnectTimeoutMs(), clock, (error, socket) => {
+      void context.application().dial((error, socket) => {
         if (socket === undefined) context.stats.failed();
         done(socket ?? { kind: 'connect', reason: error?.message ?? 'dial failed' });
       });
@@ -28,18 +25,19 @@ export class Application {
 
   /** Always answers, by a local reply when the application does not. */
   readonly handle: HttpHandler = (request, response) => {
-    request.notes.upstreamAddress = this.#addressText;
-    return new ApplicationExchange(request, response, this.#pool.handle).send();
+    const { address, authority } = this.#context.application();
+    request.notes.upstreamAddress = address;
+    // Intentions are checked again while a request runs, and have to see the caller's own host then.
+    return new ApplicationExchange(authority === undefined ? request : { ...request, authority }, response, this.#pool.handle).send();
   };
 
   /** Follows the protocol and the application's address. Requests in progress finish on their connections. */
   update(protocol: string): void {
     const pool = protocol === 'http' ? this.#http1 : this.#http2;
-    const address = this.#context.application();
-    if (pool !== this.#pool || !isDeepStrictEqual(address, this.#address)) this.#pool.retire();
+    const { address, revision = '' } = this.#context.application();
+    if (pool !== this.#pool || address + revision !== this.#destination) this.#pool.retire();
     this.#pool = pool;
-    this.#address = address;
-    this.#addressText = formatAddress(address);
+    this.#destination = address + revision;
   }
 
   close(reason: string): void {

@@ -3,7 +3,7 @@ import type { StreamRegistry } from '@lictor/traffic';
 import type { IntentionAuthorizer } from '../authz/intention-authorizer.ts';
 import type { AccessLog } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
-import type { ApplicationAddress } from './dial-application.ts';
+import type { CancelDial, DialDone } from './dial-application.ts';
 
 /** What inbound streams need, whether they arrive in a tunnel or on a connection of their own. */
 export interface InboundContext {
@@ -15,10 +15,19 @@ export interface InboundContext {
   readonly logger: Logger;
   readonly authzLogger: Logger;
   accessLog(): AccessLog | undefined;
-  application(): ApplicationAddress;
-  localConnectTimeoutMs(): number;
+  application(): ApplicationTarget;
   isDraining(): boolean;
   /** Whether callers without TLS are accepted. */
   isPermissive(): boolean;
   reportPlaintextCaller(host: string): void;
+}
+
+/** Where allowed calls go: to a sidecar's own application, or to a service behind a terminating gateway. */
+export interface ApplicationTarget {
+  readonly address: string;
+  /** Open connections get no further requests after this or the address has changed. */
+  readonly revision?: string;
+  /** Replaces the `Host` of requests. */
+  readonly authority?: string | undefined;
+  dial(done: DialDone): CancelDial;
 }

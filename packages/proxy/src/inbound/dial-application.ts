@@ -1,4 +1,5 @@
 import { connect, type Socket } from 'node:net';
+import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 import type { Clock } from '@lictor/protocol';
 
 export interface ApplicationAddress {
@@ -6,7 +7,11 @@ export interface ApplicationAddress {
   readonly port: number;
   /** Path of a Unix socket, which replaces host and port. */
   readonly path?: string;
+  /** Only a terminating gateway calls by TLS. */
+  readonly tls?: ConnectionOptions | undefined;
 }
+
+export type DialDone = (error: Error | undefined, socket: Socket | undefined) => void;
 
 /** Cancels a connection attempt whose result is no longer needed. */
 export type CancelDial = () => void;
@@ -15,14 +20,10 @@ export type CancelDial = () => void;
  * Connects to the local application in clear text, which is why it should listen on loopback. Calls back once, with a paused socket that
  * allows half-closes.
  */
-export function dialApplication(
-  address: ApplicationAddress,
-  timeoutMs: number,
-  clock: Clock,
-  done: (error: Error | undefined, socket: Socket | undefined) => void,
-): CancelDial {
+export function dialApplication(address: ApplicationAddress, timeoutMs: number, clock: Clock, done: DialDone): CancelDial {
   const place = address.path === undefined ? { host: address.host, port: address.port } : { path: address.path };
-  const socket = connect({ ...place, allowHalfOpen: true, noDelay: true });
+  const options = { ...place, allowHalfOpen: true, noDelay: true };
+  const socket: Socket = address.tls === undefined ? connect(options) : connectTls({ ...address.tls, ...options }).setNoDelay();
   let settled = false;
   const settle = (error: Error | undefined): void => {
     if (settled) return;
@@ -33,7 +34,7 @@ export function dialApplication(
   };
   const timer = clock.setTimer(timeoutMs, () => settle(new Error(`dial ${formatAddress(address)}: i/o timeout`)));
   socket.on('error', (error) => settle(error));
-  socket.once('connect', () => settle(undefined));
+  socket.once(address.tls === undefined ? 'connect' : 'secureConnect', () => settle(undefined));
   return () => {
     if (settled) return;
     settled = true;

@@ -45,13 +45,13 @@ export class PublicListener {
     this.#context = context;
     this.#credentials = credentials;
     this.#rateLimitedLog = new RateLimitedLog(context.logger, context.clock);
-    this.#server = createServer({ noDelay: true }, (socket) => this.#onConnection(socket));
+    this.#server = createServer({ noDelay: true }, (socket) => this.accept(socket));
     this.#tls = createTlsServer({
       // `authenticate` verifies the certificate after the handshake, so that the peer can be told why it is refused. With
       // `rejectUnauthorized: true` Node would close the connection without a reason.
       requestCert: true,
       rejectUnauthorized: false,
-      // Node's own timeout is off (0 would mean two minutes): the timer in #onConnection follows the configuration and logs the peer.
+      // Node's own timeout is off (0 would mean two minutes): the timer in `accept` follows the configuration and logs the peer.
       handshakeTimeout: MAX_TIMER_MS,
       ALPNCallback: ({ protocols }) => chooseProtocol(protocols, context.http.alpn),
       ...credentials()?.tls,
@@ -99,7 +99,8 @@ export class PublicListener {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  #onConnection(socket: Socket): void {
+  /** Serves a connection of its own server, or one that a gateway has accepted. */
+  accept(socket: Socket): void {
     socket.on('error', () => undefined);
     const refusal = this.#reasonToRefuse();
     if (refusal !== undefined) {

@@ -2,7 +2,6 @@ import type { Socket } from 'node:net';
 import { type AuthenticatedPeer, type ByteEnd, type Caller, type Refusal, REFUSAL, type Relay, relay, SocketEnd } from '@lictor/traffic';
 import { type AccessRecord, startStopwatch } from '../observe/access-log.ts';
 import type { InboundContext } from './context.ts';
-import { dialApplication, formatAddress } from './dial-application.ts';
 import type { CountedSocket, HttpService } from './http-service.ts';
 
 export interface ListenerContext extends InboundContext {
@@ -38,7 +37,7 @@ export function serveInbound(request: InboundRequest, context: ListenerContext):
       direction: 'inbound',
       peer: peer?.uri ?? '',
       from: `${host}:${port}`,
-      to: formatAddress(context.application()),
+      to: context.application().address,
       transport: request.transport,
       rxBytes: running?.counters.forward ?? 0,
       txBytes: running?.counters.backward ?? 0,
@@ -119,5 +118,5 @@ function serveAllowed(request: InboundRequest, context: InboundContext, report: 
     context.stats.opened(running.counters);
   };
   context.registry.add(stream);
-  const cancelDial = dialApplication(context.application(), context.localConnectTimeoutMs(), context.clock, onDialled);
+  const cancelDial = context.application().dial(onDialled);
 }

@@ -1,9 +1,11 @@
-import type { ProxySnapshot } from '@lictor/protocol';
+import type { Socket } from 'node:net';
+import type { Clock, ProxySnapshot } from '@lictor/protocol';
 import type { AuthenticatedPeer, Credentials } from '@lictor/traffic';
 import type { PublicListenerChange } from '../config/diff.ts';
-import type { PublicListenerConfig } from '../config/types.ts';
-import { formatAddress } from '../inbound/dial-application.ts';
-import type { InboundContext } from '../inbound/context.ts';
+import { maxInboundConnections } from '../config/from-registration.ts';
+import { DEFAULTS, type PublicListenerConfig } from '../config/types.ts';
+import { dialApplication, formatAddress } from '../inbound/dial-application.ts';
+import type { ApplicationTarget, InboundContext } from '../inbound/context.ts';
 import { HttpService } from '../inbound/http-service.ts';
 import { PublicListener } from '../inbound/public-listener.ts';
 import type { ProxyOptions } from '../options.ts';
@@ -16,10 +18,13 @@ export class PublicSide {
   readonly #http: HttpService;
   #snapshot: ProxySnapshot | undefined;
   #config: PublicListenerConfig | undefined;
+  #local: ApplicationTarget;
   #listener: PublicListener | undefined;
 
-  constructor(context: ServiceContext, { revocation = 'live' }: ProxyOptions) {
+  /** @param external stands in for the application that the configuration names */
+  constructor(context: ServiceContext, { revocation = 'live' }: ProxyOptions, external?: ApplicationTarget) {
     this.#context = context;
+    this.#local = localApplication(undefined, context.deps.clock);
     const { clock, random, logger } = context.deps;
     this.#inbound = {
       service: context.service,
@@ -30,12 +35,7 @@ export class PublicSide {
       logger: logger.named('inbound'),
       authzLogger: logger.named('connect'),
       accessLog: context.telemetry.enabledAccessLog,
-      application: () => ({
-        host: this.#config?.applicationHost ?? '',
-        port: this.#config?.applicationPort ?? 0,
-        ...(this.#config?.applicationSocketPath !== undefined && { path: this.#config.applicationSocketPath }),
-      }),
-      localConnectTimeoutMs: () => this.#config?.localConnectTimeoutMs ?? 0,
+      application: () => external ?? this.#local,
       isDraining: () => context.isDraining,
       isPermissive: () => this.#snapshot?.Inbound.IsPermissive === true,
       reportPlaintextCaller: (host) => context.telemetry.plaintextCaller(host),
@@ -59,6 +59,7 @@ export class PublicSide {
   /** Applies the new settings and closes a listener that they replace. `open` opens the new one. */
   apply(change: PublicListenerChange, config: PublicListenerConfig | undefined): void {
     this.#config = config;
+    if (config !== undefined) this.#local = localApplication(config, this.#context.deps.clock);
     if (this.#snapshot !== undefined) this.#http.update(this.#snapshot);
     if (change === 'close' || change === 'replace') {
       this.stopAccepting();
@@ -76,16 +77,7 @@ export class PublicSide {
     if (config === undefined || this.#listener !== undefined) return;
     const bind_addr = formatAddress(config);
     this.#context.deps.logger.info('Starting listener', { listener: 'public listener', bind_addr });
-    const listener = new PublicListener(
-      {
-        host: config.host,
-        port: config.port,
-        maxConnections: config.maxConnections,
-        handshakeTimeoutMs: () => this.#config?.handshakeTimeoutMs ?? config.handshakeTimeoutMs,
-      },
-      { ...this.#inbound, http: this.#http },
-      () => this.#context.credentials.current,
-    );
+    const listener = this.#createListener(config);
     this.#listener = listener;
     try {
       await listener.listen();
@@ -93,6 +85,13 @@ export class PublicSide {
       this.#listener = undefined;
       throw error;
     }
+  }
+
+  /** Serves a connection that a gateway has accepted. */
+  accept(socket: Socket): void {
+    this.#listener ??= this.#createListener({ host: '', port: 0, maxConnections: maxInboundConnections(this.#snapshot?.Inbound.Config) });
+    socket.allowHalfOpen = false;
+    this.#listener.accept(socket);
   }
 
   credentialsChanged(credentials: Credentials): void {
@@ -121,4 +120,16 @@ export class PublicSide {
     this.#http.close('proxy is shutting down');
     this.#listener?.close();
   }
+
+  #createListener({ host, port, maxConnections }: Pick<PublicListenerConfig, 'host' | 'port' | 'maxConnections'>): PublicListener {
+    const handshakeTimeoutMs = (): number => this.#config?.handshakeTimeoutMs ?? DEFAULTS.handshakeTimeoutMs;
+    const context = { ...this.#inbound, http: this.#http };
+    return new PublicListener({ host, port, maxConnections, handshakeTimeoutMs }, context, () => this.#context.credentials.current);
+  }
+}
+
+function localApplication(config: PublicListenerConfig | undefined, clock: Clock): ApplicationTarget {
+  const { applicationHost: host = '', applicationPort: port = 0, applicationSocketPath: path, localConnectTimeoutMs = 0 } = config ?? {};
+  const place = { host, port, ...(path !== undefined && { path }) };
+  return { address: formatAddress(place), dial: (done) => dialApplication(place, localConnectTimeoutMs, clock, done) };
 }

@@ -250,7 +250,7 @@ export class Connector {
   }
 
   #keyOf(instance: Instance): string {
-    return `${foldName(instance.service)} ${instance.datacenter} ${addressOf(instance)}`;
+    return `${foldName(instance.service)} ${instance.datacenter} ${addressOf(instance)} ${instance.serverName ?? ''}`;
   }
 }
 

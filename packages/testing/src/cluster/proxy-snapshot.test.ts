@@ -124,7 +124,10 @@ describe("a gateway's snapshot", () => {
 
   it('of a mesh gateway has all services, and needs the right to write the gateway', async () => {
     const { agent, createToken } = await startGateway('mesh-gateway');
-    await expect.poll(follow(agent.client, 'edge').ports).toEqual([1, 2]);
+    const { all } = follow(agent.client, 'edge');
+    await expect
+      .poll(() => all.at(-1)?.Gateway?.Passthroughs.flatMap(({ Endpoints }) => Endpoints))
+      .toMatchObject([{ Port: 1 }, { Port: 2 }]);
     const { secret } = await createToken(serviceRules('read', 'edge'));
     expect(await follow(agent.clientWith(secret), 'edge').ended).toMatchObject({ status: 403 });
   });

@@ -1,5 +1,4 @@
-import type { Random } from '@lictor/protocol';
-import { randomInteger } from '@lictor/protocol';
+import { type MeshEndpoint, type Random, randomInteger } from '@lictor/protocol';
 
 /** One address at which a service can be reached. */
 export interface Instance {
@@ -13,6 +12,12 @@ export interface Instance {
   readonly service: string;
   /** Share of the traffic, at least 1. */
   readonly weight: number;
+  /** The TLS server name by which a gateway at this address finds the service. */
+  readonly serverName?: string | undefined;
+}
+
+export function instanceOf({ ID, Host, Port, Service, Datacenter, Weight, ServerName }: MeshEndpoint): Instance {
+  return { id: ID, host: Host, port: Port, service: Service, datacenter: Datacenter, weight: Weight, serverName: ServerName };
 }
 
 /** A failed instance is ejected for this long. The time doubles with each consecutive failure, up to the cap. */

@@ -1,5 +1,6 @@
 import type { UpstreamSettings } from '@lictor/mesh';
 import { type ChainTarget, foldName, type MeshEndpoint, parseDuration, type ResolverNode, type UpstreamSnapshot } from '@lictor/protocol';
+import { instanceOf } from '../balancer/balancer.ts';
 import { Cluster, type ClusterConfig, type ClusterDeps, type Tier } from './cluster.ts';
 import { Host } from './host.ts';
 import { endpointTiers, type Origin, whyEmpty } from './tiers.ts';
@@ -62,9 +63,15 @@ export class Clusters {
   }
 
   #hostOf(endpoint: MeshEndpoint, protocol: string, connectTimeoutMs: number): Host {
-    const { ID: id, Port: port, Service: service, Datacenter: datacenter, Weight: weight } = endpoint;
-    const instance = { id, host: endpoint.Host, port, service, datacenter, weight };
-    const key = JSON.stringify([protocol, foldName(service), datacenter, instance.host, port]);
+    const instance = instanceOf(endpoint);
+    const key = JSON.stringify([
+      protocol,
+      foldName(instance.service),
+      instance.datacenter,
+      instance.host,
+      instance.port,
+      instance.serverName,
+    ]);
     const host = this.hosts.get(key) ?? new Host(instance, protocol, this.#deps.transport);
     host.instance = instance;
     host.connectTimeoutMs = connectTimeoutMs;

@@ -42,6 +42,7 @@ export function dialPeer(
   const options: ConnectionOptions & { readonly allowHalfOpen: boolean } = {
     host: instance.host,
     port: instance.port,
+    servername: instance.serverName,
     secureContext: credentials.context,
     // Peers have a SPIFFE ID and no host name. `authenticate` below verifies it before any byte is sent.
     rejectUnauthorized: true,

@@ -152,7 +152,7 @@ describe('targets', () => {
     expect([sent.status, mesh.clock.pendingTimers]).toEqual([200, 0]);
   });
 
-  it('in other datacenters are called directly, whatever the mode of mesh gateways is', () => {
+  it('in other datacenters are called directly while no mesh gateway is registered', () => {
     const mesh = new Harness({ resolver: { Redirect: { Datacenter: 'dc2' } }, proxyDefaults: { MeshGateway: { Mode: 'local' } } });
     expect(mesh.call()).toMatchObject({ status: 200, notes: { datacenter: 'dc2' } });
   });

@@ -18,7 +18,8 @@ export function whyEmpty(targets: readonly ChainTarget[], snapshot: UpstreamSnap
   return `no healthy upstream: ${[...new Set(causes)].join('; ')}`;
 }
 
-/** Such a target is called directly, as Consul's built-in proxy does. */
-export function asksForGateway({ Datacenter, MeshGateway }: ChainTarget, origin: Origin): boolean {
-  return Datacenter !== origin.Datacenter && (MeshGateway.Mode === 'local' || MeshGateway.Mode === 'remote');
+/** Whether the target is called directly although its mode asks for a mesh gateway. */
+export function lacksGateway({ ID, Datacenter, MeshGateway }: ChainTarget, { Endpoints }: UpstreamSnapshot, origin: Origin): boolean {
+  const wantsGateway = Datacenter !== origin.Datacenter && (MeshGateway.Mode === 'local' || MeshGateway.Mode === 'remote');
+  return wantsGateway && (Endpoints[ID] ?? []).some(({ ServerName }) => ServerName === undefined);
 }

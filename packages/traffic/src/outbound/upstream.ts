@@ -8,7 +8,7 @@ import type { Cluster, ClusterDeps } from './cluster.ts';
 import { Clusters, type TargetStatus } from './clusters.ts';
 import { type ConnectOptions, connectTo, unavailable } from './connect.ts';
 import { chainHandler, NO_CHAIN, noChain, upstreamHandler } from './layers.ts';
-import { asksForGateway, type Origin } from './tiers.ts';
+import { lacksGateway, type Origin } from './tiers.ts';
 
 /** A service or prepared query that can be called. It follows updates. */
 export interface Upstream {
@@ -35,7 +35,7 @@ export interface UpstreamDeps extends Omit<ClusterDeps, 'onAvoided'> {
   readonly mirrorTarget: (upstreamId: string) => HttpHandler | undefined;
 }
 
-const NO_GATEWAYS = 'mesh gateways are not supported yet, so other datacenters are called directly';
+const NO_GATEWAYS = 'no mesh gateway is registered, so the other datacenter is called directly';
 
 export class ChainUpstream implements Upstream {
   protocol = 'tcp';
@@ -66,7 +66,7 @@ export class ChainUpstream implements Upstream {
     this.routed = chainHandler(context);
     this.#handler = upstreamHandler(this.routed, settings.faults, mirrorId === '' ? undefined : mirror, context);
     this.#defaultRoute = defaultResolvers(chain, chain.StartNode).map(([key, weight]) => ({ cluster: context.clusters.get(key), weight }));
-    if (Object.values(chain.Targets).some((target) => asksForGateway(target, origin))) context.warn(NO_GATEWAYS);
+    if (Object.values(chain.Targets).some((target) => lacksGateway(target, snapshot, origin))) context.warn(NO_GATEWAYS);
     for (const problem of problems) if (!this.#problems.has(problem)) logger.warn('ignoring a setting', { problem });
     this.#problems = problems;
   }

@@ -1,12 +1,16 @@
 import type { ProxySnapshot, ServiceKind } from '@lictor/protocol';
 import type { Resources } from '../proto/index.ts';
+import { addMeshGateway } from './mesh-gateway.ts';
 import { addUpstreamListeners } from './outbound.ts';
 import { addPublicListener } from './public-listener.ts';
 import { ResourceSet } from './resource-set.ts';
+import { addTerminatingGateway } from './terminating-gateway.ts';
 
 /** The parts of each kind of proxy. */
 const PARTS: Readonly<Partial<Record<ServiceKind, readonly ((set: ResourceSet) => void)[]>>> = {
   'connect-proxy': [addPublicListener, addUpstreamListeners],
+  'mesh-gateway': [addMeshGateway],
+  'terminating-gateway': [addTerminatingGateway],
 };
 
 /**

@@ -1,0 +1,29 @@
+import type { GatewayService, TerminatedService } from '@lictor/protocol';
+import { type PendingTarget, prepareTargets, readServiceTargets, settleTargets, type TargetReads } from './gateway-targets.ts';
+import { readInbound } from './inbound.ts';
+import { needed, type SnapshotReads } from './reads.ts';
+
+/** The linked services of a terminating gateway for which its token has `service:write`, and their subsets. */
+export function readTerminated(gateway: string, snapshotReads: SnapshotReads): readonly TerminatedService[] | undefined {
+  const { read, token, mayRepresent, last } = snapshotReads;
+  const links = needed(read('Catalog.GatewayServices', { gateway }, { token }));
+  const reads = prepareTargets(snapshotReads);
+  if (links === undefined || reads === undefined) return undefined;
+  const own = links.filter(({ GatewayKind, Service }) => GatewayKind === 'terminating-gateway' && mayRepresent(Service.Name));
+  const pending = own.flatMap((link) => readLink(link, reads));
+  return settleTargets(pending, last?.Gateway?.Terminated);
+}
+
+function readLink(Link: GatewayService, reads: TargetReads): readonly PendingTarget<TerminatedService>[] {
+  const service = Link.Service.Name;
+  const options = { token: reads.token, datacenter: reads.config.datacenter };
+  const { value: Leaf, error } = reads.read('ConnectCA.Leaf', { service }, options);
+  // A service that cannot have a certificate, such as one with an unusable name, must not hold up the others.
+  if (Leaf === undefined && error !== undefined && error.code !== 'rate-limited') return [];
+  const central = needed(reads.read('ConfigEntry.ResolveServiceConfig', { service, upstreams: [] }, options));
+  const Inbound = readInbound(service, central?.proxyConfig, false, reads);
+  return readServiceTargets(service, false, reads).map(([name, target]) => [
+    name,
+    target && Leaf && Inbound && { ...target, Service: service, Leaf, Inbound, Link },
+  ]);
+}

@@ -1,0 +1,60 @@
+import { readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import { type ConnectionOptions, checkServerIdentity, createSecureContext } from 'node:tls';
+import { isHttpLike } from '@lictor/mesh';
+import { joinHostPort, type TerminatedService } from '@lictor/protocol';
+import type { ApplicationTarget } from '../../inbound/context.ts';
+import type { CancelDial, DialDone } from '../../inbound/dial-application.ts';
+import type { ServiceContext } from '../../runtime/service-context.ts';
+import { failSoon, TargetDialer } from './target-dialer.ts';
+
+/** The instances of a service outside the mesh, as a terminating gateway reaches them. */
+export class ExternalService implements ApplicationTarget {
+  address = '';
+  authority: string | undefined;
+  revision = '';
+  readonly #dialer: TargetDialer;
+  #tls: ConnectionOptions | Error | undefined;
+
+  constructor(context: ServiceContext) {
+    this.#dialer = new TargetDialer(context);
+  }
+
+  /** Why no connection can be made, whatever the instances do. */
+  get problem(): string | undefined {
+    return this.#tls instanceof Error ? this.#tls.message : undefined;
+  }
+
+  update(service: TerminatedService): void {
+    const { Link, Inbound } = service;
+    const rewrites = Link.AutoHostRewrite === true && isHttpLike(Inbound.Protocol);
+    this.authority = rewrites ? service.Endpoints.find(({ Host }) => isIP(Host) === 0)?.Host : undefined;
+    // The header is set before a connection is chosen, so only instances with that name can be used. Consul has the same limit.
+    const Endpoints = service.Endpoints.filter(({ Host }) => Host === (this.authority ?? Host));
+    this.#dialer.update({ ...service, Endpoints });
+    this.address = Endpoints.map(({ Host, Port }) => joinHostPort(Host, Port)).join();
+    this.revision = JSON.stringify([Link.CAFile, Link.CertFile, Link.SNI]);
+    try {
+      this.#tls = originatedTls(service);
+    } catch (error) {
+      this.#tls = new Error(`the TLS files of ${service.Service} are unusable: ${(error as Error).message}`);
+    }
+  }
+
+  dial(done: DialDone): CancelDial {
+    return this.#tls instanceof Error ? failSoon(done, new Error('its TLS files are unusable')) : this.#dialer.dial(done, this.#tls);
+  }
+}
+
+function originatedTls({ Inbound, Link: { CAFile, CertFile, KeyFile, SNI } }: TerminatedService): ConnectionOptions | undefined {
+  if (CAFile === undefined) return undefined;
+  const [ca, cert, key] = [CAFile, CertFile, KeyFile].map((path) => path && readFileSync(path));
+  return {
+    secureContext: createSecureContext({ ca, cert, key }),
+    rejectUnauthorized: true,
+    // As with Envoy, a link without SNI accepts every certificate from its roots.
+    checkServerIdentity: (_host, certificate) => (SNI === undefined ? undefined : checkServerIdentity(SNI, certificate)),
+    servername: isIP(SNI ?? '') === 0 ? SNI : undefined,
+    ALPNProtocols: ['http2', 'grpc'].includes(Inbound.Protocol) ? ['h2'] : undefined,
+  };
+}

@@ -1,0 +1,74 @@
+import type { Socket } from 'node:net';
+import type { GatewayAddress } from '@lictor/protocol';
+import { DEFAULTS } from '../../config/types.ts';
+import { RateLimitedLog } from '../../observe/rate-limited-log.ts';
+import type { ServiceContext } from '../../runtime/service-context.ts';
+import type { Drainable, ListenerPlan } from '../gateway.ts';
+import { readClientHello } from './client-hello.ts';
+
+export interface SniTarget {
+  /** Takes over a paused socket from which the ClientHello can be read again. */
+  accept(socket: Socket): Drainable | undefined;
+}
+
+/** The longest name in DNS (RFC 1035 section 2.3.4). */
+const MAX_NAME_LENGTH = 255;
+
+/** Hands each connection of a mesh or terminating gateway to the target that its ClientHello names. */
+export class SniRouter<Target extends SniTarget> {
+  /** By server name. One that begins with `*.` stands for all names below it, and the longest match counts. */
+  targets: ReadonlyMap<string, Target> = new Map();
+  readonly log: RateLimitedLog;
+  readonly #context: ServiceContext;
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+    this.log = new RateLimitedLog(context.deps.logger.named('gateway'), context.deps.clock);
+  }
+
+  listenersAt(addresses: readonly GatewayAddress[]): readonly ListenerPlan[] {
+    return addresses.map(({ Name, Host, Port }) => ({ name: Name, host: Host, port: Port, accept: (socket) => this.#accept(socket) }));
+  }
+
+  #accept(socket: Socket): Drainable {
+    const chunks: Buffer[] = [];
+    let neededBytes = 1;
+    let accepted: Drainable | undefined;
+    const timeoutMs = DEFAULTS.handshakeTimeoutMs;
+    const timer = this.#context.deps.clock.setTimer(timeoutMs, () => this.#refuse(socket, `no ClientHello within ${timeoutMs} ms`));
+    // Health checks connect and leave, which is not worth a line in the log.
+    const onEnd = (): void => void socket.destroy();
+    const onData = (chunk: Buffer): void => {
+      chunks.push(chunk);
+      if (socket.bytesRead < neededBytes) return;
+      const bytes = Buffer.concat(chunks);
+      const hello = readClientHello(bytes);
+      if ('error' in hello) this.#refuse(socket, hello.error);
+      else if ('neededBytes' in hello) neededBytes = hello.neededBytes;
+      else {
+        timer.cancel();
+        chunks.length = 0;
+        socket.off('data', onData).off('end', onEnd).pause().unshift(bytes);
+        accepted = this.#route(socket, hello.serverName.slice(0, MAX_NAME_LENGTH));
+      }
+    };
+    socket.once('close', () => timer.cancel());
+    socket.on('data', onData).once('end', onEnd).resume();
+    return { drain: () => accepted?.drain() };
+  }
+
+  #route(socket: Socket, name: string): Drainable | undefined {
+    let target = this.targets.get(name);
+    for (let dot = name.indexOf('.'); target === undefined && dot !== -1; dot = name.indexOf('.', dot + 1)) {
+      target = this.targets.get(`*${name.slice(dot)}`);
+    }
+    if (target === undefined) this.#refuse(socket, `unknown server name ${JSON.stringify(name)}`);
+    return target?.accept(socket);
+  }
+
+  #refuse(socket: Socket, error: string): void {
+    this.#context.inboundStats.refused();
+    this.log.error('connection refused', { error, from: socket.remoteAddress });
+    socket.destroy();
+  }
+}

@@ -1,0 +1,102 @@
+import type { Socket } from 'node:net';
+import { isDeepStrictEqual } from 'node:util';
+import type { GatewaySnapshot, ProxySnapshot, TerminatedService } from '@lictor/protocol';
+import { CredentialStore, StreamRegistry } from '@lictor/traffic';
+import { IntentionAuthorizer } from '../../authz/intention-authorizer.ts';
+import type { ProxyOptions } from '../../options.ts';
+import { PublicSide } from '../../runtime/public-side.ts';
+import { Revocation } from '../../runtime/revocation.ts';
+import type { ServiceContext } from '../../runtime/service-context.ts';
+import type { Drainable, Gateway, GatewayPlan } from '../gateway.ts';
+import { ExternalService } from './external-service.ts';
+import { SniRouter, type SniTarget } from './sni-router.ts';
+
+/** Acts as the sidecar of each linked service, chosen by the server name. */
+export class TerminatingGateway implements Gateway {
+  readonly #router: SniRouter<LinkedService>;
+  readonly #create: (service: string) => LinkedService;
+
+  constructor(context: ServiceContext, options: ProxyOptions) {
+    this.#router = new SniRouter(context);
+    this.#create = (service) => new LinkedService(service, context, options);
+  }
+
+  update(snapshot: ProxySnapshot, { Addresses, Terminated }: GatewaySnapshot): GatewayPlan {
+    const former = this.#router.targets;
+    const targets = new Map<string, LinkedService>();
+    for (const service of Terminated) {
+      const linked = former.get(service.ServerName) ?? this.#create(service.Service);
+      linked.update(snapshot, service);
+      targets.set(service.ServerName, linked);
+    }
+    // No later intention would reach the connections of a service that has left, so they end now.
+    for (const [name, linked] of former) if (!targets.has(name)) linked.close();
+    this.#router.targets = targets;
+    return { listeners: this.#router.listenersAt(Addresses), problems: [...new Set(targets.values().flatMap(({ problems }) => problems))] };
+  }
+
+  tick(): void {
+    for (const linked of this.#router.targets.values()) linked.side.tick();
+  }
+
+  close(): void {
+    for (const linked of this.#router.targets.values()) linked.close();
+  }
+}
+
+/** The inbound half of a sidecar, with the certificate and the intentions of one service. */
+class LinkedService implements SniTarget, Drainable {
+  readonly side: PublicSide;
+  problems: string[] = [];
+  readonly #context: ServiceContext;
+  readonly #external: ExternalService;
+  readonly #revocation: Revocation | undefined;
+  #applied: unknown;
+  #hasUndrained = false;
+
+  constructor(service: string, gateway: ServiceContext, options: ProxyOptions) {
+    const authorizer = new IntentionAuthorizer(service, gateway.deps.controlPlane);
+    this.#context = { ...gateway, service, authorizer, credentials: new CredentialStore(), registry: new StreamRegistry() };
+    this.#external = new ExternalService(gateway);
+    this.side = new PublicSide(this.#context, options, this.#external);
+    this.#revocation = options.revocation === 'new-connections' ? undefined : new Revocation(this.#context, this.side);
+  }
+
+  update(snapshot: ProxySnapshot, service: TerminatedService): void {
+    const { Roots, Mesh } = snapshot;
+    if (this.problems.length === 0 && isDeepStrictEqual(this.#applied, [service, Roots, Mesh])) return;
+    this.#applied = [service, Roots, Mesh];
+    const { Service, Leaf, Inbound } = service;
+    const { authorizer, credentials } = this.#context;
+    authorizer.update({ intentions: Inbound.Intentions, defaultAllow: Inbound.DefaultAllow });
+    this.#external.update(service);
+    this.problems = this.#external.problem === undefined ? [] : [this.#external.problem];
+    this.side.update({ ...snapshot, Service, Leaf, Inbound });
+    for (const change of [() => credentials.setMesh(Mesh), () => credentials.setRoots(Roots), () => credentials.setLeaf(Leaf)]) {
+      try {
+        if (change() && credentials.current !== undefined) this.side.credentialsChanged(credentials.current);
+      } catch (error) {
+        this.problems.push(`${Service}: ${(error as Error).message}`);
+      }
+    }
+    // This checks the open connections against the intentions, too.
+    this.#revocation?.rootsChanged();
+  }
+
+  accept(socket: Socket): Drainable {
+    this.#hasUndrained = true;
+    this.side.accept(socket);
+    return this;
+  }
+
+  /** The gateway calls this for each connection, and the first call drains them all. */
+  drain(): void {
+    if (this.#hasUndrained) this.side.stopAccepting();
+    this.#hasUndrained = false;
+  }
+
+  close(): void {
+    this.#revocation?.stop();
+    this.side.close();
+  }
+}

@@ -1,0 +1,30 @@
+import { DEFAULT_UPSTREAM_LIMIT } from '@lictor/mesh';
+import type { GatewayTarget } from '@lictor/protocol';
+import type { Cluster, FilterChain } from '../proto/index.ts';
+import { tcpProxy } from './listeners.ts';
+import type { ResourceSet } from './resource-set.ts';
+import { addSniListeners, addTargetCluster } from './sni-gateway.ts';
+
+/** A mesh gateway passes connections on by their server name, and decrypts nothing. */
+export function addMeshGateway(set: ResourceSet): void {
+  const targets = set.snapshot.Gateway?.Passthroughs ?? [];
+  addSniListeners(set, (listener) => targets.map((target) => passthroughChain(set, listener, target)));
+}
+
+function passthroughChain(set: ResourceSet, listener: string, target: GatewayTarget): FilterChain {
+  const cluster = addTargetCluster(set, target, {
+    circuit_breakers: { thresholds: [{ max_connections: set.config.block('limits').count('max_connections') || DEFAULT_UPSTREAM_LIMIT }] },
+    upstream_connection_options: target.IsRemote === true ? keepAlive(set) : undefined,
+  });
+  const statPrefix =
+    target.IsRemote === true ? `mesh_gateway_remote.${listener}.${cluster.split('.')[0]}` : `mesh_gateway_local.${listener}`;
+  return { filter_chain_match: { server_names: [target.ServerName] }, filters: [tcpProxy(set, statPrefix, cluster)] };
+}
+
+function keepAlive({ config }: ResourceSet): Cluster['upstream_connection_options'] {
+  if (!config.flag('envoy_gateway_remote_tcp_enable_keepalive')) return undefined;
+  const setting = (name: string) => config.count(`envoy_gateway_remote_tcp_keepalive_${name}`) || undefined;
+  return {
+    tcp_keepalive: { keepalive_time: setting('time'), keepalive_interval: setting('interval'), keepalive_probes: setting('probes') },
+  };
+}

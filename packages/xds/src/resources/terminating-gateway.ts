@@ -1,0 +1,46 @@
+import { isIP } from 'node:net';
+import type { TerminatedService } from '@lictor/protocol';
+import { type FilterChain, namedConfig, type TransportSocket } from '../proto/index.ts';
+import { protocolOptions } from './clusters.ts';
+import { inboundChain } from './inbound.ts';
+import { maybeDuration, type ResourceSet } from './resource-set.ts';
+import { hashPolicies } from './routes.ts';
+import { addSniListeners, addTargetCluster } from './sni-gateway.ts';
+import { speaksHttp2, tlsParameters, UPSTREAM_TLS } from './tls.ts';
+
+/** A terminating gateway is the sidecar of each of its services, chosen by the server name. */
+export function addTerminatingGateway(set: ResourceSet): void {
+  const chains = (set.snapshot.Gateway?.Terminated ?? []).map((service) => terminatingChain(set, service));
+  addSniListeners(set, () => chains, { traffic_direction: 'INBOUND' });
+}
+
+function terminatingChain(set: ResourceSet, service: TerminatedService): FilterChain {
+  const { ServerName, Service, Leaf: leaf, Inbound: inbound, Link, LoadBalancer, RequestTimeoutMs } = service;
+  const cluster = addTargetCluster(set, service, { transport_socket: originatedTls(set, service), ...protocolOptions(inbound.Protocol) });
+  const action = {
+    auto_host_rewrite: Link.AutoHostRewrite,
+    hash_policy: hashPolicies(LoadBalancer),
+    timeout: maybeDuration(RequestTimeoutMs),
+  };
+  const statPrefix = `upstream.${Service}.default.default.${set.snapshot.Datacenter}`;
+  return { filter_chain_match: { server_names: [ServerName] }, ...inboundChain(set, { leaf, inbound, statPrefix, cluster, action }) };
+}
+
+function originatedTls(
+  set: ResourceSet,
+  { Service, Inbound, Link: { CAFile, CertFile, KeyFile, SNI } }: TerminatedService,
+): TransportSocket | undefined {
+  if (CAFile === undefined) return undefined;
+  if (SNI === undefined) set.warn(`${Service} has no SNI, so any certificate from its CAFile passes for it`);
+  const names = SNI === undefined ? [] : ([{ san_type: isIP(SNI) === 0 ? 'DNS' : 'IP_ADDRESS', matcher: { exact: SNI } }] as const);
+  return namedConfig('tls', UPSTREAM_TLS, {
+    sni: SNI,
+    common_tls_context: {
+      tls_params: tlsParameters(),
+      alpn_protocols: speaksHttp2(Inbound.Protocol) ? ['h2'] : undefined,
+      tls_certificates:
+        CertFile === undefined ? undefined : [{ certificate_chain: { filename: CertFile }, private_key: { filename: KeyFile } }],
+      validation_context: { trusted_ca: { filename: CAFile }, match_typed_subject_alt_names: names },
+    },
+  });
+}
