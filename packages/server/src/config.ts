@@ -14,6 +14,8 @@ export interface ServerConfig extends ClusterConfig, RaftConsensusConfig, Leader
 /** Consul's defaults. */
 export const DEFAULT_SERVER_CONFIG: ServerConfig = {
   datacenter: 'dc1',
+  domain: 'consul',
+  altDomain: '',
   nodeName: 'server',
   nodeId: '',
   rpcAddress: '127.0.0.1:8300',

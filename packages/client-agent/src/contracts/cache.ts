@@ -15,6 +15,8 @@ import type {
  */
 export interface LeafRequest {
   readonly service: string;
+  /** The hosts of an ingress gateway. */
+  readonly dnsNames?: readonly string[];
 }
 export type CacheType = ReadMethod | 'ConnectCA.Leaf';
 export type CacheRequest<T extends CacheType> = T extends ReadMethod ? RpcRequest<T> : LeafRequest;

@@ -3,6 +3,7 @@ import { type CaRoots, DEFAULT_NAMESPACE, type IssuedCert, LictorError, type Sec
 
 export interface IssueRequest {
   readonly service: string;
+  readonly dnsNames?: readonly string[];
   readonly datacenter: string;
   readonly token: Secret;
   readonly roots: CaRoots;
@@ -10,7 +11,7 @@ export interface IssueRequest {
 
 /** Issues a leaf: creates a key and has the servers sign its certificate. Only the caller gets the key; it is never sent to a server. */
 export async function issueLeaf(server: ServerRpc, request: IssueRequest, signal: AbortSignal): Promise<IssuedCert> {
-  const { service, datacenter, token, roots } = request;
+  const { service, dnsNames = [], datacenter, token, roots } = request;
   const key = await generatePrivateKey('ec', 256);
   const csr = makeCsr(() =>
     createCsr({
@@ -23,6 +24,7 @@ export async function issueLeaf(server: ServerRpc, request: IssueRequest, signal
         service,
       },
       key,
+      dnsNames,
     }),
   );
   const { value } = await server.call('ConnectCA.Sign', { csr }, { token, datacenter, signal });

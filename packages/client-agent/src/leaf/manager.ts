@@ -116,7 +116,7 @@ export class LeafManager implements LeafSource {
     const registered = registeredName(request.service);
     const datacenter = options.datacenter === undefined || options.datacenter === '' ? config().datacenter : options.datacenter;
     const token = options.token.reveal();
-    const key = `${datacenter.length}|${datacenter}|${token.length}|${token}|${registered ?? foldName(request.service)}`;
+    const key = `${datacenter.length}|${datacenter}|${token.length}|${token}|${request.dnsNames?.join() ?? ''}|${registered ?? foldName(request.service)}`;
     const known = this.#leaves.get(key);
     if (known !== undefined && (registered === undefined || known.request.service === registered)) {
       known.lastUsedMs = clock.monotonic();
@@ -126,7 +126,7 @@ export class LeafManager implements LeafSource {
     if (known === undefined && this.#leaves.size >= MAX_LEAVES) this.#makeRoom();
     const leaf: Leaf = {
       key,
-      request: { service: registered ?? request.service },
+      request: { ...request, service: registered ?? request.service },
       options: { token: options.token, datacenter },
       machine: new LeafMachine(random, config().connect.leafRootChangeSpreadMs),
       listeners: new EntryListeners(),
@@ -180,7 +180,7 @@ export class LeafManager implements LeafSource {
     const { cache, server } = this.#deps;
     const { datacenter, token } = leaf.options;
     const roots = await cache.get('ConnectCA.Roots', {}, { token: NO_TOKEN, datacenter });
-    const cert = await issueLeaf(server, { service: leaf.request.service, datacenter, token, roots: roots.value }, this.#stopped.signal);
+    const cert = await issueLeaf(server, { ...leaf.request, datacenter, token, roots: roots.value }, this.#stopped.signal);
     leaf.machine.signed({
       validFromMs: Date.parse(cert.ValidAfter),
       validUntilMs: Date.parse(cert.ValidBefore),

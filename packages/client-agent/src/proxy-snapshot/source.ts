@@ -26,8 +26,6 @@ export interface ProxySnapshotDeps {
   readonly config: () => RuntimeConfig;
 }
 
-const LOCAL_SERVICE = { Datacenter: '', IsQuery: false, Config: {}, gatewayMode: '' };
-
 /**
  * Makes the snapshots of proxies from watched entries of the cache. The cache asks the leader and keeps its last good values, so neither a server
  * that lags nor an outage empties a snapshot.
@@ -91,12 +89,14 @@ export class ProxySnapshotSource implements ProxySnapshots {
     const Inbound = readInbound(Service, Proxy.Config ?? {}, Proxy.MutualTLSMode === 'permissive', reads);
     if (Roots === undefined || central === undefined || gateway === undefined) return undefined;
 
-    const wanted = gateway === null ? wantedBy(Proxy) : [...new Set(gateway.destinations)].map((Name) => ({ ...LOCAL_SERVICE, Name }));
+    const wanted = gateway === null ? wantedBy(Proxy) : gateway.upstreams;
     const upstreams = [...readUpstreams(wanted, { ...reads, trustDomain: Roots.TrustDomain })];
     if (Leaf === undefined || Inbound === undefined || Mesh === undefined || ProxyDefaults === undefined) return undefined;
     // Later on an upstream that is not ready stays as it was, so that it delays no intention.
     if (last === undefined && upstreams.some(([, upstream]) => upstream === undefined)) return undefined;
     const ready = upstreams.flatMap(([id, upstream = last?.Upstreams[id]]) => (upstream === undefined ? [] : [[id, upstream] as const]));
+    // A gateway's route to a new service would fail requests that the former route still serves.
+    if (gateway?.snapshot.Edge !== undefined && ready.length < upstreams.length) return undefined;
 
     return reuseUnchanged(last, {
       Service,

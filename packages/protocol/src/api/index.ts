@@ -9,6 +9,7 @@ export * from './connect-ca.ts';
 export * from './coordinate.ts';
 export * from './discovery-chain.ts';
 export * from './event.ts';
+export * from './edge-gateway.ts';
 export * from './gateway.ts';
 export * from './intention.ts';
 export * from './keyring.ts';

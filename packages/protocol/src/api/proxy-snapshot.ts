@@ -2,6 +2,7 @@ import { boolean, type Immutable, type Infer, list, object, string } from '../sc
 import type { ConfigEntry } from './config-entry.ts';
 import type { CaRoots, IssuedCert } from './connect-ca.ts';
 import type { ChainLoadBalancer, DiscoveryChain } from './discovery-chain.ts';
+import type { EdgeConfig } from './edge-gateway.ts';
 import type { GatewayService } from './gateway.ts';
 import type { Intention } from './intention.ts';
 import type { NodeService } from './service.ts';
@@ -47,16 +48,18 @@ export interface ProxySnapshot {
 export interface GatewaySnapshot {
   /** Where the gateway listens. Ingress and API gateways use the hosts, with the ports of their own listeners. */
   readonly Addresses: readonly GatewayAddress[];
-  /** The config entry with the gateway's kind and name. */
-  readonly Entry: ConfigEntry | null;
-  /** The services of an ingress or terminating gateway, with wildcards expanded. */
-  readonly Links: readonly GatewayService[];
-  /** The `http-route` and `tcp-route` entries that name an API gateway as a parent. */
-  readonly Routes: readonly ConfigEntry[];
+  /** Only an ingress or API gateway has it. */
+  readonly Edge?: EdgeSnapshot;
   /** The linked services of a terminating gateway for which its token has `service:write`. */
   readonly Terminated: readonly TerminatedService[];
   /** Where a mesh gateway passes connections without decrypting them. */
   readonly Passthroughs: readonly GatewayTarget[];
+}
+
+/** The snapshot's upstreams contain every service of these listeners. */
+export interface EdgeSnapshot extends Pick<EdgeConfig, 'Listeners' | 'Problems'> {
+  /** The leaf for clients outside the mesh, with the gateway's hosts. */
+  readonly Leaf: IssuedCert;
 }
 
 export interface GatewayAddress {

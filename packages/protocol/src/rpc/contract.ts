@@ -14,6 +14,8 @@ import type {
   CoordinateUpdateRequest,
   DeregisterRequest,
   DiscoveryChain,
+  EdgeConfig,
+  EdgeKind,
   FiredEvent,
   GatewayService,
   HealthCheck,
@@ -183,6 +185,7 @@ export interface RpcContract extends AclContract {
   'ConfigEntry.Get': Read<{ readonly kind: string; readonly name: string }, ConfigEntry | null>;
   'ConfigEntry.List': Read<{ readonly kind: string; readonly filter?: string }, readonly ConfigEntry[]>;
   'ConfigEntry.ResolveServiceConfig': Read<{ readonly service: string; readonly upstreams: readonly string[] }, ResolvedServiceConfig>;
+  'ConfigEntry.ResolveEdgeGateway': Read<{ readonly kind: EdgeKind; readonly name: string }, EdgeConfig>;
   /** `compileDatacenter` is that of the proxies which use the chain; empty for the one that answers. */
   'DiscoveryChain.Get': Read<
     { readonly service: string; readonly compileDatacenter: string; readonly overrides?: ChainOverrides },

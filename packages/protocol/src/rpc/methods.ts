@@ -5,6 +5,7 @@ import {
   type CheckStatus,
   coordinateUpdateRequest,
   deregisterRequest,
+  EDGE_KINDS,
   firedEvent,
   healthCheck,
   intentionRequest,
@@ -197,6 +198,12 @@ export const METHODS: MethodTable = {
     ...READ,
     isRequest: guard(object({ service: string(), upstreams: list(string()) })),
     acl: required(({ service }) => accessTo('service', 'read', service)),
+  },
+  'ConfigEntry.ResolveEdgeGateway': {
+    ...READ,
+    isRequest: guard(object({ kind: oneOf(...EDGE_KINDS), name: string() })),
+    // An API gateway also needs mesh:read, and the services of an ingress gateway are filtered by service:read.
+    acl: required(({ name }) => accessTo('service', 'write', name)),
   },
   'DiscoveryChain.Get': {
     ...READ,

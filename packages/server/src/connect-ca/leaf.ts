@@ -24,6 +24,8 @@ export interface IssuedLeaf {
 export interface CaPlace {
   readonly trustDomain: string;
   readonly datacenter: string;
+  /** The DNS names of the ingress gateway with a service's name. */
+  readonly ingressNames?: (service: string) => readonly string[];
 }
 
 /** @throws PkiError, or LictorError `rejected` when the root has expired */
@@ -80,14 +82,17 @@ export function authorizeIdentity(csr: CertificateRequest, authorizer: Authorize
 
 /**
  * The DNS names and IP addresses that a certificate may have, because they are also trusted outside of the mesh. An agent may have those of
- * `auto_encrypt.dns_san` and `ip_san`, a server only its name for peering, and a service none.
+ * `auto_encrypt.dns_san` and `ip_san`, a server only its name for peering, an ingress gateway its hosts, and another service none.
  */
 export function hostAllowance(place: CaPlace): CsrAllowance {
+  // A request has one identity, so these are read once for all of its names.
+  let hosts: ReadonlySet<string> | undefined;
   return {
-    allowsDnsName: (name, id) =>
-      id.kind === 'agent'
-        ? isAgentName(name, place)
-        : id.kind === 'server' && name === `server.${place.datacenter}.peering.${place.trustDomain}`,
+    allowsDnsName: (name, id) => {
+      if (id.kind === 'agent') return isAgentName(name, place);
+      if (id.kind === 'service') return (hosts ??= new Set(place.ingressNames?.(id.service))).has(name);
+      return id.kind === 'server' && name === `server.${place.datacenter}.peering.${place.trustDomain}`;
+    },
     allowsIp: (_ip, id) => id.kind === 'agent',
   };
 }

@@ -1,10 +1,11 @@
-import type { Authorizer } from '@lictor/mesh';
+import type { Authorizer, IngressPlace } from '@lictor/mesh';
 import { BUILTIN_PROVIDER, BuiltinCaProvider, type CaProvider, type CaProviderFactory, parseCsr, trustDomainOf } from '@lictor/pki';
 import { type CaConfiguration, type CaConfigurationRequest, doneWithin, LictorError, type Random, type Timer } from '@lictor/protocol';
 import { sameContent, sameValue } from '../fsm/catalog/same-content.ts';
 import { CA_SET_CONFIG, type CaConfigFields, type SetConfigBody } from '../fsm/commands/connect-ca.ts';
 import type { LeaderTask, LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { noLeader } from '../consensus/errors.ts';
+import { dnsNamesOf } from '../queries/edge-gateways.ts';
 import { activateCa, type Activation, type ActiveCa, type CandidateCa, createCandidate } from './activation.ts';
 import { bootstrapCaConfig, restoreKey } from './config.ts';
 import { fromPkiError } from './errors.ts';
@@ -13,7 +14,7 @@ import { authorizeIdentity, type IssuedLeaf, issueLeaf } from './leaf.ts';
 import { createReplicatedCaStore } from './replicated-store.ts';
 import { SigningLimiter } from './signing-limiter.ts';
 
-export interface ConnectCaConfig {
+export interface ConnectCaConfig extends IngressPlace {
   readonly datacenter: string;
   /** The agent's `connect.ca_provider` and `ca_config`; null for the built-in provider with Consul's defaults. */
   readonly caConfig: CaConfigurationRequest | null;
@@ -91,7 +92,8 @@ export class ConnectCa implements LeaderTask {
     const { trustDomain, common } = await this.#ready();
     try {
       const csr = parseCsr(csrPem);
-      const id = authorizeIdentity(csr, authorizer, { trustDomain, datacenter: this.#config.datacenter });
+      const ingressNames = (service: string) => dnsNamesOf(this.#deps.reader(), service, this.#config);
+      const id = authorizeIdentity(csr, authorizer, { trustDomain, datacenter: this.#config.datacenter, ingressNames });
       // The CA is read again after the wait, because the root may have been rotated.
       return await this.#limiter.run(common, () => issueLeaf(this.#requireActive(), csr, id, this.#deps));
     } catch (thrown) {

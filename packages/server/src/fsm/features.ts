@@ -22,6 +22,8 @@ const FEATURES = {
   acls: 2,
   /** One command can write several config entries. */
   'config-entry-batches': 2,
+  /** The leader writes the statuses of API gateways and their routes, and bound-api-gateway entries. */
+  'gateway-statuses': 3,
 } as const;
 
 /** The highest feature level that this version knows. The first release knows none and has level 0. */

@@ -1,3 +1,4 @@
+import type { IngressPlace } from '@lictor/mesh';
 import type {
   AutopilotFields,
   CaConfigurationRequest,
@@ -24,12 +25,13 @@ import type { StateStore } from '../state/store.ts';
 import { bootstrapConfigEntries } from './bootstrap-config-entries.ts';
 import { CoordinateBatch } from './coordinate-batch.ts';
 import { FeatureLevelTask } from './feature-level.ts';
+import { GatewayController } from './gateway-controller.ts';
 import { MemberReconciler } from './reconcile-members.ts';
 import { type LeaderTasks, runWhileLeading } from './run-while-leading.ts';
 import { SessionTtl } from './session-ttl.ts';
 import { TombstoneGc } from './tombstone-gc.ts';
 
-export interface LeaderConfig {
+export interface LeaderConfig extends IngressPlace {
   readonly datacenter: string;
   readonly nodeId: string;
   /** The highest level of replicated features that this server announces. Default: 0. */
@@ -120,6 +122,7 @@ export function createLeader(config: LeaderConfig, { caLogger, remote, ...deps }
     coordinates,
     new MemberReconciler(config.nodeId, { ...taskDeps, pool }),
     new RetriedTask('bootstrapping config entries', () => bootstrapConfigEntries(config.bootstrapConfigEntries, taskDeps), taskDeps),
+    new GatewayController({ ...taskDeps, store }),
     autopilot,
     ...(connectCa === null ? [] : [connectCa]),
   ];

@@ -16,6 +16,8 @@ export interface CallsConfig {
   readonly defaultQueryTimeMs: number;
   readonly maxQueryTimeMs: number;
   readonly sessionTtlMinMs: number;
+  readonly domain?: string;
+  readonly altDomain?: string;
   /** Whether connections without a matching intention are allowed. */
   readonly defaultIntentionPolicy: 'allow' | 'deny';
   /** Client agents can request certificates of the mesh's CA and call servers with them (`auto_encrypt.allow_tls`). */
@@ -24,7 +26,14 @@ export interface CallsConfig {
   readonly acl?: ServerAclConfig | null;
 }
 
-type FromConfig = 'aclConfig' | 'verifierOf' | 'remoteDatacenters' | 'sessionTtlMinMs' | 'defaultIntentionPolicy' | 'autoEncrypt';
+type FromConfig =
+  | 'aclConfig'
+  | 'verifierOf'
+  | 'remoteDatacenters'
+  | 'sessionTtlMinMs'
+  | 'ingressPlace'
+  | 'defaultIntentionPolicy'
+  | 'autoEncrypt';
 
 export interface CallsDeps extends Omit<EndpointServices, FromConfig> {
   readonly clock: Clock;
@@ -62,6 +71,7 @@ export function createCalls(config: CallsConfig, deps: CallsDeps): Calls {
     aclConfig: config.acl ?? undefined,
     verifierOf: createVerifiers(config.acl?.authMethodAllowedHosts ?? [], { ...deps, logger: deps.logger.named('acl') }),
     remoteDatacenters: datacenters,
+    ingressPlace: config,
     sessionTtlMinMs: config.sessionTtlMinMs,
     defaultIntentionPolicy: config.defaultIntentionPolicy,
     autoEncrypt: {

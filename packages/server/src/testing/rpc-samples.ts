@@ -88,6 +88,7 @@ export function samplesFor(ids: GuardedIds, csr: string): Samples {
     'ConfigEntry.Get': { request: { kind: 'service-defaults', name: CANARY }, needs: ['service:read'] },
     'ConfigEntry.List': { request: { kind: 'service-defaults' }, needs: ['service:read'] },
     'ConfigEntry.ResolveServiceConfig': { request: { service: CANARY, upstreams: [] }, needs: ['service:read'] },
+    'ConfigEntry.ResolveEdgeGateway': { request: { kind: 'api-gateway', name: CANARY }, needs: ['service:write', 'mesh:read'] },
     'DiscoveryChain.Get': { request: { service: CANARY, compileDatacenter: '' }, needs: ['service:read'] },
     'Intention.Create': { request: intention, needs: ['intention:write'] },
     'Intention.Update': { request: { ...byId, intention }, needs: ['intention:write'] },

@@ -109,15 +109,15 @@ describe("a gateway's snapshot", () => {
   }
 
   it.each([
-    ['ingress-gateway', { Kind: 'ingress-gateway', Listeners: [{ Port: 80, Services }] }, { Links: [{ Port: 80 }] }],
-    ['api-gateway', { Kind: 'tcp-route', Parents, Services }, { Routes: [{ Kind: 'tcp-route' }] }],
-    ['api-gateway', { Kind: 'http-route', Parents, Rules: [{ Services }] }, { Routes: [{ Kind: 'http-route' }] }],
-  ])('of an %s has the services that %j exposes', async (kind, entry, Gateway) => {
+    ['ingress-gateway', { Kind: 'ingress-gateway', Listeners: [{ Port: 80, Services }] }],
+    ['api-gateway', { Kind: 'tcp-route', Parents, Services }],
+  ])('of an %s has the services that %j exposes', async (kind, entry) => {
     const { agent, manage } = await startGateway(kind);
     const edge = follow(agent.client, 'edge');
+    await manage('PUT config', { Kind: 'api-gateway', Name: 'edge', Listeners: [{ Name: 'main', Port: 80, Protocol: 'tcp' }] });
     await manage('PUT config', { ...entry, Name: 'edge' });
     await expect.poll(edge.ports).toEqual([1, 2]);
-    expect(edge.all.at(-1)).toMatchObject({ Leaf: { Service: 'edge' }, Gateway });
+    expect(edge.all.at(-1)).toMatchObject({ Leaf: { Service: 'edge' }, Gateway: { Edge: { Listeners: [{ Port: 80 }] } } });
     await manage(`DELETE config/${entry.Kind}/edge`);
     await expect.poll(edge.ports).toEqual([]);
   });

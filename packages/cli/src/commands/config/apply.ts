@@ -10,7 +10,7 @@ import { serverFlags } from '../../framework/http-flags.ts';
 import { type Io, print, printError } from '../../framework/io.ts';
 import { parseEntryText, permissiveWarning } from './parse-entry.ts';
 
-const UNSHOWN_FIELDS = new Set(['Kind', 'Name', 'Hash', 'CreateIndex', 'ModifyIndex']);
+const UNSHOWN_FIELDS = new Set(['Kind', 'Name', 'Status', 'Hash', 'CreateIndex', 'ModifyIndex']);
 
 export const command = defineApiCommand({
   synopsis: 'Store several config entries in one step',

@@ -24,7 +24,7 @@ const listener = object({
 });
 
 /** `TLS`, `SDS`, `Defaults`, `ExtAuthz` and `MaxRequestHeadersKB` exist since Consul 2.x. */
-const entrySchema = object({
+export const apiGatewaySchema = object({
   ...commonFields,
   TLS: pointer(gatewayTls),
   Listeners: kept(list(listener)),
@@ -32,7 +32,7 @@ const entrySchema = object({
   ExtAuthz: pointer(object({ Enabled: kept(boolean()) })),
   Status: status,
 });
-export type ApiGateway = schema.Infer<typeof entrySchema>;
+export type ApiGateway = schema.Infer<typeof apiGatewaySchema>;
 type Listener = ApiGateway['Listeners'][number];
 
 const LISTENER_NAME = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
@@ -42,7 +42,7 @@ const CERTIFICATE_KINDS = ['file-system-certificate', 'inline-certificate'];
 
 export const apiGateway = defineKind<ApiGateway>({
   kind: 'api-gateway',
-  schema: entrySchema,
+  schema: apiGatewaySchema,
   normalise: (entry) => {
     entry.Status = { Conditions: [] };
     for (const listener of entry.Listeners) {

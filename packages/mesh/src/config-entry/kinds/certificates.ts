@@ -5,8 +5,8 @@ import { commonFields, kept, object, string } from '../../fields.ts';
 import { defineKind } from '../kind.ts';
 import { validateMeta } from './meta.ts';
 
-const entrySchema = object({ ...commonFields, Certificate: kept(string()), PrivateKey: kept(string()) });
-export type CertificateEntry = schema.Infer<typeof entrySchema>;
+export const certificateSchema = object({ ...commonFields, Certificate: kept(string()), PrivateKey: kept(string()) });
+export type CertificateEntry = schema.Infer<typeof certificateSchema>;
 
 /** Envoy silently rejects shorter RSA keys. */
 const MIN_RSA_BITS = 2048;
@@ -14,7 +14,7 @@ const PEM = /-----BEGIN [A-Z0-9 ]+-----[\s\S]+?-----END [A-Z0-9 ]+-----/;
 
 export const inlineCertificate = defineKind<CertificateEntry>({
   kind: 'inline-certificate',
-  schema: entrySchema,
+  schema: certificateSchema,
   validate: (entry) => {
     validateMeta(entry.Meta);
     const key = parseKey(entry.PrivateKey);
@@ -27,7 +27,7 @@ export const inlineCertificate = defineKind<CertificateEntry>({
 /** The paths refer to files on the gateway's machine, so the server does not read them. */
 export const fileSystemCertificate = defineKind<CertificateEntry>({
   kind: 'file-system-certificate',
-  schema: entrySchema,
+  schema: certificateSchema,
   validate: (entry) => validateMeta(entry.Meta),
 });
 

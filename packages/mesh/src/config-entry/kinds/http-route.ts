@@ -56,7 +56,7 @@ const service = object({
   Limits: pointer(gatewayLimits),
 });
 
-const entrySchema = object({
+export const httpRouteSchema = object({
   ...commonFields,
   Parents: kept(list(resourceReference)),
   Rules: kept(
@@ -81,7 +81,7 @@ const entrySchema = object({
   Hostnames: kept(list(string())),
   Status: status,
 });
-export type HttpRoute = schema.Infer<typeof entrySchema>;
+export type HttpRoute = schema.Infer<typeof httpRouteSchema>;
 type Rule = HttpRoute['Rules'][number];
 type RouteMatch = Rule['Matches'][number];
 
@@ -90,7 +90,7 @@ const HEADER_MATCHES = ['exact', 'prefix', 'regex', 'suffix', 'present'];
 
 export const httpRoute = defineKind<HttpRoute>({
   kind: 'http-route',
-  schema: entrySchema,
+  schema: httpRouteSchema,
   normalise: (entry) => {
     entry.Status = { Conditions: [] };
     normaliseParents(entry.Parents);

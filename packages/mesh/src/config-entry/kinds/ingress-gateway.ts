@@ -20,7 +20,7 @@ const service = object({
   Meta: record(string()),
 });
 
-const entrySchema = object({
+export const ingressGatewaySchema = object({
   ...commonFields,
   TLS: gatewayTls,
   Listeners: kept(list(object({ Port: kept(port()), Protocol: kept(string()), TLS: pointer(gatewayTls), Services: kept(list(service)) }))),
@@ -33,13 +33,13 @@ const entrySchema = object({
     }),
   ),
 });
-export type IngressGateway = schema.Infer<typeof entrySchema>;
+export type IngressGateway = schema.Infer<typeof ingressGatewaySchema>;
 type Listener = IngressGateway['Listeners'][number];
 type IngressService = Listener['Services'][number];
 
 export const ingressGateway = defineKind<IngressGateway>({
   kind: 'ingress-gateway',
-  schema: entrySchema,
+  schema: ingressGatewaySchema,
   normalise: (entry) => {
     for (const listener of entry.Listeners) listener.Protocol = listener.Protocol === '' ? 'tcp' : listener.Protocol.toLowerCase();
   },

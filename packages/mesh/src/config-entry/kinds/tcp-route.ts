@@ -7,18 +7,18 @@ import { normaliseParents, resourceReference, status, validateParents } from './
 import { gatewayServiceTls } from './tls-parameters.ts';
 import { gatewayLimits, validateGatewayLimits } from './upstream-config.ts';
 
-const entrySchema = object({
+export const tcpRouteSchema = object({
   ...commonFields,
   Parents: kept(list(resourceReference)),
   // `TLS` and `Limits` exist since Consul 2.x.
   Services: kept(list(object({ Name: kept(string()), TLS: pointer(gatewayServiceTls), Limits: pointer(gatewayLimits) }))),
   Status: status,
 });
-export type TcpRoute = schema.Infer<typeof entrySchema>;
+export type TcpRoute = schema.Infer<typeof tcpRouteSchema>;
 
 export const tcpRoute = defineKind<TcpRoute>({
   kind: 'tcp-route',
-  schema: entrySchema,
+  schema: tcpRouteSchema,
   normalise: (entry) => {
     entry.Status = { Conditions: [] };
     normaliseParents(entry.Parents);

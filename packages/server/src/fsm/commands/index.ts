@@ -10,6 +10,7 @@ import { configEntryBatchCommands } from './config-entry-batch.ts';
 import { connectCaCommands } from './connect-ca.ts';
 import { coordinateCommands } from './coordinate.ts';
 import { featureLevelCommands } from './feature-level.ts';
+import { gatewayStatusCommands } from './gateway-status.ts';
 import { intentionCommands } from './intention.ts';
 import { kvCommands } from './kv.ts';
 import { preparedQueryCommands } from './prepared-query.ts';
@@ -32,6 +33,7 @@ export const COMMAND_HANDLERS: CommandHandlers = {
   ...connectCaCommands,
   ...coordinateCommands,
   ...featureLevelCommands,
+  ...gatewayStatusCommands,
   ...intentionCommands,
   ...kvCommands,
   ...preparedQueryCommands,

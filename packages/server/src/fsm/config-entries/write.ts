@@ -59,7 +59,7 @@ function removeRow(txn: StateTxn, entry: ConfigEntry): void {
   if (holdsVirtualIp(entry.Kind, entry.Name)) releaseVirtualIp(txn, entry.Name);
 }
 
-/** Compares the hashes first, which is cheap and usually tells two entries apart. */
+/** Compares the hashes first, which is cheap and usually tells two entries apart. `Status` is the leader's, and does not count. */
 export function isSameEntry(left: ConfigEntry, right: ConfigEntry): boolean {
-  return left.Hash === right.Hash && sameContent(left, right);
+  return left.Hash === right.Hash && sameContent({ ...left, Status: null }, { ...right, Status: null });
 }

@@ -71,6 +71,10 @@ function rows(filter: string, nodeFilter: string): Rows {
     'ConfigEntry.Get': [{ kind: 'service-defaults', name: CANARY }],
     'ConfigEntry.List': [{ kind: '' }, { kind: 'service-defaults' }, { kind: 'service-defaults', filter: `Name == ${CANARY}` }],
     'ConfigEntry.ResolveServiceConfig': [{ service: CANARY, upstreams: [CANARY] }],
+    'ConfigEntry.ResolveEdgeGateway': [
+      { kind: 'api-gateway', name: CANARY },
+      { kind: 'ingress-gateway', name: CANARY },
+    ],
     'DiscoveryChain.Get': [{ service: CANARY, compileDatacenter: '' }],
     'Intention.List': [{}, { filter: `SourceName == ${CANARY}` }],
     'Intention.Get': [{ id: '00000000-0000-0000-0000-000000000000' }],

@@ -1,3 +1,4 @@
+import type { IngressPlace } from '@lictor/mesh';
 import type { Clock } from '@lictor/protocol';
 import type { SnapshotFiles } from '@lictor/raft';
 import type { ServerAclConfig } from '../../acl/config.ts';
@@ -22,6 +23,7 @@ import { type CaOperations, createConnectCaReads, createConnectCaWrites } from '
 import { type CoordinateSink, coordinateReads, createCoordinateWrites } from './coordinate.ts';
 import { createDatacentersAsyncReads } from './datacenters.ts';
 import { createDiscoveryChainReads } from './discovery-chain.ts';
+import { createEdgeGatewayReads } from './edge-gateway.ts';
 import { createEventAsyncReads, type FireEvent } from './event.ts';
 import { healthReads } from './health.ts';
 import { createIntentionReads, intentionWrites } from './intention.ts';
@@ -57,6 +59,7 @@ export interface EndpointServices extends SnapshotServices, PreparedQueryService
   readonly fireEvent: FireEvent | undefined;
   readonly sessionTimers: SessionTimers;
   readonly sessionTtlMinMs: number;
+  readonly ingressPlace: IngressPlace;
   readonly coordinates: CoordinateSink;
   readonly defaultIntentionPolicy: 'allow' | 'deny';
   /** Null when `connect.enabled` is false. */
@@ -85,6 +88,7 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...configEntryReads,
       ...createConnectCaReads(services.connectCa !== null),
       ...createDiscoveryChainReads(services.connectCa !== null),
+      ...createEdgeGatewayReads(services.ingressPlace),
       ...createIntentionReads(services.defaultIntentionPolicy),
       ...createKvReads(aclConfig?.hasKeyListPolicy ?? false),
       ...operatorAutopilotReads,

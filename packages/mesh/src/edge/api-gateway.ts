@@ -1,0 +1,94 @@
+import {
+  type ConfigEntry,
+  type EdgeCertificate,
+  type EdgeConfig,
+  type EdgeListener,
+  type EdgeVirtualHost,
+  isSameName,
+} from '@lictor/protocol';
+import type { ApiGateway } from '../config-entry/kinds/api-gateway.ts';
+import { bindRoutes, type BoundGateway, type BoundListener, isConflicted, routesAt } from './binding.ts';
+import { LEAF, listenerCertificates } from './certificates.ts';
+import { type Condition, isTrouble } from './conditions.ts';
+import { decodeApiGateway, type EdgeEntries } from './entries.ts';
+import { admittedHostnames, completeDomains, createClaims, isServerName, withoutPort } from './hosts.ts';
+import { inOrderOfRank } from './http-rules.ts';
+import { type GatewayRoute, listRoutes } from './routes.ts';
+import { sdsSourceOf, tlsParametersOf, upstreamsOf } from './settings.ts';
+
+/** The listeners of one port, which agree on protocol and hostname. */
+interface OpenPort extends Pick<BoundListener['config'], 'Port' | 'Protocol' | 'Hostname'> {
+  readonly listeners: readonly BoundListener[];
+  readonly routes: readonly GatewayRoute[];
+}
+
+/** It binds the routes anew and reads no status, so a gateway never sees a route without its listener, and waits for no leader task. */
+export function apiGatewayConfig(entry: ConfigEntry, entries: EdgeEntries): EdgeConfig {
+  const gateway = decodeApiGateway(entry);
+  const isOwn = ({ Name }: { readonly Name: string }): boolean => isSameName(Name, entry.Name);
+  const routes = listRoutes(entries).filter(({ parents }) => parents.some(isOwn));
+  const { gateways, conditions } = bindRoutes([entry], routes, entries.lookUp);
+  const ports = gateways.flatMap(openPortsOf);
+  const services = ports.flatMap((port) => port.routes).flatMap((route) => route.services);
+  const concerns = (condition: Condition): boolean => isTrouble(condition) && (condition.Type !== 'Bound' || isOwn(condition.Resource));
+  return {
+    Listeners: ports.map((port) => listenerOf(port, gateway)),
+    Upstreams: upstreamsOf(services, gateway.Defaults),
+    DnsNames: [],
+    Problems: [...conditions].flatMap(([{ Kind, Name }, all]) => all.filter(concerns).map(({ Message }) => `${Kind}/${Name}: ${Message}`)),
+  };
+}
+
+function openPortsOf(gateway: BoundGateway): readonly OpenPort[] {
+  return [...Map.groupBy(gateway.listeners, ({ config }) => config.Port)].flatMap(([port, listeners]) => {
+    const [first] = listeners;
+    const routes = routesAt(port, gateway);
+    return first === undefined || routes.length === 0 || isConflicted(first, gateway) ? [] : { ...first.config, listeners, routes };
+  });
+}
+
+function listenerOf(port: OpenPort, gateway: ApiGateway): EdgeListener {
+  const { Port, Protocol, listeners, routes } = port;
+  const own = tlsParametersOf(
+    listeners.map(({ config: { TLS } }) => ({ ...TLS, TLSMinVersion: TLS.MinVersion, TLSMaxVersion: TLS.MaxVersion })),
+  );
+  const certificates = certificatesOf(port, gateway);
+  const hasTls = certificates.length > 0 || gateway.TLS?.Enabled || own.TLSMinVersion || own.TLSMaxVersion || own.CipherSuites.length > 0;
+  const MaxRequestHeadersKB = listeners.map(({ config }) => config.MaxRequestHeadersKB ?? 0).find((size) => size > 0);
+  return {
+    Port,
+    Protocol,
+    TLS: tlsParametersOf([own, gateway.TLS]),
+    Certificates: hasTls && certificates.every(({ ServerNames }) => ServerNames.length > 0) ? [...certificates, LEAF] : certificates,
+    Service: Protocol === 'tcp' ? (routes[0]?.services[0]?.Name ?? '') : '',
+    VirtualHosts: Protocol === 'tcp' ? [] : virtualHostsOf(port),
+    ...(MaxRequestHeadersKB && { MaxRequestHeadersKB }),
+  };
+}
+
+/** For each name, the secret of a route's service beats the listener's certificates, and those beat the secret of listener or gateway. */
+function certificatesOf({ Hostname, listeners, routes }: OpenPort, gateway: ApiGateway): readonly EdgeCertificate[] {
+  const levels = [...listeners.map(({ config }) => config.TLS.SDS), gateway.TLS?.SDS];
+  const ofRoutes = routes.flatMap(({ entry: { Name }, services, hostnames }) => {
+    const secret = services.find(({ TLS }) => TLS?.SDS?.CertResource)?.TLS?.SDS;
+    const Source = secret && sdsSourceOf([secret, ...levels]);
+    return Source ? { Name, ServerNames: admittedHostnames(Hostname, hostnames).map(withoutPort).filter(isServerName), Source } : [];
+  });
+  const ofEntries = listenerCertificates(listeners.flatMap(({ certificates }) => certificates));
+  const Source = sdsSourceOf(levels);
+  const claim = createClaims();
+  const isDefault = ({ ServerNames }: EdgeCertificate): boolean => ServerNames.length === 0;
+  const named = [...ofRoutes, ...ofEntries].map((each) => ({ ...each, ServerNames: claim(each.ServerNames) }));
+  const defaults = [ofRoutes.filter(isDefault).slice(0, 1), ofEntries.filter(isDefault), Source ? [{ ...LEAF, Source }] : []];
+  return [...named.filter((each) => !isDefault(each)), ...(defaults.find(({ length }) => length > 0) ?? [])];
+}
+
+function virtualHostsOf({ Port, Hostname, routes }: OpenPort): readonly EdgeVirtualHost[] {
+  const uses = routes.flatMap(({ hostnames, rules }) => admittedHostnames(Hostname, hostnames).map((host) => ({ host, rules })));
+  const hosts = [...Map.groupBy(uses, ({ host }) => host)].map(([Name, own]) => ({
+    Name,
+    Domains: [Name],
+    Rules: inOrderOfRank(own.flatMap(({ rules }) => rules)),
+  }));
+  return completeDomains(hosts, Port);
+}

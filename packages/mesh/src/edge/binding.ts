@@ -1,0 +1,106 @@
+import { type ConfigEntry, foldName } from '@lictor/protocol';
+import type { ApiGateway } from '../config-entry/kinds/api-gateway.ts';
+import type { ResourceReference } from '../config-entry/kinds/resource-reference.ts';
+import type { ConfigEntryLookup } from '../discovery-chain/index.ts';
+import { quote } from '../problems.ts';
+import { type Condition, fails, holds, isTrouble } from './conditions.ts';
+import { decodeApiGateway } from './entries.ts';
+import { admittedHostnames } from './hosts.ts';
+import { acceptanceOf, findSkippedRouting, fitsProtocol, type GatewayRoute } from './routes.ts';
+
+export interface BoundListener {
+  readonly config: ApiGateway['Listeners'][number];
+  /** The entries of those certificates that exist. */
+  readonly certificates: readonly ConfigEntry[];
+  readonly resolvedRefs: Condition;
+  readonly routes: Set<GatewayRoute>;
+}
+
+export interface BoundGateway {
+  readonly entry: ConfigEntry;
+  readonly listeners: readonly BoundListener[];
+  readonly acceptance: Condition;
+}
+
+export interface Binding {
+  readonly gateways: readonly BoundGateway[];
+  /** The status of every gateway and route. */
+  readonly conditions: ReadonlyMap<ConfigEntry, readonly Condition[]>;
+}
+
+/** Decides which routes each listener carries. Statuses and proxies both follow from this, so they cannot disagree. */
+export function bindRoutes(entries: readonly ConfigEntry[], routes: readonly GatewayRoute[], lookUp: ConfigEntryLookup): Binding {
+  const gateways = entries.map((entry) => resolveGateway(entry, lookUp));
+  const byName = new Map(gateways.map((gateway) => [foldName(gateway.entry.Name), gateway]));
+  const conditions = new Map<ConfigEntry, readonly Condition[]>();
+  for (const route of routes) {
+    const acceptance = acceptanceOf(route, lookUp);
+    const bound = route.parents.map((parent) => bind(route, acceptance, parent, byName.get(foldName(parent.Name))));
+    conditions.set(route.entry, [acceptance, ...bound].concat(findSkippedRouting(route, lookUp) ?? []));
+  }
+  for (const gateway of gateways) {
+    const conflicts = gateway.listeners.map((listener) => conflictOf(listener, gateway));
+    conditions.set(gateway.entry, [gateway.acceptance, ...conflicts, ...gateway.listeners.map(({ resolvedRefs }) => resolvedRefs)]);
+  }
+  return { gateways, conditions };
+}
+
+/** Listeners may share a port, and then act as one. */
+export function routesAt(port: number, { listeners }: BoundGateway): readonly GatewayRoute[] {
+  return [...new Set(listeners.flatMap(({ config, routes }) => (config.Port === port ? [...routes] : [])))];
+}
+
+export function isConflicted({ config }: BoundListener, gateway: BoundGateway): boolean {
+  return config.Protocol === 'tcp' && routesAt(config.Port, gateway).length > 1;
+}
+
+function resolveGateway(entry: ConfigEntry, lookUp: ConfigEntryLookup): BoundGateway {
+  const { Listeners, ExtAuthz } = decodeApiGateway(entry);
+  const listeners = Listeners.map((config) => resolveListener(config, entry, lookUp));
+  if (ExtAuthz?.Enabled) return { entry, listeners, acceptance: fails('Accepted', 'UnsupportedValue', 'ExtAuthz is not supported') };
+  const acceptance = listeners.some(({ resolvedRefs }) => isTrouble(resolvedRefs))
+    ? fails('Accepted', 'InvalidCertificates', 'gateway references invalid certificates')
+    : holds('Accepted', 'Accepted', 'gateway is valid');
+  return { entry, listeners, acceptance };
+}
+
+function resolveListener(config: BoundListener['config'], gateway: ConfigEntry, lookUp: ConfigEntryLookup): BoundListener {
+  const found = config.TLS.Certificates.map(({ Kind, Name }) =>
+    lookUp(Kind === 'inline-certificate' ? Kind : 'file-system-certificate', Name),
+  );
+  const missing = config.TLS.Certificates[found.indexOf(undefined)];
+  const reference = { Kind: gateway.Kind, Name: gateway.Name, SectionName: config.Name };
+  const resolvedRefs =
+    missing === undefined
+      ? holds('ResolvedRefs', 'ResolvedRefs', 'resolved refs', reference)
+      : fails('ResolvedRefs', 'InvalidCertificateRef', `certificate ${quote(missing.Name)} not found`, reference);
+  return { config, certificates: found.filter((entry) => entry !== undefined), resolvedRefs, routes: new Set() };
+}
+
+/** Adds the route to the listeners that `parent` names and that fit it. */
+function bind(route: GatewayRoute, acceptance: Condition, parent: ResourceReference, gateway: BoundGateway | undefined): Condition {
+  if (gateway === undefined) return fails('Bound', 'GatewayNotFound', 'gateway was not found', parent);
+  const { Name: name, SectionName: section } = parent;
+  const refuse = (why: string): Condition => fails('Bound', 'FailedToBind', `failed to bind route ${why}`, parent);
+  if (isTrouble(gateway.acceptance)) return refuse(`to gateway ${name}: gateway has not been accepted`);
+  if (isTrouble(acceptance)) return refuse(`to gateway ${name}: route has not been accepted`);
+  const named = gateway.listeners.filter(({ config }) => section === '' || section === config.Name);
+  const fitting = named.filter(({ config }) => fitsProtocol(route, config.Protocol));
+  if (fitting[0] === undefined) {
+    const why =
+      section === '' || named.length === 0 ? ` with listener '${section}'` : `: listener ${section} is not a ${route.protocol} listener`;
+    return refuse(`${route.entry.Name} to gateway ${name}${why}`);
+  }
+  const admitting = fitting.filter(({ config }) => admittedHostnames(config.Hostname, route.hostnames).length > 0);
+  for (const listener of admitting) listener.routes.add(route);
+  return admitting.length === 0
+    ? refuse(`to gateway ${name}: listener ${fitting[0].config.Name} does not have any hostnames that match the route`)
+    : holds('Bound', 'Bound', 'successfully bound route', parent);
+}
+
+function conflictOf(listener: BoundListener, gateway: BoundGateway): Condition {
+  const { Resource } = listener.resolvedRefs;
+  return isConflicted(listener, gateway)
+    ? holds('Conflicted', 'RouteConflict', 'TCP-based listeners currently only support binding a single route', Resource)
+    : fails('Conflicted', 'NoConflict', 'listener has no route conflicts', Resource);
+}

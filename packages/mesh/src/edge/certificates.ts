@@ -1,0 +1,35 @@
+import { X509Certificate } from 'node:crypto';
+import type { ConfigEntry, EdgeCertificate } from '@lictor/protocol';
+import { decodeCertificate, memoised } from './entries.ts';
+import { isServerName } from './hosts.ts';
+
+export const LEAF: EdgeCertificate = { Name: '', ServerNames: [], Source: { Kind: 'leaf' } };
+
+/** Only the gateway can read the names in a file, so it chooses among those certificates itself. */
+const certificateOf = memoised((entry: ConfigEntry): EdgeCertificate => {
+  const { Name, Certificate, PrivateKey } = decodeCertificate(entry);
+  const Kind = entry.Kind === 'inline-certificate' ? 'inline' : 'file';
+  return { Name, ServerNames: Kind === 'inline' ? serverNamesIn(Certificate) : [], Source: { Kind, Certificate, PrivateKey } };
+});
+
+/** As in Consul, a single certificate serves every client. Of several, each serves the names that only it has, and the leaf all others. */
+export function listenerCertificates(entries: readonly ConfigEntry[]): readonly EdgeCertificate[] {
+  const all = [...new Set(entries)].map(certificateOf);
+  if (all.length <= 1) return all.map((certificate) => ({ ...certificate, ServerNames: [] }));
+  const owners = Map.groupBy(
+    all.flatMap(({ ServerNames }) => ServerNames),
+    (name) => name,
+  );
+  const named = all
+    .map((certificate) => ({ ...certificate, ServerNames: certificate.ServerNames.filter((name) => owners.get(name)?.length === 1) }))
+    .filter(({ ServerNames }) => ServerNames.length > 0);
+  const files = all.filter(({ Source }) => Source.Kind === 'file');
+  return [...named, ...(files.length > 0 ? files : [LEAF])];
+}
+
+function serverNamesIn(pem: string): readonly string[] {
+  const { subject, subjectAltName = '' } = new X509Certificate(pem);
+  // Node escapes the commas inside of a name, and has no `subject` for a certificate with an empty one.
+  const fields = [subject, ...subjectAltName.split(', ')].join('\n');
+  return [...new Set(fields.toLowerCase().match(/(?<=^cn=|^dns:).+$/gm))].filter(isServerName);
+}

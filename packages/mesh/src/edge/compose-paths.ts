@@ -1,0 +1,66 @@
+import type { RouteMatch } from '@lictor/protocol';
+import { RE2JS } from 're2js';
+import { compileRouteMatch } from '../discovery-chain/index.ts';
+
+/** A condition for the path, and the text that replaces the part which it has matched. */
+export interface PathStep {
+  readonly match: RouteMatch;
+  readonly rewrite: string | undefined;
+}
+
+/** `disjoint`: no path passes both steps. `inexpressible`: some may, but no single route of Envoy does what both steps do. */
+type Composed = PathStep | 'disjoint' | 'inexpressible';
+
+/** One step with the effect of `outer` and then `inner`. Only their paths count. The result may have a condition for the header `:path`. */
+export function composePaths(outer: PathStep, inner: PathStep): Composed {
+  const { PathExact, PathRegex } = outer.match;
+  if (PathExact !== undefined) return afterKnownPath(outer, outer.rewrite ?? PathExact, inner);
+  if (PathRegex === undefined) return afterPrefix(outer, inner);
+  return outer.rewrite === undefined ? afterRegex(PathRegex, inner) : afterKnownPath(outer, outer.rewrite, inner);
+}
+
+function afterKnownPath(outer: PathStep, path: string, inner: PathStep): Composed {
+  try {
+    const matches = compileRouteMatch(pathOnly(inner.match));
+    if (!matches({ method: 'GET', path, pathReadings: [path], query: '', headers: new Map() })) return 'disjoint';
+  } catch {
+    // Servers store a router without compiling its regular expressions.
+    return 'inexpressible';
+  }
+  return { match: pathOnly(outer.match), rewrite: rewritten(path, inner) ?? outer.rewrite };
+}
+
+function afterPrefix(outer: PathStep, inner: PathStep): Composed {
+  const prefix = literalOf(outer.match);
+  if (inner.match.PathRegex !== undefined || inner.match.CaseInsensitive === true) {
+    if (outer.rewrite !== undefined) return 'inexpressible';
+    const Header = [{ Name: ':path', Prefix: prefix }];
+    return { match: { ...pathOnly(inner.match), ...(prefix !== '/' && { Header }) }, rewrite: inner.rewrite };
+  }
+  const [forwarded, wanted] = [outer.rewrite ?? prefix, literalOf(inner.match)];
+  const isExact = inner.match.PathExact !== undefined;
+  if (!wanted.startsWith(forwarded)) return isExact ? 'disjoint' : afterKnownPath(outer, forwarded, inner);
+  const sent = prefix + wanted.slice(forwarded.length);
+  return { match: isExact ? { PathExact: sent } : { PathPrefix: sent }, rewrite: inner.rewrite ?? (outer.rewrite && wanted) };
+}
+
+/** The rule's expression stays on the path itself. On `:path` it could match the query, and expose what the rule does not. */
+function afterRegex(PathRegex: string, { match, rewrite }: PathStep): Composed {
+  if (match.PathRegex !== undefined || rewrite !== undefined) return 'inexpressible';
+  if (match.PathExact === undefined && literalOf(match) === '/') return { match: { PathRegex }, rewrite };
+  const rest = match.PathExact === undefined ? '.*' : String.raw`(?:\?.*)?`;
+  const Regex = (match.CaseInsensitive === true ? '(?i)' : '') + RE2JS.quote(literalOf(match)) + rest;
+  return { match: { PathRegex, Header: [{ Name: ':path', Regex }] }, rewrite };
+}
+
+function rewritten(path: string, { match, rewrite }: PathStep): string | undefined {
+  return rewrite === undefined ? undefined : rewrite + path.slice(literalOf(match).length);
+}
+
+function literalOf({ PathExact, PathPrefix = '/' }: RouteMatch): string {
+  return PathExact ?? PathPrefix;
+}
+
+function pathOnly({ Header: _header, QueryParam: _query, Methods: _methods, ...path }: RouteMatch): RouteMatch {
+  return path;
+}

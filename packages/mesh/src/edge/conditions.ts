@@ -1,0 +1,25 @@
+import type { ResourceReference } from '../config-entry/kinds/resource-reference.ts';
+
+/** One line of an entry's `Status`. Clients match types, reasons and messages, so they are Consul's wherever Consul has the case. */
+export interface Condition {
+  readonly Type: 'Accepted' | 'Bound' | 'Conflicted' | 'PartiallyInvalid' | 'ResolvedRefs';
+  readonly Status: 'True' | 'False';
+  readonly Reason: string;
+  readonly Message: string;
+  /** The listener or parent that it is about; empty for the entry itself. */
+  readonly Resource: ResourceReference;
+}
+
+const ITSELF: ResourceReference = { Kind: '', Name: '', SectionName: '' };
+
+export function holds(Type: Condition['Type'], Reason: string, Message: string, Resource = ITSELF): Condition {
+  return { Type, Status: 'True', Reason, Message, Resource };
+}
+
+export function fails(Type: Condition['Type'], Reason: string, Message: string, Resource = ITSELF): Condition {
+  return { Type, Status: 'False', Reason, Message, Resource };
+}
+
+export function isTrouble({ Type, Status }: Condition): boolean {
+  return (Status === 'True') === (Type === 'Conflicted' || Type === 'PartiallyInvalid');
+}

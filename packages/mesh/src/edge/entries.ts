@@ -1,0 +1,39 @@
+import { type ConfigEntry, type ConfigEntryKind, decode, type schema, upstreamId } from '@lictor/protocol';
+import { apiGatewaySchema } from '../config-entry/kinds/api-gateway.ts';
+import { certificateSchema } from '../config-entry/kinds/certificates.ts';
+import { httpRouteSchema } from '../config-entry/kinds/http-route.ts';
+import { ingressGatewaySchema } from '../config-entry/kinds/ingress-gateway.ts';
+import { tcpRouteSchema } from '../config-entry/kinds/tcp-route.ts';
+import type { ConfigEntryLookup } from '../discovery-chain/index.ts';
+
+/** One consistent view of the stored config entries. */
+export interface EdgeEntries {
+  readonly lookUp: ConfigEntryLookup;
+  /** Ordered by name. */
+  list(kind: ConfigEntryKind): readonly ConfigEntry[];
+}
+
+export const decodeApiGateway = decoderOf(apiGatewaySchema);
+export const decodeCertificate = decoderOf(certificateSchema);
+export const decodeHttpRoute = decoderOf(httpRouteSchema);
+export const decodeIngressGateway = decoderOf(ingressGatewaySchema);
+export const decodeTcpRoute = decoderOf(tcpRouteSchema);
+
+/** The key of a gateway's service among the upstreams of its snapshot. */
+export function edgeUpstreamId(service: string): string {
+  return upstreamId({ Name: service, Datacenter: '', IsQuery: false });
+}
+
+/** Stored entries never change, so a write of one route does not repeat the work for all others. */
+export function memoised<Key extends object, Value extends object>(compute: (key: Key) => Value): (key: Key) => Value {
+  const known = new WeakMap<Key, Value>();
+  return (key) => {
+    let value = known.get(key);
+    if (value === undefined) known.set(key, (value = compute(key)));
+    return value;
+  };
+}
+
+function decoderOf<T extends object>(as: schema.Schema<T>): (entry: ConfigEntry) => T {
+  return memoised((entry) => decode(as, entry));
+}

@@ -1,0 +1,120 @@
+import { type EdgeFilters, type EdgeRule, formatDuration, type RouteMatch, type RouteValueMatch } from '@lictor/protocol';
+import type { HttpRoute } from '../config-entry/kinds/http-route.ts';
+import { compileRouteMatch } from '../discovery-chain/index.ts';
+import { NS_PER_MS } from '../proxy-settings/opaque-config.ts';
+import { headerFilters, mergeFilters } from './filters.ts';
+
+type Rule = HttpRoute['Rules'][number];
+type Match = Rule['Matches'][number];
+type Filtered = Pick<Rule, 'Filters' | 'ResponseFilters'>;
+
+export interface RankedRule {
+  readonly rule: EdgeRule;
+  /** Compared from the left. The rule with the higher number is tried first. */
+  readonly rank: readonly number[];
+}
+
+const EVERY_REQUEST: Match = { Path: { Match: 'prefix', Value: '/' }, Headers: [], Query: [], Method: '' };
+const PATH_FIELDS: Readonly<Record<string, string>> = { exact: 'PathExact', prefix: 'PathPrefix', regex: 'PathRegex' };
+const VALUE_FIELDS: Readonly<Record<string, string>> = { exact: 'Exact', prefix: 'Prefix', suffix: 'Suffix', regex: 'Regex' };
+const HEADER_NAME = /^[!#$%&'*+\-.^_`|~0-9A-Za-z]+$/;
+
+/** The rules of a route, one for each of its matches. */
+export function rankedRulesOf({ Rules }: HttpRoute): readonly RankedRule[] {
+  return Rules.flatMap((rule) => {
+    const Backends = rule.Services.map((service) => ({
+      Service: service.Name,
+      Weight: service.Weight,
+      Filters: mergeFilters(filtersOf(rule), filtersOf(service)),
+    }));
+    return (rule.Matches.length > 0 ? rule.Matches : [EVERY_REQUEST]).flatMap((match) =>
+      atSegmentEnd({ Match: routeMatchOf(match), Backends }).map((each) => ({ rule: each, rank: rankOf(match) })),
+    );
+  });
+}
+
+export function inOrderOfRank(rules: readonly RankedRule[]): readonly EdgeRule[] {
+  const compare = (a: RankedRule, b: RankedRule): number => b.rank.reduce((order, value, at) => order || value - (a.rank[at] ?? 0), 0);
+  return rules.toSorted(compare).map(({ rule }) => rule);
+}
+
+/** Finds what no proxy can carry out. Envoy would refuse all routes of the listener for it, or a request would pass a check that is not made. */
+export function findUnsupported({ Rules }: HttpRoute): string | undefined {
+  for (const [position, rule] of Rules.entries()) {
+    const problem = [...rule.Matches.map(findMatchProblem), ...[rule, ...rule.Services].map(findFilterProblem)].find(Boolean);
+    if (problem !== undefined) return `Rule[${position}]: ${problem}`;
+  }
+  return undefined;
+}
+
+/** The first three are Consul's. The others only decide where Consul's order would hide a rule behind a wider one. */
+function rankOf({ Path, Headers, Query, Method }: Match): readonly number[] {
+  return [Path.Value.length, Headers.length, Query.length, Number(Path.Match === 'exact'), Number(Method !== '')];
+}
+
+/** A plain rewrite of `/a` to `/b/` would turn `/a/x` into `/b//x`, and `/a../x` into `/b/../x`, which leaves what the rule exposes. */
+function atSegmentEnd(rule: EdgeRule): readonly EdgeRule[] {
+  const { PathPrefix: prefix = '/', ...conditions } = rule.Match;
+  if (prefix.endsWith('/') || !rule.Backends.some(({ Filters }) => Filters.PrefixRewrite?.endsWith('/'))) return [rule];
+  const Backends = rule.Backends.map(({ Filters, ...backend }) => ({
+    ...backend,
+    Filters: { ...Filters, PrefixRewrite: (Filters.PrefixRewrite ?? prefix).replace(/\/?$/, '/') },
+  }));
+  return [
+    { Match: { ...conditions, PathExact: prefix }, Backends: rule.Backends },
+    { Match: { ...conditions, PathPrefix: `${prefix}/` }, Backends },
+  ];
+}
+
+function routeMatchOf({ Path, Headers, Query, Method }: Match): RouteMatch {
+  return {
+    [PATH_FIELDS[Path.Match] ?? 'PathPrefix']: Path.Value,
+    ...(Headers.length > 0 && { Header: Headers.map(valueMatchOf) }),
+    ...(Query.length > 0 && { QueryParam: Query.map(valueMatchOf) }),
+    ...(Method !== '' && { Methods: [Method] }),
+  };
+}
+
+function valueMatchOf({ Name, Match: kind, Value, Invert }: Match['Query'][number] & { readonly Invert?: boolean }): RouteValueMatch {
+  const field = VALUE_FIELDS[kind];
+  return { Name, ...(field === undefined ? { Present: true } : { [field]: Value }), ...(Invert && { Invert }) };
+}
+
+function filtersOf({ Filters: { Headers, URLRewrite, RetryFilter, TimeoutFilter }, ResponseFilters }: Filtered): EdgeFilters {
+  const { RequestTimeout = 0, IdleTimeout = 0 } = TimeoutFilter ?? {};
+  return {
+    ...headerFilters(Headers, ResponseFilters.Headers),
+    ...(URLRewrite?.Path && { PrefixRewrite: URLRewrite.Path }),
+    ...(RetryFilter && { ...RetryFilter, NumRetries: Math.max(1, RetryFilter.NumRetries) }),
+    ...(RequestTimeout !== 0 && { RequestTimeout: formatDuration(RequestTimeout / NS_PER_MS) }),
+    ...(IdleTimeout !== 0 && { IdleTimeout: formatDuration(IdleTimeout / NS_PER_MS) }),
+  };
+}
+
+function findMatchProblem(match: Match): string | undefined {
+  const empty = [match.Path, ...match.Headers, ...match.Query].find(
+    (each) => each.Value === '' && !['present', 'exact'].includes(each.Match),
+  );
+  if (empty !== undefined) return `a match of the type ${empty.Match} needs a value`;
+  try {
+    compileRouteMatch(routeMatchOf(match));
+    return undefined;
+  } catch (error) {
+    return error instanceof Error ? error.message : String(error);
+  }
+}
+
+function findFilterProblem({ Filters, ResponseFilters }: Filtered): string | undefined {
+  if (Filters.JWT !== undefined) return 'the filter JWT is not supported';
+  if (Filters.ExtAuthz?.Enabled) return 'the filter ExtAuthz is not supported';
+  if (Filters.ExtProc.length > 0) return 'the filter ExtProc is not supported';
+  if (!/^(?:\/[!-~]*)?$/.test(Filters.URLRewrite?.Path ?? '')) return 'URLRewrite must be a path in printable ASCII';
+  const modifiers = [...Filters.Headers, ...ResponseFilters.Headers];
+  const fields = modifiers.flatMap((each) => [
+    ...Object.entries(each.Add),
+    ...Object.entries(each.Set),
+    ...each.Remove.map((name) => [name]),
+  ]);
+  const unusable = fields.find(([name = '', value = '']) => !HEADER_NAME.test(name) || /^host$/i.test(name) || /\p{Cc}/u.test(value));
+  return unusable && `the header ${JSON.stringify(unusable[0])} cannot be modified in this way`;
+}

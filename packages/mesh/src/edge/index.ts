@@ -1,0 +1,6 @@
+export { apiGatewayConfig } from './api-gateway.ts';
+export { chainBehind } from './compose.ts';
+export { type EdgeEntries, edgeUpstreamId } from './entries.ts';
+export { createHostTable, withoutPort } from './hosts.ts';
+export { ingressDnsNames, ingressGatewayConfig, type IngressPlace } from './ingress-gateway.ts';
+export { type GatewayWrite, reconcileGateways } from './reconcile.ts';

@@ -1,0 +1,71 @@
+import type { ConfigEntry } from '@lictor/protocol';
+import { isHttpLike } from '../config-entry/kinds/meta.ts';
+import type { ResourceReference } from '../config-entry/kinds/resource-reference.ts';
+import type { TcpRoute } from '../config-entry/kinds/tcp-route.ts';
+import { type ConfigEntryLookup, protocolOf, readEntry } from '../discovery-chain/entries.ts';
+import { composeRoute } from './compose.ts';
+import { type Condition, fails, holds } from './conditions.ts';
+import { decodeHttpRoute, decodeTcpRoute, type EdgeEntries, memoised } from './entries.ts';
+import { findUnsupported, type RankedRule, rankedRulesOf } from './http-rules.ts';
+
+/** An http-route or a tcp-route. */
+export interface GatewayRoute {
+  readonly entry: ConfigEntry;
+  readonly protocol: 'http' | 'tcp';
+  readonly parents: readonly ResourceReference[];
+  readonly services: Readonly<TcpRoute['Services']>;
+  readonly hostnames: readonly string[];
+  readonly rules: readonly RankedRule[];
+  readonly unsupported: string | undefined;
+}
+
+const routeOf = memoised((entry: ConfigEntry): GatewayRoute => {
+  if (entry.Kind === 'tcp-route') {
+    const { Parents: parents, Services: services } = decodeTcpRoute(entry);
+    return { entry, protocol: 'tcp', parents, services, hostnames: [], rules: [], unsupported: undefined };
+  }
+  const route = decodeHttpRoute(entry);
+  return {
+    entry,
+    protocol: 'http',
+    parents: route.Parents,
+    services: route.Rules.flatMap(({ Services }) => Services),
+    hostnames: route.Hostnames,
+    rules: rankedRulesOf(route),
+    unsupported: findUnsupported(route),
+  };
+});
+
+export function listRoutes(entries: EdgeEntries): readonly GatewayRoute[] {
+  return [...entries.list('http-route'), ...entries.list('tcp-route')].map(routeOf);
+}
+
+/** Both proxies translate between the versions of HTTP, so an http-route fits all of them. */
+export function fitsProtocol(route: GatewayRoute, protocol: string): boolean {
+  return isHttpLike(protocol) === (route.protocol === 'http');
+}
+
+/** Servers refuse entries that would break a chain, so only its protocol is left to check. */
+export function acceptanceOf(route: GatewayRoute, lookUp: ConfigEntryLookup): Condition {
+  if (route.services.length === 0)
+    return fails('Accepted', 'NoUpstreamServicesTargeted', 'route must target at least one upstream service');
+  if (route.unsupported !== undefined) return fails('Accepted', 'UnsupportedValue', route.unsupported);
+  if (route.services.some(({ Name }) => Name === '')) return fails('Accepted', 'InvalidDiscoveryChain', 'serviceName is required');
+  return route.services.every(({ Name }) => fitsProtocol(route, protocolOf(lookUp, Name)))
+    ? holds('Accepted', 'Accepted', 'route is valid')
+    : fails('Accepted', 'InvalidDiscoveryChain', 'route protocol does not match targeted service protocol');
+}
+
+/** Tells of a route of a service-router that requests from this route skip. */
+export function findSkippedRouting({ rules }: GatewayRoute, lookUp: ConfigEntryLookup): Condition | undefined {
+  for (const { rule } of rules) {
+    for (const { Service, Filters } of rule.Backends) {
+      const routes = readEntry(lookUp, 'service-router', Service)?.Routes ?? [];
+      const position = routes.findIndex((route) => composeRoute(rule.Match, Filters, route) === 'inexpressible');
+      if (position === -1) continue;
+      const message = `Routes[${position}] of service-router ${Service} is skipped: its path cannot be combined with that of a rule`;
+      return holds('PartiallyInvalid', 'UnsupportedValue', message);
+    }
+  }
+  return undefined;
+}

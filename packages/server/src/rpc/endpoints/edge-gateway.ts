@@ -1,0 +1,24 @@
+import { apiGatewayConfig, ingressGatewayConfig, type IngressPlace, requireAccess } from '@lictor/mesh';
+import { readConfigEntry } from '../../fsm/config-entries/write.ts';
+import { visible } from '../../queries/acl.ts';
+import { edgeEntriesOf } from '../../queries/edge-gateways.ts';
+import { findGatewayServices } from '../../queries/gateway-links.ts';
+import type { ReadEndpoints } from '../types.ts';
+
+export function createEdgeGatewayReads(place: IngressPlace) {
+  return {
+    'ConfigEntry.ResolveEdgeGateway': (reader, { kind, name }, context) => {
+      const { authorizer } = context;
+      // The answer shows routes and private keys, whose own entries need this right.
+      if (kind === 'api-gateway') requireAccess(authorizer, 'mesh', '', 'read');
+      const entry = readConfigEntry(reader, kind, name);
+      if (entry === undefined)
+        return { Listeners: [], Upstreams: [], DnsNames: [], Problems: [`there is no config entry ${kind}/${name}`] };
+      if (kind === 'api-gateway') return apiGatewayConfig(entry, edgeEntriesOf(reader));
+      const links = visible(context, findGatewayServices(reader, name), ({ Service }) =>
+        authorizer.allows('service', Service.Name, 'read'),
+      );
+      return ingressGatewayConfig(entry, links, place);
+    },
+  } satisfies ReadEndpoints;
+}
