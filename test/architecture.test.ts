@@ -147,7 +147,7 @@ describe('packages', () => {
     const wrong = production.flatMap((file) =>
       file.imports
         .filter((specifier) =>
-          /^@lictor\/[^/]+\/(?!testing$|schema$|system$|internal$|agent-rpc$|tls$|connect$|connect\/undici$)/.test(specifier),
+          /^@lictor\/[^/]+\/(?!testing$|schema$|system$|internal$|agent-rpc$|tls$|go-template$|connect$|connect\/undici$)/.test(specifier),
         )
         .map((to) => `${file.path} -> ${to}`),
     );

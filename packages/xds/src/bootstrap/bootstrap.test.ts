@@ -41,7 +41,8 @@ const SCENARIOS: Readonly<Record<string, Partial<BootstrapOptions>>> = {
       envoy_extra_static_listeners_json: '{"name": "own", "address": {"pipe": {"path": "/run/own.sock"}}, "filterChains": [{}]}',
       envoy_extra_stats_sinks_json:
         '{"name": "tcp", "typedConfig": {"@type": "type.googleapis.com/envoy.config.metrics.v3.StatsdSink", "tcpClusterName": "statsd"}}',
-      envoy_tracing_json: '{"http": {"name": "envoy.tracers.zipkin"}}',
+      envoy_tracing_json: `{"http": {"name": "zipkin", "typedConfig": {"@type": "type.googleapis.com/envoy.config.trace.v3.ZipkinConfig",
+        "collector_cluster": "zipkin", "collector_endpoint": "/api/v2/spans", "collector_endpoint_version": "HTTP_JSON"}}}`,
     },
   },
   template: {
