@@ -1,4 +1,5 @@
 export * from './balancer/balancer.ts';
+export * from './edge/index.ts';
 export * from './http/exchange.ts';
 export * from './http/headers.ts';
 export * from './http/local-reply.ts';
@@ -7,6 +8,7 @@ export * from './http2/index.ts';
 export * from './identity/authenticate.ts';
 export * from './identity/credentials.ts';
 export * from './identity/expiry.ts';
+export { parseTlsSettings } from './identity/mesh-tls.ts';
 export * from './outbound/index.ts';
 export * from './inbound/index.ts';
 export * from './registry/registry.ts';

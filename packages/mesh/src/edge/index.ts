@@ -4,3 +4,4 @@ export { type EdgeEntries, edgeUpstreamId } from './entries.ts';
 export { createHostTable, withoutPort } from './hosts.ts';
 export { ingressDnsNames, ingressGatewayConfig, type IngressPlace } from './ingress-gateway.ts';
 export { type GatewayWrite, reconcileGateways } from './reconcile.ts';
+export { EDGE_LIMITS, HIDDEN_DOT_SEGMENT } from './limits.ts';

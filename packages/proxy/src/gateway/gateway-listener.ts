@@ -1,5 +1,5 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { joinHostPort, type Logger } from '@lictor/protocol';
+import { type Clock, joinHostPort, type Logger } from '@lictor/protocol';
 import { boundPort, listen, messageOf } from '@lictor/traffic';
 import { countersOf, type ListenerStats } from '../observe/listener-stats.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
@@ -7,33 +7,42 @@ import type { ListenerReport } from '../observe/status.ts';
 import type { Drainable, ListenerPlan } from './gateway.ts';
 
 export interface GatewayListenerDeps {
+  readonly clock: Clock;
+  readonly drainTimeoutMs: number;
   readonly logger: Logger;
   readonly rateLimitedLog: RateLimitedLog;
   readonly stats: ListenerStats;
   reasonToRefuse(openConnections: number): string | undefined;
 }
 
+const KEEP_ALIVE_MS = 30_000;
+
 /** One address of a gateway, with the connections that it has accepted. */
 export class GatewayListener {
-  /** Serves the connections that come from now on. */
-  plan: ListenerPlan;
   readonly #deps: GatewayListenerDeps;
   readonly #server: Server;
   readonly #connections = new Map<Socket, Drainable | undefined>();
+  #plan: ListenerPlan;
   #opening: Promise<void> | undefined;
   #error = '';
 
   constructor(plan: ListenerPlan, deps: GatewayListenerDeps) {
-    this.plan = plan;
+    this.#plan = plan;
     this.#deps = deps;
     // Keep-alive probes free the connections of clients that have vanished.
-    const options = { allowHalfOpen: true, pauseOnConnect: true, noDelay: true, keepAlive: true };
+    const options = { allowHalfOpen: true, pauseOnConnect: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS };
     this.#server = createServer(options, (socket) => this.#accept(socket));
   }
 
   report(): ListenerReport {
-    const Address = joinHostPort(this.plan.host, boundPort(this.#server, this.plan.port));
-    return { Name: this.plan.name, Address, Connections: this.#connections.size, Error: this.#error };
+    const Address = joinHostPort(this.#plan.host, boundPort(this.#server, this.#plan.port));
+    return { Name: this.#plan.name, Address, Connections: this.#connections.size, Error: this.#error };
+  }
+
+  /** The plan serves the connections that come from now on. */
+  follow(plan: ListenerPlan): void {
+    if (plan.revision !== this.#plan.revision) this.#retireConnections();
+    this.#plan = plan;
   }
 
   /** Listens, unless it already does. A failure is logged once, and stays in the report until a later call succeeds. */
@@ -46,7 +55,8 @@ export class GatewayListener {
   async stopAccepting(): Promise<void> {
     // Node never answers `listen` when the server is closed meanwhile.
     if (this.#opening !== undefined) await this.#opening;
-    this.drainConnections();
+    this.#deps.logger.info('listener stopped', { listener: this.#plan.name });
+    this.#retireConnections();
     return new Promise((resolve) => this.#server.close(() => resolve()));
   }
 
@@ -58,15 +68,24 @@ export class GatewayListener {
     for (const socket of this.#connections.keys()) socket.destroy();
   }
 
+  #retireConnections(): void {
+    const { clock, drainTimeoutMs } = this.#deps;
+    this.drainConnections();
+    for (const socket of this.#connections.keys()) {
+      const timer = clock.setTimer(drainTimeoutMs, () => socket.destroy());
+      socket.once('close', () => timer.cancel());
+    }
+  }
+
   async #listen(): Promise<void> {
     const { logger } = this.#deps;
     try {
-      await listen(this.#server, this.plan, logger);
+      await listen(this.#server, this.#plan, logger);
       this.#error = '';
-      logger.info('Starting listener', { listener: this.plan.name, bind_addr: this.report().Address });
+      logger.info('Starting listener', { listener: this.#plan.name, bind_addr: this.report().Address });
     } catch (thrown) {
       const error = messageOf(thrown);
-      if (error !== this.#error) logger.error('failed to start listener', { listener: this.plan.name, error });
+      if (error !== this.#error) logger.error('failed to start listener', { listener: this.#plan.name, error });
       this.#error = error;
     }
   }
@@ -78,7 +97,7 @@ export class GatewayListener {
     if (refusal !== undefined) {
       socket.destroy();
       stats.refused();
-      return rateLimitedLog.error('connection refused', { listener: this.plan.name, error: refusal });
+      return rateLimitedLog.error('connection refused', { listener: this.#plan.name, error: refusal });
     }
     const counters = countersOf(socket);
     stats.opened(counters);
@@ -86,6 +105,6 @@ export class GatewayListener {
       this.#connections.delete(socket);
       stats.closed(counters);
     });
-    this.#connections.set(socket, this.plan.accept(socket));
+    this.#connections.set(socket, this.#plan.accept(socket));
   }
 }

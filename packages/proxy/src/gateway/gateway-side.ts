@@ -25,6 +25,8 @@ export class GatewaySide {
     this.#options = options;
     const logger = context.deps.logger.named('gateway');
     this.#deps = {
+      clock: context.deps.clock,
+      drainTimeoutMs: options.drainTimeoutMs ?? DEFAULT_DRAIN_TIMEOUT_MS,
       logger,
       rateLimitedLog: new RateLimitedLog(logger, context.deps.clock),
       stats: context.inboundStats,
@@ -62,7 +64,8 @@ export class GatewaySide {
   }
 
   tick(): void {
-    this.#running?.gateway.tick?.();
+    const { snapshot } = this.#context;
+    if (snapshot !== undefined) this.#running?.gateway.tick?.(() => this.update(snapshot));
     if (this.#context.isReady) void this.open();
   }
 
@@ -111,16 +114,12 @@ export class GatewaySide {
     for (const [address, plan] of wanted) {
       const listener = this.#byAddress.get(address);
       if (listener === undefined) this.#byAddress.set(address, new GatewayListener(plan, this.#deps));
-      else listener.plan = plan;
+      else listener.follow(plan);
     }
   }
 
   async #drain(listener: GatewayListener): Promise<void> {
-    const { drainTimeoutMs = DEFAULT_DRAIN_TIMEOUT_MS } = this.#options;
-    const timer = this.#context.deps.clock.setTimer(drainTimeoutMs, () => listener.closeConnections());
-    this.#deps.logger.info('listener stopped', { listener: listener.plan.name });
     await listener.stopAccepting();
-    timer.cancel();
     this.#draining.delete(listener);
   }
 

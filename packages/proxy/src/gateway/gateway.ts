@@ -8,8 +8,8 @@ import type { ServiceContext } from '../runtime/service-context.ts';
 export interface Gateway {
   /** Called for every snapshot, after the context has its credentials and upstreams. When it throws, the former plan stays. */
   update(snapshot: ProxySnapshot, gateway: GatewaySnapshot): GatewayPlan;
-  /** Called every few seconds. */
-  tick?(): void;
+  /** Called every few seconds. `replan` has `update` called again, after a change that no snapshot shows. */
+  tick?(replan: () => void): void;
   /** Releases what the gateway holds besides accepted connections. */
   close?(): void;
 }
@@ -25,6 +25,8 @@ export interface GatewayPlan {
 
 export interface ListenerPlan extends ListenAddress {
   readonly name: string;
+  /** When it changes, the listener stays open and its present connections are drained. */
+  readonly revision?: string;
   /** Takes over a socket that is paused, allows half-closes and ignores errors. */
   accept(socket: Socket): Drainable | undefined;
 }

@@ -37,6 +37,8 @@ export interface Caller {
   readonly port: number;
   /** Undefined for the local application, and for a caller without TLS in permissive mode. */
   readonly peer: AuthenticatedPeer | undefined;
+  /** A client of a gateway, which is not told the names and addresses in the reasons of failures. */
+  readonly isExternal?: boolean;
 }
 
 /** What layers have found out about a request, for metrics, traces and the access log. */

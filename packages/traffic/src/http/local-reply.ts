@@ -27,12 +27,13 @@ export function replyLocally(
 ): BodySink {
   request.notes.flags = flags;
   request.notes.reason = reason;
+  const text = status >= 500 && request.caller.isExternal === true ? 'the service is unavailable' : reason;
   if (getHeader(request.headers, 'content-type')?.startsWith('application/grpc') === true) {
-    const outcome = ['grpc-status', String(GRPC_STATUSES[status] ?? GRPC_UNAVAILABLE), 'grpc-message', encodeURI(reason.toWellFormed())];
+    const outcome = ['grpc-status', String(GRPC_STATUSES[status] ?? GRPC_UNAVAILABLE), 'grpc-message', encodeURI(text.toWellFormed())];
     response.head(200, ['content-type', 'application/grpc', ...outcome, ...headers], false);
     return DISCARD;
   }
-  const body = Buffer.from(`${reason}\n`);
+  const body = Buffer.from(`${text}\n`);
   const hasBody = request.method !== 'HEAD';
   const content = ['content-type', 'text/plain; charset=utf-8', 'x-content-type-options', 'nosniff', 'content-length', String(body.length)];
   response.head(status, [...content, ...headers], hasBody);

@@ -1,6 +1,6 @@
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { type Mesh, meshSchema } from '@lictor/mesh';
-import { type ConfigEntry, decode } from '@lictor/protocol';
+import { type ConfigEntry, decode, type schema } from '@lictor/protocol';
 
 /** The TLS settings of the mesh entry, in Node's terms. */
 export interface MeshTls {
@@ -30,11 +30,12 @@ const CLASSIC_GROUPS = ['X25519', 'P-256', 'P-384', 'P-521'];
 /** @throws Error when the entry leaves no version, cipher suite or group that the proxy supports */
 export function parseMeshTls(entry: ConfigEntry | null): MeshTls {
   const { TLS } = decode(meshSchema, entry ?? {});
-  return { incoming: parseDirection(TLS?.Incoming), outgoing: parseDirection(TLS?.Outgoing) };
+  return { incoming: parseTlsSettings(TLS?.Incoming), outgoing: parseTlsSettings(TLS?.Outgoing) };
 }
 
-function parseDirection(direction: NonNullable<Mesh['TLS']>['Incoming']): TlsSettings {
-  const { TLSMinVersion = '', TLSMaxVersion = '', CipherSuites = [], ECDHCurves = [] } = direction ?? {};
+/** @throws Error when they leave no version, cipher suite or group that the proxy supports */
+export function parseTlsSettings(written: schema.Immutable<Partial<NonNullable<Mesh['TLS']>['Incoming']>>): TlsSettings {
+  const { TLSMinVersion = '', TLSMaxVersion = '', CipherSuites = [], ECDHCurves = [] } = written ?? {};
   if (['TLSv1_0', 'TLSv1_1'].includes(TLSMaxVersion)) throw new Error(`TLSMaxVersion is ${TLSMaxVersion}, but TLS 1.2 is the minimum`);
   const ciphers = CipherSuites.length === 0 ? [...TLS12_CIPHERS.values()] : CipherSuites.flatMap((name) => TLS12_CIPHERS.get(name) ?? []);
   if (ciphers.length === 0) throw new Error('CipherSuites has no suite with ECDHE and either GCM or ChaCha20');

@@ -47,7 +47,7 @@ function compileRewrite({ Match, Destination }: ServiceRoute, warn: Warn): ((pat
   const prefix = Destination?.PrefixRewrite;
   if (prefix === undefined) return undefined;
   const { length } = spellRulePath(Match?.HTTP?.PathExact ?? Match?.HTTP?.PathPrefix ?? '/');
-  if (PATH.test(prefix)) return (path) => prefix + path.slice(length);
+  if (PATH.test(prefix)) return Match?.HTTP?.PathRegex === undefined ? (path) => prefix + path.slice(length) : () => prefix;
   warn(`PrefixRewrite must be a path in printable ASCII, not ${JSON.stringify(prefix)}`);
   return undefined;
 }

@@ -26,6 +26,8 @@ export interface Upstream {
   status(): UpstreamStatus;
 }
 
+export type ChainEdit = (chain: DiscoveryChain) => DiscoveryChain;
+
 export interface UpstreamStatus {
   readonly targets: readonly TargetStatus[];
 }
@@ -41,6 +43,8 @@ export class ChainUpstream implements Upstream {
   protocol = 'tcp';
   /** The chain without faults and mirroring. Copies enter here, so two services that mirror each other cause no loop. */
   routed = noChain;
+  /** Makes a handler for other routes to the chain's resolvers. Each update sets a new function, and outdates the handlers of the former one. */
+  reroute: (edit: ChainEdit) => HttpHandler = () => noChain;
   readonly handle: HttpHandler = (request, response) => this.#handler(request, response);
   readonly #deps: UpstreamDeps;
   readonly #clusters: Clusters;
@@ -57,17 +61,22 @@ export class ChainUpstream implements Upstream {
   update(snapshot: UpstreamSnapshot, origin: Origin): void {
     const { clock, random, logger, mirrorTarget } = this.#deps;
     const { Chain: chain, Mirror: mirrorId } = snapshot;
-    const problems = new Set<string>();
-    const context = { clock, random, chain, clusters: this.#clusters.byNode, warn: (problem: string) => void problems.add(problem) };
+    const [known, problems] = [this.#problems, new Set<string>()];
+    const warn = (problem: string): void => {
+      if (!known.has(problem) && !problems.has(problem)) logger.warn('ignoring a setting', { problem });
+      problems.add(problem);
+    };
+    const context = { clock, random, chain, clusters: this.#clusters.byNode, warn };
     const settings = readUpstreamSettings(snapshot, context.warn);
     const mirror = { percent: settings.mirrorPercent, target: () => mirrorTarget(mirrorId), copies: this.#copies };
     this.#clusters.update(snapshot, settings, origin);
     this.protocol = chain.Protocol;
     this.routed = chainHandler(context);
-    this.#handler = upstreamHandler(this.routed, settings.faults, mirrorId === '' ? undefined : mirror, context);
+    const complete = (routed: HttpHandler) => upstreamHandler(routed, settings.faults, mirrorId === '' ? undefined : mirror, context);
+    this.#handler = complete(this.routed);
+    this.reroute = (edit) => complete(chainHandler({ ...context, chain: edit(chain) }));
     this.#defaultRoute = defaultResolvers(chain, chain.StartNode).map(([key, weight]) => ({ cluster: context.clusters.get(key), weight }));
     if (Object.values(chain.Targets).some((target) => lacksGateway(target, snapshot, origin))) context.warn(NO_GATEWAYS);
-    for (const problem of problems) if (!this.#problems.has(problem)) logger.warn('ignoring a setting', { problem });
     this.#problems = problems;
   }
 

@@ -1,6 +1,8 @@
 import type { Logger, ProxySnapshot, Random } from '@lictor/protocol';
+import type { HttpHandler } from '../http/exchange.ts';
+import { noChain } from './layers.ts';
 import { TlsTransport, type TransportDeps } from './transport.ts';
-import { ChainUpstream, type Upstream } from './upstream.ts';
+import { type ChainEdit, ChainUpstream, type Upstream } from './upstream.ts';
 
 export interface UpstreamsDeps extends TransportDeps {
   readonly random: Random;
@@ -42,6 +44,18 @@ export class Upstreams {
   /** The same object for as long as the snapshots contain the upstream. */
   get(upstreamId: string): Upstream | undefined {
     return this.#byId.get(upstreamId);
+  }
+
+  /** Calls an upstream by other routes than its own, with the same connections and limits. The handler follows updates. */
+  rerouted(upstreamId: string, edit: ChainEdit): HttpHandler {
+    let madeBy: ChainUpstream['reroute'] | undefined;
+    let handler = noChain;
+    return (request, response) => {
+      const reroute = this.#byId.get(upstreamId)?.reroute;
+      if (reroute !== madeBy) handler = reroute?.(edit) ?? noChain;
+      madeBy = reroute;
+      return handler(request, response);
+    };
   }
 
   /** Later requests get new connections, which show the new certificate. */

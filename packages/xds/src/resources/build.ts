@@ -1,5 +1,6 @@
 import type { ProxySnapshot, ServiceKind } from '@lictor/protocol';
 import type { Resources } from '../proto/index.ts';
+import { addEdgeListeners } from './edge/listeners.ts';
 import { addMeshGateway } from './mesh-gateway.ts';
 import { addUpstreamListeners } from './outbound.ts';
 import { addPublicListener } from './public-listener.ts';
@@ -9,6 +10,8 @@ import { addTerminatingGateway } from './terminating-gateway.ts';
 /** The parts of each kind of proxy. */
 const PARTS: Readonly<Partial<Record<ServiceKind, readonly ((set: ResourceSet) => void)[]>>> = {
   'connect-proxy': [addPublicListener, addUpstreamListeners],
+  'ingress-gateway': [addEdgeListeners],
+  'api-gateway': [addEdgeListeners],
   'mesh-gateway': [addMeshGateway],
   'terminating-gateway': [addTerminatingGateway],
 };

@@ -60,22 +60,31 @@ export function authorizeRequests(set: ResourceSet, inbound: InboundSnapshot, ma
   const normalizes = settings?.InsecureDisablePathNormalization !== true;
   const rules = rbacRules(inbound, { trustDomain: set.snapshot.Roots.TrustDomain, subject: normalizes ? 'requests' : 'raw-requests' });
   const rbac = namedConfig('envoy.filters.http.rbac', 'envoy.extensions.filters.http.rbac.v3.RBAC', { rules });
+  return normalizeRequests(set, {
+    ...manager,
+    merge_slashes: manager.merge_slashes || (normalizes && inbound.Intentions.some(hasPathRule)),
+    http_filters: [...jwtFilters(set, inbound.JwtProviders), rbac, ...(manager.http_filters ?? [])],
+  });
+}
+
+/** Applies the mesh entry's settings for paths and for headers with underscores. */
+export function normalizeRequests(set: ResourceSet, manager: HttpManager): HttpManager {
+  const settings = set.mesh.HTTP?.Incoming?.RequestNormalization;
   const underscores = settings?.HeadersWithUnderscoresAction as 'ALLOW' | 'REJECT_REQUEST' | 'DROP_HEADER' | '' | undefined;
   const slashes = settings?.PathWithEscapedSlashesAction as HttpManager['path_with_escaped_slashes_action'] | '';
   return {
     ...manager,
-    normalize_path: normalizes,
-    merge_slashes: manager.merge_slashes || settings?.MergeSlashes || (normalizes && inbound.Intentions.some(hasPathRule)),
+    normalize_path: settings?.InsecureDisablePathNormalization !== true,
+    merge_slashes: manager.merge_slashes || settings?.MergeSlashes === true,
     path_with_escaped_slashes_action: slashes || manager.path_with_escaped_slashes_action,
     common_http_protocol_options: {
       ...manager.common_http_protocol_options,
       ...(underscores && { headers_with_underscores_action: underscores }),
     },
-    http_filters: [...jwtFilters(set, inbound.JwtProviders), rbac, ...(manager.http_filters ?? [])],
   };
 }
 
-function connectionLimit(max_connections: number | undefined): readonly NetworkFilter[] {
+export function connectionLimit(max_connections: number | undefined): readonly NetworkFilter[] {
   if (!max_connections) return [];
   const type = 'envoy.extensions.filters.network.connection_limit.v3.ConnectionLimit';
   return [namedConfig('envoy.filters.network.connection_limit', type, { stat_prefix: 'inbound_connection_limit', max_connections })];

@@ -53,7 +53,7 @@ function localAddressOf({
   return path === '' ? undefined : { pipe: { path, mode: Number.parseInt(LocalBindSocketMode, 8) || undefined } };
 }
 
-function faultFilters({ abortPercent, abortStatus, delayMs, delayPercent }: Faults): readonly HttpFilter[] {
+export function faultFilters({ abortPercent, abortStatus, delayMs, delayPercent }: Faults): readonly HttpFilter[] {
   const abort = abortPercent > 0 ? { http_status: abortStatus, percentage: fractionOf(abortPercent) } : undefined;
   const delay = delayMs > 0 ? { fixed_delay: protoDuration(delayMs), percentage: fractionOf(delayPercent) } : undefined;
   return abort || delay

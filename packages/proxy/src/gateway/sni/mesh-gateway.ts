@@ -1,9 +1,8 @@
 import type { Socket } from 'node:net';
-import { type GatewaySnapshot, joinHostPort, type ProxySnapshot } from '@lictor/protocol';
-import { type RelayCounters, relay, SocketEnd } from '@lictor/traffic';
-import { startStopwatch } from '../../observe/access-log.ts';
+import type { GatewaySnapshot, ProxySnapshot } from '@lictor/protocol';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 import type { Gateway, GatewayPlan } from '../gateway.ts';
+import { relayConnection } from '../relay-connection.ts';
 import { SniRouter, type SniTarget } from './sni-router.ts';
 import { TargetDialer } from './target-dialer.ts';
 
@@ -33,33 +32,6 @@ export class MeshGateway implements Gateway {
   }
 
   #pass(socket: Socket, to: string, dialer: TargetDialer): void {
-    const { deps, telemetry, inboundStats } = this.#context;
-    const stopwatch = startStopwatch(deps.clock);
-    const from = joinHostPort(socket.remoteAddress ?? '', socket.remotePort ?? 0);
-    const report = (error: Error | undefined, counters?: RelayCounters): void =>
-      telemetry.enabledAccessLog()?.({
-        startedMs: stopwatch.startedMs,
-        durationMs: stopwatch.elapsedMs(),
-        direction: 'inbound',
-        peer: '',
-        from,
-        to,
-        transport: 'tls',
-        rxBytes: counters?.forward ?? 0,
-        txBytes: counters?.backward ?? 0,
-        outcome: error === undefined ? 'closed' : 'failed',
-        reason: error?.message ?? '',
-      });
-    const cancel = dialer.dial((error, next) => {
-      if (next !== undefined) {
-        const { counters } = relay(new SocketEnd(socket), new SocketEnd(next), (failure) => report(failure, counters));
-        return;
-      }
-      inboundStats.failed();
-      this.#router.log.error('failed to dial', { to, error: error?.message });
-      report(error);
-      socket.destroy();
-    });
-    socket.once('close', cancel);
+    relayConnection(socket, { to, transport: 'tls', dial: (done) => dialer.dial(done) }, this.#context, this.#router.log);
   }
 }

@@ -27,10 +27,11 @@ export class SniRouter<Target extends SniTarget> {
   }
 
   listenersAt(addresses: readonly GatewayAddress[]): readonly ListenerPlan[] {
-    return addresses.map(({ Name, Host, Port }) => ({ name: Name, host: Host, port: Port, accept: (socket) => this.#accept(socket) }));
+    return addresses.map(({ Name, Host, Port }) => ({ name: Name, host: Host, port: Port, accept: (socket) => this.accept(socket) }));
   }
 
-  #accept(socket: Socket): Drainable {
+  /** @param route Takes over the socket in place of the targets */
+  accept(socket: Socket, route = (name: string) => this.#route(socket, name)): Drainable {
     const chunks: Buffer[] = [];
     let neededBytes = 1;
     let accepted: Drainable | undefined;
@@ -49,7 +50,7 @@ export class SniRouter<Target extends SniTarget> {
         timer.cancel();
         chunks.length = 0;
         socket.off('data', onData).off('end', onEnd).pause().unshift(bytes);
-        accepted = this.#route(socket, hello.serverName.slice(0, MAX_NAME_LENGTH));
+        accepted = route(hello.serverName.slice(0, MAX_NAME_LENGTH));
       }
     };
     socket.once('close', () => timer.cancel());

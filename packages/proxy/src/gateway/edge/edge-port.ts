@@ -1,0 +1,100 @@
+import type { Socket } from 'node:net';
+import { EDGE_LIMITS, edgeUpstreamId, OpaqueConfig, type Warn, withoutPort } from '@lictor/mesh';
+import type { EdgeListener, IssuedCert, ProxySnapshot } from '@lictor/protocol';
+import { createEdgeHandler, type HttpHandler, replyLocally, serveHttp } from '@lictor/traffic';
+import { handshakeTimeoutMs } from '../../config/from-registration.ts';
+import type { CancelDial, DialDone } from '../../inbound/dial-application.ts';
+import type { ServiceContext } from '../../runtime/service-context.ts';
+import type { Drainable } from '../gateway.ts';
+import { relayConnection } from '../relay-connection.ts';
+import { SniRouter } from '../sni/sni-router.ts';
+import { ListenerTls } from './listener-tls.ts';
+
+/** A client that has reused the connection of another host then opens a new one (RFC 9110 section 15.5.20). */
+const misdirected: HttpHandler = (request, response) => replyLocally(request, response, { status: 421, reason: 'misdirected request' });
+
+/** Serves the connections of one listener. Requests on open connections follow its updates. */
+export class EdgePort {
+  readonly #context: ServiceContext;
+  readonly #hellos: SniRouter<never>;
+  #tls: ListenerTls | undefined;
+  #service = '';
+  #handler = misdirected;
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+    this.#hellos = new SniRouter(context);
+  }
+
+  /** @throws Error when the built-in proxy cannot carry the listener */
+  update(listener: EdgeListener, leaf: IssuedCert, { Mesh, Inbound }: ProxySnapshot, warn: Warn): void {
+    const { upstreams, telemetry, service, deps } = this.#context;
+    this.#tls =
+      listener.Certificates.length === 0 ? undefined : new ListenerTls(listener, { leaf, warn, log: this.#hellos.log }, this.#tls);
+    this.#service = listener.Service;
+    this.#handler = createEdgeHandler(listener, {
+      mesh: Mesh,
+      trustsForwardedHeaders: new OpaqueConfig(Inbound.Config, warn).flag('trust_forwarded_headers'),
+      upstreams,
+      random: deps.random,
+      warn,
+      observe: (id) => (id === undefined ? telemetry.layer('inbound', service) : telemetry.layer('upstream', id)),
+    });
+  }
+
+  /** Returns whether the file of a certificate has changed. */
+  reloadFiles(): boolean {
+    return this.#tls?.reloadFiles() ?? false;
+  }
+
+  accept(socket: Socket): Drainable | undefined {
+    if (this.#tls === undefined) return this.#serve(socket, '');
+    const { deps, snapshot } = this.#context;
+    const timer = deps.clock.setTimer(handshakeTimeoutMs(snapshot?.Inbound.Config), () => socket.destroy());
+    let served: Drainable | undefined;
+    let isDraining = false;
+    socket.once('close', () => timer.cancel());
+    this.#hellos.accept(socket, (name) => {
+      const terminator = this.#tls?.choose(name);
+      if (terminator === undefined) socket.destroy();
+      terminator?.accept(socket, (secure) => {
+        timer.cancel();
+        served = this.#serve(secure, name);
+        if (isDraining) served?.drain();
+      });
+      return undefined;
+    });
+    return {
+      drain() {
+        isDraining = true;
+        served?.drain();
+      },
+    };
+  }
+
+  #serve(socket: Socket, serverName: string): Drainable | undefined {
+    const { deps, telemetry, service } = this.#context;
+    if (this.#service !== '') {
+      const transport = this.#tls === undefined ? 'plaintext' : 'tls';
+      relayConnection(socket, { to: this.#service, transport, dial: (done) => this.#dial(done) }, this.#context, this.#hellos.log);
+      return undefined;
+    }
+    const handle: HttpHandler = (request, response) =>
+      this.#tls?.isMisdirected(serverName, withoutPort(request.authority))
+        ? telemetry.layer('inbound', service)(misdirected)(request, response)
+        : this.#handler(request, response);
+    const caller = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0, peer: undefined, isExternal: true };
+    return serveHttp(socket, caller, handle, { clock: deps.clock, idleTimeoutMs: EDGE_LIMITS.idleMs });
+  }
+
+  #dial(done: DialDone): CancelDial {
+    const cancelled = new AbortController();
+    const { signal } = cancelled;
+    const upstream = this.#context.upstreams.get(edgeUpstreamId(this.#service));
+    (upstream?.connect({ signal }) ?? Promise.reject(new Error('the service is no longer exposed'))).then(
+      (socket) => done(undefined, socket.pause()),
+      (error: Error) => signal.aborted || done(error, undefined),
+    );
+    return () => cancelled.abort();
+  }
+}

@@ -1,0 +1,47 @@
+import type { Socket } from 'node:net';
+import { joinHostPort } from '@lictor/protocol';
+import { type RelayCounters, relay, SocketEnd } from '@lictor/traffic';
+import type { CancelDial, DialDone } from '../inbound/dial-application.ts';
+import { startStopwatch } from '../observe/access-log.ts';
+import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
+import type { ServiceContext } from '../runtime/service-context.ts';
+
+export interface RelayTarget {
+  /** Its name in logs. */
+  readonly to: string;
+  /** How the client has connected. */
+  readonly transport: 'tls' | 'plaintext';
+  readonly dial: (done: DialDone) => CancelDial;
+}
+
+/** Relays an accepted connection to a new one, and logs its end. */
+export function relayConnection(socket: Socket, { to, transport, dial }: RelayTarget, context: ServiceContext, log: RateLimitedLog): void {
+  const { deps, telemetry, inboundStats } = context;
+  const stopwatch = startStopwatch(deps.clock);
+  const from = joinHostPort(socket.remoteAddress ?? '', socket.remotePort ?? 0);
+  const report = (error: Error | undefined, counters?: RelayCounters): void =>
+    telemetry.enabledAccessLog()?.({
+      startedMs: stopwatch.startedMs,
+      durationMs: stopwatch.elapsedMs(),
+      direction: 'inbound',
+      peer: '',
+      from,
+      to,
+      transport,
+      rxBytes: counters?.forward ?? 0,
+      txBytes: counters?.backward ?? 0,
+      outcome: error === undefined ? 'closed' : 'failed',
+      reason: error?.message ?? '',
+    });
+  const cancel = dial((error, next) => {
+    if (next !== undefined) {
+      const { counters } = relay(new SocketEnd(socket), new SocketEnd(next), (failure) => report(failure, counters));
+      return;
+    }
+    inboundStats.failed();
+    log.error('failed to dial', { to, error: error?.message });
+    report(error);
+    socket.destroy();
+  });
+  socket.once('close', cancel);
+}

@@ -1,0 +1,65 @@
+import { chainBehind, createHostTable, edgeUpstreamId, type Warn } from '@lictor/mesh';
+import type { EdgeBackend, EdgeListener, EdgeRule, Random, RouteMatch } from '@lictor/protocol';
+import { weightedChoice } from '../balancer/policies.ts';
+import type { HttpHandler, HttpLayer } from '../http/exchange.ts';
+import { type LocalReply, replyLocally } from '../http/local-reply.ts';
+import { createRouter } from '../outbound/router.ts';
+import type { Upstreams } from '../outbound/upstreams.ts';
+import { type EdgeSettings, edgeScreens } from './screens.ts';
+
+export interface EdgeHandlerDeps extends EdgeSettings {
+  readonly upstreams: Upstreams;
+  readonly random: Random;
+  readonly warn: Warn;
+  /** The outermost layer of requests to an upstream or, without an id, of those that the gateway answers itself. */
+  observe(upstreamId?: string): HttpLayer;
+}
+
+const NO_ROUTE: LocalReply = { status: 404, reason: 'no route matches', flags: 'NR' };
+const NO_SERVICE: LocalReply = { status: 500, reason: 'the rule has no service', flags: 'NC' };
+
+/** Serves one listener of an ingress or API gateway: screens, virtual host, rule, backend, and then the backend's own chain. */
+export function createEdgeHandler(listener: EdgeListener, deps: EdgeHandlerDeps): HttpHandler {
+  const screens = edgeScreens(listener, deps);
+  const notFound = answer(NO_ROUTE, deps);
+  const findHost = createHostTable(
+    listener.VirtualHosts.flatMap(({ Domains, Rules }) => {
+      const router = lazily(() => {
+        const routes = Rules.map((rule) => ({
+          definition: { Match: { HTTP: rule.Match } },
+          handler: lazily(() => ruleHandler(rule, deps)),
+        }));
+        return createRouter([...routes, { definition: {}, handler: notFound }], deps.warn);
+      });
+      return Domains.map((domain) => [domain, router] as const);
+    }),
+  );
+  return (request, response) => {
+    for (const screen of screens) {
+      const refusal = screen(request);
+      if (refusal !== undefined) return answer(refusal, deps)(request, response);
+    }
+    return (findHost(request.authority) ?? notFound)(request, response);
+  };
+}
+
+function ruleHandler({ Match, Backends }: EdgeRule, deps: EdgeHandlerDeps): HttpHandler {
+  const handlers = Backends.map((backend) => backendHandler(Match, backend, deps));
+  const choose = weightedChoice(Backends.map(({ Weight }) => Weight));
+  return (request, response) => (handlers[choose(deps.random.float())] ?? answer(NO_SERVICE, deps))(request, response);
+}
+
+function backendHandler(match: RouteMatch, { Service, Filters }: EdgeBackend, deps: EdgeHandlerDeps): HttpHandler {
+  const id = edgeUpstreamId(Service);
+  return deps.observe(id)(deps.upstreams.rerouted(id, (chain) => chainBehind(match, Filters, chain)));
+}
+
+function answer(reply: LocalReply, deps: EdgeHandlerDeps): HttpHandler {
+  return deps.observe()((request, response) => replyLocally(request, response, reply));
+}
+
+/** A change of one route would otherwise compile those of all hosts in one turn of the event loop. */
+function lazily(create: () => HttpHandler): HttpHandler {
+  let handler: HttpHandler | undefined;
+  return (request, response) => (handler ??= create())(request, response);
+}

@@ -1,0 +1,1 @@
+export { createEdgeHandler } from './handler.ts';

@@ -1,0 +1,78 @@
+import { EDGE_LIMITS, edgeUpstreamId } from '@lictor/mesh';
+import type { EdgeCertificate, EdgeListener, EdgeSnapshot } from '@lictor/protocol';
+import { type FilterChain, type NetworkFilter, namedConfig, protoDuration, socketAddress } from '../../proto/index.ts';
+import { connectionLimit, normalizeRequests } from '../inbound.ts';
+import { addListener, httpManager, tcpProxy } from '../listeners.ts';
+import type { ResourceSet } from '../resource-set.ts';
+import { TLS_INSPECTOR } from '../tls.ts';
+import { EnvoyUpstream } from '../upstream.ts';
+import { addEdgeRoutes } from './routes.ts';
+import { edgeTls } from './tls.ts';
+
+const HANDSHAKE_TIMEOUT_MS = 10_000;
+const HEADERS_TIMEOUT_MS = 30_000;
+const MAX_CONNECTIONS = 16_384;
+/** Envoy's own windows let each client fill hundreds of megabytes. */
+const HTTP2_LIMITS = { max_concurrent_streams: 1024, initial_stream_window_size: 256 * 1024, initial_connection_window_size: 1024 * 1024 };
+/** It does nothing, except on the routes of a service that asks for faults. */
+const FAULTS = namedConfig('envoy.filters.http.fault', 'envoy.extensions.filters.http.fault.v3.HTTPFault', {});
+
+/** Adds the listeners of an ingress or API gateway, at each of its addresses. */
+export function addEdgeListeners(set: ResourceSet): void {
+  const { Edge, Addresses = [] } = set.snapshot.Gateway ?? {};
+  if (Edge === undefined) throw new Error('the snapshot lacks the listeners of the gateway');
+  for (const problem of Edge.Problems) set.warn(problem);
+  for (const listener of Edge.Listeners) {
+    const filter_chains = filterChains(set, listener, Edge);
+    if (filter_chains.length === 0) continue;
+    const listener_filters = listener.Certificates.length > 0 ? [TLS_INSPECTOR] : undefined;
+    for (const { Host } of Addresses) {
+      const fields = { traffic_direction: 'OUTBOUND', listener_filters, filter_chains } as const;
+      addListener(set, listener.Service || listener.Protocol, socketAddress(Host, listener.Port), fields);
+    }
+  }
+}
+
+/** One chain for each certificate with names, and one for all other clients unless nothing is left for them. */
+function filterChains(set: ResourceSet, listener: EdgeListener, { Leaf }: EdgeSnapshot): readonly FilterChain[] {
+  const { Certificates, Protocol } = listener;
+  const limit = connectionLimit(set.config.count('max_inbound_connections') || MAX_CONNECTIONS);
+  const chainOf = (certificates: readonly EdgeCertificate[], filter: NetworkFilter): FilterChain => ({
+    filters: [...limit, filter],
+    ...(certificates.length > 0 && {
+      transport_socket: edgeTls(set, listener, certificates, Leaf),
+      transport_socket_connect_timeout: protoDuration(set.config.count('handshake_timeout_ms') || HANDSHAKE_TIMEOUT_MS),
+    }),
+  });
+  const shared = Protocol === 'tcp' ? tcpFilter(set, listener) : httpFilter(set, listener, undefined);
+  const named = Certificates.filter(({ ServerNames }) => ServerNames.length > 0).flatMap((certificate) => {
+    const filter = httpFilter(set, listener, certificate.Name) ?? shared;
+    return filter ? { filter_chain_match: { server_names: certificate.ServerNames }, ...chainOf([certificate], filter) } : [];
+  });
+  const defaults = Certificates.filter(({ ServerNames }) => ServerNames.length === 0);
+  return shared === undefined ? named : [...named, chainOf(defaults, shared)];
+}
+
+function tcpFilter(set: ResourceSet, { Service }: EdgeListener): NetworkFilter | undefined {
+  const upstream = EnvoyUpstream.find(set, edgeUpstreamId(Service));
+  return upstream && tcpProxy(set, upstream.statPrefix, upstream.addCluster());
+}
+
+/** Serves the hosts that belong to this certificate, or to none. Undefined when there are no such hosts. */
+function httpFilter(set: ResourceSet, listener: EdgeListener, certificate: string | undefined): NetworkFilter | undefined {
+  const { Port, Protocol, VirtualHosts, MaxRequestHeadersKB = EDGE_LIMITS.headersKB } = listener;
+  if (!VirtualHosts.some(({ Certificate }) => Certificate === certificate)) return undefined;
+  const name = certificate === undefined ? String(Port) : `${Port}_${certificate}`;
+  const manager = normalizeRequests(set, {
+    stat_prefix: `ingress_upstream_${name}`,
+    rds: addEdgeRoutes(set, name, VirtualHosts, certificate),
+    http_filters: [FAULTS],
+    use_remote_address: !set.config.flag('trust_forwarded_headers'),
+    preserve_external_request_id: true,
+    max_request_headers_kb: MaxRequestHeadersKB,
+    request_headers_timeout: protoDuration(HEADERS_TIMEOUT_MS),
+    common_http_protocol_options: { idle_timeout: protoDuration(EDGE_LIMITS.idleMs) },
+    http2_protocol_options: HTTP2_LIMITS,
+  });
+  return httpManager(set, Protocol, manager);
+}

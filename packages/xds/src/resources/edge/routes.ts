@@ -1,0 +1,57 @@
+import { chainBehind, edgeUpstreamId, HIDDEN_DOT_SEGMENT } from '@lictor/mesh';
+import type { EdgeBackend, EdgeRule, EdgeVirtualHost, RouteMatch } from '@lictor/protocol';
+import type { HttpManager, Route } from '../../proto/index.ts';
+import { addRoutes } from '../listeners.ts';
+import { faultFilters } from '../outbound.ts';
+import type { ResourceSet } from '../resource-set.ts';
+import { chainRoutes, fractionOf, routeMatch } from '../routes.ts';
+import { EnvoyUpstream } from '../upstream.ts';
+
+const REFUSE_HIDDEN_DOTS = answer({ PathRegex: `(?i).*${HIDDEN_DOT_SEGMENT}.*` }, 400);
+/** A client that has reused the connection of another host then opens a new one (RFC 9110 section 15.5.20). */
+const MISDIRECTED = answer({}, 421);
+
+/** Adds the routes for connections with this certificate, or for those whose certificate has no host of its own. */
+export function addEdgeRoutes(
+  set: ResourceSet,
+  name: string,
+  hosts: readonly EdgeVirtualHost[],
+  certificate: string | undefined,
+): HttpManager['rds'] {
+  const guards = set.mesh.HTTP?.Incoming?.RequestNormalization?.InsecureDisablePathNormalization ? [] : [REFUSE_HIDDEN_DOTS];
+  const virtual_hosts = hosts.map(({ Name, Domains, Certificate, Rules }) => ({
+    name: Name,
+    domains: Domains,
+    routes: Certificate === certificate ? [...guards, ...Rules.flatMap((rule) => ruleRoutes(set, rule))] : [MISDIRECTED],
+  }));
+  return addRoutes(set, name, { virtual_hosts });
+}
+
+/**
+ * Weighted clusters could not give each backend its own router, rewrite and retries. Envoy compares all fractions of one request with the same
+ * random number, so each backend's routes get the sum of the weights up to its own.
+ */
+function ruleRoutes(set: ResourceSet, { Match, Backends }: EdgeRule): readonly Route[] {
+  if (Backends.length === 0) return [answer(Match, 500)];
+  const total = Backends.reduce((sum, { Weight }) => sum + Weight, 0);
+  let covered = 0;
+  return Backends.flatMap((backend) => {
+    covered += backend.Weight;
+    const runtime_fraction = covered === total ? undefined : { default_value: fractionOf((100 * covered) / total) };
+    return backendRoutes(set, Match, backend).map((route) => ({ ...route, match: { ...route.match, runtime_fraction } }));
+  });
+}
+
+function backendRoutes(set: ResourceSet, match: RouteMatch, { Service, Filters }: EdgeBackend): readonly Route[] {
+  const id = edgeUpstreamId(Service);
+  const own = set.snapshot.Upstreams[id];
+  if (own === undefined) return [answer(match, 503)];
+  const upstream = new EnvoyUpstream(set, id, { ...own, Chain: chainBehind(match, Filters, own.Chain) });
+  const [faults] = faultFilters(upstream.settings.faults);
+  const typed_per_filter_config = faults?.typed_config && { 'envoy.filters.http.fault': faults.typed_config };
+  return chainRoutes(upstream).map((route) => ({ ...route, typed_per_filter_config }));
+}
+
+function answer(match: RouteMatch, status: number): Route {
+  return { match: routeMatch(match), direct_response: { status } };
+}
