@@ -78,6 +78,7 @@ export const commandTable: CommandTable = {
     synopsis: 'Hand a bootstrap to Envoy through a named pipe',
     load: () => import('./connect/envoy/pipe-bootstrap.ts'),
   },
+  'connect expose': { synopsis: 'Expose a service through an ingress gateway', load: () => import('./connect/expose.ts') },
   'connect proxy': { synopsis: 'Run a sidecar proxy', load: () => import('./connect/proxy.ts') },
   event: { synopsis: 'Send a user event to the agents', load: () => import('./event.ts') },
   'force-leave': { synopsis: 'Make a failed member count as left', load: () => import('./force-leave.ts') },

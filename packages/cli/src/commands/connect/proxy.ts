@@ -1,7 +1,10 @@
 import { CommandFailure, defineApiCommand } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
+import { booleanFlag } from '../../framework/flag-types.ts';
+import { waitForAgent } from '../proxy/config-source.ts';
 import { proxyFlags } from '../proxy/flags.ts';
 import { runSidecar, stopRequested } from '../proxy/sidecar.ts';
+import { gatewayFlags, gatewayKindOf, registerOrFindGateway } from './gateway-registration.ts';
 
 export const command = defineApiCommand({
   synopsis: 'Run a sidecar proxy',
@@ -24,13 +27,31 @@ Usage: {program} connect proxy [options]
   Inbound connections on port 8443 for a service on port 8080:
 
       $ {program} connect proxy -service frontend -service-addr 127.0.0.1:8080 -listen ':8443'
+
+  A gateway, which is registered first:
+
+      $ {program} connect proxy -gateway api -register -service edge
 `,
   handlesSignals: true,
   outlives: 'its terminal',
-  flags: proxyFlags,
+  flags: {
+    ...proxyFlags,
+    ...gatewayFlags,
+    register: booleanFlag('Register the gateway at the local agent or, with -service and -listen, the proxy while it runs.'),
+  },
   run: async ({ flags, args, io, client }) => {
     if (args.length > 0) throw new CommandFailure('==> Should have no non-flag arguments.');
+    const kind = gatewayKindOf(flags);
+    let proxyId = flags['proxy-id'] || (io.env.CONNECT_PROXY_ID ?? '');
+    if (kind !== undefined) {
+      if (flags['sidecar-for'] !== '' || flags.listen !== '' || flags.upstream.size > 0) {
+        throw new CommandFailure('==> -gateway cannot be combined with -sidecar-for, -listen or -upstream.');
+      }
+      await waitForAgent(client(), io);
+      if (io.signal.aborted) return EXIT.ok;
+      proxyId = await registerOrFindGateway(client(), kind, { ...flags, 'proxy-id': proxyId });
+    }
     const serve = (): Promise<number> => stopRequested(io).then(() => EXIT.ok);
-    return (await runSidecar({ flags, io, client, logTo: 'stdout' }, serve)) ?? EXIT.ok;
+    return (await runSidecar({ flags: { ...flags, 'proxy-id': proxyId }, io, client, logTo: 'stdout' }, serve)) ?? EXIT.ok;
   },
 });
