@@ -3,8 +3,8 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
-import { TestAgent } from '../support/agent.ts';
 import { freePorts, until } from '../support/process.ts';
+import { PROXIES, TestMesh } from './support/mesh.ts';
 
 /** `LICTOR_CHANGE_SECONDS=600` gives the long run. */
 const SECONDS = Number(process.env['LICTOR_CHANGE_SECONDS'] ?? 20);
@@ -35,51 +35,57 @@ function entriesOf(round: number): object[] {
   ];
 }
 
-it('changes of config entries under load lose no request, and bad entries change nothing', {
-  timeout: (SECONDS + 300) * 1000,
-}, async () => {
-  const agent = await (await TestAgent.create()).start('-dev');
-  onTestFinished(() => agent.stop());
-  const put = (path: string, body: unknown) => agent.json(`/v1/${path}`, { method: 'PUT', body: JSON.stringify(body) });
-  const application = createServer((request, response) => void text(request).then((body) => response.end(body)));
-  await once(application.listen(0, '127.0.0.1'), 'listening');
-  onTestFinished(() => application.close().closeAllConnections());
-  const [port] = await freePorts(1);
-  await put('config-batch', entriesOf(0));
-  const Port = (application.address() as AddressInfo).port;
-  for (const version of ['0', '1'])
-    await put('agent/service/register', { ID: `api-${version}`, Name: 'api', Port, Meta: { version }, Connect: { SidecarService: {} } });
-  await put('agent/service/register', {
-    Name: 'web',
-    Connect: { SidecarService: { Proxy: { Upstreams: [{ DestinationName: 'api', LocalBindPort: port }] } } },
-  });
-  for (const id of ['api-0', 'api-1', 'web']) agent.spawn('lictor', 'connect', 'proxy', '-sidecar-for', id);
-  const passing = async (name: string) => (await agent.json<unknown[]>(`/v1/health/connect/${name}?passing`)).length;
-  await until(async () => (await passing('api')) + (await passing('web')) === 3, 'the sidecars are ready');
+it.each(PROXIES)(
+  'with %s proxies, changes of config entries under load lose no request, and bad entries change nothing',
+  {
+    timeout: (SECONDS + 300) * 1000,
+  },
+  async (kind) => {
+    const mesh = await TestMesh.startWith(kind);
+    mesh.drainSeconds = 600;
+    const { agent } = mesh;
+    onTestFinished(() => agent.stop());
+    const put = (path: string, body: unknown) => agent.json(`/v1/${path}`, { method: 'PUT', body: JSON.stringify(body) });
+    const application = createServer((request, response) => void text(request).then((body) => response.end(body)));
+    await once(application.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => application.close().closeAllConnections());
+    const [port] = await freePorts(1);
+    await put('config-batch', entriesOf(0));
+    const Port = (application.address() as AddressInfo).port;
+    for (const version of ['0', '1'])
+      await put('agent/service/register', { ID: `api-${version}`, Name: 'api', Port, Meta: { version }, Connect: { SidecarService: {} } });
+    await put('agent/service/register', {
+      Name: 'web',
+      Connect: { SidecarService: { Proxy: { Upstreams: [{ DestinationName: 'api', LocalBindPort: port }] } } },
+    });
+    for (const id of ['api-0', 'api-1', 'web']) await mesh.run(`${id}-sidecar-proxy`);
+    const passing = async (name: string) => (await agent.json<unknown[]>(`/v1/health/connect/${name}?passing`)).length;
+    await until(async () => (await passing('api')) + (await passing('web')) === 3, 'the sidecars are ready');
 
-  const failures: unknown[] = [];
-  const load = { isRunning: true, sent: 0, seenRound: -1 };
-  // A POST is never sent twice, so no retry hides a lost one.
-  const caller = async (): Promise<void> => {
-    while (load.isRunning) {
-      const body = String(load.sent++);
-      const response = await fetch(`http://127.0.0.1:${port}/`, { method: 'POST', body });
-      const answer = await response.text();
-      if (!response.ok || answer !== body) failures.push(`${response.status} ${answer}`);
-      load.seenRound = Math.max(load.seenRound, Number(response.headers.get('round')));
+    const failures: unknown[] = [];
+    const load = { isRunning: true, sent: 0, seenRound: -1 };
+    // A POST is never sent twice, so no retry hides a lost one.
+    const caller = async (): Promise<void> => {
+      while (load.isRunning) {
+        const body = String(load.sent++);
+        const response = await fetch(`http://127.0.0.1:${port}/`, { method: 'POST', body });
+        const answer = await response.text();
+        if (!response.ok || answer !== body) failures.push(`${response.status} ${answer}`);
+        load.seenRound = Math.max(load.seenRound, Number(response.headers.get('round')));
+      }
+    };
+    const callers = Array.from({ length: 8 }, () => caller().catch((error: unknown) => failures.push(error)));
+    const endMs = performance.now() + SECONDS * 1000;
+    let round = 0;
+    while (performance.now() < endMs && failures.length === 0) {
+      const sentBefore = load.sent;
+      await put('config-batch', entriesOf(++round));
+      await expect(put('config', { Kind: 'service-resolver', Name: 'api' })).rejects.toThrow('does not have a subset');
+      await until(() => failures.length > 0 || (load.seenRound === round && load.sent > sentBefore + 200), 'requests follow the change');
     }
-  };
-  const callers = Array.from({ length: 8 }, () => caller().catch((error: unknown) => failures.push(error)));
-  const endMs = performance.now() + SECONDS * 1000;
-  let round = 0;
-  while (performance.now() < endMs && failures.length === 0) {
-    const sentBefore = load.sent;
-    await put('config-batch', entriesOf(++round));
-    await expect(put('config', { Kind: 'service-resolver', Name: 'api' })).rejects.toThrow('does not have a subset');
-    await until(() => failures.length > 0 || (load.seenRound === round && load.sent > sentBefore + 200), 'requests follow the change');
-  }
-  load.isRunning = false;
-  await Promise.all(callers);
-  process.stdout.write(`${load.sent} requests during ${round} changes\n`);
-  expect(failures).toEqual([]);
-});
+    load.isRunning = false;
+    await Promise.all(callers);
+    process.stdout.write(`${load.sent} requests during ${round} changes\n`);
+    expect(failures).toEqual([]);
+  },
+);

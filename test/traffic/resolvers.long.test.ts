@@ -1,93 +1,92 @@
 import { createServer, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { createTestCa, TEST_CLUSTER_ID } from '../../packages/pki/src/testing/index.ts';
 import { appsBehind, ask } from './support/apps.ts';
-import { HTTP_EVERYWHERE, SUBSETS, TestMesh } from './support/mesh.ts';
+import { sharedCaFlag } from './support/datacenters.ts';
+import { HTTP_EVERYWHERE, PROXIES, SUBSETS, TestMesh } from './support/mesh.ts';
 
 const UPSTREAMS = ['api', 'old', 'billing', 'search', 'old-db'] as const;
 
 let mesh: TestMesh;
 let ports: Record<(typeof UPSTREAMS)[number], number>;
-/** Each datacenter has its own CA, so two trust each other only when they are given the same root. */
 let sharedCa: string;
 
 const resolve = (Name: string, fields: object) => mesh.write({ Kind: 'service-resolver', Name, ...fields });
 
-beforeAll(async () => {
-  const ca = await createTestCa({ clusterId: TEST_CLUSTER_ID, nowMs: Date.now() - 3_600_000 });
-  const root = `private_key = ${JSON.stringify(ca.signer.key.pem.reveal())} root_cert = ${JSON.stringify(ca.rootPem)}`;
-  sharedCa = `-hcl=connect { ca_config { cluster_id = "${TEST_CLUSTER_ID}" ${root} } }`;
-  mesh = await TestMesh.start(sharedCa);
-  await mesh.write(HTTP_EVERYWHERE, ...['db', 'old-db'].map((Name) => ({ Kind: 'service-defaults', Name, Protocol: 'tcp' })));
-  await Promise.all([mesh.service('old'), ...['v1', 'v2'].map((version) => mesh.service('api', { version }))]);
-  ports = await mesh.caller(...UPSTREAMS);
-});
-afterAll(() => mesh.stop());
-
-describe('a resolver', () => {
-  it('case-cfg-resolver-defaultsubset: narrows a service to its default subset', async () => {
-    await expect.poll(() => appsBehind(ports.api)).toEqual(['api-v1', 'api-v2']);
-    await resolve('api', { Subsets: SUBSETS, DefaultSubset: 'v2' });
-    await expect.poll(() => appsBehind(ports.api)).toEqual(['api-v2']);
+describe.each(PROXIES)('with %s proxies', (kind) => {
+  beforeAll(async () => {
+    sharedCa = await sharedCaFlag();
+    mesh = await TestMesh.startWith(kind, sharedCa);
+    await mesh.write(HTTP_EVERYWHERE, ...['db', 'old-db'].map((Name) => ({ Kind: 'service-defaults', Name, Protocol: 'tcp' })));
+    await Promise.all([mesh.service('old'), ...['v1', 'v2'].map((version) => mesh.service('api', { version }))]);
+    ports = await mesh.caller(...UPSTREAMS);
   });
+  afterAll(() => mesh.stop());
 
-  it('case-cfg-resolver-features: takes a connect timeout, and balances by the hash of a header', async () => {
-    const LoadBalancer = { Policy: 'ring_hash', HashPolicies: [{ Field: 'header', FieldValue: 'x-user' }] };
-    await resolve('api', { ConnectTimeout: '30s', LoadBalancer });
-    const users = Array.from({ length: 40 }, (_, user) => user);
-    const appOf = async (user: number) => (await ask(ports.api, '/', { headers: { 'x-user': user } })).app;
-    await expect.poll(async () => new Set(await Promise.all(users.map(appOf)))).toEqual(new Set(['api-v1', 'api-v2']));
-    for (const user of users) expect(await appOf(user)).toBe(await appOf(user));
-  });
+  describe('a resolver', () => {
+    it('case-cfg-resolver-defaultsubset: narrows a service to its default subset', async () => {
+      await expect.poll(() => appsBehind(ports.api)).toEqual(['api-v1', 'api-v2']);
+      await resolve('api', { Subsets: SUBSETS, DefaultSubset: 'v2' });
+      await expect.poll(() => appsBehind(ports.api)).toEqual(['api-v2']);
+    });
 
-  it('case-cfg-resolver-subset-onlypassing: leaves out an instance with a warning', async () => {
-    await resolve('api', { DefaultSubset: 'well', Subsets: { well: { OnlyPassing: true } } });
-    await mesh.put('/v1/agent/check/warn/service:api-v2');
-    await expect.poll(() => appsBehind(ports.api)).toEqual(['api-v1']);
-    await mesh.remove('service-resolver', 'api');
-    await expect.poll(() => appsBehind(ports.api)).toEqual(['api-v1', 'api-v2']);
-  });
+    it('case-cfg-resolver-features: takes a connect timeout, and balances by the hash of a header', async () => {
+      const LoadBalancer = { Policy: 'ring_hash', HashPolicies: [{ Field: 'header', FieldValue: 'x-user' }] };
+      await resolve('api', { ConnectTimeout: '30s', LoadBalancer });
+      const users = Array.from({ length: 40 }, (_, user) => user);
+      const appOf = async (user: number) => (await ask(ports.api, '/', { headers: { 'x-user': user } })).app;
+      await expect.poll(async () => new Set(await Promise.all(users.map(appOf)))).toEqual(new Set(['api-v1', 'api-v2']));
+      for (const user of users) expect(await appOf(user)).toBe(await appOf(user));
+    });
 
-  it('case-cfg-resolver-svc-redirect-http: redirects requests to another service', async () => {
-    expect(await appsBehind(ports.old)).toEqual(['old']);
-    await resolve('old', { Redirect: { Service: 'api' } });
-    await expect.poll(() => appsBehind(ports.old)).toEqual(['api-v1', 'api-v2']);
-  });
+    it('case-cfg-resolver-subset-onlypassing: leaves out an instance with a warning', async () => {
+      await resolve('api', { DefaultSubset: 'well', Subsets: { well: { OnlyPassing: true } } });
+      await mesh.put('/v1/agent/check/warn/service:api-v2');
+      await expect.poll(() => appsBehind(ports.api)).toEqual(['api-v1']);
+      await mesh.remove('service-resolver', 'api');
+      await expect.poll(() => appsBehind(ports.api)).toEqual(['api-v1', 'api-v2']);
+    });
 
-  it('case-cfg-resolver-subset-redirect: redirects to a subset of another service', async () => {
-    await resolve('api', { Subsets: SUBSETS });
-    await resolve('old', { Redirect: { Service: 'api', ServiceSubset: 'v2' } });
-    await expect.poll(() => appsBehind(ports.old)).toEqual(['api-v2']);
-  });
+    it('case-cfg-resolver-svc-redirect-http: redirects requests to another service', async () => {
+      expect(await appsBehind(ports.old)).toEqual(['old']);
+      await resolve('old', { Redirect: { Service: 'api' } });
+      await expect.poll(() => appsBehind(ports.old)).toEqual(['api-v1', 'api-v2']);
+    });
 
-  it('case-cfg-resolver-svc-redirect-tcp: redirects connections to another service', async () => {
-    await mesh.service('db', { app: createServer((socket) => socket.end('this is db')) });
-    await resolve('old-db', { Redirect: { Service: 'db' } });
-    await expect.poll(() => text(connect(ports['old-db'], '127.0.0.1'))).toBe('this is db');
-  });
+    it('case-cfg-resolver-subset-redirect: redirects to a subset of another service', async () => {
+      await resolve('api', { Subsets: SUBSETS });
+      await resolve('old', { Redirect: { Service: 'api', ServiceSubset: 'v2' } });
+      await expect.poll(() => appsBehind(ports.old)).toEqual(['api-v2']);
+    });
 
-  it('case-cfg-resolver-svc-failover: fails over to a subset of another service, and back', async () => {
-    const sidecar = await mesh.service('billing');
-    await resolve('api', { Subsets: SUBSETS });
-    await resolve('billing', { Failover: { '*': { Service: 'api', ServiceSubset: 'v1' } } });
-    await expect.poll(() => appsBehind(ports.billing)).toEqual(['billing']);
-    await sidecar.stop('SIGKILL');
-    await expect.poll(() => appsBehind(ports.billing)).toEqual(['api-v1']);
-    await mesh.service('billing', { version: 'new' });
-    await expect.poll(() => appsBehind(ports.billing)).toEqual(['billing-new']);
-  });
+    it('case-cfg-resolver-svc-redirect-tcp: redirects connections to another service', async () => {
+      await mesh.service('db', { app: createServer((socket) => socket.end('this is db')) });
+      await resolve('old-db', { Redirect: { Service: 'db' } });
+      await expect.poll(() => text(connect(ports['old-db'], '127.0.0.1'))).toBe('this is db');
+    });
 
-  it('case-cfg-resolver-dc-failover-gateways-none: fails over to another datacenter', async () => {
-    const other = await TestMesh.start('-datacenter=dc2', sharedCa);
-    onTestFinished(() => other.stop());
-    await other.write(HTTP_EVERYWHERE);
-    expect(await other.agent.lictor('join', '-wan', `127.0.0.1:${mesh.agent.ports['serf-wan']}`)).toMatchObject({ code: 0 });
-    const [sidecar] = await Promise.all([mesh.service('search'), other.service('search', { version: 'dc2' })]);
-    await mesh.write({ Kind: 'service-defaults', Name: 'search', Protocol: 'http', MeshGateway: { Mode: 'none' } });
-    await resolve('search', { Failover: { '*': { Datacenters: ['dc2'] } } });
-    await expect.poll(() => appsBehind(ports.search)).toEqual(['search']);
-    await sidecar.stop('SIGKILL');
-    await expect.poll(() => appsBehind(ports.search)).toEqual(['search-dc2']);
+    it('case-cfg-resolver-svc-failover: fails over to a subset of another service, and back', async () => {
+      const sidecar = await mesh.service('billing');
+      await resolve('api', { Subsets: SUBSETS });
+      await resolve('billing', { Failover: { '*': { Service: 'api', ServiceSubset: 'v1' } } });
+      await expect.poll(() => appsBehind(ports.billing)).toEqual(['billing']);
+      await sidecar.stop('SIGKILL');
+      await expect.poll(() => appsBehind(ports.billing)).toEqual(['api-v1']);
+      await mesh.service('billing', { version: 'new' });
+      await expect.poll(() => appsBehind(ports.billing)).toEqual(['billing-new']);
+    });
+
+    it('case-cfg-resolver-dc-failover-gateways-none: fails over to another datacenter', async () => {
+      const other = await TestMesh.startWith(kind, '-datacenter=dc2', sharedCa);
+      onTestFinished(() => other.stop());
+      await other.write(HTTP_EVERYWHERE);
+      expect(await other.agent.lictor('join', '-wan', `127.0.0.1:${mesh.agent.ports['serf-wan']}`)).toMatchObject({ code: 0 });
+      const [sidecar] = await Promise.all([mesh.service('search'), other.service('search', { version: 'dc2' })]);
+      await mesh.write({ Kind: 'service-defaults', Name: 'search', Protocol: 'http', MeshGateway: { Mode: 'none' } });
+      await resolve('search', { Failover: { '*': { Datacenters: ['dc2'] } } });
+      await expect.poll(() => appsBehind(ports.search)).toEqual(['search']);
+      await sidecar.stop('SIGKILL');
+      await expect.poll(() => appsBehind(ports.search)).toEqual(['search-dc2']);
+    });
   });
 });

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { until } from '../support/process.ts';
 import { appsBehind, ask, type Question } from './support/apps.ts';
-import { HTTP_EVERYWHERE, SUBSETS, TestMesh } from './support/mesh.ts';
+import { HTTP_EVERYWHERE, PROXIES, SUBSETS, TestMesh } from './support/mesh.ts';
 
 let mesh: TestMesh;
 let port: number;
@@ -18,85 +18,91 @@ async function expectEdits(target: string): Promise<void> {
   expect([received?.['x-debug'], headers['x-internal']]).toEqual([undefined, undefined]);
 }
 
-beforeAll(async () => {
-  mesh = await TestMesh.start();
-  await mesh.write(HTTP_EVERYWHERE, { Kind: 'service-resolver', Name: 'api', DefaultSubset: 'v1', Subsets: SUBSETS });
-  await Promise.all(['v1', 'v2'].map((version) => mesh.service('api', { version })));
-  port = (await mesh.caller('api')).api;
-});
-afterAll(() => mesh.stop());
-
-describe('case-cfg-router-features: a router', () => {
-  const tier = (value: string): Question => ({ headers: { 'x-tier': value } });
-  const header = (match: object) => ({ Header: [{ Name: 'X-Tier', ...match }] });
-  /** A match, a target that meets it and one that does not. */
-  const BY_TARGET: [object, string, string][] = [
-    [{ PathExact: '/exact' }, '/exact?a', '/exact/'],
-    [{ PathPrefix: '/prefix/' }, '/prefix/a', '/PREFIX/a'],
-    [{ PathPrefix: '/any-case', CaseInsensitive: true }, '/ANY-case/a', '/any'],
-    [{ PathRegex: '/items/[0-9]+' }, '/items/12', '/items/12a'],
-    [{ QueryParam: [{ Name: 'beta', Present: true }] }, '/?beta', '/?betas'],
-    [{ QueryParam: [{ Name: 'env', Exact: 'test' }] }, '/?a=1&env=test', '/?env=tests'],
-    [{ QueryParam: [{ Name: 'id', Regex: '[0-9]{2}' }] }, '/?id=12', '/?id=123'],
-  ];
-  const BY_REQUEST: [string, object, Question, Question][] = [
-    ['/present', header({ Present: true }), tier('any'), {}],
-    ['/absent', header({ Present: true, Invert: true }), {}, tier('any')],
-    ['/equal', header({ Exact: 'gold' }), tier('gold'), tier('golden')],
-    ['/unequal', header({ Exact: 'gold', Invert: true }), tier('iron'), tier('gold')],
-    ['/begins', header({ Prefix: 'go' }), tier('gold'), tier('ago')],
-    ['/ends', header({ Suffix: 'old' }), tier('gold'), tier('older')],
-    ['/pattern', header({ Regex: 'g.ld' }), tier('gild'), tier('gilded')],
-    ['/method', { Methods: ['GET', 'PUT'] }, { method: 'PUT' }, { method: 'POST' }],
-  ];
-
+describe.each(PROXIES)('with %s proxies', (kind) => {
   beforeAll(async () => {
-    const route = (HTTP: object, rest: object = {}) => ({ Match: { HTTP }, Destination: { ServiceSubset: 'v2', ...rest } });
-    const Routes = [
-      ...BY_TARGET.map(([match]) => route(match)),
-      ...BY_REQUEST.map(([PathExact, match]) => route({ PathExact, ...match })),
-      route({ PathExact: '/old/start' }, { PrefixRewrite: '/home' }),
-      route({ PathPrefix: '/old/' }, { PrefixRewrite: '/' }),
-      route({ PathExact: '/edited' }, edits('api-v2')),
+    mesh = await TestMesh.startWith(kind);
+    await mesh.write(HTTP_EVERYWHERE, { Kind: 'service-resolver', Name: 'api', DefaultSubset: 'v1', Subsets: SUBSETS });
+    await Promise.all(['v1', 'v2'].map((version) => mesh.service('api', { version })));
+    port = (await mesh.caller('api')).api;
+  });
+  afterAll(() => mesh.stop());
+
+  describe('case-cfg-router-features: a router', () => {
+    const tier = (value: string): Question => ({ headers: { 'x-tier': value } });
+    const header = (match: object) => ({ Header: [{ Name: 'X-Tier', ...match }] });
+    /** A match, a target that meets it and one that does not. */
+    const BY_TARGET: [object, string, string][] = [
+      [{ PathExact: '/exact' }, '/exact?a', '/exact/'],
+      [{ PathPrefix: '/prefix/' }, '/prefix/a', '/PREFIX/a'],
+      [{ PathPrefix: '/any-case', CaseInsensitive: true }, '/ANY-case/a', '/any'],
+      [{ PathRegex: '/items/[0-9]+' }, '/items/12', '/items/12a'],
+      [{ QueryParam: [{ Name: 'beta', Present: true }] }, '/?beta', '/?betas'],
+      [{ QueryParam: [{ Name: 'env', Exact: 'test' }] }, '/?a=1&env=test', '/?env=tests'],
+      [{ QueryParam: [{ Name: 'id', Regex: '[0-9]{2}' }] }, '/?id=12', '/?id=123'],
     ];
-    await mesh.write({ Kind: 'service-router', Name: 'api', Routes });
-    await until(async () => (await ask(port, '/exact')).app === 'api-v2', 'the router applies');
+    const BY_REQUEST: [string, object, Question, Question][] = [
+      ['/present', header({ Present: true }), tier('any'), {}],
+      ['/absent', header({ Present: true, Invert: true }), {}, tier('any')],
+      ['/equal', header({ Exact: 'gold' }), tier('gold'), tier('golden')],
+      ['/unequal', header({ Exact: 'gold', Invert: true }), tier('iron'), tier('gold')],
+      ['/begins', header({ Prefix: 'go' }), tier('gold'), tier('ago')],
+      ['/ends', header({ Suffix: 'old' }), tier('gold'), tier('older')],
+      ['/pattern', header({ Regex: 'g.ld' }), tier('gild'), tier('gilded')],
+      ['/method', { Methods: ['GET', 'PUT'] }, { method: 'PUT' }, { method: 'POST' }],
+    ];
+
+    beforeAll(async () => {
+      const route = (HTTP: object, rest: object = {}) => ({ Match: { HTTP }, Destination: { ServiceSubset: 'v2', ...rest } });
+      const Routes = [
+        ...BY_TARGET.map(([match]) => route(match)),
+        ...BY_REQUEST.map(([PathExact, match]) => route({ PathExact, ...match })),
+        route({ PathExact: '/old/start' }, { PrefixRewrite: '/home' }),
+        route({ PathPrefix: '/old/' }, { PrefixRewrite: '/' }),
+        route({ PathExact: '/edited' }, edits('api-v2')),
+      ];
+      await mesh.write({ Kind: 'service-router', Name: 'api', Routes });
+      await until(async () => (await ask(port, '/exact')).app === 'api-v2', 'the router applies');
+    });
+
+    it.each(BY_TARGET)('matches %j', async (_match, hit, miss) => {
+      expect([(await ask(port, hit)).app, (await ask(port, miss)).app]).toEqual(['api-v2', 'api-v1']);
+    });
+
+    it.each(BY_REQUEST)('matches %s with %j', async (path, _match, hit, miss) => {
+      expect([(await ask(port, path, hit)).app, (await ask(port, path, miss)).app]).toEqual(['api-v2', 'api-v1']);
+    });
+
+    it('rewrites the path by the first route that matches, and keeps the query', async () => {
+      expect([(await ask(port, '/old/start?a=1')).target, (await ask(port, '/old/b?c')).target]).toEqual(['/home?a=1', '/b?c']);
+    });
+
+    it('edits the headers of request and response', () => expectEdits('/edited'));
+
+    it('goes on working when an entry that would break it is refused', async () => {
+      await expect(mesh.write({ Kind: 'service-resolver', Name: 'api' })).rejects.toThrow('subset');
+      expect(await ask(port, '/exact')).toMatchObject({ app: 'api-v2' });
+    });
   });
 
-  it.each(BY_TARGET)('matches %j', async (_match, hit, miss) => {
-    expect([(await ask(port, hit)).app, (await ask(port, miss)).app]).toEqual(['api-v2', 'api-v1']);
-  });
+  describe('case-cfg-splitter-features: a splitter', () => {
+    function split(weights: Record<string, number>): Promise<void> {
+      const Splits = Object.entries(weights).map(([ServiceSubset, Weight]) => ({
+        ServiceSubset,
+        Weight,
+        ...edits(`api-${ServiceSubset}`),
+      }));
+      return mesh.write({ Kind: 'service-splitter', Name: 'api', Splits });
+    }
 
-  it.each(BY_REQUEST)('matches %s with %j', async (path, _match, hit, miss) => {
-    expect([(await ask(port, path, hit)).app, (await ask(port, path, miss)).app]).toEqual(['api-v2', 'api-v1']);
-  });
+    it('uses both legs, each with its own edits of headers', async () => {
+      await split({ v1: 50, v2: 50 });
+      await expect.poll(() => appsBehind(port)).toEqual(['api-v1', 'api-v2']);
+      for (let round = 0; round < 20; round++) await expectEdits('/');
+    });
 
-  it('rewrites the path by the first route that matches, and keeps the query', async () => {
-    expect([(await ask(port, '/old/start?a=1')).target, (await ask(port, '/old/b?c')).target]).toEqual(['/home?a=1', '/b?c']);
-  });
-
-  it('edits the headers of request and response', () => expectEdits('/edited'));
-
-  it('goes on working when an entry that would break it is refused', async () => {
-    await expect(mesh.write({ Kind: 'service-resolver', Name: 'api' })).rejects.toThrow('subset');
-    expect(await ask(port, '/exact')).toMatchObject({ app: 'api-v2' });
-  });
-});
-
-describe('case-cfg-splitter-features: a splitter', () => {
-  function split(weights: Record<string, number>): Promise<void> {
-    const Splits = Object.entries(weights).map(([ServiceSubset, Weight]) => ({ ServiceSubset, Weight, ...edits(`api-${ServiceSubset}`) }));
-    return mesh.write({ Kind: 'service-splitter', Name: 'api', Splits });
-  }
-
-  it('uses both legs, each with its own edits of headers', async () => {
-    await split({ v1: 50, v2: 50 });
-    await expect.poll(() => appsBehind(port)).toEqual(['api-v1', 'api-v2']);
-    for (let round = 0; round < 20; round++) await expectEdits('/');
-  });
-
-  it('sends nothing to a leg without weight', async () => {
-    await split({ v1: 0, v2: 100 });
-    await expect.poll(() => appsBehind(port)).toEqual(['api-v2']);
+    it('sends nothing to a leg without weight', async () => {
+      await split({ v1: 0, v2: 100 });
+      await expect.poll(() => appsBehind(port)).toEqual(['api-v2']);
+    });
   });
 });

@@ -29,6 +29,8 @@ export class TestMesh {
   readonly kind: ProxyKind;
   /** The admin port of each Envoy, by the id of its proxy or gateway. */
   readonly adminPorts = new Map<string, number>();
+  /** How long an Envoy keeps the connections of a filter chain that has changed. */
+  drainSeconds = 1;
   readonly #apps: Server[] = [];
 
   constructor(agent: TestAgent, kind: ProxyKind) {
@@ -104,7 +106,8 @@ export class TestMesh {
     const [port = 0] = await freePorts(1);
     this.adminPorts.set(id, port);
     const flags = [`-proxy-id=${id}`, `-envoy-binary=${ENVOY}`, `-admin-bind=127.0.0.1:${port}`];
-    const envoy = this.agent.spawn('lictor', 'connect', 'envoy', ...flags, '--', '--concurrency', '1', '--drain-time-s', '1');
+    const own = `--disable-hot-restart --concurrency 1 --drain-strategy immediate --drain-time-s ${this.drainSeconds} --file-flush-interval-msec 100`;
+    const envoy = this.agent.spawn('lictor', 'connect', 'envoy', ...flags, '--', ...own.split(' '));
     await until(
       async () => (await this.admin(id, '/ready').catch(String)).startsWith('LIVE'),
       () => `the Envoy of ${id} is ready:\n${envoy.output.slice(-3000)}`,

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { type JwtProvider, jwtProviderSchema, NS_PER_MS } from '@lictor/mesh';
+import { type JwtProvider, jwtProviderSchema } from '@lictor/mesh';
 import { type ConfigEntry, decode } from '@lictor/protocol';
 import { type HttpFilter, namedConfig, type ProtoMessage, protoDuration, socketAddress, type TransportSocket } from '../proto/index.ts';
 import { addFixedCluster, DEFAULT_CONNECT_TIMEOUT_MS } from './clusters.ts';
@@ -46,24 +46,24 @@ function providerOf(set: ResourceSet, entry: JwtProvider): Provider {
 }
 
 function remoteKeys(set: ResourceSet, provider: string, remote: RemoteKeys): Provider['remote_jwks'] {
-  const fromNs = (ns = 0) => maybeDuration(ns / NS_PER_MS || undefined);
+  const ifSet = (ms = 0) => maybeDuration(ms || undefined);
   const { JWKSCluster, RetryPolicy } = remote;
   const url = new URL(remote.URI);
   const host = url.hostname.replace(/^\[|\]$/g, '');
   const isSecure = url.protocol === 'https:';
   const cluster = addFixedCluster(set, `jwks_cluster_${provider}`, socketAddress(host, Number(url.port) || (isSecure ? 443 : 80)), {
     ...(JWKSCluster?.DiscoveryType === 'LOGICAL_DNS' && { type: 'LOGICAL_DNS' }),
-    connect_timeout: fromNs(JWKSCluster?.ConnectTimeout) ?? protoDuration(DEFAULT_CONNECT_TIMEOUT_MS),
+    connect_timeout: ifSet(JWKSCluster?.ConnectTimeout) ?? protoDuration(DEFAULT_CONNECT_TIMEOUT_MS),
     transport_socket: isSecure ? verifiedTls(host, remote) : undefined,
   });
   const backOff = RetryPolicy?.RetryPolicyBackOff;
   return {
     http_uri: { uri: remote.URI, cluster, timeout: protoDuration(remote.RequestTimeoutMs || DEFAULT_FETCH_TIMEOUT_MS) },
-    cache_duration: fromNs(remote.CacheDuration),
+    cache_duration: ifSet(remote.CacheDuration),
     async_fetch: remote.FetchAsynchronously ? { fast_listener: true } : undefined,
     retry_policy: RetryPolicy && {
       num_retries: RetryPolicy.NumRetries,
-      retry_back_off: backOff && { base_interval: fromNs(backOff.BaseInterval) ?? '1s', max_interval: fromNs(backOff.MaxInterval) },
+      retry_back_off: backOff && { base_interval: ifSet(backOff.BaseInterval) ?? '1s', max_interval: ifSet(backOff.MaxInterval) },
     },
   };
 }

@@ -1,0 +1,115 @@
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { parse, stringify } from 'yaml';
+import type { ProxySnapshot } from '../../packages/protocol/src/index.ts';
+import { createClient } from '../../packages/sdk/src/index.ts';
+import { buildResources, RESOURCE_TYPES, type ResourceKind, type Resources } from '../../packages/xds/src/index.ts';
+import { normalizeMessage } from '../../packages/xds/src/proto/index.ts';
+import { freePorts, run } from '../support/process.ts';
+import { ENVOY, type TestMesh } from '../traffic/support/mesh.ts';
+import { startDatacenters } from '../traffic/support/datacenters.ts';
+import { staticConfig } from './support/static-config.ts';
+
+/**
+ * The file `scenario.yaml` of a folder in testdata/scenarios. Beside it stands one golden file for each type of resource, which `LICTOR_REWRITE=1`
+ * writes. In both, `$PORT0` to `$PORT9` stand for free ports and `$DIR` for a folder with ca.pem, cert.pem and key.pem.
+ */
+interface Scenario {
+  /** The registration of the proxy or gateway. */
+  readonly proxy: object;
+  readonly entries?: readonly { readonly Kind: string; readonly Name?: string }[];
+  /** Instances for the catalog. `Datacenter` may be dc2. */
+  readonly instances?: readonly { readonly Datacenter?: string }[];
+  readonly queries?: readonly object[];
+  readonly warnings?: readonly string[];
+}
+
+const FOLDER = join(import.meta.dirname, 'testdata/scenarios');
+const KINDS = Object.keys(RESOURCE_TYPES) as ResourceKind[];
+
+let mesh: TestMesh;
+let other: TestMesh;
+
+describe.skipIf(ENVOY === undefined)('resources equal their golden files, and real Envoy accepts them in a file and over ADS', () => {
+  beforeAll(async () => {
+    [mesh, other] = await startDatacenters('Envoy');
+    const leaf = await mesh.agent.json<ProxySnapshot['Leaf']>('/v1/agent/connect/ca/leaf/files');
+    const { Roots } = await mesh.agent.json<ProxySnapshot['Roots']>('/v1/agent/connect/ca/roots');
+    const files = { ca: Roots[0]?.RootCert, cert: leaf.CertPEM, key: leaf.PrivateKeyPEM };
+    for (const [name, pem = ''] of Object.entries(files)) writeFileSync(join(mesh.agent.folder, `${name}.pem`), pem);
+  });
+  afterAll(() => Promise.all([mesh.stop(), other.stop()]));
+
+  it.each(readdirSync(FOLDER))('%s', async (name) => {
+    const ports = await freePorts(10);
+    const text = readFileSync(join(FOLDER, name, 'scenario.yaml'), 'utf8').replaceAll('$DIR', mesh.agent.folder);
+    const scenario = parse(text.replace(/\$PORT(\d)/g, (_all, at: number) => String(ports[at]))) as Scenario;
+    await setUp(name, scenario);
+    const envoy = await mesh.run(name);
+    onTestFinished(async () => void (await envoy.stop('SIGKILL')));
+
+    const printed = async () => print(buildResources(await snapshotOf(name)), ports);
+    if (process.env['LICTOR_REWRITE'] === '1') writeGolden(name, await printed());
+    await expect.poll(printed, { timeout: 15_000 }).toEqual(readGolden(name));
+    const resources = buildResources(await snapshotOf(name));
+    expect(resources.warnings).toEqual(scenario.warnings ?? []);
+
+    const file = join(mesh.agent.folder, 'static.json');
+    writeFileSync(file, staticConfig(resources));
+    const validated = await run(ENVOY ?? '', ['--mode', 'validate', '--log-level', 'error', '-c', file]);
+    expect(validated.code, validated.stderr).toBe(0);
+
+    await expect.poll(() => mesh.admin(name, '/stats?filter=total_listeners_active')).toContain(`: ${resources.listeners.length}\n`);
+    const troubles = await mesh.admin(name, '/stats?filter=(update_rejected|init_fetch_timeout|listener_create_failure)$');
+    expect(troubles, envoy.output.slice(-3000)).not.toMatch(/: [1-9]/);
+    expect(envoy.output.match(/Using deprecated option \S+/g)).toBeNull();
+  });
+});
+
+async function setUp(name: string, { proxy, entries = [], instances = [], queries = [] }: Scenario): Promise<void> {
+  for (const entry of entries) {
+    await mesh.write(entry);
+    // These hooks run in reverse, so no entry is removed while another needs it.
+    onTestFinished(() => mesh.remove(entry.Kind, entry.Name ?? 'mesh'));
+  }
+  for (const [at, { Datacenter, ...Service }] of instances.entries()) {
+    const node = { Datacenter, Node: `node-${at}` };
+    await mesh.put('/v1/catalog/register', { ...node, Address: `127.0.1.${at + 1}`, Service: { Port: 1, ...Service } });
+    onTestFinished(() => mesh.put('/v1/catalog/deregister', node));
+  }
+  for (const query of queries) await mesh.agent.json('/v1/query', { method: 'POST', body: JSON.stringify(query) });
+  await mesh.put('/v1/agent/service/register', { ID: name, Name: name, Address: '127.0.0.1', ...proxy });
+  onTestFinished(() => mesh.put(`/v1/agent/service/deregister/${name}`));
+}
+
+async function snapshotOf(ProxyID: string): Promise<ProxySnapshot> {
+  const client = createClient({ address: mesh.agent.address });
+  onTestFinished(() => client.close());
+  for await (const first of client.agent.proxySnapshots({ ProxyID, Service: '', Upstreams: [] })) return first;
+  throw new Error('the agent has sent no snapshot');
+}
+
+/** The files by name, without what differs from run to run. */
+function print(resources: Resources, ports: readonly number[]): Record<string, string> {
+  const files = KINDS.filter((kind) => resources[kind].length > 0).map((kind) => {
+    const json = JSON.stringify(resources[kind].map((resource) => normalizeMessage(RESOURCE_TYPES[kind], resource)))
+      .replace(/"-----BEGIN ([A-Z ]+)-----[^"]*"/g, '"($1)"')
+      .replace(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, 'CLUSTER')
+      .replaceAll(mesh.agent.folder, '$DIR');
+    const text = stringify(JSON.parse(json), { lineWidth: 0, indentSeq: false });
+    const port = new RegExp(`(?<=port_value: |[\\w\\]][:_]|name: ")(${ports.join('|')})\\b`, 'g');
+    return [`${kind}.yaml`, text.replace(port, (digits) => `$PORT${ports.indexOf(Number(digits))}`)];
+  });
+  return Object.fromEntries(files) as Record<string, string>;
+}
+
+function readGolden(name: string): Record<string, string> {
+  const files = readdirSync(join(FOLDER, name)).filter((file) => file !== 'scenario.yaml');
+  return Object.fromEntries(files.map((file) => [file, readFileSync(join(FOLDER, name, file), 'utf8')]));
+}
+
+function writeGolden(name: string, files: Record<string, string>): void {
+  for (const file of Object.keys(readGolden(name))) rmSync(join(FOLDER, name, file));
+  for (const [file, text] of Object.entries(files)) writeFileSync(join(FOLDER, name, file), text);
+}

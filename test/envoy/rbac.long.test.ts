@@ -1,0 +1,184 @@
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { Agent, request } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { canonicaliseRequest, evaluateIntention, hasPathRule } from '../../packages/mesh/src/index.ts';
+import { createTestCa } from '../../packages/pki/src/testing/index.ts';
+import { decode, intention, nodeService, type ProxySnapshot } from '../../packages/protocol/src/index.ts';
+import { buildResources } from '../../packages/xds/src/index.ts';
+import { TestProcess, until } from '../support/process.ts';
+import { createEchoApp } from '../traffic/support/apps.ts';
+import { ENVOY } from '../traffic/support/mesh.ts';
+import { CALLERS, evasiveRequests, plainRequests, ruleSets } from './support/random-intentions.ts';
+import { staticConfig } from './support/static-config.ts';
+
+type Sample<T> = T extends fc.Arbitrary<infer Value> ? Value : never;
+type Rules = Sample<typeof ruleSets>;
+type Question = Sample<typeof plainRequests>;
+
+const seed = Number(process.env['LICTOR_RBAC_SEED'] ?? 1);
+const REQUESTS_PER_SET = 50;
+const alternating = Array.from({ length: 200 }, (_, at) => ({ Action: at % 2 === 0 ? 'allow' : 'deny', HTTP: { PathExact: `/${at}` } }));
+const SETS: readonly Rules[] = [
+  { Protocol: 'http', DefaultAllow: true, Intentions: [] },
+  {
+    Protocol: 'http',
+    DefaultAllow: true,
+    Intentions: [decode(intention, { SourceName: 'web', DestinationName: 'api', Permissions: alternating })],
+  },
+  ...fc.sample(ruleSets, { seed, numRuns: 150 }),
+];
+
+/** What the built-in proxy decides. */
+function oracle({ Protocol, DefaultAllow, Intentions }: Rules, { caller, method, target, tiers }: Question): boolean {
+  const input = {
+    source: { name: caller },
+    destination: 'api',
+    intentions: Intentions,
+    defaultVerdict: DefaultAllow ? 'allow' : 'deny',
+  } as const;
+  const forConnection = evaluateIntention(input);
+  if (Protocol === 'tcp' || forConnection.layer !== 'L7') return forConnection.verdict === 'allow';
+  const read = canonicaliseRequest({
+    method,
+    target: Intentions.some(hasPathRule) ? target : '/',
+    headers: tiers.map((tier) => ['x-tier', tier]),
+  });
+  return read.ok && evaluateIntention({ ...input, request: read.request }).verdict === 'allow';
+}
+
+describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of many random sets of intentions', () => {
+  const app = createEchoApp('api');
+  const agents = new Map<string, Agent>();
+  let folder: string;
+  let envoy: TestProcess;
+
+  /** The target that the application has received, or undefined when Envoy has refused the request. */
+  function send(set: number, { caller, method, target, tiers }: Question): Promise<string | undefined> {
+    return new Promise((resolve) => {
+      const options = {
+        socketPath: join(folder, String(set)),
+        agent: agents.get(caller),
+        method,
+        path: target,
+        headers: { 'x-tier': tiers },
+      };
+      request(options, (response) => {
+        const chunks = response.toArray();
+        resolve(chunks.then((all) => (response.statusCode === 200 ? (JSON.parse(all.join('')) as { target: string }).target : undefined)));
+      })
+        .on('error', () => resolve(undefined))
+        .end();
+    });
+  }
+
+  async function* answersTo(questions: fc.Arbitrary<Question>) {
+    for (const [set, rules] of SETS.entries()) {
+      for (const question of fc.sample(questions, { seed: seed * 1000 + set, numRuns: rules.Protocol === 'tcp' ? 10 : REQUESTS_PER_SET })) {
+        yield { rules, question, forwarded: await send(set, question) };
+      }
+      for (const agent of agents.values())
+        await Promise.all(
+          Object.values(agent.freeSockets)
+            .flat()
+            .map((socket) => once(socket!.destroy(), 'close')),
+        );
+    }
+  }
+
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'lictor-rbac-'));
+    await once(app.listen(0, '127.0.0.1'), 'listening');
+    const ca = await createTestCa({ nowMs: Date.now() - 3_600_000 });
+    const identities = {
+      ...Object.fromEntries(CALLERS.map((name) => [name, ca.serviceId(name)])),
+      'another namespace': { ...ca.serviceId('web'), namespace: 'other' },
+      'another trust domain': { ...ca.serviceId('web'), trustDomain: ca.trustDomain.replace('.', 'x') },
+    };
+    for (const [name, id] of Object.entries(identities)) {
+      const { certPem: cert, keyPem: key } = await ca.issue(id);
+      agents.set(name, new Agent({ cert, key, ca: ca.rootPem, checkServerIdentity: () => undefined, keepAlive: true }));
+    }
+    const leaf = await ca.issue(ca.serviceId('api'));
+    const shared = {
+      Service: 'api',
+      Registration: decode(nodeService, {
+        Kind: 'connect-proxy',
+        Port: 1,
+        Proxy: { LocalServicePort: (app.address() as AddressInfo).port },
+      }),
+      Roots: { TrustDomain: ca.trustDomain, Roots: [{ RootCert: ca.rootPem }] },
+      Leaf: { CertPEM: leaf.certPem, PrivateKeyPEM: leaf.keyPem },
+      Mesh: null,
+      Upstreams: {},
+    };
+    const built = SETS.map((rules) =>
+      buildResources({ ...shared, Inbound: { ...rules, Config: {}, JwtProviders: [] } } as unknown as ProxySnapshot),
+    );
+    const listeners = built.map((each, set) => ({
+      ...each.listeners[0],
+      name: String(set),
+      address: { pipe: { path: join(folder, String(set)) } },
+    }));
+    writeFileSync(join(folder, 'envoy.json'), staticConfig({ ...built[0]!, listeners }));
+    envoy = new TestProcess(ENVOY ?? '', ['--disable-hot-restart', '--concurrency', '1', '-c', join(folder, 'envoy.json')]);
+    await until(
+      async () => (await send(0, get('web'))) === '/',
+      () => `Envoy listens:\n${envoy.output.slice(-3000)}`,
+    );
+  });
+
+  afterAll(async () => {
+    await envoy.stop('SIGKILL');
+    app.close();
+    rmSync(folder, { recursive: true });
+  });
+
+  const get = (caller: string, target = '/'): Question => ({ caller, method: 'GET', target, tiers: [] });
+
+  it('answers plain requests as the built-in evaluator does, also for names with special characters (CVE-2026-39350)', async () => {
+    const counts = { allowed: 0, denied: 0 };
+    for await (const { rules, question, forwarded } of answersTo(plainRequests)) {
+      const expected = oracle(rules, { ...question, target: resolved(question.target) });
+      if ((forwarded !== undefined) !== expected) expect.fail(`expected ${expected}: ${JSON.stringify({ question, rules })}`);
+      counts[expected ? 'allowed' : 'denied']++;
+    }
+    expect(Math.min(counts.allowed, counts.denied)).toBeGreaterThan(1500);
+  });
+
+  it('forwards no evasive request that the evaluator denies', async () => {
+    let allowed = 0;
+    for await (const { rules, question, forwarded: target } of answersTo(evasiveRequests)) {
+      if (target === undefined) continue;
+      allowed++;
+      // Envoy cannot tell two lines of a header from one line with a comma, which HTTP defines to be the same.
+      const forms = question.tiers.length > 1 ? [question.tiers, [question.tiers.join()]] : [question.tiers];
+      if (!forms.some((tiers) => oracle(rules, { ...question, target, tiers }))) expect.fail(JSON.stringify({ question, target, rules }));
+    }
+    expect(allowed).toBeGreaterThan(1000);
+  });
+
+  it.each(['another namespace', 'another trust domain'])('denies a caller of %s although the default allows', async (caller) => {
+    expect(await send(0, get(caller))).toBeUndefined();
+  });
+
+  it('follows 200 permissions in their order, and lets harmless escapes pass', async () => {
+    const targets = ['/198', '/199', '/%3199', '/199;v', '/a%20b%40c;v'];
+    expect(await Promise.all(targets.map((target) => send(1, get('web', target))))).toEqual([
+      '/198',
+      undefined,
+      undefined,
+      undefined,
+      targets[4],
+    ]);
+  });
+});
+
+/** Both proxies resolve dot segments before they decide. */
+function resolved(target: string): string {
+  return new URL(`http://api${target}`).pathname;
+}

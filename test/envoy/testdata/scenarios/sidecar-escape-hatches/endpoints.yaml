@@ -1,0 +1,2 @@
+- cluster_name: own_db
+- cluster_name: api.default.dc1.internal.CLUSTER.consul

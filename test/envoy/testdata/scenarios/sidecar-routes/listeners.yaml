@@ -1,0 +1,219 @@
+- name: public_listener:127.0.0.1:$PORT0
+  address:
+    socket_address:
+      address: 127.0.0.1
+      port_value: $PORT0
+  filter_chains:
+  - filters:
+    - name: envoy.filters.network.http_connection_manager
+      typed_config:
+        stat_prefix: public_listener
+        route_config:
+          name: public_listener
+          virtual_hosts:
+          - name: public_listener
+            domains:
+            - "*"
+            routes:
+            - match:
+                prefix: /
+              route:
+                cluster: local_app
+        http_filters:
+        - name: envoy.filters.http.rbac
+          typed_config:
+            rules:
+              policies:
+                from *:
+                  permissions:
+                  - any: true
+                  principals:
+                  - and_ids:
+                      ids:
+                      - authenticated:
+                          principal_name:
+                            safe_regex:
+                              regex: spiffe://CLUSTER\.consul/ns/default/dc/[^/]+/svc/[^/]+
+            "@type": type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBAC
+        - name: envoy.filters.http.header_to_metadata
+          typed_config:
+            request_rules:
+            - header: x-forwarded-client-cert
+              on_header_present:
+                metadata_namespace: consul
+                key: trust-domain
+                regex_value_rewrite:
+                  pattern:
+                    regex: ^.*;URI=spiffe://([^/]+)(?:/ap/([^/]+))?/ns/([^/]+)/dc/([^/]+)/svc/([^;,]+).*$
+                  substitution: \1
+            - header: x-forwarded-client-cert
+              on_header_present:
+                metadata_namespace: consul
+                key: partition
+                regex_value_rewrite:
+                  pattern:
+                    regex: ^.*;URI=spiffe://([^/]+)(?:/ap/([^/]+))?/ns/([^/]+)/dc/([^/]+)/svc/([^;,]+).*$
+                  substitution: \2
+            - header: x-forwarded-client-cert
+              on_header_present:
+                metadata_namespace: consul
+                key: namespace
+                regex_value_rewrite:
+                  pattern:
+                    regex: ^.*;URI=spiffe://([^/]+)(?:/ap/([^/]+))?/ns/([^/]+)/dc/([^/]+)/svc/([^;,]+).*$
+                  substitution: \3
+            - header: x-forwarded-client-cert
+              on_header_present:
+                metadata_namespace: consul
+                key: datacenter
+                regex_value_rewrite:
+                  pattern:
+                    regex: ^.*;URI=spiffe://([^/]+)(?:/ap/([^/]+))?/ns/([^/]+)/dc/([^/]+)/svc/([^;,]+).*$
+                  substitution: \4
+            - header: x-forwarded-client-cert
+              on_header_present:
+                metadata_namespace: consul
+                key: service
+                regex_value_rewrite:
+                  pattern:
+                    regex: ^.*;URI=spiffe://([^/]+)(?:/ap/([^/]+))?/ns/([^/]+)/dc/([^/]+)/svc/([^;,]+).*$
+                  substitution: \5
+            "@type": type.googleapis.com/envoy.extensions.filters.http.header_to_metadata.v3.Config
+        - name: envoy.filters.http.grpc_stats
+          typed_config:
+            stats_for_all_methods: true
+            "@type": type.googleapis.com/envoy.extensions.filters.http.grpc_stats.v3.FilterConfig
+        - name: envoy.filters.http.grpc_http1_bridge
+          typed_config:
+            "@type": type.googleapis.com/envoy.extensions.filters.http.grpc_http1_bridge.v3.Config
+        - name: envoy.filters.http.router
+          typed_config:
+            "@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router
+        tracing:
+          random_sampling: {}
+        access_log:
+        - name: Consul Listener Filter Log
+          typed_config:
+            path: $DIR/access.log
+            log_format:
+              text_format_source:
+                inline_string: |
+                  %DURATION%
+            "@type": type.googleapis.com/envoy.extensions.access_loggers.file.v3.FileAccessLog
+        forward_client_cert_details: SANITIZE_SET
+        set_current_client_cert_details:
+          subject: true
+          cert: true
+          dns: true
+          uri: true
+          chain: true
+        upgrade_configs:
+        - upgrade_type: websocket
+        normalize_path: true
+        common_http_protocol_options: {}
+        "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
+    transport_socket:
+      name: tls
+      typed_config:
+        common_tls_context:
+          tls_params:
+            tls_maximum_protocol_version: TLSv1_3
+          alpn_protocols:
+          - h2
+          - http/1.1
+          tls_certificate_sds_secret_configs:
+          - name: leaf:web
+            sds_config:
+              ads: {}
+              resource_api_version: V3
+          combined_validation_context:
+            default_validation_context:
+              match_typed_subject_alt_names:
+              - san_type: URI
+                matcher:
+                  prefix: spiffe://CLUSTER.consul/
+            validation_context_sds_secret_config:
+              name: roots
+              sds_config:
+                ads: {}
+                resource_api_version: V3
+        require_client_certificate: true
+        disable_stateless_session_resumption: true
+        disable_stateful_session_resumption: true
+        "@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.DownstreamTlsContext
+  traffic_direction: INBOUND
+  access_log:
+  - name: Consul Listener Log
+    filter:
+      response_flag_filter:
+        flags:
+        - NR
+    typed_config:
+      path: $DIR/access.log
+      log_format:
+        text_format_source:
+          inline_string: |
+            %DURATION%
+      "@type": type.googleapis.com/envoy.extensions.access_loggers.file.v3.FileAccessLog
+- name: api:127.0.0.1:$PORT1
+  address:
+    socket_address:
+      address: 127.0.0.1
+      port_value: $PORT1
+  filter_chains:
+  - filters:
+    - name: envoy.filters.network.http_connection_manager
+      typed_config:
+        stat_prefix: upstream.api.default.default.dc1
+        rds:
+          config_source:
+            ads: {}
+            resource_api_version: V3
+          route_config_name: api
+        http_filters:
+        - name: envoy.filters.http.fault
+          typed_config:
+            abort:
+              http_status: 503
+              percentage:
+                numerator: 1000
+                denominator: MILLION
+            "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+        - name: envoy.filters.http.grpc_stats
+          typed_config:
+            stats_for_all_methods: true
+            "@type": type.googleapis.com/envoy.extensions.filters.http.grpc_stats.v3.FilterConfig
+        - name: envoy.filters.http.grpc_http1_bridge
+          typed_config:
+            "@type": type.googleapis.com/envoy.extensions.filters.http.grpc_http1_bridge.v3.Config
+        - name: envoy.filters.http.router
+          typed_config:
+            "@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router
+        tracing:
+          random_sampling: {}
+        access_log:
+        - name: Consul Listener Filter Log
+          typed_config:
+            path: $DIR/access.log
+            log_format:
+              text_format_source:
+                inline_string: |
+                  %DURATION%
+            "@type": type.googleapis.com/envoy.extensions.access_loggers.file.v3.FileAccessLog
+        upgrade_configs:
+        - upgrade_type: websocket
+        "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
+  traffic_direction: OUTBOUND
+  access_log:
+  - name: Consul Listener Log
+    filter:
+      response_flag_filter:
+        flags:
+        - NR
+    typed_config:
+      path: $DIR/access.log
+      log_format:
+        text_format_source:
+          inline_string: |
+            %DURATION%
+      "@type": type.googleapis.com/envoy.extensions.access_loggers.file.v3.FileAccessLog
