@@ -2,6 +2,7 @@ export * from './acl/index.ts';
 export * from './canonical-request/index.ts';
 export * from './config-entry/index.ts';
 export * from './discovery-chain/index.ts';
+export * from './envoy-extension/index.ts';
 export * from './edge/index.ts';
 export * from './filter/index.ts';
 export * as goHash from './go-hash.ts';
