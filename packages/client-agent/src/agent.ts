@@ -23,7 +23,7 @@ import { LeafManager } from './leaf/index.ts';
 import { checkDefinitions, Lifecycle } from './lifecycle/index.ts';
 import { createFileStore, LocalState, memoryStore, openAgentTokens } from './local/index.ts';
 import { ProxySnapshotSource } from './proxy-snapshot/index.ts';
-import { ConfigRegistrations, EffectiveServices, ServiceRegistry } from './services/index.ts';
+import { ConfigRegistrations, EffectiveServices, ExposedChecks, ServiceRegistry } from './services/index.ts';
 import { AgentMembership } from './membership/index.ts';
 import { type AgentTls, AgentTlsStore, loadAgentTls } from './tls/index.ts';
 
@@ -115,6 +115,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
   const checks = new CheckManager({ state, store, config, clock, random, logger, server, local: state, tls: checkTls, tokens });
   const effective = new EffectiveServices({ state, cache, clock, config, rights, tokens });
   const services = new ServiceRegistry({ state, store, checks, effective, logger, config });
+  const exposedChecks = new ExposedChecks({ state, store, cache, tokens, logger, config });
   const membership = new AgentMembership({
     config,
     clock,
@@ -206,6 +207,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
       await registrations.apply(running);
       services.restore();
       checks.restore();
+      exposedChecks.start();
       reaper.start();
       syncer.start();
       // Without a LAN pool there are no coordinates to send.
@@ -215,6 +217,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
       coordinates.stop();
       syncer.stop();
       reaper.stop();
+      exposedChecks.stop();
       checks.stop();
       unsubscribe?.();
       endTls?.();

@@ -1,5 +1,8 @@
 export * from './ads/index.ts';
 export * from './bootstrap/index.ts';
+export { buildResources } from './build.ts';
+export { checkExtensionFields } from './extensions/apply.ts';
+export type { EnvoyEnvironment } from './extensions/context.ts';
 export {
   decodeMessage,
   decodeUntrusted,
@@ -11,5 +14,4 @@ export {
   type ResourceKind,
   type Resources,
 } from './proto/index.ts';
-export { buildResources } from './resources/build.ts';
 export { explainRejection } from './resources/explain.ts';

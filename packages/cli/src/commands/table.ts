@@ -80,6 +80,10 @@ export const commandTable: CommandTable = {
   },
   'connect expose': { synopsis: 'Expose a service through an ingress gateway', load: () => import('./connect/expose.ts') },
   'connect proxy': { synopsis: 'Run a sidecar proxy', load: () => import('./connect/proxy.ts') },
+  'connect redirect-traffic': {
+    synopsis: 'Send all TCP traffic through a transparent proxy',
+    load: () => import('./connect/redirect-traffic/index.ts'),
+  },
   event: { synopsis: 'Send a user event to the agents', load: () => import('./event.ts') },
   'force-leave': { synopsis: 'Make a failed member count as left', load: () => import('./force-leave.ts') },
   info: { synopsis: 'Show internal figures of the agent', load: () => import('./info.ts') },

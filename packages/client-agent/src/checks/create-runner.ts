@@ -1,8 +1,10 @@
 import { checkType } from '@lictor/mesh';
 import { type CheckDefinition, type Clock, LictorError, type Logger, type Random, type Secret, type ServerRpc } from '@lictor/protocol';
 import type { RuntimeConfig } from '../contracts/index.ts';
+import type { LocalState } from '../local/state.ts';
 import { type AliasSource, LocalAliasCheck, RemoteAliasCheck } from './alias.ts';
 import type { CheckTls } from './check-tls.ts';
+import { createExposableProbe } from './exposure.ts';
 import { PeriodicCheck } from './periodic.ts';
 import {
   createDockerProbe,
@@ -24,7 +26,7 @@ export interface RunnerDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly server: ServerRpc;
-  readonly local: AliasSource;
+  readonly local: AliasSource & Pick<LocalState, 'checks'>;
   readonly tls: CheckTls;
 }
 
@@ -98,7 +100,11 @@ export function createRunner(
       failuresBeforeWarning: definition.FailuresBeforeWarning,
       failuresBeforeCritical: definition.FailuresBeforeCritical,
     },
-    probe: createProbe(definition, outputMaxBytes, deps),
+    probe: createExposableProbe(
+      definition,
+      () => deps.local.checks.get(checkId)?.exposure,
+      (probed) => createProbe(probed, outputMaxBytes, deps),
+    ),
     publish,
     clock,
     random,

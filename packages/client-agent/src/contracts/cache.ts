@@ -85,6 +85,8 @@ export interface AgentCache {
 export interface SnapshotOptions extends WatchOptions {
   /** Whether the token may have a service's private key now. The cache keeps a leaf after that right is gone. */
   readonly mayRepresent: (service: string) => boolean;
+  /** Adds `Sidecar` and the upstreams of transparent mode, for which the built-in proxy has no use. */
+  readonly isEnvoy?: boolean | undefined;
 }
 
 /** What proxies need, kept current from the cache. */

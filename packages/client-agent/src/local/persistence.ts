@@ -35,6 +35,7 @@ export interface LocalStore {
   loadChecks(): readonly StoredCheck[];
   loadCheckState(checkId: string): StoredCheckState | undefined;
   loadSidecarPorts(): Readonly<Record<string, number>>;
+  loadExposedPorts(): ReadonlyMap<string, number>;
   saveService(stored: StoredService): void;
   removeService(id: string): void;
   saveCheck(stored: StoredCheck): void;
@@ -42,6 +43,7 @@ export interface LocalStore {
   saveCheckState(state: StoredCheckState): void;
   removeCheckState(checkId: string): void;
   saveSidecarPorts(ports: Readonly<Record<string, number>>): void;
+  saveExposedPorts(ports: ReadonlyMap<string, number>): void;
   /** Resolves when all changes are on disk. @throws LictorError `internal` when a write fails */
   settled(): Promise<void>;
 }
@@ -54,6 +56,7 @@ export const memoryStore: LocalStore = {
   loadChecks: () => [],
   loadCheckState: () => undefined,
   loadSidecarPorts: () => ({}),
+  loadExposedPorts: () => new Map(),
   saveService: nothing,
   removeService: nothing,
   saveCheck: nothing,
@@ -61,6 +64,7 @@ export const memoryStore: LocalStore = {
   saveCheckState: nothing,
   removeCheckState: nothing,
   saveSidecarPorts: nothing,
+  saveExposedPorts: nothing,
   settled: () => Promise.resolve(),
 };
 
@@ -75,6 +79,7 @@ const MAX_VERSION = 1000;
 export function createFileStore(dataDir: string, logger: Logger): LocalStore {
   const folders = { services: join(dataDir, 'services'), checks: join(dataDir, 'checks'), states: join(dataDir, 'checks', 'state') };
   const portsFile = join(dataDir, 'services', 'sidecar-ports.json');
+  const exposedPortsFile = join(dataDir, 'checks', 'exposed-ports.json');
   for (const folder of Object.values(folders)) mkdirSync(folder, { recursive: true, mode: 0o700 });
   const loadAll = <T>(folder: string, isValid: (value: unknown) => value is T): T[] =>
     readdirSync(folder)
@@ -95,6 +100,7 @@ export function createFileStore(dataDir: string, logger: Logger): LocalStore {
       return isStoredCheckState(value) ? value : undefined;
     },
     loadSidecarPorts: () => readRow(portsFile, isPorts, logger)?.ports ?? {},
+    loadExposedPorts: () => new Map(Object.entries(readRow(exposedPortsFile, isPorts, logger)?.ports ?? {})),
     saveService: (stored) => write(join(folders.services, fileName(stored.service.ID)), stored),
     removeService: (id) => files.remove(join(folders.services, fileName(id))),
     saveCheck: (stored) => write(join(folders.checks, fileName(stored.check.CheckID)), stored),
@@ -102,6 +108,7 @@ export function createFileStore(dataDir: string, logger: Logger): LocalStore {
     saveCheckState: (stored) => write(state(stored.checkId), stored),
     removeCheckState: (checkId) => files.remove(state(checkId)),
     saveSidecarPorts: (ports) => write(portsFile, { ports }),
+    saveExposedPorts: (ports) => write(exposedPortsFile, { ports: Object.fromEntries(ports) }),
     settled: () =>
       files.settled().catch((error: unknown) => {
         const reason = error instanceof Error ? error.message : String(error);

@@ -1,7 +1,9 @@
+import { isDeepStrictEqual } from 'node:util';
 import {
   type CheckDefinition,
   type Clock,
   type HealthCheck,
+  type HostPort,
   isSameName,
   type NodeService,
   type Random,
@@ -37,6 +39,8 @@ export interface CheckRecord {
   criticalSinceMs?: number | undefined;
   /** The timer of a deferred sync, for a change of the output alone. */
   deferred?: Timer | undefined;
+  /** The sidecar's listener for this check, with `Expose.Checks`. */
+  exposure?: (HostPort & { readonly proxyId: string }) | undefined;
 }
 
 export interface LocalStateOptions {
@@ -117,13 +121,28 @@ export class LocalState {
     const criticalSinceMs = status === 'critical' ? (previous?.criticalSinceMs ?? this.#options.clock.monotonic()) : undefined;
     this.checks.set(id, { ...record, criticalSinceMs, isInSync: false, isDeleted: false });
     this.#liveChecks.set(id, record.check);
+    this.exposeCheck(id, previous?.exposure);
     this.#healthChanged(record.check.ServiceID);
+    this.markDirty();
+  }
+
+  /** Sets or removes a check's listener, which is also a change of the sidecars concerned. */
+  exposeCheck(id: string, exposure: CheckRecord['exposure']): void {
+    const record = this.checks.get(id);
+    if (record === undefined || record.isDeleted || isDeepStrictEqual(record.exposure, exposure)) return;
+    const before = record.exposure;
+    record.exposure = exposure;
+    record.check = { ...record.check, ExposedPort: exposure?.port ?? 0 };
+    record.isInSync = false;
+    this.#liveChecks.set(id, record.check);
+    for (const changed of [before, exposure]) if (changed !== undefined) this.#serviceChanged(changed.proxyId);
     this.markDirty();
   }
 
   removeCheck(id: string): void {
     const record = this.checks.get(id);
     if (record === undefined || record.isDeleted) return;
+    this.exposeCheck(id, undefined);
     record.deferred?.cancel();
     record.isDeleted = true;
     record.isInSync = false;

@@ -3,7 +3,7 @@ import type { WatchedRead } from '../cache/index.ts';
 import type { RuntimeConfig, SnapshotOptions } from '../contracts/index.ts';
 
 /** What the parts of a snapshot are read with. Each part is undefined while answers are missing. */
-export interface SnapshotReads extends Pick<SnapshotOptions, 'token' | 'mayRepresent'> {
+export interface SnapshotReads extends Pick<SnapshotOptions, 'token' | 'mayRepresent' | 'isEnvoy'> {
   readonly read: WatchedRead;
   readonly config: RuntimeConfig;
   /** The snapshot that the proxy has. */

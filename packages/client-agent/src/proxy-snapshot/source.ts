@@ -9,6 +9,7 @@ import {
   WILDCARD,
 } from '@lictor/protocol';
 import { watchReads } from '../cache/index.ts';
+import { exposedChecksOf } from '../checks/index.ts';
 import type { AgentCache, ProxySnapshots, RuntimeConfig, SnapshotOptions } from '../contracts/index.ts';
 import type { LocalState } from '../local/index.ts';
 import { centralConfigRequest } from '../services/index.ts';
@@ -16,13 +17,15 @@ import { reuseUnchanged } from './change.ts';
 import { localityOf } from './endpoints.ts';
 import { readGateway } from './gateway.ts';
 import { gatewayAddresses } from './gateway-addresses.ts';
+import { readImpliedUpstreams } from './implied-upstreams.ts';
 import { readInbound } from './inbound.ts';
 import { needed, readEntry, type SnapshotReads } from './reads.ts';
+import { readSidecar } from './sidecar.ts';
 import { readUpstreams, type WantedUpstream } from './upstreams.ts';
 
 export interface ProxySnapshotDeps {
   readonly cache: AgentCache;
-  readonly state: Pick<LocalState, 'liveServices' | 'onService'>;
+  readonly state: Pick<LocalState, 'liveServices' | 'checks' | 'onService'>;
   readonly config: () => RuntimeConfig;
 }
 
@@ -39,7 +42,7 @@ export class ProxySnapshotSource implements ProxySnapshots {
 
   async follow(
     request: ProxySnapshotRequest,
-    { token, signal, mayRepresent }: SnapshotOptions,
+    { token, signal, mayRepresent, isEnvoy }: SnapshotOptions,
     onSnapshot: (snapshot: ProxySnapshot) => void | Promise<void>,
   ): Promise<void> {
     if (signal.aborted) return;
@@ -50,7 +53,11 @@ export class ProxySnapshotSource implements ProxySnapshots {
     let last: ProxySnapshot | undefined;
     const rebuild = watchReads(cache, watching.signal, async (read) => {
       try {
-        const next = this.#build(unregistered ?? this.#registered(request.ProxyID), { read, token, mayRepresent, config: config() }, last);
+        const next = this.#build(
+          unregistered ?? this.#registered(request.ProxyID),
+          { read, token, mayRepresent, isEnvoy, config: config() },
+          last,
+        );
         if (next !== undefined && next !== last) await onSnapshot((last = next));
       } catch (error) {
         ended.reject(error);
@@ -85,9 +92,17 @@ export class ProxySnapshotSource implements ProxySnapshots {
     const Mesh = readEntry('mesh', 'mesh', reads);
     const ProxyDefaults = readEntry('proxy-defaults', 'global', reads);
     const gateway = own.Kind === 'connect-proxy' ? null : readGateway(own, { ...reads, last });
-    const { ID, Kind, Address, Port, Proxy } = central && config.enableCentralServiceConfig ? mergeServiceConfig(own, central) : own;
+    const {
+      ID,
+      Kind,
+      Address,
+      Port,
+      Proxy: merged,
+    } = central && config.enableCentralServiceConfig ? mergeServiceConfig(own, central) : own;
+    const completed = reads.isEnvoy && gateway === null ? readImpliedUpstreams(own, merged, reads) : null;
+    const Proxy = completed?.Proxy ?? merged;
     const Inbound = readInbound(Service, Proxy.Config ?? {}, Proxy.MutualTLSMode === 'permissive', reads);
-    if (Roots === undefined || central === undefined || gateway === undefined) return undefined;
+    if (Roots === undefined || central === undefined || gateway === undefined || completed === undefined) return undefined;
 
     const wanted = gateway === null ? wantedBy(Proxy) : gateway.upstreams;
     const upstreams = [...readUpstreams(wanted, { ...reads, trustDomain: Roots.TrustDomain })];
@@ -98,6 +113,7 @@ export class ProxySnapshotSource implements ProxySnapshots {
     // A gateway's route to a new service would fail requests that the former route still serves.
     if (gateway?.snapshot.Edge !== undefined && ready.length < upstreams.length) return undefined;
 
+    const Upstreams = reuseUnchanged(last?.Upstreams, Object.fromEntries(ready));
     return reuseUnchanged(last, {
       Service,
       Datacenter: datacenter,
@@ -108,7 +124,8 @@ export class ProxySnapshotSource implements ProxySnapshots {
       Inbound,
       Mesh,
       ProxyDefaults,
-      Upstreams: reuseUnchanged(last?.Upstreams, Object.fromEntries(ready)),
+      Upstreams,
+      ...(completed !== null && { Sidecar: readSidecar(completed, Upstreams, exposedChecksOf(this.#deps.state, own), reads) }),
       ...(gateway !== null && {
         Gateway: reuseUnchanged(last?.Gateway, { ...gateway.snapshot, Addresses: gatewayAddresses({ ...own, Proxy }) }),
       }),

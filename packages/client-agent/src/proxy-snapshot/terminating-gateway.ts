@@ -1,5 +1,13 @@
-import type { GatewayService, TerminatedService } from '@lictor/protocol';
-import { type PendingTarget, prepareTargets, readServiceTargets, settleTargets, type TargetReads } from './gateway-targets.ts';
+import { destinationOf, destinationServerName } from '@lictor/mesh';
+import type { ExternalDestination, GatewayService, TerminatedService } from '@lictor/protocol';
+import {
+  type PendingTarget,
+  pendingTarget,
+  prepareTargets,
+  readServiceTargets,
+  settleTargets,
+  type TargetReads,
+} from './gateway-targets.ts';
 import { readInbound } from './inbound.ts';
 import { needed, type SnapshotReads } from './reads.ts';
 
@@ -22,8 +30,18 @@ function readLink(Link: GatewayService, reads: TargetReads): readonly PendingTar
   if (Leaf === undefined && error !== undefined && error.code !== 'rate-limited') return [];
   const central = needed(reads.read('ConfigEntry.ResolveServiceConfig', { service, upstreams: [] }, options));
   const Inbound = readInbound(service, central?.proxyConfig, false, reads);
-  return readServiceTargets(service, false, reads).map(([name, target]) => [
-    name,
-    target && Leaf && Inbound && { ...target, Service: service, Leaf, Inbound, Link },
-  ]);
+  const destination = destinationOf(Inbound?.ServiceDefaults);
+  const targets = [...readServiceTargets(service, false, reads), ...(destination ? destinationTargets(service, destination, reads) : [])];
+  return targets.map(([name, target]) => [name, target && Leaf && Inbound && { ...target, Service: service, Leaf, Inbound, Link }]);
+}
+
+function destinationTargets(
+  Service: string,
+  { Addresses, Port }: ExternalDestination,
+  { config, trustDomain }: TargetReads,
+): readonly PendingTarget[] {
+  return Addresses.map((Host) => {
+    const endpoint = { ID: Host, Host, Port, Service, Datacenter: config.datacenter, Weight: 1 };
+    return pendingTarget(destinationServerName(Host, Service, config.datacenter, trustDomain), { value: [endpoint] });
+  });
 }

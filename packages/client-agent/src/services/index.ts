@@ -1,3 +1,4 @@
 export { ConfigRegistrations } from './config-registrations.ts';
 export { centralConfigRequest, EffectiveServices } from './effective.ts';
 export { ServiceRegistry } from './services.ts';
+export { ExposedChecks } from './exposed-checks.ts';

@@ -8,7 +8,7 @@ import { representedBy } from '../proxy-snapshot/index.ts';
 import { AdsStream, type AdsStreamDeps } from './stream.ts';
 import { UpdateLimit } from './update-limit.ts';
 
-export interface AdsDeps extends Omit<AdsStreamDeps, 'updates' | 'encoder'> {
+export interface AdsDeps extends Omit<AdsStreamDeps, 'updates' | 'encoder' | 'envoyVersion'> {
   readonly config: () => RuntimeConfig;
   readonly services: Pick<LocalServices, 'get'>;
   readonly proxySnapshots: ProxySnapshots;
@@ -26,7 +26,7 @@ export function createAdsService(deps: AdsDeps): GrpcServices {
   };
 }
 
-async function serve(call: GrpcCall, variant: AdsVariant, deps: AdsDeps & AdsStreamDeps): Promise<void> {
+async function serve(call: GrpcCall, variant: AdsVariant, deps: AdsDeps & Omit<AdsStreamDeps, 'envoyVersion'>): Promise<void> {
   const node = decodeAdsNode(variant, call.first);
   if (node.proxyId === '') throw new LictorError('invalid-argument', 'node.id must be the ID of a registered proxy');
   const registered = deps.services.get(node.proxyId);
@@ -37,8 +37,8 @@ async function serve(call: GrpcCall, variant: AdsVariant, deps: AdsDeps & AdsStr
   const logger = deps.logger.with({ proxy: node.proxyId });
   const warning = node.software === 'envoy' ? envoyVersionWarning(node.version) : undefined;
   if (warning !== undefined) logger.warn(warning);
-  const stream = new AdsStream(call, variant, { ...deps, logger });
-  const options = { token: call.token, signal: call.signal, mayRepresent };
+  const stream = new AdsStream(call, variant, { ...deps, logger, envoyVersion: node.version });
+  const options = { token: call.token, signal: call.signal, mayRepresent, isEnvoy: true };
   const following = deps.proxySnapshots.follow({ ProxyID: node.proxyId, Service: '', Upstreams: [] }, options, (snapshot) => {
     // The snapshot has the private key of its service, for which the token was not checked.
     if (snapshot.Service !== service) throw new LictorError('unavailable', 'The proxy has another service now');

@@ -1,3 +1,4 @@
+import { getCACertificates } from 'node:tls';
 import { type Clock, LictorError, type Logger, type Metrics, type ProxySnapshot, type Timer } from '@lictor/protocol';
 import {
   type AdsRequest,
@@ -6,6 +7,7 @@ import {
   decodeAdsRequest,
   encodeAdsResponse,
   type ResourceEncoder,
+  type EnvoyEnvironment,
   type Resources,
 } from '@lictor/xds';
 import { coalesce } from '../cache/coalesce.ts';
@@ -20,7 +22,8 @@ export interface AdsStreamDeps {
   readonly slices: TimeSlices;
   readonly updates: UpdateLimit;
   readonly encoder: ResourceEncoder;
-  readonly buildResources: (snapshot: ProxySnapshot) => Resources;
+  readonly buildResources: (snapshot: ProxySnapshot, environment: EnvoyEnvironment) => Resources;
+  readonly envoyVersion: string;
 }
 
 const RETRY_REJECTED_MS = 10_000;
@@ -96,7 +99,7 @@ export class AdsStream {
     const snapshot = this.#unbuilt;
     this.#unbuilt = undefined;
     try {
-      const resources = buildResources(snapshot);
+      const resources = buildResources(snapshot, { envoyVersion: this.#deps.envoyVersion, publicRoots: getCACertificates });
       this.#session.update(await slices.run(encoder.encode(resources)));
       for (const warning of resources.warnings) if (!this.#warnings.includes(warning)) logger.warn(warning);
       this.#warnings = resources.warnings;

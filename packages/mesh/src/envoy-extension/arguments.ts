@@ -1,5 +1,18 @@
 import { boolean, integer, object, oneOf, record, string, unknown } from '@lictor/protocol/schema';
-import { extensionGrpcService, extensionRetries, extensionTarget, hasTarget, headerValues, proxyType, serviceReference, shortDuration, shortList, trafficDirection, unsigned32, withRules } from './parts.ts';
+import {
+  extensionGrpcService,
+  extensionRetries,
+  extensionTarget,
+  hasTarget,
+  headerValues,
+  proxyType,
+  serviceReference,
+  shortDuration,
+  shortList,
+  trafficDirection,
+  unsigned32,
+  withRules,
+} from './parts.ts';
 
 /** The region becomes part of a host name. */
 const LAMBDA_ARN = /^arn:aws[a-z-]*:lambda:[a-z]+(?:-[a-z]+){1,3}-\d+:\d+:function:[\w.:$-]{1,256}$/;
@@ -18,7 +31,9 @@ const lambda = withRules(object({ ARN: string(), PayloadPassthrough: boolean(), 
 const headerPatterns = shortList(
   withRules(
     object({ Contains: string(), Exact: string(), Prefix: string(), SafeRegex: string(), Suffix: string(), IgnoreCase: boolean() }),
-    ({ IgnoreCase: _, ...forms }) => [[Object.values(forms).filter(Boolean).length === 1, 'exactly one of Contains, Exact, Prefix, SafeRegex or Suffix must be set']],
+    ({ IgnoreCase: _, ...forms }) => [
+      [Object.values(forms).filter(Boolean).length === 1, 'exactly one of Contains, Exact, Prefix, SafeRegex or Suffix must be set'],
+    ],
   ),
 );
 
@@ -54,12 +69,20 @@ const extAuthz = withRules(
     }),
   }),
   ({ Config, InsertOptions }) => [
-    [hasTarget(Config.GrpcService) !== hasTarget(Config.HttpService), 'exactly one of Config.GrpcService or Config.HttpService must have a Target'],
-    [!InsertOptions.Location.endsWith('Match') || InsertOptions.FilterName !== '', 'InsertOptions.FilterName is required for this Location'],
+    [
+      hasTarget(Config.GrpcService) !== hasTarget(Config.HttpService),
+      'exactly one of Config.GrpcService or Config.HttpService must have a Target',
+    ],
+    [
+      !InsertOptions.Location.endsWith('Match') || InsertOptions.FilterName !== '',
+      'InsertOptions.FilterName is required for this Location',
+    ],
   ],
 );
 
-const logValue = withRules(unknown(), (value) => [[typeof value !== 'object' || value === null, 'must be a text, a number, true or false']]);
+const logValue = withRules(unknown(), (value) => [
+  [typeof value !== 'object' || value === null, 'must be a text, a number, true or false'],
+]);
 
 const otelAccessLogging = withRules(
   object({
@@ -121,7 +144,11 @@ const wasm = withRules(
         EnvironmentVariables: object({ HostEnvKeys: shortList(string()), KeyValues: record(string()) }),
         Code: object({
           Local: object({ Filename: string() }),
-          Remote: object({ HttpURI: object({ Service: serviceReference, URI: string(), Timeout: shortDuration }), SHA256: string(), RetryPolicy: extensionRetries }),
+          Remote: object({
+            HttpURI: object({ Service: serviceReference, URI: string(), Timeout: shortDuration }),
+            SHA256: string(),
+            RetryPolicy: extensionRetries,
+          }),
         }),
       }),
     }),

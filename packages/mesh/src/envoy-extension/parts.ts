@@ -26,13 +26,18 @@ export const shortDuration = withRules(duration(), (ms) => [[ms === 0 || (ms >= 
 export const proxyType = oneOf('', 'connect-proxy');
 export const trafficDirection = oneOf('', 'inbound', 'outbound');
 export const serviceReference = object({ Name: string() });
-export const headerValues = shortList(withRules(object({ Key: string(), Value: string() }), ({ Key }) => [[Key !== '', 'Key is required']]));
+export const headerValues = shortList(
+  withRules(object({ Key: string(), Value: string() }), ({ Key }) => [[Key !== '', 'Key is required']]),
+);
 
 /** A server that an extension calls. It is an upstream, or else on the proxy's own host, because that connection has no TLS. */
-export const extensionTarget = withRules(object({ Service: serviceReference, URI: string(), Timeout: shortDuration }), ({ Service, URI }) => [
-  [(Service.Name === '') !== (URI === ''), 'exactly one of Service or URI must be set'],
-  [URI === '' || parseLocalUri(URI) !== undefined, `URI must be localhost, 127.0.0.1 or ::1 with a port, not ${quote(URI)}`],
-]);
+export const extensionTarget = withRules(
+  object({ Service: serviceReference, URI: string(), Timeout: shortDuration }),
+  ({ Service, URI }) => [
+    [(Service.Name === '') !== (URI === ''), 'exactly one of Service or URI must be set'],
+    [URI === '' || parseLocalUri(URI) !== undefined, `URI must be localhost, 127.0.0.1 or ::1 with a port, not ${quote(URI)}`],
+  ],
+);
 export type ExtensionTarget = Infer<typeof extensionTarget>;
 
 export function hasTarget({ Target }: { readonly Target: ExtensionTarget }): boolean {

@@ -13,3 +13,4 @@ export {
 export { findAgentServiceProblems, findPortProblems, findServiceProblems, type NestedSidecar } from './validate.ts';
 export { isAnyAddress, validateCheckDefinition, validateService, validateTaggedAddresses } from './validate-definition.ts';
 export { telemetrySocketPath } from './telemetry-socket.ts';
+export * from './transparent.ts';

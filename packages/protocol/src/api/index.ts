@@ -20,3 +20,4 @@ export * from './service.ts';
 export * from './service-ai.ts';
 export * from './session.ts';
 export * from './txn.ts';
+export * from './sidecar-snapshot.ts';

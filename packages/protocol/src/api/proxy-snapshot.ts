@@ -6,6 +6,7 @@ import type { EdgeConfig } from './edge-gateway.ts';
 import type { GatewayService } from './gateway.ts';
 import type { Intention } from './intention.ts';
 import type { NodeService } from './service.ts';
+import type { SidecarSnapshot } from './sidecar-snapshot.ts';
 
 /** A service or a prepared query that a proxy or a program calls. An empty datacenter means the agent's own. */
 const upstreamName = object({ Name: string(), Datacenter: string(), IsQuery: boolean() });
@@ -42,6 +43,7 @@ export interface ProxySnapshot {
   /** By `upstreamId`. For an ingress or API gateway they are the services that it exposes. */
   readonly Upstreams: Readonly<Record<string, UpstreamSnapshot>>;
   readonly Gateway?: GatewaySnapshot;
+  readonly Sidecar?: SidecarSnapshot;
 }
 
 /** What only gateways need. Fields that do not concern a gateway's kind are empty. */

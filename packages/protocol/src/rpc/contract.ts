@@ -44,6 +44,7 @@ import type {
   TxnOperation,
   TxnReply,
 } from '../api/index.ts';
+import type { AllowedUpstream } from '../api/sidecar-snapshot.ts';
 import type { AclContract } from './acl-contract.ts';
 import type { CallOptions } from './query.ts';
 import type { Idempotent, Read, Write } from './reply.ts';
@@ -184,7 +185,10 @@ export interface RpcContract extends AclContract {
   'ConfigEntry.Delete': Write<{ readonly kind: string; readonly name: string; readonly cas?: number }, boolean>;
   'ConfigEntry.Get': Read<{ readonly kind: string; readonly name: string }, ConfigEntry | null>;
   'ConfigEntry.List': Read<{ readonly kind: string; readonly filter?: string }, readonly ConfigEntry[]>;
-  'ConfigEntry.ResolveServiceConfig': Read<{ readonly service: string; readonly upstreams: readonly string[] }, ResolvedServiceConfig>;
+  'ConfigEntry.ResolveServiceConfig': Read<
+    { readonly service: string; readonly upstreams: readonly string[]; readonly mode?: string },
+    ResolvedServiceConfig
+  >;
   'ConfigEntry.ResolveEdgeGateway': Read<{ readonly kind: EdgeKind; readonly name: string }, EdgeConfig>;
   /** `compileDatacenter` is that of the proxies which use the chain; empty for the one that answers. */
   'DiscoveryChain.Get': Read<
@@ -202,6 +206,7 @@ export interface RpcContract extends AclContract {
   'Intention.GetExact': Read<{ readonly source: string; readonly destination: string }, Intention | null>;
   /** One list per name, highest precedence first. */
   'Intention.Match': Read<{ readonly by: 'source' | 'destination'; readonly names: readonly string[] }, readonly (readonly Intention[])[]>;
+  'Intention.Upstreams': Read<{ readonly service: string }, readonly AllowedUpstream[]>;
   'Intention.Check': Read<{ readonly source: string; readonly destination: string; readonly sourceType?: string }, IntentionCheckReply>;
 
   // prepared queries

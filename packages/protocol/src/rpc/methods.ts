@@ -196,7 +196,7 @@ export const METHODS: MethodTable = {
   },
   'ConfigEntry.ResolveServiceConfig': {
     ...READ,
-    isRequest: guard(object({ service: string(), upstreams: list(string()) })),
+    isRequest: guard(object({ service: string(), upstreams: list(string()), mode: optional(string()) })),
     acl: required(({ service }) => accessTo('service', 'read', service)),
   },
   'ConfigEntry.ResolveEdgeGateway': {
@@ -246,6 +246,12 @@ export const METHODS: MethodTable = {
     ...READ,
     isRequest: guard(object({ by: oneOf('source', 'destination'), names: list(string()) })),
     acl: checked('intention:read for each name, once it is parsed'),
+  },
+  'Intention.Upstreams': {
+    ...READ,
+    isRequest: guard(object({ service: string() })),
+    // The upstreams are filtered by service:read, too.
+    acl: required(({ service }) => accessTo('service', 'read', service)),
   },
   'Intention.Check': {
     ...READ,

@@ -99,6 +99,7 @@ export function samplesFor(ids: GuardedIds, csr: string): Samples {
     'Intention.Get': { request: byId, needs: ['intention:read'] },
     'Intention.GetExact': { request: pair, needs: ['intention:read'] },
     'Intention.Match': { request: { by: 'destination', names: [CANARY] }, needs: ['intention:read'] },
+    'Intention.Upstreams': { request: { service: CANARY }, needs: ['service:read'] },
     'Intention.Check': { request: pair, needs: ['service:read'] },
     'PreparedQuery.Create': { request: { ...CANARY_QUERY, Name: 'new' }, needs: ['query:write'] },
     'PreparedQuery.Update': { request: { ...CANARY_QUERY, ID: query.id }, needs: ['query:write'] },

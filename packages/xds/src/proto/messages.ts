@@ -16,6 +16,11 @@ export function typed<Name extends MessageName>(name: Name, message: NoInfer<Pro
   return { '@type': typeUrlOf(name), ...(message as object) };
 }
 
+/** A text as the value of an `Any` field. */
+export function typedText(value: string): TypedMessage {
+  return { '@type': 'type.googleapis.com/google.protobuf.StringValue', value };
+}
+
 /** A filter, transport socket, logger or other extension of Envoy. */
 export function namedConfig<Name extends MessageName>(
   name: string,

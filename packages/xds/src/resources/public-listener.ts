@@ -16,6 +16,7 @@ import { authorizeConnections, authorizeRequests, inboundChain } from './inbound
 import { addListener, connectionBalance } from './listeners.ts';
 import { maybeDuration, type ResourceSet } from './resource-set.ts';
 import { inboundTls } from './tls.ts';
+import { publicChains } from './transparent/permissive.ts';
 
 const PUBLIC_LISTENER = 'public_listener';
 const LOCAL_APP = 'local_app';
@@ -33,10 +34,11 @@ export function addPublicListener(set: ResourceSet): void {
     timeout: maybeDuration(config.count('local_request_timeout_ms')),
     idle_timeout: maybeDuration(config.count('local_idle_timeout_ms')),
   };
+  const secured = inboundChain(set, { leaf: snapshot.Leaf, inbound: snapshot.Inbound, statPrefix: PUBLIC_LISTENER, cluster, action });
   addListener(set, PUBLIC_LISTENER, socketAddress(config.text('bind_address') ?? (registration.Address || '0.0.0.0'), port), {
     traffic_direction: 'INBOUND',
     connection_balance_config: connectionBalance(config.text('balance_inbound_connections')),
-    filter_chains: [inboundChain(set, { leaf: snapshot.Leaf, inbound: snapshot.Inbound, statPrefix: PUBLIC_LISTENER, cluster, action })],
+    ...publicChains(set, secured, cluster, port),
   });
 }
 

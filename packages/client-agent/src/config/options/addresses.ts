@@ -48,14 +48,8 @@ export const addressOptions = [
   }),
   option('ports.sidecar_min_port', 'int', 'Set the first port for sidecars without a configured port.', { default: 21000 }),
   option('ports.sidecar_max_port', 'int', 'Set the last port for sidecars without a configured port.', { default: 21255 }),
-  option('ports.expose_min_port', 'int', 'Set the first port for checks that are exposed through a proxy.', {
-    default: 21500,
-    status: 'inert',
-  }),
-  option('ports.expose_max_port', 'int', 'Set the last port for checks that are exposed through a proxy.', {
-    default: 21755,
-    status: 'inert',
-  }),
+  option('ports.expose_min_port', 'int', 'Set the first port for checks that are exposed through a proxy.', { default: 21500 }),
+  option('ports.expose_max_port', 'int', 'Set the last port for checks that are exposed through a proxy.', { default: 21755 }),
   option('serf_lan', 'string', 'Listen on this address for gossip in the datacenter.', { flag: 'serf-lan-bind' }),
   option('serf_wan', 'string', 'Listen on this address for gossip between datacenters.', { flag: 'serf-wan-bind' }),
   option('unix_sockets.user', 'string', 'Set the owner of the Unix sockets for HTTP.', { status: 'inert' }),

@@ -10,6 +10,7 @@ import { readOptions } from '../request/read-options.ts';
 import { parseUint } from '../request/strconv.ts';
 import { write } from '../request/write.ts';
 import { acl, type Route } from '../routing/route.ts';
+import { refuseUnknownEnvoyFields } from './config-extensions.ts';
 
 /** /v1/config. The ACL rule depends on the entry's kind, so the servers decide. */
 export const configRoutes = [
@@ -37,6 +38,7 @@ async function apply(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const entry = decodeJson(raw, schema.record(schema.unknown()), { goType: 'map[string]interface {}' }, fail);
   refuseNamespace(request);
   const cas = parseCas(request);
+  await refuseUnknownEnvoyFields(entry);
   const value = await write('ConfigEntry.Apply', { entry, ...cas }, request, deps).catch((thrown: unknown) => {
     // The server decodes entries by their kind. Its decoding errors are reported as errors of this endpoint's decoder.
     throw thrown instanceof LictorError && thrown.code === 'invalid-argument' ? fail(thrown.message) : thrown;
@@ -48,6 +50,7 @@ async function apply(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 async function applyBatch(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
   const entries = await readJsonBody(request, schema.list(schema.record(schema.unknown())));
+  for (const entry of entries) await refuseUnknownEnvoyFields(entry);
   const changes = await write('ConfigEntry.ApplyBatch', { entries, isPlan: request.query.has('plan') }, request, deps);
   return jsonReply(encodeJson(changes, request.indent));
 }

@@ -8,6 +8,7 @@ import {
   permissionDenied,
   requireAccess,
   unobserved,
+  validateExtensions,
 } from '@lictor/mesh';
 import { type ConfigEntry, type ConfigEntryKind, LictorError } from '@lictor/protocol';
 import {
@@ -80,8 +81,8 @@ const list: ReadEndpoint<'ConfigEntry.List'> = (reader, request, context) => {
   return visible(context, entries, mayRead).filter(matches);
 };
 
-const resolveServiceConfig: ReadEndpoint<'ConfigEntry.ResolveServiceConfig'> = (reader, { service, upstreams }) =>
-  resolveConfigOf(reader, service, upstreams);
+const resolveServiceConfig: ReadEndpoint<'ConfigEntry.ResolveServiceConfig'> = (reader, { service, upstreams, mode }) =>
+  resolveConfigOf(reader, service, upstreams, mode);
 
 export const configEntryReads = {
   'ConfigEntry.Get': get,
@@ -100,6 +101,7 @@ export function parseAuthorizedEntry(input: Readonly<Record<string, unknown>>, a
   if (!isName(entry.Name))
     throw new LictorError('invalid-argument', `Invalid name ${JSON.stringify(entry.Name)}: control characters are not allowed`);
   authorizeAny(authorizer, configEntryAcl(entry.Kind, entry.Name).write);
+  validateExtensions(entry);
   // The entry's chain shows the entries of these services.
   for (const service of chainLinksOf(entry)) requireAccess(authorizer, 'service', service, 'read');
   return entry;

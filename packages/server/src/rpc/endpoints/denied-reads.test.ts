@@ -83,6 +83,7 @@ function rows(filter: string, nodeFilter: string): Rows {
       { by: 'destination', names: [CANARY] },
       { by: 'source', names: [CANARY] },
     ],
+    'Intention.Upstreams': [{ service: CANARY }],
     'Intention.Check': [{ source: CANARY, destination: CANARY }],
     'PreparedQuery.Get': [{ id: '00000000-0000-0000-0000-000000000000' }],
     'PreparedQuery.List': [{}],

@@ -15,6 +15,7 @@ import { isName } from '../../fsm/catalog/guards.ts';
 import { editIntentions, findIntentionsEntryById, type IntentionChange, type IntentionEdit } from '../../fsm/config-entries/intentions.ts';
 import { currentNameRule } from '../../fsm/config-entries/name-rule.ts';
 import { readConfigEntries } from '../../fsm/config-entries/write.ts';
+import { findAllowedUpstreams } from '../../queries/allowed-upstreams.ts';
 import { configEntriesTable, configEntryKindPrefix } from '../../state/tables/config-entries.ts';
 import { foldName } from '../../state/tables/keys.ts';
 import type { StateReader } from '../../state/types.ts';
@@ -147,6 +148,13 @@ function check(defaultVerdict: Verdict): ReadEndpoint<'Intention.Check'> {
   };
 }
 
+function upstreams(defaultVerdict: Verdict): ReadEndpoint<'Intention.Upstreams'> {
+  return (reader, { service }, context) => {
+    const allowed = findAllowedUpstreams(reader, service, candidates(reader, 'source', service), defaultVerdict);
+    return visible(context, allowed, ({ Name }) => context.authorizer.allows('service', Name, 'read'));
+  };
+}
+
 /** `defaultVerdict` applies to pairs without a matching intention (`default_intention_policy`). */
 export function createIntentionReads(defaultVerdict: Verdict) {
   return {
@@ -155,6 +163,7 @@ export function createIntentionReads(defaultVerdict: Verdict) {
     'Intention.GetExact': getExact,
     'Intention.Match': match,
     'Intention.Check': check(defaultVerdict),
+    'Intention.Upstreams': upstreams(defaultVerdict),
   } satisfies ReadEndpoints;
 }
 

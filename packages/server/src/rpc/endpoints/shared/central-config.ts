@@ -6,8 +6,8 @@ import type { StateReader } from '../../../state/types.ts';
 const GATEWAY_KINDS: ReadonlySet<string> = new Set(['mesh-gateway', 'terminating-gateway', 'ingress-gateway', 'api-gateway']);
 
 /** The central configuration of a service according to the current config entries. */
-export function resolveConfigOf(reader: StateReader, service: string, upstreams: readonly string[]): ResolvedServiceConfig {
-  return resolveServiceConfig({ service, upstreams, ...entriesOf(reader) });
+export function resolveConfigOf(reader: StateReader, service: string, upstreams: readonly string[], mode = ''): ResolvedServiceConfig {
+  return resolveServiceConfig({ service, upstreams, mode, ...entriesOf(reader) });
 }
 
 /**

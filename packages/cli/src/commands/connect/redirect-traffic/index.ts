@@ -1,0 +1,81 @@
+import { DEFAULT_OUTBOUND_PORT, OpaqueConfig } from '@lictor/mesh';
+import { parseHostPort } from '@lictor/protocol';
+import type { LictorClient } from '@lictor/sdk';
+import { startChild } from '../../../framework/child-process.ts';
+import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../../framework/command.ts';
+import { EXIT } from '../../../framework/exit-codes.ts';
+import { type Io, print } from '../../../framework/io.ts';
+import { fetchProxy } from '../registered-proxy.ts';
+import { redirectFlags } from './flags.ts';
+import { type Redirection, redirectionScript } from './rules.ts';
+
+type ProxyPorts = Pick<Redirection, 'inboundPort' | 'outboundPort' | 'excludedInboundPorts'>;
+
+export const command = defineApiCommand({
+  synopsis: 'Send all TCP traffic through a transparent proxy',
+  usage: `
+Usage: {program} connect redirect-traffic [options]
+
+  Installs nftables rules that send the inbound and outbound TCP connections of a
+  network namespace to its sidecar. It needs the program nft and CAP_NET_ADMIN.
+  A second run replaces the rules of the first.
+
+      $ {program} connect redirect-traffic -proxy-uid 1234 -proxy-id web-sidecar-proxy
+
+      $ {program} connect redirect-traffic -proxy-uid 1234 -proxy-inbound-port 20000
+`,
+  flags: redirectFlags,
+  run: async ({ flags, args, io, client }) => {
+    const { 'proxy-id': proxyId, 'proxy-inbound-port': inboundPort } = flags;
+    const outboundPort = flags['proxy-outbound-port'] || DEFAULT_OUTBOUND_PORT;
+    // Flags behind an argument are not parsed, and a lost exclusion can lock the operator out.
+    if (args.length > 0) throw new CommandFailure('Should have no non-flag arguments.');
+    if (flags['proxy-uid'] === '') throw new CommandFailure('-proxy-uid is required');
+    if (proxyId === '' && inboundPort === 0) throw new CommandFailure('either -proxy-id or -proxy-inbound-port are required');
+    if (proxyId !== '' && (inboundPort !== 0 || outboundPort !== DEFAULT_OUTBOUND_PORT)) {
+      throw new CommandFailure('-proxy-inbound-port or -proxy-outbound-port cannot be provided together with -proxy-id');
+    }
+    const ports =
+      proxyId === '' ? { inboundPort, outboundPort, excludedInboundPorts: [] } : await fetchPorts(client(), proxyId, flags['node-name']);
+    const script = redirectionScript({
+      ...ports,
+      excludedInboundPorts: [...ports.excludedInboundPorts, ...flags['exclude-inbound-port']],
+      excludedOutboundPorts: flags['exclude-outbound-port'],
+      excludedNetworks: flags['exclude-outbound-cidr'],
+      excludedUsers: [flags['proxy-uid'], ...flags['exclude-uid']],
+      dnsAddress: flags['consul-dns-ip'],
+      dnsPort: flags['consul-dns-port'],
+    });
+    if (flags['dry-run']) io.stdout.write(script);
+    else await withErrorPrefix('Error setting up traffic redirection rules', () => applyScript(script, flags.netns, io));
+    return EXIT.ok;
+  },
+});
+
+/** The listeners for metrics, exposed paths and exposed checks have to stay reachable without TLS. */
+async function fetchPorts(client: LictorClient, proxyId: string, nodeName: string): Promise<ProxyPorts> {
+  const { Port, Proxy: proxy } = await fetchProxy(client, proxyId, nodeName);
+  const config = new OpaqueConfig(proxy?.Config, (problem) => {
+    throw new CommandFailure(`failed parsing Proxy.Config: ${problem}`);
+  });
+  const checks = proxy?.Expose?.Checks && nodeName === '' ? Object.values(await client.agent.checks()) : [];
+  const open = [
+    ...['envoy_prometheus_bind_addr', 'envoy_stats_bind_addr'].map((key) => parseHostPort(config.text(key) ?? '')?.port),
+    ...(proxy?.Expose?.Paths ?? []).map(({ ListenerPort }) => ListenerPort),
+    ...checks.filter(({ ServiceID }) => ServiceID === proxy?.DestinationServiceID).map(({ ExposedPort }) => ExposedPort),
+  ];
+  return {
+    inboundPort: config.count('bind_port') || Port,
+    outboundPort: proxy?.TransparentProxy?.OutboundListenerPort || DEFAULT_OUTBOUND_PORT,
+    excludedInboundPorts: open.filter(Boolean).map(String),
+  };
+}
+
+async function applyScript(script: string, namespace: string, io: Io): Promise<void> {
+  const enter = namespace === '' ? [] : ['nsenter', `--net=${namespace}`, '--'];
+  // The script is an argument, because nft cannot open the socket that Node gives a child as its standard input.
+  const child = await startChild([...enter, 'nft', script], io, { shell: false, env: {} });
+  const failure = await child.ended;
+  if (failure !== undefined) throw new Error(`nft: ${failure}`);
+  print(io, 'Successfully applied traffic redirection rules');
+}

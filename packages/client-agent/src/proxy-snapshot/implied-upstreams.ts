@@ -1,0 +1,48 @@
+import { mergeServiceConfig, telemetrySocketPath } from '@lictor/mesh';
+import { type AllowedUpstream, decode, foldName, type NodeService, type Upstream, upstream, WILDCARD } from '@lictor/protocol';
+import { centralConfigRequest } from '../services/index.ts';
+import { needed, type SnapshotReads } from './reads.ts';
+
+type Proxy = NodeService['Proxy'];
+
+const PLAIN_UPSTREAM = decode(upstream, {});
+
+/** A sidecar's settings with the upstreams that its registration does not list. */
+export interface CompletedProxy {
+  readonly Proxy: Proxy;
+  readonly allowed: readonly AllowedUpstream[];
+}
+
+/**
+ * Adds the telemetry collector, and in transparent mode each service that the intentions allow.
+ * @param merged the settings of `own`, merged with central configuration
+ */
+export function readImpliedUpstreams(own: NodeService, merged: Proxy, { read, token, config }: SnapshotReads): CompletedProxy | undefined {
+  const complete = (upstreams: readonly Upstream[]): Proxy => ({ ...merged, Upstreams: [...upstreams, ...collectorOf(own.ID, merged)] });
+  if (merged.Mode !== 'transparent') return { Proxy: complete(merged.Upstreams), allowed: [] };
+  const options = { token, datacenter: config.datacenter };
+  const allowed = needed(read('Intention.Upstreams', { service: merged.DestinationServiceName }, options));
+  // Without the mode, the answer has settings only for upstreams that the request lists.
+  const central = needed(read('ConfigEntry.ResolveServiceConfig', { ...centralConfigRequest(own), mode: merged.Mode }, options));
+  if (allowed === undefined || central === undefined) return undefined;
+  const { Upstreams } = config.enableCentralServiceConfig ? mergeServiceConfig(own, central).Proxy : merged;
+  const listed = new Map(Upstreams.filter(isLocalService).map((each) => [foldName(each.DestinationName), each]));
+  const { Config, MeshGateway } = listed.get(WILDCARD) ?? PLAIN_UPSTREAM;
+  const implied = allowed.filter(({ Name }) => !listed.has(foldName(Name)));
+  return {
+    Proxy: complete([...Upstreams, ...implied.map(({ Name }) => ({ ...PLAIN_UPSTREAM, DestinationName: Name, Config, MeshGateway }))]),
+    allowed,
+  };
+}
+
+export function isLocalService({ DestinationType, DestinationPeer, Datacenter }: Upstream): boolean {
+  return DestinationType !== 'prepared_query' && DestinationPeer === '' && Datacenter === '';
+}
+
+/** Envoy's bootstrap sends the metrics to this socket. */
+function collectorOf(proxyId: string, { Config }: Proxy): readonly Upstream[] {
+  const folder = Config?.envoy_telemetry_collector_bind_socket_dir;
+  if (typeof folder !== 'string' || folder === '') return [];
+  const LocalBindSocketPath = telemetrySocketPath(folder, proxyId);
+  return [{ ...PLAIN_UPSTREAM, DestinationName: 'consul-telemetry-collector', LocalBindSocketPath, Config: { protocol: 'grpc' } }];
+}

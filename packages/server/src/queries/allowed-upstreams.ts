@@ -1,0 +1,30 @@
+import { destinationOf, matchIntentions, type Verdict } from '@lictor/mesh';
+import { type AllowedUpstream, foldName, type Intention, isSameName, WILDCARD } from '@lictor/protocol';
+import { readConfigEntry } from '../fsm/config-entries/write.ts';
+import { virtualIpsTable } from '../state/tables/virtual-ips.ts';
+import type { StateReader } from '../state/types.ts';
+
+/**
+ * The services that `source` may call, with at least some requests. The candidates are those with a virtual IP, so instances that come and go
+ * wake no query.
+ * @param intentions at least those that have `source` or the wildcard as their source
+ */
+export function findAllowedUpstreams(
+  reader: StateReader,
+  source: string,
+  intentions: readonly Intention[],
+  defaultVerdict: Verdict,
+): readonly AllowedUpstream[] {
+  const own = matchIntentions(intentions, 'source', source).filter(({ SourcePeer }) => !SourcePeer);
+  const byDestination = Map.groupBy(own, ({ DestinationName }) => foldName(DestinationName));
+  const mayCall = (name: string): boolean => {
+    const [strongest] = byDestination.get(foldName(name)) ?? byDestination.get(WILDCARD) ?? [];
+    return strongest === undefined ? defaultVerdict === 'allow' : strongest.Action !== 'deny';
+  };
+  return [...reader.scan(virtualIpsTable)]
+    .filter(({ Service }) => !isSameName(Service, source) && mayCall(Service))
+    .map(({ Service: Name }) => {
+      const Destination = destinationOf(readConfigEntry(reader, 'service-defaults', Name));
+      return Destination === undefined ? { Name } : { Name, Destination };
+    });
+}

@@ -1,0 +1,33 @@
+import type { ProxySnapshot, ServiceKind } from '@lictor/protocol';
+import { applyExtensions } from './extensions/apply.ts';
+import type { EnvoyEnvironment } from './extensions/context.ts';
+import type { Resources } from './proto/index.ts';
+import { addEdgeListeners } from './resources/edge/listeners.ts';
+import { addExposedPaths } from './resources/exposed-paths.ts';
+import { addMeshGateway } from './resources/mesh-gateway.ts';
+import { addUpstreamListeners } from './resources/outbound.ts';
+import { addPublicListener } from './resources/public-listener.ts';
+import { ResourceSet } from './resources/resource-set.ts';
+import { addTerminatingGateway } from './resources/terminating-gateway.ts';
+import { addOutboundListener } from './resources/transparent/outbound-listener.ts';
+
+/** The parts of each kind of proxy. */
+const PARTS: Readonly<Partial<Record<ServiceKind, readonly ((set: ResourceSet) => void)[]>>> = {
+  'connect-proxy': [addPublicListener, addUpstreamListeners, addOutboundListener, addExposedPaths],
+  'ingress-gateway': [addEdgeListeners],
+  'api-gateway': [addEdgeListeners],
+  'mesh-gateway': [addMeshGateway],
+  'terminating-gateway': [addTerminatingGateway],
+};
+
+/**
+ * Translates a snapshot into Envoy's configuration.
+ * @throws Error when there is no safe translation; Envoy should then keep what it has
+ */
+export function buildResources(snapshot: ProxySnapshot, environment: EnvoyEnvironment = {}): Resources {
+  const set = new ResourceSet(snapshot);
+  const parts = PARTS[set.registration.Kind];
+  if (parts === undefined) throw new Error(`Envoy cannot run a service of the kind "${set.registration.Kind}"`);
+  for (const add of parts) add(set);
+  return applyExtensions(set.finish(), snapshot, environment);
+}

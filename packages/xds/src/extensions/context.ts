@@ -1,0 +1,48 @@
+import type { ProxySnapshot } from '@lictor/protocol';
+import type { Resource, ResourceKind, Resources } from '../proto/index.ts';
+import { ResourceSet } from '../resources/resource-set.ts';
+
+/** What extensions depend on beside the snapshot. */
+export interface EnvoyEnvironment {
+  /** Empty or absent when the proxy has not told it. */
+  readonly envoyVersion?: string;
+  /** The CAs that verify servers on the internet, as PEM. */
+  readonly publicRoots?: () => readonly string[];
+}
+
+/** One application of one extension. */
+export class ExtensionContext {
+  readonly resources: Resources;
+  /** Whether calls are refused while the extension cannot do its work. */
+  readonly isRequired: boolean;
+  /** Collects the clusters and secrets that the extension needs. They are dropped with it when it fails. */
+  readonly added: ResourceSet;
+
+  constructor(resources: Resources, snapshot: ProxySnapshot, isRequired: boolean) {
+    this.resources = resources;
+    this.isRequired = isRequired;
+    this.added = new ResourceSet(snapshot);
+  }
+
+  /** The resources with the extension's changes and additions. */
+  finish(changes: Partial<Resources>): Resources {
+    const changed = { ...this.resources, ...changes };
+    const { secrets, clusters, endpoints, warnings } = this.added.finish();
+    return {
+      ...changed,
+      secrets: union(changed.secrets, secrets),
+      clusters: union(changed.clusters, clusters),
+      endpoints: union(changed.endpoints, endpoints),
+      warnings: [...new Set([...changed.warnings, ...warnings])],
+    };
+  }
+}
+
+function union<T extends Resource<ResourceKind>>(present: readonly T[], added: readonly T[]): readonly T[] {
+  const names = new Set(present.map(resourceName));
+  return [...present, ...added.filter((resource) => !names.has(resourceName(resource)))];
+}
+
+export function resourceName(resource: { readonly name?: string | undefined; readonly cluster_name?: string | undefined }): string {
+  return resource.name ?? resource.cluster_name ?? '';
+}

@@ -1,0 +1,60 @@
+import { isIPv6 } from 'node:net';
+import type { ExposePath } from '@lictor/protocol';
+import { type FilterChain, protoDuration, socketAddress } from '../proto/index.ts';
+import { addFixedCluster, DEFAULT_CONNECT_TIMEOUT_MS, protocolOptions } from './clusters.ts';
+import { addListener, forAllHosts, httpManager } from './listeners.ts';
+import type { ResourceSet } from './resource-set.ts';
+import { speaksHttp2 } from './tls.ts';
+
+export const EXPOSED_LISTENER = 'exposed_path_';
+export const EXPOSED_CLUSTER = 'exposed_cluster_';
+
+/** Adds a listener without TLS and intentions for each exposed path, and for each check that the agent sends through the sidecar. */
+export function addExposedPaths(set: ResourceSet): void {
+  const { ExposedChecks = [], AgentAddress } = set.snapshot.Sidecar ?? {};
+  const taken = new Set([set.config.count('bind_port') || set.registration.Port]);
+  for (const path of [...ExposedChecks, ...set.registration.Proxy.Expose.Paths]) {
+    const localPort = path.LocalPathPort || set.registration.Proxy.LocalServicePort;
+    // The paths of config entries are not validated, and one unusable listener would make Envoy reject the whole update.
+    if (isPort(path.ListenerPort) && isPort(localPort) && !taken.has(path.ListenerPort)) {
+      addExposedPath(set, { ...path, LocalPathPort: localPort }, path.ParsedFromCheck ? fromAgent(AgentAddress) : undefined);
+    } else set.warn(`the path ${path.Path} is not exposed, because it needs a ListenerPort of its own and a LocalPathPort`);
+    taken.add(path.ListenerPort);
+  }
+}
+
+function isPort(port: number): boolean {
+  return port >= 1 && port <= 65_535;
+}
+
+function addExposedPath(
+  set: ResourceSet,
+  { Path, ListenerPort, LocalPathPort, Protocol }: ExposePath,
+  filter_chain_match: FilterChain['filter_chain_match'],
+): void {
+  const { config, registration } = set;
+  const protocol = Protocol.toLowerCase();
+  const application = socketAddress(registration.Proxy.LocalServiceAddress || '127.0.0.1', LocalPathPort);
+  const cluster = addFixedCluster(set, `${EXPOSED_CLUSTER}${LocalPathPort}${speaksHttp2(protocol) ? '_http2' : ''}`, application, {
+    connect_timeout: protoDuration(config.count('local_connect_timeout_ms') || DEFAULT_CONNECT_TIMEOUT_MS),
+    ...protocolOptions(protocol),
+  });
+  const label = Path.replaceAll(/[^a-z0-9]/gi, '');
+  const stat_prefix = `exposed_path_filter_${label}_${ListenerPort}`;
+  const route_config = forAllHosts(stat_prefix, [{ match: { path: Path }, route: { cluster } }]);
+  addListener(
+    set,
+    `${EXPOSED_LISTENER}${label}`,
+    socketAddress(config.text('bind_address') ?? (registration.Address || '0.0.0.0'), ListenerPort),
+    {
+      traffic_direction: 'INBOUND',
+      // An upgraded connection could carry requests for other paths.
+      filter_chains: [{ filter_chain_match, filters: [httpManager(set, protocol, { stat_prefix, route_config, upgrade_configs: [] })] }],
+    },
+  );
+}
+
+function fromAgent(address = '127.0.0.1'): FilterChain['filter_chain_match'] {
+  const hosts = [...new Set(['::1', address])].map((host) => ({ address_prefix: host, prefix_len: isIPv6(host) ? 128 : 32 }));
+  return { source_prefix_ranges: [{ address_prefix: '127.0.0.0', prefix_len: 8 }, ...hosts] };
+}
