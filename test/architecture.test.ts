@@ -45,8 +45,9 @@ const LAYERS: Readonly<Record<string, Readonly<Record<string, readonly string[]>
     'peer-rpc': ['msgpack'],
     tls: ['peer-rpc'],
     cluster: ['state', 'fsm', 'queries', 'consensus', 'connect-ca', 'forward', 'rpc', 'peer-rpc', 'tls'],
+    peering: ['msgpack', 'state', 'fsm', 'queries', 'consensus', 'connect-ca', 'tls'],
     autopilot: ['state', 'fsm', 'consensus', 'cluster'],
-    leader: ['state', 'fsm', 'consensus', 'connect-ca', 'forward', 'acl', 'rpc', 'cluster', 'autopilot'],
+    leader: ['state', 'fsm', 'consensus', 'connect-ca', 'forward', 'acl', 'rpc', 'cluster', 'autopilot', 'peering'],
   },
 };
 

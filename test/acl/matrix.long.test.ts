@@ -9,10 +9,19 @@ import { agentTrials } from './matrix/agent.ts';
 import { catalogTrials, meshTrials, storeTrials } from './matrix/data.ts';
 import { CANARY, FIRST_KEY, type Manage } from './matrix/fixtures.ts';
 import { operatorTrials } from './matrix/operator.ts';
+import { peeringTrials } from './matrix/peering.ts';
 import type { Trial, Trials } from './matrix/trial.ts';
 
 /** A route without a trial is a compile error. */
-const TRIALS: Trials<'/'> = { ...aclTrials, ...agentTrials, ...catalogTrials, ...meshTrials, ...storeTrials, ...operatorTrials };
+const TRIALS: Trials<'/'> = {
+  ...aclTrials,
+  ...agentTrials,
+  ...catalogTrials,
+  ...meshTrials,
+  ...storeTrials,
+  ...operatorTrials,
+  ...peeringTrials,
+};
 
 const trialsOf = ({ method, path }: Route): Trial[] => [TRIALS[`${method} ${path}` as RouteName]].flat();
 const endsAgent = ({ path }: Route): number => Number(path === '/v1/agent/leave');

@@ -3,6 +3,8 @@ export * from './auto-encrypt/index.ts';
 export * from './config/index.ts';
 export type * from './contracts/index.ts';
 export { createDnsHandler, DnsServer } from './dns/index.ts';
+export type { GrpcCall } from './grpc/call.ts';
+export { createSniService } from './grpc/sni-service.ts';
 export type { SniService } from './grpc/tls-port.ts';
 export { startGrpcApi } from './grpc-api/index.ts';
 export type { AgentStats, ApiDeps, BuildInfo } from './http/deps.ts';

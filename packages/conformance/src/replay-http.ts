@@ -30,6 +30,7 @@ export const HTTP_GROUPS = [
   'intentions',
   'ca',
   'operator',
+  'peering',
   'query',
   'snapshot',
   'acl',

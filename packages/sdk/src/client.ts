@@ -11,6 +11,7 @@ import { EventApi } from './endpoints/event.ts';
 import { HealthApi } from './endpoints/health.ts';
 import { KvApi } from './endpoints/kv.ts';
 import { OperatorApi } from './endpoints/operator.ts';
+import { PeeringApi } from './endpoints/peering.ts';
 import { PreparedQueryApi } from './endpoints/prepared-query.ts';
 import { SessionApi } from './endpoints/session.ts';
 import { SnapshotApi } from './endpoints/snapshot.ts';
@@ -59,6 +60,7 @@ export class LictorClient {
   readonly config: ConfigApi;
   readonly connect: ConnectApi;
   readonly coordinate: CoordinateApi;
+  readonly peering: PeeringApi;
   readonly event: EventApi;
   readonly health: HealthApi;
   readonly kv: KvApi;
@@ -81,6 +83,7 @@ export class LictorClient {
     this.config = new ConfigApi(http);
     this.connect = new ConnectApi(http);
     this.coordinate = new CoordinateApi(http);
+    this.peering = new PeeringApi(http);
     this.event = new EventApi(http);
     this.health = new HealthApi(http);
     this.kv = new KvApi(http);

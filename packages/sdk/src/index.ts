@@ -38,3 +38,4 @@ export { LockError } from './locks/lock-error.ts';
 export type { LockingOptions, LostSignal } from './locks/options.ts';
 export { Semaphore, type SemaphoreOptions } from './locks/semaphore.ts';
 export { watch, watchHash, type WatchOptions } from './watch.ts';
+export type { ExportedService, Peering, PeeringState } from '@lictor/protocol';

@@ -33,6 +33,7 @@ export const DEFAULT_SERVER_CONFIG: ServerConfig = {
   rejoinAgeMaxMs: 7 * 24 * 3_600_000,
   autopilot: DEFAULT_AUTOPILOT,
   connectEnabled: true,
+  peeringEnabled: true,
   autoEncryptAllowTls: false,
   acl: null,
   caConfig: null,

@@ -36,3 +36,5 @@ export {
   /** @deprecated Take it from `@lictor/protocol`. */
   raftTiming,
 } from '@lictor/protocol';
+export { PEERING_GRPC } from './peering/grpc.ts';
+export type { PeeringPort } from './peering/manager.ts';

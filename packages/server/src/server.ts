@@ -13,6 +13,9 @@ import { COMMAND_HANDLERS } from './fsm/commands/index.ts';
 import { FEATURE_LEVEL } from './fsm/features.ts';
 import { Fsm } from './fsm/fsm.ts';
 import { createLeader } from './leader/leader.ts';
+import type { DialPeer } from './peering/context.ts';
+import { createGrpcDial } from './peering/grpc.ts';
+import type { PeeringPort } from './peering/manager.ts';
 import { createCalls } from './rpc/calls.ts';
 import type { FireEvent } from './rpc/endpoints/event.ts';
 import { type GossipKeyrings, singleServerKeyrings } from './rpc/endpoints/operator-keyring.ts';
@@ -33,6 +36,8 @@ export interface ServerDeps {
   readonly network?: ClusterNetwork;
   /** Maps the address of another server to the one to connect to. Default: the address itself. */
   readonly routeTo?: RouteTo;
+  /** Connects to the leaders of peered clusters. Default: gRPC over TLS. */
+  readonly dialPeer?: DialPeer;
   /** Addresses where other servers may be. */
   readonly candidates?: ServerCandidates;
   /** The gossip pool of this datacenter. Default: a pool of the servers alone. */
@@ -61,6 +66,8 @@ export interface Server {
   readonly consensus: Consensus;
   readonly store: StateStore;
   readonly directory: ServerDirectory;
+  /** For the leaders of peered clusters. Absent when peering is disabled. */
+  readonly peering?: PeeringPort;
   /** Resolves when this server answers calls. The only server of a cluster leads by then. @throws LictorError */
   start(): Promise<void>;
   /**
@@ -105,6 +112,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     remote: cluster.remote,
     server,
     replicationToken: given.replicationToken ?? (() => NO_TOKEN),
+    dial: given.dialPeer ?? createGrpcDial(clock),
   });
   const resolver = config.acl
     ? new AclResolver(config.acl, config.datacenter, { clock, logger: logger.named('acl'), store, server })
@@ -139,6 +147,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     consensus,
     store,
     directory: cluster.directory,
+    ...(leader.peering && { peering: leader.peering }),
     start: async () => {
       await (opened = open());
       leader.autopilot.watch();

@@ -1,6 +1,7 @@
 import { fireInPool, type RuntimeConfig } from '@lictor/client-agent';
 import { createServer, createServerConfig, type DatacenterDirectory } from '@lictor/server';
 import { candidatesOf } from '../gossip/servers.ts';
+import { createPeeringService } from './peering-service.ts';
 import type { NodeRole, RoleDeps } from './role.ts';
 import { rpcTlsIfUsed } from './rpc-tls.ts';
 import { serverStats } from './stats.ts';
@@ -26,6 +27,7 @@ export function createServerRole(
   });
   return {
     rpc: server.port,
+    ...(server.peering && { sniService: createPeeringService(server.peering, config, deps) }),
     start: () => server.start(),
     leave: () => server.leave(),
     stop: () => server.stop(),

@@ -58,7 +58,6 @@ describe('a command line', () => {
     ['memebrs', 'There is no command "memebrs". Did you mean "members"?'],
     ['intentions list', 'There is no command "intentions". Did you mean "intention"?'],
     ['bogus', 'There is no command "bogus".'],
-    ['peering list', 'Consul\'s command "peering" is not in this version of Lictor.'],
     ['resource list', 'Consul\'s command "resource" is not in this version of Lictor.'],
     ['kv gte foo', 'There is no command "gte". Did you mean "get"?'],
     ['connect ca set-confg', 'There is no command "set-confg". Did you mean "set-config"?'],

@@ -10,6 +10,7 @@ const SIMPLE_TYPES: ReadonlySet<ReadMethod> = new Set<ReadMethod>([
   'Catalog.ListDatacenters',
   'Coordinate.ListDatacenters',
   'Intention.Check',
+  'Peering.Activity',
   'PreparedQuery.Execute',
   'PreparedQuery.ExecuteRemote',
   'PreparedQuery.Explain',

@@ -209,6 +209,7 @@ export interface ServerSettings {
   readonly rejoinAgeMaxMs: number;
   readonly autopilot: AutopilotFields;
   readonly connectEnabled: boolean;
+  readonly peeringEnabled: boolean;
   readonly autoEncryptAllowTls: boolean;
   readonly caConfig: CaConfigurationRequest | null;
   readonly defaultIntentionPolicy: 'allow' | 'deny';

@@ -9,9 +9,10 @@ export type Lookup =
       readonly service: string;
       readonly tag: string;
       readonly datacenter: string;
+      readonly peer?: string;
     }
   | { readonly kind: 'query'; readonly query: string; readonly datacenter: string }
-  | { readonly kind: 'node'; readonly node: string; readonly datacenter: string }
+  | { readonly kind: 'node'; readonly node: string; readonly datacenter: string; readonly peer?: string }
   | { readonly kind: 'address'; readonly address: string; readonly datacenter: string }
   /** `service`, `node.<dc>`, `<dc>`, `_tcp`: a name without records, but with names below it. */
   | { readonly kind: 'parent'; readonly datacenter: string }
@@ -27,6 +28,7 @@ const KINDS = new Set(['service', 'connect', 'ingress', 'virtual', 'node', 'addr
 export function parseLookup(labels: readonly string[]): Lookup {
   if (labels.length === 0) return { kind: 'apex' };
   if (labels.length === 1 && labels[0] === 'ns') return { kind: 'nameserver' };
+  if (labels.at(-1) === 'peer' && !KINDS.has(labels.at(-2) ?? '')) return parsePeerLookup(labels.slice(0, -1));
   const position = labels.findLastIndex((label) => KINDS.has(label));
   if (position === -1) return parseShortRfc2782(labels);
   const datacenter = parseDatacenter(labels.slice(position + 1));
@@ -51,6 +53,16 @@ export function parseLookup(labels: readonly string[]): Lookup {
     default:
       return UNKNOWN;
   }
+}
+
+/** Parses the labels before `.peer`: the name of a service or node without a datacenter, and then the name of the peer. */
+function parsePeerLookup(labels: readonly string[]): Lookup {
+  const peer = labels.at(-1);
+  if (peer === undefined || labels.length === 1) return { kind: 'parent', datacenter: '' };
+  const lookup = parseLookup(labels.slice(0, -1));
+  if (!('datacenter' in lookup) || lookup.datacenter !== '' || 'peer' in lookup) return UNKNOWN;
+  if ('service' in lookup || 'node' in lookup) return { ...lookup, peer };
+  return lookup.kind === 'query' ? UNKNOWN : lookup;
 }
 
 /** Parses `_db._m[.<dc>]`, the form without the label `service`. */

@@ -12,6 +12,8 @@ export interface GrpcServerDeps {
   readonly metrics: Metrics;
   readonly slices: TimeSlices;
   readonly defaultToken: () => Secret;
+  /** Replaces the default limits. */
+  readonly limits?: grpc.ChannelOptions;
 }
 
 type Stream = grpc.ServerDuplexStream<Uint8Array, Uint8Array>;
@@ -39,6 +41,7 @@ export class GrpcServer {
       'grpc.max_connection_idle_ms': IDLE_TIMEOUT_MS,
       'grpc.keepalive_time_ms': settings.keepaliveIntervalMs,
       'grpc.keepalive_timeout_ms': settings.keepaliveTimeoutMs,
+      ...deps.limits,
       interceptors: [refuseCompression],
     });
     for (const [service, methods] of Object.entries(services)) {

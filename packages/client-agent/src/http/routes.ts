@@ -17,6 +17,7 @@ import { operatorRoutes } from './v1/operator.ts';
 import { operatorAutopilotRoutes } from './v1/operator-autopilot.ts';
 import { operatorKeyringRoutes } from './v1/operator-keyring.ts';
 import { operatorRaftRoutes } from './v1/operator-raft.ts';
+import { peeringRoutes } from './v1/peering.ts';
 import { preparedQueryRoutes } from './v1/prepared-query.ts';
 import { serviceVirtualIpRoutes } from './v1/service-virtual-ip.ts';
 import { sessionRoutes } from './v1/session.ts';
@@ -42,6 +43,7 @@ const listApiRoutes = () => [
   ...operatorAutopilotRoutes,
   ...operatorKeyringRoutes,
   ...operatorRaftRoutes,
+  ...peeringRoutes,
   ...preparedQueryRoutes,
   ...serviceVirtualIpRoutes,
   ...sessionRoutes,

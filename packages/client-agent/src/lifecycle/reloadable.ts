@@ -123,6 +123,7 @@ const DERIVED: readonly (keyof ServerSettings)[] = [
   'network',
   'isBootstrap',
   'connectEnabled',
+  'peeringEnabled',
   'autoEncryptAllowTls',
   'caConfig',
   'defaultIntentionPolicy',

@@ -9,7 +9,7 @@ import {
   transparentProxyConfig,
 } from '@lictor/protocol';
 import { typeOf } from '@lictor/protocol/schema';
-import { at, BOOL, type FilterType, fields, fieldsOf, INT, STRING, STRING_LIST, STRING_MAP } from './field-type.ts';
+import { at, BOOL, fields, fieldsOf, type FilterType, INT, STRING, STRING_LIST, STRING_MAP } from './field-type.ts';
 
 const envoyExtension = fields({ Name: STRING, Required: BOOL, ConsulVersion: STRING, EnvoyVersion: STRING });
 const special = new Map([[typeOf(connectProxyConfig.fields.EnvoyExtensions), { kind: 'list', item: envoyExtension } as const]]);
@@ -119,3 +119,6 @@ export const agentMemberFilterType: FilterType = fields({
   DelegateMax: INT,
   DelegateCur: INT,
 });
+
+/** `services exported-services`. */
+export const exportedServiceFilterType: FilterType = fields({ Service: STRING, Consumers: fields({ Peers: STRING_LIST }) });

@@ -14,6 +14,7 @@ export * from './gateway.ts';
 export * from './intention.ts';
 export * from './keyring.ts';
 export * from './kv.ts';
+export * from './peering.ts';
 export * from './prepared-query.ts';
 export * from './proxy-snapshot.ts';
 export * from './service.ts';

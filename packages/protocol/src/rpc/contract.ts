@@ -46,6 +46,7 @@ import type {
 } from '../api/index.ts';
 import type { AllowedUpstream } from '../api/sidecar-snapshot.ts';
 import type { AclContract } from './acl-contract.ts';
+import type { PeeringContract } from './peering-contract.ts';
 import type { CallOptions } from './query.ts';
 import type { Idempotent, Read, Write } from './reply.ts';
 
@@ -56,6 +57,8 @@ export interface CatalogFilter {
   readonly nodeMeta?: Readonly<Record<string, string>>;
   /** Sort by round-trip time from this node; `_agent` is resolved by the agent before the call. */
   readonly near?: string;
+  /** Reads what this peer exports instead of the local catalog. */
+  readonly peer?: string;
 }
 
 export interface ServiceQuery extends CatalogFilter {
@@ -68,7 +71,6 @@ export interface ServiceQuery extends CatalogFilter {
   readonly ingress?: boolean;
   /** Merges central configuration (proxy-defaults, service-defaults) into the instances. */
   readonly mergeCentralConfig?: boolean;
-  readonly peer?: string;
   /** For health reads: excludes instances with a check that is not passing. */
   readonly passingOnly?: boolean;
 }
@@ -114,7 +116,7 @@ export interface IntentionCheckReply {
  * return the applied index. In-process servers, connections to other servers and test doubles implement `ServerRpc` with them. `METHODS` says
  * who may call each method, and where it runs.
  */
-export interface RpcContract extends AclContract {
+export interface RpcContract extends AclContract, PeeringContract {
   // catalog
   'Catalog.Register': Write<RegisterRequest, void>;
   'Catalog.Deregister': Write<DeregisterRequest, void>;

@@ -23,8 +23,14 @@ import { ACL_METHODS } from './acl-methods.ts';
 import { accessBelow, accessTo, checked, filtered, named, open, required } from './acl-rule.ts';
 import type { RpcContract, RpcMethod, RpcRequest } from './contract.ts';
 import { byId, IDEMPOTENT, LOOKUP, type MethodRules, type MethodTable, nothing, READ, SERVER_READ, WRITE } from './method-rules.ts';
+import { PEERING_METHODS } from './peering-methods.ts';
 
-const catalogFilter = { filter: optional(string()), nodeMeta: optional(record(string())), near: optional(string()) };
+const catalogFilter = {
+  filter: optional(string()),
+  nodeMeta: optional(record(string())),
+  near: optional(string()),
+  peer: optional(string()),
+};
 const serviceQuery = object({
   ...catalogFilter,
   service: string(),
@@ -32,7 +38,6 @@ const serviceQuery = object({
   connect: optional(boolean()),
   ingress: optional(boolean()),
   mergeCentralConfig: optional(boolean()),
-  peer: optional(string()),
   passingOnly: optional(boolean()),
 });
 const intentionPair = { source: string(), destination: string() };
@@ -68,6 +73,7 @@ function isTxnRequest(value: unknown): value is RpcRequest<'Txn.Apply'> {
 /** Who may call each method, what it does, and where it runs. Dispatcher, forwarding and the agents' routing all follow this table. */
 export const METHODS: MethodTable = {
   ...ACL_METHODS,
+  ...PEERING_METHODS,
 
   'Catalog.Register': {
     ...WRITE,

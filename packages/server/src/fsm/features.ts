@@ -24,6 +24,8 @@ const FEATURES = {
   'config-entry-batches': 2,
   /** The leader writes the statuses of API gateways and their routes, and bound-api-gateway entries. */
   'gateway-statuses': 3,
+  /** The tables and commands of cluster peering. */
+  peering: 3,
 } as const;
 
 /** The highest feature level that this version knows. The first release knows none and has level 0. */

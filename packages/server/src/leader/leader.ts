@@ -21,6 +21,8 @@ import { ConnectCa } from '../connect-ca/manager.ts';
 import { type LeaderTaskDeps, RetriedTask } from '../consensus/leader-task.ts';
 import type { Consensus } from '../consensus/types.ts';
 import type { RemoteCalls } from '../forward/forwarder.ts';
+import type { DialPeer } from '../peering/context.ts';
+import { PeeringManager } from '../peering/manager.ts';
 import type { StateStore } from '../state/store.ts';
 import { bootstrapConfigEntries } from './bootstrap-config-entries.ts';
 import { CoordinateBatch } from './coordinate-batch.ts';
@@ -34,6 +36,7 @@ import { TombstoneGc } from './tombstone-gc.ts';
 export interface LeaderConfig extends IngressPlace {
   readonly datacenter: string;
   readonly nodeId: string;
+  readonly nodeName: string;
   /** The highest level of replicated features that this server announces. Default: 0. */
   readonly featureLevel?: number;
   readonly raftTiming: RaftTiming;
@@ -42,6 +45,8 @@ export interface LeaderConfig extends IngressPlace {
   /** Null or absent while ACLs are disabled. */
   readonly acl?: ServerAclConfig | null;
   readonly connectEnabled: boolean;
+  /** Default: true. */
+  readonly peeringEnabled?: boolean;
   /** The first CA configuration of a new cluster; null for the built-in CA with defaults. */
   readonly caConfig: CaConfigurationRequest | null;
   /** Config entries that the leader writes when they do not exist (`config_entries.bootstrap`), as decoded from the agent's configuration. */
@@ -68,6 +73,7 @@ export interface LeaderDeps {
   /** Reaches the primary datacenter. */
   readonly server: ServerRpc;
   readonly replicationToken: () => Secret;
+  readonly dial: DialPeer;
 }
 
 /** The tasks that this server runs while it leads. */
@@ -80,6 +86,8 @@ export interface Leader extends LeaderTasks {
   readonly connectCa: ConnectCa | null;
   /** Undefined while ACLs are disabled. */
   readonly acl: AclLeader | undefined;
+  /** Null when peering is disabled. */
+  readonly peering: PeeringManager | null;
 }
 
 export function createLeader(config: LeaderConfig, { caLogger, remote, ...deps }: LeaderDeps): Leader {
@@ -113,6 +121,10 @@ export function createLeader(config: LeaderConfig, { caLogger, remote, ...deps }
   );
   const connectCa = config.connectEnabled ? new ConnectCa(config, { ...taskDeps, random, logger: caLogger }) : null;
   const acl = config.acl ? new AclLeader(config.acl, config.datacenter, { ...deps, ...taskDeps }) : undefined;
+  const { datacenter, nodeName, peeringEnabled = true } = config;
+  const peering = peeringEnabled
+    ? new PeeringManager({ ...deps, ...taskDeps, logger: deps.logger.named('peering'), datacenter, nodeName, connectCa })
+    : null;
   const tasks = [
     // The first one, because commands of the others depend on the level.
     featureLevel,
@@ -125,8 +137,18 @@ export function createLeader(config: LeaderConfig, { caLogger, remote, ...deps }
     new GatewayController({ ...taskDeps, store }),
     autopilot,
     ...(connectCa === null ? [] : [connectCa]),
+    ...(peering === null ? [] : [peering]),
   ];
-  return { ...runWhileLeading(tasks, { logger, metrics, consensus }), featureLevel, sessionTimers, coordinates, autopilot, connectCa, acl };
+  return {
+    ...runWhileLeading(tasks, { logger, metrics, consensus }),
+    featureLevel,
+    sessionTimers,
+    coordinates,
+    autopilot,
+    connectCa,
+    acl,
+    peering,
+  };
 }
 
 async function fetchStats(

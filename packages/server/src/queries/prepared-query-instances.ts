@@ -5,19 +5,21 @@ import type { StateReader } from '../state/types.ts';
 import { sortByDistance } from './distance.ts';
 import { nodesTable } from '../state/tables/nodes.ts';
 import { foldAddress } from '../state/tables/keys.ts';
+import { contextOfPeer, readerOfPeer } from './peer-view.ts';
 
-/** The instances in this datacenter that match the query and that the caller may read. */
+/** The instances in this datacenter, or from the query's peer, that match the query and that the caller may read. */
 export function selectInstances(reader: StateReader, query: PreparedQuery, connect: boolean, context: ReadContext): CheckServiceNode[] {
   const { Service: service } = query;
   // A rendered template can have an empty service name.
   if (service.Service === '') return [];
   const { Service: name, Peer: peer } = service;
+  const catalog = readerOfPeer(reader, peer);
   const found = findInstances(
-    reader,
+    catalog,
     { service: name, peer, connect: connect || service.Connect, nodeMeta: service.NodeMeta ?? {} },
-    context,
+    contextOfPeer(context, peer),
   );
-  const checksOf = createCheckLookup(reader, peer);
+  const checksOf = createCheckLookup(catalog);
   const isTagged = tagFilter(service.Tags ?? []);
   const selected: CheckServiceNode[] = [];
   for (const { node, service: instance } of found) {

@@ -1,5 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { aclAuthMethod, aclBindingRule, decode, Secret, type ServerRpc } from '@lictor/protocol';
+import { exportedInstance } from '../fsm/catalog/imported.ts';
+import type { PeeringBody, PeeringCommand } from '../fsm/commands/peering.ts';
 import { aclCaller, TEST_ACL_CONFIG } from './acl.ts';
 import { CANARY, type CanaryIds, populate } from './canary-state.ts';
 import { createTestServer, type TestServer } from './server.ts';
@@ -37,6 +39,7 @@ export async function createGuardedServer(): Promise<GuardedServer> {
       const token = await manager.createToken({ Description: CANARY, Policies: [{ Name: CANARY }] });
       await manager.call('ACL.LearnSet', { id: token.AccessorID, operation: 'start' });
       await manager.call('ACL.AuthMethodSet', CANARY_METHOD);
+      await addCanaryPeer(server, port);
       return {
         ...(await populate({ port, clock: server.clock })),
         'ACL.TokenRead': token.AccessorID,
@@ -46,4 +49,17 @@ export async function createGuardedServer(): Promise<GuardedServer> {
       };
     },
   };
+}
+
+/** A peer that exports a service, and gets one. */
+async function addCanaryPeer({ consensus }: TestServer, port: ServerRpc): Promise<void> {
+  const propose = <Type extends PeeringCommand>(type: Type, body: PeeringBody<Type>) => consensus.propose({ type, version: 1, timeMs: 0, body });
+  const id = 'peering-id';
+  const offer = { Service: CANARY, Consumer: 'us', Protocol: 'tcp', Identities: [CANARY] };
+  const instances = [decode(exportedInstance, { Node: { Node: CANARY }, ID: CANARY })];
+  await propose('peering.write', { settings: { ID: id, Name: CANARY, Meta: {}, Acceptor: null }, establishment: '' });
+  await propose('peering.bind', { id, establishment: '', stream: '', peer: { TrustDomain: 'peer.consul', Datacenter: 'dc2', RootPEMs: [] } });
+  await propose('peering.import', { id, service: CANARY, offer, instances, maxSize: Number.MAX_SAFE_INTEGER });
+  const Services = [{ Name: CANARY, Consumers: [{ Peer: CANARY }] }];
+  await port.call('ConfigEntry.Apply', { entry: { Kind: 'exported-services', Name: 'default', Services } });
 }

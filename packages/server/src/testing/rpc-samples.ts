@@ -28,6 +28,7 @@ const OPEN = { request: {}, needs: [] };
 const INSTANCES = ['node:read', 'service:read'] as const;
 const intention = decode(intentionRequest, { SourceName: 'a', DestinationName: 'b', Action: 'allow' });
 const key = { Key: CANARY, Value: new Uint8Array(), Flags: 0, Session: '', ModifyIndex: 0 };
+const peering = { PeerName: CANARY, Partition: '', Meta: {} };
 const pair = { source: CANARY, destination: CANARY };
 const coordinate = { Vec: [0, 0, 0, 0, 0, 0, 0, 0], Error: 1, Adjustment: 0, Height: 0 };
 
@@ -90,6 +91,16 @@ export function samplesFor(ids: GuardedIds, csr: string): Samples {
     'ConfigEntry.ResolveServiceConfig': { request: { service: CANARY, upstreams: [] }, needs: ['service:read'] },
     'ConfigEntry.ResolveEdgeGateway': { request: { kind: 'api-gateway', name: CANARY }, needs: ['service:write', 'mesh:read'] },
     'DiscoveryChain.Get': { request: { service: CANARY, compileDatacenter: '' }, needs: ['service:read'] },
+    'Peering.GenerateToken': { request: { ...peering, ServerExternalAddresses: ['127.0.0.1:1'] }, needs: ['peering:write'] },
+    'Peering.Establish': { request: { ...peering, PeeringToken: 'bogus' }, needs: ['peering:write'] },
+    'Peering.Delete': { request: { name: CANARY }, needs: ['peering:write'] },
+    'Peering.Read': { request: { name: CANARY }, needs: ['peering:read'] },
+    'Peering.List': { request: {}, needs: ['peering:read'] },
+    'Peering.Activity': { request: {}, needs: ['peering:read'] },
+    'Peering.ExportedServices': { request: {}, needs: ['mesh:read'] },
+    'Peering.ImportedService': { request: { peer: CANARY, service: CANARY }, needs: ['service:read'] },
+    'Peering.TrustBundles': { request: { service: CANARY }, needs: ['service:write'] },
+    'Peering.Routes': { request: {}, needs: ['mesh:read'] },
     'Intention.Create': { request: intention, needs: ['intention:write'] },
     'Intention.Update': { request: { ...byId, intention }, needs: ['intention:write'] },
     'Intention.Delete': { request: byId, needs: ['intention:write'] },

@@ -40,6 +40,7 @@ export function buildServerSettings(raw: RawReader, origins: Origins, config: Co
       ServerStabilizationTime: raw.durationMs('autopilot.server_stabilization_time'),
     },
     connectEnabled: config.connect.enabled,
+    peeringEnabled: raw.boolean('peering.enabled'),
     autoEncryptAllowTls: config.autoEncrypt.allowTls,
     caConfig: buildCaConfig(config.connect),
     defaultIntentionPolicy: config.defaultIntentionPolicy || enforcedDefaultPolicy(config),

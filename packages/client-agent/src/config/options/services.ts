@@ -56,7 +56,7 @@ export const serviceOptions = [
     'Renew all leaf certificates within this time after a change of the root; 0 means 30s.',
     { default: '0s' },
   ),
-  option('peering.enabled', 'bool', 'Enable cluster peering.', { default: true, status: 'inert' }),
+  option('peering.enabled', 'bool', 'Enable cluster peering.', { default: true }),
   option('peering.test_allow_peer_registrations', 'bool', 'Allow peer registrations in tests.', { default: false, status: 'inert' }),
   option('cache.entry_fetch_rate', 'float', 'Refresh a cache entry at most this many times per second.', { status: 'inert' }),
   option('cache.entry_fetch_max_burst', 'int', 'Refresh a cache entry this many times without a pause.', { default: 2, status: 'inert' }),

@@ -25,7 +25,7 @@ export function resolve(context: ResolveContext, name: string, type: number, loo
     case 'query':
       return resolveQuery(context, name, type, lookup.query, lookup.datacenter);
     case 'node':
-      return resolveNode(context, name, type, lookup.node, lookup.datacenter);
+      return resolveNode(context, name, type, lookup);
     case 'address':
       return Promise.resolve(resolveAddress(context, name, type, lookup.address));
     case 'parent':

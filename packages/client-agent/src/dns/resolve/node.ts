@@ -1,5 +1,6 @@
 import type { Node } from '@lictor/protocol';
 import { nodeAddresses } from '../../addresses/translate.ts';
+import type { Lookup } from '../lookup.ts';
 import { type DnsRecord, RCODE, type Resolution, TYPE } from '../record.ts';
 import { resolutionOf, toAnswers } from './address-records.ts';
 import { NO_RECORDS, NO_SUCH_NAME, read, type ResolveContext } from './context.ts';
@@ -10,10 +11,9 @@ export async function resolveNode(
   context: ResolveContext,
   name: string,
   type: number,
-  node: string,
-  datacenter: string,
+  { node, datacenter, peer }: Extract<Lookup, { readonly kind: 'node' }>,
 ): Promise<Resolution> {
-  const found = await read(context, 'Catalog.NodeServices', { node }, datacenter);
+  const found = await read(context, 'Catalog.NodeServices', { node, ...(peer !== undefined && { peer }) }, datacenter);
   if (found === null) return isParentOfNode(context, node, datacenter) ? NO_RECORDS : NO_SUCH_NAME;
   const ttlSeconds = toSeconds(context.config.dns.nodeTtlMs);
   const texts = metaRecords(name, found.Node, ttlSeconds);

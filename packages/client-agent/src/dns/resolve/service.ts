@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { type CheckServiceNode, shuffled } from '@lictor/protocol';
+import { type CheckServiceNode, LictorError, shuffled } from '@lictor/protocol';
 import { type Addresses, nodeAddresses, serviceAddresses, servicePort } from '../../addresses/translate.ts';
 import { ipv6Groups } from '../encode.ts';
 import { type Lookup, trimDot } from '../lookup.ts';
@@ -33,6 +33,7 @@ export async function healthyInstances(context: ResolveContext, lookup: ServiceL
     ...(lookup.tag === '' ? {} : { tags: [lookup.tag] }),
     ...(lookup.kind === 'connect' ? { connect: true } : {}),
     ...(lookup.kind === 'ingress' ? { ingress: true } : {}),
+    ...(lookup.peer === undefined ? {} : { peer: lookup.peer }),
   };
   const instances = await read(context, 'Health.ServiceNodes', query, lookup.datacenter);
   const isExcluded = (status: string): boolean => status === 'critical' || (context.config.dns.onlyPassing && status !== 'passing');
@@ -78,10 +79,11 @@ function srvAnswer(
   ttlSeconds: number,
 ): Answer | undefined {
   const { Node: node, Service: service } = instance;
-  const target = place === undefined ? undefined : targetOf(context, node.Node, node.Datacenter || context.config.datacenter, place);
+  const origin = service.PeerName ? `${service.PeerName}.peer` : node.Datacenter || context.config.datacenter;
+  const target = place === undefined ? undefined : targetOf(context, node.Node, origin, place);
   if (target === undefined) return undefined;
   const port = servicePort(context.config, service, node.Datacenter);
-  const nodeName = `${node.Node}.node.${node.Datacenter || context.config.datacenter}.${context.domain}`;
+  const nodeName = `${node.Node}.node.${origin}.${context.domain}`;
   return {
     record: { type: 'SRV', name, priority: 1, weight: weightOf(instance), port, target: target.name, ttlSeconds },
     additionals: addressRecords(target.name, target.addresses, ttlSeconds),
@@ -94,17 +96,17 @@ interface Target {
   readonly addresses: Addresses;
 }
 
-function targetOf({ domain }: ResolveContext, node: string, datacenter: string, place: Place): Target | undefined {
+function targetOf({ domain }: ResolveContext, node: string, origin: string, place: Place): Target | undefined {
   const { main } = place;
   const hex = hexOfAddress(main, ipv6Groups);
   if (hex === undefined) {
     const host = trimDot(main);
     return isWritableName(host) ? { name: host, addresses: NO_ADDRESSES } : undefined;
   }
-  const nodeName = `${node}.node.${datacenter}.${domain}`;
+  const nodeName = `${node}.node.${origin}.${domain}`;
   if (place.isNode && isWritableName(nodeName)) return { name: nodeName, addresses: place };
   const addresses = { main, ipv4: isIP(main) === 4 ? main : '', ipv6: isIP(main) === 6 ? main : '' };
-  return { name: `${hex}.addr.${datacenter}.${domain}`, addresses };
+  return { name: `${hex}.addr.${origin}.${domain}`, addresses };
 }
 
 const NO_ADDRESSES: Addresses = { main: '', ipv4: '', ipv6: '' };
@@ -115,8 +117,20 @@ function weightOf({ Service: service, Checks: checks }: CheckServiceNode): numbe
 
 /** Resolves `<svc>.virtual` to the service's virtual address, which does not depend on its instances. */
 export async function resolveVirtual(context: ResolveContext, name: string, type: number, lookup: ServiceLookup): Promise<Resolution> {
-  const address = await read(context, 'Catalog.VirtualIp', { service: lookup.service }, lookup.datacenter);
+  const address = await virtualIpOf(context, lookup);
   if (address === '') return NO_SUCH_NAME;
   const record: DnsRecord = { type: 'A', name, address, ttlSeconds: toSeconds(context.config.dns.nodeTtlMs) };
   return { rcode: RCODE.NOERROR, answers: toAnswers([record].filter((each) => matchesType(type, each))), authorities: [] };
+}
+
+/** In `<svc>.virtual.<name>` the name is that of a datacenter, or else that of a peer. */
+async function virtualIpOf(context: ResolveContext, lookup: ServiceLookup): Promise<string> {
+  const { service, datacenter, peer } = lookup;
+  if (peer !== undefined) return (await read(context, 'Peering.ImportedService', { peer, service }, ''))?.VirtualIP ?? '';
+  try {
+    return await read(context, 'Catalog.VirtualIp', { service }, datacenter);
+  } catch (error) {
+    if (LictorError.from(error).code !== 'no-path-to-datacenter') throw error;
+    return virtualIpOf(context, { ...lookup, peer: datacenter });
+  }
 }

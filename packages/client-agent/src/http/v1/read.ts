@@ -66,29 +66,29 @@ export async function withFailedMeta<T>(read: Promise<T>): Promise<T> {
   }
 }
 
-/** `?filter=`, `?node-meta=k:v` (repeatable) and `?near=`, shared by lists of nodes and instances. */
+/** `?filter=`, `?node-meta=k:v` (repeatable), `?near=` and `?peer=`, shared by lists of nodes and instances. */
 export function catalogFilter(request: ApiRequest): CatalogFilter {
   const { query } = request;
   const filter = query.get('filter');
   const near = query.get('near');
   const nodeMeta = query.all('node-meta');
+  const peer = query.get('peer');
   return {
     ...(filter === '' ? {} : { filter }),
     ...(near === '' ? {} : { near: near === '_agent' ? request.config.nodeName : near }),
     ...(nodeMeta.length === 0 ? {} : { nodeMeta: parseNodeMeta(nodeMeta) }),
+    ...(peer === '' ? {} : { peer }),
   };
 }
 
 export function serviceQuery(request: ApiRequest, service: string): ServiceQuery {
   const { query } = request;
   const tags = query.all('tag');
-  const peer = query.get('peer');
   return {
     ...catalogFilter(request),
     service,
     ...(tags.length === 0 ? {} : { tags }),
     ...(query.has('merge-central-config') ? { mergeCentralConfig: true } : {}),
-    ...(peer === '' ? {} : { peer }),
   };
 }
 

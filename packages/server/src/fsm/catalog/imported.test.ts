@@ -1,12 +1,13 @@
-import type { CheckServiceNode } from '@lictor/protocol';
+import { decode } from '@lictor/protocol';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { catalogReads, catalogWrites } from '../../rpc/endpoints/catalog.ts';
 import { healthReads } from '../../rpc/endpoints/health.ts';
 import { StateStore } from '../../state/store.ts';
 import { ALL_TABLES } from '../../state/tables/index.ts';
+import { serviceKey } from '../../state/tables/services.ts';
 import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
 import { decodeSnapshotNow, encodeSnapshot } from '../snapshot/index.ts';
-import { replaceImported } from './imported.ts';
+import { type ExportedInstance, exportedInstance, ImportedCatalog } from './imported.ts';
 
 let server: EndpointHarness;
 
@@ -14,25 +15,16 @@ const health = (request = {}, from = server) =>
   from.read('Health.ServiceNodes', healthReads['Health.ServiceNodes'], { service: 'web', ...request });
 const portsOf = (request = {}, from = server): number[] => health(request, from).value.map(({ Service: { Port: port } }) => port);
 
-/** A node `n` with an instance `web` and a check of both, as a peer exports it. */
-async function exported(port: number, status = 'passing'): Promise<CheckServiceNode> {
-  const other = createEndpointHarness();
-  const checks = [
-    { CheckID: 'disk', Status: 'passing' },
-    { CheckID: 'web', ServiceID: 'web', Status: status },
-  ];
-  await other.call(
-    'Catalog.Register',
-    catalogWrites['Catalog.Register'],
-    registration({ Node: 'n', Service: { Service: 'web', Port: port }, Checks: checks }),
-  );
-  const [instance] = health({}, other).value;
-  if (instance === undefined) throw new Error('the instance was not registered');
-  return instance;
-}
+const exported = (Port: number, Status = 'passing'): ExportedInstance =>
+  decode(exportedInstance, { Node: { Node: 'n' }, ID: 'web', Port, Status });
 
-const importFrom = (peer: string, ...instances: CheckServiceNode[]): void =>
-  server.write((txn) => replaceImported(txn, peer, 'web', instances));
+/** Without an instance it removes the one that is there. */
+const importFrom = (peer: string, instance?: ExportedInstance): void =>
+  server.write((txn) => {
+    const catalog = new ImportedCatalog(txn, peer);
+    if (instance === undefined) catalog.removeInstance(serviceKey('n', 'web'));
+    else catalog.putInstance('web', instance);
+  });
 
 /** A local node `n` with an instance `web`, as each peer has one. */
 beforeEach(async () => {
@@ -46,19 +38,16 @@ beforeEach(async () => {
 });
 
 describe('rows that were imported from a peer', () => {
-  it('stand beside local rows and rows of other peers with the same names', async () => {
-    importFrom('east', await exported(2));
-    importFrom('west', await exported(3, 'critical'));
+  it('stand beside local rows and rows of other peers with the same names', () => {
+    importFrom('east', exported(2));
+    importFrom('west', exported(3, 'critical'));
     expect([portsOf(), portsOf({ peer: 'east' }), portsOf({ peer: 'West' }), portsOf({ peer: 'north' })]).toEqual([[1], [2], [3], []]);
     const [instance] = health({ peer: 'west' }).value;
-    expect(instance?.Checks.map(({ CheckID: id, Status: status }) => [id, status])).toEqual([
-      ['disk', 'passing'],
-      ['web', 'critical'],
-    ]);
-    expect([instance?.Node, instance?.Service, ...(instance?.Checks ?? [])]).toMatchObject(Array(4).fill({ PeerName: 'west' }));
+    expect(instance?.Checks.map(({ CheckID: id, Status: status }) => [id, status])).toEqual([['web:overall-check', 'critical']]);
+    expect([instance?.Node, instance?.Service, ...(instance?.Checks ?? [])]).toMatchObject(Array(3).fill({ PeerName: 'west' }));
   });
 
-  it('change neither the answers of local queries nor their indexes, and wake none of them', async () => {
+  it('change neither the answers of local queries nor their indexes, and wake none of them', () => {
     const queries = [
       () => health(),
       () => server.read('Catalog.ListNodes', catalogReads['Catalog.ListNodes'], {}),
@@ -69,32 +58,32 @@ describe('rows that were imported from a peer', () => {
     const before = queries.map((query) => query());
     let wakes = 0;
     for (const { dependencies } of before) server.store.notifier.wait(dependencies, () => wakes++);
-    importFrom('east', await exported(2));
+    importFrom('east', exported(2));
     importFrom('east');
     expect(queries.map((query) => query())).toEqual(before);
     expect(wakes).toBe(0);
   });
 
-  it('wake the queries over their own peer alone', async () => {
+  it('wake the queries over their own peer alone', () => {
     const woken: string[] = [];
     for (const peer of ['east', 'west']) server.store.notifier.wait(health({ peer }).dependencies, () => woken.push(peer));
-    importFrom('east', await exported(2));
+    importFrom('east', exported(2));
     expect(woken).toEqual(['east']);
   });
 
-  it('go away with the last instance on their node, and keep their index while nothing changes', async () => {
-    importFrom('east', await exported(2));
+  it('go away with the last instance on their node, and keep their index while nothing changes', () => {
+    importFrom('east', exported(2));
     const { index } = health({ peer: 'east' });
-    importFrom('east', await exported(2));
+    importFrom('east', exported(2));
     expect(health({ peer: 'east' }).index).toBe(index);
     importFrom('east');
     const left = ALL_TABLES.filter(({ name }) => name.startsWith('imported-')).map((table) => server.store.table(table).rows.size);
-    expect(left).toEqual([0, 0, 0, 0]);
+    expect(new Set(left)).toEqual(new Set([0]));
     expect(portsOf()).toEqual([1]);
   });
 
-  it('are in snapshots', async () => {
-    importFrom('east', await exported(2));
+  it('are in snapshots', () => {
+    importFrom('east', exported(2));
     const store = new StateStore();
     const { tables, lastIndex } = decodeSnapshotNow(Buffer.concat([...encodeSnapshot(server.store.snapshot())]), ALL_TABLES);
     store.replace(tables, lastIndex);

@@ -1,4 +1,4 @@
-import type { CheckServiceNode, HealthCheck, RaftIndex } from '@lictor/protocol';
+import { decode, healthCheck, node, type RaftIndex, schema, serviceAddress, weights } from '@lictor/protocol';
 import { checkGroupKey, checkKey } from '../../state/tables/checks.ts';
 import {
   type Imported,
@@ -8,74 +8,110 @@ import {
   importedServicesTable,
   ofPeer,
 } from '../../state/tables/imported.ts';
-import { foldName, keyPrefix } from '../../state/tables/keys.ts';
+import { keyPrefix, rowKey } from '../../state/tables/keys.ts';
 import { nodeKey } from '../../state/tables/nodes.ts';
-import { type ServiceRow, serviceKey } from '../../state/tables/services.ts';
-import type { StateTxn, Table } from '../../state/types.ts';
-import { makeCheckGroup, makeCheckRow, makeNodeRow, makeServiceRow } from './rows.ts';
+import { importedOffersTable, importedUsageTable, offerKey, type ServiceOffer } from '../../state/tables/peerings.ts';
+import type { StateReader, StateTxn, Table } from '../../state/types.ts';
+import { withoutIndexes } from '../without-indexes.ts';
+import { makeCheckGroup, makeCheckRow, makeNodeRow, makeServiceRow, NO_PROXY } from './rows.ts';
 import { sameContent } from './same-content.ts';
+import { assignVirtualIp, releaseVirtualIp } from './virtual-ips.ts';
 
-/**
- * Makes the imported instances of a peer's service equal to `instances`, with their nodes and checks. An empty list removes the service. Rows
- * that do not change keep their index. Imported rows have no sessions, virtual IPs or coordinates, and never change local rows.
- *
- * No command calls this yet. The one that does needs a feature level (`fsm/features.ts`), because earlier versions do not know these tables.
- */
-export function replaceImported(txn: StateTxn, peer: string, service: string, instances: readonly CheckServiceNode[]): void {
-  const kept = new Set(instances.map(({ Node: node, Service: { ID: id } }) => serviceKey(node.Node, id)));
-  // Copy the rows first: an iterator over a table is not valid while rows of it are removed.
-  const before = Array.from(txn.find(importedServicesTable, 'service', ofPeer(peer, foldName(service))));
-  for (const row of before) {
-    if (!kept.has(serviceKey(row.Node, row.ID))) removeInstance(txn, peer, row);
+const { boolean, integer, list, nullable, object, oneOf, record, string } = schema;
+
+/** All that a peer learns of an instance: no proxy settings, and of its checks only the worst status. */
+export const exportedInstance = object({
+  Node: object(withoutIndexes(node)),
+  ID: string(),
+  /** A mesh gateway, which stands in for the sidecars of the service. */
+  IsGateway: boolean(),
+  Address: string(),
+  Port: integer(0, 65_535),
+  TaggedAddresses: nullable(record(serviceAddress)),
+  Tags: list(string()),
+  Meta: nullable(record(string())),
+  Weights: weights,
+  Status: oneOf('critical', 'warning', 'passing'),
+});
+export type ExportedInstance = schema.Immutable<schema.Infer<typeof exportedInstance>>;
+
+const OVERALL_CHECK = decode(healthCheck, { Name: 'overall-check' });
+const checkIdOf = (instanceId: string): string => `${instanceId}:${OVERALL_CHECK.Name}`;
+
+export function importedSize(reader: StateReader, peer: string): number {
+  return reader.peek(importedUsageTable, rowKey(peer))?.Size ?? 0;
+}
+
+/** Writes the rows that were imported from one peer, and counts their size. Rows that do not change keep their index. */
+export class ImportedCatalog {
+  readonly #txn: StateTxn;
+  readonly #peer: string;
+
+  constructor(txn: StateTxn, peer: string) {
+    this.#txn = txn;
+    this.#peer = peer;
   }
-  for (const instance of instances) putInstance(txn, peer, instance);
+
+  putOffer(offer: ServiceOffer): void {
+    this.#put(importedOffersTable, { ...offer, CreateIndex: 0, ModifyIndex: 0 });
+    assignVirtualIp(this.#txn, offerKey(this.#peer, offer.Service));
+  }
+
+  /** The instances have to be removed first. */
+  removeOffer(service: string): void {
+    const key = offerKey(this.#peer, service);
+    this.#remove(importedOffersTable, key);
+    releaseVirtualIp(this.#txn, key);
+  }
+
+  putInstance(service: string, { Node: host, IsGateway, Status, ...fields }: ExportedInstance): void {
+    const role = IsGateway
+      ? ({ Kind: 'connect-proxy', Service: `${service}-sidecar-proxy`, Proxy: { ...NO_PROXY, DestinationServiceName: service } } as const)
+      : ({ Kind: '', Service: service } as const);
+    const unshared = { SocketPath: '', EnableTagOverride: false, Connect: { Native: false }, PeerName: this.#peer };
+    const row = makeServiceRow(host.Node, { ...fields, ...role, ...unshared });
+    const CheckID = checkIdOf(row.ID);
+    this.#put(importedNodesTable, makeNodeRow(host));
+    this.#put(importedServicesTable, row);
+    this.#put(importedChecksTable, makeCheckRow(host.Node, { ...OVERALL_CHECK, CheckID, Status }, row));
+    // Without an empty group for the node, queries would have the index of the whole table.
+    this.#put(importedCheckGroupsTable, makeCheckGroup(host.Node, '', []));
+    this.#put(importedCheckGroupsTable, makeCheckGroup(host.Node, row.ID, [CheckID]));
+  }
+
+  /** A node goes with its last instance. @param key the instance's `serviceKey` */
+  removeInstance(key: string): void {
+    const peer = this.#peer;
+    const row = this.#remove(importedServicesTable, ofPeer(peer, key));
+    if (row === undefined) return;
+    this.#remove(importedChecksTable, ofPeer(peer, checkKey(row.Node, checkIdOf(row.ID))));
+    this.#remove(importedCheckGroupsTable, ofPeer(peer, checkGroupKey(row.Node, row.ID)));
+    for (const _other of this.#txn.scan(importedServicesTable, ofPeer(peer, keyPrefix(row.Node)))) return;
+    this.#remove(importedCheckGroupsTable, ofPeer(peer, checkGroupKey(row.Node, '')));
+    this.#remove(importedNodesTable, ofPeer(peer, nodeKey(row.Node)));
+  }
+
+  #put<Row extends RaftIndex>(table: Table<Imported<Row>>, fields: Row): void {
+    const row = { ...fields, PeerName: this.#peer };
+    const existing = this.#txn.get(table, table.key(row));
+    if (existing !== undefined && sameContent(existing, row)) return;
+    this.#txn.put(table, row);
+    this.#count(sizeOf(row) - sizeOf(existing));
+  }
+
+  #remove<Row extends RaftIndex>(table: Table<Row>, key: string): Row | undefined {
+    const existing = this.#txn.get(table, key);
+    if (this.#txn.remove(table, key)) this.#count(-sizeOf(existing));
+    return existing;
+  }
+
+  #count(growth: number): void {
+    const Size = importedSize(this.#txn, this.#peer) + growth;
+    if (Size === 0) this.#txn.remove(importedUsageTable, rowKey(this.#peer));
+    else this.#txn.put(importedUsageTable, { PeerName: this.#peer, Size, CreateIndex: 0, ModifyIndex: 0 });
+  }
 }
 
-function putInstance(txn: StateTxn, peer: string, { Node: node, Service: service, Checks: checks }: CheckServiceNode): void {
-  const row = makeServiceRow(node.Node, service);
-  putChanged(txn, importedNodesTable, { ...makeNodeRow(node), PeerName: peer });
-  putChanged(txn, importedServicesTable, { ...row, PeerName: peer });
-  const ofNode = checks.filter((check) => check.ServiceID === '');
-  const ofService = checks.filter((check) => check.ServiceID !== '');
-  replaceChecks(
-    txn,
-    peer,
-    node.Node,
-    '',
-    ofNode.map((check) => makeCheckRow(node.Node, check, undefined)),
-  );
-  replaceChecks(
-    txn,
-    peer,
-    node.Node,
-    service.ID,
-    ofService.map((check) => makeCheckRow(node.Node, check, row)),
-  );
-}
-
-function removeInstance(txn: StateTxn, peer: string, { Node: node, ID: id }: ServiceRow): void {
-  removeChecks(txn, peer, node, id);
-  txn.remove(importedServicesTable, ofPeer(peer, serviceKey(node, id)));
-  for (const _other of txn.scan(importedServicesTable, ofPeer(peer, keyPrefix(node)))) return;
-  removeChecks(txn, peer, node, '');
-  txn.remove(importedNodesTable, ofPeer(peer, nodeKey(node)));
-}
-
-/** Replaces the checks of an instance or, with an empty `serviceId`, of a node. */
-function replaceChecks(txn: StateTxn, peer: string, node: string, serviceId: string, checks: readonly HealthCheck[]): void {
-  const checkIds = checks.map(({ CheckID: id }) => id).sort();
-  const before = txn.get(importedCheckGroupsTable, ofPeer(peer, checkGroupKey(node, serviceId)));
-  for (const id of before?.CheckIDs ?? []) if (!checkIds.includes(id)) txn.remove(importedChecksTable, ofPeer(peer, checkKey(node, id)));
-  for (const check of checks) putChanged(txn, importedChecksTable, { ...check, PeerName: peer });
-  putChanged(txn, importedCheckGroupsTable, { ...makeCheckGroup(node, serviceId, checkIds), PeerName: peer });
-}
-
-function removeChecks(txn: StateTxn, peer: string, node: string, serviceId: string): void {
-  replaceChecks(txn, peer, node, serviceId, []);
-  txn.remove(importedCheckGroupsTable, ofPeer(peer, checkGroupKey(node, serviceId)));
-}
-
-function putChanged<Row extends RaftIndex>(txn: StateTxn, table: Table<Imported<Row>>, row: Imported<Row>): void {
-  const existing = txn.get(table, table.key(row));
-  if (existing === undefined || !sameContent(existing, row)) txn.put(table, row);
+function sizeOf(row: RaftIndex | undefined): number {
+  return row === undefined ? 0 : JSON.stringify({ ...row, CreateIndex: 0, ModifyIndex: 0 }).length;
 }

@@ -13,6 +13,7 @@ import { featureLevelCommands } from './feature-level.ts';
 import { gatewayStatusCommands } from './gateway-status.ts';
 import { intentionCommands } from './intention.ts';
 import { kvCommands } from './kv.ts';
+import { peeringCommands } from './peering.ts';
 import { preparedQueryCommands } from './prepared-query.ts';
 import { restoreCommands } from './restore.ts';
 import { sessionCommands } from './session.ts';
@@ -36,6 +37,7 @@ export const COMMAND_HANDLERS: CommandHandlers = {
   ...gatewayStatusCommands,
   ...intentionCommands,
   ...kvCommands,
+  ...peeringCommands,
   ...preparedQueryCommands,
   ...restoreCommands,
   ...sessionCommands,

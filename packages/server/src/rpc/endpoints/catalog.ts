@@ -11,12 +11,13 @@ import type { ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoint, WriteEnd
 import { isHidden, mayReadInstance, visible } from '../../queries/acl.ts';
 import { nodeFilter, nodeServiceFilter, serviceInstanceFilter } from './shared/filter.ts';
 import { findGatewayServices } from '../../queries/gateway-links.ts';
-import { findInstances, hasNodeMeta, nearOf, wantsNodeMeta } from '../../queries/instances.ts';
+import { findInstances, hasNodeMeta, wantsNodeMeta } from '../../queries/instances.ts';
 import { measure } from './shared/wrappers.ts';
 import { createCentralConfigMerge } from './shared/central-config.ts';
 import { sortByDistance } from '../../queries/distance.ts';
 import { register } from './catalog-register.ts';
 import { isUuid } from '../../fsm/prepared-query/guards.ts';
+import { withPeer } from '../../queries/peer-view.ts';
 
 const listNodes: ReadEndpoint<'Catalog.ListNodes'> = (reader, request, context) => {
   const matches = nodeFilter(request.filter);
@@ -62,7 +63,7 @@ const serviceNodes: ReadEndpoint<'Catalog.ServiceNodes'> = (reader, request, con
   const matches = serviceInstanceFilter(request.filter);
   const found = findInstances(reader, request, context);
   const instances = request.mergeCentralConfig === true ? mergeAll(reader, found) : found;
-  return sortByDistance(reader, nearOf(request), instances.filter(matches), ({ node }) => node.Node);
+  return sortByDistance(reader, request.near, instances.filter(matches), ({ node }) => node.Node);
 };
 
 function mergeAll(reader: StateReader, instances: readonly ServiceInstance[]): readonly ServiceInstance[] {
@@ -137,10 +138,10 @@ function authorizeParts(context: WriteContext, node: string, serviceId: string, 
 }
 
 export const catalogReads = {
-  'Catalog.ListNodes': listNodes,
-  'Catalog.ListServices': listServices,
-  'Catalog.ServiceNodes': serviceNodes,
-  'Catalog.NodeServices': nodeServices,
+  'Catalog.ListNodes': withPeer(listNodes),
+  'Catalog.ListServices': withPeer(listServices),
+  'Catalog.ServiceNodes': withPeer(serviceNodes),
+  'Catalog.NodeServices': withPeer(nodeServices),
   'Catalog.GatewayServices': gatewayServices,
 } satisfies ReadEndpoints;
 

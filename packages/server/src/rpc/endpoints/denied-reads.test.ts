@@ -28,8 +28,8 @@ function rows(filter: string, nodeFilter: string): Rows {
     'ACL.Explain': [{ id: '', resource: 'operator', segment: '' }],
     'ACL.LearnList': [{ id: '' }],
     'Catalog.ListDatacenters': [{}],
-    'Catalog.ListNodes': [{}, { filter: nodeFilter }, { nodeMeta: { canary: CANARY } }, { near: CANARY }],
-    'Catalog.ListServices': [{}, { nodeMeta: { canary: CANARY } }],
+    'Catalog.ListNodes': [{}, { peer: CANARY }, { filter: nodeFilter }, { nodeMeta: { canary: CANARY } }, { near: CANARY }],
+    'Catalog.ListServices': [{}, { peer: CANARY }, { nodeMeta: { canary: CANARY } }],
     'Catalog.ServiceNodes': [
       { service: CANARY },
       { service: CANARY, connect: true },
@@ -43,7 +43,7 @@ function rows(filter: string, nodeFilter: string): Rows {
     'Health.NodeChecks': [{ node: CANARY }, { node: CANARY, filter: `Name == ${CANARY}` }],
     'Health.ServiceChecks': [{ service: CANARY }],
     'Health.ChecksInState': [{ state: 'any' }, { state: 'any', filter: `Name == ${CANARY}` }],
-    'Health.ServiceNodes': [
+    'Health.ServiceNodes': [{ service: CANARY, peer: CANARY },
       { service: CANARY },
       { service: CANARY, filter: `Service.Meta.secret == ${CANARY}` },
       { service: CANARY, connect: true, mergeCentralConfig: true },
@@ -75,6 +75,13 @@ function rows(filter: string, nodeFilter: string): Rows {
       { kind: 'api-gateway', name: CANARY },
       { kind: 'ingress-gateway', name: CANARY },
     ],
+    'Peering.Read': [{ name: CANARY }],
+    'Peering.List': [{}],
+    'Peering.Activity': [{}],
+    'Peering.ExportedServices': [{}],
+    'Peering.ImportedService': [{ peer: CANARY, service: CANARY }],
+    'Peering.TrustBundles': [{ service: CANARY }],
+    'Peering.Routes': [{}],
     'DiscoveryChain.Get': [{ service: CANARY, compileDatacenter: '' }],
     'Intention.List': [{}, { filter: `SourceName == ${CANARY}` }],
     'Intention.Get': [{ id: '00000000-0000-0000-0000-000000000000' }],
@@ -160,6 +167,7 @@ const NAMELESS: ReadonlySet<ReadMethod> = new Set<ReadMethod>([
   'Operator.AutopilotState',
   'Operator.RaftGetConfiguration',
   'Operator.Usage',
+  'Peering.Activity',
   'Snapshot.Save',
 ]);
 

@@ -6,9 +6,10 @@ import type { StateReader } from '../../state/types.ts';
 import type { ReadContext, ReadEndpoint, ReadEndpoints } from '../types.ts';
 import { isHidden, mayReadCheck, visible } from '../../queries/acl.ts';
 import { checkFilter, checkServiceNodeFilter } from './shared/filter.ts';
-import { createCheckLookup, findInstances, hasNodeMeta, nearOf, wantsNodeMeta } from '../../queries/instances.ts';
+import { createCheckLookup, findInstances, hasNodeMeta, wantsNodeMeta } from '../../queries/instances.ts';
 import { createCentralConfigMerge } from './shared/central-config.ts';
 import { sortByDistance } from '../../queries/distance.ts';
+import { withPeer } from '../../queries/peer-view.ts';
 
 const nodeChecks: ReadEndpoint<'Health.NodeChecks'> = (reader, request, context) => {
   if (request.node === '') throw new LictorError('rejected', 'Must provide node');
@@ -32,7 +33,7 @@ const checksInState: ReadEndpoint<'Health.ChecksInState'> = (reader, request, co
 
 const serviceNodes: ReadEndpoint<'Health.ServiceNodes'> = (reader, request, context) => {
   const matches = checkServiceNodeFilter(request.filter);
-  const checksOf = createCheckLookup(reader, request.peer);
+  const checksOf = createCheckLookup(reader);
   const merge = request.mergeCentralConfig === true ? createCentralConfigMerge(reader) : undefined;
   const answer: CheckServiceNode[] = [];
   for (const { node, service } of findInstances(reader, request, context)) {
@@ -41,14 +42,14 @@ const serviceNodes: ReadEndpoint<'Health.ServiceNodes'> = (reader, request, cont
     const instance = { Node: node, Service: merge === undefined ? service : merge(service), Checks: checks };
     if (matches(instance)) answer.push(instance);
   }
-  return sortByDistance(reader, nearOf(request), answer, ({ Node: node }) => node.Node);
+  return sortByDistance(reader, request.near, answer, ({ Node: node }) => node.Node);
 };
 
 export const healthReads = {
-  'Health.NodeChecks': nodeChecks,
-  'Health.ServiceChecks': serviceChecks,
-  'Health.ChecksInState': checksInState,
-  'Health.ServiceNodes': serviceNodes,
+  'Health.NodeChecks': withPeer(nodeChecks),
+  'Health.ServiceChecks': withPeer(serviceChecks),
+  'Health.ChecksInState': withPeer(checksInState),
+  'Health.ServiceNodes': withPeer(serviceNodes),
 } satisfies ReadEndpoints;
 
 interface CheckQuery {

@@ -37,6 +37,8 @@ import {
 } from './operator-autopilot.ts';
 import { createOperatorKeyringAsyncReads, type GossipKeyrings } from './operator-keyring.ts';
 import { createOperatorRaftAsyncReads, createOperatorRaftWrites } from './operator-raft.ts';
+import { peeringMeshReads } from './peering-mesh.ts';
+import { createPeeringAsyncReads, createPeeringReads, createPeeringWrites, type PeeringOperations } from './peering.ts';
 import { preparedQueryReads, preparedQueryWrites } from './prepared-query.ts';
 import { createPreparedQueryAsyncReads, type PreparedQueryServices } from './prepared-query-execute.ts';
 import { createSessionWrites, sessionReads, type SessionTimers } from './session.ts';
@@ -66,6 +68,7 @@ export interface EndpointServices extends SnapshotServices, PreparedQueryService
   readonly connectCa: CaOperations | null;
   readonly autoEncrypt: AutoEncryptServices;
   readonly autopilot: AutopilotOperations;
+  readonly peering: PeeringOperations | null;
 }
 
 /** Collects the endpoints of all groups. */
@@ -93,6 +96,8 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...createKvReads(aclConfig?.hasKeyListPolicy ?? false),
       ...operatorAutopilotReads,
       ...operatorReads,
+      ...createPeeringReads(services.peering),
+      ...peeringMeshReads,
       ...preparedQueryReads,
       ...sessionReads,
       ...txnReads,
@@ -104,6 +109,7 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...createOperatorAutopilotAsyncReads(autopilot),
       ...createOperatorKeyringAsyncReads(services.keyrings),
       ...createOperatorRaftAsyncReads(consensus, autopilot),
+      ...createPeeringAsyncReads(services.peering),
       ...createPreparedQueryAsyncReads(services),
       ...createSnapshotAsyncReads(services),
       ...createStatusAsyncReads(consensus),
@@ -128,6 +134,7 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...kvWrites,
       ...operatorAutopilotWrites,
       ...createOperatorRaftWrites(consensus, autopilot),
+      ...createPeeringWrites(services.peering),
       ...preparedQueryWrites,
       ...createSessionWrites(services.sessionTimers, services.sessionTtlMinMs),
       ...createSnapshotWrites(services),

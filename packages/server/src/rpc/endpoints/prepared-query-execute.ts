@@ -44,7 +44,7 @@ export function createPreparedQueryAsyncReads(services: PreparedQueryServices) {
     const reader = context.reader();
     const query = resolveQuery(reader, request.idOrName, request.agent.segment);
     const instances = shuffled(await select(reader, query, request.connect, context), random);
-    const origin = originOf(reader, query.Service.Near, request, here);
+    const origin = query.Service.Peer === '' ? originOf(reader, query.Service.Near, request, here) : '';
     const nodes = atMost(request.limit, nearestFirst(reader, origin, instances));
     const local = resultOf(query, here, nodes);
     if (nodes.length > 0) return { index: INDEX, value: local };
@@ -54,6 +54,7 @@ export function createPreparedQueryAsyncReads(services: PreparedQueryServices) {
       logger: context.logger,
       otherDatacenters: () => datacentersByDistance(services.datacenters, here).filter((datacenter) => datacenter !== here),
       execute: (datacenter, remoteRequest, signal) => askRemote(datacenter, remoteRequest, context, signal),
+      executeImported: async (imported) => (await executeRemote(imported, context)).value,
     });
     return { index: INDEX, value };
   };
@@ -115,5 +116,12 @@ function resultOf(
   datacenter: string,
   nodes: PreparedQueryResult['Nodes'],
 ): PreparedQueryResult {
-  return { Service: service.Service, Nodes: nodes, DNS: dns, Datacenter: datacenter, PeerName: '', Failovers: 0 };
+  return {
+    Service: service.Service,
+    Nodes: nodes,
+    DNS: dns,
+    Datacenter: service.Peer === '' ? datacenter : '',
+    PeerName: service.Peer,
+    Failovers: 0,
+  };
 }

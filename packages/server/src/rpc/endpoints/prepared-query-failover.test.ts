@@ -16,6 +16,7 @@ function setUp(failover: Record<string, unknown>, remotes: Readonly<Record<strin
   const result = failOver(query, { limit: 3, connect: true }, LOCAL, {
     clock,
     logger,
+    executeImported: () => Promise.reject(new Error('there are no peers')),
     otherDatacenters: () => Object.keys(remotes),
     execute: async (datacenter, request, signal) => {
       expect(request).toEqual({ query, limit: 3, connect: true });
@@ -41,10 +42,10 @@ describe('failover of a prepared query', () => {
     ]);
   });
 
-  it('asks targets in their order and skips peers', async () => {
+  it('asks targets in their order and goes on after a peer that fails', async () => {
     const targets = [{ Peer: 'p' }, { Datacenter: 'b' }, { Datacenter: 'a' }];
     const { result, asked } = setUp({ Targets: targets }, { a: 'has it', b: 'has none' });
-    expect(await result).toMatchObject({ Datacenter: 'a', Failovers: 2 });
+    expect(await result).toMatchObject({ Datacenter: 'a', Failovers: 3 });
     expect(asked).toEqual(['b', 'a']);
   });
 

@@ -21,10 +21,12 @@ export interface FailoverDeps {
   /** All known datacenters except this one, nearest first. */
   readonly otherDatacenters: () => readonly string[];
   readonly execute: (datacenter: string, request: PreparedQueryRemoteRequest, signal: AbortSignal) => Promise<PreparedQueryResult>;
+  /** Executes the query here, over what its peer has exported. */
+  readonly executeImported: (request: PreparedQueryRemoteRequest) => Promise<PreparedQueryResult>;
 }
 
 /**
- * Executes the query in other datacenters, one after another and each once, until one returns instances. Datacenters that do not answer are
+ * Executes the query in other datacenters and peers, one after another and each once, until one returns instances. Datacenters that do not answer are
  * skipped.
  * @param local the result of this datacenter, which is returned when no other datacenter is asked
  */
@@ -37,7 +39,7 @@ export async function failOver(
   const { clock, logger } = deps;
   const deadlineMs = clock.monotonic() + TOTAL_TIMEOUT_MS;
   let result = local;
-  for (const datacenter of failoverDatacenters(query.Service, deps.otherDatacenters(), logger)) {
+  for (const { Peer, Datacenter: datacenter } of failoverTargets(query.Service, deps.otherDatacenters(), logger)) {
     const remainingMs = deadlineMs - clock.monotonic();
     if (remainingMs <= 0) {
       logger.warn('failover of a prepared query timed out before all datacenters were asked', { service: query.Service.Service });
@@ -45,7 +47,8 @@ export async function failOver(
     }
     const failovers = result.Failovers + 1;
     try {
-      const ask = (signal: AbortSignal) => deps.execute(datacenter, { query, ...options }, signal);
+      const request = { query: { ...query, Service: { ...query.Service, Peer } }, ...options };
+      const ask = (signal: AbortSignal) => (Peer === '' ? deps.execute(datacenter, request, signal) : deps.executeImported(request));
       const found = await withTimeout(clock, Math.min(remainingMs, REMOTE_TIMEOUT_MS), ask);
       // The remote datacenter does not know how many others were asked before it.
       result = { ...found, Failovers: failovers };
@@ -59,15 +62,16 @@ export async function failOver(
   return result;
 }
 
-/** The nearest datacenters, then the listed ones, without duplicates and unknown ones. */
-function failoverDatacenters({ Failover: failover }: PreparedQueryService, known: readonly string[], logger: Logger): readonly string[] {
-  const chosen = new Set(known.slice(0, Math.max(0, failover.NearestN)));
-  for (const { Peer: peer, Datacenter: datacenter } of targetsOf(failover)) {
-    if (peer !== '') logger.warn('Skipping a peer in prepared query: cluster peering is not supported yet', { peer });
-    else if (known.includes(datacenter)) chosen.add(datacenter);
+/** The nearest datacenters, then the listed targets, without duplicates and unknown datacenters. */
+function failoverTargets({ Failover: failover }: PreparedQueryService, known: readonly string[], logger: Logger) {
+  const nearest = known.slice(0, Math.max(0, failover.NearestN)).map((Datacenter) => ({ Peer: '', Datacenter }));
+  const chosen = new Map<string, (typeof nearest)[number]>();
+  for (const target of [...nearest, ...targetsOf(failover)]) {
+    const { Peer: peer, Datacenter: datacenter } = target;
+    if (peer !== '' || known.includes(datacenter)) chosen.set(`${peer}/${datacenter}`, target);
     else logger.debug('Skipping unknown datacenter in prepared query', { datacenter });
   }
-  return [...chosen];
+  return chosen.values();
 }
 
 function targetsOf({ Datacenters: datacenters, Targets: targets }: PreparedQueryService['Failover']) {

@@ -47,8 +47,8 @@ function serviceProblem(service: PreparedQueryService): string | undefined {
   const metaProblem = validateNodeMeta(service.NodeMeta, true);
   if (metaProblem !== undefined) return metaProblem;
   if (service.SamenessGroup !== '') return 'sameness-groups are an enterprise-only feature';
-  const hasPeer = service.Peer !== '' || targets?.some((target) => target.Peer !== '') === true;
-  return hasPeer ? 'cluster peering is not supported yet: Peer must be empty' : undefined;
+  const isAmbiguous = targets?.some((target) => target.Peer !== '' && target.Datacenter !== '') === true;
+  return isAmbiguous ? 'a failover target cannot have both Peer and Datacenter' : undefined;
 }
 
 function ttlProblem(ttl: string): string | undefined {

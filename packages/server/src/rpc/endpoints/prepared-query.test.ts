@@ -74,8 +74,8 @@ describe('PreparedQuery.Create, Update and Delete', () => {
       'Invalid prepared query: Targets cannot be populated with NearestN or Datacenters',
     ],
     [
-      { Name: 'q', Service: { Service: 'x', Failover: { Targets: [{ Peer: 'p' }] } } },
-      'Invalid prepared query: cluster peering is not supported yet: Peer must be empty',
+      { Name: 'q', Service: { Service: 'x', Failover: { Targets: [{ Peer: 'p', Datacenter: 'dc2' }] } } },
+      'Invalid prepared query: a failover target cannot have both Peer and Datacenter',
     ],
     [
       { Name: 'q', Service: { Service: 'x', SamenessGroup: 'g' } },

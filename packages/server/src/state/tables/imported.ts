@@ -34,3 +34,11 @@ export const importedNodesTable: Table<Imported<Node>> = importedTable(nodesTabl
 export const importedServicesTable = importedTable(servicesTable);
 export const importedChecksTable = importedTable(checksTable);
 export const importedCheckGroupsTable: Table<Imported<CheckGroup>> = importedTable(checkGroupsTable);
+
+/** The imported tables by the names of the local ones. */
+export const IMPORTED_TABLES: ReadonlyMap<string, Table<never>> = new Map<string, Table<never>>([
+  [nodesTable.name, importedNodesTable],
+  [servicesTable.name, importedServicesTable],
+  [checksTable.name, importedChecksTable],
+  [checkGroupsTable.name, importedCheckGroupsTable],
+]);

@@ -10,6 +10,7 @@ import { importedCheckGroupsTable, importedChecksTable, importedNodesTable, impo
 import { kvTable } from './kv.ts';
 import { lockDelaysTable } from './lock-delays.ts';
 import { nodesTable } from './nodes.ts';
+import { importedOffersTable, importedUsageTable, peeringSecretsTable, peeringsTable, trustBundlesTable } from './peerings.ts';
 import { preparedQueriesTable } from './prepared-queries.ts';
 import { restoreChunksTable } from './restore-chunks.ts';
 import { servicesTable } from './services.ts';
@@ -39,14 +40,19 @@ export const ALL_TABLES: readonly Table<never>[] = [
   importedCheckGroupsTable,
   importedChecksTable,
   importedNodesTable,
+  importedOffersTable,
   importedServicesTable,
+  importedUsageTable,
   kvTable,
   lockDelaysTable,
   nodesTable,
+  peeringSecretsTable,
+  peeringsTable,
   preparedQueriesTable,
   restoreChunksTable,
   servicesTable,
   sessionsTable,
   systemMetadataTable,
+  trustBundlesTable,
   virtualIpsTable,
 ];

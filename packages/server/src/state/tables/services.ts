@@ -15,6 +15,7 @@ export const servicesTable: Table<ServiceRow> = {
   indexes: {
     service: (row) => [foldName(row.Service)],
     connect: connectNames,
+    gateway: (row) => (row.Kind === '' || row.Kind === 'connect-proxy' ? [] : [row.Kind]),
     address: (row) => (row.Address === '' ? [] : [foldAddress(row.Address)]),
   },
 };

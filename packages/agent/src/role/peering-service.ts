@@ -1,0 +1,29 @@
+import { createSniService, type GrpcCall, type RuntimeConfig, type SniService } from '@lictor/client-agent';
+import { silentMetrics } from '@lictor/protocol';
+import { PEERING_GRPC, type PeeringPort } from '@lictor/server';
+import type { RoleDeps } from './role.ts';
+
+/** Leads the streams of peers from `ports.grpc_tls` to the server. */
+export function createPeeringService(
+  port: PeeringPort,
+  config: RuntimeConfig,
+  { clock, logger }: Pick<RoleDeps, 'clock' | 'logger'>,
+): SniService {
+  const { service, method, maxMessageBytes } = PEERING_GRPC;
+  const serve = (call: GrpcCall): Promise<void> =>
+    new Promise((close) => port.accept({ incoming: messagesOf(call), send: (message) => call.send(message), close }));
+  return createSniService(
+    {
+      secureContextFor: (name) => port.secureContextFor(name),
+      services: { [service]: { [method]: serve } },
+      settings: config.grpc,
+      maxMessageBytes,
+    },
+    // The gauge of gRPC streams belongs to the agent's other services.
+    { clock, logger: logger.named('grpc'), metrics: silentMetrics },
+  );
+}
+
+async function* messagesOf(call: GrpcCall): AsyncGenerator<Uint8Array> {
+  for (let message: Uint8Array | undefined = call.first; message !== undefined; message = await call.read()) yield message;
+}

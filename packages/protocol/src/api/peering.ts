@@ -1,0 +1,91 @@
+import { type Immutable, type Infer, list, object, record, string } from '../schema/index.ts';
+import type { RaftIndex } from './common.ts';
+
+/**
+ * `PENDING` waits to be dialled and `ESTABLISHING` dials for the first time. `ACTIVE` has a stream and `FAILING` has lost it. `DELETING` was deleted
+ * here, and `TERMINATED` by the peer.
+ */
+export const PEERING_STATES = ['PENDING', 'ESTABLISHING', 'ACTIVE', 'FAILING', 'DELETING', 'TERMINATED'] as const;
+export type PeeringState = (typeof PEERING_STATES)[number];
+
+/** The link to another cluster, as GET /v1/peering/:name shows it. The cluster that made the token accepts, and the other one dials. */
+export interface Peering extends RaftIndex {
+  readonly ID: string;
+  /** The name that the peer has in this cluster. */
+  readonly Name: string;
+  readonly DeletedAt?: string;
+  readonly Meta?: Readonly<Record<string, string>>;
+  readonly State: PeeringState;
+  /** The id of the peering in the accepting cluster. Only the dialling one has it, like the server's name and addresses. */
+  readonly PeerID?: string;
+  readonly PeerCAPems?: readonly string[];
+  readonly PeerServerName?: string;
+  readonly PeerServerAddresses?: readonly string[];
+  readonly StreamStatus: PeeringActivity & {
+    readonly ImportedServices: readonly string[] | null;
+    readonly ExportedServices: readonly string[] | null;
+  };
+  readonly Remote: { readonly Partition: string; readonly Datacenter: string };
+}
+
+/** Times in RFC 3339 that only the leader knows. */
+export interface PeeringActivity {
+  readonly LastHeartbeat: string | null;
+  readonly LastReceive: string | null;
+  readonly LastSend: string | null;
+}
+
+const peeringFields = { PeerName: string(), Partition: string(), Meta: record(string()) };
+
+/** Body of POST /v1/peering/token. */
+export const peeringTokenRequest = object({ ...peeringFields, ServerExternalAddresses: list(string()) });
+export type PeeringTokenRequest = Immutable<Infer<typeof peeringTokenRequest>>;
+
+/** Body of POST /v1/peering/establish. */
+export const peeringEstablishRequest = object({ ...peeringFields, PeeringToken: string() });
+export type PeeringEstablishRequest = Immutable<Infer<typeof peeringEstablishRequest>>;
+
+/** An item of GET /v1/exported-services. */
+export interface ExportedService {
+  readonly Service: string;
+  readonly Consumers: { readonly Peers: readonly string[] };
+}
+
+/** The roots of a peer. They vouch only for `TrustDomain`, which is neither that of this cluster nor that of another peer. */
+export interface PeerTrustBundle {
+  readonly PeerName: string;
+  readonly TrustDomain: string;
+  readonly Datacenter: string;
+  readonly RootPEMs: readonly string[];
+}
+
+/** How proxies call a service that a peer exports to this cluster. */
+export interface ImportedService {
+  readonly Service: string;
+  readonly TrustBundle: PeerTrustBundle;
+  readonly Protocol: string;
+  /** The server name by which mesh gateways route the connection. */
+  readonly SNI: string;
+  /** The services that may answer. The peer's mesh gateway may, too. */
+  readonly Identities: readonly string[];
+  readonly VirtualIP: string;
+}
+
+/** The name under which a cluster offers a service to the peer that it calls `consumer`. */
+export function exportedServiceSni(service: string, consumer: string, trustDomain: string): string {
+  return `${service}.default.default.${consumer}.external.${trustDomain}`.toLowerCase();
+}
+
+/** The name in the certificate that a leader shows to the leaders of its peers. */
+export function peeringServerName(datacenter: string, trustDomain: string): string {
+  return `server.${datacenter}.peering.${trustDomain}`;
+}
+
+/** What the mesh gateways of a datacenter do for its peers. */
+export interface PeeringRoutes {
+  readonly TrustBundles: readonly PeerTrustBundle[];
+  /** Each consumer has a trust bundle. */
+  readonly Exports: readonly ExportedService[];
+  /** Server names whose connections are passed on unopened: imported services, and with `PeerThroughMeshGateways` the servers of both sides. */
+  readonly Passthroughs: readonly { readonly SNI: string; readonly Addresses: readonly string[] }[];
+}

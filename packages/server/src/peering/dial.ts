@@ -1,0 +1,46 @@
+import { LictorError, shuffled } from '@lictor/protocol';
+import { addressesOfAcceptor, findMeshGateways, lanAddressOf, peersThroughGateways } from '../queries/peering-addresses.ts';
+import type { Acceptor, ClusterIdentity } from '../state/tables/peerings.ts';
+import type { PeeringContext } from './context.ts';
+import type { PeeringMessage } from './messages.ts';
+import { PeeringStream } from './stream.ts';
+import { isDialable } from './validate.ts';
+
+const MAX_REASON_LENGTH = 200;
+
+/**
+ * Sends the first message to one address after another until the peer's leader answers. Its other servers have no certificate to show.
+ * @throws LictorError `permission-denied` when it refuses, `unavailable` when no address answers
+ */
+export async function greetAcceptor(
+  { acceptor, cluster }: { readonly acceptor: Acceptor; readonly cluster: ClusterIdentity },
+  greeting: PeeringMessage<'exchange' | 'open'>,
+  context: PeeringContext,
+  signal: AbortSignal,
+): Promise<{ readonly stream: PeeringStream; readonly answer: PeeringMessage }> {
+  const failures: string[] = [];
+  for (const address of addressesToDial(acceptor, context)) {
+    if (signal.aborted) break;
+    const stream = new PeeringStream(context.dial(address, cluster), context.clock, signal);
+    const [answer] = await Promise.all([stream.receive(), stream.send(greeting)]).catch((error: unknown) => {
+      failures.push(`${address}: ${printable(LictorError.from(error).message)}`);
+      return [];
+    });
+    if (answer !== undefined && answer.type !== 'refused') return { stream, answer };
+    stream.close();
+    if (answer !== undefined) throw new LictorError('permission-denied', printable(answer.reason));
+  }
+  throw new LictorError('unavailable', `the leader of the peer cannot be reached: ${failures.join('; ')}`);
+}
+
+/** As in Consul, the peer is dialled directly while this cluster has no mesh gateway. */
+function addressesToDial(acceptor: Acceptor, { store, random }: PeeringContext): readonly string[] {
+  const reader = store.reader();
+  const gateways = peersThroughGateways(reader) ? findMeshGateways(reader).map(lanAddressOf).filter(isDialable) : [];
+  return shuffled(gateways.length > 0 ? gateways : addressesOfAcceptor(acceptor), random);
+}
+
+/** The peer's text ends up in logs and terminals. */
+function printable(text: string): string {
+  return text.slice(0, MAX_REASON_LENGTH).replaceAll(/[^ -~]/g, '?');
+}

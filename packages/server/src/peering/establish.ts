@@ -1,0 +1,156 @@
+import { validateNodeMeta } from '@lictor/mesh';
+import {
+  LictorError,
+  type PeeringEstablishRequest,
+  type PeeringTokenRequest,
+  peeringServerName,
+  randomUuid,
+  Secret,
+  sleep,
+} from '@lictor/protocol';
+import { checkTrustDomainIsFree } from '../fsm/commands/peering.ts';
+import { hasFeature } from '../fsm/features.ts';
+import { isUuid } from '../fsm/prepared-query/guards.ts';
+import { findAnnouncedAddresses, peersThroughGateways } from '../queries/peering-addresses.ts';
+import { type Acceptor, type ClusterIdentity, type PeeringRow, peeringSecretsTable, type PeeringSettings, peeringsTable } from '../state/tables/peerings.ts';
+import { commit, type PeeringContext, readOwnIdentity } from './context.ts';
+import { greetAcceptor } from './dial.ts';
+import { MAX_ADDRESSES } from './limits.ts';
+import type { PeeringMessage } from './messages.ts';
+import { encodePeeringToken, hashSecret, matchesHash, type PeeringToken, parsePeeringToken } from './token.ts';
+import { areValidAddresses, isDialable, isPeerName, parseClusterIdentity, requireValid } from './validate.ts';
+
+/** Long enough for an election in the peer, and for mesh gateways to learn the new route. */
+const EXCHANGE_TIMEOUT_MS = 20_000;
+const EXCHANGE_PAUSE_MS = 250;
+
+/** The first step, in the accepting cluster. Earlier tokens become invalid, and an open stream stays until the new token is used. */
+export async function generatePeeringToken(request: PeeringTokenRequest, context: PeeringContext): Promise<string> {
+  const settings = settingsOf(request, null, context);
+  const reader = context.store.reader();
+  const cluster = readOwnIdentity(reader, context.datacenter);
+  const ManualAddresses = request.ServerExternalAddresses;
+  if (!areValidAddresses(ManualAddresses))
+    throw rejected(`ServerExternalAddresses must be at most ${MAX_ADDRESSES} addresses of the form host:port`);
+  const Addresses = findAnnouncedAddresses(reader).filter(isDialable).slice(0, MAX_ADDRESSES);
+  if (Addresses.length + ManualAddresses.length === 0) {
+    throw peersThroughGateways(reader)
+      ? rejected('servers are configured to PeerThroughMeshGateways, but no mesh gateway instances are registered')
+      : rejected('TLS for gRPC must be enabled when generating peering tokens: no server has ports.grpc_tls');
+  }
+  const secret = randomUuid(context.random);
+  await commit(context, 'peering.write', { settings, establishment: hashSecret(secret) });
+  const acceptor = {
+    PeerID: settings.ID,
+    ServerName: peeringServerName(cluster.Datacenter, cluster.TrustDomain),
+    Addresses,
+    ManualAddresses,
+  };
+  return encodePeeringToken({ acceptor, cluster, secret: new Secret(secret) });
+}
+
+/** The second step, in the dialling cluster. When the peer does not take the token, the peering is left as it was. */
+export async function establishPeering(request: PeeringEstablishRequest, context: PeeringContext, signal: AbortSignal): Promise<void> {
+  const token = parsePeeringToken(request.PeeringToken);
+  const settings = settingsOf(request, token.acceptor, context);
+  const before = context.store.reader().get(peeringsTable, settings.Name);
+  checkIsOtherCluster(token.cluster, context);
+  checkTrustDomainIsFree(context.store.reader(), settings.Name, token.cluster);
+  // The peering is written first, because our mesh gateways take the route to the peer from it.
+  await commit(context, 'peering.write', { settings, establishment: '' });
+  try {
+    const stream = await exchangeSecret(token, context, signal);
+    await commit(context, 'peering.bind', { id: settings.ID, establishment: '', stream, peer: token.cluster });
+  } catch (error) {
+    if (!signal.aborted) await undoWrite(settings.ID, before, context);
+    throw error;
+  }
+}
+
+/** The third step, in the accepting cluster again. */
+export async function answerExchange(
+  { peerId: id, secret, cluster }: PeeringMessage<'exchange'>,
+  context: PeeringContext,
+): Promise<PeeringMessage> {
+  if (!matchesHash(secret, context.store.reader().get(peeringSecretsTable, id)?.Establishment)) {
+    return { type: 'refused', reason: 'a new peering token must be generated: invalid peering establishment secret' };
+  }
+  try {
+    checkIsOtherCluster(cluster, context);
+    const stream = randomUuid(context.random);
+    await commit(context, 'peering.bind', {
+      id,
+      establishment: hashSecret(secret),
+      stream: hashSecret(stream),
+      peer: parseClusterIdentity(cluster),
+    });
+    return { type: 'exchanged', secret: stream };
+  } catch (error) {
+    const { code, message } = LictorError.from(error);
+    if (code === 'rejected' || code === 'invalid-argument') return { type: 'refused', reason: message };
+    throw error;
+  }
+}
+
+function checkIsOtherCluster({ TrustDomain, Datacenter }: ClusterIdentity, { store, datacenter, logger }: PeeringContext): void {
+  if (TrustDomain !== readOwnIdentity(store.reader(), datacenter).TrustDomain) return;
+  if (Datacenter === datacenter) throw rejected('cannot create a peering within the same cluster');
+  logger.warn('the peer has our trust domain: its services can be discovered, but proxies will not trust its roots');
+}
+
+function settingsOf(
+  request: PeeringTokenRequest | PeeringEstablishRequest,
+  acceptor: Acceptor | null,
+  { store, random }: PeeringContext,
+): PeeringSettings {
+  const { PeerName: Name, Partition, Meta } = request;
+  const reader = store.reader();
+  if (!hasFeature(reader, 'peering')) throw rejected('peering can be used once all servers run a version that has it');
+  if (Partition !== '' && Partition !== 'default') throw rejected('Partitions are a Consul Enterprise feature');
+  if (!isPeerName(Name)) {
+    throw rejected(`${JSON.stringify(Name)} is not a valid peer name: use up to 63 lower-case letters, digits and inner hyphens`);
+  }
+  const problem = validateNodeMeta(Meta);
+  if (problem !== undefined) throw rejected(`meta tags failed validation: ${problem}`);
+  return { ID: reader.get(peeringsTable, Name)?.ID ?? randomUuid(random), Name, Meta, Acceptor: acceptor };
+}
+
+async function exchangeSecret(token: PeeringToken, context: PeeringContext, term: AbortSignal): Promise<string> {
+  const { clock, store, datacenter } = context;
+  const cluster = readOwnIdentity(store.reader(), datacenter);
+  const greeting = { type: 'exchange', peerId: token.acceptor.PeerID, secret: token.secret.reveal(), cluster } as const;
+  const deadline = new AbortController();
+  const timer = clock.setTimer(EXCHANGE_TIMEOUT_MS, () => deadline.abort());
+  const signal = AbortSignal.any([term, deadline.signal]);
+  let failure: string | undefined;
+  try {
+    while (!signal.aborted) {
+      try {
+        const { answer } = await greetAcceptor(token, greeting, context, signal);
+        requireValid(answer.type === 'exchanged' && isUuid(answer.secret), 'stream secret');
+        return answer.secret;
+      } catch (error) {
+        if (!(error instanceof LictorError && error.code === 'unavailable')) throw error;
+        failure ??= error.message;
+      }
+      await sleep(clock, EXCHANGE_PAUSE_MS, term);
+    }
+    throw rejected(`failed to exchange peering secret: ${failure}`);
+  } finally {
+    timer.cancel();
+    deadline.abort();
+  }
+}
+
+async function undoWrite(id: string, before: PeeringRow | undefined, context: PeeringContext): Promise<void> {
+  if (before === undefined) {
+    await commit(context, 'peering.state', { id, state: 'DELETING' });
+    return commit(context, 'peering.remove', { id });
+  }
+  await commit(context, 'peering.write', { settings: before, establishment: '' });
+  if (before.State === 'TERMINATED') await commit(context, 'peering.state', { id, state: 'TERMINATED' });
+}
+
+function rejected(message: string): LictorError {
+  return new LictorError('rejected', message);
+}

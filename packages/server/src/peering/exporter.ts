@@ -1,0 +1,126 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { type CheckServiceNode, sleep } from '@lictor/protocol';
+import type { ExportedInstance } from '../fsm/catalog/imported.ts';
+import { sameValue } from '../fsm/catalog/same-content.ts';
+import { exportedTo, findExports } from '../queries/exports.ts';
+import { findAnnouncedAddresses } from '../queries/peering-addresses.ts';
+import type { PeeringRow } from '../state/tables/peerings.ts';
+import { serviceKey } from '../state/tables/services.ts';
+import { type PeeringContext, readOwnIdentity } from './context.ts';
+import { readExportedService, toExportedInstance } from './exported-service.ts';
+import { BATCH_SIZE, MAX_ADDRESSES, MAX_INSTANCES_PER_SERVICE, MAX_KEYS_BYTES, MAX_SERVICES } from './limits.ts';
+import type { PeeringMessage } from './messages.ts';
+import type { PeeringStream } from './stream.ts';
+import { isCatalogName, isDialable, isValidInstance } from './validate.ts';
+import { StateWatches } from './watches.ts';
+
+/** The pause after each round, in which changes add up. */
+const ROUND_PAUSE_MS = 50;
+const INSTANCES_PER_TURN = 256;
+const CLUSTER = Symbol('cluster');
+const EXPORTS = Symbol('exports');
+type Subject = string | typeof CLUSTER | typeof EXPORTS;
+
+/** The instances of a service as the peer has them, by the catalog's row. Rows are immutable, so one that was registered anew is sent anew. */
+type SentInstances = ReadonlyMap<CheckServiceNode['Service'], ExportedInstance>;
+
+/**
+ * Sends what this cluster exports to one peer, and then the differences. It reads the state again whenever the peer has taken the last message, so
+ * nothing queues up for a slow peer. What the peer would refuse is left out, so that one odd registration does not end the stream.
+ */
+export class Exporter {
+  readonly #peering: PeeringRow;
+  readonly #stream: PeeringStream;
+  readonly #context: PeeringContext;
+  readonly #watches: StateWatches<Subject>;
+  readonly #lastMessages = new Map<Subject, PeeringMessage>();
+  readonly #instances = new Map<string, SentInstances>();
+  #services: ReadonlySet<string> = new Set();
+
+  constructor(peering: PeeringRow, stream: PeeringStream, context: PeeringContext) {
+    this.#peering = peering;
+    this.#stream = stream;
+    this.#context = context;
+    this.#watches = new StateWatches(context.store, stream.closed);
+  }
+
+  /** @throws when the stream closes */
+  async run(): Promise<never> {
+    for (;;) {
+      await this.#sendUrgent();
+      for (const service of this.#services) {
+        if (!this.#services.has(service) || !this.#watches.isStale(service)) continue;
+        await this.#sendService(service);
+        await nextTurn();
+        await this.#sendUrgent();
+      }
+      await sleep(this.#context.clock, ROUND_PAUSE_MS, this.#stream.closed);
+      if (!this.#services.values().some((service) => this.#watches.isStale(service))) await this.#watches.changed();
+    }
+  }
+
+  /** New roots and withdrawn exports do not wait for the end of a long round. */
+  async #sendUrgent(): Promise<void> {
+    if (this.#watches.isStale(CLUSTER)) await this.#sendCluster();
+    if (this.#watches.isStale(EXPORTS)) await this.#sendExports();
+  }
+
+  async #sendCluster(): Promise<void> {
+    const cluster = this.#watches.read(CLUSTER, (reader) => ({
+      roots: readOwnIdentity(reader, this.#context.datacenter).RootPEMs,
+      addresses: this.#peering.Acceptor === null ? findAnnouncedAddresses(reader).filter(isDialable).slice(0, MAX_ADDRESSES) : [],
+    }));
+    await this.#sendChanged(CLUSTER, { type: 'cluster', ...cluster });
+  }
+
+  async #sendExports(): Promise<void> {
+    const all = this.#watches.read(EXPORTS, (reader) => exportedTo(findExports(reader), this.#peering.Name));
+    const services = new Set(all.filter(isCatalogName).slice(0, MAX_SERVICES));
+    for (const withdrawn of this.#services.difference(services)) {
+      this.#watches.forget(withdrawn);
+      this.#lastMessages.delete(withdrawn);
+      this.#instances.delete(withdrawn);
+    }
+    this.#services = services;
+    await this.#sendChanged(EXPORTS, { type: 'exports', services: [...services] });
+    this.#reportOmitted('services', all.length - services.size);
+  }
+
+  async #sendService(service: string): Promise<void> {
+    const { offer, sources } = this.#watches.read(service, (reader) =>
+      readExportedService(reader, service, this.#peering.Name, this.#context.datacenter),
+    );
+    const before = this.#instances.get(service);
+    const now = new Map<CheckServiceNode['Service'], ExportedInstance>();
+    const changed: ExportedInstance[] = [];
+    const keys: string[] = [];
+    let keysBytes = 0;
+    for (const [position, source] of sources.slice(0, MAX_INSTANCES_PER_SERVICE).entries()) {
+      if ((position + 1) % INSTANCES_PER_TURN === 0) await nextTurn();
+      const instance = toExportedInstance(service, source);
+      const isKnown = sameValue(before?.get(source.Service), instance);
+      if (!isKnown && !isValidInstance(instance)) continue;
+      const key = serviceKey(instance.Node.Node, instance.ID);
+      keysBytes += Buffer.byteLength(key);
+      if (keysBytes > MAX_KEYS_BYTES) break;
+      keys.push(key);
+      now.set(source.Service, instance);
+      if (!isKnown) changed.push(instance);
+    }
+    this.#instances.set(service, now);
+    await this.#sendChanged(service, { type: 'service', offer, keys });
+    while (changed.length > 0) await this.#stream.send({ type: 'instances', service, instances: changed.splice(0, BATCH_SIZE) });
+    this.#reportOmitted(`instances of ${service}`, sources.length - now.size);
+  }
+
+  async #sendChanged(subject: Subject, message: PeeringMessage): Promise<void> {
+    if (sameValue(this.#lastMessages.get(subject), message)) return;
+    this.#lastMessages.set(subject, message);
+    await this.#stream.send(message);
+  }
+
+  #reportOmitted(what: string, count: number): void {
+    if (count > 0)
+      this.#context.logger.warn('not exporting what is beyond the limits of peering', { peer: this.#peering.Name, what, count });
+  }
+}

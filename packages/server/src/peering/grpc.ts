@@ -1,0 +1,63 @@
+import { createSecureContext, type PeerCertificate } from 'node:tls';
+import { Client } from '@grpc/grpc-js';
+import { formatSpiffeId, parseCertificate } from '@lictor/pki';
+import { type Clock, peeringServerName } from '@lictor/protocol';
+import { GRPC_CHANNEL_OPTIONS } from '@lictor/raft';
+import type { ClusterIdentity } from '../state/tables/peerings.ts';
+import { RpcChannelCredentials } from '../tls/outgoing.ts';
+import type { DialPeer } from './context.ts';
+import { MAX_MESSAGE_BYTES } from './limits.ts';
+
+/** The gRPC method. Its messages are those of `messages.ts`, and Consul does not know it. */
+export const PEERING_GRPC = { service: 'lictor.peering.v1.Peering', method: 'Stream', maxMessageBytes: MAX_MESSAGE_BYTES } as const;
+
+/** How long the last messages have to leave. */
+const CLOSE_GRACE_MS = 1000;
+const CHANNEL_OPTIONS = {
+  ...GRPC_CHANNEL_OPTIONS,
+  'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
+  'grpc.enable_retries': 0,
+  'grpc.keepalive_time_ms': 30_000,
+  'grpc.keepalive_timeout_ms': 10_000,
+};
+
+/** Each channel has its own connection, which trusts only the roots of its peer. */
+export function createGrpcDial(clock: Clock): DialPeer {
+  return (address, cluster) => {
+    const verify = {
+      rejectUnauthorized: true,
+      checkServerIdentity: (_host: string, shown: PeerCertificate) => identityError(shown, cluster),
+    };
+    const context = createSecureContext({ ca: [...cluster.RootPEMs], allowPartialTrustChain: true });
+    const credentials = new RpcChannelCredentials(peeringServerName(cluster.Datacenter, cluster.TrustDomain), verify, () => context);
+    // The scheme keeps grpc-js from taking a host named `unix` for one.
+    const client = new Client(`dns:///${address}`, credentials, CHANNEL_OPTIONS);
+    const call = client.makeBidiStreamRequest(
+      `/${PEERING_GRPC.service}/${PEERING_GRPC.method}`,
+      (bytes: Uint8Array) => Buffer.from(bytes),
+      (bytes) => bytes,
+    );
+    call.on('status', () => client.close());
+    // The reader gets the errors, as long as there is one.
+    call.on('error', () => undefined);
+    return {
+      incoming: call,
+      send: (message) => new Promise((resolve) => call.write(message, () => resolve())),
+      close: () => {
+        call.end();
+        clock.setTimer(CLOSE_GRACE_MS, () => call.cancel());
+      },
+    };
+  };
+}
+
+/** Every service of the peer has a certificate from the same roots, and must not get the secret. */
+function identityError({ raw }: PeerCertificate, { TrustDomain: trustDomain, Datacenter: datacenter }: ClusterIdentity): Error | undefined {
+  try {
+    const { uris } = parseCertificate(raw);
+    if (uris.length === 1 && uris[0] === formatSpiffeId({ kind: 'server', trustDomain, datacenter })) return undefined;
+  } catch {
+    // A certificate that cannot be read is not that of a server.
+  }
+  return new Error('the certificate is not that of a server of the peer');
+}

@@ -1,0 +1,126 @@
+import { LictorError, type PeeringActivity, sleep } from '@lictor/protocol';
+import { findPeering } from '../fsm/commands/peering.ts';
+import { isLivePeering, type PeeringRow, trustBundlesTable } from '../state/tables/peerings.ts';
+import { commit, type PeeringContext } from './context.ts';
+import { greetAcceptor } from './dial.ts';
+import { reportPeeringHealth } from './health-gauge.ts';
+import { Importer } from './importer.ts';
+import { runPeeringSession } from './session.ts';
+import type { PeeringStream } from './stream.ts';
+import { requireValid } from './validate.ts';
+
+const FIRST_PAUSE_MS = 250;
+const LONGEST_PAUSE_MS = 8000;
+
+type Job = (signal: AbortSignal) => Promise<void>;
+
+/**
+ * The leader's work for one peering: dialling, serving an accepted stream, or removing what was imported.
+ *
+ * 1. A new job ends the one before it and waits for it, so a peering has at most one stream, and its imports have one writer.
+ * 2. A stream lasts only as long as the secret that opened it.
+ * 3. Imports outlast a lost stream: the mesh goes on with what it knew last.
+ */
+export class PeeringLink {
+  readonly #context: PeeringContext;
+  #peering: PeeringRow;
+  /** The stream secret of a live peering, and else its state. Jobs change when it does. */
+  #basis: string | undefined;
+  #job = new AbortController();
+  #done = Promise.resolve();
+  #stream: PeeringStream | undefined;
+
+  constructor(peering: PeeringRow, context: PeeringContext) {
+    this.#peering = peering;
+    this.#context = context;
+  }
+
+  get activity(): PeeringActivity | undefined {
+    return this.#stream?.activity;
+  }
+
+  update(peering: PeeringRow, secret: string): void {
+    this.#peering = peering;
+    reportPeeringHealth(this.#context.metrics, peering, true);
+    const basis = isLivePeering(peering) ? secret : peering.State;
+    if (basis === this.#basis) return;
+    this.#basis = basis;
+    if (peering.State === 'DELETING') this.#stream?.end({ type: 'terminate' });
+    if (!isLivePeering(peering)) this.#begin((signal) => this.#retry(signal, () => this.#reap(signal)));
+    else if (peering.Acceptor !== null && secret !== '') this.#begin((signal) => this.#retry(signal, () => this.#dial(secret, signal)));
+    else this.#begin(async () => (peering.State === 'ACTIVE' ? this.#setState('FAILING') : undefined));
+  }
+
+  /** Takes a stream whose secret was checked. */
+  accept(stream: PeeringStream): void {
+    this.#begin(async () => {
+      await stream.send({ type: 'opened' });
+      await runPeeringSession(this.#peering, stream, this.#context);
+      await this.#setState('TERMINATED');
+    });
+    this.#stream = stream;
+  }
+
+  stop(): void {
+    reportPeeringHealth(this.#context.metrics, this.#peering, false);
+    this.#endJob();
+  }
+
+  #endJob(): void {
+    this.#job.abort();
+    this.#stream?.close();
+  }
+
+  #begin(job: Job): void {
+    this.#endJob();
+    const { signal } = (this.#job = new AbortController());
+    this.#done = this.#done.then(() => (signal.aborted ? undefined : job(signal))).catch((error: unknown) => this.#fail(error, signal));
+  }
+
+  /** The pause comes before the first attempt, too, so that a new leader does not dial all its peers at once. */
+  async #retry(signal: AbortSignal, attempt: () => Promise<void>): Promise<void> {
+    const { clock, random } = this.#context;
+    for (let pauseMs = FIRST_PAUSE_MS; ; ) {
+      await sleep(clock, (pauseMs * (1 + random.float())) / 2, signal);
+      const startMs = clock.monotonic();
+      try {
+        return await attempt();
+      } catch (error) {
+        await this.#fail(error, signal);
+      }
+      pauseMs = clock.monotonic() - startMs > LONGEST_PAUSE_MS ? FIRST_PAUSE_MS : Math.min(2 * pauseMs, LONGEST_PAUSE_MS);
+    }
+  }
+
+  async #dial(secret: string, signal: AbortSignal): Promise<void> {
+    const { ID, Name, Acceptor: acceptor } = this.#peering;
+    const cluster = this.#context.store.reader().get(trustBundlesTable, Name);
+    if (acceptor === null || cluster === undefined) return;
+    const greeting = { type: 'open', peerId: acceptor.PeerID, secret } as const;
+    const { stream, answer } = await greetAcceptor({ acceptor, cluster }, greeting, this.#context, signal);
+    this.#stream = stream;
+    if (answer.type === 'opened') await runPeeringSession(this.#peering, stream, this.#context);
+    else stream.close();
+    requireValid(answer.type === 'opened' || answer.type === 'terminate', 'answer');
+    // The operator may have used the token of a new peering meanwhile, which the end of the old one does not concern.
+    requireValid(findPeering(this.#context.store.reader(), ID)?.Acceptor?.PeerID === acceptor.PeerID, 'termination');
+    await this.#setState('TERMINATED');
+  }
+
+  async #reap(signal: AbortSignal): Promise<void> {
+    await new Importer(this.#peering, this.#context, signal).applyExports([]);
+    await commit(this.#context, 'peering.remove', { id: this.#peering.ID });
+  }
+
+  /** Never rejects. */
+  async #fail(error: unknown, signal: AbortSignal): Promise<void> {
+    if (signal.aborted) return;
+    this.#context.logger.warn('peering has failed', { peer: this.#peering.Name, error: LictorError.from(error).message });
+    // Only a server that no longer leads cannot write the state, and the next leader sets it anew.
+    await this.#setState('FAILING').catch(() => undefined);
+  }
+
+  #setState(state: 'FAILING' | 'TERMINATED'): Promise<void> {
+    return commit(this.#context, 'peering.state', { id: this.#peering.ID, state });
+  }
+}

@@ -1,0 +1,150 @@
+import { setMaxListeners } from 'node:events';
+import type { SecureContext } from 'node:tls';
+import { LictorError, type PeeringActivity, type PeeringEstablishRequest, type PeeringTokenRequest } from '@lictor/protocol';
+import type { ConnectCa } from '../connect-ca/manager.ts';
+import type { LeaderTask } from '../consensus/leader-task.ts';
+import type { Consensus } from '../consensus/types.ts';
+import { findPeering } from '../fsm/commands/peering.ts';
+import { isLivePeering, peeringSecretsTable, peeringsTable } from '../state/tables/peerings.ts';
+import type { StateReader } from '../state/types.ts';
+import { commit, type PeerChannel, type PeeringContext } from './context.ts';
+import { answerExchange, establishPeering, generatePeeringToken } from './establish.ts';
+import { PeeringLink } from './link.ts';
+import type { PeeringMessage } from './messages.ts';
+import { ServerCertificate } from './server-certificate.ts';
+import { PeeringStream } from './stream.ts';
+import { matchesHash } from './token.ts';
+import { StateWatches } from './watches.ts';
+
+/** What the `grpc_tls` port needs to let peers in. */
+export interface PeeringPort {
+  /** Undefined for another name than that of peering, and while this server does not lead. */
+  secureContextFor(serverName: string): SecureContext | undefined;
+  /** Takes a stream from a caller that is not authenticated yet. */
+  accept(channel: PeerChannel): void;
+}
+
+export interface PeeringManagerDeps extends PeeringContext {
+  readonly nodeName: string;
+  readonly consensus: Pick<Consensus, 'barrier'>;
+  /** Null when Connect is disabled. */
+  readonly connectCa: Pick<ConnectCa, 'sign'> | null;
+}
+
+/** Keeps a link for every peering while this server leads, and lets the leaders of peers in. */
+export class PeeringManager implements LeaderTask, PeeringPort {
+  readonly #deps: PeeringManagerDeps;
+  readonly #certificate: ServerCertificate | null;
+  readonly #links = new Map<string, PeeringLink>();
+  readonly #establishing = new Set<string>();
+  #term: AbortController | undefined;
+
+  constructor(deps: PeeringManagerDeps) {
+    this.#deps = deps;
+    this.#certificate = deps.connectCa && new ServerCertificate(deps.connectCa, deps);
+  }
+
+  start(): void {
+    if (this.#term !== undefined) return;
+    const { signal } = (this.#term = new AbortController());
+    setMaxListeners(0, signal);
+    void this.#follow(signal);
+  }
+
+  stop(): void {
+    for (const link of this.#links.values()) link.stop();
+    this.#links.clear();
+    this.#term?.abort();
+    this.#term = undefined;
+  }
+
+  generateToken(request: PeeringTokenRequest): Promise<string> {
+    this.#requireReady();
+    return generatePeeringToken(request, this.#deps);
+  }
+
+  async establish(request: PeeringEstablishRequest): Promise<void> {
+    const signal = this.#requireReady();
+    // A second attempt that fails would undo the first one.
+    if (this.#establishing.has(request.PeerName)) throw new LictorError('conflict', 'this peering is being established by another request');
+    this.#establishing.add(request.PeerName);
+    await establishPeering(request, this.#deps, signal).finally(() => this.#establishing.delete(request.PeerName));
+  }
+
+  activity(): Readonly<Record<string, PeeringActivity>> {
+    return Object.fromEntries([...this.#links].flatMap(([id, { activity }]) => (activity === undefined ? [] : [[id, activity]])));
+  }
+
+  secureContextFor(serverName: string): SecureContext | undefined {
+    if (this.#term === undefined || !serverName.startsWith(`server.${this.#deps.datacenter}.peering.`)) return undefined;
+    // A handshake that comes too early fails, and the peer tries again.
+    void this.#certificate?.refresh();
+    return this.#certificate?.secureContextFor(serverName);
+  }
+
+  accept(channel: PeerChannel): void {
+    if (this.#term === undefined) return channel.close();
+    const stream = new PeeringStream(channel, this.#deps.clock, this.#term.signal);
+    this.#greet(stream).catch((error: unknown) => {
+      this.#deps.logger.debug('a stream was not opened', { error: LictorError.from(error).message });
+      stream.close();
+    });
+  }
+
+  async #greet(stream: PeeringStream): Promise<void> {
+    const greeting = await stream.receive();
+    // A deposed leader could miss a new peering, and would tell the peer that it was deleted.
+    await this.#deps.consensus.barrier();
+    stream.closed.throwIfAborted();
+    if (greeting.type === 'exchange') stream.end(await answerExchange(greeting, this.#deps));
+    else if (greeting.type === 'open') this.#open(greeting, stream);
+    else stream.end({ type: 'refused', reason: 'a stream begins with a secret' });
+  }
+
+  #open({ peerId, secret }: PeeringMessage<'open'>, stream: PeeringStream): void {
+    const reader = this.#deps.store.reader();
+    const peering = findPeering(reader, peerId);
+    if (peering === undefined || !isLivePeering(peering)) return stream.end({ type: 'terminate' });
+    if (peering.Acceptor !== null || !matchesHash(secret, reader.get(peeringSecretsTable, peerId)?.Stream)) {
+      return stream.end({ type: 'refused', reason: 'invalid peering stream secret' });
+    }
+    this.#reconcile(reader);
+    this.#links.get(peerId)?.accept(stream);
+  }
+
+  async #follow(signal: AbortSignal): Promise<void> {
+    const { store, nodeName: node, logger } = this.#deps;
+    const watches = new StateWatches<'peerings'>(store, signal);
+    while (!signal.aborted) {
+      watches.read('peerings', (reader) => this.#reconcile(reader));
+      if (this.#links.size > 0) {
+        void this.#certificate?.refresh();
+        await commit(this.#deps, 'peering.leader', { node }).catch((error: unknown) =>
+          logger.warn('could not record the leader for mesh gateways', { error }),
+        );
+      }
+      await watches.changed();
+    }
+  }
+
+  #reconcile(reader: StateReader): void {
+    const gone = new Map(this.#links);
+    for (const peering of reader.scan(peeringsTable)) {
+      const link = this.#links.get(peering.ID) ?? new PeeringLink(peering, this.#deps);
+      this.#links.set(peering.ID, link);
+      gone.delete(peering.ID);
+      link.update(peering, reader.get(peeringSecretsTable, peering.ID)?.Stream ?? '');
+    }
+    for (const [id, link] of gone) {
+      link.stop();
+      this.#links.delete(id);
+    }
+  }
+
+  #requireReady(): AbortSignal {
+    if (this.#certificate === null)
+      throw new LictorError('rejected', "connect.enabled must be set to true in the server's configuration for peering");
+    if (this.#term === undefined) throw new LictorError('unavailable', 'the leader is not ready yet');
+    return this.#term.signal;
+  }
+}

@@ -1,0 +1,57 @@
+import { decode, LictorError, schema } from '@lictor/protocol';
+import { isObject } from '../fsm/catalog/guards.ts';
+import { exportedInstance } from '../fsm/catalog/imported.ts';
+import { decodeMsgpack } from '../msgpack/codec.ts';
+import { checkMsgpack } from '../msgpack/measure.ts';
+import { clusterIdentity, serviceOffer } from '../state/tables/peerings.ts';
+import { BATCH_SIZE, MAX_INSTANCES_PER_SERVICE, MAX_MESSAGE_BYTES, MAX_SERVICES } from './limits.ts';
+
+const { list, object, string } = schema;
+
+/**
+ * The messages between the leaders of two peers, each a msgpack map with its `type`. The dialler begins with `exchange` or `open`. After `opened` both
+ * sides send all that they export, and then the changes. Later versions may add fields and types, which this one ignores.
+ */
+const MESSAGES = {
+  /** Trades the secret of a token for a stream secret. */
+  exchange: object({ peerId: string(), secret: string(), cluster: clusterIdentity }),
+  exchanged: object({ secret: string() }),
+  open: object({ peerId: string(), secret: string() }),
+  opened: object({}),
+  /** The answer to `exchange` or `open` that another attempt would get, too. */
+  refused: object({ reason: string() }),
+  cluster: object({ roots: list(string()), addresses: list(string()) }),
+  /** The names of all exported services. Others are withdrawn. */
+  exports: object({ services: list(string(), MAX_SERVICES) }),
+  /** One of these services, with the keys of all its instances. Others are withdrawn. */
+  service: object({ offer: serviceOffer, keys: list(string(), MAX_INSTANCES_PER_SERVICE) }),
+  /** New and changed instances among these keys. */
+  instances: object({ service: string(), instances: list(exportedInstance, BATCH_SIZE) }),
+  heartbeat: object({}),
+  /** The sender has deleted the peering. */
+  terminate: object({}),
+  /** Stands for the types of later versions. */
+  unknown: object({}),
+};
+
+type MessageType = keyof typeof MESSAGES;
+export type PeeringMessage<Type extends MessageType = MessageType> = {
+  [Each in Type]: { readonly type: Each } & schema.Immutable<schema.Infer<(typeof MESSAGES)[Each]>>;
+}[Type];
+
+/** Checks the size and the types. The error repeats nothing of the message, which may contain a secret. @throws LictorError */
+export function parsePeeringMessage(bytes: Uint8Array, maxValues: number): PeeringMessage {
+  const problem = bytes.length > MAX_MESSAGE_BYTES ? 'too large' : checkMsgpack(bytes, maxValues);
+  const value = problem === undefined ? decodeMsgpack(bytes) : undefined;
+  if (!isObject(value) || typeof value.type !== 'string') throw malformed(problem ?? 'no type');
+  const type = Object.hasOwn(MESSAGES, value.type) ? (value.type as MessageType) : 'unknown';
+  try {
+    return { ...decode<object>(MESSAGES[type], value), type } as PeeringMessage;
+  } catch {
+    throw malformed(`a field of "${type}" has the wrong type or is over its limit`);
+  }
+}
+
+function malformed(reason: string): LictorError {
+  return new LictorError('invalid-argument', `malformed message from peer: ${reason}`);
+}

@@ -1,0 +1,61 @@
+import { createSecureContext, type SecureContext } from 'node:tls';
+import { allowAll } from '@lictor/mesh';
+import { createCsr, generatePrivateKey } from '@lictor/pki';
+import { peeringServerName } from '@lictor/protocol';
+import type { ConnectCa } from '../connect-ca/manager.ts';
+import { readActiveRoot } from '../connect-ca/roots.ts';
+import { type PeeringContext, readOwnIdentity } from './context.ts';
+
+/** The least time between two attempts, so that handshakes cannot keep the CA busy. */
+const RETRY_MS = 1000;
+
+interface Issued {
+  readonly serverName: string;
+  readonly secureContext: SecureContext;
+  readonly rootId: string | undefined;
+  readonly renewAtMs: number;
+}
+
+/** The certificate that the leader shows to peers. Its key is only in memory. */
+export class ServerCertificate {
+  readonly #ca: Pick<ConnectCa, 'sign'>;
+  readonly #context: PeeringContext;
+  #issued: Issued | undefined;
+  #nextAttemptMs = 0;
+
+  constructor(ca: Pick<ConnectCa, 'sign'>, context: PeeringContext) {
+    this.#ca = ca;
+    this.#context = context;
+  }
+
+  secureContextFor(serverName: string): SecureContext | undefined {
+    return this.#issued?.serverName === serverName ? this.#issued.secureContext : undefined;
+  }
+
+  /** Has a certificate issued when there is none, half of its lifetime is over, or the root has changed. Never rejects. */
+  async refresh(): Promise<void> {
+    const { clock, store, logger } = this.#context;
+    const rootId = readActiveRoot(store.reader())?.ID;
+    const isFresh = this.#issued !== undefined && this.#issued.rootId === rootId && clock.now() < this.#issued.renewAtMs;
+    if (isFresh || clock.monotonic() < this.#nextAttemptMs) return;
+    this.#nextAttemptMs = clock.monotonic() + RETRY_MS;
+    try {
+      this.#issued = { ...(await this.#issue()), rootId };
+    } catch (error) {
+      logger.warn('the certificate for peers could not be issued', { error });
+    }
+  }
+
+  async #issue(): Promise<Omit<Issued, 'rootId'>> {
+    const { clock, store, datacenter } = this.#context;
+    const trustDomain = readOwnIdentity(store.reader(), datacenter).TrustDomain;
+    const serverName = peeringServerName(datacenter, trustDomain);
+    const key = await generatePrivateKey('ec', 256);
+    const { value } = await this.#ca.sign(
+      createCsr({ id: { kind: 'server', trustDomain, datacenter }, key, dnsNames: [serverName] }),
+      allowAll,
+    );
+    const secureContext = createSecureContext({ cert: value.CertPEM, key: key.pem.reveal() });
+    return { serverName, secureContext, renewAtMs: (clock.now() + Date.parse(value.ValidBefore)) / 2 };
+  }
+}

@@ -1,0 +1,55 @@
+import { type ExportedService, foldName, WILDCARD } from '@lictor/protocol';
+import { objectsOf } from '../fsm/config-entries/chain.ts';
+import { readConfigEntry } from '../fsm/config-entries/write.ts';
+import { configEntriesTable, configEntryKindPrefix } from '../state/tables/config-entries.ts';
+import { rowKey } from '../state/tables/keys.ts';
+import { meshServiceOf, servicesTable } from '../state/tables/services.ts';
+import type { StateReader } from '../state/types.ts';
+
+const CHAIN_KINDS = ['service-router', 'service-splitter', 'service-resolver'];
+/** The service of the servers is never exported. */
+const SERVERS = 'consul';
+
+/** The exported services by name, with the wildcard expanded. */
+export function findExports(reader: StateReader): readonly ExportedService[] {
+  const found = new Map<string, { readonly Service: string; readonly peers: Set<string> }>();
+  for (const { name, peers } of readRules(reader)) {
+    for (const Service of name === WILDCARD ? allServices(reader) : [name]) {
+      const known = found.get(foldName(Service)) ?? { Service, peers: new Set() };
+      for (const peer of peers) known.peers.add(peer);
+      found.set(foldName(Service), known);
+    }
+  }
+  found.delete(SERVERS);
+  return [...found.values()]
+    .map(({ Service, peers }) => ({ Service, Consumers: { Peers: [...peers].sort() } }))
+    .sort((a, b) => (a.Service < b.Service ? -1 : 1));
+}
+
+export function exportedTo(exports: readonly ExportedService[], peer: string): readonly string[] {
+  return exports.filter(({ Consumers }) => Consumers.Peers.includes(peer)).map(({ Service }) => Service);
+}
+
+/** The peers to which the service is exported, or another one whose router, splitter or resolver leads to it. */
+export function findConsumers(reader: StateReader, service: string): readonly string[] {
+  const rules = readRules(reader);
+  if (rules.length === 0) return [];
+  const names = new Set([foldName(service)]);
+  for (const name of names) for (const entry of reader.find(configEntriesTable, 'chain-link', name)) names.add(foldName(entry.Name));
+  return [...new Set(rules.flatMap(({ name, peers }) => (name === WILDCARD || names.has(foldName(name)) ? peers : [])))].sort();
+}
+
+function readRules(reader: StateReader): readonly { readonly name: string; readonly peers: readonly string[] }[] {
+  return objectsOf(readConfigEntry(reader, 'exported-services', 'default')?.Services).flatMap(({ Name, Consumers }) => {
+    const peers = objectsOf(Consumers).flatMap(({ Peer }) => (typeof Peer === 'string' && Peer !== '' ? rowKey(Peer) : []));
+    return peers.length === 0 ? [] : { name: String(Name), peers };
+  });
+}
+
+function allServices(reader: StateReader): ReadonlySet<string> {
+  const names = new Set<string>();
+  for (const row of reader.scan(servicesTable)) names.add(row.Kind === '' ? row.Service : meshServiceOf(row));
+  for (const kind of CHAIN_KINDS) for (const entry of reader.scan(configEntriesTable, configEntryKindPrefix(kind))) names.add(entry.Name);
+  names.delete('');
+  return names;
+}
