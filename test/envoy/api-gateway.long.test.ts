@@ -1,0 +1,259 @@
+import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { hostCertificate } from '../../packages/proxy/src/testing/host-certificate.ts';
+import { freePorts } from '../support/process.ts';
+import { appsBehind, ask } from '../traffic/support/apps.ts';
+import { HTTP_EVERYWHERE, PROXIES, TestMesh } from '../traffic/support/mesh.ts';
+import { appAt, namesShown, secureAppAt, statusOf } from './support/edge.ts';
+
+const BOUND = ['Accepted=True Accepted', 'Bound=True Bound'];
+const CLOSED = /socket hang up|ECONNRESET|EPIPE/;
+
+const to = (...names: readonly string[]) => ({ Services: names.map((Name) => ({ Name })) });
+const path = (Value: string, Match = 'prefix') => ({ Matches: [{ Path: { Match, Value } }] });
+const tls = (Kind: string, ...names: readonly string[]) => ({ Certificates: names.map((Name) => ({ Kind, Name })) });
+
+describe.each(PROXIES)('an API gateway with %s proxies', (kind) => {
+  let mesh: TestMesh;
+  const routes: { Kind: string; Name: string }[] = [];
+  const attempts: string[] = [];
+  /** Never answers `/silent`, and fails the first two requests for every other path. */
+  const flaky = createServer(({ url = '' }, response) => {
+    attempts.push(url);
+    if (url !== '/silent') response.writeHead(attempts.filter((each) => each === url).length > 2 ? 204 : 409).end();
+  });
+
+  /** Gives the gateway these listeners, each on a new port and named by its key. */
+  async function listen<Name extends string>(listeners: Record<Name, object>): Promise<Record<Name, number>> {
+    const ports = await freePorts(Object.keys(listeners).length);
+    const Listeners = Object.entries<object>(listeners).map(([Name, fields], at) => ({
+      Name,
+      Port: ports[at],
+      Protocol: 'http',
+      ...fields,
+    }));
+    await mesh.write({ Kind: 'api-gateway', Name: 'edge', Listeners });
+    await expect
+      .poll(() => statusOf(mesh, 'api-gateway', 'edge'))
+      .toEqual(expect.arrayContaining([BOUND[0], 'Conflicted=False NoConflict']));
+    return Object.fromEntries(Listeners.map(({ Name, Port }) => [Name, Port])) as Record<Name, number>;
+  }
+
+  /** Adds a route to a listener, and waits for its status. */
+  async function route(SectionName: string, fields: object, status = BOUND): Promise<void> {
+    const entry = { Kind: 'Rules' in fields ? 'http-route' : 'tcp-route', Name: `route-${routes.length}` };
+    routes.push(entry);
+    await mesh.write({ ...entry, Parents: [{ Name: 'edge', SectionName }], ...fields });
+    await expect.poll(() => statusOf(mesh, entry.Kind, entry.Name)).toEqual(status);
+  }
+
+  async function serve(...Rules: readonly object[]): Promise<number> {
+    const { main } = await listen({ main: {} });
+    await route('main', { Rules: [...Rules, { ...path('/ready'), ...to('shop') }] });
+    await expect.poll(() => appAt(main, 'any', '/ready')).toBe('shop');
+    return main;
+  }
+
+  beforeAll(async () => {
+    mesh = await TestMesh.startWith(kind);
+    await mesh.write(
+      HTTP_EVERYWHERE,
+      ...['db', 'vault'].map((Name) => ({ Kind: 'service-defaults', Name, Protocol: 'tcp' })),
+      ...['admin', 'vault'].map((Name) => ({ Kind: 'service-intentions', Name, Sources: [{ Name: 'edge', Action: 'deny' }] })),
+    );
+    await Promise.all([
+      ...['shop', 'blog', 'wiki', 'admin', 'db', 'vault'].map((name) => mesh.service(name)),
+      mesh.service('flaky', { app: flaky }),
+      mesh.gateway('api-gateway', { Name: 'edge' }),
+    ]);
+  });
+  afterEach(async () => {
+    for (const { Kind, Name } of routes.splice(0)) await mesh.remove(Kind, Name);
+  });
+  afterAll(() => mesh.stop());
+
+  it('case-api-gateway-http-simple: splits by weight, and is subject to intentions', async () => {
+    const { open, denied } = await listen({ open: {}, denied: {} });
+    await route('open', { Rules: [{ Services: [{ Name: 'shop' }, { Name: 'blog' }, { Name: 'wiki', Weight: 2 }] }] });
+    await route('denied', { Rules: [to('admin')] });
+    await expect.poll(() => ask(denied)).toMatchObject({ status: 403 });
+    await expect.poll(() => appsBehind(open)).toEqual(['blog', 'shop', 'wiki']);
+    const apps = [];
+    while (apps.length < 400) apps.push((await ask(open)).app);
+    // These bounds are five standard deviations from half of the requests.
+    expect(Math.abs(apps.filter((app) => app === 'wiki').length - 200)).toBeLessThan(50);
+  });
+
+  it('case-api-gateway-http-hostnames: serves the hostnames that listener and route share', async () => {
+    const [wild, exact] = [{ Hostname: '*.site.test' }, { Hostname: 'other.test' }];
+    const ports = await listen({ narrowed: wild, same: exact, apart: wild, wild, exact });
+    const Rules = [to('shop')];
+    await route('narrowed', { Rules, Hostnames: ['www.site.test'] });
+    await route('same', { Rules, Hostnames: ['other.test'] });
+    await route('apart', { Rules, Hostnames: ['other.test'] }, ['Accepted=True Accepted', 'Bound=False FailedToBind']);
+    await route('wild', { Rules });
+    await route('exact', { Rules });
+    const answers = (port: number) =>
+      Promise.all(['www.site.test', 'api.site.test', `other.test:${port}`].map((host) => appAt(port, host)));
+    await expect.poll(() => answers(ports.narrowed)).toEqual(['shop', 404, 404]);
+    await expect.poll(() => answers(ports.same)).toEqual([404, 404, 'shop']);
+    await expect.poll(() => answers(ports.wild)).toEqual(['shop', 'shop', 404]);
+    await expect.poll(() => answers(ports.exact)).toEqual([404, 404, 'shop']);
+    await expect(ask(ports.apart)).rejects.toThrow('ECONNREFUSED');
+  });
+
+  it('case-api-gateway-http-splitter-targets: reaches all services behind nested splitters', async () => {
+    const halves = (Name: string, ...names: string[]) => ({
+      Kind: 'service-splitter',
+      Name,
+      Splits: names.map((Service) => ({ Service, Weight: 50 })),
+    });
+    await mesh.write(halves('texts', 'blog', 'wiki'), halves('all', 'shop', 'texts'));
+    const port = await serve(to('all'));
+    await expect.poll(() => appsBehind(port)).toEqual(['blog', 'shop', 'wiki']);
+  });
+
+  it('case-api-gateway-tcp-simple: relays connections, and is subject to intentions', async () => {
+    const { open, denied } = await listen({ open: { Protocol: 'tcp' }, denied: { Protocol: 'tcp' } });
+    await route('open', to('db'));
+    await route('denied', to('vault'));
+    await expect.poll(() => ask(open, '/', { method: 'POST', body: 'hello' })).toMatchObject({ app: 'db', body: 'hello' });
+    await expect.poll(() => ask(denied).catch(String)).toMatch(CLOSED);
+    await mesh.remove('service-intentions', 'vault');
+    await expect.poll(() => ask(denied)).toMatchObject({ app: 'vault' });
+  });
+
+  it('case-api-gateway-tcp-conflicted: closes a listener while it has two routes', async () => {
+    const { main } = await listen({ main: { Protocol: 'tcp' } });
+    await route('', to('db'));
+    await expect.poll(() => ask(main)).toMatchObject({ app: 'db' });
+    await route('', to('vault'));
+    expect(await statusOf(mesh, 'api-gateway', 'edge')).toContain('Conflicted=True RouteConflict');
+    await expect.poll(() => ask(main).catch(String)).toContain('ECONNREFUSED');
+    await mesh.remove('tcp-route', 'route-1');
+    await expect.poll(() => ask(main)).toMatchObject({ app: 'db' });
+  });
+
+  async function checkOverlappingHosts(Protocol: string, service: string): Promise<void> {
+    const [www, api] = [await hostCertificate('www.test'), await hostCertificate('api.test', 'rsa')];
+    const Kind = 'inline-certificate';
+    await mesh.write(...Object.entries({ www, again: www, api }).map(([Name, { pair }]) => ({ Kind, Name, ...pair })));
+    const { one, many } = await listen({
+      one: { Protocol, TLS: tls(Kind, 'www') },
+      many: { Protocol, TLS: tls(Kind, 'www', 'again', 'api') },
+    });
+    await route('', Protocol === 'tcp' ? to(service) : { Rules: [to(service)] });
+    await expect.poll(() => secureAppAt(one, 'www.test', www.ca)).toBe(service);
+    await expect.poll(() => secureAppAt(many, 'api.test', api.ca)).toBe(service);
+    expect([await namesShown(one, 'api.test'), await namesShown(one)]).toEqual(['DNS:www.test', 'DNS:www.test']);
+    expect(await namesShown(many, 'www.test')).toMatch(/^URI:spiffe:.*\/svc\/edge$/);
+    const renewed = await hostCertificate('www.test');
+    await mesh.write({ Kind, Name: 'www', ...renewed.pair });
+    await expect.poll(() => secureAppAt(one, 'www.test', renewed.ca)).toBe(service);
+  }
+
+  it('case-api-gateway-http-tls-overlapping-hosts: shows its leaf for a name in two certificates', () =>
+    checkOverlappingHosts('http', 'shop'));
+
+  it('case-api-gateway-tcp-tls-overlapping-hosts: shows its leaf for a name in two certificates', () => checkOverlappingHosts('tcp', 'db'));
+
+  it('chooses among certificates in files by their names, and reads a replaced one', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'lictor-certificates-'));
+    onTestFinished(() => rm(folder, { recursive: true }));
+    const Kind = 'file-system-certificate';
+    const install = async (Name: string): Promise<string> => {
+      const { pair, ca } = await hostCertificate(Name);
+      const file = join(folder, Name);
+      await writeFile(`${file}.new`, `${pair.Certificate}\n${pair.PrivateKey}`);
+      await rename(`${file}.new`, file);
+      await mesh.write({ Kind, Name, Certificate: file, PrivateKey: file });
+      return ca;
+    };
+    const [www, api] = [await install('www.test'), await install('api.test')];
+    const { main } = await listen({ main: { TLS: tls(Kind, 'www.test', 'api.test') } });
+    await route('main', { Rules: [to('shop')] });
+    await expect
+      .poll(() => Promise.all([secureAppAt(main, 'www.test', www), secureAppAt(main, 'api.test', api)]))
+      .toEqual(['shop', 'shop']);
+    const renewed = await install('api.test');
+    await expect.poll(() => secureAppAt(main, 'api.test', renewed)).toBe('shop');
+  });
+
+  it('takes the most specific rule that matches', async () => {
+    const port = await serve(
+      to('shop'),
+      { ...to('blog'), Matches: [{ Method: 'PUT' }, { Headers: [{ Name: 'X-App', Match: 'suffix', Value: 'log' }] }] },
+      { ...to('wiki'), Matches: [{ Query: [{ Name: 'page', Match: 'regex', Value: '[0-9]+' }] }] },
+      { ...to('blog'), ...path('/a') },
+      { ...to('wiki'), ...path('/a', 'exact') },
+      path('/closed'),
+    );
+    const expected = { '/': 'shop', '/?page=12': 'wiki', '/?page=x': 'shop', '/a': 'wiki', '/a/b?page=1': 'blog', '/closed': 500 };
+    for (const [target, app] of Object.entries(expected)) expect(await appAt(port, 'any', target), target).toBe(app);
+    expect(await ask(port, '/', { method: 'PUT' })).toMatchObject({ app: 'blog' });
+    expect(await ask(port, '/', { headers: { 'x-app': 'blog' } })).toMatchObject({ app: 'blog' });
+  });
+
+  it("rewrites and filters a request, which then passes the service's own router", async () => {
+    const Destination = { Service: 'wiki', PrefixRewrite: '/pages/', RequestHeaders: { Set: { 'x-by': 'router', 'x-router': '1' } } };
+    await mesh.write({ Kind: 'service-router', Name: 'blog', Routes: [{ Match: { HTTP: { PathPrefix: '/old/' } }, Destination }] });
+    onTestFinished(() => mesh.remove('service-router', 'blog'));
+    const port = await serve(
+      {
+        ...path('/v1'),
+        Filters: { URLRewrite: { Path: '/' }, Headers: [{ Set: { 'x-by': 'rule', 'x-rule': '1' } }] },
+        ResponseFilters: { Headers: [{ Set: { 'x-internal': 'no' } }] },
+        Services: [{ Name: 'blog', Filters: { Headers: [{ Set: { 'X-By': 'service' } }] } }],
+      },
+      { ...path('/n/[0-9]+', 'regex'), Filters: { URLRewrite: { Path: '/old/number' } }, ...to('blog') },
+    );
+    expect(await ask(port, '/v1')).toMatchObject({ app: 'blog', target: '/' });
+    expect(await ask(port, '/v1/new?a=1')).toMatchObject({ app: 'blog', target: '/new?a=1', headers: { 'x-internal': 'no' } });
+    const received = { 'x-by': 'service', 'x-rule': '1', 'x-router': '1' };
+    expect(await ask(port, '/v1/old/x')).toMatchObject({ app: 'wiki', target: '/pages/x', received });
+    expect(await ask(port, '/n/42?a=1')).toMatchObject({ app: 'wiki', target: '/pages/number?a=1' });
+    expect(await ask(port, '/old/x')).toMatchObject({ status: 404 });
+  });
+
+  it('retries and times out as the filters of a rule say', async () => {
+    const port = await serve(
+      to('flaky'),
+      { ...to('flaky'), ...path('/again'), Filters: { RetryFilter: { NumRetries: 2, RetryOnStatusCodes: [409] } } },
+      { ...to('flaky'), ...path('/silent'), Filters: { TimeoutFilter: { RequestTimeout: '100ms', IdleTimeout: '10s' } } },
+    );
+    expect(await Promise.all(['/once', '/again', '/silent'].map((target) => appAt(port, 'any', target)))).toEqual([409, 204, 504]);
+  });
+
+  it('exposes no path outside of its rules, and believes no claim of identity', async () => {
+    const port = await serve(
+      { ...to('shop'), ...path('/pub/') },
+      { ...to('shop'), ...path('/img'), Filters: { URLRewrite: { Path: '/pub/' } } },
+    );
+    const refused = { '/pub/../x': 404, '/pub/%2E%2e/x': 404, '/pub/..%2Fx': 400, '/pub/..;/x': 400, '/img../x': 404 };
+    for (const [target, status] of Object.entries(refused)) expect(await appAt(port, 'any', target), target).toBe(status);
+    expect(await ask(port, '/pub/a%2Fb')).toMatchObject({ target: '/pub/a%2Fb' });
+    expect(await ask(port, '/pub/', { headers: { 'x-big': 'x'.repeat(62 * 1024) } })).toMatchObject({ status: 431 });
+    const forged = { 'x-forwarded-client-cert': 'URI=forged', 'x-envoy-original-path': '/forged', 'x-forwarded-proto': 'https' };
+    const { received, text } = await ask(port, '/pub/', { headers: { ...forged, 'x-forwarded-for': '192.0.2.1' } });
+    expect(received).toMatchObject({ 'x-forwarded-for': '192.0.2.1,127.0.0.1', 'x-forwarded-proto': 'http' });
+    expect(received?.['x-forwarded-client-cert']).toContain('/svc/edge');
+    expect(text).not.toContain('forged');
+  });
+
+  it('loses no request while a route moves from service to service', async () => {
+    const { main } = await listen({ main: {} });
+    await route('main', { Rules: [to('shop')] });
+    await expect.poll(() => appAt(main, 'any')).toBe('shop');
+    const seen = new Set<unknown>();
+    const callUntil = async (app: string): Promise<void> => {
+      while (!seen.has(app) && seen.size <= 3) seen.add(await appAt(main, 'any'));
+    };
+    for (const next of ['blog', 'wiki']) {
+      await Promise.all([callUntil(next), callUntil(next), mesh.write({ ...routes[0], Parents: [{ Name: 'edge' }], Rules: [to(next)] })]);
+    }
+    expect(seen).toEqual(new Set(['shop', 'blog', 'wiki']));
+  });
+});
