@@ -41,6 +41,9 @@ function mergeModifiers(steps: Steps): HeaderModifiers {
   return { Add: Object.fromEntries(added), Set: Object.fromEntries(set), Remove: [...removed] };
 }
 
+/** Calls between processes refuse the key `__proto__`. */
 function inLowerCase(values: HeaderModifiers['Add'] = {}): (readonly [string, string])[] {
-  return Object.entries(values).map(([name, value]) => [name.toLowerCase(), value]);
+  return Object.entries(values)
+    .map(([name, value]) => [name.toLowerCase(), value] as const)
+    .filter(([name]) => name !== '__proto__');
 }

@@ -45,7 +45,8 @@ function changedBoundEntry({ entry, listeners }: BoundGateway, stored: ConfigEnt
     Certificates: referencesTo(certificates),
   }));
   const uses = listeners.flatMap(({ routes }) => [...routes]).flatMap((route) => route.services.map(({ Name }) => ({ Name, route })));
-  const byService = [...Map.groupBy(uses, ({ Name }) => Name)];
+  // The log refuses the key `__proto__`.
+  const byService = [...Map.groupBy(uses, ({ Name }) => Name)].filter(([name]) => name !== '__proto__');
   const Services = Object.fromEntries(byService.map(([name, own]) => [name, referencesTo(own.map(({ route }) => route.entry))]));
   const { CreateIndex = 0, ModifyIndex = 0 } = stored ?? {};
   const next = { Kind: 'bound-api-gateway' as const, Name: entry.Name, Listeners, Services, CreateIndex, ModifyIndex };

@@ -208,8 +208,9 @@ export const METHODS: MethodTable = {
   'ConfigEntry.ResolveEdgeGateway': {
     ...READ,
     isRequest: guard(object({ kind: oneOf(...EDGE_KINDS), name: string() })),
-    // An API gateway also needs mesh:read, and the services of an ingress gateway are filtered by service:read.
-    acl: required(({ name }) => accessTo('service', 'write', name)),
+    acl: checked(
+      'service:write on the gateway, and mesh:read for an API gateway; the services of an ingress gateway are filtered by service:read',
+    ),
   },
   'DiscoveryChain.Get': {
     ...READ,

@@ -55,16 +55,21 @@ export class GatewayController implements LeaderTask {
         run.waiter = store.notifier.wait(reader.dependencies(), () => again(0));
         return;
       }
-      const failures: unknown[] = [];
-      // An entry that the log refuses must not hold up the statuses of the others.
-      for (const body of commandsOf(writes))
-        if (this.#run === run) await this.#deps.propose(GATEWAY_STATUS, body).catch((error: unknown) => failures.push(error));
-      if (failures.length > 0) throw failures[0];
+      await this.#write(writes, () => this.#run === run);
       again(0);
     } catch (thrown) {
       if (this.#run === run) logger.warn('could not write the statuses of API gateways; retrying', { error: LictorError.from(thrown) });
       again(RETRY_MS);
     }
+  }
+
+  /** An entry that the log refuses holds up no other. @throws the first failure */
+  async #write(writes: readonly GatewayWrite[], isCurrent: () => boolean): Promise<void> {
+    const failures: unknown[] = [];
+    for (const body of commandsOf(writes)) {
+      if (isCurrent()) await this.#deps.propose(GATEWAY_STATUS, body).catch((error: unknown) => failures.push(error));
+    }
+    if (failures.length > 0) throw failures[0];
   }
 
   #cancelWait(): void {

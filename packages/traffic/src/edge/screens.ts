@@ -25,7 +25,6 @@ export function edgeScreens(listener: EdgeListener, { mesh, trustsForwardedHeade
     trustsForwardedHeaders ? completeScheme(scheme) : nameClient(scheme),
     normalisePath(normalization),
     normalization?.InsecureDisablePathNormalization ? undefined : refuseHiddenDots,
-    refuseOtherUpgrades,
   ].filter((screen) => screen !== undefined);
 }
 
@@ -53,7 +52,3 @@ function completeScheme(scheme: string): Screen {
 }
 
 const refuseHiddenDots: Screen = ({ target }) => (HIDDEN_DOTS.test(pathOf(target)) ? badRequest('hidden dot segment in path') : undefined);
-
-/** After an upgrade no rule sees the requests in the connection. As in Envoy, only WebSockets may do that. */
-const refuseOtherUpgrades: Screen = ({ upgrade }) =>
-  upgrade === '' || upgrade.toLowerCase() === 'websocket' ? undefined : { status: 403, reason: 'only WebSockets can be upgraded' };

@@ -9,6 +9,7 @@ export function createEdgeGatewayReads(place: IngressPlace) {
   return {
     'ConfigEntry.ResolveEdgeGateway': (reader, { kind, name }, context) => {
       const { authorizer } = context;
+      requireAccess(authorizer, 'service', name, 'write');
       // The answer shows routes and private keys, whose own entries need this right.
       if (kind === 'api-gateway') requireAccess(authorizer, 'mesh', '', 'read');
       const entry = readConfigEntry(reader, kind, name);

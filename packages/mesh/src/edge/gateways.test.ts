@@ -1,0 +1,93 @@
+import type { ConfigEntry } from '@lictor/protocol';
+import { describe, expect, it } from 'vitest';
+import { parseConfigEntry } from '../config-entry/index.ts';
+import { apiGatewayConfig } from './api-gateway.ts';
+import { createHostTable } from './hosts.ts';
+import { ingressGatewayConfig } from './ingress-gateway.ts';
+
+const WEB = { Name: 'web', Port: 80, Protocol: 'http' };
+const Services = [{ Name: 'api' }];
+
+const route = (fields: object = {}, rule: object = {}) => ({
+  Kind: 'http-route',
+  Name: 'r',
+  Parents: [{ Name: 'edge' }],
+  Rules: [{ Services, ...rule }],
+  ...fields,
+});
+
+function resolve(gateway: object, ...others: readonly Record<string, unknown>[]) {
+  const all: ConfigEntry[] = [{ Kind: 'service-defaults', Name: 'api', Protocol: 'http' }, ...others].map(parseConfigEntry);
+  const list = (kind: string) => all.filter(({ Kind }) => Kind === kind);
+  const entry = parseConfigEntry({ Kind: 'api-gateway', Name: 'edge', Listeners: [WEB], ...gateway });
+  return apiGatewayConfig(entry, { list, lookUp: (kind, name) => list(kind).find(({ Name }) => Name === name) });
+}
+
+describe('an API gateway', () => {
+  it.each([
+    [{ Services: [] }, 'at least one upstream service'],
+    [{ Services: [{ Name: 'db' }, ...Services] }, 'route protocol does not match'],
+    [{ Services: [{ Name: 'api', Filters: { JWT: { Providers: [] } } }] }, 'JWT is not supported'],
+    [{ Filters: { ExtAuthz: { Enabled: true } } }, 'ExtAuthz is not supported'],
+    [{ Filters: { Headers: [{ Set: { Host: 'x' } }] } }, '"Host" cannot be modified'],
+    [{ Filters: { URLRewrite: { Path: 'no slash' } } }, 'URLRewrite must be a path'],
+    [{ Matches: [{ Path: { Match: 'regex', Value: '(' } }] }, 'missing closing )'],
+    [{ Matches: [{ Headers: [{ Name: 'a', Match: 'prefix' }] }] }, 'needs a value'],
+  ])('leaves out a route with the rule %j, and serves the others', (rule, problem) => {
+    const { Listeners, Problems } = resolve({}, route({}, rule), route({ Name: 'good', Hostnames: ['good.test'] }));
+    expect(Problems[0]).toContain(problem);
+    expect(Listeners).toMatchObject([{ VirtualHosts: [{ Domains: ['good.test', 'good.test:80'] }] }]);
+  });
+
+  it('never serves without TLS because a certificate is missing', () => {
+    const { Listeners, Problems } = resolve({ Listeners: [{ ...WEB, TLS: { Certificates: [{ Name: 'gone' }] } }] }, route());
+    expect(Listeners).toEqual([]);
+    expect(Problems).toContain('api-gateway/edge: certificate "gone" not found');
+  });
+
+  it('matches a wildcard only at the border of a label', () => {
+    const Hostnames = ['A.site.test', 'a.b.site.test', 'site.test', 'othersite.test'];
+    const { Listeners } = resolve({ Listeners: [{ ...WEB, Hostname: '*.site.test' }] }, route({ Hostnames }));
+    expect(Listeners[0]?.VirtualHosts.map(({ Name }) => Name)).toEqual(['a.site.test', 'a.b.site.test', 'site.test']);
+  });
+
+  it('merges the listeners of one port, with TLS when one of them has it', () => {
+    const { Listeners } = resolve({ Listeners: [WEB, { ...WEB, Name: 'too', TLS: { MinVersion: 'TLSv1_3' } }] }, route());
+    expect(Listeners).toMatchObject([{ Certificates: [{ Source: { Kind: 'leaf' } }], VirtualHosts: [{ Rules: [{}] }] }]);
+  });
+
+  it("takes the secret of a route's service for its hostnames, and the gateway's for all others", () => {
+    const own = route({ Hostnames: ['a.test'] }, { Services: [{ Name: 'api', TLS: { SDS: { CertResource: 'a' } } }] });
+    expect(resolve({ TLS: { SDS: { ClusterName: 'sds', CertResource: 'any' } } }, own).Listeners[0]?.Certificates).toMatchObject([
+      { ServerNames: ['a.test'], Source: { ClusterName: 'sds', CertResource: 'a' } },
+      { ServerNames: [], Source: { CertResource: 'any' } },
+    ]);
+  });
+
+  it("says which route of a service's router it skips", () => {
+    const router = { Kind: 'service-router', Name: 'api', Routes: [{ Match: { HTTP: { PathRegex: '/x.*' } } }] };
+    const { Listeners, Problems } = resolve({}, route({}, { Filters: { URLRewrite: { Path: '/x/' } } }), router);
+    expect([Listeners.length, Problems]).toEqual([1, [expect.stringContaining('Routes[0] of service-router api is skipped')]]);
+  });
+});
+
+describe('an ingress gateway', () => {
+  it('gives no domain to two services', () => {
+    const own = [
+      { Name: 'a', Hosts: ['x.test', 'y.test'] },
+      { Name: 'b', Hosts: ['x.test:80', 'Y.test'] },
+    ];
+    const entry = parseConfigEntry({ Kind: 'ingress-gateway', Name: 'edge', Listeners: [{ Port: 80, Protocol: 'http', Services: own }] });
+    const { Listeners } = ingressGatewayConfig(
+      entry,
+      own.map((Service) => ({ Service, Port: 80 })),
+      { datacenter: 'dc1' },
+    );
+    expect(Listeners[0]?.VirtualHosts.map(({ Domains }) => Domains)).toEqual([['x.test', 'y.test', 'y.test:80'], ['x.test:80']]);
+  });
+
+  it("finds hosts in Envoy's order", () => {
+    const find = createHostTable(['*', 'a.*', '*.test', '*.b.test', 'a.b.test'].map((pattern) => [pattern, pattern]));
+    expect(['A.b.test', 'a.a.b.test', 'a.test', 'a.org', '.test'].map(find)).toEqual(['a.b.test', '*.b.test', '*.test', 'a.*', '*']);
+  });
+});

@@ -1,0 +1,58 @@
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import { compileChain, edgeUpstreamId, parseConfigEntry } from '@lictor/mesh';
+import { connectProxyConfig, decode, type EdgeListener, type ProxySnapshot } from '@lictor/protocol';
+import { freePort } from '@lictor/protocol/testing';
+import { onTestFinished } from 'vitest';
+import { ServiceRuntime } from '../runtime/service-runtime.ts';
+import { Callee } from './callee.ts';
+
+const Host = '127.0.0.1';
+const ALL_TO_API: Omit<EdgeListener, 'Port'> = {
+  Protocol: 'http',
+  TLS: { TLSMinVersion: '', TLSMaxVersion: '', CipherSuites: [] },
+  Certificates: [],
+  Service: '',
+  VirtualHosts: [{ Name: '*', Domains: ['*'], Rules: [{ Match: {}, Backends: [{ Service: 'api', Weight: 1, Filters: {} }] }] }],
+};
+
+/** Starts the API gateway `edge` in front of a `Callee`, whose clock and log it shares. It ends with the test. */
+export async function startEdge(listener: Partial<EdgeListener> = {}, Config: Record<string, unknown> = {}) {
+  const callee = await Callee.start();
+  const port = await freePort();
+  const ready = Promise.withResolvers<void>();
+  const events = { onReady: ready.resolve, onFatal: ready.reject };
+  const runtime = new ServiceRuntime('edge', { source: { kind: 'agent', proxyId: 'edge' } }, callee.runtime.context.deps, events);
+  onTestFinished(() => runtime.close());
+  const base = await snapshotBefore(callee, Config);
+  const setListeners = (...listeners: readonly Partial<EdgeListener>[]): void => {
+    const Edge = { Leaf: base.Leaf, Problems: [], Listeners: listeners.map((fields) => ({ ...ALL_TO_API, Port: port, ...fields })) };
+    runtime.update({ ...base, Gateway: { Addresses: [{ Name: 'default', Host, Port: 0 }], Terminated: [], Passthroughs: [], Edge } });
+  };
+  const dial = async (to = port): Promise<Socket> => {
+    const socket = connect(to, Host).on('error', () => undefined);
+    onTestFinished(() => void socket.destroy());
+    await once(socket, 'connect');
+    return socket;
+  };
+  setListeners(listener);
+  await ready.promise;
+  return { callee, runtime, setListeners, dial, clock: callee.clock, report: () => runtime.context.gatewayReport?.() };
+}
+
+async function snapshotBefore(callee: Callee, Config: Record<string, unknown>): Promise<ProxySnapshot> {
+  const { authority } = callee.harness;
+  const theirs = callee.runtime.context.snapshot as ProxySnapshot;
+  const defaults = parseConfigEntry({ Kind: 'service-defaults', Name: 'api', Protocol: 'http' });
+  const lookUp = (kind: string) => (kind === defaults.Kind ? defaults : undefined);
+  const Chain = compileChain({ service: 'api', datacenter: 'dc1', trustDomain: authority.trustDomain, lookUp });
+  const Endpoints = { 'api.default.default.dc1': [{ ID: 'api', Host, Port: callee.port, Service: 'api', Datacenter: 'dc1', Weight: 1 }] };
+  return {
+    ...theirs,
+    Service: 'edge',
+    Registration: { ID: 'edge', Kind: 'api-gateway', Address: Host, Port: 0, Proxy: decode(connectProxyConfig, {}) },
+    Leaf: await authority.issue({ service: 'edge' }),
+    Inbound: { ...theirs.Inbound, Config },
+    Upstreams: { [edgeUpstreamId('api')]: { Chain, Endpoints, Config: {}, Mirror: '', Error: '' } },
+  };
+}
