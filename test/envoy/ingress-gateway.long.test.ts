@@ -127,6 +127,18 @@ describe.each(PROXIES)('an ingress gateway with %s proxies', (kind) => {
     await expect(appAt(port, 'shop.ingress.consul')).rejects.toThrow(/socket hang up|ECONNRESET/);
   });
 
+  it('changes the protocol of a port, and turns TLS on and off', async () => {
+    for (const [listener, check, expected] of [
+      [http(port, { Name: 'shop' }), appAt, /shop/],
+      [{ Port: port, Services: [{ Name: 'db' }] }, appAt, /db/],
+      [{ ...http(port, { Name: 'shop' }), TLS: { Enabled: true } }, namesShown, /ingress.consul/],
+      [http(port, { Name: 'shop' }), appAt, /shop/],
+    ] as const) {
+      await configure([listener]);
+      await expect.poll(async () => String(await check(port, 'shop.ingress.consul'))).toMatch(expected);
+    }
+  });
+
   it('carries a WebSocket to a service that `connect expose` has added', async () => {
     await mesh.remove('ingress-gateway', 'edge');
     await mesh.write({ Kind: 'service-intentions', Name: 'blog', Sources: [{ Name: '*', Action: 'deny' }] });

@@ -39,6 +39,14 @@ describe('an API gateway', () => {
     expect(Listeners).toMatchObject([{ VirtualHosts: [{ Domains: ['good.test', 'good.test:80'] }] }]);
   });
 
+  it('passes on durations with their unit, and a percentage of zero', () => {
+    const TimeoutFilter = { RequestTimeout: '100ms', IdleTimeout: '10s' };
+    const PassiveHealthCheck = { Interval: '4s', BaseEjectionTime: '9s', EnforcingConsecutive5xx: 0 };
+    const { Listeners, Upstreams } = resolve({ Defaults: { PassiveHealthCheck } }, route({}, { Filters: { TimeoutFilter } }));
+    expect(Listeners[0]?.VirtualHosts[0]?.Rules[0]?.Backends[0]?.Filters).toEqual(TimeoutFilter);
+    expect(Upstreams).toEqual([{ Service: 'api', Config: { passive_health_check: PassiveHealthCheck } }]);
+  });
+
   it('never serves without TLS because a certificate is missing', () => {
     const { Listeners, Problems } = resolve({ Listeners: [{ ...WEB, TLS: { Certificates: [{ Name: 'gone' }] } }] }, route());
     expect(Listeners).toEqual([]);

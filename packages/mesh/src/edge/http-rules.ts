@@ -1,7 +1,6 @@
 import { type EdgeFilters, type EdgeRule, formatDuration, type RouteMatch, type RouteValueMatch } from '@lictor/protocol';
 import type { HttpRoute } from '../config-entry/kinds/http-route.ts';
 import { compileRouteMatch } from '../discovery-chain/index.ts';
-import { NS_PER_MS } from '../proxy-settings/opaque-config.ts';
 import { headerFilters, mergeFilters } from './filters.ts';
 
 type Rule = HttpRoute['Rules'][number];
@@ -86,8 +85,8 @@ function filtersOf({ Filters: { Headers, URLRewrite, RetryFilter, TimeoutFilter 
     ...headerFilters(Headers, ResponseFilters.Headers),
     ...(URLRewrite?.Path && { PrefixRewrite: URLRewrite.Path }),
     ...(RetryFilter && { ...RetryFilter, NumRetries: Math.max(1, RetryFilter.NumRetries) }),
-    ...(RequestTimeout !== 0 && { RequestTimeout: formatDuration(RequestTimeout / NS_PER_MS) }),
-    ...(IdleTimeout !== 0 && { IdleTimeout: formatDuration(IdleTimeout / NS_PER_MS) }),
+    ...(RequestTimeout !== 0 && { RequestTimeout: formatDuration(RequestTimeout) }),
+    ...(IdleTimeout !== 0 && { IdleTimeout: formatDuration(IdleTimeout) }),
   };
 }
 

@@ -1,4 +1,4 @@
-import type { EdgeCertificateSource, EdgeTlsParameters, EdgeUpstream } from '@lictor/protocol';
+import { type EdgeCertificateSource, type EdgeTlsParameters, type EdgeUpstream, formatDuration } from '@lictor/protocol';
 import type { GatewayLimits } from '../config-entry/kinds/upstream-config.ts';
 
 /** Settings from the most specific place to the most general one: service, listener, gateway. */
@@ -35,6 +35,7 @@ export function upstreamsOf(
 
 function upstreamConfigOf(levels: Levels<GatewayLimits>): EdgeUpstream['Config'] {
   const checks = levels.map((level) => level?.PassiveHealthCheck);
+  const duration = (ms: number | undefined) => ms && formatDuration(ms);
   const limits = {
     max_connections: firstSet(levels, 'MaxConnections'),
     max_pending_requests: firstSet(levels, 'MaxPendingRequests'),
@@ -43,7 +44,8 @@ function upstreamConfigOf(levels: Levels<GatewayLimits>): EdgeUpstream['Config']
   const health = {
     // In the other fields of a check, zero is a value.
     ...Object.fromEntries(checks.toReversed().flatMap((check) => Object.entries(definedOf(check ?? {}) ?? {}))),
-    Interval: firstSet(checks, 'Interval'),
+    Interval: duration(firstSet(checks, 'Interval')),
+    BaseEjectionTime: duration(firstSet(checks, 'BaseEjectionTime')),
     MaxFailures: firstSet(checks, 'MaxFailures'),
   };
   return definedOf({ limits: definedOf(limits), passive_health_check: definedOf(health) }) ?? {};
