@@ -14,7 +14,7 @@ const SPECIAL: Readonly<Record<string, string>> = {
 };
 
 /** Files that only define options. */
-const ANNOTATIONS = /annotations|^validate\/|^google\/protobuf\/descriptor|^google\/api\/http$/;
+const ANNOTATIONS = /annotations|^validate\/|^google\/protobuf\/(descriptor|go_features)|^google\/api\/http$/;
 
 /** One type for the JSON form of each message, with the field names of the .proto files, which Envoy's documentation uses too. */
 export function printTypes(files: readonly DescFile[]): string {

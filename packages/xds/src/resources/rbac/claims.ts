@@ -23,5 +23,7 @@ export function hasToken({ Providers }: IntentionJwtRequirement): Condition {
 }
 
 function payloadHas(provider: string, path: readonly string[], value: ProtoMessage<'envoy.type.matcher.v3.ValueMatcher'>): Condition {
-  return { metadata: { filter: JWT_FILTER, path: [payloadKeyOf(provider), ...path].map((key) => ({ key })), value } };
+  return {
+    sourced_metadata: { metadata_matcher: { filter: JWT_FILTER, path: [payloadKeyOf(provider), ...path].map((key) => ({ key })), value } },
+  };
 }
