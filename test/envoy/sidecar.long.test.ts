@@ -64,7 +64,7 @@ describe.skipIf(ENVOY === undefined)('Envoy sidecars', () => {
   it('case-badauthz: close the connections of a denied caller', async () => {
     await mesh.write({ Kind: 'service-intentions', Name: 'db', Sources: [{ Name: 'web', Action: 'deny' }] });
     await expect.poll(() => ask(db).catch((error: unknown) => error)).toMatchObject({ code: 'ECONNRESET' });
-    expect(await mesh.admin('db-sidecar-proxy', '/stats?filter=connect_authz.rbac.denied')).toMatch(/: [1-9]/);
+    expect(await mesh.admin('db-sidecar-proxy', '/stats?filter=listener.*fail_verify_san')).toMatch(/: [1-9]/);
   });
 
   it('case-upstream-config: have the limits and the passive health check of an upstream', async () => {

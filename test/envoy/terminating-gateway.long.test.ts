@@ -52,6 +52,7 @@ describe.each(PROXIES)('a terminating gateway, with %s proxies', (kind) => {
     const open = connect(ports.db, '127.0.0.1').on('error', () => undefined);
     await once(open, 'data');
     await Promise.all([closed(open), mesh.write({ Kind: 'service-intentions', Name: 'db', Sources: [{ Name: 'web', Action: 'deny' }] })]);
+    // This caller sends nothing, so Envoy's RBAC filter alone would let it read the greeting.
     expect(await greeting()).toBe('');
   });
 

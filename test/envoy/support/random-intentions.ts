@@ -3,7 +3,7 @@ import { intentionPrecedence } from '../../../packages/mesh/src/index.ts';
 import { decode, intention } from '../../../packages/protocol/src/index.ts';
 
 /** `a.b` and `aXb` show a dot that is not escaped, `web` and `web-2` a missing anchor. */
-export const CALLERS = ['web', 'WEB', 'web-2', 'a.b', 'aXb', 'other'];
+export const CALLERS = ['web', 'WEB', 'web-2', 'we', 'a.b', 'aXb', 'other'];
 
 const action = fc.constantFrom('allow', 'deny');
 const pathOf = (...segments: string[]) =>

@@ -20,7 +20,7 @@ export interface Callee {
 
 /** Mutual TLS, then the intentions, then the service. */
 export function inboundChain(set: ResourceSet, { leaf, inbound, statPrefix, cluster, action }: Callee): FilterChain {
-  const transport_socket = inboundTls(set, leaf, inbound.Protocol);
+  const transport_socket = inboundTls(set, leaf, inbound, isHttpLike(inbound.Protocol));
   const config = new OpaqueConfig(inbound.Config, set.warn);
   const limit = connectionLimit(config.count('max_inbound_connections'));
   if (!isHttpLike(inbound.Protocol)) {

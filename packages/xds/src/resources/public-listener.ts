@@ -68,11 +68,10 @@ function addCustomListener(set: ResourceSet, custom: Listener): void {
 /** Every chain gets mutual TLS and the intentions. They apply to requests where the chain reads HTTP, and otherwise to connections. */
 function secure(set: ResourceSet, { filters = [], ...chain }: FilterChain): FilterChain {
   const { Leaf, Inbound } = set.snapshot;
-  const secured = { ...chain, transport_socket: inboundTls(set, Leaf, Inbound.Protocol) };
   const last = filters.at(-1);
   if (!isHttpLike(Inbound.Protocol) || last?.typed_config?.['@type'] !== typeUrlOf(HTTP_MANAGER)) {
-    return { ...secured, filters: [authorizeConnections(set, Inbound), ...filters] };
+    return { ...chain, transport_socket: inboundTls(set, Leaf, Inbound, false), filters: [authorizeConnections(set, Inbound), ...filters] };
   }
   const typed_config = typed(HTTP_MANAGER, authorizeRequests(set, Inbound, last.typed_config as HttpManager));
-  return { ...secured, filters: filters.with(-1, { ...last, typed_config }) };
+  return { ...chain, transport_socket: inboundTls(set, Leaf, Inbound, true), filters: filters.with(-1, { ...last, typed_config }) };
 }

@@ -1,5 +1,6 @@
-import type { IssuedCert } from '@lictor/protocol';
+import type { InboundSnapshot, IssuedCert } from '@lictor/protocol';
 import { namedConfig, type ProtoMessage, type TransportSocket } from '../proto/index.ts';
+import { admittedCallers } from './rbac/handshake.ts';
 import type { ResourceSet } from './resource-set.ts';
 
 type TlsParameters = ProtoMessage<'envoy.extensions.transport_sockets.tls.v3.TlsParameters'>;
@@ -31,11 +32,14 @@ export function outboundTls(set: ResourceSet, sni: string | undefined, identitie
   return namedConfig('tls', UPSTREAM_TLS, { sni, common_tls_context });
 }
 
-/** Mutual TLS from any member of the mesh. Which of them may call is for the intentions to say. */
-export function inboundTls(set: ResourceSet, leaf: IssuedCert, protocol: string): TransportSocket {
-  const members = [{ prefix: `spiffe://${set.snapshot.Roots.TrustDomain}/` }];
+/** Mutual TLS from the mesh. An HTTP service accepts every member, so that a denied request gets an answer. */
+export function inboundTls(set: ResourceSet, leaf: IssuedCert, inbound: InboundSnapshot, readsRequests: boolean): TransportSocket {
+  const { TrustDomain } = set.snapshot.Roots;
+  const members = [
+    readsRequests ? { prefix: `spiffe://${TrustDomain}/` } : { safe_regex: { regex: admittedCallers(inbound, TrustDomain) } },
+  ];
   return namedConfig('tls', DOWNSTREAM_TLS, {
-    common_tls_context: { ...mutualTls(set, leaf, set.mesh.TLS?.Incoming, members), alpn_protocols: alpnOf(protocol) },
+    common_tls_context: { ...mutualTls(set, leaf, set.mesh.TLS?.Incoming, members), alpn_protocols: alpnOf(inbound.Protocol) },
     require_client_certificate: true,
     // A resumed session would not show its certificate again (CVE-2022-21654).
     disable_stateless_session_resumption: true,

@@ -13,6 +13,7 @@ import {
 import type { ProtoMessage } from '../../proto/index.ts';
 import { hasToken } from './claims.ts';
 import { allOf, anyOf, type Condition, escapePattern, not } from './condition.ts';
+import { serviceIdPattern } from './handshake.ts';
 import { headerCondition, headerIs } from './headers.ts';
 import { IS_SOUND_PATH, pathCondition, rawPathCondition } from './paths.ts';
 
@@ -61,7 +62,7 @@ export function rbacRules(rules: Rules, { trustDomain, subject }: RbacScope): Pr
 }
 
 function serviceNamed(pattern: string, trustDomain: string): Principal {
-  const regex = `spiffe://${escapePattern(trustDomain)}/ns/default/dc/[^/]+/svc/${pattern}`;
+  const regex = serviceIdPattern(pattern, trustDomain);
   return { authenticated: { principal_name: { safe_regex: { regex } } } };
 }
 
