@@ -47,7 +47,7 @@ const LAYERS: Readonly<Record<string, Readonly<Record<string, readonly string[]>
     cluster: ['state', 'fsm', 'queries', 'consensus', 'connect-ca', 'forward', 'rpc', 'peer-rpc', 'tls'],
     peering: ['msgpack', 'state', 'fsm', 'queries', 'consensus', 'connect-ca', 'tls'],
     autopilot: ['state', 'fsm', 'consensus', 'cluster'],
-    leader: ['state', 'fsm', 'consensus', 'connect-ca', 'forward', 'acl', 'rpc', 'cluster', 'autopilot', 'peering'],
+    leader: ['state', 'fsm', 'queries', 'consensus', 'connect-ca', 'forward', 'acl', 'rpc', 'cluster', 'autopilot', 'peering'],
   },
 };
 
@@ -57,8 +57,8 @@ const FOLDER_ORDER: Readonly<Record<string, string>> = {
   gossip: 'swim wire keyring serf driver',
   'client-agent': `contracts addresses telemetry acl cache leaf local checks services proxy-snapshot events membership tls config
     coordinates servers auto-encrypt anti-entropy lifecycle listen dns grpc xds grpc-api http`,
-  traffic: 'identity registry balancer relay http http1 http2 inbound outbound',
-  proxy: 'control-plane config authz tunnel observe upstream inbound runtime',
+  traffic: 'identity registry balancer relay http http1 http2 inbound outbound edge',
+  proxy: 'control-plane config authz tunnel observe upstream inbound runtime gateway',
   cli: 'framework text completion snapshot commands',
 };
 

@@ -112,6 +112,7 @@ describe('HTTP (Node CVE-2026-21710, CVE-2024-27982; @fastify/http-proxy CVE-202
       allowed: {
         'packages/client-agent/src/http/v1/prepared-query.ts': 'near=_ip orders an answer by it, as Consul does, and decides nothing',
         'packages/proxy/src/observe/access-format.ts': 'the default access log shows it beside the real address, as in Consul',
+        'packages/traffic/src/edge/screens.ts': 'adds the address and scheme that a gateway has seen, and decides nothing by them',
         'packages/traffic/src/inbound/client-cert.ts': 'writes the header from the verified certificate, and never reads it',
       },
     },

@@ -12,7 +12,7 @@ import { SelfRegistrar } from './control-plane/self-registrar.ts';
 import { watch } from './control-plane/watch.ts';
 import { AdminEndpoint } from './observe/admin-endpoint.ts';
 import { type ConfigSource, DEFAULT_DRAIN_TIMEOUT_MS, type ProxyDeps, type ProxyOptions } from './options.ts';
-import { ServiceRuntime } from './runtime/service-runtime.ts';
+import { ServiceRuntime } from './service-runtime.ts';
 
 /** A running data plane for one service. */
 export interface Proxy {

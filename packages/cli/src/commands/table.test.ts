@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { gatewayFlags } from './connect/gateway-registration.ts';
 import { commandTable } from './table.ts';
 
 const REFERENCE = readFileSync(new URL('../../../../docs/reference/cli.md', import.meta.url), 'utf8');
@@ -56,7 +57,8 @@ describe('docs/reference/cli.md', () => {
       const own = (command?.flagNames ?? []).filter((flag) => !shared.has(flag));
       if (section.includes('config.md')) continue;
       const mentioned = [...section.matchAll(/^\| `-([a-z0-9-]+)/gm)].map((match) => match[1] ?? '');
-      expect([name, mentioned.toSorted()]).toEqual([name, own.toSorted()]);
+      const expected = mentioned.filter((flag) => name !== 'proxy run' || !(flag in gatewayFlags));
+      expect([name, expected.toSorted()]).toEqual([name, own.toSorted()]);
     }
   });
 });

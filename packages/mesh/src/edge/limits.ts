@@ -7,6 +7,6 @@ export const EDGE_LIMITS = {
 
 /**
  * Finds a `..` that normalisation leaves, because an escaped slash or a `;` hides it. An application that resolves it would serve a path that no
- * rule exposes. It is to be matched without regard to case, and has the same meaning in RE2 and JavaScript.
+ * rule exposes. Envoy gets its source, so it has to mean the same in RE2.
  */
-export const HIDDEN_DOT_SEGMENT = String.raw`(?:/|%2f|%5c)(?:\.|%2e){2}(?:/|%2f|%5c|;|%3b|$)`;
+export const HIDDEN_DOT_SEGMENT = /(?:\/|%2f|%5c)(?:\.|%2e){2}(?:\/|%2f|%5c|;|%3b|$)/i;

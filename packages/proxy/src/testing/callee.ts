@@ -16,7 +16,7 @@ import { systemRandom } from '@lictor/protocol/system';
 import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
 import { onTestFinished } from 'vitest';
 import type { ProxyOptions } from '../options.ts';
-import { ServiceRuntime } from '../runtime/service-runtime.ts';
+import { ServiceRuntime } from '../service-runtime.ts';
 import { Harness, publicListener } from './harness.ts';
 import { rawClient, type RawOptions } from './raw-client.ts';
 

@@ -4,7 +4,7 @@ import { compileChain, edgeUpstreamId, parseConfigEntry } from '@lictor/mesh';
 import { connectProxyConfig, decode, type EdgeListener, type ProxySnapshot } from '@lictor/protocol';
 import { freePort } from '@lictor/protocol/testing';
 import { onTestFinished } from 'vitest';
-import { ServiceRuntime } from '../runtime/service-runtime.ts';
+import { ServiceRuntime } from '../service-runtime.ts';
 import { Callee } from './callee.ts';
 
 const Host = '127.0.0.1';

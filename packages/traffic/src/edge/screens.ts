@@ -12,8 +12,6 @@ export interface EdgeSettings {
   readonly trustsForwardedHeaders: boolean;
 }
 
-const HIDDEN_DOTS = new RegExp(HIDDEN_DOT_SEGMENT, 'i');
-
 /** What a request from outside the mesh passes before it is routed, in this order. */
 export function edgeScreens(listener: EdgeListener, { mesh, trustsForwardedHeaders }: EdgeSettings): readonly Screen[] {
   const normalization = decode(meshSchema, mesh ?? {}).HTTP?.Incoming?.RequestNormalization;
@@ -51,4 +49,5 @@ function completeScheme(scheme: string): Screen {
   };
 }
 
-const refuseHiddenDots: Screen = ({ target }) => (HIDDEN_DOTS.test(pathOf(target)) ? badRequest('hidden dot segment in path') : undefined);
+const refuseHiddenDots: Screen = ({ target }) =>
+  HIDDEN_DOT_SEGMENT.test(pathOf(target)) ? badRequest('hidden dot segment in path') : undefined;

@@ -87,13 +87,13 @@ export class EdgePort {
     return serveHttp(socket, caller, handle, { clock: deps.clock, idleTimeoutMs: EDGE_LIMITS.idleMs });
   }
 
-  #dial(done: DialDone): CancelDial {
+  #dial(onDialed: DialDone): CancelDial {
     const cancelled = new AbortController();
     const { signal } = cancelled;
     const upstream = this.#context.upstreams.get(edgeUpstreamId(this.#service));
     (upstream?.connect({ signal }) ?? Promise.reject(new Error('the service is no longer exposed'))).then(
-      (socket) => done(undefined, socket.pause()),
-      (error: Error) => signal.aborted || done(error, undefined),
+      (socket) => onDialed(undefined, socket.pause()),
+      (error: Error) => signal.aborted || onDialed(error, undefined),
     );
     return () => cancelled.abort();
   }

@@ -25,13 +25,13 @@ export class MeshGateway implements Gateway {
     for (const target of Passthroughs) {
       const dialer = this.#router.targets.get(target.ServerName)?.dialer ?? new TargetDialer(this.#context);
       dialer.update(target);
-      targets.set(target.ServerName, { dialer, accept: (socket) => void this.#pass(socket, target.ServerName, dialer) });
+      targets.set(target.ServerName, { dialer, accept: (socket) => this.#pass(socket, target.ServerName, dialer) });
     }
     this.#router.targets = targets;
     return { listeners: this.#router.listenersAt(Addresses), problems: [] };
   }
 
-  #pass(socket: Socket, to: string, dialer: TargetDialer): void {
+  #pass(socket: Socket, to: string, dialer: TargetDialer): undefined {
     relayConnection(socket, { to, transport: 'tls', dial: (done) => dialer.dial(done) }, this.#context, this.#router.log);
   }
 }

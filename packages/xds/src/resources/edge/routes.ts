@@ -7,7 +7,7 @@ import type { ResourceSet } from '../resource-set.ts';
 import { chainRoutes, fractionOf, routeMatch } from '../routes.ts';
 import { EnvoyUpstream } from '../upstream.ts';
 
-const REFUSE_HIDDEN_DOTS = answer({ PathRegex: `(?i).*${HIDDEN_DOT_SEGMENT}.*` }, 400);
+const REFUSE_HIDDEN_DOTS = answer({ PathRegex: `(?i).*${HIDDEN_DOT_SEGMENT.source}.*` }, 400);
 /** A client that has reused the connection of another host then opens a new one (RFC 9110 section 15.5.20). */
 const MISDIRECTED = answer({}, 421);
 

@@ -7,7 +7,7 @@
     routes:
     - match:
         safe_regex:
-          regex: (?i).*(?:/|%2f|%5c)(?:\.|%2e){2}(?:/|%2f|%5c|;|%3b|$).*
+          regex: (?i).*(?:\/|%2f|%5c)(?:\.|%2e){2}(?:\/|%2f|%5c|;|%3b|$).*
       direct_response:
         status: 400
     - match:

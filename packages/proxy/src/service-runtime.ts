@@ -1,15 +1,15 @@
 import type { CaRoots, IssuedCert, ProxySnapshot, Timer } from '@lictor/protocol';
 import { type LeafHealth, leafHealth } from '@lictor/traffic';
-import { diffConfig } from '../config/diff.ts';
-import type { ProxyConfig } from '../config/types.ts';
-import type { IntentionSet } from '../control-plane/control-plane.ts';
-import { watch } from '../control-plane/watch.ts';
-import { GatewaySide } from '../gateway/gateway-side.ts';
-import type { ProxyDeps, ProxyOptions } from '../options.ts';
-import { PublicSide } from './public-side.ts';
-import { Revocation } from './revocation.ts';
-import { allStats, createServiceContext, type ServiceContext } from './service-context.ts';
-import { UpstreamSide } from './upstream-side.ts';
+import { diffConfig } from './config/diff.ts';
+import type { ProxyConfig } from './config/types.ts';
+import type { IntentionSet } from './control-plane/control-plane.ts';
+import { watch } from './control-plane/watch.ts';
+import { GatewaySide } from './gateway/gateway-side.ts';
+import type { ProxyDeps, ProxyOptions } from './options.ts';
+import { PublicSide } from './runtime/public-side.ts';
+import { Revocation } from './runtime/revocation.ts';
+import { allStats, createServiceContext, type ServiceContext } from './runtime/service-context.ts';
+import { UpstreamSide } from './runtime/upstream-side.ts';
 
 /** Interval at which metrics are flushed and idle connections and the leaf's expiry are checked. */
 const TICK_MS = 5000;
