@@ -94,7 +94,7 @@ export async function startProcessAgent(options: ProcessAgentOptions): Promise<P
     const left = new Promise<void>((resolve) => (end = resolve));
     const agent = createAgent(config, {
       ...deps,
-      server: role.rpc,
+      server: role.cacheRpc ?? role.rpc,
       onServersFound: (listener) => role.onServersFound(listener),
       version: API_VERSION,
       loadConfig: options.loadConfig,
@@ -123,6 +123,9 @@ export async function startProcessAgent(options: ProcessAgentOptions): Promise<P
       ...deps,
       logger: logger.named('grpc'),
       httpsIdentity: role.httpsIdentity,
+      server: role.rpc,
+      pools: gossip?.pools ?? {},
+      countProxies: () => role.countProxies?.() ?? 0,
       sniService: role.sniService,
       defaultToken: () => tokens.get('default'),
     });
@@ -183,6 +186,7 @@ async function startHttp(
     server: role.rpc,
     cache: agent.cache,
     proxySnapshots: agent.proxySnapshots,
+    proxyStreams: agent.proxyStreams,
     services: agent.services,
     checks: agent.checks,
     membership: agent.membership,

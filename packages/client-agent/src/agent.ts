@@ -12,6 +12,7 @@ import type {
   LocalServices,
   Membership,
   ProxySnapshots,
+  ProxyStreams,
   RuntimeConfig,
   TokenRights,
   UserEvents,
@@ -66,6 +67,7 @@ export interface Agent {
   readonly checks: LocalChecks;
   readonly cache: AgentCache;
   readonly proxySnapshots: ProxySnapshots;
+  readonly proxyStreams: ProxyStreams;
   readonly events: UserEvents;
   readonly membership: Membership;
   readonly lifecycle: AgentLifecycle;
@@ -185,6 +187,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     checks,
     cache,
     proxySnapshots: new ProxySnapshotSource({ cache, state, config }),
+    proxyStreams: new Set(),
     events,
     membership,
     lifecycle,

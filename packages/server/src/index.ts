@@ -17,6 +17,7 @@ export type { Applied, Consensus, RaftStorage, SnapshotLimits } from './consensu
 export { type Peer, writePeers } from './consensus/peers-file.ts';
 export { inspectDataDir, type Survivor } from './consensus/recovery/inspect.ts';
 export { planRecovery, type RecoveryPlan } from './consensus/recovery/plan.ts';
+export { countProxies } from './queries/usage.ts';
 export type { GossipKeyrings, KeyringAnswers, PoolKeyring } from './rpc/endpoints/operator-keyring.ts';
 export type { TokenAuthorizer, TokenResolver } from './rpc/tokens.ts';
 export type { RouteTo } from './cluster/network.ts';

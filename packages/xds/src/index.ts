@@ -6,12 +6,16 @@ export type { EnvoyEnvironment } from './extensions/context.ts';
 export {
   decodeMessage,
   decodeUntrusted,
+  describeProtoFile,
   encodeMessage,
   loadProtoType,
   type MessageName,
+  type MessagePair,
   type ProtoMessage,
+  protoPathOf,
   RESOURCE_TYPES,
   type ResourceKind,
   type Resources,
 } from './proto/index.ts';
+export { accessLogsOf } from './resources/access-logs.ts';
 export { explainRejection } from './resources/explain.ts';

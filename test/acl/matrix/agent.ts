@@ -51,6 +51,11 @@ export const agentTrials: Trials<'/v1/agent/' | '/debug/'> = {
     changes: CHECKS,
   },
   'PUT /v1/agent/lictor/proxy-ready/': SERVICE_WRITE,
+  'GET /v1/agent/lictor/proxies': {
+    needs: ['service:write reported'],
+    given: put('/v1/agent/service/register', { Kind: 'mesh-gateway', Name: 'reported', Port: 1 }),
+    shows: 'reported',
+  },
   'POST /v1/agent/lictor/proxy-snapshot': { needs: ['service:write new'], body: { Service: 'new' } },
   'GET /v1/agent/health/service/name/': { ...SERVICE_READ, given: healthy },
   'GET /v1/agent/health/service/id/': { ...SERVICE_READ, given: healthy },

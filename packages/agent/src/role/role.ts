@@ -33,6 +33,10 @@ export interface RoleDeps {
 export interface NodeRole {
   /** Carries the agent's calls to the servers. */
   readonly rpc: ServerRpc;
+  /** Carries the calls of the agent's cache instead. */
+  readonly cacheRpc?: ServerRpc;
+  /** The number of sidecars and gateways in a server's catalog. */
+  readonly countProxies?: () => number;
   /** The certificate for HTTPS, when a client gets it from the servers. */
   readonly httpsIdentity?: HttpsIdentity;
   /** A service of the role that shares `ports.grpc_tls`. */

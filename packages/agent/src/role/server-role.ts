@@ -1,7 +1,8 @@
 import { fireInPool, type RuntimeConfig } from '@lictor/client-agent';
-import { createServer, createServerConfig, type DatacenterDirectory } from '@lictor/server';
+import { countProxies, createServer, createServerConfig, type DatacenterDirectory } from '@lictor/server';
 import { candidatesOf } from '../gossip/servers.ts';
 import { createPeeringService } from './peering-service.ts';
+import { withLocalWaits } from './local-waits.ts';
 import type { NodeRole, RoleDeps } from './role.ts';
 import { rpcTlsIfUsed } from './rpc-tls.ts';
 import { serverStats } from './stats.ts';
@@ -28,6 +29,8 @@ export function createServerRole(
   return {
     rpc: server.port,
     ...(server.peering && { sniService: createPeeringService(server.peering, config, deps) }),
+    cacheRpc: withLocalWaits(server.port, config.datacenter, () => server.consensus.isLeader),
+    countProxies: () => countProxies(server.store.plainReader()),
     start: () => server.start(),
     leave: () => server.leave(),
     stop: () => server.stop(),

@@ -1,6 +1,7 @@
 import type {
   IssuedCert,
   LictorError,
+  ProxyReport,
   ProxySnapshot,
   ProxySnapshotRequest,
   QueryMeta,
@@ -87,7 +88,16 @@ export interface SnapshotOptions extends WatchOptions {
   readonly mayRepresent: (service: string) => boolean;
   /** Adds `Sidecar` and the upstreams of transparent mode, for which the built-in proxy has no use. */
   readonly isEnvoy?: boolean | undefined;
+  /** The node in the catalog on which the proxy is registered, when it is not registered with this agent. */
+  readonly catalogNode?: string | undefined;
+  /** Until this aborts, the first snapshot also waits for the answers that it can do without, such as those about another datacenter. */
+  readonly noGapsUntil?: AbortSignal | undefined;
+  /** Awaited before each snapshot is put together, so that a change for many proxies does not block the event loop. */
+  readonly turn?: () => Promise<void>;
 }
+
+/** The open streams of proxies, each as the function that describes it. */
+export type ProxyStreams = Set<() => ProxyReport>;
 
 /** What proxies need, kept current from the cache. */
 export interface ProxySnapshots {

@@ -1,14 +1,42 @@
-import { buildResources, loadProtoType } from '@lictor/xds';
+import { ADS_SERVICE, loadProtoType } from '@lictor/xds';
+import type { GrpcServices } from '../grpc/call.ts';
 import type { ConnectionServer } from '../grpc/ports.ts';
 import { GrpcServer } from '../grpc/server.ts';
 import { TimeSlices } from '../grpc/time-slices.ts';
-import { createAdsService } from '../xds/service.ts';
+import { AdsService } from '../xds/service.ts';
+import { aclService } from './acl.ts';
+import { connectCaService } from './connect-ca.ts';
+import { dataplaneService } from './dataplane.ts';
 import type { GrpcApiDeps } from './deps.ts';
+import { dnsService } from './dns.ts';
+import { healthService } from './health.ts';
+import { LiveServers } from './live-servers.ts';
+import { reflectionService } from './reflection.ts';
+import { serverDiscoveryService } from './server-discovery.ts';
 
 /** All services of the gRPC ports. */
 export async function createGrpcServices(deps: GrpcApiDeps): Promise<ConnectionServer> {
+  const config = deps.config();
   const slices = new TimeSlices(deps.clock);
-  const services = createAdsService({ ...deps, slices, buildResources, logger: deps.logger.named('xds') });
-  for (const name of Object.keys(services)) await slices.run(loadProtoType(name));
-  return new GrpcServer(services, deps.config().grpc, { ...deps, slices });
+  const servers = config.server ? new LiveServers(deps) : undefined;
+  const ads = new AdsService({ ...deps, slices, logger: deps.logger.named('xds'), countServers: () => servers?.current.length ?? 0 });
+  const names = (): readonly string[] => Object.keys(services);
+  const services: GrpcServices = {
+    [ADS_SERVICE]: {
+      DeltaAggregatedResources: (call) => ads.serve(call, 'delta'),
+      StreamAggregatedResources: (call) => ads.serve(call, 'sotw'),
+    },
+    'grpc.health.v1.Health': healthService(names),
+    'grpc.reflection.v1.ServerReflection': reflectionService(names),
+    'grpc.reflection.v1alpha.ServerReflection': reflectionService(names),
+    'hashicorp.consul.dns.DNSService': dnsService(deps),
+    ...(servers !== undefined && {
+      'hashicorp.consul.acl.ACLService': aclService(deps),
+      'hashicorp.consul.connectca.ConnectCAService': connectCaService(deps),
+      'hashicorp.consul.dataplane.DataplaneService': dataplaneService(deps),
+      'hashicorp.consul.serverdiscovery.ServerDiscoveryService': serverDiscoveryService(deps, servers, slices),
+    }),
+  };
+  for (const name of names()) await slices.run(loadProtoType(name));
+  return new GrpcServer(services, config.grpc, { ...deps, slices });
 }

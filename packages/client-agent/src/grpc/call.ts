@@ -4,7 +4,7 @@ import type { Secret } from '@lictor/protocol';
 export interface GrpcCall {
   /** From `x-consul-token`, or else the agent's default token. */
   readonly token: Secret;
-  /** The caller's address. */
+  /** The caller's IP address; empty on a Unix socket. */
   readonly peer: string;
   /** Aborts when the call has ended for any reason. */
   readonly signal: AbortSignal;
@@ -21,5 +21,7 @@ export interface GrpcCall {
 /** The call ends when the promise settles. */
 export type GrpcMethod = (call: GrpcCall) => Promise<void>;
 
-/** Methods by the full name of their service, and their own name. */
-export type GrpcServices = Readonly<Record<string, Readonly<Record<string, GrpcMethod>>>>;
+/** Methods by their name. */
+export type GrpcService = Readonly<Record<string, GrpcMethod>>;
+/** Services by their full name. */
+export type GrpcServices = Readonly<Record<string, GrpcService>>;

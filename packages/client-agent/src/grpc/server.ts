@@ -91,7 +91,8 @@ export class GrpcServer {
       if (first === undefined) throw new LictorError('invalid-argument', 'the call has no request');
       const given = String(stream.metadata.get('x-consul-token')[0] ?? '');
       const token = given === '' ? defaultToken() : new Secret(given);
-      await method({ token, peer: stream.getPeer(), signal, first, read, send: (message) => send(stream, message, signal), fail: end });
+      const peer = stream.getPeer().replace(/^unknown$|:\d+$/, '');
+      await method({ token, peer, signal, first, read, send: (message) => send(stream, message, signal), fail: end });
     };
     start().then(() => end(), end);
   }

@@ -11,6 +11,7 @@ import type {
   Membership,
   MetricsView,
   ProxySnapshots,
+  ProxyStreams,
   RuntimeConfig,
   TokenRights,
   UserEvents,
@@ -49,6 +50,7 @@ export interface ApiDeps {
   readonly cache: Omit<AgentCache, 'watch'>;
   /** When absent, proxies fall back to Consul's endpoints. */
   readonly proxySnapshots?: ProxySnapshots | undefined;
+  readonly proxyStreams?: ProxyStreams | undefined;
   /** The gRPC ports that are open. When absent, the configured ones are shown. */
   readonly grpcPorts?: Pick<RuntimeConfig['ports'], 'grpc' | 'grpcTls'>;
   readonly services: LocalServices;

@@ -1,3 +1,4 @@
+import { isTokenNotFound } from '@lictor/mesh';
 import type { ConfigEntry, LictorError, ProxySnapshot } from '@lictor/protocol';
 import type { WatchedRead } from '../cache/index.ts';
 import type { RuntimeConfig, SnapshotOptions } from '../contracts/index.ts';
@@ -20,6 +21,22 @@ export interface Outcome<T> {
 export function needed<T>({ value, error }: Outcome<T>): T | undefined {
   if (value === undefined && error !== undefined && error.code !== 'rate-limited') throw error;
   return value;
+}
+
+/**
+ * Calls `onGap` for each answer that is missing and may still come. A read throws when the token is gone: entries learn of that one by one, and
+ * the last snapshot must not be one without its upstreams.
+ */
+export function noticingGaps(reads: SnapshotReads, onGap: () => void): SnapshotReads {
+  const read: WatchedRead = (type, request, options) => {
+    const update = reads.read(type, request, options);
+    const { value, error } = update;
+    const isLocal = !options.datacenter || options.datacenter === reads.config.datacenter;
+    if (isLocal && error !== undefined && isTokenNotFound(error)) throw error;
+    if (value === undefined && !(isLocal && (error?.code === 'permission-denied' || error?.code === 'not-found'))) onGap();
+    return update;
+  };
+  return { ...reads, read };
 }
 
 export function readEntry(kind: string, name: string, { read, token, config }: SnapshotReads): ConfigEntry | null | undefined {

@@ -1,6 +1,7 @@
 import { mergeServiceConfig } from '@lictor/mesh';
 import {
   decode,
+  type ExposePath,
   LictorError,
   type NodeService,
   nodeService,
@@ -13,13 +14,14 @@ import { exposedChecksOf } from '../checks/index.ts';
 import type { AgentCache, ProxySnapshots, RuntimeConfig, SnapshotOptions } from '../contracts/index.ts';
 import type { LocalState } from '../local/index.ts';
 import { centralConfigRequest } from '../services/index.ts';
+import { catalogProxyOf } from './catalog.ts';
 import { reuseUnchanged } from './change.ts';
 import { localityOf } from './endpoints.ts';
 import { readGateway } from './gateway.ts';
 import { gatewayAddresses } from './gateway-addresses.ts';
 import { readImpliedUpstreams } from './implied-upstreams.ts';
 import { readInbound } from './inbound.ts';
-import { needed, readEntry, type SnapshotReads } from './reads.ts';
+import { needed, noticingGaps, readEntry, type SnapshotReads } from './reads.ts';
 import { readSidecar } from './sidecar.ts';
 import { readUpstreams, type WantedUpstream } from './upstreams.ts';
 
@@ -42,7 +44,7 @@ export class ProxySnapshotSource implements ProxySnapshots {
 
   async follow(
     request: ProxySnapshotRequest,
-    { token, signal, mayRepresent, isEnvoy }: SnapshotOptions,
+    { token, signal, mayRepresent, isEnvoy, catalogNode, noGapsUntil, turn }: SnapshotOptions,
     onSnapshot: (snapshot: ProxySnapshot) => void | Promise<void>,
   ): Promise<void> {
     if (signal.aborted) return;
@@ -52,18 +54,23 @@ export class ProxySnapshotSource implements ProxySnapshots {
     const watching = new AbortController();
     let last: ProxySnapshot | undefined;
     const rebuild = watchReads(cache, watching.signal, async (read) => {
+      await turn?.();
+      if (watching.signal.aborted) return;
       try {
-        const next = this.#build(
-          unregistered ?? this.#registered(request.ProxyID),
-          { read, token, mayRepresent, isEnvoy, config: config() },
-          last,
-        );
+        let hasGaps = false;
+        const reads = noticingGaps({ read, token, mayRepresent, isEnvoy, config: config() }, () => (hasGaps = true));
+        const next =
+          catalogNode === undefined
+            ? this.#build(unregistered ?? this.#registered(request.ProxyID), reads, last)
+            : this.#buildFromCatalog(catalogNode, request.ProxyID, reads, last);
+        if (hasGaps && last === undefined && noGapsUntil?.aborted === false) return;
         if (next !== undefined && next !== last) await onSnapshot((last = next));
       } catch (error) {
         ended.reject(error);
       }
     });
     const unsubscribe = state.onService(request.ProxyID, rebuild);
+    noGapsUntil?.addEventListener('abort', rebuild, { signal: watching.signal });
     signal.addEventListener('abort', () => ended.resolve(), { signal: watching.signal });
     try {
       await ended.promise;
@@ -78,6 +85,20 @@ export class ProxySnapshotSource implements ProxySnapshots {
     if (proxy === undefined) throw new LictorError('not-found', `unknown service ID: ${id}`);
     if (proxy.Kind === '') throw new LictorError('invalid-argument', 'service is not a valid connect proxy');
     return proxy;
+  }
+
+  /** A proxy on another node has none, even when one of this agent's services has the same ID. */
+  #exposedChecks(proxy: NodeService): readonly ExposePath[] {
+    const { state } = this.#deps;
+    return state.liveServices.get(proxy.ID) === proxy ? exposedChecksOf(state, proxy) : [];
+  }
+
+  #buildFromCatalog(nodeName: string, serviceId: string, reads: SnapshotReads, last: ProxySnapshot | undefined): ProxySnapshot | undefined {
+    const answer = needed(reads.read('Catalog.NodeServices', { node: nodeName, serviceId }, { token: reads.token }));
+    if (answer === undefined) return undefined;
+    const { node, proxy } = catalogProxyOf(answer, serviceId);
+    // These two settings describe the server's own node and services.
+    return this.#build(proxy, { ...reads, config: { ...reads.config, locality: node.Locality, enableCentralServiceConfig: true } }, last);
   }
 
   /** Undefined while answers are missing. Everything that can be asked for is read before that is decided, so the calls run side by side. */
@@ -125,7 +146,7 @@ export class ProxySnapshotSource implements ProxySnapshots {
       Mesh,
       ProxyDefaults,
       Upstreams,
-      ...(completed !== null && { Sidecar: readSidecar(completed, Upstreams, exposedChecksOf(this.#deps.state, own), reads) }),
+      ...(completed !== null && { Sidecar: readSidecar(completed, Upstreams, this.#exposedChecks(own), reads) }),
       ...(gateway !== null && {
         Gateway: reuseUnchanged(last?.Gateway, { ...gateway.snapshot, Addresses: gatewayAddresses({ ...own, Proxy }) }),
       }),

@@ -1,62 +1,124 @@
-import { type Authorizer, requireAccess } from '@lictor/mesh';
-import { envoyVersionWarning, LictorError } from '@lictor/protocol';
-import { ADS_SERVICE, type AdsVariant, decodeAdsNode, ResourceEncoder } from '@lictor/xds';
-import type { LocalServices, ProxySnapshots, RuntimeConfig, TokenRights } from '../contracts/index.ts';
-import type { GrpcCall, GrpcServices } from '../grpc/call.ts';
+import { requireAccess } from '@lictor/mesh';
+import { envoyVersionWarning, isSameName, LictorError, type ProxyReport, type ServerRpc } from '@lictor/protocol';
+import { type AdsNode, type AdsVariant, decodeAdsNode, ResourceEncoder } from '@lictor/xds';
+import type { LocalServices, ProxySnapshots, ProxyStreams, RuntimeConfig, TokenRights } from '../contracts/index.ts';
+import type { GrpcCall } from '../grpc/call.ts';
 import { requireDuringCall } from '../grpc/rights.ts';
-import { representedBy } from '../proxy-snapshot/index.ts';
+import { catalogProxyOf, reportTime, representedBy, StreamRights } from '../proxy-snapshot/index.ts';
+import { type CapacityDeps, StreamCapacity, tooManyStreams } from './capacity.ts';
 import { AdsStream, type AdsStreamDeps } from './stream.ts';
 import { UpdateLimit } from './update-limit.ts';
 
-export interface AdsDeps extends Omit<AdsStreamDeps, 'updates' | 'encoder' | 'envoyVersion'> {
+export interface AdsDeps extends Omit<AdsStreamDeps, 'updates' | 'encoder' | 'envoyVersion'>, CapacityDeps {
   readonly config: () => RuntimeConfig;
+  readonly server: ServerRpc;
   readonly services: Pick<LocalServices, 'get'>;
   readonly proxySnapshots: ProxySnapshots;
+  readonly proxyStreams: ProxyStreams;
   readonly rights?: TokenRights | undefined;
 }
 
+interface KnownProxy extends AdsNode {
+  readonly service: string;
+  /** Undefined for a proxy that is registered with this agent. */
+  readonly catalogNode?: string;
+}
+
+const MAX_STREAMS = 10_000;
+/** How long a proxy that has a configuration keeps it, rather than get one that lacks an upstream's answers. Its intentions wait as long. */
+const GAPS_WAIT_MS = 20_000;
+
 /** Envoy's aggregated discovery service. Whatever goes wrong ends the stream: Envoy then keeps its configuration, and connects again. */
-export function createAdsService(deps: AdsDeps): GrpcServices {
-  const shared = { ...deps, encoder: new ResourceEncoder(), updates: new UpdateLimit(deps.clock, () => deps.config().xdsUpdatesPerSecond) };
-  return {
-    [ADS_SERVICE]: {
-      DeltaAggregatedResources: (call) => serve(call, 'delta', shared),
-      StreamAggregatedResources: (call) => serve(call, 'sotw', shared),
-    },
-  };
-}
+export class AdsService {
+  readonly #deps: AdsDeps;
+  readonly #capacity: StreamCapacity;
+  readonly #updates: UpdateLimit;
+  readonly #encoder = new ResourceEncoder();
+  #streamCount = 0;
 
-async function serve(call: GrpcCall, variant: AdsVariant, deps: AdsDeps & Omit<AdsStreamDeps, 'envoyVersion'>): Promise<void> {
-  const node = decodeAdsNode(variant, call.first);
-  if (node.proxyId === '') throw new LictorError('invalid-argument', 'node.id must be the ID of a registered proxy');
-  const registered = deps.services.get(node.proxyId);
-  if (registered === undefined) throw new LictorError('not-found', `unknown service ID: ${node.proxyId}`);
-  const service = representedBy(registered);
-  const mayRepresent = await requireServiceWrite(call, service, deps.rights);
+  constructor(deps: AdsDeps) {
+    this.#deps = deps;
+    this.#capacity = new StreamCapacity(deps);
+    this.#updates = new UpdateLimit(deps.clock, () => deps.config().xdsUpdatesPerSecond);
+  }
 
-  const logger = deps.logger.with({ proxy: node.proxyId });
-  const warning = node.software === 'envoy' ? envoyVersionWarning(node.version) : undefined;
-  if (warning !== undefined) logger.warn(warning);
-  const stream = new AdsStream(call, variant, { ...deps, logger, envoyVersion: node.version });
-  const options = { token: call.token, signal: call.signal, mayRepresent, isEnvoy: true };
-  const following = deps.proxySnapshots.follow({ ProxyID: node.proxyId, Service: '', Upstreams: [] }, options, (snapshot) => {
-    // The snapshot has the private key of its service, for which the token was not checked.
-    if (snapshot.Service !== service) throw new LictorError('unavailable', 'The proxy has another service now');
-    stream.offer(snapshot);
-  });
-  await Promise.race([following, stream.readRequests()]);
-}
+  async serve(call: GrpcCall, variant: AdsVariant): Promise<void> {
+    const { metrics, rights } = this.#deps;
+    // Only a token that exists learns which proxies do.
+    await rights?.resolve(call.token);
+    const proxy = await this.#find(decodeAdsNode(variant, call.first), call);
+    const streamRights = new StreamRights();
+    await requireDuringCall(call, rights, (authorizer) => {
+      requireAccess(authorizer, 'service', proxy.service, 'write');
+      streamRights.update(authorizer);
+    });
+    if (this.#streamCount >= MAX_STREAMS) throw tooManyStreams();
+    if (proxy.catalogNode !== undefined) this.#capacity.admit(call);
+    const count = (change: number): void => metrics.setGauge('xds.server.streams', (this.#streamCount += change), { version: 'v3' });
+    count(1);
+    await this.#follow(call, variant, proxy, streamRights).finally(() => count(-1));
+  }
 
-/** @returns a test for the further services of a terminating gateway. The call ends when one of its answers no longer holds */
-async function requireServiceWrite(call: GrpcCall, service: string, rights: TokenRights | undefined): Promise<(name: string) => boolean> {
-  const answers = new Map<string, boolean>();
-  let current: Authorizer | undefined;
-  const mayWrite = (name: string): boolean => current?.allows('service', name, 'write') === true;
-  await requireDuringCall(call, rights, (authorizer) => {
-    current = authorizer;
-    requireAccess(authorizer, 'service', service, 'write');
-    if (answers.entries().some(([name, answer]) => mayWrite(name) !== answer))
-      throw new LictorError('unavailable', 'The rights of the token have changed');
-  });
-  return (name) => answers.set(name, answers.get(name) ?? mayWrite(name)).get(name)!;
+  async #find(node: AdsNode, { token, signal }: GrpcCall): Promise<KnownProxy> {
+    const { proxyId, nodeName } = node;
+    if (proxyId === '') throw new LictorError('invalid-argument', 'node.id must be the ID of a registered proxy');
+    const config = this.#deps.config();
+    const own = this.#deps.services.get(proxyId);
+    const mayBeInCatalog = config.server && nodeName !== '';
+    if (own !== undefined && (!mayBeInCatalog || isSameName(nodeName, config.nodeName))) return { ...node, service: representedBy(own) };
+    if (!mayBeInCatalog) throw new LictorError('not-found', `unknown service ID: ${proxyId}`);
+    const { value } = await this.#deps.server.call('Catalog.NodeServices', { node: nodeName, serviceId: proxyId }, { token, signal });
+    return { ...node, service: representedBy(catalogProxyOf(value, proxyId).proxy), catalogNode: nodeName };
+  }
+
+  async #follow(call: GrpcCall, variant: AdsVariant, proxy: KnownProxy, { mayRepresent }: StreamRights): Promise<void> {
+    const { clock, metrics, slices, config, proxySnapshots, proxyStreams } = this.#deps;
+    const { proxyId: ProxyID, service: Service, catalogNode, software, version } = proxy;
+    const logger = this.#deps.logger.with({ proxy: ProxyID });
+    const warning = software === 'envoy' ? envoyVersionWarning(version) : undefined;
+    if (warning !== undefined) logger.warn(warning);
+    const stream = new AdsStream(call, variant, { clock, metrics, slices, logger, updates: this.#updates, encoder: this.#encoder, envoyVersion: version });
+    const Stream = {
+      Protocol: variant,
+      Software: `${software} ${version}`.trim(),
+      Address: call.peer,
+      ConnectedAt: reportTime(clock.now()),
+    };
+    const report = (): ProxyReport => {
+      const progress = stream.report();
+      return {
+        ProxyID,
+        Node: catalogNode ?? config().nodeName,
+        Service,
+        Stream,
+        ...progress,
+        Warnings: progress.Warnings.concat(warning ?? []),
+      };
+    };
+
+    const gaps = proxy.isConfigured ? new AbortController() : undefined;
+    const gapsTimer = gaps && clock.setTimer(GAPS_WAIT_MS, () => gaps.abort());
+    const options = {
+      token: call.token,
+      signal: call.signal,
+      mayRepresent,
+      isEnvoy: true,
+      catalogNode,
+      noGapsUntil: gaps?.signal,
+      turn: () => slices.turn(),
+    };
+    const following = proxySnapshots.follow({ ProxyID, Service: '', Upstreams: [] }, options, (snapshot) => {
+      // The snapshot has the private key of its service, for which the token was not checked.
+      if (snapshot.Service !== Service) throw new LictorError('rejected', 'The proxy has another service now');
+      gapsTimer?.cancel();
+      stream.offer(snapshot);
+    });
+    proxyStreams.add(report);
+    try {
+      await Promise.race([following, stream.readRequests()]);
+    } finally {
+      proxyStreams.delete(report);
+      gapsTimer?.cancel();
+    }
+  }
 }

@@ -1,18 +1,29 @@
 import { getCACertificates } from 'node:tls';
-import { type Clock, LictorError, type Logger, type Metrics, type ProxySnapshot, type Timer } from '@lictor/protocol';
+import {
+  type Clock,
+  LictorError,
+  type Logger,
+  type Metrics,
+  type ProxyRejection,
+  type ProxyReport,
+  type ProxySnapshot,
+  type Timer,
+} from '@lictor/protocol';
 import {
   type AdsRequest,
   AdsSession,
   type AdsVariant,
+  buildResources,
   decodeAdsRequest,
   encodeAdsResponse,
+  explainRejection,
   type ResourceEncoder,
-  type EnvoyEnvironment,
-  type Resources,
+  type ResourceKind,
 } from '@lictor/xds';
 import { coalesce } from '../cache/coalesce.ts';
 import type { GrpcCall } from '../grpc/call.ts';
 import type { TimeSlices } from '../grpc/time-slices.ts';
+import { reportTime } from '../proxy-snapshot/index.ts';
 import type { UpdateLimit } from './update-limit.ts';
 
 export interface AdsStreamDeps {
@@ -22,7 +33,6 @@ export interface AdsStreamDeps {
   readonly slices: TimeSlices;
   readonly updates: UpdateLimit;
   readonly encoder: ResourceEncoder;
-  readonly buildResources: (snapshot: ProxySnapshot, environment: EnvoyEnvironment) => Resources;
   readonly envoyVersion: string;
 }
 
@@ -38,9 +48,15 @@ export class AdsStream {
   readonly #requestSend = coalesce(() => this.#send().catch((error: unknown) => this.#call.fail(error)));
   /** The newest snapshot, until its build begins. */
   #unbuilt: ProxySnapshot | undefined;
+  #built: ProxySnapshot | undefined;
   #buildError = '';
   #warnings: readonly string[] = [];
-  #loggedRejections = new Set<string>();
+  /** The likely causes of the rejections in force, by their text. */
+  #causes = new Map<string, readonly string[]>();
+  #isSynced = false;
+  #isBuilding = false;
+  readonly #timesMs: Partial<Record<ResourceKind | 'changed' | 'synced', number>> = {};
+  readonly #startedMs: number;
   #retry: Timer | undefined;
 
   constructor(call: GrpcCall, variant: AdsVariant, deps: AdsStreamDeps) {
@@ -48,6 +64,7 @@ export class AdsStream {
     this.#variant = variant;
     this.#deps = deps;
     this.#session = new AdsSession(variant);
+    this.#startedMs = deps.clock.monotonic();
   }
 
   /** Handles requests until the call ends. @throws LictorError for one that is malformed or too large */
@@ -65,24 +82,56 @@ export class AdsStream {
   /** Replaces a snapshot that still waits for its turn. */
   offer(snapshot: ProxySnapshot): void {
     this.#unbuilt = snapshot;
+    this.#isSynced = false;
+    this.#timesMs.changed = this.#deps.clock.now();
     this.#requestBuild();
+  }
+
+  report(): Omit<ProxyReport, 'ProxyID' | 'Node' | 'Service' | 'Stream'> {
+    const Rejections = this.#session
+      .rejections()
+      .map(
+        ({ kind, names, detail }): ProxyRejection => ({ Kind: kind, Names: names, Detail: detail, Causes: this.#causes.get(detail) ?? [] }),
+      );
+    const Resources = this.#session
+      .accepted()
+      .map(({ kind, count, version }) => ({ Kind: kind, Count: count, Version: version, AcknowledgedAt: reportTime(this.#timesMs[kind]) }));
+    const { changed, synced } = this.#timesMs;
+    return {
+      State: this.#state(),
+      ChangedAt: reportTime(changed),
+      SyncedAt: reportTime(synced),
+      Resources,
+      Rejections,
+      Error: this.#buildError,
+      Warnings: this.#warnings,
+    };
+  }
+
+  #state(): ProxyReport['State'] {
+    if (this.#buildError !== '') return 'failed';
+    if (this.#session.rejections().length > 0) return 'rejected';
+    return this.#unbuilt === undefined && !this.#isBuilding && this.#session.isCurrent() ? 'current' : 'pending';
   }
 
   #receive(request: AdsRequest): void {
     const isAnswer = this.#session.receive(request);
     if (isAnswer && request.error !== undefined) this.#onRejection();
+    else if (isAnswer) this.#timesMs[request.kind] = this.#deps.clock.now();
     this.#requestSend();
   }
 
   #onRejection(): void {
     const { clock, logger, metrics } = this.#deps;
     metrics.incrCounter('xds.server.rejected');
-    const rejections = this.#session.rejections();
-    for (const { kind, names, detail } of rejections) {
-      if (!this.#loggedRejections.has(detail))
-        logger.error('the proxy has rejected its configuration', { kind, names: names.join(), detail });
+    const known = this.#causes;
+    this.#causes = new Map();
+    for (const { kind, names, detail } of this.#session.rejections()) {
+      const causes = known.get(detail) ?? explainRejection(this.#built!, detail);
+      this.#causes.set(detail, causes);
+      if (!known.has(detail))
+        logger.error('the proxy has rejected its configuration', { kind, names: names.join(), detail, causes: causes.join('; ') });
     }
-    this.#loggedRejections = new Set(rejections.map(({ detail }) => detail));
     this.#retry ??= clock.setTimer(RETRY_REJECTED_MS, () => {
       this.#retry = undefined;
       this.#session.retry();
@@ -92,16 +141,19 @@ export class AdsStream {
 
   async #build(): Promise<void> {
     if (this.#unbuilt === undefined) return;
-    const { logger, slices, updates, encoder, buildResources } = this.#deps;
+    const { clock, logger, metrics, slices, updates, encoder } = this.#deps;
     await updates.wait(this.#call.signal);
     await slices.turn();
     if (this.#call.signal.aborted) return;
     const snapshot = this.#unbuilt;
     this.#unbuilt = undefined;
+    this.#isBuilding = true;
     try {
       const resources = buildResources(snapshot, { envoyVersion: this.#deps.envoyVersion, publicRoots: getCACertificates });
       this.#session.update(await slices.run(encoder.encode(resources)));
       for (const warning of resources.warnings) if (!this.#warnings.includes(warning)) logger.warn(warning);
+      if (this.#built === undefined) metrics.addSample('xds.server.streamStart', clock.monotonic() - this.#startedMs);
+      this.#built = snapshot;
       this.#warnings = resources.warnings;
       this.#buildError = '';
     } catch (thrown) {
@@ -110,11 +162,17 @@ export class AdsStream {
         logger.error('the configuration cannot be built, so the proxy keeps what it has', { error: message });
       this.#buildError = message;
     }
+    this.#isBuilding = false;
     this.#requestSend();
   }
 
   /** No response is made while earlier ones wait for the connection, even for a proxy that acknowledges what it has not read. */
   async #send(): Promise<void> {
-    await Promise.all(this.#session.takeResponses().map((response) => this.#call.send(encodeAdsResponse(this.#variant, response))));
+    const responses = this.#session.takeResponses();
+    if (!this.#isSynced && responses.length === 0 && this.#state() === 'current') {
+      this.#isSynced = true;
+      this.#timesMs.synced = this.#deps.clock.now();
+    }
+    await Promise.all(responses.map((response) => this.#call.send(encodeAdsResponse(this.#variant, response))));
   }
 }

@@ -16,6 +16,7 @@ export * from './keyring.ts';
 export * from './kv.ts';
 export * from './peering.ts';
 export * from './prepared-query.ts';
+export type * from './proxy-report.ts';
 export * from './proxy-snapshot.ts';
 export * from './service.ts';
 export * from './service-ai.ts';

@@ -125,8 +125,11 @@ export interface RpcContract extends AclContract, PeeringContract {
   /** Service name to the union of its tags. */
   'Catalog.ListServices': Read<CatalogFilter, Readonly<Record<string, readonly string[]>>>;
   'Catalog.ServiceNodes': Read<ServiceQuery, readonly ServiceInstance[]>;
-  /** Null when the node is unknown. */
-  'Catalog.NodeServices': Read<CatalogFilter & { readonly node: string; readonly mergeCentralConfig?: boolean }, NodeServices | null>;
+  /** Null when the node is unknown. With `serviceId` only that instance is read. */
+  'Catalog.NodeServices': Read<
+    CatalogFilter & { readonly node: string; readonly serviceId?: string; readonly mergeCentralConfig?: boolean },
+    NodeServices | null
+  >;
   /** By service, then port. */
   'Catalog.GatewayServices': Read<{ readonly gateway: string }, readonly GatewayService[]>;
   /** The virtual IP of a service in the mesh; empty for one without. */

@@ -93,7 +93,7 @@ export const METHODS: MethodTable = {
   'Catalog.ServiceNodes': { ...READ, isRequest: guard(serviceQuery), acl: filtered('node:read', 'service:read') },
   'Catalog.NodeServices': {
     ...READ,
-    isRequest: guard(object({ ...catalogFilter, node: string(), mergeCentralConfig: optional(boolean()) })),
+    isRequest: guard(object({ ...catalogFilter, node: string(), serviceId: optional(string()), mergeCentralConfig: optional(boolean()) })),
     acl: filtered('node:read', 'service:read'),
   },
   'Catalog.GatewayServices': {

@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream';
-import type { CaRoots, ConnectAuthorizeRequest, IssuedCert, ProxySnapshot, ProxySnapshotRequest } from '@lictor/protocol';
+import type { CaRoots, ConnectAuthorizeRequest, IssuedCert, ProxyReport, ProxySnapshot, ProxySnapshotRequest } from '@lictor/protocol';
 import { apiPath, type HttpClient, type Parameters } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
 import type {
@@ -46,6 +46,11 @@ export class AgentApi {
   /** Returns one service. It blocks by content hash and not by index: see `watchHash`. */
   service(id: string, options: QueryOptions = {}): Promise<Answer<AgentService>> {
     return this.#http.query(apiPath('agent', 'service', id), options);
+  }
+
+  /** Returns the state of the proxies that this agent configures. Consul's agents do not have this endpoint. */
+  async proxies(options: QueryOptions = {}): Promise<readonly ProxyReport[]> {
+    return (await this.#http.list<ProxyReport>(apiPath('agent', 'lictor', 'proxies'), options)).value;
   }
 
   /** Returns the agent's checks by their id. */

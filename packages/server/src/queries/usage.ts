@@ -31,3 +31,10 @@ export function countUsage(reader: StateReader): Usage {
     BillableServiceInstances: billable,
   };
 }
+
+/** Counts the sidecars and gateways in the catalog. */
+export function countProxies(reader: StateReader): number {
+  let count = 0;
+  for (const { Kind } of reader.scan(servicesTable)) if (Kind !== '') count++;
+  return count;
+}

@@ -1,5 +1,5 @@
-import { hash } from 'node:crypto';
 import { decodeUntrusted, encodeField, type ProtoMessage, RESOURCE_TYPES, type ResourceKind, typeUrlOf } from '../proto/index.ts';
+import { combinedVersion } from './encoder.ts';
 import type { AdsRequest, AdsResponse, AdsVariant, EncodedResource } from './types.ts';
 
 export const ADS_SERVICE = 'envoy.service.discovery.v3.AggregatedDiscoveryService';
@@ -23,16 +23,19 @@ export interface AdsNode {
   /** Such as `envoy` and `1.40.0`; empty when it does not say. */
   readonly software: string;
   readonly version: string;
+  /** It has resources from an earlier stream. */
+  readonly isConfigured: boolean;
 }
 
 /** @throws LictorError `invalid-argument`, `too-large` */
 export function decodeAdsNode(variant: AdsVariant, bytes: Uint8Array): AdsNode {
   // Envoy lists hundreds of extensions.
-  const ignored = ['extensions', 'error_detail', 'initial_resource_versions', 'resource_names_subscribe', 'resource_names'];
-  const { node = {} } = decodeUntrusted(variant === 'delta' ? DELTA_REQUEST : SOTW_REQUEST, bytes, ignored);
+  const ignored = ['extensions', 'error_detail', 'resource_names_subscribe', 'resource_names'];
+  const { node = {}, version_info, initial_resource_versions } = decodeEither(variant, bytes, ignored);
   const text = (value: unknown): string => (typeof value === 'string' ? value.slice(0, MAX_NODE_TEXT_LENGTH) : '');
   const build = node.user_agent_build_version?.version;
   return {
+    isConfigured: version_info !== undefined || initial_resource_versions !== undefined,
     proxyId: text(node.id),
     nodeName: text(node.metadata?.['node_name']),
     software: text(node.user_agent_name),
@@ -42,8 +45,7 @@ export function decodeAdsNode(variant: AdsVariant, bytes: Uint8Array): AdsNode {
 
 /** Undefined for a type of resources that Lictor does not have. @throws LictorError `invalid-argument`, `too-large` */
 export function decodeAdsRequest(variant: AdsVariant, bytes: Uint8Array): AdsRequest | undefined {
-  const type = variant === 'delta' ? DELTA_REQUEST : SOTW_REQUEST;
-  const request: ProtoMessage<typeof DELTA_REQUEST> & ProtoMessage<typeof SOTW_REQUEST> = decodeUntrusted(type, bytes, ['node', 'details']);
+  const request = decodeEither(variant, bytes, ['node', 'details']);
   const kind = KINDS.get(request.type_url ?? '');
   if (kind === undefined) return undefined;
   return {
@@ -73,15 +75,12 @@ export function encodeAdsResponse(variant: AdsVariant, { kind, nonce, resources,
   return Buffer.concat([...own, encodeField(type, 'type_url', typeUrlOf(RESOURCE_TYPES[kind])), encodeField(type, 'nonce', nonce)]);
 }
 
-/** One short version for several resources. */
-export function combinedVersion(resources: readonly { readonly version: string }[]): string {
-  return hash(
-    'sha256',
-    resources
-      .map(({ version }) => version)
-      .sort()
-      .join(),
-  ).slice(0, 12);
+function decodeEither(
+  variant: AdsVariant,
+  bytes: Uint8Array,
+  ignored: readonly string[],
+): ProtoMessage<typeof DELTA_REQUEST> & ProtoMessage<typeof SOTW_REQUEST> {
+  return decodeUntrusted(variant === 'delta' ? DELTA_REQUEST : SOTW_REQUEST, bytes, ignored);
 }
 
 function encodeDeltaResource({ name, version, bytes }: EncodedResource): Uint8Array {

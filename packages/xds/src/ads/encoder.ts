@@ -64,7 +64,18 @@ export class ResourceEncoder {
   }
 }
 
-export function resourceNameOf(resource: { readonly name?: string | undefined; readonly cluster_name?: string | undefined }): string {
+/** One short version for several resources. */
+export function combinedVersion(resources: readonly { readonly version: string }[]): string {
+  return hash(
+    'sha256',
+    resources
+      .map(({ version }) => version)
+      .sort()
+      .join(),
+  ).slice(0, 12);
+}
+
+function resourceNameOf(resource: { readonly name?: string | undefined; readonly cluster_name?: string | undefined }): string {
   return resource.name ?? resource.cluster_name ?? '';
 }
 

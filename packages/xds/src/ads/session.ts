@@ -1,6 +1,6 @@
 import type { ResourceKind } from '../proto/index.ts';
 import { Subscription } from './subscription.ts';
-import type { AdsRequest, AdsResponse, AdsVariant, EncodedResource, EncodedResources, Rejection } from './types.ts';
+import type { Accepted, AdsRequest, AdsResponse, AdsVariant, EncodedResource, EncodedResources, Rejection } from './types.ts';
 
 const PUSH_ORDER = ['secrets', 'clusters', 'endpoints', 'listeners', 'routes'] as const;
 const CHILD_KINDS: Partial<Record<ResourceKind, ResourceKind>> = { clusters: 'endpoints', listeners: 'routes' };
@@ -48,6 +48,10 @@ export class AdsSession {
   /** The responses that can be sent now. The caller sends all of them, in this order. */
   takeResponses(): AdsResponse[] {
     return this.#hasResources ? PUSH_ORDER.flatMap((kind) => this.#respond(kind) ?? []) : [];
+  }
+
+  accepted(): Accepted[] {
+    return PUSH_ORDER.filter((kind) => this.#of[kind].isAsked).map((kind) => this.#of[kind].accepted());
   }
 
   rejections(): Rejection[] {

@@ -1,6 +1,7 @@
 import { LictorError } from '@lictor/protocol';
 import type { ResourceKind } from '../proto/index.ts';
-import type { AdsRequest, AdsResponse, AdsVariant, EncodedResource, Rejection, ResourcesByName } from './types.ts';
+import { combinedVersion } from './encoder.ts';
+import type { Accepted, AdsRequest, AdsResponse, AdsVariant, EncodedResource, Rejection, ResourcesByName } from './types.ts';
 
 const WILDCARD_NAME = '*';
 const MAX_NAMES = 10_000;
@@ -100,6 +101,11 @@ export class Subscription {
   /** True when the proxy has accepted the present version of all that it wants. */
   isCurrent(): boolean {
     return this.#pending === undefined && this.#wanted().every(({ name, version }) => this.versionOf(name) === version);
+  }
+
+  accepted(): Accepted {
+    const held = [...this.#held.values()].filter((one) => one !== UNCERTAIN);
+    return { kind: this.#kind, count: held.length, version: combinedVersion(held) };
   }
 
   rejections(): Rejection[] {

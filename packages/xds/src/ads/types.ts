@@ -40,6 +40,13 @@ export interface AdsResponse {
   readonly removed: readonly string[];
 }
 
+/** What the proxy has of one kind. */
+export interface Accepted {
+  readonly kind: ResourceKind;
+  readonly count: number;
+  readonly version: string;
+}
+
 /** Resources that the proxy has refused, and whose content is still the same. */
 export interface Rejection {
   readonly kind: ResourceKind;

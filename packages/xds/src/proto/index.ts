@@ -1,5 +1,5 @@
 export * from './envoy.ts';
 export type { TypedMessage } from './generated/messages.ts';
 export * from './messages.ts';
-export { findProtoFile, findProtoType, loadProtoType } from './registry.ts';
+export { describeProtoFile, findProtoType, loadProtoType, protoPathOf } from './registry.ts';
 export * from './wire.ts';

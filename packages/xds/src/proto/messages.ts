@@ -7,6 +7,10 @@ export type MessageName = keyof Messages;
 /** A protobuf message in its JSON form: bytes are base64, durations are like `1.5s`, and a field that is undefined is absent. */
 export type ProtoMessage<Name extends MessageName> = Messages[Name];
 
+/** The common beginning of the names of a method's two messages, `...Request` and `...Response`. */
+export type MessagePair = Before<MessageName, 'Request'> & Before<MessageName, 'Response'>;
+type Before<Name, Ending extends string> = Name extends `${infer Beginning}${Ending}` ? Beginning : never;
+
 export function typeUrlOf(name: MessageName): string {
   return `type.googleapis.com/${name}`;
 }

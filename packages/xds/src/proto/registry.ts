@@ -26,19 +26,19 @@ export const protoRegistry: Registry = {
 
 /** The message or service with this full name. */
 export function findProtoType(name: string): DescMessage | DescService | undefined {
-  if (!types.has(name)) findProtoFile(pathOf(name));
+  if (!types.has(name)) findProtoFile(protoPathOf(name));
   return types.get(name);
 }
 
 /** The file with this path, such as `pbdns/dns.proto`. */
-export function findProtoFile(path: string): DescFile | undefined {
+function findProtoFile(path: string): DescFile | undefined {
   Array.from(loadFile(path));
   return files.get(path);
 }
 
 /** Decodes the files that a type needs, one in each step. All those of a listener would block the event loop for tens of milliseconds. */
 export function* loadProtoType(name: string): Generator<void, void> {
-  if (!types.has(name)) yield* loadFile(pathOf(name));
+  if (!types.has(name)) yield* loadFile(protoPathOf(name));
 }
 
 function* loadFile(path: string): Generator<void, void> {
@@ -55,7 +55,13 @@ function* loadFile(path: string): Generator<void, void> {
   yield;
 }
 
-function pathOf(name: string): string {
+/** A file's `FileDescriptorProto` in base64. */
+export function describeProtoFile(path: string): string | undefined {
+  return Object.hasOwn(PROTO_FILES, path) ? PROTO_FILES[path]?.[2] : undefined;
+}
+
+/** The file that defines a type, a service or one of their members; empty for an unknown name. */
+export function protoPathOf(name: string): string {
   pathsByName ??= new Map(
     Object.entries(PROTO_FILES).flatMap(([path, [packageName, names]]) => names.split(' ').map((own) => [`${packageName}.${own}`, path])),
   );

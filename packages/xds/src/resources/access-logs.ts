@@ -1,12 +1,20 @@
 import { DEFAULT_ACCESS_LOG_FIELDS } from '@lictor/mesh';
+import type { NodeService } from '@lictor/protocol';
 import { namedConfig, type ProtoMessage } from '../proto/index.ts';
 import type { ResourceSet } from './resource-set.ts';
 
 type AccessLog = ProtoMessage<'envoy.config.accesslog.v3.AccessLog'>;
 
 /** The log of the connections or requests that a filter carries. */
-export function accessLogs(set: ResourceSet, name = 'Consul Listener Filter Log'): readonly AccessLog[] | undefined {
-  const { AccessLogs } = set.registration.Proxy;
+export function accessLogs(set: ResourceSet, name?: string): readonly AccessLog[] | undefined {
+  return accessLogsOf(set.registration.Proxy.AccessLogs, name);
+}
+
+/** The loggers for a proxy's settings. Envoy's admin interface has them too. */
+export function accessLogsOf(
+  AccessLogs: NodeService['Proxy']['AccessLogs'],
+  name = 'Consul Listener Filter Log',
+): readonly AccessLog[] | undefined {
   if (AccessLogs?.Enabled !== true) return undefined;
   const { Type, Path, JSONFormat, TextFormat } = AccessLogs;
   const log_format = TextFormat

@@ -66,7 +66,7 @@ describe('proxy status', () => {
   });
 
   it.each([
-    ['proxy status', '-admin-addr is required'],
+    ['proxy status web api', 'Too many arguments'],
     ['proxy status -admin-addr web', 'missing port in address'],
     ['proxy status -format yaml', 'Unknown format: yaml'],
   ])('refuses "%s"', async (line, message) => {

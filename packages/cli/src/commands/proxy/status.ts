@@ -1,38 +1,48 @@
 import { get, type IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
-import { formatDuration } from '@lictor/protocol';
+import type { ProxyReport } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
 import type { ProxyStatus } from '@lictor/proxy';
-import { CommandFailure, defineCommand, messageOf } from '../../framework/command.ts';
+import { CommandFailure, defineApiCommand, messageOf, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { stringFlag } from '../../framework/flag-types.ts';
-import { print } from '../../framework/io.ts';
+import { type Io, print } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
 import { parseHostPort } from './config-source.ts';
+import { formatReport, formatReports, fromNow } from './reports.ts';
 
 const TIMEOUT_MS = 10_000;
 
-export const command = defineCommand({
-  synopsis: 'Show the state of a running sidecar',
+export const command = defineApiCommand({
+  synopsis: 'Show the state of running proxies',
   usage: `
-Usage: {program} proxy status -admin-addr ADDRESS [options]
+Usage: {program} proxy status [options] [PROXY_ID | SERVICE]
 
-  Shows the identity, the upstreams and the callers without TLS of a sidecar on
-  this machine. The exit status is 0 when the sidecar is ready, 2 when it is
-  not, and 1 when it cannot be asked.
+  Lists the proxies of an agent: whether each has its newest configuration, and
+  what it has rejected. With an argument it shows the versions of one proxy, or
+  of those of one service.
+
+      $ {program} proxy status web
+
+  With -admin-addr it asks a built-in sidecar on this machine for its identity,
+  its upstreams and its callers without TLS.
 
       $ {program} connect proxy -sidecar-for web -admin-addr :19000 &
       $ {program} proxy status -admin-addr :19000
+
+  The exit status is 0 when all proxies shown are current or ready, 2 when one is
+  not, and 1 when there is no answer.
 `,
   flags: {
     'admin-addr': stringFlag('Ask the sidecar whose admin endpoint is at this host:port.', '', 'address'),
     format: stringFlag('Set the output format: pretty or json. Default: pretty.', 'pretty'),
   },
-  run: async ({ flags: { 'admin-addr': address, format }, args, io }) => {
-    if (args.length > 0) throw new CommandFailure(`Too many arguments (expected 0, got ${args.length})`);
+  run: async ({ flags: { 'admin-addr': address, format }, args, io, client }) => {
+    const allowed = address === '' ? 1 : 0;
+    if (args.length > allowed) throw new CommandFailure(`Too many arguments (expected ${allowed}, got ${args.length})`);
     if (format !== 'pretty' && format !== 'json') throw new CommandFailure(`Unknown format: ${format}`);
     if (address === '')
-      throw new CommandFailure('-admin-addr is required: start the sidecar with this flag, and give the same address here.');
+      return showReports(await withErrorPrefix('Error asking the agent', () => client().agent.proxies()), args[0], format, io);
     const status = await readStatus(address).catch((error: unknown) => {
       const cause = error instanceof Error ? (error.cause ?? error) : error;
       throw new CommandFailure(`Error asking the sidecar at ${address}: ${messageOf(cause)}`, EXIT.failure, { cause });
@@ -41,6 +51,16 @@ Usage: {program} proxy status -admin-addr ADDRESS [options]
     return status.State === 'ready' ? EXIT.ok : EXIT.other;
   },
 });
+
+function showReports(all: readonly ProxyReport[], name: string | undefined, format: 'pretty' | 'json', io: Io): number {
+  const reports = all.filter(({ ProxyID, Service }) => name === undefined || name === ProxyID || name === Service);
+  if (name !== undefined && reports.length === 0)
+    throw new CommandFailure(`This agent has no proxy "${name}", or the token lacks service:write for its service.`);
+  const nowMs = systemClock.now();
+  if (format === 'json') print(io, JSON.stringify(reports, null, 2));
+  else print(io, name === undefined ? formatReports(reports, nowMs) : reports.map((report) => formatReport(report, nowMs)).join('\n\n'));
+  return reports.every(({ State }) => State === 'current') ? EXIT.ok : EXIT.other;
+}
 
 async function readStatus(address: string): Promise<ProxyStatus> {
   const { host, port } = parseHostPort(address);
@@ -89,9 +109,4 @@ function summary(status: ProxyStatus, nowMs: number): string[][] {
     ['Key exchange:', status.KeyExchangeGroups.map((group) => (group.includes('MLKEM') ? `${group} (post-quantum)` : group)).join(', ')],
     ['Snapshot:', SnapshotAgeMs === null ? 'none from this agent: TCP only' : `changed ${fromNow(-SnapshotAgeMs)}`],
   ];
-}
-
-function fromNow(offsetMs: number): string {
-  const duration = formatDuration(Math.round(Math.abs(offsetMs) / 1000) * 1000);
-  return offsetMs > 0 ? `in ${duration}` : `${duration} ago`;
 }

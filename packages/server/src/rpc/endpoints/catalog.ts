@@ -80,7 +80,7 @@ const nodeServices: ReadEndpoint<'Catalog.NodeServices'> = (reader, request, con
   const node = findNode(reader, request.node);
   if (node === undefined || isHidden(context, 'node', node.Node)) return null;
   const { authorizer } = context;
-  const rows = [...reader.scan(servicesTable, keyPrefix(node.Node))];
+  const rows = servicesOf(reader, node, request.serviceId);
   const merge = request.mergeCentralConfig === true ? createCentralConfigMerge(reader) : undefined;
   const services = Object.create(null) as Record<string, NodeService>;
   for (const row of visible(context, rows, ({ Service: name }) => authorizer.allows('service', name, 'read'))) {
@@ -89,6 +89,12 @@ const nodeServices: ReadEndpoint<'Catalog.NodeServices'> = (reader, request, con
   }
   return { Node: node, Services: services };
 };
+
+function servicesOf(reader: StateReader, node: Node, id: string | undefined): ServiceRow[] {
+  if (id === undefined) return [...reader.scan(servicesTable, keyPrefix(node.Node))];
+  const row = reader.get(servicesTable, serviceKey(node.Node, id));
+  return row === undefined ? [] : [row];
+}
 
 /** Uses the `name` index because, as in Consul, the answer for an unknown node carries the index at which a node was last removed. */
 function findNode(reader: StateReader, nameOrId: string): Node | undefined {

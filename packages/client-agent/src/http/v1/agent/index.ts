@@ -6,6 +6,7 @@ import { agentLifecycleRoutes } from './lifecycle.ts';
 import { agentMembersRoutes } from './members.ts';
 import { agentMetricsRoutes } from './metrics.ts';
 import { agentMonitorRoutes } from './monitor.ts';
+import { agentProxiesRoutes } from './proxies.ts';
 import { proxySnapshotRoutes } from './proxy-snapshot.ts';
 import { agentSelfRoutes } from './self.ts';
 import { agentServiceRoutes } from './service.ts';
@@ -26,5 +27,6 @@ export const createAgentRoutes = () => [
   ...agentHealthRoutes,
   ...agentChecksRoutes,
   ...createAgentConnectRoutes(),
+  ...agentProxiesRoutes,
   ...proxySnapshotRoutes,
 ];

@@ -1,13 +1,15 @@
-import { type Authorizer, requireAccess } from '@lictor/mesh';
+import { requireAccess } from '@lictor/mesh';
 import {
   LictorError,
+  type ProxyReport,
   type ProxySnapshot,
   type ProxySnapshotRequest,
   proxySnapshotRequest,
+  type ProxyStream,
   SNAPSHOT_HEARTBEAT_MS,
   sleep,
 } from '@lictor/protocol';
-import { changeBetween, representedBy } from '../../../proxy-snapshot/index.ts';
+import { blankReport, changeBetween, reportTime, representedBy, StreamRights } from '../../../proxy-snapshot/index.ts';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import { type Reply, type StreamSink, streamReply } from '../../reply/reply.ts';
@@ -38,27 +40,49 @@ async function follow(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const first = Promise.withResolvers<void>();
   const opened = Promise.withResolvers<StreamSink>();
   let sent: ProxySnapshot | undefined;
+  let progress: Partial<ProxyReport> = {};
   const following = deps.proxySnapshots.follow(wanted, { token: request.token, signal: request.signal, mayRepresent }, async (snapshot) => {
     // The registration may have changed since the token was checked, and the snapshot has the service's private key.
     const isOther = (sent !== undefined && sent.Service !== snapshot.Service) || !mayRepresent(snapshot.Service);
     if (isOther) throw new LictorError('rejected', 'The proxy has another service now');
     const change = changeBetween(sent, snapshot);
     sent = snapshot;
+    progress = { ...progress, State: 'pending', ChangedAt: reportTime(deps.clock.now()) };
     first.resolve();
     await (await opened.promise).send(`${JSON.stringify(change)}\n`);
+    progress = { ...progress, State: 'current', SyncedAt: reportTime(deps.clock.now()) };
   });
   await Promise.race([first.promise, following]);
   if (request.signal.aborted) throw new LictorError('unavailable', 'agent is shutting down');
 
   return streamReply('application/x-ndjson', async (sink) => {
     opened.resolve(sink);
+    const Stream = describeStream(request, deps);
+    const report = (): ProxyReport => ({ ...reportOf(sent!, request.config.nodeName, Stream), ...progress });
+    deps.proxyStreams?.add(report);
     const ended = new AbortController();
     const beat = async (): Promise<void> => {
       for (;;) await sleep(deps.clock, SNAPSHOT_HEARTBEAT_MS, ended.signal).then(() => sink.send('{}\n'));
     };
     await Promise.race([following, beat()]).catch((error: unknown) => deps.logger.debug('stream of a proxy has ended', { error }));
     ended.abort();
+    deps.proxyStreams?.delete(report);
   });
+}
+
+function describeStream(request: ApiRequest, { clock }: ApiDeps): ProxyStream {
+  return {
+    Protocol: 'snapshot',
+    Software: 'lictor',
+    Address: request.message.socket.remoteAddress ?? '',
+    ConnectedAt: reportTime(clock.now()),
+  };
+}
+
+function reportOf({ Registration, Service, Upstreams }: ProxySnapshot, Node: string, Stream: ProxyStream): ProxyReport {
+  const failed = Object.values(Upstreams).filter((upstream) => upstream.Error !== '');
+  const Warnings = failed.map((upstream) => `upstream ${upstream.Chain.ServiceName}: ${upstream.Error}`);
+  return { ...blankReport({ ProxyID: Registration?.ID ?? '', Node, Service, Stream }), Warnings };
 }
 
 /**
@@ -66,20 +90,12 @@ async function follow(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
  * @returns a test for the further services of a terminating gateway. The stream ends when one of its answers no longer holds
  */
 async function requireRights(wanted: ProxySnapshotRequest, request: ApiRequest, deps: ApiDeps): Promise<(service: string) => boolean> {
-  const answers = new Map<string, boolean>();
-  let rights: Authorizer | undefined;
-  const mayWrite = (service: string): boolean => rights?.allows('service', service, 'write') === true;
+  const rights = new StreamRights();
   await requireThroughout(request, deps, (authorizer) => {
-    rights = authorizer;
     const registered = deps.services.get(wanted.ProxyID);
     const service = wanted.Service || (registered && representedBy(registered));
     if (service) requireAccess(authorizer, 'service', service, 'write');
-    for (const [name, answer] of answers)
-      if (mayWrite(name) !== answer) throw new LictorError('rejected', 'The rights of the token have changed');
+    rights.update(authorizer);
   });
-  return (service) => {
-    const answer = answers.get(service) ?? mayWrite(service);
-    answers.set(service, answer);
-    return answer;
-  };
+  return rights.mayRepresent;
 }

@@ -1,0 +1,25 @@
+import { isTokenNotFound } from '@lictor/mesh';
+import { LictorError, NO_TOKEN, Secret } from '@lictor/protocol';
+import type { GrpcService } from '../grpc/call.ts';
+import type { GrpcApiDeps } from './deps.ts';
+import { refuseTenancy, unary } from './methods.ts';
+
+/** The exchange of an identity from an auth method for a token. */
+export function aclService({ server }: GrpcApiDeps): GrpcService {
+  return {
+    Login: unary('hashicorp.consul.acl.Login', async (request) => {
+      refuseTenancy(request);
+      const { auth_method: AuthMethod = '', bearer_token: BearerToken = '', meta: Meta = {}, datacenter = '' } = request;
+      const { value } = await server.call('ACL.Login', { AuthMethod, BearerToken, Meta }, { token: NO_TOKEN, datacenter });
+      return { token: { accessor_id: value.AccessorID, secret_id: value.SecretID } };
+    }),
+    Logout: unary('hashicorp.consul.acl.Logout', async ({ token = '', datacenter = '' }) => {
+      if (token === '') throw new LictorError('invalid-argument', 'token is required');
+      await server.call('ACL.Logout', {}, { token: new Secret(token), datacenter }).catch((error: unknown) => {
+        // A logout that is repeated has reached its aim.
+        if (!isTokenNotFound(error)) throw error;
+      });
+      return {};
+    }),
+  };
+}

@@ -1,0 +1,19 @@
+import { LictorError } from '@lictor/protocol';
+import { createDnsHandler } from '../dns/index.ts';
+import type { GrpcService } from '../grpc/call.ts';
+import type { GrpcApiDeps } from './deps.ts';
+import { unary } from './methods.ts';
+
+/** The resolver of the DNS port, with the caller's token. */
+export function dnsService(deps: GrpcApiDeps): GrpcService {
+  return {
+    Query: unary('hashicorp.consul.dns.Query', async ({ msg = '', protocol }, { token, peer }) => {
+      if (protocol !== 'PROTOCOL_TCP' && protocol !== 'PROTOCOL_UDP')
+        throw new LictorError('invalid-argument', 'protocol must be TCP or UDP');
+      const resolve = createDnsHandler({ ...deps, token: () => token });
+      const answer = await resolve(Buffer.from(msg, 'base64'), protocol === 'PROTOCOL_TCP' ? 'tcp' : 'udp', peer);
+      if (answer === undefined) throw new LictorError('invalid-argument', 'msg is not a DNS query');
+      return { msg: answer.toString('base64') };
+    }),
+  };
+}

@@ -1,0 +1,65 @@
+import { once } from 'node:events';
+import { ANONYMOUS_ACCESSOR_ID, LictorError } from '@lictor/protocol';
+import { decodeUntrusted, encodeMessage, type MessagePair, type ProtoMessage } from '@lictor/xds';
+import type { TokenRights } from '../contracts/index.ts';
+import type { GrpcCall, GrpcMethod } from '../grpc/call.ts';
+import { requireDuringCall } from '../grpc/rights.ts';
+import { unauthenticated } from '../grpc/status.ts';
+
+type Request<Pair extends MessagePair> = ProtoMessage<`${Pair}Request`>;
+type Response<Pair extends MessagePair> = ProtoMessage<`${Pair}Response`>;
+
+/** The largest of these requests are a DNS message and a bearer token. */
+const MAX_REQUEST_BYTES = 128 * 1024;
+
+/** A method with one response. */
+export function unary<Pair extends MessagePair>(
+  pair: Pair,
+  answer: (request: Request<Pair>, call: GrpcCall) => Promise<Response<Pair>>,
+): GrpcMethod {
+  return async (call) => respond(pair, call, await answer(readRequest(pair, call.first), call));
+}
+
+/** A method whose responses go on until the call ends. `start` only has to set them off. */
+export function watching<Pair extends MessagePair>(
+  pair: Pair,
+  start: (request: Request<Pair>, call: GrpcCall, send: (response: Response<Pair>) => Promise<void>) => Promise<void>,
+): GrpcMethod {
+  return async (call) => {
+    await start(readRequest(pair, call.first), call, (response) =>
+      respond(pair, call, response).catch((error: unknown) => call.fail(error)),
+    );
+    if (!call.signal.aborted) await once(call.signal, 'abort');
+  };
+}
+
+/** A method with one response to each of its requests. */
+export function conversing<Pair extends MessagePair>(pair: Pair, answer: (request: Request<Pair>) => Promise<Response<Pair>>): GrpcMethod {
+  return async (call) => {
+    for (let bytes: Uint8Array | undefined = call.first; bytes !== undefined; bytes = await call.read()) {
+      await respond(pair, call, await answer(readRequest(pair, bytes)));
+    }
+  };
+}
+
+/** Requires, until the call ends, any token other than the anonymous one. @throws LictorError `permission-denied` */
+export function requireToken(call: GrpcCall, rights: TokenRights | undefined): Promise<void> {
+  return requireDuringCall(call, rights, ({ accessorId }) => {
+    if (accessorId === ANONYMOUS_ACCESSOR_ID) throw unauthenticated('this method needs a token in x-consul-token');
+  });
+}
+
+/** @throws LictorError `invalid-argument` */
+export function refuseTenancy({ namespace, partition }: Request<'hashicorp.consul.acl.Login'>): void {
+  if ([namespace, partition].every((name) => name === undefined || name === 'default')) return;
+  throw new LictorError('invalid-argument', 'Namespaces and partitions are features of Consul Enterprise');
+}
+
+function readRequest<Pair extends MessagePair>(pair: Pair, bytes: Uint8Array): Request<Pair> {
+  if (bytes.length > MAX_REQUEST_BYTES) throw new LictorError('too-large', `a request may have ${MAX_REQUEST_BYTES} bytes`);
+  return decodeUntrusted(`${pair}Request`, bytes);
+}
+
+async function respond<Pair extends MessagePair>(pair: Pair, call: GrpcCall, response: Response<Pair>): Promise<void> {
+  await call.send(encodeMessage(`${pair}Response`, response));
+}

@@ -1,0 +1,20 @@
+import { shuffled } from '@lictor/protocol';
+import type { GrpcService } from '../grpc/call.ts';
+import type { TimeSlices } from '../grpc/time-slices.ts';
+import type { GrpcApiDeps } from './deps.ts';
+import type { LiveServers } from './live-servers.ts';
+import { requireToken, watching } from './methods.ts';
+
+/** Tells dataplanes of the servers, in random order because they take the first. */
+export function serverDiscoveryService({ rights, random }: GrpcApiDeps, live: LiveServers, slices: TimeSlices): GrpcService {
+  return {
+    WatchServers: watching('hashicorp.consul.serverdiscovery.WatchServers', async ({ wan }, call, send) => {
+      await requireToken(call, rights);
+      live.watch(call.signal, async (found) => {
+        await slices.turn();
+        const servers = found.map(({ id, version, address, wanAddress }) => ({ id, version, address: wan ? wanAddress : address }));
+        await send({ servers: shuffled(servers, random) });
+      });
+    }),
+  };
+}

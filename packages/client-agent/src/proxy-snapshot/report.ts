@@ -1,0 +1,11 @@
+import type { ProxyReport } from '@lictor/protocol';
+
+/** The report of a proxy about which nothing is known yet. */
+export function blankReport(proxy: Pick<ProxyReport, 'ProxyID' | 'Node' | 'Service' | 'Stream'>): ProxyReport {
+  const State = proxy.Stream === null ? 'disconnected' : 'pending';
+  return { ...proxy, State, ChangedAt: '', SyncedAt: '', Resources: [], Rejections: [], Error: '', Warnings: [] };
+}
+
+export function reportTime(ms: number | undefined): string {
+  return ms === undefined ? '' : new Date(ms).toISOString();
+}
