@@ -99,6 +99,9 @@ importers:
       '@aws-sdk/credential-provider-node':
         specifier: 3.973.2
         version: 3.973.2
+      '@grpc/grpc-js':
+        specifier: 1.14.7
+        version: 1.14.7
       '@lictor/agent':
         specifier: workspace:*
         version: link:../agent

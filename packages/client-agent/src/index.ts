@@ -14,6 +14,14 @@ export { fireInPool } from './events/index.ts';
 export { writeFileAtomic } from './local/atomic-file.ts';
 export { openAgentTokens } from './local/index.ts';
 export { type AgentTls, AgentTlsStore, loadAgentTls } from './tls/index.ts';
-export { type AgentMetrics, createLogHub, createStreamWriter, formatInterval, LogHub, startMetrics } from './telemetry/index.ts';
+export {
+  type AgentMetrics,
+  createLogHub,
+  createStreamWriter,
+  formatInterval,
+  LogHub,
+  MetricsRegistry,
+  startMetrics,
+} from './telemetry/index.ts';
 export { type KnownServer, ServerList, ServerRouter, type ServerSource } from './servers/index.ts';
 export { findServers, memberName, memberTags, retryJoin, toApiCoordinate } from './membership/index.ts';

@@ -84,6 +84,7 @@ export const commandTable: CommandTable = {
     synopsis: 'Send all TCP traffic through a transparent proxy',
     load: () => import('./connect/redirect-traffic/index.ts'),
   },
+  dataplane: { synopsis: 'Run Envoy without a client agent', load: () => import('./dataplane/index.ts') },
   event: { synopsis: 'Send a user event to the agents', load: () => import('./event.ts') },
   'force-leave': { synopsis: 'Make a failed member count as left', load: () => import('./force-leave.ts') },
   info: { synopsis: 'Show internal figures of the agent', load: () => import('./info.ts') },

@@ -77,7 +77,15 @@ export class AdsService {
     const logger = this.#deps.logger.with({ proxy: ProxyID });
     const warning = software === 'envoy' ? envoyVersionWarning(version) : undefined;
     if (warning !== undefined) logger.warn(warning);
-    const stream = new AdsStream(call, variant, { clock, metrics, slices, logger, updates: this.#updates, encoder: this.#encoder, envoyVersion: version });
+    const stream = new AdsStream(call, variant, {
+      clock,
+      metrics,
+      slices,
+      logger,
+      updates: this.#updates,
+      encoder: this.#encoder,
+      envoyVersion: version,
+    });
     const Stream = {
       Protocol: variant,
       Software: `${software} ${version}`.trim(),

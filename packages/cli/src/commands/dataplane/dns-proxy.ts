@@ -1,0 +1,20 @@
+import { DnsServer } from '@lictor/client-agent';
+import { messageOf } from '../../framework/command.ts';
+import type { DataplaneDeps, ServerLink } from './server-link.ts';
+
+/** Passes DNS queries on to the present server. Without one a query gets no answer, and its sender repeats it. */
+export async function startDnsProxy({ settings, clock, logger }: DataplaneDeps, link: ServerLink): Promise<DnsServer> {
+  const handler = async (query: Buffer, transport: 'udp' | 'tcp'): Promise<Buffer | undefined> => {
+    const protocol = transport === 'tcp' ? 'PROTOCOL_TCP' : 'PROTOCOL_UDP';
+    const answer = await link.current
+      ?.call('hashicorp.consul.dns.Query', { msg: query.toString('base64'), protocol })
+      .catch((error: unknown) => void logger.debug('a DNS query has failed', { error: messageOf(error) }));
+    return answer?.msg === undefined ? undefined : Buffer.from(answer.msg, 'base64');
+  };
+  const server = new DnsServer(
+    { host: settings['consul-dns-bind-addr'], port: settings['consul-dns-bind-port'] },
+    { handler, clock, logger },
+  );
+  await server.start();
+  return server;
+}

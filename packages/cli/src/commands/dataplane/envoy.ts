@@ -1,0 +1,117 @@
+import { status } from '@grpc/grpc-js';
+import { doneWithin, type HostPort, joinHostPort, sleep } from '@lictor/protocol';
+import type { BootstrapOptions } from '@lictor/xds';
+import type { RunningChild } from '../../framework/child-process.ts';
+import { messageOf } from '../../framework/command.ts';
+import { type DataplaneSettings, valueOrFile } from './flags.ts';
+import { readPage } from './pages.ts';
+import { readCas, statusOf } from './server-client.ts';
+import type { DataplaneDeps, ServerLink } from './server-link.ts';
+
+type ProxyOptions = Omit<BootstrapOptions, 'xdsAddress' | 'environment'>;
+
+const RETRY_MS = 1_000;
+const READY_POLL_MS = 50;
+const EXIT_TIMEOUT_MS = 10_000;
+const JSON_LOG_FORMAT = '{"@timestamp":"%Y-%m-%dT%T.%f%z","@module":"envoy.%n","@level":"%l","@message":"%j"}';
+
+/**
+ * Asks the servers until they know the proxy, which a controller may register after its container has started.
+ * @returns undefined when the signal aborts first
+ */
+export async function fetchBootstrapOptions(deps: DataplaneDeps, link: ServerLink, signal: AbortSignal): Promise<ProxyOptions | undefined> {
+  const { settings, clock, logger } = deps;
+  const local = localOptions(deps);
+  const node = settings['service-node-id'] ? { node_id: settings['service-node-id'] } : { node_name: settings['service-node-name'] };
+  const request = { ...node, proxy_id: local.proxyId, namespace: settings['service-namespace'], partition: settings['service-partition'] };
+  for (let server = await link.next(signal); server !== undefined; server = await link.next(signal)) {
+    try {
+      const {
+        identity = '',
+        datacenter = '',
+        node_name,
+        config = {},
+        access_logs,
+      } = await server.call('hashicorp.consul.dataplane.GetEnvoyBootstrapParams', request);
+      const adminAccessLogs = access_logs?.map((text) => JSON.parse(text) as object);
+      return {
+        ...local,
+        service: identity,
+        datacenter,
+        nodeName: node_name,
+        adminAccessLogs,
+        config: settings['telemetry-use-central-config'] ? config : {},
+      };
+    } catch (error) {
+      if (statusOf(error) === status.INVALID_ARGUMENT) throw error;
+      logger.warn("waiting for the proxy's registration", { error: messageOf(error) });
+      await sleep(clock, RETRY_MS, signal).catch(() => undefined);
+    }
+  }
+  return undefined;
+}
+
+/** Envoy refuses an option that is given twice, so the user's own replace those of the flags. */
+export function envoyOptions(settings: DataplaneSettings, own: readonly string[]): readonly string[] {
+  const options = [
+    ['--concurrency', String(settings['envoy-concurrency'])],
+    ['--log-level', settings['log-level'].toLowerCase()],
+    ['--drain-time-s', String(settings['envoy-drain-time-seconds'])],
+    ['--drain-strategy', settings['envoy-drain-strategy']],
+    ['--disable-hot-restart'],
+    settings['log-json'] ? ['--log-format', JSON_LOG_FORMAT] : [],
+  ];
+  const given = own.map((argument) => (argument === '-l' ? '--log-level' : argument));
+  return [...options.filter(([name = '']) => !given.includes(name)).flat(), ...own];
+}
+
+export function askEnvoy(settings: DataplaneSettings, path: string, method?: 'POST'): Promise<string> {
+  const { host, port } = adminAddressOf(settings);
+  return readPage(`http://${joinHostPort(host, port)}${path}`, method);
+}
+
+/** Resolves when Envoy has its configuration, or else after the grace period, so that the application starts in any case. */
+export async function awaitStartup({ settings, clock }: DataplaneDeps): Promise<string> {
+  const deadlineMs = clock.monotonic() + settings['startup-grace-period-seconds'] * 1_000;
+  while ((await askEnvoy(settings, '/ready').catch(() => undefined)) === undefined) {
+    if (clock.monotonic() >= deadlineMs) return 'not ready\n';
+    await sleep(clock, READY_POLL_MS);
+  }
+  return 'ready\n';
+}
+
+/** Leaves the application its upstreams for the grace period, and then ends Envoy. */
+export async function shutDownEnvoy(envoy: RunningChild, { settings, clock, logger }: DataplaneDeps): Promise<void> {
+  if (settings['shutdown-drain-listeners']) {
+    await askEnvoy(settings, '/drain_listeners?inboundonly&graceful&skip_exit', 'POST').catch((error: unknown) =>
+      logger.warn('Envoy does not drain', { error: messageOf(error) }),
+    );
+  }
+  logger.info('shutting down', { grace_period_seconds: settings['shutdown-grace-period-seconds'] });
+  await doneWithin(clock, settings['shutdown-grace-period-seconds'] * 1_000, envoy.status);
+  envoy.kill('SIGTERM');
+  if (!(await doneWithin(clock, EXIT_TIMEOUT_MS, envoy.status))) envoy.kill('SIGKILL');
+}
+
+function localOptions({ settings, clock }: DataplaneDeps): Omit<ProxyOptions, 'service' | 'datacenter' | 'config'> {
+  const {
+    'envoy-ready-bind-address': host,
+    'envoy-ready-bind-port': port,
+    'telemetry-prom-cert-file': certFile,
+    'telemetry-prom-key-file': keyFile,
+  } = settings;
+  return {
+    proxyId: valueOrFile(settings, 'proxy-service-id'),
+    adminAddress: adminAddressOf(settings),
+    readyAddress: port > 0 ? { host: host || '127.0.0.1', port } : undefined,
+    prometheus: {
+      scrapePath: settings['telemetry-prom-scrape-path'],
+      backendPort: settings['telemetry-prom-merge-port'],
+      tls: certFile === '' ? undefined : { certFile, keyFile, caPem: readCas(settings['telemetry-prom-ca-certs-path'], clock).join('\n') },
+    },
+  };
+}
+
+function adminAddressOf(settings: DataplaneSettings): HostPort {
+  return { host: settings['envoy-admin-bind-address'], port: settings['envoy-admin-bind-port'] };
+}

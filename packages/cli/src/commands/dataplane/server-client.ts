@@ -1,0 +1,130 @@
+import { statSync } from 'node:fs';
+import { rootCertificates } from 'node:tls';
+import * as grpc from '@grpc/grpc-js';
+import { buildSecureContext, loadCas, loadTlsFiles, readMachineCasNow, secureContextOptions, serverIdentity } from '@lictor/pki/tls';
+import { type Clock, joinHostPort, NO_TOKEN } from '@lictor/protocol';
+import { decodeMessage, encodeMessage, type MessagePair, type ProtoMessage } from '@lictor/xds';
+import type { DataplaneSettings } from './flags.ts';
+
+/** The methods that a dataplane calls, by their messages, each with its service. */
+const SERVICES = {
+  'hashicorp.consul.acl.Login': 'ACLService',
+  'hashicorp.consul.acl.Logout': 'ACLService',
+  'hashicorp.consul.dataplane.GetSupportedDataplaneFeatures': 'DataplaneService',
+  'hashicorp.consul.dataplane.GetEnvoyBootstrapParams': 'DataplaneService',
+  'hashicorp.consul.dns.Query': 'DNSService',
+  'hashicorp.consul.serverdiscovery.WatchServers': 'ServerDiscoveryService',
+} as const satisfies Partial<Record<MessagePair, string>>;
+type Method = keyof typeof SERVICES;
+
+export type ByteStream = grpc.ClientDuplexStream<Uint8Array, Uint8Array>;
+
+/** Longer than a server holds a call during an election. */
+const CALL_TIMEOUT_MS = 10_000;
+const CHANNEL_OPTIONS: grpc.ChannelOptions = {
+  'grpc.keepalive_time_ms': 30_000,
+  'grpc.keepalive_timeout_ms': 10_000,
+  'grpc.max_receive_message_length': 64 * 1024 * 1024,
+  'grpc.enable_retries': 0,
+  'grpc.enable_http_proxy': 0,
+  // A shared connection would remember its failures, and pause on top of the dataplane's own pauses.
+  'grpc.use_local_subchannel_pool': 1,
+};
+/** The errors after which another server, or another token, may do better. */
+const REASONS_TO_LEAVE: readonly unknown[] = [grpc.status.UNAVAILABLE, grpc.status.RESOURCE_EXHAUSTED, grpc.status.UNAUTHENTICATED];
+
+/** The connection to one server. It closes itself when a call fails for a reason that concerns all calls. */
+export class ServerClient {
+  readonly host: string;
+  token = NO_TOKEN;
+  readonly #clock: Clock;
+  readonly #client: grpc.Client;
+  readonly #streams = new Set<ByteStream>();
+  readonly #closed = Promise.withResolvers<unknown>();
+
+  /** Reads the TLS files, so a new connection has renewed certificates. @throws TlsFileError */
+  constructor(host: string, settings: DataplaneSettings, clock: Clock) {
+    const { credentials, options } = channelSecurity(host, settings, clock);
+    this.host = host;
+    this.#clock = clock;
+    this.#client = new grpc.Client(joinHostPort(host, settings['grpc-port']), credentials, { ...CHANNEL_OPTIONS, ...options });
+  }
+
+  /** Resolves with the reason. */
+  get closed(): Promise<unknown> {
+    return this.#closed.promise;
+  }
+
+  async call<M extends Method>(method: M, request: ProtoMessage<`${M}Request`>): Promise<ProtoMessage<`${M}Response`>> {
+    let response: ProtoMessage<`${M}Response`> | undefined;
+    for await (const only of this.watch(method, request, { deadline: this.#clock.now() + CALL_TIMEOUT_MS })) response = only;
+    if (response === undefined) throw new Error(`${method} has no response`);
+    return response;
+  }
+
+  async *watch<M extends Method>(
+    method: M,
+    request: ProtoMessage<`${M}Request`>,
+    options: grpc.CallOptions = {},
+  ): AsyncGenerator<ProtoMessage<`${M}Response`>> {
+    const stream = this.open(`/${method.replace(/\w+$/, `${SERVICES[method]}/$&`)}`, options);
+    stream.end(encodeMessage(`${method}Request`, request));
+    for await (const bytes of stream) yield decodeMessage(`${method}Response`, bytes as Uint8Array);
+  }
+
+  /** Opens a call with the token, whose messages stay encoded. */
+  open(path: string, options: grpc.CallOptions = {}): ByteStream {
+    const metadata = new grpc.Metadata();
+    metadata.set('x-consul-token', this.token.reveal());
+    const stream = this.#client.makeBidiStreamRequest<Uint8Array, Uint8Array>(path, toBuffer, toBuffer, metadata, options);
+    this.#streams.add(stream);
+    stream.on('status', () => this.#streams.delete(stream));
+    stream.on('error', (error) => {
+      if (REASONS_TO_LEAVE.includes(statusOf(error))) this.close(error);
+    });
+    return stream;
+  }
+
+  close(reason?: unknown): void {
+    this.#closed.resolve(reason);
+    for (const stream of this.#streams) stream.cancel();
+    this.#client.close();
+  }
+}
+
+export function statusOf(error: unknown): grpc.status {
+  return error instanceof Error && 'code' in error && typeof error.code === 'number' ? error.code : grpc.status.UNKNOWN;
+}
+
+export function toBuffer(bytes: Uint8Array): Buffer {
+  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes);
+}
+
+/** The certificates in a file or a directory. */
+export function readCas(path: string, clock: Clock): readonly string[] {
+  return loadCas(statSync(path).isDirectory() ? { caFile: '', caPath: path } : { caFile: path, caPath: '' }, clock.now()).pems;
+}
+
+/** @throws TlsFileError */
+export function channelSecurity(
+  host: string,
+  settings: DataplaneSettings,
+  clock: Clock,
+): { readonly credentials: grpc.ChannelCredentials; readonly options?: grpc.ChannelOptions } {
+  if (settings['tls-disabled']) return { credentials: grpc.credentials.createInsecure() };
+  const { addresses, 'ca-certs': cas, 'tls-cert': certFile, 'tls-key': keyFile } = settings;
+  const caPems = cas === '' ? (readMachineCasNow() ?? rootCertificates) : readCas(cas, clock);
+  const { material } = loadTlsFiles({ caFile: '', caPath: '', certFile, keyFile }, clock.now());
+  const context = buildSecureContext(secureContextOptions({ minVersion: 'TLSv1.2', ciphers: '' }, { ...material, caPems }));
+  const { servername, checkServerIdentity } = serverIdentity(
+    settings['tls-server-name'] || (addresses.startsWith('exec=') ? host : addresses),
+  );
+  return {
+    credentials: grpc.credentials.createFromSecureContext(context, {
+      checkServerIdentity,
+      rejectUnauthorized: !settings['tls-insecure-skip-verify'],
+    }),
+    // grpc-js always sends a server name, and Node refuses an IP address there.
+    options: { 'grpc.ssl_target_name_override': servername || 'consul' },
+  };
+}

@@ -1,0 +1,175 @@
+import { execFile } from 'node:child_process';
+import { lookup } from 'node:dns/promises';
+import { isIP } from 'node:net';
+import { promisify } from 'node:util';
+import { status } from '@grpc/grpc-js';
+import { type Clock, type Logger, type Metrics, type Random, Secret, shuffled, sleep } from '@lictor/protocol';
+import { messageOf } from '../../framework/command.ts';
+import { type DataplaneSettings, valueOrFile } from './flags.ts';
+import { ServerClient, statusOf } from './server-client.ts';
+
+export interface DataplaneDeps {
+  readonly settings: DataplaneSettings;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
+
+const FIRST_PAUSE_MS = 100;
+const MAX_PAUSE_MS = 10_000;
+const EXEC_TIMEOUT_MS = 30_000;
+
+/** Keeps the dataplane connected to one server, with a token. After a failure it tries each other server before the same one again. */
+export class ServerLink {
+  readonly #deps: DataplaneDeps;
+  readonly #stopped = new AbortController();
+  readonly #waiting = new Set<(client: ServerClient) => void>();
+  readonly #tried = new Set<string>();
+  #hosts: readonly string[] = [];
+  /** The last list from a server. */
+  #announced: readonly string[] = [];
+  #client: ServerClient | undefined;
+  #isReady = false;
+  #loginToken: Secret | undefined;
+
+  constructor(deps: DataplaneDeps) {
+    this.#deps = deps;
+  }
+
+  /** Undefined between two servers. */
+  get current(): ServerClient | undefined {
+    return this.#isReady ? this.#client : undefined;
+  }
+
+  /** Waits for a server. Undefined when the signal aborts first. */
+  async next(signal: AbortSignal): Promise<ServerClient | undefined> {
+    if (signal.aborted) return undefined;
+    if (this.#isReady) return this.#client;
+    const { promise, resolve } = Promise.withResolvers<ServerClient | undefined>();
+    const giveUp = (): void => resolve(undefined);
+    signal.addEventListener('abort', giveUp);
+    this.#waiting.add(resolve);
+    return promise.finally(() => {
+      signal.removeEventListener('abort', giveUp);
+      this.#waiting.delete(resolve);
+    });
+  }
+
+  /** Runs until `stop`, and never rejects. */
+  async run(): Promise<void> {
+    const { clock, random, logger, metrics } = this.#deps;
+    const { signal } = this.#stopped;
+    for (let pauseMs = FIRST_PAUSE_MS; !signal.aborted; pauseMs = Math.min(MAX_PAUSE_MS, 2 * pauseMs)) {
+      const startedMs = clock.monotonic();
+      const error = await this.#timed('connect_duration', this.#connect()).then(
+        (client) => client.closed,
+        (thrown: unknown) => thrown,
+      );
+      this.#isReady = false;
+      this.#client?.close();
+      if (signal.aborted) return;
+      logger.warn('no connection to a server', { error: messageOf(error) });
+      metrics.incrCounter('connection_errors', 1, { error: status[statusOf(error)] });
+      if (statusOf(error) === status.UNAUTHENTICATED) this.#loginToken = undefined;
+      if (clock.monotonic() - startedMs > MAX_PAUSE_MS) pauseMs = FIRST_PAUSE_MS;
+      await sleep(clock, pauseMs * (0.5 + random.float() / 2), signal).catch(() => undefined);
+    }
+  }
+
+  /** Logs out, and closes the connection. */
+  async stop(): Promise<void> {
+    const { settings, logger } = this.#deps;
+    const client = this.#client;
+    this.#stopped.abort();
+    client?.close();
+    if (client === undefined || this.#loginToken === undefined) return;
+    // The logout ends the other calls with UNAUTHENTICATED, which would close a shared connection before its answer.
+    let own: ServerClient | undefined;
+    try {
+      own = new ServerClient(client.host, settings, this.#deps.clock);
+      await own.call('hashicorp.consul.acl.Logout', { token: this.#loginToken.reveal(), datacenter: settings['login-datacenter'] });
+    } catch (error) {
+      logger.warn('the logout has failed, so the token stays valid', { error: messageOf(error) });
+    }
+    own?.close();
+  }
+
+  async #connect(): Promise<ServerClient> {
+    const { settings, clock, logger } = this.#deps;
+    const host = await this.#chooseHost();
+    this.#stopped.signal.throwIfAborted();
+    const client = (this.#client = new ServerClient(host, settings, clock));
+    if (settings['credential-type'] === 'login') this.#loginToken ??= await this.#timed('login_duration', this.#logIn(client));
+    client.token = this.#loginToken ?? new Secret(settings['static-token']);
+    // The answer shows that the server is up and knows the token.
+    await client.call('hashicorp.consul.dataplane.GetSupportedDataplaneFeatures', {});
+    if (!settings['server-watch-disabled']) this.#watchServers(client).catch((error: unknown) => client.close(error));
+    logger.info('connected to a server', { address: host });
+    this.#isReady = true;
+    for (const resolve of this.#waiting) resolve(client);
+    return client;
+  }
+
+  async #chooseHost(): Promise<string> {
+    const { settings, random } = this.#deps;
+    if (this.#hosts.every((host) => this.#tried.has(host))) {
+      // The known servers get their next turn also when the search fails.
+      this.#tried.clear();
+      const found = await this.#timed('discover_servers_duration', findHosts(settings.addresses, this.#stopped.signal));
+      this.#hosts = [...shuffled(found, random), ...this.#announced];
+    }
+    const host = this.#hosts.find((candidate) => !this.#tried.has(candidate))!;
+    this.#tried.add(host);
+    return host;
+  }
+
+  async #logIn(client: ServerClient): Promise<Secret> {
+    const { settings, logger } = this.#deps;
+    const { token } = await client.call('hashicorp.consul.acl.Login', {
+      auth_method: settings['login-auth-method'],
+      bearer_token: valueOrFile(settings, 'login-bearer-token'),
+      meta: settings['login-meta'],
+      datacenter: settings['login-datacenter'],
+      namespace: settings['login-namespace'],
+      partition: settings['login-partition'],
+    });
+    logger.info('logged in', { accessor_id: token?.accessor_id });
+    return new Secret(token?.secret_id ?? '');
+  }
+
+  /** @throws why the dataplane should leave this server */
+  async #watchServers(client: ServerClient): Promise<never> {
+    let wasListed = false;
+    for await (const { servers = [] } of client.watch('hashicorp.consul.serverdiscovery.WatchServers', {})) {
+      this.#hosts = this.#announced = servers.map(({ address = '' }) => address).filter((address) => isIP(address) !== 0);
+      const isListed = this.#announced.includes(client.host);
+      if (wasListed && !isListed) break;
+      wasListed = isListed;
+    }
+    throw new Error('the server is leaving');
+  }
+
+  async #timed<T>(metric: string, work: Promise<T>): Promise<T> {
+    const { clock, metrics } = this.#deps;
+    const startedMs = clock.monotonic();
+    const result = await work;
+    metrics.addSample(metric, clock.monotonic() - startedMs);
+    return result;
+  }
+}
+
+/** At least one IP address. A command runs without a shell. */
+async function findHosts(addresses: string, signal: AbortSignal): Promise<readonly string[]> {
+  if (!addresses.startsWith('exec=')) return (await lookup(addresses, { all: true })).map(({ address }) => address);
+  const [program = '', ...args] = addresses.slice('exec='.length).trim().split(/\s+/);
+  // Node's error quotes the arguments, which may be the credentials of a cloud.
+  const { stdout } = await promisify(execFile)(program, args, { signal, timeout: EXEC_TIMEOUT_MS }).catch(
+    ({ code }: NodeJS.ErrnoException) => {
+      throw new Error(`${program} has failed: ${code ?? 'killed'}`);
+    },
+  );
+  const hosts = stdout.trim().split(/\s+/);
+  if (hosts.some((host) => isIP(host) === 0)) throw new Error(`${program} must print IP addresses, and nothing else`);
+  return hosts;
+}

@@ -1,0 +1,52 @@
+import type { Duplex } from 'node:stream';
+import { promisify } from 'node:util';
+import * as grpc from '@grpc/grpc-js';
+import { joinHostPort } from '@lictor/protocol';
+import { ADS_SERVICE, type SocketTarget } from '@lictor/xds';
+import { messageOf } from '../../framework/command.ts';
+import type { DataplaneSettings } from './flags.ts';
+import { toBuffer } from './server-client.ts';
+import type { ServerLink } from './server-link.ts';
+
+type EnvoyStream = grpc.ServerDuplexStream<Uint8Array, Uint8Array>;
+
+export interface XdsRelay {
+  readonly address: SocketTarget;
+  isEnvoyConnected(): boolean;
+  stop(): void;
+}
+
+/** Passes Envoy's streams on to the present server with the token. When that server is lost the stream ends, and Envoy resumes at the next. */
+export async function startXdsRelay(settings: DataplaneSettings, link: ServerLink): Promise<XdsRelay> {
+  const { 'xds-bind-addr': host, 'xds-bind-port': wantedPort } = settings;
+  const server = new grpc.Server();
+  let streamCount = 0;
+  const serve = (envoy: EnvoyStream): void => {
+    streamCount += 1;
+    envoy.once('close', () => (streamCount -= 1));
+    relay(envoy, link).catch((error: unknown) => envoy.emit('error', { code: grpc.status.UNAVAILABLE, details: messageOf(error) }));
+  };
+  for (const method of ['DeltaAggregatedResources', 'StreamAggregatedResources'])
+    server.register(`/${ADS_SERVICE}/${method}`, serve, toBuffer, toBuffer, 'bidi');
+  const path = /^unix:\/\/(.+)/.exec(host)?.[1];
+  const port = await promisify(server.bindAsync.bind(server))(
+    path === undefined ? joinHostPort(host, wantedPort) : host,
+    grpc.ServerCredentials.createInsecure(),
+  );
+  return {
+    address: path === undefined ? { host, port } : { path },
+    isEnvoyConnected: () => streamCount > 0,
+    stop: () => server.forceShutdown(),
+  };
+}
+
+async function relay(envoy: EnvoyStream, link: ServerLink): Promise<void> {
+  const ended = new AbortController();
+  envoy.once('cancelled', () => ended.abort());
+  // Envoy pauses for up to 30 s after failures, so a stream waits here for the next server.
+  const server = (await link.next(ended.signal))?.open(envoy.getPath());
+  if (server === undefined) return;
+  envoy.once('cancelled', () => server.cancel());
+  server.once('error', ({ code, details }: grpc.ServiceError) => envoy.emit('error', { code, details }));
+  envoy.pipe<Duplex>(server).pipe<Duplex>(envoy);
+}
