@@ -1,0 +1,128 @@
+import { once } from 'node:events';
+import type { ClientHttp2Session, OutgoingHttpHeaders } from 'node:http2';
+import { connect } from 'node:net';
+import { gzipSync } from 'node:zlib';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import type { ProxyReport } from '../../packages/protocol/src/index.ts';
+import { TestAgent } from '../support/agent.ts';
+import { until } from '../support/process.ts';
+import { connectGrpc, DELTA_ADS, framed, GRPC, HEALTH_CHECK, RawCall } from './support/raw-grpc.ts';
+import { SimulatedProxy, type SimulatedProxyOptions } from './support/simulated-proxy.ts';
+
+const MIB = 2 ** 20;
+const EMPTY = framed(Buffer.alloc(0));
+
+describe('the gRPC port', { timeout: 120_000 }, () => {
+  let agent: TestAgent;
+  let session: ClientHttp2Session;
+  const api = <T>(method: string, path: string, body?: object) =>
+    agent.json<T>(path, { method, headers: { 'x-consul-token': 'root' }, body: JSON.stringify(body) });
+  const tokenFor = (ServiceName: string) =>
+    api<{ AccessorID: string; SecretID: string }>('PUT', '/v1/acl/token', { ServiceIdentities: [{ ServiceName }] });
+  const register = (Name: string, DestinationServiceName: string, Upstreams: readonly object[] = []) =>
+    api('PUT', '/v1/agent/service/register', {
+      Kind: 'connect-proxy',
+      Name,
+      Port: 1,
+      Proxy: { DestinationServiceName, LocalServicePort: 2, Upstreams },
+    });
+  const reportsOf = async (id: string) =>
+    (await api<ProxyReport[]>('GET', '/v1/agent/lictor/proxies')).filter(({ ProxyID }) => ProxyID === id);
+  const current = (id: string) => until(async () => (await reportsOf(id)).find(({ State }) => State === 'current'));
+  const simulate = (options: SimulatedProxyOptions): SimulatedProxy => {
+    const proxy = new SimulatedProxy(agent.ports.grpc, options);
+    onTestFinished(() => proxy.close());
+    return proxy;
+  };
+
+  beforeAll(async () => {
+    agent = await (await TestAgent.create()).start(
+      '-dev',
+      '-hcl=acl { enabled = true default_policy = "deny" tokens { initial_management = "root" } }',
+    );
+    session = connectGrpc(agent.ports.grpc);
+  }, 120_000);
+  afterEach(async () => expect(await new RawCall(session, HEALTH_CHECK).write(EMPTY).ended).toMatchObject({ code: GRPC.ok }));
+  afterAll(() => agent.stop());
+
+  it("sends nothing without service:write for the proxy's service", async () => {
+    await register('guarded', 'web');
+    const { SecretID } = await tokenFor('guarded');
+    for (const [token, code] of [
+      ['', GRPC.denied],
+      ['unknown', GRPC.unauthenticated],
+      [SecretID, GRPC.denied],
+    ] as const) {
+      const proxy = simulate({ id: 'guarded', token });
+      expect([(await proxy.call.ended).code, proxy.responseCount]).toEqual([code, 0]);
+    }
+    expect((await simulate({ id: 'missing', token: 'root' }).call.ended).code).toBe(GRPC.notFound);
+  });
+
+  it.each([
+    ['is deleted', (id: string) => api('DELETE', `/v1/acl/token/${id}`), GRPC.unauthenticated],
+    ['loses its right', (id: string) => api('PUT', `/v1/acl/token/${id}`, {}), GRPC.denied],
+  ])('ends a stream without another response when its token %s', async (_, change, code) => {
+    const { AccessorID, SecretID } = await tokenFor('web');
+    await register('db-proxy', 'db');
+    await register(`web-${code}`, 'web', [{ DestinationName: 'db', LocalBindPort: 3 }]);
+    const proxy = simulate({ id: `web-${code}`, token: SecretID });
+    await current(`web-${code}`);
+    const { responseCount } = proxy;
+    await change(AccessorID);
+    expect([(await proxy.call.ended).code, proxy.responseCount]).toEqual([code, responseCount]);
+  });
+
+  it('warns of an unknown Envoy, and ends its stream when the proxy gets another service', async () => {
+    await register('moving', 'web');
+    const proxy = simulate({ id: 'moving', token: 'root', minorVersion: 99 });
+    expect((await current('moving')).Warnings).toEqual([expect.stringContaining('Envoy 1.99.0 is not among')]);
+    await register('moving', 'vault');
+    expect((await proxy.call.ended).details).toBe('The proxy has another service now');
+  });
+
+  it('leaves a proxy that resumes what it has while an upstream has no answer, and starts a new one', async () => {
+    await register('far', 'web', [{ DestinationName: 'db', Datacenter: 'dc2', LocalBindPort: 3 }]);
+    const resuming = simulate({ id: 'far', token: 'root', clusterVersions: { db: '1' } });
+    await until(async () => (await reportsOf('far'))[0]?.State === 'pending');
+    simulate({ id: 'far', token: 'root' });
+    expect((await current('far')).Warnings.join()).toContain('No path to datacenter');
+    expect(resuming.responseCount).toBe(0);
+    await register('far', 'web');
+    await until(() => resuming.responseCount > 0);
+  });
+
+  it.each<[string, Buffer, number, OutgoingHttpHeaders?]>([
+    ['announces more than the limit', framed(Buffer.alloc(8), { length: 4 * MIB + 1 }), GRPC.exhausted],
+    ['is compressed', framed(gzipSync(Buffer.alloc(16 * MIB)), { isCompressed: true }), GRPC.unimplemented, { 'grpc-encoding': 'gzip' }],
+    ['is falsely marked as compressed', framed(Buffer.of(0xff), { isCompressed: true }), GRPC.invalid],
+    ['is no protobuf', framed(Buffer.alloc(100, 0xff)), GRPC.invalid],
+    ['has a million empty fields', framed(Buffer.alloc(2 * MIB, Buffer.of(0x1a, 0))), GRPC.invalid],
+    ['nests groups without end', framed(Buffer.alloc(MIB, 0x7b)), GRPC.invalid],
+    ['names no proxy', EMPTY, GRPC.invalid],
+    ['is never completed', framed(Buffer.alloc(8), { length: 9 }), GRPC.deadline],
+  ])('ends only the stream whose request %s', async (_, bytes, code, headers) => {
+    expect(await new RawCall(session, DELTA_ADS, headers).write(bytes).ended).toMatchObject({ code });
+  });
+
+  it('ends a running stream at a malformed request', async () => {
+    await register('broken', 'web');
+    const proxy = simulate({ id: 'broken', token: 'root' });
+    await current('broken');
+    expect((await proxy.call.write(framed(Buffer.of(0xff))).ended).code).toBe(GRPC.invalid);
+    await until(async () => (await reportsOf('broken'))[0]?.State === 'disconnected');
+  });
+
+  it('closes a connection that does not speak HTTP/2', async () => {
+    const socket = connect(agent.ports.grpc, '127.0.0.1').resume();
+    socket.write('GET / HTTP/1.1\r\nHost: lictor\r\n\r\n');
+    await once(socket, 'close').catch(() => undefined);
+    expect(socket.destroyed).toBe(true);
+  });
+
+  it('matches paths exactly (CVE-2026-101914)', async () => {
+    for (const path of [`${HEALTH_CHECK}x`, `${HEALTH_CHECK}/`, HEALTH_CHECK.slice(0, -1)]) {
+      expect((await new RawCall(session, path).write(EMPTY).ended).code).toBe(GRPC.unimplemented);
+    }
+  });
+});

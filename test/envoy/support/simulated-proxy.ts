@@ -1,0 +1,76 @@
+import type { ClientHttp2Session } from 'node:http2';
+import {
+  decodeMessage,
+  decodeUntrusted,
+  encodeMessage,
+  type ProtoMessage,
+  RESOURCE_TYPES,
+  type ResourceKind,
+} from '../../../packages/xds/src/index.ts';
+import { connectGrpc, DELTA_ADS, framed, RawCall } from './raw-grpc.ts';
+
+const REQUEST = 'envoy.service.discovery.v3.DeltaDiscoveryRequest';
+const RESPONSE = 'envoy.service.discovery.v3.DeltaDiscoveryResponse';
+
+export interface SimulatedProxyOptions {
+  readonly id: string;
+  readonly node?: string;
+  readonly token?: string;
+  readonly minorVersion?: number;
+  /** What it says that it has from an earlier stream. */
+  readonly clusterVersions?: Readonly<Record<string, string>>;
+}
+
+/** Speaks delta ADS on a connection of its own: it subscribes to what its clusters and listeners name, and accepts everything. */
+export class SimulatedProxy {
+  readonly call: RawCall;
+  responseCount = 0;
+  /** The last response with endpoints, still encoded. */
+  endpoints: Buffer = Buffer.alloc(0);
+  readonly #session: ClientHttp2Session;
+
+  constructor(port: number, { id, node = '', token = '', minorVersion = 40, clusterVersions }: SimulatedProxyOptions) {
+    this.#session = connectGrpc(port);
+    this.call = new RawCall(this.#session, DELTA_ADS, { 'x-consul-token': token }, (bytes) => this.#receive(bytes));
+    const user_agent_build_version = { version: { major_number: 1, minor_number: minorVersion } };
+    this.#send({
+      type_url: urlOf('clusters'),
+      node: { id, metadata: { node_name: node }, user_agent_name: 'envoy', user_agent_build_version },
+      initial_resource_versions: clusterVersions,
+    });
+    this.#send({ type_url: urlOf('listeners') });
+  }
+
+  close(): void {
+    this.#session.destroy();
+  }
+
+  #receive(bytes: Buffer): void {
+    this.responseCount += 1;
+    const { type_url, nonce } = decodeUntrusted(RESPONSE, bytes, ['resources']);
+    if (type_url === urlOf('endpoints')) this.endpoints = bytes;
+    if (type_url === urlOf('clusters') || type_url === urlOf('listeners')) {
+      const { resources = [] } = decodeMessage(RESPONSE, bytes);
+      const text = JSON.stringify(resources);
+      this.#subscribe(
+        'endpoints',
+        resources.filter(({ resource }) => resource?.['type'] === 'EDS').map(({ name = '' }) => name),
+      );
+      this.#subscribe('secrets', text.match(/[^"]+(?=","sds_config")/g) ?? []);
+      this.#subscribe('routes', text.match(/(?<="route_config_name":")[^"]+/g) ?? []);
+    }
+    this.#send({ type_url, response_nonce: nonce });
+  }
+
+  #subscribe(kind: ResourceKind, names: readonly string[]): void {
+    if (names.length > 0) this.#send({ type_url: urlOf(kind), resource_names_subscribe: names });
+  }
+
+  #send(request: ProtoMessage<typeof REQUEST>): void {
+    this.call.write(framed(encodeMessage(REQUEST, request)));
+  }
+}
+
+function urlOf(kind: ResourceKind): string {
+  return `type.googleapis.com/${RESOURCE_TYPES[kind]}`;
+}
