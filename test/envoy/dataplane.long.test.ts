@@ -121,7 +121,7 @@ describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('dataplanes
     expect(stdout, stderr).not.toBe('');
     const certificate = expect.stringContaining('BEGIN CERTIFICATE');
     expect(JSON.parse(stdout)).toMatchObject({
-      badLogin: 'PermissionDenied',
+      badLogin: 'Unauthenticated',
       anonymous: {
         features: 'Unauthenticated',
         servers: 'Unauthenticated',

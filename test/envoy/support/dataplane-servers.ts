@@ -67,7 +67,8 @@ export class DataplaneServers {
   }
 
   bearerFor(sub: string): string {
-    const parts = [{ alg: 'ES256' }, { sub, exp: Math.floor(Date.now() / 1_000) + 3_600 }];
+    const iat = Math.floor(Date.now() / 1_000);
+    const parts = [{ alg: 'ES256' }, { sub, iat, exp: iat + 3_600 }];
     const text = parts.map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.');
     return `${text}.${sign('sha256', Buffer.from(text), { key: this.#keys.privateKey, dsaEncoding: 'ieee-p1363' }).toString('base64url')}`;
   }

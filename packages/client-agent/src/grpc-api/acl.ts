@@ -1,6 +1,7 @@
 import { isTokenNotFound } from '@lictor/mesh';
 import { LictorError, NO_TOKEN, Secret } from '@lictor/protocol';
 import type { GrpcService } from '../grpc/call.ts';
+import { UnauthenticatedError } from '../grpc/status.ts';
 import type { GrpcApiDeps } from './deps.ts';
 import { refuseTenancy, unary } from './methods.ts';
 
@@ -10,7 +11,12 @@ export function aclService({ server }: GrpcApiDeps): GrpcService {
     Login: unary('hashicorp.consul.acl.Login', async (request) => {
       refuseTenancy(request);
       const { auth_method: AuthMethod = '', bearer_token: BearerToken = '', meta: Meta = {}, datacenter = '' } = request;
-      const { value } = await server.call('ACL.Login', { AuthMethod, BearerToken, Meta }, { token: NO_TOKEN, datacenter });
+      const { value } = await server
+        .call('ACL.Login', { AuthMethod, BearerToken, Meta }, { token: NO_TOKEN, datacenter })
+        .catch((thrown: unknown) => {
+          const error = LictorError.from(thrown);
+          throw error.code === 'rejected' ? new UnauthenticatedError(error.message) : error;
+        });
       return { token: { accessor_id: value.AccessorID, secret_id: value.SecretID } };
     }),
     Logout: unary('hashicorp.consul.acl.Logout', async ({ token = '', datacenter = '' }) => {

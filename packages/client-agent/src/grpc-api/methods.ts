@@ -4,7 +4,7 @@ import { decodeUntrusted, encodeMessage, type MessagePair, type ProtoMessage } f
 import type { TokenRights } from '../contracts/index.ts';
 import type { GrpcCall, GrpcMethod } from '../grpc/call.ts';
 import { requireDuringCall } from '../grpc/rights.ts';
-import { unauthenticated } from '../grpc/status.ts';
+import { UnauthenticatedError } from '../grpc/status.ts';
 
 type Request<Pair extends MessagePair> = ProtoMessage<`${Pair}Request`>;
 type Response<Pair extends MessagePair> = ProtoMessage<`${Pair}Response`>;
@@ -45,7 +45,7 @@ export function conversing<Pair extends MessagePair>(pair: Pair, answer: (reques
 /** Requires, until the call ends, any token other than the anonymous one. @throws LictorError `permission-denied` */
 export function requireToken(call: GrpcCall, rights: TokenRights | undefined): Promise<void> {
   return requireDuringCall(call, rights, ({ accessorId }) => {
-    if (accessorId === ANONYMOUS_ACCESSOR_ID) throw unauthenticated('this method needs a token in x-consul-token');
+    if (accessorId === ANONYMOUS_ACCESSOR_ID) throw new UnauthenticatedError('this method needs a token in x-consul-token');
   });
 }
 

@@ -1,4 +1,5 @@
 import { status } from '@grpc/grpc-js';
+import { isTokenNotFound } from '@lictor/mesh';
 import { type ErrorCode, LictorError } from '@lictor/protocol';
 
 const STATUS: Readonly<Record<ErrorCode, status>> = {
@@ -24,15 +25,16 @@ const STATUS: Readonly<Record<ErrorCode, status>> = {
 /** The text travels in a header, and may quote the request. */
 const MAX_DETAILS_LENGTH = 1_024;
 
-/** gRPC tells a caller without a usable token from one that lacks a right. Errors have one code for both, and this text for the first. */
-const NO_SUCH_TOKEN = 'ACL not found';
-
-export function unauthenticated(reason: string): LictorError {
-  return new LictorError('permission-denied', `${reason}: ${NO_SUCH_TOKEN}`);
+/** gRPC tells a caller without valid credentials from one that lacks a right, while HTTP has one status for both. */
+export class UnauthenticatedError extends LictorError {
+  constructor(message: string) {
+    super('permission-denied', message);
+  }
 }
 
-export function grpcStatusOf({ code, message }: LictorError): { readonly code: status; readonly details: string } {
+export function grpcStatusOf(error: LictorError): { readonly code: status; readonly details: string } {
+  const { code, message } = error;
   if (code === 'internal') return { code: status.INTERNAL, details: 'internal error' };
-  const isUnknownToken = code === 'permission-denied' && message.endsWith(NO_SUCH_TOKEN);
-  return { code: isUnknownToken ? status.UNAUTHENTICATED : STATUS[code], details: message.slice(0, MAX_DETAILS_LENGTH).toWellFormed() };
+  const isUnknown = error instanceof UnauthenticatedError || isTokenNotFound(error);
+  return { code: isUnknown ? status.UNAUTHENTICATED : STATUS[code], details: message.slice(0, MAX_DETAILS_LENGTH).toWellFormed() };
 }
