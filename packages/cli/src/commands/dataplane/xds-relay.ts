@@ -1,4 +1,4 @@
-import type { Duplex } from 'node:stream';
+import type { Writable } from 'node:stream';
 import { promisify } from 'node:util';
 import * as grpc from '@grpc/grpc-js';
 import { joinHostPort } from '@lictor/protocol';
@@ -48,5 +48,6 @@ async function relay(envoy: EnvoyStream, link: ServerLink): Promise<void> {
   if (server === undefined) return;
   envoy.once('cancelled', () => server.cancel());
   server.once('error', ({ code, details }: grpc.ServiceError) => envoy.emit('error', { code, details }));
-  envoy.pipe<Duplex>(server).pipe<Duplex>(envoy);
+  envoy.pipe<Writable>(server);
+  server.pipe<Writable>(envoy);
 }
