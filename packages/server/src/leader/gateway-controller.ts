@@ -52,7 +52,11 @@ export class GatewayController implements LeaderTask {
       if (!isEnabled) reader.count(systemMetadataTable);
       const writes = isEnabled ? reconcileGateways(edgeEntriesOf(reader), clock.now()) : [];
       if (writes.length === 0) {
-        run.waiter = store.notifier.wait(reader.dependencies(), () => again(0));
+        // A timer would more often let the status fall between a client's read and its compare-and-set.
+        const wake = (): void => {
+          if (this.#run === run) void this.#reconcile();
+        };
+        run.waiter = store.notifier.wait(reader.dependencies(), () => queueMicrotask(wake));
         return;
       }
       await this.#write(writes, () => this.#run === run);
