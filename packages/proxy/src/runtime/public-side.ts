@@ -51,6 +51,8 @@ export class PublicSide {
 
   /** Applies the service's protocol and rules. Until it is called, the service is one of TCP with strict mutual TLS. */
   update(snapshot: ProxySnapshot): void {
+    if (hasExtensions(snapshot) && !hasExtensions(this.#snapshot))
+      this.#context.deps.logger.warn('EnvoyExtensions are ignored, also required ones, because only Envoy runs them');
     this.#snapshot = snapshot;
     this.#http.update(snapshot);
     if (!snapshot.Inbound.IsPermissive) this.#context.registry.closePlaintext('this service requires mutual TLS');
@@ -132,4 +134,8 @@ function localApplication(config: PublicListenerConfig | undefined, clock: Clock
   const { applicationHost: host = '', applicationPort: port = 0, applicationSocketPath: path, localConnectTimeoutMs = 0 } = config ?? {};
   const place = { host, port, ...(path !== undefined && { path }) };
   return { address: formatAddress(place), dial: (done) => dialApplication(place, localConnectTimeoutMs, clock, done) };
+}
+
+function hasExtensions(snapshot: ProxySnapshot | undefined): boolean {
+  return (snapshot?.Registration?.Proxy.EnvoyExtensions ?? []).length > 0;
 }

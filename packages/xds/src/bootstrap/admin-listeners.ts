@@ -1,7 +1,7 @@
 import { type HostPort, parseHostPort } from '@lictor/protocol';
 import { type Cluster, HTTP_MANAGER, type Listener, namedConfig, type TransportSocket } from '../proto/index.ts';
 import type { BootstrapOptions, BootstrapSettings, PrometheusOptions } from './options.ts';
-import { fixedCluster, targetAddress } from './static-cluster.ts';
+import { fixedCluster, targetAddress } from './fixed-cluster.ts';
 
 /** A part of the admin interface that may be read at another address. */
 interface AdminView {

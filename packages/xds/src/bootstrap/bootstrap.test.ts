@@ -4,7 +4,7 @@ import { findEnvoy, run } from '@lictor/test-kit';
 import { describe, expect, it } from 'vitest';
 import { buildBootstrap } from './bootstrap.ts';
 import type { Bootstrap, BootstrapOptions } from './options.ts';
-import { fixedCluster } from './static-cluster.ts';
+import { fixedCluster } from './fixed-cluster.ts';
 import { buildStatsTags } from './stats-tags.ts';
 
 const ENVOY = findEnvoy();

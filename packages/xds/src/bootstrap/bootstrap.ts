@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { type Cluster, type Listener, namedConfig, type TransportSocket } from '../proto/index.ts';
 import { buildAdminListeners } from './admin-listeners.ts';
 import { type Bootstrap, type BootstrapOptions, type BootstrapSettings, decodeBootstrapSettings, parseFragments } from './options.ts';
-import { fixedCluster, targetAddress } from './static-cluster.ts';
+import { fixedCluster, targetAddress } from './fixed-cluster.ts';
 import { buildStatsSinks } from './stats-sinks.ts';
 import { buildStatsTags } from './stats-tags.ts';
 import { renderBootstrapTemplate } from './template.ts';

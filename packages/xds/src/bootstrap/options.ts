@@ -41,7 +41,7 @@ export interface PrometheusOptions {
   readonly tls?: { readonly certFile: string; readonly keyFile: string; readonly caPem: string } | undefined;
 }
 
-export const bootstrapSettings = object({
+const bootstrapSettings = object({
   envoy_statsd_url: string(),
   envoy_dogstatsd_url: string(),
   envoy_stats_tags: list(string()),

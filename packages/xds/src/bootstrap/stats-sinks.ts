@@ -2,7 +2,7 @@ import { telemetrySocketPath } from '@lictor/mesh';
 import { parseDuration, parseHostPort } from '@lictor/protocol';
 import { type Cluster, namedConfig, type ProtoMessage, protoDuration } from '../proto/index.ts';
 import { type Bootstrap, type BootstrapOptions, type BootstrapSettings, parseFragments, type SocketTarget } from './options.ts';
-import { fixedCluster, targetAddress } from './static-cluster.ts';
+import { fixedCluster, targetAddress } from './fixed-cluster.ts';
 
 type StatsSink = ProtoMessage<'envoy.config.metrics.v3.StatsSink'>;
 

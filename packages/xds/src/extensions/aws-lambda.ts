@@ -93,6 +93,8 @@ function lambdaCluster(
     circuit_breakers,
     type: 'LOGICAL_DNS',
     dns_lookup_family: 'V4_ONLY',
+    // A name server that does not answer must not hold up the caller's other clusters.
+    wait_for_warm_on_init: false,
     metadata: { filter_metadata: { 'com.amazonaws.lambda': { egress_gateway: true } } },
     load_assignment: { cluster_name: name, ...loadAssignment([[{ Host: host, Port: 443, Weight: 1 }]]) },
     transport_socket: namedConfig('tls', UPSTREAM_TLS, {

@@ -10,17 +10,16 @@ import {
   typed,
   typeUrlOf,
 } from '../proto/index.ts';
-import { EXPOSED_LISTENER } from '../resources/exposed-paths.ts';
 
 export type Direction = 'inbound' | 'outbound';
 type Filters = readonly NetworkFilter[];
 type Placement = ExtensionArguments<'builtin/ext-authz'>['InsertOptions'];
 
-/** A public listener from an escape hatch has any name and may state no direction, but only it asks for certificates. Exposed paths have none. */
-export function directionOf(listener: Listener): Direction | undefined {
-  if (listener.traffic_direction === 'INBOUND' && listener.name?.startsWith(EXPOSED_LISTENER)) return undefined;
-  const chains = [...(listener.filter_chains ?? []), listener.default_filter_chain];
-  return chains.some((chain) => chain?.transport_socket?.typed_config?.require_client_certificate === true) ? 'inbound' : 'outbound';
+/** Undefined for an exposed path. A public listener from an escape hatch may have any name and state no direction, so its TLS tells. */
+export function directionOf({ filter_chains = [], default_filter_chain, traffic_direction }: Listener): Direction | undefined {
+  const sockets = [...filter_chains, default_filter_chain].map((chain) => chain?.transport_socket?.typed_config);
+  if (sockets.some((tls) => tls?.require_client_certificate === true)) return 'inbound';
+  return traffic_direction === 'INBOUND' ? undefined : 'outbound';
 }
 
 /** Changes the filters of each chain in one direction. A chain without filters closes its connections, and stays as it is. */

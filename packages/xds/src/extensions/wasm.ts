@@ -27,7 +27,7 @@ function pluginConfig(context: ExtensionContext, plugin: Plugin): ProtoMessage<'
   return {
     name: plugin.Name,
     root_id: plugin.RootID,
-    fail_open: !context.isRequired,
+    failure_policy: context.isRequired ? 'FAIL_CLOSED' : 'FAIL_OPEN',
     configuration: typedText(plugin.Configuration),
     capability_restriction_config: { allowed_capabilities: Object.fromEntries(capabilities.map((name) => [name, {}])) },
     vm_config: {

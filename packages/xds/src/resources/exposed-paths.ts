@@ -6,7 +6,6 @@ import { addListener, forAllHosts, httpManager } from './listeners.ts';
 import type { ResourceSet } from './resource-set.ts';
 import { speaksHttp2 } from './tls.ts';
 
-export const EXPOSED_LISTENER = 'exposed_path_';
 export const EXPOSED_CLUSTER = 'exposed_cluster_';
 
 /** Adds a listener without TLS and intentions for each exposed path, and for each check that the agent sends through the sidecar. */
@@ -44,7 +43,7 @@ function addExposedPath(
   const route_config = forAllHosts(stat_prefix, [{ match: { path: Path }, route: { cluster } }]);
   addListener(
     set,
-    `${EXPOSED_LISTENER}${label}`,
+    `exposed_path_${label}`,
     socketAddress(config.text('bind_address') ?? (registration.Address || '0.0.0.0'), ListenerPort),
     {
       traffic_direction: 'INBOUND',

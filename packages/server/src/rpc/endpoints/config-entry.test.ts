@@ -23,6 +23,10 @@ const list = (kind: string, filter?: string, authorizer?: Authorizer) =>
 const web = (fields = {}) => ({ Kind: 'service-defaults', Name: 'web', ...fields });
 
 describe('writing config entries', () => {
+  it('refuses an Envoy extension with unusable arguments', async () => {
+    await expect(put(web({ EnvoyExtensions: [{ Name: 'builtin/lua' }] }))).rejects.toThrow('invalid EnvoyExtensions[0][builtin/lua]');
+  });
+
   it('keeps the index when the content is unchanged', async () => {
     expect(await put(web({ Protocol: 'http' }))).toBe(true);
     expect(await put({ kind: 'service-defaults', name: 'web', protocol: 'http' })).toBe(true);

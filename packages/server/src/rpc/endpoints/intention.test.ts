@@ -241,3 +241,34 @@ describe('reading intentions', () => {
     expect(check('web', 'l7')).toBe(false);
   });
 });
+
+describe('the upstreams that intentions imply', () => {
+  const Destination = { Addresses: ['shop.test'], Port: 80 };
+  const write = (entry: Body) => server.call('ConfigEntry.Apply', configEntryWrites['ConfigEntry.Apply'], { entry });
+  const upstreams = (policy: 'allow' | 'deny', authorizer?: Authorizer) =>
+    server.read('Intention.Upstreams', createIntentionReads(policy)['Intention.Upstreams'], { service: 'web' }, authorizer).value;
+
+  beforeEach(async () => {
+    for (const Name of ['web', 'api', 'db']) await write({ Kind: 'service-defaults', Name, Protocol: 'http' });
+    await write({ Kind: 'service-defaults', Name: 'shop', Destination });
+  });
+
+  it('follow the default, without the service itself and those that the token may not read', () => {
+    const allows = (_resource: string, name: string): boolean => name !== 'db';
+    expect(upstreams('deny')).toEqual([]);
+    expect(upstreams('allow', { accessorId: 'a', allows, allowsPrefix: allows, allowsAny: () => true })).toEqual([
+      { Name: 'api' },
+      { Name: 'shop', Destination },
+    ]);
+  });
+
+  it("follow the strongest intention, count permissions as allowing, and ignore a peer's service of the same name", async () => {
+    await upsert('*', '*', { Action: 'allow' });
+    await upsert('web', '*', { Action: 'deny' });
+    await upsert('*', 'api', { Action: 'deny' });
+    await upsert('Web', 'api', { Permissions: [{ Action: 'allow', HTTP: { PathExact: '/' } }] });
+    await upsert('*', 'db', { Action: 'allow' });
+    await write({ Kind: 'service-intentions', Name: 'shop', Sources: [{ Name: 'web', Peer: 'east', Action: 'allow' }] });
+    expect(upstreams('allow')).toEqual([{ Name: 'api' }, { Name: 'db' }]);
+  });
+});

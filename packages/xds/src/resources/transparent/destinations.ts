@@ -9,6 +9,9 @@ import { TLS_INSPECTOR } from '../tls.ts';
 import { EnvoyUpstream } from '../upstream.ts';
 import { type ChainCase, type ChainChoice, chooseBy, type NamedChains } from './chain-matcher.ts';
 
+/** Envoy would reject all clusters of an update for one longer name. */
+const MAX_SERVER_NAME_BYTES = 255;
+
 /** One address of a `Destination` in service-defaults, which is called through a terminating gateway. */
 interface Destination {
   readonly host: string;
@@ -30,8 +33,12 @@ function destinationsOf(set: ResourceSet, { Name, Destination }: AllowedUpstream
   const { Upstreams, Datacenter, Roots } = set.snapshot;
   const snapshot = Upstreams[id];
   if (snapshot === undefined || Destination === undefined) return [];
-  return Destination.Addresses.map((address) => {
+  return Destination.Addresses.flatMap((address) => {
     const SNI = destinationServerName(address, Name, Datacenter, Roots.TrustDomain);
+    if (Buffer.byteLength(SNI) > MAX_SERVER_NAME_BYTES) {
+      set.warn(`the destination ${address} of ${Name} is ignored, because its name is too long for TLS`);
+      return [];
+    }
     const targets = Object.values(snapshot.Chain.Targets).map((target) =>
       isSameName(target.Service, Name) ? { ...target, SNI, Name: SNI } : target,
     );

@@ -51,8 +51,8 @@ function meshCases(set: ResourceSet, chains: NamedChains): readonly ChainCase[] 
     const upstream = EnvoyUpstream.find(set, Upstream);
     if (upstream === undefined) return [];
     const choice = IsDirect
-      ? chains.add(`passthrough~${upstream.name}`, directFilter(set, upstream))
-      : chains.add(upstream.name, upstreamFilter(set, upstream));
+      ? chains.add(`passthrough~${Upstream}`, directFilter(set, upstream))
+      : chains.add(Upstream, upstreamFilter(set, upstream));
     return Addresses.map((address): ChainCase => [address, choice]);
   });
 }

@@ -1,13 +1,13 @@
 import { type HostPort, Secret } from '@lictor/protocol';
 import type { AgentService, LictorClient } from '@lictor/sdk';
-import type { BootstrapOptions, PrometheusOptions } from '@lictor/xds';
+import { accessLogsOf, type BootstrapOptions, type PrometheusOptions } from '@lictor/xds';
 import { CommandFailure } from '../../../framework/command.ts';
 import { clientConfig } from '../../../framework/http-flags.ts';
 import type { Io } from '../../../framework/io.ts';
 import { findXdsServer, readCaPem, resolveAddress } from './addresses.ts';
 import type { EnvoyFlagValues } from './flags.ts';
 
-type ProxyOptions = Pick<BootstrapOptions, 'proxyId' | 'service' | 'datacenter' | 'config' | 'readyAddress'>;
+type ProxyOptions = Pick<BootstrapOptions, 'proxyId' | 'service' | 'datacenter' | 'config' | 'readyAddress' | 'adminAccessLogs'>;
 
 /** The options that do not depend on the proxy's registration. */
 export async function generalOptions(
@@ -35,6 +35,7 @@ export function proxyOptions(flags: EnvoyFlagValues, proxy: AgentService): Proxy
     datacenter: proxy.Datacenter ?? '',
     config: flags['no-central-config'] ? {} : (proxy.Proxy?.Config ?? {}),
     readyAddress: readyAddress(flags, proxy),
+    adminAccessLogs: accessLogsOf(proxy.Proxy?.AccessLogs),
   };
 }
 

@@ -1,0 +1,64 @@
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { startFakeAgent } from '../../../testing/fake-agent.ts';
+import { run } from '../../../testing/run.ts';
+
+const COMMAND = 'connect redirect-traffic -dry-run -proxy-uid 1234';
+
+describe('connect redirect-traffic', () => {
+  it("takes the ports from the registration, and leaves the proxy's plain listeners open", async () => {
+    const Proxy = {
+      DestinationServiceID: 'web',
+      Config: { bind_port: '20001', envoy_prometheus_bind_addr: '0.0.0.0:9102' },
+      TransparentProxy: { OutboundListenerPort: 15_002 },
+      Expose: { Checks: true, Paths: [{ ListenerPort: 9000 }] },
+    };
+    const agent = await startFakeAgent({
+      'GET /v1/agent/service/p': { body: { Kind: 'connect-proxy', Port: 20_000, Proxy } },
+      'GET /v1/agent/checks': { body: { a: { ServiceID: 'web', ExposedPort: 21_500 }, b: { ServiceID: 'db', ExposedPort: 21_501 } } },
+    });
+    onTestFinished(() => agent.close());
+    const { stdout } = await run(`${COMMAND} -proxy-id p -exclude-inbound-port 22 -consul-dns-port 8600`, { agent: agent.address });
+    expect(stdout).toMatchInlineSnapshot(`
+      "add table inet lictor_proxy
+      delete table inet lictor_proxy
+      table inet lictor_proxy {
+        chain inbound {
+          type nat hook prerouting priority -100;
+          tcp dport 9102 return
+          tcp dport 9000 return
+          tcp dport 21500 return
+          tcp dport 22 return
+          meta l4proto tcp redirect to :20001
+        }
+        chain outbound {
+          type nat hook output priority -100;
+          ip daddr 127.0.0.1 udp dport 53 dnat ip to 127.0.0.1:8600
+          ip daddr 127.0.0.1 tcp dport 53 dnat ip to 127.0.0.1:8600
+          meta skuid 1234 return
+          ip daddr 127.0.0.0/8 return
+          ip6 daddr ::1 return
+          meta l4proto tcp redirect to :15002
+        }
+      }
+      "
+    `);
+  });
+
+  it.each([
+    ['-exclude-uid envoy', 'a numeric user ID'],
+    ['-exclude-uid 4294967295', 'a numeric user ID'],
+    ['-exclude-inbound-port 22;flush', 'a port'],
+    ['-exclude-outbound-port 90:80', 'a port'],
+    ['-exclude-outbound-cidr db.test', 'a CIDR'],
+    ['-exclude-outbound-cidr 10.0.0.0/33', 'a CIDR'],
+    ['-consul-dns-ip 10.0.0.0/8', 'an IP address'],
+    ['-proxy-id p', 'cannot be provided together'],
+    ['stray -exclude-inbound-port 22', 'no non-flag arguments'],
+  ])('refuses %s', async (flags, message) => {
+    expect(await run(`${COMMAND} -proxy-inbound-port 20000 ${flags}`)).toEqual({
+      exitCode: 1,
+      stdout: '',
+      stderr: expect.stringContaining(message),
+    });
+  });
+});
