@@ -1,0 +1,137 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { LICTOR } from '../support/process.ts';
+import { canRunPods, HUB, type Pod, PodNetwork } from './support/pods.ts';
+
+const REFUSED = { refused: expect.any(String) };
+/** A valid host whose server name would not fit into TLS. */
+const TOO_LONG = `${'label.'.repeat(40)}test`;
+const intention = (Name: string, Action: string, source = 'web'): object => ({
+  Kind: 'service-intentions',
+  Name,
+  Sources: [{ Name: source, Action }],
+});
+const defaults = (Name: string, fields: object): object => ({ Kind: 'service-defaults', Name, ...fields });
+
+describe.skipIf(!canRunPods())('transparent proxies', () => {
+  let network: PodNetwork;
+  let web: Pod;
+  let api: Pod;
+  let db: Pod;
+
+  async function redirect(pod: Pod, name: string, ...flags: readonly string[]): Promise<void> {
+    const place = [`-proxy-id=${name}-sidecar-proxy`, `-netns=/proc/${await pod.pid()}/ns/net`];
+    await network.hub.run(LICTOR, 'connect', 'redirect-traffic', '-proxy-uid=0', `-consul-dns-ip=${HUB}`, ...place, ...flags);
+  }
+
+  async function addService(Name: string, sidecar: object = {}): Promise<Pod> {
+    const pod = await network.addPod();
+    await pod.app(Name, 8080);
+    await network.api('/v1/agent/service/register', {
+      Name,
+      Address: pod.address,
+      Port: 8080,
+      // The firewall lets this check pass only through the sidecar.
+      Check: { HTTP: `http://${pod.address}:8080/health`, Interval: '1s' },
+      Connect: { SidecarService: { Check: { TTL: '1h', Status: 'passing' }, ...sidecar } },
+    });
+    await redirect(pod, Name);
+    await pod.envoy(`-sidecar-for=${Name}`);
+    return pod;
+  }
+
+  beforeAll(async () => {
+    network = new PodNetwork(['shop.test', 'bank.test', 'other.test', TOO_LONG]);
+    await network.start('bank.test');
+    const transparent = { Kind: 'proxy-defaults', Name: 'global', Mode: 'transparent', Expose: { Checks: true } };
+    await network.write(transparent, defaults('api', { Protocol: 'http' }), intention('*', 'deny', '*'), intention('api', 'allow'));
+    await Promise.all([80, 443, 5432].map((port) => network.hub.app('outside', port)));
+    [web, api, db] = await Promise.all([
+      addService('web'),
+      addService('api', { TaggedAddresses: { virtual: { Address: '10.96.0.10' } } }),
+      addService('db', { TaggedAddresses: { virtual: { Address: 'FD00:0::DB' } } }),
+    ]);
+  });
+  afterAll(() => network.stop());
+
+  const BY_MESH = { app: 'api', from: '127.0.0.1', received: { 'x-forwarded-client-cert': expect.stringContaining('/svc/web') } };
+
+  it('lead the name in DNS, a tagged address and a manual address of a service into the mesh', async () => {
+    await network.api('/v1/internal/service-virtual-ip', { Service: 'api', ManualVIPs: ['10.96.0.11'] });
+    for (const host of ['api.virtual.consul', '10.96.0.10:1234', '10.96.0.11'])
+      await expect.poll(() => web.call(host)).toMatchObject(BY_MESH);
+  });
+
+  it('have the upstreams that the intentions allow, with the defaults of UpstreamConfig', async () => {
+    const clusters = (): Promise<string> => web.run('curl', '-s', '127.0.0.1:19000/clusters');
+    expect(await clusters()).not.toContain('db.default');
+    await network.write(defaults('web', { UpstreamConfig: { Defaults: { Limits: { MaxConnections: 77 } } } }), intention('db', 'allow'));
+    await expect.poll(clusters).toMatch(/^db\.default.*max_connections::77$/m);
+    await expect.poll(() => web.call('db.virtual.consul:5432', '--max-time', '2')).toMatchObject({ app: 'db', from: '127.0.0.1' });
+  });
+
+  it('refuse plain connections, except for the checks of the agent', async () => {
+    expect(await network.hub.call(`${api.address}:8080`)).toEqual(REFUSED);
+    await expect.poll(() => network.api('/v1/health/state/critical').then(JSON.parse)).toEqual([]);
+    const [check] = JSON.parse(await network.api('/v1/health/checks/api')) as { ExposedPort: number }[];
+    const url = `${api.address}:${check?.ExposedPort}/health`;
+    expect(await network.hub.call(url)).toMatchObject({ app: 'api' });
+    expect(await web.call(url)).toEqual(REFUSED);
+  });
+
+  it("reach an instance's own address only with DialedDirectly", async () => {
+    expect(await web.call(`${api.address}:8080`)).toEqual(REFUSED);
+    await network.write(defaults('api', { Protocol: 'http', TransparentProxy: { DialedDirectly: true } }));
+    await expect.poll(() => web.call(`${api.address}:8080`)).toMatchObject(BY_MESH);
+  });
+
+  it("accept plain connections at the service's port while they are permissive", async () => {
+    await network.write({ Kind: 'mesh', AllowEnablingPermissiveMutualTLS: true }, defaults('db', { MutualTLSMode: 'permissive' }));
+    await expect.poll(() => network.hub.call(`${db.address}:8080`)).toMatchObject({ app: 'db', from: '127.0.0.1' });
+    expect(await web.call('db.virtual.consul')).toMatchObject({ app: 'db' });
+    await network.write(defaults('db', { MutualTLSMode: 'strict' }));
+    await expect.poll(() => network.hub.call(`${db.address}:8080`)).toEqual(REFUSED);
+  });
+
+  it('carry IPv6 when they listen for it', async () => {
+    const dual = await addService('dual', { Proxy: { Config: { bind_address: '::' } } });
+    await dual.run('ip', 'addr', 'add', 'fd00::2/64', 'dev', 'eth0', 'nodad');
+    await network.write(intention('db', 'allow', '*'));
+    await expect.poll(() => dual.call('[fd00::db]', '--max-time', '2')).toMatchObject({ app: 'db' });
+  });
+
+  it('close a connection to the outbound listener itself', async () => {
+    expect(await web.call('127.0.0.1:15001')).toEqual(REFUSED);
+    expect(await web.run('curl', '-s', '127.0.0.1:19000/clusters')).not.toContain(':15001');
+  });
+
+  it('send destinations through a terminating gateway, and other hosts at their ports as before', async () => {
+    await network.write(
+      defaults('shop', { Protocol: 'http', Destination: { Addresses: ['shop.test'], Port: 80 } }),
+      defaults('bank', { Destination: { Addresses: ['bank.test', TOO_LONG], Port: 443 } }),
+      defaults('legacy', { Destination: { Addresses: [HUB], Port: 5432 } }),
+      ...['shop', 'bank', 'legacy'].map((name) => intention(name, 'allow')),
+    );
+    const gateway = await network.addGateway('shop', 'bank', 'legacy');
+    for (const url of ['shop.test', 'https://bank.test', `${HUB}:5432`])
+      await expect.poll(() => web.call(url)).toMatchObject({ from: gateway.address });
+    for (const url of ['other.test', 'https://other.test']) expect(await web.call(url)).toMatchObject({ from: web.address });
+    expect(await web.call('api.virtual.consul:80')).toMatchObject(BY_MESH);
+  });
+
+  it('refuse all other hosts with MeshDestinationsOnly', async () => {
+    await network.write({ Kind: 'mesh', TransparentProxy: { MeshDestinationsOnly: true } });
+    for (const url of ['other.test', 'https://other.test']) await expect.poll(() => web.call(url)).toEqual(REFUSED);
+    await expect.poll(() => db.call('shop.test')).toEqual(REFUSED);
+    for (const url of ['shop.test', 'api.virtual.consul']) expect(await web.call(url)).toHaveProperty('app');
+  });
+
+  it.each(['-exclude-outbound-port=70:90', `-exclude-outbound-cidr=${HUB}/24`, '-exclude-uid=65534'])(
+    'are left out with %s, until the next run',
+    async (flag) => {
+      await redirect(web, 'web', flag, '-exclude-outbound-cidr=fd00::/8');
+      expect(await web.call('other.test')).toMatchObject({ from: web.address });
+      await redirect(web, 'web', '-consul-dns-port=8600');
+      expect(await web.call('other.test')).toEqual(REFUSED);
+    },
+  );
+});
