@@ -53,6 +53,8 @@ describe('input never becomes a program (CVE-2021-41803, Istio CVE-2026-39350)',
       pattern: /\bexecSync\(|from 'node:child_process'/,
       allowed: {
         'packages/cli/src/framework/child-process.ts': 'lock, watch and maint run what the person at the terminal names',
+        'packages/cli/src/commands/connect/envoy/binary.ts': 'execFile of Envoy with --version',
+        'packages/cli/src/commands/connect/envoy/launch.ts': 'a constant script for the shell, with all paths as its arguments',
         'packages/cli/src/commands/login/oidc.ts': 'spawn of the browser with one http or https URL as its argument',
         'packages/client-agent/src/checks/probes/os-service.ts': 'execFile with the name behind --',
         'packages/agent/src/service-manager/socket.ts': 'execFile of systemd-notify, where Node has no datagram sockets',

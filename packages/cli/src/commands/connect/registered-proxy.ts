@@ -13,9 +13,9 @@ export async function fetchProxy(client: LictorClient, proxyId: string, nodeName
 
 async function fetchFromCatalog(client: LictorClient, proxyId: string, nodeName: string): Promise<AgentService> {
   const { value } = await withErrorPrefix(`failed to fetch proxy config from catalog for node ${JSON.stringify(nodeName)}`, () =>
-    client.catalog.nodeServices(nodeName, { filter: `ID == ${JSON.stringify(proxyId)}`, mergeCentralConfig: true }),
+    client.catalog.nodeServices(nodeName, { mergeCentralConfig: true }),
   );
-  const service = value?.Services?.[0];
+  const service = value?.Services?.find(({ ID }) => ID === proxyId);
   if (service === undefined) throw new CommandFailure(`Proxy service with ID ${JSON.stringify(proxyId)} not found`);
   return { ...service, Datacenter: value?.Node?.Datacenter ?? '' };
 }
