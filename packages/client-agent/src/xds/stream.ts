@@ -15,6 +15,7 @@ import {
   type AdsVariant,
   buildResources,
   decodeAdsRequest,
+  type EncodedResources,
   encodeAdsResponse,
   explainRejection,
   type ResourceEncoder,
@@ -49,6 +50,7 @@ export class AdsStream {
   /** The newest snapshot, until its build begins. */
   #unbuilt: ProxySnapshot | undefined;
   #built: ProxySnapshot | undefined;
+  #encoded: EncodedResources | undefined;
   #buildError = '';
   #warnings: readonly string[] = [];
   /** The likely causes of the rejections in force, by their text. */
@@ -150,7 +152,8 @@ export class AdsStream {
     this.#isBuilding = true;
     try {
       const resources = buildResources(snapshot, { envoyVersion: this.#deps.envoyVersion, publicRoots: getCACertificates });
-      this.#session.update(await slices.run(encoder.encode(resources)));
+      this.#encoded = await slices.run(encoder.encode(resources, this.#encoded));
+      this.#session.update(this.#encoded);
       for (const warning of resources.warnings) if (!this.#warnings.includes(warning)) logger.warn(warning);
       if (this.#built === undefined) metrics.addSample('xds.server.streamStart', clock.monotonic() - this.#startedMs);
       this.#built = snapshot;

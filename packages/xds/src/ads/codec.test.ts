@@ -9,8 +9,8 @@ import type { EncodedResources } from './types.ts';
 const REQUEST = 'envoy.service.discovery.v3.DeltaDiscoveryRequest';
 const type_url = typeUrlOf(RESOURCE_TYPES.clusters);
 
-function encode(resources: Partial<Resources>, encoder = new ResourceEncoder()): EncodedResources {
-  const steps = encoder.encode({ secrets: [], clusters: [], endpoints: [], listeners: [], routes: [], warnings: [], ...resources });
+function encode(resources: Partial<Resources>, encoder = new ResourceEncoder(), before?: EncodedResources): EncodedResources {
+  const steps = encoder.encode({ secrets: [], clusters: [], endpoints: [], listeners: [], routes: [], warnings: [], ...resources }, before);
   for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
 }
 
@@ -21,6 +21,17 @@ describe('resources', () => {
     expect(cluster('EDS')).toBe(cluster('EDS'));
     expect(cluster('EDS', new ResourceEncoder())).toMatchObject({ version: cluster('EDS').version, children: ['db'] });
     expect(cluster('STATIC').version).not.toBe(cluster('EDS').version);
+  });
+
+  it('get the same version with and without the last result', () => {
+    const value = fc.anything({ key: fc.constantFrom('0', 'a'), values: [fc.constantFrom(1, null, undefined)], maxKeys: 2, maxDepth: 2 });
+    const holding = (inner: unknown) => ({ clusters: [{ name: 'db', metadata: { filter_metadata: { any: { inner } } } }] });
+    fc.assert(
+      fc.property(value, value, (first, second) => {
+        const encoder = new ResourceEncoder();
+        expect(encode(holding(second), encoder, encode(holding(first), encoder))).toEqual(encode(holding(second)));
+      }),
+    );
   });
 
   it('know the clusters of their splits and mirrors', () => {

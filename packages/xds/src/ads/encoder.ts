@@ -13,12 +13,12 @@ import {
 } from '../proto/index.ts';
 import type { EncodedResource, EncodedResources, ResourcesByName } from './types.ts';
 
-/** 128 bits, so that nobody can make a resource that is taken for another proxy's. */
+/** 128 bits, so that a resource cannot be made to pass for another proxy's. */
 const VERSION_LENGTH = 32;
 
 /** Encodes each distinct resource once, and forgets it when no stream has it any longer. */
 export class ResourceEncoder {
-  readonly #byIdentity = new WeakMap<Resource, EncodedResource>();
+  readonly #sources = new WeakMap<EncodedResource, Resource>();
   readonly #byVersion = new Map<string, WeakRef<EncodedResource>>();
   readonly #collected = new FinalizationRegistry<string>((version) => {
     if (this.#byVersion.get(version)?.deref() === undefined) this.#byVersion.delete(version);
@@ -26,23 +26,26 @@ export class ResourceEncoder {
 
   /**
    * Works in short steps, between which the caller can let the event loop turn.
+   * @param before the proxy's last result. Most resources are unchanged, and comparing them costs less than hashing them
    * @throws LictorError `invalid-argument` that names the resource which does not fit its type
    */
-  *encode(resources: Resources): Generator<void, EncodedResources> {
+  *encode(resources: Resources, before?: EncodedResources): Generator<void, EncodedResources> {
     return {
-      secrets: yield* this.#encodeAll('secrets', resources),
-      clusters: yield* this.#encodeAll('clusters', resources),
-      endpoints: yield* this.#encodeAll('endpoints', resources),
-      listeners: yield* this.#encodeAll('listeners', resources),
-      routes: yield* this.#encodeAll('routes', resources),
+      secrets: yield* this.#encodeAll('secrets', resources, before),
+      clusters: yield* this.#encodeAll('clusters', resources, before),
+      endpoints: yield* this.#encodeAll('endpoints', resources, before),
+      listeners: yield* this.#encodeAll('listeners', resources, before),
+      routes: yield* this.#encodeAll('routes', resources, before),
     };
   }
 
-  *#encodeAll(kind: ResourceKind, resources: Resources): Generator<void, ResourcesByName> {
+  *#encodeAll(kind: ResourceKind, resources: Resources, before: EncodedResources | undefined): Generator<void, ResourcesByName> {
     const byName = new Map<string, EncodedResource>();
     for (const resource of resources[kind]) {
-      const encoded = this.#byIdentity.get(resource) ?? (yield* this.#encodeOne(kind, resource));
+      const last = before?.[kind].get(resourceNameOf(resource));
+      const encoded = last !== undefined && isSameJson(this.#sources.get(last), resource) ? last : yield* this.#encodeOne(kind, resource);
       byName.set(encoded.name, encoded);
+      yield;
     }
     return byName;
   }
@@ -56,10 +59,9 @@ export class ResourceEncoder {
       const children = kind === 'clusters' ? endpointNamesOf(resource as Cluster) : [...routes];
       encoded = { name: resourceNameOf(resource), version, children, clusters: [...clusters], bytes: encodeAny(kind, resource) };
       this.#byVersion.set(version, new WeakRef(encoded));
+      this.#sources.set(encoded, resource);
       this.#collected.register(encoded, version);
     }
-    this.#byIdentity.set(resource, encoded);
-    yield;
     return encoded;
   }
 }
@@ -77,6 +79,17 @@ export function combinedVersion(resources: readonly { readonly version: string }
 
 function resourceNameOf(resource: { readonly name?: string | undefined; readonly cluster_name?: string | undefined }): string {
   return resource.name ?? resource.cluster_name ?? '';
+}
+
+/** Resources are plain data, which needs none of the checks for cycles, symbols and prototypes that `isDeepStrictEqual` makes. */
+function isSameJson(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
+  if (Array.isArray(a)) return Array.isArray(b) && a.length === b.length && a.every((item, at) => isSameJson(item, b[at]));
+  const keys = Object.keys(b);
+  let at = 0;
+  for (const key in a) if (key !== keys[at++] || !isSameJson(a[key as keyof object], b[key as keyof object])) return false;
+  return at === keys.length && !Array.isArray(b);
 }
 
 function encodeAny(kind: ResourceKind, resource: Resource): Uint8Array {

@@ -16,13 +16,12 @@ const types = new Map<string, DescMessage | DescService>();
 let pathsByName: ReadonlyMap<string, string> | undefined;
 
 /** Finds the types that `Any` fields name. A file is decoded when its first type is needed, because a proxy uses few of them. */
-export const protoRegistry: Registry = {
-  ...createRegistry(),
-  getMessage: (name) => {
+export const protoRegistry: Registry = Object.assign(createRegistry(), {
+  getMessage: (name: string) => {
     const type = findProtoType(name);
     return type?.kind === 'message' ? type : undefined;
   },
-};
+});
 
 /** The message or service with this full name. */
 export function findProtoType(name: string): DescMessage | DescService | undefined {

@@ -8,7 +8,10 @@ export async function startDnsProxy({ settings, clock, logger }: DataplaneDeps, 
     const protocol = transport === 'tcp' ? 'PROTOCOL_TCP' : 'PROTOCOL_UDP';
     const answer = await link.current
       ?.call('hashicorp.consul.dns.Query', { msg: query.toString('base64'), protocol })
-      .catch((error: unknown) => void logger.debug('a DNS query has failed', { error: messageOf(error) }));
+      .catch((error: unknown) => {
+        logger.debug('a DNS query has failed', { error: messageOf(error) });
+        return undefined;
+      });
     return answer?.msg === undefined ? undefined : Buffer.from(answer.msg, 'base64');
   };
   const server = new DnsServer(

@@ -11,9 +11,10 @@ export function serveMergedMetrics({ settings, logger, metrics }: DataplaneDeps,
   const url = settings['telemetry-prom-service-metrics-url'];
   // Envoy's metrics matter most when the application is down.
   const readApplication = async (): Promise<string | undefined> => {
-    const text = await readPage(url).catch(
-      (error: unknown) => void logger.warn("the application's metrics are missing", { error: messageOf(error) }),
-    );
+    const text = await readPage(url).catch((error: unknown) => {
+      logger.warn("the application's metrics are missing", { error: messageOf(error) });
+      return undefined;
+    });
     metrics.setGauge('service_metrics_success', Number(text !== undefined));
     return text;
   };
