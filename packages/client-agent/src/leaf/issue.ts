@@ -12,6 +12,7 @@ export interface IssueRequest {
 /** Issues a leaf: creates a key and has the servers sign its certificate. Only the caller gets the key; it is never sent to a server. */
 export async function issueLeaf(server: ServerRpc, request: IssueRequest, signal: AbortSignal): Promise<IssuedCert> {
   const { service, dnsNames = [], datacenter, token, roots } = request;
+  signal.throwIfAborted();
   const key = await generatePrivateKey('ec', 256);
   const csr = makeCsr(() =>
     createCsr({

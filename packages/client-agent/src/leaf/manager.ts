@@ -15,8 +15,9 @@ import { IDLE_TTL_MS, type LeafSource } from '../cache/index.ts';
 import { coalesce } from '../cache/coalesce.ts';
 import { EntryListeners } from '../cache/entry-listeners.ts';
 import type { AgentCache, CacheOptions, CacheResult, CacheUpdate, LeafRequest, RuntimeConfig, WatchOptions } from '../contracts/index.ts';
-import { issueLeaf } from './issue.ts';
+import { type IssueRequest, issueLeaf } from './issue.ts';
 import { LeafMachine } from './machine.ts';
+import { SigningQueue } from './signing-queue.ts';
 
 /** The interval at which wall-clock times are compared. A timer for three days would not advance while a laptop sleeps. */
 const TICK_MS = 5_000;
@@ -55,6 +56,7 @@ export class LeafManager implements LeafSource {
   readonly #deps: LeafDeps;
   readonly #leaves = new Map<string, Leaf>();
   readonly #stopped = new AbortController();
+  readonly #queue = new SigningQueue();
   #ticker: Timer | undefined;
   /** Ends the watch on the roots, which lasts as long as there are leaves. */
   #rootsWatch: AbortController | undefined;
@@ -177,10 +179,10 @@ export class LeafManager implements LeafSource {
   }
 
   async #issue(leaf: Leaf): Promise<IssuedCert> {
-    const { cache, server } = this.#deps;
+    const { cache } = this.#deps;
     const { datacenter, token } = leaf.options;
     const roots = await cache.get('ConnectCA.Roots', {}, { token: NO_TOKEN, datacenter });
-    const cert = await issueLeaf(server, { ...leaf.request, datacenter, token, roots: roots.value }, this.#stopped.signal);
+    const cert = await this.#request({ ...leaf.request, datacenter, token, roots: roots.value });
     leaf.machine.signed({
       validFromMs: Date.parse(cert.ValidAfter),
       validUntilMs: Date.parse(cert.ValidBefore),
@@ -245,6 +247,13 @@ export class LeafManager implements LeafSource {
   #makeRoom(): void {
     const idle = [...this.#leaves.values()].filter((leaf) => leaf.listeners.isEmpty).sort((a, b) => a.lastUsedMs - b.lastUsedMs);
     for (const leaf of idle.slice(0, MAX_LEAVES / 20)) this.#drop(leaf);
+  }
+
+  /** Requests to other datacenters skip the queue, so that one which does not answer holds up no leaf of this one. */
+  #request(request: IssueRequest): Promise<IssuedCert> {
+    const { server, config } = this.#deps;
+    const issue = (): Promise<IssuedCert> => issueLeaf(server, request, this.#stopped.signal);
+    return request.datacenter === config().datacenter ? this.#queue.run(issue) : issue();
   }
 
   #drop(leaf: Leaf): void {

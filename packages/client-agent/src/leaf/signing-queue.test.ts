@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import { SigningQueue } from './signing-queue.ts';
+
+it('starts eight requests at a time, in order, and goes on after failures', async () => {
+  const queue = new SigningQueue();
+  const all = Array.from({ length: 20 }, (_, at) => at);
+  const started: number[] = [];
+  const outcomes = all.map((at) =>
+    queue.run(() => {
+      started.push(at);
+      return Promise.reject(new Error('refused'));
+    }),
+  );
+  expect(started).toHaveLength(8);
+  await Promise.allSettled(outcomes);
+  expect(started).toEqual(all);
+});
