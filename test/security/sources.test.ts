@@ -55,6 +55,7 @@ describe('input never becomes a program (CVE-2021-41803, Istio CVE-2026-39350)',
         'packages/cli/src/framework/child-process.ts': 'lock, watch and maint run what the person at the terminal names',
         'packages/cli/src/commands/connect/envoy/binary.ts': 'execFile of Envoy with --version',
         'packages/cli/src/commands/connect/envoy/launch.ts': 'a constant script for the shell, with all paths as its arguments',
+        'packages/cli/src/commands/dataplane/server-link.ts': 'execFile of the program that -addresses names',
         'packages/cli/src/commands/login/oidc.ts': 'spawn of the browser with one http or https URL as its argument',
         'packages/client-agent/src/checks/probes/os-service.ts': 'execFile with the name behind --',
         'packages/agent/src/service-manager/socket.ts': 'execFile of systemd-notify, where Node has no datagram sockets',
@@ -79,6 +80,7 @@ describe('certificates (Node CVE-2021-44531, CVE-2021-44532, CVE-2021-44533, CVE
       what: 'TLS without verification',
       pattern: /rejectUnauthorized: false/,
       allowed: {
+        'packages/client-agent/src/grpc/tls-port.ts': 'checked after the handshake, when the server name is known',
         'packages/proxy/src/inbound/public-listener.ts': 'verified by our own rules in authenticate.ts, so that the reason can be told',
         'packages/sdk/src/connect/server/acceptor.ts': 'verified in the same way',
       },
@@ -87,6 +89,7 @@ describe('certificates (Node CVE-2021-44531, CVE-2021-44532, CVE-2021-44533, CVE
       what: 'host check replaced',
       pattern: /checkServerIdentity/,
       allowed: {
+        'packages/cli/src/commands/dataplane/server-client.ts': 'passes on the check of server-identity.ts',
         'packages/pki/src/tls/server-identity.ts': 'the check for a name or an IP address, as Go makes it; rejectUnauthorized stays true',
         'packages/traffic/src/outbound/dial-peer.ts': 'replaced by the SPIFFE check; rejectUnauthorized stays true',
         'packages/sdk/src/connect/grpc/channel.ts': 'replaced by the SPIFFE check; rejectUnauthorized stays true',
@@ -134,7 +137,10 @@ describe('HTTP (Node CVE-2026-21710, CVE-2024-27982; @fastify/http-proxy CVE-202
     {
       what: 'fetch, which follows redirects with what it was given',
       pattern: /(?<![.\w#])fetch\(/,
-      allowed: { 'packages/sdk/src/connect/mesh.ts': 'the standard fetch for programs; its dispatcher refuses hosts outside the mesh' },
+      allowed: {
+        'packages/cli/src/commands/dataplane/pages.ts': 'a redirect is an error',
+        'packages/sdk/src/connect/mesh.ts': 'the standard fetch for programs; its dispatcher refuses hosts outside the mesh',
+      },
     },
   ])('no $what', check);
 });
