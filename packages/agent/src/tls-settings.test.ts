@@ -234,9 +234,16 @@ describe('every TLS setting', () => {
   const warningsOf = (hcl: string): readonly string[] =>
     loadConfig({ ...NOTHING_REQUESTED, isDevMode: true, hclFragments: [hcl] }, { ...systemLoadEnvironment, checkTls: () => [] }).warnings;
 
+  it('of gRPC that names an unusable file gets a warning', () => {
+    const hclFragments = [`tls { grpc { ca_file = ${at('missing.pem')} } }`];
+    const { warnings } = loadConfig({ ...NOTHING_REQUESTED, isDevMode: true, hclFragments }, systemLoadEnvironment);
+    expect(warnings.join()).toContain('the gRPC port cannot use its TLS files');
+  });
+
   it('has an effect that is tested above, is refused, or gets a warning', () => {
+    // The effects of tls.grpc are tested in client-agent/src/grpc/ports.test.ts.
     const effective =
-      /^(tls\.(defaults|https|internal_rpc)\.)?(ca_file|ca_path|cert_file|key_file|tls_min_version|tls_cipher_suites|verify_incoming)$|^verify_incoming_(https|rpc)$|^(tls\.(defaults|internal_rpc)\.)?verify_(outgoing|server_hostname)$/;
+      /^tls\.grpc\.use_auto_cert$|^(tls\.(defaults|https|grpc|internal_rpc)\.)?(ca_file|ca_path|cert_file|key_file|tls_min_version|tls_cipher_suites|verify_incoming)$|^verify_incoming_(https|rpc)$|^(tls\.(defaults|internal_rpc)\.)?verify_(outgoing|server_hostname)$/;
     for (const { key, type } of settings.filter((option) => !effective.test(option.key))) {
       const value = type === 'bool' ? 'true' : '"x"';
       const hcl = key

@@ -76,6 +76,12 @@ describe('the gRPC ports', () => {
     expect([await greeting('first'), await greeting('second')]).toEqual(['', 'agent']);
   });
 
+  it.each([{ minVersion: 'TLSv1.3' }, { ciphers: 'ECDHE-ECDSA-AES256-GCM-SHA384' }] as const)('keep to %o', async (limit) => {
+    const { greeting } = await open({ grpc: { ...DEFAULTS, tls: { ...(await writeFiles('server')), ...limit } } });
+    expect(await greeting('server', { maxVersion: 'TLSv1.2', ciphers: 'ECDHE-ECDSA-AES128-GCM-SHA256' })).toBe('');
+    expect(await greeting('server')).toBe('agent');
+  });
+
   it.each([true, false])('use the certificate of auto_encrypt as use_auto_cert says: %s', async (useAutoCert) => {
     const { cert, key } = await pairFor('issued');
     const httpsIdentity = { current: () => ({ certPem: cert, keyPem: new Secret(key), caPems: [] }), onChange: () => () => undefined };

@@ -39,7 +39,7 @@ export function loadAgentTls({ http, internalRpcTls }: TlsConfig, nowMs: number)
  * @throws InputError naming the file, the cause and the option
  */
 export function checkAgentTls(
-  { http, internalRpcTls }: TlsConfig,
+  { http, internalRpcTls, grpc }: TlsConfig & Pick<RuntimeConfig, 'grpc'>,
   nowMs: number,
   { describeOption, onMachineProblem }: TlsCheckContext,
 ): readonly string[] {
@@ -50,13 +50,15 @@ export function checkAgentTls(
       if (!(error instanceof TlsFileError)) throw error;
       if (!error.isUnreadable || onMachineProblem === undefined) {
         const option = describeOption(`${stanza}.${optionOf(settings, error.file)}`);
+        // Version 0.1.0 started without reading these files.
+        if (stanza === 'tls.grpc') return [`the gRPC port cannot use its TLS files: ${error.message} (${option})`];
         throw new InputError(`Failed to load TLS files: ${error.message} (${option})`);
       }
       onMachineProblem(error.message);
       return [];
     }
   };
-  return [...new Set([...check(http, 'tls.https'), ...check(internalRpcTls, 'tls.internal_rpc')])];
+  return [...new Set([...check(http, 'tls.https'), ...check(internalRpcTls, 'tls.internal_rpc'), ...check(grpc.tls, 'tls.grpc')])];
 }
 
 function optionOf({ caFile, certFile, keyFile }: TlsSettings, file: string): string {
