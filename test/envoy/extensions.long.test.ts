@@ -81,6 +81,7 @@ describe.skipIf(ENVOY === undefined)('Envoy extensions', () => {
     await extend('api', wasm('inbound', { Local: { Filename } }));
     await extend('web', wasm('outbound', { Remote }));
     await expect.poll(() => ask(ports.api)).toMatchObject({ app: 'api', headers: { 'x-wasm': 'local, remote' } });
+    await expect.poll(() => ask(ports.files)).toMatchObject({ status: 200, headers: { 'x-wasm': 'remote' } });
   });
 
   it('case-property-override: patches the resources of one direction and of one service', async () => {
