@@ -81,6 +81,7 @@ export async function startProcessAgent(options: ProcessAgentOptions): Promise<P
       ...deps,
       lan: gossip?.pools.lan,
       datacenters: gossip?.datacenters,
+      federation: gossip?.federation,
       keyrings: gossip?.keyrings,
       agentToken: () => tokens.forAgent(),
       replicationToken: () => tokens.get('replication'),

@@ -10,6 +10,7 @@ export type {
   ServerStatus as MemberStatus,
 } from './cluster/directory.ts';
 export type { ServerCandidates } from './cluster/discovery.ts';
+export type { FederatedServer, GatewayFederation, GossipMessage, SendGossip } from './federation/types.ts';
 export type { DatacenterDirectory, WanServer } from './forward/datacenters.ts';
 export { createServerConfig, DEFAULT_SERVER_CONFIG, type ServerConfig, type ServerConfigOverrides } from './config.ts';
 export type { NetworkConfig } from './cluster/config.ts';

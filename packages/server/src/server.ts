@@ -8,6 +8,7 @@ import type { ClusterNetwork, RouteTo } from './cluster/network.ts';
 import { UsageReporter } from './cluster/usage-reporter.ts';
 import type { ServerConfig } from './config.ts';
 import { type Consensus, diskStorage, memoryStorage, RaftConsensus, type RaftStorage, type SnapshotLimits } from './consensus/index.ts';
+import type { GatewayFederation } from './federation/types.ts';
 import { type DatacenterDirectory, singleDatacenterDirectory } from './forward/datacenters.ts';
 import { COMMAND_HANDLERS } from './fsm/commands/index.ts';
 import { FEATURE_LEVEL } from './fsm/features.ts';
@@ -46,6 +47,8 @@ export interface ServerDeps {
   readonly nodes?: NodeDirectory;
   /** The servers of all datacenters. Default: only this one. */
   readonly datacenters?: DatacenterDirectory;
+  /** Present when other datacenters are reached through their mesh gateways. */
+  readonly federation?: GatewayFederation | undefined;
   /** The encryption keys of the gossip pools. Default: those of an agent without gossip. */
   readonly keyrings?: GossipKeyrings;
   /** Sends a user event to the agents of this datacenter. Absent without gossip. */
@@ -85,13 +88,13 @@ export interface Server {
 export function createServer(settings: ServerConfig, given: ServerDeps): Server {
   // Settings that a program for the first release puts together do not have the level.
   const config: ServerConfig = { featureLevel: FEATURE_LEVEL, ...settings };
-  const { clock, random, metrics } = given;
+  const { clock, random, metrics, network, routeTo, candidates, federation } = given;
   const logger = given.logger.named('server');
   const ports = { clock, random, metrics, logger };
 
   const store = new StateStore();
   const fsm = new Fsm(store, COMMAND_HANDLERS, { clock, metrics, logger: logger.named('fsm') });
-  const cluster = new Cluster(config, { ...ports, store, network: given.network, routeTo: given.routeTo, candidates: given.candidates });
+  const cluster = new Cluster(config, { ...ports, store, network, routeTo, candidates, federation });
   const storage = createStorage(config, given, logger.named('raft'));
   const consensus = new RaftConsensus(config, fsm, {
     ...ports,

@@ -1,7 +1,8 @@
 import { findServers, type JoinConfig, memberName, retryJoin, type RuntimeConfig } from '@lictor/client-agent';
 import type { GossipPool } from '@lictor/gossip';
-import type { DatacenterDirectory, GossipKeyrings } from '@lictor/server';
+import type { DatacenterDirectory, GatewayFederation, GossipKeyrings } from '@lictor/server';
 import { createPool, type PoolDeps } from './create-pool.ts';
+import { Federation } from './federation.ts';
 import { keyringsOf } from './keyrings.ts';
 import { MemberSnapshotStore } from './member-snapshot-store.ts';
 import { datacentersOf } from './servers.ts';
@@ -12,6 +13,8 @@ export interface Gossip {
   readonly pools: { readonly lan: GossipPool; readonly wan?: GossipPool };
   /** Undefined without a WAN pool. */
   readonly datacenters: DatacenterDirectory | undefined;
+  /** Present when other datacenters are reached through their mesh gateways. */
+  readonly federation?: GatewayFederation | undefined;
   readonly keyrings: GossipKeyrings;
   /** Joins the configured addresses. Resolves with true when a member has answered, with false when all attempts were used up. */
   join(): Promise<boolean>;
@@ -32,7 +35,7 @@ interface Joining {
 
 /** Starts the pools, each with this agent as its only member. @throws LictorError, GossipError when a port is taken or a key cannot be used */
 export async function startGossip(config: RuntimeConfig, { logger, ...deps }: PoolDeps): Promise<Gossip> {
-  const { lan, wan } = config.gossip;
+  const { lan, wan, federation: gateways } = config.gossip;
   const joinings: Joining[] = [];
   const stopping = new AbortController();
   const stop = async (): Promise<void> => {
@@ -40,9 +43,10 @@ export async function startGossip(config: RuntimeConfig, { logger, ...deps }: Po
     for (const { memory } of joinings) memory?.stop();
     await Promise.all(joinings.map(({ pool }) => pool.stop()));
   };
-  const start = async (isWan: boolean): Promise<GossipPool> => {
+  const depsOf = (isWan: boolean): PoolDeps => ({ ...deps, logger: logger.named(isWan ? 'serf.wan' : 'serf.lan') });
+  const start = async (isWan: boolean, given?: GossipPool): Promise<GossipPool> => {
     const poolConfig = isWan && wan !== null ? wan : lan;
-    const pool = createPool(config, poolConfig, isWan, { ...deps, logger: logger.named(isWan ? 'serf.wan' : 'serf.lan') });
+    const pool = given ?? createPool(config, poolConfig, isWan, depsOf(isWan));
     const memory = config.dataDir === null ? undefined : new MemberSnapshotStore(pool, config.dataDir, isWan, { ...deps, logger });
     joinings.push({ pool, join: poolConfig.join, port: poolConfig.port, memory });
     await pool.start();
@@ -50,7 +54,8 @@ export async function startGossip(config: RuntimeConfig, { logger, ...deps }: Po
   };
   try {
     const lanPool = await start(false);
-    const wanPool = wan === null ? undefined : await start(true);
+    const federation = wan && gateways ? new Federation(config, { ...wan, ...gateways }, lanPool, depsOf(true)) : undefined;
+    const wanPool = wan === null ? undefined : await start(true, federation?.pool);
     const pools = { lan: lanPool, ...(wanPool !== undefined && { wan: wanPool }) };
     if (wanPool !== undefined) {
       const endJoining = floodJoin({ clock: deps.clock, logger, lan: lanPool, wan: wanPool, config });
@@ -63,9 +68,11 @@ export async function startGossip(config: RuntimeConfig, { logger, ...deps }: Po
       pools,
       inPool: inPool.promise,
       datacenters: wanPool === undefined ? undefined : datacentersOf(wanPool),
+      federation,
       keyrings: keyringsOf(lanPool, wanPool),
       join: async () => {
         for (const { memory } of joinings) void memory?.rejoin(config.gossip.rejoinsAfterLeave, stopping.signal);
+        void federation?.followPrimary(stopping.signal);
         const joined = joinings.map(async ({ pool, join, port }) => {
           const hasJoined = await retryJoin(join, { clock: deps.clock, logger, pool, defaultPort: port }, stopping.signal);
           if (hasJoined && pool === lanPool) inPool.resolve();

@@ -37,14 +37,19 @@ function toWanServer(pool: GossipPool, member: Member): WanServer | undefined {
   const datacenter = tags['dc'] ?? '';
   const port = portOfMember(member, 'port');
   if (datacenter === '' || status === 'left' || port === 0) return undefined;
-  const suffix = `.${datacenter}`;
   const coordinate = pool.coordinateOf(name);
   return {
-    name: name.endsWith(suffix) ? name.slice(0, -suffix.length) : name,
+    name: nodeOf(name, datacenter),
     datacenter,
     address: joinHostPort(hostOfMember(member), port),
     isAlive: status === 'alive',
     coordinate: coordinate === undefined ? undefined : toApiCoordinate(coordinate),
     rttSeconds: pool.distance(pool.self.name, name),
   };
+}
+
+/** The node name in the name of a member of the WAN pool. */
+export function nodeOf(name: string, datacenter: string): string {
+  const suffix = `.${datacenter}`;
+  return name.endsWith(suffix) ? name.slice(0, -suffix.length) : name;
 }

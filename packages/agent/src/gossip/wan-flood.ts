@@ -60,7 +60,8 @@ export function floodJoin({ clock, logger, lan, wan, config }: FloodDeps): () =>
   };
 }
 
-function wanAddressOf(member: Member): string | undefined {
+/** Where a living server of the LAN pool takes WAN gossip. */
+export function wanAddressOf(member: Member): string | undefined {
   const port = portOfMember(member, 'wan_join_port');
   return member.status === 'alive' && isServerMember(member) && port > 0 ? joinHostPort(hostOfMember(member), port) : undefined;
 }

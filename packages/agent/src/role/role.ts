@@ -2,7 +2,7 @@ import type { AgentStats, HttpsIdentity, RuntimeConfig, SniService } from '@lict
 import type { GossipPool } from '@lictor/gossip';
 import type { TlsMaterial } from '@lictor/pki/tls';
 import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';
-import type { DatacenterDirectory, GossipKeyrings, ServerConfig, ServerConfigOverrides } from '@lictor/server';
+import type { DatacenterDirectory, GatewayFederation, GossipKeyrings, ServerConfig, ServerConfigOverrides } from '@lictor/server';
 import type { SystemAdapters } from '../system-adapters.ts';
 
 /** How fast servers find each other and elect a leader. */
@@ -17,6 +17,8 @@ export interface RoleDeps {
   readonly lan: GossipPool | undefined;
   /** Undefined without a WAN pool. */
   readonly datacenters: DatacenterDirectory | undefined;
+  /** Present when other datacenters are reached through their mesh gateways. */
+  readonly federation?: GatewayFederation | undefined;
   readonly keyrings: GossipKeyrings | undefined;
   /** Returns the token for the agent's own calls. */
   readonly agentToken: () => Secret;

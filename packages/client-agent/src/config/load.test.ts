@@ -321,9 +321,9 @@ describe('deprecated, Enterprise and inert options', () => {
   });
 
   it('get a warning when they have no effect yet', () => {
-    const warning = '"primary_gateways" is accepted for compatibility and has no effect in this version of Lictor';
-    expect(loadTexts({ '/a.hcl': 'primary_gateways = ["10.0.0.1"]' }).warnings).toContain(warning);
-    expect(loadTexts({}, { flags: new Map([['primary-gateway', ['10.0.0.1']]]) }).warnings).toContain(warning);
+    const warning = '"ui_config.dir" is accepted for compatibility and has no effect in this version of Lictor';
+    expect(loadTexts({ '/a.hcl': 'ui_config { dir = "/ui" }' }).warnings).toContain(warning);
+    expect(loadTexts({}, { flags: new Map([['ui-dir', ['/ui']]]) }).warnings).toContain(warning);
     expect(loadTexts({}).warnings).toEqual([]);
     const unchanged = 'enable_syslog = false disable_remote_exec = true primary_gateways = [] telemetry { dogstatsd_addr = "" }';
     expect(loadTexts({ '/a.hcl': unchanged }).warnings).toEqual([]);

@@ -242,6 +242,8 @@ export interface GossipConfig {
   readonly lan: GossipPoolConfig;
   /** The pool of the servers of all datacenters; null on client agents, and when it is turned off. */
   readonly wan: GossipPoolConfig | null;
+  /** Present when other datacenters are reached through their mesh gateways. */
+  readonly federation?: { readonly primaryGateways: readonly string[]; readonly intervalMs: number };
   /** The key in base64. When it is empty, the keyring file decides. */
   readonly encryptKey: Secret;
   readonly verifyIncoming: boolean;

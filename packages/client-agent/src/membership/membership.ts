@@ -70,6 +70,9 @@ export class AgentMembership implements Membership {
   async join(address: string, wan: boolean): Promise<void> {
     const config = this.#deps.config();
     if (wan && !config.server) throw new LictorError('rejected', 'Must be a server to join WAN cluster');
+    if (wan && config.gossip.federation !== undefined) {
+      throw new LictorError('rejected', 'WAN join is disabled when wan federation via mesh gateways is enabled');
+    }
     const port = wan ? config.ports.serfWan : config.ports.serfLan;
     const target = parseHostPortOr(address, port);
     // An agent can join itself, as in Consul; people try the command out in this way.

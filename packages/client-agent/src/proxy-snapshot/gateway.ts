@@ -1,5 +1,6 @@
 import type { GatewaySnapshot, NodeService } from '@lictor/protocol';
 import { readEdgeGateway } from './edge-gateway.ts';
+import { readExposedServers } from './exposed-servers.ts';
 import { readPassthroughs } from './mesh-gateway.ts';
 import type { SnapshotReads } from './reads.ts';
 import { readTerminated } from './terminating-gateway.ts';
@@ -19,7 +20,9 @@ export function readGateway(gateway: NodeService, reads: SnapshotReads): Gateway
     return part && { snapshot: { ...EMPTY, Edge: part.Edge }, upstreams: part.upstreams };
   }
   if (gateway.Kind === 'mesh-gateway') {
-    const Passthroughs = readPassthroughs(reads);
+    const services = readPassthroughs(reads);
+    const servers = readExposedServers(gateway, reads);
+    const Passthroughs = services && servers && [...services, ...servers];
     return Passthroughs && { snapshot: { ...EMPTY, Passthroughs }, upstreams: [] };
   }
   const Terminated = readTerminated(gateway.Service, reads);

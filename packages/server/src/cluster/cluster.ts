@@ -3,6 +3,8 @@ import type { Transport } from '@lictor/raft';
 import type { RaftConsensus } from '../consensus/index.ts';
 import { noLeader } from '../consensus/errors.ts';
 import type { RemoteCalls } from '../forward/forwarder.ts';
+import { announceLocalGateways } from '../federation/local-gateways.ts';
+import type { GatewayFederation } from '../federation/types.ts';
 import type { StateStore } from '../state/store.ts';
 import type { RpcTlsMaterial } from '../tls/index.ts';
 import { createEnrollment, followMeshRoots } from './auto-encrypt.ts';
@@ -27,6 +29,8 @@ export interface ClusterDeps {
   readonly network?: ClusterNetwork | undefined;
   /** Maps the address of another server to the one to connect to. Default: the address itself. */
   readonly routeTo?: RouteTo | undefined;
+  /** Present when other datacenters are reached through their mesh gateways. */
+  readonly federation?: GatewayFederation | undefined;
   /** Addresses where other servers may be. */
   readonly candidates?: ServerCandidates | undefined;
 }
@@ -45,6 +49,7 @@ export class Cluster {
   readonly #deps: ClusterDeps;
   readonly #network: ClusterNetwork | null;
   #formation: ClusterFormation | undefined;
+  #stopAnnouncingGateways = (): void => undefined;
   #stopFollowingRoots = (): void => undefined;
 
   constructor(config: ClusterConfig, deps: ClusterDeps) {
@@ -102,6 +107,8 @@ export class Cluster {
     }
     await this.#network.listen();
     discovery.start();
+    const { store, federation } = this.#deps;
+    if (federation !== undefined) this.#stopAnnouncingGateways = announceLocalGateways(store, federation);
     this.#formation = new ClusterFormation(nodeId, { ...this.#deps, discovery, log }, serverHeartbeatIntervalMs / 2);
     this.#formation.start();
   }
@@ -122,6 +129,7 @@ export class Cluster {
     await this.#network?.drain();
     await transferLeadershipBeforeStop({ ...this.#deps, consensus: log });
     this.#stopFollowingRoots();
+    this.#stopAnnouncingGateways();
     this.#formation?.stop();
   }
 

@@ -1,6 +1,8 @@
 import * as grpc from '@grpc/grpc-js';
 import { type Clock, doneWithin, type Logger, type Metrics } from '@lictor/protocol';
 import { GrpcTransport, type Transport } from '@lictor/raft';
+import { createGatewayLinks, type GatewayLinks } from '../federation/links.ts';
+import type { GatewayFederation } from '../federation/types.ts';
 import type { RemoteCalls } from '../forward/forwarder.ts';
 import {
   AGENT_CALLS,
@@ -27,6 +29,8 @@ export interface NetworkDeps {
   readonly metrics: Metrics;
   /** Default: the address itself. */
   readonly routeTo?: RouteTo | undefined;
+  /** Present when other datacenters are reached through their mesh gateways. */
+  readonly federation?: GatewayFederation | undefined;
 }
 
 /** When the server stops, calls in progress have this long to finish; then their connections have `CLOSE_MS` to close. */
@@ -48,6 +52,7 @@ export class GrpcNetwork implements ClusterNetwork {
   readonly #datacenterClients = new Map<string, PeerRpcClient>();
   readonly #network: NetworkConfig;
   readonly #tls: RpcTls | undefined;
+  readonly #gateways: GatewayLinks | undefined;
   #services: readonly PeerRpcService[] = [];
 
   constructor(config: ClusterConfig, network: NetworkConfig, deps: NetworkDeps) {
@@ -60,6 +65,7 @@ export class GrpcNetwork implements ClusterNetwork {
         ? undefined
         : new RpcTls(network.tls.options, network.tls.material ?? loadRpcTlsFiles(network.tls.files, deps, network.tls.options));
     if (this.#tls !== undefined) this.admission = this.#tls;
+    this.#gateways = deps.federation && createGatewayLinks(deps.federation, this.#tls, deps);
     const outgoing = this.#tls?.channelCredentials ?? grpc.credentials.createInsecure();
     this.#rpc = new RpcListener({ host: network.rpcHost, port: network.rpcPort, ...incomingOf(this.#tls), ...network.limits }, deps);
     this.#heartbeats = new GrpcHeartbeatTransport(deps.clock, outgoing);
@@ -73,6 +79,7 @@ export class GrpcNetwork implements ClusterNetwork {
   }
 
   readonly toDatacenter = (datacenter: string): RemoteCalls => {
+    if (this.#gateways !== undefined) return this.#gateways.toDatacenter(datacenter);
     const known = this.#datacenterClients.get(datacenter);
     if (known !== undefined) return this.#routed(known);
     const credentials = this.#tls?.channelTo(datacenter) ?? grpc.credentials.createInsecure();
@@ -96,6 +103,7 @@ export class GrpcNetwork implements ClusterNetwork {
       createPeerRpcService(authorize, ofServers, this.#deps),
       createPeerRpcService({ calls: AGENT_CALLS, ...(tls !== undefined && { authorize: tls.refusalOfAgent }) }, ofAgents, this.#deps),
     ];
+    if (this.#gateways !== undefined) services.push(this.#gateways.service);
     for (const { definition, implementation } of services) this.#rpc.server.addService(definition, implementation);
     const enroll = createPeerRpcService({ calls: ENROLL_CALLS, limits: ENROLL_LIMITS }, ofUnauthenticated, this.#deps);
     this.#rpc.enrollServer.addService(enroll.definition, enroll.implementation);
@@ -119,6 +127,7 @@ export class GrpcNetwork implements ClusterNetwork {
     this.discovery.stop();
     for (const service of this.#services) service.close();
     for (const client of [this.#client, ...this.#datacenterClients.values()]) client.close();
+    this.#gateways?.close();
     this.#heartbeats.close();
     await this.#rpc.stop(CLOSE_MS);
   }

@@ -40,6 +40,17 @@ export const ENROLL_LIMITS: PeerRpcLimits = {
   maxLongBytes: 4 * MIB,
 };
 
+/** Limits of WAN gossip, whose largest message is the list of all servers. */
+export const GOSSIP_LIMITS: PeerRpcLimits = {
+  maxInFlight: 128,
+  maxRequestBytes: 4 * MIB,
+  maxBulkRequestBytes: 4 * MIB,
+  maxReplyBytes: 4 * MIB,
+  maxPartialBytes: 64 * MIB,
+  maxShortBytes: 4 * MIB,
+  maxLongBytes: 16 * MIB,
+};
+
 /** Methods whose requests are whole archives. */
 export const BULK_METHODS: ReadonlySet<string> = new Set(['Snapshot.Restore']);
 

@@ -19,6 +19,9 @@ export const CALLS: MethodDefinition<Buffer, Buffer> = {
 /** Calls of client agents, which any server answers, by forwarding them to the leader when necessary. */
 export const AGENT_CALLS: MethodDefinition<Buffer, Buffer> = { ...CALLS, path: '/lictor.rpc.v1.Rpc/AgentCalls' };
 
+/** WAN gossip of servers that reach this one through a mesh gateway. */
+export const GOSSIP_CALLS: MethodDefinition<Buffer, Buffer> = { ...CALLS, path: '/lictor.rpc.v1.Rpc/GossipCalls' };
+
 /** Calls of agents without a client certificate, on connections that begin with `ENROLL_PREFACE`. */
 export const ENROLL_CALLS: MethodDefinition<Buffer, Buffer> = { ...CALLS, path: '/lictor.rpc.v1.Rpc/EnrollCalls' };
 

@@ -11,13 +11,14 @@ type Target = Parameters<ChannelCredentials['_createSecureConnector']>[0];
 
 type Connector = ReturnType<ChannelCredentials['_createSecureConnector']>;
 
-/** Credentials for connections to servers: TLS with the latest certificates, or plain text. */
-export function outgoingCredentials(options: RpcTlsOptions, context: () => SecureContext): ChannelCredentials {
+/** Credentials for connections to servers: TLS with the latest certificates, or plain text. `node` tells a mesh gateway which server is meant. */
+export function outgoingCredentials(options: RpcTlsOptions, context: () => SecureContext, node?: string): ChannelCredentials {
   if (!usesTls(options)) return ChannelCredentials.createInsecure();
   const serverName = serverNameOf(options.datacenter, options.domain);
   const checkServerIdentity = (_host: string, certificate: PeerCertificate): Error | undefined =>
     options.verifyServerHostname ? serverNameError(certificate, serverName) : undefined;
-  return new RpcChannelCredentials(serverName, { checkServerIdentity, rejectUnauthorized: true }, context);
+  const asked = node === undefined ? serverName : `${node}.${serverName}`;
+  return new RpcChannelCredentials(asked.toLowerCase(), { checkServerIdentity, rejectUnauthorized: true }, context);
 }
 
 /**

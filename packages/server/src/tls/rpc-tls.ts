@@ -5,7 +5,7 @@ import { type MeshTrust, type ParsedMeshTrust, parseMeshTrust, readMeshCaller } 
 import { requireCa, outgoingCredentials } from './outgoing.ts';
 import { buildSecureContext, contextOptions, type RpcTlsMaterial, type RpcTlsOptions } from './material.ts';
 import { RpcServerCredentials } from './server-credentials.ts';
-import { namesServer, serverNameOf } from './server-name.ts';
+import { namesAnyServer, namesServer, serverNameOf } from './server-name.ts';
 
 /** An incoming call, with the verified certificate of its caller; without one when it was not verified or not sent. */
 export interface AuthenticatedCall {
@@ -72,8 +72,8 @@ export class RpcTls {
   }
 
   /** Credentials for servers of another datacenter, whose certificates have the name of that datacenter. */
-  channelTo(datacenter: string): ChannelCredentials {
-    return outgoingCredentials({ ...this.#options, datacenter }, () => this.#context);
+  channelTo(datacenter: string, node?: string): ChannelCredentials {
+    return outgoingCredentials({ ...this.#options, datacenter }, () => this.#context, node);
   }
 
   /**
@@ -113,6 +113,14 @@ export class RpcTls {
     if (!verifyIncoming || !verifyServerHostname) return undefined;
     if (certificate?.raw !== undefined && namesServer(certificate.raw, this.#serverName)) return undefined;
     return `the caller's certificate is not valid for ${this.#serverName}`;
+  };
+
+  /** Why the caller may not take part in WAN gossip, which is for the servers of all datacenters; undefined when it may. */
+  readonly refusalOfWanServer = (call: AuthenticatedCall): string | undefined => {
+    const raw = call.getAuthContext().sslPeerCertificate?.raw;
+    if (raw === undefined) return 'the caller has sent no certificate';
+    const isOfMesh = this.#mesh !== undefined && readMeshCaller(raw, this.#mesh).kind !== 'not-mesh';
+    return !isOfMesh && namesAnyServer(raw, this.#options.domain) ? undefined : `the caller's certificate is not a server's`;
   };
 
   /** Why the caller may not act as an agent; undefined when it may. */

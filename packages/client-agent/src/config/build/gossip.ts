@@ -4,6 +4,7 @@ import { plainAddresses } from '../../membership/plain-addresses.ts';
 import { ConfigError } from '../config-error.ts';
 import type { KeyOf } from '../options/index.ts';
 import type { RawReader } from '../source/index.ts';
+import { buildFederation } from './federation.ts';
 import { isNetwork } from './network.ts';
 import type { AddressExpander } from './expand.ts';
 
@@ -41,6 +42,7 @@ export function buildGossip(raw: RawReader, expander: AddressExpander, addresses
   return {
     lan,
     wan: hasWan ? wan : null,
+    ...buildFederation(raw, expander),
     encryptKey: new Secret(readKey(raw.string('encrypt'))),
     verifyIncoming: raw.boolean('encrypt_verify_incoming'),
     verifyOutgoing: raw.boolean('encrypt_verify_outgoing'),

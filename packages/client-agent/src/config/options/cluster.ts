@@ -56,11 +56,8 @@ export const clusterOptions = [
   option('server_rejoin_age_max', 'duration', 'Refuse to start a server that was stopped for longer than this. At least 6h.', {
     default: '168h',
   }),
-  option('primary_gateways', 'strings', 'Use these mesh gateways of the primary datacenter.', { flag: 'primary-gateway', ...inert }),
-  option('primary_gateways_interval', 'duration', 'Wait this long between two attempts to reach a primary gateway.', {
-    default: '30s',
-    ...inert,
-  }),
+  option('primary_gateways', 'strings', 'Use these mesh gateways of the primary datacenter.', { flag: 'primary-gateway' }),
+  option('primary_gateways_interval', 'duration', 'Wait this long between two attempts to reach a primary gateway.', { default: '30s' }),
   option('raft_protocol', 'int', 'Set the version of the Raft protocol. Only 3 is supported.', { flag: 'raft-protocol', default: 3 }),
   option('raft_snapshot_threshold', 'int', 'Take a snapshot after this number of log entries.', { default: 16384 }),
   option('raft_snapshot_interval', 'duration', 'Check the number of log entries this often.', { default: '30s' }),

@@ -46,10 +46,7 @@ export const serviceOptions = [
   option('connect.enabled', 'bool', 'Enable the service mesh.', { default: true }),
   option('connect.ca_provider', 'string', 'Set the provider of the certificate authority: `consul`.', { default: '' }),
   option('connect.ca_config', 'map', 'Configure the CA provider. This applies only while the cluster has no CA.'),
-  option('connect.enable_mesh_gateway_wan_federation', 'bool', 'Connect datacenters through mesh gateways.', {
-    default: false,
-    status: 'inert',
-  }),
+  option('connect.enable_mesh_gateway_wan_federation', 'bool', 'Connect datacenters through mesh gateways.', { default: false }),
   option(
     'connect.test_ca_leaf_root_change_spread',
     'duration',

@@ -1,0 +1,113 @@
+import type { RuntimeConfig } from '@lictor/client-agent';
+import type { GossipPool, Transport } from '@lictor/gossip';
+import { type Clock, joinHostPort, LictorError, type Logger, type Member, sleep } from '@lictor/protocol';
+import type { FederatedServer, GatewayFederation, GossipMessage, SendGossip } from '@lictor/server';
+import { createPool, type PoolDeps } from './create-pool.ts';
+import { announcedGateways, encodeGatewayTag, GATEWAY_TAG } from './gateway-tag.ts';
+import { GatewayTransport } from './gateway-transport.ts';
+import { nodeOf } from './servers.ts';
+import { wanAddressOf } from './wan-flood.ts';
+
+type WanConfig = NonNullable<RuntimeConfig['gossip']['wan']>;
+type FederationConfig = NonNullable<RuntimeConfig['gossip']['federation']>;
+
+/** The address that the pool makes of the host `server.DATACENTER`, which stands for any server there. */
+const ANY_SERVER = /^server\.(.+):\d+$/;
+
+/**
+ * The WAN pool of a server that federates through mesh gateways.
+ *
+ * 1. Gossip itself spreads the gateways, as a tag, so federation needs neither a leader nor a token.
+ * 2. A server's way out does not depend on its own gateways, so it can always tell the others that they have moved.
+ * 3. A secondary keeps joining the primary, which therefore learns of all datacenters again after it has forgotten them.
+ */
+export class Federation implements GatewayFederation {
+  readonly pool: GossipPool;
+  readonly #config: RuntimeConfig;
+  readonly #settings: FederationConfig;
+  readonly #lan: GossipPool;
+  readonly #deps: { readonly clock: Clock; readonly logger: Logger };
+  #transport: GatewayTransport | undefined;
+  #send: SendGossip = () => Promise.reject(new LictorError('unavailable', 'the server has not started'));
+
+  constructor(config: RuntimeConfig, settings: WanConfig & FederationConfig, lan: GossipPool, deps: PoolDeps) {
+    this.#config = config;
+    this.#settings = settings;
+    this.#lan = lan;
+    this.#deps = deps;
+    const wrapTransport = (direct: Transport): Transport => {
+      this.#transport = new GatewayTransport(joinHostPort(settings.advertiseAddress, settings.port), {
+        clock: deps.clock,
+        direct,
+        send: (...message) => this.#send(...message),
+        locate: (address) => this.#locate(address),
+      });
+      return deps.wrapTransport(this.#transport);
+    };
+    this.pool = createPool(config, settings, true, { ...deps, wrapTransport });
+  }
+
+  gatewaysOf(datacenter: string): readonly string[] {
+    const configured = datacenter === this.#config.primaryDatacenter ? this.#settings.primaryGateways : [];
+    return [...new Set([...announcedGateways(this.pool.members(), datacenter), ...configured])];
+  }
+
+  announce(gateways: readonly string[]): void {
+    const { tags } = this.pool.self;
+    const tag = encodeGatewayTag(gateways);
+    if (tag === (tags[GATEWAY_TAG] ?? '')) return;
+    try {
+      this.pool.setTags({ ...tags, [GATEWAY_TAG]: tag });
+    } catch (error) {
+      return this.#deps.logger.error('cannot announce the mesh gateways of this datacenter', { error });
+    }
+    // Gossip passes over members that count as failed, which all may while no gateway works.
+    for (const datacenter of new Set(this.#remoteMembers().map(datacenterOf))) void this.#join(datacenter);
+  }
+
+  attach(send: SendGossip): void {
+    this.#send = send;
+  }
+
+  async receive(message: GossipMessage): Promise<Uint8Array | undefined> {
+    return this.#transport?.receive(message);
+  }
+
+  /** Joins the primary datacenter at every interval until `signal` aborts. */
+  async followPrimary(signal: AbortSignal): Promise<void> {
+    const { primaryGateways, intervalMs } = this.#settings;
+    if (primaryGateways.length === 0) return;
+    while (!signal.aborted) {
+      await this.#join(this.#config.primaryDatacenter);
+      await sleep(this.#deps.clock, intervalMs, signal).catch(() => undefined);
+    }
+  }
+
+  async #join(datacenter: string): Promise<void> {
+    const { failures } = await this.pool.join([`server.${datacenter}`]);
+    for (const { error } of failures) {
+      this.#deps.logger.warn('cannot join a datacenter through its mesh gateways', { datacenter, error: error.message });
+    }
+  }
+
+  #remoteMembers(): readonly Member[] {
+    return this.pool.members().filter((member) => member.status !== 'left' && datacenterOf(member) !== this.#config.datacenter);
+  }
+
+  #locate(address: string): 'local' | FederatedServer | undefined {
+    const named = ANY_SERVER.exec(address)?.[1];
+    if (named !== undefined) return { datacenter: named };
+    // A server that is gone may have left its address to another.
+    const owners = this.pool.members().filter((member) => member.address === address);
+    const alive = owners.find(({ status }) => status === 'alive');
+    if (alive === undefined && this.#lan.members().some((member) => wanAddressOf(member) === address)) return 'local';
+    const owner = alive ?? owners[0];
+    if (owner === undefined) return undefined;
+    const datacenter = datacenterOf(owner);
+    return datacenter === this.#config.datacenter ? 'local' : { datacenter, node: nodeOf(owner.name, datacenter) };
+  }
+}
+
+function datacenterOf({ tags }: Member): string {
+  return tags['dc'] ?? '';
+}

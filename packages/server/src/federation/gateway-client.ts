@@ -1,0 +1,70 @@
+import { type CallOptions, LictorError } from '@lictor/protocol';
+import type { PeerRpcClient } from '../peer-rpc/index.ts';
+import type { FederatedServer } from './types.ts';
+
+type Client = Pick<PeerRpcClient, 'call' | 'close'>;
+
+export interface GatewayClientDeps {
+  readonly gatewaysOf: (datacenter: string) => readonly string[];
+  /** Creates a client whose connections ask a gateway for this server. */
+  readonly createClient: (server: FederatedServer) => Client;
+}
+
+interface Route {
+  readonly client: Client;
+  /** The gateway to try first. */
+  gateway?: string | undefined;
+}
+
+/** Bounds what is kept about servers, which may be gone. */
+const MAX_ROUTES = 1_024;
+
+/** Calls servers of other datacenters through the mesh gateways there. It stays with a gateway until that fails. */
+export class GatewayClient {
+  readonly #deps: GatewayClientDeps;
+  readonly #routes = new Map<string, Route>();
+  #isClosed = false;
+
+  constructor(deps: GatewayClientDeps) {
+    this.#deps = deps;
+  }
+
+  /** @throws LictorError `no-path-to-datacenter` when no gateway is known, or as `PeerRpcClient.call` */
+  async call(server: FederatedServer, method: string, request: unknown, options: CallOptions): Promise<unknown> {
+    const gateways = this.#deps.gatewaysOf(server.datacenter);
+    const route = this.#routeTo(server);
+    const first = Math.max(0, gateways.indexOf(route.gateway ?? ''));
+    let failure = new LictorError('no-path-to-datacenter', 'No path to datacenter');
+    for (const gateway of [...gateways.slice(first), ...gateways.slice(0, first)]) {
+      route.gateway = gateway;
+      try {
+        // Without the scheme, gRPC would take a host such as `unix` for one.
+        return await route.client.call(`dns:${gateway}`, method, request, options);
+      } catch (thrown) {
+        failure = LictorError.from(thrown);
+        // After any other error the call may have been carried out.
+        if (failure.code !== 'unavailable') break;
+      }
+    }
+    throw failure;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const { client } of this.#routes.values()) client.close();
+  }
+
+  #routeTo(server: FederatedServer): Route {
+    if (this.#isClosed) throw new LictorError('unavailable', 'server is shutting down');
+    const key = `${server.datacenter}/${server.node ?? ''}`;
+    const route = this.#routes.get(key) ?? { client: this.#deps.createClient(server) };
+    this.#routes.delete(key);
+    this.#routes.set(key, route);
+    for (const [oldest, { client }] of this.#routes) {
+      if (this.#routes.size <= MAX_ROUTES) break;
+      client.close();
+      this.#routes.delete(oldest);
+    }
+    return route;
+  }
+}

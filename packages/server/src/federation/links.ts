@@ -1,0 +1,73 @@
+import { isIP } from 'node:net';
+import { LictorError, parseHostPort } from '@lictor/protocol';
+import type { RemoteCalls } from '../forward/forwarder.ts';
+import { isObject } from '../fsm/catalog/guards.ts';
+import {
+  AGENT_CALLS,
+  createPeerRpcService,
+  GOSSIP_CALLS,
+  GOSSIP_LIMITS,
+  PeerRpcClient,
+  type PeerRpcClientOptions,
+  type PeerRpcDeps,
+  type PeerRpcService,
+} from '../peer-rpc/index.ts';
+import type { RpcTls } from '../tls/index.ts';
+import { GatewayClient } from './gateway-client.ts';
+import type { GatewayFederation, GossipMessage } from './types.ts';
+
+/** A server's connections to and from other datacenters through mesh gateways. */
+export interface GatewayLinks {
+  /** Takes the gossip of other datacenters. */
+  readonly service: PeerRpcService;
+  /** The address of a call is ignored, because the gateway chooses the server. */
+  toDatacenter(datacenter: string): RemoteCalls;
+  close(): void;
+}
+
+const GOSSIP = { calls: GOSSIP_CALLS, limits: GOSSIP_LIMITS };
+/** The pool reads a packet in one step, and expects no more than UDP can carry. */
+const MAX_PACKET_BYTES = 65_535;
+
+/** @throws LictorError `invalid-argument` unless callers and their names are verified, which is what keeps other datacenters out of Raft */
+export function createGatewayLinks(federation: GatewayFederation, tls: RpcTls | undefined, deps: PeerRpcDeps): GatewayLinks {
+  if (tls === undefined || tls.acceptsPlain || !tls.verifiesServerHostname) {
+    throw new LictorError('invalid-argument', 'WAN federation through mesh gateways requires verify_incoming and verify_server_hostname');
+  }
+  const clientFor = (options: Pick<PeerRpcClientOptions, 'calls' | 'limits'>): GatewayClient =>
+    new GatewayClient({
+      gatewaysOf: (datacenter) => federation.gatewaysOf(datacenter),
+      createClient: ({ datacenter, node }) => new PeerRpcClient({ ...options, credentials: () => tls.channelTo(datacenter, node) }, deps),
+    });
+  const calls = clientFor({ calls: AGENT_CALLS });
+  const gossip = clientFor(GOSSIP);
+  federation.attach(async (to, message, signal) => {
+    const answer = await gossip.call(to, 'Gossip', message, { signal });
+    return answer instanceof Uint8Array ? answer : undefined;
+  });
+  return {
+    service: createPeerRpcService(
+      { ...GOSSIP, authorize: tls.refusalOfWanServer },
+      async ({ request }) => (await federation.receive(parseMessage(request))) ?? null,
+      deps,
+    ),
+    toDatacenter: (datacenter) => ({ call: (_address, ...call) => calls.call({ datacenter }, ...call) }),
+    close: () => {
+      calls.close();
+      gossip.close();
+    },
+  };
+}
+
+function parseMessage(request: unknown): GossipMessage {
+  const { kind, from, bytes } = isObject(request) ? request : {};
+  if (isAddress(from) && bytes instanceof Uint8Array) {
+    if (kind === 'stream' || (kind === 'packet' && bytes.length <= MAX_PACKET_BYTES)) return { kind, from, bytes };
+  }
+  throw new LictorError('invalid-argument', 'invalid gossip message');
+}
+
+function isAddress(value: unknown): value is string {
+  const address = typeof value === 'string' ? parseHostPort(value) : undefined;
+  return address !== undefined && isIP(address.host) !== 0 && address.port > 0;
+}
