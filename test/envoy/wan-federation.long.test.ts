@@ -49,7 +49,7 @@ describe.each(PROXIES)('WAN federation through %s mesh gateways', (kind) => {
   let ca: AgentCa;
   let meshCa: string;
   let primaryPort: number | undefined;
-  let gateways: [TestProcess, TestProcess];
+  let gateways: TestProcess[] = [];
 
   const startServers = () => {
     const common = [...SERVER, '-bootstrap', meshCa];
@@ -69,7 +69,11 @@ describe.each(PROXIES)('WAN federation through %s mesh gateways', (kind) => {
     dc2 = new TestMesh(await createServer(ca, 'dc2'), kind);
     await startServers();
   });
-  afterAll(() => Promise.all([dc1.stop(), dc2.stop()]));
+  afterAll(async () => {
+    // A gateway would wait out its drain time, because servers keep their connections open.
+    await stopGateways();
+    await Promise.all([dc1.stop(), dc2.stop()]);
+  });
 
   it('refuses a direct join', async () => {
     await expect(dc2.put(`/v1/agent/join/127.0.0.1:${dc1.agent.ports['serf-wan']}?wan=true`)).rejects.toThrow('WAN join is disabled');
@@ -121,15 +125,16 @@ describe.each(PROXIES)('WAN federation through %s mesh gateways', (kind) => {
     for (const mesh of [first, second]) onTestFinished(() => mesh.stop());
     const common = [...SERVER, '-datacenter=dc3', `-primary-gateway=127.0.0.1:${primaryPort}`];
     await first.agent.start(...common, '-node=a', '-bootstrap');
-    await startGateway(first);
+    const gateway = await startGateway(first);
+    onTestFinished(async () => void (await gateway.stop('SIGKILL')));
     await second.agent.start(...common, '-node=b', `-retry-join=127.0.0.1:${first.agent.ports['serf-lan']}`);
     await expect.poll(() => livingMembers(dc2), SOON).toEqual(['One.dc1', 'a.dc3', 'b.dc3', 'two.dc2']);
     await expect.poll(() => Promise.all([reaches(second, 'dc2'), reaches(dc2, 'dc3')]), SOON).toEqual([true, true]);
   });
 
   it("follows the primary's gateway to an address that is not in primary_gateways", async () => {
-    await gateways[0].stop('SIGKILL');
-    await startGateway(dc1);
+    await gateways[0]!.stop('SIGKILL');
+    gateways[0] = await startGateway(dc1);
     await expect.poll(paths, SOON).toEqual([true, true]);
   });
 });
