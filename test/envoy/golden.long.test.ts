@@ -6,9 +6,10 @@ import type { ProxySnapshot } from '../../packages/protocol/src/index.ts';
 import { createClient } from '../../packages/sdk/src/index.ts';
 import { buildResources, RESOURCE_TYPES, type ResourceKind, type Resources } from '../../packages/xds/src/index.ts';
 import { normalizeMessage } from '../../packages/xds/src/proto/index.ts';
-import { freePorts, run } from '../support/process.ts';
+import { freePorts, run, until } from '../support/process.ts';
 import { ENVOY, type TestMesh } from '../traffic/support/mesh.ts';
 import { startDatacenters } from '../traffic/support/datacenters.ts';
+import { exportsTo, peerMeshes, startPeerable } from './support/peered-meshes.ts';
 import { staticConfig } from './support/static-config.ts';
 
 /**
@@ -22,6 +23,8 @@ interface Scenario {
   /** Instances for the catalog. `Datacenter` may be dc2. */
   readonly instances?: readonly { readonly Datacenter?: string }[];
   readonly queries?: readonly object[];
+  /** The peer `east` exists, and exports `db` by TCP and `api` by HTTP. */
+  readonly hasPeer?: boolean;
   readonly warnings?: readonly string[];
 }
 
@@ -45,11 +48,12 @@ describe.skipIf(ENVOY === undefined)('resources equal their golden files, and re
     const ports = await freePorts(10);
     const text = readFileSync(join(FOLDER, name, 'scenario.yaml'), 'utf8').replaceAll('$DIR', mesh.agent.folder);
     const scenario = parse(text.replace(/\$PORT(\d)/g, (_all, at: number) => String(ports[at]))) as Scenario;
+    const peerDomain = scenario.hasPeer === true ? await addPeer() : undefined;
     await setUp(name, scenario);
     const envoy = await mesh.run(name);
     onTestFinished(async () => void (await envoy.stop('SIGKILL')));
 
-    const printed = async () => print(buildResources(await snapshotOf(name)), ports);
+    const printed = async () => print(buildResources(await snapshotOf(name)), ports, peerDomain);
     if (process.env['LICTOR_REWRITE'] === '1') writeGolden(name, await printed());
     await expect.poll(printed, { timeout: 15_000 }).toEqual(readGolden(name));
     const resources = buildResources(await snapshotOf(name));
@@ -83,6 +87,25 @@ async function setUp(name: string, { proxy, entries = [], instances = [], querie
   onTestFinished(() => mesh.put(`/v1/agent/service/deregister/${name}`));
 }
 
+/** Returns its trust domain. */
+async function addPeer(): Promise<string> {
+  const east = await startPeerable('Envoy', 'east');
+  onTestFinished(async () => {
+    await mesh.agent.json('/v1/peering/east', { method: 'DELETE' });
+    await until(async () => (await mesh.agent.json<object[]>('/v1/peerings')).length === 0, 'the peering is gone');
+    await east.stop();
+  });
+  const instances = [
+    { Service: 'gateway', Kind: 'mesh-gateway' },
+    ...['api', 'db'].map((Service) => ({ Service, Connect: { Native: true } })),
+  ];
+  for (const each of instances) await east.put('/v1/catalog/register', { Node: 'n', Address: '127.0.2.1', Service: { Port: 1, ...each } });
+  await east.write({ Kind: 'service-defaults', Name: 'api', Protocol: 'http' }, exportsTo('west', 'api', 'db'));
+  await peerMeshes([east, 'west'], [mesh, 'east']);
+  await until(async () => (await mesh.agent.json<object[]>('/v1/health/connect/db?peer=east')).length > 0, 'the services are imported');
+  return (await east.agent.json<ProxySnapshot['Roots']>('/v1/agent/connect/ca/roots')).TrustDomain;
+}
+
 async function snapshotOf(ProxyID: string): Promise<ProxySnapshot> {
   const client = createClient({ address: mesh.agent.address });
   onTestFinished(() => client.close());
@@ -91,10 +114,11 @@ async function snapshotOf(ProxyID: string): Promise<ProxySnapshot> {
 }
 
 /** The files by name, without what differs from run to run. */
-function print(resources: Resources, ports: readonly number[]): Record<string, string> {
+function print(resources: Resources, ports: readonly number[], peerDomain = 'PEER.consul'): Record<string, string> {
   const files = KINDS.filter((kind) => resources[kind].length > 0).map((kind) => {
     const json = JSON.stringify(resources[kind].map((resource) => normalizeMessage(RESOURCE_TYPES[kind], resource)))
       .replace(/"-----BEGIN ([A-Z ]+)-----[^"]*"/g, '"($1)"')
+      .replaceAll(peerDomain.replace('.consul', ''), 'PEER')
       .replace(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, 'CLUSTER')
       .replaceAll(mesh.agent.folder, '$DIR');
     const text = stringify(JSON.parse(json), { lineWidth: 0, indentSeq: false });

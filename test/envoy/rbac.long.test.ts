@@ -7,7 +7,8 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { canonicaliseRequest, evaluateIntention, hasPathRule } from '../../packages/mesh/src/index.ts';
-import { createTestCa } from '../../packages/pki/src/testing/index.ts';
+import { subjectAltNameExtension } from '../../packages/pki/src/certificate/extensions-write.ts';
+import { createTestCa, type TestLeaf } from '../../packages/pki/src/testing/index.ts';
 import { decode, intention, nodeService, type ProxySnapshot } from '../../packages/protocol/src/index.ts';
 import { buildResources } from '../../packages/xds/src/index.ts';
 import { TestProcess, until } from '../support/process.ts';
@@ -18,7 +19,7 @@ import { staticConfig } from './support/static-config.ts';
 
 type Sample<T> = T extends fc.Arbitrary<infer Value> ? Value : never;
 type Rules = Sample<typeof ruleSets>;
-type Question = Sample<typeof plainRequests>;
+type Question = Sample<typeof plainRequests> & { readonly peer?: string; readonly clientCert?: string };
 
 const seed = Number(process.env['LICTOR_RBAC_SEED'] ?? 1);
 const REQUESTS_PER_SET = 50;
@@ -33,10 +34,26 @@ const SETS: readonly Rules[] = [
   ...fc.sample(ruleSets, { seed, numRuns: 150 }),
 ];
 
+/** The rules of a service that is exported to east and west. Their listeners follow those of `SETS`. */
+const CLUSTERS = ['', 'east', 'west'];
+const onlyWeb = ['', 'west'].map((SourcePeer) =>
+  decode(intention, { SourceName: 'web', SourcePeer, DestinationName: 'api', Action: 'allow' }),
+);
+const EXPORTED_SETS: readonly Rules[] = [
+  { Protocol: 'tcp', DefaultAllow: false, Intentions: onlyWeb },
+  { Protocol: 'http', DefaultAllow: false, Intentions: onlyWeb },
+  ...SETS.slice(-40).map((rules, set) => ({
+    ...rules,
+    Intentions: rules.Intentions.map((each, at) => ({ ...each, SourcePeer: CLUSTERS[(set + at) % 3]! })),
+  })),
+];
+const uriIn = (peer: string, service: string): string => `spiffe://${peer}.consul/ns/default/dc/dc1/svc/${service}`;
+const relayed = (peer: string, service: string): string => `By=gateway;Hash=0a;Cert="x";URI=${uriIn(peer, service)}`;
+
 /** What the built-in proxy decides. */
-function oracle({ Protocol, DefaultAllow, Intentions }: Rules, { caller, method, target, tiers }: Question): boolean {
+function oracle({ Protocol, DefaultAllow, Intentions }: Rules, { caller, method, target, tiers, peer = '' }: Question): boolean {
   const input = {
-    source: { name: caller },
+    source: { name: caller, peer },
     destination: 'api',
     intentions: Intentions,
     defaultVerdict: DefaultAllow ? 'allow' : 'deny',
@@ -58,14 +75,14 @@ describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of ma
   let envoy: TestProcess;
 
   /** The target that the application has received, or undefined when Envoy has refused the request. */
-  function send(set: number, { caller, method, target, tiers }: Question): Promise<string | undefined> {
+  function send(set: number, { caller, method, target, tiers, clientCert }: Question): Promise<string | undefined> {
     return new Promise((resolve) => {
       const options = {
         socketPath: join(folder, String(set)),
         agent: agents.get(caller),
         method,
         path: target,
-        headers: { 'x-tier': tiers },
+        headers: { 'x-tier': tiers, ...(clientCert !== undefined && { 'x-forwarded-client-cert': clientCert }) },
       };
       request(options, (response) => {
         const chunks = response.toArray();
@@ -99,13 +116,25 @@ describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of ma
       'another namespace': { ...ca.serviceId('web'), namespace: 'other' },
       'another trust domain': { ...ca.serviceId('web'), trustDomain: ca.trustDomain.replace('.', 'x') },
     };
-    for (const [name, id] of Object.entries(identities)) {
-      const { certPem: cert, keyPem: key } = await ca.issue(id);
+    const addCaller = (name: string, { certPem: cert, keyPem: key }: TestLeaf) =>
       agents.set(name, new Agent({ cert, key, ca: ca.rootPem, checkServerIdentity: () => undefined, keepAlive: true }));
+    for (const [name, id] of Object.entries(identities)) addCaller(name, await ca.issue(id));
+    addCaller('gateway', await ca.issue({ kind: 'mesh-gateway', trustDomain: ca.trustDomain, partition: 'default', datacenter: 'dc1' }));
+    const peers = await Promise.all(['east', 'west'].map((clusterId) => createTestCa({ clusterId, nowMs: Date.now() - 3_600_000 })));
+    const Peers = peers.map(({ clusterId, trustDomain, rootPem }) => ({
+      PeerName: clusterId,
+      TrustDomain: trustDomain,
+      RootPEMs: [rootPem],
+    }));
+    for (const peer of peers) for (const name of CALLERS) addCaller(`${peer.clusterId}/${name}`, await peer.issue(peer.serviceId(name)));
+    for (const claimed of [uriIn(ca.clusterId, 'web'), uriIn('west', 'web')]) {
+      for (const uris of [[claimed], [uriIn('east', 'web'), claimed]])
+        addCaller(`east as ${uris.join()}`, await peers[0]!.craft([subjectAltNameExtension({ uris }, true)]));
     }
     const leaf = await ca.issue(ca.serviceId('api'));
     const shared = {
       Service: 'api',
+      Datacenter: 'dc1',
       Registration: decode(nodeService, {
         Kind: 'connect-proxy',
         Port: 1,
@@ -116,7 +145,7 @@ describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of ma
       Mesh: null,
       Upstreams: {},
     };
-    const built = SETS.map((rules) =>
+    const built = [...SETS, ...EXPORTED_SETS.map((rules) => ({ ...rules, Peers }))].map((rules) =>
       buildResources({ ...shared, Inbound: { ...rules, Config: {}, JwtProviders: [] } } as unknown as ProxySnapshot),
     );
     const listeners = built.map((each, set) => ({
@@ -124,7 +153,8 @@ describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of ma
       name: String(set),
       address: { pipe: { path: join(folder, String(set)) } },
     }));
-    writeFileSync(join(folder, 'envoy.json'), staticConfig({ ...built[0]!, listeners }));
+    const secrets = [...new Map(built.flatMap((each) => each.secrets).map((secret) => [secret.name, secret])).values()];
+    writeFileSync(join(folder, 'envoy.json'), staticConfig({ ...built[0]!, listeners, secrets }));
     envoy = new TestProcess(ENVOY ?? '', ['--disable-hot-restart', '--concurrency', '1', '-c', join(folder, 'envoy.json')]);
     await until(
       async () => (await send(0, get('web'))) === '/',
@@ -164,6 +194,39 @@ describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of ma
 
   it.each(['another namespace', 'another trust domain'])('denies a caller of %s although the default allows', async (caller) => {
     expect(await send(0, get(caller))).toBeUndefined();
+  });
+
+  it('answers callers from peers as the evaluator does', async () => {
+    const counts = { allowed: 0, denied: 0 };
+    for (const [set, rules] of EXPORTED_SETS.entries()) {
+      for (const [at, question] of fc.sample(plainRequests, { seed: seed + set, numRuns: 24 }).entries()) {
+        const peer = CLUSTERS[at % 3]!;
+        const route =
+          rules.Protocol === 'tcp'
+            ? { caller: `${peer}/${question.caller}` }
+            : { caller: 'gateway', clientCert: relayed(peer, question.caller) };
+        const forwarded = await send(SETS.length + set, { ...question, ...(peer !== '' && route) });
+        const expected = oracle(rules, { ...question, peer, target: resolved(question.target) });
+        if ((forwarded !== undefined) !== expected) expect.fail(`expected ${expected}: ${JSON.stringify({ peer, question, rules })}`);
+        counts[expected ? 'allowed' : 'denied']++;
+      }
+    }
+    expect(Math.min(counts.allowed, counts.denied)).toBeGreaterThan(200);
+  });
+
+  it("lets a peer's CA vouch neither for our services nor for those of another peer", async () => {
+    expect([await send(SETS.length, get('web')), await send(SETS.length, get('west/web'))]).toEqual(['/', '/']);
+    const forged = [...agents.keys()].filter((name) => name.startsWith('east as'));
+    expect(await Promise.all(forged.map((caller) => send(SETS.length, get(caller))))).toEqual(Array(4).fill(undefined));
+  });
+
+  it('believes only the mesh gateway about the caller, and only with one identity', async () => {
+    const claim = (caller: string, clientCert: string) => send(SETS.length + 1, { ...get(caller), clientCert });
+    expect(await claim('gateway', relayed('west', 'web'))).toBe('/');
+    expect(await claim('other', relayed('west', 'web'))).toBeUndefined();
+    expect(await claim('gateway', `${relayed('east', 'web')};URI=${uriIn('west', 'web')}`)).toBeUndefined();
+    expect(await claim('gateway', `${relayed('east', 'web')},${relayed('west', 'web')}`)).toBeUndefined();
+    expect(await send(SETS.length + 1, get('gateway'))).toBeUndefined();
   });
 
   it('follows 200 permissions in their order, and lets harmless escapes pass', async () => {

@@ -1,5 +1,5 @@
 import type { CaRoots, IssuedCert, ProxySnapshot, Timer } from '@lictor/protocol';
-import { type LeafHealth, leafHealth } from '@lictor/traffic';
+import { type LeafHealth, leafHealth, peerTrustOf } from '@lictor/traffic';
 import { diffConfig } from './config/diff.ts';
 import type { ProxyConfig } from './config/types.ts';
 import type { IntentionSet } from './control-plane/control-plane.ts';
@@ -58,6 +58,7 @@ export class ServiceRuntime {
     if (Inbound !== before?.Inbound) this.#setIntentions({ intentions: Inbound.Intentions, defaultAllow: Inbound.DefaultAllow });
     this.publicSide.update(snapshot);
     if (Mesh !== before?.Mesh) this.#changeCredentials('TLS settings', () => this.context.credentials.setMesh(Mesh));
+    this.#setPeers(snapshot);
     if (Roots !== before?.Roots) this.#setRoots(Roots);
     if (Leaf !== before?.Leaf) this.#setLeaf(Leaf);
     this.upstreamSide.update(snapshot);
@@ -122,6 +123,13 @@ export class ServiceRuntime {
   #setRoots(roots: CaRoots): void {
     this.#changeCredentials('roots', () => this.context.credentials.setRoots(roots));
     if (this.#live) this.#revocation.rootsChanged();
+  }
+
+  #setPeers(snapshot: ProxySnapshot): void {
+    const { credentials } = this.context;
+    const before = credentials.current;
+    this.#changeCredentials('roots of peers', () => credentials.setPeers(peerTrustOf(snapshot)));
+    if (this.#live && credentials.current !== before) this.#revocation.rootsChanged();
   }
 
   #setLeaf(leaf: IssuedCert): void {

@@ -9,6 +9,7 @@ export * from './identity/authenticate.ts';
 export * from './identity/credentials.ts';
 export * from './identity/expiry.ts';
 export { parseTlsSettings } from './identity/mesh-tls.ts';
+export * from './identity/peer-trust.ts';
 export * from './outbound/index.ts';
 export * from './inbound/index.ts';
 export * from './registry/registry.ts';

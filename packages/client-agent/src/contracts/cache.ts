@@ -16,6 +16,8 @@ import type {
  */
 export interface LeafRequest {
   readonly service: string;
+  /** Asks for the identity that all mesh gateways share, instead of the service's. */
+  readonly isMeshGateway?: boolean;
   /** The hosts of an ingress gateway. */
   readonly dnsNames?: readonly string[];
 }

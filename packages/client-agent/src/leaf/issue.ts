@@ -1,8 +1,9 @@
-import { createCsr, DEFAULT_PARTITION, generatePrivateKey, SpiffeIdError } from '@lictor/pki';
+import { createCsr, DEFAULT_PARTITION, generatePrivateKey, type SpiffeId, SpiffeIdError } from '@lictor/pki';
 import { type CaRoots, DEFAULT_NAMESPACE, type IssuedCert, LictorError, type Secret, type ServerRpc } from '@lictor/protocol';
 
 export interface IssueRequest {
   readonly service: string;
+  readonly isMeshGateway?: boolean;
   readonly dnsNames?: readonly string[];
   readonly datacenter: string;
   readonly token: Secret;
@@ -14,20 +15,12 @@ export async function issueLeaf(server: ServerRpc, request: IssueRequest, signal
   const { service, dnsNames = [], datacenter, token, roots } = request;
   signal.throwIfAborted();
   const key = await generatePrivateKey('ec', 256);
-  const csr = makeCsr(() =>
-    createCsr({
-      id: {
-        kind: 'service',
-        trustDomain: roots.TrustDomain,
-        partition: DEFAULT_PARTITION,
-        namespace: DEFAULT_NAMESPACE,
-        datacenter,
-        service,
-      },
-      key,
-      dnsNames,
-    }),
-  );
+  const place = { trustDomain: roots.TrustDomain, partition: DEFAULT_PARTITION, datacenter };
+  const id: SpiffeId =
+    request.isMeshGateway === true
+      ? { kind: 'mesh-gateway', ...place }
+      : { kind: 'service', ...place, namespace: DEFAULT_NAMESPACE, service };
+  const csr = makeCsr(() => createCsr({ id, key, dnsNames }));
   const { value } = await server.call('ConnectCA.Sign', { csr }, { token, datacenter, signal });
   return { ...value, PrivateKeyPEM: key.pem.reveal() };
 }

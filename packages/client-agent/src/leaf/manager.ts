@@ -118,7 +118,8 @@ export class LeafManager implements LeafSource {
     const registered = registeredName(request.service);
     const datacenter = options.datacenter === undefined || options.datacenter === '' ? config().datacenter : options.datacenter;
     const token = options.token.reveal();
-    const key = `${datacenter.length}|${datacenter}|${token.length}|${token}|${request.dnsNames?.join() ?? ''}|${registered ?? foldName(request.service)}`;
+    const variant = request.isMeshGateway === true ? '/mesh-gateway' : (request.dnsNames?.join() ?? '');
+    const key = `${datacenter.length}|${datacenter}|${token.length}|${token}|${variant}|${registered ?? foldName(request.service)}`;
     const known = this.#leaves.get(key);
     if (known !== undefined && (registered === undefined || known.request.service === registered)) {
       known.lastUsedMs = clock.monotonic();

@@ -1,7 +1,8 @@
-import type { GatewaySnapshot, NodeService } from '@lictor/protocol';
+import type { GatewaySnapshot, IssuedCert, NodeService } from '@lictor/protocol';
 import { readEdgeGateway } from './edge-gateway.ts';
 import { readExposedServers } from './exposed-servers.ts';
 import { readPassthroughs } from './mesh-gateway.ts';
+import { readPeeringPart } from './peering-gateway.ts';
 import type { SnapshotReads } from './reads.ts';
 import { readTerminated } from './terminating-gateway.ts';
 import type { WantedUpstream } from './upstreams.ts';
@@ -10,6 +11,8 @@ import type { WantedUpstream } from './upstreams.ts';
 export interface GatewayPart {
   readonly snapshot: Omit<GatewaySnapshot, 'Addresses'>;
   readonly upstreams: readonly WantedUpstream[];
+  /** Replaces the leaf of the gateway's service. */
+  readonly leaf?: IssuedCert | undefined;
 }
 
 const EMPTY: GatewayPart['snapshot'] = { Terminated: [], Passthroughs: [] };
@@ -20,10 +23,12 @@ export function readGateway(gateway: NodeService, reads: SnapshotReads): Gateway
     return part && { snapshot: { ...EMPTY, Edge: part.Edge }, upstreams: part.upstreams };
   }
   if (gateway.Kind === 'mesh-gateway') {
-    const services = readPassthroughs(reads);
+    const peering = readPeeringPart(gateway.Service, reads);
+    const services = readPassthroughs(peering?.passthroughs ?? [], reads);
     const servers = readExposedServers(gateway, reads);
-    const Passthroughs = services && servers && [...services, ...servers];
-    return Passthroughs && { snapshot: { ...EMPTY, Passthroughs }, upstreams: [] };
+    if (peering === undefined || services === undefined || servers === undefined) return undefined;
+    const { exports: Exports, problems: Problems, upstreams, leaf } = peering;
+    return { snapshot: { ...EMPTY, Passthroughs: [...services, ...servers], Exports, Problems }, upstreams, leaf };
   }
   const Terminated = readTerminated(gateway.Service, reads);
   return Terminated && { snapshot: { ...EMPTY, Terminated }, upstreams: [] };

@@ -1,4 +1,4 @@
-import { mergeServiceConfig, telemetrySocketPath } from '@lictor/mesh';
+import { mergeServiceConfig, telemetrySocketPath, upstreamKey } from '@lictor/mesh';
 import { type AllowedUpstream, decode, foldName, type NodeService, type Upstream, upstream, WILDCARD } from '@lictor/protocol';
 import { centralConfigRequest } from '../services/index.ts';
 import { needed, type SnapshotReads } from './reads.ts';
@@ -26,17 +26,28 @@ export function readImpliedUpstreams(own: NodeService, merged: Proxy, { read, to
   const central = needed(read('ConfigEntry.ResolveServiceConfig', { ...centralConfigRequest(own), mode: merged.Mode }, options));
   if (allowed === undefined || central === undefined) return undefined;
   const { Upstreams } = config.enableCentralServiceConfig ? mergeServiceConfig(own, central).Proxy : merged;
-  const listed = new Map(Upstreams.filter(isLocalService).map((each) => [foldName(each.DestinationName), each]));
+  const listed = new Map(
+    Upstreams.filter(hasVirtualIp).map((each) => [foldName(upstreamKey(each.DestinationName, each.DestinationPeer)), each]),
+  );
   const { Config, MeshGateway } = listed.get(WILDCARD) ?? PLAIN_UPSTREAM;
-  const implied = allowed.filter(({ Name }) => !listed.has(foldName(Name)));
+  // The protocol of an imported service is the exporter's.
+  const { protocol: _protocol, ...forPeers } = Config ?? {};
+  const toUpstream = ({ Name, Peer = '' }: AllowedUpstream): Upstream => ({
+    ...PLAIN_UPSTREAM,
+    DestinationName: Name,
+    DestinationPeer: Peer,
+    Config: Peer === '' ? Config : forPeers,
+    MeshGateway,
+  });
+  const implied = allowed.filter(({ Name, Peer = '' }) => !listed.has(foldName(upstreamKey(Name, Peer))));
   return {
-    Proxy: complete([...Upstreams, ...implied.map(({ Name }) => ({ ...PLAIN_UPSTREAM, DestinationName: Name, Config, MeshGateway }))]),
+    Proxy: complete([...Upstreams, ...implied.map(toUpstream)]),
     allowed,
   };
 }
 
-export function isLocalService({ DestinationType, DestinationPeer, Datacenter }: Upstream): boolean {
-  return DestinationType !== 'prepared_query' && DestinationPeer === '' && Datacenter === '';
+export function hasVirtualIp({ DestinationType, Datacenter }: Upstream): boolean {
+  return DestinationType !== 'prepared_query' && Datacenter === '';
 }
 
 /** Envoy's bootstrap sends the metrics to this socket. */

@@ -1,5 +1,5 @@
 import type { ConfigEntry, InboundSnapshot, Intention } from '@lictor/protocol';
-import { needed, readEntry, type SnapshotReads } from './reads.ts';
+import { needed, neededOr, readEntry, type SnapshotReads } from './reads.ts';
 
 /** @param Config the `config` of the service's proxy; undefined while it is not known, so that the other calls can begin */
 export function readInbound(
@@ -10,9 +10,10 @@ export function readInbound(
 ): InboundSnapshot | undefined {
   const ServiceDefaults = readEntry('service-defaults', service, reads);
   const rules = readRules(service, reads);
-  if (Config === undefined || ServiceDefaults === undefined || rules === undefined) return undefined;
+  const Peers = neededOr(reads.read('Peering.TrustBundles', { service }, { token: reads.token }), []);
+  if (Config === undefined || Peers === undefined || ServiceDefaults === undefined || rules === undefined) return undefined;
   const Protocol = (typeof Config['protocol'] === 'string' && Config['protocol'].toLowerCase()) || 'tcp';
-  return { Protocol, Config, IsPermissive, ...rules, ServiceDefaults };
+  return { Protocol, Config, IsPermissive, ...rules, ServiceDefaults, ...(Peers.length > 0 && { Peers }) };
 }
 
 function readRules(

@@ -1,11 +1,11 @@
 import type { CheckServiceNode, GatewayTarget, MeshEndpoint } from '@lictor/protocol';
 import { translateCheckedInstances } from '../addresses/translate-results.ts';
 import { endpointsOf } from './endpoints.ts';
-import { pendingTarget, prepareTargets, readServiceTargets, settleTargets } from './gateway-targets.ts';
+import { pendingTarget, type PendingTarget, prepareTargets, readServiceTargets, settleTargets } from './gateway-targets.ts';
 import { needed, type Outcome, type SnapshotReads } from './reads.ts';
 
-/** Where a mesh gateway passes connections: to the services of its datacenter, and to the mesh gateways of the others. */
-export function readPassthroughs(snapshotReads: SnapshotReads): readonly GatewayTarget[] | undefined {
+/** Where a mesh gateway passes connections: to the services of its datacenter, to the mesh gateways of the others, and for peers. */
+export function readPassthroughs(forPeers: readonly PendingTarget[], snapshotReads: SnapshotReads): readonly GatewayTarget[] | undefined {
   const { read, token, config, last } = snapshotReads;
   const services = needed(read('Catalog.ListServices', { filter: 'ServiceKind == ""' }, { token }));
   const datacenters = needed(read('Catalog.ListDatacenters', {}, { token }));
@@ -16,7 +16,7 @@ export function readPassthroughs(snapshotReads: SnapshotReads): readonly Gateway
   const remote = others.map((name) =>
     pendingTarget(`*.${name}.internal.${reads.trustDomain}`, readMeshGateways(name, reads), { IsRemote: true }),
   );
-  return settleTargets([...local, ...remote], last?.Gateway?.Passthroughs);
+  return settleTargets([...local, ...remote, ...forPeers], last?.Gateway?.Passthroughs);
 }
 
 /** The healthy mesh gateways of a datacenter. Those of another one have their WAN addresses. */

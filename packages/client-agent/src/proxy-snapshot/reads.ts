@@ -33,10 +33,20 @@ export function noticingGaps(reads: SnapshotReads, onGap: () => void): SnapshotR
     const { value, error } = update;
     const isLocal = !options.datacenter || options.datacenter === reads.config.datacenter;
     if (isLocal && error !== undefined && isTokenNotFound(error)) throw error;
-    if (value === undefined && !(isLocal && (error?.code === 'permission-denied' || error?.code === 'not-found'))) onGap();
+    if (
+      value === undefined &&
+      !(isLocal && (error?.code === 'permission-denied' || error?.code === 'not-found' || error?.code === 'invalid-argument'))
+    )
+      onGap();
     return update;
   };
   return { ...reads, read };
+}
+
+/** Like `needed`, with `absent` when the token may not read the entry, or the servers are too old to know its method. */
+export function neededOr<T>(outcome: Outcome<T>, absent: T): T | undefined {
+  const code = outcome.error?.code;
+  return code === 'permission-denied' || (code === 'invalid-argument' && outcome.value === undefined) ? absent : needed(outcome);
 }
 
 export function readEntry(kind: string, name: string, { read, token, config }: SnapshotReads): ConfigEntry | null | undefined {

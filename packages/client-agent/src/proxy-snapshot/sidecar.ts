@@ -9,7 +9,7 @@ import {
   type SidecarSnapshot,
   upstreamId,
 } from '@lictor/protocol';
-import { type CompletedProxy, isLocalService } from './implied-upstreams.ts';
+import { type CompletedProxy, hasVirtualIp } from './implied-upstreams.ts';
 import type { SnapshotReads } from './reads.ts';
 
 /** An upstream's claim to an IP address. The highest rank wins. */
@@ -24,11 +24,11 @@ export function readSidecar(
   ExposedChecks: readonly ExposePath[],
   reads: SnapshotReads,
 ): SidecarSnapshot {
-  const intercepted = Proxy.Mode === 'transparent' ? Proxy.Upstreams.filter(isLocalService) : [];
-  const claims = intercepted.flatMap(({ DestinationName: Name }) => {
-    const id = upstreamId({ Name, Datacenter: '', IsQuery: false });
+  const intercepted = Proxy.Mode === 'transparent' ? Proxy.Upstreams.filter(hasVirtualIp) : [];
+  const claims = intercepted.flatMap(({ DestinationName: Name, DestinationPeer: Peer }) => {
+    const id = upstreamId({ Name, Datacenter: '', IsQuery: false, Peer });
     const chain = upstreams[id]?.Chain;
-    return chain === undefined ? [] : claimsOf(id, chain, readInstances(chain, reads));
+    return chain === undefined ? [] : claimsOf(id, chain, Peer === '' ? readInstances(chain, reads) : []);
   });
   const terminated = Object.entries(upstreams).filter(
     ([, { Chain }]) => Chain.EnvoyExtensions && readInstances(Chain, reads).some(({ Service }) => Service.Kind === 'terminating-gateway'),

@@ -141,7 +141,7 @@ export class ProxySnapshotSource implements ProxySnapshots {
       Locality: localityOf(own.Locality) ?? localityOf(config.locality) ?? null,
       Registration: ID === '' ? null : { ID, Kind, Address, Port, Proxy },
       Roots,
-      Leaf,
+      Leaf: gateway?.leaf ?? Leaf,
       Inbound,
       Mesh,
       ProxyDefaults,
@@ -160,20 +160,20 @@ export function representedBy({ Kind, Service, Proxy }: NodeService): string {
 }
 
 function wantedBy({ Upstreams }: NodeService['Proxy']): readonly WantedUpstream[] {
-  return Upstreams.filter(({ DestinationName, DestinationPeer }) => DestinationName !== WILDCARD && DestinationPeer === '').map(
-    (upstream) => ({
-      Name: upstream.DestinationName,
-      Datacenter: upstream.Datacenter,
-      IsQuery: upstream.DestinationType === 'prepared_query',
-      Config: upstream.Config ?? {},
-      gatewayMode: upstream.MeshGateway.Mode,
-    }),
-  );
+  return Upstreams.filter(({ DestinationName }) => DestinationName !== WILDCARD).map((upstream) => ({
+    Name: upstream.DestinationName,
+    Datacenter: upstream.Datacenter,
+    Peer: upstream.DestinationPeer,
+    IsQuery: upstream.DestinationType === 'prepared_query',
+    Config: upstream.Config ?? {},
+    gatewayMode: upstream.MeshGateway.Mode,
+  }));
 }
 
 /** A program without a registered proxy gets the central configuration that a sidecar with these upstreams would get. */
 function sidecarFor({ Service, Upstreams }: ProxySnapshotRequest): NodeService {
-  const upstreams = Upstreams.map(({ Name, Datacenter, IsQuery }) => ({
+  const upstreams = Upstreams.map(({ Name, Datacenter, IsQuery, Peer }) => ({
+    DestinationPeer: Peer,
     DestinationName: Name,
     Datacenter,
     DestinationType: IsQuery ? 'prepared_query' : 'service',

@@ -1,5 +1,5 @@
 import { destinationOf, destinationServerName } from '@lictor/mesh';
-import type { ExternalDestination, GatewayService, TerminatedService } from '@lictor/protocol';
+import { exportedServiceSni, type ExternalDestination, type GatewayService, type TerminatedService } from '@lictor/protocol';
 import {
   type PendingTarget,
   pendingTarget,
@@ -31,7 +31,14 @@ function readLink(Link: GatewayService, reads: TargetReads): readonly PendingTar
   const central = needed(reads.read('ConfigEntry.ResolveServiceConfig', { service, upstreams: [] }, options));
   const Inbound = readInbound(service, central?.proxyConfig, false, reads);
   const destination = destinationOf(Inbound?.ServiceDefaults);
-  const targets = [...readServiceTargets(service, false, reads), ...(destination ? destinationTargets(service, destination, reads) : [])];
+  const own = readServiceTargets(service, false, reads);
+  // A connection of TCP from a peer passes the mesh gateway with the name under which the service is exported.
+  const exported = (Inbound?.Peers ?? []).map(({ PeerName }): PendingTarget => {
+    const ServerName = exportedServiceSni(service, PeerName, reads.trustDomain);
+    const whole = own[0]?.[1];
+    return [ServerName, whole && { ...whole, ServerName }];
+  });
+  const targets = [...own, ...exported, ...(destination ? destinationTargets(service, destination, reads) : [])];
   return targets.map(([name, target]) => [name, target && Leaf && Inbound && { ...target, Service: service, Leaf, Inbound, Link }]);
 }
 

@@ -1,15 +1,17 @@
-import { compileChain } from '@lictor/mesh';
+import { CLIENT_CERT_HEADER, compileChain } from '@lictor/mesh';
 import {
   type ChainOverrides,
   type ChainTarget,
   type DiscoveryChain,
+  type ImportedService,
   type MeshEndpoint,
+  upstreamId,
   type UpstreamName,
   type UpstreamSnapshot,
-  upstreamId,
 } from '@lictor/protocol';
 import { translateCheckedInstances } from '../addresses/translate-results.ts';
 import { endpointsOf } from './endpoints.ts';
+import { readImportedChain, readImportedTarget } from './imported-targets.ts';
 import { readMeshGateways } from './mesh-gateway.ts';
 import type { Outcome, SnapshotReads } from './reads.ts';
 
@@ -17,6 +19,8 @@ import type { Outcome, SnapshotReads } from './reads.ts';
 export interface WantedUpstream extends UpstreamName {
   readonly Config: UpstreamSnapshot['Config'];
   readonly gatewayMode: string;
+  /** It is called for peers, which get no further to other peers. */
+  readonly isExported?: boolean;
 }
 
 interface UpstreamReads extends SnapshotReads {
@@ -44,15 +48,23 @@ function readUpstream(upstream: WantedUpstream, reads: UpstreamReads): UpstreamS
   if (Chain === undefined) return error && { ...own, Chain: plainChain(upstream, reads), Endpoints: {}, Error: error.message };
   const targets = Object.values(Chain.Targets).map((target) => ({
     id: target.ID,
-    ...(upstream.IsQuery ? readQuery : readTarget)(target, reads),
+    ...readEndpoints(upstream, target, reads),
   }));
   const missing = targets.filter(({ value }) => value === undefined);
   if (missing.some((target) => target.error === undefined)) return undefined;
   const Endpoints = Object.fromEntries(targets.map(({ id, value = [] }) => [id, value]));
-  return { ...own, Chain, Endpoints, Error: missing.map((target) => `${target.id}: ${target.error?.message}`).join('; ') };
+  const imports = targets.flatMap(({ id, imported }) => (imported === undefined ? [] : [[id, imported] as const]));
+  return {
+    ...own,
+    Chain: upstream.isExported === true ? withoutCallerEdits(Chain) : Chain,
+    Endpoints,
+    ...(imports.length > 0 && { Imports: Object.fromEntries(imports) }),
+    Error: missing.map((target) => `${target.id}: ${target.error?.message}`).join('; '),
+  };
 }
 
 function readChain(upstream: WantedUpstream, reads: UpstreamReads): Outcome<DiscoveryChain> {
+  if (upstream.Peer) return readImportedChain(upstream.Name, upstream.Peer, overridesOf(upstream), reads);
   if (upstream.IsQuery) return { value: plainChain(upstream, reads) };
   const request = { service: upstream.Name, compileDatacenter: upstream.Datacenter, overrides: overridesOf(upstream) };
   const outcome = reads.read('DiscoveryChain.Get', request, { token: reads.token });
@@ -66,6 +78,12 @@ function plainChain(upstream: WantedUpstream, { config, trustDomain }: UpstreamR
   return compileChain({ ...place, overrides: overridesOf(upstream), lookUp: () => undefined });
 }
 
+/** Sidecars believe a mesh gateway who the caller is, so the author of a router or splitter must not be able to set that header. */
+function withoutCallerEdits(chain: DiscoveryChain): DiscoveryChain {
+  const text = JSON.stringify(chain.Nodes, (key, value: unknown) => (key.toLowerCase() === CLIENT_CERT_HEADER ? undefined : value));
+  return { ...chain, Nodes: JSON.parse(text) as DiscoveryChain['Nodes'] };
+}
+
 function overridesOf({ Config: { protocol, connect_timeout_ms: timeout }, gatewayMode }: WantedUpstream): ChainOverrides {
   return {
     OverrideMeshGateway: { Mode: gatewayMode },
@@ -74,10 +92,18 @@ function overridesOf({ Config: { protocol, connect_timeout_ms: timeout }, gatewa
   };
 }
 
+function readEndpoints(
+  upstream: WantedUpstream,
+  target: ChainTarget,
+  reads: UpstreamReads,
+): Outcome<readonly MeshEndpoint[]> & { readonly imported?: ImportedService } {
+  if (target.Peer === undefined) return (upstream.IsQuery ? readQuery : readTarget)(target, reads);
+  return upstream.isExported === true ? { value: [] } : readImportedTarget(target, reads);
+}
+
 function readTarget(target: ChainTarget, reads: UpstreamReads): Outcome<readonly MeshEndpoint[]> {
   const { read, token, config } = reads;
-  const { Service, Subset, Datacenter = config.datacenter, Peer, MeshGateway, SNI: ServerName = '' } = target;
-  if (Peer !== undefined) return { value: [] };
+  const { Service, Subset, Datacenter = config.datacenter, MeshGateway, SNI: ServerName = '' } = target;
   const query = { service: Service, connect: true, filter: Subset.Filter ?? '', passingOnly: Subset.OnlyPassing ?? false };
   const { value, error } = read('Health.ServiceNodes', query, { token, datacenter: Datacenter });
   const wantsGateway = Datacenter !== config.datacenter && (MeshGateway.Mode === 'local' || MeshGateway.Mode === 'remote');
@@ -92,10 +118,14 @@ function readTarget(target: ChainTarget, reads: UpstreamReads): Outcome<readonly
   return { value: needsName ? instances.map(named) : instances };
 }
 
-function readQuery({ Service, Datacenter }: ChainTarget, { read, token, config }: UpstreamReads): Outcome<readonly MeshEndpoint[]> {
+function readQuery(target: ChainTarget, reads: UpstreamReads): Outcome<readonly MeshEndpoint[]> {
+  const { Service, Datacenter } = target;
+  const { read, token, config } = reads;
   const { nodeName, datacenter } = config;
   const query = { idOrName: Service, limit: 0, connect: true, near: '', ip: '', agent: { node: nodeName, datacenter, segment: '' } };
   const { value, error } = read('PreparedQuery.Execute', query, { token, datacenter: Datacenter ?? datacenter });
+  if (value?.PeerName && value.Nodes.length > 0)
+    return readImportedTarget({ ...target, Service: value.Service, Peer: value.PeerName }, reads);
   return error?.code === 'not-found'
     ? { value: [] }
     : { value: value && endpointsOf(translateCheckedInstances(config, value.Datacenter, value.Nodes)), error };

@@ -18,3 +18,4 @@ export {
 export type { IntentionSourceFields, ServiceIntentions } from './entry-schema.ts';
 export { exactSource, type LegacyIdentity, legacySource, parseIntentionName } from './request.ts';
 export type { IntentionWriteMode } from './validate-entry.ts';
+export { CLIENT_CERT_HEADER, meshGatewayUri, RELAYED_CALLER_PREFIX } from './relayed-caller.ts';

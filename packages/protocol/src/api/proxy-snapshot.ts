@@ -1,19 +1,21 @@
-import { boolean, type Immutable, type Infer, list, object, string } from '../schema/index.ts';
+import { boolean, type Immutable, type Infer, list, object, optional, string } from '../schema/index.ts';
 import type { ConfigEntry } from './config-entry.ts';
 import type { CaRoots, IssuedCert } from './connect-ca.ts';
 import type { ChainLoadBalancer, DiscoveryChain } from './discovery-chain.ts';
 import type { EdgeConfig } from './edge-gateway.ts';
 import type { GatewayService } from './gateway.ts';
 import type { Intention } from './intention.ts';
+import type { ImportedService, PeerTrustBundle } from './peering.ts';
 import type { NodeService } from './service.ts';
 import type { SidecarSnapshot } from './sidecar-snapshot.ts';
 
 /** A service or a prepared query that a proxy or a program calls. An empty datacenter means the agent's own. */
-const upstreamName = object({ Name: string(), Datacenter: string(), IsQuery: boolean() });
+const upstreamName = object({ Name: string(), Datacenter: string(), IsQuery: boolean(), Peer: optional(string()) });
 export type UpstreamName = Immutable<Infer<typeof upstreamName>>;
 
 /** The key of an upstream in a snapshot. */
-export function upstreamId({ Name, Datacenter, IsQuery }: UpstreamName): string {
+export function upstreamId({ Name, Datacenter, IsQuery, Peer }: UpstreamName): string {
+  if (Peer) return `peer/${Peer}/${Name}`;
   return `${IsQuery ? 'query' : 'service'}/${Datacenter}/${Name}`;
 }
 
@@ -56,6 +58,20 @@ export interface GatewaySnapshot {
   readonly Terminated: readonly TerminatedService[];
   /** Where a mesh gateway passes connections without decrypting them. */
   readonly Passthroughs: readonly GatewayTarget[];
+  /** Only a mesh gateway has these. While there are some, the snapshot's leaf has the identity of mesh gateways. */
+  readonly Exports?: readonly GatewayExport[];
+  /** Why a mesh gateway does not serve peers. */
+  readonly Problems?: readonly string[];
+}
+
+/** A service of HTTP for which a mesh gateway ends the TLS of peers. */
+export interface GatewayExport {
+  readonly Service: string;
+  /** The `upstreamId` of its chain. */
+  readonly Upstream: string;
+  readonly ServerNames: readonly string[];
+  /** The peers to which it is exported. */
+  readonly Peers: readonly PeerTrustBundle[];
 }
 
 /** The snapshot's upstreams contain every service of these listeners. */
@@ -76,7 +92,9 @@ export interface GatewayTarget {
   /** In lower case. A name that begins with `*.` stands for all names below it. */
   readonly ServerName: string;
   readonly Endpoints: readonly MeshEndpoint[];
-  /** The endpoints are in another datacenter. */
+  /** The name in Envoy's statistics, where it is not the server name. */
+  readonly Name?: string;
+  /** The endpoints are in another datacenter, or serve a peering. */
   readonly IsRemote?: boolean;
   /** These are from the service's resolver. */
   readonly LoadBalancer?: ChainLoadBalancer | undefined;
@@ -104,6 +122,8 @@ export interface InboundSnapshot {
   /** The `jwt-provider` entries that the intentions name. */
   readonly JwtProviders: readonly ConfigEntry[];
   readonly ServiceDefaults: ConfigEntry | null;
+  /** The peers to which the service is exported. Absent without any. */
+  readonly Peers?: readonly PeerTrustBundle[];
 }
 
 export interface UpstreamSnapshot {
@@ -111,6 +131,8 @@ export interface UpstreamSnapshot {
   readonly Chain: DiscoveryChain;
   /** The instances that may be called, by the id of their target: those of its subset without a critical check, or with `OnlyPassing` a warning. */
   readonly Endpoints: Readonly<Record<string, readonly MeshEndpoint[]>>;
+  /** The targets in peers, by their id. One that its peer does not export is absent, and has no endpoints. */
+  readonly Imports?: Readonly<Record<string, ImportedService>>;
   /** The upstream's `config`, merged with central configuration: `limits`, `passive_health_check` and others. */
   readonly Config: Readonly<Record<string, unknown>>;
   /** The `upstreamId` of the service that gets a copy of requests (`mirror_service` in `Config`, `lictor-mirror-service` in the chain's meta), or empty. */
@@ -133,6 +155,8 @@ export interface MeshEndpoint {
   readonly Locality?: MeshLocality;
   /** Set when the address is a gateway's, which finds the service by this TLS server name. */
   readonly ServerName?: string;
+  /** Set on the way to a peer. The certificate has to name one of these services, or a mesh gateway, in this trust domain. */
+  readonly Import?: { readonly TrustDomain: string; readonly Identities: readonly string[] };
 }
 
 export interface MeshLocality {

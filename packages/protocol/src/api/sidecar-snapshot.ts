@@ -24,6 +24,8 @@ export interface InterceptedAddresses {
 /** A service to which the intentions let some calls of another service pass. */
 export interface AllowedUpstream {
   readonly Name: string;
+  /** Set for an imported service. Only the peer knows its intentions, so all are listed. */
+  readonly Peer?: string;
   readonly Destination?: ExternalDestination;
 }
 

@@ -35,14 +35,17 @@ export class IntentionAuthorizer {
   }
 
   /** Undefined until intentions have been read. */
-  decide(sourceService: string): AuthzVerdict | undefined {
-    const decision = this.#compiled?.decide({ name: sourceService });
+  decide({ id, uri, peerName: peer = '' }: AuthenticatedPeer): AuthzVerdict | undefined {
+    if (id.kind !== 'service') return { allowed: false, reason: `${uri} is not a service` };
+    // The agent would take it for our service of the same name.
+    if (peer !== '' && this.#compiled === undefined) return { allowed: false, reason: 'the intentions are not known' };
+    const decision = this.#compiled?.decide({ name: id.service, peer });
     return decision === undefined ? undefined : { allowed: decision.verdict === 'allow', reason: decision.reason };
   }
 
   /** Calls back once: synchronously when intentions have been read, otherwise after the agent's answer. */
   authorize(peer: AuthenticatedPeer, done: (verdict: AuthzVerdict) => void): void {
-    const known = this.decide(peer.id.service);
+    const known = this.decide(peer);
     if (known !== undefined) {
       done(known);
       return;

@@ -58,6 +58,11 @@ export function describeUpstream(upstream: UpstreamConfig): string {
 }
 
 /** The upstream as snapshots name it. */
-export function nameOfUpstream({ service, datacenter, destinationType }: UpstreamConfig): UpstreamName {
-  return { Name: service, Datacenter: datacenter, IsQuery: destinationType === 'prepared_query' };
+export function nameOfUpstream({ service, datacenter, destinationType, peer }: UpstreamConfig): UpstreamName {
+  return {
+    Name: service,
+    Datacenter: datacenter,
+    IsQuery: destinationType === 'prepared_query',
+    ...(peer !== undefined && { Peer: peer }),
+  };
 }

@@ -1,3 +1,4 @@
+import { qualifiedNameOf } from '@lictor/traffic';
 /** The messages of OTLP in their JSON encoding: https://opentelemetry.io/docs/specs/otlp/#json-protobuf-encoding */
 import { BUCKET_BOUNDS_MS, type Metric, type Sample } from './metric.ts';
 import type { ObservedExchange } from './observed-exchange.ts';
@@ -33,7 +34,7 @@ export function encodeSpan(exchange: ObservedExchange, endedMs: number): string 
       'server.address': authority.replace(/:\d+$/, ''),
       'client.address': caller.host,
       'network.protocol.version': version.slice('HTTP/'.length),
-      'peer.service': caller.peer?.id.service ?? notes.service,
+      'peer.service': caller.peer ? qualifiedNameOf(caller.peer) : notes.service,
       'lictor.reason': reason,
       upstream_cluster: exchange.cluster,
       upstream_address: notes.upstreamAddress,

@@ -1,4 +1,5 @@
 import type { MetricLabels } from '@lictor/protocol';
+import { qualifiedNameOf } from '@lictor/traffic';
 import { Histogram } from './metric.ts';
 import type { Direction, ObservedExchange } from './observed-exchange.ts';
 
@@ -78,7 +79,7 @@ export class ListenerRequests {
   ended(exchange: ObservedExchange): void {
     const { caller, notes } = exchange.request;
     this.active--;
-    if (exchange.direction === 'inbound') this.tallies.add(caller.peer?.id.service ?? PLAINTEXT, exchange);
+    if (exchange.direction === 'inbound') this.tallies.add(caller.peer ? qualifiedNameOf(caller.peer) : PLAINTEXT, exchange);
     else this.tallies.add(notes.route < 0 ? 'default' : notes.route, exchange);
   }
 }

@@ -66,12 +66,12 @@ export class Revocation {
     for (const { direction, peerUri, reason, count } of closed) {
       this.#context.deps.logger.named(direction).warn('closed open connections', { client: peerUri, connections: count, reason });
     }
-    this.#publicSide.closeIdleTunnels((peer) => this.#context.authorizer.decide(peer.id.service)?.allowed === false);
+    this.#publicSide.closeIdleTunnels((peer) => this.#context.authorizer.decide(peer)?.allowed === false);
   }
 
   #denied(stream: OpenStream): string | undefined {
     if (stream.direction !== 'inbound' || stream.isHttp === true) return undefined;
-    const verdict = this.#context.authorizer.decide(stream.peer.id.service);
+    const verdict = this.#context.authorizer.decide(stream.peer);
     return verdict === undefined || verdict.allowed ? undefined : verdict.reason;
   }
 

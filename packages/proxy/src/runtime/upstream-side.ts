@@ -114,7 +114,10 @@ export class UpstreamSide {
     if (config.destinationType === PREPARED_QUERY) {
       const execute = (signal: AbortSignal) => controlPlane.executeQuery(service, datacenter, signal);
       running.query = pollQuery(`prepared query ${service}`, execute, deps, abort.signal, (entries) =>
-        connector.update(instancesOf(entries, undefined)),
+        // Only the snapshot has the server name and the identities for the instances of a peer.
+        connector.update(
+          entries.some(({ Service }) => Service.PeerName) ? (running.applied?.upstream.instances() ?? []) : instancesOf(entries, undefined),
+        ),
       );
     }
     if (this.#context.snapshot !== undefined) this.#follow(running, this.#context.snapshot);
@@ -126,6 +129,8 @@ export class UpstreamSide {
     const { service, datacenter } = config;
     listener.setRoute('tcp');
     if (query !== undefined) return;
+    if (config.peer !== undefined)
+      return deps.logger.error('destination_peer needs an agent that sends snapshots', { upstream: describeUpstream(config) });
     watch(`connect instances of ${service}`, deps.controlPlane.readInstances(service, datacenter), deps, abort.signal, (entries) =>
       connector.update(instancesOf(entries, service)),
     );
@@ -143,7 +148,7 @@ export class UpstreamSide {
     const handler = upstream === applied?.upstream ? applied.handler : telemetry.layer('upstream', id)(upstream.handle);
     running.applied = { part, upstream, handler };
     if (isHttpLike(upstream.protocol)) return listener.setRoute(handler);
-    if (query === undefined) connector.update(upstream.instances());
+    if (query === undefined || part.Imports !== undefined) connector.update(upstream.instances());
     listener.setRoute('tcp');
   }
 
@@ -216,7 +221,6 @@ export class UpstreamSide {
 function unsupported(config: UpstreamConfig): string | undefined {
   if (config.socketPath !== '') return 'local_bind_socket_path is not supported with this proxy implementation.';
   if (config.port < 1) return 'upstream has no local_bind_port.';
-  if (config.peer !== undefined) return `destination_peer ${config.peer} is not supported yet.`;
   if (config.destinationPort !== undefined) return `destination_port ${config.destinationPort} is not supported yet.`;
   if (config.destinationType !== 'service' && config.destinationType !== PREPARED_QUERY)
     return `upstream type ${config.destinationType} is not supported yet.`;

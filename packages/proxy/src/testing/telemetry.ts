@@ -83,7 +83,11 @@ export function answer(status: number, notes: Partial<RequestNotes> = {}): HttpH
 }
 
 export function callerOf(service: string): Caller {
-  return { host: '192.0.2.2', port: 4000, peer: { id: { service }, uri: `spiffe://test/svc/${service}` } as AuthenticatedPeer };
+  return {
+    host: '192.0.2.2',
+    port: 4000,
+    peer: { id: { kind: 'service', service }, uri: `spiffe://test/svc/${service}` } as AuthenticatedPeer,
+  };
 }
 
 interface Export {

@@ -1,5 +1,4 @@
 import { type Clock, foldName, type Logger, type Random } from '@lictor/protocol';
-import { DEFAULT_PARTITION, type SpiffeId } from '@lictor/pki';
 import {
   type AuthenticatedPeer,
   Balancer,
@@ -7,9 +6,10 @@ import {
   type DialedPeer,
   type DialFailure,
   dialPeer,
+  identitiesOf,
   type Instance,
-  type Refusal,
   REFUSAL,
+  type Refusal,
   SocketEnd,
 } from '@lictor/traffic';
 import { TunnelConnection } from '../tunnel/connection.ts';
@@ -147,7 +147,7 @@ export class Connector {
 
   #dial(instance: Instance, credentials: Credentials, attempt: ConnectAttempt, timeoutMs: number): void {
     const alpn = this.#withoutAlpn.has(addressOf(instance)) ? [] : [TUNNEL_PROTOCOL];
-    const expected = this.#expected(instance, credentials);
+    const expected = identitiesOf(instance, credentials, this.#namespace);
     dialPeer(
       { instance, credentials, expected, alpn, timeoutMs },
       this.#deps.clock,
@@ -192,7 +192,8 @@ export class Connector {
 
   #openStream(tunnel: CallerTunnel, instance: Instance, attempt: ConnectAttempt, timeoutMs: number, wasKept: boolean): void {
     // Older proxies compare the name exactly, so it must be spelled as in their certificate.
-    const stream = tunnel.open(tunnel.peer.id.service, timeoutMs, {
+    const { id } = tunnel.peer;
+    const stream = tunnel.open(id.kind === 'service' ? id.service : instance.service, timeoutMs, {
       onAccepted: () =>
         this.#connected(instance, attempt, { instance, peer: tunnel.peer, authenticatedMs: tunnel.authenticatedMs, transport: 'tunnel' }),
       onRefused: (refusal) => this.#onRefused(refusal, instance, attempt, wasKept),
@@ -238,19 +239,9 @@ export class Connector {
     connection.refuse({ code: REFUSAL.unauthenticated, reason: failure.reason });
   }
 
-  #expected(instance: Instance, credentials: Credentials): SpiffeId {
-    return {
-      kind: 'service',
-      trustDomain: credentials.trustDomain,
-      partition: DEFAULT_PARTITION,
-      namespace: this.#namespace,
-      datacenter: instance.datacenter,
-      service: instance.service,
-    };
-  }
-
   #keyOf(instance: Instance): string {
-    return `${foldName(instance.service)} ${instance.datacenter} ${addressOf(instance)} ${instance.serverName ?? ''}`;
+    const services = instance.imported?.Identities.join() ?? instance.service;
+    return `${foldName(services)} ${instance.datacenter} ${addressOf(instance)} ${instance.serverName ?? ''}`;
   }
 }
 

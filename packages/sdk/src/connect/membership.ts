@@ -6,6 +6,7 @@ import {
   CredentialStore,
   InboundRules,
   type OpenStream,
+  peerTrustOf,
   reauthenticate,
   StreamRegistry,
   type Upstream,
@@ -164,7 +165,8 @@ export class Membership {
     this.#notify();
   }
 
-  #updateCredentials({ Mesh, Roots, Leaf }: ProxySnapshot): void {
+  #updateCredentials(snapshot: ProxySnapshot): void {
+    const { Mesh, Roots, Leaf } = snapshot;
     const before = this.#store.current;
     try {
       if (Mesh !== this.#snapshot?.Mesh) this.#store.setMesh(Mesh);
@@ -174,6 +176,7 @@ export class Membership {
     }
     this.#store.setRoots(Roots);
     this.#store.setLeaf(Leaf);
+    this.#store.setPeers(peerTrustOf(snapshot));
     const { current } = this.#store;
     if (current === before || current === undefined) return;
     this.upstreams.credentialsChanged();

@@ -12,7 +12,14 @@ import { checkTrustDomainIsFree } from '../fsm/commands/peering.ts';
 import { hasFeature } from '../fsm/features.ts';
 import { isUuid } from '../fsm/prepared-query/guards.ts';
 import { findAnnouncedAddresses, peersThroughGateways } from '../queries/peering-addresses.ts';
-import { type Acceptor, type ClusterIdentity, type PeeringRow, peeringSecretsTable, type PeeringSettings, peeringsTable } from '../state/tables/peerings.ts';
+import {
+  type Acceptor,
+  type ClusterIdentity,
+  type PeeringRow,
+  peeringSecretsTable,
+  type PeeringSettings,
+  peeringsTable,
+} from '../state/tables/peerings.ts';
 import { commit, type PeeringContext, readOwnIdentity } from './context.ts';
 import { greetAcceptor } from './dial.ts';
 import { MAX_ADDRESSES } from './limits.ts';

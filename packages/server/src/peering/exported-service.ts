@@ -2,13 +2,13 @@ import { compileChain, isHttpLike } from '@lictor/mesh';
 import { type CheckServiceNode, foldName, LictorError } from '@lictor/protocol';
 import type { ExportedInstance } from '../fsm/catalog/imported.ts';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
+import { isMeshName } from '../queries/exports.ts';
 import { findGatewaysOf } from '../queries/gateway-links.ts';
 import { findMeshGateways, wanAddressOf, withHealth } from '../queries/peering-addresses.ts';
 import type { ServiceOffer } from '../state/tables/peerings.ts';
 import { servicesTable } from '../state/tables/services.ts';
 import type { StateReader } from '../state/types.ts';
 import { MAX_IDENTITIES } from './limits.ts';
-import { isMeshName } from './validate.ts';
 
 const OUTSIDE_THE_MESH = { Protocol: 'tcp', Identities: [] };
 

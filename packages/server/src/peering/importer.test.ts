@@ -75,7 +75,10 @@ describe('a dialling cluster', () => {
     expect(await exchange()).toMatchObject({ type: 'exchanged' });
   });
 
-  it.each([['its own', 1], ['our', 0]])('with %s trust domain gives proxies %i trust bundles', async (whose, count) => {
+  it.each([
+    ['its own', 1],
+    ['our', 0],
+  ])('with %s trust domain gives proxies %i trust bundles', async (whose, count) => {
     await east.export('west', 'web');
     expect(await exchange(whose === 'our' ? { TrustDomain: token.cluster.TrustDomain } : {})).toMatchObject({ type: 'exchanged' });
     expect((await east.call('Peering.TrustBundles', { service: 'web' })).value).toHaveLength(count);

@@ -6,6 +6,7 @@ import { isName } from '../fsm/catalog/guards.ts';
 import type { ExportedInstance } from '../fsm/catalog/imported.ts';
 import { encodeMsgpack } from '../msgpack/codec.ts';
 import { checkMsgpack } from '../msgpack/measure.ts';
+import { isMeshName } from '../queries/exports.ts';
 import type { ClusterIdentity, ServiceOffer } from '../state/tables/peerings.ts';
 import {
   MAX_ADDRESSES,
@@ -22,12 +23,9 @@ const PEER_NAME = /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
 const TRUST_DOMAIN = /^[a-z0-9-]{1,63}\.consul$/;
 const DATACENTER = /^[a-z0-9_-]{1,63}$/;
 const HOST_NAME = /^(?=.{1,253}$)[\w-]{1,63}(?:\.[\w-]{1,63})*\.?$/;
-/** It fits into a SPIFFE ID, and with the longest peer name and trust domain into a server name. */
-const MESH_NAME = /^(?=.{1,90}$)[\w-]+(?:\.[\w-]+)*$/;
 const PROTOCOLS = ['tcp', 'http', 'http2', 'grpc'];
 
 export const isPeerName = (name: string): boolean => PEER_NAME.test(name);
-export const isMeshName = (name: string): boolean => MESH_NAME.test(name);
 export const isCatalogName = (name: string): boolean => name !== '' && Buffer.byteLength(name) <= MAX_EXPORTED_NAME_BYTES && isName(name);
 
 export function isDialable(address: string): boolean {

@@ -1,8 +1,9 @@
 import { destinationOf, matchIntentions, type Verdict } from '@lictor/mesh';
 import { type AllowedUpstream, foldName, type Intention, isSameName, WILDCARD } from '@lictor/protocol';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
+import { importedOffersTable } from '../state/tables/peerings.ts';
 import { virtualIpsTable } from '../state/tables/virtual-ips.ts';
-import type { StateReader } from '../state/types.ts';
+import { KEY_SEPARATOR, type StateReader } from '../state/types.ts';
 
 /**
  * The services that `source` may call, with at least some requests. The candidates are those with a virtual IP, so instances that come and go
@@ -22,9 +23,16 @@ export function findAllowedUpstreams(
     return strongest === undefined ? defaultVerdict === 'allow' : strongest.Action !== 'deny';
   };
   return [...reader.scan(virtualIpsTable)]
-    .filter(({ Service }) => !isSameName(Service, source) && mayCall(Service))
+    .filter(({ Service }) => !Service.includes(KEY_SEPARATOR) && !isSameName(Service, source) && mayCall(Service))
     .map(({ Service: Name }) => {
       const Destination = destinationOf(readConfigEntry(reader, 'service-defaults', Name));
       return Destination === undefined ? { Name } : { Name, Destination };
     });
+}
+
+/** The services in the meshes of peers. */
+export function findImportedUpstreams(reader: StateReader): readonly AllowedUpstream[] {
+  return [...reader.scan(importedOffersTable)].flatMap(({ Service, PeerName, Identities }) =>
+    Identities.length === 0 ? [] : { Name: Service, Peer: PeerName },
+  );
 }

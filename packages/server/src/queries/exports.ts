@@ -10,6 +10,11 @@ const CHAIN_KINDS = ['service-router', 'service-splitter', 'service-resolver'];
 /** The service of the servers is never exported. */
 const SERVERS = 'consul';
 
+/** Whether the name of a service fits into a SPIFFE ID, and with the longest peer name and trust domain into a TLS server name. */
+export function isMeshName(name: string): boolean {
+  return /^(?=.{1,90}$)[\w-]+(?:\.[\w-]+)*$/.test(name);
+}
+
 /** The exported services by name, with the wildcard expanded. */
 export function findExports(reader: StateReader): readonly ExportedService[] {
   const found = new Map<string, { readonly Service: string; readonly peers: Set<string> }>();

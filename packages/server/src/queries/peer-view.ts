@@ -14,7 +14,7 @@ export function readerOfPeer(reader: StateReader, peer = ''): StateReader {
     appliedIndex: reader.appliedIndex,
     get: (table, key) => reader.get(tableOf(table), keyOf(table, key)),
     peek: (table, key) => reader.peek(tableOf(table), keyOf(table, key)),
-    scan: (table, prefix = '', isVisible = undefined) => reader.scan(tableOf(table), keyOf(table, prefix), isVisible),
+    scan: (table, prefix, isVisible) => reader.scan(tableOf(table), keyOf(table, prefix ?? ''), isVisible),
     find: (table, index, value) => reader.find(tableOf(table), index, keyOf(table, value)),
     count: (table) => [...reader.scan(tableOf(table), keyOf(table, ''))].length,
     resultIndex: () => reader.resultIndex(),

@@ -53,12 +53,18 @@ export async function createGuardedServer(): Promise<GuardedServer> {
 
 /** A peer that exports a service, and gets one. */
 async function addCanaryPeer({ consensus }: TestServer, port: ServerRpc): Promise<void> {
-  const propose = <Type extends PeeringCommand>(type: Type, body: PeeringBody<Type>) => consensus.propose({ type, version: 1, timeMs: 0, body });
+  const propose = <Type extends PeeringCommand>(type: Type, body: PeeringBody<Type>) =>
+    consensus.propose({ type, version: 1, timeMs: 0, body });
   const id = 'peering-id';
   const offer = { Service: CANARY, Consumer: 'us', Protocol: 'tcp', Identities: [CANARY] };
   const instances = [decode(exportedInstance, { Node: { Node: CANARY }, ID: CANARY })];
   await propose('peering.write', { settings: { ID: id, Name: CANARY, Meta: {}, Acceptor: null }, establishment: '' });
-  await propose('peering.bind', { id, establishment: '', stream: '', peer: { TrustDomain: 'peer.consul', Datacenter: 'dc2', RootPEMs: [] } });
+  await propose('peering.bind', {
+    id,
+    establishment: '',
+    stream: '',
+    peer: { TrustDomain: 'peer.consul', Datacenter: 'dc2', RootPEMs: [] },
+  });
   await propose('peering.import', { id, service: CANARY, offer, instances, maxSize: Number.MAX_SAFE_INTEGER });
   const Services = [{ Name: CANARY, Consumers: [{ Peer: CANARY }] }];
   await port.call('ConfigEntry.Apply', { entry: { Kind: 'exported-services', Name: 'default', Services } });

@@ -14,10 +14,20 @@ export interface Instance {
   readonly weight: number;
   /** The TLS server name by which a gateway at this address finds the service. */
   readonly serverName?: string | undefined;
+  readonly imported?: MeshEndpoint['Import'];
 }
 
-export function instanceOf({ ID, Host, Port, Service, Datacenter, Weight, ServerName }: MeshEndpoint): Instance {
-  return { id: ID, host: Host, port: Port, service: Service, datacenter: Datacenter, weight: Weight, serverName: ServerName };
+export function instanceOf({ ID, Host, Port, Service, Datacenter, Weight, ServerName, Import }: MeshEndpoint): Instance {
+  return {
+    id: ID,
+    host: Host,
+    port: Port,
+    service: Service,
+    datacenter: Datacenter,
+    weight: Weight,
+    serverName: ServerName,
+    imported: Import,
+  };
 }
 
 /** A failed instance is ejected for this long. The time doubles with each consecutive failure, up to the cap. */

@@ -27,7 +27,8 @@ export interface HttpRequest {
   /** The protocol that the client asks to switch to, such as `websocket`, or empty. */
   readonly upgrade: string;
   readonly version: 'HTTP/1.0' | 'HTTP/1.1' | 'HTTP/2';
-  readonly caller: Caller;
+  /** A mesh gateway is replaced by the service for which it calls. */
+  caller: Caller;
   readonly notes: RequestNotes;
 }
 

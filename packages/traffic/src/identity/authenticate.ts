@@ -3,6 +3,7 @@ import type { TLSSocket } from 'node:tls';
 import {
   DEFAULT_PARTITION,
   formatSpiffeId,
+  type MeshGatewaySpiffeId,
   sameSpiffeId,
   type ServiceSpiffeId,
   type SpiffeId,
@@ -15,7 +16,13 @@ import type { Credentials } from './credentials.ts';
 /** A peer with a verified certificate. */
 export interface AuthenticatedPeer {
   readonly ok: true;
-  readonly id: ServiceSpiffeId;
+  readonly id: ServiceSpiffeId | MeshGatewaySpiffeId;
+  /** The name of the peered cluster that it belongs to; absent for ours. */
+  readonly peerName?: string | undefined;
+  /** We have dialled it. */
+  readonly isCallee?: boolean;
+  /** The header in which our mesh gateway has named this caller. The certificates below are then the gateway's. */
+  readonly relayedCert?: string;
   readonly uri: string;
   readonly serial: string;
   /** The certificates as the peer sent them, to verify an old connection again when the roots change. */
@@ -37,12 +44,16 @@ const MAX_CHAIN = 8;
 /**
  * Authenticates the peer of a finished handshake. Both must hold: OpenSSL's verdict on the chain, and the SPIFFE rules on the DER bytes
  * (Node's text forms of names are ambiguous: CVE-2021-44531..3). Anything else, errors included, refuses the peer.
+ *
+ * OpenSSL has one store for all trust domains, where a peered cluster's root could shadow ours. So it never gets those roots, and `verifyPeer`
+ * alone checks their chains.
+ * @param expected the identities of which a callee has to prove one; absent for a caller
  */
 export function authenticate(
   socket: TLSSocket,
   credentials: Credentials,
   nowMs: number,
-  expected?: SpiffeId,
+  expected?: readonly SpiffeId[],
 ): AuthenticatedPeer | RefusedPeer {
   try {
     const certificate = socket.getPeerX509Certificate();
@@ -50,7 +61,8 @@ export function authenticate(
     if (socket.isSessionReused()) return refused('resumed TLS session');
     const peer = verify(certificate.raw, intermediatesOf(certificate), credentials, nowMs, expected);
     // The SPIFFE verdict comes first, because it gives the more precise reason.
-    if (peer.ok && !socket.authorized) return refused(`certificate chain: ${String(socket.authorizationError)}`);
+    if (peer.ok && peer.peerName === undefined && !socket.authorized)
+      return refused(`certificate chain: ${String(socket.authorizationError)}`);
     return peer;
   } catch (error) {
     return refused(error instanceof Error ? error.message : String(error));
@@ -61,10 +73,17 @@ export function authenticate(
 export function reauthenticate(peer: AuthenticatedPeer, credentials: Credentials, nowMs: number): AuthenticatedPeer | RefusedPeer {
   if (peer.bundle === credentials.bundle && nowMs <= peer.validUntilMs && nowMs >= peer.verifiedMs) return peer;
   try {
-    return verify(peer.leafDer, peer.intermediatesDer, credentials, nowMs, peer.id);
+    const again = verify(peer.leafDer, peer.intermediatesDer, credentials, nowMs, peer.isCallee === true ? [peer.id] : undefined);
+    return again.ok && again.peerName !== peer.peerName ? refused('the peering has been replaced') : again;
   } catch (error) {
     return refused(error instanceof Error ? error.message : String(error));
   }
+}
+
+/** The name in metrics and limits: `web`, or `east/web` for a service of a peered cluster. */
+export function qualifiedNameOf({ id, peerName }: AuthenticatedPeer): string {
+  const name = id.kind === 'service' ? id.service : id.kind;
+  return peerName === undefined ? name : `${peerName}/${name}`;
 }
 
 function verify(
@@ -72,25 +91,40 @@ function verify(
   intermediatesDer: readonly Uint8Array[],
   credentials: Credentials,
   nowMs: number,
-  expected: SpiffeId | undefined,
+  expected: readonly SpiffeId[] | undefined,
 ): AuthenticatedPeer | RefusedPeer {
-  const verdict = verifyPeer({
-    leafDer,
-    intermediatesDer,
-    roots: credentials.bundle,
-    nowMs,
-    expected: credentials.trustDomain,
-  });
+  const verdict = verifyPeer({ leafDer, intermediatesDer, roots: credentials.bundle, nowMs });
   if (!verdict.ok) return refused(verdict.reason);
   const id = verdict.spiffeId;
-  if (expected !== undefined && !isExpected(id, expected)) return refused(`peer is ${verdict.uri}, not ${formatSpiffeId(expected)}`);
-  if (id.kind !== 'service') return refused(`${verdict.uri} is not a service`);
+  const { trustDomain, peers } = credentials;
+  const isCallee = expected !== undefined;
+  const isOurs = id.trustDomain === trustDomain;
+  const peerName = isOurs
+    ? undefined
+    : (isCallee ? peers.callees : peers.callers).find((each) => each.TrustDomain === id.trustDomain)?.PeerName;
+  if (!isOurs && peerName === undefined) return refused(`peer is of trust domain ${id.trustDomain}, not ${trustDomain}`);
+  if (isCallee && !expected.some((each) => isExpected(id, each)))
+    return refused(`peer is ${verdict.uri}, not ${expected.map(formatSpiffeId).join(' or ')}`);
+  const isGateway = id.kind === 'mesh-gateway' && (isCallee || verdict.uri === peers.gatewayUri);
+  if (id.kind !== 'service' && !isGateway) return refused(`${verdict.uri} is not a service`);
   // Intentions match by name only, so a service of the same name in another namespace must not pass for this one.
-  if (id.namespace !== DEFAULT_NAMESPACE || id.partition !== DEFAULT_PARTITION)
+  if ((id.kind === 'service' && id.namespace !== DEFAULT_NAMESPACE) || id.partition !== DEFAULT_PARTITION)
     return refused(`${verdict.uri} is of another namespace or partition`);
   const validUntilMs = Math.min(...verdict.chain.map((certificate) => certificate.notAfterMs));
   const { uri, serial } = verdict;
-  return { ok: true, id, uri, serial, leafDer, intermediatesDer, bundle: credentials.bundle, verifiedMs: nowMs, validUntilMs };
+  return {
+    ok: true,
+    id,
+    peerName,
+    isCallee,
+    uri,
+    serial,
+    leafDer,
+    intermediatesDer,
+    bundle: credentials.bundle,
+    verifiedMs: nowMs,
+    validUntilMs,
+  };
 }
 
 /**

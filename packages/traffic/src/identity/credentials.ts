@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { CaRoots, ConfigEntry, IssuedCert } from '@lictor/protocol';
 import { TrustBundle } from '@lictor/pki';
 import { type MeshTls, parseMeshTls } from './mesh-tls.ts';
+import { NO_PEER_TRUST, type PeerTrust } from './peer-trust.ts';
 
 /** What a TLS handshake needs. Immutable: a rotation creates new credentials, and open connections keep the old ones. */
 export interface Credentials {
@@ -16,7 +17,9 @@ export interface Credentials {
   /** The key exchange groups of incoming connections, the preferred one first. */
   readonly groups: readonly string[];
   readonly trustDomain: string;
+  /** Our roots and those of peered clusters, each for its own trust domain. */
   readonly bundle: TrustBundle;
+  readonly peers: PeerTrust;
   /** Common names of the roots, the active one first. */
   readonly rootNames: readonly string[];
   /** The leaf's SPIFFE ID. */
@@ -34,6 +37,7 @@ export class CredentialStore {
   #roots: CaRoots | undefined;
   #leaf: IssuedCert | undefined;
   #mesh = parseMeshTls(null);
+  #peers = NO_PEER_TRUST;
   #current: Credentials | undefined;
   #generation = 0;
 
@@ -56,15 +60,24 @@ export class CredentialStore {
     const mesh = parseMeshTls(entry);
     if (isDeepStrictEqual(mesh, this.#mesh)) return false;
     if (this.#roots !== undefined && this.#leaf !== undefined)
-      this.#current = createCredentials(this.#roots, this.#leaf, mesh, ++this.#generation);
+      this.#current = createCredentials(this.#roots, this.#leaf, mesh, this.#peers, ++this.#generation);
     this.#mesh = mesh;
+    return this.#current !== undefined;
+  }
+
+  /** Returns whether the credentials changed. @throws Error when a root cannot be used; the former credentials stay */
+  setPeers(peers: PeerTrust): boolean {
+    if (isDeepStrictEqual(peers, this.#peers)) return false;
+    if (this.#roots !== undefined && this.#leaf !== undefined)
+      this.#current = createCredentials(this.#roots, this.#leaf, this.#mesh, peers, ++this.#generation);
+    this.#peers = peers;
     return this.#current !== undefined;
   }
 
   #rebuild(roots: CaRoots | undefined, leaf: IssuedCert | undefined): boolean {
     if (roots !== undefined && leaf !== undefined) {
       if (this.#current !== undefined && sameRoots(roots, this.#roots) && sameLeaf(leaf, this.#leaf)) return false;
-      this.#current = createCredentials(roots, leaf, this.#mesh, ++this.#generation);
+      this.#current = createCredentials(roots, leaf, this.#mesh, this.#peers, ++this.#generation);
     }
     this.#roots = roots;
     this.#leaf = leaf;
@@ -72,7 +85,7 @@ export class CredentialStore {
   }
 }
 
-function createCredentials(roots: CaRoots, leaf: IssuedCert, mesh: MeshTls, generation: number): Credentials {
+function createCredentials(roots: CaRoots, leaf: IssuedCert, mesh: MeshTls, peers: PeerTrust, generation: number): Credentials {
   const rootPems = [...roots.Roots].sort((a, b) => Number(b.Active) - Number(a.Active)).map((root) => root.RootCert);
   const common: SecureContextOptions = {
     cert: leaf.CertPEM,
@@ -81,6 +94,10 @@ function createCredentials(roots: CaRoots, leaf: IssuedCert, mesh: MeshTls, gene
     honorCipherOrder: true,
     secureOptions: SECURE_OPTIONS,
   };
+  const foreign = [...peers.callees, ...peers.callers].map(({ TrustDomain, RootPEMs }) => ({
+    trustDomain: TrustDomain,
+    rootPems: RootPEMs,
+  }));
   const certificate = new X509Certificate(leaf.CertPEM);
   return {
     generation,
@@ -88,7 +105,9 @@ function createCredentials(roots: CaRoots, leaf: IssuedCert, mesh: MeshTls, gene
     context: createSecureContext({ ...common, ...mesh.outgoing.options }),
     groups: mesh.incoming.groups,
     trustDomain: roots.TrustDomain,
-    bundle: new TrustBundle([{ trustDomain: roots.TrustDomain, rootPems }]),
+    // Our roots come last, so that nothing can replace them.
+    bundle: new TrustBundle([...foreign, { trustDomain: roots.TrustDomain, rootPems }]),
+    peers,
     rootNames: rootPems.map(commonNameOf),
     uri: leaf.ServiceURI ?? '',
     notBeforeMs: Date.parse(certificate.validFrom),

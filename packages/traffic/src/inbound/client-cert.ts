@@ -7,7 +7,7 @@ export function forwardClientCert(ownUri: string): Screen {
   const values = new WeakMap<AuthenticatedPeer, string>();
   return ({ caller: { peer }, headers }) => {
     if (peer === undefined) return undefined;
-    let value = values.get(peer);
+    let value = peer.relayedCert ?? values.get(peer);
     if (value === undefined) {
       value = encodeClientCert(ownUri, peer);
       values.set(peer, value);

@@ -20,12 +20,14 @@ export class Intentions {
   readonly #compiled: CompiledIntentions;
   readonly #isPermissive: boolean;
   readonly #canonicalisesPaths: boolean;
+  readonly #consumers: ReadonlySet<string>;
   readonly #byPeer = new WeakMap<AuthenticatedPeer, Decision>();
 
   /** @param comparesRawPaths the operator has turned normalisation off, so another spelling of a path escapes its rule, as with Envoy */
   constructor(service: string, inbound: InboundSnapshot, comparesRawPaths: boolean) {
     const defaultVerdict = inbound.DefaultAllow ? 'allow' : 'deny';
     this.#compiled = compileIntentions(service, inbound.Intentions, { defaultVerdict, defaultOrigin: 'acl' });
+    this.#consumers = new Set(inbound.Peers?.map(({ PeerName }) => PeerName));
     this.#isPermissive = inbound.IsPermissive;
     this.#canonicalisesPaths = !comparesRawPaths && inbound.Intentions.some(hasPathRule);
   }
@@ -34,7 +36,7 @@ export class Intentions {
   decide(peer: AuthenticatedPeer): Decision {
     let decision = this.#byPeer.get(peer);
     if (decision === undefined) {
-      decision = this.#compiled.decide({ name: peer.id.service });
+      decision = this.#decide(peer);
       this.#byPeer.set(peer, decision);
     }
     return decision;
@@ -48,13 +50,20 @@ export class Intentions {
     if (forConnection.layer !== 'L7') return refusalOf(forConnection);
     const canonical = this.#canonicalise(request, tokens);
     if (typeof canonical === 'string') return badRequest(canonical);
-    const decision = this.#compiled.decide({ name: peer.id.service }, canonical);
+    const decision = this.#compiled.decide(forConnection.source, canonical);
     if (decision.verdict === 'allow' || tokens.failure === '') return refusalOf(decision);
     return {
       status: 403,
       reason: `RBAC: access denied: ${tokens.failure}. ${decision.reason}`,
       headers: ['www-authenticate', 'Bearer error="invalid_token"'],
     };
+  }
+
+  #decide({ id, uri, peerName }: AuthenticatedPeer): Decision {
+    if (id.kind === 'service' && (peerName === undefined || this.#consumers.has(peerName)))
+      return this.#compiled.decide({ name: id.service, peer: peerName ?? '' });
+    const reason = 'the caller is no service of a peer to which this service is exported';
+    return { verdict: 'deny', layer: 'error', source: { name: uri }, destination: this.#compiled.destination, reason };
   }
 
   /** What no rule reads is not ambiguous, so it is neither refused nor rewritten: the query, and the path unless a rule has one. */

@@ -8,6 +8,7 @@ import type { KeyCacheDeps } from './jwt/key-cache.ts';
 import { JwtProviders } from './jwt/providers.ts';
 import { normalisePath, screenUnderscores } from './normalise.ts';
 import { type Limits, limitRate } from './rate-limit.ts';
+import { adoptRelayedCaller } from './relayed-caller.ts';
 import { messageOf, type Screen } from './screen.ts';
 import type { InboundSettings } from './settings.ts';
 
@@ -30,6 +31,7 @@ export function compilePolicy({ Service, Inbound, Mesh, Leaf }: ProxySnapshot, d
   const normalization = HTTP?.Incoming?.RequestNormalization;
   const jwt = new JwtProviders(Inbound.JwtProviders, deps, former?.jwt);
   const screens = [
+    Inbound.Peers && adoptRelayedCaller(Inbound.Peers),
     screenUnderscores(normalization),
     stripInternalHeaders(jwt.payloadHeaders),
     HTTP?.SanitizeXForwardedClientCert === true ? undefined : forwardClientCert(Leaf.ServiceURI ?? ''),

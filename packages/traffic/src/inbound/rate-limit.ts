@@ -1,6 +1,7 @@
 import { canonicalisePath, compileRegex, type RateLimits, spellRulePath } from '@lictor/mesh';
 import { type Clock, foldName } from '@lictor/protocol';
 import type { LocalReply } from '../http/local-reply.ts';
+import { qualifiedNameOf } from '../identity/authenticate.ts';
 import { pathOf, type Screen } from './screen.ts';
 
 interface Rate {
@@ -41,7 +42,7 @@ export function limitRate({ InstanceLevel, PerSource }: Limits, clock: Clock): S
   };
   return ({ caller, target }) => {
     const nowMs = clock.monotonic();
-    const own = PerSource.RequestsPerSecond > 0 ? bucketOfSource(foldName(caller.peer?.id.service ?? '')) : undefined;
+    const own = PerSource.RequestsPerSecond > 0 ? bucketOfSource(foldName(caller.peer ? qualifiedNameOf(caller.peer) : '')) : undefined;
     const shared = routes.length > 0 ? bucketOfPath(pathOf(target)) : instance;
     const refusal = own?.refusal(nowMs) ?? shared?.refusal(nowMs);
     if (refusal !== undefined) return refusal;

@@ -71,6 +71,7 @@ export class Clusters {
       instance.host,
       instance.port,
       instance.serverName,
+      instance.imported,
     ]);
     const host = this.hosts.get(key) ?? new Host(instance, protocol, this.#deps.transport);
     host.instance = instance;

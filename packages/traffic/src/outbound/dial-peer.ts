@@ -1,6 +1,6 @@
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
-import type { Clock } from '@lictor/protocol';
-import type { SpiffeId } from '@lictor/pki';
+import { type Clock, DEFAULT_NAMESPACE } from '@lictor/protocol';
+import { DEFAULT_PARTITION, type SpiffeId } from '@lictor/pki';
 import type { Instance } from '../balancer/balancer.ts';
 import { authenticate, type AuthenticatedPeer } from '../identity/authenticate.ts';
 import type { Credentials } from '../identity/credentials.ts';
@@ -20,8 +20,8 @@ export type DialFailure =
 export interface DialRequest {
   readonly instance: Instance;
   readonly credentials: Credentials;
-  /** The exact identity that the peer must prove (CVE-2021-32574). */
-  readonly expected: SpiffeId;
+  /** The exact identities of which the peer must prove one (CVE-2021-32574). */
+  readonly expected: readonly SpiffeId[];
   /** The application protocols to offer. The socket's `alpnProtocol` tells which one the peer has chosen. */
   readonly alpn: readonly string[];
   readonly timeoutMs: number;
@@ -29,6 +29,17 @@ export interface DialRequest {
 
 /** OpenSSL 3 reports the TLS alert no_application_protocol (120) with this code. */
 const NO_ALPN = 'ERR_SSL_TLSV1_ALERT_NO_APPLICATION_PROTOCOL';
+
+/** The identities that may answer at an instance's address. */
+export function identitiesOf(
+  { service, datacenter, imported }: Instance,
+  credentials: Credentials,
+  namespace: string = DEFAULT_NAMESPACE,
+): readonly SpiffeId[] {
+  const place = { trustDomain: imported?.TrustDomain ?? credentials.trustDomain, partition: DEFAULT_PARTITION, datacenter };
+  const services = (imported?.Identities ?? [service]).map((name): SpiffeId => ({ kind: 'service', ...place, namespace, service: name }));
+  return imported === undefined ? services : [...services, { kind: 'mesh-gateway', ...place }];
+}
 
 /** Opens a mutual TLS connection, which allows half-closes. Exactly one of the callbacks is called, once. */
 export function dialPeer(
@@ -44,8 +55,9 @@ export function dialPeer(
     port: instance.port,
     servername: instance.serverName,
     secureContext: credentials.context,
-    // Peers have a SPIFFE ID and no host name. `authenticate` below verifies it before any byte is sent.
-    rejectUnauthorized: true,
+    // Peers have a SPIFFE ID and no host name. `authenticate` below verifies it before any byte is sent, and the whole chain
+    // of a peered cluster, whose roots OpenSSL does not have.
+    rejectUnauthorized: instance.imported === undefined,
     checkServerIdentity: () => undefined,
     ...(request.alpn.length > 0 && { ALPNProtocols: [...request.alpn] }),
     allowHalfOpen: true,

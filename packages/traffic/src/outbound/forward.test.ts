@@ -159,7 +159,7 @@ describe('targets', () => {
 
   it.each([
     [{ endpoints: {} }, 'has no healthy instances'],
-    [{ resolver: { Redirect: { Service: 'other', Peer: 'far' } } }, 'is in a peer'],
+    [{ resolver: { Redirect: { Service: 'other', Peer: 'far' } } }, 'is not exported by that peer'],
   ])('say why they are empty: %j', async (plan, reason) => {
     const mesh = new Harness(plan);
     const sent = mesh.call();

@@ -5,15 +5,21 @@ import type { ChainTarget, MeshEndpoint, ProxySnapshot, UpstreamSnapshot } from 
 export type Origin = Pick<ProxySnapshot, 'Datacenter' | 'Locality'>;
 
 /** A target's endpoints in the order of preference. */
-export function endpointTiers(target: ChainTarget, { Endpoints }: UpstreamSnapshot, origin: Origin): readonly (readonly MeshEndpoint[])[] {
-  if (target.Peer !== undefined) return [];
+export function endpointTiers(
+  target: ChainTarget,
+  { Endpoints, Imports }: UpstreamSnapshot,
+  origin: Origin,
+): readonly (readonly MeshEndpoint[])[] {
+  if (target.Peer !== undefined && Imports?.[target.ID] === undefined) return [];
   return localityTiers(target, Endpoints[target.ID] ?? [], origin.Locality);
 }
 
 /** What a caller is told when none of the targets has an endpoint. It begins with Envoy's text, which clients match. */
 export function whyEmpty(targets: readonly ChainTarget[], snapshot: UpstreamSnapshot): string {
-  const causes = targets.map(({ ID, Peer }) =>
-    Peer === undefined ? snapshot.Error || `${ID} has no healthy instances` : `${ID} is in a peer, which is not supported yet`,
+  const causes = targets.map(
+    ({ ID, Peer }) =>
+      snapshot.Error ||
+      `${ID} ${Peer !== undefined && snapshot.Imports?.[ID] === undefined ? 'is not exported by that peer' : 'has no healthy instances'}`,
   );
   return `no healthy upstream: ${[...new Set(causes)].join('; ')}`;
 }

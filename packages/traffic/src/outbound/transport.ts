@@ -1,6 +1,5 @@
 import type { TLSSocket } from 'node:tls';
-import { DEFAULT_PARTITION, type SpiffeId } from '@lictor/pki';
-import { type Clock, DEFAULT_NAMESPACE } from '@lictor/protocol';
+import type { Clock } from '@lictor/protocol';
 import type { Instance } from '../balancer/balancer.ts';
 import type { Dial, HttpFailure, HttpPool } from '../http/exchange.ts';
 import { createHttp1Pool } from '../http1/index.ts';
@@ -8,7 +7,7 @@ import { createHttp2Pool } from '../http2/index.ts';
 import { reauthenticate } from '../identity/authenticate.ts';
 import type { Credentials } from '../identity/credentials.ts';
 import type { OpenStream, StreamRegistry } from '../registry/registry.ts';
-import { type DialedPeer, type DialFailure, dialPeer } from './dial-peer.ts';
+import { type DialedPeer, type DialFailure, dialPeer, identitiesOf } from './dial-peer.ts';
 
 /** Its fields are read at each dial, so they may change. */
 export interface Destination {
@@ -72,7 +71,7 @@ export class TlsTransport implements Transport {
       if (failure.kind === 'no-alpn' && alpn.length > 0) this.dial(destination, [], done);
       else done({ kind: 'connect', reason: failure.reason });
     };
-    const request = { instance, credentials, expected: identityOf(instance, credentials), alpn, timeoutMs };
+    const request = { instance, credentials, expected: identitiesOf(instance, credentials), alpn, timeoutMs };
     try {
       dialPeer(request, this.#deps.clock, (dialed) => done(this.#admit(dialed, credentials)), onFailure);
     } catch (error) {
@@ -113,8 +112,4 @@ export class TlsTransport implements Transport {
     });
     return socket;
   }
-}
-
-function identityOf({ service, datacenter }: Instance, { trustDomain }: Credentials): SpiffeId {
-  return { kind: 'service', trustDomain, partition: DEFAULT_PARTITION, namespace: DEFAULT_NAMESPACE, datacenter, service };
 }

@@ -6,6 +6,7 @@ import { createTestCa } from '@lictor/pki/testing';
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Credentials } from '../identity/credentials.ts';
+import { NO_PEER_TRUST } from '../identity/peer-trust.ts';
 import { StreamRegistry } from '../registry/registry.ts';
 import { type Call, call } from './testing/harness.ts';
 import { snapshotOf, type UpstreamPlan } from './testing/snapshot.ts';
@@ -16,7 +17,7 @@ const ca = await createTestCa({ nowMs: Date.now() - 3_600_000 });
 async function credentialsOf(service: string): Promise<Credentials> {
   const { certPem, keyPem } = await ca.issue(ca.serviceId(service));
   const tls = { cert: certPem, key: keyPem, ca: ca.rootPem };
-  const trust = { trustDomain: ca.trustDomain, bundle: ca.bundle, rootNames: [], groups: [] };
+  const trust = { trustDomain: ca.trustDomain, bundle: ca.bundle, rootNames: [], groups: [], peers: NO_PEER_TRUST };
   return { ...trust, generation: 1, tls, context: createSecureContext(tls), uri: '', notBeforeMs: 0, notAfterMs: Infinity };
 }
 

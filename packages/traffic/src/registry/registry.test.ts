@@ -1,6 +1,6 @@
 import { TrustBundle } from '@lictor/pki';
 import { describe, expect, it } from 'vitest';
-import type { AuthenticatedPeer } from '../identity/authenticate.ts';
+import { type AuthenticatedPeer, qualifiedNameOf } from '../identity/authenticate.ts';
 import { type OpenStream, StreamRegistry } from './registry.ts';
 
 const bundle = new TrustBundle([]);
@@ -50,8 +50,8 @@ describe('the registry of open streams', () => {
     add(registry, 'web', closed, 'upstream');
     const asked: string[] = [];
     const groups = registry.closeWhere((stream) => {
-      asked.push(`${stream.direction} ${stream.peer.id.service}`);
-      return stream.direction === 'inbound' && stream.peer.id.service === 'web' ? 'denied' : undefined;
+      asked.push(`${stream.direction} ${qualifiedNameOf(stream.peer)}`);
+      return stream.direction === 'inbound' && qualifiedNameOf(stream.peer) === 'web' ? 'denied' : undefined;
     });
     expect(asked.sort()).toEqual(['inbound api', 'inbound web', 'upstream web']);
     expect(groups).toEqual([{ direction: 'inbound', peerUri: 'spiffe://td/web', reason: 'denied', count: 3 }]);

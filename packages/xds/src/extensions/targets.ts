@@ -7,11 +7,12 @@ import { speaksHttp2 } from '../resources/tls.ts';
 import { EnvoyUpstream } from '../resources/upstream.ts';
 import type { ExtensionContext } from './context.ts';
 
-/** The upstreams that lead to a service, in any datacenter. */
+/** The upstreams that lead to a service, in any datacenter. A peer's service with the same name is another one. */
 export function upstreamsNamed(set: ResourceSet, service: string): readonly EnvoyUpstream[] {
   return Object.entries(set.snapshot.Upstreams)
     .filter(([id, { Chain }]) => !id.startsWith('query/') && isSameName(Chain.ServiceName, service))
-    .map(([id, snapshot]) => new EnvoyUpstream(set, id, snapshot));
+    .map(([id, snapshot]) => new EnvoyUpstream(set, id, snapshot))
+    .filter(({ isImported }) => !isImported);
 }
 
 export function addServiceCluster({ added }: ExtensionContext, service: string, protocol: 'http' | 'grpc'): string {

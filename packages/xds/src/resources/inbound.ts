@@ -3,6 +3,7 @@ import type { InboundSnapshot, IssuedCert } from '@lictor/protocol';
 import { type FilterChain, type HttpFilter, type HttpManager, type NetworkFilter, namedConfig } from '../proto/index.ts';
 import { jwtFilters } from './jwt.ts';
 import { forAllHosts, httpManager, tcpProxy } from './listeners.ts';
+import { acceptRelayedCallers } from './peering.ts';
 import { limitRates } from './rate-limits.ts';
 import { rbacRules } from './rbac/rules.ts';
 import { maybeDuration, type ResourceSet } from './resource-set.ts';
@@ -43,11 +44,15 @@ export function inboundChain(set: ResourceSet, { leaf, inbound, statPrefix, clus
       set_current_client_cert_details: { subject: true, cert: true, chain: true, dns: true, uri: true },
     }),
   });
-  return { transport_socket, filters: [...limit, httpManager(set, inbound.Protocol, manager)] };
+  return { transport_socket, filters: [...limit, httpManager(set, inbound.Protocol, acceptRelayedCallers(set, inbound, manager))] };
 }
 
 export function authorizeConnections(set: ResourceSet, inbound: InboundSnapshot): NetworkFilter {
-  const rules = rbacRules(inbound, { trustDomain: set.snapshot.Roots.TrustDomain, subject: 'connections' });
+  const rules = rbacRules(inbound, {
+    trustDomain: set.snapshot.Roots.TrustDomain,
+    datacenter: set.snapshot.Datacenter,
+    subject: 'connections',
+  });
   return namedConfig('envoy.filters.network.rbac', 'envoy.extensions.filters.network.rbac.v3.RBAC', {
     stat_prefix: 'connect_authz',
     rules,
@@ -58,7 +63,11 @@ export function authorizeConnections(set: ResourceSet, inbound: InboundSnapshot)
 export function authorizeRequests(set: ResourceSet, inbound: InboundSnapshot, manager: HttpManager): HttpManager {
   const settings = set.mesh.HTTP?.Incoming?.RequestNormalization;
   const normalizes = settings?.InsecureDisablePathNormalization !== true;
-  const rules = rbacRules(inbound, { trustDomain: set.snapshot.Roots.TrustDomain, subject: normalizes ? 'requests' : 'raw-requests' });
+  const rules = rbacRules(inbound, {
+    trustDomain: set.snapshot.Roots.TrustDomain,
+    datacenter: set.snapshot.Datacenter,
+    subject: normalizes ? 'requests' : 'raw-requests',
+  });
   const rbac = namedConfig('envoy.filters.http.rbac', 'envoy.extensions.filters.http.rbac.v3.RBAC', { rules });
   return normalizeRequests(set, {
     ...manager,

@@ -2,13 +2,16 @@ import { DEFAULT_UPSTREAM_LIMIT } from '@lictor/mesh';
 import type { GatewayTarget } from '@lictor/protocol';
 import type { Cluster, FilterChain } from '../proto/index.ts';
 import { tcpProxy } from './listeners.ts';
+import { exportChain } from './peering.ts';
 import type { ResourceSet } from './resource-set.ts';
 import { addSniListeners, addTargetCluster } from './sni-gateway.ts';
 
-/** A mesh gateway passes connections on by their server name, and decrypts nothing. */
+/** A mesh gateway passes connections on by their server name. It decrypts only the HTTP of peers. */
 export function addMeshGateway(set: ResourceSet): void {
   const targets = set.snapshot.Gateway?.Passthroughs ?? [];
-  addSniListeners(set, (listener) => targets.map((target) => passthroughChain(set, listener, target)));
+  const exported = (set.snapshot.Gateway?.Exports ?? []).flatMap((service) => exportChain(set, service) ?? []);
+  for (const problem of set.snapshot.Gateway?.Problems ?? []) set.warn(problem);
+  addSniListeners(set, (listener) => [...targets.map((target) => passthroughChain(set, listener, target)), ...exported]);
 }
 
 function passthroughChain(set: ResourceSet, listener: string, target: GatewayTarget): FilterChain {

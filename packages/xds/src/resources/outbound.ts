@@ -17,9 +17,9 @@ import { EnvoyUpstream } from './upstream.ts';
 /** Adds a listener for each upstream of a sidecar that has a local address. */
 export function addUpstreamListeners(set: ResourceSet): void {
   for (const registered of set.registration.Proxy.Upstreams) {
-    const { DestinationName: Name, Datacenter, DestinationType, DestinationPeer } = registered;
-    const upstream = EnvoyUpstream.find(set, upstreamId({ Name, Datacenter, IsQuery: DestinationType === 'prepared_query' }));
-    if (upstream === undefined || DestinationPeer !== '') continue;
+    const { DestinationName: Name, Datacenter, DestinationType, DestinationPeer: Peer } = registered;
+    const upstream = EnvoyUpstream.find(set, upstreamId({ Name, Datacenter, Peer, IsQuery: DestinationType === 'prepared_query' }));
+    if (upstream === undefined) continue;
     const address = localAddressOf(registered);
     const custom = upstream.hatch('envoy_listener_json', RESOURCE_TYPES.listeners);
     if (custom !== undefined) {

@@ -21,7 +21,7 @@ export function addSniListeners(set: ResourceSet, chainsOf: (listener: string) =
 }
 
 export function addTargetCluster(set: ResourceSet, target: GatewayTarget, fields: Cluster): string {
-  return addCluster(set, target.ServerName.replace(/^\*\./, ''), [target.Endpoints], {
+  return addCluster(set, target.Name ?? target.ServerName.replace(/^\*\./, ''), [target.Endpoints], {
     connect_timeout: protoDuration(target.ConnectTimeoutMs ?? (set.config.count('connect_timeout_ms') || DEFAULT_CONNECT_TIMEOUT_MS)),
     outlier_detection: {},
     ...balancerOptions(target.LoadBalancer),

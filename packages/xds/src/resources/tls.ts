@@ -1,4 +1,5 @@
-import type { InboundSnapshot, IssuedCert } from '@lictor/protocol';
+import { isHttpLike, meshGatewayUri } from '@lictor/mesh';
+import type { ImportedService, InboundSnapshot, IssuedCert, PeerTrustBundle } from '@lictor/protocol';
 import { namedConfig, type ProtoMessage, type TransportSocket } from '../proto/index.ts';
 import { admittedCallers } from './rbac/handshake.ts';
 import type { ResourceSet } from './resource-set.ts';
@@ -7,6 +8,7 @@ type TlsParameters = ProtoMessage<'envoy.extensions.transport_sockets.tls.v3.Tls
 type CommonTls = ProtoMessage<'envoy.extensions.transport_sockets.tls.v3.CommonTlsContext'>;
 type SecretReference = ProtoMessage<'envoy.extensions.transport_sockets.tls.v3.SdsSecretConfig'>;
 type NameMatch = ProtoMessage<'envoy.type.matcher.v3.StringMatcher'>;
+type DomainRoots = Pick<PeerTrustBundle, 'PeerName' | 'TrustDomain' | 'RootPEMs'>;
 
 /** The TLS settings of the mesh entry or of a gateway. */
 interface WrittenTls {
@@ -25,21 +27,54 @@ export const TLS_INSPECTOR = namedConfig(
 );
 
 /** Mutual TLS to an instance that has to prove one of the SPIFFE IDs. Without any, Envoy would accept every service. */
-export function outboundTls(set: ResourceSet, sni: string | undefined, identities: readonly [string, ...string[]]): TransportSocket {
+export function outboundTls(
+  set: ResourceSet,
+  sni: string | undefined,
+  identities: readonly [string, ...string[]],
+  addRoots = addOwnRoots,
+): TransportSocket {
   // The names of services ignore case, and a certificate has the spelling of its registration.
   const names = identities.map((exact) => ({ exact, ignore_case: true }));
-  const common_tls_context = mutualTls(set, set.snapshot.Leaf, set.mesh.TLS?.Outgoing, names);
+  const common_tls_context = mutualTls(set, set.snapshot.Leaf, set.mesh.TLS?.Outgoing, names, addRoots);
   return namedConfig('tls', UPSTREAM_TLS, { sni, common_tls_context });
 }
 
-/** Mutual TLS from the mesh. An HTTP service accepts every member, so that a denied request gets an answer. */
+/** Mutual TLS to a service of a peer, or to the mesh gateway that answers for it. Only the roots of that peer count. */
+export function importTls(
+  set: ResourceSet,
+  { SNI, Identities, TrustBundle: { TrustDomain, Datacenter, RootPEMs } }: ImportedService,
+): TransportSocket {
+  const services = Identities.map((name) => `spiffe://${TrustDomain}/ns/default/dc/${Datacenter}/svc/${name}`);
+  return outboundTls(set, SNI, [meshGatewayUri(TrustDomain, Datacenter), ...services], () =>
+    addTrustedRoots(set, `roots:${TrustDomain}`, RootPEMs),
+  );
+}
+
+/** Mutual TLS from the mesh, and for TCP from the service's peers. An HTTP service accepts every member, so that a denied request gets an answer. */
 export function inboundTls(set: ResourceSet, leaf: IssuedCert, inbound: InboundSnapshot, readsRequests: boolean): TransportSocket {
-  const { TrustDomain } = set.snapshot.Roots;
-  const members = [
-    readsRequests ? { prefix: `spiffe://${TrustDomain}/` } : { safe_regex: { regex: admittedCallers(inbound, TrustDomain) } },
-  ];
+  const { Protocol, Peers = [] } = inbound;
+  const domains = [ownDomain(set), ...(isHttpLike(Protocol) ? [] : Peers)];
+  const admitted = ({ TrustDomain, PeerName }: DomainRoots): NameMatch => ({
+    safe_regex: { regex: admittedCallers(inbound, TrustDomain, PeerName) },
+  });
+  const addRoots = domains.length === 1 ? addOwnRoots : () => addTrustDomains(set, domains);
+  return downstreamTls(set, leaf, Protocol, domains.map(readsRequests ? anyMemberOf : admitted), addRoots);
+}
+
+/** Mutual TLS from these peers alone, to a mesh gateway. */
+export function exportTls(set: ResourceSet, peers: readonly PeerTrustBundle[], protocol: string): TransportSocket {
+  return downstreamTls(set, set.snapshot.Leaf, protocol, peers.map(anyMemberOf), () => addTrustDomains(set, peers));
+}
+
+function downstreamTls(
+  set: ResourceSet,
+  leaf: IssuedCert,
+  protocol: string,
+  members: readonly NameMatch[],
+  addRoots: typeof addOwnRoots,
+): TransportSocket {
   return namedConfig('tls', DOWNSTREAM_TLS, {
-    common_tls_context: { ...mutualTls(set, leaf, set.mesh.TLS?.Incoming, members), alpn_protocols: alpnOf(inbound.Protocol) },
+    common_tls_context: { ...mutualTls(set, leaf, set.mesh.TLS?.Incoming, members, addRoots), alpn_protocols: alpnOf(protocol) },
     require_client_certificate: true,
     // A resumed session would not show its certificate again (CVE-2022-21654).
     disable_stateless_session_resumption: true,
@@ -58,8 +93,7 @@ export function addCertificate(
 }
 
 export function addTrustedRoots(set: ResourceSet, name: string, pems: readonly string[]): SecretReference {
-  const inline_string = pems.map((pem) => `${pem.trimEnd()}\n`).join('');
-  return { name: set.add('secrets', name, { validation_context: { trusted_ca: { inline_string } } }), sds_config: set.ads };
+  return { name: set.add('secrets', name, { validation_context: { trusted_ca: inlinePems(pems) } }), sds_config: set.ads };
 }
 
 export function tlsParameters({ TLSMinVersion, TLSMaxVersion, CipherSuites, ECDHCurves }: WrittenTls = {}): TlsParameters {
@@ -82,14 +116,49 @@ export function speaksHttp2(protocol: string): boolean {
   return protocol === 'http2' || protocol === 'grpc';
 }
 
-function mutualTls(set: ResourceSet, leaf: IssuedCert, settings: WrittenTls | undefined, names: readonly NameMatch[]): CommonTls {
-  const roots = set.snapshot.Roots.Roots.map(({ RootCert }) => RootCert);
+function anyMemberOf({ TrustDomain }: DomainRoots): NameMatch {
+  return { prefix: `spiffe://${TrustDomain}/` };
+}
+
+function ownDomain({ snapshot: { Roots } }: ResourceSet): DomainRoots {
+  return { PeerName: '', TrustDomain: Roots.TrustDomain, RootPEMs: Roots.Roots.map(({ RootCert }) => RootCert) };
+}
+
+function addOwnRoots(set: ResourceSet): SecretReference {
+  return addTrustedRoots(set, 'roots', ownDomain(set).RootPEMs);
+}
+
+/**
+ * Roots that each vouch only for their own trust domain. The name lists the domains, so that a listener never trusts one that its intentions do
+ * not know yet.
+ */
+function addTrustDomains(set: ResourceSet, domains: readonly DomainRoots[]): SecretReference {
+  const trust_domains = domains.map(({ TrustDomain, RootPEMs }) => ({ name: TrustDomain, trust_bundle: inlinePems(RootPEMs) }));
+  const type = 'envoy.extensions.transport_sockets.tls.v3.SPIFFECertValidatorConfig';
+  const validation_context = { custom_validator_config: namedConfig('envoy.tls.cert_validator.spiffe', type, { trust_domains }) };
+  return {
+    name: set.add('secrets', `domains:${trust_domains.map(({ name }) => name).join()}`, { validation_context }),
+    sds_config: set.ads,
+  };
+}
+
+function inlinePems(pems: readonly string[]): { readonly inline_string: string } {
+  return { inline_string: pems.map((pem) => `${pem.trimEnd()}\n`).join('') };
+}
+
+function mutualTls(
+  set: ResourceSet,
+  leaf: IssuedCert,
+  settings: WrittenTls | undefined,
+  names: readonly NameMatch[],
+  addRoots: typeof addOwnRoots,
+): CommonTls {
   return {
     tls_params: tlsParameters(settings),
     tls_certificate_sds_secret_configs: [addCertificate(set, `leaf:${leaf.Service ?? set.snapshot.Service}`, leaf)],
     combined_validation_context: {
       default_validation_context: { match_typed_subject_alt_names: names.map((matcher) => ({ san_type: 'URI', matcher })) },
-      validation_context_sds_secret_config: addTrustedRoots(set, 'roots', roots),
+      validation_context_sds_secret_config: addRoots(set),
     },
   };
 }

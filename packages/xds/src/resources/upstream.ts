@@ -19,13 +19,15 @@ import {
 import { addCluster, balancerOptions, DEFAULT_CONNECT_TIMEOUT_MS, loadAssignment, protocolOptions } from './clusters.ts';
 import { readHatch } from './escape-hatches.ts';
 import type { ResourceSet } from './resource-set.ts';
-import { outboundTls } from './tls.ts';
+import { importTls, outboundTls } from './tls.ts';
 
 /** One upstream of a snapshot, with the names and the clusters that it has in Envoy. */
 export class EnvoyUpstream {
   /** Consul's name for it, with which the names of its listener and routes begin. */
   readonly name: string;
   readonly statPrefix: string;
+  /** It names a service of a peer. */
+  readonly isImported: boolean;
   readonly chain: DiscoveryChain;
   readonly config: OpaqueConfig;
   readonly settings: UpstreamSettings;
@@ -41,12 +43,14 @@ export class EnvoyUpstream {
 
   constructor(set: ResourceSet, id: string, snapshot: UpstreamSnapshot) {
     const { ServiceName, Datacenter } = snapshot.Chain;
-    const [type, namedDatacenter] = id.split('/');
+    const [type, place] = id.split('/');
     this.#set = set;
     this.#snapshot = snapshot;
+    this.isImported = type === 'peer';
     this.#isQuery = type === 'query';
-    this.name = `${this.#isQuery ? 'prepared_query:' : ''}${ServiceName}${namedDatacenter ? `?dc=${namedDatacenter}` : ''}`;
+    this.name = `${this.#isQuery ? 'prepared_query:' : ''}${ServiceName}${place ? `?${this.isImported ? 'peer' : 'dc'}=${place}` : ''}`;
     this.statPrefix = this.#isQuery ? `upstream.prepared_query_${ServiceName}` : `upstream.${ServiceName}.default.default.${Datacenter}`;
+    if (this.isImported) this.statPrefix = `upstream_peered.${ServiceName}.default.${place}`;
     this.chain = snapshot.Chain;
     this.config = new OpaqueConfig(snapshot.Config, this.warn);
     this.settings = readUpstreamSettings(snapshot, this.warn);
@@ -61,7 +65,7 @@ export class EnvoyUpstream {
 
   /** An escape hatch describes a single destination, so it has no effect once config entries shape the chain. */
   hatch<Name extends MessageName>(key: string, type: Name): ProtoMessage<Name> | undefined {
-    if (Object.values(this.chain.Nodes).every((node) => node.Type === 'resolver' && node.Resolver.Default === true)) {
+    if (this.isImported || Object.values(this.chain.Nodes).every((node) => node.Type === 'resolver' && node.Resolver.Default === true)) {
       return readHatch(this.config, key, type, this.warn);
     }
     if (this.config.text(key) !== undefined) this.warn(`${key} is ignored, because the service has a router, a splitter or a resolver`);
@@ -118,11 +122,17 @@ export class EnvoyUpstream {
   #clusterName(target: ChainTarget): string {
     if (this.#isQuery) return `${target.Service}.default.${target.Datacenter}.query.${this.#set.snapshot.Roots.TrustDomain}`;
     const { CustomizationHash } = this.chain;
-    return `${CustomizationHash === undefined ? '' : `${CustomizationHash}~`}${target.Name ?? target.ID}`;
+    const peer = this.#snapshot.Imports?.[target.ID]?.TrustBundle;
+    const name =
+      peer === undefined ? (target.Name ?? target.ID) : `${target.Service}.default.${peer.PeerName}.external.${peer.TrustDomain}`;
+    const prefix = this.#set.registration.Kind === 'mesh-gateway' ? 'exported' : CustomizationHash;
+    return prefix === undefined ? name : `${prefix}~${name}`;
   }
 
   #tlsOf(target: ChainTarget): TransportSocket {
-    const identityOf = ({ Service, Datacenter }: ChainTarget | MeshEndpoint): string =>
+    const imported = this.#snapshot.Imports?.[target.ID];
+    if (imported !== undefined) return importTls(this.#set, imported);
+    const identityOf = ({ Service, Datacenter = '' }: ChainTarget | MeshEndpoint): string =>
       `spiffe://${this.#set.snapshot.Roots.TrustDomain}/ns/default/dc/${Datacenter}/svc/${Service}`;
     if (!this.#isQuery) return outboundTls(this.#set, target.SNI, [identityOf(target)]);
     // Only the results of a prepared query tell which service it stands for.

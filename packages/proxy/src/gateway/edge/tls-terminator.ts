@@ -46,7 +46,7 @@ export class TlsTerminator {
 
   #createServer(): Server {
     const { Certificate: cert, PrivateKey: key } = this.#pair;
-    const server = createServer({ ...this.#options, cert, key, secureOptions: constants.SSL_OP_NO_RENEGOTIATION });
+    const server = createServer({ secureOptions: constants.SSL_OP_NO_RENEGOTIATION, ...this.#options, cert, key });
     server.on('tlsClientError', (error, socket) => this.#failed(error, socket));
     return server.on('secureConnection', (socket) => {
       const onSecure = this.#handshakes.get(addressesOf(socket));

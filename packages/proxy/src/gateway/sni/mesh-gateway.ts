@@ -3,32 +3,40 @@ import type { GatewaySnapshot, ProxySnapshot } from '@lictor/protocol';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 import type { Gateway, GatewayPlan } from '../gateway.ts';
 import { relayConnection } from '../relay-connection.ts';
+import { ExportedServices } from './exported-services.ts';
 import { SniRouter, type SniTarget } from './sni-router.ts';
 import { TargetDialer } from './target-dialer.ts';
 
-interface Passthrough extends SniTarget {
-  readonly dialer: TargetDialer;
+interface Route extends SniTarget {
+  /** Absent for an exported service of HTTP. */
+  readonly dialer?: TargetDialer;
 }
 
-/** Passes connections on by their server name. It decrypts nothing, so the two sidecars still verify each other. */
+/** Passes connections on by their server name. It decrypts only the HTTP of peers; otherwise the two sidecars verify each other. */
 export class MeshGateway implements Gateway {
   readonly #context: ServiceContext;
-  readonly #router: SniRouter<Passthrough>;
+  readonly #router: SniRouter<Route>;
+  readonly #exported: ExportedServices;
 
   constructor(context: ServiceContext) {
     this.#context = context;
     this.#router = new SniRouter(context);
+    this.#exported = new ExportedServices(context, this.#router.log);
   }
 
-  update(_snapshot: ProxySnapshot, { Addresses, Passthroughs }: GatewaySnapshot): GatewayPlan {
-    const targets = new Map<string, Passthrough>();
+  update(_snapshot: ProxySnapshot, { Addresses, Passthroughs, Exports = [], Problems = [] }: GatewaySnapshot): GatewayPlan {
+    const targets = new Map<string, Route>();
     for (const target of Passthroughs) {
       const dialer = this.#router.targets.get(target.ServerName)?.dialer ?? new TargetDialer(this.#context);
       dialer.update(target);
       targets.set(target.ServerName, { dialer, accept: (socket) => this.#pass(socket, target.ServerName, dialer) });
     }
+    for (const { ServerNames, Upstream } of Exports) {
+      for (const name of ServerNames) targets.set(name, { accept: (socket) => this.#exported.accept(socket, Upstream) });
+    }
+    this.#exported.update(Exports);
     this.#router.targets = targets;
-    return { listeners: this.#router.listenersAt(Addresses), problems: [] };
+    return { listeners: this.#router.listenersAt(Addresses), problems: Problems };
   }
 
   #pass(socket: Socket, to: string, dialer: TargetDialer): undefined {

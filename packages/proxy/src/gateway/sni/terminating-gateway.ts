@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import type { GatewaySnapshot, ProxySnapshot, TerminatedService } from '@lictor/protocol';
-import { CredentialStore, StreamRegistry } from '@lictor/traffic';
+import { CredentialStore, peerTrustOf, StreamRegistry } from '@lictor/traffic';
 import { IntentionAuthorizer } from '../../authz/intention-authorizer.ts';
 import type { ProxyOptions } from '../../options.ts';
 import { PublicSide } from '../../runtime/public-side.ts';
@@ -72,7 +72,12 @@ class LinkedService implements SniTarget, Drainable {
     this.#external.update(service);
     this.problems = this.#external.problem === undefined ? [] : [this.#external.problem];
     this.side.update({ ...snapshot, Service, Leaf, Inbound });
-    for (const change of [() => credentials.setMesh(Mesh), () => credentials.setRoots(Roots), () => credentials.setLeaf(Leaf)]) {
+    for (const change of [
+      () => credentials.setMesh(Mesh),
+      () => credentials.setPeers(peerTrustOf({ ...snapshot, Inbound })),
+      () => credentials.setRoots(Roots),
+      () => credentials.setLeaf(Leaf),
+    ]) {
       try {
         if (change() && credentials.current !== undefined) this.side.credentialsChanged(credentials.current);
       } catch (error) {

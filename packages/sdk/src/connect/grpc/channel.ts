@@ -3,8 +3,8 @@ import type { Socket } from 'node:net';
 import { connect } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import * as grpc from '@grpc/grpc-js';
-import { isSameName, upstreamId, type UpstreamName } from '@lictor/protocol';
-import { authenticate, type Instance } from '@lictor/traffic';
+import { upstreamId, type UpstreamName } from '@lictor/protocol';
+import { authenticate, identitiesOf, type Instance } from '@lictor/traffic';
 import type { Membership } from '../membership.ts';
 import { Mesh } from '../mesh.ts';
 import { MeshError, toError } from '../mesh-error.ts';
@@ -124,15 +124,18 @@ class MeshCredentials extends grpc.ChannelCredentials {
 
 /** Performs the handshake on a connection that grpc-js has opened. grpc-js closes the connection when this fails. */
 async function secure(tcp: Socket, destination: Destination): Promise<Socket> {
-  const { membership, name } = destination;
+  const { membership } = destination;
   const credentials = membership.credentials();
   if (typeof credentials === 'string') throw new MeshError('unavailable', credentials);
+  // The instances belong to one target, so they have the same server name and cluster.
+  const [first] = instancesOf(destination) ?? [];
   // Peers have a SPIFFE ID and no host name. It is verified below, before any byte is sent.
   const socket = connect({
     socket: tcp,
+    servername: first?.serverName,
     secureContext: credentials.context,
     ALPNProtocols: ['h2'],
-    rejectUnauthorized: true,
+    rejectUnauthorized: first?.imported === undefined,
     checkServerIdentity: () => undefined,
   });
   socket.on('error', () => undefined);
@@ -140,11 +143,10 @@ async function secure(tcp: Socket, destination: Destination): Promise<Socket> {
     socket.destroy(new MeshError('unavailable', 'TLS handshake timeout')),
   );
   await once(socket, 'secureConnect').finally(() => timer.cancel());
-  const peer = authenticate(socket, credentials, membership.clock.now());
+  const distinct = new Map(instancesOf(destination)?.map((each) => [`${each.datacenter}/${each.service}`, each]));
+  const expected = [...distinct.values()].flatMap((instance) => identitiesOf(instance, credentials));
+  const peer = authenticate(socket, credentials, membership.clock.now(), expected);
   if (!peer.ok) throw new MeshError('unavailable', peer.reason);
-  const isExpected = ({ service, datacenter }: Instance): boolean =>
-    isSameName(service, peer.id.service) && datacenter === peer.id.datacenter;
-  if (!instancesOf(destination)?.some(isExpected)) throw new MeshError('unavailable', `peer is ${peer.uri}, not ${name.Name}`);
   membership.track('upstream', socket, peer);
   return socket;
 }

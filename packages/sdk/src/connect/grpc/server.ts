@@ -5,7 +5,7 @@ import { groupHeaders } from '../header-list.ts';
 import { Mesh } from '../mesh.ts';
 import { connectionKey } from '../server/acceptor.ts';
 import type { Authorize } from '../server/authorize.ts';
-import { callerOf, maybeCaller, type MeshCaller, type VerifiedCaller } from '../server/caller.ts';
+import { callerOf, identityOfRequest, maybeCaller, type MeshCaller, type VerifiedCaller } from '../server/caller.ts';
 import type { MeshServerOptions } from '../server/servers.ts';
 
 const CALLER = 'lictor.caller';
@@ -59,10 +59,10 @@ function guardCall(
       end = authorize(
         { method: 'POST', target, authority: call.getHost(), headers: sent, upgrade: '', version: 'HTTP/2', caller },
         {
-          allow({ headers }) {
-            const allowed = grpc.Metadata.fromHttp2Headers(groupHeaders(headers));
+          allow(request) {
+            const allowed = grpc.Metadata.fromHttp2Headers(groupHeaders(request.headers));
             allowed.remove('content-type');
-            allowed.setOpaque(CALLER, caller.identity);
+            allowed.setOpaque(CALLER, identityOfRequest(request, caller));
             next(allowed);
           },
           refuse: ({ headers }) => deny(decodeURI(getHeader(headers, 'grpc-message') ?? ''), Number(getHeader(headers, 'grpc-status'))),

@@ -1,9 +1,10 @@
 import type { Socket } from 'node:net';
-import type { AuthenticatedPeer, Caller } from '@lictor/traffic';
+import { type AuthenticatedPeer, type Caller, qualifiedNameOf } from '@lictor/traffic';
 import { MeshError } from '../mesh-error.ts';
 
 /** Who calls, as its verified certificate says. */
 export interface MeshCaller {
+  /** For a service of a peered cluster it is `PEER/NAME`, so that it never equals the name of one of ours. */
   readonly service: string;
   readonly datacenter: string;
   /** The SPIFFE ID. */
@@ -23,9 +24,18 @@ export interface VerifiedCaller extends Caller {
 const VERIFIED = Symbol('lictor.caller');
 
 export function attachCaller(socket: Socket, peer: AuthenticatedPeer): void {
-  const identity = Object.freeze({ service: peer.id.service, datacenter: peer.id.datacenter, uri: peer.uri });
+  const identity = identityOf(peer);
   const verified: VerifiedCaller = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0, peer, identity };
   Object.assign(socket, { [VERIFIED]: verified, caller: identity });
+}
+
+/** The caller of an allowed request. It differs from that of its connection when a mesh gateway calls for a peer. */
+export function identityOfRequest({ caller: { peer } }: { readonly caller: Caller }, connection: VerifiedCaller): MeshCaller {
+  return peer === undefined || peer === connection.peer ? connection.identity : identityOf(peer);
+}
+
+function identityOf(peer: AuthenticatedPeer): MeshCaller {
+  return Object.freeze({ service: qualifiedNameOf(peer), datacenter: peer.id.datacenter, uri: peer.uri });
 }
 
 export function maybeCaller(socket: object | undefined): VerifiedCaller | undefined {

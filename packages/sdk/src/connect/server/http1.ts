@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import type { HeaderList, HttpRequest } from '@lictor/traffic';
 import { applyHeaderChanges, groupHeaders, ruleHeaders } from '../header-list.ts';
 import type { Authorize, Refusal } from './authorize.ts';
-import { maybeCaller, type MeshCaller } from './caller.ts';
+import { identityOfRequest, maybeCaller, type MeshCaller } from './caller.ts';
 import { intercept } from './intercept.ts';
 
 /** All events by which Node hands out a request. The last two come with the socket instead of a response. */
@@ -33,7 +33,7 @@ export function guardHttp1(server: Server, authorize: Authorize): void {
       {
         allow(request) {
           rewrite(message, sent, request);
-          message.caller = caller.identity;
+          message.caller = identityOfRequest(request, caller);
           emit(event, ...args);
         },
         refuse: (refusal) => refuse(message, reply, refusal),

@@ -3,7 +3,7 @@ import type { Server } from 'node:net';
 import { applyHeaderChanges, headerRecord, ruleHeaders } from '../header-list.ts';
 import { MeshError } from '../mesh-error.ts';
 import type { Authorize, Refusal } from './authorize.ts';
-import { callerOf, maybeCaller, type VerifiedCaller } from './caller.ts';
+import { callerOf, identityOfRequest, maybeCaller, type VerifiedCaller } from './caller.ts';
 import { type Emit, intercept } from './intercept.ts';
 
 type StreamEvent = [stream: ServerHttp2Stream, headers: IncomingHttpHeaders, flags: number, raw: string[]];
@@ -38,7 +38,10 @@ function guardSession(session: ServerHttp2Session, caller: VerifiedCaller, autho
           parsed[':authority'] = request.authority;
           if (parsed.host !== undefined) parsed.host = request.authority;
           const pseudo = Object.keys(parsed).flatMap((name) => (name.startsWith(':') ? [name, String(parsed[name])] : []));
-          emit(event, Object.assign(stream, { caller: caller.identity }), parsed, flags, [...pseudo, ...request.headers]);
+          emit(event, Object.assign(stream, { caller: identityOfRequest(request, caller) }), parsed, flags, [
+            ...pseudo,
+            ...request.headers,
+          ]);
         },
         refuse: (refusal) => refuse(stream, refusal),
         // `close` would first end the response as if it were complete.

@@ -47,7 +47,12 @@ export class TestPeers {
   /** Moves the clock until `check` neither throws nor returns false. */
   async until(check: () => unknown): Promise<void> {
     for (let step = 0; step < MAX_STEPS; step++) {
-      if ((await Promise.resolve().then(check).catch(() => false)) !== false) return;
+      if (
+        (await Promise.resolve()
+          .then(check)
+          .catch(() => false)) !== false
+      )
+        return;
       await this.clock.advance(STEP_MS);
     }
     if ((await check()) === false) throw new Error(`never true: ${String(check)}`);

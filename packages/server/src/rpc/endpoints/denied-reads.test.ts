@@ -43,7 +43,8 @@ function rows(filter: string, nodeFilter: string): Rows {
     'Health.NodeChecks': [{ node: CANARY }, { node: CANARY, filter: `Name == ${CANARY}` }],
     'Health.ServiceChecks': [{ service: CANARY }],
     'Health.ChecksInState': [{ state: 'any' }, { state: 'any', filter: `Name == ${CANARY}` }],
-    'Health.ServiceNodes': [{ service: CANARY, peer: CANARY },
+    'Health.ServiceNodes': [
+      { service: CANARY, peer: CANARY },
       { service: CANARY },
       { service: CANARY, filter: `Service.Meta.secret == ${CANARY}` },
       { service: CANARY, connect: true, mergeCentralConfig: true },

@@ -15,12 +15,13 @@ import { isName } from '../../fsm/catalog/guards.ts';
 import { editIntentions, findIntentionsEntryById, type IntentionChange, type IntentionEdit } from '../../fsm/config-entries/intentions.ts';
 import { currentNameRule } from '../../fsm/config-entries/name-rule.ts';
 import { readConfigEntries } from '../../fsm/config-entries/write.ts';
-import { findAllowedUpstreams } from '../../queries/allowed-upstreams.ts';
+import { findAllowedUpstreams, findImportedUpstreams } from '../../queries/allowed-upstreams.ts';
 import { configEntriesTable, configEntryKindPrefix } from '../../state/tables/config-entries.ts';
 import { foldName } from '../../state/tables/keys.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { ReadContext, ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
 import { visible } from '../../queries/acl.ts';
+import { contextOfPeer } from '../../queries/peer-view.ts';
 import { intentionFilter } from './shared/filter.ts';
 import { measure } from './shared/wrappers.ts';
 import { assertLookupId } from './shared/validate.ts';
@@ -151,7 +152,9 @@ function check(defaultVerdict: Verdict): ReadEndpoint<'Intention.Check'> {
 function upstreams(defaultVerdict: Verdict): ReadEndpoint<'Intention.Upstreams'> {
   return (reader, { service }, context) => {
     const allowed = findAllowedUpstreams(reader, service, candidates(reader, 'source', service), defaultVerdict);
-    return visible(context, allowed, ({ Name }) => context.authorizer.allows('service', Name, 'read'));
+    return visible(context, [...allowed, ...findImportedUpstreams(reader)], ({ Name, Peer }) =>
+      contextOfPeer(context, Peer).authorizer.allows('service', Name, 'read'),
+    );
   };
 }
 

@@ -1,7 +1,7 @@
 import { requireAccess } from '@lictor/mesh';
 import { exportedServiceSni, type ImportedService, type PeeringRoutes, type PeerTrustBundle, peeringServerName } from '@lictor/protocol';
 import { virtualIpOf } from '../../fsm/catalog/virtual-ips.ts';
-import { findConsumers, findExports } from '../../queries/exports.ts';
+import { findConsumers, findExports, isMeshName } from '../../queries/exports.ts';
 import { contextOfPeer, readerOfPeer } from '../../queries/peer-view.ts';
 import {
   addressesOfAcceptor,
@@ -38,7 +38,7 @@ export const peeringMeshReads = {
     const peers = new Set(TrustBundles.map(({ PeerName }) => PeerName));
     const Exports = (peers.size === 0 ? [] : findExports(reader))
       .map(({ Service, Consumers }) => ({ Service, Consumers: { Peers: Consumers.Peers.filter((peer) => peers.has(peer)) } }))
-      .filter(({ Consumers }) => Consumers.Peers.length > 0);
+      .filter(({ Service, Consumers }) => Consumers.Peers.length > 0 && isMeshName(Service));
     const Passthroughs = [...TrustBundles.flatMap((bundle) => routesToImports(reader, bundle)), ...routesToServers(reader, datacenter)];
     return { TrustBundles, Exports, Passthroughs };
   },

@@ -24,8 +24,8 @@ export function admittedCallers({ Intentions, DefaultAllow }: InboundSnapshot, t
   return serviceIdPattern(`(?i:${allowsOthers ? anyNameBut(exceptions) : exceptions.map(escapePattern).join('|')})`, trustDomain);
 }
 
-export function serviceIdPattern(namePattern: string, trustDomain: string): string {
-  return `spiffe://${escapePattern(trustDomain)}/ns/default/dc/[^/]+/svc/${namePattern}`;
+export function serviceIdPattern(namePattern: string, trustDomain: string, datacenterPattern = '[^/]+'): string {
+  return `spiffe://${escapePattern(trustDomain)}/ns/default/dc/${datacenterPattern}/svc/${namePattern}`;
 }
 
 /** RE2 has no negation. Another name either ends before these do, or differs from all of them in some character. */

@@ -13,19 +13,12 @@ import {
 import type { ProtoMessage } from '../../proto/index.ts';
 import { hasToken } from './claims.ts';
 import { allOf, anyOf, type Condition, escapePattern, not } from './condition.ts';
-import { serviceIdPattern } from './handshake.ts';
 import { headerCondition, headerIs } from './headers.ts';
+import { type CallerOrigin, callerOrigins, type RbacScope } from './origins.ts';
 import { IS_SOUND_PATH, pathCondition, rawPathCondition } from './paths.ts';
 
 type Principal = ProtoMessage<'envoy.config.rbac.v3.Principal'>;
 type Policy = ProtoMessage<'envoy.config.rbac.v3.Policy'>;
-type Rules = Pick<InboundSnapshot, 'Intentions' | 'DefaultAllow'>;
-
-export interface RbacScope {
-  readonly trustDomain: string;
-  /** What the filter sees. The paths of raw requests are not normalised. */
-  readonly subject: 'connections' | 'requests' | 'raw-requests';
-}
 
 /** One of an intention's permissions, or the default after them. */
 interface Step {
@@ -35,11 +28,17 @@ interface Step {
 
 /**
  * Says in Envoy's terms what `evaluateIntention` decides. The result is always a list of what is allowed, so a caller that is no service of the
- * mesh is denied under either default. Each caller falls under at most one policy: that of its name, or the one for all others.
+ * mesh is denied under either default. Each caller falls under at most one policy: that of its name, or the one for all others
+ * of its cluster.
  */
-export function rbacRules(rules: Rules, { trustDomain, subject }: RbacScope): ProtoMessage<'envoy.config.rbac.v3.RBAC'> {
-  const local = rules.Intentions.filter(({ SourcePeer }) => !SourcePeer);
-  const bySource = Map.groupBy(local, ({ SourceName }) => foldName(SourceName));
+export function rbacRules(rules: InboundSnapshot, scope: RbacScope): ProtoMessage<'envoy.config.rbac.v3.RBAC'> {
+  const policies = callerOrigins(rules, scope).flatMap((origin) => policiesOf(origin, rules, scope));
+  return { action: 'ALLOW', policies: Object.fromEntries(policies) };
+}
+
+function policiesOf(origin: CallerOrigin, rules: InboundSnapshot, { subject }: RbacScope): [string, Policy][] {
+  const ofOrigin = rules.Intentions.filter(({ SourcePeer = '' }) => foldName(SourcePeer) === origin.peer);
+  const bySource = Map.groupBy(ofOrigin, ({ SourceName }) => foldName(SourceName));
   const wildcards = bySource.get(WILDCARD) ?? [];
   const isReadable = subject !== 'requests' || !rules.Intentions.some(hasPathRule) || IS_SOUND_PATH;
   const allowedBy = (intentions: readonly Intention[]): Condition =>
@@ -49,21 +48,19 @@ export function rbacRules(rules: Rules, { trustDomain, subject }: RbacScope): Pr
   const exceptions = [...bySource]
     .map(([name, own]) => ({
       name,
-      caller: serviceNamed(`(?i:${escapePattern(name)})`, trustDomain),
+      caller: origin.service(`(?i:${escapePattern(name)})`),
       allowed: allowedBy([...own, ...wildcards]),
     }))
     .filter(({ name, allowed }) => name !== WILDCARD && !isDeepStrictEqual(allowed, forOthers));
-  const others = { and_ids: { ids: [serviceNamed('[^/]+', trustDomain), ...exceptions.map(({ caller }) => ({ not_id: caller }))] } };
-  const policies = [...exceptions, { name: WILDCARD, caller: others, allowed: forOthers }].flatMap(
-    ({ name, caller, allowed }): [string, Policy][] =>
-      allowed === false ? [] : [[`from ${name}`, { principals: [caller], permissions: [allowed === true ? { any: true } : allowed] }]],
+  const others = { and_ids: { ids: [origin.service(), ...exceptions.map(({ caller }) => ({ not_id: caller }))] } };
+  const guarded = (caller: Principal): Principal =>
+    origin.guards.length === 0 ? caller : { and_ids: { ids: [...origin.guards, caller] } };
+  const prefix = origin.peer === '' ? 'from' : `peer ${origin.peer}: from`;
+  return [...exceptions, { name: WILDCARD, caller: others, allowed: forOthers }].flatMap(({ name, caller, allowed }): [string, Policy][] =>
+    allowed === false
+      ? []
+      : [[`${prefix} ${name}`, { principals: [guarded(caller)], permissions: [allowed === true ? { any: true } : allowed] }]],
   );
-  return { action: 'ALLOW', policies: Object.fromEntries(policies) };
-}
-
-function serviceNamed(pattern: string, trustDomain: string): Principal {
-  const regex = serviceIdPattern(pattern, trustDomain);
-  return { authenticated: { principal_name: { safe_regex: { regex } } } };
 }
 
 function conditionOf(intention: Intention, defaultAllow: boolean, subject: RbacScope['subject'], isReadable: Condition): Condition {

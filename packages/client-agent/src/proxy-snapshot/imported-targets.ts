@@ -1,0 +1,57 @@
+import { compileChain } from '@lictor/mesh';
+import type { ChainOverrides, ChainTarget, ConfigEntry, DiscoveryChain, ImportedService, MeshEndpoint } from '@lictor/protocol';
+import { endpointsOf } from './endpoints.ts';
+import { readMeshGateways } from './mesh-gateway.ts';
+import type { Outcome, SnapshotReads } from './reads.ts';
+
+/** The chain of an upstream that names a peer. It has one target and the exporter's protocol, because our config entries are about our services. */
+export function readImportedChain(
+  service: string,
+  peer: string,
+  { OverrideMeshGateway: MeshGateway, ...overrides }: ChainOverrides,
+  { read, token, config }: SnapshotReads,
+): Outcome<DiscoveryChain> {
+  const { value, error } = read('Peering.ImportedService', { peer, service }, { token });
+  if (value === undefined && error === undefined) return { value };
+  const entries: Readonly<Record<string, object>> = {
+    'service-defaults': { Protocol: value?.Protocol ?? 'tcp', MeshGateway },
+    'service-resolver': { Redirect: { Service: service, Peer: peer } },
+  };
+  const chain = compileChain({
+    service,
+    datacenter: config.datacenter,
+    trustDomain: value?.TrustBundle.TrustDomain ?? 'consul',
+    overrides: { ...overrides, OverrideMeshGateway: MeshGateway },
+    lookUp: (Kind, Name): ConfigEntry | undefined => entries[Kind] && { ...entries[Kind], Kind, Name, CreateIndex: 0, ModifyIndex: 0 },
+  });
+  return { value: value?.VirtualIP ? { ...chain, AutoVirtualIPs: [value.VirtualIP] } : chain };
+}
+
+/** The mesh gateways that lead to a target in a peer: the peer's, or in the mode `local` ours. */
+export function readImportedTarget(
+  { Service: service, Peer: peer = '', MeshGateway }: ChainTarget,
+  reads: SnapshotReads,
+): Outcome<readonly MeshEndpoint[]> & { readonly imported?: ImportedService } {
+  const { read, token, config } = reads;
+  const { value: imported, error } = read('Peering.ImportedService', { peer, service }, { token });
+  const instances = read('Health.ServiceNodes', { service, connect: true, peer }, { token });
+  const local = MeshGateway.Mode === 'local' ? readMeshGateways(config.datacenter, reads) : undefined;
+  if (imported === null) return { value: [] };
+  if (imported === undefined || instances.value === undefined) return { value: undefined, error: error ?? instances.error };
+  const remote = endpointsOf(instances.value, service);
+  // Our gateways stand in only while the peer has some, so that failover still works.
+  const gateways: Outcome<readonly MeshEndpoint[]> = local !== undefined && remote.length > 0 ? local : { value: remote };
+  const {
+    SNI: ServerName,
+    Identities,
+    TrustBundle: { TrustDomain, Datacenter },
+  } = imported;
+  const value = gateways.value?.map((gateway) => ({
+    ...gateway,
+    Service: service,
+    Datacenter,
+    ServerName,
+    Import: { TrustDomain, Identities },
+  }));
+  return { value, error: gateways.error, imported };
+}

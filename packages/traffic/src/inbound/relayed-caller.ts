@@ -1,0 +1,22 @@
+import { CLIENT_CERT_HEADER, RELAYED_CALLER_PREFIX } from '@lictor/mesh';
+import { DEFAULT_PARTITION, maybeParseSpiffeId } from '@lictor/pki';
+import { DEFAULT_NAMESPACE, type PeerTrustBundle } from '@lictor/protocol';
+import type { Screen } from './screen.ts';
+
+const RELAYED_CALLER = new RegExp(`^${RELAYED_CALLER_PREFIX}(.*)$`);
+
+/** Puts the service for which our mesh gateway calls in the gateway's place. A gateway that names no service of these peers stays, and is denied. */
+export function adoptRelayedCaller(peers: readonly PeerTrustBundle[]): Screen {
+  const names = new Map(peers.map(({ TrustDomain, PeerName }) => [TrustDomain, PeerName]));
+  return (request) => {
+    const { caller, headers } = request;
+    if (caller.peer?.id.kind !== 'mesh-gateway') return undefined;
+    const relayedCert = headers.filter((_value, at) => at % 2 === 1 && headers[at - 1] === CLIENT_CERT_HEADER).join();
+    const uri = RELAYED_CALLER.exec(relayedCert)?.[1] ?? '';
+    const id = maybeParseSpiffeId(uri);
+    if (id?.kind !== 'service' || id.namespace !== DEFAULT_NAMESPACE || id.partition !== DEFAULT_PARTITION) return undefined;
+    const peerName = names.get(id.trustDomain);
+    if (peerName !== undefined) request.caller = { ...caller, peer: { ...caller.peer, id, uri, peerName, relayedCert } };
+    return undefined;
+  };
+}

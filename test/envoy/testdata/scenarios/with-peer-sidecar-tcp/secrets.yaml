@@ -1,0 +1,23 @@
+- name: leaf:ledger
+  tls_certificate:
+    certificate_chain:
+      inline_string: (CERTIFICATE)
+    private_key:
+      inline_string: (EC PRIVATE KEY)
+- name: domains:CLUSTER.consul,PEER.consul
+  validation_context:
+    custom_validator_config:
+      name: envoy.tls.cert_validator.spiffe
+      typed_config:
+        trust_domains:
+        - name: CLUSTER.consul
+          trust_bundle:
+            inline_string: (CERTIFICATE)
+        - name: PEER.consul
+          trust_bundle:
+            inline_string: (CERTIFICATE)
+        "@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.SPIFFECertValidatorConfig
+- name: roots:PEER.consul
+  validation_context:
+    trusted_ca:
+      inline_string: (CERTIFICATE)
