@@ -44,6 +44,7 @@ describe('input never becomes a program (CVE-2021-41803, Istio CVE-2026-39350)',
       pattern: /new RegExp\(/,
       allowed: {
         'packages/client-agent/src/config/build/validate.ts': 'the datacenter, which was checked to be [a-z0-9_-]',
+        'packages/traffic/src/inbound/relayed-caller.ts': 'made of a constant that the rules for Envoy share',
       },
     },
     { what: 'a pattern of RE2 with input inside', pattern: /compileRegex\(`|RE2JS\.compile\(`/ },
@@ -83,6 +84,7 @@ describe('certificates (Node CVE-2021-44531, CVE-2021-44532, CVE-2021-44533, CVE
         'packages/client-agent/src/grpc/tls-port.ts': 'checked after the handshake, when the server name is known',
         'packages/proxy/src/inbound/public-listener.ts': 'verified by our own rules in authenticate.ts, so that the reason can be told',
         'packages/sdk/src/connect/server/acceptor.ts': 'verified in the same way',
+        'packages/proxy/src/gateway/sni/exported-services.ts': 'verified in the same way',
       },
     },
     {
@@ -91,8 +93,9 @@ describe('certificates (Node CVE-2021-44531, CVE-2021-44532, CVE-2021-44533, CVE
       allowed: {
         'packages/cli/src/commands/dataplane/server-client.ts': 'passes on the check of server-identity.ts',
         'packages/pki/src/tls/server-identity.ts': 'the check for a name or an IP address, as Go makes it; rejectUnauthorized stays true',
-        'packages/traffic/src/outbound/dial-peer.ts': 'replaced by the SPIFFE check; rejectUnauthorized stays true',
-        'packages/sdk/src/connect/grpc/channel.ts': 'replaced by the SPIFFE check; rejectUnauthorized stays true',
+        'packages/traffic/src/outbound/dial-peer.ts': 'replaced by the SPIFFE check, which alone verifies chains of peered clusters',
+        'packages/sdk/src/connect/grpc/channel.ts': 'replaced by the SPIFFE check, which alone verifies chains of peered clusters',
+        'packages/server/src/peering/grpc.ts': "replaced by the SPIFFE ID of the peer's servers; rejectUnauthorized stays true",
         'packages/server/src/tls/outgoing.ts': 'replaced by the check for server.<dc>.<domain>; rejectUnauthorized stays true',
       },
     },
@@ -116,6 +119,7 @@ describe('HTTP (Node CVE-2026-21710, CVE-2024-27982; @fastify/http-proxy CVE-202
       pattern: /x-forwarded|trustProxy/i,
       allowed: {
         'packages/client-agent/src/http/v1/prepared-query.ts': 'near=_ip orders an answer by it, as Consul does, and decides nothing',
+        'packages/mesh/src/intention/relayed-caller.ts': 'names a caller from a peer, and is believed only from our own mesh gateway',
         'packages/proxy/src/observe/access-format.ts': 'the default access log shows it beside the real address, as in Consul',
         'packages/traffic/src/edge/screens.ts': 'adds the address and scheme that a gateway has seen, and decides nothing by them',
         'packages/traffic/src/inbound/client-cert.ts': 'writes the header from the verified certificate, and never reads it',

@@ -61,7 +61,7 @@ describe('gRPC in the mesh', () => {
     const Port = await listen(createGrpcServer(await enter('other'), greeter('hello'), { register: false }));
     await agent.client.agent.registerService({ Name: 'api', Address: '127.0.0.1', Port, Connect: { Native: true } });
     await web.waitFor('api');
-    expect(await apiClient(web).greet()).toMatch(/svc\/other, not api/);
+    expect(await apiClient(web).greet()).toMatch(/svc\/other, not \S+\/svc\/api/);
   });
 
   it.each(['tcp', 'grpc'])('serves a caller behind the built-in proxy with the protocol %s', async (protocol) => {
