@@ -31,10 +31,13 @@ beforeAll(async () => {
 afterAll(async () => cluster.stop());
 
 function registered(client: ClusterServer): Promise<unknown> {
-  return until(async () => {
-    const checks = await client.json<{ CheckID: string; Status: string }[]>(`/v1/health/node/${client.name}`).catch(() => []);
-    return checks.some(({ CheckID, Status }) => CheckID === 'serfHealth' && Status === 'passing');
-  }, `${client.name} is in the catalog`);
+  return until(
+    async () => {
+      const checks = await client.json<{ CheckID: string; Status: string }[]>(`/v1/health/node/${client.name}`).catch(() => []);
+      return checks.some(({ CheckID, Status }) => CheckID === 'serfHealth' && Status === 'passing');
+    },
+    () => `${client.name} is in the catalog:\n${cluster.output}`,
+  );
 }
 
 async function put(agent: ClusterServer, path: string, body: unknown): Promise<void> {

@@ -65,17 +65,22 @@ export class MemberReconciler implements LeaderTask {
   }
 
   #run(): Promise<void> {
-    if (this.#round === undefined) this.#round = this.#rounds().finally(() => (this.#round = undefined));
+    if (this.#round === undefined) this.#round = this.#rounds();
     else this.#mustRunAgain = true;
     return this.#round;
   }
 
   async #rounds(): Promise<void> {
     let isComplete = true;
-    do {
-      this.#mustRunAgain = false;
-      isComplete = await this.#reconcileAll();
-    } while (this.#mustRunAgain && this.#isRunning);
+    try {
+      do {
+        this.#mustRunAgain = false;
+        isComplete = await this.#reconcileAll();
+      } while (this.#mustRunAgain && this.#isRunning);
+    } finally {
+      // With any delay after the last look at `#mustRunAgain`, a change in between would wait for the next period.
+      this.#round = undefined;
+    }
     if (!this.#isRunning) return;
     this.#failures = isComplete ? 0 : this.#failures + 1;
     const retryMs = RETRY_MS * 2 ** Math.min(this.#failures - 1, MAX_DOUBLINGS);
