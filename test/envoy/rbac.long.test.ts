@@ -185,7 +185,7 @@ describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of ma
     for await (const { rules, question, forwarded: target } of answersTo(evasiveRequests)) {
       if (target === undefined) continue;
       allowed++;
-      // Envoy cannot tell two lines of a header from one line with a comma, which HTTP defines to be the same.
+      // Envoy joins the lines of a header that can count in the caller's favour, and forwards them so.
       const forms = question.tiers.length > 1 ? [question.tiers, [question.tiers.join()]] : [question.tiers];
       if (!forms.some((tiers) => oracle(rules, { ...question, target, tiers }))) expect.fail(JSON.stringify({ question, target, rules }));
     }

@@ -96,10 +96,15 @@ describe('certificates (Node CVE-2021-44531, CVE-2021-44532, CVE-2021-44533, CVE
         'packages/traffic/src/outbound/dial-peer.ts': 'replaced by the SPIFFE check, which alone verifies chains of peered clusters',
         'packages/sdk/src/connect/grpc/channel.ts': 'replaced by the SPIFFE check, which alone verifies chains of peered clusters',
         'packages/server/src/peering/grpc.ts': "replaced by the SPIFFE ID of the peer's servers; rejectUnauthorized stays true",
+        'packages/proxy/src/gateway/sni/external-service.ts': "checks the link's SNI, as Envoy does; rejectUnauthorized stays true",
         'packages/server/src/tls/outgoing.ts': 'replaced by the check for server.<dc>.<domain>; rejectUnauthorized stays true',
       },
     },
-    { what: 'TLS below 1.2', pattern: /TLSv1(?:\.1)?'|SSLv|NODE_TLS_REJECT_UNAUTHORIZED/ },
+    {
+      what: 'TLS below 1.2',
+      pattern: /TLSv1(?:\.1)?'|SSLv|NODE_TLS_REJECT_UNAUTHORIZED/,
+      allowed: { 'packages/xds/src/proto/generated/messages.ts': "only types, which list the values of Envoy's fields" },
+    },
   ])('no $what', check);
 });
 
@@ -109,6 +114,7 @@ describe('HTTP (Node CVE-2026-21710, CVE-2024-27982; @fastify/http-proxy CVE-202
       what: 'lenient parser',
       pattern: /insecureHTTPParser: true|lenient/i,
       allowed: {
+        'packages/xds/src/proto/generated/messages.ts': "only types, which list the values of Envoy's fields",
         'packages/client-agent/src/checks/probes/http.ts':
           "answers to checks, one a connection, which decide about the check's status alone",
       },
@@ -120,7 +126,8 @@ describe('HTTP (Node CVE-2026-21710, CVE-2024-27982; @fastify/http-proxy CVE-202
       allowed: {
         'packages/client-agent/src/http/v1/prepared-query.ts': 'near=_ip orders an answer by it, as Consul does, and decides nothing',
         'packages/mesh/src/intention/relayed-caller.ts': 'names a caller from a peer, and is believed only from our own mesh gateway',
-        'packages/proxy/src/observe/access-format.ts': 'the default access log shows it beside the real address, as in Consul',
+        'packages/xds/src/resources/inbound.ts': 'Envoy reads the header after it has written it from the verified certificate',
+        'packages/mesh/src/proxy-settings/access-log.ts': 'the default access log shows it beside the real address, as in Consul',
         'packages/traffic/src/edge/screens.ts': 'adds the address and scheme that a gateway has seen, and decides nothing by them',
         'packages/traffic/src/inbound/client-cert.ts': 'writes the header from the verified certificate, and never reads it',
       },

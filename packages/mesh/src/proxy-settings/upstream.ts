@@ -15,7 +15,7 @@ export interface OutlierPolicy {
   readonly intervalMs: number;
 }
 
-export interface UpstreamLimits {
+export interface CallLimits {
   readonly maxConnections: number;
   readonly maxPendingRequests: number;
   readonly maxConcurrentRequests: number;
@@ -29,7 +29,7 @@ export interface Faults {
 }
 
 export interface UpstreamSettings {
-  readonly limits: UpstreamLimits;
+  readonly limits: CallLimits;
   readonly outliers: OutlierPolicy;
   readonly faults: Faults;
   readonly mirrorPercent: number;

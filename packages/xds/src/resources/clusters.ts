@@ -20,6 +20,8 @@ export function addCluster(set: ResourceSet, name: string, tiers: Tiers, fields:
   const isStrict = instances.length > 1 || set.config.text('envoy_dns_discovery_type')?.toLowerCase() === 'strict_dns';
   return set.add('clusters', name, {
     type: isStrict ? 'STRICT_DNS' : 'LOGICAL_DNS',
+    // A name server that does not answer would otherwise hold up all other clusters.
+    wait_for_warm_on_init: false,
     dns_lookup_family: 'V4_PREFERRED',
     load_assignment: { cluster_name: name, ...loadAssignment(tiers) },
     ...fields,

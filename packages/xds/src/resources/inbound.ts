@@ -5,6 +5,7 @@ import { jwtFilters } from './jwt.ts';
 import { forAllHosts, httpManager, tcpProxy } from './listeners.ts';
 import { acceptRelayedCallers } from './peering.ts';
 import { limitRates } from './rate-limits.ts';
+import { joinHeaderLines } from './rbac/headers.ts';
 import { rbacRules } from './rbac/rules.ts';
 import { maybeDuration, type ResourceSet } from './resource-set.ts';
 import type { RouteAction } from './routes.ts';
@@ -72,7 +73,7 @@ export function authorizeRequests(set: ResourceSet, inbound: InboundSnapshot, ma
   return normalizeRequests(set, {
     ...manager,
     merge_slashes: manager.merge_slashes || (normalizes && inbound.Intentions.some(hasPathRule)),
-    http_filters: [...jwtFilters(set, inbound.JwtProviders), rbac, ...(manager.http_filters ?? [])],
+    http_filters: [...jwtFilters(set, inbound.JwtProviders), ...joinHeaderLines(inbound.Intentions), rbac, ...(manager.http_filters ?? [])],
   });
 }
 

@@ -68,7 +68,7 @@ function remoteKeys(set: ResourceSet, provider: string, remote: RemoteKeys): Pro
   };
 }
 
-/** Whoever can replace the keys can forge tokens, and without roots and a name Envoy verifies nothing. */
+/** Replaced keys would allow forged tokens, and without roots and a name Envoy verifies nothing. */
 function verifiedTls(host: string, { JWKSCluster }: RemoteKeys): TransportSocket {
   const roots = JWKSCluster?.TLSCertificates?.TrustedCA;
   const trusted_ca = {

@@ -1,14 +1,16 @@
-import type { IntentionHeaderMatch } from '@lictor/protocol';
-import type { ProtoMessage } from '../../proto/index.ts';
+import type { Intention, IntentionHeaderMatch } from '@lictor/protocol';
+import { type HttpFilter, namedConfig, type ProtoMessage } from '../../proto/index.ts';
 import { allOf, anyOf, type Condition, escapePattern, not } from './condition.ts';
 
+/** No request has a header with another name, and none of these characters can end a string in Lua. */
+const HEADER_TOKEN = /^[!#$%&'*+\-.^`|~\w]+$/;
 /** In RE2 `\C` is any byte, while `.` matches only valid UTF-8. */
 const ANYTHING = String.raw`\C*`;
 /** An anchor, or else in the first group an escape or a class, in which `^` and `$` mean something else. */
 const ANCHOR = /[$^]|\\[Az]|(\\Q.*?\\E|\\[pP]\{[^}]*\}|\\.|\[\^?\]?(?:\[:\^?\w+:\]|\\.|[^\]\\])*\])/gs;
 
 /**
- * Envoy joins the lines of a header with commas. A value that counts against the caller is looked for in every element, so that a second value
+ * A header may be a list with commas. A value that counts against the caller is looked for in every element, so that a second value
  * cannot hide it (CVE-2024-10006). One that counts in its favour has to be the whole header.
  */
 export function headerCondition(match: IntentionHeaderMatch, isDenial: boolean): Condition {
@@ -17,6 +19,25 @@ export function headerCondition(match: IntentionHeaderMatch, isDenial: boolean):
   if (match.Present) return match.Invert ? not(isPresent) : isPresent;
   if (isDenial) return match.Invert ? not(asWhole(name, match)) : inAnyElement(name, match);
   return match.Invert ? allOf(isPresent, not(inAnyElement(name, match))) : asWhole(name, match);
+}
+
+/**
+ * Newer versions of Envoy are satisfied by any one line of a repeated header, while the application may read another. This filter joins the lines
+ * of the headers that can count in a caller's favour, so the rule and the application see one value.
+ */
+export function joinHeaderLines(intentions: readonly Intention[]): readonly HttpFilter[] {
+  const favourable = intentions
+    .flatMap(({ Permissions = [] }) => Permissions)
+    .flatMap(({ Action, HTTP }) => (HTTP?.Header ?? []).filter(({ Present, Invert }) => !Present && !Invert === (Action === 'allow')));
+  const names = [...new Set(favourable.map(({ Name }) => Name.toLowerCase()))].filter((name) => HEADER_TOKEN.test(name));
+  if (names.length === 0) return [];
+  const inline_string = `function envoy_on_request(request)
+  local headers = request:headers()
+  for _, name in ipairs({ ${names.map((name) => `"${name}"`).join(', ')} }) do
+    if headers:getNumValues(name) > 1 then headers:replace(name, headers:get(name)) end
+  end
+end`;
+  return [namedConfig('lictor.join_header_lines', 'envoy.extensions.filters.http.lua.v3.Lua', { default_source_code: { inline_string } })];
 }
 
 export function headerIs(name: string, string_match: ProtoMessage<'envoy.type.matcher.v3.StringMatcher'>): Condition {

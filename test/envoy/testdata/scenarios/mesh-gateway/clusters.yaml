@@ -55,3 +55,4 @@
               port_value: 2
         health_status: HEALTHY
         load_balancing_weight: 1
+  wait_for_warm_on_init: false

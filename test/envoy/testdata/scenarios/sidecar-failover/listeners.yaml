@@ -42,7 +42,8 @@
               match_typed_subject_alt_names:
               - san_type: URI
                 matcher:
-                  prefix: spiffe://CLUSTER.consul/
+                  safe_regex:
+                    regex: spiffe://CLUSTER\.consul/ns/default/dc/[^/]+/svc/(?i:(?:[^/][^/]*)?)
             validation_context_sds_secret_config:
               name: roots
               sds_config:

@@ -104,24 +104,26 @@
                                     exact: GET
                               - or_rules:
                                   rules:
-                                  - metadata:
-                                      filter: envoy.filters.http.jwt_authn
-                                      path:
-                                      - key: jwt_payload_staff
-                                      - key: role
-                                      value:
-                                        string_match:
-                                          exact: admin
-                                  - metadata:
-                                      filter: envoy.filters.http.jwt_authn
-                                      path:
-                                      - key: jwt_payload_staff
-                                      - key: role
-                                      value:
-                                        list_match:
-                                          one_of:
-                                            string_match:
-                                              exact: admin
+                                  - sourced_metadata:
+                                      metadata_matcher:
+                                        filter: envoy.filters.http.jwt_authn
+                                        path:
+                                        - key: jwt_payload_staff
+                                        - key: role
+                                        value:
+                                          string_match:
+                                            exact: admin
+                                  - sourced_metadata:
+                                      metadata_matcher:
+                                        filter: envoy.filters.http.jwt_authn
+                                        path:
+                                        - key: jwt_payload_staff
+                                        - key: role
+                                        value:
+                                          list_match:
+                                            one_of:
+                                              string_match:
+                                                exact: admin
                           - not_rule:
                               and_rules:
                                 rules:
@@ -145,18 +147,20 @@
                                 regex: .*/(?:(?:\.|%2[eE])+|(?:\.|%2[eE])*(?:;|%3[bB])[^/]*)(?:/.*)?
                       - or_rules:
                           rules:
-                          - metadata:
-                              filter: envoy.filters.http.jwt_authn
-                              path:
-                              - key: jwt_payload_staff
-                              value:
-                                present_match: true
-                          - metadata:
-                              filter: envoy.filters.http.jwt_authn
-                              path:
-                              - key: jwt_payload_guests
-                              value:
-                                present_match: true
+                          - sourced_metadata:
+                              metadata_matcher:
+                                filter: envoy.filters.http.jwt_authn
+                                path:
+                                - key: jwt_payload_staff
+                                value:
+                                  present_match: true
+                          - sourced_metadata:
+                              metadata_matcher:
+                                filter: envoy.filters.http.jwt_authn
+                                path:
+                                - key: jwt_payload_guests
+                                value:
+                                  present_match: true
                   principals:
                   - authenticated:
                       principal_name:

@@ -50,3 +50,4 @@
       explicit_http_config:
         http2_protocol_options: {}
       "@type": type.googleapis.com/envoy.extensions.upstreams.http.v3.HttpProtocolOptions
+  wait_for_warm_on_init: false
