@@ -1,6 +1,7 @@
 import { type InputPlace, joinInputErrors } from '@lictor/protocol';
 import type { RuntimeConfig } from '../contracts/index.ts';
 import type { TlsCheckContext } from '../tls/load.ts';
+import { settleFederation } from './build/federation.ts';
 import { type BuildEnvironment, buildRuntime, validateRuntime } from './build/index.ts';
 import { ConfigError } from './config-error.ts';
 import { type ConfigFiles, readConfigFiles } from './files.ts';
@@ -52,7 +53,8 @@ export function loadConfig(request: LoadRequest, environment: LoadEnvironment): 
   const origins = new Origins();
   const { raw, warnings } = readSources(request, environment, origins);
   try {
-    const config = buildRuntime(raw, origins, { ...environment, isDevMode: request.isDevMode });
+    const built = buildRuntime(raw, origins, { ...environment, isDevMode: request.isDevMode });
+    const config = settleFederation(built, raw, (warning) => warnings.push(warning));
     warnings.push(...validateRuntime(config, { raw, origins, files: environment.files }));
     warnings.push(...(environment.checkTls?.(config, { ...environment, describeOption: (key) => describeTlsOption(key, origins) }) ?? []));
     warnings.push(...(environment.inspect?.(config, (block) => origins.ofBlock(block)?.placeOf([])) ?? []));

@@ -30,7 +30,9 @@ describe('WAN federation through mesh gateways', () => {
     ['datacenter = "dc1"', 'only be configured in a secondary'],
     ['primary_gateways = ["10.0.0.1"]', 'must be host:port'],
     ['primary_gateways_interval = "0s"', 'must be positive'],
-  ])('refuses %s', (hcl, message) => {
-    expect(() => load(hcl)).toThrow(message);
+  ])('stays off with a warning for %s', (hcl, message) => {
+    const { gossip, warnings } = load(hcl);
+    expect(gossip.federation).toBeUndefined();
+    expect(warnings).toContainEqual(expect.stringContaining(message));
   });
 });

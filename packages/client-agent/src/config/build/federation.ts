@@ -1,6 +1,5 @@
 import { parseHostPort } from '@lictor/protocol';
 import type { GossipConfig, RuntimeConfig } from '../../contracts/index.ts';
-import { ConfigError } from '../config-error.ts';
 import type { RawReader } from '../source/index.ts';
 import type { AddressExpander } from './expand.ts';
 
@@ -12,20 +11,18 @@ const INTERVAL = 'primary_gateways_interval';
 export function buildFederation(raw: RawReader, expander: AddressExpander): Pick<GossipConfig, 'federation'> {
   if (!raw.boolean(ENABLE)) return {};
   const primaryGateways = raw.strings(GATEWAYS).flatMap((written) => expander.words(GATEWAYS, written));
-  // The entry is not quoted, because that of a cloud provider may hold a secret.
-  if (primaryGateways.some((gateway) => !parseHostPort(gateway)?.port)) {
-    throw new ConfigError(`${GATEWAYS}: each entry must be host:port; "provider=..." is not supported`, { key: GATEWAYS });
-  }
-  const intervalMs = raw.durationMs(INTERVAL);
-  if (intervalMs <= 0) throw new ConfigError(`${INTERVAL} must be positive`, { key: INTERVAL });
-  return { federation: { primaryGateways, intervalMs } };
+  return { federation: { primaryGateways, intervalMs: raw.durationMs(INTERVAL) } };
 }
 
-/** @throws ConfigError @returns the warnings */
-export function validateFederation(config: RuntimeConfig, raw: RawReader): readonly string[] {
+/** Version 0.1.0 accepted these options without effect. So where they cannot work, federation stays off with a warning, and the agent starts. */
+export function settleFederation(config: RuntimeConfig, raw: RawReader, warn: (warning: string) => void): RuntimeConfig {
+  const { federation, ...gossip } = config.gossip;
   const hasGateways = raw.strings(GATEWAYS).length > 0;
   const isPrimary = config.primaryDatacenter === config.datacenter;
-  if (!raw.boolean(ENABLE)) return hasGateways ? [`${GATEWAYS} has no effect without ${ENABLE}`] : [];
+  if (federation === undefined) {
+    if (hasGateways) warn(`${GATEWAYS} has no effect without ${ENABLE}`);
+    return config;
+  }
   const { verifyIncoming, verifyServerHostname } = config.internalRpcTls;
   const requires = `'${ENABLE} = true' requires`;
   const rules = [
@@ -36,9 +33,14 @@ export function validateFederation(config: RuntimeConfig, raw: RawReader): reado
     [raw.strings('retry_join_wan').length === 0, `'retry_join_wan' is incompatible with '${ENABLE} = true'`],
     [config.gossip.wan !== null, `${requires} 'ports.serf_wan'`],
     [verifyIncoming && verifyServerHostname, `${requires} 'verify_incoming' and 'verify_server_hostname' in 'tls.internal_rpc'`],
+    [!hasGateways || !isPrimary, `'${GATEWAYS}' should only be configured in a secondary datacenter`],
+    // The entry is not quoted, because that of a cloud provider may hold a secret.
+    [federation.primaryGateways.every((gateway) => parseHostPort(gateway)?.port), `each of '${GATEWAYS}' must be host:port`],
+    [federation.intervalMs > 0, `'${INTERVAL}' must be positive`],
   ] as const;
-  for (const [holds, message] of rules) if (!holds) throw new ConfigError(message, { key: ENABLE });
-  if (hasGateways && isPrimary)
-    throw new ConfigError(`'${GATEWAYS}' should only be configured in a secondary datacenter`, { key: GATEWAYS });
-  return hasGateways || isPrimary ? [] : [`${GATEWAYS} is empty: this server cannot find the primary datacenter by itself`];
+  const broken = rules.filter(([holds]) => !holds);
+  for (const [, message] of broken) warn(`WAN federation through mesh gateways is off: ${message}`);
+  if (broken.length > 0) return { ...config, gossip };
+  if (!hasGateways && !isPrimary) warn(`${GATEWAYS} is empty: this server cannot find the primary datacenter by itself`);
+  return config;
 }

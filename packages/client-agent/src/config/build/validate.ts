@@ -7,7 +7,6 @@ import type { Origins, RawReader } from '../source/index.ts';
 import { validateAcl } from './acl.ts';
 import { validateAutoEncrypt } from './auto-encrypt.ts';
 import { validateDefinitions } from './definitions.ts';
-import { validateFederation } from './federation.ts';
 import { isNetwork } from './network.ts';
 import { validateConnectCa } from './connect-ca.ts';
 import { warnOfGossip } from './gossip.ts';
@@ -43,7 +42,6 @@ export function validateRuntime(config: RuntimeConfig, { raw, origins, files }: 
   warnings.push(...validateDefinitions(config, origins), ...validateTelemetry(config));
   warnings.push(
     ...warnOfGossip(raw, config.server),
-    ...validateFederation(config, raw),
     ...validateTls(config, raw),
     ...validateAutoEncrypt(config, raw),
     ...validateConnectCa(config),
