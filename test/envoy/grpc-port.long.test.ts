@@ -113,6 +113,18 @@ describe('the gRPC port', { timeout: 120_000 }, () => {
     await until(async () => (await reportsOf('broken'))[0]?.State === 'disconnected');
   });
 
+  it('resets a call when unfinished requests hold more than 128 MiB together, and goes on serving the others', async () => {
+    await register('crowded', 'web');
+    const proxies = Array.from({ length: 34 }, () => simulate({ id: 'crowded', token: 'root' }));
+    await until(async () => (await reportsOf('crowded')).filter(({ State }) => State === 'current').length === proxies.length);
+    const unfinished = framed(Buffer.alloc(4 * MIB - 100), { length: 4 * MIB });
+    for (const { call } of proxies.slice(1)) call.write(unfinished);
+    await expect.poll(() => reportsOf('crowded')).toHaveLength(proxies.length - 1);
+    const { responseCount } = proxies[0]!;
+    await register('crowded', 'web', [{ DestinationName: 'db', LocalBindPort: 3 }]);
+    await until(() => proxies[0]!.responseCount > responseCount);
+  });
+
   it('closes a connection that does not speak HTTP/2', async () => {
     const socket = connect(agent.ports.grpc, '127.0.0.1').resume();
     socket.write('GET / HTTP/1.1\r\nHost: lictor\r\n\r\n');

@@ -1,8 +1,10 @@
 import type { Socket } from 'node:net';
+import { Readable } from 'node:stream';
 import * as grpc from '@grpc/grpc-js';
 import { type Clock, LictorError, type Logger, type Metrics, Secret } from '@lictor/protocol';
 import type { GrpcSettings } from '../contracts/index.ts';
 import type { GrpcMethod, GrpcServices } from './call.ts';
+import { ReceiveBudget } from './receive-budget.ts';
 import { grpcStatusOf } from './status.ts';
 import type { TimeSlices } from './time-slices.ts';
 
@@ -20,6 +22,8 @@ type Stream = grpc.ServerDuplexStream<Uint8Array, Uint8Array>;
 
 /** A gateway with 10,000 clusters names all of them and their versions when it resumes. */
 const MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
+const MAX_UNREAD_BYTES = 128 * 1024 * 1024;
+const MESSAGE_PREFIX_BYTES = 5;
 const MAX_STREAMS_PER_CONNECTION = 128;
 const FIRST_MESSAGE_TIMEOUT_MS = 10_000;
 const IDLE_TIMEOUT_MS = 300_000;
@@ -30,6 +34,9 @@ export class GrpcServer {
   readonly #deps: GrpcServerDeps;
   readonly #server: grpc.Server;
   readonly #injector: grpc.ConnectionInjector;
+  readonly #budget = new ReceiveBudget(MAX_UNREAD_BYTES);
+  /** The metadata is the one object that an interceptor and a method both get. */
+  readonly #releases = new WeakMap<grpc.Metadata, (bytes: number) => void>();
   #streamCount = 0;
 
   constructor(services: GrpcServices, settings: GrpcSettings, deps: GrpcServerDeps) {
@@ -42,7 +49,7 @@ export class GrpcServer {
       'grpc.keepalive_time_ms': settings.keepaliveIntervalMs,
       'grpc.keepalive_timeout_ms': settings.keepaliveTimeoutMs,
       ...deps.limits,
-      interceptors: [refuseCompression],
+      interceptors: [(_method, call) => this.#intercept(call)],
     });
     for (const [service, methods] of Object.entries(services)) {
       for (const [name, method] of Object.entries(methods)) {
@@ -58,6 +65,20 @@ export class GrpcServer {
 
   stop(): void {
     this.#server.forceShutdown();
+  }
+
+  /** grpc-js has no options for these two limits, so this reads its own fields of the call. */
+  #intercept(call: grpc.ServerInterceptingCallInterface): grpc.ServerInterceptingCall {
+    // It would inflate all messages of a frame at once, to a thousand times their size.
+    if ('incomingEncoding' in call && call.incomingEncoding !== 'identity') {
+      const refusal = { code: grpc.status.UNIMPLEMENTED, details: 'compressed requests are not supported' };
+      return new grpc.ServerInterceptingCall(call, { start: () => call.sendStatus(refusal) });
+    }
+    const onReceiveMetadata = (metadata: grpc.Metadata, next: (metadata: grpc.Metadata) => void): void => {
+      if ('stream' in call && call.stream instanceof Readable) this.#releases.set(metadata, this.#budget.watch(call.stream));
+      next(metadata);
+    };
+    return new grpc.ServerInterceptingCall(call, { start: (next) => next({ onReceiveMetadata }) });
   }
 
   #serve(stream: Stream, method: GrpcMethod): void {
@@ -83,6 +104,7 @@ export class GrpcServer {
     const read = async (): Promise<Uint8Array | undefined> => {
       const next = await messages.next().catch(() => undefined);
       await slices.turn();
+      if (next?.value !== undefined) this.#releases.get(stream.metadata)?.(MESSAGE_PREFIX_BYTES + next.value.length);
       return signal.aborted ? undefined : next?.value;
     };
     const start = async (): Promise<void> => {
@@ -112,11 +134,4 @@ function send(stream: Stream, message: Uint8Array, signal: AbortSignal): Promise
 
 function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-}
-
-/** grpc-js inflates all messages of a frame at once, to a thousand times their size. It has no option against that, and hides the header. */
-function refuseCompression(_method: unknown, call: grpc.ServerInterceptingCallInterface): grpc.ServerInterceptingCall {
-  const isCompressed = 'incomingEncoding' in call && call.incomingEncoding !== 'identity';
-  const refusal = { code: grpc.status.UNIMPLEMENTED, details: 'compressed requests are not supported' };
-  return new grpc.ServerInterceptingCall(call, { start: (next) => (isCompressed ? call.sendStatus(refusal) : next()) });
 }
