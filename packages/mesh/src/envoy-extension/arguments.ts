@@ -31,8 +31,11 @@ const lambda = withRules(object({ ARN: string(), PayloadPassthrough: boolean(), 
 const headerPatterns = shortList(
   withRules(
     object({ Contains: string(), Exact: string(), Prefix: string(), SafeRegex: string(), Suffix: string(), IgnoreCase: boolean() }),
-    ({ IgnoreCase: _, ...forms }) => [
-      [Object.values(forms).filter(Boolean).length === 1, 'exactly one of Contains, Exact, Prefix, SafeRegex or Suffix must be set'],
+    ({ Contains, Exact, Prefix, SafeRegex, Suffix }) => [
+      [
+        [Contains, Exact, Prefix, SafeRegex, Suffix].filter(Boolean).length === 1,
+        'exactly one of Contains, Exact, Prefix, SafeRegex or Suffix must be set',
+      ],
     ],
   ),
 );
