@@ -1,5 +1,5 @@
 import { isHttpLike } from '@lictor/mesh';
-import type { ProxySnapshot, Random } from '@lictor/protocol';
+import { doneWithin, type ProxySnapshot, type Random } from '@lictor/protocol';
 import type { HttpLayer } from '@lictor/traffic';
 import { type AccessLog, recordOfExchange } from './access-log.ts';
 import { CentralAccessLog, type CentralAccessLogDeps } from './central-access-log.ts';
@@ -100,10 +100,7 @@ export class Telemetry {
 
   /** Writes and exports what is waiting. */
   async stop(): Promise<void> {
-    const timeout = Promise.withResolvers<void>();
-    const timer = this.#deps.clock.setTimer(FLUSH_TIMEOUT_MS, timeout.resolve);
-    await Promise.race([Promise.all([this.#otlp.flush(), this.#centralLog.close()]), timeout.promise]);
-    timer.cancel();
+    await doneWithin(this.#deps.clock, FLUSH_TIMEOUT_MS, Promise.all([this.#otlp.flush(), this.#centralLog.close()]));
     this.#otlp.close();
   }
 
