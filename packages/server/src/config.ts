@@ -14,7 +14,7 @@ export interface ServerConfig extends ClusterConfig, RaftConsensusConfig, Leader
 /** Consul's defaults. */
 export const DEFAULT_SERVER_CONFIG: ServerConfig = {
   datacenter: 'dc1',
-  domain: 'consul',
+  domain: 'consul.',
   altDomain: '',
   nodeName: 'server',
   nodeId: '',
