@@ -1,6 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { joinHostPort, LictorError, type Metrics } from '@lictor/protocol';
-import type { ListenAddress } from '../contracts/index.ts';
+import type { ListenAddress, RuntimeConfig } from '../contracts/index.ts';
 import { listenOn } from '../listen/index.ts';
 import { createTlsPort, type TlsPortDeps } from './tls-port.ts';
 
@@ -54,6 +54,7 @@ export async function openGrpcPorts(deps: GrpcPortsDeps, load: () => Promise<Con
     listener.maxConnections = MAX_CONNECTIONS;
     listeners.push(listener.on('connection', track));
     try {
+      if (isForOtherUse(address, deps.config())) throw new Error('the same address is configured for HTTP, HTTPS or DNS');
       const bound = await listenOn(listener, address);
       if ('port' in bound) ports[port] = bound.port;
       const where =
@@ -78,4 +79,13 @@ export async function openGrpcPorts(deps: GrpcPortsDeps, load: () => Promise<Con
       await Promise.all(closed);
     },
   };
+}
+
+/** Those listeners open later, and the agent cannot run without them. */
+function isForOtherUse(address: ListenAddress, { httpListen, httpsListen, dnsListen }: RuntimeConfig): boolean {
+  return [...httpListen, ...httpsListen, ...dnsListen].some((other) => {
+    if ('socketPath' in address) return 'socketPath' in other && other.socketPath === address.socketPath;
+    if ('socketPath' in other || other.port !== address.port || address.port === 0) return false;
+    return other.host === address.host || [other, address].some(({ host }) => host === '0.0.0.0' || host === '::');
+  });
 }
