@@ -265,7 +265,7 @@ describe.each(PROXIES)('an API gateway with %s proxies', (kind) => {
     const { main } = await listen({ main: {} });
     await route('main', { Rules: [to('shop')] });
     await expect.poll(() => appAt(main, 'any')).toBe('shop');
-    const seen = new Set<unknown>();
+    const seen = new Set<unknown>([await appAt(main, 'any')]);
     const callUntil = async (app: string): Promise<void> => {
       while (!seen.has(app) && seen.size <= 3) seen.add(await appAt(main, 'any'));
     };
