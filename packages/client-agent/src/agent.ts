@@ -211,6 +211,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
       services.restore();
       checks.restore();
       exposedChecks.start();
+      if (initial.dataDir !== null) await checks.probeAtStart();
       reaper.start();
       syncer.start();
       // Without a LAN pool there are no coordinates to send.

@@ -1,12 +1,13 @@
 import { isValidCheckStatus, validateCheck } from '@lictor/mesh';
 import {
   type CheckDefinition,
+  doneWithin,
   formatDuration,
   type HealthCheck,
   LictorError,
   type Logger,
-  type NodeService,
   NO_TOKEN,
+  type NodeService,
   Secret,
 } from '@lictor/protocol';
 import type { AgentTokenStore } from '../acl/index.ts';
@@ -15,6 +16,7 @@ import type { LocalStore } from '../local/persistence.ts';
 import { createCheckRow, type RowOrigin } from '../local/rows.ts';
 import type { LocalState } from '../local/state.ts';
 import { checkRunnable, createRunner, type RunnerDeps } from './create-runner.ts';
+import { PeriodicCheck } from './periodic.ts';
 import { MIN_DEREGISTER_MS } from './reaper.ts';
 import type { CheckRunner } from './runner.ts';
 import { TtlCheck } from './ttl.ts';
@@ -25,6 +27,9 @@ export interface CheckManagerDeps extends RunnerDeps {
   readonly store: LocalStore;
   readonly logger: Logger;
 }
+
+const START_PROBES_MS = 2_000;
+const START_PROBES_AT_ONCE = 16;
 
 /** The checks of this agent, with their rows, runners and files. */
 export class CheckManager implements LocalChecks {
@@ -154,6 +159,22 @@ export class CheckManager implements LocalChecks {
         logger.warn('a stored check could not be restored', { check: check.CheckID, error: LictorError.from(error).message });
       }
     }
+  }
+
+  /**
+   * Checks are critical until their first probe. If a restarted agent reported that, its healthy services would get no traffic for up to an interval.
+   * So it probes them before its first sync, for a limited time.
+   */
+  async probeAtStart(): Promise<void> {
+    const due = [...this.#runners].flatMap(([id, runner]) =>
+      runner instanceof PeriodicCheck && this.get(id)?.Status === 'critical' ? runner : [],
+    );
+    if (due.length === 0) return;
+    const work = async (): Promise<void> => {
+      while (due.length > 0) await due.pop()?.runEarly();
+    };
+    await doneWithin(this.#deps.clock, START_PROBES_MS, Promise.all(Array.from({ length: START_PROBES_AT_ONCE }, work)));
+    due.length = 0;
   }
 
   stop(): void {

@@ -51,24 +51,29 @@ export class PeriodicCheck implements CheckRunner {
 
   runNow(): void {
     if (this.#isStopped) return;
-    if (this.#running === undefined) this.#run();
+    if (this.#running === undefined) void this.#run();
     else this.#isAgainDue = true;
   }
 
-  #schedule(delayMs: number): void {
-    this.#timer = this.#options.clock.setTimer(delayMs, () => this.#run());
+  /** Probes at once. The next probe is at a random point again, so that the checks of an agent do not run in step. */
+  async runEarly(): Promise<void> {
+    if (!this.#isStopped && this.#running === undefined) await this.#run(this.#options.random.float() * this.#intervalMs);
   }
 
-  #run(): void {
+  #schedule(delayMs: number): void {
+    this.#timer = this.#options.clock.setTimer(delayMs, () => void this.#run());
+  }
+
+  #run(pauseMs = this.#intervalMs): Promise<void> {
     this.#timer?.cancel();
     this.#isAgainDue = false;
     const running = new AbortController();
     this.#running = running;
-    void this.#probe(running.signal).finally(() => {
+    return this.#probe(running.signal).finally(() => {
       this.#running = undefined;
       if (this.#isStopped) return;
-      if (this.#isAgainDue) this.#run();
-      else this.#schedule(this.#intervalMs);
+      if (this.#isAgainDue) void this.#run();
+      else this.#schedule(pauseMs);
     });
   }
 
