@@ -31,7 +31,16 @@ describe.each(PROXIES)('mesh gateways, with %s proxies', (kind) => {
   afterAll(() => Promise.all([dc1.stop(), dc2.stop()]));
 
   it('case-gateway-without-services: listen before there is a service', async () => {
-    await expect.poll(() => once(connect(gateways[0]!.port, '127.0.0.1').end(), 'connect')).toEqual([]);
+    await expect
+      .poll(() =>
+        once(
+          connect(gateways[0]!.port, '127.0.0.1')
+            .on('error', () => undefined)
+            .end(),
+          'connect',
+        ),
+      )
+      .toEqual([]);
   });
 
   it.each(['local_agent', 'nobody.default.dc1.internal.x.consul', ''])(

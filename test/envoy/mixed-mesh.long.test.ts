@@ -38,7 +38,7 @@ describe.skipIf(ENVOY === undefined || CONSUL === undefined)(
         '-retry-interval=1s',
       ];
       // A node that gossip declares failed rightly loses its traffic, and on a busy machine a restart can take that long.
-    return agent.start(...role, ...joins, ...own, '-hcl=connect { enabled = true } gossip_lan { suspicion_mult = 60 }');
+      return agent.start(...role, ...joins, ...own, '-hcl=connect { enabled = true } gossip_lan { suspicion_mult = 60 }');
     }
 
     /** The pairs whose call has another result than the intentions say. */

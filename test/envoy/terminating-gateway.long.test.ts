@@ -39,7 +39,16 @@ describe.each(PROXIES)('a terminating gateway, with %s proxies', (kind) => {
   afterAll(() => mesh.stop());
 
   it('case-terminating-gateway-without-services: listens before a service is linked', async () => {
-    await expect.poll(() => once(connect(gatewayPort, '127.0.0.1').end(), 'connect')).toEqual([]);
+    await expect
+      .poll(() =>
+        once(
+          connect(gatewayPort, '127.0.0.1')
+            .on('error', () => undefined)
+            .end(),
+          'connect',
+        ),
+      )
+      .toEqual([]);
   });
 
   it('case-terminating-gateway-simple: connects to a service outside the mesh, until an intention denies it', async () => {

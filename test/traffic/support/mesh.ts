@@ -60,6 +60,8 @@ export class TestMesh {
 
   async listen(app: Server): Promise<number> {
     this.#apps.push(app);
+    // Envoy connects to the application for each health check of its own port, and resets that connection.
+    app.on('connection', (socket) => socket.on('error', () => undefined));
     await once(app.listen(0, '127.0.0.1'), 'listening');
     return (app.address() as AddressInfo).port;
   }
