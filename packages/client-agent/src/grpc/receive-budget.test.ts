@@ -8,7 +8,11 @@ it('a budget ends the stream with the most unread bytes, and counts neither read
   const streams = [new PassThrough(), new PassThrough(), new PassThrough()] as const;
   const [closing, large, steady] = streams;
   const [, , release] = streams.map((stream) => budget.watch(stream));
-  const send = (stream: PassThrough, bytes: number) => Promise.all([once(stream, 'data'), stream.write(Buffer.alloc(bytes))]);
+  const send = (stream: PassThrough, bytes: number) => {
+    const delivered = once(stream, 'data');
+    stream.write(Buffer.alloc(bytes));
+    return delivered;
+  };
   await send(closing, 40);
   await once(closing.destroy(), 'close');
   await send(large, 70);

@@ -38,7 +38,9 @@ describe('a ClientHello', () => {
   ])('is refused with "%s"', (text, bytes) => expect(readClientHello(bytes)).toEqual({ error: expect.stringContaining(text) }));
 
   it('never throws, whichever byte is changed', () => {
-    const change = (at: number, byte: number) => void expect(() => readClientHello(Buffer.from(hello.with(at, byte)))).not.toThrow();
+    const change = (at: number, byte: number): void => {
+      expect(() => readClientHello(Buffer.from(hello.with(at, byte)))).not.toThrow();
+    };
     fc.assert(fc.property(fc.nat(250), fc.nat(255), change));
   });
 });
