@@ -21,5 +21,7 @@ export * from './proxy-snapshot.ts';
 export * from './service.ts';
 export * from './service-ai.ts';
 export * from './session.ts';
+export type * from './traffic.ts';
 export * from './txn.ts';
+export type * from './ui.ts';
 export * from './sidecar-snapshot.ts';

@@ -1,0 +1,55 @@
+/** What happened to a call. `audited` means that intentions deny it, and audit mode let it pass. */
+export type CallOutcome = 'allowed' | 'denied' | 'audited';
+
+/** The calls from one service to another, as the proxies and programs of the destination have counted them. */
+export interface TrafficEdge {
+  readonly Source: string;
+  readonly SourcePeer?: string;
+  readonly Destination: string;
+  /** A call is a connection with `tcp`, and a request with `http`, which includes gRPC. */
+  readonly Protocol: 'tcp' | 'http';
+  readonly Allowed: number;
+  readonly Denied: number;
+  readonly Audited: number;
+  /** Calls that passed the intentions and then failed: a status from 500 on, or an application that could not be reached. */
+  readonly Errors: number;
+  /** The time until a response has ended. Connections have none. */
+  readonly LatencyMs?: { readonly P50: number; readonly P99: number };
+  /** RFC 3339. */
+  readonly FirstSeen: string;
+  readonly LastSeen: string;
+  readonly LastOutcome: CallOutcome;
+  /** The latest call that was denied or audited. `Rule` is absent when the default policy decided. */
+  readonly LastDenial?: { readonly At: string; readonly Rule?: string; readonly Reason: string };
+  /** With `?series`: one number for each minute of the window, oldest first. */
+  readonly Series?: { readonly Calls: readonly number[]; readonly Errors: readonly number[]; readonly Denied: readonly number[] };
+}
+
+/** The time that an answer covers, in RFC 3339. It is shorter than was asked for when the servers have not observed for that long. */
+export interface ObservationPeriod {
+  readonly Since: string;
+  readonly Until: string;
+  /** A limit was reached in this period, so edges may be missing. */
+  readonly Truncated: boolean;
+}
+
+/** The answer of GET /v1/connect/traffic. */
+export interface ObservedTraffic extends ObservationPeriod {
+  readonly Edges: readonly TrafficEdge[];
+}
+
+/** A pair of services whose calls have passed, and that has no intention of its own. */
+export interface IntentionSuggestion extends Pick<TrafficEdge, 'Source' | 'SourcePeer' | 'Destination' | 'FirstSeen' | 'LastSeen'> {
+  readonly Calls: number;
+  /** Why its calls pass today. */
+  readonly PassesBy: 'default' | 'wildcard' | 'audit';
+  /** Its calls would be refused if the default policy, and an intention from `*` to `*`, were deny and audit mode were off. */
+  readonly BreaksUnderDefaultDeny: boolean;
+}
+
+/** The answer of GET /v1/connect/intentions/suggest. */
+export interface IntentionSuggestions extends ObservationPeriod {
+  readonly Suggestions: readonly IntentionSuggestion[];
+  /** Services of the mesh for which no call was reported. Nothing is known about their callers. */
+  readonly Unobserved: readonly string[];
+}
