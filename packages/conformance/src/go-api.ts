@@ -15,7 +15,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { createTestCertificates } from './go-api-certificates.ts';
 
@@ -25,8 +25,11 @@ const ROOT = resolve(import.meta.dirname, '../../..');
 const LISTS = join(import.meta.dirname, '..', 'go-api');
 const CACHE = join(ROOT, 'node_modules', '.cache', 'go-api');
 const TIMEOUT = '20m';
-/** Tests start agents and mostly wait for them, so that more tests than cores can run. */
-const PARALLEL = 6;
+/**
+ * Each test starts an agent, waits for exactly 2 s, and starts another one if the first does not answer by then. With more tests than
+ * this, the agents take the cores from each other, all miss that time, and every test has to be repeated alone.
+ */
+const PARALLEL = Math.min(6, availableParallelism() + 1);
 
 type Outcome = 'pass' | 'fail' | 'skip';
 
@@ -77,9 +80,9 @@ function runTests(binary: string): Map<string, Outcome> {
     }
     // The client's tests give their agents a few seconds, which is too little on a slow machine that runs several: such a test passes alone.
     const listed = readLines('passing.txt');
-    for (const [name, outcome] of outcomes) {
-      if (outcome === 'fail' && listed.includes(name)) outcomes.set(name, runOnce(binary, folder, [name]).get(name) ?? 'fail');
-    }
+    const failed = listed.filter((name) => outcomes.get(name) === 'fail');
+    if (failed.length > 0) process.stdout.write(`repeating alone: ${failed.join(' ')}\n`);
+    for (const name of failed) outcomes.set(name, runOnce(binary, folder, [name]).get(name) ?? 'fail');
     return outcomes;
   } finally {
     rmSync(folder, { recursive: true, force: true });

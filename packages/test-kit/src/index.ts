@@ -6,6 +6,7 @@ export { type MutantOptions, Mutants, type PlantedBug } from './mutants.ts';
 export { type ProcessStats, readProcessStats } from './process-stats.ts';
 export { Program, type ProgramPlan } from './program.ts';
 export { type Finished, run, type RunOptions } from './run.ts';
+export { SeedSearch, type SeedSearchOptions } from './seed-search.ts';
 export { TestProcess, type TestProcessOptions } from './test-process.ts';
 export { runTranscript, runTranscriptFile, type TranscriptCommands } from './transcript.ts';
 export { until, type UntilOptions } from './until.ts';

@@ -1,7 +1,6 @@
-import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { SeedSearch, type SeedSearchOptions } from './seed-search.ts';
 
 /** A mistake that is made on purpose by replacing text in a source file. */
 export interface PlantedBug {
@@ -13,7 +12,7 @@ export interface PlantedBug {
   readonly replace: string;
 }
 
-export interface MutantOptions {
+export interface MutantOptions extends SeedSearchOptions {
   /** The folder of the package whose sources are copied. */
   readonly packageFolder: string;
   /** The folders below `src` that the script needs. */
@@ -22,36 +21,26 @@ export interface MutantOptions {
   readonly folder: string;
   /** A script in `scripts` that tries one seed after the other and prints the one that fails. */
   readonly script: string;
-  readonly seeds: number;
   /** Additional arguments of the script. */
   readonly args?: readonly string[];
-  /** If the script runs longer than this, the bug counts as not found. No limit by default. */
-  readonly timeoutMs?: number;
 }
-
-/** The number of scripts that run at once. */
-const LANES = 2;
-const run = promisify(execFile);
 
 /** Copies of the sources with one mistake each. They lie inside the package, so that imports resolve as usual. */
 export class Mutants {
   readonly #options: MutantOptions;
   readonly #folder: string;
-  readonly #lanes = Array.from({ length: LANES }, () => Promise.resolve());
+  readonly #search: SeedSearch;
 
   constructor(options: MutantOptions) {
     this.#options = options;
+    this.#search = new SeedSearch(options);
     // Node does not strip types below node_modules, so the copies cannot lie there.
     this.#folder = join(options.packageFolder, 'dist', `mutants-${options.folder}-${process.pid}`);
   }
 
-  /** Returns the output of the script. Scripts of one lane run one after the other. */
+  /** Returns the output of the script. */
   simulate(bug: PlantedBug, position: number): Promise<string> {
-    const script = this.#plant(bug, position);
-    const lane = position % LANES;
-    const outcome = (this.#lanes[lane] ?? Promise.resolve()).then(() => this.#run(script));
-    this.#lanes[lane] = outcome.then(() => undefined);
-    return outcome;
+    return this.#search.find(bug.name, [this.#plant(bug, position), ...(this.#options.args ?? [])]);
   }
 
   remove(): void {
@@ -75,14 +64,5 @@ export class Mutants {
       text.replace(find, () => replace),
     );
     return join(to, 'scripts', script);
-  }
-
-  #run(script: string): Promise<string> {
-    const { seeds, args: more = [], timeoutMs = 0 } = this.#options;
-    const args = ['--conditions=lictor-source', script, '--seeds', String(seeds), '--until-failure', ...more];
-    return run(process.execPath, args, { timeout: timeoutMs }).then(
-      ({ stdout }) => stdout,
-      (error: unknown) => (error instanceof Error && 'stdout' in error ? String(error.stdout) : String(error)),
-    );
   }
 }

@@ -6,7 +6,8 @@ import { PLANTED_BUGS, PLANTED_SERF_BUGS } from './planted-bugs.ts';
 const SEEDS = 500;
 const SERF_SEEDS = 250;
 const PARTS = ['swim', 'wire', 'serf', 'testing', 'profiles.ts', 'errors.ts', 'types.ts'];
-const OPTIONS = { packageFolder: join(import.meta.dirname, '../..'), parts: PARTS, script: 'storm.ts', timeoutMs: 60_000 };
+const knownSeedsFile = join(import.meta.dirname, 'testdata/known-seeds.json');
+const OPTIONS = { packageFolder: join(import.meta.dirname, '../..'), parts: PARTS, script: 'storm.ts', timeoutMs: 60_000, knownSeedsFile };
 const mutants = new Mutants({ ...OPTIONS, folder: 'swim', seeds: SEEDS });
 const serfMutants = new Mutants({ ...OPTIONS, folder: 'serf', seeds: SERF_SEEDS, args: ['--serf'] });
 afterAll(() => {

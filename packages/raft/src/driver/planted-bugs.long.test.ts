@@ -5,12 +5,14 @@ import { PLANTED_DRIVER_BUGS } from './testing/planted-bugs.ts';
 
 const SEEDS = 400;
 const packageFolder = join(import.meta.dirname, '../..');
+const knownSeedsFile = join(import.meta.dirname, 'testdata/known-seeds.json');
 const mutants = new Mutants({
   packageFolder,
   parts: ['core', 'driver', 'storage', 'testing'],
   folder: '.',
   script: 'storm.ts',
   seeds: SEEDS,
+  knownSeedsFile,
 });
 afterAll(() => mutants.remove());
 

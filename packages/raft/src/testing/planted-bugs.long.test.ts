@@ -5,7 +5,8 @@ import { PLANTED_BUGS } from './planted-bugs.ts';
 
 const SEEDS = 2000;
 const packageFolder = join(import.meta.dirname, '../..');
-const mutants = new Mutants({ packageFolder, parts: ['core', 'testing'], folder: 'core', script: 'sim.ts', seeds: SEEDS });
+const knownSeedsFile = join(import.meta.dirname, 'testdata/known-seeds.json');
+const mutants = new Mutants({ packageFolder, parts: ['core', 'testing'], folder: 'core', script: 'sim.ts', seeds: SEEDS, knownSeedsFile });
 afterAll(() => mutants.remove());
 
 describe.concurrent(`a planted bug is found within ${SEEDS} seeds:`, () => {
