@@ -100,7 +100,12 @@ const CORES = [
   'packages/gossip/src/wire',
 ];
 /** Adapters to the operating system that are in a core's folder. */
-const ADAPTERS = ['packages/protocol/src/system/', 'packages/protocol/src/testing/', 'packages/pki/src/tls/'];
+const ADAPTERS = [
+  'packages/protocol/src/system/',
+  'packages/protocol/src/telemetry/otlp-client.ts',
+  'packages/protocol/src/testing/',
+  'packages/pki/src/tls/',
+];
 
 interface SourceFile {
   readonly path: string;
@@ -150,7 +155,9 @@ describe('packages', () => {
     const wrong = production.flatMap((file) =>
       file.imports
         .filter((specifier) =>
-          /^@lictor\/[^/]+\/(?!testing$|schema$|system$|internal$|agent-rpc$|tls$|go-template$|connect$|connect\/undici$)/.test(specifier),
+          /^@lictor\/[^/]+\/(?!testing$|schema$|system$|telemetry$|internal$|agent-rpc$|tls$|go-template$|connect$|connect\/undici$)/.test(
+            specifier,
+          ),
         )
         .map((to) => `${file.path} -> ${to}`),
     );

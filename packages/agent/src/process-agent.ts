@@ -70,7 +70,7 @@ export async function startProcessAgent(options: ProcessAgentOptions): Promise<P
     // An unusable file must stop the agent before other agents hear of it, so the files are read first.
     const tls = loadAgentTls(config, clock.now());
     const tokens = openAgentTokens(config, logger);
-    const metrics = startMetrics(config, clock);
+    const metrics = startMetrics(config, clock, logger.named('telemetry'));
     stops.push(() => metrics.stop());
     const deps = { clock, random: systemRandom, logger, metrics: metrics.registry };
     const gossip = await startPools(config, { ...deps, wrapTransport: machine.wrapGossip });

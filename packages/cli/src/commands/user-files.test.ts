@@ -116,6 +116,8 @@ describe('validate refuses a configuration that the agent would refuse', () => {
     );
     expect(await refusal(`pid_file = "${folder}"`)).toBe('1 /more.hcl:1:1: pid_file "" is a directory\n');
     expect(await refusal(`data_dir = "${BASE}"`)).toBe('1 /more.hcl:1:1: data_dir "/base.hcl" is not a directory\n');
+    expect(await refusal('telemetry { otlp_endpoint = "nohost:4318" }')).toContain('telemetry.otlp_endpoint must be a URL');
+    expect(await refusal('telemetry { otlp_interval = "0s" }')).toContain('telemetry.otlp_interval must be at least 1s');
     expect(await refusal('telemetry { statsd_address = "nohost" }')).toContain('telemetry.statsd_address "nohost" is not host:port');
   });
 

@@ -175,6 +175,11 @@ export interface RuntimeConfig extends FirstReleaseSettings {
     readonly prometheusRetentionMs: number;
     readonly disableHostname: boolean;
     readonly statsdAddress: string;
+    readonly statsiteAddress: string;
+    readonly dogstatsdAddress: string;
+    readonly dogstatsdTags: readonly string[];
+    /** The endpoint is a secret because a URL can contain a password. */
+    readonly otlp: { readonly endpoint: Secret; readonly headers: Readonly<Record<string, Secret>>; readonly intervalMs: number };
   };
   readonly ui: { readonly enabled: boolean; readonly contentPath: string };
   readonly sessionTtlMinMs: number;

@@ -1,5 +1,5 @@
 import type { MetricLabels } from '@lictor/protocol';
-import { Aggregate, type SeriesId, seriesId, seriesKey } from './series.ts';
+import { Aggregate, MAX_SERIES, type SeriesId, seriesId, seriesKey } from './series.ts';
 
 /** The JSON of one interval in go-metrics' form, which /v1/agent/metrics answers. */
 export interface IntervalJson {
@@ -30,9 +30,6 @@ interface Gauge extends SeriesId {
 interface Sampled extends SeriesId {
   readonly aggregate: Aggregate;
 }
-
-/** The most series in one interval. It bounds the memory when names are derived from input by mistake. */
-const MAX_SERIES = 20_000;
 
 /** The measurements of one interval of 10 s. */
 export class Interval {

@@ -1,5 +1,5 @@
 import type { MetricLabels } from '@lictor/protocol';
-import { type SeriesId, seriesId, seriesKey } from './series.ts';
+import { MAX_SERIES, type SeriesId, seriesId, seriesKey } from './series.ts';
 
 interface Series extends SeriesId {
   readonly kind: 'gauge' | 'counter' | 'summary';
@@ -15,7 +15,6 @@ const QUANTILES = [0.5, 0.9, 0.99] as const;
 /** Quantiles cover the last 10 s, as in go-metrics' summaries. */
 const WINDOW_MS = 10_000;
 const RESERVOIR = 1_024;
-const MAX_SERIES = 20_000;
 
 /**
  * Keeps all values since the start and formats them in Prometheus' text format 0.0.4. A series without an update for `retentionMs` is

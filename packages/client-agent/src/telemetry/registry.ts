@@ -13,12 +13,12 @@ export interface RegistryOptions {
   /** How long Prometheus' series are kept; 0 turns them off. */
   readonly prometheusRetentionMs: number;
   readonly clock: Clock;
-  /** Receives every measurement, for statsd. */
+  /** Receives every measurement, for the sinks. */
   readonly forward?: MetricsForward;
 }
 
 export interface MetricsForward {
-  gauge(name: string, value: number, labels: MetricLabels | undefined): void;
+  gauge(name: string, value: number, labels: MetricLabels | undefined, nameWithoutHost?: string): void;
   count(name: string, value: number, labels: MetricLabels | undefined): void;
   sample(name: string, value: number, labels: MetricLabels | undefined): void;
 }
@@ -69,7 +69,7 @@ export class MetricsRegistry implements Metrics, MetricsView {
     if (full === '') return;
     this.#current.setGauge(this.#gaugeNameOf(name), value, labels);
     this.#prometheus?.setGauge(full, value, labels, this.#options.clock.monotonic());
-    this.#options.forward?.gauge(this.#gaugeNameOf(name), value, labels);
+    this.#options.forward?.gauge(this.#gaugeNameOf(name), value, labels, full);
   }
 
   incrCounter(name: string, value = 1, labels?: MetricLabels): void {

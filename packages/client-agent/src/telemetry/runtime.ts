@@ -1,11 +1,12 @@
 import { availableParallelism, hostname } from 'node:os';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import type { Clock, Metrics, Timer } from '@lictor/protocol';
+import { type Clock, doneWithin, type Logger, type Metrics, silentLogger, type Timer } from '@lictor/protocol';
 import type { RuntimeConfig } from '../contracts/index.ts';
-import { type MetricsForward, MetricsRegistry } from './registry.ts';
-import { StatsdSink } from './statsd.ts';
+import { MetricsRegistry } from './registry.ts';
+import { openSinks } from './sinks/open.ts';
 
 const REPORT_MS = 10_000;
+const FLUSH_TIMEOUT_MS = 2_000;
 const NS_PER_MS = 1e6;
 
 /** Measures the process: memory, CPU time and the delay of the event loop. */
@@ -54,14 +55,14 @@ export class RuntimeMetrics {
 
 export interface AgentMetrics {
   readonly registry: MetricsRegistry;
-  stop(): void;
+  /** Sends what waits for the sinks, for at most 2 s. */
+  stop(): Promise<void>;
 }
 
-/** Starts the configured registry. */
-export function startMetrics(config: RuntimeConfig, clock: Clock): AgentMetrics {
+/** Starts the configured registry and its sinks. */
+export function startMetrics(config: RuntimeConfig, clock: Clock, logger: Logger = silentLogger): AgentMetrics {
   const { telemetry } = config;
-  const statsd: (MetricsForward & { close(): void }) | undefined =
-    telemetry.statsdAddress === '' ? undefined : new StatsdSink(telemetry.statsdAddress, clock);
+  const sinks = openSinks(config, hostname(), clock, logger);
   const registry = new MetricsRegistry({
     prefix: telemetry.metricsPrefix,
     hostname: hostname(),
@@ -70,17 +71,19 @@ export function startMetrics(config: RuntimeConfig, clock: Clock): AgentMetrics 
     filterDefault: telemetry.filterDefault,
     prometheusRetentionMs: telemetry.prometheusRetentionMs,
     clock,
-    ...(statsd === undefined ? {} : { forward: statsd }),
+    ...(sinks === undefined ? {} : { forward: sinks }),
   });
   registry.start();
   const runtime = new RuntimeMetrics(registry, clock);
   runtime.start();
   return {
     registry,
-    stop: () => {
+    stop: async () => {
       runtime.stop();
       registry.stop();
-      statsd?.close();
+      if (sinks === undefined) return;
+      await doneWithin(clock, FLUSH_TIMEOUT_MS, sinks.flush());
+      sinks.close();
     },
   };
 }

@@ -7,6 +7,9 @@ export interface SeriesId {
   readonly labels: MetricLabels;
 }
 
+/** The most series in one table. It bounds the memory when names are derived from input by mistake. */
+export const MAX_SERIES = 20_000;
+
 const NO_LABELS: MetricLabels = {};
 const suffixes = new WeakMap<MetricLabels, string>();
 

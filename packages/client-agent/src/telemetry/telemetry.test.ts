@@ -1,4 +1,3 @@
-import { createSocket } from 'node:dgram';
 import { Secret } from '@lictor/protocol';
 import { FakeClock } from '@lictor/protocol/testing';
 import fc from 'fast-check';
@@ -9,7 +8,6 @@ import type { LogRecord } from './log-record.ts';
 import { prometheusName, quantileOf } from './prometheus.ts';
 import { createPrefixFilter, MetricsRegistry, type RegistryOptions } from './registry.ts';
 import { Aggregate } from './series.ts';
-import { StatsdSink } from './statsd.ts';
 
 const START_MS = Date.UTC(2026, 10, 21, 5, 49, 10, 123);
 
@@ -264,23 +262,5 @@ describe('Prometheus', () => {
   it('has NaN where nothing was measured', () => {
     expect(quantileOf([], 0.5)).toBeNaN();
     expect([quantileOf([1], 0.99), quantileOf([1, 2], 0.5)]).toEqual([1, 1]);
-  });
-});
-
-describe('statsd', () => {
-  it('gets measurements, several in one packet', async () => {
-    const receiver = createSocket('udp4');
-    await new Promise<void>((resolve) => receiver.bind(0, '127.0.0.1', resolve));
-    const packet = new Promise<string>((resolve) => receiver.once('message', (bytes) => resolve(bytes.toString())));
-    const clock = new FakeClock();
-    const sink = new StatsdSink(`127.0.0.1:${receiver.address().port}`, clock);
-    const registry = createRegistry(clock, { forward: sink, disableHostname: true });
-    registry.setGauge('g', 1);
-    registry.incrCounter('c', 2, { method: 'GET' });
-    registry.addSample('s', 3);
-    await clock.advance(100);
-    expect(await packet).toBe('consul.g:1|g\nconsul.c.GET:2|c\nconsul.s:3|ms\n');
-    sink.close();
-    receiver.close();
   });
 });

@@ -1,5 +1,5 @@
+import { type Metric, singleMetric } from '@lictor/protocol/telemetry';
 import type { ListenerStats, ListenerTotals } from './listener-stats.ts';
-import { type Metric, singleMetric } from './metric.ts';
 
 interface Family {
   readonly suffix: string;

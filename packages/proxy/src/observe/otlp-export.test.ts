@@ -1,8 +1,8 @@
 import { seededRandom } from '@lictor/protocol/testing';
+import { EXPORT_TIMEOUT_MS } from '@lictor/protocol/telemetry';
 import { describe, expect, it } from 'vitest';
 import { logged } from '../testing/logs.ts';
 import { answer, TestCollector, TestTelemetry } from '../testing/telemetry.ts';
-import { EXPORT_TIMEOUT_MS } from './otlp-client.ts';
 import { parseOtlpSettings } from './otlp-settings.ts';
 import { BATCH_DELAY_MS, MAX_BATCH_SPANS, MAX_QUEUED_SPANS } from './span-exporter.ts';
 import { FLUSH_TIMEOUT_MS } from './telemetry.ts';

@@ -1,8 +1,6 @@
 import type { Clock, Logger, Random, Timer } from '@lictor/protocol';
+import { encodeMetrics, encodeTraces, type Metric, OtlpClient, type Producer } from '@lictor/protocol/telemetry';
 import type { HeaderList } from '@lictor/traffic';
-import type { Metric } from './metric.ts';
-import { OtlpClient } from './otlp-client.ts';
-import { type Attributes, encodeMetrics, encodeTraces } from './otlp-json.ts';
 import type { OtlpSettings } from './otlp-settings.ts';
 import { SpanExporter } from './span-exporter.ts';
 import { type SpanContext, startSpan } from './trace-context.ts';
@@ -24,7 +22,7 @@ export class OtlpExport {
   /** Tells the totals of this process from those of the service's other proxies. */
   readonly #instanceId: string;
   #settings: OtlpSettings | undefined;
-  #resource: Attributes = {};
+  #producer: Producer = { scope: 'lictor-proxy', resource: {} };
   #timer: Timer | undefined;
   #exporting: Promise<void> | undefined;
 
@@ -38,14 +36,15 @@ export class OtlpExport {
     const tracesClient = new OtlpClient(clock, logger.named('traces'), this.#abort.signal);
     this.spans = new SpanExporter(clock, async (spans) => {
       const collector = this.#settings?.traces;
-      return collector !== undefined && tracesClient.post(collector, encodeTraces(this.#resource, spans));
+      return collector !== undefined && tracesClient.post(collector, encodeTraces(this.#producer, spans));
     });
   }
 
   configure(service: string, settings: OtlpSettings): void {
     const formerIntervalMs = this.#intervalMs;
     this.#settings = settings;
-    this.#resource = { 'service.name': service, 'service.instance.id': this.#instanceId, ...settings.resource };
+    const resource = { 'service.name': service, 'service.instance.id': this.#instanceId, ...settings.resource };
+    this.#producer = { ...this.#producer, resource };
     if (this.#intervalMs !== formerIntervalMs) this.#scheduleMetrics();
   }
 
@@ -83,7 +82,7 @@ export class OtlpExport {
   async #exportMetrics(): Promise<void> {
     const collector = this.#settings?.metrics;
     if (collector === undefined) return;
-    for (const body of encodeMetrics(this.#resource, this.#collect(), this.#startedMs, this.#deps.clock.now())) {
+    for (const body of encodeMetrics(this.#producer, this.#collect(), this.#startedMs, this.#deps.clock.now())) {
       if (!(await this.#metricsClient.post(collector, body))) return;
     }
   }

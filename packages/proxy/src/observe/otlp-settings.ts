@@ -1,14 +1,10 @@
 import { unescape } from 'node:querystring';
+import type { Collector } from '@lictor/protocol/telemetry';
 import type { Sampler } from './trace-context.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 type Config = Readonly<Record<string, unknown>>;
 type Warn = (problem: string) => void;
-
-export interface Collector {
-  readonly url: URL;
-  readonly headers: Readonly<Record<string, string>>;
-}
 
 export interface OtlpSettings {
   /** Undefined for a signal that is not exported. */

@@ -1,5 +1,5 @@
 import type { MetricLabels } from '@lictor/protocol';
-import type { Metric, Sample } from './metric.ts';
+import type { Metric, Sample } from '@lictor/protocol/telemetry';
 import type { Direction, ObservedExchange } from './observed-exchange.ts';
 import { ListenerRequests, Tallies, type Tally } from './request-stats.ts';
 

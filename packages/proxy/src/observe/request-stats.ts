@@ -1,6 +1,6 @@
 import type { MetricLabels } from '@lictor/protocol';
+import { Histogram } from '@lictor/protocol/telemetry';
 import { qualifiedNameOf } from '@lictor/traffic';
-import { Histogram } from './metric.ts';
 import type { Direction, ObservedExchange } from './observed-exchange.ts';
 
 /** The most callers or routes of one listener, and the most clusters, that have series of their own. */

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '@lictor/protocol';
 import type { ObservedExchange } from './observed-exchange.ts';
-import { encodeSpan } from './otlp-json.ts';
+import { encodeSpan } from './otlp-spans.ts';
 
 export const MAX_BATCH_SPANS = 512;
 export const MAX_QUEUED_SPANS = 4096;

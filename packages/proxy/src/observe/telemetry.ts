@@ -1,10 +1,10 @@
 import { isHttpLike } from '@lictor/mesh';
 import { doneWithin, type ProxySnapshot, type Random } from '@lictor/protocol';
+import { type Metric, singleMetric } from '@lictor/protocol/telemetry';
 import type { HttpLayer } from '@lictor/traffic';
 import { type AccessLog, recordOfExchange } from './access-log.ts';
 import { CentralAccessLog, type CentralAccessLogDeps } from './central-access-log.ts';
 import { connectionMetrics, type MeasuredService } from './connection-metrics.ts';
-import { type Metric, singleMetric } from './metric.ts';
 import { type Direction, type ExchangeObserver, ObservedExchange } from './observed-exchange.ts';
 import { OtlpExport } from './otlp-export.ts';
 import { type Environment, parseOtlpSettings } from './otlp-settings.ts';

@@ -34,6 +34,16 @@ export function buildListeners(raw: RawReader, expander: AddressExpander): Liste
       prometheusRetentionMs: raw.durationMs('telemetry.prometheus_retention_time'),
       disableHostname: raw.boolean('telemetry.disable_hostname'),
       statsdAddress: raw.string('telemetry.statsd_address'),
+      statsiteAddress: raw.string('telemetry.statsite_address'),
+      dogstatsdAddress: raw.string('telemetry.dogstatsd_addr'),
+      dogstatsdTags: raw.strings('telemetry.dogstatsd_tags'),
+      otlp: {
+        endpoint: new Secret(raw.string('telemetry.otlp_endpoint')),
+        headers: Object.fromEntries(
+          Object.entries(raw.stringMap('telemetry.otlp_headers')).map(([name, text]) => [name, new Secret(text)]),
+        ),
+        intervalMs: raw.durationMs('telemetry.otlp_interval'),
+      },
     },
     ui: { enabled: raw.boolean('ui_config.enabled'), contentPath: contentPath(raw.string('ui_config.content_path')) },
     tokens: {

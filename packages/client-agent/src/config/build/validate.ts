@@ -220,9 +220,22 @@ function validateTelemetry({ telemetry }: RuntimeConfig): readonly string[] {
       key: 'telemetry.statsd_address',
     });
   }
-  return prefixFilter
+  validateOtlp(telemetry.otlp);
+  // Consul also takes a Unix datagram socket for DogStatsD, which Node lacks. Such a configuration must still start.
+  const ignoredSinks = Object.entries({ statsite_address: telemetry.statsiteAddress, dogstatsd_addr: telemetry.dogstatsdAddress })
+    .filter(([, address]) => address !== '' && !parseHostPort(address)?.port)
+    .map(([key, address]) => `telemetry.${key}: ${JSON.stringify(address)} is ignored: only host:port is supported`);
+  const ignoredRules = prefixFilter
     .filter((rule) => !/^[+-]./.test(rule))
     .map((rule) => `telemetry.prefix_filter: ${JSON.stringify(rule)} is ignored: a rule begins with + or -`);
+  return [...ignoredSinks, ...ignoredRules];
+}
+
+function validateOtlp({ endpoint, intervalMs }: RuntimeConfig['telemetry']['otlp']): void {
+  if (!endpoint.isEmpty && !/^https?:$/.test(URL.parse(endpoint.reveal())?.protocol ?? '')) {
+    throw new ConfigError('telemetry.otlp_endpoint must be a URL with http:// or https://', { key: 'telemetry.otlp_endpoint' });
+  }
+  if (intervalMs < 1000) throw new ConfigError('telemetry.otlp_interval must be at least 1s', { key: 'telemetry.otlp_interval' });
 }
 
 /** Checks `data_dir`. A missing folder is created at start. */

@@ -62,9 +62,14 @@ export const listenerOptions = [
   ),
   option('telemetry.disable_hostname', 'bool', 'Omit the host name from the names of gauges.', { default: false }),
   option('telemetry.statsd_address', 'string', 'Send metrics to statsd at this host:port.', { default: '' }),
-  option('telemetry.statsite_address', 'string', 'Send metrics to statsite at this host:port.', { status: 'inert' }),
-  option('telemetry.dogstatsd_addr', 'string', 'Send metrics to DogStatsD at this host:port.', { status: 'inert' }),
-  option('telemetry.dogstatsd_tags', 'strings', 'Add these tags to DogStatsD metrics.', { status: 'inert' }),
+  option('telemetry.statsite_address', 'string', 'Send metrics to statsite at this host:port.', { default: '' }),
+  option('telemetry.dogstatsd_addr', 'string', 'Send metrics to DogStatsD at this host:port.', { default: '' }),
+  option('telemetry.dogstatsd_tags', 'strings', 'Add these tags to DogStatsD metrics.'),
+  option('telemetry.otlp_endpoint', 'string', 'Send metrics to the OpenTelemetry collector at this URL, by OTLP over HTTP.', {
+    default: '',
+  }),
+  option('telemetry.otlp_headers', 'stringMap', 'Add these headers to requests to the collector.'),
+  option('telemetry.otlp_interval', 'duration', 'Wait this long between exports to the collector, at least 1s.', { default: '1m' }),
   option('telemetry.enable_host_metrics', 'bool', 'Report metrics of the host.', { default: false, status: 'inert' }),
   option('telemetry.retry_failed_connection', 'bool', 'Start the agent even if a metrics sink cannot be reached.', {
     default: true,

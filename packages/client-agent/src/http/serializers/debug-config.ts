@@ -159,10 +159,13 @@ function features(config: RuntimeConfig): object {
     TranslateWANAddrs: config.translateWanAddresses,
     Telemetry: {
       DisableHostname: config.telemetry.disableHostname,
+      DogstatsdAddr: config.telemetry.dogstatsdAddress,
+      DogstatsdTags: config.telemetry.dogstatsdTags,
       FilterDefault: config.telemetry.filterDefault,
       MetricsPrefix: config.telemetry.metricsPrefix,
       PrometheusOpts: { Expiration: formatDuration(config.telemetry.prometheusRetentionMs) },
       StatsdAddr: config.telemetry.statsdAddress,
+      StatsiteAddr: config.telemetry.statsiteAddress,
     },
     UIConfig: { ContentPath: config.ui.contentPath, Enabled: config.ui.enabled },
   };

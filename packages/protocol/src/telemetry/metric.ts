@@ -1,4 +1,4 @@
-import type { MetricLabels } from '@lictor/protocol';
+import type { MetricLabels } from '../ports/index.ts';
 
 /** The upper bounds of Envoy's default buckets. */
 export const BUCKET_BOUNDS_MS: readonly number[] = [
@@ -30,6 +30,8 @@ export interface Metric {
   readonly name: string;
   readonly type: 'counter' | 'gauge' | 'histogram';
   readonly help: string;
+  /** Without it, the values of a counter or gauge are whole numbers. */
+  readonly hasFractions?: boolean;
   /** Can be read once. Samples are made on demand, so that thousands of them do not delay traffic. */
   readonly samples: Iterable<Sample>;
 }

@@ -1,7 +1,11 @@
 import { finished } from 'node:stream';
-import type { Clock, Logger } from '@lictor/protocol';
-import { requestOutside } from '@lictor/protocol/system';
-import type { Collector } from './otlp-settings.ts';
+import type { Clock, Logger } from '../ports/index.ts';
+import { requestOutside } from '../system/index.ts';
+
+export interface Collector {
+  readonly url: URL;
+  readonly headers: Readonly<Record<string, string>>;
+}
 
 export const EXPORT_TIMEOUT_MS = 10_000;
 

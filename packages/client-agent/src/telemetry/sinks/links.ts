@@ -1,0 +1,97 @@
+import { createSocket } from 'node:dgram';
+import { lookup } from 'node:dns/promises';
+import { connect } from 'node:net';
+import { Writable } from 'node:stream';
+import type { Clock, Logger } from '@lictor/protocol';
+
+export const RECONNECT_MS = 5_000;
+export const MAX_WAITING_BYTES = 1024 * 1024;
+const LOOKUP_INTERVAL_MS = 30_000;
+
+interface Target {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** A connection that is opened again after a failure. Packets are dropped while it is down or its server reads too slowly. */
+export class Link {
+  readonly #open: () => Writable;
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  #stream: Writable | undefined;
+  #openedMs = -Infinity;
+  #lastWrite = Promise.resolve();
+  #isFailing = false;
+
+  constructor(open: () => Writable, clock: Clock, logger: Logger) {
+    this.#open = open;
+    this.#clock = clock;
+    this.#logger = logger;
+  }
+
+  send(packet: string): void {
+    if (!this.#stream?.writable && this.#clock.monotonic() - this.#openedMs >= RECONNECT_MS) {
+      this.#stream?.destroy();
+      this.#openedMs = this.#clock.monotonic();
+      this.#stream = this.#open().on('error', (error) => this.#failed(error.message));
+    }
+    const stream = this.#stream;
+    if (!stream?.writable) return;
+    if (stream.writableLength >= MAX_WAITING_BYTES) return this.#failed('the server reads too slowly');
+    this.#lastWrite = new Promise((resolve) => {
+      stream.write(packet, (error) => {
+        if (!error && stream.writableLength === 0) this.#succeeded();
+        resolve();
+      });
+    });
+  }
+
+  /** Resolves when all packets so far have left or were dropped. */
+  sent(): Promise<void> {
+    return this.#lastWrite;
+  }
+
+  close(): void {
+    this.#stream?.destroy();
+  }
+
+  #failed(error: string): void {
+    if (!this.#isFailing) this.#logger.warn('export failed', { error });
+    this.#isFailing = true;
+  }
+
+  #succeeded(): void {
+    if (this.#isFailing) this.#logger.info('export works again');
+    this.#isFailing = false;
+  }
+}
+
+export function openTcp({ host, port }: Target): Writable {
+  // Only a socket that reads notices that the server has closed it.
+  return connect({ host: host || '127.0.0.1', port }).resume();
+}
+
+/** Sends each write as a datagram. The name is not resolved for each of them, because lookups share their threads with the disk. */
+export function openUdp({ host, port }: Target, clock: Clock): Writable {
+  const sockets = [createSocket('udp4'), createSocket('udp6')] as const;
+  let found = { address: '', family: 4, atMs: -Infinity };
+  const findServer = async (): Promise<typeof found> => {
+    if (clock.monotonic() - found.atMs >= LOOKUP_INTERVAL_MS) {
+      found = { ...(await lookup(host || '127.0.0.1', { order: 'ipv4first' })), atMs: clock.monotonic() };
+    }
+    return found;
+  };
+  const stream = new Writable({
+    write: (packet: Buffer, _encoding, done) => {
+      findServer()
+        .then(({ address, family }) => sockets[family === 4 ? 0 : 1].send(packet, port, address, done))
+        .catch(done);
+    },
+    destroy: (error, done) => {
+      for (const socket of sockets) socket.close();
+      done(error);
+    },
+  });
+  for (const socket of sockets) socket.on('error', (error) => stream.destroy(error)).unref();
+  return stream;
+}

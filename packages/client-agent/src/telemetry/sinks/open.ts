@@ -1,0 +1,33 @@
+import { type Clock, type Logger, parseHostPort } from '@lictor/protocol';
+import type { RuntimeConfig } from '../../contracts/index.ts';
+import { Link, openTcp, openUdp } from './links.ts';
+import { OtlpSink } from './otlp.ts';
+import { combineSinks, type MetricsSink } from './sink.ts';
+import { dogstatsdDialect, PLAIN_DIALECT, StatsdSink } from './statsd.ts';
+
+/** Opens all configured sinks as one; undefined when there is none. */
+export function openSinks(config: RuntimeConfig, hostname: string, clock: Clock, logger: Logger): MetricsSink | undefined {
+  const { statsdAddress, statsiteAddress, dogstatsdAddress, dogstatsdTags, otlp } = config.telemetry;
+  const sinks: MetricsSink[] = [];
+  for (const { name, address, open, dialect } of [
+    { name: 'statsd', address: statsdAddress, open: openUdp, dialect: PLAIN_DIALECT },
+    { name: 'statsite', address: statsiteAddress, open: openTcp, dialect: PLAIN_DIALECT },
+    { name: 'dogstatsd', address: dogstatsdAddress, open: openUdp, dialect: dogstatsdDialect(dogstatsdTags) },
+  ]) {
+    const { host = '', port } = parseHostPort(address) ?? {};
+    if (port) sinks.push(new StatsdSink(new Link(() => open({ host, port }, clock), clock, logger.named(name)), dialect, clock));
+  }
+  if (!otlp.endpoint.isEmpty) {
+    const url = new URL(otlp.endpoint.reveal());
+    url.pathname = url.pathname.replace(/(?:\/v1\/metrics|\/)?$/, '/v1/metrics');
+    const headers = Object.fromEntries(Object.entries(otlp.headers).map(([name, value]) => [name.toLowerCase(), value.reveal()]));
+    const resource = {
+      'service.name': 'lictor',
+      'service.instance.id': `${config.nodeName}.${config.datacenter}`,
+      'host.name': hostname,
+      'consul.datacenter': config.datacenter,
+    };
+    sinks.push(new OtlpSink({ collector: { url, headers }, intervalMs: otlp.intervalMs, resource }, clock, logger.named('otlp')));
+  }
+  return sinks.length === 0 ? undefined : combineSinks(sinks);
+}
