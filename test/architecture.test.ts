@@ -47,6 +47,7 @@ const LAYERS: Readonly<Record<string, Readonly<Record<string, readonly string[]>
     federation: ['state', 'fsm', 'queries', 'forward', 'peer-rpc', 'tls'],
     cluster: ['state', 'fsm', 'queries', 'consensus', 'connect-ca', 'forward', 'rpc', 'peer-rpc', 'tls', 'federation'],
     peering: ['msgpack', 'state', 'fsm', 'queries', 'consensus', 'connect-ca', 'tls'],
+    'observed-traffic': ['state', 'queries', 'forward', 'rpc', 'peer-rpc', 'cluster'],
     autopilot: ['state', 'fsm', 'consensus', 'cluster'],
     leader: ['state', 'fsm', 'queries', 'consensus', 'connect-ca', 'forward', 'acl', 'rpc', 'cluster', 'autopilot', 'peering'],
   },
@@ -56,7 +57,7 @@ const LAYERS: Readonly<Record<string, Readonly<Record<string, readonly string[]>
 const FOLDER_ORDER: Readonly<Record<string, string>> = {
   raft: 'core driver storage transport',
   gossip: 'swim wire keyring serf driver',
-  'client-agent': `contracts addresses telemetry acl cache leaf local checks services proxy-snapshot events membership tls config
+  'client-agent': `contracts addresses telemetry acl cache leaf local checks services proxy-snapshot observed-traffic events membership tls config
     coordinates servers auto-encrypt anti-entropy lifecycle listen dns grpc xds grpc-api http`,
   xds: 'proto resources extensions bootstrap ads',
   traffic: 'identity registry balancer relay http http1 http2 inbound outbound edge',

@@ -17,7 +17,7 @@ async function start(datacenter: string) {
   return { agent, client };
 }
 
-it('snapshots have the instances and the mesh gateways of another datacenter at their WAN addresses', async () => {
+it('snapshots have the instances and the mesh gateways of another datacenter at their WAN addresses, and its traffic can be read', async () => {
   const [{ agent, client }, other] = await Promise.all([start('dc1'), start('dc2')]);
   await agent.lictor('join', '-wan', `127.0.0.1:${other.agent.ports['serf-wan']}`);
   await expect.poll(() => agent.json('/v1/catalog/services?dc=dc2')).toHaveProperty('api');
@@ -30,4 +30,7 @@ it('snapshots have the instances and the mesh gateways of another datacenter at 
     .toMatchObject({ Endpoints: AT_WAN });
   const web = await snapshot({ Service: 'web', Upstreams: [{ Name: 'api', Datacenter: 'dc2', IsQuery: false }] });
   expect(web?.Upstreams['service/dc2/api']?.Endpoints).toMatchObject({ 'api.default.default.dc2': AT_WAN });
+  await other.agent.json('/v1/agent/lictor/traffic', { method: 'POST', body: '{"Edges":[{"Source":"web","Destination":"api"}]}' });
+  await expect.poll(async () => (await client.connect.traffic({ datacenter: 'dc2' })).value.Edges).toHaveLength(1);
+  expect((await client.connect.traffic()).value.Edges).toEqual([]);
 });

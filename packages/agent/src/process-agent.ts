@@ -188,6 +188,7 @@ async function startHttp(
     cache: agent.cache,
     proxySnapshots: agent.proxySnapshots,
     proxyStreams: agent.proxyStreams,
+    traffic: agent.traffic,
     services: agent.services,
     checks: agent.checks,
     membership: agent.membership,

@@ -15,6 +15,7 @@ import type {
   ProxyStreams,
   RuntimeConfig,
   TokenRights,
+  TrafficMeters,
   UserEvents,
 } from './contracts/index.ts';
 import { CoordinateSender } from './coordinates/index.ts';
@@ -23,6 +24,7 @@ import type { HttpsIdentity } from './http/deps.ts';
 import { LeafManager } from './leaf/index.ts';
 import { checkDefinitions, Lifecycle } from './lifecycle/index.ts';
 import { createFileStore, LocalState, memoryStore, openAgentTokens } from './local/index.ts';
+import { TrafficForwarder } from './observed-traffic/index.ts';
 import { ProxySnapshotSource } from './proxy-snapshot/index.ts';
 import { ConfigRegistrations, EffectiveServices, ExposedChecks, ServiceRegistry } from './services/index.ts';
 import { AgentMembership } from './membership/index.ts';
@@ -68,6 +70,7 @@ export interface Agent {
   readonly cache: AgentCache;
   readonly proxySnapshots: ProxySnapshots;
   readonly proxyStreams: ProxyStreams;
+  readonly traffic: TrafficMeters;
   readonly events: UserEvents;
   readonly membership: Membership;
   readonly lifecycle: AgentLifecycle;
@@ -160,6 +163,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     coordinate: () => membership.coordinate(),
     clusterSize: () => membership.clusterSize,
   });
+  const traffic = new TrafficForwarder({ server, clock, logger });
   const lifecycle = new Lifecycle({
     logger,
     running: config,
@@ -188,6 +192,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     cache,
     proxySnapshots: new ProxySnapshotSource({ cache, state, config }),
     proxyStreams: new Set(),
+    traffic,
     events,
     membership,
     lifecycle,
@@ -227,7 +232,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
       endTls?.();
       cache.stop();
       rights?.stop();
-      await store.settled();
+      await Promise.all([traffic.stop(), store.settled()]);
     },
   };
 }

@@ -7,6 +7,7 @@ export * from './edge/index.ts';
 export * from './filter/index.ts';
 export * as goHash from './go-hash.ts';
 export * from './intention/index.ts';
+export * from './observed-traffic/index.ts';
 export { joinProblems } from './problems.ts';
 export * from './proxy-settings/index.ts';
 export { compileRegex, MAX_PATTERN_LENGTH, MAX_PATTERN_SIZE, type Regex } from './regex.ts';

@@ -121,7 +121,7 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
     // Rules and tokens count for open streams until the end.
     abort.abort();
     admin?.stop();
-    await runtime?.context.telemetry.stop();
+    await Promise.all([runtime?.context.telemetry.stop(), runtime?.context.meter.stop()]);
     ready.reject(new Error('proxy stopped'));
   };
 

@@ -14,6 +14,7 @@ import { COMMAND_HANDLERS } from './fsm/commands/index.ts';
 import { FEATURE_LEVEL } from './fsm/features.ts';
 import { Fsm } from './fsm/fsm.ts';
 import { createLeader } from './leader/leader.ts';
+import { TrafficObserver } from './observed-traffic/observer.ts';
 import type { DialPeer } from './peering/context.ts';
 import { createGrpcDial } from './peering/grpc.ts';
 import type { PeeringPort } from './peering/manager.ts';
@@ -120,6 +121,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
   const resolver = config.acl
     ? new AclResolver(config.acl, config.datacenter, { clock, logger: logger.named('acl'), store, server })
     : undefined;
+  const traffic = new TrafficObserver({ clock, logger, nodeId: config.nodeId, remote: cluster.remote, directory: cluster.directory });
   const { dispatcher, forwarder } = createCalls(config, {
     ...ports,
     ...leader,
@@ -133,15 +135,17 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     datacenters: given.datacenters ?? singleDatacenterDirectory(config.datacenter, config.nodeName, config.rpcAddress),
     keyrings: given.keyrings ?? singleServerKeyrings(config.nodeName, config.datacenter),
     fireEvent: given.fireEvent,
+    traffic,
     tokens: given.tokens ?? resolver ?? { resolve: given.resolveToken ?? (() => allowAll) },
   });
-  cluster.serve({ servers: dispatcher, agents: forwarder });
+  cluster.serve({ servers: dispatcher, agents: forwarder, serversOnly: (method, request) => traffic.answer(method, request) });
   const usage = new UsageReporter({ ...ports, store, consensus });
 
   let opened = Promise.resolve();
   const open = async (): Promise<void> => {
     await consensus.start();
     await cluster.join(consensus, () => leader.featureLevel.required);
+    traffic.start();
   };
 
   return {
@@ -168,6 +172,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
       await cluster.drain(consensus);
       leader.autopilot.close();
       usage.stop();
+      traffic.stop();
       leader.stop();
       await consensus.stop();
       await cluster.stop();

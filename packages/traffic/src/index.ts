@@ -1,3 +1,4 @@
+export { isFailedResponse, TrafficMeter } from '@lictor/mesh';
 export * from './balancer/balancer.ts';
 export * from './edge/index.ts';
 export * from './http/exchange.ts';

@@ -57,6 +57,7 @@ export const agentTrials: Trials<'/v1/agent/' | '/debug/'> = {
     shows: 'reported',
   },
   'POST /v1/agent/lictor/proxy-snapshot': { needs: ['service:write new'], body: { Service: 'new' } },
+  'POST /v1/agent/lictor/traffic': { needs: ['service:write new'], body: { Edges: [{ Source: 'web', Destination: 'new', Allowed: 1 }] } },
   'GET /v1/agent/health/service/name/': { ...SERVICE_READ, given: healthy },
   'GET /v1/agent/health/service/id/': { ...SERVICE_READ, given: healthy },
   'GET /v1/agent/checks': [

@@ -110,6 +110,11 @@ export const meshTrials: Trials<'/v1/config' | '/v1/connect/' | '/v1/discovery-c
   ],
   'GET /v1/connect/intentions/check': { needs: ['service:read web'], rest: PAIR },
   'GET /v1/connect/intentions/explain': INTENTION_READ,
+  'GET /v1/connect/traffic': {
+    needs: ['service:read caller', 'service:read callee'],
+    given: (manage) => manage('POST', '/v1/agent/lictor/traffic', { Edges: [{ Source: 'caller', Destination: 'callee', Allowed: 1 }] }),
+    shows: 'caller',
+  },
   'GET /v1/connect/intentions/exact': INTENTION_READ,
   'PUT /v1/connect/intentions/exact': { ...INTENTION_WRITE, body: { Action: 'deny' } },
   'DELETE /v1/connect/intentions/exact': INTENTION_WRITE,

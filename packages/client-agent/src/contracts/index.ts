@@ -4,3 +4,4 @@ export * from './cache.ts';
 export * from './config.ts';
 export * from './local.ts';
 export * from './pool.ts';
+export type * from './traffic.ts';

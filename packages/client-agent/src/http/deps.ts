@@ -14,6 +14,7 @@ import type {
   ProxyStreams,
   RuntimeConfig,
   TokenRights,
+  TrafficMeters,
   UserEvents,
 } from '../contracts/index.ts';
 import type { AgentTlsStore } from '../tls/index.ts';
@@ -51,6 +52,8 @@ export interface ApiDeps {
   /** When absent, proxies fall back to Consul's endpoints. */
   readonly proxySnapshots?: ProxySnapshots | undefined;
   readonly proxyStreams?: ProxyStreams | undefined;
+  /** When absent, reports of traffic are refused. */
+  readonly traffic?: TrafficMeters | undefined;
   /** The gRPC ports that are open. When absent, the configured ones are shown. */
   readonly grpcPorts?: Pick<RuntimeConfig['ports'], 'grpc' | 'grpcTls'>;
   readonly services: LocalServices;

@@ -22,6 +22,7 @@ export * from './service.ts';
 export * from './service-ai.ts';
 export * from './session.ts';
 export type * from './traffic.ts';
+export * from './traffic-report.ts';
 export * from './txn.ts';
 export type * from './ui.ts';
 export * from './sidecar-snapshot.ts';

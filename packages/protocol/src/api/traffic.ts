@@ -8,6 +8,7 @@ export interface TrafficEdge {
   readonly Destination: string;
   /** A call is a connection with `tcp`, and a request with `http`, which includes gRPC. */
   readonly Protocol: 'tcp' | 'http';
+  /** Calls that began before the window and were open in it count as one, unless there are newer ones. The same holds for `Audited`. */
   readonly Allowed: number;
   readonly Denied: number;
   readonly Audited: number;
@@ -21,7 +22,7 @@ export interface TrafficEdge {
   readonly LastOutcome: CallOutcome;
   /** The latest call that was denied or audited. `Rule` is absent when the default policy decided. */
   readonly LastDenial?: { readonly At: string; readonly Rule?: string; readonly Reason: string };
-  /** With `?series`: one number for each minute of the window, oldest first. */
+  /** With `?series`: one number for each minute that the window or its last hour touches, oldest first. `Calls` has all outcomes. */
   readonly Series?: { readonly Calls: readonly number[]; readonly Errors: readonly number[]; readonly Denied: readonly number[] };
 }
 

@@ -43,6 +43,9 @@ import type {
   SignedAgentCert,
   TxnOperation,
   TxnReply,
+  ObservedTraffic,
+  TrafficQuery,
+  TrafficReport,
 } from '../api/index.ts';
 import type { AllowedUpstream } from '../api/sidecar-snapshot.ts';
 import type { AclContract } from './acl-contract.ts';
@@ -242,6 +245,12 @@ export interface RpcContract extends AclContract, PeeringContract {
    * certificate.
    */
   'AutoEncrypt.Sign': Write<{ readonly csr: string; readonly datacenter: string }, SignedAgentCert>;
+
+  // observed traffic
+  /** A report that is repeated counts twice, which does less harm than a missing edge. */
+  'Traffic.Report': Idempotent<TrafficReport, null>;
+  /** It does not block. */
+  'Traffic.List': Read<TrafficQuery, ObservedTraffic>;
 
   // status, operator, snapshot
   /** `ip:port`, empty without a leader. */

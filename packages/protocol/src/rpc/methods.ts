@@ -17,6 +17,8 @@ import {
   preparedQueryDefinition,
   registerRequest,
   sessionCreateRequest,
+  trafficQuery,
+  trafficReport,
 } from '../api/index.ts';
 import { boolean, bytes, guard, integer, list, object, oneOf, optional, record, type Schema, string, unknown } from '../schema/index.ts';
 import { ACL_METHODS } from './acl-methods.ts';
@@ -305,6 +307,9 @@ export const METHODS: MethodTable = {
     isRequest: guard(object({ csr: string(), datacenter: string() })),
     acl: checked('node:write for the agent in the request'),
   },
+
+  'Traffic.Report': { ...IDEMPOTENT, isRequest: guard(trafficReport), acl: checked('service:write for the destination of each edge') },
+  'Traffic.List': { ...READ, isRequest: guard(trafficQuery), acl: filtered('service:read') },
 
   'Status.Leader': { ...SERVER_READ, isRequest: nothing, acl: open },
   'Status.Peers': { ...SERVER_READ, isRequest: nothing, acl: open },

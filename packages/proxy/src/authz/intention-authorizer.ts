@@ -1,4 +1,4 @@
-import { type CompiledIntentions, compileIntentions } from '@lictor/mesh';
+import { type CompiledIntentions, compileIntentions, type Decision } from '@lictor/mesh';
 import type { AuthenticatedPeer } from '@lictor/traffic';
 import type { ControlPlane, IntentionSet } from '../control-plane/control-plane.ts';
 
@@ -6,6 +6,8 @@ export interface AuthzVerdict {
   readonly allowed: boolean;
   /** Names the rule that decided, in Consul's wording. */
   readonly reason: string;
+  /** Absent when the agent has decided, which then counts the call, and when the intentions were not asked. */
+  readonly decision?: Decision;
 }
 
 /**
@@ -40,7 +42,7 @@ export class IntentionAuthorizer {
     // The agent would take it for our service of the same name.
     if (peer !== '' && this.#compiled === undefined) return { allowed: false, reason: 'the intentions are not known' };
     const decision = this.#compiled?.decide({ name: id.service, peer });
-    return decision === undefined ? undefined : { allowed: decision.verdict === 'allow', reason: decision.reason };
+    return decision === undefined ? undefined : { allowed: decision.verdict === 'allow', reason: decision.reason, decision };
   }
 
   /** Calls back once: synchronously when intentions have been read, otherwise after the agent's answer. */

@@ -34,6 +34,7 @@ export function createAgentControlPlane(client: LictorClient): ControlPlane {
       return { authorized: reply.Authorized === true, reason: reply.Reason };
     },
     reportReady: (proxyId) => reportReady(client, proxyId),
+    reportTraffic: (report, signal) => client.connect.reportTraffic(report, { signal }),
     register: ({ id, name, address, port, destination, checkId }) =>
       client.agent.registerService({
         Kind: 'connect-proxy',

@@ -1,3 +1,4 @@
+import type { ReportDelivery } from '@lictor/mesh';
 import type {
   CaRoots,
   CheckServiceNode,
@@ -6,6 +7,7 @@ import type {
   IssuedCert,
   ProxySnapshot,
   ProxySnapshotRequest,
+  TrafficReport,
 } from '@lictor/protocol';
 
 /** The result of a read that can block: when its `cursor` is passed back, the next read returns after a change, or after minutes. */
@@ -72,6 +74,8 @@ export interface ControlPlane {
   authorize(target: string, clientCertUri: string, clientCertSerial: string): Promise<AuthorizeReply>;
   /** Makes a Lictor agent run the proxy's checks now. Does nothing at a Consul agent. */
   reportReady(proxyId: string): Promise<void>;
+  /** Tells the agent who has called. */
+  reportTraffic?(report: TrafficReport, signal: AbortSignal): Promise<ReportDelivery>;
   register(registration: SelfRegistration): Promise<void>;
   passCheck(checkId: string): Promise<void>;
   deregister(serviceId: string): Promise<void>;

@@ -1,3 +1,4 @@
+import type { TrafficMeter } from '@lictor/mesh';
 import type { Clock, Logger } from '@lictor/protocol';
 import type { StreamRegistry } from '@lictor/traffic';
 import type { IntentionAuthorizer } from '../authz/intention-authorizer.ts';
@@ -11,6 +12,7 @@ export interface InboundContext {
   readonly authorizer: IntentionAuthorizer;
   readonly registry: StreamRegistry;
   readonly stats: ListenerStats;
+  readonly meter: TrafficMeter;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly authzLogger: Logger;

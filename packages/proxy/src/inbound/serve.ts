@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import type { EdgeTally } from '@lictor/mesh';
 import { type AuthenticatedPeer, type ByteEnd, type Caller, type Refusal, REFUSAL, type Relay, relay, SocketEnd } from '@lictor/traffic';
 import { type AccessRecord, startStopwatch } from '../observe/access-log.ts';
 import type { InboundContext } from './context.ts';
@@ -64,6 +65,7 @@ export function serveInbound(request: InboundRequest, context: ListenerContext):
 
 function authorize(request: InboundRequest, peer: AuthenticatedPeer, context: InboundContext, report: Report): void {
   context.authorizer.authorize(peer, (verdict) => {
+    const tally = verdict.decision && context.meter.count(verdict.decision, 'tcp');
     if (!verdict.allowed) {
       context.stats.refused();
       context.authzLogger.error('authz call denied', { service: context.service, reason: verdict.reason, client: peer.uri });
@@ -71,14 +73,15 @@ function authorize(request: InboundRequest, peer: AuthenticatedPeer, context: In
       report('denied', verdict.reason);
       return;
     }
-    serveAllowed(request, context, report);
+    serveAllowed(request, context, report, tally);
   });
 }
 
 type Report = (outcome: AccessRecord['outcome'], reason: string, running?: Relay) => void;
 
 /** Registers the stream before the application is dialled, so that a rule that changes meanwhile still closes it. */
-function serveAllowed(request: InboundRequest, context: InboundContext, report: Report): void {
+function serveAllowed(request: InboundRequest, context: InboundContext, report: Report, tally?: EdgeTally): void {
+  let open = tally?.open();
   let running: Relay | undefined;
   let revoked: string | undefined;
   const close = (reason: string): void => {
@@ -94,6 +97,8 @@ function serveAllowed(request: InboundRequest, context: InboundContext, report: 
   const stream = peer === undefined ? { close } : ({ direction: 'inbound', peer, authenticatedMs: context.clock.now(), close } as const);
   const onClosed = (error?: Error): void => {
     context.registry.remove(stream);
+    open?.close(false);
+    open = undefined;
     if (running !== undefined) context.stats.closed(running.counters);
     if (revoked !== undefined) report('revoked', revoked, running);
     else if (error !== undefined) report('failed', error.message, running);
@@ -103,6 +108,7 @@ function serveAllowed(request: InboundRequest, context: InboundContext, report: 
     if (socket === undefined) {
       const reason = error?.message ?? 'dial failed';
       context.stats.failed();
+      open?.conclude(true);
       context.logger.error('failed to dial', { error: reason });
       request.refuse({ code: REFUSAL.unavailable, reason: `local application: ${reason}` });
       onClosed(new Error(reason));

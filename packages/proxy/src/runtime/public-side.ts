@@ -31,6 +31,7 @@ export class PublicSide {
       authorizer: context.authorizer,
       registry: context.registry,
       stats: context.inboundStats,
+      meter: context.meter,
       clock,
       logger: logger.named('inbound'),
       authzLogger: logger.named('connect'),
@@ -41,7 +42,7 @@ export class PublicSide {
       reportPlaintextCaller: (host) => context.telemetry.plaintextCaller(host),
     };
     const observe = context.telemetry.layer('inbound', context.service);
-    this.#http = new HttpService(this.#inbound, { clock, random, logger: this.#inbound.logger, revocation, observe });
+    this.#http = new HttpService(this.#inbound, { clock, random, logger: this.#inbound.logger, revocation, observe, meter: context.meter });
   }
 
   /** Undefined while the listener is not open. */

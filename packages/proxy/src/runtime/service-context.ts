@@ -1,3 +1,4 @@
+import { TrafficMeter } from '@lictor/mesh';
 import type { ProxySnapshot } from '@lictor/protocol';
 import { CredentialStore, StreamRegistry, Upstreams } from '@lictor/traffic';
 import { IntentionAuthorizer } from '../authz/intention-authorizer.ts';
@@ -17,6 +18,7 @@ export interface ServiceContext {
   readonly pool: TunnelPool;
   readonly upstreams: Upstreams;
   readonly telemetry: Telemetry;
+  readonly meter: TrafficMeter;
   readonly inboundStats: ListenerStats;
   /** Statistics by destination. They outlive their listeners, so that counters never decrease. */
   readonly upstreamStats: Map<string, ListenerStats>;
@@ -37,6 +39,7 @@ export function createServiceContext(service: string, options: ProxyOptions, dep
     service,
     deps,
     telemetry: new Telemetry(deps, options),
+    meter: new TrafficMeter(clock, async (report, signal) => deps.controlPlane.reportTraffic?.(report, signal) ?? 'unsupported'),
     credentials,
     authorizer: new IntentionAuthorizer(service, deps.controlPlane),
     registry,

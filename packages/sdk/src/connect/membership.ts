@@ -9,6 +9,7 @@ import {
   peerTrustOf,
   reauthenticate,
   StreamRegistry,
+  TrafficMeter,
   type Upstream,
   Upstreams,
 } from '@lictor/traffic';
@@ -35,6 +36,7 @@ export class Membership {
   readonly client: LictorClient;
   readonly clock: Clock;
   readonly rules: InboundRules;
+  readonly meter: TrafficMeter;
   readonly upstreams: Upstreams;
   readonly #logger: Logger | undefined;
   readonly #store = new CredentialStore();
@@ -52,7 +54,8 @@ export class Membership {
     this.clock = client.clock;
     this.#logger = logger;
     const deps = { clock: this.clock, random, logger: logger ?? silentLogger };
-    this.rules = new InboundRules(deps);
+    this.meter = new TrafficMeter(this.clock, (report, signal) => client.connect.reportTraffic(report, { signal }));
+    this.rules = new InboundRules({ ...deps, meter: this.meter });
     this.upstreams = new Upstreams({ ...deps, credentials: () => this.#store.current, registry: this.#registry });
     this.#feed = new SnapshotFeed(client, {
       request: () => ({ ProxyID: '', Service: service, Upstreams: [...this.#wanted.values()] }),

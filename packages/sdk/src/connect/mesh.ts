@@ -132,6 +132,7 @@ export class Mesh {
     await this.#servers.close(drainMs);
     this.httpAgent.destroy();
     this.#membership.close();
+    await this.#membership.meter.stop();
     if (this.#ownsClient) await this.#membership.client.close();
   }
 }

@@ -6,7 +6,9 @@ import {
   type Intention,
   type IntentionPermission,
   type IntentionRequest,
+  type ObservedTraffic,
   type schema,
+  type TrafficReport,
 } from '@lictor/protocol';
 import { ApiError } from '../errors.ts';
 import { apiPath, type HttpClient } from '../http.ts';
@@ -24,6 +26,17 @@ export type IntentionInput = InJson<
 >;
 
 export type CaConfigurationInput = schema.Immutable<Partial<CaConfigurationRequest>>;
+
+export interface TrafficOptions extends QueryOptions {
+  /** A duration such as `5m`, at most `168h`. The default is an hour. */
+  readonly window?: string;
+  /** Matches either end of an edge. */
+  readonly service?: string;
+  readonly source?: string;
+  readonly destination?: string;
+  /** Adds the counts of each minute. */
+  readonly series?: boolean;
+}
 
 const INTENTIONS = ['connect', 'intentions'] as const;
 
@@ -45,6 +58,26 @@ export class ConnectApi {
 
   async setCaConfiguration(configuration: CaConfigurationInput, options: WriteOptions = {}): Promise<void> {
     await this.#http.text('PUT', apiPath('connect', 'ca', 'configuration'), { ...options, body: JSON.stringify(configuration) });
+  }
+
+  /** Returns which services have called which. Only Lictor has this. */
+  traffic({ window, service, source, destination, series, ...options }: TrafficOptions = {}): Promise<Answer<ObservedTraffic>> {
+    const parameters = { window, service, source, destination, series: series || undefined };
+    return this.#http.query(apiPath('connect', 'traffic'), { ...options, parameters });
+  }
+
+  /**
+   * Tells the agent who has called a service, as proxies do. Consul and Lictor 0.1.0 give `unsupported`.
+   * @throws ApiError | TransportError when the same report may succeed later
+   */
+  async reportTraffic(report: TrafficReport, options: WriteOptions = {}): Promise<'taken' | 'refused' | 'unsupported'> {
+    try {
+      await this.#http.write('POST', apiPath('agent', 'lictor', 'traffic'), report, options);
+      return 'taken';
+    } catch (error) {
+      if (!(error instanceof ApiError) || error.status === 429 || error.status >= 500) throw error;
+      return error.status === 404 || error.status === 405 ? 'unsupported' : 'refused';
+    }
   }
 
   intentions(options: QueryOptions = {}): Promise<Answer<readonly Intention[]>> {

@@ -19,6 +19,13 @@ import type { AgentAdmission, ClusterNetwork, RouteTo, ServedCall } from './netw
 import { selfRecord, singleServerDirectory } from './self.ts';
 import { noTransport } from './transport.ts';
 
+interface ClusterHandlers {
+  readonly servers: ServerRpc;
+  readonly agents: ServerRpc;
+  /** Answers the methods that agents cannot call, and returns undefined for all others. */
+  readonly serversOnly: (method: string, request: unknown) => Promise<unknown> | undefined;
+}
+
 export interface ClusterDeps {
   readonly clock: Clock;
   readonly random: Random;
@@ -81,10 +88,11 @@ export class Cluster {
   /**
    * Sets what answers the calls of other servers and of agents; has to be called before `join`. Agents without a certificate can only request one.
    */
-  serve({ servers, agents }: { readonly servers: ServerRpc; readonly agents: ServerRpc }): void {
+  serve({ servers, agents, serversOnly }: ClusterHandlers): void {
+    const ofServers = servedBy(servers);
     const { datacenter, autoEncryptAllowTls: isAllowed } = this.#config;
     this.#network?.serve({
-      ofServers: servedBy(servers),
+      ofServers: (call) => serversOnly(call.method, call.request) ?? ofServers(call),
       ofAgents: servedBy(agents),
       ofUnauthenticated: createEnrollment({ datacenter, isAllowed }, { ...this.#deps, server: agents }),
     });

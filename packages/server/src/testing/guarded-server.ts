@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto';
-import { aclAuthMethod, aclBindingRule, decode, Secret, type ServerRpc } from '@lictor/protocol';
+import { aclAuthMethod, aclBindingRule, decode, Secret, type ServerRpc, trafficReport } from '@lictor/protocol';
 import { exportedInstance } from '../fsm/catalog/imported.ts';
 import type { PeeringBody, PeeringCommand } from '../fsm/commands/peering.ts';
 import { aclCaller, TEST_ACL_CONFIG } from './acl.ts';
@@ -15,6 +15,8 @@ export const CANARY_BINDING = decode(aclBindingRule, { AuthMethod: CANARY, BindT
 
 /** The ids of the canaries, by the method that reads them. */
 export type GuardedIds = CanaryIds & Readonly<Record<`ACL.${'Token' | 'Policy' | 'Role' | 'BindingRule'}Read`, string>>;
+
+export const CANARY_TRAFFIC = decode(trafficReport, { Edges: [{ Source: CANARY, Destination: CANARY, Allowed: 1 }] });
 
 /** A server with ACLs and default deny. */
 export interface GuardedServer extends TestServer {
@@ -40,6 +42,7 @@ export async function createGuardedServer(): Promise<GuardedServer> {
       await manager.call('ACL.LearnSet', { id: token.AccessorID, operation: 'start' });
       await manager.call('ACL.AuthMethodSet', CANARY_METHOD);
       await addCanaryPeer(server, port);
+      await port.call('Traffic.Report', CANARY_TRAFFIC);
       return {
         ...(await populate({ port, clock: server.clock })),
         'ACL.TokenRead': token.AccessorID,

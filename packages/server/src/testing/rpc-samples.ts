@@ -12,7 +12,7 @@ import {
 } from '@lictor/protocol';
 import { CANARY, CANARY_EXECUTION, CANARY_QUERY } from './canary-state.ts';
 import { registration } from './endpoints.ts';
-import { CANARY_BINDING, CANARY_METHOD, type GuardedIds } from './guarded-server.ts';
+import { CANARY_BINDING, CANARY_METHOD, CANARY_TRAFFIC, type GuardedIds } from './guarded-server.ts';
 
 interface Sample<Request> {
   readonly request: Request;
@@ -137,6 +137,8 @@ export function samplesFor(ids: GuardedIds, csr: string): Samples {
     'Operator.AutopilotGetConfiguration': { request: {}, needs: ['operator:read'] },
     'Operator.AutopilotSetConfiguration': { request: { config: DEFAULT_AUTOPILOT }, needs: ['operator:write'] },
     'Operator.AutopilotState': { request: {}, needs: ['operator:read'] },
+    'Traffic.Report': { request: CANARY_TRAFFIC, needs: ['service:write'] },
+    'Traffic.List': { request: {}, needs: ['service:read'] },
     'Operator.Usage': { request: {}, needs: ['operator:read'] },
     'Operator.Keyring': { request: { operation: 'install', key: 'AAAA', relays: 0, wan: false }, needs: ['keyring:write'] },
     'Snapshot.Save': { request: {}, needs: ['acl:write'] },

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import type { Decision } from '@lictor/mesh';
 import type { AuthenticatedPeer } from '../identity/authenticate.ts';
 import type { HeaderList } from './headers.ts';
 
@@ -59,6 +60,9 @@ export class RequestNotes {
   /** Envoy's response flags, such as `UH` or `UT`, when the proxy has answered or ended the request itself, and why it has. */
   flags = '';
   reason = '';
+  /** What the intentions say about an inbound request, and whether the service has then failed to answer it. */
+  decision: Decision | undefined;
+  hasFailed = false;
 }
 
 /** Takes the body of one direction. */

@@ -1,5 +1,6 @@
+import { isFailedResponse } from '@lictor/mesh';
 import type { BodySink, HttpFailure, HttpHandler, HttpRequest, ResponseSink } from '../http/exchange.ts';
-import type { HeaderList } from '../http/headers.ts';
+import { getHeader, type HeaderList } from '../http/headers.ts';
 import { DISCARD, type LocalReply, replyLocally } from '../http/local-reply.ts';
 
 const CLOSED: ResponseSink = { ...DISCARD, head: () => undefined };
@@ -49,6 +50,7 @@ export class GuardedExchange implements ResponseSink {
 
   head(status: number, headers: HeaderList, hasBody: boolean): void {
     this.#status = status;
+    this.#request.notes.hasFailed = isFailedResponse(status, hasBody ? undefined : getHeader(headers, 'grpc-status'));
     (hasBody ? this.#response : this.finish()).head(status, headers, hasBody);
   }
 
@@ -58,6 +60,7 @@ export class GuardedExchange implements ResponseSink {
 
   end(trailers?: HeaderList): void {
     this.#hasResponseEnded = true;
+    if (trailers !== undefined) this.#request.notes.hasFailed = isFailedResponse(this.#status, getHeader(trailers, 'grpc-status'));
     // After an upgrade this is a half-close, and the caller can go on sending.
     (this.#status === 101 && !this.body.hasEnded ? this.#response : this.finish()).end(trailers);
   }
@@ -67,6 +70,7 @@ export class GuardedExchange implements ResponseSink {
   }
 
   abort(failure: HttpFailure): void {
+    this.#request.notes.hasFailed = true;
     this.finish().abort(failure);
   }
 

@@ -5,6 +5,7 @@ import {
   compileIntentions,
   type Decision,
   hasPathRule,
+  type IntentionSource,
 } from '@lictor/mesh';
 import type { InboundSnapshot } from '@lictor/protocol';
 import type { HttpRequest } from '../http/exchange.ts';
@@ -42,15 +43,21 @@ export class Intentions {
     return decision;
   }
 
+  decideFor(source: IntentionSource): Decision {
+    return this.#compiled.decide(source);
+  }
+
   /** Returns the refusal, if any. The request is rewritten to the form that was decided on (CVE-2024-10005). */
   authorize(request: HttpRequest, tokens: Tokens): LocalReply | undefined {
     const { peer } = request.caller;
     if (peer === undefined) return this.#isPermissive ? undefined : NO_IDENTITY;
     const forConnection = this.decide(peer);
+    request.notes.decision = forConnection;
     if (forConnection.layer !== 'L7') return refusalOf(forConnection);
     const canonical = this.#canonicalise(request, tokens);
     if (typeof canonical === 'string') return badRequest(canonical);
     const decision = this.#compiled.decide(forConnection.source, canonical);
+    request.notes.decision = decision;
     if (decision.verdict === 'allow' || tokens.failure === '') return refusalOf(decision);
     return {
       status: 403,

@@ -1,3 +1,4 @@
+import { type Decision, type EdgeTally, outcomeOf, type TrafficMeter } from '@lictor/mesh';
 import type { Clock, Logger, ProxySnapshot, Random } from '@lictor/protocol';
 import type { HttpLayer, HttpRequest } from '../http/exchange.ts';
 import type { LocalReply } from '../http/local-reply.ts';
@@ -13,6 +14,8 @@ export interface InboundRulesDeps {
   readonly logger: Logger;
   /** With `new-connections`, requests in progress go on when an update denies them. The default is `live`. */
   readonly revocation?: 'live' | 'new-connections';
+  /** Counts the requests about which the intentions decide. */
+  readonly meter?: TrafficMeter;
 }
 
 /** An allowed request as the intentions have seen it. */
@@ -33,22 +36,32 @@ export class InboundRules {
   readonly #isLive: boolean;
   readonly #abort = new AbortController();
   readonly #inProgress = new Map<GuardedExchange, Admission>();
-  readonly #forget = (exchange: GuardedExchange): void => void this.#inProgress.delete(exchange);
+  readonly #meter: TrafficMeter | undefined;
   #snapshot: ProxySnapshot | undefined;
   #policy: Policy | undefined;
 
-  constructor({ clock, random, logger, revocation }: InboundRulesDeps) {
+  constructor({ clock, random, logger, revocation, meter }: InboundRulesDeps) {
+    this.#meter = meter;
     this.#deps = { clock, random, logger, signal: this.#abort.signal, settings: new InboundSettings(logger) };
     this.#isLive = revocation !== 'new-connections';
   }
 
   /** All inbound layers. It follows updates, and ends the requests in progress that one denies. */
   readonly layer: HttpLayer = (next) => (request, response) => {
-    const exchange = new GuardedExchange(request, response, this.#forget);
+    const { clock } = this.#deps;
+    const { notes } = request;
+    const startedMs = clock.monotonic();
+    let open: EdgeTally | undefined;
+    const exchange = new GuardedExchange(request, response, (ended) => {
+      this.#inProgress.delete(ended);
+      open?.close(notes.hasFailed, request.upgrade === '' ? clock.monotonic() - startedMs : undefined);
+    });
     this.#screen(request, (outcome) => {
+      const tally = notes.decision && this.#meter?.count(notes.decision, 'http');
       if ('status' in outcome) exchange.refuse(outcome);
       else if (!exchange.isOver) {
         if (this.#isLive) this.#inProgress.set(exchange, outcome);
+        open = tally?.open();
         exchange.start(next);
       }
     });
@@ -61,12 +74,13 @@ export class InboundRules {
     if (snapshot.Inbound === before?.Inbound && snapshot.Mesh === before.Mesh && snapshot.Leaf === before.Leaf) return;
     this.#policy = compilePolicy(snapshot, this.#deps, this.#policy);
     this.#review([...this.#inProgress], this.#policy);
+    if (this.#isLive) this.#meter?.review(snapshot.Service, (source) => this.#policy?.intentions.decideFor(source));
   }
 
   /** Decides about a connection whose bytes are not read as HTTP. A rule that depends on requests denies it. */
-  admit(peer: AuthenticatedPeer): { readonly allowed: boolean; readonly reason: string } {
+  admit(peer: AuthenticatedPeer): { readonly allowed: boolean; readonly reason: string; readonly decision: Decision | undefined } {
     const decision = this.#policy?.intentions.decide(peer);
-    return { allowed: decision?.verdict === 'allow', reason: (decision ?? NO_RULES).reason };
+    return { allowed: decision?.verdict === 'allow', reason: (decision ?? NO_RULES).reason, decision };
   }
 
   close(): void {
@@ -94,7 +108,10 @@ export class InboundRules {
     for (const [exchange, { request, tokens }] of waiting.splice(-REVIEW_BATCH)) {
       const conclude = (verified: Tokens): void => {
         if (policy !== this.#policy || exchange.isOver) return;
+        const before = request.notes.decision;
         const refusal = policy.intentions.authorize(request, verified);
+        const { decision } = request.notes;
+        if (before && decision && outcomeOf(before) !== outcomeOf(decision)) this.#meter?.count(decision, 'http');
         if (refusal === undefined) this.#inProgress.set(exchange, { request, tokens: verified });
         else exchange.refuse(refusal);
       };

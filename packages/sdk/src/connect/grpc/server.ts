@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
-import { getHeader, type HeaderList } from '@lictor/traffic';
+import { getHeader, type HeaderList, isFailedResponse } from '@lictor/traffic';
 import { groupHeaders } from '../header-list.ts';
 import { Mesh } from '../mesh.ts';
 import { connectionKey } from '../server/acceptor.ts';
@@ -51,6 +51,7 @@ function guardCall(
   authorize: Authorize,
 ): grpc.ServerInterceptingCall {
   let end: (() => void) | undefined;
+  let sentCode = grpc.status.OK;
   const deny = (details: string, code = grpc.status.PERMISSION_DENIED): void => call.sendStatus({ code, details });
   const listener: grpc.ServerListener = {
     onReceiveMetadata(metadata, next) {
@@ -67,13 +68,20 @@ function guardCall(
           },
           refuse: ({ headers }) => deny(decodeURI(getHeader(headers, 'grpc-message') ?? ''), Number(getHeader(headers, 'grpc-status'))),
           revoke: deny,
+          hasFailed: () => isFailedResponse(200, String(sentCode)),
         },
       );
     },
     // grpc-js calls this at the end of every call, also of a successful one.
     onCancel: () => end?.(),
   };
-  return new grpc.ServerInterceptingCall(call, { start: (next) => next(listener) });
+  return new grpc.ServerInterceptingCall(call, {
+    start: (next) => next(listener),
+    sendStatus(status, next) {
+      sentCode = status.code;
+      next(status);
+    },
+  });
 }
 
 /** grpc-js leaves the content type out of the metadata, and by it the rules know to refuse with a gRPC status. */

@@ -1,12 +1,14 @@
 import type { Server, Socket } from 'node:net';
 import { createServer, type Server as TlsServer, type TLSSocket } from 'node:tls';
-import { authenticate, type AuthenticatedPeer, type Credentials } from '@lictor/traffic';
+import { authenticate, type AuthenticatedPeer, type Credentials, type InboundRules } from '@lictor/traffic';
 import type { Membership } from '../membership.ts';
 import { attachCaller } from './caller.ts';
 import { type Emit, intercept } from './intercept.ts';
 
 /** What a server speaks inside of TLS. */
 export type ServerProtocol = 'tcp' | 'http' | 'http2' | 'grpc';
+
+type Verdict = ReturnType<InboundRules['admit']>;
 
 /** Together these limit the memory that unauthenticated peers can use. */
 const MAX_HANDSHAKES = 1024;
@@ -38,8 +40,8 @@ export class Acceptor {
   /** Closes the connections that the rules deny now. */
   revoke(): void {
     for (const [socket, peer] of this.#admitted) {
-      const denial = this.#denial(peer);
-      if (denial !== undefined) this.#refuse(socket, denial);
+      const verdict = this.#admit(peer);
+      if (verdict?.allowed === false) this.#refuse(socket, verdict.reason);
     }
   }
 
@@ -78,8 +80,9 @@ export class Acceptor {
     if (typeof credentials === 'string') return this.#refuse(socket, credentials);
     const peer = authenticate(socket, credentials, this.#membership.clock.now());
     if (!peer.ok) return this.#refuse(socket, peer.reason);
-    const denial = this.#denial(peer);
-    if (denial !== undefined) return this.#refuse(socket, denial);
+    const verdict = this.#admit(peer);
+    if (verdict !== undefined) this.#count(socket, verdict);
+    if (verdict?.allowed === false) return this.#refuse(socket, verdict.reason);
     this.#admitted.set(socket, peer);
     socket.once('close', () => this.#admitted.delete(socket));
     this.#membership.track('inbound', socket, peer);
@@ -90,10 +93,19 @@ export class Acceptor {
   }
 
   /** When both the service and the server speak HTTP, the rules decide on each request instead. */
-  #denial(peer: AuthenticatedPeer): string | undefined {
+  #admit(peer: AuthenticatedPeer): Verdict | undefined {
     if (this.#protocol !== 'tcp' && this.#membership.protocol !== 'tcp') return undefined;
-    const { allowed, reason } = this.#membership.rules.admit(peer);
-    return allowed ? undefined : reason;
+    return this.#membership.rules.admit(peer);
+  }
+
+  /** An admitted connection to a server of HTTP is no call, because each of its requests is one. */
+  #count(socket: Socket, { allowed, decision }: Verdict): void {
+    const isTcp = this.#protocol === 'tcp';
+    if (decision === undefined || (allowed && !isTcp)) return;
+    const tally = this.#membership.meter.count(decision, isTcp ? 'tcp' : 'http');
+    if (tally === undefined || !allowed) return;
+    tally.open();
+    socket.once('close', () => tally.close(false));
   }
 
   #refuse(socket: Socket, reason: string): void {

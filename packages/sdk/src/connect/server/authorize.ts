@@ -20,6 +20,8 @@ export interface Outcomes {
   allow(request: HttpRequest): void;
   refuse(refusal: Refusal): void;
   revoke(reason: string): void;
+  /** Asked at the end: whether the program has answered with an error of its own. */
+  hasFailed(): boolean;
 }
 
 export type IncomingRequest = Omit<HttpRequest, 'notes' | 'hasBody'>;
@@ -55,6 +57,7 @@ export function createAuthorize(rules: InboundRules): Authorize {
     const sink = PATH.test(target) ? handle(request, decision) : replyLocally(request, decision, NO_PATH);
     return () => {
       decision.state = 'over';
+      notes.hasFailed = outcomes.hasFailed();
       sink.abort(ENDED);
     };
   };

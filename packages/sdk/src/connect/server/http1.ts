@@ -1,7 +1,7 @@
 import { type IncomingMessage, ServerResponse, STATUS_CODES } from 'node:http';
 import type { Server, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { HeaderList, HttpRequest } from '@lictor/traffic';
+import { type HeaderList, type HttpRequest, isFailedResponse } from '@lictor/traffic';
 import { applyHeaderChanges, groupHeaders, ruleHeaders } from '../header-list.ts';
 import type { Authorize, Refusal } from './authorize.ts';
 import { identityOfRequest, maybeCaller, type MeshCaller } from './caller.ts';
@@ -38,6 +38,7 @@ export function guardHttp1(server: Server, authorize: Authorize): void {
         },
         refuse: (refusal) => refuse(message, reply, refusal),
         revoke: () => socket.destroy(),
+        hasFailed: () => reply instanceof ServerResponse && isFailedResponse(reply.statusCode),
       },
     );
     const ends = unfinished.get(socket)?.add(end);

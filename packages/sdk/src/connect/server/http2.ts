@@ -1,5 +1,6 @@
 import type { Http2ServerRequest, IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import type { Server } from 'node:net';
+import { isFailedResponse } from '@lictor/traffic';
 import { applyHeaderChanges, headerRecord, ruleHeaders } from '../header-list.ts';
 import { MeshError } from '../mesh-error.ts';
 import type { Authorize, Refusal } from './authorize.ts';
@@ -46,10 +47,15 @@ function guardSession(session: ServerHttp2Session, caller: VerifiedCaller, autho
         refuse: (refusal) => refuse(stream, refusal),
         // `close` would first end the response as if it were complete.
         revoke: (reason) => stream.destroy(new MeshError('broken', reason)),
+        hasFailed: () => stream.headersSent && isFailedResponse(Number(stream.sentHeaders[':status']), grpcStatusOf(stream)),
       },
     );
     stream.on('close', end);
   });
+}
+
+function grpcStatusOf({ sentHeaders, sentTrailers = sentHeaders }: ServerHttp2Stream): string | undefined {
+  return sentTrailers['grpc-status']?.toString();
 }
 
 function refuse(stream: ServerHttp2Stream, { status, headers, body }: Refusal): void {

@@ -100,6 +100,7 @@ function rows(filter: string, nodeFilter: string): Rows {
     'PreparedQuery.ExecuteRemote': [{ query: { ...CANARY_QUERY, ID: 'any' }, limit: 0, connect: false }],
     'ConnectCA.Roots': [{}],
     'ConnectCA.ConfigurationGet': [{}],
+    'Traffic.List': [{}, { service: CANARY }],
     'Status.Leader': [{}],
     'Status.Peers': [{}],
     'Status.RaftStats': [{}],
@@ -189,6 +190,7 @@ describe('a read without permission (CVE-2020-7955, CVE-2022-3920, etcd CVE-2026
     // Both servers have the same seed, so their first tokens have the same AccessorID.
     const [atFull, atEmpty] = [await callersOf(full), await callersOf(empty)];
     const ids = await full.populate();
+    await empty.clock.advance(full.clock.now() - empty.clock.now());
     let seenByAll = false;
     for (const row of MATCHING[method]) {
       const request = withId(method, row, ids);

@@ -44,6 +44,7 @@ import { createPreparedQueryAsyncReads, type PreparedQueryServices } from './pre
 import { createSessionWrites, sessionReads, type SessionTimers } from './session.ts';
 import { createSnapshotAsyncReads, createSnapshotWrites, type SnapshotServices } from './snapshot.ts';
 import { createStatusAsyncReads } from './status.ts';
+import { createTrafficAsyncReads, type TrafficOperations } from './traffic.ts';
 import { txnReads, txnWrites } from './txn.ts';
 
 /** The parts of a running server that endpoints use besides the state and the log. */
@@ -69,6 +70,7 @@ export interface EndpointServices extends SnapshotServices, PreparedQueryService
   readonly autoEncrypt: AutoEncryptServices;
   readonly autopilot: AutopilotOperations;
   readonly peering: PeeringOperations | null;
+  readonly traffic: TrafficOperations;
 }
 
 /** Collects the endpoints of all groups. */
@@ -113,6 +115,7 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...createPreparedQueryAsyncReads(services),
       ...createSnapshotAsyncReads(services),
       ...createStatusAsyncReads(consensus),
+      ...createTrafficAsyncReads(services.traffic),
     },
     writes: {
       ...(aclConfig && createAclAccessWrites(aclConfig)),

@@ -3,7 +3,7 @@ import * as grpc from '@grpc/grpc-js';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Mesh } from '@lictor/sdk/connect';
 import { createGrpcServer, grpcCallerOf, grpcChannel } from '@lictor/sdk/connect/grpc';
-import { listen, onlyPaths, startPrograms } from './testing/harness.ts';
+import { listen, onlyPaths, startPrograms, trafficOf } from './testing/harness.ts';
 
 const encode = (text: string): Buffer => Buffer.from(text);
 
@@ -54,6 +54,18 @@ describe('gRPC in the mesh', () => {
     const [ended] = await Promise.all([once(stream, 'error'), intend(onlyPaths('/Greeter/Greet'))]);
     const denied = [{ code: grpc.status.PERMISSION_DENIED }];
     expect([ended, await once(follow(), 'error'), await greet()]).toMatchObject([denied, denied, 'hello web']);
+  });
+
+  it("reports a status that blames the server as an error of the call's edge", async () => {
+    const { cluster, web, api, serve } = await startPrograms('grpc');
+    const codes = [grpc.status.NOT_FOUND, grpc.status.INTERNAL];
+    const fail: grpc.handleUnaryCall<string, string> = (_call, done) => done({ code: codes.pop()! });
+    const server = new grpc.Server();
+    server.register('/Greeter/Greet', fail, encode, String, 'unary');
+    await serve(createGrpcServer(api, server));
+    const { greet } = apiClient(web);
+    await Promise.all([greet(), greet()]);
+    await expect.poll(trafficOf(cluster)).toMatchObject([{ Source: 'web', Protocol: 'http', Allowed: 2, Errors: 1 }]);
   });
 
   it('refuses an instance that has the certificate of another service', async () => {

@@ -1,4 +1,4 @@
-import { evaluateIntention } from '@lictor/mesh';
+import { type Decision, evaluateIntention } from '@lictor/mesh';
 import { maybeParseSpiffeId } from '@lictor/pki';
 import { connectAuthorizeRequest, type Intention } from '@lictor/protocol';
 import { enforcedDefaultPolicy } from '../../../config/index.ts';
@@ -21,6 +21,11 @@ interface Connection {
   readonly match: { readonly by: 'destination'; readonly names: readonly string[] };
 }
 
+interface Answer {
+  readonly decision: Decision;
+  readonly text: string;
+}
+
 const MAX_CACHED = 1024;
 const MAX_CACHED_BODY_BYTES = 1024;
 const NO_INTENTIONS: readonly Intention[] = [];
@@ -33,7 +38,7 @@ export class ConnectAuthorizer {
   /** Parsed bodies by their text. */
   readonly #connections = new Map<string, Connection>();
   /** Answers by the list of intentions, which the agent's cache replaces after a change, then by everything else that they depend on. */
-  readonly #answers = new WeakMap<readonly Intention[], Map<string, string>>();
+  readonly #answers = new WeakMap<readonly Intention[], Map<string, Answer>>();
 
   async authorize(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
     refuseNamespace(request);
@@ -44,7 +49,10 @@ export class ConnectAuthorizer {
       await requireAccess(request, deps, 'service', 'write', connection.destination);
     }
     const matched = await deps.cache.get('Intention.Match', connection.match, { token, datacenter });
-    return jsonReply(this.#answer(connection, matched.value[0] ?? NO_INTENTIONS, request), cacheHeaders(matched));
+    const { decision, text } = this.#answer(connection, matched.value[0] ?? NO_INTENTIONS, request);
+    // A question about another datacenter is not about a connection to this node.
+    if (datacenter === '' || datacenter === request.config.datacenter) deps.traffic?.meterOf(token)?.count(decision, 'tcp');
+    return jsonReply(text, cacheHeaders(matched));
   }
 
   #readConnection(bytes: Buffer): Connection {
@@ -57,7 +65,7 @@ export class ConnectAuthorizer {
     return connection;
   }
 
-  #answer({ source, destination }: Connection, intentions: readonly Intention[], request: ApiRequest): string {
+  #answer({ source, destination }: Connection, intentions: readonly Intention[], request: ApiRequest): Answer {
     const policy = defaultPolicy(request.config);
     let answers = this.#answers.get(intentions);
     if (answers === undefined) this.#answers.set(intentions, (answers = new Map()));
@@ -66,8 +74,9 @@ export class ConnectAuthorizer {
     if (known !== undefined) return known;
     const decision = evaluateIntention({ source: { name: source }, destination, intentions, ...policy });
     const text = encodeJson({ Authorized: decision.verdict === 'allow', Reason: decision.reason }, request.indent);
-    store(answers, key, text);
-    return text;
+    const answer = { decision, text };
+    store(answers, key, answer);
+    return answer;
   }
 }
 

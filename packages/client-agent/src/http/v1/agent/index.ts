@@ -12,6 +12,7 @@ import { agentSelfRoutes } from './self.ts';
 import { agentServiceRoutes } from './service.ts';
 import { agentServicesRoutes } from './services.ts';
 import { agentTokenRoutes } from './token.ts';
+import { agentTrafficRoutes } from './traffic.ts';
 
 /** /v1/agent: endpoints that this agent answers by itself. */
 export const createAgentRoutes = () => [
@@ -29,4 +30,5 @@ export const createAgentRoutes = () => [
   ...createAgentConnectRoutes(),
   ...agentProxiesRoutes,
   ...proxySnapshotRoutes,
+  ...agentTrafficRoutes,
 ];

@@ -7,7 +7,7 @@ import { silentLogger } from '@lictor/protocol';
 import { createClient } from '@lictor/sdk';
 import { join, type Mesh } from '@lictor/sdk/connect';
 import { READ_NODES, startAclCluster } from '../../acl/testing/harness.ts';
-import type { ClusterOptions } from '../../start-cluster.ts';
+import type { ClusterOptions, LocalCluster } from '../../start-cluster.ts';
 
 export const API = 'http://api.service.consul';
 
@@ -62,4 +62,12 @@ export function echoes(socket: Duplex): Promise<boolean> {
 
 export function closed(emitter: EventEmitter): Promise<unknown> {
   return new Promise((resolve) => emitter.on('error', () => undefined).once('close', resolve));
+}
+
+/** For `expect.poll`: gives reports time to travel, and returns the observed edges. */
+export function trafficOf(cluster: LocalCluster, window = '1h') {
+  return async () => {
+    await cluster.clock.advance(500);
+    return (await cluster.agent.client.connect.traffic({ window })).value.Edges;
+  };
 }

@@ -1,0 +1,1 @@
+export { TrafficForwarder } from './forwarder.ts';

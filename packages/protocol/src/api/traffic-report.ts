@@ -1,0 +1,33 @@
+import { boolean, type Immutable, type Infer, integer, list, object, oneOf, optional, string } from '../schema/index.ts';
+
+/** What one reporter has counted since its last report. Without any count, it says that an earlier call is still open. */
+export const edgeReport = object({
+  Source: string(),
+  SourcePeer: string(),
+  Destination: string(),
+  Protocol: oneOf('tcp', 'http'),
+  Allowed: integer(0),
+  Denied: integer(0),
+  Audited: integer(0),
+  Errors: integer(0),
+  /** A histogram. Item n counts the responses that took up to 2^(n/2) / 8 ms, and longer than those of the item before. */
+  Latency: list(integer(0)),
+  LastOutcome: oneOf('allowed', 'denied', 'audited'),
+  /** `Rule` is empty when the default policy decided. */
+  LastDenial: optional(object({ Rule: string(), Reason: string() })),
+});
+export type EdgeReport = Immutable<Infer<typeof edgeReport>>;
+
+/** The body of POST /v1/agent/lictor/traffic. `Truncated` says that the reporter has lost counts since its last report. */
+export const trafficReport = object({ Edges: list(edgeReport), Truncated: boolean() });
+export type TrafficReport = Immutable<Infer<typeof trafficReport>>;
+
+/** Selects observed edges. An empty name selects all, `service` matches either end, and the window is an hour by default. */
+export const trafficQuery = object({
+  windowMs: optional(integer()),
+  service: optional(string()),
+  source: optional(string()),
+  destination: optional(string()),
+  series: optional(boolean()),
+});
+export type TrafficQuery = Immutable<Infer<typeof trafficQuery>>;

@@ -1,0 +1,40 @@
+import { isSameName, type ObservedTraffic, type TrafficEdge, type TrafficQuery } from '@lictor/protocol';
+import type { Steps } from '../peer-rpc/slices.ts';
+import { isHidden, type ReadContext } from '../queries/acl.ts';
+import type { EdgeFacts } from './edge-history.ts';
+import type { TrafficStore } from './store.ts';
+import { windowUntil } from './window.ts';
+
+/** The edges that a query selects and its caller may see, one in each step. @throws LictorError `invalid-argument` */
+export function* listTraffic(store: TrafficStore, query: TrafficQuery, context: ReadContext, nowMs: number): Steps<ObservedTraffic> {
+  const { authorizer } = context;
+  const window = windowUntil(nowMs, query.windowMs);
+  const period = {
+    Since: new Date(Math.min(nowMs, Math.max(window.startMs, store.sinceMs))).toISOString(),
+    Until: new Date(nowMs).toISOString(),
+    Truncated: store.lostAtMs !== undefined && store.lostAtMs >= window.startMs,
+  };
+  const Edges: TrafficEdge[] = [];
+  const names = [query.service, query.source, query.destination];
+  if (names.some((name) => name && isHidden(context, 'service', name))) return { ...period, Edges };
+  for (const [, edge] of store.edges()) {
+    yield;
+    const { Source, Destination, lastSeenMs, denial } = edge.facts;
+    if (lastSeenMs < window.startMs || !selects(query, edge.facts)) continue;
+    if (!authorizer.allows('service', Destination, 'read') || !authorizer.allows('service', Source, 'read')) {
+      context.noteFiltered();
+      continue;
+    }
+    const hidesDenial = denial !== undefined && !authorizer.allows('intention', Destination, 'read');
+    if (hidesDenial) context.noteFiltered();
+    Edges.push(edge.describe(window, { series: query.series === true, denial: !hidesDenial }));
+  }
+  return { ...period, Edges };
+}
+
+/** A peer's service is not ours of the same name. */
+function selects({ service, source, destination }: TrafficQuery, { Source, SourcePeer, Destination }: EdgeFacts): boolean {
+  const isFrom = (name: string | undefined): boolean => !name || (SourcePeer === '' && isSameName(name, Source));
+  const isTo = (name: string | undefined): boolean => !name || isSameName(name, Destination);
+  return isFrom(source) && isTo(destination) && (isFrom(service) || isTo(service));
+}

@@ -1,0 +1,24 @@
+import { requireAccess, validateTrafficReport } from '@lictor/mesh';
+import type { ObservedTraffic, TrafficQuery, TrafficReport } from '@lictor/protocol';
+import type { AsyncReadEndpoint, AsyncReadEndpoints, ReadContext } from '../types.ts';
+
+/** The observed traffic, which servers keep outside of the replicated state. */
+export interface TrafficOperations {
+  report(report: TrafficReport): void;
+  /** @throws LictorError `invalid-argument`, `rate-limited` */
+  list(query: TrafficQuery, context: ReadContext, signal?: AbortSignal): Promise<ObservedTraffic>;
+}
+
+export function createTrafficAsyncReads(traffic: TrafficOperations) {
+  const report: AsyncReadEndpoint<'Traffic.Report'> = async (request, { authorizer }) => {
+    validateTrafficReport(request);
+    for (const { Destination } of request.Edges) requireAccess(authorizer, 'service', Destination, 'write');
+    traffic.report(request);
+    return { index: 1, value: null };
+  };
+  const list: AsyncReadEndpoint<'Traffic.List'> = async (query, context) => ({
+    index: 1,
+    value: await traffic.list(query, context, context.options.signal),
+  });
+  return { 'Traffic.Report': report, 'Traffic.List': list } satisfies AsyncReadEndpoints;
+}
