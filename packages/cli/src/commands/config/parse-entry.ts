@@ -20,13 +20,16 @@ export function parseEntryText({ text, name: file }: TextInput): WrittenEntry {
   return { kind, name, input: { ...written, Kind: kind } };
 }
 
-/** The warning for an entry that makes the mesh accept unencrypted connections, as in Consul. */
+/** The warning for an entry that makes the mesh accept unencrypted connections, as in Consul, or calls that intentions deny. */
 export function permissiveWarning(entry: ConfigEntryInput): string | undefined {
   if ((entry.Kind === 'service-defaults' || entry.Kind === 'proxy-defaults') && entry.MutualTLSMode === 'permissive') {
     return `MutualTLSMode=permissive lets connections in that are neither encrypted nor authenticated (${entry.Kind}). Go back to strict as soon as every client is in the mesh.`;
   }
   if (entry.Kind === 'mesh' && entry.AllowEnablingPermissiveMutualTLS === true) {
     return 'AllowEnablingPermissiveMutualTLS=true lets services take connections that are neither encrypted nor authenticated. Turn it off once every service is in the mesh.';
+  }
+  if (entry.Audit === true || entry.AuditIntentions === true) {
+    return `Audit mode lets calls pass that intentions deny (${entry.Kind}). Turn it off once every caller has its intention.`;
   }
   return undefined;
 }
@@ -35,13 +38,23 @@ export function permissiveWarning(entry: ConfigEntryInput): string | undefined {
 function onlyWritten(value: unknown, written: unknown): unknown {
   if (Array.isArray(value)) {
     const items: readonly unknown[] = Array.isArray(written) ? written : [written];
-    return value.length === items.length ? value.map((item, position) => onlyWritten(item, items[position])) : value;
+    return value.length === items.length ? pairItems(value, items).map(([item, own]) => onlyWritten(item, own)) : value;
   }
   if (!isObject(value) || typeof written !== 'object' || written === null) return value;
   const members: object = Array.isArray(written) ? Object.assign({}, ...(written as object[])) : written;
   const byName = new Map(Object.entries(members).map(([name, member]) => [fold(name), member as unknown]));
   const kept = Object.entries(value).filter(([name]) => byName.has(fold(name)));
   return Object.fromEntries(kept.map(([name, member]) => [name, onlyWritten(member, byName.get(fold(name)))]));
+}
+
+/** The sources of intentions are sorted by precedence, so an item is looked for by its name before its position. */
+function pairItems(values: readonly unknown[], written: readonly unknown[]): (readonly [unknown, unknown])[] {
+  const nameOf = (item: unknown): unknown => (isObject(item) ? Object.entries(item).find(([key]) => fold(key) === 'name')?.[1] : undefined);
+  const left = [...written];
+  return values.map((value) => {
+    const position = nameOf(value) === undefined ? 0 : left.findIndex((item) => nameOf(item) === nameOf(value));
+    return [value, left.splice(Math.max(0, position), 1)[0]];
+  });
 }
 
 function isObject(value: unknown): value is object {
