@@ -294,6 +294,9 @@ importers:
 
   packages/sdk:
     dependencies:
+      '@lictor/mesh':
+        specifier: workspace:*
+        version: link:../mesh
       '@lictor/pki':
         specifier: workspace:*
         version: link:../pki

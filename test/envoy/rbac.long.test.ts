@@ -6,10 +6,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { canonicaliseRequest, evaluateIntention, hasPathRule } from '../../packages/mesh/src/index.ts';
+import { canonicaliseRequest, type Decision, evaluateIntention, hasPathRule } from '../../packages/mesh/src/index.ts';
 import { subjectAltNameExtension } from '../../packages/pki/src/certificate/extensions-write.ts';
 import { createTestCa, type TestLeaf } from '../../packages/pki/src/testing/index.ts';
-import { decode, intention, nodeService, type ProxySnapshot } from '../../packages/protocol/src/index.ts';
+import {
+  type AuditScope,
+  decode,
+  type InboundSnapshot,
+  intention,
+  nodeService,
+  type ProxySnapshot,
+} from '../../packages/protocol/src/index.ts';
 import { buildResources } from '../../packages/xds/src/index.ts';
 import { TestProcess, until } from '../support/process.ts';
 import { createEchoApp } from '../traffic/support/apps.ts';
@@ -18,7 +25,7 @@ import { CALLERS, evasiveRequests, plainRequests, ruleSets } from './support/ran
 import { staticConfig } from './support/static-config.ts';
 
 type Sample<T> = T extends fc.Arbitrary<infer Value> ? Value : never;
-type Rules = Sample<typeof ruleSets>;
+type Rules = Pick<InboundSnapshot, 'Protocol' | 'DefaultAllow' | 'Intentions'> & { readonly Audit?: AuditScope | undefined };
 type Question = Sample<typeof plainRequests> & { readonly peer?: string; readonly clientCert?: string };
 
 const seed = Number(process.env['LICTOR_RBAC_SEED'] ?? 1);
@@ -50,22 +57,28 @@ const EXPORTED_SETS: readonly Rules[] = [
 const uriIn = (peer: string, service: string): string => `spiffe://${peer}.consul/ns/default/dc/dc1/svc/${service}`;
 const relayed = (peer: string, service: string): string => `By=gateway;Hash=0a;Cert="x";URI=${uriIn(peer, service)}`;
 
-/** What the built-in proxy decides. */
-function oracle({ Protocol, DefaultAllow, Intentions }: Rules, { caller, method, target, tiers, peer = '' }: Question): boolean {
+const oracle = (rules: Rules, question: Question): boolean => decisionOf(rules, question)?.verdict === 'allow';
+
+/** What the built-in proxy decides; undefined for a malformed request. */
+function decisionOf(
+  { Protocol, DefaultAllow, Audit, Intentions }: Rules,
+  { caller, method, target, tiers, peer = '' }: Question,
+): Decision | undefined {
   const input = {
     source: { name: caller, peer },
     destination: 'api',
     intentions: Intentions,
+    audit: Audit,
     defaultVerdict: DefaultAllow ? 'allow' : 'deny',
   } as const;
   const forConnection = evaluateIntention(input);
-  if (Protocol === 'tcp' || forConnection.layer !== 'L7') return forConnection.verdict === 'allow';
+  if (Protocol === 'tcp' || forConnection.layer !== 'L7') return forConnection;
   const read = canonicaliseRequest({
     method,
     target: Intentions.some(hasPathRule) ? target : '/',
     headers: tiers.map((tier) => ['x-tier', tier]),
   });
-  return read.ok && evaluateIntention({ ...input, request: read.request }).verdict === 'allow';
+  return read.ok ? evaluateIntention({ ...input, request: read.request }) : undefined;
 }
 
 describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of many random sets of intentions', () => {
@@ -73,6 +86,7 @@ describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of ma
   const agents = new Map<string, Agent>();
   let folder: string;
   let envoy: TestProcess;
+  let lastShadowResult: unknown;
 
   /** The target that the application has received, or undefined when Envoy has refused the request. */
   function send(set: number, { caller, method, target, tiers, clientCert }: Question): Promise<string | undefined> {
@@ -85,6 +99,7 @@ describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of ma
         headers: { 'x-tier': tiers, ...(clientCert !== undefined && { 'x-forwarded-client-cert': clientCert }) },
       };
       request(options, (response) => {
+        lastShadowResult = response.headers['x-shadow'];
         const chunks = response.toArray();
         resolve(chunks.then((all) => (response.statusCode === 200 ? (JSON.parse(all.join('')) as { target: string }).target : undefined)));
       })
@@ -154,7 +169,7 @@ describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of ma
       address: { pipe: { path: join(folder, String(set)) } },
     }));
     const secrets = [...new Map(built.flatMap((each) => each.secrets).map((secret) => [secret.name, secret])).values()];
-    writeFileSync(join(folder, 'envoy.json'), staticConfig({ ...built[0]!, listeners, secrets }));
+    writeFileSync(join(folder, 'envoy.json'), showingShadowResults(staticConfig({ ...built[0]!, listeners, secrets })));
     envoy = new TestProcess(ENVOY ?? '', ['--disable-hot-restart', '--concurrency', '1', '-c', join(folder, 'envoy.json')]);
     await until(
       async () => (await send(0, get('web'))) === '/',
@@ -171,12 +186,18 @@ describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of ma
   const get = (caller: string, target = '/'): Question => ({ caller, method: 'GET', target, tiers: [] });
 
   it('answers plain requests as the built-in evaluator does, also for names with special characters (CVE-2026-39350)', async () => {
-    const counts = { allowed: 0, denied: 0 };
+    const counts = { allowed: 0, denied: 0, audited: 0 };
     for await (const { rules, question, forwarded } of answersTo(plainRequests)) {
-      const expected = oracle(rules, { ...question, target: resolved(question.target) });
+      const decision = decisionOf(rules, { ...question, target: resolved(question.target) });
+      const expected = decision?.verdict === 'allow';
       if ((forwarded !== undefined) !== expected) expect.fail(`expected ${expected}: ${JSON.stringify({ question, rules })}`);
       counts[expected ? 'allowed' : 'denied']++;
+      if (!expected || rules.Protocol === 'tcp') continue;
+      const isAudited = decision.shadowVerdict === 'deny';
+      if ((lastShadowResult === 'denied') !== isAudited) expect.fail(`audited ${isAudited}: ${JSON.stringify({ question, rules })}`);
+      if (isAudited) counts.audited++;
     }
+    expect(counts.audited).toBeGreaterThan(400);
     expect(Math.min(counts.allowed, counts.denied)).toBeGreaterThan(1500);
   });
 
@@ -240,6 +261,14 @@ describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of ma
     ]);
   });
 });
+
+/** Makes each response tell the result of the shadow rules. */
+function showingShadowResults(config: string): string {
+  const header = { key: 'x-shadow', value: '%DYNAMIC_METADATA(envoy.filters.http.rbac:shadow_engine_result)%' };
+  return JSON.stringify(JSON.parse(config), (key, value: object) =>
+    key === 'route_config' ? { ...value, response_headers_to_add: [{ header }] } : value,
+  );
+}
 
 /** Both proxies resolve dot segments before they decide. */
 function resolved(target: string): string {

@@ -21,7 +21,7 @@ import {
 /** The parts of which the schemas of config entries are made, and what is special in the JSON of these. */
 export { always as kept, boolean, duration, float, integer, nanoseconds, object, port, string };
 
-const MAX_ITEMS = 10_000;
+export const MAX_ITEMS = 10_000;
 
 export const list = <T>(item: Schema<T>): Schema<T[]> => nullWhenEmpty(listOf(item, MAX_ITEMS));
 export const record = <T>(item: Schema<T>): Schema<Record<string, T>> => nullWhenEmpty(recordOf(item));

@@ -55,7 +55,8 @@ export class ServiceRuntime {
     const { Inbound, Mesh, Roots, Leaf } = snapshot;
     this.context.snapshot = snapshot;
     this.context.telemetry.update(snapshot);
-    if (Inbound !== before?.Inbound) this.#setIntentions({ intentions: Inbound.Intentions, defaultAllow: Inbound.DefaultAllow });
+    if (Inbound !== before?.Inbound)
+      this.#setIntentions({ intentions: Inbound.Intentions, defaultAllow: Inbound.DefaultAllow, audit: Inbound.Audit });
     this.publicSide.update(snapshot);
     if (Mesh !== before?.Mesh) this.#changeCredentials('TLS settings', () => this.context.credentials.setMesh(Mesh));
     this.#setPeers(snapshot);

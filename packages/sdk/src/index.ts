@@ -8,7 +8,7 @@ export * from './endpoints/agent-types.ts';
 export type { AgentTokenKind, MembersOptions } from './endpoints/agent.ts';
 export type { CatalogNode, CatalogService, Registration, RegistrationCheck } from './endpoints/catalog.ts';
 export type { ConfigEntryInput } from './endpoints/config.ts';
-export type { CaConfigurationInput, IntentionInput, TrafficOptions } from './endpoints/connect.ts';
+export type { CaConfigurationInput, IntentionCheck, IntentionInput, SuggestOptions, TrafficOptions } from './endpoints/connect.ts';
 export type { DatacenterCoordinates } from './endpoints/coordinate.ts';
 export { eventIndex, type FireOptions, type UserEvent } from './endpoints/event.ts';
 export type { ApiCheckServiceNode, HealthServiceOptions } from './endpoints/health.ts';

@@ -26,16 +26,18 @@ const valueRule = fc.oneof(
   fc.constant({ Present: true }),
 );
 const headerRule = fc.tuple(valueRule, fc.boolean()).map(([rule, Invert]) => ({ Name: 'X-Tier', Invert, ...rule }));
+/** No request has a token, which audit mode must not excuse. */
+const tokenRule = fc.oneof({ arbitrary: fc.constant({}), weight: 9 }, fc.constant({ JWT: { Providers: [{ Name: 'login' }] } }));
 const permission = fc
-  .tuple(action, pathRule, fc.array(headerRule, { maxLength: 1 }), fc.constantFrom([], [], ['GET'], ['GET', 'PUT']))
-  .map(([Action, path, Header, Methods]) => ({ Action, HTTP: { ...path, Header, Methods } }));
+  .tuple(action, pathRule, fc.array(headerRule, { maxLength: 1 }), fc.constantFrom([], [], ['GET'], ['GET', 'PUT']), tokenRule)
+  .map(([Action, path, Header, Methods, token]) => ({ Action, ...token, HTTP: { ...path, Header, Methods } }));
 const permissions = fc.record({ Permissions: fc.array(permission, { minLength: 1, maxLength: 6 }) });
 
 const anyIntention = fc
   .tuple(
     fc.constantFrom('web', 'Web', 'a.b', 'web|other', '(', '*', '*'),
     fc.constantFrom('api', 'api', '*'),
-    fc.oneof(fc.record({ Action: action }), permissions, permissions),
+    fc.oneof(fc.record({ Action: action }), fc.constant({ Action: 'deny', Audit: true }), { arbitrary: permissions, weight: 3 }),
   )
   .map(([SourceName, DestinationName, rule]) =>
     decode(intention, { SourceName, DestinationName, Precedence: intentionPrecedence(SourceName, DestinationName), ...rule }),
@@ -45,6 +47,7 @@ const anyIntention = fc
 export const ruleSets = fc.record({
   Protocol: fc.constantFrom('http', 'http', 'http', 'tcp'),
   DefaultAllow: fc.boolean(),
+  Audit: fc.constantFrom(undefined, undefined, undefined, 'destination'),
   Intentions: fc.uniqueArray(anyIntention, { maxLength: 6, selector: (each) => `${each.SourceName} ${each.DestinationName}` }),
 });
 

@@ -1,3 +1,4 @@
+import { splitDefaultRule } from '@lictor/mesh';
 import type { ConfigEntry, InboundSnapshot, Intention } from '@lictor/protocol';
 import { needed, neededOr, readEntry, type SnapshotReads } from './reads.ts';
 
@@ -19,18 +20,20 @@ export function readInbound(
 function readRules(
   service: string,
   { read, token, config }: SnapshotReads,
-): Pick<InboundSnapshot, 'Intentions' | 'DefaultAllow' | 'JwtProviders'> | undefined {
+): Pick<InboundSnapshot, 'Intentions' | 'DefaultAllow' | 'Audit' | 'JwtProviders'> | undefined {
   const options = { token, datacenter: config.datacenter };
-  const matched = read('Intention.Match', { by: 'destination', names: [service] }, options);
+  const matched = read('Intention.Match', { by: 'destination', names: [service], withDefault: true }, options);
   // A token that may not read the intentions can still call upstreams.
   if (matched.error?.code === 'permission-denied') return { Intentions: [], DefaultAllow: false, JwtProviders: [] };
-  const [Intentions] = needed(matched) ?? [];
-  if (Intentions === undefined) return undefined;
+  const [rules] = needed(matched) ?? [];
+  if (rules === undefined) return undefined;
+  const { intentions: Intentions, audit } = splitDefaultRule(rules);
   const providers = providerNamesOf(Intentions).map((name) => read('ConfigEntry.Get', { kind: 'jwt-provider', name }, options));
   if (providers.some(({ value, error }) => value === undefined && error === undefined)) return undefined;
   return {
     Intentions,
     DefaultAllow: config.serverSettings.defaultIntentionPolicy === 'allow',
+    ...(audit !== undefined && { Audit: audit }),
     JwtProviders: providers.flatMap(({ value }): ConfigEntry[] => (value ? [value] : [])),
   };
 }

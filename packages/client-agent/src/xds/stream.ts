@@ -1,4 +1,5 @@
 import { getCACertificates } from 'node:tls';
+import { auditWarnings } from '@lictor/mesh';
 import {
   type Clock,
   LictorError,
@@ -154,10 +155,11 @@ export class AdsStream {
       const resources = buildResources(snapshot, { envoyVersion: this.#deps.envoyVersion, publicRoots: getCACertificates });
       this.#encoded = await slices.run(encoder.encode(resources, this.#encoded));
       this.#session.update(this.#encoded);
-      for (const warning of resources.warnings) if (!this.#warnings.includes(warning)) logger.warn(warning);
+      const warnings = [...resources.warnings, ...auditWarnings(snapshot)];
+      for (const warning of warnings) if (!this.#warnings.includes(warning)) logger.warn(warning);
       if (this.#built === undefined) metrics.addSample('xds.server.streamStart', clock.monotonic() - this.#startedMs);
       this.#built = snapshot;
-      this.#warnings = resources.warnings;
+      this.#warnings = warnings;
       this.#buildError = '';
     } catch (thrown) {
       const { message } = LictorError.from(thrown);

@@ -1,7 +1,8 @@
 import { foldName, type Intention, isSameName, WILDCARD } from '@lictor/protocol';
 import type { CanonicalRequest } from '../canonical-request/index.ts';
+import { tokenGuardsOf } from './audit.ts';
 import type { Decision, IntentionSource } from './decision.ts';
-import { type DefaultPolicy, decideByStrictest, strongestRules } from './evaluate.ts';
+import { type DefaultPolicy, decideForPair } from './evaluate.ts';
 
 /** The intentions of one destination, indexed by source: a decision for a connection takes two map lookups. */
 export interface CompiledIntentions {
@@ -12,26 +13,25 @@ export interface CompiledIntentions {
 }
 
 export function compileIntentions(destination: string, intentions: readonly Intention[], policy: DefaultPolicy): CompiledIntentions {
-  const applicable = new Map<string, Intention[]>();
+  const bySource = new Map<string, Intention[]>();
   let isL4Only = true;
   for (const intention of intentions) {
     if (intention.DestinationName !== WILDCARD && !isSameName(intention.DestinationName, destination)) continue;
     if ((intention.Permissions?.length ?? 0) > 0 || (intention.JWT?.Providers?.length ?? 0) > 0) isL4Only = false;
     const key = sourceKey(intention.SourcePeer ?? '', intention.SourceName);
-    const known = applicable.get(key);
-    if (known === undefined) applicable.set(key, [intention]);
+    const known = bySource.get(key);
+    if (known === undefined) bySource.set(key, [intention]);
     else known.push(intention);
   }
-  const bySource = new Map<string, readonly Intention[]>();
-  for (const [key, rules] of applicable) bySource.set(key, strongestRules(rules));
+  const guards = policy.audit === undefined ? [] : tokenGuardsOf([...bySource.values()].flat());
   return {
     destination,
     isL4Only,
     decide: (source, request) => {
       const exact = bySource.get(sourceKey(source.peer ?? '', source.name)) ?? NO_RULES;
       const any = bySource.get(sourceKey(source.peer ?? '', WILDCARD)) ?? NO_RULES;
-      const rules = any.length === 0 ? exact : strongestRules([...exact, ...any]);
-      return decideByStrictest(rules, { ...policy, source, destination, ...(request !== undefined && { request }) });
+      const rules = any.length === 0 ? exact : [...exact, ...any];
+      return decideForPair(rules, guards, { ...policy, source, destination, ...(request !== undefined && { request }) });
     },
   };
 }

@@ -25,7 +25,7 @@ export interface Decision {
   readonly precedence?: number;
   /** Position of the L7 permission that matched. */
   readonly permissionIndex?: number;
-  /** The verdict that would apply without audit mode. */
+  /** `deny` when only audit mode lets the call pass, and absent otherwise. The rule is then the one that would deny. */
   readonly shadowVerdict?: Verdict;
   /** The reason; it equals Consul's where Consul has one. */
   readonly reason: string;

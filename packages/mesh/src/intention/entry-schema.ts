@@ -1,10 +1,11 @@
-import { intentionJwtRequirement, intentionPermission, type schema } from '@lictor/protocol';
-import { commonFields, integer, kept, list, object, pointer, record, string } from '../fields.ts';
+import { intentionJwtRequirement, intentionPermission, schema } from '@lictor/protocol';
+import { boolean, commonFields, integer, kept, list, MAX_ITEMS, object, pointer, record, string } from '../fields.ts';
 
 /** One source of a `service-intentions` entry. */
 export const intentionSourceSchema = object({
   Name: kept(string()),
   Action: string(),
+  Audit: schema.optional(boolean()),
   Permissions: list(intentionPermission),
   Precedence: kept(integer()),
   LegacyID: string(),
@@ -20,7 +21,8 @@ export const intentionSourceSchema = object({
 /** A `service-intentions` entry, which has all intentions for one destination. */
 export const serviceIntentionsSchema = object({
   ...commonFields,
-  Sources: kept(list(intentionSourceSchema)),
+  Audit: schema.optional(boolean()),
+  Sources: kept(schema.list(intentionSourceSchema, MAX_ITEMS)),
   JWT: pointer(intentionJwtRequirement),
 });
 export type ServiceIntentions = schema.Infer<typeof serviceIntentionsSchema>;

@@ -101,6 +101,7 @@ function toIntention(entry: ConfigEntry, source: Partial<IntentionSourceFields>)
     DestinationName: entry.Name,
     SourceType: source.Type ?? 'consul',
     ...((source.Action === 'allow' || source.Action === 'deny') && { Action: source.Action }),
+    ...(source.Audit === true && { Audit: true }),
     ...(source.Permissions !== undefined && source.Permissions.length > 0 && { Permissions: source.Permissions }),
     ...(entry.JWT !== undefined && { JWT: entry.JWT as NonNullable<Intention['JWT']> }),
     Meta: (id === '' ? entry.Meta : source.LegacyMeta) ?? {},
@@ -125,6 +126,7 @@ function legacyHash(intention: Intention): string {
     intention.Action ?? '',
     String(intention.Precedence),
     ...meta.flat(),
+    ...(intention.Audit ? ['audit'] : []),
   ];
   return createHash('sha256').update(JSON.stringify(fields)).digest('base64');
 }

@@ -1,5 +1,6 @@
-import { decode, foldName, type Intention, intentionJwtRequirement, WILDCARD } from '@lictor/protocol';
+import { type AuditScope, decode, foldName, type Intention, intentionJwtRequirement, WILDCARD } from '@lictor/protocol';
 import type { CanonicalRequest } from '../canonical-request/index.ts';
+import { asAudited, isAudited, type TokenGuard, tokenGuardsOf, waiveDenial } from './audit.ts';
 import { type Decision, describeIntention, type IntentionSource, ruleIdOf, type Verdict } from './decision.ts';
 import { permissionMatcher, satisfiesJwt } from './permission.ts';
 import { sortIntentions } from './precedence.ts';
@@ -17,6 +18,8 @@ export interface DefaultPolicy {
   readonly defaultVerdict: Verdict;
   /** The origin of the default, which only affects the reason. */
   readonly defaultOrigin?: keyof typeof DEFAULT_REASONS;
+  /** Set while the destination is in audit mode. */
+  readonly audit?: AuditScope | undefined;
 }
 
 export interface EvaluationInput extends DefaultPolicy {
@@ -34,20 +37,28 @@ export interface EvaluationInput extends DefaultPolicy {
  */
 export function evaluateIntention(input: EvaluationInput): Decision {
   const pair = { peer: foldName(input.source.peer ?? ''), source: foldName(input.source.name), destination: foldName(input.destination) };
-  return decideByStrictest(strongestRules(input.intentions.filter((intention) => applies(intention, pair))), input);
+  const ofDestination = input.intentions.filter(({ DestinationName }) => covers(DestinationName, pair.destination));
+  const rules = ofDestination.filter(
+    ({ SourceName, SourcePeer = '' }) => foldName(SourcePeer) === pair.peer && covers(SourceName, pair.source),
+  );
+  return decideForPair(rules, input.audit === undefined ? [] : tokenGuardsOf(ofDestination), input);
 }
 
-/** Two names in the form in which they are compared. */
-interface Pair {
-  readonly peer: string;
-  readonly source: string;
-  readonly destination: string;
+function covers(ruleName: string, foldedName: string): boolean {
+  return ruleName === WILDCARD || foldName(ruleName) === foldedName;
 }
 
-function applies(intention: Intention, pair: Pair): boolean {
-  if (foldName(intention.SourcePeer ?? '') !== pair.peer) return false;
-  if (intention.SourceName !== WILDCARD && foldName(intention.SourceName) !== pair.source) return false;
-  return intention.DestinationName === WILDCARD || foldName(intention.DestinationName) === pair.destination;
+/**
+ * Decides by all rules that apply to one pair. The verdict is found without the audited ones, so adding one never changes what passes.
+ * @param guards those of the destination; they are needed only while it is in audit mode
+ */
+export function decideForPair(rules: readonly Intention[], guards: readonly TokenGuard[], context: DecisionContext): Decision {
+  const enforced = rules.filter((rule) => !isAudited(rule));
+  const decision = decideByStrictest(strongestRules(enforced), context);
+  if (decision.verdict === 'deny') return context.audit === undefined ? decision : waiveDenial(decision, guards, context.request);
+  if (enforced.length === rules.length) return decision;
+  const shadow = decideByStrictest(strongestRules(rules), context);
+  return shadow.verdict === 'deny' ? asAudited(shadow) : decision;
 }
 
 /**
@@ -60,10 +71,15 @@ export function strongestRules(rules: readonly Intention[]): readonly Intention[
   return sorted.filter(({ Precedence }) => Precedence === sorted[0]?.Precedence);
 }
 
-/** Decides by rules of equal precedence: denies when any of them denies. */
-export function decideByStrictest(rules: readonly Intention[], context: DecisionContext): Decision {
+/** Decides by rules of equal precedence: denies when any of them denies. An error comes first, because audit mode must not waive it. */
+function decideByStrictest(rules: readonly Intention[], context: DecisionContext): Decision {
   const decisions = rules.map((rule) => decide(rule, context));
-  return decisions.find(({ verdict }) => verdict === 'deny') ?? decisions[0] ?? decide(undefined, context);
+  return (
+    decisions.find(({ layer }) => layer === 'error') ??
+    decisions.find(({ verdict }) => verdict === 'deny') ??
+    decisions[0] ??
+    decide(undefined, context)
+  );
 }
 
 export interface DecisionContext extends DefaultPolicy {

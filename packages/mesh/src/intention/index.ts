@@ -19,3 +19,8 @@ export type { IntentionSourceFields, ServiceIntentions } from './entry-schema.ts
 export { exactSource, type LegacyIdentity, legacySource, parseIntentionName } from './request.ts';
 export type { IntentionWriteMode } from './validate-entry.ts';
 export { CLIENT_CERT_HEADER, meshGatewayUri, RELAYED_CALLER_PREFIX } from './relayed-caller.ts';
+export { auditWarnings, isAudited, type TokenGuard, tokenGuardsOf, usesAudit } from './audit.ts';
+export { AuditLog } from './audit-log.ts';
+export { createDefaultRule, type MatchedRules, splitDefaultRule } from './default-rule.ts';
+export { type ExplainedDecision, parseRequestSketch, type RequestSketch } from './explanation.ts';
+export { suggestIntentions } from './suggest.ts';

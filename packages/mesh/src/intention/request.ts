@@ -21,6 +21,7 @@ export function legacySource(request: IntentionRequest, identity: LegacyIdentity
   return decode(intentionSourceSchema, {
     Name: request.SourceName,
     Action: request.Action,
+    Audit: request.Audit,
     Type: sourceType(request),
     Description: request.Description,
     LegacyID: identity.id,
@@ -46,6 +47,7 @@ export function exactSource(request: IntentionRequest, entryMeta: Readonly<Recor
     Name: request.SourceName,
     Peer: request.SourcePeer,
     Action: request.Action,
+    Audit: request.Audit,
     Permissions: request.Permissions,
     Type: sourceType(request),
     Description: request.Description,

@@ -51,7 +51,10 @@ export function validateIntentionsEntry(
   if (mode === 'legacy' && Object.keys(entry.Meta).length > 0) throw rejected('Meta must be omitted for legacy intention writes');
   const meta = mode === 'legacy' ? [] : findMetaProblems(entry.Meta);
   if (meta.length > 0) throw rejected(joinProblems(meta));
-  if (entry.Sources.length === 0) throw rejected('At least one source is required');
+  if (entry.Audit && entry.Name === WILDCARD)
+    throw rejected('Audit cannot be set for the wildcard destination: set AuditIntentions in the mesh entry');
+  // A JWT requirement reaches the proxies with the sources, so without any it would have no effect.
+  if (entry.Sources.length === 0 && (!entry.Audit || entry.JWT !== undefined)) throw rejected('At least one source is required');
   const seen = new Set<string>();
   entry.Sources.forEach((source, index) => {
     const problem = findSourceProblem(source, mode) ?? findRuleProblem(source, entry.Name === WILDCARD, mode);
@@ -102,6 +105,8 @@ function findRuleProblem(source: IntentionSourceFields, isWildDestination: boole
     return ".Action must be set to 'allow' or 'deny'";
   if (hasPermissions && source.Action !== '') return '.Action must be omitted if Permissions are specified';
   if (hasPermissions && isWildDestination) return '.Permissions cannot be specified on intentions with wildcarded destinations';
+  // A proxy that does not know audit mode enforces the source, which must not let anything pass.
+  if (source.Audit && source.Action !== 'deny') return ".Audit requires the Action 'deny': to try out Permissions, set Audit on the entry";
   return source.Type === 'consul' ? undefined : ".Type must be set to 'consul'";
 }
 

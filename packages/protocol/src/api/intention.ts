@@ -45,6 +45,7 @@ export const sourceIntention = object({
   Namespace: string(),
   Partition: string(),
   Action: string(),
+  Audit: optional(boolean()),
   Permissions: list(intentionPermission),
   Precedence: integer(),
   Type: string(),
@@ -75,6 +76,8 @@ export const intention = object({
   SourceType: always(string()),
   /** Absent when Permissions decide. */
   Action: optional(oneOf('allow', 'deny')),
+  /** The denial is reported and not enforced. */
+  Audit: optional(boolean()),
   Permissions: optional(list(intentionPermission)),
   /** The JWT that every request must carry in addition to Action or Permissions. */
   JWT: tag({ json: 'never' }, optional(intentionJwtRequirement)),
@@ -85,6 +88,12 @@ export const intention = object({
   ...raftIndex,
 });
 export type Intention = Readonly<Omit<Infer<typeof intention>, 'Permissions'>> & { readonly Permissions?: readonly IntentionPermission[] };
+
+/** The switch that has put all calls to a destination into audit mode: that of its `service-intentions` entry, or of the `mesh` entry. */
+export type AuditScope = 'destination' | 'mesh';
+
+/** Only the rule that `Intention.Match` adds for `withDefault` has a scope. */
+export type MatchedIntention = Intention & { readonly AuditScope?: AuditScope };
 
 /** Body of POST/PUT /v1/connect/intentions[/:id] and PUT /v1/connect/intentions/exact. */
 export const intentionRequest = object({
@@ -99,6 +108,7 @@ export const intentionRequest = object({
   DestinationPartition: string(),
   SourceType: string(),
   Action: string(),
+  Audit: optional(boolean()),
   Permissions: list(intentionPermission),
   Meta: record(string()),
   Precedence: integer(),

@@ -4,7 +4,7 @@ import type { CaRoots, IssuedCert } from './connect-ca.ts';
 import type { ChainLoadBalancer, DiscoveryChain } from './discovery-chain.ts';
 import type { EdgeConfig } from './edge-gateway.ts';
 import type { GatewayService } from './gateway.ts';
-import type { Intention } from './intention.ts';
+import type { AuditScope, Intention } from './intention.ts';
 import type { ImportedService, PeerTrustBundle } from './peering.ts';
 import type { NodeService } from './service.ts';
 import type { SidecarSnapshot } from './sidecar-snapshot.ts';
@@ -119,6 +119,8 @@ export interface InboundSnapshot {
   readonly Intentions: readonly Intention[];
   /** Whether a caller is allowed when no intention matches. */
   readonly DefaultAllow: boolean;
+  /** Calls that the intentions deny pass and are reported. Absent while they are enforced. */
+  readonly Audit?: AuditScope;
   /** The `jwt-provider` entries that the intentions name. */
   readonly JwtProviders: readonly ConfigEntry[];
   readonly ServiceDefaults: ConfigEntry | null;

@@ -48,9 +48,15 @@ export interface IntentionSuggestion extends Pick<TrafficEdge, 'Source' | 'Sourc
   readonly BreaksUnderDefaultDeny: boolean;
 }
 
+/** A pair whose calls have passed and may break under default deny, but for which a plain allow would overrule what somebody has written. */
+export interface UnsettledPair extends Omit<IntentionSuggestion, 'PassesBy' | 'BreaksUnderDefaultDeny'> {
+  readonly Reason: string;
+}
+
 /** The answer of GET /v1/connect/intentions/suggest. */
 export interface IntentionSuggestions extends ObservationPeriod {
   readonly Suggestions: readonly IntentionSuggestion[];
+  readonly Unsettled: readonly UnsettledPair[];
   /** Services of the mesh for which no call was reported. Nothing is known about their callers. */
   readonly Unobserved: readonly string[];
 }

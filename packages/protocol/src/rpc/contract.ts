@@ -21,6 +21,7 @@ import type {
   HealthCheck,
   Intention,
   IntentionRequest,
+  MatchedIntention,
   IssuedCert,
   KeyringOperation,
   KeyringReport,
@@ -112,6 +113,8 @@ export interface ResolvedServiceConfig {
 
 export interface IntentionCheckReply {
   readonly allowed: boolean;
+  /** Only audit mode lets the connection pass. */
+  readonly audited?: true;
 }
 
 /**
@@ -212,8 +215,14 @@ export interface RpcContract extends AclContract, PeeringContract {
   'Intention.List': Read<{ readonly filter?: string }, readonly Intention[]>;
   'Intention.Get': Read<{ readonly id: string }, Intention | null>;
   'Intention.GetExact': Read<{ readonly source: string; readonly destination: string }, Intention | null>;
-  /** One list per name, highest precedence first. */
-  'Intention.Match': Read<{ readonly by: 'source' | 'destination'; readonly names: readonly string[] }, readonly (readonly Intention[])[]>;
+  /**
+   * One list per name, highest precedence first. With `withDefault`, a destination's list ends with a rule of precedence 0, which has the servers'
+   * default policy and the audit mode. Servers of earlier versions add none.
+   */
+  'Intention.Match': Read<
+    { readonly by: 'source' | 'destination'; readonly names: readonly string[]; readonly withDefault?: boolean },
+    readonly (readonly MatchedIntention[])[]
+  >;
   'Intention.Upstreams': Read<{ readonly service: string }, readonly AllowedUpstream[]>;
   'Intention.Check': Read<{ readonly source: string; readonly destination: string; readonly sourceType?: string }, IntentionCheckReply>;
 

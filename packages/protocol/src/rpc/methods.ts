@@ -253,7 +253,7 @@ export const METHODS: MethodTable = {
   },
   'Intention.Match': {
     ...READ,
-    isRequest: guard(object({ by: oneOf('source', 'destination'), names: list(string()) })),
+    isRequest: guard(object({ by: oneOf('source', 'destination'), names: list(string()), withDefault: optional(boolean()) })),
     acl: checked('intention:read for each name, once it is parsed'),
   },
   'Intention.Upstreams': {

@@ -28,6 +28,7 @@ export class IntentionAuthorizer {
     this.#compiled = compileIntentions(this.#service, set.intentions, {
       defaultVerdict: set.defaultAllow ? 'allow' : 'deny',
       defaultOrigin: 'acl',
+      audit: set.audit,
     });
   }
 

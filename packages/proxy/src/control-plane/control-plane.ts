@@ -1,5 +1,6 @@
 import type { ReportDelivery } from '@lictor/mesh';
 import type {
+  AuditScope,
   CaRoots,
   CheckServiceNode,
   ConnectProxyConfig,
@@ -35,6 +36,7 @@ export interface IntentionSet {
   readonly intentions: readonly Intention[];
   /** Whether a connection is allowed when no intention matches. */
   readonly defaultAllow: boolean;
+  readonly audit?: AuditScope | undefined;
 }
 
 export interface AuthorizeReply {

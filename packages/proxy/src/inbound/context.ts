@@ -1,4 +1,4 @@
-import type { TrafficMeter } from '@lictor/mesh';
+import type { AuditLog, TrafficMeter } from '@lictor/mesh';
 import type { Clock, Logger } from '@lictor/protocol';
 import type { StreamRegistry } from '@lictor/traffic';
 import type { IntentionAuthorizer } from '../authz/intention-authorizer.ts';
@@ -16,6 +16,7 @@ export interface InboundContext {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly authzLogger: Logger;
+  readonly auditLog: AuditLog;
   accessLog(): AccessLog | undefined;
   application(): ApplicationTarget;
   isDraining(): boolean;

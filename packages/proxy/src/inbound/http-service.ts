@@ -50,7 +50,7 @@ export class HttpService {
   constructor(context: InboundContext, deps: HttpServiceDeps) {
     this.#context = context;
     this.#deps = deps;
-    this.#rules = new InboundRules(deps);
+    this.#rules = new InboundRules({ ...deps, auditLog: context.auditLog });
     this.#settings = new InboundSettings(deps.logger);
     this.#application = new Application(context);
     this.#toApplication = this.#application.handle;

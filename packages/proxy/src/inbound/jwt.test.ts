@@ -60,6 +60,16 @@ describe('a JWT', () => {
       expect(await callee.call('/', options)).toMatchObject({ status: 403 });
   });
 
+  it('is required of everybody in audit mode', async () => {
+    const callee = await start();
+    callee.set({ Audit: 'destination' });
+    for (const from of ['web', 'batch']) {
+      for (const options of [{}, bearer(token({ role: 'guest' })), bearer(token({}, OTHER_KEY))])
+        expect(await callee.call('/', { ...options, from })).toMatchObject({ status: 403 });
+      expect(await callee.call('/', { ...bearer(token()), from })).toMatchObject({ status: 200 });
+    }
+  });
+
   it.each([
     ['another key', token({}, OTHER_KEY), 'verification fails'],
     ['no signature', `${encode({ alg: 'none' })}.${encode(CLAIMS)}.`, 'verification fails'],

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
-import type { EdgeTally } from '@lictor/mesh';
+import type { Decision, EdgeTally } from '@lictor/mesh';
 import { type AuthenticatedPeer, type ByteEnd, type Caller, type Refusal, REFUSAL, type Relay, relay, SocketEnd } from '@lictor/traffic';
-import { type AccessRecord, startStopwatch } from '../observe/access-log.ts';
+import { type AccessRecord, auditOf, startStopwatch } from '../observe/access-log.ts';
 import type { InboundContext } from './context.ts';
 import type { CountedSocket, HttpService } from './http-service.ts';
 
@@ -31,7 +31,7 @@ export function callerOf(socket: Socket, peer: AuthenticatedPeer | undefined): C
 export function serveInbound(request: InboundRequest, context: ListenerContext): void {
   const { host, port, peer } = request.caller;
   const stopwatch = startStopwatch(context.clock);
-  const report = (outcome: AccessRecord['outcome'], reason: string, running?: Relay): void =>
+  const report: Report = (outcome, reason, running, decision) =>
     context.accessLog()?.({
       startedMs: stopwatch.startedMs,
       durationMs: stopwatch.elapsedMs(),
@@ -44,6 +44,7 @@ export function serveInbound(request: InboundRequest, context: ListenerContext):
       txBytes: running?.counters.backward ?? 0,
       outcome,
       reason,
+      ...auditOf(decision),
     });
   // Outside a tunnel, an HTTP caller may have sent a request already, and could not know that it is safe to send it elsewhere.
   if (context.isDraining() && (request.transport === 'tunnel' || !context.http.isEnabled)) {
@@ -73,11 +74,12 @@ function authorize(request: InboundRequest, peer: AuthenticatedPeer, context: In
       report('denied', verdict.reason);
       return;
     }
-    serveAllowed(request, context, report, tally);
+    context.auditLog.record(verdict.decision);
+    serveAllowed(request, context, (outcome, reason, running) => report(outcome, reason, running, verdict.decision), tally);
   });
 }
 
-type Report = (outcome: AccessRecord['outcome'], reason: string, running?: Relay) => void;
+type Report = (outcome: AccessRecord['outcome'], reason: string, running?: Relay, decision?: Decision) => void;
 
 /** Registers the stream before the application is dialled, so that a rule that changes meanwhile still closes it. */
 function serveAllowed(request: InboundRequest, context: InboundContext, report: Report, tally?: EdgeTally): void {

@@ -1,3 +1,4 @@
+import type { Decision } from '@lictor/mesh';
 import { type Clock, joinHostPort } from '@lictor/protocol';
 import type { ObservedExchange } from './observed-exchange.ts';
 import { escapeControls } from './text-logger.ts';
@@ -20,6 +21,8 @@ export interface AccessRecord {
   readonly outcome: 'closed' | 'denied' | 'revoked' | 'failed';
   /** Empty when both sides closed the stream normally. */
   readonly reason: string;
+  /** Why the intentions would deny a call that audit mode has let pass. */
+  readonly audit?: string;
   readonly http?: HttpAccess;
 }
 
@@ -65,8 +68,13 @@ export function recordOfExchange(exchange: ObservedExchange, nowMs: number): Acc
     txBytes,
     outcome: outcomeOf(exchange),
     reason,
+    ...auditOf(notes.decision),
     http: { method, authority, path, protocol, status, grpcStatus, flags, route, cluster, retries: notes.retries, traceId: span?.traceId },
   };
+}
+
+export function auditOf(decision: Decision | undefined): Pick<AccessRecord, 'audit'> | undefined {
+  return decision?.shadowVerdict === 'deny' ? { audit: decision.reason } : undefined;
 }
 
 function outcomeOf({ direction, cluster, reason, isAborted }: ObservedExchange): AccessRecord['outcome'] {

@@ -1,3 +1,4 @@
+import { auditWarnings } from '@lictor/mesh';
 import type { ProxySnapshot } from '@lictor/protocol';
 import type { Credentials, StreamRegistry, Upstreams } from '@lictor/traffic';
 import type { PlaintextCaller } from './plaintext-callers.ts';
@@ -20,6 +21,8 @@ export interface ProxyStatus {
   readonly SnapshotAgeMs: number | null;
   readonly Upstreams: readonly UpstreamReport[];
   readonly PlaintextCallers: readonly PlaintextCaller[];
+  /** Absent while all intentions are enforced. `Calls` have passed by audit mode since the proxy started. */
+  readonly Audit?: { readonly Warnings: readonly string[]; readonly Calls: number };
   readonly Gateway?: GatewayReport;
 }
 
@@ -79,8 +82,14 @@ export function proxyStatus(observed: ObservedService | undefined, nowMs: number
     SnapshotAgeMs: observed?.telemetry.snapshotAgeMs ?? null,
     Upstreams: observed === undefined ? [] : upstreamReports(observed),
     PlaintextCallers: observed?.telemetry.plaintextCallers.list() ?? [],
+    ...(observed && auditReport(observed)),
     ...(observed?.gatewayReport && { Gateway: observed.gatewayReport() }),
   };
+}
+
+function auditReport({ snapshot, telemetry }: ObservedService): Pick<ProxyStatus, 'Audit'> {
+  const Warnings = snapshot === undefined ? [] : auditWarnings(snapshot);
+  return Warnings.length === 0 ? {} : { Audit: { Warnings, Calls: telemetry.auditLog.total } };
 }
 
 function upstreamReports({ snapshot, upstreams }: ObservedService): UpstreamReport[] {

@@ -1,4 +1,4 @@
-import { isHttpLike } from '@lictor/mesh';
+import { AuditLog, isHttpLike } from '@lictor/mesh';
 import { doneWithin, type ProxySnapshot, type Random } from '@lictor/protocol';
 import { type Metric, singleMetric } from '@lictor/protocol/telemetry';
 import type { HttpLayer } from '@lictor/traffic';
@@ -27,6 +27,7 @@ export type TelemetrySnapshot = Pick<ProxySnapshot, 'Service' | 'Datacenter' | '
 /** The metrics, traces and access logs of one proxy. */
 export class Telemetry {
   readonly plaintextCallers = new PlaintextCallers();
+  readonly auditLog: AuditLog;
   readonly #deps: TelemetryDeps;
   readonly #environment: Environment;
   readonly #requests = new RequestMetrics();
@@ -40,6 +41,7 @@ export class Telemetry {
 
   constructor(deps: TelemetryDeps, options: { readonly environment?: Environment }) {
     this.#deps = deps;
+    this.auditLog = new AuditLog(deps.logger.named('connect'), deps.clock);
     this.#environment = options.environment ?? {};
     this.#centralLog = new CentralAccessLog(deps);
     this.#otlp = new OtlpExport(deps, () => this.metrics());
@@ -95,6 +97,7 @@ export class Telemetry {
     if (this.#measured !== undefined) yield* connectionMetrics(this.#measured, this.#deps.clock.now());
     if (this.#snapshot !== undefined) yield* this.#requests.collect(this.#snapshot.Service, this.#snapshot.Datacenter);
     yield singleMetric('lictor_proxy_plaintext_connections_total', 'counter', 'Connections without TLS.', this.plaintextCallers.total);
+    yield singleMetric('lictor_proxy_audited_calls_total', 'counter', 'Calls that only audit mode has let pass.', this.auditLog.total);
     yield singleMetric('lictor_proxy_dropped_spans_total', 'counter', 'Spans that no collector has taken.', this.#otlp.spans.dropped);
   }
 

@@ -35,6 +35,7 @@ export class PublicSide {
       clock,
       logger: logger.named('inbound'),
       authzLogger: logger.named('connect'),
+      auditLog: context.telemetry.auditLog,
       accessLog: context.telemetry.enabledAccessLog,
       application: () => external ?? this.#local,
       isDraining: () => context.isDraining,

@@ -15,6 +15,7 @@ import { type InboundSnapshot, type Intention, type ProxySnapshot, silentMetrics
 import { systemRandom } from '@lictor/protocol/system';
 import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
 import { onTestFinished } from 'vitest';
+import type { AccessRecord } from '../observe/access-log.ts';
 import type { ProxyOptions } from '../options.ts';
 import { ServiceRuntime } from '../service-runtime.ts';
 import { Harness, publicListener } from './harness.ts';
@@ -44,6 +45,7 @@ export class Callee {
   readonly log = new MemoryLogger('proxy');
   /** The requests that have reached the application. */
   readonly seen: IncomingMessage[] = [];
+  readonly accessRecords: AccessRecord[] = [];
   readonly harness: Harness;
   readonly runtime: ServiceRuntime;
   readonly server = createServer((incoming, response) => {
@@ -86,7 +88,14 @@ export class Callee {
     this.runtime = new ServiceRuntime(
       'api',
       { source: { kind: 'agent', proxyId: 'api-sidecar-proxy' }, ...options },
-      { controlPlane: harness.mesh.controlPlane(), clock: this.clock, random: systemRandom, logger: this.log, metrics: silentMetrics },
+      {
+        controlPlane: harness.mesh.controlPlane(),
+        clock: this.clock,
+        random: systemRandom,
+        logger: this.log,
+        metrics: silentMetrics,
+        accessLog: (record) => void this.accessRecords.push(record),
+      },
       { onReady: this.#ready.resolve, onFatal: this.#ready.reject },
     );
   }

@@ -1,4 +1,5 @@
 import type { TLSSocket } from 'node:tls';
+import { AuditLog } from '@lictor/mesh';
 import { type Clock, type Logger, type ProxySnapshot, type Random, silentLogger, upstreamId, type UpstreamName } from '@lictor/protocol';
 import {
   type AuthenticatedPeer,
@@ -37,6 +38,7 @@ export class Membership {
   readonly clock: Clock;
   readonly rules: InboundRules;
   readonly meter: TrafficMeter;
+  readonly auditLog: AuditLog;
   readonly upstreams: Upstreams;
   readonly #logger: Logger | undefined;
   readonly #store = new CredentialStore();
@@ -55,7 +57,9 @@ export class Membership {
     this.#logger = logger;
     const deps = { clock: this.clock, random, logger: logger ?? silentLogger };
     this.meter = new TrafficMeter(this.clock, (report, signal) => client.connect.reportTraffic(report, { signal }));
-    this.rules = new InboundRules({ ...deps, meter: this.meter });
+    const asProcessWarning: Logger['warn'] = (message, fields) => this.warn(message, JSON.stringify(fields));
+    this.auditLog = new AuditLog(logger ?? { warn: asProcessWarning }, this.clock);
+    this.rules = new InboundRules({ ...deps, meter: this.meter, auditLog: this.auditLog });
     this.upstreams = new Upstreams({ ...deps, credentials: () => this.#store.current, registry: this.#registry });
     this.#feed = new SnapshotFeed(client, {
       request: () => ({ ProxyID: '', Service: service, Upstreams: [...this.#wanted.values()] }),

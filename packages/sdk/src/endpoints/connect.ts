@@ -1,18 +1,23 @@
+import type { ExplainedDecision, RequestSketch } from '@lictor/mesh';
 import {
   type CaConfiguration,
   type CaConfigurationRequest,
   type CaRoots,
+  type ConfigEntry,
   foldName,
   type Intention,
   type IntentionPermission,
   type IntentionRequest,
+  type IntentionSuggestions,
   type ObservedTraffic,
   type schema,
   type TrafficReport,
+  WILDCARD,
 } from '@lictor/protocol';
 import { ApiError } from '../errors.ts';
 import { apiPath, type HttpClient } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
+import { ConfigApi } from './config.ts';
 import type { InJson } from './in-json.ts';
 
 export type IntentionInput = InJson<
@@ -36,6 +41,18 @@ export interface TrafficOptions extends QueryOptions {
   readonly destination?: string;
   /** Adds the counts of each minute. */
   readonly series?: boolean;
+}
+
+export interface IntentionCheck {
+  readonly Allowed: boolean;
+  /** Only audit mode lets the connection pass. */
+  readonly Audited?: boolean;
+}
+
+export interface SuggestOptions extends QueryOptions {
+  readonly destination?: string;
+  /** A duration such as `24h`. The default is all that the servers have kept. */
+  readonly window?: string;
 }
 
 const INTENTIONS = ['connect', 'intentions'] as const;
@@ -151,9 +168,45 @@ export class ConnectApi {
   }
 
   async checkIntention(source: string, destination: string, options: QueryOptions = {}): Promise<boolean> {
+    return (await this.intentionCheck(source, destination, options)).Allowed;
+  }
+
+  /** Like `checkIntention`, with the whole answer. */
+  async intentionCheck(source: string, destination: string, options: QueryOptions = {}): Promise<IntentionCheck> {
     const parameters = { source, destination, 'source-type': 'consul' };
     const path = apiPath(...INTENTIONS, 'check');
-    return (await this.#http.query<{ readonly Allowed: boolean }>(path, { ...options, parameters })).value.Allowed;
+    return (await this.#http.query<IntentionCheck>(path, { ...options, parameters })).value;
+  }
+
+  /** Returns the decision for a connection, or for the request in the options, with its rule. Consul does not have this. */
+  async explainIntention(
+    source: string,
+    destination: string,
+    { method, path, header, ...options }: QueryOptions & RequestSketch = {},
+  ): Promise<ExplainedDecision> {
+    const parameters = { source, destination, method: method || undefined, path: path || undefined, header };
+    return (await this.#http.query<ExplainedDecision>(apiPath(...INTENTIONS, 'explain'), { ...options, parameters })).value;
+  }
+
+  /** Returns the intentions that the observed calls need. Consul does not have this. */
+  suggestIntentions({ destination, window, ...options }: SuggestOptions = {}): Promise<Answer<IntentionSuggestions>> {
+    const parameters = { destination: destination || undefined, window: window || undefined };
+    return this.#http.query(apiPath(...INTENTIONS, 'suggest'), { ...options, parameters });
+  }
+
+  /**
+   * Turns audit mode on or off for a destination, or with `*` for the mesh, and keeps the rest of the config entry. Returns false when somebody
+   * has changed the entry at the same time, so that nothing was written. Consul does not have this.
+   */
+  async setAudit(destination: string, isOn: boolean, options: WriteOptions = {}): Promise<boolean> {
+    const isMesh = destination === WILDCARD;
+    const [Kind, Name, field] = isMesh ? ['mesh', 'mesh', 'AuditIntentions'] : ['service-intentions', destination, 'Audit'];
+    const { value: entry } = await this.#http.find<ConfigEntry>(apiPath('config', Kind, Name), options);
+    if ((entry?.[field] === true) === isOn) return true;
+    const config = new ConfigApi(this.#http);
+    const guarded = { ...options, cas: entry?.ModifyIndex ?? 0 };
+    if (!isOn && Array.isArray(entry?.Sources) && entry.Sources.length === 0) return config.delete(Kind, Name, guarded);
+    return config.set({ Kind, ...(!isMesh && { Name }), ...entry, [field]: isOn }, guarded);
   }
 }
 

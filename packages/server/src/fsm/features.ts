@@ -26,6 +26,8 @@ const FEATURES = {
   'gateway-statuses': 3,
   /** The tables and commands of cluster peering. */
   peering: 3,
+  /** Intentions, their entries and the mesh entry have the switches of audit mode. */
+  'audit-mode': 3,
 } as const;
 
 /** The highest feature level that this version knows. The first release knows none and has level 0. */

@@ -3,6 +3,7 @@ import { type ConfigEntry, LictorError, type Logger } from '@lictor/protocol';
 import { CONFIG_ENTRY_APPLY, type ConfigEntryApplyBody } from '../fsm/commands/config-entry.ts';
 import { currentNameRule } from '../fsm/config-entries/name-rule.ts';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
+import { requireFeaturesOf } from '../queries/audit-mode.ts';
 import type { StateReader } from '../state/types.ts';
 
 export interface BootstrapDeps {
@@ -20,6 +21,7 @@ export async function bootstrapConfigEntries(entries: readonly Readonly<Record<s
   for (const entry of entries.map(parseBootstrapEntry)) {
     const reader = deps.reader();
     if (readConfigEntry(reader, entry.Kind, entry.Name) !== undefined) continue;
+    requireFeaturesOf(entry, reader);
     const body: ConfigEntryApplyBody = { ...currentNameRule(reader), entry, cas: 0 };
     await deps.propose(CONFIG_ENTRY_APPLY, body);
     deps.logger.info('Bootstrapped config entry', { kind: entry.Kind, name: entry.Name });

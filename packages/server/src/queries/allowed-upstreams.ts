@@ -1,9 +1,10 @@
-import { destinationOf, matchIntentions, type Verdict } from '@lictor/mesh';
+import { destinationOf, isAudited, matchIntentions, type Verdict } from '@lictor/mesh';
 import { type AllowedUpstream, foldName, type Intention, isSameName, WILDCARD } from '@lictor/protocol';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { importedOffersTable } from '../state/tables/peerings.ts';
 import { virtualIpsTable } from '../state/tables/virtual-ips.ts';
 import { KEY_SEPARATOR, type StateReader } from '../state/types.ts';
+import { auditScopeOf } from './audit-mode.ts';
 
 /**
  * The services that `source` may call, with at least some requests. The candidates are those with a virtual IP, so instances that come and go
@@ -16,11 +17,12 @@ export function findAllowedUpstreams(
   intentions: readonly Intention[],
   defaultVerdict: Verdict,
 ): readonly AllowedUpstream[] {
-  const own = matchIntentions(intentions, 'source', source).filter(({ SourcePeer }) => !SourcePeer);
+  const own = matchIntentions(intentions, 'source', source).filter((intention) => !intention.SourcePeer && !isAudited(intention));
   const byDestination = Map.groupBy(own, ({ DestinationName }) => foldName(DestinationName));
   const mayCall = (name: string): boolean => {
     const [strongest] = byDestination.get(foldName(name)) ?? byDestination.get(WILDCARD) ?? [];
-    return strongest === undefined ? defaultVerdict === 'allow' : strongest.Action !== 'deny';
+    const isAllowed = strongest === undefined ? defaultVerdict === 'allow' : strongest.Action !== 'deny';
+    return isAllowed || auditScopeOf(reader, name) !== undefined;
   };
   return [...reader.scan(virtualIpsTable)]
     .filter(({ Service }) => !Service.includes(KEY_SEPARATOR) && !isSameName(Service, source) && mayCall(Service))

@@ -27,13 +27,13 @@ export class Intentions {
   /** @param comparesRawPaths the operator has turned normalisation off, so another spelling of a path escapes its rule, as with Envoy */
   constructor(service: string, inbound: InboundSnapshot, comparesRawPaths: boolean) {
     const defaultVerdict = inbound.DefaultAllow ? 'allow' : 'deny';
-    this.#compiled = compileIntentions(service, inbound.Intentions, { defaultVerdict, defaultOrigin: 'acl' });
+    this.#compiled = compileIntentions(service, inbound.Intentions, { defaultVerdict, defaultOrigin: 'acl', audit: inbound.Audit });
     this.#consumers = new Set(inbound.Peers?.map(({ PeerName }) => PeerName));
     this.#isPermissive = inbound.IsPermissive;
     this.#canonicalisesPaths = !comparesRawPaths && inbound.Intentions.some(hasPathRule);
   }
 
-  /** The decision for a whole connection. A rule that depends on requests denies it, with the layer `L7`. */
+  /** The decision for a whole connection. With the layer `L7` it does not hold for the connection's requests. */
   decide(peer: AuthenticatedPeer): Decision {
     let decision = this.#byPeer.get(peer);
     if (decision === undefined) {
@@ -55,7 +55,11 @@ export class Intentions {
     request.notes.decision = forConnection;
     if (forConnection.layer !== 'L7') return refusalOf(forConnection);
     const canonical = this.#canonicalise(request, tokens);
-    if (typeof canonical === 'string') return badRequest(canonical);
+    if (typeof canonical === 'string') {
+      const { shadowVerdict: _audited, ...rule } = forConnection;
+      request.notes.decision = { ...rule, verdict: 'deny', reason: 'the request is malformed' };
+      return badRequest(canonical);
+    }
     const decision = this.#compiled.decide(forConnection.source, canonical);
     request.notes.decision = decision;
     if (decision.verdict === 'allow' || tokens.failure === '') return refusalOf(decision);

@@ -1,4 +1,4 @@
-import { type Decision, type EdgeTally, outcomeOf, type TrafficMeter } from '@lictor/mesh';
+import { type AuditLog, type Decision, type EdgeTally, outcomeOf, type TrafficMeter } from '@lictor/mesh';
 import type { Clock, Logger, ProxySnapshot, Random } from '@lictor/protocol';
 import type { HttpLayer, HttpRequest } from '../http/exchange.ts';
 import type { LocalReply } from '../http/local-reply.ts';
@@ -12,6 +12,8 @@ export interface InboundRulesDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  /** It is told the decision about each request that passes. */
+  readonly auditLog?: AuditLog;
   /** With `new-connections`, requests in progress go on when an update denies them. The default is `live`. */
   readonly revocation?: 'live' | 'new-connections';
   /** Counts the requests about which the intentions decide. */
@@ -34,15 +36,17 @@ const REVIEW_BATCH = 256;
 export class InboundRules {
   readonly #deps: PolicyDeps;
   readonly #isLive: boolean;
+  readonly #auditLog: AuditLog | undefined;
   readonly #abort = new AbortController();
   readonly #inProgress = new Map<GuardedExchange, Admission>();
   readonly #meter: TrafficMeter | undefined;
   #snapshot: ProxySnapshot | undefined;
   #policy: Policy | undefined;
 
-  constructor({ clock, random, logger, revocation, meter }: InboundRulesDeps) {
+  constructor({ clock, random, logger, revocation, meter, auditLog }: InboundRulesDeps) {
     this.#meter = meter;
     this.#deps = { clock, random, logger, signal: this.#abort.signal, settings: new InboundSettings(logger) };
+    this.#auditLog = auditLog;
     this.#isLive = revocation !== 'new-connections';
   }
 
@@ -62,6 +66,7 @@ export class InboundRules {
       else if (!exchange.isOver) {
         if (this.#isLive) this.#inProgress.set(exchange, outcome);
         open = tally?.open();
+        this.#auditLog?.record(notes.decision);
         exchange.start(next);
       }
     });

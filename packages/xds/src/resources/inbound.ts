@@ -56,7 +56,7 @@ export function authorizeConnections(set: ResourceSet, inbound: InboundSnapshot)
   });
   return namedConfig('envoy.filters.network.rbac', 'envoy.extensions.filters.network.rbac.v3.RBAC', {
     stat_prefix: 'connect_authz',
-    rules,
+    ...rules,
   });
 }
 
@@ -69,7 +69,7 @@ export function authorizeRequests(set: ResourceSet, inbound: InboundSnapshot, ma
     datacenter: set.snapshot.Datacenter,
     subject: normalizes ? 'requests' : 'raw-requests',
   });
-  const rbac = namedConfig('envoy.filters.http.rbac', 'envoy.extensions.filters.http.rbac.v3.RBAC', { rules });
+  const rbac = namedConfig('envoy.filters.http.rbac', 'envoy.extensions.filters.http.rbac.v3.RBAC', rules);
   return normalizeRequests(set, {
     ...manager,
     merge_slashes: manager.merge_slashes || (normalizes && inbound.Intentions.some(hasPathRule)),

@@ -1,4 +1,4 @@
-import type { schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol';
 import { rejected } from '../../problems.ts';
 import { boolean, commonFields, kept, list, object, pointer, string } from '../../fields.ts';
 import { defineKind } from '../kind.ts';
@@ -13,6 +13,7 @@ export const meshSchema = object({
   TransparentProxy: object({ MeshDestinationsOnly: kept(boolean()) }),
   AllowEnablingPermissiveMutualTLS: boolean(),
   ValidateClusters: boolean(),
+  AuditIntentions: schema.optional(boolean()),
   TLS: pointer(object({ Incoming: pointer(tlsDirection), Outgoing: pointer(tlsDirection) })),
   HTTP: pointer(
     object({

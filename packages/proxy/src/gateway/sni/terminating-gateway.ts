@@ -68,7 +68,7 @@ class LinkedService implements SniTarget, Drainable {
     this.#applied = [service, Roots, Mesh];
     const { Service, Leaf, Inbound } = service;
     const { authorizer, credentials } = this.#context;
-    authorizer.update({ intentions: Inbound.Intentions, defaultAllow: Inbound.DefaultAllow });
+    authorizer.update({ intentions: Inbound.Intentions, defaultAllow: Inbound.DefaultAllow, audit: Inbound.Audit });
     this.#external.update(service);
     this.problems = this.#external.problem === undefined ? [] : [this.#external.problem];
     this.side.update({ ...snapshot, Service, Leaf, Inbound });

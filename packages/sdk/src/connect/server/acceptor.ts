@@ -102,6 +102,7 @@ export class Acceptor {
   #count(socket: Socket, { allowed, decision }: Verdict): void {
     const isTcp = this.#protocol === 'tcp';
     if (decision === undefined || (allowed && !isTcp)) return;
+    this.#membership.auditLog.record(decision);
     const tally = this.#membership.meter.count(decision, isTcp ? 'tcp' : 'http');
     if (tally === undefined || !allowed) return;
     tally.open();

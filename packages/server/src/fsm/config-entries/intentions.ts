@@ -16,6 +16,7 @@ import { type ConfigEntry, type IntentionRequest, LictorError } from '@lictor/pr
 import { configEntriesTable } from '../../state/tables/config-entries.ts';
 import { foldName } from '../../state/tables/keys.ts';
 import type { StateReader } from '../../state/types.ts';
+import { hasFeature } from '../features.ts';
 import { type NameKey, type NameRule, nameKeyOf } from './name-rule.ts';
 import { readConfigEntry } from './write.ts';
 
@@ -32,7 +33,7 @@ export type IntentionChange =
   | { readonly operation: 'upsert'; readonly intention: IntentionRequest }
   | { readonly operation: 'delete-exact'; readonly source: string; readonly peer: string; readonly destination: string };
 
-/** The destination's entry before and after an edit. `next` is undefined when the last source was removed, which removes the entry. */
+/** The destination's entry before and after an edit. `next` is undefined when the last source was removed, which removes an entry that is not in audit mode. */
 export interface EditOutcome {
   readonly destination: string;
   readonly previous: ConfigEntry | undefined;
@@ -48,13 +49,13 @@ export function editIntentions(reader: StateReader, edit: IntentionEdit, timeMs:
   const keyOf = nameKeyOf(edit);
   switch (edit.operation) {
     case 'create':
-      return createLegacy(reader, edit.id, edit.intention, timeMs, keyOf);
+      return createLegacy(reader, edit.id, knownToAll(reader, edit.intention), timeMs, keyOf);
     case 'update':
-      return updateLegacy(reader, edit.id, edit.intention, timeMs, keyOf);
+      return updateLegacy(reader, edit.id, knownToAll(reader, edit.intention), timeMs, keyOf);
     case 'delete':
       return deleteLegacy(reader, edit.id);
     case 'upsert':
-      return upsertExact(reader, edit.intention, keyOf);
+      return upsertExact(reader, knownToAll(reader, edit.intention), keyOf);
     case 'delete-exact':
       return deleteExact(reader, edit, keyOf);
     default:
@@ -68,6 +69,11 @@ export function editIntentions(reader: StateReader, edit: IntentionEdit, timeMs:
 export function findIntentionsEntryById(reader: StateReader, id: string): ConfigEntry | undefined {
   for (const entry of reader.find(configEntriesTable, 'intention-id', foldName(id))) return entry;
   return undefined;
+}
+
+/** A leader of an earlier version proposes `Audit` without knowing it. All servers must then ignore it as that leader does. */
+function knownToAll(reader: StateReader, intention: IntentionRequest): IntentionRequest {
+  return intention.Audit && !hasFeature(reader, 'audit-mode') ? { ...intention, Audit: false } : intention;
 }
 
 function createLegacy(reader: StateReader, id: string, intention: IntentionRequest, timeMs: number, keyOf: NameKey): EditOutcome {
@@ -139,7 +145,9 @@ function deleteExact(
 
 function finish(previous: ConfigEntry | undefined, edited: ServiceIntentions, mode: IntentionWriteMode): EditOutcome {
   const isEmpty = edited.Sources.length === 0;
-  return { destination: edited.Name, previous, next: isEmpty ? undefined : encodeIntentionsEntry(edited, mode) };
+  // The JWT requirement ends with the last source, also when the entry stays.
+  if (isEmpty) delete edited.JWT;
+  return { destination: edited.Name, previous, next: isEmpty && !edited.Audit ? undefined : encodeIntentionsEntry(edited, mode) };
 }
 
 function intentionsEntry(reader: StateReader, destination: string, keyOf: NameKey): ConfigEntry | undefined {

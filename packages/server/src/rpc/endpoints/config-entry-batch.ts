@@ -2,6 +2,7 @@ import { type ConfigEntry, type ConfigEntryChange, LictorError } from '@lictor/p
 import { applyBatch, CONFIG_ENTRY_BATCH } from '../../fsm/commands/config-entry-batch.ts';
 import { isSameEntry, readConfigEntry } from '../../fsm/config-entries/write.ts';
 import { hasFeature } from '../../fsm/features.ts';
+import { requireFeaturesOf } from '../../queries/audit-mode.ts';
 import type { StateStore } from '../../state/store.ts';
 import { configEntryName } from '../../state/tables/config-entries.ts';
 import type { WriteContext, WriteEndpoints } from '../types.ts';
@@ -16,6 +17,7 @@ export function createConfigEntryBatchWrites(store: StateStore) {
       if (!hasFeature(reader, 'config-entry-batches'))
         throw new LictorError('rejected', 'Batches can be written once all servers run a version that has them');
       const value: ConfigEntryChange[] = parseAll(entries, context).map((After) => {
+        requireFeaturesOf(After, reader);
         const Before = readConfigEntry(reader, After.Kind, After.Name) ?? null;
         if (Before === null) return { Action: 'create', Before, After };
         authorizeEntryRead(context.authorizer, Before);

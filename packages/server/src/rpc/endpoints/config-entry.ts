@@ -10,7 +10,7 @@ import {
   unobserved,
   validateExtensions,
 } from '@lictor/mesh';
-import { type ConfigEntry, type ConfigEntryKind, LictorError } from '@lictor/protocol';
+import { type ConfigEntry, type ConfigEntryKind, LictorError, WILDCARD } from '@lictor/protocol';
 import {
   CONFIG_ENTRY_APPLY,
   CONFIG_ENTRY_DELETE,
@@ -23,6 +23,7 @@ import { isSameEntry, readConfigEntry } from '../../fsm/config-entries/write.ts'
 import { chainLinksOf, configEntriesTable, configEntryKindPrefix } from '../../state/tables/config-entries.ts';
 import type { ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
 import { visible } from '../../queries/acl.ts';
+import { requireFeaturesOf } from '../../queries/audit-mode.ts';
 import { configEntryFilter } from './shared/filter.ts';
 import { measure } from './shared/wrappers.ts';
 import { resolveConfigOf } from './shared/central-config.ts';
@@ -35,6 +36,7 @@ const SAMENESS_GROUP = 'sameness-group';
 const apply: WriteEndpoint<'ConfigEntry.Apply'> = async (request, context) => {
   const entry = parseAuthorizedEntry(request.entry, context.authorizer);
   const reader = context.reader();
+  requireFeaturesOf(entry, reader);
   const existing = readConfigEntry(reader, entry.Kind, entry.Name);
   // The write replaces an entry with the name in another case, which the authorizer of an embedding program may distinguish.
   if (existing !== undefined) authorizeAny(context.authorizer, configEntryAcl(existing.Kind, existing.Name).write);
@@ -101,6 +103,8 @@ export function parseAuthorizedEntry(input: Readonly<Record<string, unknown>>, a
   if (!isName(entry.Name))
     throw new LictorError('invalid-argument', `Invalid name ${JSON.stringify(entry.Name)}: control characters are not allowed`);
   authorizeAny(authorizer, configEntryAcl(entry.Kind, entry.Name).write);
+  // This switch lets pass what the intentions of any service deny.
+  if (entry.AuditIntentions === true) requireAccess(authorizer, 'intention', WILDCARD, 'write');
   validateExtensions(entry);
   // The entry's chain shows the entries of these services.
   for (const service of chainLinksOf(entry)) requireAccess(authorizer, 'service', service, 'read');

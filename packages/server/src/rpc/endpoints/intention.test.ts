@@ -1,6 +1,8 @@
 import type { Authorizer } from '@lictor/mesh';
 import { decode, intentionRequest, type IntentionRequest, LictorError } from '@lictor/protocol';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { INTENTION_APPLY } from '../../fsm/commands/intention.ts';
+import { StateStore } from '../../state/store.ts';
 import { createEndpointHarness, type EndpointHarness } from '../../testing/endpoints.ts';
 import { configEntryReads, configEntryWrites } from './config-entry.ts';
 import { createIntentionReads, intentionWrites } from './intention.ts';
@@ -262,6 +264,13 @@ describe('the upstreams that intentions imply', () => {
     ]);
   });
 
+  it('include what passes by audit mode', async () => {
+    await upsert('web', 'api', { Action: 'deny', Audit: true });
+    await write({ Kind: 'service-intentions', Name: 'db', Audit: true });
+    expect(upstreams('deny')).toEqual([{ Name: 'db' }]);
+    expect(upstreams('allow')).toHaveLength(3);
+  });
+
   it("follow the strongest intention, count permissions as allowing, and ignore a peer's service of the same name", async () => {
     await upsert('*', '*', { Action: 'allow' });
     await upsert('web', '*', { Action: 'deny' });
@@ -270,5 +279,37 @@ describe('the upstreams that intentions imply', () => {
     await upsert('*', 'db', { Action: 'allow' });
     await write({ Kind: 'service-intentions', Name: 'shop', Sources: [{ Name: 'web', Peer: 'east', Action: 'allow' }] });
     expect(upstreams('allow')).toEqual([{ Name: 'api' }, { Name: 'db' }]);
+  });
+});
+
+describe('audit mode', () => {
+  const AUDITED = { SourceName: 'web', DestinationName: 'db', Action: 'deny', Audit: true };
+  const MESH = { Kind: 'mesh', AuditIntentions: true };
+  const DB = { Kind: 'service-intentions', Name: 'db', Audit: true };
+  const write = (entry: Body, authorizer?: Authorizer) =>
+    server.call('ConfigEntry.Apply', configEntryWrites['ConfigEntry.Apply'], { entry }, authorizer);
+
+  it('of a destination outlasts the writes and deletions of its intentions', async () => {
+    await write(DB);
+    await remove(await create(AUDITED));
+    await upsert('web', 'db', { Action: 'deny' });
+    expect(check('web', 'db')).toBe(true);
+    await deleteExact('web', 'db');
+    expect([check('web', 'DB', 'deny'), check('web', 'api', 'deny')]).toEqual([true, false]);
+    expect(match('destination', 'db').value).toEqual([[]]);
+  });
+
+  it.each(['mesh', 'intention'])('of the mesh cannot be turned on without %s:write', async (lacking) => {
+    const allows = (resource: string): boolean => resource !== lacking;
+    await expect(write(MESH, { accessorId: 'a', allows, allowsPrefix: allows, allowsAny: allows })).rejects.toThrow(`${lacking}:write`);
+  });
+
+  it('is refused until all servers know it, and ignored in the command of an older leader', async () => {
+    server = createEndpointHarness(new StateStore());
+    const bySource = { ...DB, Audit: false, Sources: [{ Name: 'web', Action: 'deny', Audit: true }] };
+    for (const entry of [MESH, DB, bySource]) await expect(write(entry)).rejects.toThrow('once all servers');
+    await expect(upsert('web', 'db', AUDITED)).rejects.toThrow('once all servers');
+    server.apply(INTENTION_APPLY, { operation: 'upsert', intention: request(AUDITED) });
+    expect(check('web', 'db')).toBe(false);
   });
 });

@@ -1,4 +1,5 @@
 import {
+  createDefaultRule,
   evaluateIntention,
   intentionsOfEntry,
   isAuthorised,
@@ -16,6 +17,7 @@ import { editIntentions, findIntentionsEntryById, type IntentionChange, type Int
 import { currentNameRule } from '../../fsm/config-entries/name-rule.ts';
 import { readConfigEntries } from '../../fsm/config-entries/write.ts';
 import { findAllowedUpstreams, findImportedUpstreams } from '../../queries/allowed-upstreams.ts';
+import { auditScopeOf, requireAuditFeature } from '../../queries/audit-mode.ts';
 import { configEntriesTable, configEntryKindPrefix } from '../../state/tables/config-entries.ts';
 import { foldName } from '../../state/tables/keys.ts';
 import type { StateReader } from '../../state/types.ts';
@@ -80,6 +82,7 @@ function propose(change: IntentionChange, context: WriteContext): Promise<number
 
 async function validateAndPropose(edit: IntentionEdit, context: WriteContext): Promise<number> {
   const reader = context.reader();
+  if ('intention' in edit && edit.intention.Audit) requireAuditFeature(reader);
   const outcome = editIntentions(reader, edit, VALIDATION_TIME_MS);
   if (outcome === undefined) return reader.appliedIndex;
   // The stored entry may have the destination's name in another case, which the authorizer of an embedding program may distinguish.
@@ -112,12 +115,19 @@ const getExact: ReadEndpoint<'Intention.GetExact'> = (reader, request, context) 
   return found === undefined ? null : singleObject(found, context);
 };
 
-const match: ReadEndpoint<'Intention.Match'> = (reader, request, context) => {
-  const side = request.by === 'source' ? 'Source' : 'Destination';
-  const names = request.names.map((name) => parseIntentionName(name, side));
-  for (const name of names) if (name !== '') requireAccess(context.authorizer, 'intention', name, 'read');
-  return names.map((name) => matchIntentions(candidates(reader, request.by, name), request.by, name));
-};
+function match(defaultVerdict: Verdict): ReadEndpoint<'Intention.Match'> {
+  return (reader, request, context) => {
+    const side = request.by === 'source' ? 'Source' : 'Destination';
+    const names = request.names.map((name) => parseIntentionName(name, side));
+    for (const name of names) if (name !== '') requireAccess(context.authorizer, 'intention', name, 'read');
+    return names.map((name) => {
+      const matched = matchIntentions(candidates(reader, request.by, name), request.by, name);
+      return request.withDefault && request.by === 'destination'
+        ? [...matched, createDefaultRule(defaultVerdict, auditScopeOf(reader, name))]
+        : matched;
+    });
+  };
+}
 
 /** Intentions that may match: by destination, those of the name and of the wildcard; by source, those that list either of them. */
 function candidates(reader: StateReader, by: 'source' | 'destination', name: string): readonly Intention[] {
@@ -144,8 +154,9 @@ function check(defaultVerdict: Verdict): ReadEndpoint<'Intention.Check'> {
     }
     if (destination !== '') requireAccess(context.authorizer, 'service', destination, 'read');
     const intentions = candidates(reader, 'destination', destination);
-    const decision = evaluateIntention({ source: { name: source }, destination, intentions, defaultVerdict });
-    return { allowed: decision.verdict === 'allow' };
+    const audit = auditScopeOf(reader, destination);
+    const decision = evaluateIntention({ source: { name: source }, destination, intentions, defaultVerdict, audit });
+    return { allowed: decision.verdict === 'allow', ...(decision.shadowVerdict === 'deny' && { audited: true }) };
   };
 }
 
@@ -164,7 +175,7 @@ export function createIntentionReads(defaultVerdict: Verdict) {
     'Intention.List': list,
     'Intention.Get': get,
     'Intention.GetExact': getExact,
-    'Intention.Match': match,
+    'Intention.Match': match(defaultVerdict),
     'Intention.Check': check(defaultVerdict),
     'Intention.Upstreams': upstreams(defaultVerdict),
   } satisfies ReadEndpoints;

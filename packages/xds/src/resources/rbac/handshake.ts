@@ -1,4 +1,4 @@
-import { evaluateIntention } from '@lictor/mesh';
+import { type CompiledIntentions, compileIntentions } from '@lictor/mesh';
 import { foldName, type InboundSnapshot, WILDCARD } from '@lictor/protocol';
 import { escapePattern } from './condition.ts';
 
@@ -9,19 +9,18 @@ const CERTIFIABLE = /^[\w.-]{1,256}$/;
  * A pattern for the SPIFFE IDs of exactly the services that may open a TCP connection, for use in the TLS handshake. Envoy's RBAC filter decides
  * only when the caller sends its first byte, so a denied caller that stays silent would read all that the service sends by itself.
  */
-export function admittedCallers({ Intentions, DefaultAllow }: InboundSnapshot, trustDomain: string, peer = ''): string {
-  const bySource = Map.groupBy(Intentions, ({ SourceName }) => foldName(SourceName));
-  const destination = Intentions.find(({ DestinationName }) => DestinationName !== WILDCARD)?.DestinationName ?? WILDCARD;
-  const isAllowed = (name: string): boolean => {
-    const intentions = [name, WILDCARD].flatMap((source) => bySource.get(source) ?? []);
-    return (
-      evaluateIntention({ source: { name, peer }, destination, intentions, defaultVerdict: DefaultAllow ? 'allow' : 'deny' }).verdict ===
-      'allow'
-    );
-  };
+export function admittedCallers(inbound: InboundSnapshot, trustDomain: string, peer = ''): string {
+  const names = new Set(inbound.Intentions.map(({ SourceName }) => foldName(SourceName)));
+  const compiled = compileInbound(inbound);
+  const isAllowed = (name: string): boolean => compiled.decide({ name, peer }).verdict === 'allow';
   const allowsOthers = isAllowed(WILDCARD);
-  const exceptions = [...bySource.keys()].filter((name) => CERTIFIABLE.test(name) && isAllowed(name) !== allowsOthers);
+  const exceptions = [...names].filter((name) => CERTIFIABLE.test(name) && isAllowed(name) !== allowsOthers);
   return serviceIdPattern(`(?i:${allowsOthers ? anyNameBut(exceptions) : exceptions.map(escapePattern).join('|')})`, trustDomain);
+}
+
+export function compileInbound({ Intentions, DefaultAllow, Audit }: InboundSnapshot): CompiledIntentions {
+  const destination = Intentions.find(({ DestinationName }) => DestinationName !== WILDCARD)?.DestinationName ?? WILDCARD;
+  return compileIntentions(destination, Intentions, { defaultVerdict: DefaultAllow ? 'allow' : 'deny', audit: Audit });
 }
 
 export function serviceIdPattern(namePattern: string, trustDomain: string, datacenterPattern = '[^/]+'): string {

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { hasPathRule, strongestRules } from '@lictor/mesh';
+import { hasPathRule, type IntentionSource, isAudited, strongestRules, tokenGuardsOf } from '@lictor/mesh';
 import {
   decode,
   foldName,
@@ -13,12 +13,17 @@ import {
 import type { ProtoMessage } from '../../proto/index.ts';
 import { hasToken } from './claims.ts';
 import { allOf, anyOf, type Condition, escapePattern, not } from './condition.ts';
+import { compileInbound } from './handshake.ts';
 import { headerCondition, headerIs } from './headers.ts';
 import { type CallerOrigin, callerOrigins, type RbacScope } from './origins.ts';
 import { IS_SOUND_PATH, pathCondition, rawPathCondition } from './paths.ts';
 
 type Principal = ProtoMessage<'envoy.config.rbac.v3.Principal'>;
 type Policy = ProtoMessage<'envoy.config.rbac.v3.Policy'>;
+type Rbac = ProtoMessage<'envoy.config.rbac.v3.RBAC'>;
+
+/** What audit mode lets pass from a caller, although the intentions deny it. */
+type Waiver = (caller: IntentionSource) => Condition;
 
 /** One of an intention's permissions, or the default after them. */
 interface Step {
@@ -29,27 +34,53 @@ interface Step {
 /**
  * Says in Envoy's terms what `evaluateIntention` decides. The result is always a list of what is allowed, so a caller that is no service of the
  * mesh is denied under either default. Each caller falls under at most one policy: that of its name, or the one for all others
- * of its cluster.
+ * of its cluster. In audit mode the shadow rules, whose result Envoy only reports, say what would be allowed without it.
  */
-export function rbacRules(rules: InboundSnapshot, scope: RbacScope): ProtoMessage<'envoy.config.rbac.v3.RBAC'> {
-  const policies = callerOrigins(rules, scope).flatMap((origin) => policiesOf(origin, rules, scope));
+export function rbacRules(inbound: InboundSnapshot, scope: RbacScope): { readonly rules: Rbac; readonly shadow_rules?: Rbac } {
+  const strict = allowList(inbound, scope);
+  if (inbound.Audit === undefined && !inbound.Intentions.some(isAudited)) return { rules: strict };
+  const enforced = { ...inbound, Intentions: inbound.Intentions.filter((intention) => !isAudited(intention)) };
+  return { rules: allowList(enforced, scope, inbound.Audit && waiverOf(inbound, scope)), shadow_rules: strict };
+}
+
+function allowList(rules: InboundSnapshot, scope: RbacScope, waived: Waiver = () => false): Rbac {
+  const policies = callerOrigins(rules, scope).flatMap((origin) => policiesOf(origin, rules, scope, waived));
   return { action: 'ALLOW', policies: Object.fromEntries(policies) };
 }
 
-function policiesOf(origin: CallerOrigin, rules: InboundSnapshot, { subject }: RbacScope): [string, Policy][] {
+function waiverOf(inbound: InboundSnapshot, { subject }: RbacScope): Waiver {
+  const compiled = compileInbound(inbound);
+  const hasTokens = tokenGuardsOf(inbound.Intentions).map(({ requests, token }) =>
+    anyOf(not(stepOf(requests, subject).matches), hasToken(token)),
+  );
+  const forRequests = allOf(readablePaths(inbound, subject), ...hasTokens);
+  return (caller) => {
+    const { verdict, layer } = compiled.decide(caller);
+    return layer === 'L7' && subject !== 'connections' ? forRequests : verdict === 'allow';
+  };
+}
+
+function readablePaths({ Intentions }: InboundSnapshot, subject: RbacScope['subject']): Condition {
+  return subject !== 'requests' || !Intentions.some(hasPathRule) || IS_SOUND_PATH;
+}
+
+function policiesOf(origin: CallerOrigin, rules: InboundSnapshot, { subject }: RbacScope, waived: Waiver): [string, Policy][] {
   const ofOrigin = rules.Intentions.filter(({ SourcePeer = '' }) => foldName(SourcePeer) === origin.peer);
   const bySource = Map.groupBy(ofOrigin, ({ SourceName }) => foldName(SourceName));
   const wildcards = bySource.get(WILDCARD) ?? [];
-  const isReadable = subject !== 'requests' || !rules.Intentions.some(hasPathRule) || IS_SOUND_PATH;
+  const isReadable = readablePaths(rules, subject);
   const allowedBy = (intentions: readonly Intention[]): Condition =>
     allOf(...strongestRules(intentions).map((intention) => conditionOf(intention, rules.DefaultAllow, subject, isReadable)));
 
-  const forOthers = wildcards.length === 0 ? rules.DefaultAllow : allowedBy(wildcards);
+  const forOthers = anyOf(
+    waived({ name: WILDCARD, peer: origin.peer }),
+    wildcards.length === 0 ? rules.DefaultAllow : allowedBy(wildcards),
+  );
   const exceptions = [...bySource]
     .map(([name, own]) => ({
       name,
       caller: origin.service(`(?i:${escapePattern(name)})`),
-      allowed: allowedBy([...own, ...wildcards]),
+      allowed: anyOf(waived({ name, peer: origin.peer }), allowedBy([...own, ...wildcards])),
     }))
     .filter(({ name, allowed }) => name !== WILDCARD && !isDeepStrictEqual(allowed, forOthers));
   const others = { and_ids: { ids: [origin.service(), ...exceptions.map(({ caller }) => ({ not_id: caller }))] } };

@@ -1,4 +1,4 @@
-import { type Decision, evaluateIntention } from '@lictor/mesh';
+import { AuditLog, type Decision, evaluateIntention, splitDefaultRule } from '@lictor/mesh';
 import { maybeParseSpiffeId } from '@lictor/pki';
 import { connectAuthorizeRequest, type Intention } from '@lictor/protocol';
 import { enforcedDefaultPolicy } from '../../../config/index.ts';
@@ -18,7 +18,7 @@ interface Connection {
   readonly source: string;
   readonly destination: string;
   /** The request for the destination's intentions. The agent's cache finds its entry fastest for the same object. */
-  readonly match: { readonly by: 'destination'; readonly names: readonly string[] };
+  readonly match: { readonly by: 'destination'; readonly names: readonly string[]; readonly withDefault: true };
 }
 
 interface Answer {
@@ -39,6 +39,7 @@ export class ConnectAuthorizer {
   readonly #connections = new Map<string, Connection>();
   /** Answers by the list of intentions, which the agent's cache replaces after a change, then by everything else that they depend on. */
   readonly #answers = new WeakMap<readonly Intention[], Map<string, Answer>>();
+  #auditLog: AuditLog | undefined;
 
   async authorize(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
     refuseNamespace(request);
@@ -52,6 +53,7 @@ export class ConnectAuthorizer {
     const { decision, text } = this.#answer(connection, matched.value[0] ?? NO_INTENTIONS, request);
     // A question about another datacenter is not about a connection to this node.
     if (datacenter === '' || datacenter === request.config.datacenter) deps.traffic?.meterOf(token)?.count(decision, 'tcp');
+    (this.#auditLog ??= new AuditLog(deps.logger, deps.clock)).record(decision);
     return jsonReply(text, cacheHeaders(matched));
   }
 
@@ -65,16 +67,21 @@ export class ConnectAuthorizer {
     return connection;
   }
 
-  #answer({ source, destination }: Connection, intentions: readonly Intention[], request: ApiRequest): Answer {
+  #answer({ source, destination }: Connection, matched: readonly Intention[], request: ApiRequest): Answer {
     const policy = defaultPolicy(request.config);
-    let answers = this.#answers.get(intentions);
-    if (answers === undefined) this.#answers.set(intentions, (answers = new Map()));
+    let answers = this.#answers.get(matched);
+    if (answers === undefined) this.#answers.set(matched, (answers = new Map()));
     const key = `${policy.defaultVerdict}|${policy.defaultOrigin}|${request.indent}|${destination.length}|${destination}|${source}`;
     const known = answers.get(key);
     if (known !== undefined) return known;
-    const decision = evaluateIntention({ source: { name: source }, destination, intentions, ...policy });
-    const text = encodeJson({ Authorized: decision.verdict === 'allow', Reason: decision.reason }, request.indent);
-    const answer = { decision, text };
+    const { intentions, audit } = splitDefaultRule(matched);
+    const decision = evaluateIntention({ source: { name: source }, destination, intentions, audit, ...policy });
+    const body = {
+      Authorized: decision.verdict === 'allow',
+      Reason: decision.reason,
+      ...(decision.shadowVerdict === 'deny' && { Audited: true }),
+    };
+    const answer = { decision, text: encodeJson(body, request.indent) };
     store(answers, key, answer);
     return answer;
   }
@@ -87,7 +94,7 @@ function parseConnection(bytes: Buffer): Connection {
   const id = maybeParseSpiffeId(body.ClientCertURI);
   if (id === undefined) throw badRequest('ClientCertURI not a valid Connect identifier');
   if (id.kind !== 'service') throw badRequest('ClientCertURI not a valid Service identifier');
-  return { source: id.service, destination: body.Target, match: { by: 'destination', names: [body.Target] } };
+  return { source: id.service, destination: body.Target, match: { by: 'destination', names: [body.Target], withDefault: true } };
 }
 
 /** Stores a value and bounds the map: a flood of different keys only clears it. */

@@ -1,4 +1,4 @@
-import { requireAccess } from '@lictor/mesh';
+import { auditWarnings, requireAccess } from '@lictor/mesh';
 import {
   LictorError,
   type ProxyReport,
@@ -79,9 +79,10 @@ function describeStream(request: ApiRequest, { clock }: ApiDeps): ProxyStream {
   };
 }
 
-function reportOf({ Registration, Service, Upstreams }: ProxySnapshot, Node: string, Stream: ProxyStream): ProxyReport {
+function reportOf(snapshot: ProxySnapshot, Node: string, Stream: ProxyStream): ProxyReport {
+  const { Registration, Service, Upstreams } = snapshot;
   const failed = Object.values(Upstreams).filter((upstream) => upstream.Error !== '');
-  const Warnings = failed.map((upstream) => `upstream ${upstream.Chain.ServiceName}: ${upstream.Error}`);
+  const Warnings = failed.map((upstream) => `upstream ${upstream.Chain.ServiceName}: ${upstream.Error}`).concat(auditWarnings(snapshot));
   return { ...blankReport({ ProxyID: Registration?.ID ?? '', Node, Service, Stream }), Warnings };
 }
 

@@ -1,5 +1,6 @@
-import { evaluateIntention } from '@lictor/mesh';
+import { evaluateIntention, type ExplainedDecision, parseRequestSketch, splitDefaultRule } from '@lictor/mesh';
 import type { ApiDeps } from '../../deps.ts';
+import { badRequest } from '../../errors.ts';
 import { encodeJson } from '../../reply/encode-json.ts';
 import { jsonReply, type Reply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
@@ -18,12 +19,20 @@ async function explain(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const options = readOptions(request);
   refuseNamespace(request);
   const { source, destination } = sourceAndDestination(request, { notEmpty: true, peers: true });
-  const { value } = await deps.server.call('Intention.Match', { by: 'destination', names: [destination.name] }, options);
+  const { query } = request;
+  const asked = parseRequestSketch({ method: query.get('method'), path: query.get('path'), header: query.all('header') });
+  if (typeof asked === 'string') throw badRequest(asked);
+  const { value } = await deps.server.call('Intention.Match', { by: 'destination', names: [destination.name], withDefault: true }, options);
+  const own = defaultPolicy(request.config);
+  const { intentions, audit, defaultVerdict = own.defaultVerdict } = splitDefaultRule(value[0] ?? []);
   const decision = evaluateIntention({
     source: source.peer === '' ? { name: source.name } : { name: source.name, peer: source.peer },
     destination: destination.name,
-    intentions: value[0] ?? [],
-    ...defaultPolicy(request.config),
+    intentions,
+    audit,
+    ...(defaultVerdict === own.defaultVerdict ? own : { defaultVerdict }),
+    ...(asked !== undefined && { request: asked }),
   });
-  return jsonReply(encodeJson(decision, request.indent));
+  const explained: ExplainedDecision = { ...decision, defaultVerdict, ...(audit !== undefined && { audit }) };
+  return jsonReply(encodeJson(explained, request.indent));
 }

@@ -82,7 +82,7 @@ async function check(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { source, destination } = sourceAndDestination(request);
   const query = { source: source.name, destination: destination.name, ...(sourceType === '' ? {} : { sourceType }) };
   const { value } = await deps.server.call('Intention.Check', query, options);
-  return jsonReply(encodeJson({ Allowed: value.allowed }, request.indent));
+  return jsonReply(encodeJson({ Allowed: value.allowed, ...(value.audited && { Audited: true }) }, request.indent));
 }
 
 async function getExact(request: ApiRequest, deps: ApiDeps): Promise<Reply> {

@@ -1,0 +1,75 @@
+import {
+  type ConfigEntry,
+  decode,
+  type Intention,
+  type IntentionJwtRequirement,
+  intentionJwtRequirement,
+  type IntentionPermission,
+  intentionPermission,
+  type ProxySnapshot,
+} from '@lictor/protocol';
+import type { CanonicalRequest } from '../canonical-request/index.ts';
+import type { Decision } from './decision.ts';
+import { intentionsOfEntry } from './entry.ts';
+import { permissionMatcher, satisfiesJwt } from './permission.ts';
+
+/** Requests that audit mode passes only with a token. */
+export interface TokenGuard {
+  /** It has the form of a denial, so that it matches every spelling of these requests. */
+  readonly requests: IntentionPermission;
+  readonly token: IntentionJwtRequirement;
+}
+
+/** Whether the intention is a denial that is only reported. */
+export function isAudited({ Audit, Action }: Intention): boolean {
+  return Audit === true && Action === 'deny';
+}
+
+/** Whether the entry sets one of the switches of audit mode. */
+export function usesAudit(entry: ConfigEntry): boolean {
+  if (entry.Kind === 'mesh') return entry.AuditIntentions === true;
+  return entry.Kind === 'service-intentions' && (entry.Audit === true || intentionsOfEntry(entry).some(isAudited));
+}
+
+/** Says for each service that a proxy accepts calls for how audit mode weakens its intentions. */
+export function auditWarnings(snapshot: ProxySnapshot): readonly string[] {
+  const warnings = (snapshot.Gateway?.Terminated ?? [snapshot]).flatMap(({ Service, Inbound: { Audit, Intentions } }) => {
+    if (Audit !== undefined) return `the ${Audit} is in audit mode: calls to ${Service} pass although intentions deny them`;
+    const count = Intentions.filter(isAudited).length;
+    return count === 0 ? [] : `audit mode leaves ${count} of the intentions of ${Service} unenforced`;
+  });
+  return [...new Set(warnings)];
+}
+
+/**
+ * The JWT requirements in the intentions of one destination. They hold for every caller that passes by audit mode, because a stranger would
+ * otherwise need less than the sources that they were written for.
+ */
+export function tokenGuardsOf(intentions: readonly Intention[]): readonly TokenGuard[] {
+  const guards = intentions
+    .flatMap(({ JWT, Permissions = [] }) => [{ JWT, HTTP: undefined }, ...Permissions.filter(({ Action }) => Action === 'allow')])
+    .filter(({ JWT }) => (JWT?.Providers?.length ?? 0) > 0);
+  return Array.from(new Map(guards.map((guard) => [JSON.stringify(guard), guard])).values(), ({ HTTP, JWT }) => ({
+    requests: decode(intentionPermission, { Action: 'deny', HTTP }),
+    token: decode(intentionJwtRequirement, JWT),
+  }));
+}
+
+/** What becomes of a denial when its destination is in audit mode. */
+export function waiveDenial(denial: Decision, guards: readonly TokenGuard[], request: CanonicalRequest | undefined): Decision {
+  if (denial.layer === 'error') return denial;
+  if (guards.every((guard) => request !== undefined && passes(guard, request))) return asAudited(denial);
+  return { ...denial, layer: 'L7', reason: `${denial.reason}; audit mode does not waive the JWT that the destination requires` };
+}
+
+export function asAudited(denial: Decision): Decision {
+  return { ...denial, verdict: 'allow', shadowVerdict: 'deny', reason: `Allowed by audit mode, would be denied: ${denial.reason}` };
+}
+
+function passes({ requests, token }: TokenGuard, request: CanonicalRequest): boolean {
+  try {
+    return !permissionMatcher(requests).matches(request) || satisfiesJwt(token, request);
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,85 @@
+import {
+  foldName,
+  type Intention,
+  type IntentionSuggestion,
+  type IntentionSuggestions,
+  type TrafficEdge,
+  type UnsettledPair,
+  WILDCARD,
+} from '@lictor/protocol';
+import { compileIntentions } from './compile.ts';
+import type { Decision } from './decision.ts';
+import type { DefaultPolicy } from './evaluate.ts';
+import { intentionPrecedence } from './precedence.ts';
+
+type ObservedPair = Omit<UnsettledPair, 'Reason'>;
+
+const REASONS = {
+  permissions: 'permissions or a JWT decide, and may not cover all of its requests',
+  denied: 'its own intention denies it, and only audit mode lets it pass',
+  token: 'the destination has permissions or requires a JWT',
+} as const;
+
+/**
+ * Proposes exact intentions that allow the observed callers of one destination. Writing them opens nothing that is closed now, and closes nothing
+ * that is open. Where that cannot be promised, a pair that default deny may break is listed as unsettled.
+ * @param edges those to the destination
+ * @param intentions those that match the destination
+ */
+export function suggestIntentions(
+  destination: string,
+  edges: readonly TrafficEdge[],
+  intentions: readonly Intention[],
+  policy: DefaultPolicy,
+): Pick<IntentionSuggestions, 'Suggestions' | 'Unsettled'> {
+  const present = compileIntentions(destination, intentions, policy);
+  const strict = compileIntentions(destination, underDefaultDeny(intentions), { defaultVerdict: 'deny' });
+  const requiresToken = intentions.some(({ JWT }) => (JWT?.Providers?.length ?? 0) > 0);
+  const Suggestions: IntentionSuggestion[] = [];
+  const Unsettled: UnsettledPair[] = [];
+  for (const ofPair of passingByCaller(edges)) {
+    const pair = summarise(ofPair);
+    const source = { name: pair.Source, peer: pair.SourcePeer ?? '' };
+    const [now, later] = [present.decide(source), strict.decide(source)];
+    const breaks = later.verdict === 'deny';
+    // Somebody has denied the pair since its calls passed.
+    if (now.verdict === 'deny' && now.layer !== 'L7') continue;
+    if (later.layer === 'L7') {
+      const mayBreak = policy.defaultVerdict === 'allow' || ofPair.some(({ Audited }) => Audited > 0);
+      if (mayBreak) Unsettled.push({ ...pair, Reason: REASONS.permissions });
+    } else if (later.precedence === intentionPrecedence(pair.Source, destination)) {
+      if (breaks) Unsettled.push({ ...pair, Reason: REASONS.denied });
+    } else if (now.layer === 'L7' || requiresToken) {
+      if (breaks) Unsettled.push({ ...pair, Reason: REASONS.token });
+    } else Suggestions.push({ ...pair, PassesBy: passesBy(now), BreaksUnderDefaultDeny: breaks });
+  }
+  return { Suggestions, Unsettled };
+}
+
+/** All are enforced, and the one from `*` to `*` gives way to the default. */
+function underDefaultDeny(intentions: readonly Intention[]): readonly Intention[] {
+  return intentions
+    .filter(({ SourceName, DestinationName }) => SourceName !== WILDCARD || DestinationName !== WILDCARD)
+    .map((intention) => ({ ...intention, Audit: false }));
+}
+
+/** A pair has an edge for each protocol. Proxies report the names, and a wildcard among them must never become an intention. */
+function passingByCaller(edges: readonly TrafficEdge[]): readonly (readonly TrafficEdge[])[] {
+  const passing = edges.filter(
+    (edge) => edge.Allowed + edge.Audited > 0 && [edge.Source, edge.Destination].every((name) => /^[^*/]+$/.test(name)),
+  );
+  const byCaller = Map.groupBy(passing, ({ Source, SourcePeer = '' }) => foldName(`${SourcePeer}\0${Source}`));
+  return [...byCaller].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, ofPair]) => ofPair);
+}
+
+function summarise(edges: readonly TrafficEdge[]): ObservedPair {
+  const { Source, SourcePeer, Destination } = edges[0]!;
+  const times = edges.flatMap(({ FirstSeen, LastSeen }) => [FirstSeen, LastSeen]).sort((a, b) => Date.parse(a) - Date.parse(b));
+  const Calls = edges.reduce((sum, { Allowed, Audited }) => sum + Allowed + Audited, 0);
+  return { Source, ...(SourcePeer && { SourcePeer }), Destination, FirstSeen: times[0]!, LastSeen: times.at(-1)!, Calls };
+}
+
+function passesBy({ shadowVerdict, layer }: Decision): IntentionSuggestion['PassesBy'] {
+  if (shadowVerdict === 'deny') return 'audit';
+  return layer === 'default' ? 'default' : 'wildcard';
+}

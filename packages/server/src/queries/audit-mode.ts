@@ -1,0 +1,22 @@
+import { usesAudit } from '@lictor/mesh';
+import { type AuditScope, type ConfigEntry, LictorError } from '@lictor/protocol';
+import { readConfigEntries, readConfigEntry } from '../fsm/config-entries/write.ts';
+import { hasFeature } from '../fsm/features.ts';
+import type { StateReader } from '../state/types.ts';
+
+/** Undefined while the intentions of the destination are enforced. */
+export function auditScopeOf(reader: StateReader, destination: string): AuditScope | undefined {
+  if (readConfigEntry(reader, 'mesh', 'mesh')?.AuditIntentions === true) return 'mesh';
+  return readConfigEntries(reader, 'service-intentions', destination).some(({ Audit }) => Audit === true) ? 'destination' : undefined;
+}
+
+/** @throws LictorError `rejected` while a server may not know audit mode */
+export function requireAuditFeature(reader: StateReader): void {
+  if (!hasFeature(reader, 'audit-mode'))
+    throw new LictorError('rejected', 'Audit mode can be used once all servers run a version that has it');
+}
+
+/** @throws LictorError `rejected` for an entry that not all servers would understand */
+export function requireFeaturesOf(entry: ConfigEntry, reader: StateReader): void {
+  if (usesAudit(entry)) requireAuditFeature(reader);
+}
