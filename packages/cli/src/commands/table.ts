@@ -89,6 +89,7 @@ export const commandTable: CommandTable = {
   'force-leave': { synopsis: 'Make a failed member count as left', load: () => import('./force-leave.ts') },
   info: { synopsis: 'Show internal figures of the agent', load: () => import('./info.ts') },
   intention: { synopsis: 'Allow or deny connections between services', load: () => import('./intention/index.ts') },
+  'intention audit': { synopsis: 'Report denials without enforcing them', load: () => import('./intention/audit.ts') },
   'intention check': {
     synopsis: 'Tell whether one service may connect to another',
     load: () => import('./intention/check.ts'),
@@ -102,6 +103,7 @@ export const commandTable: CommandTable = {
   'intention get': { synopsis: 'Show an intention', load: () => import('./intention/get.ts') },
   'intention list': { synopsis: 'List intentions', load: () => import('./intention/list.ts') },
   'intention match': { synopsis: 'List the intentions that apply to a service', load: () => import('./intention/match.ts') },
+  'intention suggest': { synopsis: 'Propose intentions for the calls that were observed', load: () => import('./intention/suggest.ts') },
   join: { synopsis: 'Join the agent to a cluster', load: () => import('./join.ts') },
   keygen: { synopsis: 'Print a new gossip key', load: () => import('./keygen.ts') },
   keyring: { synopsis: 'List, add, change and remove gossip keys', load: () => import('./keyring.ts') },

@@ -1,7 +1,7 @@
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { serverFlags, tenancyFlags } from '../../framework/http-flags.ts';
-import { print } from '../../framework/io.ts';
+import { print, printError } from '../../framework/io.ts';
 
 export const command = defineApiCommand({
   synopsis: 'Tell whether one service may connect to another',
@@ -20,12 +20,13 @@ Usage: {program} intention check [options] SRC DST
     if (source === undefined || destination === undefined || args.length !== 2) {
       throw new CommandFailure('Error: command requires exactly two arguments: src and dst', EXIT.other);
     }
-    const allowed = await withErrorPrefix(
+    const { Allowed: allowed, Audited } = await withErrorPrefix(
       'Error checking the connection',
-      () => client().connect.checkIntention(source, destination),
+      () => client().connect.intentionCheck(source, destination),
       EXIT.other,
     );
     print(io, allowed ? 'Allowed' : 'Denied');
+    if (Audited) printError(io, 'WARNING: The intentions deny this connection, and only audit mode lets it pass.');
     return allowed ? EXIT.ok : EXIT.failure;
   },
 });

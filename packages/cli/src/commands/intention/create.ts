@@ -7,6 +7,7 @@ import { EXIT } from '../../framework/exit-codes.ts';
 import { booleanFlag, mapFlag } from '../../framework/flag-types.ts';
 import { serverFlags, tenancyFlags } from '../../framework/http-flags.ts';
 import { type Io, print } from '../../framework/io.ts';
+import { addIntention } from './add.ts';
 import { destinationOf, formatIntention, parseTarget, sourceOf } from './names.ts';
 
 /**
@@ -21,7 +22,7 @@ const intentionFile = schema.object({
   CreateIndex: schema.integer(),
   ModifyIndex: schema.integer(),
 });
-const SENT_FIELDS = ['ID', 'Description', 'SourceNS', 'SourcePeer', 'DestinationNS', 'SourceType', 'Action', 'Meta'] as const;
+const SENT_FIELDS = ['ID', 'Description', 'SourceNS', 'SourcePeer', 'DestinationNS', 'SourceType', 'Action', 'Audit', 'Meta'] as const;
 const L7_REFUSAL = 'an intention with Permissions cannot be created by this command';
 
 export const command = defineApiCommand({
@@ -36,6 +37,7 @@ Usage: {program} intention create [options] -file FILE...
 
       $ {program} intention create web db
       $ {program} intention create -deny -replace '*' db
+      $ {program} intention create -deny -audit '*' '*'
       $ {program} intention create -file one.json two.json
 `,
   flags: {
@@ -43,19 +45,21 @@ Usage: {program} intention create [options] -file FILE...
     ...tenancyFlags,
     allow: booleanFlag('Allow the connections. This is the default.'),
     deny: booleanFlag('Deny the connections.'),
+    audit: booleanFlag('With -deny, report the connections that the intention would deny, and do not enforce it.'),
     file: booleanFlag('Read the intentions from JSON files, one from each.'),
     replace: booleanFlag('Replace an existing intention with the same source and destination.'),
     meta: mapFlag('Store this metadata with the intention. May be given more than once.'),
   },
   run: async ({ flags, args, io, client }) => {
     if (flags.allow && flags.deny) throw new CommandFailure('Only one of -allow or -deny may be specified.');
-    const action = flags.deny ? 'deny' : 'allow';
-    const intentions = await withErrorPrefix('Error', () => (flags.file ? fromFiles(args, io) : fromArguments(args, action, flags.meta)));
+    if (flags.audit && (!flags.deny || flags.file)) throw new CommandFailure('-audit requires -deny, and cannot be used with -file.');
+    const rule = { Action: flags.deny ? 'deny' : 'allow', ...(flags.audit && { Audit: true }) };
+    const intentions = await withErrorPrefix('Error', () => (flags.file ? fromFiles(args, io) : fromArguments(args, rule, flags.meta)));
     const connected = client();
     for (const intention of intentions) {
       if (flags.replace && (await replace(connected, intention))) continue;
       const text = formatIntention(intention);
-      await withErrorPrefix(`Error creating intention ${JSON.stringify(text)}`, () => connected.connect.createIntention(intention));
+      await withErrorPrefix(`Error creating intention ${JSON.stringify(text)}`, () => addIntention(connected, intention));
       print(io, `Created: ${text}`);
     }
     return EXIT.ok;
@@ -79,7 +83,7 @@ async function replace({ connect }: LictorClient, intention: IntentionInput): Pr
 
 async function fromArguments(
   args: readonly string[],
-  action: string,
+  rule: Pick<IntentionInput, 'Action' | 'Audit'>,
   meta: Readonly<Record<string, string>>,
 ): Promise<readonly IntentionInput[]> {
   const [source, destination] = args;
@@ -94,7 +98,7 @@ async function fromArguments(
       ...(to.namespace === '' ? {} : { DestinationNS: to.namespace }),
       DestinationName: to.name,
       SourceType: 'consul',
-      Action: action,
+      ...rule,
       ...(Object.keys(meta).length === 0 ? {} : { Meta: meta }),
     },
   ];
@@ -122,5 +126,5 @@ function checkIntention(intention: schema.Infer<typeof intentionFile>, document:
 }
 
 function isSet(value: unknown): boolean {
-  return value !== '' && !(typeof value === 'object' && value !== null && Object.keys(value).length === 0);
+  return value !== undefined && value !== '' && !(typeof value === 'object' && value !== null && Object.keys(value).length === 0);
 }

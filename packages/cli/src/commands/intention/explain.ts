@@ -1,6 +1,14 @@
-import { type CanonicalRequest, canonicaliseRequest, compareIntentions, type Decision, evaluateIntention, ruleIdOf } from '@lictor/mesh';
+import {
+  type CanonicalRequest,
+  compareIntentions,
+  type Decision,
+  evaluateIntention,
+  parseRequestSketch,
+  type RequestSketch,
+  ruleIdOf,
+} from '@lictor/mesh';
 import { type Intention, isSameName, WILDCARD } from '@lictor/protocol';
-import type { LictorClient } from '@lictor/sdk';
+import { ApiError, type LictorClient, type QueryOptions } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { listFlag, stringFlag } from '../../framework/flag-types.ts';
@@ -47,14 +55,21 @@ Usage: {program} intention explain [options] SRC DST
       throw new CommandFailure('Error: command requires exactly two arguments: src and dst', EXIT.other);
     }
     if (flags.format !== 'pretty' && flags.format !== 'json') throw new CommandFailure(`Unknown format: ${flags.format}`, EXIT.other);
-    const request = readRequest(flags);
+    const sketch = { method: flags.method, path: flags.path, header: flags.header };
+    const request = parseRequestSketch(sketch);
+    if (typeof request === 'string') throw new CommandFailure(`Error: ${request}`, EXIT.other);
     const connected = client();
     const { value: intentions } = await withErrorPrefix(
       'Error matching the connection',
       () => connected.connect.matchIntentions('destination', destination, consistencyOf(flags)),
       EXIT.other,
     );
-    const explanation = await explain(connected, source, destination, intentions, request);
+    const told = await withErrorPrefix(
+      'Error explaining the connection',
+      () => askAgent(connected, source, destination, { ...consistencyOf(flags), ...sketch }),
+      EXIT.other,
+    );
+    const explanation = await explain(connected, source, destination, intentions, request, told);
     // The chain needs a permission of its own, and the verdict stands without it.
     const chain = (await connected.config.discoveryChain(destination, consistencyOf(flags)).catch(() => undefined))?.value;
     const ways = chain === undefined || chain.Default === true ? [] : waysThrough(chain, request);
@@ -64,16 +79,20 @@ Usage: {program} intention explain [options] SRC DST
   },
 });
 
-function readRequest({ method, path, header }: { method: string; path: string; header: readonly string[] }): CanonicalRequest | undefined {
-  if (method === '' && path === '' && header.length === 0) return undefined;
-  const headers = header.map((line) => {
-    const colon = line.indexOf(':');
-    if (colon < 1) throw new CommandFailure(`Error: a header is "name: value", not ${JSON.stringify(line)}`, EXIT.other);
-    return [line.slice(0, colon).trim(), line.slice(colon + 1).trim()] as const;
-  });
-  const result = canonicaliseRequest({ method: method || 'GET', target: path || '/', headers });
-  if (!result.ok) throw new CommandFailure(`Error: the proxy would refuse this request: ${result.reason}`, EXIT.other);
-  return result.request;
+/** Undefined from Consul, which reads `explain` as an id, and from agents that know neither requests nor audit mode. */
+async function askAgent(
+  { connect }: LictorClient,
+  source: string,
+  destination: string,
+  options: QueryOptions & RequestSketch,
+): Promise<Decision | undefined> {
+  try {
+    const decision = await connect.explainIntention(source, destination, options);
+    return decision.defaultVerdict === undefined ? undefined : decision;
+  } catch (error) {
+    if (error instanceof ApiError && (error.status === 404 || error.body.includes('UUID'))) return undefined;
+    throw error;
+  }
 }
 
 async function explain(
@@ -82,6 +101,7 @@ async function explain(
   destination: string,
   found: readonly Intention[],
   request: CanonicalRequest | undefined,
+  told: Decision | undefined,
 ): Promise<Explanation> {
   const intentions = found.map((intention) => ({ ...intention, ID: intention.ID ?? '' }));
   const candidates = intentions
@@ -91,10 +111,10 @@ async function explain(
   // The agent's answer shows the default policy when no rule decides. When a rule decides, the default only matters if none of its
   // permissions match.
   const defaultAllows =
-    candidates.length === 0
+    told === undefined && candidates.length === 0
       ? await withErrorPrefix('Error checking the connection', () => connect.checkIntention(source, destination), EXIT.other)
       : false;
-  const decision = evaluateIntention({ ...question, defaultVerdict: defaultAllows ? 'allow' : 'deny' });
+  const decision = told ?? evaluateIntention({ ...question, defaultVerdict: defaultAllows ? 'allow' : 'deny' });
   // Rules that differ only in the case of the names can each decide.
   const isDecisive = (intention: Intention): number => Number(ruleIdOf(intention) === decision.ruleId);
   candidates.sort((a, b) => isDecisive(b) - isDecisive(a));
@@ -106,13 +126,16 @@ function formatPretty({ decision, candidates, dependsOnRequest }: Explanation): 
     ['Source:', decision.source.name],
     ['Destination:', decision.destination],
     ['Verdict:', dependsOnRequest ? 'depends on the request (give -method and -path)' : decision.verdict],
+    ...(decision.shadowVerdict === undefined || dependsOnRequest
+      ? []
+      : [['Enforced:', `${decision.shadowVerdict}, once audit mode is off`]]),
     ['Layer:', decision.layer],
     ...(decision.ruleId === undefined ? [] : [['Rule:', `${decision.ruleId} (precedence ${decision.precedence ?? 0})`]]),
     ...(decision.permissionIndex === undefined ? [] : [['Permission:', String(decision.permissionIndex)]]),
     ['Reason:', decision.reason],
   ];
-  const considered = candidates.map((intention, index) => [
-    index === 0 ? 'decides' : 'shadowed',
+  const considered = candidates.map((intention) => [
+    roleOf(intention, decision),
     formatIntention(intention),
     `precedence ${intention.Precedence}`,
   ]);
@@ -121,6 +144,11 @@ function formatPretty({ decision, candidates, dependsOnRequest }: Explanation): 
       ? 'No intention applies. The default policy decides.'
       : `Intentions that apply:\n${indent(columnize(considered))}`;
   return `${columnize(rows)}\n\n${list}`;
+}
+
+function roleOf(intention: Intention, { ruleId, shadowVerdict }: Decision): string {
+  if (ruleIdOf(intention) === ruleId) return shadowVerdict === undefined ? 'decides' : 'would deny';
+  return intention.Audit ? 'not enforced' : 'shadowed';
 }
 
 function indent(table: string): string {
@@ -132,6 +160,7 @@ function formatJson({ decision, candidates, dependsOnRequest }: Explanation, way
     Source: decision.source.name,
     Destination: decision.destination,
     Verdict: decision.verdict,
+    ...(decision.shadowVerdict !== undefined && { ShadowVerdict: decision.shadowVerdict }),
     DependsOnRequest: dependsOnRequest,
     Layer: decision.layer,
     Rule: decision.ruleId ?? null,

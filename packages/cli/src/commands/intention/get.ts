@@ -6,7 +6,8 @@ import { serverFlags, tenancyFlags } from '../../framework/http-flags.ts';
 import { print } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
 import { formatRfc850 } from '../../text/dates.ts';
-import { destinationOf, sourceOf } from './names.ts';
+import { warnOfAudit } from './audited.ts';
+import { actionOf, destinationOf, sourceOf } from './names.ts';
 
 export const command = defineApiCommand({
   synopsis: 'Show an intention',
@@ -24,6 +25,7 @@ Usage: {program} intention get [options] ID
     print(io, columnize(rows(intention)));
     const permissions = intention.Permissions ?? [];
     if (permissions.length > 0) print(io, `Permissions:\n${JSON.stringify(permissions, undefined, 2)}`);
+    await warnOfAudit(client(), io, intention.DestinationName);
     return EXIT.ok;
   },
 });
@@ -48,7 +50,7 @@ function rows(intention: Intention): string[][] {
   return [
     ['Source:', sourceOf(intention)],
     ['Destination:', destinationOf(intention)],
-    ...(intention.Action ? [['Action:', intention.Action]] : []),
+    ...(intention.Action ? [['Action:', actionOf(intention)]] : []),
     ...(intention.ID ? [['ID:', intention.ID]] : []),
     ...(intention.Description ? [['Description:', intention.Description]] : []),
     ...Object.keys(meta)

@@ -1,8 +1,11 @@
+import { WILDCARD } from '@lictor/protocol';
 import { defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { consistencyOf, serverFlags, tenancyFlags } from '../../framework/http-flags.ts';
 import { print, printError } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
+import { warnOfAudit } from './audited.ts';
+import { actionOf } from './names.ts';
 
 export const command = defineApiCommand({
   synopsis: 'List intentions',
@@ -16,6 +19,7 @@ Usage: {program} intention list [options]
     const { value: intentions } = await withErrorPrefix('Failed to retrieve the intentions list', () =>
       client().connect.intentions(consistencyOf(flags)),
     );
+    await warnOfAudit(client(), io, WILDCARD, consistencyOf(flags));
     if (intentions.length === 0) {
       printError(io, 'There are no intentions.');
       return EXIT.other;
@@ -23,7 +27,7 @@ Usage: {program} intention list [options]
     const rows = intentions.map((intention) => [
       intention.ID ?? '',
       intention.SourceName,
-      intention.Action ?? '',
+      actionOf(intention),
       intention.DestinationName,
       String(intention.Precedence),
     ]);

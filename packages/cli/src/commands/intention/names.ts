@@ -5,6 +5,7 @@ export type IntentionView = Pick<Intention, 'SourceName' | 'DestinationName'> & 
   readonly SourceNS?: string;
   readonly DestinationNS?: string;
   readonly Action?: string;
+  readonly Audit?: boolean | undefined;
   readonly Permissions?: readonly unknown[];
 };
 
@@ -28,8 +29,18 @@ export function parseTarget(text: string): { readonly namespace: string; readonl
   return { namespace: parts.at(-2) ?? '', name: parts.at(-1) ?? '' };
 }
 
-function verdict({ Action = '', Permissions = [] }: IntentionView): string {
-  if (Permissions.length === 0) return Action;
+export function actionOf({ Action = '', Audit }: IntentionView): string {
+  return Audit ? `${Action}, audited` : Action;
+}
+
+/** The name of a source with its peer, as the API takes it. */
+export function callerName(name: string, peer: string | undefined): string {
+  return peer ? `peer:${peer}/${name}` : name;
+}
+
+function verdict(intention: IntentionView): string {
+  const { Permissions = [] } = intention;
+  if (Permissions.length === 0) return actionOf(intention);
   return Permissions.length === 1 ? '1 permission' : `${Permissions.length} permissions`;
 }
 

@@ -96,7 +96,7 @@ export function formatStatus(status: ProxyStatus, nowMs: number): string {
 }
 
 function summary(status: ProxyStatus, nowMs: number): string[][] {
-  const { State, Identity, SnapshotAgeMs } = status;
+  const { State, Identity, SnapshotAgeMs, Audit } = status;
   if (Identity === null) return [['State:', `${State} (no certificate yet)`]];
   return [
     ['State:', State],
@@ -106,6 +106,7 @@ function summary(status: ProxyStatus, nowMs: number): string[][] {
     ['Expires:', `${Identity.ValidBefore} (${fromNow(Date.parse(Identity.ValidBefore) - nowMs)})`],
     ['Roots:', Identity.Roots.join(', ')],
     ['Mutual TLS:', status.MutualTLSMode],
+    ...(Audit === undefined ? [] : [...Audit.Warnings.map((warning) => ['Audit:', warning]), ['Audited calls:', String(Audit.Calls)]]),
     ['Key exchange:', status.KeyExchangeGroups.map((group) => (group.includes('MLKEM') ? `${group} (post-quantum)` : group)).join(', ')],
     ['Snapshot:', SnapshotAgeMs === null ? 'none from this agent: TCP only' : `changed ${fromNow(-SnapshotAgeMs)}`],
   ];

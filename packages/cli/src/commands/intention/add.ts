@@ -1,0 +1,17 @@
+import { ApiError, type IntentionInput, type LictorClient } from '@lictor/sdk';
+import { destinationOf, sourceOf } from './names.ts';
+
+/**
+ * Creates an intention through the API by id, which keeps the ids of the destination's other intentions. That API refuses destinations
+ * that were written as a config entry, as those in audit mode are. These get the intention by its names.
+ */
+export async function addIntention({ connect }: LictorClient, intention: IntentionInput): Promise<void> {
+  try {
+    await connect.createIntention(intention);
+  } catch (error) {
+    if (!(error instanceof ApiError && error.body.includes('cannot use legacy intention API'))) throw error;
+    const { value: existing } = await connect.intentionExact(sourceOf(intention), destinationOf(intention));
+    if (existing !== undefined) throw new Error('an intention for this source and destination exists', { cause: error });
+    await connect.upsertIntention(intention);
+  }
+}

@@ -1,0 +1,22 @@
+import { isSameName, WILDCARD } from '@lictor/protocol';
+import type { LictorClient, QueryOptions } from '@lictor/sdk';
+import { type Io, printError } from '../../framework/io.ts';
+
+/** The destinations in audit mode whose intentions the token may read. The wildcard stands for the mesh. */
+export async function auditedDestinations({ config }: LictorClient, options: QueryOptions = {}): Promise<readonly string[]> {
+  const [mesh, intentions] = await Promise.all([config.list('mesh', options), config.list('service-intentions', options)]);
+  const services = intentions.value.filter(({ Audit }) => Audit === true).map(({ Name }) => Name);
+  return mesh.value.some(({ AuditIntentions }) => AuditIntentions === true) ? [WILDCARD, ...services] : services;
+}
+
+/** Tells on stderr that the intentions which a command shows are not enforced. */
+export async function warnOfAudit(client: LictorClient, io: Io, destination: string, options?: QueryOptions): Promise<void> {
+  // Consul before 1.10 lacks these kinds, and the command's own answer stands without them.
+  const audited = await auditedDestinations(client, options).catch(() => []);
+  const concerned = audited.filter((name) => name === WILDCARD || destination === WILDCARD || isSameName(name, destination));
+  if (concerned.length > 0) printError(io, `WARNING: Audit mode is on for ${concerned.map(scopeName).join(', ')}: denied calls pass.`);
+}
+
+export function scopeName(destination: string): string {
+  return destination === WILDCARD ? 'the mesh' : destination;
+}

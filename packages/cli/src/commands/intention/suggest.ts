@@ -1,0 +1,130 @@
+import {
+  formatDuration,
+  type IntentionSuggestion,
+  type IntentionSuggestions,
+  isSameName,
+  type ObservationPeriod,
+  type UnsettledPair,
+} from '@lictor/protocol';
+import type { LictorClient } from '@lictor/sdk';
+import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
+import { EXIT } from '../../framework/exit-codes.ts';
+import { booleanFlag, stringFlag } from '../../framework/flag-types.ts';
+import { consistencyOf, serverFlags } from '../../framework/http-flags.ts';
+import { type Io, print, printError } from '../../framework/io.ts';
+import { columnize } from '../../text/columns.ts';
+import { formatHcl } from '../../text/hcl.ts';
+import { addIntention } from './add.ts';
+import { callerName } from './names.ts';
+
+const PAIR_COLUMNS = ['Source', 'Destination', 'Calls', 'First seen', 'Last seen'];
+/** The servers set these fields of an entry and of its sources. */
+const COMPUTED_FIELDS = new Set([
+  'Hash',
+  'CreateIndex',
+  'ModifyIndex',
+  'Precedence',
+  'Type',
+  'LegacyID',
+  'LegacyCreateTime',
+  'LegacyUpdateTime',
+]);
+
+export const command = defineApiCommand({
+  synopsis: 'Propose intentions for the calls that were observed',
+  usage: `
+Usage: {program} intention suggest [options]
+
+  Lists the pairs of services whose calls have passed without an intention of
+  their own. A caller that was silent during the observation is missing, and
+  one that should not have called is listed, so read the list before you apply
+  it.
+
+      $ {program} intention suggest -default-deny
+      $ {program} intention suggest -destination db -format hcl
+      $ {program} intention suggest -apply
+`,
+  flags: {
+    ...serverFlags,
+    destination: stringFlag('Consider only the calls to this service.', '', 'service'),
+    window: stringFlag('Look back for this long. Default: all that the servers have kept.', '', 'duration'),
+    'default-deny': booleanFlag('Consider only the pairs that default deny would break.'),
+    apply: booleanFlag('Create an intention that allows each suggested pair.'),
+    format: stringFlag(
+      'Set the output format: pretty, json, or hcl for the whole config entry of -destination. Default: pretty.',
+      'pretty',
+    ),
+  },
+  run: async ({ flags, args, io, client }) => {
+    const { destination, format, 'default-deny': isPreview } = flags;
+    if (args.length > 0) throw new CommandFailure(`Too many arguments (expected 0, got ${args.length})`);
+    if (!['pretty', 'json', 'hcl'].includes(format)) throw new CommandFailure(`Unknown format: ${format}`);
+    if (format === 'hcl' && destination === '')
+      throw new CommandFailure('-format=hcl requires -destination, because a file has one config entry');
+    if (format !== 'pretty' && flags.apply) throw new CommandFailure(`-apply cannot be used with -format=${format}`);
+    const { value, meta } = await withErrorPrefix('Error reading the suggestions', () =>
+      client().connect.suggestIntentions({ ...consistencyOf(flags), destination, window: flags.window }),
+    );
+    const found = { ...value, Suggestions: value.Suggestions.filter((each) => !isPreview || each.BreaksUnderDefaultDeny) };
+    if (found.Truncated) printError(io, 'WARNING: The observation has reached a limit, so pairs may be missing.');
+    if (meta.resultsFilteredByAcls) printError(io, 'WARNING: Services and intentions that the token may not read are left out.');
+    if (format === 'json') print(io, JSON.stringify(found, undefined, 2));
+    else if (format === 'hcl')
+      print(io, await withErrorPrefix('Error reading the config entry', () => formatEntry(client(), destination, found)));
+    else print(io, formatTables(found, isPreview));
+    if (flags.apply) for (const suggestion of found.Suggestions) await apply(client(), suggestion, io);
+    return EXIT.ok;
+  },
+});
+
+function formatTables({ Suggestions, Unsettled, Unobserved, ...period }: IntentionSuggestions, isPreview: boolean): string {
+  const suggested = Suggestions.map((each) => [...pairCells(each), each.PassesBy, each.BreaksUnderDefaultDeny ? 'breaks' : 'passes']);
+  const unsettled = Unsettled.map((each) => [...pairCells(each), each.Reason]);
+  const none =
+    isPreview && unsettled.length === 0 ? 'Default deny would break none of the observed calls.' : 'There is no intention to suggest.';
+  return [
+    describePeriod(period),
+    suggested.length === 0 ? none : columnize([[...PAIR_COLUMNS, 'Passes by', 'Default deny'], ...suggested]),
+    ...(unsettled.length === 0
+      ? []
+      : [`These pairs may break, and need your decision:\n${columnize([[...PAIR_COLUMNS, 'Reason'], ...unsettled])}`]),
+    ...(Unobserved.length === 0 ? [] : [`No call was reported for: ${Unobserved.join(', ')}`]),
+  ].join('\n\n');
+}
+
+function pairCells({ Source, SourcePeer, Destination, Calls, FirstSeen, LastSeen }: IntentionSuggestion | UnsettledPair): string[] {
+  return [callerName(Source, SourcePeer), Destination, String(Calls), FirstSeen, LastSeen];
+}
+
+function describePeriod({ Since, Until }: ObservationPeriod): string {
+  const seconds = Math.round((Date.parse(Until) - Date.parse(Since)) / 1000);
+  return `Observed for ${formatDuration(seconds * 1000)}, from ${Since} to ${Until}.`;
+}
+
+/** Writing an entry replaces it, so the text has the present sources, too. */
+async function formatEntry({ config }: LictorClient, destination: string, found: IntentionSuggestions): Promise<string> {
+  const Kind = 'service-intentions';
+  const entry = (await config.list(Kind)).value.find(({ Name }) => isSameName(Name, destination));
+  const written = (fields: object): object => Object.fromEntries(Object.entries(fields).filter(([key]) => !COMPUTED_FIELDS.has(key)));
+  const Sources = [
+    ...((entry?.Sources ?? []) as readonly object[]).map(written),
+    ...found.Suggestions.map((each) => ({ Name: each.Source, Peer: each.SourcePeer, ...ruleFor(each) })),
+  ];
+  const notes = found.Unsettled.map((each) => `Not suggested: ${callerName(each.Source, each.SourcePeer)}, because ${each.Reason}.`);
+  const comments = [describePeriod(found), ...notes].map((line) => `# ${line}\n`);
+  return comments.join('') + formatHcl(written({ Kind, Name: destination, ...entry, Sources }));
+}
+
+async function apply(client: LictorClient, suggestion: IntentionSuggestion, io: Io): Promise<void> {
+  const { Source, SourcePeer, Destination } = suggestion;
+  const intention = { SourceName: Source, DestinationName: Destination, ...ruleFor(suggestion) };
+  const text = `${callerName(Source, SourcePeer)} => ${Destination} (allow)`;
+  await withErrorPrefix(`Error creating intention ${JSON.stringify(text)}`, () =>
+    SourcePeer ? client.connect.upsertIntention({ ...intention, SourcePeer }) : addIntention(client, intention),
+  );
+  print(io, `Created: ${text}`);
+}
+
+function ruleFor({ FirstSeen, LastSeen }: IntentionSuggestion): { readonly Action: 'allow'; readonly Description: string } {
+  return { Action: 'allow', Description: `Calls were observed from ${FirstSeen} to ${LastSeen}` };
+}
