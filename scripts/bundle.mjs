@@ -23,7 +23,7 @@ const bundle = await rolldown({
   platform: 'node',
   checks: { pluginTimings: false },
   resolve: { conditionNames: ['lictor-source', 'node', 'module', 'default'] },
-  plugins: [nativeAddons(), ownModulesHaveNoSideEffects()],
+  plugins: [nativeAddons(), ownModulesHaveNoSideEffects(), builtinsWithoutImports()],
   onLog: (level, log, handler) => {
     // A package that is not there must fail the build, not the first command that needs it.
     if (log.code === 'UNRESOLVED_IMPORT') throw new Error(log.message);
@@ -37,6 +37,8 @@ const { output } = await bundle.write({
   chunkFileNames: '[name]-[hash].js',
   // Unused code goes, lines and names stay: stack traces are for people.
   minify: 'dce-only',
+  // V8 keeps the text of each chunk in memory, and at twice the size if one character of a comment is beyond Latin-1.
+  comments: { legal: true, annotation: false, jsdoc: false },
 });
 await bundle.close();
 
@@ -94,5 +96,23 @@ function ownModulesHaveNoSideEffects() {
         return { ...resolved, moduleSideEffects: resolved.id.endsWith(`${sep}main.ts`) };
       },
     },
+  };
+}
+
+/**
+ * An `import` of a built-in module reads every one of its exports, also those that Node loads on demand. For `node:http` that is all of
+ * undici with HTTP/2, zlib and web streams. `process.getBuiltinModule` reads only what the chunk names.
+ */
+function builtinsWithoutImports() {
+  const declaration = /^import (?:\* as )?([\w$]+)?(?:, )?(\{[^}]*\})? from ("node:[^"]+");$/gm;
+  return {
+    name: 'builtins-without-imports',
+    renderChunk: (code) =>
+      code.replace(declaration, (_line, whole, members, name) =>
+        [whole, members?.replaceAll(' as ', ': ')]
+          .filter((pattern) => pattern !== undefined)
+          .map((pattern) => `const ${pattern} = process.getBuiltinModule(${name});`)
+          .join(' '),
+      ),
   };
 }
