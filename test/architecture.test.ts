@@ -14,6 +14,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   gossip: ['protocol'],
   server: ['protocol', 'pki', 'mesh', 'raft'],
   xds: ['protocol', 'pki', 'mesh'],
+  ui: ['protocol', 'mesh'],
   'client-agent': ['protocol', 'pki', 'mesh', 'xds'],
   traffic: ['protocol', 'pki', 'mesh'],
   sdk: ['protocol', 'pki', 'mesh', 'traffic'],
@@ -62,6 +63,7 @@ const FOLDER_ORDER: Readonly<Record<string, string>> = {
   xds: 'proto resources extensions bootstrap ads',
   traffic: 'identity registry balancer relay http http1 http2 inbound outbound edge',
   proxy: 'control-plane config authz tunnel observe upstream inbound runtime gateway',
+  ui: 'text api components views',
   cli: 'framework text completion snapshot commands',
 };
 
@@ -227,7 +229,7 @@ describe('docs/architecture.md', () => {
 function sourcesOf(packageName: string): SourceFile[] {
   const folder = join(ROOT, 'packages', packageName, 'src');
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.ts'))
+    .filter((name) => /\.tsx?$/.test(name))
     .map((name) => {
       const text = readFileSync(join(folder, name), 'utf8');
       const imports = [...text.matchAll(/(?:^|\n)(?:import|export)\s[^;]*?from '([^']+)'|\bimport\('([^']+)'\)/g)];
@@ -251,7 +253,7 @@ function folderArrows(packageName: string): readonly { readonly from: string; re
 }
 
 function isFolder(part: string): boolean {
-  return !part.endsWith('.ts');
+  return !part.includes('.');
 }
 
 /** Strongly connected components of more than one node (Tarjan), lazily imported files excluded by their being expressions. */

@@ -19,7 +19,7 @@ const packages = readdirSync(join(ROOT, 'packages')).filter((name) => !PRIVATE.h
 const sources = packages.flatMap((name) => {
   const folder = join('packages', name, 'src');
   return readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith('.ts') && !/\.test\.ts$|\.d\.ts$|(?:^|\/)testing\//.test(file))
+    .filter((file) => /\.tsx?$/.test(file) && !/\.test\.ts$|\.d\.ts$|(?:^|\/)testing\//.test(file))
     .map((file) => ({ path: join(folder, file), text: withoutComments(readFileSync(join(ROOT, folder, file), 'utf8')) }));
 });
 
@@ -47,6 +47,7 @@ describe('input never becomes a program (CVE-2021-41803, Istio CVE-2026-39350)',
         'packages/traffic/src/inbound/relayed-caller.ts': 'made of a constant that the rules for Envoy share',
       },
     },
+    { what: 'text that a browser reads as HTML', pattern: /(?:inner|outer|insertAdjacent)HTML|document\.write/i },
     { what: 'a pattern of RE2 with input inside', pattern: /compileRegex\(`|RE2JS\.compile\(`/ },
     { what: 'code', pattern: /\bnew Function\(|(?<![.\w])eval\(|from 'node:vm'/ },
     {

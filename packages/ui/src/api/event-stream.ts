@@ -1,0 +1,21 @@
+import type { UiEvent } from '@lictor/protocol';
+
+/** Reads the agent's events, of which each has one line of data. EventSource is of no use, because it cannot send a token. */
+export async function* readEvents(body: ReadableStream<Uint8Array>, onChunk: () => void): AsyncGenerator<UiEvent> {
+  const reader = body.getReader();
+  const decoder = new TextDecoder();
+  let unfinished = '';
+  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+    onChunk();
+    const lines = decoder.decode(chunk.value, { stream: true }).split('\n');
+    lines[0] = unfinished + lines[0];
+    unfinished = lines.pop() ?? '';
+    for (const line of lines) if (line.startsWith('data:')) yield parseEvent(line.slice('data:'.length));
+  }
+}
+
+/** The flags of a key have 64 bits, which a number would round and a write would then change. Such flags become text. */
+function parseEvent(json: string): UiEvent {
+  const event = JSON.parse(json) as UiEvent;
+  return event.Path.startsWith('/v1/kv/') ? (JSON.parse(json.replaceAll(/(?<=[{,]\s*"Flags":\s*)\d{16,}/g, '"$&"')) as UiEvent) : event;
+}

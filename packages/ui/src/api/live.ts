@@ -1,0 +1,99 @@
+import type { UiEvent } from '@lictor/protocol';
+import { type Signal, signal } from '@preact/signals';
+import { useLayoutEffect, useMemo } from 'preact/hooks';
+import { messageOf } from '../text/format.ts';
+import { readEvents } from './event-stream.ts';
+import { inDatacenter } from './request.ts';
+import { token, tokenHeaders } from './session.ts';
+
+const RETRY_MS = 2000;
+/** The agent sends heartbeats, so a stream that is silent for this long is dead. */
+const MAX_SILENCE_MS = 45_000;
+
+/** What a path of the API answers now. */
+export interface Answer<Value> {
+  /** The HTTP status, or 0 until the first answer has arrived. */
+  readonly status: number;
+  readonly value: Value | undefined;
+  readonly error: string;
+  readonly isFiltered: boolean;
+}
+
+const PENDING: Answer<never> = { status: 0, value: undefined, error: '', isFiltered: false };
+
+/** Why the page gets no updates, while it gets none. */
+export const outage = signal<string | undefined>(undefined);
+
+/** The answer that each mounted component holds, with its path. */
+const watchers = new Map<Signal<Answer<unknown>>, string>();
+let stream = new AbortController();
+let timer: number | undefined;
+
+/** Follows a path of the API while the component is mounted. All paths share one stream, as browsers open only six connections to a host. */
+export function useLive<Value>(target: string): Answer<Value> {
+  const watched = inDatacenter(target);
+  const answer = useMemo(() => signal<Answer<unknown>>(PENDING), [watched, token.value]);
+  useLayoutEffect(() => {
+    watchers.set(answer, watched);
+    refresh();
+    return () => {
+      watchers.delete(answer);
+      refresh();
+    };
+  }, [answer]);
+  return answer.value as Answer<Value>;
+}
+
+/** For paths that answer 404 when there is nothing to list. */
+export function orElse<Value>(answer: Answer<Value>, value: Value): Answer<Value> {
+  return answer.status === 404 ? { ...answer, status: 200, value } : answer;
+}
+
+/** Reads all paths again. The changes of one render share one new stream, and a tab in the background has none. */
+export function refresh(): void {
+  stream.abort();
+  connectAfter(0);
+}
+
+function connectAfter(delayMs: number): void {
+  clearTimeout(timer);
+  timer = window.setTimeout(() => {
+    stream.abort();
+    stream = new AbortController();
+    if (watchers.size > 0 && !document.hidden) void follow(stream.signal);
+  }, delayMs);
+}
+
+async function follow(abort: AbortSignal): Promise<void> {
+  const query = new URLSearchParams([...new Set(watchers.values())].map((target) => ['watch', target]));
+  const expectData = (): void => {
+    if (abort.aborted) return;
+    clearTimeout(timer);
+    timer = window.setTimeout(() => fail('The agent does not answer.'), MAX_SILENCE_MS);
+  };
+  const fail = (reason: string): void => {
+    if (abort.aborted) return;
+    outage.value = reason;
+    connectAfter(RETRY_MS * (0.5 + Math.random()));
+  };
+  try {
+    expectData();
+    const response = await fetch(`api/events?${query}`, { headers: tokenHeaders(), signal: abort, cache: 'no-store' });
+    if (!response.ok || response.body === null) return fail(await response.text());
+    for await (const event of readEvents(response.body, expectData)) if (!abort.aborted) deliver(event);
+    fail('The agent has closed the connection.');
+  } catch (error) {
+    fail(messageOf(error));
+  }
+}
+
+function deliver({ Path, Status: status, Filtered: isFiltered, Body }: UiEvent): void {
+  outage.value = undefined;
+  for (const [answer, target] of watchers) {
+    if (target !== Path) continue;
+    // An election or an outage of the servers must not empty the page, or discard what the user is editing.
+    const kept = status >= 500 || status === 429 ? answer.peek().value : undefined;
+    answer.value =
+      status === 200 ? { status, value: Body, error: '', isFiltered } : { status, value: kept, error: String(Body), isFiltered };
+  }
+}

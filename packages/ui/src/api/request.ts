@@ -1,0 +1,58 @@
+import { withParameter } from '../text/path.ts';
+import { type Flags, formatCommand, quote } from '../text/shell.ts';
+import { remoteDatacenter } from './location.ts';
+import { tokenHeaders } from './session.ts';
+
+type Method = 'GET' | 'PUT' | 'POST' | 'DELETE';
+
+/** Something that the UI can do, and the command that does the same. */
+export interface Operation {
+  readonly command: string;
+  /** Absent when only the command can do it. */
+  readonly run?: () => Promise<unknown>;
+}
+
+export function inDatacenter(target: string): string {
+  const remote = remoteDatacenter.value;
+  return remote === undefined ? target : withParameter(target, 'dc', remote);
+}
+
+/** @throws Error with the agent's text, for every status but 200 */
+export async function send(method: Method, target: string, body?: object | string): Promise<Response> {
+  const content = typeof body === 'object' && !(body instanceof Blob) ? JSON.stringify(body) : body;
+  const response = await fetch(inDatacenter(target), { method, headers: tokenHeaders(), body: content ?? null, cache: 'no-store' });
+  if (!response.ok) throw new Error((await response.text()).trim() || `The agent has answered with status ${response.status}.`);
+  return response;
+}
+
+export async function call<Answer>(method: Method, target: string, body?: object | string): Promise<Answer> {
+  return (await (await send(method, target, body)).json()) as Answer;
+}
+
+/** Writes only if the object still has this index, or does not exist when the index is 0. */
+export async function compareAndSet(method: Method, target: string, index: number, body?: object | string): Promise<void> {
+  if (await call<boolean>(method, withParameter(target, 'cas', String(index)), body)) return;
+  throw new Error(`Nothing was changed, because it ${index === 0 ? 'exists already' : 'was modified or deleted in the meantime'}.`);
+}
+
+/** Formats a command for the datacenter that the page shows. */
+export function lictor(subcommand: string, flags: Flags, ...args: readonly string[]): string {
+  return formatCommand(subcommand, { datacenter: remoteDatacenter.value, ...flags }, args);
+}
+
+/** One request as an operation. Its command is curl, unless the command line has one. */
+export function operation(
+  method: Method,
+  target: string,
+  { body, command }: { body?: object; command?: string | undefined } = {},
+): Required<Operation> {
+  const data = body === undefined ? '' : ` --data-binary ${quote(JSON.stringify(body))}`;
+  const curl = `curl -X ${method} -H "X-Consul-Token: $CONSUL_HTTP_TOKEN"${data} ${quote(location.origin + inDatacenter(target))}`;
+  return { command: command ?? curl, run: () => send(method, target, body) };
+}
+
+export function saveFile(name: string, content: BlobPart): void {
+  const href = URL.createObjectURL(new Blob([content], { type: 'application/octet-stream' }));
+  Object.assign(document.createElement('a'), { href, download: name }).click();
+  URL.revokeObjectURL(href);
+}

@@ -1,0 +1,109 @@
+import type { ComponentChildren } from 'preact';
+import { useId } from 'preact/hooks';
+
+interface Props<Value> {
+  readonly label: string;
+  readonly value: Value;
+  readonly onChange: (value: Value) => void;
+}
+
+interface InputProps extends Props<string> {
+  readonly required?: boolean;
+  readonly readOnly?: boolean;
+  readonly placeholder?: string;
+  readonly suggestions?: readonly string[];
+}
+
+const MAX_SUGGESTIONS = 20;
+
+export function Form({ onSubmit, children }: { onSubmit: () => void; children: ComponentChildren }) {
+  return (
+    <form
+      onSubmit={(event) => {
+        event.preventDefault();
+        onSubmit();
+      }}
+    >
+      {children}
+    </form>
+  );
+}
+
+export function Field({ label, children }: { label: string; children: (id: string) => ComponentChildren }) {
+  const id = useId();
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      {children(id)}
+    </div>
+  );
+}
+
+export function TextField({ label, onChange, suggestions, ...input }: InputProps) {
+  const listId = useId();
+  const offered = suggestions?.filter((each) => each.includes(input.value)).slice(0, MAX_SUGGESTIONS);
+  return (
+    <Field label={label}>
+      {(id) => (
+        <>
+          <input
+            {...input}
+            id={id}
+            list={offered && listId}
+            autocomplete="off"
+            autocapitalize="off"
+            spellcheck={false}
+            onInput={(event) => onChange(event.currentTarget.value)}
+          />
+          {offered && (
+            <datalist id={listId}>
+              {offered.map((each) => (
+                <option value={each} />
+              ))}
+            </datalist>
+          )}
+        </>
+      )}
+    </Field>
+  );
+}
+
+/** Spell checking is off, because some browsers send the text to their vendor for it. */
+export function TextArea({ label, value, onChange }: Props<string>) {
+  const rows = Math.min(Math.max(value.split('\n').length + 1, 5), 24);
+  return (
+    <Field label={label}>
+      {(id) => <textarea id={id} rows={rows} spellcheck={false} value={value} onInput={(event) => onChange(event.currentTarget.value)} />}
+    </Field>
+  );
+}
+
+/** `options` is a list of values, or has the name of each value. */
+export function Select<Value extends string>({
+  label,
+  value,
+  onChange,
+  options,
+}: Props<Value> & { options: readonly Value[] | Readonly<Record<Value, string>> }) {
+  const named = Object.entries<string>(options).map(([key, name]) => [Array.isArray(options) ? name : key, name]);
+  return (
+    <Field label={label}>
+      {(id) => (
+        <select id={id} value={value} onChange={(event) => onChange(event.currentTarget.value as Value)}>
+          {named.map(([each, name]) => (
+            <option value={each}>{name}</option>
+          ))}
+        </select>
+      )}
+    </Field>
+  );
+}
+
+export function Checkbox({ label, value, onChange }: Props<boolean>) {
+  return (
+    <label class="checkbox">
+      <input type="checkbox" checked={value} onChange={(event) => onChange(event.currentTarget.checked)} />
+      {label}
+    </label>
+  );
+}

@@ -1,0 +1,41 @@
+import { graphlib, layout } from '@dagrejs/dagre';
+
+export const NODE_SIZE = { width: 140, height: 48 } as const;
+export const LABEL_SIZE = { width: 116, height: 38 } as const;
+
+export interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
+/** The centres of nodes and labels, in the order in which they were given. */
+export interface Layout {
+  readonly width: number;
+  readonly height: number;
+  readonly nodes: readonly Point[];
+  readonly edges: readonly { readonly line: string; readonly label: Point }[];
+}
+
+/** Places a graph in columns from left to right. Nodes are numbers here, so that users' names never become keys of the library's objects. */
+export function layOut(nodeCount: number, edges: readonly (readonly [from: number, to: number])[]): Layout {
+  const size = { rankdir: 'LR', nodesep: 24, edgesep: 14, ranksep: 52, marginx: 16, marginy: 16, width: 0, height: 0 };
+  const graph = new graphlib.Graph({ multigraph: true }).setGraph(size);
+  const nodes = Array.from({ length: nodeCount }, () => ({ ...NODE_SIZE, x: 0, y: 0 }));
+  const labels = edges.map(() => ({ ...LABEL_SIZE, labelpos: 'c', x: 0, y: 0, points: [] as Point[] }));
+  for (const [position, node] of nodes.entries()) graph.setNode(String(position), node);
+  for (const [position, [from, to]] of edges.entries()) graph.setEdge(String(from), String(to), labels[position], String(position));
+  // The library writes its results into the objects above.
+  layout(graph);
+  return { width: size.width, height: size.height, nodes, edges: labels.map((label) => ({ label, line: curveThrough(label.points) })) };
+}
+
+/** An SVG path that rounds the corners between the points. */
+function curveThrough(points: readonly Point[]): string {
+  return points
+    .map(({ x, y }, position) => {
+      const next = points[position + 1];
+      if (position === 0) return `M${x} ${y}`;
+      return next === undefined ? `L${x} ${y}` : `Q${x} ${y} ${(x + next.x) / 2} ${(y + next.y) / 2}`;
+    })
+    .join('');
+}

@@ -1,0 +1,67 @@
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+import type { Operation } from '../api/request.ts';
+import type { Right } from '../api/rights.ts';
+import { keepLineEndings } from '../text/bytes.ts';
+import { messageOf } from '../text/format.ts';
+import { propose, WriteButton } from './confirm.tsx';
+import { Diff } from './diff.tsx';
+import { Form, TextArea } from './fields.tsx';
+import { Notice } from './values.tsx';
+
+interface Props {
+  readonly label: string;
+  readonly title: string;
+  readonly needs: Right;
+  /** What the servers have now. The index is 0 when they have nothing. */
+  readonly stored: { readonly text: string; readonly index: number };
+  /** The text to begin with, when nothing is stored. */
+  readonly template?: string;
+  /** Returns the write that replaces the version with this index. @throws Error when the text is unusable */
+  readonly write: (text: string, index: number) => Operation;
+  readonly onSaved: () => void;
+  readonly onCancel: () => void;
+  readonly children?: ComponentChildren;
+}
+
+/** Edits a text, shows the difference, and writes by compare-and-set. A change by another writer is shown, and the draft survives it. */
+export function TextEditor({ label, title, needs, stored, template = '', write, onSaved, onCancel, children }: Props) {
+  const [base, setBase] = useState(stored);
+  const [draft, setDraft] = useState(stored.text || template);
+  const [error, setError] = useState<string>();
+  const review = (): void => {
+    const text = keepLineEndings(base.text, draft);
+    try {
+      propose({ title, verb: 'Save', effect: <Diff before={base.text} after={text} />, ...write(text, base.index), onDone: onSaved });
+      setError(undefined);
+    } catch (failure) {
+      setError(messageOf(failure));
+    }
+  };
+  return (
+    <Form onSubmit={review}>
+      {children}
+      {stored.index !== base.index && (
+        <Notice tone="warn">
+          <div class="stack">
+            <p>It was {stored.index === 0 ? 'deleted' : 'changed'} while you were editing. Take over what you need into your text.</p>
+            <Diff before={base.text} after={stored.text} />
+            <div>
+              <button type="button" onClick={() => setBase(stored)}>
+                Continue from this version
+              </button>
+            </div>
+          </div>
+        </Notice>
+      )}
+      <TextArea label={label} value={draft} onChange={setDraft} />
+      {error !== undefined && <Notice tone="bad">{error}</Notice>}
+      <div class="row">
+        <WriteButton needs={needs}>Review changes</WriteButton>
+        <button type="button" onClick={onCancel}>
+          Discard
+        </button>
+      </div>
+    </Form>
+  );
+}

@@ -1,0 +1,80 @@
+import { signal } from '@preact/signals';
+import type { ComponentChildren } from 'preact';
+import { link } from '../api/location.ts';
+import { formatRelative } from '../text/format.ts';
+
+export type Tone = 'good' | 'warn' | 'bad' | 'plain';
+
+const WORDS_BY_TONE: readonly (readonly [Tone, readonly string[]])[] = [
+  ['good', ['passing', 'allow', 'allowed', 'alive', 'healthy', 'active', 'leader']],
+  ['warn', ['warning', 'audit', 'audited', 'leaving', 'pending', 'establishing']],
+  ['bad', ['critical', 'deny', 'denied', 'failed', 'failing', 'unhealthy', 'terminated']],
+];
+
+const nowMs = signal(Date.now());
+setInterval(() => (nowMs.value = Date.now()), 10_000);
+
+export function toneOf(status: string): Tone {
+  return WORDS_BY_TONE.find(([, words]) => words.includes(status))?.[0] ?? 'plain';
+}
+
+/** A status as a word, so that colour is never its only sign. */
+export function Status({ is, count }: { is: string; count?: number }) {
+  return <span class={`badge ${toneOf(is)}`}>{count === undefined ? is : `${count} ${is}`}</span>;
+}
+
+export function Tags({ of }: { of: readonly string[] | null | undefined }) {
+  return (
+    <>
+      {of?.map((tag) => (
+        <span class="badge plain">{tag}</span>
+      ))}
+    </>
+  );
+}
+
+export function Notice({ tone = 'plain', children }: { tone?: Tone; children: ComponentChildren }) {
+  return (
+    <div class={`notice ${tone}`} role={tone === 'bad' ? 'alert' : 'note'}>
+      {children}
+    </div>
+  );
+}
+
+export function Time({ at }: { at: string | null | undefined }) {
+  if (!at) return null;
+  return (
+    <time dateTime={at} title={new Date(at).toLocaleString()}>
+      {formatRelative(Date.parse(at), nowMs.value)}
+    </time>
+  );
+}
+
+/** Names with values. Those without a value are left out. */
+export function Facts({ of }: { of: Readonly<Record<string, ComponentChildren>> | null | undefined }) {
+  const facts = Object.entries(of ?? {}).filter(([, value]) => Boolean(value) || value === 0);
+  if (facts.length === 0) return null;
+  return (
+    <dl class="facts">
+      {facts.map(([name, value]) => (
+        <div>
+          <dt>{name}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+/** It takes the focus, so that the keyboard can scroll it. */
+export function Code({ children }: { children: ComponentChildren }) {
+  return <pre tabIndex={0}>{children}</pre>;
+}
+
+export function ServiceLink({ name }: { name: string }) {
+  return <a href={link('services', name)}>{name}</a>;
+}
+
+export function NodeLink({ name }: { name: string }) {
+  return <a href={link('nodes', name)}>{name}</a>;
+}

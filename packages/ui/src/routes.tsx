@@ -1,0 +1,75 @@
+import type { ComponentChildren } from 'preact';
+import { Page } from './components/page.tsx';
+import { Notice } from './components/values.tsx';
+import { AclsPage } from './views/acl/lists.tsx';
+import { AclObjectPage, isObjectTab } from './views/acl/object.tsx';
+import { ChecksPage } from './views/catalog/checks.tsx';
+import { InstancePage } from './views/catalog/instances.tsx';
+import { NodePage, NodesPage } from './views/catalog/nodes.tsx';
+import { GatewaysPage, ServicesPage } from './views/catalog/services.tsx';
+import { CaPage } from './views/cluster/ca.tsx';
+import { EventsPage, MembersPage } from './views/cluster/gossip.tsx';
+import { ImportedServicePage, PeerPage, PeersPage } from './views/cluster/peers.tsx';
+import { ServersPage } from './views/cluster/servers.tsx';
+import { EntriesPage, EntryPage } from './views/config/entries.tsx';
+import { isKind } from './views/config/entry.ts';
+import { IntentionPage, NewIntentionPage } from './views/intentions/form.tsx';
+import { IntentionsPage } from './views/intentions/list.tsx';
+import { FolderPage } from './views/kv/folder.tsx';
+import { KeyPage } from './views/kv/key.tsx';
+import { SessionsPage } from './views/kv/sessions.tsx';
+import { ServicePage } from './views/service.tsx';
+import { Topology } from './views/topology/topology.tsx';
+
+/** The page for the segments of an address after its datacenter. */
+export function pageFor([section = '', ...rest]: readonly string[]): ComponentChildren {
+  const [first = '', second = '', third = '', fourth = ''] = rest;
+  switch (section) {
+    case '':
+    case 'services':
+      if (fourth) return <InstancePage service={first} node={third} id={fourth} />;
+      return first ? <ServicePage name={first} tab={second} /> : <ServicesPage />;
+    case 'nodes':
+      return first ? <NodePage name={first} /> : <NodesPage />;
+    case 'checks':
+      return <ChecksPage />;
+    case 'kv':
+      if (rest.length > 1 && rest.at(-1) === 'edit') return <KeyPage name={rest.slice(0, -1).join('/')} />;
+      return <FolderPage folder={(rest.at(-1) ? [...rest, ''] : rest).join('/')} />;
+    case 'sessions':
+      return <SessionsPage />;
+    case 'topology':
+      return (
+        <Page title="Topology">
+          <Topology />
+        </Page>
+      );
+    case 'intentions':
+      if (first === 'edit' && third) return <IntentionPage pair={{ Destination: second, Source: third, SourcePeer: fourth }} />;
+      return first === 'create' ? <NewIntentionPage destination={second} /> : <IntentionsPage tab={first} />;
+    case 'config':
+      return isKind(first) && second ? <EntryPage kind={first} name={second} /> : <EntriesPage />;
+    case 'gateways':
+      return <GatewaysPage />;
+    case 'peers':
+      if (second) return <ImportedServicePage peer={first} name={second} />;
+      return first ? <PeerPage name={first} /> : <PeersPage />;
+    case 'ca':
+      return <CaPage />;
+    case 'acls':
+      return isObjectTab(first) && second ? <AclObjectPage tab={first} id={second} /> : <AclsPage tab={first || 'tokens'} />;
+    case 'overview':
+    case 'servers':
+      return <ServersPage />;
+    case 'members':
+      return <MembersPage />;
+    case 'events':
+      return <EventsPage />;
+    default:
+      return (
+        <Page title="Not found">
+          <Notice>There is no page at this address.</Notice>
+        </Page>
+      );
+  }
+}

@@ -1,0 +1,38 @@
+const WHOLE = new Intl.NumberFormat('en');
+const ROUGH = new Intl.NumberFormat('en', { notation: 'compact' });
+const RELATIVE = new Intl.RelativeTimeFormat('en');
+const UNITS = [
+  ['year', 31_536_000],
+  ['day', 86_400],
+  ['hour', 3600],
+  ['minute', 60],
+] as const;
+
+export const formatCount = (count: number): string => WHOLE.format(count);
+export const formatRoughly = (value: number): string => ROUGH.format(value);
+export const formatJson = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
+export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+export function plural(count: number, noun: string): string {
+  return `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+export function formatLatency(ms: number): string {
+  return ms < 999.5 ? `${formatRoughly(ms)} ms` : `${formatRoughly(ms / 1000)} s`;
+}
+
+/** Formats a time as `3 minutes ago` or `in 10 years`. */
+export function formatRelative(atMs: number, nowMs: number): string {
+  const seconds = (atMs - nowMs) / 1000;
+  const unit = UNITS.find(([, size]) => Math.abs(seconds) >= size);
+  return unit === undefined ? 'just now' : RELATIVE.format(Math.round(seconds / unit[1]), unit[0]);
+}
+
+export function formatAddress(host: string, port: number | undefined): string {
+  if (!port) return host;
+  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+}
+
+export function splitList(text: string): string[] {
+  return text.split(/[\s,]+/).filter((item) => item !== '');
+}

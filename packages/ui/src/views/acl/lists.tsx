@@ -1,0 +1,98 @@
+import type { AclAuthMethod, AclBindingRule, AclPolicy, AclRole, AclToken } from '@lictor/protocol';
+import { link, navigate } from '../../api/location.ts';
+import { settings } from '../../api/session.ts';
+import { WriteButton } from '../../components/confirm.tsx';
+import { Page, Section, Tabs } from '../../components/page.tsx';
+import { type Column, LiveTable } from '../../components/table.tsx';
+import { Notice, Tags, Time } from '../../components/values.tsx';
+import { describeGrants, type Grants } from './grants.tsx';
+
+const TABS = { tokens: 'Tokens', policies: 'Policies', roles: 'Roles', 'auth-methods': 'Auth methods' };
+
+function nameColumn<Row>(tab: string, idOf: (row: Row) => string, nameOf: (row: Row) => string): Column<Row> {
+  return { name: 'Name', value: nameOf, cell: (row) => <a href={link('acls', tab, idOf(row))}>{nameOf(row)}</a> };
+}
+
+const DESCRIPTION: Column<{ Description: string }> = { name: 'Description', value: ({ Description }) => Description };
+const GRANTS: Column<Grants> = {
+  name: 'Grants',
+  value: (grants) => describeGrants(grants).join(' '),
+  cell: (grants) => <Tags of={describeGrants(grants)} />,
+};
+const TOKENS: readonly Column<AclToken>[] = [
+  nameColumn(
+    'tokens',
+    ({ AccessorID }) => AccessorID,
+    ({ Description }) => Description || '(no description)',
+  ),
+  { name: 'Accessor', value: ({ AccessorID }) => AccessorID },
+  GRANTS,
+  { name: 'Expires', value: ({ ExpirationTime }) => ExpirationTime, cell: ({ ExpirationTime }) => <Time at={ExpirationTime} /> },
+];
+const POLICIES: readonly Column<AclPolicy>[] = [
+  nameColumn(
+    'policies',
+    ({ ID }) => ID,
+    ({ Name }) => Name,
+  ),
+  DESCRIPTION,
+  { name: 'Datacenters', value: ({ Datacenters }) => Datacenters?.join(', ') || 'all' },
+];
+const ROLES: readonly Column<AclRole>[] = [
+  nameColumn(
+    'roles',
+    ({ ID }) => ID,
+    ({ Name }) => Name,
+  ),
+  DESCRIPTION,
+  GRANTS,
+];
+const METHODS: readonly Column<AclAuthMethod>[] = [
+  { name: 'Name', value: ({ Name }) => Name },
+  { name: 'Type', value: ({ Type }) => Type },
+  DESCRIPTION,
+  { name: 'Tokens', value: ({ TokenLocality }) => TokenLocality || 'local' },
+  { name: 'Longest lifetime', value: ({ MaxTokenTTL }) => MaxTokenTTL },
+];
+const BINDINGS: readonly Column<AclBindingRule>[] = [
+  { name: 'Auth method', value: ({ AuthMethod }) => AuthMethod },
+  { name: 'Selector', value: ({ Selector }) => Selector || 'every login' },
+  { name: 'Grants', value: ({ BindType, BindName }) => `${BindType} ${BindName}` },
+  DESCRIPTION,
+];
+
+export function AclsPage({ tab }: { tab: string }) {
+  if (!settings.value.ACLsEnabled)
+    return (
+      <Page title="Access control">
+        <Notice tone="warn">
+          ACLs are off, so every caller may do everything. <code>acl.enabled</code> turns them on.
+        </Notice>
+      </Page>
+    );
+  return (
+    <Page
+      title="Access control"
+      actions={
+        tab !== 'auth-methods' && (
+          <WriteButton needs={['acl']} onClick={() => navigate(link('acls', tab, 'create'))}>
+            Create
+          </WriteButton>
+        )
+      }
+    >
+      <Tabs tabs={TABS} current={tab} href={(each) => link('acls', each)} />
+      {tab === 'tokens' && <LiveTable from="/v1/acl/tokens" what="tokens" columns={TOKENS} id={({ AccessorID }) => AccessorID} />}
+      {tab === 'policies' && <LiveTable from="/v1/acl/policies" what="policies" columns={POLICIES} id={({ ID }) => ID} />}
+      {tab === 'roles' && <LiveTable from="/v1/acl/roles" what="roles" columns={ROLES} id={({ ID }) => ID} />}
+      {tab === 'auth-methods' && (
+        <>
+          <LiveTable from="/v1/acl/auth-methods" what="auth methods" columns={METHODS} id={({ Name }) => Name} />
+          <Section title="Binding rules">
+            <LiveTable from="/v1/acl/binding-rules" what="binding rules" columns={BINDINGS} id={({ ID }) => ID} />
+          </Section>
+        </>
+      )}
+    </Page>
+  );
+}

@@ -1,0 +1,119 @@
+import type { AclPolicy, AclToken } from '@lictor/protocol';
+import { useState } from 'preact/hooks';
+import { useLive } from '../../api/live.ts';
+import { link, navigate } from '../../api/location.ts';
+import { lictor, operation } from '../../api/request.ts';
+import { token } from '../../api/session.ts';
+import { Action, propose, WriteButton } from '../../components/confirm.tsx';
+import { CopyButton } from '../../components/copy.tsx';
+import { Diff } from '../../components/diff.tsx';
+import { Form, TextArea, TextField } from '../../components/fields.tsx';
+import { Loaded } from '../../components/loaded.tsx';
+import { type NamedLink, Page } from '../../components/page.tsx';
+import { Facts, Time } from '../../components/values.tsx';
+import { path } from '../../text/path.ts';
+import { describeGrants, GrantFields, type Grants } from './grants.tsx';
+
+const NOUNS = { tokens: 'token', policies: 'policy', roles: 'role' } as const;
+type Tab = keyof typeof NOUNS;
+
+type AclObject = Grants &
+  Partial<
+    Pick<AclPolicy, 'Name' | 'Description' | 'Rules'> &
+      Pick<AclToken, 'SecretID' | 'Local' | 'AuthMethod' | 'CreateTime' | 'ExpirationTime'>
+  >;
+
+export function isObjectTab(tab: string): tab is Tab {
+  return Object.hasOwn(NOUNS, tab);
+}
+
+/** A token, policy or role. The id `create` stands for a new one. */
+export function AclObjectPage({ tab, id }: { tab: Tab; id: string }) {
+  const noun = NOUNS[tab];
+  const parents: NamedLink[] = [['Access control', link('acls', tab)]];
+  if (id === 'create')
+    return (
+      <Page title={`Create ${noun}`} parents={parents}>
+        <ObjectForm tab={tab} target={`/v1/acl/${noun}`} stored={{}} />
+      </Page>
+    );
+  return <StoredObject tab={tab} id={id} parents={parents} />;
+}
+
+function StoredObject({ tab, id, parents }: { tab: Tab; id: string; parents: readonly NamedLink[] }) {
+  const noun = NOUNS[tab];
+  const target = path`/v1/acl/${noun}/${id}`;
+  const answer = useLive<AclObject>(target);
+  // The secret goes to the clipboard on request, and never into the page or a command.
+  const { SecretID: secret, ...stored } = answer.value ?? {};
+  const title = stored.Name || stored.Description || id;
+  const actions = answer.value && (
+    <>
+      {secret !== undefined && secret !== '<hidden>' && <CopyButton label="Copy secret" text={secret} />}
+      <Action
+        needs={['acl']}
+        verb="Delete"
+        title={`Delete the ${noun} ${title}`}
+        isDangerous
+        effect={
+          secret === token.value ? 'You are signed in with this token.' : 'Every program that relies on it loses these rights at once.'
+        }
+        {...operation('DELETE', target, { command: lictor(`acl ${noun} delete`, { [tab === 'tokens' ? 'accessor-id' : 'id']: id }) })}
+        onDone={() => navigate(link('acls', tab))}
+      />
+    </>
+  );
+  return (
+    <Page title={title} parents={parents} actions={actions}>
+      <Loaded answer={answer} what={tab}>
+        {({ Local, AuthMethod, CreateTime, ExpirationTime }) => (
+          <>
+            <Facts
+              of={{
+                ID: id,
+                Scope: Local && 'this datacenter',
+                'Auth method': AuthMethod,
+                Created: CreateTime && <Time at={CreateTime} />,
+                Expires: ExpirationTime && <Time at={ExpirationTime} />,
+                Grants: describeGrants(stored).join(', '),
+              }}
+            />
+            <ObjectForm tab={tab} target={target} stored={stored} />
+          </>
+        )}
+      </Loaded>
+    </Page>
+  );
+}
+
+function ObjectForm({ tab, target, stored }: { tab: Tab; target: string; stored: AclObject }) {
+  const [changes, setChanges] = useState<AclObject>({});
+  const change = (fields: AclObject): void => setChanges({ ...changes, ...fields });
+  const body = { ...stored, ...changes };
+  const review = (): void =>
+    propose({
+      title: `Save the ${NOUNS[tab]}`,
+      verb: 'Save',
+      effect: <Diff before={textOf(stored)} after={textOf(body)} />,
+      ...operation('PUT', target, { body }),
+      onDone: () => navigate(link('acls', tab)),
+    });
+  return (
+    <Form onSubmit={review}>
+      {tab !== 'tokens' && <TextField label="Name" value={body.Name ?? ''} onChange={(Name) => change({ Name })} required />}
+      <TextField label="Description" value={body.Description ?? ''} onChange={(Description) => change({ Description })} />
+      {tab === 'policies' ? (
+        <TextArea label="Rules" value={body.Rules ?? ''} onChange={(Rules) => change({ Rules })} />
+      ) : (
+        <GrantFields stored={stored} hasRoles={tab === 'tokens'} onChange={change} />
+      )}
+      <div>
+        <WriteButton needs={['acl']}>Review changes</WriteButton>
+      </div>
+    </Form>
+  );
+}
+
+function textOf(object: AclObject): string {
+  return [object.Name, object.Description, ...describeGrants(object), object.Rules].map((part) => (part ? `${part}\n` : '')).join('');
+}

@@ -1,0 +1,129 @@
+import type { ConfigEntry, ConfigEntryKind } from '@lictor/protocol';
+import { useState } from 'preact/hooks';
+import { type Answer, useLive } from '../../api/live.ts';
+import { link, navigate } from '../../api/location.ts';
+import type { Operation } from '../../api/request.ts';
+import { Action, WriteButton } from '../../components/confirm.tsx';
+import { Diff } from '../../components/diff.tsx';
+import { Form, Select, TextField } from '../../components/fields.tsx';
+import { Loaded } from '../../components/loaded.tsx';
+import { Page, Section } from '../../components/page.tsx';
+import { type Column, Table } from '../../components/table.tsx';
+import { TextEditor } from '../../components/text-editor.tsx';
+import { Code } from '../../components/values.tsx';
+import { formatJson } from '../../text/format.ts';
+import { path } from '../../text/path.ts';
+import { deleteEntry, emptyEntry, type EntryFields, isKind, KINDS, putEntry, rightFor, writableFields } from './entry.ts';
+
+/** The only name that an entry of these kinds can have. */
+const FIXED_NAMES: Partial<Record<ConfigEntryKind, string>> = { mesh: 'mesh', 'proxy-defaults': 'global', 'exported-services': 'default' };
+const ALL_KINDS = Object.keys(KINDS).filter(isKind);
+
+/** The API leaves out the name of the mesh entry. */
+const nameOf = (entry: ConfigEntry): string => entry.Name ?? entry.Kind;
+
+const COLUMNS: readonly Column<ConfigEntry>[] = [
+  { name: 'Name', value: nameOf, cell: (entry) => <a href={link('config', entry.Kind, nameOf(entry))}>{nameOf(entry)}</a> },
+  { name: 'Kind', value: ({ Kind }) => Kind },
+  { name: 'Modify index', value: ({ ModifyIndex }) => ModifyIndex },
+];
+
+export function EntriesPage() {
+  const [kind, setKind] = useState<ConfigEntryKind>('service-defaults');
+  const [name, setName] = useState('');
+  // The list of kinds is constant, so the hooks run in the same order in every render.
+  const answers = ALL_KINDS.map((each) => useLive<ConfigEntry[]>(`/v1/config/${each}`));
+  const all: Answer<ConfigEntry[]> = {
+    status: 200,
+    error: '',
+    ...answers.find(({ status }) => status !== 200 && status !== 403),
+    value: answers.flatMap(({ value }) => value ?? []),
+    isFiltered: answers.some(({ status, isFiltered }) => isFiltered || status === 403),
+  };
+  const fixedName = FIXED_NAMES[kind];
+  return (
+    <Page title="Config entries">
+      <Loaded answer={all} what="config entries">
+        {(rows) => <Table what="config entries" rows={rows} columns={COLUMNS} id={({ Kind, Name }) => `${Kind}/${Name}`} />}
+      </Loaded>
+      <Section title="New entry">
+        <Form onSubmit={() => navigate(link('config', kind, fixedName ?? name))}>
+          <div class="row">
+            <Select label="Kind" value={kind} onChange={setKind} options={ALL_KINDS.filter(isEditable)} />
+            <TextField label="Name" value={fixedName ?? name} onChange={setName} readOnly={fixedName !== undefined} required />
+            <button type="submit">Write its text</button>
+          </div>
+        </Form>
+      </Section>
+    </Page>
+  );
+}
+
+/** The servers write bound gateways, and a private key does not belong on a screen. */
+function isEditable(kind: ConfigEntryKind): boolean {
+  return kind !== 'bound-api-gateway' && kind !== 'inline-certificate';
+}
+
+export function EntryPage({ kind, name }: { kind: ConfigEntryKind; name: string }) {
+  const answer = useLive<ConfigEntry>(path`/v1/config/${kind}/${name}`);
+  const [isEditing, setEditing] = useState(false);
+  const { value: entry } = answer;
+  const index = entry?.ModifyIndex ?? 0;
+  const text =
+    entry === undefined ? '' : formatJson({ ...writableFields(entry), ...('PrivateKey' in entry && { PrivateKey: '<hidden>' }) });
+  const needs = rightFor(kind, name);
+  const write = (edited: string, from: number): Operation => {
+    const fields = JSON.parse(edited) as EntryFields | null;
+    if (fields?.Kind !== kind || (fields.Name ?? kind) !== (entry?.Name ?? name))
+      throw new Error(`Kind must stay "${kind}", and Name "${name}".`);
+    return putEntry(fields, from);
+  };
+  const actions = entry && !isEditing && kind !== 'bound-api-gateway' && (
+    <>
+      {KINDS[kind] === 'service' && (
+        <a class="button" href={link('services', name, 'routing')}>
+          Show routing
+        </a>
+      )}
+      {isEditable(kind) && (
+        <WriteButton needs={needs} onClick={() => setEditing(true)}>
+          Edit
+        </WriteButton>
+      )}
+      <Action
+        needs={needs}
+        verb="Delete"
+        title={`Delete ${kind} ${name}`}
+        isDangerous
+        effect={<Diff before={text} after="" />}
+        {...deleteEntry(kind, name, index)}
+        onDone={() => navigate(link('config'))}
+      />
+    </>
+  );
+  return (
+    <Page title={`${kind} ${name}`} parents={[['Config entries', link('config')]]} actions={actions}>
+      {isEditing || (answer.status === 404 && isEditable(kind)) ? (
+        <TextEditor
+          label="Entry as JSON"
+          title={`Write ${kind} ${name}`}
+          needs={needs}
+          stored={{ text, index }}
+          template={formatJson(emptyEntry(kind, name))}
+          write={write}
+          onSaved={() => setEditing(false)}
+          onCancel={() => (entry ? setEditing(false) : navigate(link('config')))}
+        />
+      ) : (
+        <Loaded answer={answer} what="fields of this entry">
+          {() => <Code>{text}</Code>}
+        </Loaded>
+      )}
+      {entry?.Status !== undefined && (
+        <Section title="Status">
+          <Code>{formatJson(entry.Status)}</Code>
+        </Section>
+      )}
+    </Page>
+  );
+}

@@ -1,0 +1,65 @@
+import type { ConfigEntry, ConfigEntryKind } from '@lictor/protocol';
+import { compareAndSet, lictor, type Operation } from '../../api/request.ts';
+import type { Right } from '../../api/rights.ts';
+import { path } from '../../text/path.ts';
+import { withInput } from '../../text/shell.ts';
+
+/** The resource whose rule governs a write of each kind. */
+export const KINDS: Readonly<Record<ConfigEntryKind, 'service' | 'intention' | 'mesh'>> = {
+  'service-defaults': 'service',
+  'service-router': 'service',
+  'service-splitter': 'service',
+  'service-resolver': 'service',
+  'service-intentions': 'intention',
+  'proxy-defaults': 'mesh',
+  mesh: 'mesh',
+  'ingress-gateway': 'mesh',
+  'terminating-gateway': 'mesh',
+  'api-gateway': 'mesh',
+  'bound-api-gateway': 'mesh',
+  'http-route': 'mesh',
+  'tcp-route': 'mesh',
+  'inline-certificate': 'mesh',
+  'file-system-certificate': 'mesh',
+  'exported-services': 'mesh',
+  'jwt-provider': 'mesh',
+};
+
+export type EntryFields = Readonly<Record<string, unknown>>;
+
+export function isKind(kind: string): kind is ConfigEntryKind {
+  return Object.hasOwn(KINDS, kind);
+}
+
+export function rightFor(kind: ConfigEntryKind, name: string): Right {
+  return KINDS[kind] === 'mesh' ? ['mesh'] : [KINDS[kind], name];
+}
+
+export function emptyEntry(Kind: ConfigEntryKind, Name: string): EntryFields {
+  return Kind === 'mesh' ? { Kind } : { Kind, Name };
+}
+
+/** Leaves out what the servers maintain. They refuse some of it in a write. */
+export function writableFields(entry: ConfigEntry): EntryFields {
+  const fields = omit(entry, /^(?:CreateIndex|ModifyIndex|Hash|Status)$/);
+  if (!Array.isArray(fields.Sources)) return fields;
+  return { ...fields, Sources: (fields.Sources as EntryFields[]).map((source) => omit(source, /^(?:Precedence|Type|Legacy\w+)$/)) };
+}
+
+function omit(fields: EntryFields, names: RegExp): EntryFields {
+  return Object.fromEntries(Object.entries(fields).filter(([name]) => !names.test(name)));
+}
+
+export function putEntry(fields: EntryFields, index: number): Required<Operation> {
+  return {
+    command: withInput(JSON.stringify(fields), lictor('config write', { cas: true, 'modify-index': index }, '-')),
+    run: () => compareAndSet('PUT', '/v1/config', index, fields),
+  };
+}
+
+export function deleteEntry(kind: ConfigEntryKind, name: string, index: number): Operation {
+  return {
+    command: lictor('config delete', { kind, name, cas: true, 'modify-index': index }),
+    run: () => compareAndSet('DELETE', path`/v1/config/${kind}/${name}`, index),
+  };
+}

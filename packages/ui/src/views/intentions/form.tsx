@@ -1,0 +1,120 @@
+import { useState } from 'preact/hooks';
+import { useLive } from '../../api/live.ts';
+import { link, navigate } from '../../api/location.ts';
+import { Action, propose, WriteButton } from '../../components/confirm.tsx';
+import { Form, Select, TextField } from '../../components/fields.tsx';
+import { Loaded } from '../../components/loaded.tsx';
+import { Page, Section } from '../../components/page.tsx';
+import { Code } from '../../components/values.tsx';
+import { formatJson } from '../../text/format.ts';
+import { writableFields } from '../config/entry.ts';
+import { Explanation } from './explanation.tsx';
+import { describePair, intentionLink, type Pair, type Rule } from './pair.ts';
+import { NEW_PERMISSION, PermissionList } from './permissions.tsx';
+import { changeEntry, type IntentionsEntry, ruleIn, useIntentionsEntry, withRule } from './write.tsx';
+
+const MODES = { allow: 'Allow', deny: 'Deny', audit: 'Audit: report what a denial would refuse', requests: 'Decide for each request (L7)' };
+type Mode = keyof typeof MODES;
+
+/** Asks for the pair first, so that the form can show an intention that the pair already has. */
+export function NewIntentionPage({ destination }: { destination: string }) {
+  const [pair, setPair] = useState({ Source: '', SourcePeer: '', Destination: destination });
+  const services = Object.keys(useLive<object>('/v1/catalog/services').value ?? {});
+  const names = ['*', ...services.filter((name) => !name.endsWith('-sidecar-proxy'))];
+  return (
+    <Page title="Create intention" parents={[['Intentions', link('intentions')]]}>
+      <Form onSubmit={() => navigate(intentionLink(pair))}>
+        <p class="muted">The services need not exist yet. * stands for all services.</p>
+        <div class="row">
+          <TextField label="Source" value={pair.Source} onChange={(Source) => setPair({ ...pair, Source })} suggestions={names} required />
+          <TextField
+            label="Peer of the source"
+            placeholder="this cluster"
+            value={pair.SourcePeer}
+            onChange={(SourcePeer) => setPair({ ...pair, SourcePeer })}
+          />
+          <TextField
+            label="Destination"
+            value={pair.Destination}
+            onChange={(Destination) => setPair({ ...pair, Destination })}
+            suggestions={names}
+            required
+          />
+          <button type="submit" class="primary">
+            Continue
+          </button>
+        </div>
+      </Form>
+    </Page>
+  );
+}
+
+export function IntentionPage({ pair }: { pair: Pair }) {
+  const answer = useIntentionsEntry(pair.Destination);
+  const { value: entry } = answer;
+  const title = describePair(pair);
+  const actions = entry && ruleIn(entry, pair) && (
+    <Action
+      needs={['intention', pair.Destination]}
+      verb="Delete"
+      title={`Delete ${title}`}
+      isDangerous
+      {...changeEntry(entry, withRule(entry, pair, undefined), 'A wildcard or the default policy will decide about its calls.')}
+      onDone={showList}
+    />
+  );
+  return (
+    <Page title={title} parents={[['Intentions', link('intentions')]]} actions={actions}>
+      <Loaded answer={answer} what="intentions">
+        {(stored) => <RuleForm entry={stored} pair={pair} />}
+      </Loaded>
+      {pair.Source !== '*' && pair.Destination !== '*' && (
+        <Section title="What holds now">
+          <Explanation pair={pair} />
+        </Section>
+      )}
+    </Page>
+  );
+}
+
+function RuleForm({ entry, pair }: { entry: IntentionsEntry; pair: Pair }) {
+  const stored = ruleIn(entry, pair);
+  const [mode, setMode] = useState(modeOf(stored));
+  const [permissions, setPermissions] = useState(stored?.Permissions ?? [NEW_PERMISSION]);
+  const [description, setDescription] = useState(stored?.Description ?? '');
+  const rules: Record<Mode, Rule> = {
+    allow: { Action: 'allow' },
+    deny: { Action: 'deny' },
+    audit: { Action: 'deny', Audit: true },
+    requests: { Permissions: permissions },
+  };
+  const changed = withRule(entry, pair, { ...rules[mode], Description: description || undefined });
+  return (
+    <div class="columns">
+      <Section title={stored ? 'Rule' : 'New rule'}>
+        <Form
+          onSubmit={() => propose({ title: `Save ${describePair(pair)}`, verb: 'Save', ...changeEntry(entry, changed), onDone: showList })}
+        >
+          <Select label="Action" value={mode} onChange={setMode} options={MODES} />
+          {mode === 'requests' && <PermissionList value={permissions} onChange={setPermissions} />}
+          <TextField label="Description" value={description} onChange={setDescription} />
+          <div>
+            <WriteButton needs={['intention', pair.Destination]}>Review changes</WriteButton>
+          </div>
+        </Form>
+      </Section>
+      <Section title="The entry with this rule" actions={<a href={link('config', 'service-intentions', pair.Destination)}>Open as text</a>}>
+        <Code>{formatJson(writableFields(changed))}</Code>
+      </Section>
+    </div>
+  );
+}
+
+function modeOf(rule: Rule | undefined): Mode {
+  if (rule?.Permissions?.length) return 'requests';
+  return rule?.Audit ? 'audit' : (rule?.Action ?? 'allow');
+}
+
+function showList(): void {
+  navigate(link('intentions'));
+}

@@ -1,0 +1,85 @@
+import type { ConfigEntry } from '@lictor/protocol';
+import { type Answer, orElse, useLive } from '../../api/live.ts';
+import type { Operation } from '../../api/request.ts';
+import type { Right } from '../../api/rights.ts';
+import { Action, type Proposal } from '../../components/confirm.tsx';
+import { Diff } from '../../components/diff.tsx';
+import { Notice } from '../../components/values.tsx';
+import { formatJson } from '../../text/format.ts';
+import { path } from '../../text/path.ts';
+import { deleteEntry, putEntry, writableFields } from '../config/entry.ts';
+import { describePair, intentionLink, type Pair, type Rule } from './pair.ts';
+
+export interface IntentionsEntry extends ConfigEntry {
+  readonly Audit?: boolean;
+  readonly Sources?: readonly EntrySource[];
+}
+
+type EntrySource = Rule & { readonly Name: string; readonly Peer?: string };
+
+/** The entry with all intentions of a destination. One that does not exist is empty and has the index 0. */
+export function useIntentionsEntry(Name: string): Answer<IntentionsEntry> {
+  return orElse(useLive<IntentionsEntry>(path`/v1/config/service-intentions/${Name}`), {
+    Kind: 'service-intentions',
+    Name,
+    CreateIndex: 0,
+    ModifyIndex: 0,
+  });
+}
+
+export function ruleIn(entry: IntentionsEntry, { Source, SourcePeer = '' }: Pair): EntrySource | undefined {
+  return entry.Sources?.find(({ Name, Peer = '' }) => Name === Source && Peer === SourcePeer);
+}
+
+/** Returns the entry with a new rule for the pair, or without one. */
+export function withRule(entry: IntentionsEntry, pair: Pair, rule: Rule | undefined): IntentionsEntry {
+  const { Sources = [] } = entry;
+  const old = ruleIn(entry, pair);
+  const added = rule === undefined ? [] : [{ Name: pair.Source, ...(pair.SourcePeer && { Peer: pair.SourcePeer }), ...rule }];
+  return { ...entry, Sources: Sources.toSpliced(old === undefined ? Sources.length : Sources.indexOf(old), 1, ...added) };
+}
+
+/** Intentions are written as their entry, because only that write has compare-and-set. The user confirms exactly the difference that is applied. */
+export function changeEntry(before: IntentionsEntry, after: IntentionsEntry, note?: string): Operation & Pick<Proposal, 'effect'> {
+  const textOf = (entry: IntentionsEntry): string => (entry.Sources?.length || entry.Audit ? formatJson(writableFields(entry)) : '');
+  const index = before.ModifyIndex;
+  return {
+    ...(textOf(after) === '' ? deleteEntry('service-intentions', before.Name, index) : putEntry(writableFields(after), index)),
+    effect: (
+      <>
+        {note && <p>{note}</p>}
+        {before.Sources?.some((source) => 'LegacyID' in source) && (
+          <Notice tone="warn">
+            The intentions of {before.Name} lose the IDs and metadata that the deprecated API gave them. Tools that use those IDs no longer
+            find them.
+          </Notice>
+        )}
+        <Diff before={textOf(before)} after={textOf(after)} />
+      </>
+    ),
+  };
+}
+
+/** The buttons that allow or deny a pair. */
+export function VerdictActions({ pair }: { pair: Pair }) {
+  const { value: entry } = useIntentionsEntry(pair.Destination);
+  if (entry === undefined) return null;
+  const needs: Right = ['intention', pair.Destination];
+  const change = (verdict: 'allow' | 'deny', note: string) =>
+    changeEntry(entry, withRule(entry, pair, { Action: verdict, Description: ruleIn(entry, pair)?.Description }), note);
+  return (
+    <>
+      <Action needs={needs} verb="Allow" title={`Allow ${describePair(pair)}`} {...change('allow', 'All of its calls will pass.')} />
+      <Action
+        needs={needs}
+        verb="Deny"
+        title={`Deny ${describePair(pair)}`}
+        isDangerous
+        {...change('deny', 'Its calls will be refused, unless the destination or the mesh is in audit mode.')}
+      />
+      <a class="button" href={intentionLink(pair)}>
+        Edit intention
+      </a>
+    </>
+  );
+}

@@ -1,0 +1,72 @@
+import { useState } from 'preact/hooks';
+import { navigate } from '../../api/location.ts';
+import { lictor, operation } from '../../api/request.ts';
+import { Action } from '../../components/confirm.tsx';
+import { Checkbox, TextField } from '../../components/fields.tsx';
+import { Loaded } from '../../components/loaded.tsx';
+import { type Column, Table } from '../../components/table.tsx';
+import { TextEditor } from '../../components/text-editor.tsx';
+import { plural } from '../../text/format.ts';
+import { path } from '../../text/path.ts';
+import { entryLink, folderLink, foldersAbove, keyLink, putKey, useKeys } from './keys.ts';
+import { TreePage } from './tree.tsx';
+
+export function FolderPage({ folder }: { folder: string }) {
+  const [isDeep, setDeep] = useState(false);
+  const [newKey, setNewKey] = useState<string>();
+  const answer = useKeys(folder, isDeep);
+  const relative = (name: string): string => name.slice(folder.length) || "(the folder's own value)";
+  const columns: readonly Column<string>[] = [
+    { name: 'Name', value: relative, cell: (name) => <a href={name === folder ? keyLink(name) : entryLink(name)}>{relative(name)}</a> },
+  ];
+  const actions = (
+    <>
+      <button type="button" onClick={() => setNewKey(folder)}>
+        Create key
+      </button>
+      {folder !== '' && (
+        <Action
+          needs={['key', folder]}
+          verb="Delete folder"
+          title={`Delete ${folder}`}
+          isDangerous
+          effect={<KeyCount folder={folder} />}
+          {...operation('DELETE', path`/v1/kv/${folder}?recurse`, { command: lictor('kv delete', { recurse: true }, folder) })}
+          onDone={() => navigate(folderLink(foldersAbove(folder).at(-1) ?? ''))}
+        />
+      )}
+    </>
+  );
+  return (
+    <TreePage name={folder} actions={actions}>
+      {newKey === undefined ? (
+        <>
+          <Checkbox label="Include all subfolders" value={isDeep} onChange={setDeep} />
+          <Loaded answer={answer} what="keys">
+            {(names) => <Table what="keys" rows={names} columns={columns} id={(name) => name} hasSearch />}
+          </Loaded>
+        </>
+      ) : (
+        <TextEditor
+          label="Value"
+          title={`Create ${newKey}`}
+          needs={['key', newKey]}
+          stored={{ text: '', index: 0 }}
+          write={(text, index) => putKey(newKey, text, index)}
+          onSaved={() => navigate(keyLink(newKey))}
+          onCancel={() => setNewKey(undefined)}
+        >
+          <TextField label="Key" value={newKey} onChange={setNewKey} required />
+        </TextEditor>
+      )}
+    </TreePage>
+  );
+}
+
+function KeyCount({ folder }: { folder: string }) {
+  return (
+    <Loaded answer={useKeys(folder, true)} what="keys">
+      {(keys) => <p>This deletes {plural(keys.length, 'key')} and cannot be undone.</p>}
+    </Loaded>
+  );
+}

@@ -1,0 +1,81 @@
+import { useMemo, useState } from 'preact/hooks';
+import { useLive } from '../../api/live.ts';
+import { link, navigate } from '../../api/location.ts';
+import { compareAndSet, lictor, saveFile } from '../../api/request.ts';
+import type { Right } from '../../api/rights.ts';
+import { Action, WriteButton } from '../../components/confirm.tsx';
+import { CopyButton } from '../../components/copy.tsx';
+import { Loaded } from '../../components/loaded.tsx';
+import { TextEditor } from '../../components/text-editor.tsx';
+import { Code, Facts, Notice } from '../../components/values.tsx';
+import { decodeBase64, maybeText } from '../../text/bytes.ts';
+import { plural } from '../../text/format.ts';
+import { path } from '../../text/path.ts';
+import { baseName, folderLink, foldersAbove, putKey, type StoredKey } from './keys.ts';
+import { TreePage } from './tree.tsx';
+
+/** A key opens for reading, so that looking at it cannot change it. */
+export function KeyPage({ name }: { name: string }) {
+  const target = path`/v1/kv/${name}`;
+  const answer = useLive<StoredKey[]>(target);
+  const [isEditing, setEditing] = useState(false);
+  const entry = answer.value?.[0];
+  const index = entry?.ModifyIndex ?? 0;
+  const bytes = useMemo(() => decodeBase64(entry?.Value ?? null), [entry?.Value]);
+  const text = maybeText(bytes);
+  const needs: Right = ['key', name];
+  const actions = entry && !isEditing && (
+    <>
+      {text !== undefined && (
+        <WriteButton needs={needs} onClick={() => setEditing(true)}>
+          Edit
+        </WriteButton>
+      )}
+      {text !== undefined && <CopyButton label="Copy" text={text} />}
+      <button type="button" onClick={() => saveFile(baseName(name), bytes)}>
+        Download
+      </button>
+      <Action
+        needs={needs}
+        verb="Delete"
+        title={`Delete ${name}`}
+        isDangerous
+        effect="This cannot be undone."
+        command={lictor('kv delete', { cas: true, 'modify-index': index }, name)}
+        run={() => compareAndSet('DELETE', target, index)}
+        onDone={() => navigate(folderLink(foldersAbove(name).at(-1) ?? ''))}
+      />
+    </>
+  );
+  return (
+    <TreePage name={name} actions={actions}>
+      {entry && <Facts of={{ Size: plural(bytes.length, 'byte'), Flags: entry.Flags, 'Modify index': index }} />}
+      {entry?.Session && (
+        <Notice tone="warn">
+          It is locked by the <a href={link('sessions')}>session</a> {entry.Session}.
+        </Notice>
+      )}
+      {isEditing ? (
+        <TextEditor
+          label="Value"
+          title={`Change ${name}`}
+          needs={needs}
+          stored={{ text: text ?? '', index }}
+          write={(edited, from) => putKey(name, edited, from, entry?.Flags)}
+          onSaved={() => setEditing(false)}
+          onCancel={() => setEditing(false)}
+        />
+      ) : (
+        <Loaded answer={answer} what="values">
+          {() =>
+            text ? (
+              <Code>{text}</Code>
+            ) : (
+              <p class="empty">{text === '' ? 'The value is empty.' : 'The value is binary. Download it to see it.'}</p>
+            )
+          }
+        </Loaded>
+      )}
+    </TreePage>
+  );
+}

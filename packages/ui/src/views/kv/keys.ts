@@ -1,0 +1,57 @@
+import { type Answer, orElse, useLive } from '../../api/live.ts';
+import { link } from '../../api/location.ts';
+import { compareAndSet, lictor, type Operation } from '../../api/request.ts';
+import { path } from '../../text/path.ts';
+import { withInput } from '../../text/shell.ts';
+
+/** A key as the API's JSON has it. */
+export interface StoredKey {
+  readonly Key: string;
+  /** Base64. */
+  readonly Value: string | null;
+  readonly Flags: number | string;
+  readonly Session?: string;
+  readonly ModifyIndex: number;
+}
+
+/** The address of a folder ends with a slash, and that of a key with `/edit`, as in Consul. */
+export function folderLink(folder: string): string {
+  return folder === '' ? link('kv') : link('kv', ...split(folder.slice(0, -1)), '');
+}
+
+export function keyLink(key: string): string {
+  return link('kv', ...split(key), 'edit');
+}
+
+export function entryLink(name: string): string {
+  return name.endsWith('/') ? folderLink(name) : keyLink(name);
+}
+
+/** A name with empty or dotted segments stays in one piece, because browsers and agents would clean its path. */
+function split(name: string): string[] {
+  const segments = name.split('/');
+  return segments.some((segment) => /^\.{0,2}$/.test(segment)) ? [name] : segments;
+}
+
+/** The folders above a key or folder, from the root on. */
+export function foldersAbove(name: string): string[] {
+  return name === '' ? [] : ['', ...Array.from(name.matchAll(/\/(?!$)/g), ({ index }) => name.slice(0, index + 1))];
+}
+
+export function baseName(name: string): string {
+  return name.slice(foldersAbove(name).at(-1)?.length);
+}
+
+/** The keys and folders in a folder, or with `isDeep` all keys below it. */
+export function useKeys(folder: string, isDeep = false): Answer<string[]> {
+  return orElse(useLive<string[]>(path`/v1/kv/${folder}?keys&separator=${isDeep ? '' : '/'}`), []);
+}
+
+/** A write keeps the flags, which the API would otherwise reset. */
+export function putKey(key: string, text: string, index: number, flags: StoredKey['Flags'] = 0): Operation {
+  const target = path`/v1/kv/${key}?flags=${flags}`;
+  return {
+    command: withInput(text, lictor('kv put', { cas: true, 'modify-index': index, flags: flags || undefined }, key, '-')),
+    run: () => compareAndSet('PUT', target, index, text),
+  };
+}

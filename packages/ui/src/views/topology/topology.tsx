@@ -1,0 +1,133 @@
+import type { ObservedTraffic, TrafficEdge } from '@lictor/protocol';
+import { useMemo, useState } from 'preact/hooks';
+import { useLive } from '../../api/live.ts';
+import { link } from '../../api/location.ts';
+import { Select } from '../../components/fields.tsx';
+import { Graph, type GraphEdge, type GraphNode } from '../../components/graph.tsx';
+import { Loaded } from '../../components/loaded.tsx';
+import { type Column, Table } from '../../components/table.tsx';
+import { Notice, Status, Time, toneOf } from '../../components/values.tsx';
+import { formatCount, formatLatency, formatRoughly } from '../../text/format.ts';
+import { path } from '../../text/path.ts';
+import { type ListedService, SERVICES, worstOf } from '../catalog/summaries.ts';
+import { describePair, type Pair, queryOf, sourceOf } from '../intentions/pair.ts';
+import { EdgePanel } from './edge-panel.tsx';
+import { callsOf, edgesAround, edgesToDraw } from './select-edges.ts';
+
+const WINDOWS = { '5m': 'Last 5 minutes', '15m': 'Last 15 minutes', '1h': 'Last hour' };
+const HOPS = { '1': '1 hop', '2': '2 hops', '3': '3 hops', Infinity: 'All hops' };
+
+/** The calls that proxies and programs have reported, in the whole mesh or around one service. */
+export function Topology({ service }: { service?: string }) {
+  const [period, setPeriod] = useState<keyof typeof WINDOWS>('1h');
+  const [hops, setHops] = useState<keyof typeof HOPS>('1');
+  const [selected, select] = useState<Pair>();
+  const answer = useLive<ObservedTraffic>(path`/v1/connect/traffic?window=${period}&service=${hops === '1' ? (service ?? '') : ''}`);
+  const services = useLive<ListedService[]>(SERVICES).value;
+  const health = useMemo(
+    () => new Map(services?.filter(({ PeerName }) => !PeerName).map((each) => [each.Name, worstOf(each)])),
+    [services],
+  );
+  const all = answer.value?.Edges ?? [];
+  const edges = service === undefined ? all : edgesAround(all, service, Number(hops));
+  const drawn = edgesToDraw(edges);
+  const nodeOf = (name: string, peer?: string): GraphNode => {
+    if (peer) return { id: `peer:${peer}/${name}`, title: name, detail: `at peer ${peer}` };
+    const detail = health.get(name) ?? 'not registered';
+    return { id: name, title: name, detail, tone: toneOf(detail), href: link('services', name, 'topology'), isSelected: name === service };
+  };
+  const nodes = new Map(
+    drawn.flatMap((edge) => [nodeOf(edge.Source, edge.SourcePeer), nodeOf(edge.Destination)]).map((node) => [node.id, node]),
+  );
+  const lines = drawn.map(
+    (edge): GraphEdge => ({
+      ...lineOf(edge),
+      isSelected: selected !== undefined && queryOf(selected) === queryOf(edge),
+      onSelect: () => select(edge),
+    }),
+  );
+  return (
+    <>
+      <div class="row">
+        <Select label="Period" value={period} onChange={setPeriod} options={WINDOWS} />
+        {service !== undefined && <Select label="Distance" value={hops} onChange={setHops} options={HOPS} />}
+      </div>
+      <Loaded answer={answer} what="edges">
+        {({ Truncated }) =>
+          edges.length === 0 ? (
+            <p class="empty">No calls in this period. An edge appears with its first call through the mesh.</p>
+          ) : (
+            <>
+              {Truncated && <Notice tone="warn">The servers have reached a limit, so edges may be missing.</Notice>}
+              {drawn.length < edges.length && (
+                <Notice>
+                  {drawn.length} of {formatCount(edges.length)} edges are drawn: those in trouble, then the busiest. Open a service to see
+                  its surroundings.
+                </Notice>
+              )}
+              <Graph label="Topology" nodes={[...nodes.values()]} edges={lines} />
+              {selected && <EdgePanel key={queryOf(selected)} pair={selected} period={period} />}
+              <Table what="edges" rows={edges} columns={edgeColumns(select)} id={idOf} />
+            </>
+          )
+        }
+      </Loaded>
+    </>
+  );
+}
+
+function idOf(edge: TrafficEdge): string {
+  return `${queryOf(edge)} ${edge.Protocol}`;
+}
+
+function lineOf(edge: TrafficEdge): GraphEdge {
+  const line = { id: idOf(edge), from: sourceOf(edge), to: edge.Destination };
+  const { LastOutcome, LastDenial, LatencyMs, Errors } = edge;
+  if (LastOutcome !== 'allowed')
+    return {
+      ...line,
+      tone: toneOf(LastOutcome),
+      title: LastOutcome,
+      detail: LastDenial ? `by ${LastDenial.Rule ?? 'default policy'}` : 'rule is hidden',
+    };
+  const title = `${formatRoughly(callsOf(edge))} ${edge.Protocol === 'http' ? 'req' : 'conn'}${LatencyMs ? `, ${formatLatency(LatencyMs.P50)}` : ''}`;
+  return {
+    ...line,
+    title,
+    detail: Errors === 0 ? 'no errors' : `${formatRoughly((100 * Errors) / Math.max(Errors, callsOf(edge)))} % errors`,
+  };
+}
+
+function edgeColumns(select: (pair: Pair) => void): readonly Column<TrafficEdge>[] {
+  return [
+    {
+      name: 'Edge',
+      value: describePair,
+      cell: (edge) => (
+        <button type="button" onClick={() => select(edge)}>
+          {describePair(edge)}
+        </button>
+      ),
+    },
+    {
+      name: 'Last call',
+      value: ({ LastOutcome }) => LastOutcome,
+      cell: (edge) => (
+        <>
+          <Status is={edge.LastOutcome} /> <Time at={edge.LastSeen} />
+        </>
+      ),
+    },
+    { name: 'Protocol', value: ({ Protocol }) => Protocol },
+    ...(['Allowed', 'Denied', 'Audited', 'Errors'] as const).map(
+      (name): Column<TrafficEdge> => ({ name, value: (edge) => edge[name], cell: (edge) => formatCount(edge[name]) }),
+    ),
+    ...(['P50', 'P99'] as const).map(
+      (name): Column<TrafficEdge> => ({
+        name,
+        value: ({ LatencyMs }) => LatencyMs?.[name] ?? 0,
+        cell: ({ LatencyMs }) => LatencyMs && formatLatency(LatencyMs[name]),
+      }),
+    ),
+  ];
+}
