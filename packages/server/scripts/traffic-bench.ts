@@ -9,7 +9,7 @@ import { systemClock } from '@lictor/protocol/system';
 import { listTraffic } from '../src/observed-traffic/list.ts';
 import { TrafficStore } from '../src/observed-traffic/store.ts';
 import { HOUR_MS, MINUTE_MS, RETENTION_MS } from '../src/observed-traffic/window.ts';
-import { SliceQueue } from '../src/peer-rpc/slices.ts';
+import { SliceQueue } from '../src/slices/steps.ts';
 
 const EDGES = 10_000;
 const counts = { Allowed: 100, Errors: 1, Latency: [0, 0, 0, 0, 1, 9, 30, 30, 20, 7, 2, 1] };

@@ -48,6 +48,19 @@ export const checkServiceNodeFilterType: FilterType = fields({
   Checks: { kind: 'list', item: healthCheckFilterType },
 });
 
+/** NodeInfo: /v1/internal/ui/nodes. */
+export const nodeInfoFilterType: FilterType = fields({
+  ID: STRING,
+  Node: STRING,
+  Partition: STRING,
+  PeerName: STRING,
+  Address: STRING,
+  TaggedAddresses: STRING_MAP,
+  Meta: STRING_MAP,
+  Services: { kind: 'list', item: nodeServiceFilterType },
+  Checks: { kind: 'list', item: healthCheckFilterType },
+});
+
 export const intentionFilterType: FilterType = fields({
   ID: STRING,
   Description: STRING,

@@ -12,6 +12,7 @@ export * from './event.ts';
 export * from './edge-gateway.ts';
 export * from './gateway.ts';
 export * from './intention.ts';
+export * from './internal.ts';
 export * from './keyring.ts';
 export * from './kv.ts';
 export * from './peering.ts';

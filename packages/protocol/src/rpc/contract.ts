@@ -50,6 +50,7 @@ import type {
 } from '../api/index.ts';
 import type { AllowedUpstream } from '../api/sidecar-snapshot.ts';
 import type { AclContract } from './acl-contract.ts';
+import type { InternalContract } from './internal-contract.ts';
 import type { PeeringContract } from './peering-contract.ts';
 import type { CallOptions } from './query.ts';
 import type { Idempotent, Read, Write } from './reply.ts';
@@ -122,7 +123,7 @@ export interface IntentionCheckReply {
  * return the applied index. In-process servers, connections to other servers and test doubles implement `ServerRpc` with them. `METHODS` says
  * who may call each method, and where it runs.
  */
-export interface RpcContract extends AclContract, PeeringContract {
+export interface RpcContract extends AclContract, InternalContract, PeeringContract {
   // catalog
   'Catalog.Register': Write<RegisterRequest, void>;
   'Catalog.Deregister': Write<DeregisterRequest, void>;

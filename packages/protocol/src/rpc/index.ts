@@ -1,6 +1,7 @@
 export * from './acl-contract.ts';
 export * from './contract.ts';
 export type { AclRule, Permission, RequiredAccess } from './acl-rule.ts';
+export type { InternalContract, JsonText } from './internal-contract.ts';
 export { METHOD_KINDS, METHODS, rulesOf } from './methods.ts';
 export type { CallTarget, MethodRules } from './method-rules.ts';
 export * from './reply.ts';

@@ -1,5 +1,5 @@
 import { isSameName, type ObservedTraffic, type TrafficEdge, type TrafficQuery } from '@lictor/protocol';
-import type { Steps } from '../peer-rpc/slices.ts';
+import type { Steps } from '../slices/steps.ts';
 import { isHidden, type ReadContext } from '../queries/acl.ts';
 import type { EdgeFacts } from './edge-history.ts';
 import type { TrafficStore } from './store.ts';

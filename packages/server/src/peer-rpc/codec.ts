@@ -5,7 +5,7 @@ import { encodeSteps, isHeavy } from './encode-steps.ts';
 import { MAX_VALUES, VIEWED_BYTES } from './limits.ts';
 import { packr, viewingPackr } from './msgpack.ts';
 import { invalidFrame } from './record.ts';
-import { runToEnd } from './slices.ts';
+import { runToEnd } from '../slices/steps.ts';
 
 export interface DecodedRequest {
   readonly method: string;

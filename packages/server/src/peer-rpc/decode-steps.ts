@@ -2,7 +2,7 @@ import { measureMsgpack, MAX_ENTRY_DEPTH, type MsgpackHead, readHead, type Value
 import { MAX_VALUES, VIEWED_BYTES } from './limits.ts';
 import { packr, viewingPackr } from './msgpack.ts';
 import { invalidFrame } from './record.ts';
-import type { Steps } from './slices.ts';
+import type { Steps } from '../slices/steps.ts';
 
 /** Bytes that are decoded in one step. A longer string or byte string is still one step. */
 const STEP_BYTES = 32 * 1024;

@@ -7,7 +7,7 @@ import { Body } from './body.ts';
 import { decodeValue, encodeValue } from './codec.ts';
 import { decodeSteps } from './decode-steps.ts';
 import { encodeSteps, isHeavy, STEP_BYTES } from './encode-steps.ts';
-import { runToEnd, type Steps } from './slices.ts';
+import { runToEnd, type Steps } from '../slices/steps.ts';
 
 /** So short that nearly every value takes several steps. */
 const stepBytes = fc.integer({ min: 16, max: 200 });

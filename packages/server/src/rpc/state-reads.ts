@@ -16,6 +16,7 @@ import { canonicalJson } from './canonical.ts';
 import type { ConsistencyGate } from './consistency.ts';
 import { enforce, type Method, type Read } from './method.ts';
 import { type Evaluate, type Evaluation, SharedQueries } from './shared-queries.ts';
+import { DeferredAnswer } from './sliced-reads.ts';
 import { type Rights, rightsOf, type TokenResolver, TokenWatches } from './tokens.ts';
 import type { ReadContext } from './types.ts';
 
@@ -39,6 +40,9 @@ export interface ReadCall {
   readonly signal: AbortSignal | undefined;
 }
 
+/** Only the replies of sliced reads are promises. */
+type Answer = ReadReply<unknown> | Promise<ReadReply<unknown>>;
+
 const OPEN: Rights = { authorizer: allowAll, index: 0 };
 
 /**
@@ -48,7 +52,7 @@ const OPEN: Rights = { authorizer: allowAll, index: 0 };
  * 2. Callers with equal permissions share the answer to the same request. No caller gets an answer that was filtered for other permissions.
  * 3. The index of an answer covers the caller's permissions, too: a client that asks again learns of rights that changed in between.
  *    Methods with `hasRowIndex` are the exception.
- * 4. A blocked caller is woken by a change of its permissions only when that changes its answer.
+ * 4. A blocked caller is woken by a change of its permissions only when that changes its answer, or when the read is a sliced one.
  */
 export class StateReads {
   readonly #datacenter: string;
@@ -67,12 +71,12 @@ export class StateReads {
   }
 
   /** Answers without a look into the cache of shared queries, for reads that are cheaper to evaluate. */
-  answerUncached(call: ReadCall): ReadReply<unknown> {
+  answerUncached(call: ReadCall): Answer {
     const { authorizer, index } = this.#rightsOf(call);
     return this.#reply(call, evaluate(call, this.#deps.store.plainReader(), authorizer, this.#datacenter), index);
   }
 
-  answer(call: ReadCall): ReadReply<unknown> {
+  answer(call: ReadCall): Answer {
     const rights = this.#rightsOf(call);
     return this.#reply(call, this.#evaluate(call, rights), rights.index);
   }
@@ -120,7 +124,7 @@ export class StateReads {
   }
 
   /** Uses the evaluation only when the permissions are still those that it was filtered for. */
-  #replyWithCurrentRights(call: ReadCall, evaluation: Evaluation, rights: Rights): ReadReply<unknown> {
+  #replyWithCurrentRights(call: ReadCall, evaluation: Evaluation, rights: Rights): Answer {
     const current = this.#rightsOf(call);
     if (permissionsOf(call, current) === permissionsOf(call, rights)) return this.#reply(call, evaluation, rights.index);
     // The answer shows the present state, so its index cannot be lower than one that the caller knows.
@@ -149,13 +153,15 @@ export class StateReads {
     return `${call.method.name} ${id} ${canonicalJson(call.request)}`;
   }
 
-  #reply(call: ReadCall, evaluation: Evaluation, lowestIndex: number): ReadReply<unknown> {
-    const { index } = evaluation;
+  #reply(call: ReadCall, evaluation: Evaluation, lowestIndex: number): Answer {
+    const { index, value } = evaluation;
+    if (value instanceof DeferredAnswer) return value.get().then((computed) => this.#reply(call, { index, ...computed }, lowestIndex));
     return replyOf(index >= lowestIndex ? evaluation : { ...evaluation, index: lowestIndex }, call, this.#deps.consensus);
   }
 
   /** Many callers compare the same two answers, so the last result is kept. */
   #isSame(before: Evaluation, now: Evaluation): boolean {
+    if (now.value instanceof DeferredAnswer) return before.value === now.value;
     if (this.#compared?.before !== before || this.#compared.now !== now) {
       const isSame = before.resultsFilteredByAcls === now.resultsFilteredByAcls && sameValue(before.value, now.value);
       this.#compared = { before, now, isSame };

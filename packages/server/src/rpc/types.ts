@@ -3,6 +3,7 @@ import type { Authorizer } from '@lictor/mesh';
 import type { Applied } from '../consensus/types.ts';
 import type { ReadContext } from '../queries/acl.ts';
 import type { StateReader } from '../state/types.ts';
+import type { DeferredAnswer } from './sliced-reads.ts';
 
 export type { ReadContext };
 
@@ -33,7 +34,13 @@ export type WriteEndpoint<M extends WriteMethod> = (
   context: WriteContext,
 ) => Promise<{ readonly index: number; readonly value: RpcValue<M> }>;
 
-export type ReadEndpoints = { readonly [M in ReadMethod]?: ReadEndpoint<M> };
+export type ReadEndpoints = {
+  readonly [M in ReadMethod]?: (
+    reader: StateReader,
+    request: RpcRequest<M>,
+    context: ReadContext,
+  ) => RpcValue<M> | DeferredAnswer<RpcValue<M>>;
+};
 export type WriteEndpoints = { readonly [M in WriteMethod]?: WriteEndpoint<M> };
 
 /** The context of an asynchronous read, which may also call other servers on behalf of its caller. */

@@ -4,6 +4,7 @@ import type { SnapshotFiles } from '@lictor/raft';
 import type { ServerAclConfig } from '../../acl/config.ts';
 import type { VerifierOf } from '../../auth-methods/verifiers.ts';
 import type { AclLeader } from '../../acl/leader.ts';
+import { SlicedReads } from '../sliced-reads.ts';
 import type { EndpointTable } from '../types.ts';
 import { createAclAccessReads, createAclAccessWrites, resolveToken } from './acl/access.ts';
 import { createAuthMethodReads, createAuthMethodWrites } from './acl/auth-method.ts';
@@ -27,6 +28,7 @@ import { createEdgeGatewayReads } from './edge-gateway.ts';
 import { createEventAsyncReads, type FireEvent } from './event.ts';
 import { healthReads } from './health.ts';
 import { createIntentionReads, intentionWrites } from './intention.ts';
+import { createInternalReads } from './internal.ts';
 import { createKvReads, kvWrites } from './kv.ts';
 import { operatorReads } from './operator.ts';
 import {
@@ -95,6 +97,7 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...createDiscoveryChainReads(services.connectCa !== null),
       ...createEdgeGatewayReads(services.ingressPlace),
       ...createIntentionReads(services.defaultIntentionPolicy),
+      ...createInternalReads(new SlicedReads(services.store, services.clock), services.ingressPlace, services.defaultIntentionPolicy),
       ...createKvReads(aclConfig?.hasKeyListPolicy ?? false),
       ...operatorAutopilotReads,
       ...operatorReads,

@@ -130,7 +130,7 @@ function match(defaultVerdict: Verdict): ReadEndpoint<'Intention.Match'> {
 }
 
 /** Intentions that may match: by destination, those of the name and of the wildcard; by source, those that list either of them. */
-function candidates(reader: StateReader, by: 'source' | 'destination', name: string): readonly Intention[] {
+export function candidates(reader: StateReader, by: 'source' | 'destination', name: string): readonly Intention[] {
   if (by === 'destination') return [...intentionsFor(reader, name), ...(name === WILDCARD ? [] : intentionsFor(reader, WILDCARD))];
   const entries = new Map<string, ConfigEntry>();
   for (const source of new Set([name, WILDCARD])) {
@@ -199,7 +199,7 @@ function mayRead({ SourceName, SourcePeer, DestinationName }: Intention, { autho
   );
 }
 
-function readable(intentions: readonly Intention[], context: ReadContext): readonly Intention[] {
+export function readable(intentions: readonly Intention[], context: ReadContext): readonly Intention[] {
   return visible(context, intentions, (intention) => mayRead(intention, context));
 }
 

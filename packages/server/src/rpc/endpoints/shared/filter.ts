@@ -6,6 +6,7 @@ import {
   healthCheckFilterType,
   intentionFilterType,
   nodeFilterType,
+  nodeInfoFilterType,
   nodeServiceFilterType,
   serviceDefaultsFilterType,
   serviceInstanceFilterType,
@@ -17,6 +18,7 @@ import {
   type Intention,
   LictorError,
   type Node,
+  type NodeInfo,
   type NodeService,
   type ServiceInstance,
 } from '@lictor/protocol';
@@ -29,6 +31,7 @@ const wantAll = (): boolean => true;
 
 /** Filters for lists. They must run after ACL filtering, or their results would reveal the content of hidden rows. */
 export const nodeFilter: PredicateOf<Node> = predicateOver(nodeFilterType);
+export const nodeInfoFilter: PredicateOf<NodeInfo> = predicateOver(nodeInfoFilterType);
 export const nodeServiceFilter: PredicateOf<NodeService> = predicateOver(nodeServiceFilterType);
 export const serviceInstanceFilter: PredicateOf<ServiceInstance> = predicateOver(serviceInstanceFilterType);
 export const checkFilter: PredicateOf<HealthCheck> = predicateOver(healthCheckFilterType);

@@ -73,3 +73,13 @@ export function runToEnd<T>(steps: Steps<T>): T {
     if (done === true) return value;
   }
 }
+
+/** `flatMap` with a step for each item. */
+export function* flatMapInSteps<Item, Result>(items: Iterable<Item>, map: (item: Item) => readonly Result[]): Steps<Result[]> {
+  const results: Result[] = [];
+  for (const item of items) {
+    for (const result of map(item)) results.push(result);
+    yield;
+  }
+  return results;
+}

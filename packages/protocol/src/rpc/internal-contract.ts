@@ -1,0 +1,25 @@
+import type { CatalogOverview, Intention, ListedService, NodeInfo, ServiceSummary, ServiceTopology, TopologyKind } from '../api/index.ts';
+import type { Read } from './reply.ts';
+
+/** A value as the HTTP API shows it. Agents only pass such values on, and long lists of texts travel several times faster than objects. */
+export type JsonText<Value> = string & { readonly jsonOf?: Value };
+
+/** Without a peer, the local rows and those of all peers are listed. */
+interface Listing {
+  readonly filter: string;
+  readonly peer: string;
+}
+
+/** The methods behind /v1/internal/ui. */
+export interface InternalContract {
+  'Internal.NodeDump': Read<Listing, readonly JsonText<NodeInfo>[]>;
+  'Internal.NodeInfo': Read<{ readonly node: string; readonly peer: string }, JsonText<NodeInfo> | null>;
+  /** The filter chooses instances, before they are added up. */
+  'Internal.ServiceSummaries': Read<Listing, readonly JsonText<ListedService>[]>;
+  /** Only the names are filled in. */
+  'Internal.ExportedServices': Read<{ readonly peer: string }, readonly ListedService[]>;
+  'Internal.CatalogOverview': Read<object, CatalogOverview>;
+  'Internal.GatewayServices': Read<{ readonly gateway: string }, readonly ServiceSummary[]>;
+  'Internal.GatewayIntentions': Read<{ readonly gateway: string }, readonly Intention[]>;
+  'Internal.ServiceTopology': Read<{ readonly service: string; readonly kind: TopologyKind }, ServiceTopology>;
+}

@@ -1,0 +1,112 @@
+import { EDGE_KINDS, foldName, type ServiceTopology, type TopologyKind, type TopologyNeighbour } from '@lictor/protocol';
+import { objectsOf, protocolOf } from '../../fsm/config-entries/chain.ts';
+import { readConfigEntry } from '../../fsm/config-entries/write.ts';
+import { configEntriesTable } from '../../state/tables/config-entries.ts';
+import { meshServiceOf, type ServiceRow, servicesTable } from '../../state/tables/services.ts';
+import type { StateReader } from '../../state/types.ts';
+import { isHidden, type ReadContext } from '../acl.ts';
+import type { Steps } from '../../slices/steps.ts';
+import { findServicesBehind } from './gateways.ts';
+import { emptyTally, summarize, tallyServices } from './tally.ts';
+
+const CHAIN_KINDS = ['service-router', 'service-splitter', 'service-resolver'] as const;
+
+type Verdict = TopologyNeighbour['Intention'];
+
+export interface TopologyQuery {
+  readonly service: string;
+  readonly kind: TopologyKind;
+  readonly decide: (source: string, destination: string) => Verdict;
+}
+
+/** How a service reaches others. All names in this file are folded. */
+interface Caller {
+  /** The upstreams of its sidecars, or the services behind it as a gateway. */
+  readonly upstreams: Set<string>;
+  /** It has a transparent proxy or is native, so it can call whatever intentions allow. */
+  dialsAny: boolean;
+  isGateway: boolean;
+}
+
+/** The neighbours of a service in this datacenter that the caller may read. */
+export function* findTopology(reader: StateReader, query: TopologyQuery, context: ReadContext): Steps<ServiceTopology> {
+  const service = foldName(query.service);
+  const callers = yield* findCallers(reader, context.datacenter);
+  const own = callers.get(service);
+  const declared = query.kind === '' ? (own?.upstreams ?? new Set<string>()) : new Set(findServicesBehind(reader, service).map(foldName));
+  // An upstream also leads here through routers, splitters and resolvers.
+  const aliases = new Set([service]);
+  for (const name of aliases) for (const entry of reader.find(configEntriesTable, 'chain-link', name)) aliases.add(foldName(entry.Name));
+
+  const Upstreams: TopologyNeighbour[] = [];
+  const Downstreams: TopologyNeighbour[] = [];
+  for (const name of [...new Set([...callers.keys(), ...declared])].sort()) {
+    yield;
+    if (name === service) continue;
+    const other = callers.get(name);
+    if (declared.has(name) || (own?.dialsAny === true && other?.isGateway === false)) {
+      Upstreams.push(...(yield* describe(reader, name, declared.has(name), query.decide(service, name), context)));
+    }
+    const declaresThis = aliases.values().some((alias) => other?.upstreams.has(alias));
+    if (declaresThis || (other?.dialsAny === true && query.kind === '')) {
+      Downstreams.push(...(yield* describe(reader, name, declaresThis, query.decide(name, service), context)));
+    }
+  }
+  const proxies = [...reader.find(servicesTable, 'connect', service)];
+  const TransparentProxy = proxies.length > 0 && proxies.every(({ Proxy }) => Proxy.Mode === 'transparent');
+  return { Protocol: protocolFor(reader, query), TransparentProxy, Upstreams, Downstreams };
+}
+
+function* findCallers(reader: StateReader, datacenter: string): Steps<ReadonlyMap<string, Caller>> {
+  const callers = new Map<string, Caller>();
+  for (const row of reader.scan(servicesTable)) {
+    yield;
+    const isGateway = EDGE_KINDS.some((kind) => kind === row.Kind);
+    const name = foldName(isGateway || row.Kind === '' ? row.Service : meshServiceOf(row));
+    if (name === '' || name === 'consul') continue;
+    const caller = callers.get(name) ?? { upstreams: new Set(), dialsAny: false, isGateway: false };
+    callers.set(name, caller);
+    const upstreams = isGateway && !caller.isGateway ? findServicesBehind(reader, name) : localUpstreams(row, datacenter);
+    for (const upstream of upstreams) caller.upstreams.add(foldName(upstream));
+    caller.dialsAny ||= row.Connect.Native || row.Proxy.Mode === 'transparent';
+    caller.isGateway ||= isGateway;
+  }
+  return callers;
+}
+
+function localUpstreams({ Proxy }: ServiceRow, datacenter: string): readonly string[] {
+  return Proxy.Upstreams.flatMap(({ DestinationType, DestinationPeer, DestinationName, Datacenter }) =>
+    DestinationType === 'prepared_query' || DestinationPeer || (Datacenter || datacenter) !== datacenter ? [] : DestinationName,
+  );
+}
+
+/** The neighbour, or nothing when it cannot be called, is hidden, or has neither instances nor routing. */
+function* describe(
+  reader: StateReader,
+  name: string,
+  isDeclared: boolean,
+  Intention: Verdict,
+  context: ReadContext,
+): Steps<TopologyNeighbour[]> {
+  if (!(isDeclared || Intention.Allowed || Intention.HasPermissions) || isHidden(context, 'service', name)) return [];
+  const rows = new Set([...reader.find(servicesTable, 'service', name), ...reader.find(servicesTable, 'connect', name)]);
+  const tally = (yield* tallyServices(reader, rows, context)).get(name);
+  if (tally !== undefined) return [{ ...summarize(tally), Source: isDeclared ? 'proxy-registration' : sourceOf(Intention), Intention }];
+  const [routing] = CHAIN_KINDS.flatMap((kind) => readConfigEntry(reader, kind, name) ?? []);
+  if (rows.size > 0 || routing === undefined) return [];
+  return [{ ...summarize(emptyTally(routing.Name)), Datacenter: context.datacenter, Source: 'routing-config', Intention }];
+}
+
+function sourceOf({ HasExact, DefaultAllow }: Verdict): TopologyNeighbour['Source'] {
+  if (HasExact) return 'specific-intention';
+  return DefaultAllow ? 'default-allow' : 'wildcard-intention';
+}
+
+/** A gateway whose listeners differ has only connections in common. */
+function protocolFor(reader: StateReader, { service, kind }: TopologyQuery): string {
+  if (kind === '') return protocolOf((entryKind, name) => readConfigEntry(reader, entryKind, name), service);
+  const [first = '', ...others] = new Set(
+    objectsOf(readConfigEntry(reader, kind, service)?.Listeners).map(({ Protocol }) => String(Protocol)),
+  );
+  return others.length === 0 ? first : 'tcp';
+}
