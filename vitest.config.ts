@@ -21,7 +21,8 @@ class SlowFirstSequencer extends BaseSequencer {
 
 export default defineConfig({
   resolve: { conditions: ['lictor-source'] },
-  ssr: { resolve: { conditions: ['lictor-source', 'node', 'import', 'default'] } },
+  // Node gets these conditions, too. With `import` among them, `require` would load the ES module of a dual package.
+  ssr: { resolve: { conditions: ['lictor-source', 'node'] } },
   test: {
     include: suite === 'long' ? LONG : QUICK,
     exclude: ['**/node_modules/**', '**/dist/**', ...(suite === 'quick' ? LONG : [])],

@@ -1,6 +1,7 @@
 // Bundles the command line into packages/cli/dist/bundle: a small entry, and chunks beside it
-// that each command loads on demand.
+// that each command loads on demand. It also builds the web UI, of which the bundle gets a copy.
 // Sources are read directly (the `lictor-source` condition), so nothing need be built before.
+import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, relative, resolve, sep } from 'node:path';
@@ -23,7 +24,7 @@ const bundle = await rolldown({
   platform: 'node',
   checks: { pluginTimings: false },
   resolve: { conditionNames: ['lictor-source', 'node', 'module', 'default'] },
-  plugins: [nativeAddons(), ownModulesHaveNoSideEffects(), builtinsWithoutImports()],
+  plugins: [nativeAddons(), webUi(), ownModulesHaveNoSideEffects(), builtinsWithoutImports()],
   onLog: (level, log, handler) => {
     // A package that is not there must fail the build, not the first command that needs it.
     if (log.code === 'UNRESOLVED_IMPORT') throw new Error(log.message);
@@ -71,6 +72,25 @@ function bundleClassicLevel(code) {
   }
   const here = "require('node:path').dirname(require('node:url').fileURLToPath(import.meta.url))";
   return replaceOnce(code, '(__dirname)', `(require('node:path').join(${here}, 'native', 'classic-level'))`);
+}
+
+/** The site lies beside the bundle, and the agent looks there instead of in @lictor/ui. */
+function webUi() {
+  const ui = join(PACKAGES, 'ui');
+  const site = join(ui, 'dist', 'site');
+  return {
+    name: 'web-ui',
+    buildStart() {
+      // A test that bundles for itself must not empty the folder from which the agents of other tests serve.
+      if (process.argv[2] === undefined || !existsSync(site)) {
+        const vite = join(packageFolder('vite', ui), 'bin', 'vite.js');
+        const env = { ...process.env, NODE_ENV: 'production' };
+        execFileSync(process.execPath, [vite, 'build', '--logLevel=warn'], { cwd: ui, env, stdio: 'inherit' });
+      }
+      cpSync(site, join(staging, 'site'), { recursive: true });
+    },
+    transform: (code, id) => (id.endsWith(join('http', 'ui', 'site.ts')) ? replaceOnce(code, '@lictor/ui/site/', './site/') : null),
+  };
 }
 
 function packageFolder(name, from) {

@@ -9,6 +9,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   statSync,
   symlinkSync,
@@ -47,10 +48,12 @@ for (const name of names) checkContents(name);
 await checkContainersWithoutTestcontainers();
 symlinkSync(join(ROOT, 'packages', 'testing', 'node_modules', 'testcontainers'), join(packed, 'node_modules', 'testcontainers'));
 await checkNodeGuide();
-for (const name of names) await checkEntryPoints(name);
-await checkTypes('all packages, for a bundler', names.map(consumerOf), BUNDLER);
+const libraries = names.filter((name) => entriesOf(join(ROOT, 'packages', name)).length > 0);
+for (const name of libraries) await checkEntryPoints(name);
+await checkTypes('all packages, for a bundler', libraries.map(consumerOf), BUNDLER);
 await checkFirstRelease();
 await checkExpress();
+await checkWebUi();
 await runMainJob(await cloning);
 
 process.stdout.write(`${counts.passed} passed, ${counts.failed} failed\n`);
@@ -123,11 +126,14 @@ async function checkNodeGuide() {
       return file;
     }),
   );
+  // The agent brings fastify along, which a project with only the SDK does not have.
+  const fastify = join(packed, 'node_modules', 'fastify');
+  renameSync(fastify, `${fastify}.hidden`);
   await checkTypes('@lictor/sdk/connect in ESM and CommonJS', plain, ['--module', 'nodenext']);
   const { code, output } = await run(pinnedNode(), ['--input-type=commonjs', '--eval', "require('@lictor/sdk/connect')"], packed);
   report('@lictor/sdk/connect: can be required', code === 0, output);
-  for (const peer of ['fastify', 'undici'])
-    symlinkSync(join(ROOT, 'packages', 'sdk', 'node_modules', peer), join(packed, 'node_modules', peer));
+  renameSync(`${fastify}.hidden`, fastify);
+  symlinkSync(join(ROOT, 'packages', 'sdk', 'node_modules', 'undici'), join(packed, 'node_modules', 'undici'));
   await checkTypes('@lictor/sdk/connect with its peers in ESM and CommonJS', withPeers.flat(), ['--module', 'nodenext']);
 }
 
@@ -161,6 +167,19 @@ async function checkExpress() {
   report('@lictor/sdk/connect: serves an Express application', code === 0, output);
 }
 
+async function checkWebUi() {
+  const program = `
+    import { startCluster } from '@lictor/testing/cluster';
+    const cluster = await startCluster({ servers: 1, hcl: 'ui_config { enabled = true }' });
+    const base = cluster.agent.httpAddress + '/ui/';
+    const [asset] = /assets[^"]+/.exec(await (await fetch(base)).text());
+    process.exitCode = (await fetch(base + asset)).ok ? 0 : 1;
+    await cluster.stop();`;
+  const { code, output } = await run(pinnedNode(), ['--input-type=module', '--eval', program], packed);
+  report('@lictor/ui: an agent serves its page and assets', code === 0, output);
+  report('@lictor/cli: the bundle has the web UI', existsSync(join(packed, 'node_modules/@lictor/cli/dist/bundle/site/index.html')));
+}
+
 async function checkTypes(what, files, flags) {
   const { code, output } = await run(pinnedNode(), [TYPESCRIPT, '--noEmit', '--strict', '--target', 'es2024', ...flags, ...files], packed);
   report(`${what}: types`, code === 0, output);
@@ -170,8 +189,11 @@ function consumerOf(name) {
   return join(packed, `${name}.ts`);
 }
 
+/** The modules that a package exports. A pattern stands for other files. */
 function entriesOf(source) {
-  return Object.entries(manifestOf(source).exports).map(([path, conditions]) => ({ path, ...conditions }));
+  return Object.entries(manifestOf(source).exports)
+    .filter(([path]) => !path.includes('*'))
+    .map(([path, conditions]) => ({ path, ...conditions }));
 }
 
 function manifestOf(source) {

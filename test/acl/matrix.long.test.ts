@@ -1,4 +1,7 @@
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, expectTypeOf, it } from 'vitest';
 import { createRoutes, type RouteName } from '../../packages/client-agent/src/http/routes.ts';
 import type { Route } from '../../packages/client-agent/src/http/routing/route.ts';
@@ -8,6 +11,7 @@ import { aclTrials } from './matrix/acl.ts';
 import { agentTrials } from './matrix/agent.ts';
 import { catalogTrials, meshTrials, storeTrials } from './matrix/data.ts';
 import { CANARY, FIRST_KEY, type Manage } from './matrix/fixtures.ts';
+import { internalUiTrials } from './matrix/internal-ui.ts';
 import { operatorTrials } from './matrix/operator.ts';
 import { peeringTrials } from './matrix/peering.ts';
 import type { Trial, Trials } from './matrix/trial.ts';
@@ -17,6 +21,7 @@ const TRIALS: Trials<'/'> = {
   ...aclTrials,
   ...agentTrials,
   ...catalogTrials,
+  ...internalUiTrials,
   ...meshTrials,
   ...storeTrials,
   ...operatorTrials,
@@ -40,12 +45,15 @@ type Ask = (token: string) => Promise<Answer>;
 
 let cluster: LocalCluster;
 let serverGossipAddress: string;
+const metricsBackend = createServer((_request, response) => response.end(CANARY));
 beforeAll(async () => {
-  cluster = await startCluster({ clients: 1, acl: true, hcl: `encrypt = "${FIRST_KEY}"` });
+  await once(metricsBackend.listen(0, '127.0.0.1'), 'listening');
+  const ui = `ui_config { enabled = true metrics_proxy { base_url = "http://127.0.0.1:${(metricsBackend.address() as AddressInfo).port}" } }`;
+  cluster = await startCluster({ clients: 1, acl: true, hcl: `encrypt = "${FIRST_KEY}" ${ui}` });
   const server = (await cluster.agent.client.agent.members()).find(({ Name }) => Name === 'server-1');
   serverGossipAddress = `127.0.0.1:${server?.Port}`;
 });
-afterAll(() => cluster.stop());
+afterAll(() => cluster.stop().finally(() => metricsBackend.close()));
 
 describe('on a client agent with default deny', () => {
   it.each(cases)('%s needs %s', async (_request, _needs, route, trial) => {

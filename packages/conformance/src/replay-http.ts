@@ -34,6 +34,7 @@ export const HTTP_GROUPS = [
   'query',
   'snapshot',
   'acl',
+  'ui-internal',
 ] as const;
 
 export interface ReplayOptions {

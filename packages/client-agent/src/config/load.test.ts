@@ -320,9 +320,9 @@ describe('deprecated, Enterprise and inert options', () => {
   });
 
   it('get a warning when they have no effect yet', () => {
-    const warning = '"ui_config.dir" is accepted for compatibility and has no effect in this version of Lictor';
-    expect(loadTexts({ '/a.hcl': 'ui_config { dir = "/ui" }' }).warnings).toContain(warning);
-    expect(loadTexts({}, { flags: new Map([['ui-dir', ['/ui']]]) }).warnings).toContain(warning);
+    const warning = '"enable_syslog" is accepted for compatibility and has no effect in this version of Lictor';
+    expect(loadTexts({ '/a.hcl': 'enable_syslog = true' }).warnings).toContain(warning);
+    expect(loadTexts({}, { flags: new Map([['syslog', ['true']]]) }).warnings).toContain(warning);
     expect(loadTexts({}).warnings).toEqual([]);
     const unchanged = 'enable_syslog = false disable_remote_exec = true primary_gateways = [] telemetry { dogstatsd_addr = "" }';
     expect(loadTexts({ '/a.hcl': unchanged }).warnings).toEqual([]);

@@ -55,7 +55,7 @@ export function loadConfig(request: LoadRequest, environment: LoadEnvironment): 
   try {
     const built = buildRuntime(raw, origins, { ...environment, isDevMode: request.isDevMode });
     const config = settleFederation(built, raw, (warning) => warnings.push(warning));
-    warnings.push(...validateRuntime(config, { raw, origins, files: environment.files }));
+    warnings.push(...config.warnings, ...validateRuntime(config, { raw, origins, files: environment.files }));
     warnings.push(...(environment.checkTls?.(config, { ...environment, describeOption: (key) => describeTlsOption(key, origins) }) ?? []));
     warnings.push(...(environment.inspect?.(config, (block) => origins.ofBlock(block)?.placeOf([])) ?? []));
     environment.checkStart?.(config);

@@ -181,7 +181,14 @@ export interface RuntimeConfig extends FirstReleaseSettings {
     /** The endpoint is a secret because a URL can contain a password. */
     readonly otlp: { readonly endpoint: Secret; readonly headers: Readonly<Record<string, Secret>>; readonly intervalMs: number };
   };
-  readonly ui: { readonly enabled: boolean; readonly contentPath: string };
+  readonly ui: {
+    readonly enabled: boolean;
+    readonly contentPath: string;
+    /** Empty for the built-in UI. */
+    readonly dir: string;
+    readonly dashboardUrlTemplates: Readonly<Record<string, string>>;
+    readonly metricsProxy: MetricsProxyConfig | null;
+  };
   readonly sessionTtlMinMs: number;
   readonly services: readonly ServiceDefinition[];
   readonly checks: readonly CheckDefinition[];
@@ -297,4 +304,13 @@ export interface AclOptions extends Omit<AclSettings, 'defaultPolicy'> {
   readonly initialManagementToken: Secret;
   readonly hasKeyListPolicy: boolean;
   readonly authMethodAllowedHosts: readonly string[];
+}
+
+/** The backend behind /v1/internal/ui/metrics-proxy. */
+export interface MetricsProxyConfig {
+  /** It may contain a password. */
+  readonly baseUrl: Secret;
+  readonly pathAllowlist: readonly string[];
+  /** Names are in lower case. */
+  readonly headers: readonly { readonly name: string; readonly value: Secret }[];
 }

@@ -74,7 +74,7 @@ export interface ApiDeps {
   readonly httpsIdentity?: HttpsIdentity;
   /**
    * Serves a web UI or other pages: it gets every request outside of `/v1` for which the agent has no page of its own. The response already
-   * has the headers of `http_config.response_headers`. When absent, these paths have a page that stands for the UI, and 404s.
+   * has the headers of `http_config.response_headers`. When absent, the built-in UI answers below its path, and other paths are 404.
    */
   readonly webHandler?: RequestListener;
   stats(): AgentStats;

@@ -14,9 +14,11 @@ import { accessCheck, requireThroughout, watchAccess, withRights } from './routi
 import { denialReply, isAclDenial } from './routing/denial-reply.ts';
 import type { Route } from './routing/route.ts';
 import { type Endpoint, isCleanPath, KV_PATH, Router } from './routing/router.ts';
+import { isWatchable } from './routing/watchable.ts';
 import { foreignWriteError, isSafeMethod, refuseLeadingSlash } from './routing/write-access.ts';
 import { type NonApiDeps, serveNonApi } from './serve-non-api.ts';
 import { createHttpSettings, type HttpSettings, NOSNIFF } from './settings.ts';
+import { createUiHandler } from './ui/handler.ts';
 
 /** Takes a request from its URL to its answer: finds the route, applies the rules that all endpoints share, and answers errors. */
 export class Dispatcher {
@@ -36,6 +38,13 @@ export class Dispatcher {
     this.#nonApi = {
       isPrefix: (path) => this.#router.isPrefixWithoutSlash(path),
       webHandler: deps.webHandler,
+      uiHandler: createUiHandler({
+        config: () => deps.config(),
+        clock: deps.clock,
+        logger: deps.logger,
+        read: (message, url, signal) => this.#read(message, url, signal),
+        signalFor: (response) => blocking.signalFor(response),
+      }),
       isStopping: () => blocking.isStopping,
     };
     this.#settings = createHttpSettings(deps.config(), deps.logger);
@@ -95,12 +104,11 @@ export class Dispatcher {
       response.writeHead(500, [...settings.baseHeaders, 'Content-Type', 'text/plain; charset=utf-8', 'Content-Length', '0']).end();
       return;
     }
-    const pathSuffix = endpoint.path.endsWith('/') ? target.path.slice(endpoint.path.length) : '';
     const scope: RequestScope = {
       createSignal: () => this.#signalFor(request, response),
       defaultToken: () => this.#deps.tokens.get('default'),
     };
-    const request = new ApiRequest(message, target, pathSuffix, query, settings.config, scope);
+    const request = new ApiRequest(message, target, suffixOf(endpoint, target), query, settings.config, scope);
     if (query.has('token')) this.#log.tokenInQuery(request);
     void this.#answer(endpoint, request, response, settings)
       .catch((thrown: unknown) => this.#answerError(thrown, request, response, settings))
@@ -112,27 +120,62 @@ export class Dispatcher {
       });
   }
 
+  /** Answers a GET of `url` for the sender of `message`, under the rules of a request of its own. Such reads repeat, so none is logged. */
+  async #read(message: IncomingMessage, url: string, signal: AbortSignal): Promise<Reply> {
+    const target = parseTarget(url);
+    const query = target && parseQueryString(target.rawQuery);
+    if (target === undefined || query === undefined || !isPrintablePath(target.path)) return textReply(400, 'Invalid URL');
+    const endpoint = this.#find(target, 'GET');
+    const route = endpoint?.routes.get('GET');
+    if (endpoint === undefined || route === undefined || !isWatchable(route)) return textReply(400, 'This path cannot be watched');
+    const settings = this.#currentSettings();
+    let unwatch: (() => void) | undefined;
+    const request: ApiRequest = new ApiRequest(message, target, suffixOf(endpoint, target), query, settings.config, {
+      createSignal: () => this.#untilRefused(request, signal, (end) => (unwatch = end)),
+      defaultToken: () => this.#deps.tokens.get('default'),
+      isCompact: true,
+    });
+    try {
+      return await this.#replyTo(endpoint, request, settings);
+    } catch (thrown) {
+      return errorReply(request.refusal ?? LictorError.from(thrown), request);
+    } finally {
+      unwatch?.();
+    }
+  }
+
   #signalFor(request: ApiRequest, response: ServerResponse): AbortSignal {
     // The client may have left while its token was resolved.
     if (response.destroyed) return AbortSignal.abort();
-    const signal = this.#blocking.signalFor(response);
+    return this.#untilRefused(request, this.#blocking.signalFor(response), (unwatch) => response.once('close', unwatch));
+  }
+
+  /** Makes the signal also abort when the token loses its access. `atEnd` gets the function to call when the request is over. */
+  #untilRefused(request: ApiRequest, signal: AbortSignal, atEnd: (unwatch: () => void) => void): AbortSignal {
     if (request.accessCheck === undefined) return signal;
     const refused = new AbortController();
     const unwatch = watchAccess(request, this.#deps, request.accessCheck, (error) => {
       request.refusal = error;
       refused.abort(error);
     });
-    response.once('close', unwatch);
+    atEnd(unwatch);
     return AbortSignal.any([signal, refused.signal]);
   }
 
   async #answer(endpoint: Endpoint, request: ApiRequest, response: ServerResponse, settings: HttpSettings): Promise<void> {
+    const reply = await this.#replyTo(endpoint, request, settings);
+    if (response.destroyed) return;
+    if (this.#blocking.isStopping) response.shouldKeepAlive = false;
+    if (reply.stream !== undefined) await sendStream(response, settings.baseHeaders, request, reply, reply.stream);
+    else await sendReply(response, settings.baseHeaders, request, reply);
+  }
+
+  async #replyTo(endpoint: Endpoint, request: ApiRequest, settings: HttpSettings): Promise<Reply> {
     const blocked = settings.config.http.blockEndpoints.some((prefix) => request.target.path.startsWith(prefix));
     if (blocked) throw new LictorError('permission-denied', 'Endpoint is blocked by agent configuration');
     const route = endpoint.routes.get(request.method);
     if (route === undefined || endpoint.methodsOf?.(request.pathSuffix).includes(route.method) === false) {
-      await sendReply(response, settings.baseHeaders, request, withoutRoute(endpoint, request));
-      return;
+      return withoutRoute(endpoint, request);
     }
     const refused = foreignWriteError(request.message, settings);
     if (refused !== undefined) throw refused;
@@ -148,10 +191,7 @@ export class Dispatcher {
       if (request.refusal !== undefined) throw request.refusal;
       if (request.accessCheck !== undefined) await withRights(request, this.#deps, request.accessCheck);
     }
-    if (response.destroyed) return;
-    if (this.#blocking.isStopping) response.shouldKeepAlive = false;
-    if (reply.stream !== undefined) await sendStream(response, settings.baseHeaders, request, reply, reply.stream);
-    else await sendReply(response, settings.baseHeaders, request, reply);
+    return reply;
   }
 
   async #answerError(thrown: unknown, request: ApiRequest, response: ServerResponse, settings: HttpSettings): Promise<void> {
@@ -161,17 +201,21 @@ export class Dispatcher {
       response.destroy();
       return;
     }
-    const status = error.code === 'cancelled' ? 500 : error.httpStatus;
     if (this.#blocking.isStopping) response.shouldKeepAlive = false;
-    const headers = errorHeaders(error);
-    const reply = isAclDenial(error) ? denialReply(error, request, headers) : textReply(status, error.message, headers);
+    const reply = errorReply(error, request);
     if (request.message.complete || error.code !== 'too-large') await sendReply(response, settings.baseHeaders, request, reply);
     else refuseUpload(request.message, response, settings.baseHeaders, reply);
   }
 }
 
-function errorHeaders(error: LictorError): readonly string[] {
-  return error instanceof ReplyHeadersError ? error.headers : [];
+function suffixOf({ path }: Endpoint, target: RequestTarget): string {
+  return path.endsWith('/') ? target.path.slice(path.length) : '';
+}
+
+function errorReply(error: LictorError, request: ApiRequest): Reply {
+  const headers = error instanceof ReplyHeadersError ? error.headers : [];
+  if (isAclDenial(error)) return denialReply(error, request, headers);
+  return textReply(error.code === 'cancelled' ? 500 : error.httpStatus, error.message, headers);
 }
 
 function withAppliedIndex(reply: Reply, { appliedIndex }: ApiRequest): Reply {

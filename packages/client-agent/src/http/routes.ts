@@ -12,6 +12,8 @@ import { coordinateRoutes } from './v1/coordinate.ts';
 import { discoveryChainRoutes } from './v1/discovery-chain.ts';
 import { eventRoutes } from './v1/event.ts';
 import { healthRoutes } from './v1/health.ts';
+import { metricsProxyRoutes } from './v1/internal/metrics-proxy.ts';
+import { internalUiRoutes } from './v1/internal/ui.ts';
 import { kvRoutes } from './v1/kv.ts';
 import { gatewayServicesRoutes } from './v1/gateway-services.ts';
 import { operatorRoutes } from './v1/operator.ts';
@@ -39,6 +41,8 @@ const listApiRoutes = () => [
   ...discoveryChainRoutes,
   ...eventRoutes,
   ...healthRoutes,
+  ...internalUiRoutes,
+  ...metricsProxyRoutes,
   ...kvRoutes,
   ...operatorRoutes,
   ...operatorAutopilotRoutes,

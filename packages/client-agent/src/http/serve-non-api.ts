@@ -16,10 +16,11 @@ export interface NonApiDeps {
   /** True for a prefix of the API without its last slash. */
   readonly isPrefix: (path: string) => boolean;
   readonly webHandler: RequestListener | undefined;
+  readonly uiHandler: RequestListener;
   readonly isStopping: () => boolean;
 }
 
-/** Serves every path outside of the API: `/`, redirects to clean paths, the web handler or a page in its place, and Consul's 404 texts. */
+/** Serves every path outside of the API: `/`, redirects to clean paths, the web handler or the web UI, and Consul's 404 texts. */
 export function serveNonApi(
   message: IncomingMessage,
   response: ServerResponse,
@@ -53,12 +54,13 @@ export function serveNonApi(
   if (ui.enabled && `${escapedPath}/` === ui.contentPath) return redirect(307, ui.contentPath);
   const isOfUi = ui.enabled && escapedPath.startsWith(ui.contentPath);
   const isOwnPage = !isOfUi && (escapedPath === '/' || (ui.enabled && escapedPath === '/robots.txt'));
-  if (deps.webHandler !== undefined && !isOwnPage && !API_PATH.test(target.path)) {
+  const given = isOwnPage || API_PATH.test(target.path) ? undefined : deps.webHandler;
+  const handler = given ?? (isOfUi ? deps.uiHandler : undefined);
+  if (handler !== undefined) {
     const refused = foreignWriteError(message, settings);
     if (refused !== undefined) return send(refused.httpStatus, TEXT, refused.message);
-    return passOn(message, response, settings, deps.webHandler, deps.isStopping);
+    return passOn(message, response, settings, handler, deps.isStopping);
   }
-  if (isOfUi) return send(200, HTML, UI_PAGE, UI_HEADERS);
   if (ui.enabled && escapedPath === '/robots.txt') return send(200, TEXT, 'User-agent: *\nDisallow: /\n');
   if (escapedPath !== '/') return send(404, TEXT, notFoundText(target.path));
   if (ui.enabled) return redirect(301, ui.contentPath);
@@ -84,8 +86,6 @@ function notRedirectedText(path: string, location: string): string {
   return `Invalid URL path ${escapeLocation(path)}: did you mean ${escapeLocation(location)}? Only reads are redirected\n`;
 }
 
-const UI_HEADERS = ['Content-Security-Policy', "default-src 'none'; style-src 'unsafe-inline'", 'X-Frame-Options', 'SAMEORIGIN'];
-
 function notFoundText(path: string): string {
   if (LEGACY_ACL_PATH.test(path))
     return 'Invalid URL path: the legacy ACL API was removed in Consul 1.11. Use /v1/acl/token and /v1/acl/policy\n';
@@ -107,23 +107,3 @@ function escapeLocation(location: string): string {
 function escapeAttribute(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('"', '&#34;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }
-
-/** The page at the UI's path without a web handler. It has no scripts and no text from the request. */
-const UI_PAGE = `<!DOCTYPE html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width">
-<title>Lictor</title>
-<style>body{font:16px/1.5 system-ui,sans-serif;max-width:40em;margin:4em auto;padding:0 1em;color:#222}code{background:#eee;padding:0 .2em}</style>
-</head>
-<body>
-<h1>Lictor</h1>
-<p>This agent is running. Its web UI comes in a later release; until then everything is in the HTTP API and on the command line:</p>
-<ul>
-<li><code>lictor members</code>, <code>lictor catalog services</code>, <code>lictor intention list</code></li>
-<li><a href="/v1/agent/self">/v1/agent/self</a>, <a href="/v1/catalog/services">/v1/catalog/services</a>, <a href="/v1/health/state/any">/v1/health/state/any</a></li>
-</ul>
-</body>
-</html>
-`;

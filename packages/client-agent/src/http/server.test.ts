@@ -39,13 +39,6 @@ describe('paths outside the API', () => {
     expect([response.status, await response.text()]).toEqual([status, text]);
   });
 
-  it('include /ui/, a page without scripts', async () => {
-    const response = await (await start()).request('/ui/');
-    expect(response.status).toBe(200);
-    expect(response.headers.get('content-type')).toBe('text/html; charset=utf-8');
-    expect(response.headers.get('content-security-policy')).toContain("default-src 'none'");
-  });
-
   it('are redirected to the UI, to a prefix or to the clean path', async () => {
     const api = await start();
     const at = async (path: string): Promise<unknown> => {

@@ -15,7 +15,7 @@ async function start(webHandler: RequestListener, http = {}): Promise<TestApi> {
   const config = createTestConfig();
   running = await startTestApi(
     { webHandler },
-    { ui: { enabled: true, contentPath: '/ui/' }, http: { ...config.http, responseHeaders: { 'X-Fine': 'yes' }, ...http } },
+    { ui: { ...config.ui, enabled: true }, http: { ...config.http, responseHeaders: { 'X-Fine': 'yes' }, ...http } },
   );
   return running;
 }

@@ -34,6 +34,7 @@ export function mergeReloaded(running: RuntimeConfig, loaded: RuntimeConfig): Ru
       ciphers: loaded.http.ciphers,
       maxConnectionsPerClient: loaded.http.maxConnectionsPerClient,
     }),
+    ui: Object.freeze({ ...running.ui, dashboardUrlTemplates: loaded.ui.dashboardUrlTemplates, metricsProxy: loaded.ui.metricsProxy }),
     grpc: Object.freeze({ ...running.grpc, tls: Object.freeze({ ...loaded.grpc.tls, verifyIncoming: running.grpc.tls.verifyIncoming }) }),
     internalRpcTls: hasSameParts(running.internalRpcTls, loaded.internalRpcTls)
       ? Object.freeze({ ...running.internalRpcTls, ...tlsFilesOf(loaded.internalRpcTls) })

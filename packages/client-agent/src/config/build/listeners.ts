@@ -5,7 +5,7 @@ import type { RawReader } from '../source/index.ts';
 import type { AddressExpander } from './expand.ts';
 import { buildTls } from './tls.ts';
 
-type ListenerParts = Pick<RuntimeConfig, 'http' | 'grpc' | 'xdsUpdatesPerSecond' | 'limits' | 'dns' | 'telemetry' | 'ui' | 'tokens'>;
+type ListenerParts = Pick<RuntimeConfig, 'http' | 'grpc' | 'xdsUpdatesPerSecond' | 'limits' | 'dns' | 'telemetry' | 'tokens'>;
 
 export function buildListeners(raw: RawReader, expander: AddressExpander): ListenerParts {
   return {
@@ -45,7 +45,6 @@ export function buildListeners(raw: RawReader, expander: AddressExpander): Liste
         intervalMs: raw.durationMs('telemetry.otlp_interval'),
       },
     },
-    ui: { enabled: raw.boolean('ui_config.enabled'), contentPath: contentPath(raw.string('ui_config.content_path')) },
     tokens: {
       default: new Secret(raw.string('acl.tokens.default')),
       agent: new Secret(raw.string('acl.tokens.agent')),
@@ -118,9 +117,4 @@ function serviceTtls(written: Readonly<Record<string, string>>): Record<string, 
     out[name] = ttlMs;
   }
   return out;
-}
-
-function contentPath(written: string): string {
-  const trimmed = written.replace(/^\/+/, '').replace(/\/+$/, '');
-  return trimmed === '' ? '/ui/' : `/${trimmed}/`;
 }

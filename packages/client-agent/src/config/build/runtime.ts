@@ -7,6 +7,7 @@ import { buildAcl } from './acl.ts';
 import { buildAddresses } from './addresses.ts';
 import { AddressExpander } from './expand.ts';
 import { buildListeners } from './listeners.ts';
+import { buildUi } from './ui.ts';
 import { buildGossip } from './gossip.ts';
 import { buildAutoEncrypt } from './auto-encrypt.ts';
 import { buildFirstReleaseSettings, buildServerSettings, type CommonSettings } from './server-settings.ts';
@@ -78,7 +79,7 @@ export function buildRuntime(raw: RawReader, origins: Origins, environment: Buil
     services: raw.definitions<ServiceDefinition>('services'),
     checks: raw.definitions<CheckDefinition>('checks'),
     watches: raw.maps('watches'),
-    warnings: [],
+    ...buildUi(raw),
   };
   const serverSettings = buildServerSettings(raw, origins, config);
   return { ...config, serverSettings, ...buildFirstReleaseSettings(raw, serverSettings) };

@@ -102,7 +102,7 @@ export function refuseUpload(message: IncomingMessage, response: ServerResponse,
 }
 
 /** True when the header names gzip or `*` with a weight above 0 (RFC 9110 section 12.5.3). */
-function acceptsGzip(header: string | undefined): boolean {
+export function acceptsGzip(header: string | undefined): boolean {
   if (header === undefined) return false;
   if (header === 'gzip') return true;
   let wildcard = false;

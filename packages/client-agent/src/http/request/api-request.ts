@@ -9,6 +9,8 @@ export interface RequestScope {
   createSignal(): AbortSignal;
   /** The agent's default token, for requests without a token. */
   defaultToken(): Secret;
+  /** The answer becomes part of one line, so it is never indented. */
+  readonly isCompact?: boolean;
 }
 
 /** @throws LictorError `permission-denied` when the rights do not suffice */
@@ -63,7 +65,7 @@ export class ApiRequest {
 
   /** True when JSON is indented: for `?pretty`, and always with -dev. */
   get indent(): boolean {
-    return this.#config.devMode || this.query.has('pretty');
+    return (this.#config.devMode || this.query.has('pretty')) && this.#scope.isCompact !== true;
   }
 
   /** Aborts when the client disconnects, the agent stops or `accessCheck` fails. It is created on first use, because most requests never wait. */

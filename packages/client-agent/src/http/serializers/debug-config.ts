@@ -167,7 +167,7 @@ function features(config: RuntimeConfig): object {
       StatsdAddr: config.telemetry.statsdAddress,
       StatsiteAddr: config.telemetry.statsiteAddress,
     },
-    UIConfig: { ContentPath: config.ui.contentPath, Enabled: config.ui.enabled },
+    UIConfig: { ContentPath: config.ui.contentPath, Dir: config.ui.dir, Enabled: config.ui.enabled },
   };
 }
 

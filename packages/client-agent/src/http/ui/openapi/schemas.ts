@@ -1,0 +1,124 @@
+import type { Decision } from '@lictor/mesh';
+import type * as api from '@lictor/protocol';
+import { ACL_ACCESSES, ACL_RESOURCES } from '@lictor/protocol';
+import { boolean, enumOf, integer, listOf, number, objectOf, orNull, text, time } from './json-schema.ts';
+
+const texts = listOf(text);
+const integers = listOf(integer);
+const verdict = enumOf('allow', 'deny');
+const Resource = enumOf(...ACL_RESOURCES);
+const Access = enumOf(...ACL_ACCESSES);
+const period = { Since: time, Until: time, Truncated: boolean };
+const seenPair = { Source: text, Destination: text, FirstSeen: time, LastSeen: time };
+const ConfigEntry = {
+  type: 'object',
+  description: 'A config entry as in /v1/config. Its other fields depend on the kind.',
+  required: ['Kind'],
+  properties: { Kind: text, Name: text },
+  additionalProperties: true,
+};
+
+const trafficEdge = objectOf<api.TrafficEdge>(
+  {
+    ...seenPair,
+    Protocol: enumOf('tcp', 'http'),
+    Allowed: integer,
+    Denied: integer,
+    Audited: integer,
+    Errors: integer,
+    LastOutcome: enumOf('allowed', 'denied', 'audited'),
+  },
+  {
+    SourcePeer: text,
+    LatencyMs: objectOf<Required<api.TrafficEdge>['LatencyMs']>({ P50: number, P99: number }),
+    LastDenial: objectOf<Required<api.TrafficEdge>['LastDenial']>({ At: time, Reason: text }, { Rule: text }),
+    Series: objectOf<Required<api.TrafficEdge>['Series']>({ Calls: integers, Errors: integers, Denied: integers }),
+  },
+);
+
+const suggestion = objectOf<api.IntentionSuggestion>(
+  { ...seenPair, Calls: integer, PassesBy: enumOf('default', 'wildcard', 'audit'), BreaksUnderDefaultDeny: boolean },
+  { SourcePeer: text },
+);
+
+/** The bodies of Lictor's own endpoints, by the names of their types. */
+export const SCHEMAS = {
+  AclExplanation: objectOf<api.AclExplanation>({
+    AccessorID: text,
+    Resource,
+    Segment: text,
+    Decisions: listOf(objectOf<api.AclExplanation['Decisions'][number]>({ Access, Allow: boolean, Grant: text })),
+    Reason: text,
+    Rules: listOf(objectOf<api.AclExplanation['Rules'][number]>({ Rule: text, Origin: text, Decides: boolean })),
+  }),
+  AclLearning: objectOf<api.AclLearning>({
+    AccessorID: text,
+    Description: text,
+    Learning: boolean,
+    Truncated: boolean,
+    Observations: listOf(objectOf<api.AclObservation>({ Resource, Access, Segment: text, Prefix: boolean, Allowed: boolean })),
+    Rules: text,
+    MissingRules: text,
+  }),
+  ConfigEntry,
+  ConfigEntryChange: objectOf<api.ConfigEntryChange>({
+    Action: enumOf('create', 'update', 'none'),
+    Before: orNull(ConfigEntry),
+    After: ConfigEntry,
+  }),
+  Decision: objectOf<Decision>(
+    {
+      verdict,
+      layer: enumOf('default', 'L4', 'L7', 'error'),
+      source: objectOf<Decision['source']>({ name: text }, { peer: text }),
+      destination: text,
+      reason: text,
+    },
+    { ruleId: text, precedence: integer, permissionIndex: integer, shadowVerdict: verdict },
+  ),
+  IntentionSuggestions: objectOf<api.IntentionSuggestions>({
+    ...period,
+    Suggestions: listOf(suggestion),
+    Unsettled: listOf(objectOf<api.UnsettledPair>({ ...seenPair, Calls: integer, Reason: text }, { SourcePeer: text })),
+    Unobserved: texts,
+  }),
+  ObservedTraffic: objectOf<api.ObservedTraffic>({ ...period, Edges: listOf(trafficEdge) }),
+  ProxyReport: objectOf<api.ProxyReport>({
+    ProxyID: text,
+    Node: text,
+    Service: text,
+    State: enumOf('current', 'pending', 'rejected', 'failed', 'disconnected'),
+    Stream: orNull(
+      objectOf<api.ProxyStream>({ Protocol: enumOf('delta', 'sotw', 'snapshot'), Software: text, Address: text, ConnectedAt: time }),
+    ),
+    ChangedAt: text,
+    SyncedAt: text,
+    Resources: listOf(objectOf<api.ProxyResources>({ Kind: text, Count: integer, Version: text, AcknowledgedAt: text })),
+    Rejections: listOf(objectOf<api.ProxyRejection>({ Kind: text, Names: texts, Detail: text, Causes: texts })),
+    Error: text,
+    Warnings: texts,
+  }),
+  ProxySnapshotChange: {
+    type: 'object',
+    description: 'The fields of a ProxySnapshot of @lictor/protocol that have changed: all in the first line, and none in a heartbeat.',
+  },
+  ProxySnapshotRequest: objectOf<Partial<api.ProxySnapshotRequest>>(
+    {},
+    {
+      ProxyID: text,
+      Service: text,
+      Upstreams: listOf(objectOf<Partial<api.UpstreamName>>({}, { Name: text, Datacenter: text, IsQuery: boolean, Peer: text })),
+    },
+  ),
+  UiEvent: objectOf<api.UiEvent>({
+    Path: text,
+    Status: integer,
+    Filtered: boolean,
+    Body: { description: 'The JSON of an answer with status 200, and otherwise the text of the error.' },
+  }),
+  UiSettings: objectOf<api.UiSettings>({
+    Datacenter: text,
+    ACLsEnabled: boolean,
+    DashboardURLTemplates: { type: 'object', additionalProperties: text },
+  }),
+};
