@@ -1,6 +1,8 @@
 export * from './api/index.ts';
 export { closestTo } from './encoding/closest.ts';
 export { adviseDuration, explainDuration, formatDuration, parseDuration } from './encoding/duration.ts';
+export { foldKey } from './encoding/fold-key.ts';
+export { HTTP_TOKEN } from './encoding/http-token.ts';
 export { type HclDocument, HclError, type InputDocument, parseHcl, parseJsonWithPositions } from './encoding/hcl/index.ts';
 export { InputError, type InputPlace, joinInputErrors } from './encoding/input-error.ts';
 export { decodeInputText, type InputFormat, parseInput, parseInputJson } from './encoding/input-text.ts';

@@ -1,4 +1,4 @@
-import { CLIENT_CERT_HEADER, compileChain } from '@lictor/mesh';
+import { CLIENT_CERT_HEADER, compileChain, wantsGateway } from '@lictor/mesh';
 import {
   type ChainOverrides,
   type ChainTarget,
@@ -106,8 +106,7 @@ function readTarget(target: ChainTarget, reads: UpstreamReads): Outcome<readonly
   const { Service, Subset, Datacenter = config.datacenter, MeshGateway, SNI: ServerName = '' } = target;
   const query = { service: Service, connect: true, filter: Subset.Filter ?? '', passingOnly: Subset.OnlyPassing ?? false };
   const { value, error } = read('Health.ServiceNodes', query, { token, datacenter: Datacenter });
-  const wantsGateway = Datacenter !== config.datacenter && (MeshGateway.Mode === 'local' || MeshGateway.Mode === 'remote');
-  const gateways = wantsGateway ? readMeshGateways(MeshGateway.Mode === 'local' ? config.datacenter : Datacenter, reads) : undefined;
+  const gateways = wantsGateway(target, config.datacenter) ? readMeshGateways(MeshGateway.Mode === 'local' ? config.datacenter : Datacenter, reads) : undefined;
   if (value === undefined) return { value, error };
   const instances = endpointsOf(translateCheckedInstances(config, Datacenter, value), Service);
   const named = (endpoint: MeshEndpoint): MeshEndpoint => ({ ...endpoint, Service, Datacenter, ServerName });

@@ -9,7 +9,7 @@ export {
 } from './parse.ts';
 export { mergeServiceConfig } from './merge.ts';
 export { type ResolveInput, resolveServiceConfig, upstreamKey } from './resolve.ts';
-export { isHttpLike } from './kinds/meta.ts';
+export { isHttpLike, usesHttp2 } from './kinds/meta.ts';
 export { type JwtProvider, jwtProviderSchema } from './kinds/jwt-provider.ts';
 export { type Mesh, meshSchema } from './kinds/mesh.ts';
 export { type RateLimits, rateLimitsSchema } from './kinds/rate-limits.ts';

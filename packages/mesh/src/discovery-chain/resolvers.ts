@@ -9,6 +9,7 @@ import {
 } from '@lictor/protocol';
 import { quote } from '../problems.ts';
 import { ChainError, type ConfigEntryLookup, protocolOf, readEntry, type ResolverEntry, type TargetChange } from './entries.ts';
+import { DEFAULT_CONNECT_TIMEOUT_MS } from './targets.ts';
 
 export interface ChainInput {
   readonly service: string;
@@ -22,7 +23,6 @@ export interface ChainInput {
 /** The name of a target. It has a datacenter or a peer, and the other one is empty. */
 type Place = Required<TargetChange>;
 
-const DEFAULT_CONNECT_TIMEOUT_MS = 5000;
 const NS_PER_MS = 1e6;
 const RESOLVER_FIELDS = [
   'DefaultSubset',

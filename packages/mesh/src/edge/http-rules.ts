@@ -1,4 +1,4 @@
-import { type EdgeFilters, type EdgeRule, formatDuration, type RouteMatch, type RouteValueMatch } from '@lictor/protocol';
+import { type EdgeFilters, type EdgeRule, formatDuration, HTTP_TOKEN, type RouteMatch, type RouteValueMatch } from '@lictor/protocol';
 import type { HttpRoute } from '../config-entry/kinds/http-route.ts';
 import { compileRouteMatch } from '../discovery-chain/index.ts';
 import { headerFilters, mergeFilters } from './filters.ts';
@@ -16,7 +16,6 @@ export interface RankedRule {
 const EVERY_REQUEST: Match = { Path: { Match: 'prefix', Value: '/' }, Headers: [], Query: [], Method: '' };
 const PATH_FIELDS: Readonly<Record<string, string>> = { exact: 'PathExact', prefix: 'PathPrefix', regex: 'PathRegex' };
 const VALUE_FIELDS: Readonly<Record<string, string>> = { exact: 'Exact', prefix: 'Prefix', suffix: 'Suffix', regex: 'Regex' };
-const HEADER_NAME = /^[!#$%&'*+\-.^_`|~0-9A-Za-z]+$/;
 
 /** The rules of a route, one for each of its matches. */
 export function rankedRulesOf({ Rules }: HttpRoute): readonly RankedRule[] {
@@ -114,6 +113,6 @@ function findFilterProblem({ Filters, ResponseFilters }: Filtered): string | und
     ...Object.entries(each.Set),
     ...each.Remove.map((name) => [name]),
   ]);
-  const unusable = fields.find(([name = '', value = '']) => !HEADER_NAME.test(name) || /^host$/i.test(name) || /\p{Cc}/u.test(value));
+  const unusable = fields.find(([name = '', value = '']) => !HTTP_TOKEN.test(name) || /^host$/i.test(name) || /\p{Cc}/u.test(value));
   return unusable && `the header ${JSON.stringify(unusable[0])} cannot be modified in this way`;
 }

@@ -1,4 +1,4 @@
-import { parseDuration } from '@lictor/protocol';
+import { foldKey, parseDuration } from '@lictor/protocol';
 
 /** Reports a part of the configuration that is ignored. */
 export type Warn = (problem: string) => void;
@@ -12,17 +12,17 @@ export class OpaqueConfig {
   readonly #warn: Warn;
 
   constructor(block: unknown, warn: Warn) {
-    this.#values = new Map(fieldsOf(block).map(([key, value]) => [fold(key), value]));
+    this.#values = new Map(fieldsOf(block).map(([key, value]) => [foldKey(key), value]));
     this.#warn = warn;
   }
 
   block(key: string): OpaqueConfig {
-    return new OpaqueConfig(this.#values.get(fold(key)), this.#warn);
+    return new OpaqueConfig(this.#values.get(foldKey(key)), this.#warn);
   }
 
   /** The blocks in a block whose keys are names that the user has chosen. */
   namedBlocks(key: string): readonly (readonly [string, OpaqueConfig])[] {
-    return fieldsOf(this.#values.get(fold(key))).map(([name, block]) => [name, new OpaqueConfig(block, this.#warn)]);
+    return fieldsOf(this.#values.get(foldKey(key))).map(([name, block]) => [name, new OpaqueConfig(block, this.#warn)]);
   }
 
   text(key: string): string | undefined {
@@ -59,7 +59,7 @@ export class OpaqueConfig {
   }
 
   #read<T>(key: string, expected: string, parse: (value: unknown) => T | undefined): T | undefined {
-    const value = this.#values.size === 0 ? undefined : this.#values.get(fold(key));
+    const value = this.#values.size === 0 ? undefined : this.#values.get(foldKey(key));
     if (value === undefined || value === null) return undefined;
     const parsed = parse(value);
     if (parsed === undefined) this.#warn(`${key} must be ${expected}, not ${JSON.stringify(value)}`);
@@ -70,9 +70,4 @@ export class OpaqueConfig {
 /** HCL turns a block into a list of objects. */
 function fieldsOf(block: unknown): [string, unknown][] {
   return [block].flat().flatMap((fields) => Object.entries(fields ?? {}));
-}
-
-/** Registrations write `max_failures` and config entries `MaxFailures`. */
-function fold(key: string): string {
-  return key.replaceAll('_', '').toLowerCase();
 }

@@ -1,4 +1,5 @@
 import { closestTo } from '../encoding/closest.ts';
+import { foldKey } from '../encoding/fold-key.ts';
 import { type DecodeContext, DecodeError, descend, type Infer, mismatch, type Schema, typeOf } from './schema.ts';
 import type { FieldTags, ObjectJson, SchemaField, SchemaType } from './type.ts';
 
@@ -140,11 +141,6 @@ function toSnakeCase(name: string): string {
     .replaceAll(/([a-z0-9])([A-Z])/g, '$1_$2')
     .replaceAll(/([A-Z])([A-Z][a-z])/g, '$1_$2')
     .toLowerCase();
-}
-
-/** Ignores case, as Go does for JSON keys, and underscores, because Consul's files use snake_case. */
-function foldKey(key: string): string {
-  return key.toLowerCase().replaceAll('_', '');
 }
 
 /** A field that stays absent when the input does not have it. */

@@ -1,3 +1,4 @@
+import { foldKey } from '@lictor/protocol';
 import { type MethodConfig, refuse } from './verifier.ts';
 
 const HIDDEN = '<hidden>';
@@ -30,9 +31,4 @@ function mapSecrets(config: object, replace: (key: string, value: unknown) => un
       return [key, ENCLOSING_KEYS.has(foldKey(key)) ? descend(value) : value];
     }),
   );
-}
-
-/** Settings are decoded without regard to case and underscores. */
-function foldKey(key: string): string {
-  return key.toLowerCase().replaceAll('_', '');
 }

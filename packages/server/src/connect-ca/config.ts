@@ -1,5 +1,5 @@
 import { BUILTIN_PROVIDER } from '@lictor/pki';
-import { type CaConfigurationRequest, LictorError, type Random, randomUuid } from '@lictor/protocol';
+import { type CaConfigurationRequest, foldKey, LictorError, type Random, randomUuid } from '@lictor/protocol';
 import type { CaConfigFields } from '../fsm/commands/connect-ca.ts';
 
 /** The values of a new Consul cluster. */
@@ -53,10 +53,6 @@ export function bootstrapCaConfig(request: CaConfigurationRequest | null, random
 function checkClusterId(value: unknown): string {
   if (typeof value === 'string' && UUID.test(value.toLowerCase())) return value.toLowerCase();
   throw new LictorError('invalid-argument', 'connect.ca_config.cluster_id was supplied but was not a valid UUID');
-}
-
-export function foldKey(key: string): string {
-  return key.toLowerCase().replaceAll('_', '');
 }
 
 /** The configuration for API responses, without the operator's private key (CVE-2020-28053). */

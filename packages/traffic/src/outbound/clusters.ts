@@ -1,10 +1,9 @@
-import type { UpstreamSettings } from '@lictor/mesh';
+import { DEFAULT_CONNECT_TIMEOUT_MS, type UpstreamSettings, usesHttp2 } from '@lictor/mesh';
 import { type ChainTarget, foldName, type MeshEndpoint, parseDuration, type ResolverNode, type UpstreamSnapshot } from '@lictor/protocol';
 import { instanceOf } from '../balancer/balancer.ts';
 import { Cluster, type ClusterConfig, type ClusterDeps, type Tier } from './cluster.ts';
 import { Host } from './host.ts';
 import { endpointTiers, type Origin, whyEmpty } from './tiers.ts';
-import { usesHttp2 } from './transport.ts';
 
 export interface TargetStatus {
   readonly id: string;
@@ -13,7 +12,6 @@ export interface TargetStatus {
   readonly activeRequests: number;
 }
 
-const DEFAULT_CONNECT_TIMEOUT_MS = 5000;
 
 /** The clusters and hosts of one upstream. An update keeps those that remain, and drains the hosts that do not. */
 export class Clusters {

@@ -1,10 +1,10 @@
 import { NS_PER_MS, type Warn } from '@lictor/mesh';
-import type { ChainLoadBalancer, Random } from '@lictor/protocol';
+import { type ChainLoadBalancer, HTTP_TOKEN, type Random } from '@lictor/protocol';
 import { hashText } from '../balancer/hash.ts';
 import type { HttpLayer, HttpRequest } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';
 import { EditedResponse } from './edited-response.ts';
-import { requestHeader, VALID_NAME } from './header-values.ts';
+import { requestHeader } from './header-values.ts';
 
 type HashPolicy = NonNullable<ChainLoadBalancer['HashPolicies']>[number];
 /** Reads the value to hash. One that generates a cookie adds it to the headers of the response. */
@@ -42,7 +42,7 @@ function cookieReader(name: string, config: HashPolicy['CookieConfig'], random: 
   const { Session = false, TTL = 0, Path = '' } = config ?? {};
   const readOnly: KeyReader = ({ headers }) => findCookie(headers, name);
   if (!Session && TTL <= 0) return readOnly;
-  if (!VALID_NAME.test(name) || !COOKIE_PATH.test(Path)) {
+  if (!HTTP_TOKEN.test(name) || !COOKIE_PATH.test(Path)) {
     warn(`cookie ${JSON.stringify(name)}: its name or path has a character that a cookie cannot hold`);
     return readOnly;
   }

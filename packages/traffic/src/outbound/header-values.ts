@@ -5,8 +5,6 @@ import { getHeader } from '../http/headers.ts';
 /** `startedMs` is the wall-clock time at which the request was routed. */
 export type HeaderValue = (request: HttpRequest, startedMs: number) => string;
 
-/** A token of RFC 9110 section 5.6.2, as names of headers and cookies are. */
-export const VALID_NAME = /^[!#$%&'*+\-.^_`|~0-9A-Za-z]+$/;
 const CONTROL_CHARACTER = /[^\t -~\u0080-\uffff]/;
 const VARIABLE = /%([A-Z][A-Z_]{2,}(?:\([^)]*\))?|)%/;
 const REQUEST_HEADER = /^REQ\(([^?]+)(?:\?(.+))?\)$/;

@@ -1,9 +1,9 @@
 import type { Warn } from '@lictor/mesh';
-import type { ChainDestination, Clock, HeaderModifiers } from '@lictor/protocol';
+import { type ChainDestination, type Clock, type HeaderModifiers, HTTP_TOKEN } from '@lictor/protocol';
 import type { HttpLayer, HttpRequest } from '../http/exchange.ts';
 import { type HeaderList, removeHeader } from '../http/headers.ts';
 import { EditedResponse } from './edited-response.ts';
-import { compileHeaderValue, VALID_NAME } from './header-values.ts';
+import { compileHeaderValue } from './header-values.ts';
 
 type Edit = (headers: HeaderList, request: HttpRequest, startedMs: number) => void;
 
@@ -33,7 +33,7 @@ function compileEdit(modifiers: HeaderModifiers, warn: Warn): Edit {
     return [];
   };
   const usable = (name: string): string[] =>
-    VALID_NAME.test(name) && !RESERVED.has(name.toLowerCase()) ? [name.toLowerCase()] : ignore(name, 'it cannot be modified');
+    HTTP_TOKEN.test(name) && !RESERVED.has(name.toLowerCase()) ? [name.toLowerCase()] : ignore(name, 'it cannot be modified');
   const compile = (values: HeaderModifiers['Add'] = {}) =>
     Object.entries(values).flatMap(([key, text]) => {
       const value = compileHeaderValue(text);

@@ -1,4 +1,4 @@
-import { localityTiers } from '@lictor/mesh';
+import { localityTiers, wantsGateway } from '@lictor/mesh';
 import type { ChainTarget, MeshEndpoint, ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol';
 
 /** Where the caller runs. */
@@ -25,7 +25,6 @@ export function whyEmpty(targets: readonly ChainTarget[], snapshot: UpstreamSnap
 }
 
 /** Whether the target is called directly although its mode asks for a mesh gateway. */
-export function lacksGateway({ ID, Datacenter, MeshGateway }: ChainTarget, { Endpoints }: UpstreamSnapshot, origin: Origin): boolean {
-  const wantsGateway = Datacenter !== origin.Datacenter && (MeshGateway.Mode === 'local' || MeshGateway.Mode === 'remote');
-  return wantsGateway && (Endpoints[ID] ?? []).some(({ ServerName }) => ServerName === undefined);
+export function lacksGateway(target: ChainTarget, { Endpoints }: UpstreamSnapshot, origin: Origin): boolean {
+  return wantsGateway(target, origin.Datacenter) && (Endpoints[target.ID] ?? []).some(({ ServerName }) => ServerName === undefined);
 }

@@ -1,4 +1,5 @@
 import type { TLSSocket } from 'node:tls';
+import { usesHttp2 } from '@lictor/mesh';
 import type { Clock } from '@lictor/protocol';
 import type { Instance } from '../balancer/balancer.ts';
 import type { Dial, HttpFailure, HttpPool } from '../http/exchange.ts';
@@ -36,10 +37,6 @@ const CLOSED = 'upstreams are closed';
 const NO_CERTIFICATE = 'no certificate yet';
 /** Limits apply to all instances of a cluster together, so a pool needs none of its own. */
 const UNLIMITED = Number.MAX_SAFE_INTEGER;
-
-export function usesHttp2(protocol: string): boolean {
-  return protocol === 'http2' || protocol === 'grpc';
-}
 
 /** Makes verified connections with mutual TLS. Each stands in the registry for as long as it is open. */
 export class TlsTransport implements Transport {

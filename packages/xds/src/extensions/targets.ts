@@ -1,9 +1,8 @@
-import { DEFAULT_BACK_OFF_MS, type ExtensionGrpcService, type ExtensionRetries, type ExtensionTarget, parseLocalUri } from '@lictor/mesh';
+import { DEFAULT_BACK_OFF_MS, type ExtensionGrpcService, type ExtensionRetries, type ExtensionTarget, parseLocalUri, usesHttp2 } from '@lictor/mesh';
 import { isSameName } from '@lictor/protocol';
 import { type ProtoMessage, protoDuration, socketAddress } from '../proto/index.ts';
 import { addFixedCluster, protocolOptions } from '../resources/clusters.ts';
 import { maybeDuration, type ResourceSet } from '../resources/resource-set.ts';
-import { speaksHttp2 } from '../resources/tls.ts';
 import { EnvoyUpstream } from '../resources/upstream.ts';
 import type { ExtensionContext } from './context.ts';
 
@@ -18,7 +17,7 @@ export function upstreamsNamed(set: ResourceSet, service: string): readonly Envo
 export function addServiceCluster({ added }: ExtensionContext, service: string, protocol: 'http' | 'grpc'): string {
   const [upstream] = upstreamsNamed(added, service);
   if (upstream === undefined) throw new Error(`the service ${JSON.stringify(service)} is not an upstream of this proxy`);
-  if (protocol === 'grpc' && !speaksHttp2(upstream.chain.Protocol))
+  if (protocol === 'grpc' && !usesHttp2(upstream.chain.Protocol))
     throw new Error(`the service ${JSON.stringify(service)} needs the protocol grpc`);
   return upstream.addCluster();
 }

@@ -1,13 +1,12 @@
 import { isIP } from 'node:net';
+import { usesHttp2 } from '@lictor/mesh';
 import type { ChainLoadBalancer, MeshEndpoint } from '@lictor/protocol';
 import { type Cluster, type EnvoyAddress, type Resource, socketAddress, typed } from '../proto/index.ts';
 import type { ResourceSet } from './resource-set.ts';
-import { speaksHttp2 } from './tls.ts';
 
 /** Groups of instances. A group gets traffic while those before it cannot take it. */
 type Tiers = readonly (readonly Pick<MeshEndpoint, 'Host' | 'Port' | 'Weight'>[])[];
 
-export const DEFAULT_CONNECT_TIMEOUT_MS = 5000;
 const HTTP_OPTIONS = 'envoy.extensions.upstreams.http.v3.HttpProtocolOptions';
 
 /** Adds a cluster with its instances. Endpoint discovery carries only IP addresses, so a cluster with host names lists them itself. */
@@ -53,7 +52,7 @@ export function loadAssignment(tiers: Tiers): Resource<'endpoints'> {
 }
 
 export function protocolOptions(protocol: string): Cluster {
-  if (!speaksHttp2(protocol)) return {};
+  if (!usesHttp2(protocol)) return {};
   const options = typed(HTTP_OPTIONS, { explicit_http_config: { http2_protocol_options: {} } });
   return { typed_extension_protocol_options: { [HTTP_OPTIONS]: options } };
 }

@@ -1,10 +1,10 @@
 import { isIPv6 } from 'node:net';
+import { DEFAULT_CONNECT_TIMEOUT_MS, usesHttp2 } from '@lictor/mesh';
 import type { ExposePath } from '@lictor/protocol';
 import { type FilterChain, protoDuration, socketAddress } from '../proto/index.ts';
-import { addFixedCluster, DEFAULT_CONNECT_TIMEOUT_MS, protocolOptions } from './clusters.ts';
+import { addFixedCluster, protocolOptions } from './clusters.ts';
 import { addListener, forAllHosts, httpManager } from './listeners.ts';
 import type { ResourceSet } from './resource-set.ts';
-import { speaksHttp2 } from './tls.ts';
 
 export const EXPOSED_CLUSTER = 'exposed_cluster_';
 
@@ -34,7 +34,7 @@ function addExposedPath(
   const { config, registration } = set;
   const protocol = Protocol.toLowerCase();
   const application = socketAddress(registration.Proxy.LocalServiceAddress || '127.0.0.1', LocalPathPort);
-  const cluster = addFixedCluster(set, `${EXPOSED_CLUSTER}${LocalPathPort}${speaksHttp2(protocol) ? '_http2' : ''}`, application, {
+  const cluster = addFixedCluster(set, `${EXPOSED_CLUSTER}${LocalPathPort}${usesHttp2(protocol) ? '_http2' : ''}`, application, {
     connect_timeout: protoDuration(config.count('local_connect_timeout_ms') || DEFAULT_CONNECT_TIMEOUT_MS),
     ...protocolOptions(protocol),
   });

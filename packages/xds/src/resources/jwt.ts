@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
-import { type JwtProvider, jwtProviderSchema } from '@lictor/mesh';
+import { DEFAULT_CONNECT_TIMEOUT_MS, type JwtProvider, jwtProviderSchema } from '@lictor/mesh';
 import { type ConfigEntry, decode } from '@lictor/protocol';
 import { type HttpFilter, namedConfig, type ProtoMessage, protoDuration, socketAddress, type TransportSocket } from '../proto/index.ts';
-import { addFixedCluster, DEFAULT_CONNECT_TIMEOUT_MS } from './clusters.ts';
+import { addFixedCluster } from './clusters.ts';
 import { JWT_FILTER, payloadKeyOf } from './rbac/claims.ts';
 import { maybeDuration, type ResourceSet } from './resource-set.ts';
 import { tlsParameters, UPSTREAM_TLS } from './tls.ts';

@@ -1,4 +1,4 @@
-import { isHttpLike } from '@lictor/mesh';
+import { DEFAULT_CONNECT_TIMEOUT_MS, isHttpLike } from '@lictor/mesh';
 import {
   type FilterChain,
   HTTP_MANAGER,
@@ -10,7 +10,7 @@ import {
   typed,
   typeUrlOf,
 } from '../proto/index.ts';
-import { addFixedCluster, DEFAULT_CONNECT_TIMEOUT_MS, protocolOptions } from './clusters.ts';
+import { addFixedCluster, protocolOptions } from './clusters.ts';
 import { mustReadHatch, readHatch } from './escape-hatches.ts';
 import { authorizeConnections, authorizeRequests, inboundChain } from './inbound.ts';
 import { addListener, connectionBalance } from './listeners.ts';

@@ -1,6 +1,7 @@
+import { DEFAULT_CONNECT_TIMEOUT_MS } from '@lictor/mesh';
 import type { GatewayTarget } from '@lictor/protocol';
 import { type Cluster, type FilterChain, type Listener, protoDuration, socketAddress } from '../proto/index.ts';
-import { addCluster, balancerOptions, DEFAULT_CONNECT_TIMEOUT_MS } from './clusters.ts';
+import { addCluster, balancerOptions } from './clusters.ts';
 import { addListener } from './listeners.ts';
 import type { ResourceSet } from './resource-set.ts';
 import { TLS_INSPECTOR } from './tls.ts';

@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { usesHttp2 } from '@lictor/mesh';
 import type { TerminatedService } from '@lictor/protocol';
 import { type FilterChain, namedConfig, type TransportSocket } from '../proto/index.ts';
 import { protocolOptions } from './clusters.ts';
@@ -6,7 +7,7 @@ import { inboundChain } from './inbound.ts';
 import { maybeDuration, type ResourceSet } from './resource-set.ts';
 import { hashPolicies } from './routes.ts';
 import { addSniListeners, addTargetCluster } from './sni-gateway.ts';
-import { speaksHttp2, tlsParameters, UPSTREAM_TLS } from './tls.ts';
+import { tlsParameters, UPSTREAM_TLS } from './tls.ts';
 
 /** A terminating gateway is the sidecar of each of its services, chosen by the server name. */
 export function addTerminatingGateway(set: ResourceSet): void {
@@ -37,7 +38,7 @@ function originatedTls(
     sni: SNI,
     common_tls_context: {
       tls_params: tlsParameters(),
-      alpn_protocols: speaksHttp2(Inbound.Protocol) ? ['h2'] : undefined,
+      alpn_protocols: usesHttp2(Inbound.Protocol) ? ['h2'] : undefined,
       tls_certificates:
         CertFile === undefined ? undefined : [{ certificate_chain: { filename: CertFile }, private_key: { filename: KeyFile } }],
       validation_context: { trusted_ca: { filename: CAFile }, match_typed_subject_alt_names: names },

@@ -1,4 +1,4 @@
-import { isHttpLike, meshGatewayUri } from '@lictor/mesh';
+import { isHttpLike, meshGatewayUri, usesHttp2 } from '@lictor/mesh';
 import type { ImportedService, InboundSnapshot, IssuedCert, PeerTrustBundle } from '@lictor/protocol';
 import { namedConfig, type ProtoMessage, type TransportSocket } from '../proto/index.ts';
 import { admittedCallers } from './rbac/handshake.ts';
@@ -109,11 +109,7 @@ export function tlsParameters({ TLSMinVersion, TLSMaxVersion, CipherSuites, ECDH
 
 export function alpnOf(protocol: string): readonly string[] | undefined {
   if (protocol === 'http') return ['http/1.1'];
-  return speaksHttp2(protocol) ? ['h2', 'http/1.1'] : undefined;
-}
-
-export function speaksHttp2(protocol: string): boolean {
-  return protocol === 'http2' || protocol === 'grpc';
+  return usesHttp2(protocol) ? ['h2', 'http/1.1'] : undefined;
 }
 
 function anyMemberOf({ TrustDomain }: DomainRoots): NameMatch {

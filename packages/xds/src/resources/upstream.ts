@@ -1,4 +1,4 @@
-import { localityTiers, OpaqueConfig, readUpstreamSettings, type UpstreamSettings, type Warn } from '@lictor/mesh';
+import { DEFAULT_CONNECT_TIMEOUT_MS, localityTiers, OpaqueConfig, readUpstreamSettings, type UpstreamSettings, type Warn } from '@lictor/mesh';
 import {
   type ChainTarget,
   type DiscoveryChain,
@@ -16,7 +16,7 @@ import {
   RESOURCE_TYPES,
   type TransportSocket,
 } from '../proto/index.ts';
-import { addCluster, balancerOptions, DEFAULT_CONNECT_TIMEOUT_MS, loadAssignment, protocolOptions } from './clusters.ts';
+import { addCluster, balancerOptions, loadAssignment, protocolOptions } from './clusters.ts';
 import { readHatch } from './escape-hatches.ts';
 import type { ResourceSet } from './resource-set.ts';
 import { importTls, outboundTls } from './tls.ts';

@@ -1,4 +1,4 @@
-import { type Consistency, parseDuration } from '@lictor/protocol';
+import { type Consistency, HTTP_TOKEN, parseDuration } from '@lictor/protocol';
 import type { WatchParameters } from '../watch-plan.ts';
 
 export interface HttpHandler {
@@ -30,8 +30,6 @@ export class WatchError extends Error {
 }
 
 const DEFAULT_HTTP_TIMEOUT_MS = 10_000;
-/** A method or the name of a header (RFC 9110, section 5.6.2). */
-const TOKEN = /^[!#$%&'*+.^_`|~0-9A-Za-z-]+$/;
 
 /**
  * Reads one entry of `watches` (Consul's documentation, "Watches"). Fields without an effect are refused.
@@ -81,7 +79,7 @@ function readHttpHandler(fields: Fields): HttpHandler {
   const url = fields.text('path');
   if (!/^https?:\/\//i.test(url) || !URL.canParse(url)) throw new WatchError("Requires 'path' to be set, to an http or https URL");
   const method = fields.text('method') || 'POST';
-  if (!TOKEN.test(method)) throw new WatchError(`http_handler_config.method ${JSON.stringify(method)} is not an HTTP method`);
+  if (!HTTP_TOKEN.test(method)) throw new WatchError(`http_handler_config.method ${JSON.stringify(method)} is not an HTTP method`);
   const timeout = fields.text('timeout');
   const timeoutMs = timeout === '' ? DEFAULT_HTTP_TIMEOUT_MS : parseDuration(timeout);
   if (timeoutMs === undefined || timeoutMs <= 0)
@@ -105,7 +103,7 @@ function readHeaders(fields: Fields): Readonly<Record<string, readonly string[]>
   return Object.fromEntries(
     Object.keys(source).map((name) => {
       const values = headers.texts(name);
-      if (!TOKEN.test(name) || values.some((value) => /[^\t\x20-\x7e\x80-\xff]/.test(value)))
+      if (!HTTP_TOKEN.test(name) || values.some((value) => /[^\t\x20-\x7e\x80-\xff]/.test(value)))
         throw new WatchError(
           `http_handler_config.header.${name} cannot be sent: its name or value contains characters that are not allowed in headers`,
         );

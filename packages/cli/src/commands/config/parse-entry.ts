@@ -1,5 +1,5 @@
 import { encodeConfigEntry, parseWrittenConfigEntry } from '@lictor/mesh';
-import { parseInput } from '@lictor/protocol';
+import { foldKey, parseInput } from '@lictor/protocol';
 import type { ConfigEntryInput } from '@lictor/sdk';
 import type { TextInput } from '../../framework/data-source.ts';
 
@@ -42,9 +42,9 @@ function onlyWritten(value: unknown, written: unknown): unknown {
   }
   if (!isObject(value) || typeof written !== 'object' || written === null) return value;
   const members: object = Array.isArray(written) ? Object.assign({}, ...(written as object[])) : written;
-  const byName = new Map(Object.entries(members).map(([name, member]) => [fold(name), member as unknown]));
-  const kept = Object.entries(value).filter(([name]) => byName.has(fold(name)));
-  return Object.fromEntries(kept.map(([name, member]) => [name, onlyWritten(member, byName.get(fold(name)))]));
+  const byName = new Map(Object.entries(members).map(([name, member]) => [foldKey(name), member as unknown]));
+  const kept = Object.entries(value).filter(([name]) => byName.has(foldKey(name)));
+  return Object.fromEntries(kept.map(([name, member]) => [name, onlyWritten(member, byName.get(foldKey(name)))]));
 }
 
 /** The sources of intentions are sorted by precedence, so an item is looked for by its name before its position. */
@@ -59,8 +59,4 @@ function pairItems(values: readonly unknown[], written: readonly unknown[]): (re
 
 function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null;
-}
-
-function fold(name: string): string {
-  return name.toLowerCase().replaceAll('_', '');
 }

@@ -18,6 +18,10 @@ export function isHttpLike(protocol: string): boolean {
   return HTTP_LIKE.includes(protocol);
 }
 
+export function usesHttp2(protocol: string): boolean {
+  return protocol === 'http2' || protocol === 'grpc';
+}
+
 const HTTP_METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'CONNECT', 'OPTIONS', 'TRACE'];
 
 export function isHttpMethod(method: string): boolean {

@@ -1,3 +1,4 @@
+import { foldKey } from '../fold-key.ts';
 import type { InputPlace } from '../input-error.ts';
 import type { Source } from './source.ts';
 
@@ -138,10 +139,6 @@ function appendStep(key: string, step: string | number, container: object | unde
 
 function matchKey(container: object, step: string): string | undefined {
   if (Object.hasOwn(container, step)) return step;
-  const folded = fold(step);
-  return Object.keys(container).find((key) => fold(key) === folded);
-}
-
-function fold(key: string): string {
-  return key.toLowerCase().replaceAll('_', '');
+  const folded = foldKey(step);
+  return Object.keys(container).find((key) => foldKey(key) === folded);
 }

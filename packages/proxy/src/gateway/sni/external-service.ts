@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { type ConnectionOptions, checkServerIdentity, createSecureContext } from 'node:tls';
-import { isHttpLike } from '@lictor/mesh';
+import { isHttpLike, usesHttp2 } from '@lictor/mesh';
 import { joinHostPort, type TerminatedService } from '@lictor/protocol';
 import type { ApplicationTarget } from '../../inbound/context.ts';
 import type { CancelDial, DialDone } from '../../inbound/dial-application.ts';
@@ -55,6 +55,6 @@ function originatedTls({ Inbound, Link: { CAFile, CertFile, KeyFile, SNI } }: Te
     // As with Envoy, a link without SNI accepts every certificate from its roots.
     checkServerIdentity: (_host, certificate) => (SNI === undefined ? undefined : checkServerIdentity(SNI, certificate)),
     servername: isIP(SNI ?? '') === 0 ? SNI : undefined,
-    ALPNProtocols: ['http2', 'grpc'].includes(Inbound.Protocol) ? ['h2'] : undefined,
+    ALPNProtocols: usesHttp2(Inbound.Protocol) ? ['h2'] : undefined,
   };
 }

@@ -64,8 +64,9 @@ class LinkedService implements SniTarget, Drainable {
 
   update(snapshot: ProxySnapshot, service: TerminatedService): void {
     const { Roots, Mesh } = snapshot;
-    if (this.problems.length === 0 && isDeepStrictEqual(this.#applied, [service, Roots, Mesh])) return;
-    this.#applied = [service, Roots, Mesh];
+    const inputs = [service, Roots, Mesh, snapshot.Inbound.Config];
+    if (this.problems.length === 0 && isDeepStrictEqual(this.#applied, inputs)) return;
+    this.#applied = inputs;
     const { Service, Leaf, Inbound } = service;
     const { authorizer, credentials } = this.#context;
     authorizer.update({ intentions: Inbound.Intentions, defaultAllow: Inbound.DefaultAllow, audit: Inbound.Audit });

@@ -1,5 +1,6 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { type ParsedUrlQueryInput, stringify } from 'node:querystring';
+import { HTTP_TOKEN } from '@lictor/protocol';
 import { type Caller, getHeader, type HttpRequest, removeHeader, RequestNotes, setHeader } from '@lictor/traffic';
 import { MeshError } from '../mesh-error.ts';
 
@@ -24,7 +25,6 @@ export interface OutgoingRequest {
 }
 
 const THIS_PROGRAM: Caller = { host: '127.0.0.1', port: 0, peer: undefined };
-const TOKEN = /^[\w!#$%&'*+.^`|~-]+$/;
 const TARGET = /^(?:\/[!-~\u0080-\u00ff]*|\*)$/;
 /** The pools own the connections, and set such headers themselves. */
 const CONNECTION_HEADERS = new Set(['connection', 'expect', 'keep-alive', 'proxy-connection', 'transfer-encoding', 'upgrade']);
@@ -35,7 +35,7 @@ export function parseRequest(options: DispatchOptions, host: string): OutgoingRe
   const search = query === undefined ? '' : stringify(query as ParsedUrlQueryInput);
   const target = search === '' ? path : `${path}${path.includes('?') ? '&' : '?'}${search}`;
   const upgrade = typeof options.upgrade === 'string' ? options.upgrade : '';
-  if (!TOKEN.test(method) || method === 'CONNECT') throw new MeshError('invalid', `invalid method ${JSON.stringify(method)}`);
+  if (!HTTP_TOKEN.test(method) || method === 'CONNECT') throw new MeshError('invalid', `invalid method ${JSON.stringify(method)}`);
   if (!TARGET.test(target)) throw new MeshError('invalid', 'the path must begin with "/" and have no spaces or control characters');
   if (upgrade !== '') validateHeaderValue('upgrade', upgrade);
   const headers = parseHeaders(options.headers ?? {});

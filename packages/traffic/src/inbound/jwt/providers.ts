@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type JwtProvider, jwtProviderSchema } from '@lictor/mesh';
-import { type ConfigEntry, decode } from '@lictor/protocol';
+import { type ConfigEntry, decode, HTTP_TOKEN } from '@lictor/protocol';
 import type { HttpRequest } from '../../http/exchange.ts';
 import { setHeader } from '../../http/headers.ts';
 import { messageOf } from '../screen.ts';
@@ -26,7 +26,6 @@ interface Provider {
   readonly payloadHeader: string;
 }
 
-const HEADER_NAME = /^[!#$%&'*+\-.^_`|~0-9a-z]*$/;
 
 /** The jwt-provider entries of one snapshot. They only establish claims: the intentions decide whether a request needs any. */
 export class JwtProviders {
@@ -90,7 +89,7 @@ export class JwtProviders {
 
 function createProvider(entry: JwtProvider, deps: KeyCacheDeps): Provider {
   const payloadHeader = entry.Forwarding?.HeaderName.toLowerCase() ?? '';
-  if (!HEADER_NAME.test(payloadHeader)) throw new Error('Forwarding.HeaderName is not the name of a header');
+  if (payloadHeader !== '' && !HTTP_TOKEN.test(payloadHeader)) throw new Error('Forwarding.HeaderName is not the name of a header');
   return { entry, payloadHeader, locations: compileLocations(entry), verifier: new JwtVerifier(entry, deps) };
 }
 

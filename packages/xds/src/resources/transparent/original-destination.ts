@@ -1,5 +1,5 @@
+import { DEFAULT_CONNECT_TIMEOUT_MS } from '@lictor/mesh';
 import { type Cluster, namedConfig, protoDuration } from '../../proto/index.ts';
-import { DEFAULT_CONNECT_TIMEOUT_MS } from '../clusters.ts';
 import type { ResourceSet } from '../resource-set.ts';
 
 /** Gives a connection back the address that it had before the firewall redirected it. */
