@@ -296,3 +296,16 @@ describe('the entries of config_entries.bootstrap', () => {
     expect(server.store.appliedIndex).toBe(0);
   });
 });
+
+it('registers a member that joins at any moment of a round, without waiting for the next period', async () => {
+  await reconciler.start();
+  // A round without writes takes a few microtasks.
+  for (let microtasks = 0; microtasks < 30; microtasks++) {
+    for (const listener of listeners) listener();
+    for (let waited = 0; waited < microtasks; waited++) await Promise.resolve();
+    await know(CLIENT);
+    expect(nodes(), `after ${microtasks} microtasks`).toContain('client');
+    await know({ ...CLIENT, status: 'left' });
+    expect(nodes()).not.toContain('client');
+  }
+});
