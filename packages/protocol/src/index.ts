@@ -21,4 +21,5 @@ export { DecodeError, type DecodeOptions, decode } from './schema/index.ts';
 export { locateFaults, withHint } from './schema/locate-faults.ts';
 export { NO_TOKEN, Secret } from './secret.ts';
 export { foldName, isSameName } from './service-name.ts';
+export { mapInSteps, runToEnd, type Steps } from './steps.ts';
 export { API_VERSION, LICTOR_VERSION } from './version.ts';

@@ -1,4 +1,4 @@
-import type { ProxySnapshot, ServiceKind } from '@lictor/protocol';
+import { type ProxySnapshot, runToEnd, type ServiceKind, type Steps } from '@lictor/protocol';
 import { applyExtensions } from './extensions/apply.ts';
 import type { EnvoyEnvironment } from './extensions/context.ts';
 import type { Resources } from './proto/index.ts';
@@ -11,8 +11,8 @@ import { ResourceSet } from './resources/resource-set.ts';
 import { addTerminatingGateway } from './resources/terminating-gateway.ts';
 import { addOutboundListener } from './resources/transparent/outbound-listener.ts';
 
-/** The parts of each kind of proxy. */
-const PARTS: Readonly<Partial<Record<ServiceKind, readonly ((set: ResourceSet) => void)[]>>> = {
+/** The parts of each kind of proxy. Those that grow with the mesh work in steps. */
+const PARTS: Readonly<Partial<Record<ServiceKind, readonly ((set: ResourceSet) => Steps | void)[]>>> = {
   'connect-proxy': [addPublicListener, addUpstreamListeners, addOutboundListener, addExposedPaths],
   'ingress-gateway': [addEdgeListeners],
   'api-gateway': [addEdgeListeners],
@@ -25,9 +25,14 @@ const PARTS: Readonly<Partial<Record<ServiceKind, readonly ((set: ResourceSet) =
  * @throws Error when there is no safe translation; Envoy should then keep what it has
  */
 export function buildResources(snapshot: ProxySnapshot, environment: EnvoyEnvironment = {}): Resources {
+  return runToEnd(buildResourcesInSteps(snapshot, environment));
+}
+
+/** `buildResources` with a step for each upstream, target or rule. */
+export function* buildResourcesInSteps(snapshot: ProxySnapshot, environment: EnvoyEnvironment = {}): Steps<Resources> {
   const set = new ResourceSet(snapshot);
   const parts = PARTS[set.registration.Kind];
   if (parts === undefined) throw new Error(`Envoy cannot run a service of the kind "${set.registration.Kind}"`);
-  for (const add of parts) add(set);
+  for (const add of parts) yield* add(set) ?? [];
   return applyExtensions(set.finish(), snapshot, environment);
 }

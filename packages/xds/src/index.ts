@@ -1,6 +1,6 @@
 export * from './ads/index.ts';
 export * from './bootstrap/index.ts';
-export { buildResources } from './build.ts';
+export { buildResources, buildResourcesInSteps } from './build.ts';
 export { checkExtensionFields } from './extensions/apply.ts';
 export type { EnvoyEnvironment } from './extensions/context.ts';
 export {

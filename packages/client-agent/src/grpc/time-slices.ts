@@ -1,4 +1,4 @@
-import type { Clock } from '@lictor/protocol';
+import type { Clock, Steps } from '@lictor/protocol';
 
 const SLICE_MS = 4;
 
@@ -21,7 +21,7 @@ export class TimeSlices {
   }
 
   /** Runs steps to their end, and waits for another turn whenever the slice is used up. */
-  async run<T>(steps: Generator<void, T>): Promise<T> {
+  async run<T>(steps: Steps<T>): Promise<T> {
     for (;;) {
       const step = steps.next();
       if (step.done === true) return step.value;

@@ -14,7 +14,7 @@ import {
   type AdsRequest,
   AdsSession,
   type AdsVariant,
-  buildResources,
+  buildResourcesInSteps,
   decodeAdsRequest,
   type EncodedResources,
   encodeAdsResponse,
@@ -144,7 +144,7 @@ export class AdsStream {
 
   async #build(): Promise<void> {
     if (this.#unbuilt === undefined) return;
-    const { clock, logger, metrics, slices, updates, encoder } = this.#deps;
+    const { clock, logger, metrics, slices, updates, encoder, envoyVersion } = this.#deps;
     await updates.wait(this.#call.signal);
     await slices.turn();
     if (this.#call.signal.aborted) return;
@@ -152,7 +152,7 @@ export class AdsStream {
     this.#unbuilt = undefined;
     this.#isBuilding = true;
     try {
-      const resources = buildResources(snapshot, { envoyVersion: this.#deps.envoyVersion, publicRoots: getCACertificates });
+      const resources = await slices.run(buildResourcesInSteps(snapshot, { envoyVersion, publicRoots: getCACertificates }));
       this.#encoded = await slices.run(encoder.encode(resources, this.#encoded));
       this.#session.update(this.#encoded);
       const warnings = [...resources.warnings, ...auditWarnings(snapshot)];

@@ -1,11 +1,4 @@
-import {
-  type ConfigEntry,
-  type EdgeCertificate,
-  type EdgeConfig,
-  type EdgeListener,
-  type EdgeVirtualHost,
-  isSameName,
-} from '@lictor/protocol';
+import { type ConfigEntry, type EdgeCertificate, type EdgeConfig, type EdgeListener, type EdgeVirtualHost, isSameName, runToEnd } from '@lictor/protocol';
 import type { ApiGateway } from '../config-entry/kinds/api-gateway.ts';
 import { bindRoutes, type BoundGateway, type BoundListener, isConflicted, routesAt } from './binding.ts';
 import { LEAF, listenerCertificates } from './certificates.ts';
@@ -26,8 +19,8 @@ interface OpenPort extends Pick<BoundListener['config'], 'Port' | 'Protocol' | '
 export function apiGatewayConfig(entry: ConfigEntry, entries: EdgeEntries): EdgeConfig {
   const gateway = decodeApiGateway(entry);
   const isOwn = ({ Name }: { readonly Name: string }): boolean => isSameName(Name, entry.Name);
-  const routes = listRoutes(entries).filter(({ parents }) => parents.some(isOwn));
-  const { gateways, conditions } = bindRoutes([entry], routes, entries.lookUp);
+  const routes = runToEnd(listRoutes(entries)).filter(({ parents }) => parents.some(isOwn));
+  const { gateways, conditions } = runToEnd(bindRoutes([entry], routes, entries.lookUp));
   const ports = gateways.flatMap(openPortsOf);
   const services = ports.flatMap((port) => port.routes).flatMap((route) => route.services);
   const concerns = (condition: Condition): boolean => isTrouble(condition) && (condition.Type !== 'Bound' || isOwn(condition.Resource));

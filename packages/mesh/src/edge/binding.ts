@@ -1,4 +1,4 @@
-import { type ConfigEntry, foldName } from '@lictor/protocol';
+import { type ConfigEntry, foldName, mapInSteps, type Steps } from '@lictor/protocol';
 import type { ApiGateway } from '../config-entry/kinds/api-gateway.ts';
 import type { ResourceReference } from '../config-entry/kinds/resource-reference.ts';
 import type { ConfigEntryLookup } from '../discovery-chain/index.ts';
@@ -29,14 +29,15 @@ export interface Binding {
 }
 
 /** Decides which routes each listener carries. Statuses and proxies both follow from this, so they cannot disagree. */
-export function bindRoutes(entries: readonly ConfigEntry[], routes: readonly GatewayRoute[], lookUp: ConfigEntryLookup): Binding {
-  const gateways = entries.map((entry) => resolveGateway(entry, lookUp));
+export function* bindRoutes(entries: readonly ConfigEntry[], routes: readonly GatewayRoute[], lookUp: ConfigEntryLookup): Steps<Binding> {
+  const gateways = yield* mapInSteps(entries, (entry) => resolveGateway(entry, lookUp));
   const byName = new Map(gateways.map((gateway) => [foldName(gateway.entry.Name), gateway]));
   const conditions = new Map<ConfigEntry, readonly Condition[]>();
   for (const route of routes) {
     const acceptance = acceptanceOf(route, lookUp);
     const bound = route.parents.map((parent) => bind(route, acceptance, parent, byName.get(foldName(parent.Name))));
     conditions.set(route.entry, [acceptance, ...bound].concat(findSkippedRouting(route, lookUp) ?? []));
+    yield;
   }
   for (const gateway of gateways) {
     const conflicts = gateway.listeners.map((listener) => conflictOf(listener, gateway));

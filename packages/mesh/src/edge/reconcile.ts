@@ -1,4 +1,4 @@
-import type { ConfigEntry } from '@lictor/protocol';
+import { type ConfigEntry, mapInSteps, type Steps } from '@lictor/protocol';
 import type { ResourceReference } from '../config-entry/kinds/resource-reference.ts';
 import { bindRoutes, type BoundGateway } from './binding.ts';
 import type { Condition } from './conditions.ts';
@@ -14,15 +14,14 @@ export interface GatewayWrite {
 type StoredCondition = Condition & { readonly LastTransitionTime: string };
 
 /** The writes that bring statuses and bound-api-gateway entries up to date. After them it returns none. */
-export function reconcileGateways(entries: EdgeEntries, nowMs: number): readonly GatewayWrite[] {
-  const { gateways, conditions } = bindRoutes(entries.list('api-gateway'), listRoutes(entries), entries.lookUp);
+export function* reconcileGateways(entries: EdgeEntries, nowMs: number): Steps<readonly GatewayWrite[]> {
+  const { gateways, conditions } = yield* bindRoutes(entries.list('api-gateway'), yield* listRoutes(entries), entries.lookUp);
   const stored = new Map(entries.list('bound-api-gateway').map((entry) => [entry.Name, entry]));
   const names = new Set(gateways.map(({ entry }) => entry.Name));
   const now = new Date(nowMs).toISOString();
-  const changed = [
-    ...gateways.flatMap((gateway) => changedBoundEntry(gateway, stored.get(gateway.entry.Name)) ?? []),
-    ...[...conditions].flatMap(([entry, wanted]) => changedStatus(entry, wanted, now) ?? []),
-  ];
+  const bound = yield* mapInSteps(gateways, (gateway) => changedBoundEntry(gateway, stored.get(gateway.entry.Name)));
+  const statuses = yield* mapInSteps(conditions, ([entry, wanted]) => changedStatus(entry, wanted, now));
+  const changed = [...bound, ...statuses].filter((entry) => entry !== undefined);
   const orphans = [...stored.values()].filter(({ Name }) => !names.has(Name));
   return [...orphans.map((entry) => ({ entry, isRemoval: true })), ...changed.map((entry) => ({ entry, isRemoval: false }))];
 }

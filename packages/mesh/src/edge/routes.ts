@@ -1,4 +1,4 @@
-import type { ConfigEntry } from '@lictor/protocol';
+import { type ConfigEntry, mapInSteps, type Steps } from '@lictor/protocol';
 import { isHttpLike } from '../config-entry/kinds/meta.ts';
 import type { ResourceReference } from '../config-entry/kinds/resource-reference.ts';
 import type { TcpRoute } from '../config-entry/kinds/tcp-route.ts';
@@ -36,8 +36,8 @@ const routeOf = memoised((entry: ConfigEntry): GatewayRoute => {
   };
 });
 
-export function listRoutes(entries: EdgeEntries): readonly GatewayRoute[] {
-  return [...entries.list('http-route'), ...entries.list('tcp-route')].map(routeOf);
+export function listRoutes(entries: EdgeEntries): Steps<readonly GatewayRoute[]> {
+  return mapInSteps([...entries.list('http-route'), ...entries.list('tcp-route')], routeOf);
 }
 
 /** Both proxies translate between the versions of HTTP, so an http-route fits all of them. */

@@ -1,7 +1,15 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { parseConfigEntry, reconcileGateways } from '@lictor/mesh';
+import { runToEnd, silentLogger } from '@lictor/protocol';
+import { systemClock } from '@lictor/protocol/system';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { CONFIG_ENTRY_APPLY } from '../fsm/commands/config-entry.ts';
 import { FEATURE_LEVEL_RAISE } from '../fsm/commands/feature-level.ts';
 import { GATEWAY_STATUS } from '../fsm/commands/gateway-status.ts';
+import { edgeEntriesOf } from '../queries/edge-gateways.ts';
+import { createEndpointHarness } from '../testing/endpoints.ts';
 import { createTestServer } from '../testing/server.ts';
+import { GatewayController } from './gateway-controller.ts';
 
 const GATEWAY = { Kind: 'api-gateway', Name: 'edge', Listeners: [{ Name: 'main', Port: 80, Protocol: 'tcp' }] };
 const ROUTE = { Kind: 'tcp-route', Name: 'db', Parents: [{ Name: 'edge' }], Services: [{ Name: 'db' }] };
@@ -61,6 +69,24 @@ describe('the controller of API gateways', () => {
     await server.clock.advance(6000);
     expect(await read(BOUND)).toMatchObject({ Listeners: [{ Routes: { length: 303 } }] });
     expect(server.store.appliedIndex).toBe(appliedIndex);
+  });
+
+  it('lets the event loop turn during a long pass, and notices what is written meanwhile', async () => {
+    const { store, apply } = createEndpointHarness();
+    apply(FEATURE_LEVEL_RAISE, { level: 3 });
+    const put = (entry: object) => apply(CONFIG_ENTRY_APPLY, { entry: parseConfigEntry(entry) });
+    put(ROUTE);
+    apply(GATEWAY_STATUS, { writes: runToEnd(reconcileGateways(edgeEntriesOf(store.reader()), 0)) });
+    // Each step seems to take a second.
+    let nowMs = 0;
+    const clock = { now: () => 0, monotonic: () => (nowMs += 1_000), setTimer: systemClock.setTimer.bind(systemClock) };
+    const controller = new GatewayController({ store, clock, logger: silentLogger, propose: async (type, body) => apply(type, body) });
+    onTestFinished(() => controller.stop());
+    controller.start();
+    await nextTurn();
+    expect(store.notifier.size).toBe(0);
+    put(GATEWAY);
+    await expect.poll(() => edgeEntriesOf(store.reader()).list('bound-api-gateway')).toMatchObject([BOUND]);
   });
 
   it('neither overwrites nor revives an entry that has changed since it was read', async () => {

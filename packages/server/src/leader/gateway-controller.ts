@@ -3,9 +3,11 @@ import { LictorError, type Timer } from '@lictor/protocol';
 import type { LeaderTask, LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { GATEWAY_STATUS, type GatewayStatusBody } from '../fsm/commands/gateway-status.ts';
 import { hasFeature } from '../fsm/features.ts';
+import { SliceQueue } from '../slices/steps.ts';
 import { edgeEntriesOf } from '../queries/edge-gateways.ts';
 import type { Waiter } from '../state/notifier.ts';
 import type { StateStore } from '../state/store.ts';
+import { configEntriesTable } from '../state/tables/config-entries.ts';
 import { systemMetadataTable } from '../state/tables/system.ts';
 
 const RETRY_MS = 5000;
@@ -13,17 +15,19 @@ const RETRY_MS = 5000;
 const COMMAND_BYTES = 64 * 1024;
 
 export interface GatewayControllerDeps extends Pick<LeaderTaskDeps, 'clock' | 'logger' | 'propose'> {
-  readonly store: Pick<StateStore, 'reader' | 'notifier'>;
+  readonly store: Pick<StateStore, 'snapshot' | 'table' | 'notifier'>;
 }
 
 /** Keeps the statuses of API gateways and routes, and the bound-api-gateway entries. It sleeps until an entry that it has read changes. */
 export class GatewayController implements LeaderTask {
   readonly #deps: GatewayControllerDeps;
+  readonly #slices: SliceQueue;
   /** A new object for each term, so that a pass of an earlier one ends. */
   #run: { timer?: Timer; waiter?: Waiter } | undefined;
 
   constructor(deps: GatewayControllerDeps) {
     this.#deps = deps;
+    this.#slices = new SliceQueue(deps.clock);
   }
 
   start(): void {
@@ -46,12 +50,16 @@ export class GatewayController implements LeaderTask {
     };
     this.#cancelWait();
     try {
-      const reader = store.reader();
+      const snapshot = store.snapshot();
+      const reader = snapshot.reader();
       const isEnabled = hasFeature(reader, 'gateway-statuses');
       // The level is a row of this table, so the wait ends when it rises.
       if (!isEnabled) reader.count(systemMetadataTable);
-      const writes = isEnabled ? reconcileGateways(edgeEntriesOf(reader), clock.now()) : [];
+      const writes = isEnabled ? await this.#slices.runNow(reconcileGateways(edgeEntriesOf(reader), clock.now())) : [];
+      if (this.#run !== run) return;
       if (writes.length === 0) {
+        // The wait would not learn of an entry that was written between two slices.
+        if (store.table(configEntriesTable).index !== snapshot.table(configEntriesTable).index) return again(0);
         // A timer would more often let the status fall between a client's read and its compare-and-set.
         const wake = (): void => {
           if (this.#run === run) void this.#reconcile();

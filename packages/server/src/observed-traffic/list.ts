@@ -1,5 +1,4 @@
-import { isSameName, type ObservedTraffic, type TrafficEdge, type TrafficQuery } from '@lictor/protocol';
-import type { Steps } from '../slices/steps.ts';
+import { isSameName, type ObservedTraffic, type Steps, type TrafficEdge, type TrafficQuery } from '@lictor/protocol';
 import { isHidden, type ReadContext } from '../queries/acl.ts';
 import type { EdgeFacts } from './edge-history.ts';
 import type { TrafficStore } from './store.ts';

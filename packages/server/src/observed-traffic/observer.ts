@@ -1,6 +1,6 @@
-import { LictorError, type ObservedTraffic, type TrafficQuery, type TrafficReport } from '@lictor/protocol';
+import { LictorError, type ObservedTraffic, type Steps, type TrafficQuery, type TrafficReport } from '@lictor/protocol';
 import type { ServerDirectory } from '../cluster/directory.ts';
-import { SliceQueue, type Steps } from '../slices/steps.ts';
+import { SliceQueue } from '../slices/steps.ts';
 import type { ReadContext } from '../queries/acl.ts';
 import type { TrafficOperations } from '../rpc/endpoints/traffic.ts';
 import { COPY_METHOD, isCopyRequest, isRelayRequest, RELAY_METHOD, TrafficLink, type TrafficLinkDeps } from './link.ts';

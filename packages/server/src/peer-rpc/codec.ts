@@ -1,11 +1,10 @@
-import { type CallOptions, ERROR_CODES, type ErrorCode, LictorError, type QueryOptions, Secret } from '@lictor/protocol';
+import { type CallOptions, ERROR_CODES, type ErrorCode, LictorError, type QueryOptions, runToEnd, Secret } from '@lictor/protocol';
 import { checkMsgpack } from '../msgpack/measure.ts';
 import { Body } from './body.ts';
 import { encodeSteps, isHeavy } from './encode-steps.ts';
 import { MAX_VALUES, VIEWED_BYTES } from './limits.ts';
 import { packr, viewingPackr } from './msgpack.ts';
 import { invalidFrame } from './record.ts';
-import { runToEnd } from '../slices/steps.ts';
 
 export interface DecodedRequest {
   readonly method: string;

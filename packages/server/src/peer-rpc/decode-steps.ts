@@ -1,8 +1,8 @@
+import type { Steps } from '@lictor/protocol';
 import { measureMsgpack, MAX_ENTRY_DEPTH, type MsgpackHead, readHead, type ValueCount } from '../msgpack/measure.ts';
 import { MAX_VALUES, VIEWED_BYTES } from './limits.ts';
 import { packr, viewingPackr } from './msgpack.ts';
 import { invalidFrame } from './record.ts';
-import type { Steps } from '../slices/steps.ts';
 
 /** Bytes that are decoded in one step. A longer string or byte string is still one step. */
 const STEP_BYTES = 32 * 1024;

@@ -1,7 +1,6 @@
-import { LictorError } from '@lictor/protocol';
+import { LictorError, type Steps } from '@lictor/protocol';
 import { MAX_ENTRY_DEPTH } from '../msgpack/measure.ts';
 import { packr } from './msgpack.ts';
-import type { Steps } from '../slices/steps.ts';
 
 /** About how many bytes are encoded in one step. Longer byte strings are not copied. */
 export const STEP_BYTES = 32 * 1024;

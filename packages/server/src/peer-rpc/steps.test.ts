@@ -1,5 +1,5 @@
 import { otherPackr, rpcValue } from './testing/values.ts';
-import { LictorError } from '@lictor/protocol';
+import { LictorError, runToEnd, type Steps } from '@lictor/protocol';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_ENTRY_DEPTH } from '../msgpack/measure.ts';
@@ -7,7 +7,6 @@ import { Body } from './body.ts';
 import { decodeValue, encodeValue } from './codec.ts';
 import { decodeSteps } from './decode-steps.ts';
 import { encodeSteps, isHeavy, STEP_BYTES } from './encode-steps.ts';
-import { runToEnd, type Steps } from '../slices/steps.ts';
 
 /** So short that nearly every value takes several steps. */
 const stepBytes = fc.integer({ min: 16, max: 200 });

@@ -1,6 +1,6 @@
-import type { Clock } from '@lictor/protocol';
+import type { Clock, Steps } from '@lictor/protocol';
 import type { ReadContext } from '../queries/acl.ts';
-import { SliceQueue, type Steps } from '../slices/steps.ts';
+import { SliceQueue } from '../slices/steps.ts';
 import { TableReader } from '../state/reader.ts';
 import type { StateStore } from '../state/store.ts';
 import type { StateReader, Table } from '../state/types.ts';

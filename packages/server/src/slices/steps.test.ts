@@ -1,5 +1,6 @@
+import type { Steps } from '@lictor/protocol';
 import { describe, expect, it } from 'vitest';
-import { SliceQueue, type Steps } from './steps.ts';
+import { SliceQueue } from './steps.ts';
 
 /** A queue whose turns and clock the test controls. */
 function manual(): { readonly queue: SliceQueue; readonly turn: () => void; readonly spend: (ms: number) => void } {

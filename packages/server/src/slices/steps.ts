@@ -1,7 +1,4 @@
-import type { Clock } from '@lictor/protocol';
-
-/** Work that can be paused at each `yield`, and returns its result. */
-export type Steps<T> = Generator<void, T, void>;
+import type { Clock, Steps } from '@lictor/protocol';
 
 /** How long one turn of the event loop may spend on such work. With other work, a turn has to stay below 10 ms. */
 const SLICE_MS = 3;
@@ -38,6 +35,13 @@ export class SliceQueue {
     });
   }
 
+  /** Like `run`, with the first slice in this turn, so that short work is not delayed. */
+  runNow<T>(steps: Steps<T>): Promise<T> {
+    const result = this.run(steps);
+    this.#turn();
+    return result;
+  }
+
   #schedule(): void {
     if (this.#isScheduled || this.#jobs.length === 0) return;
     this.#isScheduled = true;
@@ -63,14 +67,6 @@ function isUnfinished(job: Job): boolean {
   } catch (thrown) {
     job.fail(thrown);
     return false;
-  }
-}
-
-/** Runs all steps without a pause. */
-export function runToEnd<T>(steps: Steps<T>): T {
-  for (;;) {
-    const { done, value } = steps.next();
-    if (done === true) return value;
   }
 }
 

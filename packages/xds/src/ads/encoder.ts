@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { LictorError } from '@lictor/protocol';
+import { LictorError, type Steps } from '@lictor/protocol';
 import {
   type Cluster,
   encodeField,
@@ -29,7 +29,7 @@ export class ResourceEncoder {
    * @param before the proxy's last result. Most resources are unchanged, and comparing them costs less than hashing them
    * @throws LictorError `invalid-argument` that names the resource which does not fit its type
    */
-  *encode(resources: Resources, before?: EncodedResources): Generator<void, EncodedResources> {
+  *encode(resources: Resources, before?: EncodedResources): Steps<EncodedResources> {
     return {
       secrets: yield* this.#encodeAll('secrets', resources, before),
       clusters: yield* this.#encodeAll('clusters', resources, before),
@@ -39,7 +39,7 @@ export class ResourceEncoder {
     };
   }
 
-  *#encodeAll(kind: ResourceKind, resources: Resources, before: EncodedResources | undefined): Generator<void, ResourcesByName> {
+  *#encodeAll(kind: ResourceKind, resources: Resources, before: EncodedResources | undefined): Steps<ResourcesByName> {
     const byName = new Map<string, EncodedResource>();
     for (const resource of resources[kind]) {
       const last = before?.[kind].get(resourceNameOf(resource));
@@ -50,7 +50,7 @@ export class ResourceEncoder {
     return byName;
   }
 
-  *#encodeOne(kind: ResourceKind, resource: Resource): Generator<void, EncodedResource> {
+  *#encodeOne(kind: ResourceKind, resource: Resource): Steps<EncodedResource> {
     const version = hash('sha256', kind + JSON.stringify(resource)).slice(0, VERSION_LENGTH);
     let encoded = this.#byVersion.get(version)?.deref();
     if (encoded === undefined) {

@@ -1,5 +1,5 @@
 import { DEFAULT_UPSTREAM_LIMIT } from '@lictor/mesh';
-import type { GatewayTarget } from '@lictor/protocol';
+import { type GatewayTarget, mapInSteps, type Steps } from '@lictor/protocol';
 import type { Cluster, FilterChain } from '../proto/index.ts';
 import { tcpProxy } from './listeners.ts';
 import { exportChain } from './peering.ts';
@@ -7,11 +7,13 @@ import type { ResourceSet } from './resource-set.ts';
 import { addSniListeners, addTargetCluster } from './sni-gateway.ts';
 
 /** A mesh gateway passes connections on by their server name. It decrypts only the HTTP of peers. */
-export function addMeshGateway(set: ResourceSet): void {
+export function* addMeshGateway(set: ResourceSet): Steps {
   const targets = set.snapshot.Gateway?.Passthroughs ?? [];
-  const exported = (set.snapshot.Gateway?.Exports ?? []).flatMap((service) => exportChain(set, service) ?? []);
+  const exported = yield* mapInSteps(set.snapshot.Gateway?.Exports ?? [], (service) => exportChain(set, service) ?? []);
   for (const problem of set.snapshot.Gateway?.Problems ?? []) set.warn(problem);
-  addSniListeners(set, (listener) => [...targets.map((target) => passthroughChain(set, listener, target)), ...exported]);
+  yield* addSniListeners(set, function* (listener) {
+ const passed = yield* mapInSteps(targets, (target) => passthroughChain(set, listener, target));
+ return [...passed, ...exported.flat()]; });
 }
 
 function passthroughChain(set: ResourceSet, listener: string, target: GatewayTarget): FilterChain {

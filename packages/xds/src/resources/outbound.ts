@@ -1,5 +1,5 @@
 import { type Faults, isHttpLike } from '@lictor/mesh';
-import { type Upstream, upstreamId } from '@lictor/protocol';
+import { type Steps, type Upstream, upstreamId } from '@lictor/protocol';
 import {
   type EnvoyAddress,
   type HttpFilter,
@@ -15,8 +15,9 @@ import { chainRoutes, fractionOf } from './routes.ts';
 import { EnvoyUpstream } from './upstream.ts';
 
 /** Adds a listener for each upstream of a sidecar that has a local address. */
-export function addUpstreamListeners(set: ResourceSet): void {
+export function* addUpstreamListeners(set: ResourceSet): Steps {
   for (const registered of set.registration.Proxy.Upstreams) {
+    yield;
     const { DestinationName: Name, Datacenter, DestinationType, DestinationPeer: Peer } = registered;
     const upstream = EnvoyUpstream.find(set, upstreamId({ Name, Datacenter, Peer, IsQuery: DestinationType === 'prepared_query' }));
     if (upstream === undefined) continue;

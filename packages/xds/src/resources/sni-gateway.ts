@@ -1,5 +1,5 @@
 import { DEFAULT_CONNECT_TIMEOUT_MS } from '@lictor/mesh';
-import type { GatewayTarget } from '@lictor/protocol';
+import type { GatewayTarget, Steps } from '@lictor/protocol';
 import { type Cluster, type FilterChain, type Listener, protoDuration, socketAddress } from '../proto/index.ts';
 import { addCluster, balancerOptions } from './clusters.ts';
 import { addListener } from './listeners.ts';
@@ -10,12 +10,12 @@ import { TLS_INSPECTOR } from './tls.ts';
  * Adds the listeners of a mesh or terminating gateway. Each target has a filter chain of its own. Envoy's `sni_cluster` filter would be shorter,
  * but lets a caller name any cluster, also those of the agent and of Envoy's admin interface.
  */
-export function addSniListeners(set: ResourceSet, chainsOf: (listener: string) => readonly FilterChain[], fields: Listener = {}): void {
+export function* addSniListeners(set: ResourceSet, chainsOf: (listener: string) => Steps<readonly FilterChain[]>, fields: Listener = {}): Steps {
   for (const { Name, Host, Port } of set.snapshot.Gateway?.Addresses ?? []) {
     addListener(set, Name, socketAddress(Host, Port), {
       listener_filters: [TLS_INSPECTOR],
       // A chain without filters closes the connection. It also lets a gateway without targets listen, and pass its health check.
-      filter_chains: [...chainsOf(Name), { name: 'unknown_server_name' }],
+      filter_chains: [...(yield* chainsOf(Name)), { name: 'unknown_server_name' }],
       ...fields,
     });
   }

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { usesHttp2 } from '@lictor/mesh';
-import type { TerminatedService } from '@lictor/protocol';
+import { mapInSteps, type Steps, type TerminatedService } from '@lictor/protocol';
 import { type FilterChain, namedConfig, type TransportSocket } from '../proto/index.ts';
 import { protocolOptions } from './clusters.ts';
 import { inboundChain } from './inbound.ts';
@@ -10,9 +10,9 @@ import { addSniListeners, addTargetCluster } from './sni-gateway.ts';
 import { tlsParameters, UPSTREAM_TLS } from './tls.ts';
 
 /** A terminating gateway is the sidecar of each of its services, chosen by the server name. */
-export function addTerminatingGateway(set: ResourceSet): void {
-  const chains = (set.snapshot.Gateway?.Terminated ?? []).map((service) => terminatingChain(set, service));
-  addSniListeners(set, () => chains, { traffic_direction: 'INBOUND' });
+export function addTerminatingGateway(set: ResourceSet): Steps {
+  const chains = () => mapInSteps(set.snapshot.Gateway?.Terminated ?? [], (service) => terminatingChain(set, service));
+  return addSniListeners(set, chains, { traffic_direction: 'INBOUND' });
 }
 
 function terminatingChain(set: ResourceSet, service: TerminatedService): FilterChain {

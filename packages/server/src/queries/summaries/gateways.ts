@@ -1,12 +1,11 @@
 import { apiGatewayConfig, type IngressPlace } from '@lictor/mesh';
-import { foldName, type ServiceSummary } from '@lictor/protocol';
+import { foldName, type ServiceSummary, type Steps } from '@lictor/protocol';
 import { readConfigEntry } from '../../fsm/config-entries/write.ts';
 import { servicesTable } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';
 import { isHidden, type ReadContext } from '../acl.ts';
 import { edgeEntriesOf } from '../edge-gateways.ts';
 import { findGatewayServices } from '../gateway-links.ts';
-import type { Steps } from '../../slices/steps.ts';
 import { emptyTally, summarize, tallyServices } from './tally.ts';
 
 /** The services to which an ingress, terminating or API gateway leads, each once. */

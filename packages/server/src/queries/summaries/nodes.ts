@@ -1,11 +1,11 @@
-import { healthCheck, type JsonText, type Node, type NodeInfo, nodeService, schema } from '@lictor/protocol';
+import { healthCheck, type JsonText, type Node, type NodeInfo, nodeService, schema, type Steps } from '@lictor/protocol';
 import { checksTable } from '../../state/tables/checks.ts';
 import { keyPrefix } from '../../state/tables/keys.ts';
 import { nodesTable } from '../../state/tables/nodes.ts';
 import { servicesTable } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';
 import { isHidden, mayReadCheck, type ReadContext, visible } from '../acl.ts';
-import { flatMapInSteps, type Steps } from '../../slices/steps.ts';
+import { flatMapInSteps } from '../../slices/steps.ts';
 
 const serviceJson = schema.encoder(nodeService, 'catalog');
 const checkJson = schema.encoder(healthCheck, 'catalog');

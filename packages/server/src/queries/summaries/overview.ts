@@ -1,9 +1,8 @@
-import type { CatalogOverview, HealthCheck, HealthCounts } from '@lictor/protocol';
+import type { CatalogOverview, HealthCheck, HealthCounts, Steps } from '@lictor/protocol';
 import { checkGroupKey, checksTable } from '../../state/tables/checks.ts';
 import { nodesTable } from '../../state/tables/nodes.ts';
 import { servicesTable } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';
-import type { Steps } from '../../slices/steps.ts';
 
 type Status = HealthCheck['Status'];
 

@@ -1,8 +1,8 @@
-import { type CheckServiceNode, foldName, type JsonText, type ListedService } from '@lictor/protocol';
+import { type CheckServiceNode, foldName, type JsonText, type ListedService, type Steps } from '@lictor/protocol';
 import { servicesTable } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';
 import { isHidden, type ReadContext } from '../acl.ts';
-import { flatMapInSteps, type Steps } from '../../slices/steps.ts';
+import { flatMapInSteps } from '../../slices/steps.ts';
 import { findServicesBehind } from './gateways.ts';
 import { summarize, tallyServices } from './tally.ts';
 

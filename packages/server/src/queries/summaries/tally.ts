@@ -1,10 +1,9 @@
-import { type CheckServiceNode, foldName, type HealthCheck, type ServiceSummary } from '@lictor/protocol';
+import { type CheckServiceNode, foldName, type HealthCheck, type ServiceSummary, type Steps } from '@lictor/protocol';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import type { ServiceRow } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';
 import { isHidden, type ReadContext } from '../acl.ts';
 import { createCheckLookup } from '../instances.ts';
-import type { Steps } from '../../slices/steps.ts';
 
 export const EXTERNAL_SOURCE = 'external-source';
 

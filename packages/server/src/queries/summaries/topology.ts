@@ -1,11 +1,10 @@
-import { EDGE_KINDS, foldName, type ServiceTopology, type TopologyKind, type TopologyNeighbour } from '@lictor/protocol';
+import { EDGE_KINDS, foldName, type ServiceTopology, type Steps, type TopologyKind, type TopologyNeighbour } from '@lictor/protocol';
 import { objectsOf, protocolOf } from '../../fsm/config-entries/chain.ts';
 import { readConfigEntry } from '../../fsm/config-entries/write.ts';
 import { configEntriesTable } from '../../state/tables/config-entries.ts';
 import { meshServiceOf, type ServiceRow, servicesTable } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';
 import { isHidden, type ReadContext } from '../acl.ts';
-import type { Steps } from '../../slices/steps.ts';
 import { findServicesBehind } from './gateways.ts';
 import { emptyTally, summarize, tallyServices } from './tally.ts';
 

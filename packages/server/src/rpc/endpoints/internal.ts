@@ -1,10 +1,10 @@
 import { evaluateIntention, type IngressPlace, matchIntentions, ruleIdOf, unobserved, type Verdict } from '@lictor/mesh';
-import { type Intention, LictorError, type RpcRequest, type TopologyNeighbour, WILDCARD } from '@lictor/protocol';
+import { type Intention, LictorError, type RpcRequest, type Steps, type TopologyNeighbour, WILDCARD } from '@lictor/protocol';
 import { isHidden } from '../../queries/acl.ts';
 import { auditScopeOf } from '../../queries/audit-mode.ts';
 import { exportedTo, findExports } from '../../queries/exports.ts';
 import { contextOfPeer, readerOfPeer, withPeer } from '../../queries/peer-view.ts';
-import { flatMapInSteps, type Steps } from '../../slices/steps.ts';
+import { flatMapInSteps } from '../../slices/steps.ts';
 import { findServicesBehind, summarizeGateway } from '../../queries/summaries/gateways.ts';
 import { describeNode, encodeNodeInfo, listNodes } from '../../queries/summaries/nodes.ts';
 import { countHealth } from '../../queries/summaries/overview.ts';

@@ -1,5 +1,5 @@
 import { EDGE_LIMITS, edgeUpstreamId } from '@lictor/mesh';
-import type { EdgeCertificate, EdgeListener, EdgeSnapshot } from '@lictor/protocol';
+import type { EdgeCertificate, EdgeListener, EdgeSnapshot, Steps } from '@lictor/protocol';
 import { type FilterChain, type NetworkFilter, namedConfig, protoDuration, socketAddress } from '../../proto/index.ts';
 import { connectionLimit, normalizeRequests } from '../inbound.ts';
 import { addListener, httpManager, tcpProxy } from '../listeners.ts';
@@ -18,12 +18,13 @@ const HTTP2_LIMITS = { max_concurrent_streams: 1024, initial_stream_window_size:
 const FAULTS = namedConfig('envoy.filters.http.fault', 'envoy.extensions.filters.http.fault.v3.HTTPFault', {});
 
 /** Adds the listeners of an ingress or API gateway, at each of its addresses. */
-export function addEdgeListeners(set: ResourceSet): void {
+export function* addEdgeListeners(set: ResourceSet): Steps {
   const { Edge, Addresses = [] } = set.snapshot.Gateway ?? {};
   if (Edge === undefined) throw new Error('the snapshot lacks the listeners of the gateway');
   for (const problem of Edge.Problems) set.warn(problem);
   for (const listener of Edge.Listeners) {
-    const filter_chains = filterChains(set, listener, Edge);
+    yield;
+    const filter_chains = yield* filterChains(set, listener, Edge);
     if (filter_chains.length === 0) continue;
     const listener_filters = listener.Certificates.length > 0 ? [TLS_INSPECTOR] : undefined;
     for (const { Host } of Addresses) {
@@ -34,7 +35,7 @@ export function addEdgeListeners(set: ResourceSet): void {
 }
 
 /** One chain for each certificate with names, and one for all other clients unless nothing is left for them. */
-function filterChains(set: ResourceSet, listener: EdgeListener, { Leaf }: EdgeSnapshot): readonly FilterChain[] {
+function* filterChains(set: ResourceSet, listener: EdgeListener, { Leaf }: EdgeSnapshot): Steps<readonly FilterChain[]> {
   const { Certificates, Protocol } = listener;
   const limit = connectionLimit(set.config.count('max_inbound_connections') || MAX_CONNECTIONS);
   const chainOf = (certificates: readonly EdgeCertificate[], filter: NetworkFilter): FilterChain => ({
@@ -44,11 +45,12 @@ function filterChains(set: ResourceSet, listener: EdgeListener, { Leaf }: EdgeSn
       transport_socket_connect_timeout: protoDuration(set.config.count('handshake_timeout_ms') || HANDSHAKE_TIMEOUT_MS),
     }),
   });
-  const shared = Protocol === 'tcp' ? tcpFilter(set, listener) : httpFilter(set, listener, undefined);
-  const named = Certificates.filter(({ ServerNames }) => ServerNames.length > 0).flatMap((certificate) => {
-    const filter = httpFilter(set, listener, certificate.Name) ?? shared;
-    return filter ? { filter_chain_match: { server_names: certificate.ServerNames }, ...chainOf([certificate], filter) } : [];
-  });
+  const shared = Protocol === 'tcp' ? tcpFilter(set, listener) : yield* httpFilter(set, listener, undefined);
+  const named: FilterChain[] = [];
+  for (const certificate of Certificates.filter(({ ServerNames }) => ServerNames.length > 0)) {
+    const filter = (yield* httpFilter(set, listener, certificate.Name)) ?? shared;
+    if (filter) named.push({ filter_chain_match: { server_names: certificate.ServerNames }, ...chainOf([certificate], filter) });
+  }
   const defaults = Certificates.filter(({ ServerNames }) => ServerNames.length === 0);
   return shared === undefined ? named : [...named, chainOf(defaults, shared)];
 }
@@ -59,13 +61,13 @@ function tcpFilter(set: ResourceSet, { Service }: EdgeListener): NetworkFilter |
 }
 
 /** Serves the hosts that belong to this certificate, or to none. Undefined when there are no such hosts. */
-function httpFilter(set: ResourceSet, listener: EdgeListener, certificate: string | undefined): NetworkFilter | undefined {
+function* httpFilter(set: ResourceSet, listener: EdgeListener, certificate: string | undefined): Steps<NetworkFilter | undefined> {
   const { Port, Protocol, VirtualHosts, MaxRequestHeadersKB = EDGE_LIMITS.headersKB } = listener;
   if (!VirtualHosts.some(({ Certificate }) => Certificate === certificate)) return undefined;
   const name = certificate === undefined ? String(Port) : `${Port}_${certificate}`;
   const manager = normalizeRequests(set, {
     stat_prefix: `ingress_upstream_${name}`,
-    rds: addEdgeRoutes(set, name, VirtualHosts, certificate),
+    rds: yield* addEdgeRoutes(set, name, VirtualHosts, certificate),
     http_filters: [FAULTS],
     use_remote_address: !set.config.flag('trust_forwarded_headers'),
     preserve_external_request_id: true,

@@ -1,5 +1,5 @@
 import { chainBehind, edgeUpstreamId, HIDDEN_DOT_SEGMENT } from '@lictor/mesh';
-import type { EdgeBackend, EdgeRule, EdgeVirtualHost, RouteMatch } from '@lictor/protocol';
+import { type EdgeBackend, type EdgeRule, type EdgeVirtualHost, mapInSteps, type RouteMatch, type Steps } from '@lictor/protocol';
 import type { HttpManager, Route } from '../../proto/index.ts';
 import { addRoutes } from '../listeners.ts';
 import { faultFilters } from '../outbound.ts';
@@ -12,18 +12,18 @@ const REFUSE_HIDDEN_DOTS = answer({ PathRegex: `(?i).*${HIDDEN_DOT_SEGMENT.sourc
 const MISDIRECTED = answer({}, 421);
 
 /** Adds the routes for connections with this certificate, or for those whose certificate has no host of its own. */
-export function addEdgeRoutes(
+export function* addEdgeRoutes(
   set: ResourceSet,
   name: string,
   hosts: readonly EdgeVirtualHost[],
   certificate: string | undefined,
-): HttpManager['rds'] {
+): Steps<HttpManager['rds']> {
   const guards = set.mesh.HTTP?.Incoming?.RequestNormalization?.InsecureDisablePathNormalization ? [] : [REFUSE_HIDDEN_DOTS];
-  const virtual_hosts = hosts.map(({ Name, Domains, Certificate, Rules }) => ({
-    name: Name,
-    domains: Domains,
-    routes: Certificate === certificate ? [...guards, ...Rules.flatMap((rule) => ruleRoutes(set, rule))] : [MISDIRECTED],
-  }));
+  const virtual_hosts = [];
+  for (const { Name, Domains, Certificate, Rules } of hosts) {
+    const own = Certificate === certificate ? yield* mapInSteps(Rules, (rule) => ruleRoutes(set, rule)) : undefined;
+    virtual_hosts.push({ name: Name, domains: Domains, routes: own ? [...guards, ...own.flat()] : [MISDIRECTED] });
+  }
   return addRoutes(set, name, { virtual_hosts });
 }
 

@@ -1,5 +1,6 @@
 import { isIPv6 } from 'node:net';
 import { DEFAULT_OUTBOUND_PORT } from '@lictor/mesh';
+import { mapInSteps, type Steps } from '@lictor/protocol';
 import { type NetworkFilter, socketAddress, typed } from '../../proto/index.ts';
 import { addListener, tcpProxy } from '../listeners.ts';
 import { upstreamFilter } from '../outbound.ts';
@@ -13,7 +14,7 @@ import { addPassthroughCluster, ORIGINAL_DESTINATION } from './original-destinat
 const HTTP_OPTIONS = 'envoy.extensions.upstreams.http.v3.HttpProtocolOptions';
 
 /** Adds the listener to which the firewall redirects all connections of a transparent proxy's application. */
-export function addOutboundListener(set: ResourceSet): void {
+export function* addOutboundListener(set: ResourceSet): Steps {
   const { Proxy, Address } = set.registration;
   if (Proxy.Mode !== 'transparent') return;
   const chains = new NamedChains();
@@ -23,7 +24,7 @@ export function addOutboundListener(set: ResourceSet): void {
   const loops = ['127.0.0.1', '::1'].map((address): ChainCase => [address, chains.add('~loopback')]);
   const choice = chooseBy(
     'DestinationIP',
-    [...loops, ...meshCases(set, chains)],
+    [...loops, ...(yield* meshCases(set, chains)).flat()],
     chooseDestination(set, chains, destinations, passthrough),
   );
   const port = Proxy.TransparentProxy.OutboundListenerPort || DEFAULT_OUTBOUND_PORT;
@@ -46,8 +47,8 @@ function addOutsideCluster(set: ResourceSet): string {
   return addPassthroughCluster(set, 'original-destination', { typed_extension_protocol_options: { [HTTP_OPTIONS]: options } });
 }
 
-function meshCases(set: ResourceSet, chains: NamedChains): readonly ChainCase[] {
-  return (set.snapshot.Sidecar?.Intercepted ?? []).flatMap(({ Upstream, IsDirect, Addresses }) => {
+function meshCases(set: ResourceSet, chains: NamedChains): Steps<ChainCase[][]> {
+  return mapInSteps(set.snapshot.Sidecar?.Intercepted ?? [], ({ Upstream, IsDirect, Addresses }) => {
     const upstream = EnvoyUpstream.find(set, Upstream);
     if (upstream === undefined) return [];
     const choice = IsDirect
