@@ -6,11 +6,12 @@ const SIDECAR = 'dataplane -addresses 127.0.0.1 -service-node-name pods -proxy-s
 describe('dataplane', () => {
   it.each([
     ['dataplane', '-addresses is required'],
-    ['dataplane -addresses 127.0.0.1', '-service-node-name or -service-node-id is required'],
+    ['dataplane -addresses 127.0.0.1', '-proxy-node-name or -proxy-node-id is required'],
     ['dataplane -addresses 127.0.0.1 -mode dns-proxy', '-consul-dns-bind-port is required'],
     [`${SIDECAR} -credential-type login -login-auth-method jwt`, '-login-bearer-token or -login-bearer-token-path is required'],
     [`${SIDECAR} -credential-type none`, 'must be static or login'],
     [`${SIDECAR} -xds-bind-addr 0.0.0.0`, 'must be a loopback address'],
+    [`${SIDECAR} -config-file missing.json`, 'missing.json: cannot be opened'],
     [`${SIDECAR} -ca-certs missing.pem`, 'missing.pem: no such file'],
     [`${SIDECAR} -tls-disabled -envoy-executable-path ./missing`, "Couldn't find envoy binary"],
   ])('refuses "%s" before it connects', async (line, message) => {

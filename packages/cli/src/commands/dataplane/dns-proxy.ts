@@ -2,11 +2,11 @@ import { DnsServer } from '@lictor/client-agent';
 import { messageOf } from '../../framework/command.ts';
 import type { DataplaneDeps, ServerLink } from './server-link.ts';
 
-/** Passes DNS queries on to the present server. Without one a query gets no answer, and its sender repeats it. */
+/** Passes DNS queries on to the latest server. When that fails a query gets no answer, and its sender repeats it. */
 export async function startDnsProxy({ settings, clock, logger }: DataplaneDeps, link: ServerLink): Promise<DnsServer> {
   const handler = async (query: Buffer, transport: 'udp' | 'tcp'): Promise<Buffer | undefined> => {
     const protocol = transport === 'tcp' ? 'PROTOCOL_TCP' : 'PROTOCOL_UDP';
-    const answer = await link.current
+    const answer = await link.latest
       ?.call('hashicorp.consul.dns.Query', { msg: query.toString('base64'), protocol })
       .catch((error: unknown) => {
         logger.debug('a DNS query has failed', { error: messageOf(error) });

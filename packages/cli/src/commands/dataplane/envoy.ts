@@ -3,10 +3,12 @@ import { doneWithin, type HostPort, joinHostPort, sleep } from '@lictor/protocol
 import type { BootstrapOptions } from '@lictor/xds';
 import type { RunningChild } from '../../framework/child-process.ts';
 import { messageOf } from '../../framework/command.ts';
-import { type DataplaneSettings, valueOrFile } from './flags.ts';
+import { type Io, print } from '../../framework/io.ts';
+import type { DataplaneSettings } from './flags.ts';
 import { readPage } from './pages.ts';
 import { readCas, statusOf } from './server-client.ts';
 import type { DataplaneDeps, ServerLink } from './server-link.ts';
+import { valueOrFile } from './settings.ts';
 
 type ProxyOptions = Omit<BootstrapOptions, 'xdsAddress' | 'environment'>;
 
@@ -22,8 +24,8 @@ const JSON_LOG_FORMAT = '{"@timestamp":"%Y-%m-%dT%T.%f%z","@module":"envoy.%n","
 export async function fetchBootstrapOptions(deps: DataplaneDeps, link: ServerLink, signal: AbortSignal): Promise<ProxyOptions | undefined> {
   const { settings, clock, logger } = deps;
   const local = localOptions(deps);
-  const node = settings['service-node-id'] ? { node_id: settings['service-node-id'] } : { node_name: settings['service-node-name'] };
-  const request = { ...node, proxy_id: local.proxyId, namespace: settings['service-namespace'], partition: settings['service-partition'] };
+  const node = settings['proxy-node-id'] ? { node_id: settings['proxy-node-id'] } : { node_name: settings['proxy-node-name'] };
+  const request = { ...node, proxy_id: local.proxyId, namespace: settings['proxy-namespace'], partition: settings['proxy-partition'] };
   for (let server = await link.next(signal); server !== undefined; server = await link.next(signal)) {
     try {
       const {
@@ -81,7 +83,14 @@ export async function awaitStartup({ settings, clock }: DataplaneDeps): Promise<
 }
 
 /** Leaves the application its upstreams for the grace period, and then ends Envoy. */
-export async function shutDownEnvoy(envoy: RunningChild, { settings, clock, logger }: DataplaneDeps): Promise<void> {
+export async function shutDownEnvoy(envoy: RunningChild, { settings, clock, logger }: DataplaneDeps, io: Io): Promise<void> {
+  if (settings['dump-envoy-config-on-exit']) {
+    // Envoy leaves out private keys, and has never seen the token.
+    await askEnvoy(settings, '/config_dump?include_eds').then(
+      (dump) => print(io, dump),
+      (error: unknown) => logger.warn('Envoy does not show its configuration', { error: messageOf(error) }),
+    );
+  }
   if (settings['shutdown-drain-listeners']) {
     await askEnvoy(settings, '/drain_listeners?inboundonly&graceful&skip_exit', 'POST').catch((error: unknown) =>
       logger.warn('Envoy does not drain', { error: messageOf(error) }),
@@ -101,7 +110,7 @@ function localOptions({ settings, clock }: DataplaneDeps): Omit<ProxyOptions, 's
     'telemetry-prom-key-file': keyFile,
   } = settings;
   return {
-    proxyId: valueOrFile(settings, 'proxy-service-id'),
+    proxyId: valueOrFile(settings, 'proxy-id'),
     adminAddress: adminAddressOf(settings),
     readyAddress: port > 0 ? { host: host || '127.0.0.1', port } : undefined,
     prometheus: {

@@ -1,23 +1,28 @@
-import { readFileSync } from 'node:fs';
-import { CommandFailure, type Invocation, messageOf } from '../../framework/command.ts';
 import { booleanFlag, durationFlag, integerFlag, mapFlag, stringFlag } from '../../framework/flag-types.ts';
-import type { Flag, FlagValues } from '../../framework/flags.ts';
+import type { FlagValues } from '../../framework/flags.ts';
 
 const LOOPBACK = '127.0.0.1';
 const ONLY_DEFAULT = 'Only "default" is accepted.';
 
 /** The flags of consul-dataplane. */
 export const dataplaneFlags = {
+  'config-file': stringFlag('Read settings from this JSON file. Flags and variables take precedence.'),
   addresses: stringFlag('Find the servers at this DNS name or IP address, or in the output of exec=COMMAND.'),
   'grpc-port': integerFlag('Connect to this gRPC port of the servers. Default: 8502.', 8502),
   'server-watch-disabled': booleanFlag('Use only -addresses, as for servers behind a load balancer.'),
   mode: stringFlag('Run as sidecar, or as dns-proxy without Envoy. Default: sidecar.', 'sidecar'),
-  'service-node-name': stringFlag('Name the node on which the proxy is registered.'),
-  'service-node-id': stringFlag('Give the node by its ID instead of its name.'),
-  'proxy-service-id': stringFlag('Run the proxy or gateway with this ID.'),
-  'proxy-service-id-path': stringFlag('Read the ID of the proxy from this file.'),
-  'service-namespace': stringFlag(ONLY_DEFAULT),
-  'service-partition': stringFlag(ONLY_DEFAULT),
+  'proxy-node-name': stringFlag('Name the node on which the proxy is registered.'),
+  'proxy-node-id': stringFlag('Give the node by its ID instead of its name.'),
+  'proxy-id': stringFlag('Run the proxy or gateway with this ID.'),
+  'proxy-id-path': stringFlag('Read the ID of the proxy from this file.'),
+  'proxy-namespace': stringFlag(ONLY_DEFAULT),
+  'proxy-partition': stringFlag(ONLY_DEFAULT),
+  'service-node-name': stringFlag('The older name of -proxy-node-name.'),
+  'service-node-id': stringFlag('The older name of -proxy-node-id.'),
+  'proxy-service-id': stringFlag('The older name of -proxy-id.'),
+  'proxy-service-id-path': stringFlag('The older name of -proxy-id-path.'),
+  'service-namespace': stringFlag('The older name of -proxy-namespace.'),
+  'service-partition': stringFlag('The older name of -proxy-partition.'),
   'credential-type': stringFlag('Set the source of the ACL token: static or login.'),
   'static-token': stringFlag('Use this ACL token.'),
   'login-auth-method': stringFlag('Log in with this auth method.'),
@@ -52,6 +57,7 @@ export const dataplaneFlags = {
   'startup-grace-period-seconds': integerFlag('Let the startup path wait at most this long.'),
   'shutdown-grace-period-seconds': integerFlag('Keep Envoy running for this long after the request to stop.'),
   'shutdown-drain-listeners': booleanFlag('Drain inbound connections during the grace period.'),
+  'dump-envoy-config-on-exit': booleanFlag("Print Envoy's configuration when the shutdown begins."),
   'telemetry-use-central-config': booleanFlag("Apply the bootstrap settings in the proxy's config. Default: true.", true),
   'telemetry-prom-merge-port': integerFlag('Merge metrics on this local port. Default: 20100.', 20_100),
   'telemetry-prom-scrape-path': stringFlag('Serve metrics at this path of envoy_prometheus_bind_addr. Default: /metrics.', '/metrics'),
@@ -65,52 +71,5 @@ export const dataplaneFlags = {
   version: booleanFlag('Print the version.'),
 };
 
+export type DataplaneFlagName = keyof typeof dataplaneFlags;
 export type DataplaneSettings = FlagValues<typeof dataplaneFlags>;
-
-/** The flags, or else their variables. @throws CommandFailure */
-export function readSettings({ flags, given, io }: Invocation<typeof dataplaneFlags>): DataplaneSettings {
-  const values: Record<string, unknown> = { ...flags };
-  for (const [name, flag] of Object.entries<Flag<unknown>>(dataplaneFlags)) {
-    for (const variable of given.has(name) ? [] : variablesOf(name)) {
-      try {
-        if (io.env[variable]) values[name] = flag.parse(io.env[variable], values[name]);
-      } catch (error) {
-        throw new CommandFailure(`invalid value of ${variable}: ${messageOf(error)}`);
-      }
-    }
-  }
-  const problem = findProblem(values as DataplaneSettings);
-  if (problem !== undefined) throw new CommandFailure(problem);
-  return values as DataplaneSettings;
-}
-
-/** The value of a flag, or the content of the file that its twin names. */
-export function valueOrFile(settings: DataplaneSettings, name: 'proxy-service-id' | 'login-bearer-token'): string {
-  return settings[name] || readFileSync(settings[`${name}-path`], 'utf8').trim();
-}
-
-function variablesOf(flag: string): readonly string[] {
-  if (flag === 'version') return [];
-  const group = /^(static|login)-/.test(flag) ? 'CREDENTIAL_' : flag === 'addresses' || flag === 'grpc-port' ? 'CONSUL_' : '';
-  const name = `DP_${group}${flag.toUpperCase().replaceAll('-', '_')}`;
-  return flag === 'login-meta' ? Array.from({ length: 10 }, (_, at) => `${name}${at || ''}`) : [name];
-}
-
-function findProblem(settings: DataplaneSettings): string | undefined {
-  const { mode, 'credential-type': credentials, 'xds-bind-addr': xdsAddress } = settings;
-  const lacks = (...names: readonly (keyof DataplaneSettings)[]): string | undefined =>
-    names.some((name) => settings[name] !== dataplaneFlags[name].initial) ? undefined : `-${names.join(' or -')} is required`;
-  if (mode !== 'sidecar' && mode !== 'dns-proxy') return '-mode must be sidecar or dns-proxy';
-  if (!['', 'static', 'login'].includes(credentials)) return '-credential-type must be static or login';
-  if (!/^(127(\.\d+){3}|::1|unix:\/\/.+)$/.test(xdsAddress))
-    return '-xds-bind-addr must be a loopback address or unix:///path, because xDS carries private keys';
-  return [
-    lacks('addresses'),
-    mode === 'sidecar' && (lacks('service-node-name', 'service-node-id') ?? lacks('proxy-service-id', 'proxy-service-id-path')),
-    mode === 'dns-proxy' && lacks('consul-dns-bind-port'),
-    credentials === 'static' && lacks('static-token'),
-    credentials === 'login' && (lacks('login-auth-method') ?? lacks('login-bearer-token', 'login-bearer-token-path')),
-    settings['tls-cert'] !== '' && lacks('tls-key'),
-    settings['telemetry-prom-cert-file'] !== '' && (lacks('telemetry-prom-key-file') ?? lacks('telemetry-prom-ca-certs-path')),
-  ].find((problem) => typeof problem === 'string');
-}

@@ -10,11 +10,12 @@ import { findEnvoyBinary } from '../connect/envoy/binary.ts';
 import { startEnvoy } from '../connect/envoy/launch.ts';
 import { startDnsProxy } from './dns-proxy.ts';
 import { awaitStartup, envoyOptions, fetchBootstrapOptions, shutDownEnvoy } from './envoy.ts';
-import { type DataplaneSettings, dataplaneFlags, readSettings } from './flags.ts';
+import { dataplaneFlags, type DataplaneSettings } from './flags.ts';
 import { serveMergedMetrics } from './merged-metrics.ts';
 import { servePages } from './pages.ts';
 import { channelSecurity } from './server-client.ts';
 import { type DataplaneDeps, ServerLink } from './server-link.ts';
+import { readSettings } from './settings.ts';
 import { startXdsRelay } from './xds-relay.ts';
 
 interface Dataplane extends DataplaneDeps {
@@ -30,10 +31,10 @@ Usage: {program} dataplane [options] [-- ENVOY_OPTIONS]
 
   Runs Envoy for a proxy or gateway that is registered in the catalog. It finds
   the servers, logs in, and moves to another server when its own fails. The
-  flags and DP_ variables are those of consul-dataplane.
+  flags, the DP_ variables and the file are those of consul-dataplane.
 
       $ {program} dataplane -addresses servers.internal -grpc-port 8503 \\
-          -ca-certs ca.pem -service-node-name pods -proxy-service-id web-1-proxy
+          -ca-certs ca.pem -proxy-node-name pods -proxy-id web-1-proxy
 `,
   handlesSignals: true,
   outlives: 'any reader',
@@ -44,7 +45,7 @@ Usage: {program} dataplane [options] [-- ENVOY_OPTIONS]
       print(io, `Lictor v${LICTOR_VERSION}`);
       return EXIT.ok;
     }
-    const dataplane = createDataplane(readSettings(invocation), io);
+    const dataplane = createDataplane(await readSettings(invocation), io);
     try {
       return await withErrorPrefix('Error running the dataplane', () => run(dataplane, args, io));
     } finally {
@@ -119,7 +120,7 @@ async function runEnvoy(
   process.once('exit', kill);
   stops.push(() => void process.off('exit', kill));
   const status = await Promise.race([envoy.status, aborted(stopping)]);
-  if (status === undefined) await shutDownEnvoy(envoy, dataplane);
+  if (status === undefined) await shutDownEnvoy(envoy, dataplane, io);
   else logger.warn('Envoy has ended', { status });
   return status ?? EXIT.ok;
 }

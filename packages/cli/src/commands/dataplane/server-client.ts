@@ -33,14 +33,14 @@ const CHANNEL_OPTIONS: grpc.ChannelOptions = {
 /** The errors after which another server, or another token, may do better. */
 const REASONS_TO_LEAVE: readonly unknown[] = [grpc.status.UNAVAILABLE, grpc.status.RESOURCE_EXHAUSTED, grpc.status.UNAUTHENTICATED];
 
-/** The connection to one server. It closes itself when a call fails for a reason that concerns all calls. */
+/** The connection to one server. It is abandoned when a call fails for a reason that concerns all calls. */
 export class ServerClient {
   readonly host: string;
   token = NO_TOKEN;
   readonly #clock: Clock;
   readonly #client: grpc.Client;
   readonly #streams = new Set<ByteStream>();
-  readonly #closed = Promise.withResolvers<unknown>();
+  readonly #abandoned = Promise.withResolvers<unknown>();
 
   /** Reads the TLS files, so a new connection has renewed certificates. @throws TlsFileError */
   constructor(host: string, settings: DataplaneSettings, clock: Clock) {
@@ -51,8 +51,8 @@ export class ServerClient {
   }
 
   /** Resolves with the reason. */
-  get closed(): Promise<unknown> {
-    return this.#closed.promise;
+  get abandoned(): Promise<unknown> {
+    return this.#abandoned.promise;
   }
 
   async call<M extends Method>(method: M, request: ProtoMessage<`${M}Request`>): Promise<ProtoMessage<`${M}Response`>> {
@@ -80,14 +80,19 @@ export class ServerClient {
     this.#streams.add(stream);
     stream.on('status', () => this.#streams.delete(stream));
     stream.on('error', (error) => {
-      if (REASONS_TO_LEAVE.includes(statusOf(error))) this.close(error);
+      if (REASONS_TO_LEAVE.includes(statusOf(error))) this.abandon(error);
     });
     return stream;
   }
 
-  close(reason?: unknown): void {
-    this.#closed.resolve(reason);
+  /** Ends the open calls. New ones can be made until `close`. */
+  abandon(reason?: unknown): void {
+    this.#abandoned.resolve(reason);
     for (const stream of this.#streams) stream.cancel();
+  }
+
+  close(): void {
+    this.abandon();
     this.#client.close();
   }
 }

@@ -5,8 +5,9 @@ import { promisify } from 'node:util';
 import { status } from '@grpc/grpc-js';
 import { type Clock, type Logger, type Metrics, type Random, Secret, shuffled, sleep } from '@lictor/protocol';
 import { messageOf } from '../../framework/command.ts';
-import { type DataplaneSettings, valueOrFile } from './flags.ts';
+import type { DataplaneSettings } from './flags.ts';
 import { ServerClient, statusOf } from './server-client.ts';
+import { valueOrFile } from './settings.ts';
 
 export interface DataplaneDeps {
   readonly settings: DataplaneSettings;
@@ -30,6 +31,7 @@ export class ServerLink {
   /** The last list from a server. */
   #announced: readonly string[] = [];
   #client: ServerClient | undefined;
+  #latest: ServerClient | undefined;
   #isReady = false;
   #loginToken: Secret | undefined;
 
@@ -40,6 +42,11 @@ export class ServerLink {
   /** Undefined between two servers. */
   get current(): ServerClient | undefined {
     return this.#isReady ? this.#client : undefined;
+  }
+
+  /** The present server, or else the one before. It may have turned the dataplane away, and still answer stale reads. */
+  get latest(): ServerClient | undefined {
+    return this.#latest;
   }
 
   /** Waits for a server. Undefined when the signal aborts first. */
@@ -63,11 +70,11 @@ export class ServerLink {
     for (let pauseMs = FIRST_PAUSE_MS; !signal.aborted; pauseMs = Math.min(MAX_PAUSE_MS, 2 * pauseMs)) {
       const startedMs = clock.monotonic();
       const error = await this.#timed('connect_duration', this.#connect()).then(
-        (client) => client.closed,
+        (client) => client.abandoned,
         (thrown: unknown) => thrown,
       );
       this.#isReady = false;
-      this.#client?.close();
+      if (this.#client !== this.#latest) this.#client?.close();
       if (signal.aborted) return;
       logger.warn('no connection to a server', { error: messageOf(error) });
       metrics.incrCounter('connection_errors', 1, { error: status[statusOf(error)] });
@@ -83,6 +90,7 @@ export class ServerLink {
     const client = this.#client;
     this.#stopped.abort();
     client?.close();
+    this.#latest?.close();
     if (client === undefined || this.#loginToken === undefined) return;
     // The logout ends the other calls with UNAUTHENTICATED, which would close a shared connection before its answer.
     let own: ServerClient | undefined;
@@ -104,8 +112,10 @@ export class ServerLink {
     client.token = this.#loginToken ?? new Secret(settings['static-token']);
     // The answer shows that the server is up and knows the token.
     await client.call('hashicorp.consul.dataplane.GetSupportedDataplaneFeatures', {});
-    if (!settings['server-watch-disabled']) this.#watchServers(client).catch((error: unknown) => client.close(error));
+    if (!settings['server-watch-disabled']) this.#watchServers(client).catch((error: unknown) => client.abandon(error));
     logger.info('connected to a server', { address: host });
+    this.#latest?.close();
+    this.#latest = client;
     this.#isReady = true;
     for (const resolve of this.#waiting) resolve(client);
     return client;
