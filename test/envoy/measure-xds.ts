@@ -1,5 +1,5 @@
 // Measures many simulated Envoys on one server of the built command:
-//   npx node --conditions=lictor-source test/envoy/measure-xds.ts [--proxies=1000] [--rate=250] [--changes=5] [--idle=30] [--acl]
+//   npx node --conditions=lictor-source test/envoy/measure-xds.ts [--proxies=1000] [--rate=250] [--changes=5] [--settle=60] [--idle=60] [--acl]
 import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import { measureXds } from './support/xds-scale.ts';
@@ -9,7 +9,9 @@ const { values } = parseArgs({
     proxies: { type: 'string', default: '1000' },
     rate: { type: 'string', default: '250' },
     changes: { type: 'string', default: '5' },
-    idle: { type: 'string', default: '30' },
+    settle: { type: 'string', default: '60' },
+    // Two rounds of keepalive pings.
+    idle: { type: 'string', default: '60' },
     acl: { type: 'boolean', default: false },
   },
 });
@@ -20,6 +22,7 @@ const steps = await measureXds({
   rate: Number(values.rate),
   changes: Number(values.changes),
   idleMs: Number(values.idle) * 1_000,
+  settleMs: Number(values.settle) * 1_000,
   hasAcls: values.acl,
 });
 const rows = steps.map(({ name, tookMs, cpuMs, rssBytes, responses }) => {

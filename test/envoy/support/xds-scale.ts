@@ -11,6 +11,8 @@ export interface XdsScalePlan {
   readonly rate: number;
   readonly changes: number;
   readonly idleMs: number;
+  /** The pause before each idle step, in which V8 collects the garbage of the steps before and shrinks its heap. */
+  readonly settleMs: number;
   /** Each proxy has a token of its own, as after a login. */
   readonly hasAcls: boolean;
 }
@@ -29,7 +31,7 @@ const INSTANCES = 10;
 const ROOT_TOKEN = 'root';
 
 /** One server and simulated sidecars from its catalog. Each service has ten instances, and all call the same three HTTP services. */
-export async function measureXds({ proxies: count, rate, changes, idleMs, hasAcls }: XdsScalePlan): Promise<XdsScaleStep[]> {
+export async function measureXds({ proxies: count, rate, changes, idleMs, settleMs, hasAcls }: XdsScalePlan): Promise<XdsScaleStep[]> {
   const acl = `acl { enabled = ${hasAcls} default_policy = "deny" tokens { initial_management = "${ROOT_TOKEN}" agent = "${ROOT_TOKEN}" } }`;
   const agent = await (await TestAgent.create()).start('-dev', '-log-level=info', `-hcl=xds { update_max_per_second = ${rate} } ${acl}`);
   const headers = { 'x-consul-token': ROOT_TOKEN };
@@ -59,6 +61,7 @@ export async function measureXds({ proxies: count, rate, changes, idleMs, hasAcl
         hasAcls ? (await put<{ SecretID: string }>('/v1/acl/token', { ServiceIdentities: [{ ServiceName: callerOf(at) }] })).SecretID : '',
       );
     }
+    await step('settle', () => sleep(settleMs));
     await step('idle without proxies', () => sleep(idleMs));
     await step('connect', async () => {
       proxies.push(
@@ -73,6 +76,7 @@ export async function measureXds({ proxies: count, rate, changes, idleMs, hasAcl
       );
       await allCurrent();
     }
+    await step('settle', () => sleep(settleMs));
     await step('idle', () => sleep(idleMs));
     return steps;
   } finally {
@@ -81,7 +85,8 @@ export async function measureXds({ proxies: count, rate, changes, idleMs, hasAcl
   }
 }
 
-function sidecar(service: string, at: number, Address: string): object {
+/** The registration of the sidecar `SERVICE-AT`. */
+export function sidecar(service: string, at: number, Address: string): object {
   const Upstreams = UPSTREAMS.map((DestinationName, position) => ({ DestinationName, LocalBindPort: 9_000 + position }));
   const Proxy = { DestinationServiceName: service, LocalServicePort: 8_080, Upstreams };
   return {
@@ -95,6 +100,6 @@ function callerOf(at: number): string {
   return `app${Math.floor(at / INSTANCES)}`;
 }
 
-function nodeOf(at: number): string {
+export function nodeOf(at: number): string {
   return `node-${at % 50}`;
 }

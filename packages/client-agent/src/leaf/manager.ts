@@ -201,7 +201,7 @@ export class LeafManager implements LeafSource {
   }
 
   #tick(): void {
-    const { clock, metrics } = this.#deps;
+    const { clock, metrics, registeredName } = this.#deps;
     for (const known of this.#leaves.values()) {
       const { isEmpty, isWatched } = known.listeners;
       if (isEmpty && clock.monotonic() - known.lastUsedMs >= IDLE_TTL_MS) {
@@ -210,7 +210,8 @@ export class LeafManager implements LeafSource {
         continue;
       }
       // A watch may have begun before its service was registered with another spelling.
-      const leaf = isWatched && !known.isRegistered ? this.#leaf(known.request, known.options) : known;
+      const isNewlyRegistered = isWatched && !known.isRegistered && registeredName(known.request.service) !== undefined;
+      const leaf = isNewlyRegistered ? this.#leaf(known.request, known.options) : known;
       if (leaf !== known) {
         leaf.listeners.replace(known.listeners);
         if (this.#leaves.get(known.key) === known) this.#drop(known);
