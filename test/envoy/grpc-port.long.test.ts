@@ -132,6 +132,11 @@ describe('the gRPC port', { timeout: 120_000 }, () => {
     expect(socket.destroyed).toBe(true);
   });
 
+  it("names the HTTP route for a method of Consul's own agents", async () => {
+    const call = new RawCall(session, '/hashicorp.consul.internal.operator.OperatorService/TransferLeader').write(EMPTY);
+    expect(await call.ended).toEqual({ code: GRPC.unimplemented, details: expect.stringContaining('/v1/operator/raft/transfer-leader') });
+  });
+
   it('matches paths exactly (CVE-2026-101914)', async () => {
     for (const path of [`${HEALTH_CHECK}x`, `${HEALTH_CHECK}/`, HEALTH_CHECK.slice(0, -1)]) {
       expect((await new RawCall(session, path).write(EMPTY).ended).code).toBe(GRPC.unimplemented);

@@ -127,6 +127,7 @@ export async function startProcessAgent(options: ProcessAgentOptions): Promise<P
       server: role.rpc,
       pools: gossip?.pools ?? {},
       countProxies: () => role.countProxies?.() ?? 0,
+      leader: role.leader,
       sniService: role.sniService,
       defaultToken: () => tokens.get('default'),
     });

@@ -21,8 +21,8 @@ export const GRPC = {
   unauthenticated: 16,
 };
 
-export function connectGrpc(port: number, tls?: SecureClientSessionOptions): ClientHttp2Session {
-  return connect(`${tls ? 'https' : 'http'}://127.0.0.1:${port}`, tls).on('error', () => undefined);
+export function connectGrpc(port: number, tls?: SecureClientSessionOptions, host = '127.0.0.1'): ClientHttp2Session {
+  return connect(`${tls ? 'https' : 'http'}://${host}:${port}`, tls).on('error', () => undefined);
 }
 
 export function framed(message: Uint8Array, { isCompressed = false, length = message.length } = {}): Buffer {

@@ -14,6 +14,7 @@ const RESPONSE = 'envoy.service.discovery.v3.DeltaDiscoveryResponse';
 
 export interface SimulatedProxyOptions {
   readonly id: string;
+  readonly host?: string;
   readonly node?: string;
   readonly token?: string;
   readonly minorVersion?: number;
@@ -29,8 +30,8 @@ export class SimulatedProxy {
   endpoints: Buffer = Buffer.alloc(0);
   readonly #session: ClientHttp2Session;
 
-  constructor(port: number, { id, node = '', token = '', minorVersion = 40, clusterVersions }: SimulatedProxyOptions) {
-    this.#session = connectGrpc(port);
+  constructor(port: number, { id, host, node = '', token = '', minorVersion = 40, clusterVersions }: SimulatedProxyOptions) {
+    this.#session = connectGrpc(port, undefined, host);
     this.call = new RawCall(this.#session, DELTA_ADS, { 'x-consul-token': token }, (bytes) => this.#receive(bytes));
     const user_agent_build_version = { version: { major_number: 1, minor_number: minorVersion } };
     this.#send({

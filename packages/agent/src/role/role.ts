@@ -2,7 +2,7 @@ import type { AgentStats, HttpsIdentity, RuntimeConfig, SniService } from '@lict
 import type { GossipPool } from '@lictor/gossip';
 import type { TlsMaterial } from '@lictor/pki/tls';
 import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';
-import type { DatacenterDirectory, GatewayFederation, GossipKeyrings, ServerConfig, ServerConfigOverrides } from '@lictor/server';
+import type { Consensus, DatacenterDirectory, GatewayFederation, GossipKeyrings, ServerConfig, ServerConfigOverrides } from '@lictor/server';
 import type { SystemAdapters } from '../system-adapters.ts';
 
 /** How fast servers find each other and elect a leader. */
@@ -39,6 +39,8 @@ export interface NodeRole {
   readonly cacheRpc?: ServerRpc;
   /** The number of sidecars and gateways in a server's catalog. */
   readonly countProxies?: () => number;
+  /** What a server knows of the leader. */
+  readonly leader?: Pick<Consensus, 'leaderAddress' | 'onLeaderChange'>;
   /** The certificate for HTTPS, when a client gets it from the servers. */
   readonly httpsIdentity?: HttpsIdentity;
   /** A service of the role that shares `ports.grpc_tls`. */

@@ -30,6 +30,7 @@ export function createServerRole(
     rpc: server.port,
     ...(server.peering && { sniService: createPeeringService(server.peering, config, deps) }),
     cacheRpc: withLocalWaits(server.port, config.datacenter, () => server.consensus.isLeader),
+    leader: server.consensus,
     countProxies: () => countProxies(server.store.plainReader()),
     start: () => server.start(),
     leave: () => server.leave(),

@@ -1,13 +1,16 @@
 import type { Random, Secret } from '@lictor/protocol';
 import type { AgentCache, AgentPools, Membership } from '../contracts/index.ts';
+import type { LeaderView } from '../grpc/leader-guard.ts';
 import type { GrpcPortsDeps } from '../grpc/ports.ts';
 import type { AdsDeps } from '../xds/service.ts';
 
 /** The dependencies of the gRPC API. */
-export interface GrpcApiDeps extends GrpcPortsDeps, Omit<AdsDeps, 'slices' | 'countServers'> {
+export interface GrpcApiDeps extends GrpcPortsDeps, Omit<AdsDeps, 'slices' | 'countServers' | 'leaderGuard'> {
   readonly cache: AgentCache;
   readonly membership: Pick<Membership, 'members'>;
   readonly pools: AgentPools;
+  /** Undefined on a client agent. */
+  readonly leader?: LeaderView | undefined;
   readonly random: Random;
   readonly defaultToken: () => Secret;
 }

@@ -1,15 +1,17 @@
 import { shuffled } from '@lictor/protocol';
 import type { GrpcService } from '../grpc/call.ts';
+import type { LeaderGuard } from '../grpc/leader-guard.ts';
 import type { TimeSlices } from '../grpc/time-slices.ts';
 import type { GrpcApiDeps } from './deps.ts';
 import type { LiveServers } from './live-servers.ts';
 import { requireToken, watching } from './methods.ts';
 
 /** Tells dataplanes of the servers, in random order because they take the first. */
-export function serverDiscoveryService({ rights, random }: GrpcApiDeps, live: LiveServers, slices: TimeSlices): GrpcService {
+export function serverDiscoveryService({ rights, random }: GrpcApiDeps, live: LiveServers, slices: TimeSlices, leaderGuard?: LeaderGuard): GrpcService {
   return {
     WatchServers: watching('hashicorp.consul.serverdiscovery.WatchServers', async ({ wan }, call, send) => {
       await requireToken(call, rights);
+      leaderGuard?.add(call);
       live.watch(call.signal, async (found) => {
         await slices.turn();
         const servers = found.map(({ id, version, address, wanAddress }) => ({ id, version, address: wan ? wanAddress : address }));

@@ -1,5 +1,6 @@
 import { ADS_SERVICE, loadProtoType } from '@lictor/xds';
 import type { GrpcServices } from '../grpc/call.ts';
+import { LeaderGuard } from '../grpc/leader-guard.ts';
 import type { ConnectionServer } from '../grpc/ports.ts';
 import { GrpcServer } from '../grpc/server.ts';
 import { TimeSlices } from '../grpc/time-slices.ts';
@@ -10,6 +11,7 @@ import { dataplaneService } from './dataplane.ts';
 import type { GrpcApiDeps } from './deps.ts';
 import { dnsService } from './dns.ts';
 import { healthService } from './health.ts';
+import { HTTP_ONLY_SERVICES } from './http-only.ts';
 import { LiveServers } from './live-servers.ts';
 import { reflectionService } from './reflection.ts';
 import { serverDiscoveryService } from './server-discovery.ts';
@@ -19,7 +21,8 @@ export async function createGrpcServices(deps: GrpcApiDeps): Promise<ConnectionS
   const config = deps.config();
   const slices = new TimeSlices(deps.clock);
   const servers = config.server ? new LiveServers(deps) : undefined;
-  const ads = new AdsService({ ...deps, slices, logger: deps.logger.named('xds'), countServers: () => servers?.current.length ?? 0 });
+  const leaderGuard = deps.leader && new LeaderGuard(deps.leader, deps.clock, slices);
+  const ads = new AdsService({ ...deps, slices, leaderGuard, logger: deps.logger.named('xds'), countServers: () => servers?.current.length ?? 0 });
   const names = (): readonly string[] => Object.keys(services);
   const services: GrpcServices = {
     [ADS_SERVICE]: {
@@ -34,9 +37,9 @@ export async function createGrpcServices(deps: GrpcApiDeps): Promise<ConnectionS
       'hashicorp.consul.acl.ACLService': aclService(deps),
       'hashicorp.consul.connectca.ConnectCAService': connectCaService(deps),
       'hashicorp.consul.dataplane.DataplaneService': dataplaneService(deps),
-      'hashicorp.consul.serverdiscovery.ServerDiscoveryService': serverDiscoveryService(deps, servers, slices),
+      'hashicorp.consul.serverdiscovery.ServerDiscoveryService': serverDiscoveryService(deps, servers, slices, leaderGuard),
     }),
   };
   for (const name of names()) await slices.run(loadProtoType(name));
-  return new GrpcServer(services, config.grpc, { ...deps, slices });
+  return new GrpcServer({ ...services, ...HTTP_ONLY_SERVICES }, config.grpc, { ...deps, slices });
 }

@@ -3,6 +3,7 @@ import { envoyVersionWarning, isSameName, LictorError, type ProxyReport, type Se
 import { type AdsNode, type AdsVariant, decodeAdsNode, ResourceEncoder } from '@lictor/xds';
 import type { LocalServices, ProxySnapshots, ProxyStreams, RuntimeConfig, TokenRights } from '../contracts/index.ts';
 import type { GrpcCall } from '../grpc/call.ts';
+import type { LeaderGuard } from '../grpc/leader-guard.ts';
 import { requireDuringCall } from '../grpc/rights.ts';
 import { catalogProxyOf, reportTime, representedBy, StreamRights } from '../proxy-snapshot/index.ts';
 import { type CapacityDeps, StreamCapacity, tooManyStreams } from './capacity.ts';
@@ -16,6 +17,7 @@ export interface AdsDeps extends Omit<AdsStreamDeps, 'updates' | 'encoder' | 'en
   readonly proxySnapshots: ProxySnapshots;
   readonly proxyStreams: ProxyStreams;
   readonly rights?: TokenRights | undefined;
+  readonly leaderGuard: LeaderGuard | undefined;
 }
 
 interface KnownProxy extends AdsNode {
@@ -43,7 +45,7 @@ export class AdsService {
   }
 
   async serve(call: GrpcCall, variant: AdsVariant): Promise<void> {
-    const { metrics, rights } = this.#deps;
+    const { metrics, rights, leaderGuard } = this.#deps;
     // Only a token that exists learns which proxies do.
     await rights?.resolve(call.token);
     const proxy = await this.#find(decodeAdsNode(variant, call.first), call);
@@ -53,7 +55,10 @@ export class AdsService {
       streamRights.update(authorizer);
     });
     if (this.#streamCount >= MAX_STREAMS) throw tooManyStreams();
-    if (proxy.catalogNode !== undefined) this.#capacity.admit(call);
+    if (proxy.catalogNode !== undefined) {
+ this.#capacity.admit(call);
+ leaderGuard?.add(call);
+}
     const count = (change: number): void => metrics.setGauge('xds.server.streams', (this.#streamCount += change), { version: 'v3' });
     count(1);
     await this.#follow(call, variant, proxy, streamRights).finally(() => count(-1));

@@ -13,8 +13,8 @@ export interface ClusterOptions {
   readonly servers?: number;
   /** The number of client agents. Default 0. */
   readonly clients?: number;
-  /** Additional configuration of every agent, as in a file. */
-  readonly hcl?: string;
+  /** Additional configuration of every agent, as in a file. A function gets the agent's name, such as `server-1`. */
+  readonly hcl?: string | ((agent: string) => string);
   /** With true, ACLs deny by default, and each agent's `client` has `cluster.managementToken`. `hcl` can change the settings. Default false. */
   readonly acl?: boolean;
   /** With `manual`, `cluster.clock` moves the time of all agents. Default `system`. */
@@ -165,7 +165,7 @@ async function createCluster(options: ClusterOptions): Promise<LocalCluster> {
   const agents = places.map(({ name, isServer, ports }) => {
     const plan = { name, dataDir: join(folder, name), ports, expect: isServer ? servers : 0, joins: places.length > 1 ? joins : [] };
     return new TestAgent(name, {
-      hcl: [agentConfig(plan), managementToken === undefined ? '' : aclConfig(managementToken), hcl],
+      hcl: [agentConfig(plan), managementToken === undefined ? '' : aclConfig(managementToken), typeof hcl === 'string' ? hcl : hcl(name)],
       token: managementToken,
       machine: machineOf(name, clock, faults),
       timing: manual === undefined ? QUICK_TIMING : CALM_TIMING,

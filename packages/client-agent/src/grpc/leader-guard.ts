@@ -1,0 +1,57 @@
+import { type Clock, LictorError, type Timer } from '@lictor/protocol';
+import type { GrpcCall } from './call.ts';
+import type { TimeSlices } from './time-slices.ts';
+
+/** What a server knows of Raft's leader. */
+export interface LeaderView {
+  /** Empty without a leader. */
+  readonly leaderAddress: string;
+  onLeaderChange(listener: () => void): unknown;
+}
+
+type Call = Pick<GrpcCall, 'signal' | 'fail'>;
+
+/** Longer than an election with the default timing, which should move no proxy. */
+const LEADERLESS_MS = 15_000;
+
+/** Ends the calls of dataplanes at a server that has lost the leader. They would miss every change there, new denials included. */
+export class LeaderGuard {
+  readonly #view: LeaderView;
+  readonly #clock: Clock;
+  readonly #slices: TimeSlices;
+  readonly #calls = new Set<Call>();
+  #timer: Timer | undefined;
+
+  constructor(view: LeaderView, clock: Clock, slices: TimeSlices) {
+    this.#view = view;
+    this.#clock = clock;
+    this.#slices = slices;
+    view.onLeaderChange(() => this.#update());
+  }
+
+  add(call: Call): void {
+    if (call.signal.aborted) return;
+    this.#calls.add(call);
+    call.signal.addEventListener('abort', () => {
+      this.#calls.delete(call);
+      this.#update();
+    });
+    this.#update();
+  }
+
+  #update(): void {
+    if (this.#calls.size > 0 && this.#view.leaderAddress === '') {
+      this.#timer ??= this.#clock.setTimer(LEADERLESS_MS, () => this.#endCalls());
+    } else {
+      this.#timer?.cancel();
+      this.#timer = undefined;
+    }
+  }
+
+  #endCalls(): void {
+    this.#timer = undefined;
+    const error = new LictorError('no-leader', 'this server has lost the leader: use another server');
+    for (const call of this.#calls) void this.#slices.turn().then(() => call.fail(error));
+    this.#calls.clear();
+  }
+}
