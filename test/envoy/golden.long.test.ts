@@ -2,14 +2,13 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse, stringify } from 'yaml';
-import type { ProxySnapshot } from '../../packages/protocol/src/index.ts';
-import { createClient } from '../../packages/sdk/src/index.ts';
-import { buildResources, RESOURCE_TYPES, type ResourceKind, type Resources } from '../../packages/xds/src/index.ts';
-import { normalizeMessage } from '../../packages/xds/src/proto/index.ts';
+import type { ProxyReport, ProxySnapshot } from '../../packages/protocol/src/index.ts';
+import { RESOURCE_TYPES, type ResourceKind, type Resources } from '../../packages/xds/src/index.ts';
 import { freePorts, run, until } from '../support/process.ts';
 import { ENVOY, type TestMesh } from '../traffic/support/mesh.ts';
 import { startDatacenters } from '../traffic/support/datacenters.ts';
 import { exportsTo, peerMeshes, startPeerable } from './support/peered-meshes.ts';
+import { resourcesIn, SimulatedProxy } from './support/simulated-proxy.ts';
 import { staticConfig } from './support/static-config.ts';
 
 /**
@@ -53,10 +52,10 @@ describe.skipIf(ENVOY === undefined)('resources equal their golden files, and re
     const envoy = await mesh.run(name);
     onTestFinished(async () => void (await envoy.stop('SIGKILL')));
 
-    const printed = async () => print(buildResources(await snapshotOf(name)), ports, peerDomain);
+    const printed = async () => print(await resourcesOf(name), ports, peerDomain);
     if (process.env['LICTOR_REWRITE'] === '1') writeGolden(name, await printed());
     await expect.poll(printed, { timeout: 15_000 }).toEqual(readGolden(name));
-    const resources = buildResources(await snapshotOf(name));
+    const resources = await resourcesOf(name);
     expect(resources.warnings).toEqual(scenario.warnings ?? []);
 
     const file = join(mesh.agent.folder, 'static.json');
@@ -106,20 +105,36 @@ async function addPeer(): Promise<string> {
   return (await east.agent.json<ProxySnapshot['Roots']>('/v1/agent/connect/ca/roots')).TrustDomain;
 }
 
-async function snapshotOf(ProxyID: string): Promise<ProxySnapshot> {
-  const client = createClient({ address: mesh.agent.address });
-  onTestFinished(() => client.close());
-  for await (const first of client.agent.proxySnapshots({ ProxyID, Service: '', Upstreams: [] })) return first;
-  throw new Error('the agent has sent no snapshot');
+/** What the agent sends to a second proxy with this ID. */
+async function resourcesOf(id: string): Promise<Resources> {
+  const reports = async () => (await mesh.agent.json<ProxyReport[]>('/v1/agent/lictor/proxies')).filter(({ ProxyID }) => ProxyID === id);
+  await until(async () => (await reports()).length === 1, 'only Envoy is connected');
+  const responses: Buffer[] = [];
+  const proxy = new SimulatedProxy(mesh.agent.ports.grpc, { id, onResponse: (bytes) => responses.push(bytes) });
+  const { Warnings } = await until(async () => (await reports()).slice(1).find(({ State }) => State === 'current')).finally(() =>
+    proxy.close(),
+  );
+  const all = <Kind extends ResourceKind>(kind: Kind) => resourcesIn(responses, kind);
+  return {
+    // Clusters and listeners ask for theirs in either order.
+    secrets: all('secrets').sort(({ name: a = '' }, { name: b = '' }) => a.localeCompare(b)),
+    clusters: all('clusters'),
+    endpoints: all('endpoints'),
+    listeners: all('listeners'),
+    routes: all('routes'),
+    warnings: Warnings,
+  };
 }
 
 /** The files by name, without what differs from run to run. */
 function print(resources: Resources, ports: readonly number[], peerDomain = 'PEER.consul'): Record<string, string> {
+  const virtualIps = new Set<string>();
   const files = KINDS.filter((kind) => resources[kind].length > 0).map((kind) => {
-    const json = JSON.stringify(resources[kind].map((resource) => normalizeMessage(RESOURCE_TYPES[kind], resource)))
+    const json = JSON.stringify(resources[kind])
       .replace(/"-----BEGIN ([A-Z ]+)-----[^"]*"/g, '"($1)"')
       .replaceAll(peerDomain.replace('.consul', ''), 'PEER')
       .replace(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, 'CLUSTER')
+      .replace(/\b240\.0\.0\.\d+/g, (address) => `VIRTUAL_IP${[...virtualIps.add(address)].indexOf(address)}`)
       .replaceAll(mesh.agent.folder, '$DIR');
     const text = stringify(JSON.parse(json), { lineWidth: 0, indentSeq: false });
     const port = new RegExp(`(?<=port_value: |[\\w\\]][:_]|name: ")(${ports.join('|')})\\b`, 'g');

@@ -7,6 +7,7 @@ import {
   RESOURCE_TYPES,
   type ResourceKind,
 } from '../../../packages/xds/src/index.ts';
+import type { Resource } from '../../../packages/xds/src/proto/index.ts';
 import { connectGrpc, DELTA_ADS, framed, RawCall } from './raw-grpc.ts';
 
 const REQUEST = 'envoy.service.discovery.v3.DeltaDiscoveryRequest';
@@ -17,6 +18,8 @@ export interface SimulatedProxyOptions {
   readonly host?: string;
   readonly node?: string;
   readonly token?: string;
+  /** Gets each response, still encoded. */
+  readonly onResponse?: (bytes: Buffer) => void;
   readonly minorVersion?: number;
   /** What it says that it has from an earlier stream. */
   readonly clusterVersions?: Readonly<Record<string, string>>;
@@ -30,9 +33,12 @@ export class SimulatedProxy {
   endpoints: Buffer = Buffer.alloc(0);
   readonly #session: ClientHttp2Session;
 
-  constructor(port: number, { id, host, node = '', token = '', minorVersion = 40, clusterVersions }: SimulatedProxyOptions) {
+  constructor(port: number, { id, host, node = '', token = '', minorVersion = 40, clusterVersions, onResponse }: SimulatedProxyOptions) {
     this.#session = connectGrpc(port, undefined, host);
-    this.call = new RawCall(this.#session, DELTA_ADS, { 'x-consul-token': token }, (bytes) => this.#receive(bytes));
+    this.call = new RawCall(this.#session, DELTA_ADS, { 'x-consul-token': token }, (bytes) => {
+      onResponse?.(bytes);
+      this.#receive(bytes);
+    });
     const user_agent_build_version = { version: { major_number: 1, minor_number: minorVersion } };
     this.#send({
       type_url: urlOf('clusters'),
@@ -70,6 +76,13 @@ export class SimulatedProxy {
   #send(request: ProtoMessage<typeof REQUEST>): void {
     this.call.write(framed(encodeMessage(REQUEST, request)));
   }
+}
+
+/** The resources of one kind in these responses. */
+export function resourcesIn<Kind extends ResourceKind>(responses: readonly Buffer[], kind: Kind): Resource<Kind>[] {
+  const decoded = responses.map((bytes) => decodeMessage(RESPONSE, bytes)).filter(({ type_url }) => type_url === urlOf(kind));
+  const byName = new Map(decoded.flatMap(({ resources = [] }) => resources).map(({ name, resource }) => [name, resource]));
+  return [...byName.values()].map((resource) => ({ ...resource, '@type': undefined }) as Resource<Kind>);
 }
 
 function urlOf(kind: ResourceKind): string {

@@ -4,6 +4,10 @@
       inline_string: (CERTIFICATE)
     private_key:
       inline_string: (EC PRIVATE KEY)
+- name: roots:PEER.consul
+  validation_context:
+    trusted_ca:
+      inline_string: (CERTIFICATE)
 - name: domains:CLUSTER.consul,PEER.consul
   validation_context:
     custom_validator_config:
@@ -17,7 +21,3 @@
           trust_bundle:
             inline_string: (CERTIFICATE)
         "@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.SPIFFECertValidatorConfig
-- name: roots:PEER.consul
-  validation_context:
-    trusted_ca:
-      inline_string: (CERTIFICATE)
