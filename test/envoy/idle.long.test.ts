@@ -38,12 +38,20 @@ class CountingClock extends FakeClock {
   }
 }
 
-it('wakes a server no more often for many idle proxies than for one, until it renews their queries, and sends them nothing', { timeout: 180_000 }, async () => {
+it('does nothing for idle proxies between the renewals of their queries, and sends them nothing', {
+  timeout: 180_000,
+}, async () => {
   const clock = new CountingClock(Date.now());
   const [http = 0, server = 0, serf = 0, grpc = 0] = await freePorts(4);
   const dataDir = mkdtempSync(join(tmpdir(), 'lictor-idle-'));
   onTestFinished(() => rmSync(dataDir, { recursive: true }));
-  const hcl = [agentConfig({ name: 'server', dataDir, ports: { http, server, serf }, expect: 1, joins: [] }), aclConfig('root'), `ports { grpc = ${grpc} } gossip_lan { gossip_interval = "1s" }`];
+  const hcl = [
+    agentConfig({ name: 'server', dataDir, ports: { http, server, serf }, expect: 1, joins: [] }),
+    aclConfig('root'),
+    `ports { grpc = ${grpc} }`,
+    // Each token is confirmed twice in this time, so that a revocation is not missed for longer.
+    'acl { token_ttl = "20m" }',
+  ];
   const agent = await clock.during(startEmbeddedAgent({ hcl, machine: { clock } }));
   onTestFinished(() => clock.during(agent.stop()));
   const api = async <T>(path: string, body?: object): Promise<T> => {

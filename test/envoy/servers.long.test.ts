@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { ProxyReport } from '../../packages/protocol/src/index.ts';
-import { type LocalCluster, startCluster, type TestAgent } from '../../packages/testing/src/index.ts';
+import { type LocalCluster, startCluster, type TestAgent } from '../../packages/testing/src/cluster/index.ts';
 import { freePorts, LICTOR, TestProcess, until } from '../support/process.ts';
 import { ask } from '../traffic/support/apps.ts';
 import { ENVOY } from '../traffic/support/mesh.ts';
@@ -63,7 +63,8 @@ describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('Envoy amon
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'lictor-servers-'));
     [grpcPort = 0, admin = 0, dns = 0, own = 0, first = 0, second = 0] = await freePorts(6);
-    const hcl = (name: string) => `ports { grpc = ${grpcPort} } addresses { grpc = "${hostOf(name)}" } autopilot { cleanup_dead_servers = false }`;
+    const hcl = (name: string) =>
+      `ports { grpc = ${grpcPort} } addresses { grpc = "${hostOf(name)}" } autopilot { cleanup_dead_servers = false }`;
     cluster = await startCluster({ servers: 3, acl: true, faults: true, clock: 'manual', hcl });
     healthy = await cluster.leader();
     cutOff = cluster.servers.find((server) => server !== healthy)!;

@@ -2,7 +2,14 @@ import type { AgentStats, HttpsIdentity, RuntimeConfig, SniService } from '@lict
 import type { GossipPool } from '@lictor/gossip';
 import type { TlsMaterial } from '@lictor/pki/tls';
 import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';
-import type { Consensus, DatacenterDirectory, GatewayFederation, GossipKeyrings, ServerConfig, ServerConfigOverrides } from '@lictor/server';
+import type {
+  Consensus,
+  DatacenterDirectory,
+  GatewayFederation,
+  GossipKeyrings,
+  ServerConfig,
+  ServerConfigOverrides,
+} from '@lictor/server';
 import type { SystemAdapters } from '../system-adapters.ts';
 
 /** How fast servers find each other and elect a leader. */

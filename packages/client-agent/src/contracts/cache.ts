@@ -9,6 +9,7 @@ import type {
   RpcRequest,
   RpcValue,
   Secret,
+  Steps,
 } from '@lictor/protocol';
 
 /**
@@ -94,8 +95,8 @@ export interface SnapshotOptions extends WatchOptions {
   readonly catalogNode?: string | undefined;
   /** Until this aborts, the first snapshot also waits for the answers that it can do without, such as those about another datacenter. */
   readonly noGapsUntil?: AbortSignal | undefined;
-  /** Awaited before each snapshot is put together, so that a change for many proxies does not block the event loop. */
-  readonly turn?: () => Promise<void>;
+  /** Spreads the builds of many proxies, and the steps of a large one, over turns of the event loop. */
+  readonly slices?: { turn(): Promise<void>; run<T>(steps: Steps<T>): Promise<T> };
 }
 
 /** The open streams of proxies, each as the function that describes it. */

@@ -7,7 +7,12 @@ import type { LiveServers } from './live-servers.ts';
 import { requireToken, watching } from './methods.ts';
 
 /** Tells dataplanes of the servers, in random order because they take the first. */
-export function serverDiscoveryService({ rights, random }: GrpcApiDeps, live: LiveServers, slices: TimeSlices, leaderGuard?: LeaderGuard): GrpcService {
+export function serverDiscoveryService(
+  { rights, random }: GrpcApiDeps,
+  live: LiveServers,
+  slices: TimeSlices,
+  leaderGuard?: LeaderGuard,
+): GrpcService {
   return {
     WatchServers: watching('hashicorp.consul.serverdiscovery.WatchServers', async ({ wan }, call, send) => {
       await requireToken(call, rights);

@@ -22,7 +22,13 @@ export async function createGrpcServices(deps: GrpcApiDeps): Promise<ConnectionS
   const slices = new TimeSlices(deps.clock);
   const servers = config.server ? new LiveServers(deps) : undefined;
   const leaderGuard = deps.leader && new LeaderGuard(deps.leader, deps.clock, slices);
-  const ads = new AdsService({ ...deps, slices, leaderGuard, logger: deps.logger.named('xds'), countServers: () => servers?.current.length ?? 0 });
+  const ads = new AdsService({
+    ...deps,
+    slices,
+    leaderGuard,
+    logger: deps.logger.named('xds'),
+    countServers: () => servers?.current.length ?? 0,
+  });
   const names = (): readonly string[] => Object.keys(services);
   const services: GrpcServices = {
     [ADS_SERVICE]: {

@@ -4,11 +4,12 @@ import {
   exportedServiceSni,
   type GatewayExport,
   type IssuedCert,
-  type PeeringRoutes,
   parseDuration,
   parseHostPort,
-  type UpstreamSnapshot,
+  type PeeringRoutes,
+  runToEnd,
   upstreamId,
+  type UpstreamSnapshot,
 } from '@lictor/protocol';
 import { type PendingTarget, pendingTarget } from './gateway-targets.ts';
 import { needed, neededOr, type SnapshotReads } from './reads.ts';
@@ -61,7 +62,7 @@ function readExport(
 ): { readonly passthroughs: readonly PendingTarget[]; readonly terminated?: GatewayExport } {
   const wanted = upstreamOf(Service);
   const Upstream = upstreamId(wanted);
-  const upstream = readUpstreams([wanted], reads).get(Upstream) ?? reads.last?.Upstreams[Upstream];
+  const upstream = runToEnd(readUpstreams([wanted], reads)).get(Upstream) ?? reads.last?.Upstreams[Upstream];
   const ServerNames = Consumers.Peers.map((peer) => exportedServiceSni(Service, peer, reads.trustDomain));
   if (upstream === undefined || !isHttpLike(upstream.Chain.Protocol)) {
     return { passthroughs: ServerNames.map((name) => (upstream === undefined ? [name, undefined] : resolvedTarget(name, upstream))) };

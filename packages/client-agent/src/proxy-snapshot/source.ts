@@ -3,10 +3,12 @@ import {
   decode,
   type ExposePath,
   LictorError,
-  type NodeService,
   nodeService,
+  type NodeService,
   type ProxySnapshot,
   type ProxySnapshotRequest,
+  runToEnd,
+  type Steps,
   WILDCARD,
 } from '@lictor/protocol';
 import { watchReads } from '../cache/index.ts';
@@ -44,7 +46,7 @@ export class ProxySnapshotSource implements ProxySnapshots {
 
   async follow(
     request: ProxySnapshotRequest,
-    { token, signal, mayRepresent, isEnvoy, catalogNode, noGapsUntil, turn }: SnapshotOptions,
+    { token, signal, mayRepresent, isEnvoy, catalogNode, noGapsUntil, slices }: SnapshotOptions,
     onSnapshot: (snapshot: ProxySnapshot) => void | Promise<void>,
   ): Promise<void> {
     if (signal.aborted) return;
@@ -54,15 +56,17 @@ export class ProxySnapshotSource implements ProxySnapshots {
     const watching = new AbortController();
     let last: ProxySnapshot | undefined;
     const rebuild = watchReads(cache, watching.signal, async (read) => {
-      await turn?.();
+      await slices?.turn();
       if (watching.signal.aborted) return;
       try {
         let hasGaps = false;
         const reads = noticingGaps({ read, token, mayRepresent, isEnvoy, config: config() }, () => (hasGaps = true));
-        const next =
+        const steps =
           catalogNode === undefined
             ? this.#build(unregistered ?? this.#registered(request.ProxyID), reads, last)
             : this.#buildFromCatalog(catalogNode, request.ProxyID, reads, last);
+        const next = slices === undefined ? runToEnd(steps) : await slices.run(steps);
+        watching.signal.throwIfAborted();
         if (hasGaps && last === undefined && noGapsUntil?.aborted === false) return;
         if (next !== undefined && next !== last) await onSnapshot((last = next));
       } catch (error) {
@@ -93,16 +97,25 @@ export class ProxySnapshotSource implements ProxySnapshots {
     return state.liveServices.get(proxy.ID) === proxy ? exposedChecksOf(state, proxy) : [];
   }
 
-  #buildFromCatalog(nodeName: string, serviceId: string, reads: SnapshotReads, last: ProxySnapshot | undefined): ProxySnapshot | undefined {
+  *#buildFromCatalog(
+    nodeName: string,
+    serviceId: string,
+    reads: SnapshotReads,
+    last: ProxySnapshot | undefined,
+  ): Steps<ProxySnapshot | undefined> {
     const answer = needed(reads.read('Catalog.NodeServices', { node: nodeName, serviceId }, { token: reads.token }));
     if (answer === undefined) return undefined;
     const { node, proxy } = catalogProxyOf(answer, serviceId);
     // These two settings describe the server's own node and services.
-    return this.#build(proxy, { ...reads, config: { ...reads.config, locality: node.Locality, enableCentralServiceConfig: true } }, last);
+    return yield* this.#build(
+      proxy,
+      { ...reads, config: { ...reads.config, locality: node.Locality, enableCentralServiceConfig: true } },
+      last,
+    );
   }
 
   /** Undefined while answers are missing. Everything that can be asked for is read before that is decided, so the calls run side by side. */
-  #build(own: NodeService, reads: SnapshotReads, last: ProxySnapshot | undefined): ProxySnapshot | undefined {
+  *#build(own: NodeService, reads: SnapshotReads, last: ProxySnapshot | undefined): Steps<ProxySnapshot | undefined> {
     const { read, token, config } = reads;
     const { datacenter } = config;
     const options = { token, datacenter };
@@ -126,7 +139,7 @@ export class ProxySnapshotSource implements ProxySnapshots {
     if (Roots === undefined || central === undefined || gateway === undefined || completed === undefined) return undefined;
 
     const wanted = gateway === null ? wantedBy(Proxy) : gateway.upstreams;
-    const upstreams = [...readUpstreams(wanted, { ...reads, trustDomain: Roots.TrustDomain })];
+    const upstreams = [...(yield* readUpstreams(wanted, { ...reads, trustDomain: Roots.TrustDomain }))];
     if (Leaf === undefined || Inbound === undefined || Mesh === undefined || ProxyDefaults === undefined) return undefined;
     // Later on an upstream that is not ready stays as it was, so that it delays no intention.
     if (last === undefined && upstreams.some(([, upstream]) => upstream === undefined)) return undefined;
@@ -134,8 +147,8 @@ export class ProxySnapshotSource implements ProxySnapshots {
     // A gateway's route to a new service would fail requests that the former route still serves.
     if (gateway?.snapshot.Edge !== undefined && ready.length < upstreams.length) return undefined;
 
-    const Upstreams = reuseUnchanged(last?.Upstreams, Object.fromEntries(ready));
-    return reuseUnchanged(last, {
+    const Upstreams = yield* reuseUnchanged(last?.Upstreams, Object.fromEntries(ready));
+    return yield* reuseUnchanged(last, {
       Service,
       Datacenter: datacenter,
       Locality: localityOf(own.Locality) ?? localityOf(config.locality) ?? null,
@@ -148,7 +161,7 @@ export class ProxySnapshotSource implements ProxySnapshots {
       Upstreams,
       ...(completed !== null && { Sidecar: readSidecar(completed, Upstreams, this.#exposedChecks(own), reads) }),
       ...(gateway !== null && {
-        Gateway: reuseUnchanged(last?.Gateway, { ...gateway.snapshot, Addresses: gatewayAddresses({ ...own, Proxy }) }),
+        Gateway: yield* reuseUnchanged(last?.Gateway, { ...gateway.snapshot, Addresses: gatewayAddresses({ ...own, Proxy }) }),
       }),
     });
   }

@@ -5,6 +5,7 @@ import {
   type DiscoveryChain,
   type ImportedService,
   type MeshEndpoint,
+  type Steps,
   upstreamId,
   type UpstreamName,
   type UpstreamSnapshot,
@@ -28,10 +29,11 @@ interface UpstreamReads extends SnapshotReads {
 }
 
 /** Reads the upstreams, and the services that mirror them, by `upstreamId`. One whose answers are still on their way is undefined. */
-export function readUpstreams(wanted: readonly WantedUpstream[], reads: UpstreamReads): Map<string, UpstreamSnapshot | undefined> {
+export function* readUpstreams(wanted: readonly WantedUpstream[], reads: UpstreamReads): Steps<Map<string, UpstreamSnapshot | undefined>> {
   const upstreams = new Map<string, UpstreamSnapshot | undefined>();
   const mirrors: WantedUpstream[] = [];
   for (const upstream of wanted) {
+    yield;
     const snapshot = readUpstream(upstream, reads);
     const Name = upstream.Config['mirror_service'] ?? snapshot?.Chain.ServiceMeta?.['lictor-mirror-service'];
     const mirror = typeof Name === 'string' && Name !== '' ? { ...upstream, Name, IsQuery: false, Config: {} } : undefined;
@@ -106,7 +108,9 @@ function readTarget(target: ChainTarget, reads: UpstreamReads): Outcome<readonly
   const { Service, Subset, Datacenter = config.datacenter, MeshGateway, SNI: ServerName = '' } = target;
   const query = { service: Service, connect: true, filter: Subset.Filter ?? '', passingOnly: Subset.OnlyPassing ?? false };
   const { value, error } = read('Health.ServiceNodes', query, { token, datacenter: Datacenter });
-  const gateways = wantsGateway(target, config.datacenter) ? readMeshGateways(MeshGateway.Mode === 'local' ? config.datacenter : Datacenter, reads) : undefined;
+  const gateways = wantsGateway(target, config.datacenter)
+    ? readMeshGateways(MeshGateway.Mode === 'local' ? config.datacenter : Datacenter, reads)
+    : undefined;
   if (value === undefined) return { value, error };
   const instances = endpointsOf(translateCheckedInstances(config, Datacenter, value), Service);
   const named = (endpoint: MeshEndpoint): MeshEndpoint => ({ ...endpoint, Service, Datacenter, ServerName });

@@ -56,9 +56,9 @@ export class AdsService {
     });
     if (this.#streamCount >= MAX_STREAMS) throw tooManyStreams();
     if (proxy.catalogNode !== undefined) {
- this.#capacity.admit(call);
- leaderGuard?.add(call);
-}
+      this.#capacity.admit(call);
+      leaderGuard?.add(call);
+    }
     const count = (change: number): void => metrics.setGauge('xds.server.streams', (this.#streamCount += change), { version: 'v3' });
     count(1);
     await this.#follow(call, variant, proxy, streamRights).finally(() => count(-1));
@@ -118,7 +118,7 @@ export class AdsService {
       isEnvoy: true,
       catalogNode,
       noGapsUntil: gaps?.signal,
-      turn: () => slices.turn(),
+      slices,
     };
     const following = proxySnapshots.follow({ ProxyID, Service: '', Upstreams: [] }, options, (snapshot) => {
       // The snapshot has the private key of its service, for which the token was not checked.

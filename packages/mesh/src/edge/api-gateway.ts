@@ -1,4 +1,12 @@
-import { type ConfigEntry, type EdgeCertificate, type EdgeConfig, type EdgeListener, type EdgeVirtualHost, isSameName, runToEnd } from '@lictor/protocol';
+import {
+  type ConfigEntry,
+  type EdgeCertificate,
+  type EdgeConfig,
+  type EdgeListener,
+  type EdgeVirtualHost,
+  isSameName,
+  runToEnd,
+} from '@lictor/protocol';
 import type { ApiGateway } from '../config-entry/kinds/api-gateway.ts';
 import { bindRoutes, type BoundGateway, type BoundListener, isConflicted, routesAt } from './binding.ts';
 import { LEAF, listenerCertificates } from './certificates.ts';

@@ -74,7 +74,7 @@ describe('the controller of API gateways', () => {
   it('lets the event loop turn during a long pass, and notices what is written meanwhile', async () => {
     const { store, apply } = createEndpointHarness();
     apply(FEATURE_LEVEL_RAISE, { level: 3 });
-    const put = (entry: object) => apply(CONFIG_ENTRY_APPLY, { entry: parseConfigEntry(entry) });
+    const put = (entry: Record<string, unknown>) => apply(CONFIG_ENTRY_APPLY, { entry: parseConfigEntry(entry) });
     put(ROUTE);
     apply(GATEWAY_STATUS, { writes: runToEnd(reconcileGateways(edgeEntriesOf(store.reader()), 0)) });
     // Each step seems to take a second.

@@ -12,7 +12,6 @@ export interface TargetStatus {
   readonly activeRequests: number;
 }
 
-
 /** The clusters and hosts of one upstream. An update keeps those that remain, and drains the hosts that do not. */
 export class Clusters {
   /** By the key of their resolver in the chain. */

@@ -1,9 +1,9 @@
 import { hash } from 'node:crypto';
 import { LictorError, type Steps } from '@lictor/protocol';
+import { encodeMessageInSteps } from '../proto/encode-steps.ts';
 import {
   type Cluster,
   encodeField,
-  encodeMessage,
   loadProtoType,
   RESOURCE_TYPES,
   type Resource,
@@ -52,12 +52,13 @@ export class ResourceEncoder {
 
   *#encodeOne(kind: ResourceKind, resource: Resource): Steps<EncodedResource> {
     const version = hash('sha256', kind + JSON.stringify(resource)).slice(0, VERSION_LENGTH);
+    yield;
     let encoded = this.#byVersion.get(version)?.deref();
     if (encoded === undefined) {
       const { types, routes, clusters } = referencesOf(resource);
       for (const type of [RESOURCE_TYPES[kind], ...types]) yield* loadProtoType(type);
       const children = kind === 'clusters' ? endpointNamesOf(resource as Cluster) : [...routes];
-      encoded = { name: resourceNameOf(resource), version, children, clusters: [...clusters], bytes: encodeAny(kind, resource) };
+      encoded = { name: resourceNameOf(resource), version, children, clusters: [...clusters], bytes: yield* encodeAny(kind, resource) };
       this.#byVersion.set(version, new WeakRef(encoded));
       this.#sources.set(encoded, resource);
       this.#collected.register(encoded, version);
@@ -92,10 +93,10 @@ function isSameJson(a: unknown, b: unknown): boolean {
   return at === keys.length && !Array.isArray(b);
 }
 
-function encodeAny(kind: ResourceKind, resource: Resource): Uint8Array {
+function* encodeAny(kind: ResourceKind, resource: Resource): Steps<Uint8Array> {
   const type = RESOURCE_TYPES[kind];
   try {
-    const value = encodeMessage(type, resource);
+    const value = yield* encodeMessageInSteps(type, resource);
     return Buffer.concat([
       encodeField('google.protobuf.Any', 'type_url', typeUrlOf(type)),
       encodeField('google.protobuf.Any', 'value', value),

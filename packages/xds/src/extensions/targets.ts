@@ -1,4 +1,11 @@
-import { DEFAULT_BACK_OFF_MS, type ExtensionGrpcService, type ExtensionRetries, type ExtensionTarget, parseLocalUri, usesHttp2 } from '@lictor/mesh';
+import {
+  DEFAULT_BACK_OFF_MS,
+  type ExtensionGrpcService,
+  type ExtensionRetries,
+  type ExtensionTarget,
+  parseLocalUri,
+  usesHttp2,
+} from '@lictor/mesh';
 import { isSameName } from '@lictor/protocol';
 import { type ProtoMessage, protoDuration, socketAddress } from '../proto/index.ts';
 import { addFixedCluster, protocolOptions } from '../resources/clusters.ts';

@@ -60,7 +60,7 @@ export function encodeField<Name extends MessageName>(name: Name, field: keyof P
   return lengthDelimited(number, typeof value === 'string' ? Buffer.from(value) : value);
 }
 
-function lengthDelimited(number: number, value: Uint8Array): Uint8Array {
+export function lengthDelimited(number: number, value: Uint8Array): Uint8Array {
   return new BinaryWriter().tag(number, WireType.LengthDelimited).bytes(value).finish();
 }
 

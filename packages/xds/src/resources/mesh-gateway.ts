@@ -12,8 +12,9 @@ export function* addMeshGateway(set: ResourceSet): Steps {
   const exported = yield* mapInSteps(set.snapshot.Gateway?.Exports ?? [], (service) => exportChain(set, service) ?? []);
   for (const problem of set.snapshot.Gateway?.Problems ?? []) set.warn(problem);
   yield* addSniListeners(set, function* (listener) {
- const passed = yield* mapInSteps(targets, (target) => passthroughChain(set, listener, target));
- return [...passed, ...exported.flat()]; });
+    const passed = yield* mapInSteps(targets, (target) => passthroughChain(set, listener, target));
+    return [...passed, ...exported.flat()];
+  });
 }
 
 function passthroughChain(set: ResourceSet, listener: string, target: GatewayTarget): FilterChain {

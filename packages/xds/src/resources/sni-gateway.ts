@@ -10,7 +10,11 @@ import { TLS_INSPECTOR } from './tls.ts';
  * Adds the listeners of a mesh or terminating gateway. Each target has a filter chain of its own. Envoy's `sni_cluster` filter would be shorter,
  * but lets a caller name any cluster, also those of the agent and of Envoy's admin interface.
  */
-export function* addSniListeners(set: ResourceSet, chainsOf: (listener: string) => Steps<readonly FilterChain[]>, fields: Listener = {}): Steps {
+export function* addSniListeners(
+  set: ResourceSet,
+  chainsOf: (listener: string) => Steps<readonly FilterChain[]>,
+  fields: Listener = {},
+): Steps {
   for (const { Name, Host, Port } of set.snapshot.Gateway?.Addresses ?? []) {
     addListener(set, Name, socketAddress(Host, Port), {
       listener_filters: [TLS_INSPECTOR],

@@ -1,4 +1,11 @@
-import { DEFAULT_CONNECT_TIMEOUT_MS, localityTiers, OpaqueConfig, readUpstreamSettings, type UpstreamSettings, type Warn } from '@lictor/mesh';
+import {
+  DEFAULT_CONNECT_TIMEOUT_MS,
+  localityTiers,
+  OpaqueConfig,
+  readUpstreamSettings,
+  type UpstreamSettings,
+  type Warn,
+} from '@lictor/mesh';
 import {
   type ChainTarget,
   type DiscoveryChain,

@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import { describe, expect, it } from 'vitest';
+import { assert, describe, expect, it } from 'vitest';
 import { parseFlags } from '../../framework/flags.ts';
 import type { Io } from '../../framework/io.ts';
 import { run } from '../../testing/run.ts';
@@ -15,19 +15,42 @@ const FILE = {
 };
 
 function settingsOf(env: Io['env'], ...argv: readonly string[]) {
-  const { values: flags, given } = parseFlags(dataplaneFlags, ['-config-file=-', ...argv]);
+  const parsed = parseFlags(dataplaneFlags, ['-config-file=-', ...argv]);
+  assert('values' in parsed);
   const io: Partial<Io> = { env, stdin: Readable.from([Buffer.from(JSON.stringify(FILE))]) };
-  return readSettings({ flags, given, io: io as Io });
+  return readSettings({ flags: parsed.values, given: parsed.given, io: io as Io });
 }
 
 describe('the settings of the dataplane', () => {
   it('come from the file, and keep their defaults otherwise', async () => {
-    expect(await settingsOf({})).toMatchObject({ 'grpc-port': 1, 'tls-disabled': true, 'proxy-node-name': 'file', 'telemetry-use-central-config': false, 'telemetry-prom-retention-time': 120_000, 'telemetry-prom-merge-port': 20_100 });
+    expect(await settingsOf({})).toMatchObject({
+      'grpc-port': 1,
+      'tls-disabled': true,
+      'proxy-node-name': 'file',
+      'telemetry-use-central-config': false,
+      'telemetry-prom-retention-time': 120_000,
+      'telemetry-prom-merge-port': 20_100,
+    });
   });
 
   it('prefer flags to variables, and those to the file, under either name', async () => {
-    const env = { DP_CONSUL_ADDRESSES: 'variable', DP_CONSUL_GRPC_PORT: '2', DP_PROXY_ID: 'variable', DP_PROXY_NODE_NAME: 'variable', DP_ENVOY_DRAIN_TIME: '7', DP_CREDENTIAL_LOGIN_META1: 'zone=b' };
-    expect(await settingsOf(env, '-grpc-port=8502', '-tls-disabled=false', '-proxy-service-id=flag')).toMatchObject({ addresses: 'variable', 'grpc-port': 8502, 'tls-disabled': false, 'proxy-id': 'flag', 'proxy-node-name': 'variable', 'envoy-drain-time-seconds': 7, 'login-meta': { Pod_Name: 'a', zone: 'b' } });
+    const env = {
+      DP_CONSUL_ADDRESSES: 'variable',
+      DP_CONSUL_GRPC_PORT: '2',
+      DP_PROXY_ID: 'variable',
+      DP_PROXY_NODE_NAME: 'variable',
+      DP_ENVOY_DRAIN_TIME: '7',
+      DP_CREDENTIAL_LOGIN_META1: 'zone=b',
+    };
+    expect(await settingsOf(env, '-grpc-port=8502', '-tls-disabled=false', '-proxy-service-id=flag')).toMatchObject({
+      addresses: 'variable',
+      'grpc-port': 8502,
+      'tls-disabled': false,
+      'proxy-id': 'flag',
+      'proxy-node-name': 'variable',
+      'envoy-drain-time-seconds': 7,
+      'login-meta': { Pod_Name: 'a', zone: 'b' },
+    });
   });
 
   it('have one key in the file for each flag', () => {

@@ -15,7 +15,11 @@ const OLDER_NAMES = [
 ] as const;
 
 /** Flags take precedence over variables, and those over the file. @throws CommandFailure, InputError */
-export async function readSettings({ flags, given, io }: Pick<Invocation<typeof dataplaneFlags>, 'flags' | 'given' | 'io'>): Promise<DataplaneSettings> {
+export async function readSettings({
+  flags,
+  given,
+  io,
+}: Pick<Invocation<typeof dataplaneFlags>, 'flags' | 'given' | 'io'>): Promise<DataplaneSettings> {
   const sources = [
     flags['config-file'] === '' ? {} : await readDataplaneFile(flags['config-file'], io),
     readVariables(io.env),

@@ -26,7 +26,6 @@ interface Provider {
   readonly payloadHeader: string;
 }
 
-
 /** The jwt-provider entries of one snapshot. They only establish claims: the intentions decide whether a request needs any. */
 export class JwtProviders {
   readonly #providers: Provider[] = [];

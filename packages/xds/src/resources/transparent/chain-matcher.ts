@@ -39,5 +39,5 @@ export function chooseBy(
 
 /** Envoy compares texts, and writes an IPv6 address in its shortest form. */
 function canonical(value: string): string {
-  return (isIPv6(value) && URL.parse(`http://[${value}]`)?.hostname.slice(1, -1)) || value.toLowerCase();
+  return (value.includes(':') && isIPv6(value) && URL.parse(`http://[${value}]`)?.hostname.slice(1, -1)) || value.toLowerCase();
 }
