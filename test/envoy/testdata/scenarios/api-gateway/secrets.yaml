@@ -1,3 +1,9 @@
+- name: file-system-certificate:site
+  tls_certificate:
+    certificate_chain:
+      filename: $DIR/cert.pem
+    private_key:
+      filename: $DIR/key.pem
 - name: leaf:api-gateway
   tls_certificate:
     certificate_chain:
@@ -8,9 +14,3 @@
   validation_context:
     trusted_ca:
       inline_string: (CERTIFICATE)
-- name: file-system-certificate:site
-  tls_certificate:
-    certificate_chain:
-      filename: $DIR/cert.pem
-    private_key:
-      filename: $DIR/key.pem

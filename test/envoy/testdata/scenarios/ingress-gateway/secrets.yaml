@@ -1,3 +1,9 @@
+- name: edge-leaf
+  tls_certificate:
+    certificate_chain:
+      inline_string: (CERTIFICATE)
+    private_key:
+      inline_string: (EC PRIVATE KEY)
 - name: leaf:ingress-gateway
   tls_certificate:
     certificate_chain:
@@ -8,9 +14,3 @@
   validation_context:
     trusted_ca:
       inline_string: (CERTIFICATE)
-- name: edge-leaf
-  tls_certificate:
-    certificate_chain:
-      inline_string: (CERTIFICATE)
-    private_key:
-      inline_string: (EC PRIVATE KEY)

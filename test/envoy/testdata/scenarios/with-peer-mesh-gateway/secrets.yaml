@@ -1,13 +1,3 @@
-- name: leaf:with-peer-mesh-gateway
-  tls_certificate:
-    certificate_chain:
-      inline_string: (CERTIFICATE)
-    private_key:
-      inline_string: (EC PRIVATE KEY)
-- name: roots
-  validation_context:
-    trusted_ca:
-      inline_string: (CERTIFICATE)
 - name: domains:PEER.consul
   validation_context:
     custom_validator_config:
@@ -18,3 +8,13 @@
           trust_bundle:
             inline_string: (CERTIFICATE)
         "@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.SPIFFECertValidatorConfig
+- name: leaf:with-peer-mesh-gateway
+  tls_certificate:
+    certificate_chain:
+      inline_string: (CERTIFICATE)
+    private_key:
+      inline_string: (EC PRIVATE KEY)
+- name: roots
+  validation_context:
+    trusted_ca:
+      inline_string: (CERTIFICATE)
