@@ -49,7 +49,8 @@ function onlyWritten(value: unknown, written: unknown): unknown {
 
 /** The sources of intentions are sorted by precedence, so an item is looked for by its name before its position. */
 function pairItems(values: readonly unknown[], written: readonly unknown[]): (readonly [unknown, unknown])[] {
-  const nameOf = (item: unknown): unknown => (isObject(item) ? Object.entries(item).find(([key]) => fold(key) === 'name')?.[1] : undefined);
+  const nameOf = (item: unknown): unknown =>
+    isObject(item) ? Object.entries(item).find(([key]) => foldKey(key) === 'name')?.[1] : undefined;
   const left = [...written];
   return values.map((value) => {
     const position = nameOf(value) === undefined ? 0 : left.findIndex((item) => nameOf(item) === nameOf(value));
