@@ -51,7 +51,7 @@ const LAYERS: Readonly<Record<string, Readonly<Record<string, readonly string[]>
     peering: ['msgpack', 'state', 'fsm', 'queries', 'consensus', 'connect-ca', 'tls'],
     'observed-traffic': ['slices', 'state', 'queries', 'forward', 'rpc', 'peer-rpc', 'cluster'],
     autopilot: ['state', 'fsm', 'consensus', 'cluster'],
-    leader: ['state', 'fsm', 'queries', 'consensus', 'connect-ca', 'forward', 'acl', 'rpc', 'cluster', 'autopilot', 'peering', 'peer-rpc'],
+    leader: ['slices', 'state', 'fsm', 'queries', 'consensus', 'connect-ca', 'forward', 'acl', 'rpc', 'cluster', 'autopilot', 'peering'],
   },
 };
 
