@@ -115,6 +115,14 @@ export const meshTrials: Trials<'/v1/config' | '/v1/connect/' | '/v1/discovery-c
     given: (manage) => manage('POST', '/v1/agent/lictor/traffic', { Edges: [{ Source: 'caller', Destination: 'callee', Allowed: 1 }] }),
     shows: 'caller',
   },
+  'GET /v1/connect/intentions/suggest': {
+    needs: ['service:read newcomer', 'service:read audited', 'intention:read audited'],
+    given: async (manage) => {
+      await manage('PUT', '/v1/config', { Kind: 'service-intentions', Name: 'audited', Audit: true });
+      return manage('POST', '/v1/agent/lictor/traffic', { Edges: [{ Source: 'newcomer', Destination: 'audited', Audited: 1 }] });
+    },
+    shows: 'newcomer',
+  },
   'GET /v1/connect/intentions/exact': INTENTION_READ,
   'PUT /v1/connect/intentions/exact': { ...INTENTION_WRITE, body: { Action: 'deny' } },
   'DELETE /v1/connect/intentions/exact': INTENTION_WRITE,

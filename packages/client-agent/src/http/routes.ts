@@ -7,6 +7,7 @@ import { configRoutes } from './v1/config.ts';
 import { connectCaRoutes } from './v1/connect/ca.ts';
 import { explainRoutes } from './v1/connect/explain.ts';
 import { intentionRoutes } from './v1/connect/intentions.ts';
+import { suggestRoutes } from './v1/connect/suggest.ts';
 import { trafficRoutes } from './v1/connect/traffic.ts';
 import { coordinateRoutes } from './v1/coordinate.ts';
 import { discoveryChainRoutes } from './v1/discovery-chain.ts';
@@ -37,6 +38,7 @@ const listApiRoutes = () => [
   ...connectCaRoutes,
   ...intentionRoutes,
   ...explainRoutes,
+  ...suggestRoutes,
   ...coordinateRoutes,
   ...discoveryChainRoutes,
   ...eventRoutes,

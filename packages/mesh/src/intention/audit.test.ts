@@ -126,7 +126,7 @@ describe('suggestions', () => {
   });
 
   it.each([
-    ['was only denied', { Allowed: 0, Audited: 0, Denied: 5 }, [], 0],
+    ['was only denied', { Allowed: 0, Audited: 0, Denied: 5, LastOutcome: 'denied' as const }, [], 0],
     ['has a wildcard as its name', { Source: '*' }, [], 0],
     ['is denied by now', {}, [rule('*', 'db', DENY)], 0],
     ['has its own allow', {}, [rule('WEB', 'db', ALLOW)], 0],
@@ -136,6 +136,10 @@ describe('suggestions', () => {
   ])('leave out a pair that %s', (_name, fields, rules, unsettled) => {
     const { Suggestions, Unsettled } = suggestIntentions('db', [{ ...edge, ...fields }], rules, OPEN);
     expect([Suggestions.length, Unsettled.length]).toEqual([0, unsettled]);
+  });
+
+  it('include a connection that is older than the period', () => {
+    expect(suggestIntentions('db', [{ ...edge, Allowed: 0, Audited: 0 }], [], OPEN).Suggestions).toMatchObject([{ Calls: 0 }]);
   });
 
   it("join the protocols of a pair, and keep a peer's service apart", () => {

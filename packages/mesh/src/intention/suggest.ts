@@ -45,7 +45,8 @@ export function suggestIntentions(
     // Somebody has denied the pair since its calls passed.
     if (now.verdict === 'deny' && now.layer !== 'L7') continue;
     if (later.layer === 'L7') {
-      const mayBreak = policy.defaultVerdict === 'allow' || ofPair.some(({ Audited }) => Audited > 0);
+      const mayBreak =
+        policy.defaultVerdict === 'allow' || ofPair.some(({ Audited, LastOutcome }) => Audited > 0 || LastOutcome === 'audited');
       if (mayBreak) Unsettled.push({ ...pair, Reason: REASONS.permissions });
     } else if (later.precedence === intentionPrecedence(pair.Source, destination)) {
       if (breaks) Unsettled.push({ ...pair, Reason: REASONS.denied });
@@ -65,11 +66,14 @@ function underDefaultDeny(intentions: readonly Intention[]): readonly Intention[
 
 /** A pair has an edge for each protocol. Proxies report the names, and a wildcard among them must never become an intention. */
 function passingByCaller(edges: readonly TrafficEdge[]): readonly (readonly TrafficEdge[])[] {
-  const passing = edges.filter(
-    (edge) => edge.Allowed + edge.Audited > 0 && [edge.Source, edge.Destination].every((name) => /^[^*/]+$/.test(name)),
-  );
+  const passing = edges.filter((edge) => hasPassed(edge) && [edge.Source, edge.Destination].every((name) => /^[^*/]+$/.test(name)));
   const byCaller = Map.groupBy(passing, ({ Source, SourcePeer = '' }) => foldName(`${SourcePeer}\0${Source}`));
   return [...byCaller].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, ofPair]) => ofPair);
+}
+
+/** A connection that was opened before the period and is still open counts no call in it. */
+function hasPassed({ Allowed, Audited, LastOutcome }: TrafficEdge): boolean {
+  return Allowed + Audited > 0 || LastOutcome !== 'denied';
 }
 
 function summarise(edges: readonly TrafficEdge[]): ObservedPair {

@@ -132,3 +132,12 @@ function runNextSlice(): void {
   waiting.shift();
   if (waiting.length > 0) setImmediate(runNextSlice);
 }
+
+/** Encodes an object whose lists can be megabytes: each is encoded in slices and put in the place of an empty list. No other field may contain `[]`. */
+export async function encodeWithLists(value: object, indent: boolean): Promise<Buffer> {
+  const lists = Object.entries(value).filter((entry): entry is [string, object[]] => Array.isArray(entry[1]));
+  const [first = '', ...rest] = encodeJson({ ...value, ...Object.fromEntries(lists.map(([key]) => [key, []])) }, indent).split('[]');
+  const parts: (string | Uint8Array)[] = [first];
+  for (const [position, [, items]] of lists.entries()) parts.push(await encodeList(items, (item) => item, indent), rest[position] ?? '');
+  return Buffer.concat(parts.map((part) => (typeof part === 'string' ? Buffer.from(part) : part)));
+}

@@ -97,7 +97,14 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
   explainIntention: {
     route: 'GET /v1/connect/intentions/explain',
     summary: 'Explain whether one service may connect to another',
-    parameters: [needed('source', 'The calling service.'), needed('destination', 'The called service.'), dc],
+    parameters: [
+      needed('source', 'The calling service.'),
+      needed('destination', 'The called service.'),
+      query('method', 'The method of a request to explain.'),
+      query('path', 'Its path.'),
+      query('header', 'Its headers, each as `name: value`.', listOf(text)),
+      dc,
+    ],
     answer: named('Decision'),
   },
   suggestIntentions: {

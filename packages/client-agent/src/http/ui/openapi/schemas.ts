@@ -1,4 +1,4 @@
-import type { Decision } from '@lictor/mesh';
+import type { Decision, ExplainedDecision } from '@lictor/mesh';
 import type * as api from '@lictor/protocol';
 import { ACL_ACCESSES, ACL_RESOURCES } from '@lictor/protocol';
 import { boolean, enumOf, integer, listOf, number, objectOf, orNull, text, time } from './json-schema.ts';
@@ -66,7 +66,7 @@ export const SCHEMAS = {
     Before: orNull(ConfigEntry),
     After: ConfigEntry,
   }),
-  Decision: objectOf<Decision>(
+  Decision: objectOf<ExplainedDecision>(
     {
       verdict,
       layer: enumOf('default', 'L4', 'L7', 'error'),
@@ -74,7 +74,14 @@ export const SCHEMAS = {
       destination: text,
       reason: text,
     },
-    { ruleId: text, precedence: integer, permissionIndex: integer, shadowVerdict: verdict },
+    {
+      ruleId: text,
+      precedence: integer,
+      permissionIndex: integer,
+      shadowVerdict: verdict,
+      defaultVerdict: verdict,
+      audit: enumOf('destination', 'mesh'),
+    },
   ),
   IntentionSuggestions: objectOf<api.IntentionSuggestions>({
     ...period,
