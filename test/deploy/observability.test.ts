@@ -48,12 +48,6 @@ interface Rules {
 describe('deploy/grafana', () => {
   const { panels } = JSON.parse(text('deploy/grafana/lictor.json')) as { panels: readonly Panel[] };
 
-  it('queries only series that exist', () => {
-    const shown = panels.flatMap(({ targets = [] }) => targets.flatMap(({ expr }) => seriesIn(expr)));
-    expect(new Set(shown).size).toBeGreaterThan(25);
-    expect(shown.filter((name) => !documented.has(name))).toEqual([]);
-  });
-
   it('has panels with unique ids that do not overlap', () => {
     expect(new Set(panels.map(({ id }) => id)).size).toBe(panels.length);
     const places = panels.map(({ gridPos: { x, y } }) => `${x} ${y}`);

@@ -62,6 +62,11 @@ export class RequestMetrics {
     for (const { read, ...metric } of LISTENER_FAMILIES) {
       yield { ...metric, samples: listeners.values().flatMap(({ labels, tallies }) => samplesOf(tallies, read, { ...source, ...labels })) };
     }
+    const denials = listeners
+      .values()
+      .filter(({ labels }) => labels['envoy_http_conn_manager_prefix'] === 'public_listener')
+      .flatMap(({ labels, tallies }) => samplesOf(tallies, (tally) => tally.denied, { ...source, ...labels }));
+    yield { name: 'envoy_http_rbac_denied', type: 'counter', help: 'Requests that intentions have denied.', samples: denials };
     for (const { read, ...metric } of CLUSTER_FAMILIES) yield { ...metric, samples: samplesOf(this.#clusters, read, source) };
   }
 }

@@ -19,6 +19,7 @@ export class Tally {
   readonly byClass = new Float64Array(10);
   retries = 0;
   timeouts = 0;
+  denied = 0;
 
   constructor(labels: MetricLabels) {
     this.labels = labels;
@@ -36,6 +37,7 @@ export class Tally {
     this.time.add(durationMs);
     this.retries += request.notes.retries;
     if (flags === 'UT') this.timeouts++;
+    if (status === 403 && request.notes.reason.startsWith('RBAC:')) this.denied++;
   }
 }
 
