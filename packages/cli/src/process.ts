@@ -111,6 +111,9 @@ function processIo(signal: AbortSignal): Io {
     get stdin() {
       return process.stdin as AsyncIterable<Uint8Array>;
     },
+    get terminal() {
+      return process.stdout.isTTY && process.stdin.isTTY ? { input: process.stdin, output: process.stdout } : undefined;
+    },
     env: process.env,
     // The folder is read on demand, because that fails after the folder was removed.
     get cwd() {

@@ -8,7 +8,7 @@ const HELP_FLAGS = new Set(['-h', '-help', '--help']);
 const VERSION_FLAGS = new Set(['-v', '-version', '--version']);
 
 /** Commands and subcommands of Consul 1.21 that Lictor lacks. They get no spelling hint. */
-const ABSENT = new Set(['debug', 'exec', 'resource', 'troubleshoot']);
+const ABSENT = new Set(['exec', 'resource', 'troubleshoot']);
 
 /** The decision about a command line: run `command` with `args`, or end with an exit code. */
 export type Dispatch =

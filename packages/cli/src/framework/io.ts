@@ -1,3 +1,5 @@
+import type { ReadStream, WriteStream } from 'node:tty';
+
 /** An output of a command. */
 export interface Output {
   write(chunk: string | Uint8Array): void;
@@ -5,11 +7,18 @@ export interface Output {
   drained?(): Promise<void> | undefined;
 }
 
+export interface Terminal {
+  readonly input: ReadStream;
+  readonly output: WriteStream;
+}
+
 /** A command's connection to its process. Tests run commands in their own process with another Io. */
 export interface Io {
   readonly stdout: Output;
   readonly stderr: Output;
   readonly stdin: AsyncIterable<Uint8Array>;
+  /** Present when both standard input and standard output are a terminal. */
+  readonly terminal?: Terminal | undefined;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd: string;
   /** Aborts when the process is asked to stop (SIGINT, SIGTERM, SIGHUP), for commands with `handlesSignals`. */

@@ -1,5 +1,6 @@
 import { formatDuration, type ProxyReport } from '@lictor/protocol';
 import { columnize } from '../../text/columns.ts';
+import { printable } from '../../text/printable.ts';
 
 /** One line for each proxy, and below them what is wrong. */
 export function formatReports(reports: readonly ProxyReport[], nowMs: number): string {
@@ -65,9 +66,4 @@ function nameOf({ ProxyID, Service }: ProxyReport): string {
 
 function ago(time: string, nowMs: number): string {
   return time === '' ? '-' : fromNow(Math.min(0, Date.parse(time) - nowMs));
-}
-
-/** These texts come from proxies, which must not control the operator's terminal. */
-function printable(text: string): string {
-  return text.replace(/\p{Cc}+/gu, ' ');
 }

@@ -1,0 +1,32 @@
+import { jsonInteger } from '@lictor/protocol';
+
+const HIDDEN = '<hidden>';
+const SECRET_NAME = /(?:token|secret(?:id)?|password|(?:private|api)[_-]?key)$/i;
+/** The first group of each pattern stays, and the rest is hidden. */
+const SECRET_PATTERNS = [
+  // A script can print anything, such as the values that its watch has given it.
+  /( (?:output|handler)=).*/g,
+  /(:\/\/)[^\s/"]+(?=@)/g,
+  /((?:token|secret(?:id)?|password|api[_-]?key)=)(?:"[^"]*"|[^\s&"]+)/gi,
+  /(PRIVATE KEY-----)[^-]+/g,
+];
+/** A token such as `root` is also a word, and hiding that word everywhere would give the token away. */
+const MIN_TOKEN_LENGTH = 8;
+
+/**
+ * The agent hides its own secrets. This hides those that users have put where the agent does not expect any, because a bundle is made to
+ * be given to others.
+ */
+export function redact(text: string, ownToken: string): string {
+  const withoutToken = ownToken.length < MIN_TOKEN_LENGTH ? text : text.replaceAll(ownToken, HIDDEN);
+  return SECRET_PATTERNS.reduce((rest, pattern) => rest.replace(pattern, `$1${HIDDEN}`), withoutToken);
+}
+
+export function redactedJson(value: unknown, ownToken: string): string {
+  const replace = (name: string, field: unknown): unknown => {
+    if (typeof field === 'bigint') return jsonInteger(field);
+    if (typeof field !== 'string' || field === '') return field;
+    return SECRET_NAME.test(name) ? HIDDEN : redact(field, ownToken);
+  };
+  return `${JSON.stringify(value, replace, '\t')}\n`;
+}

@@ -1,0 +1,43 @@
+import type { LictorClient } from '@lictor/sdk';
+
+/** The values of `-capture`. The first six are Consul's. */
+export const TARGETS = ['metrics', 'logs', 'pprof', 'host', 'agent', 'members', 'raft', 'autopilot', 'proxies'] as const;
+export type Target = (typeof TARGETS)[number];
+
+/** An answer of the agent that becomes a JSON file. */
+export interface Reading {
+  readonly target: Target;
+  readonly file: string;
+  readonly read: (client: LictorClient, signal: AbortSignal) => Promise<unknown>;
+}
+
+export const READ_ONCE: readonly Reading[] = [
+  { target: 'host', file: 'host.json', read: get('/v1/agent/host') },
+  { target: 'agent', file: 'agent.json', read: get('/v1/agent/self') },
+  // Consul's file of this name has the WAN pool.
+  { target: 'members', file: 'members.json', read: (client, signal) => client.agent.members({ wan: true, signal }) },
+  { target: 'members', file: 'members-lan.json', read: get('/v1/agent/members') },
+  // The stream of metrics begins only when the agent's current interval ends.
+  { target: 'metrics', file: 'metrics.json', read: get('/v1/agent/metrics') },
+];
+
+export const READ_EACH_INTERVAL: readonly Reading[] = [
+  // A stale read also works without a leader, which is when this file is needed most.
+  { target: 'raft', file: 'raft.json', read: (client, signal) => client.operator.raftConfiguration({ consistency: 'stale', signal }) },
+  { target: 'autopilot', file: 'autopilot.json', read: get('/v1/operator/autopilot/state') },
+  { target: 'proxies', file: 'proxies.json', read: (client, signal) => client.agent.proxies({ signal }) },
+  { target: 'pprof', file: 'report.json', read: get('/debug/pprof/goroutine') },
+];
+
+export function parseTargets(names: readonly string[]): readonly Target[] {
+  const targets = names.map((name) => {
+    const target = TARGETS.find((known) => known === (name === 'cluster' ? 'members' : name));
+    if (target === undefined) throw new Error(`target not found: ${name}. The targets are ${TARGETS.join(', ')}.`);
+    return target;
+  });
+  return targets.length === 0 ? TARGETS : [...new Set(targets)];
+}
+
+function get(path: string): Reading['read'] {
+  return async (client, signal) => (await client.http.query(path, { signal })).value;
+}

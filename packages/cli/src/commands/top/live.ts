@@ -1,0 +1,54 @@
+import { type Clock, sleep } from '@lictor/protocol';
+import { messageOf } from '../../framework/command.ts';
+import type { Io, Terminal } from '../../framework/io.ts';
+import { type Display, type Frame, limitScrolling, pageRowsOf, renderScreen } from './frame.ts';
+import type { Observation } from './observation.ts';
+import { openScreen } from './screen.ts';
+import { applyKey, FIRST_VIEW } from './view.ts';
+
+const REFRESH_MS = 2_000;
+
+export interface Source {
+  readonly clock: Clock;
+  readonly first: Observation;
+  readonly next: (signal: AbortSignal) => Promise<Observation>;
+}
+
+/** Shows frames until the user quits. While the agent fails, the last observation stays, marked as out of date. */
+export async function showLive({ clock, first, next }: Source, terminal: Terminal, io: Io): Promise<void> {
+  const quit = new AbortController();
+  const signal = AbortSignal.any([io.signal, quit.signal]);
+  // A serial line or a container's terminal may report no size.
+  const display = (): Display => ({ columns: terminal.output.columns || 80, rows: terminal.output.rows || 24, hasColor: !io.env.NO_COLOR });
+  let frame: Frame = { observation: first, failure: '', view: FIRST_VIEW };
+  const show = (change: Partial<Frame>): void => {
+    const changed = { ...frame, ...change };
+    frame = { ...changed, view: limitScrolling(changed, display()) };
+    screen.draw(renderScreen(frame, display()));
+  };
+  const stopListening = io.onSignal(() => quit.abort(), ['SIGQUIT', 'SIGUSR2']);
+  const screen = openScreen(terminal, {
+    onKey: (key) => {
+      const view = applyKey(frame.view, key, pageRowsOf(display()));
+      if (view === 'quit') quit.abort();
+      else show({ view });
+    },
+    onResize: () => show({}),
+    onGone: () => quit.abort(),
+  });
+  const refresh = async (): Promise<Partial<Frame>> => {
+    try {
+      await sleep(clock, REFRESH_MS, signal);
+      return { observation: await next(signal), failure: '' };
+    } catch (error) {
+      // The request's URL would push the reason off the screen.
+      return { failure: messageOf(error).replace(/^Get "[^"]*": /, '') };
+    }
+  };
+  try {
+    for (let change: Partial<Frame> = {}; !signal.aborted; change = await refresh()) show(change);
+  } finally {
+    screen.close();
+    stopListening();
+  }
+}
