@@ -5,7 +5,7 @@ import { Writable } from 'node:stream';
 import type { Clock, Logger } from '@lictor/protocol';
 
 export const RECONNECT_MS = 5_000;
-export const MAX_WAITING_BYTES = 1024 * 1024;
+export const MAX_UNSENT_BYTES = 1024 * 1024;
 const LOOKUP_INTERVAL_MS = 30_000;
 
 interface Target {
@@ -37,7 +37,7 @@ export class Link {
     }
     const stream = this.#stream;
     if (!stream?.writable) return;
-    if (stream.writableLength >= MAX_WAITING_BYTES) return this.#failed('the server reads too slowly');
+    if (stream.writableLength >= MAX_UNSENT_BYTES) return this.#failed('the server reads too slowly');
     this.#lastWrite = new Promise((resolve) => {
       stream.write(packet, (error) => {
         if (!error && stream.writableLength === 0) this.#succeeded();

@@ -3,7 +3,7 @@ import { silentLogger } from '@lictor/protocol';
 import { FakeClock } from '@lictor/protocol/testing';
 import { startServer } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { Link, MAX_WAITING_BYTES, RECONNECT_MS } from './links.ts';
+import { Link, MAX_UNSENT_BYTES, RECONNECT_MS } from './links.ts';
 import { OtlpSink } from './otlp.ts';
 import { type Dialect, dogstatsdDialect, PLAIN_DIALECT, StatsdSink } from './statsd.ts';
 
@@ -76,7 +76,7 @@ describe('a link', () => {
   it('keeps a limited amount for a server that does not read, and warns once', () => {
     const { link, streams, warn } = createLink(false);
     for (let count = 0; count < 2000; count++) link.send('x'.repeat(1024));
-    expect(streams[0]?.writableLength).toBe(MAX_WAITING_BYTES);
+    expect(streams[0]?.writableLength).toBe(MAX_UNSENT_BYTES);
     expect(warn).toHaveBeenCalledOnce();
   });
 });
