@@ -72,7 +72,9 @@ function heartbeatTransport(network: VirtualNetwork, host: Host): HeartbeatTrans
       await scheduler.wait(links.delayMs(), host.owner);
       if (answered instanceof LictorError) throw answered;
       if (answered === undefined || links.isCut(to, host.slot)) throw await connectionTimeout(network, host);
-      return answered instanceof Uint8Array ? decodeHeartbeat(answered) : answered;
+      const answer = answered instanceof Uint8Array ? decodeHeartbeat(answered) : answered;
+      network.observer.answered(heartbeat, answer);
+      return answer;
     },
   };
 }

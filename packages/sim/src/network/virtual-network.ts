@@ -21,6 +21,8 @@ export interface Host {
 export interface MessageObserver {
   sent(host: Host, message: Message): void;
   received(host: Host, message: Message): void;
+  /** A server has accepted a heartbeat, and its answer has arrived. */
+  answered(heartbeat: ServerHeartbeat, answer: ServerHeartbeat): void;
   /** The server has joined this cluster. */
   joined(host: Host, clusterId: string): void;
 }

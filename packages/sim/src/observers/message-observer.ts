@@ -1,4 +1,5 @@
 import type { AppendRequest, Message } from '@lictor/raft';
+import type { ServerHeartbeat } from '@lictor/server/internal';
 import type { Host, MessageObserver } from '../network/virtual-network.ts';
 import type { LogMirror } from './log-mirror.ts';
 
@@ -42,6 +43,13 @@ export class RaftObserver implements MessageObserver {
   joined(host: Host, clusterId: string): void {
     this.#clusterId ??= clusterId;
     if (clusterId !== this.#clusterId) this.#report(`one cluster: ${host.nodeId} belongs to ${clusterId}, others to ${this.#clusterId}`);
+  }
+
+  /** Others ignore what a server says about itself while they know a higher incarnation of it. */
+  answered({ known }: ServerHeartbeat, { from }: ServerHeartbeat): void {
+    const higher = known.find(({ id, incarnation }) => id === from.id && incarnation > from.incarnation);
+    if (higher !== undefined)
+      this.#report(`incarnation: ${from.name} answers as ${from.incarnation}, but is known as ${higher.incarnation}`);
   }
 
   sent(host: Host, message: Message): void {
