@@ -2,6 +2,7 @@ import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { connect } from 'node:net';
 import { Writable } from 'node:stream';
+import { callbackify } from 'node:util';
 import type { Clock, Logger } from '@lictor/protocol';
 
 export const RECONNECT_MS = 5_000;
@@ -75,18 +76,15 @@ export function openTcp({ host, port }: Target): Writable {
 export function openUdp({ host, port }: Target, clock: Clock): Writable {
   const sockets = [createSocket('udp4'), createSocket('udp6')] as const;
   let found = { address: '', family: 4, atMs: -Infinity };
-  const findServer = async (): Promise<typeof found> => {
+  const send = callbackify(async (packet: Buffer): Promise<void> => {
     if (clock.monotonic() - found.atMs >= LOOKUP_INTERVAL_MS) {
       found = { ...(await lookup(host || '127.0.0.1', { order: 'ipv4first' })), atMs: clock.monotonic() };
     }
-    return found;
-  };
+    const socket = sockets[found.family === 4 ? 0 : 1];
+    return new Promise((resolve, reject) => socket.send(packet, port, found.address, (error) => (error ? reject(error) : resolve())));
+  });
   const stream = new Writable({
-    write: (packet: Buffer, _encoding, done) => {
-      findServer()
-        .then(({ address, family }) => sockets[family === 4 ? 0 : 1].send(packet, port, address, done))
-        .catch(done);
-    },
+    write: (packet: Buffer, _encoding, done) => send(packet, done),
     destroy: (error, done) => {
       for (const socket of sockets) socket.close();
       done(error);
