@@ -17,6 +17,7 @@ tls {
 }
 
 telemetry { prometheus_retention_time = "5m" }
+ui_config { enabled = true }
 
 # Requests are denied unless their token allows them, and calls between services unless an intention does.
 acl {

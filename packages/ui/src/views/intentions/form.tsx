@@ -5,7 +5,7 @@ import { Action, propose, WriteButton } from '../../components/confirm.tsx';
 import { Form, Select, TextField } from '../../components/fields.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { Page, Section } from '../../components/page.tsx';
-import { Code } from '../../components/values.tsx';
+import { Code, Notice } from '../../components/values.tsx';
 import { formatJson } from '../../text/format.ts';
 import { writableFields } from '../config/entry.ts';
 import { Explanation } from './explanation.tsx';
@@ -96,6 +96,11 @@ function RuleForm({ entry, pair }: { entry: IntentionsEntry; pair: Pair }) {
           onSubmit={() => propose({ title: `Save ${describePair(pair)}`, verb: 'Save', ...changeEntry(entry, changed), onDone: showList })}
         >
           <Select label="Action" value={mode} onChange={setMode} options={MODES} />
+          {mode === 'audit' && (
+            <Notice tone="warn">
+              An audited intention allows nothing. The calls pass only if a wildcard or the default policy allows them.
+            </Notice>
+          )}
           {mode === 'requests' && <PermissionList value={permissions} onChange={setPermissions} />}
           <TextField label="Description" value={description} onChange={setDescription} />
           <div>

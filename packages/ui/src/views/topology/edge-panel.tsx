@@ -15,8 +15,10 @@ import { callsOf } from './select-edges.ts';
 export function EdgePanel({ pair, period }: { pair: Pair; period: string }) {
   const panel = useRef<HTMLDivElement>(null);
   const [isExplained, setExplained] = useState(false);
+  // The parameter selects only services of this cluster.
+  const source = pair.SourcePeer ? '' : pair.Source;
   const traffic = useLive<ObservedTraffic>(
-    path`/v1/connect/traffic?window=${period}&source=${pair.Source}&destination=${pair.Destination}&series`,
+    path`/v1/connect/traffic?window=${period}&source=${source}&destination=${pair.Destination}&series`,
   );
   // This also scrolls to the panel, which may lie below a tall drawing.
   useEffect(() => panel.current?.focus(), []);

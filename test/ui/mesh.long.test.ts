@@ -1,0 +1,236 @@
+import { beforeAll, describe, expect, it } from 'vitest';
+import { findChromium, Tab } from './support/browser.ts';
+import { browser, report, setUpUi, shop, tab } from './support/fixture.ts';
+import { ADMIN } from './support/shop.ts';
+
+const RED = 'rgb(184, 31, 42)';
+
+describe.skipIf(findChromium() === undefined)('the web UI of a mesh with traffic (needs Chromium)', () => {
+  setUpUi();
+  beforeAll(() => shop.startServices());
+
+  it('shows services, instances, nodes and the output of checks', async () => {
+    await tab.row(/^api .*passing 1 sidecar/).waitFor();
+    await tab.check();
+    await tab.follow('api');
+    await tab.sees(/api-sidecar-proxy.*200 OK Output: ok/);
+    expect(await tab.main.getByRole('link', { name: 'Open dashboard' }).getAttribute('href')).toBe(
+      'https://grafana.example/d/mesh?service=api',
+    );
+    await tab.picture('service');
+    await tab.follow('api-sidecar-proxy');
+    await tab.row(/^payments service 127.0.0.1:\d+/).waitFor();
+    await tab.check();
+    await tab.menu('Nodes');
+    await tab.check();
+    await tab.follow('s1');
+    await tab.sees('Agent alive and reachable');
+    await tab.check();
+    await tab.menu('Checks');
+    await tab.fill({ 'Search checks': 'answers payments' });
+    await tab.sees(/ 1 of \d+/);
+    await tab.check();
+  });
+
+  it('denies an edge, shows it in red with its rule, explains it, and allows it again', async () => {
+    await tab.visit('topology');
+    await tab.button(/^reports to db: denied by default policy/).waitFor();
+    await tab.button(/^api to payments: \d+ req, [\d.]+ m?s [\d.]+ % errors/).waitFor();
+    await tab.button(/^web to api: \d+ req/).click();
+    await tab.button('Deny').click();
+    await tab.check();
+    const startedMs = performance.now();
+    await tab.confirm('Deny');
+    const denied = tab.button('web to api: denied by api/web');
+    await denied.waitFor();
+    report('from a denial to its red edge', performance.now() - startedMs);
+    expect(await denied.evaluate((label) => getComputedStyle(label).color)).toBe(RED);
+    expect(await shop.call('web', 'api')).toBe(403);
+    await tab.button('Explain').click();
+    await tab.sees(/Verdict deny .* Rule api\/web Precedence 9/);
+    await tab.picture('topology');
+    await tab.act('Allow');
+    await tab.button(/^web to api: \d+ req/).waitFor();
+    await tab.sees('Verdict allow');
+    expect(await shop.call('web', 'api')).toBe(200);
+  });
+
+  it('follows the calls from one service outwards', async () => {
+    await tab.visit('services/web/topology');
+    const edges = () => tab.main.getByRole('table').getByRole('button', { name: '→' }).allInnerTexts();
+    await expect.poll(edges).toEqual(['web → api']);
+    await tab.field('Distance').selectOption('All hops');
+    await expect.poll(edges).toEqual(['web → api', 'api → db', 'api → payments']);
+  });
+
+  it('creates, edits and deletes an intention by the form and by its text', async () => {
+    await tab.visit('intentions');
+    await tab.follow('Create intention');
+    await tab.fill({ Source: 'mobile', Destination: 'api' });
+    await tab.check();
+    await tab.button('Continue').click();
+    await tab.field('Action').selectOption('requests');
+    await tab.fill({ Path: '/orders', Description: 'The app reads orders' });
+    await tab.field('GET').check();
+    await tab.button('Add header').click();
+    await tab.fill({ Header: 'x-app', Value: 'shop' });
+    await tab.picture('intention');
+    await tab.act('Review changes', 'Save');
+    await tab.row('mobile → api allow GET /orders* and x-app is shop 9').waitFor();
+    await tab.check();
+
+    await tab.follow('mobile → api');
+    await tab.fill({ 'Request path': '/orders/7', 'Request header': 'x-app: shop' });
+    await tab.button('Explain request').click();
+    await tab.sees(/Verdict allow .* Permission 1/);
+    expect(await shop.paste(await tab.field('Explanation').locator('pre').innerText())).toMatchObject({ code: 0 });
+
+    await tab.follow('Open as text');
+    await tab.button('Edit').click();
+    await tab.fill({ 'Entry as JSON': (await tab.field('Entry as JSON').inputValue()).replace('/orders', '/carts') });
+    await tab.act('Review changes', 'Save');
+    await tab.page.goBack();
+    expect(await tab.field('Path').inputValue()).toBe('/carts');
+    await tab.act('Delete');
+    expect(await shop.api('GET', '/v1/config/service-intentions/api')).toMatchObject({ Sources: [{ Name: 'web' }] });
+  });
+
+  it('audits, suggests the pair that it has seen, and enforces without breaking it', async () => {
+    await tab.visit('services/db/intentions');
+    await tab.act('Start audit mode');
+    await tab.sees('Default deny would break 1 of these pairs');
+    await tab.check();
+    await tab.act('End audit mode');
+    await expect.poll(() => shop.call('reports', 'db')).toBe(0);
+
+    await tab.visit('intentions/observe');
+    await tab.act('Audit the whole mesh');
+    await tab.menu('Topology');
+    await tab.sees('The whole mesh is in audit mode');
+    await tab.button(/^reports to db: audited/).waitFor();
+    await tab.follow('audit mode');
+    await tab.check();
+    await tab.act('Allow', 'Allow', tab.row(/reports → db .* audit mode denied/));
+    await tab.sees('Default deny would break none');
+    await tab.act('Enforce intentions');
+    await tab.menu('Topology');
+    await tab.button(/^reports to db: \d+ conn/).waitFor();
+    expect(await shop.call('reports', 'db')).toBe(200);
+  });
+
+  it('writes a config entry, keeps the text that is refused, and draws the chain', async () => {
+    const Name = 'payments';
+    const Subsets = { v1: { Filter: 'v1 in Service.Tags' }, v2: { Filter: 'v2 in Service.Tags' } };
+    await shop.api('PUT', '/v1/config', { Kind: 'service-resolver', Name, Subsets, Failover: { v2: { ServiceSubset: 'v1' } } });
+    await shop.api('PUT', '/v1/config', {
+      Kind: 'service-router',
+      Name,
+      Routes: [{ Match: { HTTP: { PathPrefix: '/beta' } }, Destination: { ServiceSubset: 'v2' } }],
+    });
+    await tab.visit('config');
+    await tab.row('payments service-router').waitFor();
+    await tab.check();
+    await tab.field('Kind').selectOption('service-splitter');
+    await tab.fill({ Name });
+    await tab.button('Write its text').click();
+    const splitter = (Weight: number) =>
+      JSON.stringify({
+        Kind: 'service-splitter',
+        Name,
+        Splits: [
+          { Weight: 90, ServiceSubset: 'v1' },
+          { Weight, ServiceSubset: 'v2' },
+        ],
+      });
+    await tab.fill({ 'Entry as JSON': splitter(20) });
+    await tab.button('Review changes').click();
+    await tab.button('Save').click();
+    await tab.sees(/weights must be 100/, tab.dialog);
+    expect(tab.problems.splice(0)).toEqual([expect.stringMatching(/Failed to load resource.*\/v1\/config/)]);
+    await tab.button('Cancel').click();
+    expect(await tab.field('Entry as JSON').inputValue()).toBe(splitter(20));
+    await tab.fill({ 'Entry as JSON': splitter(10) });
+    await tab.button('Review changes').click();
+    expect(await shop.paste(await tab.copy('Copy command'))).toMatchObject({ code: 0 });
+    await tab.button('Cancel').click();
+    await tab.follow('Show routing');
+    for (const name of [
+      'payments to payments (v2): /beta* route 1',
+      'payments to payments (v1): 90 %',
+      'payments (v2) to payments (v1): failover',
+    ]) {
+      await tab.main.getByRole('img', { name }).waitFor();
+    }
+    await tab.picture('routing');
+  });
+
+  it('rotates the root', async () => {
+    await tab.visit('ca');
+    await tab.row(/active ec 256 in 10 years/).waitFor();
+    await tab.act('Rotate root');
+    await tab.row(/active ec 384/).waitFor();
+    await tab.row(/retired.* ec 256/).waitFor();
+    await tab.check();
+    await expect.poll(() => shop.call('web', 'api')).toBe(200);
+  });
+
+  it('fits a phone, in the dark', async () => {
+    const phone = await Tab.open(browser, shop.agent.httpAddress, {
+      viewport: { width: 375, height: 740 },
+      hasTouch: true,
+      colorScheme: 'dark',
+    });
+    await phone.button('Menu').tap();
+    await phone.signIn(ADMIN);
+    await phone.menu('Topology');
+    await phone.button(/^web to api/).tap();
+    await phone.check();
+    await phone.button('Deny').tap();
+    await phone.check();
+    for (const path of ['services/api', 'intentions/edit/api/web', 'kv', 'servers']) {
+      await phone.visit(path);
+      await phone.check();
+    }
+    expect(await phone.page.evaluate('getComputedStyle(document.documentElement).backgroundColor')).toBe('rgb(16, 18, 24)');
+    expect(phone.problems).toEqual([]);
+    await phone.page.close();
+  });
+
+  it('denies an edge by the keyboard alone', async () => {
+    const { keyboard } = tab.page;
+    const choose = async (name: RegExp): Promise<void> => {
+      const next = async () => {
+        await keyboard.press('Tab');
+        return tab.page.evaluate('document.activeElement.ariaLabel ?? document.activeElement.textContent');
+      };
+      await expect.poll(next, { interval: 1 }).toMatch(name);
+      await keyboard.press('Enter');
+    };
+    await tab.visit('services');
+    for (const name of [/^Topology$/, /^api to db/, /^Deny$/]) await choose(name);
+    await tab.dialog.waitFor();
+    await keyboard.press('Escape');
+    await tab.page.locator('dialog').waitFor({ state: 'detached' });
+    expect(await tab.page.evaluate('document.activeElement.textContent')).toBe('Deny');
+    await keyboard.press('Enter');
+    await choose(/^Deny$/);
+    await tab.button(/^api to db: denied/).waitFor();
+  });
+
+  it('puts an instance into maintenance, and deregisters it', async () => {
+    await tab.visit('services/reports/instances/s1/reports');
+    await tab.button('Start maintenance').click();
+    await tab.fill({ Reason: 'new disk' });
+    expect(await tab.copy('Copy command')).toBe("lictor maint -enable -service=reports -reason='new disk'");
+    await tab.confirm('Start maintenance');
+    await tab.row(/Maintenance Mode critical .* new disk/).waitFor();
+    await tab.act('End maintenance');
+    await tab.button('Start maintenance').waitFor();
+    await tab.act('Deregister');
+    await tab.sees('This instance is not registered');
+    await tab.visit('nodes/s2');
+    await tab.button('Start maintenance').click();
+    await tab.sees('Only the agent of s2 can do this', tab.dialog);
+    expect(await tab.button('Start maintenance', tab.dialog).count()).toBe(0);
+  });
+});
