@@ -77,7 +77,7 @@ It stays up until you press Ctrl-C. In another terminal, in this folder:
     curl http://127.0.0.1:${ports.http}/v1/agent/connect/ca/roots?pretty
     dig @127.0.0.1 -p ${ports.dns} socat.service.consul SRV
 
-  The web UI shows these calls: http://127.0.0.1:${ports.http}/ui/dc1/topology
+The web UI shows these calls: http://127.0.0.1:${ports.http}/ui/dc1/topology
 
 Logs are in .demo/*.log`);
 

@@ -204,6 +204,30 @@ describe.skipIf(findChromium() === undefined)('the web UI of a cluster (needs Ch
     await tab.sees('No peers');
   });
 
+  it('works in dev mode under another path, and reads and writes in the chosen datacenter', async () => {
+    const [near, far] = [await TestAgent.create(), await TestAgent.create()];
+    onTestFinished(async () => void (await Promise.all([near.stop(), far.stop()])));
+    await Promise.all([near.start('-dev', '-ui-content-path=/tools/mesh/'), far.start('-dev', '-datacenter=dc2')]);
+    await far.lictor('join', '-wan', `127.0.0.1:${near.ports['serf-wan']}`);
+    await far.lictor('intention', 'create', '-deny', '-meta=team=shop', 'web', 'db');
+    const developer = await Tab.open(browser, `127.0.0.1:${near.ports.http}`);
+    await developer.menu('Access control');
+    await developer.sees('ACLs are off');
+    await developer.field('Datacenter').selectOption('dc2');
+    await developer.menu('Intentions');
+    await developer.follow('web → db');
+    await developer.page.reload();
+    expect(new URL(developer.page.url()).pathname).toBe('/tools/mesh/dc2/intentions/edit/db/web');
+    await developer.field('Action').selectOption('audit');
+    await developer.button('Review changes').click();
+    await developer.sees(/will lose the IDs and metadata.* -datacenter=dc2 /, developer.dialog);
+    await developer.confirm('Save');
+    expect(await far.json('/v1/connect/intentions')).toMatchObject([{ SourceName: 'web', Action: 'deny', Audit: true }]);
+    expect(await near.json('/v1/connect/intentions')).toEqual([]);
+    expect(developer.problems).toEqual([]);
+    await developer.page.close();
+  });
+
   it('moves the leadership, and saves and restores a snapshot', async () => {
     const follower = (await shop.cluster.followers())[0]!;
     await tab.visit('servers');
@@ -222,13 +246,15 @@ describe.skipIf(findChromium() === undefined)('the web UI of a cluster (needs Ch
     await tab.visit('kv/teams/on-call/edit');
     await tab.button('Edit').click();
     await tab.fill({ Value: 'a draft' });
+    // Playwright declines the question whether to discard the draft.
+    await tab.menu('Nodes');
     await shop.agent.kill();
     await tab.sees('This page is out of date');
     await shop.agent.start();
     await shop.cluster.agreed();
     await tab.main.getByRole('alert').waitFor({ state: 'detached' });
     await tab.act('Review changes', 'Save');
-    await tab.sees('a draft');
+    expect(await shop.text('GET', '/v1/kv/teams/on-call?raw')).toBe('a draft');
     expect(tab.problems.splice(0).filter((problem) => !problem.includes('net::ERR_'))).toEqual([]);
   });
 

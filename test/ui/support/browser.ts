@@ -69,7 +69,8 @@ export class Tab {
   async signIn(secret: string): Promise<void> {
     await this.button('Sign in').click();
     await this.fill({ 'Secret ID of your token': secret });
-    await this.confirm('Sign in');
+    await this.page.keyboard.press('Enter');
+    await this.button('Sign out').waitFor();
   }
 
   async menu(name: string): Promise<void> {

@@ -113,7 +113,7 @@ export class Shop {
       Address: '127.0.0.1',
       Port: Number(application.split(':').at(-1)),
       Tags: ['v1', 'shop'],
-      Check: { Name: 'Answers HTTP', HTTP: `http://${application}/health`, Interval: '2s', Status: 'passing' },
+      Check: { Name: 'Answers HTTP', HTTP: `http://${application}/health`, Interval: '2s' },
       Connect: { SidecarService: { Port, Proxy: { Upstreams } } },
     });
     const sidecar = new TestProcess(LICTOR, ['connect', 'proxy', `-sidecar-for=${Name}`], { env: this.#environment });

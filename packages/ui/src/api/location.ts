@@ -13,6 +13,9 @@ export const route = computed(() => segments.value.slice(1));
 /** The datacenter that requests and commands must name, because it is not the agent's own. */
 export const remoteDatacenter = computed(() => (datacenter.value === settings.value.Datacenter ? undefined : datacenter.value));
 
+/** True while an editor has text that is not saved. */
+export const hasDraft = signal(false);
+
 export function linkIn(...names: readonly string[]): string {
   return BASE + names.map(encodeURIComponent).join('/');
 }
@@ -29,10 +32,11 @@ export function navigate(href: string): void {
 /** Follows the history and plain clicks on the UI's own links without loading the page again. */
 export function followLinks(): void {
   addEventListener('popstate', () => (pathname.value = location.pathname));
+  addEventListener('beforeunload', (event) => hasDraft.value && event.preventDefault());
   addEventListener('click', (event) => {
     const href = (event.target as Element).closest('a')?.getAttribute('href');
     if (!href?.startsWith(BASE) || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return;
     event.preventDefault();
-    navigate(href);
+    if (!hasDraft.value || confirm('Discard the text that you have not saved?')) navigate(href);
   });
 }

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import { refresh } from '../api/live.ts';
 import type { Operation } from '../api/request.ts';
 import { type Right, useMissingRight } from '../api/rights.ts';
@@ -29,7 +29,7 @@ export function propose(proposal: Proposal): void {
 
 /** Shows the open proposal. It ends with its page, so that it cannot run in another datacenter or with another token. */
 export function Confirmation() {
-  useEffect(() => () => void (proposed.value = undefined), []);
+  useLayoutEffect(() => () => void (proposed.value = undefined), []);
   return proposed.value === undefined ? null : <ProposalDialog {...proposed.value} />;
 }
 

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact';
-import { useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
+import { hasDraft } from '../api/location.ts';
 import type { Operation } from '../api/request.ts';
 import type { Right } from '../api/rights.ts';
 import { keepLineEndings } from '../text/bytes.ts';
@@ -29,6 +30,11 @@ export function TextEditor({ label, title, needs, stored, template = '', write, 
   const [base, setBase] = useState(stored);
   const [draft, setDraft] = useState(stored.text || template);
   const [error, setError] = useState<string>();
+  useLayoutEffect(() => () => void (hasDraft.value = false), []);
+  const edit = (text: string): void => {
+    setDraft(text);
+    hasDraft.value = true;
+  };
   const review = (): void => {
     const text = keepLineEndings(base.text, draft);
     try {
@@ -44,7 +50,7 @@ export function TextEditor({ label, title, needs, stored, template = '', write, 
       {stored.index !== base.index && (
         <Notice tone="warn">
           <div class="stack">
-            <p>It was {stored.index === 0 ? 'deleted' : 'changed'} while you were editing. Take over what you need into your text.</p>
+            <p>It was {stored.index === 0 ? 'deleted' : 'changed'} while you were editing. Copy what you want to keep into your text.</p>
             <Diff before={base.text} after={stored.text} />
             <div>
               <button type="button" onClick={() => setBase(stored)}>
@@ -54,7 +60,7 @@ export function TextEditor({ label, title, needs, stored, template = '', write, 
           </div>
         </Notice>
       )}
-      <TextArea label={label} value={draft} onChange={setDraft} />
+      <TextArea label={label} value={draft} onChange={edit} />
       {error !== undefined && <Notice tone="bad">{error}</Notice>}
       <div class="row">
         <WriteButton needs={needs}>Review changes</WriteButton>

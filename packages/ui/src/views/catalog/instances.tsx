@@ -1,4 +1,4 @@
-import type { CheckServiceNode, Upstream } from '@lictor/protocol';
+import type { CheckServiceNode, NodeInfo, Upstream } from '@lictor/protocol';
 import { useLive } from '../../api/live.ts';
 import { link } from '../../api/location.ts';
 import { Loaded } from '../../components/loaded.tsx';
@@ -11,9 +11,11 @@ import { CheckTable, healthColumn } from './checks.tsx';
 import { NodeActions } from './node-actions.tsx';
 import { countChecks, failingFirst, worstOf } from './summaries.ts';
 
-const addressOf = ({ Node, Service }: CheckServiceNode): string => formatAddress(Service.Address || Node.Address, Service.Port);
+type ListedInstance = Omit<CheckServiceNode, 'Node'> & { readonly Node: Pick<NodeInfo, 'Node' | 'Address'> };
 
-const COLUMNS: readonly Column<CheckServiceNode>[] = [
+const addressOf = ({ Node, Service }: ListedInstance): string => formatAddress(Service.Address || Node.Address, Service.Port);
+
+const COLUMNS: readonly Column<ListedInstance>[] = [
   {
     name: 'Instance',
     value: ({ Service }) => Service.ID,
@@ -37,15 +39,7 @@ const UPSTREAM_COLUMNS: readonly Column<Upstream>[] = [
   },
 ];
 
-export function InstanceTable({
-  what = 'instances',
-  of,
-  isOfPeer,
-}: {
-  what?: string;
-  of: readonly CheckServiceNode[];
-  isOfPeer?: boolean;
-}) {
+export function InstanceTable({ what = 'instances', of, isOfPeer }: { what?: string; of: readonly ListedInstance[]; isOfPeer?: boolean }) {
   const rows = failingFirst(of, ({ Checks }) => worstOf(countChecks(Checks)));
   return (
     <Table what={what} rows={rows} columns={isOfPeer ? PEER_COLUMNS : COLUMNS} id={({ Node, Service }) => `${Node.Node}/${Service.ID}`} />

@@ -1,3 +1,4 @@
+import type { NodeInfo } from '@lictor/protocol';
 import { useLive } from '../../api/live.ts';
 import { link } from '../../api/location.ts';
 import { Live, Loaded } from '../../components/loaded.tsx';
@@ -8,11 +9,11 @@ import { path } from '../../text/path.ts';
 import { CheckTable, healthColumn } from './checks.tsx';
 import { InstanceTable } from './instances.tsx';
 import { NodeActions } from './node-actions.tsx';
-import { countChecks, failingFirst, type ListedNode, worstOf } from './summaries.ts';
+import { countChecks, failingFirst, worstOf } from './summaries.ts';
 
-const metaOf = ({ Meta }: ListedNode): string[] => Object.entries(Meta ?? {}).flatMap(([name, value]) => (value ? `${name}=${value}` : []));
+const metaOf = ({ Meta }: NodeInfo): string[] => Object.entries(Meta ?? {}).flatMap(([name, value]) => (value ? `${name}=${value}` : []));
 
-const COLUMNS: readonly Column<ListedNode>[] = [
+const COLUMNS: readonly Column<NodeInfo>[] = [
   { name: 'Node', value: (node) => node.Node, cell: (node) => <NodeLink name={node.Node} /> },
   healthColumn((node) => countChecks(node.Checks)),
   { name: 'Address', value: (node) => node.Address },
@@ -23,7 +24,7 @@ const COLUMNS: readonly Column<ListedNode>[] = [
 export function NodesPage() {
   return (
     <Page title="Nodes">
-      <Live<ListedNode[]> from="/v1/internal/ui/nodes" what="nodes">
+      <Live<NodeInfo[]> from="/v1/internal/ui/nodes" what="nodes">
         {(nodes) => (
           <Table
             what="nodes"
@@ -41,7 +42,7 @@ export function NodesPage() {
 }
 
 export function NodePage({ name }: { name: string }) {
-  const answer = useLive<ListedNode>(path`/v1/internal/ui/node/${name}`);
+  const answer = useLive<NodeInfo>(path`/v1/internal/ui/node/${name}`);
   const checks = answer.value?.Checks ?? [];
   const checksOf = Map.groupBy(checks, ({ ServiceID }) => ServiceID);
   return (

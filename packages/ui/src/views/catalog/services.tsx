@@ -1,10 +1,11 @@
+import type { ListedService } from '@lictor/protocol';
 import { link } from '../../api/location.ts';
 import { Live } from '../../components/loaded.tsx';
 import { Page } from '../../components/page.tsx';
 import { type Column, Table } from '../../components/table.tsx';
 import { ServiceLink, Tags } from '../../components/values.tsx';
 import { healthColumn } from './checks.tsx';
-import { failingFirst, type ListedService, SERVICES, worstOf } from './summaries.ts';
+import { failingFirst, SERVICES, worstOf } from './summaries.ts';
 
 const COLUMNS: readonly Column<ListedService>[] = [
   {

@@ -1,29 +1,8 @@
-import type { HealthCheck, Node, NodeService } from '@lictor/protocol';
+import type { HealthCheck, ServiceSummary } from '@lictor/protocol';
 
 export const SERVICES = '/v1/internal/ui/services';
 
-export interface CheckCounts {
-  readonly ChecksPassing: number;
-  readonly ChecksWarning: number;
-  readonly ChecksCritical: number;
-}
-
-export interface ListedService extends CheckCounts {
-  readonly Kind?: string;
-  readonly Name: string;
-  readonly PeerName?: string;
-  readonly Tags: readonly string[] | null;
-  readonly InstanceCount: number;
-  readonly ConnectNative: boolean;
-  readonly ConnectedWithProxy: boolean;
-  readonly ConnectedWithGateway: boolean;
-}
-
-export interface ListedNode extends Node {
-  readonly PeerName?: string;
-  readonly Services: readonly NodeService[] | null;
-  readonly Checks: readonly HealthCheck[] | null;
-}
+export type CheckCounts = Pick<ServiceSummary, 'ChecksPassing' | 'ChecksWarning' | 'ChecksCritical'>;
 
 export function countChecks(checks: readonly HealthCheck[] | null): CheckCounts {
   const count = (status: string): number => checks?.filter(({ Status }) => Status === status).length ?? 0;

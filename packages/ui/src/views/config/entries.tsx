@@ -10,7 +10,7 @@ import { Loaded } from '../../components/loaded.tsx';
 import { Page, Section } from '../../components/page.tsx';
 import { type Column, Table } from '../../components/table.tsx';
 import { TextEditor } from '../../components/text-editor.tsx';
-import { Code } from '../../components/values.tsx';
+import { Code, Notice } from '../../components/values.tsx';
 import { formatJson } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
 import { deleteEntry, emptyEntry, type EntryFields, isKind, KINDS, putEntry, rightFor, writableFields } from './entry.ts';
@@ -103,6 +103,7 @@ export function EntryPage({ kind, name }: { kind: ConfigEntryKind; name: string 
   );
   return (
     <Page title={`${kind} ${name}`} parents={[['Config entries', link('config')]]} actions={actions}>
+      {isEditing && entry && <LegacyWarning entry={entry} />}
       {isEditing || (answer.status === 404 && isEditable(kind)) ? (
         <TextEditor
           label="Entry as JSON"
@@ -125,5 +126,16 @@ export function EntryPage({ kind, name }: { kind: ConfigEntryKind; name: string 
         </Section>
       )}
     </Page>
+  );
+}
+
+/** A write of an entry ends its management by the deprecated endpoints, as in Consul. */
+export function LegacyWarning({ entry }: { entry: ConfigEntry }) {
+  if (!Array.isArray(entry.Sources) || !entry.Sources.some((source: object) => 'LegacyID' in source)) return null;
+  return (
+    <Notice tone="warn">
+      The intentions of {entry.Name} will lose the IDs and metadata that the deprecated API gave them. Tools that use those IDs will no
+      longer find them.
+    </Notice>
   );
 }

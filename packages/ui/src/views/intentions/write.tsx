@@ -4,9 +4,9 @@ import type { Operation } from '../../api/request.ts';
 import type { Right } from '../../api/rights.ts';
 import { Action, type Proposal } from '../../components/confirm.tsx';
 import { Diff } from '../../components/diff.tsx';
-import { Notice } from '../../components/values.tsx';
 import { formatJson } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
+import { LegacyWarning } from '../config/entries.tsx';
 import { deleteEntry, putEntry, writableFields } from '../config/entry.ts';
 import { describePair, intentionLink, type Pair, type Rule } from './pair.ts';
 
@@ -27,8 +27,9 @@ export function useIntentionsEntry(Name: string): Answer<IntentionsEntry> {
   });
 }
 
+/** Names of services ignore case. */
 export function ruleIn(entry: IntentionsEntry, { Source, SourcePeer = '' }: Pair): EntrySource | undefined {
-  return entry.Sources?.find(({ Name, Peer = '' }) => Name === Source && Peer === SourcePeer);
+  return entry.Sources?.find(({ Name, Peer = '' }) => Name.toLowerCase() === Source.toLowerCase() && Peer === SourcePeer);
 }
 
 /** Returns the entry with a new rule for the pair, or without one. */
@@ -48,12 +49,7 @@ export function changeEntry(before: IntentionsEntry, after: IntentionsEntry, not
     effect: (
       <>
         {note && <p>{note}</p>}
-        {before.Sources?.some((source) => 'LegacyID' in source) && (
-          <Notice tone="warn">
-            The intentions of {before.Name} lose the IDs and metadata that the deprecated API gave them. Tools that use those IDs no longer
-            find them.
-          </Notice>
-        )}
+        <LegacyWarning entry={before} />
         <Diff before={textOf(before)} after={textOf(after)} />
       </>
     ),

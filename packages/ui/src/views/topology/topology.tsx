@@ -1,4 +1,4 @@
-import type { ObservedTraffic, TrafficEdge } from '@lictor/protocol';
+import type { ListedService, ObservedTraffic, TrafficEdge } from '@lictor/protocol';
 import { useMemo, useState } from 'preact/hooks';
 import { useLive } from '../../api/live.ts';
 import { link } from '../../api/location.ts';
@@ -9,7 +9,7 @@ import { type Column, Table } from '../../components/table.tsx';
 import { Notice, Status, Time, toneOf } from '../../components/values.tsx';
 import { formatCount, formatLatency, formatRoughly } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
-import { type ListedService, SERVICES, worstOf } from '../catalog/summaries.ts';
+import { SERVICES, worstOf } from '../catalog/summaries.ts';
 import { describePair, type Pair, queryOf, sourceOf } from '../intentions/pair.ts';
 import { EdgePanel } from './edge-panel.tsx';
 import { callsOf, edgesAround, edgesToDraw } from './select-edges.ts';
@@ -90,11 +90,13 @@ function lineOf(edge: TrafficEdge): GraphEdge {
       title: LastOutcome,
       detail: LastDenial ? `by ${LastDenial.Rule ?? 'default policy'}` : 'rule is hidden',
     };
+  // Permissions may deny some requests of an edge whose last one has passed.
+  const withoutErrors = edge.Denied === 0 ? 'no errors' : `${formatRoughly(edge.Denied)} denied`;
   const title = `${formatRoughly(callsOf(edge))} ${edge.Protocol === 'http' ? 'req' : 'conn'}${LatencyMs ? `, ${formatLatency(LatencyMs.P50)}` : ''}`;
   return {
     ...line,
     title,
-    detail: Errors === 0 ? 'no errors' : `${formatRoughly((100 * Errors) / Math.max(Errors, callsOf(edge)))} % errors`,
+    detail: Errors === 0 ? withoutErrors : `${formatRoughly((100 * Errors) / Math.max(Errors, callsOf(edge)))} % errors`,
   };
 }
 
