@@ -12,9 +12,12 @@ const suite = process.env['LICTOR_SUITE'] ?? 'all';
  */
 const FIRST = ['sim/src/planted/', 'simulation.long', 'new-tokens.long', 'planted-bugs.long', 'crash.long'];
 
+/** These run before any test creates a network interface, because Chromium may abort requests when the machine's addresses change. */
+const BROWSER = 'test/ui/';
+
 class SlowFirstSequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const first = FIRST.flatMap((part) => files.filter(({ moduleId }) => moduleId.includes(part)));
+    const first = [BROWSER, ...FIRST].flatMap((part) => files.filter(({ moduleId }) => moduleId.includes(part)));
     return [...new Set([...first, ...(await super.sort(files))])];
   }
 }

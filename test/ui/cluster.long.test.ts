@@ -183,7 +183,7 @@ describe.skipIf(findChromium() === undefined)('the web UI of a cluster (needs Ch
 
   it('shows a peer and what it exports', async () => {
     const west = await TestAgent.create();
-    onTestFinished(async () => void (await west.stop()));
+    onTestFinished(() => west.stop());
     await west.start('-dev');
     const { PeeringToken } = await shop.api<{ PeeringToken: string }>('POST', '/v1/peering/token', { PeerName: 'west' });
     await west.json('/v1/catalog/register', {

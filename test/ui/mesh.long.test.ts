@@ -183,7 +183,10 @@ describe.skipIf(findChromium() === undefined)('the web UI of a mesh with traffic
     await phone.button('Menu').tap();
     await phone.signIn(ADMIN);
     await phone.menu('Topology');
+    await phone.button('Show all').tap();
+    await expect.poll(() => phone.field('Topology').evaluate((frame) => frame.scrollWidth - frame.clientWidth)).toBe(0);
     await phone.button(/^web to api/).tap();
+    await phone.button('Actual size').tap();
     await phone.check();
     await phone.button('Deny').tap();
     await phone.check();

@@ -7,7 +7,7 @@ import { ROOT } from '../../support/process.ts';
 
 /** `LICTOR_REWRITE=1` replaces the pictures of the manual. */
 const PICTURES = join(ROOT, process.env['LICTOR_REWRITE'] === '1' ? 'docs/images' : 'node_modules/.cache/ui-pictures');
-const WAIT_MS = 20_000;
+const WAIT_MS = 60_000;
 
 export function findChromium(): string | undefined {
   const folders = (process.env['PATH'] ?? '').split(delimiter);

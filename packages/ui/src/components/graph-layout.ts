@@ -18,7 +18,7 @@ export interface Layout {
 
 /** Places a graph in columns from left to right. Nodes are numbers here, so that users' names never become keys of the library's objects. */
 export function layOut(nodeCount: number, edges: readonly (readonly [from: number, to: number])[]): Layout {
-  const size = { rankdir: 'LR', nodesep: 24, edgesep: 14, ranksep: 52, marginx: 16, marginy: 16, width: 0, height: 0 };
+  const size = { rankdir: 'LR', nodesep: 24, edgesep: 14, ranksep: 52, marginx: 16, marginy: 24, width: 0, height: 0 };
   const graph = new graphlib.Graph({ multigraph: true }).setGraph(size);
   const nodes = Array.from({ length: nodeCount }, () => ({ ...NODE_SIZE, x: 0, y: 0 }));
   const labels = edges.map(() => ({ ...LABEL_SIZE, labelpos: 'c', x: 0, y: 0, points: [] as Point[] }));
@@ -26,7 +26,22 @@ export function layOut(nodeCount: number, edges: readonly (readonly [from: numbe
   for (const [position, [from, to]] of edges.entries()) graph.setEdge(String(from), String(to), labels[position], String(position));
   // The library writes its results into the objects above.
   layout(graph);
-  return { width: size.width, height: size.height, nodes, edges: labels.map((label) => ({ label, line: curveThrough(label.points) })) };
+  const lines = edges.map(([from, to], position) => {
+    const label = labels[position]!;
+    return { label, line: curveThrough(from === to ? loopBelow(nodes[from]!, label) : label.points) };
+  });
+  return { width: size.width, height: size.height, nodes, edges: lines };
+}
+
+/** The library puts the label of a loop below its node, but the points of the line elsewhere. */
+function loopBelow({ x, y }: Point, label: Point): Point[] {
+  const [left, right, bottom] = [x - LABEL_SIZE.width / 4, x + LABEL_SIZE.width / 4, y + NODE_SIZE.height / 2];
+  return [
+    { x: right, y: bottom },
+    { x: right, y: label.y },
+    { x: left, y: label.y },
+    { x: left, y: bottom },
+  ];
 }
 
 /** An SVG path that rounds the corners between the points. */
