@@ -65,6 +65,14 @@ describe.each(PROXIES)('a terminating gateway, with %s proxies', (kind) => {
     expect(await greeting()).toBe('');
   });
 
+  it('passes a denied caller while the service is in audit mode', async () => {
+    const entry = { Kind: 'service-intentions', Name: 'db', Sources: [{ Name: 'web', Action: 'deny' }] };
+    await mesh.write({ ...entry, Audit: true });
+    await expect.poll(greeting).toBe('this is db');
+    await mesh.write(entry);
+    await expect.poll(greeting).toBe('');
+  });
+
   it('case-terminating-gateway-subsets: uses all instances, or those of a subset', async () => {
     for (const version of ['v1', 'v2']) await external('api', createEchoApp(version), { ID: version, Meta: { version } });
     await link({ Name: '*' });

@@ -52,6 +52,15 @@ describe("a proxy's snapshot", () => {
       .toMatchObject({ Locality, Upstreams: { [API]: { Endpoints: { 'api.default.default.dc1': [{ Locality }, { Locality }] } } } });
   });
 
+  it('gets a denial together with the audit mode that was written with it', async () => {
+    const { web, manage } = await start();
+    const denial = { Kind: 'service-intentions', Name: '*', Sources: [{ Name: '*', Action: 'deny' }] };
+    await manage('PUT config-batch', [denial, { Kind: 'mesh', AuditIntentions: true }]);
+    await expect
+      .poll(() => web.all.find(({ Inbound }) => Inbound.Intentions.length > 0)?.Inbound)
+      .toMatchObject({ Audit: 'mesh', Intentions: [{ Action: 'deny' }] });
+  });
+
   it('gets a new chain together with its endpoints, and keeps what has not changed', async () => {
     const { web, manage } = await start();
     const [before] = web.all.splice(0).slice(-1);
