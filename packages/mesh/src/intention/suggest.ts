@@ -42,7 +42,7 @@ export function suggestIntentions(
     const source = { name: pair.Source, peer: pair.SourcePeer ?? '' };
     const [now, later] = [present.decide(source), strict.decide(source)];
     const breaks = later.verdict === 'deny';
-    // Somebody has denied the pair since its calls passed.
+    // The pair has been denied since its calls passed.
     if (now.verdict === 'deny' && now.layer !== 'L7') continue;
     if (later.layer === 'L7') {
       const mayBreak =

@@ -48,7 +48,7 @@ export interface IntentionSuggestion extends Pick<TrafficEdge, 'Source' | 'Sourc
   readonly BreaksUnderDefaultDeny: boolean;
 }
 
-/** A pair whose calls have passed and may break under default deny, but for which a plain allow would overrule what somebody has written. */
+/** A pair whose calls have passed and may break under default deny, but for which a plain allow would overrule the present rules. */
 export interface UnsettledPair extends Omit<IntentionSuggestion, 'PassesBy' | 'BreaksUnderDefaultDeny'> {
   readonly Reason: string;
 }

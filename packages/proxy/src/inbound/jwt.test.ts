@@ -60,7 +60,7 @@ describe('a JWT', () => {
       expect(await callee.call('/', options)).toMatchObject({ status: 403 });
   });
 
-  it('is required of everybody in audit mode', async () => {
+  it('is required of every caller in audit mode', async () => {
     const callee = await start();
     callee.set({ Audit: 'destination' });
     for (const from of ['web', 'batch']) {

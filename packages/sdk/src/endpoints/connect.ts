@@ -195,7 +195,7 @@ export class ConnectApi {
   }
 
   /**
-   * Turns audit mode on or off for a destination, or with `*` for the mesh, and keeps the rest of the config entry. Returns false when somebody
+   * Turns audit mode on or off for a destination, or with `*` for the mesh, and keeps the rest of the config entry. Returns false when another client
    * has changed the entry at the same time, so that nothing was written. Consul does not have this.
    */
   async setAudit(destination: string, isOn: boolean, options: WriteOptions = {}): Promise<boolean> {
