@@ -99,7 +99,8 @@ describe('the manifest of', () => {
     expect([manifest.version, manifest.license]).toEqual([root.version, root.license]);
     // The command finds the pinned Node itself. Packages run on the Node of the program that imports them.
     expect(manifest.engines.node).toBe(manifest === cli ? '>=20' : '>=24.17');
-    for (const conditions of Object.values(manifest.exports ?? {}))
+    // A pattern stands for files that are no modules.
+    for (const [, conditions] of Object.entries(manifest.exports ?? {}).filter(([entry]) => !entry.includes('*')))
       expect(Object.keys(conditions)).toEqual(['lictor-source', 'types', 'default']);
   });
 });

@@ -150,6 +150,7 @@ describe('HTTP (Node CVE-2026-21710, CVE-2024-27982; @fastify/http-proxy CVE-202
       what: 'fetch, which follows redirects with what it was given',
       pattern: /(?<![.\w#])fetch\(/,
       allowed: {
+        'packages/ui/src/api/request.ts': 'browsers have nothing else, and it refuses redirects',
         'packages/cli/src/commands/dataplane/pages.ts': 'a redirect is an error',
         'packages/sdk/src/connect/mesh.ts': 'the standard fetch for programs; its dispatcher refuses hosts outside the mesh',
       },

@@ -3,6 +3,7 @@ import { render } from 'preact';
 import { useErrorBoundary, useLayoutEffect, useRef } from 'preact/hooks';
 import { outage, refresh } from './api/live.ts';
 import { followLinks, link, route } from './api/location.ts';
+import { askAgent } from './api/request.ts';
 import { settings, token } from './api/session.ts';
 import { Confirmation } from './components/confirm.tsx';
 import { Page } from './components/page.tsx';
@@ -53,8 +54,7 @@ function CurrentPage() {
 }
 
 try {
-  const response = await fetch('api/settings');
-  if (!response.ok) throw new Error(await response.text());
+  const response = await askAgent('api/settings');
   settings.value = (await response.json()) as UiSettings;
   followLinks();
   document.addEventListener('visibilitychange', refresh);

@@ -3,8 +3,8 @@ import { type Signal, signal } from '@preact/signals';
 import { useLayoutEffect, useMemo } from 'preact/hooks';
 import { messageOf } from '../text/format.ts';
 import { readEvents } from './event-stream.ts';
-import { inDatacenter } from './request.ts';
-import { token, tokenHeaders } from './session.ts';
+import { askAgent, inDatacenter } from './request.ts';
+import { token } from './session.ts';
 
 const RETRY_MS = 2000;
 /** The agent sends heartbeats, so a stream that is silent for this long is dead. */
@@ -78,9 +78,8 @@ async function follow(abort: AbortSignal): Promise<void> {
   };
   try {
     expectData();
-    const response = await fetch(`api/events?${query}`, { headers: tokenHeaders(), signal: abort, cache: 'no-store' });
-    if (!response.ok || response.body === null) return fail(await response.text());
-    for await (const event of readEvents(response.body, expectData)) if (!abort.aborted) deliver(event);
+    const response = await askAgent(`api/events?${query}`, { signal: abort });
+    for await (const event of readEvents(response.body!, expectData)) if (!abort.aborted) deliver(event);
     fail('The agent has closed the connection.');
   } catch (error) {
     fail(messageOf(error));

@@ -1,7 +1,7 @@
 import { withParameter } from '../text/path.ts';
 import { type Flags, formatCommand, quote } from '../text/shell.ts';
 import { remoteDatacenter } from './location.ts';
-import { tokenHeaders } from './session.ts';
+import { token } from './session.ts';
 
 type Method = 'GET' | 'PUT' | 'POST' | 'DELETE';
 
@@ -17,12 +17,17 @@ export function inDatacenter(target: string): string {
   return remote === undefined ? target : withParameter(target, 'dc', remote);
 }
 
-/** @throws Error with the agent's text, for every status but 200 */
-export async function send(method: Method, target: string, body?: object | string): Promise<Response> {
-  const content = typeof body === 'object' && !(body instanceof Blob) ? JSON.stringify(body) : body;
-  const response = await fetch(inDatacenter(target), { method, headers: tokenHeaders(), body: content ?? null, cache: 'no-store' });
+/** Every request of the UI passes here. A redirect fails, because the token would follow it. @throws Error with the agent's text */
+export async function askAgent(url: string, init: RequestInit = {}, secret = token.peek()): Promise<Response> {
+  const headers = secret === '' ? {} : { 'X-Consul-Token': secret };
+  const response = await fetch(url, { ...init, headers, redirect: 'error', cache: 'no-store' });
   if (!response.ok) throw new Error((await response.text()).trim() || `The agent has answered with status ${response.status}.`);
   return response;
+}
+
+export function send(method: Method, target: string, body?: object | string): Promise<Response> {
+  const content = typeof body === 'object' && !(body instanceof Blob) ? JSON.stringify(body) : body;
+  return askAgent(inDatacenter(target), { method, body: content ?? null });
 }
 
 export async function call<Answer>(method: Method, target: string, body?: object | string): Promise<Answer> {

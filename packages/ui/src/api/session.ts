@@ -13,7 +13,3 @@ export function setToken(secret: string): void {
   else sessionStorage.setItem(TOKEN_KEY, secret);
   token.value = secret;
 }
-
-export function tokenHeaders(): Record<string, string> {
-  return token.peek() === '' ? {} : { 'X-Consul-Token': token.peek() };
-}

@@ -1,7 +1,7 @@
 import type { AclToken } from '@lictor/protocol';
 import { useRef, useState } from 'preact/hooks';
 import { useLive } from '../../api/live.ts';
-import { inDatacenter } from '../../api/request.ts';
+import { askAgent, inDatacenter } from '../../api/request.ts';
 import { setToken, token } from '../../api/session.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { Field } from '../../components/fields.tsx';
@@ -41,8 +41,7 @@ function SignIn({ onClose }: { onClose: () => void }) {
   const input = useRef<HTMLInputElement>(null);
   const signIn = async (): Promise<void> => {
     const secret = input.current?.value.trim() ?? '';
-    const response = await fetch(inDatacenter('/v1/acl/token/self'), { headers: { 'X-Consul-Token': secret }, cache: 'no-store' });
-    if (!response.ok) throw new Error(await response.text());
+    await askAgent(inDatacenter('/v1/acl/token/self'), {}, secret);
     setToken(secret);
   };
   return (
