@@ -1,5 +1,7 @@
 import { randomUUID } from 'node:crypto';
+import { createSocket } from 'node:dgram';
 import { Resolver } from 'node:dns/promises';
+import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -15,6 +17,8 @@ const API_TOKEN = { AccessorID: randomUUID(), SecretID: randomUUID(), ServiceIde
 
 describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('dataplanes at three servers', { timeout: 180_000 }, () => {
   const app = createServer((_, response) => response.end('app_requests 7'));
+  const statsd = createSocket('udp4');
+  const statsdLines: string[] = [];
   const started: TestProcess[] = [];
   let cluster: DataplaneServers;
   let ports: Record<(typeof PORT_NAMES)[number], number>;
@@ -62,6 +66,8 @@ describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('dataplanes
     await cluster.start();
     const numbers = await freePorts(PORT_NAMES.length);
     ports = Object.fromEntries(PORT_NAMES.map((name, at) => [name, numbers[at]])) as typeof ports;
+    statsd.on('message', (packet) => statsdLines.push(...(String(packet).match(/^consul_dataplane.*/gm) ?? [])));
+    await once(statsd.bind(0, '127.0.0.1'), 'listening');
     app.listen(ports.app, '127.0.0.1');
     await cluster.api('PUT', '/v1/config', { ...HTTP_EVERYWHERE, AccessLogs: { Enabled: true, TextFormat: 'served %REQ(:PATH)%' } });
     web = start(
@@ -82,6 +88,7 @@ describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('dataplanes
     await Promise.all(started.map((program) => program.stop('SIGTERM')));
     await cluster.stop();
     app.close();
+    statsd.close();
   }, 60_000);
 
   it('wait for their token and registration, and then carry traffic', async () => {
@@ -91,7 +98,11 @@ describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('dataplanes
     await register('api', ports.api);
     await register('web', ports.web, {
       Upstreams: [{ DestinationName: 'api', LocalBindPort: ports.upstream }],
-      Config: { envoy_prometheus_bind_addr: `127.0.0.1:${ports.scrape}` },
+      Config: {
+        envoy_prometheus_bind_addr: `127.0.0.1:${ports.scrape}`,
+        envoy_dogstatsd_url: `udp://127.0.0.1:${statsd.address().port}`,
+        envoy_stats_tags: ['team=a'],
+      },
     });
     expect((await startup).text).toBe('ready\n');
     await denyAndAllow();
@@ -107,6 +118,11 @@ describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('dataplanes
     expect(lines).toEqual(
       expect.arrayContaining(['consul_dataplane_envoy_connected 1', 'app_requests 7', '# TYPE envoy_server_live gauge']),
     );
+  });
+
+  it("send their metrics to Envoy's StatsD server, also those from before they knew it", async () => {
+    await until(() => statsdLines.includes('consul_dataplane.connected:1|g|#team:a'));
+    expect(statsdLines).toContainEqual(expect.stringMatching(/^consul_dataplane\.login_duration:[\d.]+\|ms/));
   });
 
   it('refuse a server whose certificate has another name', async () => {

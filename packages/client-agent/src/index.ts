@@ -21,6 +21,8 @@ export {
   formatInterval,
   LogHub,
   MetricsRegistry,
+  type MetricsSink,
+  openStatsdSink,
   startMetrics,
 } from './telemetry/index.ts';
 export { type KnownServer, ServerList, ServerRouter, type ServerSource } from './servers/index.ts';

@@ -7,3 +7,5 @@ export type { LogRecord } from './log-record.ts';
 export { createLogHub } from './log-setup.ts';
 export { INTERVAL_MS, type MetricsForward, MetricsRegistry, type RegistryOptions } from './registry.ts';
 export { type AgentMetrics, RuntimeMetrics, startMetrics } from './runtime.ts';
+export { openStatsdSink } from './sinks/open.ts';
+export type { MetricsSink } from './sinks/sink.ts';

@@ -1,7 +1,14 @@
 import { telemetrySocketPath } from '@lictor/mesh';
 import { parseDuration, parseHostPort } from '@lictor/protocol';
 import { type Cluster, namedConfig, type ProtoMessage, protoDuration } from '../proto/index.ts';
-import { type Bootstrap, type BootstrapOptions, type BootstrapSettings, parseFragments, type SocketTarget } from './options.ts';
+import {
+  type Bootstrap,
+  type BootstrapOptions,
+  type BootstrapSettings,
+  decodeBootstrapSettings,
+  parseFragments,
+  type SocketTarget,
+} from './options.ts';
 import { fixedCluster, targetAddress } from './fixed-cluster.ts';
 
 type StatsSink = ProtoMessage<'envoy.config.metrics.v3.StatsSink'>;
@@ -11,6 +18,12 @@ const STATSD_SINKS = [
   { key: 'envoy_statsd_url', name: 'envoy.stat_sinks.statsd', type: 'envoy.config.metrics.v3.StatsdSink' },
   { key: 'envoy_dogstatsd_url', name: 'envoy.stat_sinks.dog_statsd', type: 'envoy.config.metrics.v3.DogStatsdSink' },
 ] as const;
+
+interface StatsdServer {
+  readonly address: SocketTarget;
+  /** Only DogStatsD has them. */
+  readonly tags: readonly string[] | undefined;
+}
 
 interface StatsSinks {
   readonly sinks: readonly StatsSink[];
@@ -40,6 +53,15 @@ export function buildStatsSinks({ environment, proxyId }: BootstrapOptions, sett
     // All sinks share the interval, so the collector's long one applies only when it is alone.
     flushInterval: flushInterval ?? (sinks.length === 0 ? '60s' : undefined),
   };
+}
+
+/** The StatsD servers of a proxy, and its own tags, for metrics that should arrive beside Envoy's. @throws Error */
+export function statsdServersOf({ config, environment }: Pick<BootstrapOptions, 'config' | 'environment'>): readonly StatsdServer[] {
+  const settings = decodeBootstrapSettings(config);
+  return STATSD_SINKS.filter(({ key }) => settings[key] !== '').map(({ key }) => ({
+    address: parseSinkUrl(key, settings[key], environment),
+    tags: key === 'envoy_dogstatsd_url' ? settings.envoy_stats_tags.map((tag) => tag.replace('=', ':')) : undefined,
+  }));
 }
 
 /**

@@ -16,10 +16,12 @@ import { servePages } from './pages.ts';
 import { channelSecurity } from './server-client.ts';
 import { type DataplaneDeps, ServerLink } from './server-link.ts';
 import { readSettings } from './settings.ts';
+import { StatsdForward } from './statsd.ts';
 import { startXdsRelay } from './xds-relay.ts';
 
 interface Dataplane extends DataplaneDeps {
   readonly metrics: MetricsRegistry;
+  readonly statsd: StatsdForward;
   /** What has to be stopped at the end, last first. */
   readonly stops: (() => void | Promise<void>)[];
 }
@@ -63,6 +65,7 @@ function createDataplane(settings: DataplaneSettings, io: Io): Dataplane {
     clock,
     writers: [{ write: (line) => io.stderr.write(line), flush: () => undefined }],
   });
+  const statsd = new StatsdForward();
   const metrics = new MetricsRegistry({
     prefix: 'consul_dataplane',
     hostname: '',
@@ -70,10 +73,19 @@ function createDataplane(settings: DataplaneSettings, io: Io): Dataplane {
     prefixFilter: [],
     filterDefault: true,
     prometheusRetentionMs: settings['telemetry-prom-retention-time'],
+    forward: statsd,
     clock,
   });
   metrics.start();
-  return { settings, clock, random, metrics, logger: logs.logger('dataplane'), stops: [() => metrics.stop()] };
+  return {
+    settings,
+    clock,
+    random,
+    metrics,
+    statsd,
+    logger: logs.logger('dataplane'),
+    stops: [() => metrics.stop(), () => statsd.close()],
+  };
 }
 
 async function run(dataplane: Dataplane, args: readonly string[], io: Io): Promise<number> {
@@ -105,14 +117,19 @@ async function runEnvoy(
   stops.push(() => relay.stop());
   const options = await fetchBootstrapOptions(dataplane, link, stopping);
   if (options === undefined) return EXIT.ok;
-  const ownMetrics = (): string => {
+  const setGauges = (): void => {
     metrics.setGauge('connected', Number(link.current !== undefined));
     metrics.setGauge('envoy_connected', Number(relay.isEnvoyConnected()));
+  };
+  const ownMetrics = (): string => {
+    setGauges();
     return metrics.prometheus();
   };
   if (options.config['envoy_prometheus_bind_addr']) stops.push(await serveMergedMetrics(dataplane, ownMetrics));
 
-  const bootstrap = buildBootstrap({ ...options, xdsAddress: relay.address, environment: io.env });
+  const complete = { ...options, xdsAddress: relay.address, environment: io.env };
+  const bootstrap = buildBootstrap(complete);
+  dataplane.statsd.open(complete, dataplane, setGauges);
   // Envoy gets no signals, because it has to outlast the grace period, and no credentials.
   const env = Object.fromEntries(Object.entries(io.env).filter(([name]) => !name.startsWith('DP_CREDENTIAL_')));
   const envoy = await startEnvoy({ ...program, bootstrap }, { ...io, env, onSignal: () => () => undefined });

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, parseHostPort } from '@lictor/protocol';
+import { type Clock, type HostPort, type Logger, parseHostPort } from '@lictor/protocol';
 import type { RuntimeConfig } from '../../contracts/index.ts';
 import { Link, openTcp, openUdp } from './links.ts';
 import { OtlpSink } from './otlp.ts';
@@ -30,4 +30,9 @@ export function openSinks(config: RuntimeConfig, hostname: string, clock: Clock,
     sinks.push(new OtlpSink({ collector: { url, headers }, intervalMs: otlp.intervalMs, resource }, clock, logger.named('otlp')));
   }
   return sinks.length === 0 ? undefined : combineSinks(sinks);
+}
+
+/** Opens one sink by UDP, for a process that is no agent. With `tags` it speaks DogStatsD. */
+export function openStatsdSink(address: HostPort, tags: readonly string[] | undefined, clock: Clock, logger: Logger): MetricsSink {
+  return new StatsdSink(new Link(() => openUdp(address, clock), clock, logger), tags ? dogstatsdDialect(tags) : PLAIN_DIALECT, clock);
 }
