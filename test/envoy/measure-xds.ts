@@ -1,5 +1,5 @@
 // Measures many simulated Envoys on one server of the built command:
-//   npx node --conditions=lictor-source test/envoy/measure-xds.ts [--proxies=1000] [--rate=250] [--changes=5] [--settle=60] [--idle=60] [--acl]
+//   npx node --conditions=lictor-source test/envoy/measure-xds.ts [--proxies=1000] [--rate=250] [--changes=5] [--settle=150] [--idle=60] [--acl]
 import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import { measureXds } from './support/xds-scale.ts';
@@ -9,7 +9,8 @@ const { values } = parseArgs({
     proxies: { type: 'string', default: '1000' },
     rate: { type: 'string', default: '250' },
     changes: { type: 'string', default: '5' },
-    settle: { type: 'string', default: '60' },
+    // V8 can wait for more than a minute before it shrinks an idle heap.
+    settle: { type: 'string', default: '150' },
     // Two rounds of keepalive pings.
     idle: { type: 'string', default: '60' },
     acl: { type: 'boolean', default: false },

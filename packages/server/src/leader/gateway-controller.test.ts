@@ -72,15 +72,21 @@ describe('the controller of API gateways', () => {
   });
 
   it('lets the event loop turn during a long pass, and notices what is written meanwhile', async () => {
-    const { store, apply } = createEndpointHarness();
-    apply(FEATURE_LEVEL_RAISE, { level: 3 });
-    const put = (entry: Record<string, unknown>) => apply(CONFIG_ENTRY_APPLY, { entry: parseConfigEntry(entry) });
+    const harness = createEndpointHarness();
+    const { store } = harness;
+    harness.apply(FEATURE_LEVEL_RAISE, { level: 3 });
+    const put = (entry: Record<string, unknown>) => harness.apply(CONFIG_ENTRY_APPLY, { entry: parseConfigEntry(entry) });
     put(ROUTE);
-    apply(GATEWAY_STATUS, { writes: runToEnd(reconcileGateways(edgeEntriesOf(store.reader()), 0)) });
+    harness.apply(GATEWAY_STATUS, { writes: runToEnd(reconcileGateways(edgeEntriesOf(store.reader()), 0)) });
     // Each step seems to take a second.
     let nowMs = 0;
     const clock = { now: () => 0, monotonic: () => (nowMs += 1_000), setTimer: systemClock.setTimer.bind(systemClock) };
-    const controller = new GatewayController({ store, clock, logger: silentLogger, propose: async (type, body) => apply(type, body) });
+    const controller = new GatewayController({
+      store,
+      clock,
+      logger: silentLogger,
+      propose: async (type, body) => harness.apply(type, body),
+    });
     onTestFinished(() => controller.stop());
     controller.start();
     await nextTurn();
