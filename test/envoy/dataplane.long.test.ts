@@ -106,6 +106,7 @@ describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('dataplanes
     });
     expect((await startup).text).toBe('ready\n');
     await denyAndAllow();
+    await expect.poll(() => cluster.api('GET', '/v1/connect/traffic')).toMatchObject({ Edges: [{ Source: 'web', Destination: 'api' }] });
     expect(await loginTokens()).toMatchObject([{ Description: expect.stringContaining('web-1') }]);
     expect(api.output + (await ask(ports.apiAdmin, '/config_dump')).text).not.toContain(API_TOKEN.SecretID);
   });

@@ -208,6 +208,10 @@ describe.each(FLEETS)('peered clusters with %s sidecars and %s gateways', (kind,
     for (const mesh of [primary, alpha]) await expectUsed(mesh, GATEWAY, 'server.primary.peering');
   });
 
+  it.each(['next', 'api'])('names the peer of a caller in the observed traffic of %s', async (name) => {
+    await expect.poll(() => alpha.traffic(name), SOON).toContainEqual(expect.objectContaining({ Source: 'web', SourcePeer: PRIMARY }));
+  });
+
   it('follows new roots of both clusters', async () => {
     const certificateSeen = async () => /Hash=\w+/.exec(String((await ask(ports.api)).received?.[XFCC]))?.[0];
     await expectAnswer('api', 'api-alpha');

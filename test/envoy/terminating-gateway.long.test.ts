@@ -63,6 +63,7 @@ describe.each(PROXIES)('a terminating gateway, with %s proxies', (kind) => {
     await Promise.all([closed(open), mesh.write({ Kind: 'service-intentions', Name: 'db', Sources: [{ Name: 'web', Action: 'deny' }] })]);
     // This caller sends nothing, so Envoy's RBAC filter alone would let it read the greeting.
     expect(await greeting()).toBe('');
+    await expect.poll(() => mesh.traffic('db')).toMatchObject([{ Source: 'web', LastDenial: { Rule: 'db/web' } }]);
   });
 
   it('passes a denied caller while the service is in audit mode', async () => {
@@ -79,6 +80,7 @@ describe.each(PROXIES)('a terminating gateway, with %s proxies', (kind) => {
     await expect.poll(() => appsBehind(ports.api)).toEqual(['v1', 'v2']);
     await mesh.write({ Kind: 'service-resolver', Name: 'api', Subsets: SUBSETS, DefaultSubset: 'v1' });
     await expect.poll(() => appsBehind(ports.api)).toEqual(['v1']);
+    await expect.poll(() => mesh.traffic('api')).toMatchObject([{ Source: 'web', Protocol: 'http' }]);
   });
 
   it('applies L7 intentions', async () => {

@@ -45,6 +45,7 @@ describe('input never becomes a program (CVE-2021-41803, Istio CVE-2026-39350)',
       allowed: {
         'packages/client-agent/src/config/build/validate.ts': 'the datacenter, which was checked to be [a-z0-9_-]',
         'packages/traffic/src/inbound/relayed-caller.ts': 'made of a constant that the rules for Envoy share',
+        'packages/xds/src/observed-traffic/counter.ts': 'made of a constant that the rules for Envoy share',
       },
     },
     { what: 'text that a browser reads as HTML', pattern: /(?:inner|outer|insertAdjacent)HTML|document\.write/i },

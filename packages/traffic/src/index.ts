@@ -1,4 +1,3 @@
-export { isFailedResponse, TrafficMeter } from '@lictor/mesh';
 export * from './balancer/balancer.ts';
 export * from './edge/index.ts';
 export * from './http/exchange.ts';

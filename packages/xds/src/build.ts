@@ -1,6 +1,7 @@
 import { type ProxySnapshot, runToEnd, type ServiceKind, type Steps } from '@lictor/protocol';
 import { applyExtensions } from './extensions/apply.ts';
 import type { EnvoyEnvironment } from './extensions/context.ts';
+import { addTrafficLoggers, type TrafficLog } from './observed-traffic/loggers.ts';
 import type { Resources } from './proto/index.ts';
 import { addEdgeListeners } from './resources/edge/listeners.ts';
 import { addExposedPaths } from './resources/exposed-paths.ts';
@@ -10,6 +11,11 @@ import { addPublicListener } from './resources/public-listener.ts';
 import { ResourceSet } from './resources/resource-set.ts';
 import { addTerminatingGateway } from './resources/terminating-gateway.ts';
 import { addOutboundListener } from './resources/transparent/outbound-listener.ts';
+
+export interface BuildEnvironment extends EnvoyEnvironment {
+  /** Absent for an Envoy that cannot report its traffic. */
+  readonly trafficLog?: TrafficLog | undefined;
+}
 
 /** The parts of each kind of proxy. Those that grow with the mesh work in steps. */
 const PARTS: Readonly<Partial<Record<ServiceKind, readonly ((set: ResourceSet) => Steps | void)[]>>> = {
@@ -24,15 +30,17 @@ const PARTS: Readonly<Partial<Record<ServiceKind, readonly ((set: ResourceSet) =
  * Translates a snapshot into Envoy's configuration.
  * @throws Error when there is no safe translation; Envoy should then keep what it has
  */
-export function buildResources(snapshot: ProxySnapshot, environment: EnvoyEnvironment = {}): Resources {
+export function buildResources(snapshot: ProxySnapshot, environment: BuildEnvironment = {}): Resources {
   return runToEnd(buildResourcesInSteps(snapshot, environment));
 }
 
 /** `buildResources` with a step for each upstream, target or rule. */
-export function* buildResourcesInSteps(snapshot: ProxySnapshot, environment: EnvoyEnvironment = {}): Steps<Resources> {
+export function* buildResourcesInSteps(snapshot: ProxySnapshot, environment: BuildEnvironment = {}): Steps<Resources> {
   const set = new ResourceSet(snapshot);
   const parts = PARTS[set.registration.Kind];
   if (parts === undefined) throw new Error(`Envoy cannot run a service of the kind "${set.registration.Kind}"`);
   for (const add of parts) yield* add(set) ?? [];
-  return applyExtensions(set.finish(), snapshot, environment);
+  const trafficLog = set.config.flag('envoy_disable_traffic_reports') ? undefined : environment.trafficLog;
+  const resources = applyExtensions(set.finish(), snapshot, environment);
+  return trafficLog === undefined ? resources : addTrafficLoggers(resources, set, trafficLog, environment.envoyVersion);
 }

@@ -19,3 +19,4 @@ export {
 } from './proto/index.ts';
 export { accessLogsOf } from './resources/access-logs.ts';
 export { explainRejection } from './resources/explain.ts';
+export * from './observed-traffic/index.ts';

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
+import type { ObservedTraffic } from '../../../packages/protocol/src/index.ts';
 import { findEnvoy } from '../../../packages/test-kit/src/index.ts';
 import { TestAgent } from '../../support/agent.ts';
 import { freePorts, type TestProcess, until } from '../../support/process.ts';
@@ -29,6 +30,8 @@ export class TestMesh {
   readonly kind: ProxyKind;
   /** The admin port of each Envoy, by the id of its proxy or gateway. */
   readonly adminPorts = new Map<string, number>();
+  /** More flags for the command of a proxy, by its id. */
+  readonly flags = new Map<string, readonly string[]>();
   /** How long an Envoy keeps the connections of a filter chain that has changed. */
   drainSeconds = 1;
   readonly #apps: Server[] = [];
@@ -104,17 +107,22 @@ export class TestMesh {
 
   /** Starts the process of a registered proxy or gateway. An Envoy has its configuration when this resolves. */
   async run(id: string, kind = this.kind): Promise<TestProcess> {
-    if (kind === 'built-in') return this.agent.spawn('lictor', 'connect', 'proxy', '-proxy-id', id);
+    const given = this.flags.get(id) ?? [];
+    if (kind === 'built-in') return this.agent.spawn('lictor', 'connect', 'proxy', '-proxy-id', id, ...given);
     const [port = 0] = await freePorts(1);
     this.adminPorts.set(id, port);
     const flags = [`-proxy-id=${id}`, `-envoy-binary=${ENVOY}`, `-admin-bind=127.0.0.1:${port}`];
     const own = `--disable-hot-restart --concurrency 1 --drain-strategy immediate --drain-time-s ${this.drainSeconds} --file-flush-interval-msec 100`;
-    const envoy = this.agent.spawn('lictor', 'connect', 'envoy', ...flags, '--', ...own.split(' '));
+    const envoy = this.agent.spawn('lictor', 'connect', 'envoy', ...flags, ...given, '--', ...own.split(' '));
     await until(
       async () => (await this.admin(id, '/ready').catch(String)).startsWith('LIVE'),
       () => `the Envoy of ${id} is ready:\n${envoy.output.slice(-3000)}`,
     );
     return envoy;
+  }
+
+  async traffic(destination: string): Promise<ObservedTraffic['Edges']> {
+    return (await this.agent.json<ObservedTraffic>(`/v1/connect/traffic?destination=${destination}`)).Edges;
   }
 
   /** Reads a page of an Envoy's admin interface. */

@@ -1,9 +1,10 @@
-import { ADS_SERVICE, loadProtoType } from '@lictor/xds';
+import { ACCESS_LOG_SERVICE, ADS_SERVICE, loadProtoType } from '@lictor/xds';
 import type { GrpcServices } from '../grpc/call.ts';
 import { LeaderGuard } from '../grpc/leader-guard.ts';
 import type { ConnectionServer } from '../grpc/ports.ts';
 import { GrpcServer } from '../grpc/server.ts';
 import { TimeSlices } from '../grpc/time-slices.ts';
+import { AccessLogService } from '../xds/access-logs.ts';
 import { AdsService } from '../xds/service.ts';
 import { aclService } from './acl.ts';
 import { connectCaService } from './connect-ca.ts';
@@ -22,10 +23,12 @@ export async function createGrpcServices(deps: GrpcApiDeps): Promise<ConnectionS
   const slices = new TimeSlices(deps.clock);
   const servers = config.server ? new LiveServers(deps) : undefined;
   const leaderGuard = deps.leader && new LeaderGuard(deps.leader, deps.clock, slices);
+  const accessLogs = new AccessLogService({ ...deps, slices });
   const ads = new AdsService({
     ...deps,
     slices,
     leaderGuard,
+    accessLogs,
     logger: deps.logger.named('xds'),
     countServers: () => servers?.current.length ?? 0,
   });
@@ -47,5 +50,7 @@ export async function createGrpcServices(deps: GrpcApiDeps): Promise<ConnectionS
     }),
   };
   for (const name of names()) await slices.run(loadProtoType(name));
-  return new GrpcServer({ ...services, ...HTTP_ONLY_SERVICES }, config.grpc, { ...deps, slices });
+  // Its messages are read without descriptors, so reflection could not describe it.
+  const unlisted: GrpcServices = { [ACCESS_LOG_SERVICE]: { StreamAccessLogs: (call) => accessLogs.serve(call) } };
+  return new GrpcServer({ ...services, ...unlisted, ...HTTP_ONLY_SERVICES }, config.grpc, { ...deps, slices });
 }

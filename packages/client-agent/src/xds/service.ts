@@ -6,16 +6,18 @@ import type { GrpcCall } from '../grpc/call.ts';
 import type { LeaderGuard } from '../grpc/leader-guard.ts';
 import { requireDuringCall } from '../grpc/rights.ts';
 import { catalogProxyOf, reportTime, representedBy, StreamRights } from '../proxy-snapshot/index.ts';
+import type { AccessLogService } from './access-logs.ts';
 import { type CapacityDeps, StreamCapacity, tooManyStreams } from './capacity.ts';
 import { AdsStream, type AdsStreamDeps } from './stream.ts';
 import { UpdateLimit } from './update-limit.ts';
 
-export interface AdsDeps extends Omit<AdsStreamDeps, 'updates' | 'encoder' | 'envoyVersion'>, CapacityDeps {
+export interface AdsDeps extends Omit<AdsStreamDeps, 'updates' | 'encoder' | 'envoyVersion' | 'trafficLog'>, CapacityDeps {
   readonly config: () => RuntimeConfig;
   readonly server: ServerRpc;
   readonly services: Pick<LocalServices, 'get'>;
   readonly proxySnapshots: ProxySnapshots;
   readonly proxyStreams: ProxyStreams;
+  readonly accessLogs: Pick<AccessLogService, 'admit'>;
   readonly rights?: TokenRights | undefined;
   readonly leaderGuard: LeaderGuard | undefined;
 }
@@ -82,6 +84,7 @@ export class AdsService {
     const logger = this.#deps.logger.with({ proxy: ProxyID });
     const warning = software === 'envoy' ? envoyVersionWarning(version) : undefined;
     if (warning !== undefined) logger.warn(warning);
+    const ticket = proxy.agentCluster === '' ? undefined : this.#deps.accessLogs.admit(call.token, proxy);
     const stream = new AdsStream(call, variant, {
       clock,
       metrics,
@@ -90,6 +93,7 @@ export class AdsService {
       updates: this.#updates,
       encoder: this.#encoder,
       envoyVersion: version,
+      trafficLog: ticket && { cluster: proxy.agentCluster, name: ticket.name },
     });
     const Stream = {
       Protocol: variant,
@@ -124,6 +128,7 @@ export class AdsService {
       // The snapshot has the private key of its service, for which the token was not checked.
       if (snapshot.Service !== Service) throw new LictorError('rejected', 'The proxy has another service now');
       gapsTimer?.cancel();
+      ticket?.update(snapshot);
       stream.offer(snapshot);
     });
     proxyStreams.add(report);
@@ -131,6 +136,7 @@ export class AdsService {
       await Promise.race([following, stream.readRequests()]);
     } finally {
       proxyStreams.delete(report);
+      ticket?.close();
       gapsTimer?.cancel();
     }
   }

@@ -21,6 +21,7 @@ import {
   explainRejection,
   type ResourceEncoder,
   type ResourceKind,
+  type TrafficLog,
 } from '@lictor/xds';
 import { coalesce } from '../cache/coalesce.ts';
 import type { GrpcCall } from '../grpc/call.ts';
@@ -36,6 +37,7 @@ export interface AdsStreamDeps {
   readonly updates: UpdateLimit;
   readonly encoder: ResourceEncoder;
   readonly envoyVersion: string;
+  readonly trafficLog?: TrafficLog | undefined;
 }
 
 const RETRY_REJECTED_MS = 10_000;
@@ -144,7 +146,7 @@ export class AdsStream {
 
   async #build(): Promise<void> {
     if (this.#unbuilt === undefined) return;
-    const { clock, logger, metrics, slices, updates, encoder, envoyVersion } = this.#deps;
+    const { clock, logger, metrics, slices, updates, encoder, envoyVersion, trafficLog } = this.#deps;
     await updates.wait(this.#call.signal);
     await slices.turn();
     if (this.#call.signal.aborted) return;
@@ -152,7 +154,7 @@ export class AdsStream {
     this.#unbuilt = undefined;
     this.#isBuilding = true;
     try {
-      const resources = await slices.run(buildResourcesInSteps(snapshot, { envoyVersion, publicRoots: getCACertificates }));
+      const resources = await slices.run(buildResourcesInSteps(snapshot, { envoyVersion, trafficLog, publicRoots: getCACertificates }));
       this.#encoded = await slices.run(encoder.encode(resources, this.#encoded));
       this.#session.update(this.#encoded);
       const warnings = [...resources.warnings, ...auditWarnings(snapshot)];

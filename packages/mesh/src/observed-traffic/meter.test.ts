@@ -109,7 +109,7 @@ describe('a report', () => {
 
   it('keeps durations from 0.1 ms to a minute within 20%', () => {
     for (let ms = 0.1; ms < 60_000; ms *= 1.03) {
-      const histogram = [...new Array<number>(latencyBin(ms)).fill(0), 1];
+      const histogram = [...Array<number>(latencyBin(ms)).fill(0), 1];
       expect(Math.abs(latencyQuantileMs(histogram, 0.5)! / ms - 1)).toBeLessThan(0.2);
     }
   });

@@ -19,7 +19,7 @@ export class EdgeTally {
   /** Monotonic time. */
   reportedMs = Number.NEGATIVE_INFINITY;
   readonly #onChange: (isUrgent: boolean) => void;
-  readonly #latency = new Array<number>(LATENCY_BINS).fill(0);
+  readonly #latency = Array<number>(LATENCY_BINS).fill(0);
   #counts = { allowed: 0, denied: 0, audited: 0, errors: 0 };
   #outcome: CallOutcome | undefined;
   #outcomeOfOpen: CallOutcome | undefined;

@@ -1,5 +1,5 @@
 import type { TLSSocket } from 'node:tls';
-import { AuditLog } from '@lictor/mesh';
+import { AuditLog, TrafficMeter } from '@lictor/mesh';
 import { type Clock, type Logger, type ProxySnapshot, type Random, silentLogger, upstreamId, type UpstreamName } from '@lictor/protocol';
 import {
   type AuthenticatedPeer,
@@ -10,7 +10,6 @@ import {
   peerTrustOf,
   reauthenticate,
   StreamRegistry,
-  TrafficMeter,
   type Upstream,
   Upstreams,
 } from '@lictor/traffic';

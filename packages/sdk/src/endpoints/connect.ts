@@ -1,4 +1,4 @@
-import type { ExplainedDecision, RequestSketch } from '@lictor/mesh';
+import type { ExplainedDecision, RequestSketch, ReportDelivery } from '@lictor/mesh';
 import {
   type CaConfiguration,
   type CaConfigurationRequest,
@@ -87,7 +87,7 @@ export class ConnectApi {
    * Tells the agent who has called a service, as proxies do. Consul and Lictor 0.1.0 give `unsupported`.
    * @throws ApiError | TransportError when the same report may succeed later
    */
-  async reportTraffic(report: TrafficReport, options: WriteOptions = {}): Promise<'taken' | 'refused' | 'unsupported'> {
+  async reportTraffic(report: TrafficReport, options: WriteOptions = {}): Promise<ReportDelivery> {
     try {
       await this.#http.write('POST', apiPath('agent', 'lictor', 'traffic'), report, options);
       return 'taken';

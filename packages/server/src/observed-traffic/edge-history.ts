@@ -73,7 +73,7 @@ export class EdgeHistory {
 
   describe(window: TrafficWindow, shows: { readonly series: boolean; readonly denial: boolean }): TrafficEdge {
     const { Source, SourcePeer, Destination, Protocol, LastOutcome, firstSeenMs, lastSeenMs, denial } = this.facts;
-    const totals = new Array<number>(COLUMN.latency + LATENCY_BINS).fill(0);
+    const totals = Array<number>(COLUMN.latency + LATENCY_BINS).fill(0);
     this.#minutes.sumInto(totals, window.firstMinute);
     const histogram = totals.slice(COLUMN.latency);
     const [P50, P99] = [latencyQuantileMs(histogram, 0.5), latencyQuantileMs(histogram, 0.99)];

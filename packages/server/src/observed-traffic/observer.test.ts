@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { allowAll } from '@lictor/mesh';
 import { decode, type EdgeReport, silentLogger, type TrafficQuery, trafficReport } from '@lictor/protocol';
 import { FakeClock } from '@lictor/protocol/testing';
@@ -121,6 +121,7 @@ describe('observed traffic', () => {
 
   it.each([COPY_METHOD, RELAY_METHOD])('does not offer %s to agents', async (method) => {
     const server = await createTestServer();
-    await expect(server.port.call(method as never, {} as never).finally(() => server.stop())).rejects.toThrow('unknown RPC method');
+    onTestFinished(() => server.stop());
+    await expect(server.port.call(method as never, {} as never)).rejects.toThrow('unknown RPC method');
   });
 });

@@ -28,7 +28,7 @@ export class Timeline {
   /** The sum of the columns from `firstColumn` to `lastColumn`, for each of `count` buckets. */
   series(first: number, count: number, firstColumn: number, lastColumn = firstColumn): number[] {
     const words = this.#words;
-    const sums = new Array<number>(count).fill(0);
+    const sums = Array<number>(count).fill(0);
     const end = this.#find((first + count) * COLUMNS);
     for (let at = this.#find(first * COLUMNS); at < end; at += 2) {
       const column = words[at]! % COLUMNS;

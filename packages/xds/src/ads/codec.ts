@@ -20,6 +20,10 @@ export interface AdsNode {
   readonly proxyId: string;
   /** The node of the catalog on which it is registered, or empty. */
   readonly nodeName: string;
+  /** The cluster of its bootstrap that leads to this agent. Empty when the bootstrap is not Lictor's. */
+  readonly agentCluster: string;
+  /** Lictor's bootstrap has given it a token. */
+  readonly holdsToken: boolean;
   /** Such as `envoy` and `1.40.0`; empty when it does not say. */
   readonly software: string;
   readonly version: string;
@@ -38,6 +42,8 @@ export function decodeAdsNode(variant: AdsVariant, bytes: Uint8Array): AdsNode {
     isConfigured: version_info !== undefined || initial_resource_versions !== undefined,
     proxyId: text(node.id),
     nodeName: text(node.metadata?.['node_name']),
+    agentCluster: text(node.metadata?.['lictor_agent_cluster']),
+    holdsToken: node.metadata?.['lictor_holds_token'] === true,
     software: text(node.user_agent_name),
     version: build ? `${build.major_number ?? 0}.${build.minor_number ?? 0}.${build.patch ?? 0}` : text(node.user_agent_version),
   };

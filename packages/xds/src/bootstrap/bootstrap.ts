@@ -32,7 +32,14 @@ function standardBootstrap(options: BootstrapOptions, settings: BootstrapSetting
     node: {
       cluster: options.service,
       id: options.proxyId,
-      metadata: { ...(options.nodeName && { node_name: options.nodeName }), namespace: 'default', partition: 'default' },
+      metadata: {
+        ...(options.nodeName && { node_name: options.nodeName }),
+        namespace: 'default',
+        partition: 'default',
+        // The agent needs these two to ask for access logs. Envoy would reject a listener that names an unknown cluster.
+        lictor_agent_cluster: AGENT_CLUSTER,
+        ...(options.token?.isEmpty === false && { lictor_holds_token: true }),
+      },
     },
     layered_runtime: { layers: [{ name: 'base', static_layer: { 're2.max_program_size.error_level': MAX_REGEX_PROGRAM_SIZE } }] },
     static_resources: {

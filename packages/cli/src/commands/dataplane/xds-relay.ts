@@ -2,7 +2,7 @@ import type { Writable } from 'node:stream';
 import { promisify } from 'node:util';
 import * as grpc from '@grpc/grpc-js';
 import { joinHostPort } from '@lictor/protocol';
-import { ADS_SERVICE, type SocketTarget } from '@lictor/xds';
+import { ACCESS_LOG_SERVICE, ADS_SERVICE, type SocketTarget } from '@lictor/xds';
 import { messageOf } from '../../framework/command.ts';
 import type { DataplaneSettings } from './flags.ts';
 import { toBuffer } from './server-client.ts';
@@ -21,13 +21,17 @@ export async function startXdsRelay(settings: DataplaneSettings, link: ServerLin
   const { 'xds-bind-addr': host, 'xds-bind-port': wantedPort } = settings;
   const server = new grpc.Server();
   let streamCount = 0;
+  const pass = (envoy: EnvoyStream): void => {
+    relay(envoy, link).catch((error: unknown) => envoy.emit('error', { code: grpc.status.UNAVAILABLE, details: messageOf(error) }));
+  };
   const serve = (envoy: EnvoyStream): void => {
     streamCount += 1;
     envoy.once('close', () => (streamCount -= 1));
-    relay(envoy, link).catch((error: unknown) => envoy.emit('error', { code: grpc.status.UNAVAILABLE, details: messageOf(error) }));
+    pass(envoy);
   };
   for (const method of ['DeltaAggregatedResources', 'StreamAggregatedResources'])
     server.register(`/${ADS_SERVICE}/${method}`, serve, toBuffer, toBuffer, 'bidi');
+  server.register(`/${ACCESS_LOG_SERVICE}/StreamAccessLogs`, pass, toBuffer, toBuffer, 'bidi');
   const path = /^unix:\/\/(.+)/.exec(host)?.[1];
   const port = await promisify(server.bindAsync.bind(server))(
     path === undefined ? joinHostPort(host, wantedPort) : host,

@@ -1,6 +1,7 @@
 import { createServer, type Server } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
-import { getHeader, type HeaderList, isFailedResponse } from '@lictor/traffic';
+import { isFailedResponse } from '@lictor/mesh';
+import { getHeader, type HeaderList } from '@lictor/traffic';
 import { groupHeaders } from '../header-list.ts';
 import { Mesh } from '../mesh.ts';
 import { connectionKey } from '../server/acceptor.ts';

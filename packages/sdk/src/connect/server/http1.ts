@@ -1,7 +1,8 @@
 import { type IncomingMessage, ServerResponse, STATUS_CODES } from 'node:http';
 import type { Server, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { type HeaderList, type HttpRequest, isFailedResponse } from '@lictor/traffic';
+import { isFailedResponse } from '@lictor/mesh';
+import type { HeaderList, HttpRequest } from '@lictor/traffic';
 import { applyHeaderChanges, groupHeaders, ruleHeaders } from '../header-list.ts';
 import type { Authorize, Refusal } from './authorize.ts';
 import { identityOfRequest, maybeCaller, type MeshCaller } from './caller.ts';

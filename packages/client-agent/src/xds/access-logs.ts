@@ -1,0 +1,87 @@
+import { createHmac } from 'node:crypto';
+import { type Clock, LictorError, type ProxySnapshot, type Secret } from '@lictor/protocol';
+import { type AdsNode, CallCounter, decodeAccessLogs, type LoggedCall } from '@lictor/xds';
+import type { TrafficMeters } from '../contracts/index.ts';
+import type { GrpcCall } from '../grpc/call.ts';
+import type { TimeSlices } from '../grpc/time-slices.ts';
+import { UpdateLimit } from './update-limit.ts';
+
+/** For all Envoys of an agent together. A message counts as some entries more, and a large entry as several. */
+const ENTRIES_PER_SECOND = 25_000;
+const ENTRIES_PER_MESSAGE = 4;
+const BYTES_PER_ENTRY = 2048;
+
+export interface AccessLogDeps {
+  readonly clock: Clock;
+  readonly slices: TimeSlices;
+  readonly traffic: TrafficMeters;
+}
+
+/** The permission of one proxy to send access logs. */
+export interface LogTicket {
+  readonly name: string;
+  update(snapshot: ProxySnapshot): void;
+  close(): void;
+}
+
+interface Reporter {
+  readonly token: Secret;
+  counter?: CallCounter;
+}
+
+/**
+ * Envoy's access log service, which turns entries into observed traffic.
+ *
+ * 1. A stream has to show the token of the proxy's ADS stream, which ends when that token loses its rights.
+ * 2. Listeners must not contain the token. For one from the bootstrap, the log's name is a proof that is derived from it.
+ * 3. The name never changes while Envoy runs, because that would drain its listeners. A token that a dataplane or this agent adds can change,
+ *    but it arrives with both streams, so the name then only says which proxy sends.
+ */
+export class AccessLogService {
+  readonly #deps: AccessLogDeps;
+  readonly #limit: UpdateLimit;
+  /** By their proof. A proxy has two streams during a hot restart. */
+  readonly #reporters = new Map<string, readonly Reporter[]>();
+
+  constructor(deps: AccessLogDeps) {
+    this.#deps = deps;
+    this.#limit = new UpdateLimit(deps.clock, () => ENTRIES_PER_SECOND);
+  }
+
+  admit(token: Secret, { nodeName, proxyId, holdsToken }: Pick<AdsNode, 'nodeName' | 'proxyId' | 'holdsToken'>): LogTicket {
+    const label = Buffer.from(JSON.stringify([nodeName, proxyId])).toString('base64url');
+    const proof = proofOf(token, label);
+    const reporter: Reporter = { token };
+    const others = (): readonly Reporter[] => this.#reporters.get(proof)?.filter((other) => other !== reporter) ?? [];
+    this.#reporters.set(proof, [...others(), reporter]);
+    return {
+      name: holdsToken ? proof : label,
+      update: (snapshot) => void (reporter.counter = new CallCounter(snapshot)),
+      close: () => void (others().length === 0 ? this.#reporters.delete(proof) : this.#reporters.set(proof, others())),
+    };
+  }
+
+  async serve(call: GrpcCall): Promise<void> {
+    let proof: string | undefined;
+    for (let bytes: Uint8Array | undefined = call.first; bytes !== undefined; bytes = await call.read()) {
+      const { logName, calls } = decodeAccessLogs(bytes);
+      proof ??= this.#reporters.has(logName) ? logName : proofOf(call.token, logName);
+      const reporter = this.#reporters.get(proof)?.[0];
+      if (reporter === undefined) throw new LictorError('permission-denied', 'Permission denied: no connected proxy has this access log');
+      await this.#deps.slices.run(this.#count(calls, reporter));
+      const cost = ENTRIES_PER_MESSAGE + Math.max(calls.length, bytes.length / BYTES_PER_ENTRY);
+      // Envoy drops entries when the stream stays blocked, and does not tell.
+      if (await this.#limit.wait(call.signal, cost)) this.#deps.traffic.meterOf(reporter.token)?.noteLoss();
+    }
+  }
+
+  *#count(calls: readonly LoggedCall[], { token, counter }: Reporter): Generator<void, void> {
+    const meter = this.#deps.traffic.meterOf(token);
+    if (meter === undefined || counter === undefined) return meter?.noteLoss();
+    for (const call of calls) yield counter.count(call, meter);
+  }
+}
+
+function proofOf(token: Secret, label: string): string {
+  return createHmac('sha256', token.reveal()).update(label).digest('base64url');
+}

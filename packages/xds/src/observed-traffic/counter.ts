@@ -1,0 +1,115 @@
+import {
+  type CompiledIntentions,
+  compileIntentions,
+  type Decision,
+  type IntentionSource,
+  isFailedResponse,
+  meshGatewayUri,
+  outcomeOf,
+  RELAYED_CALLER_PREFIX,
+  type TrafficMeter,
+} from '@lictor/mesh';
+import { maybeParseSpiffeId } from '@lictor/pki';
+import type { CallOutcome, ProxySnapshot } from '@lictor/protocol';
+import type { LoggedCall } from './entries.ts';
+import { PERIOD_MS } from './loggers.ts';
+
+type Destination = Pick<ProxySnapshot, 'Service' | 'Inbound'>;
+
+const RELAYED_CALLER = new RegExp(`^${RELAYED_CALLER_PREFIX}([^;,]*)$`);
+/** Envoy denies a connection in the handshake. It gives this reason only for a certificate with a valid chain. */
+const REFUSED_CALLER = /verify cert failed: SAN matcher, certificate SANs are \[(spiffe:[^\],]{1,1024})/;
+const MAX_URI_LENGTH = 1024;
+const MAX_DECISIONS = 4096;
+const SWITCHING_PROTOCOLS = 101;
+
+/** Counts the calls that one Envoy logs. Envoy says what has happened, and the intentions of its snapshot say by which rule. */
+export class CallCounter {
+  readonly #snapshot: ProxySnapshot;
+  readonly #gatewayUri: string;
+  readonly #intentions = new Map<Destination, CompiledIntentions>();
+  readonly #decisions = new Map<string, Decision>();
+
+  constructor(snapshot: ProxySnapshot) {
+    this.#snapshot = snapshot;
+    this.#gatewayUri = meshGatewayUri(snapshot.Roots.TrustDomain, snapshot.Datacenter);
+  }
+
+  /** A long call has several entries. Each shows whether it is the first, so nothing is kept about open calls. */
+  count(call: LoggedCall, meter: Pick<TrafficMeter, 'count'>): void {
+    const { protocol, isOpen, durationMs, status } = call;
+    const expected = this.#decide(this.#callerOf(call), call.serverName);
+    if (expected === undefined) return;
+    const isFirst = isOpen ? !call.isReminder : durationMs < PERIOD_MS;
+    const outcome = protocol === 'http' ? outcomeOfRequest(call, expected) : outcomeOfConnection(call, expected, isFirst);
+    const isRevoked = protocol === 'tcp' && !isOpen && outcome === 'denied';
+    const tally = meter.count(withOutcome(expected, outcome), protocol, isFirst || isRevoked ? 1 : 0);
+    if (isOpen || outcome === 'denied') return;
+    const hasLatency = protocol === 'http' && status !== SWITCHING_PROTOCOLS;
+    tally?.conclude(call.hasUpstreamFailed || isFailedResponse(status, call.grpcStatus), hasLatency ? durationMs : undefined);
+  }
+
+  #callerOf({ isVerified, callerUri, relayedCert, handshakeFailure }: LoggedCall): string {
+    if (!isVerified) return REFUSED_CALLER.exec(handshakeFailure)?.[1] ?? '';
+    return callerUri === this.#gatewayUri ? (RELAYED_CALLER.exec(relayedCert)?.[1] ?? '') : callerUri;
+  }
+
+  /** Undefined for a caller that is no service, such as a health check. */
+  #decide(uri: string, serverName: string): Decision | undefined {
+    if (uri === '' || uri.length > MAX_URI_LENGTH) return undefined;
+    const { Gateway } = this.#snapshot;
+    const key = Gateway === undefined ? uri : `${uri} ${serverName}`;
+    const known = this.#decisions.get(key);
+    if (known !== undefined) return known;
+    const destination = Gateway === undefined ? this.#snapshot : Gateway.Terminated.find(({ ServerName }) => ServerName === serverName);
+    const source = destination && this.#sourceOf(uri, destination);
+    if (destination === undefined || source === undefined) return undefined;
+    const decision = this.#intentionsOf(destination).decide(source);
+    if (this.#decisions.size >= MAX_DECISIONS) this.#decisions.clear();
+    this.#decisions.set(key, decision);
+    return decision;
+  }
+
+  #sourceOf(uri: string, { Inbound }: Destination): IntentionSource | undefined {
+    const id = maybeParseSpiffeId(uri);
+    if (id?.kind !== 'service') return undefined;
+    if (id.trustDomain === this.#snapshot.Roots.TrustDomain) return { name: id.service };
+    const peer = Inbound.Peers?.find(({ TrustDomain }) => TrustDomain === id.trustDomain);
+    return peer && { name: id.service, peer: peer.PeerName };
+  }
+
+  #intentionsOf(destination: Destination): CompiledIntentions {
+    const { Service, Inbound } = destination;
+    const compiled =
+      this.#intentions.get(destination) ??
+      compileIntentions(Service, Inbound.Intentions, {
+        defaultVerdict: Inbound.DefaultAllow ? 'allow' : 'deny',
+        defaultOrigin: 'acl',
+        audit: Inbound.Audit,
+      });
+    this.#intentions.set(destination, compiled);
+    return compiled;
+  }
+}
+
+/** RBAC has no result for a request that an earlier filter has answered. */
+function outcomeOfRequest({ enforced, shadow }: LoggedCall, expected: Decision): CallOutcome {
+  if (enforced === '' && shadow === '') return outcomeOf(expected);
+  if (enforced === 'denied') return 'denied';
+  return shadow === 'denied' ? 'audited' : 'allowed';
+}
+
+/** RBAC decides once, and not at all while the caller is silent. The present intentions stand in for it then. */
+function outcomeOfConnection({ isVerified, terminationDetails, shadow }: LoggedCall, expected: Decision, isFirst: boolean): CallOutcome {
+  if (!isVerified || terminationDetails.startsWith('rbac_access_denied')) return 'denied';
+  if (!isFirst) return outcomeOf(expected);
+  return (shadow === '' ? expected.shadowVerdict === 'deny' : shadow === 'denied') ? 'audited' : 'allowed';
+}
+
+/** The two differ when a rule depends on the request, and for a moment after a change. */
+function withOutcome(expected: Decision, outcome: CallOutcome): Decision {
+  if (outcome === outcomeOf(expected)) return expected;
+  const { source, destination, layer } = expected;
+  const cause = outcomeOf(expected) === 'allowed' ? { source, destination, layer, reason: 'The intentions have changed since' } : expected;
+  return { ...cause, verdict: outcome === 'denied' ? 'deny' : 'allow', shadowVerdict: outcome === 'allowed' ? 'allow' : 'deny' };
+}
