@@ -107,7 +107,7 @@ describe('the access log service', () => {
     const { clock, meter, ticket, stream } = start();
     const messages = Array.from({ length: 10 }, () => emptyEntries(4000));
     const running = stream(ticket.name, messages);
-    await expect.poll(() => [messages.length, clock.pendingTimers]).toEqual([3, 1]);
+    await expect.poll(() => [messages.length, clock.pendingTimers]).toEqual([7, 1]);
     await expect.poll(() => clock.advance(1000).then(() => messages.length + clock.pendingTimers)).toBe(0);
     await running;
     expect(meter.noteLoss).toHaveBeenCalled();

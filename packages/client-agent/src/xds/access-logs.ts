@@ -7,7 +7,7 @@ import type { TimeSlices } from '../grpc/time-slices.ts';
 import { UpdateLimit } from './update-limit.ts';
 
 /** For all Envoys of an agent together. A message counts as some entries more, and a large entry as several. */
-const ENTRIES_PER_SECOND = 25_000;
+const ENTRIES_PER_SECOND = 10_000;
 const ENTRIES_PER_MESSAGE = 4;
 const BYTES_PER_ENTRY = 2048;
 
