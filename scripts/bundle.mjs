@@ -22,6 +22,8 @@ mkdirSync(staging, { recursive: true });
 const bundle = await rolldown({
   input: { lictor: join(PACKAGES, 'cli', 'src', 'main.ts') },
   platform: 'node',
+  // fastify requires these only for schemas and for `inject`, and the web UI uses neither.
+  external: ['@fastify/ajv-compiler', '@fastify/fast-json-stringify-compiler', 'light-my-request'],
   checks: { pluginTimings: false },
   resolve: { conditionNames: ['lictor-source', 'node', 'module', 'default'] },
   plugins: [nativeAddons(), webUi(), ownModulesHaveNoSideEffects(), builtinsWithoutImports()],

@@ -1,7 +1,6 @@
 // Measures the lists of /v1/internal/ui with 10,000 nodes, each with a service of its own and two checks. A write before each request
 // outdates the cached answer. Server, client agent and caller share the process, so the stalls are those of all three.
 // Usage: npx node --conditions=lictor-source packages/testing/scripts/ui-lists.ts
-import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { startCluster } from '../src/cluster/index.ts';
 
 const NODES = 10_000;
@@ -19,29 +18,37 @@ async function register(number: number, Output = ''): Promise<void> {
   if (answer !== 'true') throw new Error(answer);
 }
 
-const median = (values: number[]): string => values.sort((a, b) => a - b)[values.length >> 1]!.toFixed(0);
+/** Other work on the machine changes the processor time of this thread much less than the time on the clock. */
+function busyMs(): number {
+  const { user, system } = process.threadCpuUsage();
+  return (user + system) / 1_000;
+}
+
+async function measure(url: string) {
+  const [startedMs, busyBeforeMs] = [performance.now(), busyMs()];
+  let [lastMs, stallMs, bytes] = [busyBeforeMs, 0, 0];
+  const probe = setInterval(() => {
+    stallMs = Math.max(stallMs, busyMs() - lastMs);
+    lastMs = busyMs();
+  }, 1);
+  const { body } = await fetch(url, { headers: { 'Accept-Encoding': 'identity' } });
+  for await (const chunk of body as AsyncIterable<Uint8Array>) bytes += chunk.length;
+  clearInterval(probe);
+  return { bytes, wallMs: performance.now() - startedMs, busyMs: busyMs() - busyBeforeMs, stallMs };
+}
 
 for (let first = 0; first < NODES; first += WRITERS) await Promise.all(Array.from({ length: WRITERS }, (_, at) => register(first + at)));
 for (const agent of [leader, cluster.agent]) {
   for (const list of ['services', 'nodes']) {
-    const timesMs: number[] = [];
-    const stallsMs: number[] = [];
-    let bytes = 0;
-    for (let round = 0; round < ROUNDS; round++) {
-      await register(0, String(round));
-      const delay = monitorEventLoopDelay({ resolution: 1 });
-      delay.enable();
-      const startedMs = performance.now();
-      const { body } = await fetch(`${agent.httpAddress}/v1/internal/ui/${list}`, { headers: { 'Accept-Encoding': 'identity' } });
-      bytes = 0;
-      for await (const chunk of body as AsyncIterable<Uint8Array>) bytes += chunk.length;
-      timesMs.push(performance.now() - startedMs);
-      delay.disable();
-      stallsMs.push(delay.max / 1e6);
+    const rounds: Awaited<ReturnType<typeof measure>>[] = [];
+    while (rounds.length < ROUNDS) {
+      await register(0, String(rounds.length));
+      rounds.push(await measure(`${agent.httpAddress}/v1/internal/ui/${list}`));
     }
-    process.stdout.write(
-      `${list} at ${agent.name}: ${(bytes / 1e6).toFixed(1)} MB in ${median(timesMs)} ms, longest stall ${median(stallsMs)} ms\n`,
+    const medians = (['bytes', 'wallMs', 'busyMs', 'stallMs'] as const).map(
+      (name) => `${name}=${rounds.map((round) => round[name]).sort((a, b) => a - b)[ROUNDS >> 1]?.toFixed(0)}`,
     );
+    process.stdout.write(`${list} at ${agent.name}: ${medians.join(' ')}\n`);
   }
 }
 await cluster.stop();

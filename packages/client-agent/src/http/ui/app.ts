@@ -25,7 +25,7 @@ const CONTENT_POLICY = {
 /** Creates the fastify instance for the paths below `ui_config.content_path`. It never listens, so it has nothing to close. */
 export async function createUiApp(deps: UiDeps): Promise<RequestListener> {
   const { contentPath, dir } = deps.config().ui;
-  const app = Fastify();
+  const app = Fastify({ schemaController: { compilersFactory: { buildValidator: refuseSchemas, buildSerializer: refuseSchemas } } });
   app.removeAllContentTypeParsers();
   app.setErrorHandler((error: FastifyError | LictorError, _request, reply) => {
     if (error instanceof LictorError) return reply.code(error.httpStatus).send(error.message);
@@ -46,6 +46,11 @@ export async function createUiApp(deps: UiDeps): Promise<RequestListener> {
   await serveSite(app, contentPath, dir);
   await app.ready();
   return (message, response) => app.routing(message, response);
+}
+
+/** fastify's schema compilers are a large part of the code that it loads, during which the agent stands still. The bundle leaves them out. */
+function refuseSchemas(): never {
+  throw new Error('the routes of the web UI cannot have schemas');
 }
 
 function serveApi(api: FastifyInstance, deps: UiDeps): void {

@@ -50,7 +50,7 @@ export function summarize({ name, instances, sidecars }: Tally): ServiceSummary 
   const last = instances.at(-1);
   const checks = new Set<HealthCheck>();
   for (const { Checks } of instances.concat(sidecars)) for (const check of Checks) checks.add(check);
-  const count = (status: string): number => checks.values().reduce((sum, { Status }) => sum + Number(Status === status), 0);
+  const count = (status: string): number => [...checks].filter(({ Status }) => Status === status).length;
   return {
     Name: name,
     Datacenter: last?.Node.Datacenter ?? '',
