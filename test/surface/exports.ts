@@ -16,7 +16,9 @@ export function exportEntries(): string[] {
       readonly exports: Readonly<Record<string, { readonly 'lictor-source': string }>>;
     };
     if (manifest.private === true) return [];
-    return Object.entries(manifest.exports).flatMap(([entry, { 'lictor-source': source }]) =>
+    // A pattern stands for files that are no modules.
+    const modules = Object.entries(manifest.exports).filter(([entry]) => !entry.includes('*'));
+    return modules.flatMap(([entry, { 'lictor-source': source }]) =>
       [...exportsOf(resolve(ROOT, 'packages', folder, source))].sort().map((name) => `${manifest.name}${entry.slice(1)} ${name}`),
     );
   });

@@ -52,7 +52,8 @@ describe('the event stream of the web UI', () => {
       `internal/ui/nodes internal/ui/node/server-1 internal/ui/catalog-overview health/state/any catalog/services?dc=dc1 kv/?keys
       session/list connect/intentions connect/intentions/explain?source=a&destination=b connect/ca/roots config/service-defaults
       discovery-chain/web acl/tokens acl/token/self acl/policies acl/roles acl/auth-methods acl/binding-rules agent/members agent/self
-      operator/raft/configuration operator/autopilot/state operator/autopilot/configuration peerings`.split(/\s+/);
+      operator/raft/configuration operator/autopilot/state operator/autopilot/configuration peerings connect/traffic
+      connect/intentions/suggest`.split(/\s+/);
     await agent.client.kv.put('a', 'b');
     const { latest } = await watch(
       agent,

@@ -87,6 +87,7 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
     answer: named('ProxySnapshotChange'),
     streamType: 'application/x-ndjson',
   },
+  reportTraffic: { route: 'POST /v1/agent/lictor/traffic', summary: 'Report the calls to a service', body: named('TrafficReport') },
   applyConfigEntries: {
     route: 'PUT /v1/config-batch',
     summary: 'Write all of the config entries, or none',

@@ -18,16 +18,27 @@ const ConfigEntry = {
   additionalProperties: true,
 };
 
-const trafficEdge = objectOf<api.TrafficEdge>(
+const calls = {
+  Protocol: enumOf('tcp', 'http'),
+  Allowed: integer,
+  Denied: integer,
+  Audited: integer,
+  Errors: integer,
+  LastOutcome: enumOf('allowed', 'denied', 'audited'),
+};
+
+const edgeReport = objectOf<Pick<api.EdgeReport, 'Source' | 'Destination'> & Partial<api.EdgeReport>>(
+  { Source: text, Destination: text },
   {
-    ...seenPair,
-    Protocol: enumOf('tcp', 'http'),
-    Allowed: integer,
-    Denied: integer,
-    Audited: integer,
-    Errors: integer,
-    LastOutcome: enumOf('allowed', 'denied', 'audited'),
+    ...calls,
+    SourcePeer: text,
+    Latency: integers,
+    LastDenial: objectOf<NonNullable<api.EdgeReport['LastDenial']>>({ Rule: text, Reason: text }),
   },
+);
+
+const trafficEdge = objectOf<api.TrafficEdge>(
+  { ...seenPair, ...calls },
   {
     SourcePeer: text,
     LatencyMs: objectOf<Required<api.TrafficEdge>['LatencyMs']>({ P50: number, P99: number }),
@@ -117,6 +128,7 @@ export const SCHEMAS = {
       Upstreams: listOf(objectOf<Partial<api.UpstreamName>>({}, { Name: text, Datacenter: text, IsQuery: boolean, Peer: text })),
     },
   ),
+  TrafficReport: objectOf<Partial<api.TrafficReport>>({}, { Edges: listOf(edgeReport), Truncated: boolean }),
   UiEvent: objectOf<api.UiEvent>({
     Path: text,
     Status: integer,
