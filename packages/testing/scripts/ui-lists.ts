@@ -46,7 +46,11 @@ for (const agent of [leader, cluster.agent]) {
       rounds.push(await measure(`${agent.httpAddress}/v1/internal/ui/${list}`));
     }
     const medians = (['bytes', 'wallMs', 'busyMs', 'stallMs'] as const).map(
-      (name) => `${name}=${rounds.map((round) => round[name]).sort((a, b) => a - b)[ROUNDS >> 1]?.toFixed(0)}`,
+      (name) =>
+        `${name}=${rounds
+          .map((round) => round[name])
+          .sort((a, b) => a - b)
+          [ROUNDS >> 1]?.toFixed(0)}`,
     );
     process.stdout.write(`${list} at ${agent.name}: ${medians.join(' ')}\n`);
   }

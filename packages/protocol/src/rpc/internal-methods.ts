@@ -1,12 +1,12 @@
 import { TOPOLOGY_KINDS } from '../api/index.ts';
 import { guard, object, oneOf, string } from '../schema/index.ts';
-import { accessTo, filtered, required } from './acl-rule.ts';
+import { accessTo, checked, filtered, required } from './acl-rule.ts';
 import type { InternalContract } from './internal-contract.ts';
 import { type MethodTable, nothing, READ } from './method-rules.ts';
 
 const listing = guard(object({ filter: string(), peer: string() }));
 const instances = filtered('node:read', 'service:read');
-const gatewayRead = required(({ gateway }: { readonly gateway: string }) => accessTo('service', 'read', gateway));
+const byGateway = guard(object({ gateway: string() }));
 
 /** The methods that require the permission for one service also filter the others in their answer. */
 export const INTERNAL_METHODS: Pick<MethodTable, keyof InternalContract> = {
@@ -15,8 +15,12 @@ export const INTERNAL_METHODS: Pick<MethodTable, keyof InternalContract> = {
   'Internal.ServiceSummaries': { ...READ, isRequest: listing, acl: instances },
   'Internal.ExportedServices': { ...READ, isRequest: guard(object({ peer: string() })), acl: filtered('service:read') },
   'Internal.CatalogOverview': { ...READ, isRequest: nothing, acl: required(() => accessTo('operator', 'read')) },
-  'Internal.GatewayServices': { ...READ, isRequest: guard(object({ gateway: string() })), acl: gatewayRead },
-  'Internal.GatewayIntentions': { ...READ, isRequest: guard(object({ gateway: string() })), acl: gatewayRead },
+  'Internal.GatewayServices': {
+    ...READ,
+    isRequest: byGateway,
+    acl: checked('service:read for the gateway; its services are filtered by service:read, and their instances by node:read'),
+  },
+  'Internal.GatewayIntentions': { ...READ, isRequest: byGateway, acl: required(({ gateway }) => accessTo('service', 'read', gateway)) },
   'Internal.ServiceTopology': {
     ...READ,
     isRequest: guard(object({ service: string(), kind: oneOf(...TOPOLOGY_KINDS) })),

@@ -1,4 +1,4 @@
-import { evaluateIntention, type IngressPlace, matchIntentions, ruleIdOf, unobserved, type Verdict } from '@lictor/mesh';
+import { evaluateIntention, type IngressPlace, matchIntentions, requireAccess, ruleIdOf, unobserved, type Verdict } from '@lictor/mesh';
 import { type Intention, LictorError, type RpcRequest, type Steps, type TopologyNeighbour, WILDCARD } from '@lictor/protocol';
 import { isHidden } from '../../queries/acl.ts';
 import { auditScopeOf } from '../../queries/audit-mode.ts';
@@ -36,7 +36,10 @@ export function createInternalReads(sliced: SlicedReads, place: IngressPlace, de
     'Internal.ServiceSummaries': sliced.endpoint([...MESH, ...IMPORTS], acrossPeers(listServices, checkServiceNodeFilter)),
     'Internal.ExportedServices': sliced.endpoint([servicesTable, configEntriesTable, peeringsTable], exportedServices),
     'Internal.CatalogOverview': sliced.endpoint(CATALOG, countHealth),
-    'Internal.GatewayServices': sliced.endpoint(MESH, (reader, { gateway }, context) => summarizeGateway(reader, gateway, place, context)),
+    'Internal.GatewayServices': sliced.endpoint(MESH, (reader, { gateway }, context) => {
+      requireAccess(context.authorizer, 'service', gateway, 'read');
+      return summarizeGateway(reader, gateway, place, context);
+    }),
     'Internal.GatewayIntentions': sliced.endpoint([servicesTable, configEntriesTable], gatewayIntentions),
     'Internal.ServiceTopology': sliced.endpoint(MESH, (reader, { service, kind }, context) =>
       findTopology(

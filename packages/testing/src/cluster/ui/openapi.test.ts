@@ -39,7 +39,7 @@ async function start() {
 /** The document leaves room for later fields. The answers of this version must have none that it lacks. */
 function faultsOf(value: unknown, schema: object | undefined, { components }: Document): unknown {
   const closed = JSON.parse(JSON.stringify({ allOf: [schema ?? false], components }), (_key, part: unknown) =>
-    part instanceof Object && 'properties' in part ? { additionalProperties: false, ...part } : part,
+    typeof part === 'object' && part !== null && 'properties' in part ? { additionalProperties: false, ...part } : part,
   ) as object;
   const validate = new Ajv2020({ keywords: ['components'], formats: { 'date-time': /^\d{4}-\d\d-\d\dT/ } }).compile(closed);
   return validate(value) ? [] : validate.errors;
@@ -82,9 +82,24 @@ describe('api/openapi.json', () => {
     await expect.poll(() => manage('GET connect/intentions/suggest')).toContain('"PassesBy"');
 
     const values: Readonly<Record<string, string>> = {
-      ...{ accessor: learner.accessor, action: 'stop', resource: 'key', name: 'a', dc: 'dc1', index: '0', wait: '1s', plan: 'true' },
-      ...{ id: 'web-sidecar-proxy', service: 'web', source: 'web', destination: 'api', window: '15m', series: 'true', watch: '/v1/kv/a' },
-      ...{ method: 'GET', path: '/', header: 'accept: text/plain' },
+      accessor: learner.accessor,
+      action: 'stop',
+      resource: 'key',
+      name: 'a',
+      dc: 'dc1',
+      index: '0',
+      wait: '1s',
+      plan: 'true',
+      id: 'web-sidecar-proxy',
+      service: 'web',
+      source: 'web',
+      destination: 'api',
+      window: '15m',
+      series: 'true',
+      watch: '/v1/kv/a',
+      method: 'GET',
+      path: '/',
+      header: 'accept: text/plain',
     };
     for (const { operationId, method, path, parameters = [], requestBody, responses } of operations) {
       const url = new URL(
