@@ -15,7 +15,7 @@ const MODULES = [`${ENVOY}@v1.40.0`, `${CONSUL}@v0.8.0`];
 
 /** Escape hatches may name any extension, so all of them have descriptors. */
 const PACKAGES = [
-  ...['extensions/...', 'config/bootstrap', 'config/route', 'service/discovery'].map((name) => `${ENVOY}/${name}/v3`),
+  ...['extensions/...', 'config/bootstrap', 'config/route', 'service/accesslog', 'service/discovery'].map((name) => `${ENVOY}/${name}/v3`),
   ...['acl', 'connectca', 'dataplane', 'dns', 'serverdiscovery'].map((name) => `${CONSUL}/pb${name}`),
   ...['xds/type/v3', 'udpa/type/v1'].map((name) => `github.com/cncf/xds/go/${name}`),
   ...['health', 'reflection'].map((name) => `google.golang.org/grpc/${name}`),

@@ -1167,6 +1167,11 @@ export interface Messages {
   'envoy.extensions.wasm.v3.WasmService': Fields<{ config: Messages['envoy.extensions.wasm.v3.PluginConfig']; singleton: boolean }>;
   'envoy.extensions.watchdog.backtrace_action.v3.BacktraceActionConfig': Fields<{ cooldown_duration: `${number}s` }>;
   'envoy.extensions.watchdog.profile_action.v3.ProfileActionConfig': Fields<{ profile_duration: `${number}s`; profile_path: string; max_profiles: number | string }>;
+  'envoy.service.accesslog.v3.StreamAccessLogsResponse': Fields<{  }>;
+  'envoy.service.accesslog.v3.StreamAccessLogsMessage': Fields<{ identifier: Messages['envoy.service.accesslog.v3.StreamAccessLogsMessage.Identifier']; http_logs: Messages['envoy.service.accesslog.v3.StreamAccessLogsMessage.HTTPAccessLogEntries']; tcp_logs: Messages['envoy.service.accesslog.v3.StreamAccessLogsMessage.TCPAccessLogEntries'] }>;
+  'envoy.service.accesslog.v3.StreamAccessLogsMessage.Identifier': Fields<{ node: Messages['envoy.config.core.v3.Node']; log_name: string }>;
+  'envoy.service.accesslog.v3.StreamAccessLogsMessage.HTTPAccessLogEntries': Fields<{ log_entry: ReadonlyArray<Messages['envoy.data.accesslog.v3.HTTPAccessLogEntry']> }>;
+  'envoy.service.accesslog.v3.StreamAccessLogsMessage.TCPAccessLogEntries': Fields<{ log_entry: ReadonlyArray<Messages['envoy.data.accesslog.v3.TCPAccessLogEntry']> }>;
   'envoy.service.discovery.v3.AdsDummy': Fields<{  }>;
   'envoy.service.discovery.v3.ResourceLocator': Fields<{ name: string; dynamic_parameters: Readonly<Record<string, string>> }>;
   'envoy.service.discovery.v3.ResourceName': Fields<{ name: string; dynamic_parameter_constraints: Messages['envoy.service.discovery.v3.DynamicParameterConstraints'] }>;
