@@ -39,6 +39,7 @@ export async function createGrpcServices(deps: GrpcApiDeps): Promise<ConnectionS
       StreamAggregatedResources: (call) => ads.serve(call, 'sotw'),
     },
     'grpc.health.v1.Health': healthService(names),
+    [ACCESS_LOG_SERVICE]: { StreamAccessLogs: (call) => accessLogs.serve(call) },
     'grpc.reflection.v1.ServerReflection': reflectionService(names),
     'grpc.reflection.v1alpha.ServerReflection': reflectionService(names),
     'hashicorp.consul.dns.DNSService': dnsService(deps),
@@ -50,7 +51,5 @@ export async function createGrpcServices(deps: GrpcApiDeps): Promise<ConnectionS
     }),
   };
   for (const name of names()) await slices.run(loadProtoType(name));
-  // Its messages are read without descriptors, so reflection could not describe it.
-  const unlisted: GrpcServices = { [ACCESS_LOG_SERVICE]: { StreamAccessLogs: (call) => accessLogs.serve(call) } };
-  return new GrpcServer({ ...services, ...unlisted, ...HTTP_ONLY_SERVICES }, config.grpc, { ...deps, slices });
+  return new GrpcServer({ ...services, ...HTTP_ONLY_SERVICES }, config.grpc, { ...deps, slices });
 }

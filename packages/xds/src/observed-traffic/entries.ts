@@ -1,6 +1,7 @@
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
 import { CLIENT_CERT_HEADER } from '@lictor/mesh';
 import { LictorError } from '@lictor/protocol';
+import { protoRegistry } from '../proto/registry.ts';
 
 export const ACCESS_LOG_SERVICE = 'envoy.service.accesslog.v3.AccessLogService';
 /** Envoy knows the serial number of a certificate's issuer only from a chain that it has verified. */
@@ -82,45 +83,57 @@ class Cursor extends BinaryReader {
 }
 
 type Read = (cursor: Cursor) => unknown;
-/** By the field numbers of envoy/data/accesslog/v3/accesslog.proto and envoy/service/accesslog/v3/als.proto. */
+/** By the numbers of the fields. */
 type Fields = Readonly<Record<number, Read>>;
+/** The fields of a message to read, by their names. In a map the names are its keys. */
+interface Selection {
+  readonly [name: string]: Read | Selection;
+}
 type TextField = { [Name in keyof LoggedCall]: string extends LoggedCall[Name] ? Name : never }[keyof LoggedCall];
 
 const TCP_PERIODIC = 2;
 const DOWNSTREAM_PERIODIC = 5;
 
-const RBAC_METADATA = message({
-  1: mapEntry({ enforced_engine_result: message({ 3: text('enforced') }), shadow_engine_result: message({ 3: text('shadow') }) }),
-});
-const PEER_CERTIFICATE = message({ 1: message({ 1: text('callerUri') }) });
-const TLS = message({ 3: text('serverName'), 5: PEER_CERTIFICATE });
-const DURATION = message({ 1: (at) => (at.call.durationMs += at.uint32() * 1000), 2: (at) => (at.call.durationMs += at.uint32() / 1e6) });
-const FAILURE: Read = (at) => (at.call.hasUpstreamFailed = at.bool());
-/** UH, UT, UR, UF, UC and UO. */
-const RESPONSE_FLAGS = message({ 2: FAILURE, 3: FAILURE, 5: FAILURE, 6: FAILURE, 7: FAILURE, 8: FAILURE });
-const TAGS = mapEntry({
-  [ISSUER_TAG]: (at) => (at.call.hasValidChain = /^\w/.test(at.text())),
-  [REMINDER_TAG]: (at) => (at.call.isReminder = at.text() === 'true'),
-});
-const CONNECTION = message({ 1: (at) => (at.call.hasReceived = at.bool()) });
-const COMMON = message({
-  4: TLS,
-  16: RESPONSE_FLAGS,
-  17: message({ 1: mapEntry({ 'envoy.filters.http.rbac': RBAC_METADATA, 'envoy.filters.network.rbac': RBAC_METADATA }) }),
-  22: TAGS,
-  23: DURATION,
-  25: text('terminationDetails'),
-  28: text('handshakeFailure'),
-  33: (at) => (at.call.isOpen = [TCP_PERIODIC, DOWNSTREAM_PERIODIC].includes(at.uint32())),
-});
-const GRPC_STATUS = mapEntry({ 'grpc-status': text('grpcStatus') });
-const REQUEST = message({ 13: mapEntry({ [CLIENT_CERT_HEADER]: text('relayedCert') }) });
-const RESPONSE = message({ 1: message({ 1: (at) => (at.call.status = at.uint32()) }), 4: GRPC_STATUS, 5: GRPC_STATUS });
-const STREAM_MESSAGE: Fields = {
-  1: message({ 2: (at) => (at.logName = at.text()) }),
-  2: message({ 1: entry('http', { 1: COMMON, 3: REQUEST, 4: RESPONSE }) }),
-  3: message({ 1: entry('tcp', { 1: COMMON, 2: CONNECTION }) }),
+const RBAC_METADATA: Selection = {
+  fields: { enforced_engine_result: { string_value: text('enforced') }, shadow_engine_result: { string_value: text('shadow') } },
 };
+const FAILURE: Read = (at) => (at.call.hasUpstreamFailed = at.bool());
+const COMMON: Selection = {
+  tls_properties: { tls_sni_hostname: text('serverName'), peer_certificate_properties: { subject_alt_name: { uri: text('callerUri') } } },
+  response_flags: {
+    no_healthy_upstream: FAILURE,
+    upstream_request_timeout: FAILURE,
+    upstream_remote_reset: FAILURE,
+    upstream_connection_failure: FAILURE,
+    upstream_connection_termination: FAILURE,
+    upstream_overflow: FAILURE,
+  },
+  metadata: { filter_metadata: { 'envoy.filters.http.rbac': RBAC_METADATA, 'envoy.filters.network.rbac': RBAC_METADATA } },
+  custom_tags: {
+    [ISSUER_TAG]: (at) => (at.call.hasValidChain = /^\w/.test(at.text())),
+    [REMINDER_TAG]: (at) => (at.call.isReminder = at.text() === 'true'),
+  },
+  duration: { seconds: (at) => (at.call.durationMs += at.uint32() * 1000), nanos: (at) => (at.call.durationMs += at.uint32() / 1e6) },
+  connection_termination_details: text('terminationDetails'),
+  downstream_transport_failure_reason: text('handshakeFailure'),
+  access_log_type: (at) => (at.call.isOpen = [TCP_PERIODIC, DOWNSTREAM_PERIODIC].includes(at.uint32())),
+};
+const GRPC_STATUS: Selection = { 'grpc-status': text('grpcStatus') };
+const HTTP_ENTRY: Selection = {
+  common_properties: COMMON,
+  request: { request_headers: { [CLIENT_CERT_HEADER]: text('relayedCert') } },
+  response: {
+    response_code: { value: (at) => (at.call.status = at.uint32()) },
+    response_headers: GRPC_STATUS,
+    response_trailers: GRPC_STATUS,
+  },
+};
+const TCP_ENTRY: Selection = {
+  common_properties: COMMON,
+  connection_properties: { received_bytes: (at) => (at.call.hasReceived = at.bool()) },
+};
+
+let streamFields: Fields | undefined;
 
 /**
  * Reads a `StreamAccessLogsMessage`. Only the first of a stream has the log's name. There is an entry for every request, so all other fields are
@@ -129,13 +142,31 @@ const STREAM_MESSAGE: Fields = {
  */
 export function decodeAccessLogs(bytes: Uint8Array): { readonly logName: string; readonly calls: readonly LoggedCall[] } {
   if (bytes.length > MAX_MESSAGE_BYTES) throw new LictorError('too-large', `a message of access logs may have ${MAX_MESSAGE_BYTES} bytes`);
+  streamFields ??= fieldsOf('envoy.service.accesslog.v3.StreamAccessLogsMessage', {
+    identifier: { log_name: (at) => (at.logName = at.text()) },
+    http_logs: { log_entry: entry('http', fieldsOf('envoy.data.accesslog.v3.HTTPAccessLogEntry', HTTP_ENTRY)) },
+    tcp_logs: { log_entry: entry('tcp', fieldsOf('envoy.data.accesslog.v3.TCPAccessLogEntry', TCP_ENTRY)) },
+  });
   const cursor = new Cursor(bytes);
   try {
-    cursor.readFields(STREAM_MESSAGE, bytes.length);
+    cursor.readFields(streamFields, bytes.length);
   } catch (cause) {
     throw cause instanceof LictorError ? cause : new LictorError('invalid-argument', 'malformed access logs', { cause });
   }
   return { logName: cursor.logName, calls: cursor.calls };
+}
+
+/** Looks up the selected fields in the generated descriptors. */
+function fieldsOf(typeName: string, selection: Selection): Fields {
+  const reads = Object.entries(selection).map(([name, selected]): [number, Read] => {
+    const field = protoRegistry.getMessage(typeName)?.fields.find((each) => each.name === name);
+    if (field === undefined) throw new Error(`${typeName} has no field ${name}`);
+    const readOf = (value: Read | Selection): Read =>
+      typeof value === 'function' ? value : message(fieldsOf(field.message?.typeName ?? name, value));
+    if (field.fieldKind !== 'map') return [field.number, readOf(selected)];
+    return [field.number, mapEntry(new Map(Object.entries(selected as Selection).map(([key, value]) => [key, readOf(value)])))];
+  });
+  return Object.fromEntries(reads);
 }
 
 function message(fields: Fields): Read {
@@ -146,8 +177,7 @@ function text(name: TextField): Read {
   return (at) => (at.call[name] = at.text());
 }
 
-function mapEntry(values: Readonly<Record<string, Read>>): Read {
-  const byKey = new Map(Object.entries(values));
+function mapEntry(byKey: ReadonlyMap<string, Read>): Read {
   return message({ 1: (at) => (at.key = at.text()), 2: (at) => (byKey.get(at.key) ?? skipValue)(at) });
 }
 
