@@ -147,7 +147,7 @@ describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('dataplanes
         signOwn: 'PermissionDenied',
         dnsAnswers: 0,
         health: { status: 'SERVING' },
-        services: { service: { length: 9 } },
+        services: { service: { length: 10 } },
         files: 1,
       },
       loggedIn: {
