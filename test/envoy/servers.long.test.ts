@@ -63,9 +63,9 @@ describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('Envoy amon
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'lictor-servers-'));
     [grpcPort = 0, admin = 0, dns = 0, own = 0, first = 0, second = 0] = await freePorts(6);
-    const hcl = (name: string) =>
+    const hclOf = (name: string) =>
       `ports { grpc = ${grpcPort} } addresses { grpc = "${hostOf(name)}" } autopilot { cleanup_dead_servers = false }`;
-    cluster = await startCluster({ servers: 3, acl: true, faults: true, clock: 'manual', hcl });
+    cluster = await startCluster({ servers: 3, acl: true, faults: true, clock: 'manual', hclOf });
     healthy = await cluster.leader();
     cutOff = cluster.servers.find((server) => server !== healthy)!;
     const credentials = { type: 'static', static: { token: TOKEN.SecretID } };

@@ -13,8 +13,10 @@ export interface ClusterOptions {
   readonly servers?: number;
   /** The number of client agents. Default 0. */
   readonly clients?: number;
-  /** Additional configuration of every agent, as in a file. A function gets the agent's name, such as `server-1`. */
-  readonly hcl?: string | ((agent: string) => string);
+  /** Additional configuration of every agent, as in a file. */
+  readonly hcl?: string;
+  /** More configuration for the agent with this name, such as `server-1`. */
+  readonly hclOf?: (agent: string) => string;
   /** With true, ACLs deny by default, and each agent's `client` has `cluster.managementToken`. `hcl` can change the settings. Default false. */
   readonly acl?: boolean;
   /** With `manual`, `cluster.clock` moves the time of all agents. Default `system`. */
@@ -165,7 +167,7 @@ async function createCluster(options: ClusterOptions): Promise<LocalCluster> {
   const agents = places.map(({ name, isServer, ports }) => {
     const plan = { name, dataDir: join(folder, name), ports, expect: isServer ? servers : 0, joins: places.length > 1 ? joins : [] };
     return new TestAgent(name, {
-      hcl: [agentConfig(plan), managementToken === undefined ? '' : aclConfig(managementToken), typeof hcl === 'string' ? hcl : hcl(name)],
+      hcl: [agentConfig(plan), managementToken === undefined ? '' : aclConfig(managementToken), hcl, options.hclOf?.(name) ?? ''],
       token: managementToken,
       machine: machineOf(name, clock, faults),
       timing: manual === undefined ? QUICK_TIMING : CALM_TIMING,
