@@ -62,7 +62,9 @@ describe(`the history of clients of three servers under faults (seed ${SEED})`, 
         await fault.run(cluster, leader, follower);
         await cluster.agreed();
       }
+      const holdsBefore = locks.holds.length;
       await calm();
+      await expect.poll(() => locks.holds.length).toBeGreaterThan(holdsBefore);
       await Promise.all([load.stop(), locks.stop()]);
       const elapsedS = (performance.now() - startedMs) / 1000;
       await sameEverywhere(load.keys);
@@ -74,7 +76,6 @@ describe(`the history of clients of three servers under faults (seed ${SEED})`, 
       );
       expect(failures.map(explainFailure).join('\n\n')).toBe('');
       expect(checkFencing(locks.holds)).toEqual([]);
-      expect(locks.holds.length).toBeGreaterThan(0);
       expect(load.operations.slice(-load.keys.length * 3).every(({ outcome }) => outcome.status === 'ok')).toBe(true);
       expect(checked).toBeGreaterThan(OPERATIONS_MIN);
     },

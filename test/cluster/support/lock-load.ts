@@ -32,9 +32,10 @@ export class LockLoad {
       const session = (await this.#ask<{ ID: string }>('PUT', '/v1/session/create', '{"LockDelay":"0s"}'))?.ID;
       if (session !== undefined) {
         await this.#hold(client, session);
-        await this.#ask('PUT', `/v1/session/destroy/${session}`);
+        // The session has no TTL, so it would keep the lock for good if a fault swallowed this request.
+        while (!this.#stopped && (await this.#ask('PUT', `/v1/session/destroy/${session}`)) === undefined) await pause();
       }
-      await new Promise((wake) => setTimeout(wake, PAUSE_MS));
+      await pause();
     }
   }
 
@@ -59,4 +60,8 @@ export class LockLoad {
       return undefined;
     }
   }
+}
+
+function pause(): Promise<void> {
+  return new Promise((wake) => setTimeout(wake, PAUSE_MS));
 }
