@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { findEnvoy } from '@lictor/test-kit';
 import { describe, expect, it } from 'vitest';
 import type { Row } from './row.ts';
 import { ROWS } from './rows/index.ts';
@@ -24,6 +25,8 @@ describe('docs/benchmarks.md', () => {
     const tables = [...PAGE.matchAll(/^\| measurement \|.*\n\|-.*\n((?:\|.*\n)*)/gm)].map(([, rows = '']) => rows);
     const names = [...tables.join('').matchAll(/^\| ([^|]+) \|/gm)].map(([, name = '']) => name);
     expect(names.length).toBeGreaterThan(30);
-    expect(names.filter((name) => !ROWS.some((known) => known.name === name))).toEqual([]);
+    // The bench has these rows only where Envoy is installed.
+    const measurable = names.filter((name) => findEnvoy() !== undefined || !name.startsWith('L7 beside Envoy'));
+    expect(measurable.filter((name) => !ROWS.some((known) => known.name === name))).toEqual([]);
   });
 });
