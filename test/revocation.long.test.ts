@@ -34,7 +34,12 @@ describe('two callers of one service', () => {
     const proxies = ['echo', 'alice', 'bob'].map((name) => agent.spawn('lictor', 'connect', 'proxy', '-sidecar-for', name));
     aliceProxy = proxies[1] as TestProcess;
     await Promise.all(proxies.map((proxy) => proxy.waitFor(/ready to serve/)));
-    for (const name of ['alice', 'bob'] as const) await until(() => echoes(upstream[name]), `${name} reaches echo`);
+    const logs = (): string => [agent.process, ...proxies].map(({ name, output }) => `${name}:\n${output.slice(0, 4000)}`).join('\n');
+    for (const name of ['alice', 'bob'] as const)
+      await until(
+        () => echoes(upstream[name]),
+        () => `${name} reaches echo\n${logs()}`,
+      );
   });
   afterAll(async () => {
     await agent.stop();

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createTestCa } from '../../packages/pki/src/testing/index.ts';
 import { commandTable } from '../../packages/cli/src/commands/table.ts';
 import { run } from '../../packages/cli/src/testing/run.ts';
-import { until, freePorts, LICTOR, sidecarPorts, TestProcess } from '../support/process.ts';
+import { until, freePortRange, freePorts, LICTOR, TestProcess } from '../support/process.ts';
 
 /**
  * Unique secrets are put in every input that takes one, processes log at the lowest level, and all outputs are searched for them
@@ -84,7 +84,7 @@ beforeAll(async () => {
   const ca = await createTestCa({ nowMs: Date.now() });
   const caKey = ca.signer.key.pem.reveal();
   keepSecret('private key of the CA', caKey);
-  const { min, max } = sidecarPorts();
+  const { min, max } = await freePortRange();
   const config = {
     ports: { http, dns, grpc, grpc_tls: -1, server, serf_lan: lan, serf_wan: wan, sidecar_min_port: min, sidecar_max_port: max },
     enable_debug: true,

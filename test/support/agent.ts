@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Finished, freePorts, LICTOR, run, sidecarPorts, sidecarPortsFlag, TestProcess } from './process.ts';
+import { type Finished, freePortRange, freePorts, LICTOR, type PortRange, run, sidecarPortsFlag, TestProcess } from './process.ts';
 
 const PORT_FLAGS = ['http', 'dns', 'grpc', 'server', 'serf-lan', 'serf-wan'] as const;
 
@@ -12,15 +12,16 @@ export class TestAgent {
   readonly ports: Readonly<Record<(typeof PORT_FLAGS)[number], number>>;
   process!: TestProcess;
   readonly #started: TestProcess[] = [];
-  readonly sidecarPorts = sidecarPorts();
+  readonly sidecarPorts: PortRange;
 
-  private constructor(ports: readonly number[]) {
+  private constructor(ports: readonly number[], sidecarPorts: PortRange) {
+    this.sidecarPorts = sidecarPorts;
     this.ports = Object.fromEntries(PORT_FLAGS.map((name, position) => [name, ports[position] ?? 0])) as TestAgent['ports'];
     this.address = `127.0.0.1:${this.ports.http}`;
   }
 
   static async create(): Promise<TestAgent> {
-    return new TestAgent(await freePorts(PORT_FLAGS.length));
+    return new TestAgent(await freePorts(PORT_FLAGS.length), await freePortRange());
   }
 
   get environment(): NodeJS.ProcessEnv {

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 export { findConsul } from '../../packages/conformance/src/differential/agents.ts';
-import { until, freePorts, sidecarPorts, sidecarPortsFlag, TestProcess } from './process.ts';
+import { until, freePortRange, freePorts, type PortRange, sidecarPortsFlag, TestProcess } from './process.ts';
 
 const PORT_FLAGS = ['http', 'dns', 'grpc', 'server', 'serf-lan', 'serf-wan'] as const;
 
@@ -12,12 +12,12 @@ export class ConsulAgent {
   readonly address: string;
   readonly #process: TestProcess;
 
-  private constructor(program: string, ports: readonly number[]) {
+  private constructor(program: string, ports: readonly number[], sidecarPorts: PortRange) {
     const flags = PORT_FLAGS.map((name, position) => `-${name}-port=${ports[position] ?? 0}`);
     this.address = `127.0.0.1:${ports[0] ?? 0}`;
     this.#process = new TestProcess(
       program,
-      ['agent', '-dev', '-bind=127.0.0.1', '-node=real', '-log-level=err', sidecarPortsFlag(sidecarPorts()), ...flags],
+      ['agent', '-dev', '-bind=127.0.0.1', '-node=real', '-log-level=err', sidecarPortsFlag(sidecarPorts), ...flags],
       {
         cwd: this.folder,
       },
@@ -25,7 +25,7 @@ export class ConsulAgent {
   }
 
   static async start(program: string): Promise<ConsulAgent> {
-    const agent = new ConsulAgent(program, await freePorts(PORT_FLAGS.length));
+    const agent = new ConsulAgent(program, await freePorts(PORT_FLAGS.length), await freePortRange());
     await until(async () => {
       const answer = await fetch(`http://${agent.address}/v1/connect/ca/roots`).then(
         (response) => response.text(),

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { TestProcess, type TestProcessOptions } from '../../packages/test-kit/src/index.ts';
 
-export { freePorts } from '../../packages/protocol/src/testing/index.ts';
+export { freePortRange, freePorts } from '../../packages/protocol/src/testing/index.ts';
 export { type Finished, run, TestProcess, until } from '../../packages/test-kit/src/index.ts';
 
 export const ROOT = resolve(import.meta.dirname, '../..');
@@ -31,17 +31,6 @@ export function isRunning(pid: number): boolean {
 export interface PortRange {
   readonly min: number;
   readonly max: number;
-}
-
-let ranges = 0;
-
-/**
- * Returns ports for the sidecars of one agent. Each agent has its own range, because test files run at the same time. The ranges are outside of
- * Consul's, which begins at 21000, and below the ports that the system assigns.
- */
-export function sidecarPorts(): PortRange {
-  const min = 10_000 + (process.pid % 200) * 50 + (ranges++ % 5) * 10;
-  return { min, max: min + 9 };
 }
 
 export function sidecarPortsFlag({ min, max }: PortRange): string {

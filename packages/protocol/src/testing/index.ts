@@ -1,5 +1,5 @@
 export { FakeClock } from './clock.ts';
-export { freePort, freePorts } from './free-ports.ts';
+export { freePort, freePortRange, freePorts } from './free-ports.ts';
 export { MemoryLogger, type LogLine } from './logger.ts';
 export { seededRandom } from './random.ts';
 export { SteadyClock } from './steady-clock.ts';
