@@ -85,20 +85,26 @@ describe(`the history of clients of three servers under faults (seed ${SEED})`, 
   it('is not linearizable with stale reads through a server that is cut off', async ({ skip }) => {
     if (!cluster.network.canCut) return skip('this needs a network that can be cut');
     const [cutOff] = await cluster.followers();
-    const load = new HistoryLoad({
-      servers: cluster.servers,
-      // The checker tries every order of a wrong history, and their number grows with the clients that write the same key.
-      clients: 8,
-      prefix: 'stale',
-      keys: 2,
-      random: clientRandom,
-      readModes: ['?stale'],
-    });
     isolate(cluster.network, cutOff?.number ?? 0, cluster.servers.length);
-    await calm();
+    let attempt = 0;
+    // Writes with an unknown outcome can explain all stale reads of a short history, so it may take another history.
+    const operations = await until(async () => {
+      const load = new HistoryLoad({
+        servers: cluster.servers,
+        // The checker tries every order of a wrong history, and their number grows with the clients that write the same key.
+        clients: 8,
+        prefix: `stale-${attempt++}`,
+        keys: 2,
+        random: clientRandom,
+        readModes: ['?stale'],
+      });
+      await calm();
+      await load.stop();
+      return checkHistory(load.operations).failures.length === load.keys.length && load.operations;
+    }, 'the checker refuses the history of each key');
     cluster.network.heal();
-    await load.stop();
-    expect(checkHistory(load.operations).failures.map(({ operation }) => operation.call.kind)).toEqual(['get', 'get']);
+    // The checker names the first operation without an explanation, which can be a write after the stale read. The reads must be the cause.
+    expect(checkHistory(operations.filter(({ call }) => call.kind !== 'get')).failures.map(explainFailure)).toEqual([]);
   });
 
   /** Waits until all servers return the same values from their own state. */
