@@ -15,7 +15,7 @@ const HELP = `Usage: npm run bench -- [options]
   --page=FILE      also writes them into the tables of a page, such as docs/benchmarks.md
   --list           prints the rows' names
 
-LICTOR_BENCH_CONSUL names a Consul to compare with.
+LICTOR_BENCH_CONSUL names a Consul to compare with, and LICTOR_BENCH_BASELINE another build of Lictor for the sidecars' rows.
 `;
 
 const { values } = parseArgs({

@@ -1,196 +1,80 @@
-import { connect, createServer, type Server, type Socket } from 'node:net';
-import { freePort } from '@lictor/protocol/testing';
 import type { Rate } from '../load/rate.ts';
-import { median, type Row } from '../row.ts';
-import { DevAgent, type Target } from '../targets/target.ts';
+import { type Row, summarize } from '../row.ts';
+import { BASELINE, type Target } from '../targets/target.ts';
+import { echoMedian, echoRate, newConnections, type Pair, throughput, withPair } from './sidecar-pair.ts';
 
-const MIB = 2 ** 20;
+const DURATION_MS = 3000;
+const TURNS = 12;
 
-/** The application drops the bytes of a connection that begins with this byte, and echoes all others. */
-const SINK = 's'.charCodeAt(0);
+interface PairMeasurement extends Omit<Row, 'measure'> {
+  /** Set when a pair gives one value, which a second turn would only repeat. */
+  readonly isOnce?: true;
+  readonly measure: (pair: Pair, durationMs: number) => Promise<number | Rate>;
+}
 
-/** Measurements of connections through two sidecars on loopback. */
-export const proxyRows: readonly Row[] = [
-  pairRow('proxy: first echo of two sidecars', 'ms', 'less', { atMost: 1500 }, (pair) => Promise.resolve(pair.firstEchoMs)),
-  pairRow('proxy: new connections', 'conn/s', 'more', { ratio: 3 }, (pair) => newConnections(pair, 8, 3000)),
-  pairRow('proxy: echo p50', 'us', 'less', { ratio: 1 }, (pair) => echoMedian(pair.port, 3000)),
-  pairRow('proxy: echoes on 32 connections', 'echo/s', 'more', { ratio: 1 }, (pair) => echoRate(pair, 32, 3000)),
-  pairRow('proxy: one stream', 'Gbit/s', 'more', { ratio: 0.8 }, (pair) => throughput(pair.port, 1, 3000)),
-  pairRow('proxy: 8 streams', 'Gbit/s', 'more', { ratio: 0.8 }, (pair) => throughput(pair.port, 8, 3000)),
-  pairRow('proxy: memory of both sidecars after load', 'MiB', 'less', { atMost: 160 }, async (pair) => {
-    await echoRate(pair, 32, 2000);
-    await throughput(pair.port, 1, 1000);
-    return pair.agent.othersRssMib();
-  }),
+const MEASUREMENTS: readonly PairMeasurement[] = [
+  {
+    name: 'first echo of two sidecars',
+    unit: 'ms',
+    better: 'less',
+    goal: { atMost: 1500 },
+    isOnce: true,
+    measure: async (pair) => pair.firstEchoMs,
+  },
+  { name: 'new connections', unit: 'conn/s', better: 'more', goal: { ratio: 3 }, measure: (pair, ms) => newConnections(pair, 8, ms) },
+  { name: 'echo p50', unit: 'us', better: 'less', goal: { ratio: 1 }, measure: (pair, ms) => echoMedian(pair.port, ms) },
+  { name: 'echoes on 32 connections', unit: 'echo/s', better: 'more', goal: { ratio: 1 }, measure: (pair, ms) => echoRate(pair, 32, ms) },
+  { name: 'one stream', unit: 'Gbit/s', better: 'more', goal: { ratio: 0.8 }, measure: (pair, ms) => throughput(pair.port, 1, ms) },
+  { name: '8 streams', unit: 'Gbit/s', better: 'more', goal: { ratio: 0.8 }, measure: (pair, ms) => throughput(pair.port, 8, ms) },
+  {
+    name: 'memory of both sidecars after load',
+    unit: 'MiB',
+    better: 'less',
+    goal: { atMost: 160 },
+    isOnce: true,
+    measure: memoryAfterLoad,
+  },
 ];
 
-interface Pair {
-  readonly agent: DevAgent;
-  /** Port of the upstream listener. */
-  readonly port: number;
-  readonly firstEchoMs: number;
+/** Measurements of connections through two sidecars on loopback. */
+export const proxyRows: readonly Row[] = MEASUREMENTS.flatMap((measurement) => [
+  {
+    ...measurement,
+    name: `proxy: ${measurement.name}`,
+    measure: (target) => withPair(target, (pair) => measurement.measure(pair, DURATION_MS)),
+  },
+  ...(BASELINE === undefined ? [] : [baselineRow(measurement, BASELINE)]),
+]);
+
+async function memoryAfterLoad(pair: Pair): Promise<number> {
+  await echoRate(pair, 32, 2000);
+  await throughput(pair.port, 1, 1000);
+  return pair.agent.othersRssMib();
 }
 
-type MeasurePair = (pair: Pair) => Promise<number | Rate>;
-
-function pairRow(name: string, unit: string, better: Row['better'], goal: Row['goal'], measure: MeasurePair): Row {
-  return { name, unit, better, goal, measure: (target) => withPair(target, measure) };
+/** The value as a percentage of another build's. Two processes of the same build differ by a few percent, which the goal allows. */
+function baselineRow(measurement: PairMeasurement, baseline: Target): Row {
+  const { name, better } = measurement;
+  return {
+    name: `L4 against the baseline: ${name}`,
+    unit: '%',
+    better,
+    goal: better === 'more' ? { atLeast: 95 } : { atMost: 105 },
+    only: 'lictor',
+    measure: (target) => withPair(target, (own) => withPair(baseline, (other) => compare(measurement, own, other))),
+  };
 }
 
-async function withPair(target: Target, measure: MeasurePair): Promise<number | Rate> {
-  const service = await serve();
-  const agent = await DevAgent.start(target);
-  try {
-    const port = await freePort();
-    await agent.api('PUT', '/v1/agent/service/register', { Name: 'echo', Port: portOf(service), Connect: { SidecarService: {} } });
-    const upstreams = [{ DestinationName: 'echo', LocalBindPort: port }];
-    await agent.api('PUT', '/v1/agent/service/register', { Name: 'web', Connect: { SidecarService: { Proxy: { Upstreams: upstreams } } } });
-    const startedMs = performance.now();
-    for (const name of ['echo', 'web']) agent.spawn('connect', 'proxy', '-sidecar-for', name, '-log-level', 'error');
-    await firstEcho(port);
-    const firstEchoMs = performance.now() - startedMs;
-    return await measure({ agent, port, firstEchoMs });
-  } finally {
-    await agent.stop();
-    service.close();
+/** Measures two pairs in short turns (A B, B A, ...), so that changes in the machine's speed affect both alike. */
+async function compare({ measure, isOnce }: PairMeasurement, own: Pair, other: Pair): Promise<number> {
+  const [ownValues, otherValues]: [(number | Rate)[], (number | Rate)[]] = [[], []];
+  const sides = [
+    [own, ownValues],
+    [other, otherValues],
+  ] as const;
+  if (!isOnce) for (const [pair] of sides) await measure(pair, DURATION_MS / 3);
+  for (let turn = 0; turn < (isOnce ? 1 : TURNS); turn++) {
+    for (const [pair, values] of turn % 2 === 0 ? sides : sides.toReversed()) values.push(await measure(pair, DURATION_MS / TURNS));
   }
-}
-
-async function firstEcho(port: number): Promise<void> {
-  for (let attempt = 0; attempt < 3000; attempt++) {
-    if (await echoOnce(port).catch(() => false)) return;
-    await new Promise((wake) => setTimeout(wake, 10));
-  }
-  throw new Error('no echo');
-}
-
-function echoOnce(port: number): Promise<boolean> {
-  return new Promise((done, fail) => {
-    const socket = connect(port, '127.0.0.1', () => socket.write('x'));
-    socket.on('data', () => {
-      done(true);
-      socket.destroy();
-    });
-    socket.on('error', fail);
-    socket.on('close', () => done(false));
-  });
-}
-
-async function newConnections({ port, agent }: Pair, workers: number, durationMs: number): Promise<Rate> {
-  await Promise.all(Array.from({ length: workers }, () => echoOnce(port)));
-  const beforeMs = agent.othersProcessorMs();
-  const endMs = performance.now() + durationMs;
-  let completed = 0;
-  await Promise.all(
-    Array.from({ length: workers }, async () => {
-      while (performance.now() < endMs) if (await echoOnce(port)) completed++;
-    }),
-  );
-  const processorMs = agent.othersProcessorMs() - beforeMs;
-  return { perSecond: (completed / durationMs) * 1000, processorUs: (processorMs / completed) * 1000 };
-}
-
-async function echoMedian(port: number, durationMs: number): Promise<number> {
-  const socket = await open(port);
-  const timings: number[] = [];
-  const endMs = performance.now() + durationMs;
-  while (performance.now() < endMs) {
-    const startedMs = performance.now();
-    await exchange(socket);
-    timings.push((performance.now() - startedMs) * 1000);
-  }
-  socket.destroy();
-  return median(timings.slice(Math.floor(timings.length / 4)));
-}
-
-async function echoRate({ port, agent }: Pair, connections: number, durationMs: number): Promise<Rate> {
-  const sockets = await Promise.all(Array.from({ length: connections }, () => open(port)));
-  const beforeMs = agent.othersProcessorMs();
-  const endMs = performance.now() + durationMs;
-  let completed = 0;
-  await Promise.all(
-    sockets.map(async (socket) => {
-      while (performance.now() < endMs) {
-        await exchange(socket);
-        completed++;
-      }
-      socket.destroy();
-    }),
-  );
-  const processorMs = agent.othersProcessorMs() - beforeMs;
-  return { perSecond: (completed / durationMs) * 1000, processorUs: (processorMs / completed) * 1000 };
-}
-
-const MESSAGE = Buffer.alloc(64, 'x');
-
-function exchange(socket: Socket): Promise<void> {
-  return new Promise((done, fail) => {
-    let missing = MESSAGE.length;
-    const onData = (chunk: Buffer): void => {
-      missing -= chunk.length;
-      if (missing > 0) return;
-      socket.off('data', onData);
-      socket.off('close', fail);
-      done();
-    };
-    socket.on('data', onData);
-    socket.once('close', fail);
-    socket.write(MESSAGE);
-  });
-}
-
-/** Measures throughput by the bytes that the client has written. The application drops them. */
-async function throughput(port: number, streams: number, durationMs: number): Promise<number> {
-  const chunk = Buffer.alloc(256 * 1024, SINK);
-  const sockets = await Promise.all(Array.from({ length: streams }, () => open(port)));
-  const endMs = performance.now() + durationMs;
-  const startedMs = performance.now();
-  await Promise.all(
-    sockets.map(
-      (socket) =>
-        new Promise<void>((done, fail) => {
-          socket.on('error', fail);
-          const pump = (): void => {
-            while (performance.now() < endMs) if (!socket.write(chunk)) return void socket.once('drain', pump);
-            done();
-          };
-          pump();
-        }),
-    ),
-  );
-  const bytes = sockets.reduce((sum, socket) => sum + socket.bytesWritten - socket.writableLength, 0);
-  const elapsedMs = performance.now() - startedMs;
-  for (const socket of sockets) socket.destroy();
-  if (bytes < MIB) throw new Error('nothing went through');
-  return (bytes * 8) / elapsedMs / 1e6;
-}
-
-function serve(): Promise<Server> {
-  return new Promise((listening) => {
-    const server = createServer({ noDelay: true }, (socket) => {
-      socket.on('error', () => undefined);
-      socket.once('data', (first: Buffer) => {
-        if (first[0] === SINK) {
-          socket.resume();
-          return;
-        }
-        socket.write(first);
-        socket.pipe(socket);
-      });
-    });
-    server.listen(0, '127.0.0.1', () => listening(server));
-  });
-}
-
-function portOf(server: Server): number {
-  const address = server.address();
-  return typeof address === 'object' && address !== null ? address.port : 0;
-}
-
-function open(port: number): Promise<Socket> {
-  return new Promise((resolve, reject) => {
-    const socket = connect(port, '127.0.0.1', () => resolve(socket));
-    socket.setNoDelay(true);
-    socket.once('error', reject);
-  });
+  return (summarize(ownValues).value / summarize(otherValues).value) * 100;
 }

@@ -17,6 +17,9 @@ export const LICTOR: Target = { name: 'lictor', command: join(ROOT, 'packages/cl
 /** Consul 1.8.7, whose path is in LICTOR_BENCH_CONSUL. docs/hacking.md explains how to get it. */
 export const CONSUL: Target | undefined =
   process.env['LICTOR_BENCH_CONSUL'] === undefined ? undefined : { name: 'consul', command: process.env['LICTOR_BENCH_CONSUL'] };
+/** Another build of Lictor, whose `bin/lictor` is in LICTOR_BENCH_BASELINE. */
+export const BASELINE: Target | undefined =
+  process.env['LICTOR_BENCH_BASELINE'] === undefined ? undefined : { name: 'lictor', command: process.env['LICTOR_BENCH_BASELINE'] };
 
 const PORTS = ['http', 'dns', 'grpc', 'server', 'serf-lan', 'serf-wan'] as const;
 
