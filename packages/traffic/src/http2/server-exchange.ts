@@ -1,5 +1,5 @@
 import type { ServerHttp2Stream } from 'node:http2';
-import type { Clock } from '@lictor/protocol';
+import type { Clock, Timer } from '@lictor/protocol';
 import type { BodySink, HttpFailure, HttpHandler, HttpRequest, ResponseSink } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';
 import { DISCARD } from '../http/local-reply.ts';
@@ -9,6 +9,9 @@ import { endBody, INTERNAL_ERROR, isOpen, linger, NO_ERROR, reset, writeBody } f
 const ANSWERED: HttpFailure = { kind: 'cancelled', reason: 'the response was complete before the request' };
 const BAD_HEAD: HttpFailure = { kind: 'reset', reason: 'the status or the headers of the response cannot be sent in HTTP/2' };
 const LARGE_TRAILERS: HttpFailure = { kind: 'reset', reason: 'the trailers of the request are too large' };
+const STALLED: HttpFailure = { kind: 'timeout', reason: 'the client was too slow' };
+/** How long a client may leave the response unread, as in HTTP/1.1. */
+const STALL_MS = 300_000;
 const WITH_BODY = { waitForTrailers: true, sendDate: false };
 const WITHOUT_BODY = { endStream: true, sendDate: false };
 
@@ -22,6 +25,7 @@ export class ServerExchange implements ResponseSink {
   #isOver = false;
   /** Kept for the request's sink when the exchange ends before the handler has returned it. */
   #failure: HttpFailure | undefined;
+  #stallTimer: Timer | undefined;
 
   constructor(stream: ServerHttp2Stream, request: HttpRequest, clock: Clock) {
     this.#stream = stream;
@@ -54,12 +58,15 @@ export class ServerExchange implements ResponseSink {
   }
 
   write(chunk: Buffer): boolean {
-    return this.#isOver || writeBody(this.#stream, chunk);
+    if (this.#isOver || writeBody(this.#stream, chunk)) return true;
+    this.#awaitReading();
+    return false;
   }
 
   end(trailers?: HeaderList): void {
     if (this.#isOver) return;
     endBody(this.#stream, trailers);
+    this.#awaitReading();
     this.#complete();
   }
 
@@ -77,6 +84,23 @@ export class ServerExchange implements ResponseSink {
     if (this.#isOver) return;
     reset(this.#stream, INTERNAL_ERROR);
     this.#finish(failure);
+  }
+
+  /** Without this limit, a client that keeps its window shut would hold the stream, its buffers and the handler for ever. */
+  #awaitReading(): void {
+    const stream = this.#stream;
+    if (this.#stallTimer !== undefined || stream.destroyed) return;
+    const stop = (): void => {
+      stream.off('drain', stop).off('close', stop);
+      this.#stallTimer?.cancel();
+      this.#stallTimer = undefined;
+    };
+    // The handler may write again as soon as it hears of the drain, which has to start a new timer.
+    stream.prependListener('drain', stop).on('close', stop);
+    this.#stallTimer = this.#clock.setTimer(STALL_MS, () => {
+      reset(stream, INTERNAL_ERROR);
+      this.#finish(STALLED);
+    });
   }
 
   #readBody(): void {

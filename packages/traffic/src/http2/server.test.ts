@@ -144,6 +144,25 @@ describe('the limits of an HTTP/2 server', () => {
 
   const streamIds = (count: number): number[] => Array.from({ length: count }, (_, position) => 2 * position + 1);
 
+  it.each(['write', 'end'])('reset a stream whose client leaves the response unread for five minutes, after its %s', async (last) => {
+    const { port, calls, clock } = await start();
+    const stream = clientFor(port).request({ ':path': '/' }).on('error', ignoreError);
+    const { response, body } = await itemOf(calls);
+    const chunk = Buffer.alloc(2 ** 20);
+    response.head(200, [], true);
+    expect(response.write(chunk)).toBe(false);
+    await clock.advance(299_000);
+    let read = 0;
+    stream.on('data', ({ length }: Buffer) => (read += length) === chunk.length && stream.pause());
+    await expect.poll(() => [read, body.resumes]).toEqual([chunk.length, 1]);
+    await clock.advance(3_600_000);
+    expect(response.write(chunk)).toBe(false);
+    if (last === 'end') response.end();
+    await clock.advance(300_000);
+    await expect.poll(() => stream.rstCode).toBe(INTERNAL_ERROR);
+    if (last === 'write') expect(await body.outcome).toBe('timeout');
+  });
+
   it('allow 1,024 streams at a time', async () => {
     expect(
       await send(
