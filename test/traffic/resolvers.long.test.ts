@@ -1,6 +1,8 @@
+import { once } from 'node:events';
 import { createServer, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { freePorts } from '../support/process.ts';
 import { appsBehind, ask } from './support/apps.ts';
 import { sharedCaFlag } from './support/datacenters.ts';
 import { HTTP_EVERYWHERE, PROXIES, SUBSETS, TestMesh } from './support/mesh.ts';
@@ -88,5 +90,23 @@ describe.each(PROXIES)('with %s proxies', (kind) => {
       await sidecar.stop('SIGKILL');
       await expect.poll(() => appsBehind(ports.search)).toEqual(['search-dc2']);
     });
+  });
+});
+
+describe('a TCP upstream of the built-in proxy', () => {
+  it('fails over from an instance that is healthy but does not answer', async () => {
+    mesh = await TestMesh.start();
+    onTestFinished(() => mesh.stop());
+    const [admin] = await freePorts(1);
+    mesh.flags.set('web-sidecar-proxy', [`-admin-addr=:${admin}`]);
+    const Port = await mesh.listen(createServer((socket) => socket.resume()));
+    await mesh.put('/v1/agent/service/register', { Name: 'db', Address: '127.0.0.1', Port, Connect: { Native: true } });
+    await mesh.service('standby', { app: createServer((socket) => socket.write('this is standby')) });
+    await resolve('db', { Failover: { '*': { Service: 'standby' } } });
+    const socket = connect((await mesh.caller('db')).db, '127.0.0.1').on('error', () => undefined);
+    onTestFinished(() => void socket.destroy());
+    expect(String(await Promise.race([once(socket, 'data'), once(socket, 'close')]))).toBe('this is standby');
+    const status = await mesh.agent.lictor('proxy', 'status', `-admin-addr=:${admin}`, '-format=json');
+    expect(JSON.parse(status.stdout)).toMatchObject({ Upstreams: [{ Targets: [{ Active: 0 }, { Active: 1 }] }] });
   });
 });

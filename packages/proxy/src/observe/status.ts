@@ -1,6 +1,6 @@
 import { auditWarnings } from '@lictor/mesh';
 import type { ProxySnapshot } from '@lictor/protocol';
-import type { Credentials, StreamRegistry, Upstreams } from '@lictor/traffic';
+import type { Credentials, Instance, InstanceLoad, StreamRegistry, Upstream, Upstreams } from '@lictor/traffic';
 import type { PlaintextCaller } from './plaintext-callers.ts';
 import type { Telemetry } from './telemetry.ts';
 
@@ -49,6 +49,9 @@ export interface UpstreamReport {
   readonly Error: string;
 }
 
+/** Returns what the listeners of a TCP upstream count for an instance. They balance by themselves, because they use tunnels. */
+export type TcpLoad = (upstream: Upstream, instance: Instance) => readonly InstanceLoad[];
+
 /** What the admin endpoint reads of the service beside the proxy. */
 export interface ObservedService {
   readonly service: string;
@@ -59,6 +62,7 @@ export interface ObservedService {
   readonly snapshot: ProxySnapshot | undefined;
   readonly isReady: boolean;
   readonly isDraining: boolean;
+  readonly tcpLoad?: TcpLoad;
   readonly gatewayReport?: () => GatewayReport;
 }
 
@@ -92,9 +96,10 @@ function auditReport({ snapshot, telemetry }: ObservedService): Pick<ProxyStatus
   return Warnings.length === 0 ? {} : { Audit: { Warnings, Calls: telemetry.auditLog.total } };
 }
 
-function upstreamReports({ snapshot, upstreams }: ObservedService): UpstreamReport[] {
+function upstreamReports({ snapshot, upstreams, tcpLoad }: ObservedService): UpstreamReport[] {
   return Object.entries(snapshot?.Upstreams ?? {}).map(([id, upstream]) => {
-    const targets = upstreams.get(id)?.status().targets ?? [];
+    const running = upstreams.get(id);
+    const targets = running?.status((instance) => tcpLoad?.(running, instance) ?? []).targets ?? [];
     return {
       Name: upstream.Chain.ServiceName,
       Protocol: upstream.Chain.Protocol,

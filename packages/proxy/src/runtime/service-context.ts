@@ -3,7 +3,7 @@ import type { ProxySnapshot } from '@lictor/protocol';
 import { CredentialStore, StreamRegistry, Upstreams } from '@lictor/traffic';
 import { IntentionAuthorizer } from '../authz/intention-authorizer.ts';
 import { ListenerStats } from '../observe/listener-stats.ts';
-import type { GatewayReport } from '../observe/status.ts';
+import type { GatewayReport, TcpLoad } from '../observe/status.ts';
 import { Telemetry } from '../observe/telemetry.ts';
 import type { ProxyDeps, ProxyOptions } from '../options.ts';
 import { TunnelPool } from '../upstream/tunnel-pool.ts';
@@ -27,6 +27,7 @@ export interface ServiceContext {
   /** The proxy has its certificate, and its listeners are open. */
   isReady: boolean;
   isDraining: boolean;
+  tcpLoad?: TcpLoad;
   /** Only a gateway has one. */
   gatewayReport?: () => GatewayReport;
 }

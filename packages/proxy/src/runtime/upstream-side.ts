@@ -1,5 +1,5 @@
-import { isHttpLike } from '@lictor/mesh';
-import { type ProxySnapshot, type UpstreamSnapshot, upstreamId } from '@lictor/protocol';
+import { DEFAULT_CONNECT_TIMEOUT_MS, isHttpLike } from '@lictor/mesh';
+import { parseDuration, type ProxySnapshot, type UpstreamSnapshot, upstreamId } from '@lictor/protocol';
 import type { HttpHandler, Upstream } from '@lictor/traffic';
 import { type ConfigDiff, upstreamKey } from '../config/diff.ts';
 import { describeUpstream, nameOfUpstream, type UpstreamConfig } from '../config/types.ts';
@@ -36,6 +36,10 @@ export class UpstreamSide {
 
   constructor(context: ServiceContext) {
     this.#context = context;
+    context.tcpLoad = (upstream, instance) =>
+      [...this.#running.values()].flatMap(({ applied, connector }) =>
+        applied?.upstream === upstream ? (connector.loadOf(instance) ?? []) : [],
+      );
   }
 
   /** Ports of the listeners by destination service. */
@@ -148,7 +152,7 @@ export class UpstreamSide {
     const handler = upstream === applied?.upstream ? applied.handler : telemetry.layer('upstream', id)(upstream.handle);
     running.applied = { part, upstream, handler };
     if (isHttpLike(upstream.protocol)) return listener.setRoute(handler);
-    if (query === undefined || part.Imports !== undefined) connector.update(upstream.instances());
+    if (query === undefined || part.Imports !== undefined) connector.update(...upstream.tiers());
     listener.setRoute('tcp');
   }
 
@@ -173,7 +177,7 @@ export class UpstreamSide {
           port: config.port,
           destination: config.service,
           maxConnections: config.maxConnections,
-          connectTimeoutMs: () => running.config.connectTimeoutMs,
+          connectTimeoutMs: () => connectTimeoutOf(running),
         },
         { connector, registry, stats: this.#statsOf(config), clock: deps.clock, logger, accessLog: telemetry.enabledAccessLog },
       ),
@@ -216,6 +220,14 @@ export class UpstreamSide {
     this.#context.upstreamStats.set(key, stats);
     return stats;
   }
+}
+
+/** The time for all attempts together. A resolver's `ConnectTimeout` is that of one attempt, and the upstream's own setting precedes it. */
+function connectTimeoutOf({ config, connector, applied }: RunningUpstream): number {
+  const node = applied?.part.Chain.Nodes[applied.part.Chain.StartNode];
+  const hasOwn = applied?.part.Config['connect_timeout_ms'] !== undefined;
+  if (hasOwn || node?.Type !== 'resolver' || node.Resolver.Default === true) return config.connectTimeoutMs;
+  return (parseDuration(node.Resolver.ConnectTimeout) || DEFAULT_CONNECT_TIMEOUT_MS) * Math.max(1, connector.maxAttempts);
 }
 
 function unsupported(config: UpstreamConfig): string | undefined {

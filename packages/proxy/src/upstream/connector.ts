@@ -8,6 +8,7 @@ import {
   dialPeer,
   identitiesOf,
   type Instance,
+  type InstanceLoad,
   REFUSAL,
   type Refusal,
   SocketEnd,
@@ -65,11 +66,15 @@ export class Connector {
     this.#balancer = new Balancer(deps.random);
   }
 
-  /** Replaces the list of instances. */
-  update(instances: readonly Instance[]): void {
+  get maxAttempts(): number {
+    return Math.min(this.#balancer.size, MAX_ATTEMPTS);
+  }
+
+  /** Replaces the instances. A later tier is used while the earlier ones cannot be reached. */
+  update(...tiers: readonly (readonly Instance[])[]): void {
     this.#isLoaded = true;
-    this.#balancer.update(instances);
-    const addresses = new Set(instances.map(addressOf));
+    this.#balancer.update(...tiers);
+    const addresses = new Set(tiers.flat().map(addressOf));
     for (const address of this.#withoutAlpn) if (!addresses.has(address)) this.#withoutAlpn.delete(address);
     this.wake();
   }
@@ -94,6 +99,10 @@ export class Connector {
   countStream(instance: Instance, isStart: boolean): void {
     if (isStart) this.#balancer.started(instance);
     else this.#balancer.finished(instance);
+  }
+
+  loadOf(instance: Instance): InstanceLoad | undefined {
+    return this.#balancer.loadOf(instance);
   }
 
   #whenReady(timeoutMs: number, done: (notReady?: string) => void): void {
@@ -138,7 +147,7 @@ export class Connector {
       attempt.handler.onFailed(unavailable(`own certificate expired ${new Date(present.notAfterMs).toISOString()}`));
       return;
     }
-    const others = Math.min(this.#balancer.size, MAX_ATTEMPTS) - attempt.tried.size;
+    const others = this.maxAttempts - attempt.tried.size;
     const timeoutMs = remainingMs / Math.max(1, others);
     const kept = this.#deps.pool.take(this.#keyOf(instance));
     if (kept !== undefined) this.#openStream(kept, instance, attempt, timeoutMs, true);

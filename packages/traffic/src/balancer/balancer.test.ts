@@ -54,6 +54,16 @@ describe('the balancer', () => {
 });
 
 describe('a failed instance', () => {
+  it('gives way to the next tier only when its own has no other, and until its ejection ends', () => {
+    const tiered = balancer();
+    tiered.update([instance('a'), instance('b')], [instance('b'), instance('c')], [instance('d')]);
+    expect([tiered.size, picks(tiered, 0), tiered.pick(0, new Set(['a', 'b']))?.id]).toEqual([4, new Set(['a', 'b']), 'c']);
+    tiered.failed(instance('a'), 0);
+    expect(picks(tiered, 0)).toEqual(new Set(['b']));
+    tiered.failed(instance('b'), 500);
+    expect([picks(tiered, 999), picks(tiered, 1000)]).toEqual([new Set(['c']), new Set(['a'])]);
+  });
+
   it('is ejected for a second, twice as long after each further failure, and returns after a success', () => {
     const two = balancer('a', 'b');
     two.failed(instance('a'), 0);

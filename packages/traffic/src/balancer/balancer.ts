@@ -2,7 +2,7 @@ import { type MeshEndpoint, type Random, randomInteger } from '@lictor/protocol'
 
 /** One address at which a service can be reached. */
 export interface Instance {
-  /** Node name and service id, which identify the instance in the catalog. */
+  /** Unique among the instances of an upstream. A gateway is a different instance for each service that it stands for. */
   readonly id: string;
   readonly host: string;
   readonly port: number;
@@ -19,7 +19,7 @@ export interface Instance {
 
 export function instanceOf({ ID, Host, Port, Service, Datacenter, Weight, ServerName, Import }: MeshEndpoint): Instance {
   return {
-    id: ID,
+    id: `${Datacenter}/${ID} ${ServerName ?? ''}`,
     host: Host,
     port: Port,
     service: Service,
@@ -30,11 +30,16 @@ export function instanceOf({ ID, Host, Port, Service, Datacenter, Weight, Server
   };
 }
 
+export interface InstanceLoad {
+  readonly active: number;
+  readonly ejectedUntilMs: number;
+}
+
 /** A failed instance is ejected for this long. The time doubles with each consecutive failure, up to the cap. */
 const EJECTION_BASE_MS = 1000;
 const EJECTION_CAP_MS = 30_000;
 
-interface Entry {
+interface Entry extends InstanceLoad {
   instance: Instance;
   active: number;
   failures: number;
@@ -46,47 +51,53 @@ interface Entry {
  * fail. It reads no clock: times are arguments.
  *
  * 1. An ejected instance is picked only when no healthy one is left; the one whose ejection ends first comes first.
- * 2. Load and failures of an instance survive an update that keeps its id and address.
+ * 2. A tier gets traffic only while no earlier tier has a healthy instance left.
+ * 3. Load and failures of an instance survive an update that keeps its id and address.
  */
 export class Balancer {
   readonly #random: Random;
   #entries = new Map<string, Entry>();
-  #list: Entry[] = [];
+  #tiers: Entry[][] = [];
 
   constructor(random: Random) {
     this.#random = random;
   }
 
   get size(): number {
-    return this.#list.length;
+    return this.#entries.size;
   }
 
-  update(instances: readonly Instance[]): void {
+  /** Takes the tiers in the order of preference. An instance that is in several counts in the first. */
+  update(...tiers: readonly (readonly Instance[])[]): void {
     const next = new Map<string, Entry>();
-    for (const instance of instances) {
-      const known = this.#entries.get(instance.id);
-      if (known !== undefined && sameAddress(known.instance, instance)) {
-        known.instance = instance;
-        next.set(instance.id, known);
-      } else {
-        next.set(instance.id, { instance, active: 0, failures: 0, ejectedUntilMs: 0 });
-      }
-    }
+    this.#tiers = tiers.map((instances) =>
+      instances.flatMap((instance) => {
+        if (next.has(instance.id)) return [];
+        const known = this.#entries.get(instance.id);
+        const isKnown = known !== undefined && sameAddress(known.instance, instance);
+        const entry = isKnown ? Object.assign(known, { instance }) : { instance, active: 0, failures: 0, ejectedUntilMs: 0 };
+        next.set(instance.id, entry);
+        return entry;
+      }),
+    );
     this.#entries = next;
-    this.#list = [...next.values()];
   }
 
   /** Undefined when no instance is left beside those already `tried`. */
   pick(nowMs: number, tried: ReadonlySet<string>): Instance | undefined {
-    const untried = tried.size === 0 ? this.#list : this.#list.filter((entry) => !tried.has(entry.instance.id));
-    const healthy = untried.every((entry) => entry.ejectedUntilMs <= nowMs)
-      ? untried
-      : untried.filter((entry) => entry.ejectedUntilMs <= nowMs);
-    if (healthy.length === 0) return earliestToReturn(untried)?.instance;
+    const isUntried = ({ instance }: Entry): boolean => tried.size === 0 || !tried.has(instance.id);
+    const isUsable = (entry: Entry): boolean => entry.ejectedUntilMs <= nowMs && isUntried(entry);
+    const tier = this.#tiers.find((entries) => entries.some(isUsable));
+    if (tier === undefined) return earliestToReturn(this.#tiers.flat().filter(isUntried))?.instance;
+    const healthy = tier.every(isUsable) ? tier : tier.filter(isUsable);
     if (healthy.length === 1) return healthy[0]?.instance;
     const first = this.#choose(healthy);
     const second = this.#chooseOther(healthy, first);
     return lessLoaded(first, second)?.instance;
+  }
+
+  loadOf(instance: Instance): InstanceLoad | undefined {
+    return this.#entries.get(instance.id);
   }
 
   started(instance: Instance): void {

@@ -1,6 +1,6 @@
 import { DEFAULT_CONNECT_TIMEOUT_MS, type UpstreamSettings, usesHttp2 } from '@lictor/mesh';
 import { type ChainTarget, foldName, type MeshEndpoint, parseDuration, type ResolverNode, type UpstreamSnapshot } from '@lictor/protocol';
-import { instanceOf } from '../balancer/balancer.ts';
+import { type Instance, type InstanceLoad, instanceOf } from '../balancer/balancer.ts';
 import { Cluster, type ClusterConfig, type ClusterDeps, type Tier } from './cluster.ts';
 import { Host } from './host.ts';
 import { endpointTiers, type Origin, whyEmpty } from './tiers.ts';
@@ -11,6 +11,9 @@ export interface TargetStatus {
   readonly ejected: number;
   readonly activeRequests: number;
 }
+
+/** Returns the load that a balancer outside of the clusters has put on an instance. */
+export type OtherLoad = (instance: Instance) => readonly InstanceLoad[];
 
 /** The clusters and hosts of one upstream. An update keeps those that remain, and drains the hosts that do not. */
 export class Clusters {
@@ -42,12 +45,16 @@ export class Clusters {
     }
   }
 
-  status(): readonly TargetStatus[] {
+  status(otherLoad: OtherLoad = () => []): readonly TargetStatus[] {
     const nowMs = this.#deps.clock.monotonic();
     return [...this.#tiersByTarget].map(([id, tiers]) => {
       const hosts = tiers.flatMap((tier) => tier.hosts);
-      const ejected = hosts.filter(({ outlier }) => outlier.ejectedUntilMs > nowMs).length;
-      return { id, endpoints: hosts.length, ejected, activeRequests: hosts.reduce((sum, { active }) => sum + active, 0) };
+      const loads = hosts.map(({ active, outlier, instance }) => [
+        { active, ejectedUntilMs: outlier.ejectedUntilMs },
+        ...otherLoad(instance),
+      ]);
+      const ejected = loads.filter((ofHost) => ofHost.some(({ ejectedUntilMs }) => ejectedUntilMs > nowMs)).length;
+      return { id, endpoints: hosts.length, ejected, activeRequests: loads.flat().reduce((sum, { active }) => sum + active, 0) };
     });
   }
 

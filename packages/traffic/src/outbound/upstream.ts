@@ -5,7 +5,7 @@ import type { Instance } from '../balancer/balancer.ts';
 import { weightedChoice } from '../balancer/policies.ts';
 import type { HttpHandler, ResponseSink } from '../http/exchange.ts';
 import type { Cluster, ClusterDeps } from './cluster.ts';
-import { Clusters, type TargetStatus } from './clusters.ts';
+import { Clusters, type OtherLoad, type TargetStatus } from './clusters.ts';
 import { type ConnectOptions, connectTo, unavailable } from './connect.ts';
 import { chainHandler, NO_CHAIN, noChain, upstreamHandler } from './layers.ts';
 import { lacksGateway, type Origin } from './tiers.ts';
@@ -18,12 +18,14 @@ export interface Upstream {
   readonly handle: HttpHandler;
   /** The instances that a TCP connection may use now: those of the default route, after failover and locality. */
   instances(): readonly Instance[];
+  /** All instances of a TCP upstream, in the order of failover and locality, for a caller that notices by itself which of them fail. */
+  tiers(): readonly (readonly Instance[])[];
   /**
    * Opens a verified connection by the default route, which allows half-closes. It tries up to three instances.
    * @throws LictorError `unavailable`, or the signal's reason
    */
   connect(options?: ConnectOptions): Promise<TLSSocket>;
-  status(): UpstreamStatus;
+  status(otherLoad?: OtherLoad): UpstreamStatus;
 }
 
 export type ChainEdit = (chain: DiscoveryChain) => DiscoveryChain;
@@ -85,14 +87,19 @@ export class ChainUpstream implements Upstream {
     return [...hosts].map(({ instance }) => instance);
   }
 
+  tiers(): readonly (readonly Instance[])[] {
+    const tiers = this.#defaultRoute.flatMap(({ cluster }) => cluster?.config.tiers ?? []);
+    return tiers.map(({ hosts }) => hosts.map(({ instance }) => instance));
+  }
+
   connect(options: ConnectOptions = {}): Promise<TLSSocket> {
     const choose = weightedChoice(this.#defaultRoute.map(({ weight }) => weight));
     const cluster = this.#defaultRoute[choose(this.#deps.random.float())]?.cluster;
     return cluster === undefined ? Promise.reject(unavailable(NO_CHAIN)) : connectTo(cluster, options);
   }
 
-  status(): UpstreamStatus {
-    return { targets: this.#clusters.status() };
+  status(otherLoad?: OtherLoad): UpstreamStatus {
+    return { targets: this.#clusters.status(otherLoad) };
   }
 
   retire(): void {

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createSecureServer } from 'node:http2';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, createServer } from 'node:net';
 import { createSecureContext, type TLSSocket } from 'node:tls';
 import { createTestCa } from '@lictor/pki/testing';
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
@@ -52,7 +52,7 @@ async function start(protocol: string) {
     await expect.poll(() => clock.advance(sent.notes.retries * 50).then(() => sent.hasEnded), { interval: 5 }).toBe(true);
     return sent;
   };
-  return { ...instance, registry, upstreams, api, update, answered };
+  return { ...instance, clock, registry, upstreams, api, update, answered };
 }
 
 describe.each([
@@ -119,6 +119,19 @@ describe('connect', () => {
     upstreams.close();
     await registry.whenEmpty();
     expect(api.status().targets[0]?.activeRequests).toBe(0);
+  });
+
+  it('gives an instance the ConnectTimeout of the resolver', async () => {
+    const { api, update, clock } = await start('tcp');
+    const silent = createServer((socket) => socket.on('error', () => undefined).resume());
+    await once(silent.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => void silent.close());
+    update({ resolver: { ConnectTimeout: '30s' }, endpoints: { api: [(silent.address() as AddressInfo).port] } });
+    const outcome = api.connect().catch(String);
+    await clock.advance(29_999);
+    expect(api.status().targets[0]?.activeRequests).toBe(1);
+    await clock.advance(1);
+    expect(await outcome).toContain('i/o timeout');
   });
 
   it('gives up with its signal and leaves nothing open', async () => {
