@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { connect } from 'node:tls';
-import { isDeepStrictEqual } from 'node:util';
 import * as grpc from '@grpc/grpc-js';
 import { upstreamId, type UpstreamName } from '@lictor/protocol';
 import { authenticate, identitiesOf, type Instance } from '@lictor/traffic';
@@ -9,6 +8,7 @@ import type { Membership } from '../membership.ts';
 import { Mesh } from '../mesh.ts';
 import { MeshError, toError } from '../mesh-error.ts';
 import { parseUpstreamName } from '../upstream-name.ts';
+import { addressOf, instancesAt } from './addresses.ts';
 
 const SCHEME = 'lictor';
 /** The channel option by which the resolver finds its mesh. It is a function, because grpc-js prints the options as JSON. */
@@ -46,7 +46,7 @@ function instancesOf({ membership, name }: Destination): readonly Instance[] | u
 class MeshResolver implements grpc.experimental.Resolver {
   readonly #destination: Destination;
   readonly #listener: grpc.experimental.ResolverListener;
-  #reported: grpc.experimental.Endpoint[] | undefined;
+  #reported: string | undefined;
   #unwatch: (() => void) | undefined;
 
   constructor(_: grpc.experimental.GrpcUri, listener: grpc.experimental.ResolverListener, options: grpc.ChannelOptions) {
@@ -78,9 +78,9 @@ class MeshResolver implements grpc.experimental.Resolver {
   }
 
   #report(): void {
-    const endpoints = instancesOf(this.#destination)?.map(({ host, port }) => ({ addresses: [{ host, port }] }));
-    if (endpoints === undefined || this.#unwatch === undefined || isDeepStrictEqual(endpoints, this.#reported)) return;
-    this.#reported = endpoints;
+    const endpoints = instancesOf(this.#destination)?.map((instance) => ({ addresses: [addressOf(instance)] }));
+    if (endpoints === undefined || this.#unwatch === undefined || JSON.stringify(endpoints) === this.#reported) return;
+    this.#reported = JSON.stringify(endpoints);
     this.#listener(grpc.experimental.statusOrFromValue(endpoints), {}, null, '');
     // After an empty list alone, round robin would let calls wait without end.
     if (endpoints.length === 0) this.#fail(`${this.#destination.name.Name} has no healthy instance`);
@@ -127,15 +127,16 @@ async function secure(tcp: Socket, destination: Destination): Promise<Socket> {
   const { membership } = destination;
   const credentials = membership.credentials();
   if (typeof credentials === 'string') throw new MeshError('unavailable', credentials);
-  // The instances belong to one target, so they have the same server name and cluster.
-  const [first] = instancesOf(destination) ?? [];
+  const instances = instancesAt(tcp, instancesOf(destination) ?? []);
+  const [first] = instances;
+  if (first === undefined) throw new MeshError('unavailable', 'the instance has left');
   // Peers have a SPIFFE ID and no host name. It is verified below, before any byte is sent.
   const socket = connect({
     socket: tcp,
-    servername: first?.serverName,
+    servername: first.serverName,
     secureContext: credentials.context,
     ALPNProtocols: ['h2'],
-    rejectUnauthorized: first?.imported === undefined,
+    rejectUnauthorized: first.imported === undefined,
     checkServerIdentity: () => undefined,
   });
   socket.on('error', () => undefined);
@@ -143,7 +144,7 @@ async function secure(tcp: Socket, destination: Destination): Promise<Socket> {
     socket.destroy(new MeshError('unavailable', 'TLS handshake timeout')),
   );
   await once(socket, 'secureConnect').finally(() => timer.cancel());
-  const distinct = new Map(instancesOf(destination)?.map((each) => [`${each.datacenter}/${each.service}`, each]));
+  const distinct = new Map(instances.map((each) => [`${each.datacenter}/${each.service}`, each]));
   const expected = [...distinct.values()].flatMap((instance) => identitiesOf(instance, credentials));
   const peer = authenticate(socket, credentials, membership.clock.now(), expected);
   if (!peer.ok) throw new MeshError('unavailable', peer.reason);

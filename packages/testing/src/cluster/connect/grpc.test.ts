@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Mesh } from '@lictor/sdk/connect';
@@ -74,6 +75,44 @@ describe('gRPC in the mesh', () => {
     await agent.client.agent.registerService({ Name: 'api', Address: '127.0.0.1', Port, Connect: { Native: true } });
     await web.waitFor('api');
     expect(await apiClient(web).greet()).toMatch(/svc\/other, not \S+\/svc\/api/);
+  });
+
+  it('calls each service behind one gateway by its own name, and lets a stream finish when the resolver moves on', async () => {
+    const { web, agent, enter, configure } = await startPrograms('grpc');
+    const ports = new Map<string, number>();
+    for (const name of ['old', 'new']) {
+      await configure('service-intentions', { Sources: [{ Name: 'web', Action: 'allow' }] }, name);
+      ports.set(name, await listen(createGrpcServer(await enter(name), greeter(name), { register: false })));
+    }
+    const gateway = createServer((socket) =>
+      socket.once('data', (hello: Buffer) => {
+        const [, port = 0] = [...ports].find(([name]) => hello.includes(`${name}.default.dc1`)) ?? [];
+        const target = connect(port, '127.0.0.1');
+        target.write(hello);
+        for (const side of [socket, target]) side.on('error', () => undefined);
+        socket.pipe(target).pipe(socket);
+      }),
+    );
+    await configure('terminating-gateway', { Services: [{ Name: 'old' }, { Name: 'new' }] }, 'gateway');
+    await agent.client.agent.registerService({
+      Kind: 'terminating-gateway',
+      Name: 'gateway',
+      Address: '127.0.0.1',
+      Port: await listen(gateway),
+    });
+    await configure('service-resolver', { Redirect: { Service: 'old' } });
+    const { greet, follow } = apiClient(web);
+    await expect.poll(greet).toBe('old web');
+    const stream = follow();
+    const failed = once(stream, 'error');
+    await once(stream, 'data');
+
+    await configure('service-resolver', { Redirect: { Service: 'new' } });
+    await expect.poll(greet).toBe('new web');
+    await configure('service-splitter', { Splits: ['old', 'new'].map((Service) => ({ Service, Weight: 50 })) });
+    await expect.poll(async () => new Set([await greet(), await greet()])).toEqual(new Set(['old web', 'new web']));
+    stream.cancel();
+    expect(await failed).toMatchObject([{ details: 'Cancelled on client' }]);
   });
 
   it.each(['tcp', 'grpc'])('serves a caller behind the built-in proxy with the protocol %s', async (protocol) => {
