@@ -1,21 +1,49 @@
+import type { Server } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { describe, expect, it } from 'vitest';
+import * as grpc from '@grpc/grpc-js';
+import type { Mesh } from '@lictor/sdk/connect';
+import { createGrpcServer, grpcChannel } from '@lictor/sdk/connect/grpc';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { get, startPrograms } from './testing/harness.ts';
+
+type Call = () => Promise<string>;
+const encode = (text: string): Buffer => Buffer.from(text);
+
+function http(create: 'createServer' | 'createHttp2Server') {
+  return (web: Mesh, api: Mesh): [Server, Call] => [
+    api[create as 'createServer']((request, response) => request.pipe(response)),
+    () => get(web, '/', { method: 'POST', body: 'ok' }),
+  ];
+}
+
+function grpcPair(web: Mesh, api: Mesh): [Server, Call] {
+  const server = new grpc.Server();
+  const echo: grpc.handleUnaryCall<string, string> = (call, done) => done(null, `200 ${call.request}`);
+  server.register('/Echo/Echo', echo, encode, String, 'unary');
+  const client = new grpc.Client(...grpcChannel(web, 'api'));
+  onTestFinished(() => client.close());
+  const call: Call = () =>
+    new Promise((resolve) =>
+      client.makeUnaryRequest('/Echo/Echo', encode, String, 'ok', (error, answer) => resolve(String(error ?? answer))),
+    );
+  return [createGrpcServer(api, server), call];
+}
 
 describe('a program', () => {
   it.each([
-    ['http', 'createServer'],
-    ['http2', 'createHttp2Server'],
+    ['http', http('createServer')],
+    ['http2', http('createHttp2Server')],
+    ['grpc', grpcPair],
   ] as const)('loses no request in %s while the CA rotates and upstreams are added', async (protocol, create) => {
     const { web, api, serve, manage } = await startPrograms(protocol);
     const serials = new Set<string | undefined>();
-    const server = api[create as 'createServer']((request, response) => request.pipe(response));
+    const [server, call] = create(web, api);
     server.on('connection', (socket: TLSSocket) => serials.add(socket.getPeerX509Certificate()?.serialNumber));
     await serve(server);
     const answers = new Set<string>();
     const done = new AbortController();
     const load = Array.from({ length: 4 }, async () => {
-      while (!done.signal.aborted) answers.add(await get(web, '/', { method: 'POST', body: 'ok' }).catch(String));
+      while (!done.signal.aborted) answers.add(await call().catch(String));
     });
     const countSerials = async (): Promise<number> => {
       const socket = await web.connect('api');
