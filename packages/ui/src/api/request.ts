@@ -45,15 +45,19 @@ export function lictor(subcommand: string, flags: Flags, ...args: readonly strin
   return formatCommand(subcommand, { datacenter: remoteDatacenter.value, ...flags }, args);
 }
 
+/** Formats a request to the datacenter that the page shows. As for curl, the data `@-` is the standard input. */
+export function curl(method: Method, target: string, data?: string): string {
+  const option = data === undefined ? '' : ` --data-binary ${quote(data)}`;
+  return `curl -X ${method} -H "X-Consul-Token: $CONSUL_HTTP_TOKEN"${option} ${quote(location.origin + inDatacenter(target))}`;
+}
+
 /** One request as an operation. Its command is curl, unless the command line has one. */
 export function operation(
   method: Method,
   target: string,
   { body, command }: { body?: object; command?: string | undefined } = {},
 ): Required<Operation> {
-  const data = body === undefined ? '' : ` --data-binary ${quote(JSON.stringify(body))}`;
-  const curl = `curl -X ${method} -H "X-Consul-Token: $CONSUL_HTTP_TOKEN"${data} ${quote(location.origin + inDatacenter(target))}`;
-  return { command: command ?? curl, run: () => send(method, target, body) };
+  return { command: command ?? curl(method, target, body && JSON.stringify(body)), run: () => send(method, target, body) };
 }
 
 export function saveFile(name: string, content: BlobPart): void {

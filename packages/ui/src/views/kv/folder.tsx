@@ -1,14 +1,12 @@
 import { useState } from 'preact/hooks';
 import { navigate } from '../../api/location.ts';
-import { lictor, operation } from '../../api/request.ts';
 import { Action } from '../../components/confirm.tsx';
 import { Checkbox, TextField } from '../../components/fields.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { type Column, Table } from '../../components/table.tsx';
 import { TextEditor } from '../../components/text-editor.tsx';
 import { plural } from '../../text/format.ts';
-import { path } from '../../text/path.ts';
-import { entryLink, folderLink, foldersAbove, keyLink, putKey, useKeys } from './keys.ts';
+import { deleteFolder, entryLink, folderLink, foldersAbove, keyLink, putKey, useKeys } from './keys.ts';
 import { TreePage } from './tree.tsx';
 
 export function FolderPage({ folder }: { folder: string }) {
@@ -31,7 +29,7 @@ export function FolderPage({ folder }: { folder: string }) {
           title={`Delete ${folder}`}
           isDangerous
           effect={<KeyCount folder={folder} />}
-          {...operation('DELETE', path`/v1/kv/${folder}?recurse`, { command: lictor('kv delete', { recurse: true }, folder) })}
+          {...deleteFolder(folder)}
           onDone={() => navigate(folderLink(foldersAbove(folder).at(-1) ?? ''))}
         />
       )}

@@ -1,7 +1,7 @@
 import { useMemo, useState } from 'preact/hooks';
 import { useLive } from '../../api/live.ts';
 import { link, navigate } from '../../api/location.ts';
-import { compareAndSet, lictor, saveFile } from '../../api/request.ts';
+import { saveFile } from '../../api/request.ts';
 import type { Right } from '../../api/rights.ts';
 import { Action, WriteButton } from '../../components/confirm.tsx';
 import { CopyButton } from '../../components/copy.tsx';
@@ -11,13 +11,12 @@ import { Code, Facts, Notice } from '../../components/values.tsx';
 import { decodeBase64, maybeText } from '../../text/bytes.ts';
 import { plural } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
-import { baseName, folderLink, foldersAbove, putKey, type StoredKey } from './keys.ts';
+import { baseName, deleteKey, folderLink, foldersAbove, putKey, type StoredKey } from './keys.ts';
 import { TreePage } from './tree.tsx';
 
 /** A key opens for reading, so that looking at it cannot change it. */
 export function KeyPage({ name }: { name: string }) {
-  const target = path`/v1/kv/${name}`;
-  const answer = useLive<StoredKey[]>(target);
+  const answer = useLive<StoredKey[]>(path`/v1/kv/${name}`);
   const [isEditing, setEditing] = useState(false);
   const entry = answer.value?.[0];
   const index = entry?.ModifyIndex ?? 0;
@@ -41,8 +40,7 @@ export function KeyPage({ name }: { name: string }) {
         title={`Delete ${name}`}
         isDangerous
         effect="This cannot be undone."
-        command={lictor('kv delete', { cas: true, 'modify-index': index }, name)}
-        run={() => compareAndSet('DELETE', target, index)}
+        {...deleteKey(name, index)}
         onDone={() => navigate(folderLink(foldersAbove(name).at(-1) ?? ''))}
       />
     </>

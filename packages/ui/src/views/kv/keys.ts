@@ -1,6 +1,6 @@
 import { type Answer, orElse, useLive } from '../../api/live.ts';
 import { link } from '../../api/location.ts';
-import { compareAndSet, lictor, type Operation } from '../../api/request.ts';
+import { compareAndSet, curl, lictor, type Operation, send } from '../../api/request.ts';
 import { path } from '../../text/path.ts';
 import { withInput } from '../../text/shell.ts';
 
@@ -50,8 +50,30 @@ export function useKeys(folder: string, isDeep = false): Answer<string[]> {
 /** A write keeps the flags, which the API would otherwise reset. */
 export function putKey(key: string, text: string, index: number, flags: StoredKey['Flags'] = 0): Operation {
   const target = path`/v1/kv/${key}?flags=${flags}`;
+  const command = lictor('kv put', { cas: true, 'modify-index': index, flags: flags || undefined }, key, '-');
   return {
-    command: withInput(text, lictor('kv put', { cas: true, 'modify-index': index, flags: flags || undefined }, key, '-')),
+    command: withInput(text, commandFor(key, command, curl('PUT', `${target}&cas=${index}`, '@-'))),
     run: () => compareAndSet('PUT', target, index, text),
   };
+}
+
+export function deleteKey(key: string, index: number): Operation {
+  const target = path`/v1/kv/${key}`;
+  return {
+    command: commandFor(key, lictor('kv delete', { cas: true, 'modify-index': index }, key), curl('DELETE', `${target}?cas=${index}`)),
+    run: () => compareAndSet('DELETE', target, index),
+  };
+}
+
+export function deleteFolder(folder: string): Operation {
+  const target = path`/v1/kv/${folder}?recurse`;
+  return {
+    command: commandFor(folder, lictor('kv delete', { recurse: true }, folder), curl('DELETE', target)),
+    run: () => send('DELETE', target),
+  };
+}
+
+/** Like Consul's, the command line drops or refuses a leading slash. It would delete `a` for `/a`, and every key for the folder `/`. */
+function commandFor(name: string, withLictor: string, withCurl: string): string {
+  return name.startsWith('/') ? withCurl : withLictor;
 }

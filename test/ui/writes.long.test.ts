@@ -1,0 +1,37 @@
+import { describe, expect, it } from 'vitest';
+import { findChromium } from './support/browser.ts';
+import { setUpUi, shop, tab } from './support/fixture.ts';
+
+describe.skipIf(findChromium() === undefined)('writes in the web UI (needs Chromium)', () => {
+  setUpUi();
+
+  it('offers commands that touch no other key for names that begin with a slash', async () => {
+    const operations = ['/foo', '/prod/a', 'foo', 'prod/a'].map((Key) => ({ KV: { Verb: 'set', Key, Value: btoa('old') } }));
+    await shop.api('PUT', '/v1/txn', operations);
+    const keys = () => shop.api('GET', '/v1/kv/?keys');
+    const paste = async (button: string): Promise<void> => {
+      await tab.button(button).click();
+      expect(await shop.paste(await tab.copy('Copy command'))).toMatchObject({ code: 0 });
+    };
+    await tab.visit('kv/%2Fprod/');
+    await paste('Delete folder');
+    expect(await keys()).toEqual(['/foo', 'foo', 'prod/a']);
+
+    await tab.visit('kv/%2Ffoo/edit');
+    await tab.button('Edit').click();
+    await tab.fill({ Value: "@it's\nnew\n" });
+    await paste('Review changes');
+    expect(await shop.text('GET', '/v1/kv/%2Ffoo?raw')).toBe("@it's\nnew\n");
+    await tab.button('Cancel').click();
+    await tab.button('Discard').click();
+    await tab.sees("@it's new");
+    await paste('Delete');
+    expect(await keys()).toEqual(['foo', 'prod/a']);
+
+    await shop.api('PUT', '/v1/txn', operations);
+    await tab.visit('kv');
+    await tab.follow('/');
+    await paste('Delete folder');
+    expect(await keys()).toEqual(['foo', 'prod/a']);
+  });
+});
