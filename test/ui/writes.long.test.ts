@@ -34,4 +34,24 @@ describe.skipIf(findChromium() === undefined)('writes in the web UI (needs Chrom
     await paste('Delete folder');
     expect(await keys()).toEqual(['foo', 'prod/a']);
   });
+
+  it('does not undo a denial that was written while the form of its intention was open', async () => {
+    const intention = (source: string) => `/v1/connect/intentions/exact?source=${source}&destination=ledger`;
+    await shop.api('PUT', intention('web'), { Action: 'allow' });
+    await tab.visit('intentions/edit/ledger/web');
+    await tab.fill({ Description: 'reviewed' });
+    await shop.api('PUT', intention('cron'), { Action: 'allow' });
+    await tab.sees('"Name": "cron"');
+    expect(await tab.main.innerText()).not.toContain('while you were editing');
+
+    await shop.api('PUT', intention('web'), { Action: 'deny' });
+    await tab.sees(/changed while you were editing.*\+ "Action": "deny"/);
+    await tab.check();
+    await tab.button('Review changes').click();
+    await tab.isRefused('Save', 'Nothing was changed');
+    await tab.button('Continue from this version').click();
+    await tab.act('Review changes', 'Save');
+    expect(await shop.api('GET', intention('web'))).toMatchObject({ Action: 'deny', Description: 'reviewed' });
+    expect(await shop.api('GET', intention('cron'))).toMatchObject({ Action: 'allow' });
+  });
 });

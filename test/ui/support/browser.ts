@@ -113,6 +113,13 @@ export class Tab {
     await this.confirm(verb);
   }
 
+  /** Confirms a dialog whose change fails, and closes it. */
+  async isRefused(verb: string, reason: string | RegExp): Promise<void> {
+    await this.button(verb, this.dialog).click();
+    await expect.poll(async () => (await this.dialog.allInnerTexts()).join()).toMatch(reason);
+    await this.button('Cancel', this.dialog).click();
+  }
+
   async copy(name: string): Promise<string> {
     await this.button(name).click();
     await this.button('Copied').waitFor();

@@ -6,6 +6,7 @@ import type { Right } from '../api/rights.ts';
 import { keepLineEndings } from '../text/bytes.ts';
 import { messageOf } from '../text/format.ts';
 import { propose, WriteButton } from './confirm.tsx';
+import { Conflict } from './conflict.tsx';
 import { Diff } from './diff.tsx';
 import { Form, TextArea } from './fields.tsx';
 import { Notice } from './values.tsx';
@@ -48,17 +49,13 @@ export function TextEditor({ label, title, needs, stored, template = '', write, 
     <Form onSubmit={review}>
       {children}
       {stored.index !== base.index && (
-        <Notice tone="warn">
-          <div class="stack">
-            <p>It was {stored.index === 0 ? 'deleted' : 'changed'} while you were editing. Copy what you want to keep into your text.</p>
-            <Diff before={base.text} after={stored.text} />
-            <div>
-              <button type="button" onClick={() => setBase(stored)}>
-                Continue from this version
-              </button>
-            </div>
-          </div>
-        </Notice>
+        <Conflict
+          base={base.text}
+          stored={stored.text}
+          isDeleted={stored.index === 0}
+          advice="Copy what you want to keep into your text."
+          onContinue={() => setBase(stored)}
+        />
       )}
       <TextArea label={label} value={draft} onChange={edit} />
       {error !== undefined && <Notice tone="bad">{error}</Notice>}

@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import { useLive } from '../../api/live.ts';
 import { link, navigate } from '../../api/location.ts';
 import { Action, propose, WriteButton } from '../../components/confirm.tsx';
+import { Conflict } from '../../components/conflict.tsx';
 import { Form, Select, TextField } from '../../components/fields.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { Page, Section } from '../../components/page.tsx';
@@ -9,12 +10,18 @@ import { Code, Notice } from '../../components/values.tsx';
 import { formatJson } from '../../text/format.ts';
 import { writableFields } from '../config/entry.ts';
 import { Explanation } from './explanation.tsx';
-import { describePair, intentionLink, type Pair, type Rule } from './pair.ts';
+import { describePair, intentionLink, type Pair, type Permission, type Rule } from './pair.ts';
 import { NEW_PERMISSION, PermissionList } from './permissions.tsx';
 import { changeEntry, type IntentionsEntry, ruleIn, useIntentionsEntry, withRule } from './write.tsx';
 
 const MODES = { allow: 'Allow', deny: 'Deny', audit: 'Audit: report what a denial would refuse', requests: 'Decide for each request (L7)' };
 type Mode = keyof typeof MODES;
+
+interface Fields {
+  readonly mode: Mode;
+  readonly permissions: readonly Permission[];
+  readonly description: string;
+}
 
 /** Asks for the pair first, so that the form can show an intention that the pair already has. */
 export function NewIntentionPage({ destination }: { destination: string }) {
@@ -78,31 +85,39 @@ export function IntentionPage({ pair }: { pair: Pair }) {
 }
 
 function RuleForm({ entry, pair }: { entry: IntentionsEntry; pair: Pair }) {
+  const [base, setBase] = useState(entry);
+  const [edits, setEdits] = useState<Partial<Fields>>({});
+  const edit = (fields: Partial<Fields>): void => setEdits({ ...edits, ...fields });
   const stored = ruleIn(entry, pair);
-  const [mode, setMode] = useState(modeOf(stored));
-  const [permissions, setPermissions] = useState(stored?.Permissions ?? [NEW_PERMISSION]);
-  const [description, setDescription] = useState(stored?.Description ?? '');
+  const baseRule = ruleIn(base, pair);
+  const hasConflict = textOf(baseRule) !== textOf(stored);
+  // A change of the destination's other intentions is no conflict, and is kept.
+  const from = hasConflict ? base : entry;
+  const { mode, permissions, description } = { ...fieldsOf(baseRule), ...edits };
   const rules: Record<Mode, Rule> = {
     allow: { Action: 'allow' },
     deny: { Action: 'deny' },
     audit: { Action: 'deny', Audit: true },
     requests: { Permissions: permissions },
   };
-  const changed = withRule(entry, pair, { ...rules[mode], Description: description || undefined });
+  const changed = withRule(from, pair, { ...rules[mode], Description: description || undefined });
   return (
     <div class="columns">
       <Section title={stored ? 'Rule' : 'New rule'}>
         <Form
-          onSubmit={() => propose({ title: `Save ${describePair(pair)}`, verb: 'Save', ...changeEntry(entry, changed), onDone: showList })}
+          onSubmit={() => propose({ title: `Save ${describePair(pair)}`, verb: 'Save', ...changeEntry(from, changed), onDone: showList })}
         >
-          <Select label="Action" value={mode} onChange={setMode} options={MODES} />
+          {hasConflict && (
+            <Conflict base={textOf(baseRule)} stored={textOf(stored)} isDeleted={!stored} onContinue={() => setBase(entry)} />
+          )}
+          <Select label="Action" value={mode} onChange={(value) => edit({ mode: value })} options={MODES} />
           {mode === 'audit' && (
             <Notice tone="warn">
               An audited intention allows nothing. The calls pass only if a wildcard or the default policy allows them.
             </Notice>
           )}
-          {mode === 'requests' && <PermissionList value={permissions} onChange={setPermissions} />}
-          <TextField label="Description" value={description} onChange={setDescription} />
+          {mode === 'requests' && <PermissionList value={permissions} onChange={(value) => edit({ permissions: value })} />}
+          <TextField label="Description" value={description} onChange={(value) => edit({ description: value })} />
           <div>
             <WriteButton needs={['intention', pair.Destination]}>Review changes</WriteButton>
           </div>
@@ -113,6 +128,15 @@ function RuleForm({ entry, pair }: { entry: IntentionsEntry; pair: Pair }) {
       </Section>
     </div>
   );
+}
+
+function textOf(rule: Rule | undefined): string {
+  if (rule === undefined) return '';
+  return formatJson({ Action: rule.Action, Audit: rule.Audit, Permissions: rule.Permissions, Description: rule.Description });
+}
+
+function fieldsOf(rule: Rule | undefined): Fields {
+  return { mode: modeOf(rule), permissions: rule?.Permissions ?? [NEW_PERMISSION], description: rule?.Description ?? '' };
 }
 
 function modeOf(rule: Rule | undefined): Mode {
