@@ -54,4 +54,25 @@ describe.skipIf(findChromium() === undefined)('writes in the web UI (needs Chrom
     expect(await shop.api('GET', intention('web'))).toMatchObject({ Action: 'deny', Description: 'reviewed' });
     expect(await shop.api('GET', intention('cron'))).toMatchObject({ Action: 'allow' });
   });
+
+  it('does not bring back a grant that was revoked while its form or its confirmation was open', async () => {
+    const role = (...names: string[]) => ({ Name: 'deployer', ServiceIdentities: names.map((ServiceName) => ({ ServiceName })) });
+    const { ID } = await shop.api<{ ID: string }>('PUT', '/v1/acl/role', role('api', 'db', 'web'));
+    const target = `/v1/acl/role/${ID}`;
+    await tab.visit(`acls/roles/${ID}`);
+    await tab.fill({ Description: 'reviewed' });
+    await tab.button('Review changes').click();
+    await shop.api('PUT', target, role('api', 'web'));
+    await tab.isRefused('Save', 'Nothing was changed');
+    await tab.button('Continue from this version').click();
+    await expect.poll(() => tab.field('Service identities').inputValue()).toBe('api, web');
+
+    await shop.api('PUT', target, role('web'));
+    await tab.sees(/changed while you were editing.*- service api/);
+    await tab.button('Review changes').click();
+    await tab.isRefused('Save', 'Nothing was changed');
+    await tab.button('Continue from this version').click();
+    await tab.act('Review changes', 'Save');
+    expect(await shop.api('GET', target)).toMatchObject({ ...role('web'), Description: 'reviewed' });
+  });
 });

@@ -37,7 +37,16 @@ export async function call<Answer>(method: Method, target: string, body?: object
 /** Writes only if the object still has this index, or does not exist when the index is 0. */
 export async function compareAndSet(method: Method, target: string, index: number, body?: object | string): Promise<void> {
   if (await call<boolean>(method, withParameter(target, 'cas', String(index)), body)) return;
-  throw new Error(`Nothing was changed, because it ${index === 0 ? 'exists already' : 'was modified or deleted in the meantime'}.`);
+  throw conflict(index);
+}
+
+/** For objects without compare-and-set. It leaves another writer only the time between this read and the write that follows it. */
+export async function requireIndex(target: string, index: number): Promise<void> {
+  if ((await call<{ readonly ModifyIndex: number }>('GET', target)).ModifyIndex !== index) throw conflict(index);
+}
+
+function conflict(index: number): Error {
+  return new Error(`Nothing was changed, because it ${index === 0 ? 'exists already' : 'was modified or deleted in the meantime'}.`);
 }
 
 /** Formats a command for the datacenter that the page shows. */

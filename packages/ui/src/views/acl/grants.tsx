@@ -27,22 +27,22 @@ export function describeGrants({
   ];
 }
 
-export function GrantFields({ stored, hasRoles, onChange }: { stored: Grants; hasRoles: boolean; onChange: (grants: Grants) => void }) {
+export function GrantFields({ initial, hasRoles, onChange }: { initial: Grants; hasRoles: boolean; onChange: (grants: Grants) => void }) {
   const linkTo = (Name: string) => ({ Name });
   return (
     <>
-      <NameList label="Policies" stored={stored.Policies} by="Name" create={linkTo} onChange={(Policies) => onChange({ Policies })} />
-      {hasRoles && <NameList label="Roles" stored={stored.Roles} by="Name" create={linkTo} onChange={(Roles) => onChange({ Roles })} />}
+      <NameList label="Policies" initial={initial.Policies} by="Name" create={linkTo} onChange={(Policies) => onChange({ Policies })} />
+      {hasRoles && <NameList label="Roles" initial={initial.Roles} by="Name" create={linkTo} onChange={(Roles) => onChange({ Roles })} />}
       <NameList
         label="Service identities"
-        stored={stored.ServiceIdentities}
+        initial={initial.ServiceIdentities}
         by="ServiceName"
         create={(ServiceName) => ({ ServiceName })}
         onChange={(ServiceIdentities) => onChange({ ServiceIdentities })}
       />
       <NameList
         label="Node identities"
-        stored={stored.NodeIdentities}
+        initial={initial.NodeIdentities}
         by="NodeName"
         create={(NodeName) => ({ NodeName, Datacenter: datacenter.value })}
         onChange={(NodeIdentities) => onChange({ NodeIdentities })}
@@ -53,15 +53,15 @@ export function GrantFields({ stored, hasRoles, onChange }: { stored: Grants; ha
 
 interface NameListProps<Item> {
   readonly label: string;
-  readonly stored: readonly Item[] | undefined;
+  readonly initial: readonly Item[] | undefined;
   readonly by: keyof Item;
   readonly create: (name: string) => Item;
   readonly onChange: (items: readonly Item[]) => void;
 }
 
-/** A name that stays in the list keeps its stored items, so that an identity does not lose its limit to some datacenters. */
-function NameList<Item>({ label, stored = [], by, create, onChange }: NameListProps<Item>) {
-  const itemsOf = Map.groupBy(stored, (item) => String(item[by]));
+/** A name that stays in the list keeps its initial items, so that an identity does not lose its limit to some datacenters. */
+function NameList<Item>({ label, initial = [], by, create, onChange }: NameListProps<Item>) {
+  const [itemsOf] = useState(() => Map.groupBy(initial, (item) => String(item[by])));
   const [text, setText] = useState([...itemsOf.keys()].join(', '));
   const change = (edited: string): void => {
     setText(edited);

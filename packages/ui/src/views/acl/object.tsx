@@ -2,9 +2,10 @@ import type { AclPolicy, AclToken } from '@lictor/protocol';
 import { useState } from 'preact/hooks';
 import { useLive } from '../../api/live.ts';
 import { link, navigate } from '../../api/location.ts';
-import { lictor, operation } from '../../api/request.ts';
+import { lictor, operation, requireIndex } from '../../api/request.ts';
 import { token } from '../../api/session.ts';
 import { Action, propose, WriteButton } from '../../components/confirm.tsx';
+import { Conflict } from '../../components/conflict.tsx';
 import { CopyButton } from '../../components/copy.tsx';
 import { Diff } from '../../components/diff.tsx';
 import { Form, TextArea, TextField } from '../../components/fields.tsx';
@@ -19,7 +20,7 @@ type Tab = keyof typeof NOUNS;
 
 type AclObject = Grants &
   Partial<
-    Pick<AclPolicy, 'Name' | 'Description' | 'Rules'> &
+    Pick<AclPolicy, 'Name' | 'Description' | 'Rules' | 'ModifyIndex'> &
       Pick<AclToken, 'SecretID' | 'Local' | 'AuthMethod' | 'CreateTime' | 'ExpirationTime'>
   >;
 
@@ -87,25 +88,36 @@ function StoredObject({ tab, id, parents }: { tab: Tab; id: string; parents: rea
 }
 
 function ObjectForm({ tab, target, stored }: { tab: Tab; target: string; stored: AclObject }) {
+  const [base, setBase] = useState(stored);
   const [changes, setChanges] = useState<AclObject>({});
   const change = (fields: AclObject): void => setChanges({ ...changes, ...fields });
-  const body = { ...stored, ...changes };
-  const review = (): void =>
+  const hasConflict = stored.ModifyIndex !== base.ModifyIndex;
+  // The same version may have other links, because deleting or renaming a policy does not modify the objects that link to it.
+  const from = hasConflict ? base : stored;
+  const body = { ...from, ...changes };
+  const review = (): void => {
+    const { command, run } = operation('PUT', target, { body });
     propose({
       title: `Save the ${NOUNS[tab]}`,
       verb: 'Save',
-      effect: <Diff before={textOf(stored)} after={textOf(body)} />,
-      ...operation('PUT', target, { body }),
+      effect: <Diff before={textOf(from)} after={textOf(body)} />,
+      command,
+      run: async () => {
+        if (from.ModifyIndex !== undefined) await requireIndex(target, from.ModifyIndex);
+        await run();
+      },
       onDone: () => navigate(link('acls', tab)),
     });
+  };
   return (
     <Form onSubmit={review}>
+      {hasConflict && <Conflict base={textOf(base)} stored={textOf(stored)} onContinue={() => setBase(stored)} />}
       {tab !== 'tokens' && <TextField label="Name" value={body.Name ?? ''} onChange={(Name) => change({ Name })} required />}
       <TextField label="Description" value={body.Description ?? ''} onChange={(Description) => change({ Description })} />
       {tab === 'policies' ? (
         <TextArea label="Rules" value={body.Rules ?? ''} onChange={(Rules) => change({ Rules })} />
       ) : (
-        <GrantFields stored={stored} hasRoles={tab === 'tokens'} onChange={change} />
+        <GrantFields key={base.ModifyIndex} initial={body} hasRoles={tab === 'tokens'} onChange={change} />
       )}
       <div>
         <WriteButton needs={['acl']}>Review changes</WriteButton>
