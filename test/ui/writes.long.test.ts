@@ -75,4 +75,25 @@ describe.skipIf(findChromium() === undefined)('writes in the web UI (needs Chrom
     await tab.act('Review changes', 'Save');
     expect(await shop.api('GET', target)).toMatchObject({ ...role('web'), Description: 'reviewed' });
   });
+
+  it('keeps the draft of a new entry when the servers fail, and when another writer creates the entry', async () => {
+    const entry = { Kind: 'service-defaults', Name: 'cart' };
+    await tab.visit('config/service-defaults/cart');
+    await tab.fill({ 'Entry as JSON': JSON.stringify({ ...entry, Protocol: 'grpc' }) });
+    await tab.loseLeader();
+    await shop.api('PUT', '/v1/config', { ...entry, Protocol: 'http' });
+    await tab.sees('changed while you were editing');
+    await tab.button('Continue from this version').click();
+    await tab.act('Review changes', 'Save');
+    await tab.button('Edit').waitFor();
+    expect(await shop.api('GET', '/v1/config/service-defaults/cart')).toMatchObject({ Protocol: 'grpc' });
+  });
+
+  it("keeps the draft of a destination's first intention when the servers fail", async () => {
+    await tab.visit('intentions/edit/cart/web');
+    await tab.fill({ Description: 'a draft' });
+    await tab.loseLeader();
+    expect(await tab.field('Description').inputValue()).toBe('a draft');
+    await tab.act('Review changes', 'Save');
+  });
 });

@@ -120,6 +120,22 @@ export class Tab {
     await this.button('Cancel', this.dialog).click();
   }
 
+  /** Answers every watched path as an agent does during an election, and then lets the page reconnect. */
+  async loseLeader(): Promise<void> {
+    const stream = /\/api\/events\?/;
+    const reconnect = () => this.page.evaluate(`document.dispatchEvent(new Event('visibilitychange'))`);
+    await this.page.route(stream, (route) => {
+      const paths = new URL(route.request().url()).searchParams.getAll('watch');
+      const events = paths.map((Path) => `data: ${JSON.stringify({ Path, Status: 500, Filtered: false, Body: 'No cluster leader' })}\n\n`);
+      return route.fulfill({ contentType: 'text/event-stream', body: events.join('') });
+    });
+    await reconnect();
+    await this.sees('The agent has closed the connection');
+    await this.page.unroute(stream);
+    await reconnect();
+    await expect.poll(() => this.main.getByRole('alert').allInnerTexts()).toEqual([]);
+  }
+
   async copy(name: string): Promise<string> {
     await this.button(name).click();
     await this.button('Copied').waitFor();

@@ -17,6 +17,8 @@ export interface Answer<Value> {
   readonly value: Value | undefined;
   readonly error: string;
   readonly isFiltered: boolean;
+  /** The status is 404, or was before the servers began to fail. */
+  readonly isAbsent?: boolean;
 }
 
 const PENDING: Answer<never> = { status: 0, value: undefined, error: '', isFiltered: false };
@@ -46,7 +48,8 @@ export function useLive<Value>(target: string): Answer<Value> {
 
 /** For paths that answer 404 when there is nothing to list. */
 export function orElse<Value>(answer: Answer<Value>, value: Value): Answer<Value> {
-  return answer.status === 404 ? { ...answer, status: 200, value } : answer;
+  if (!answer.isAbsent) return answer;
+  return { ...answer, status: answer.status === 404 ? 200 : answer.status, value };
 }
 
 /** Reads all paths again. The changes of one render share one new stream, and a tab in the background has none. */
@@ -91,8 +94,11 @@ function deliver({ Path, Status: status, Filtered: isFiltered, Body }: UiEvent):
   for (const [answer, target] of watchers) {
     if (target !== Path) continue;
     // An election or an outage of the servers must not empty the page, or discard what the user is editing.
-    const kept = status >= 500 || status === 429 ? answer.peek().value : undefined;
+    const kept = status >= 500 || status === 429 ? answer.peek() : undefined;
+    const isAbsent = status === 404 || kept?.isAbsent === true;
     answer.value =
-      status === 200 ? { status, value: Body, error: '', isFiltered } : { status, value: kept, error: String(Body), isFiltered };
+      status === 200
+        ? { status, value: Body, error: '', isFiltered }
+        : { status, value: kept?.value, error: String(Body), isFiltered, isAbsent };
   }
 }

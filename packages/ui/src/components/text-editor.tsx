@@ -21,13 +21,14 @@ interface Props {
   readonly template?: string;
   /** Returns the write that replaces the version with this index. @throws Error when the text is unusable */
   readonly write: (text: string, index: number) => Operation;
+  readonly onEdit?: () => void;
   readonly onSaved: () => void;
   readonly onCancel: () => void;
   readonly children?: ComponentChildren;
 }
 
 /** Edits a text, shows the difference, and writes by compare-and-set. A change by another writer is shown, and the draft survives it. */
-export function TextEditor({ label, title, needs, stored, template = '', write, onSaved, onCancel, children }: Props) {
+export function TextEditor({ label, title, needs, stored, template = '', write, onEdit, onSaved, onCancel, children }: Props) {
   const [base, setBase] = useState(stored);
   const [draft, setDraft] = useState(stored.text || template);
   const [error, setError] = useState<string>();
@@ -35,6 +36,7 @@ export function TextEditor({ label, title, needs, stored, template = '', write, 
   const edit = (text: string): void => {
     setDraft(text);
     hasDraft.value = true;
+    onEdit?.();
   };
   const review = (): void => {
     const text = keepLineEndings(base.text, draft);

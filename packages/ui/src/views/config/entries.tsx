@@ -104,7 +104,7 @@ export function EntryPage({ kind, name }: { kind: ConfigEntryKind; name: string 
   return (
     <Page title={`${kind} ${name}`} parents={[['Config entries', link('config')]]} actions={actions}>
       {isEditing && entry && <LegacyWarning entry={entry} />}
-      {isEditing || (answer.status === 404 && isEditable(kind)) ? (
+      {isEditing || (answer.isAbsent && isEditable(kind)) ? (
         <TextEditor
           label="Entry as JSON"
           title={`Write ${kind} ${name}`}
@@ -112,6 +112,8 @@ export function EntryPage({ kind, name }: { kind: ConfigEntryKind; name: string 
           stored={{ text, index }}
           template={formatJson(emptyEntry(kind, name))}
           write={write}
+          // The draft of a new entry must stay when another writer creates the entry.
+          onEdit={() => setEditing(true)}
           onSaved={() => setEditing(false)}
           onCancel={() => (entry ? setEditing(false) : navigate(link('config')))}
         />
