@@ -219,6 +219,8 @@ describe.skipIf(findChromium() === undefined)('the web UI of a cluster (needs Ch
     await developer.page.reload();
     expect(new URL(developer.page.url()).pathname).toBe('/tools/mesh/dc2/intentions/edit/db/web');
     await developer.field('Action').selectOption('audit');
+    await developer.answer('no', () => developer.field('Datacenter').selectOption('dc1'));
+    expect(await developer.field('Datacenter').inputValue()).toBe('dc2');
     await developer.button('Review changes').click();
     await developer.sees(/will lose the IDs and metadata.* -datacenter=dc2 /, developer.dialog);
     await developer.confirm('Save');

@@ -153,6 +153,8 @@ describe.skipIf(findChromium() === undefined)('the web UI of a mesh with traffic
     await tab.button('Review changes').click();
     expect(await shop.paste(await tab.copy('Copy command'))).toMatchObject({ code: 0 });
     await tab.button('Cancel').click();
+    await tab.sees('changed while you were editing');
+    await tab.button('Discard').click();
     await tab.follow('Show routing');
     for (const name of [
       'payments to payments (v2): /beta* route 1',

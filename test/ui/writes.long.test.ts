@@ -1,6 +1,6 @@
-import { describe, expect, it } from 'vitest';
-import { findChromium } from './support/browser.ts';
-import { setUpUi, shop, tab } from './support/fixture.ts';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { findChromium, Tab } from './support/browser.ts';
+import { browser, setUpUi, shop, tab } from './support/fixture.ts';
 
 describe.skipIf(findChromium() === undefined)('writes in the web UI (needs Chromium)', () => {
   setUpUi();
@@ -95,5 +95,39 @@ describe.skipIf(findChromium() === undefined)('writes in the web UI (needs Chrom
     await tab.loseLeader();
     expect(await tab.field('Description').inputValue()).toBe('a draft');
     await tab.act('Review changes', 'Save');
+  });
+
+  it.each([
+    ['config/service-defaults/draft', 'Entry as JSON'],
+    ['acls/policies/create', 'Rules'],
+    ['intentions/edit/draft/web', 'Description'],
+  ])('asks before it discards a draft of %s', async (path, label) => {
+    await tab.visit(path);
+    await tab.menu('Nodes');
+    await tab.page.evaluate('history.back()');
+    await tab.fill({ [label]: 'a draft' });
+    await tab.answer('no', () => tab.menu('Nodes'));
+    await tab.answer('no', () => tab.button('Sign out').click());
+    await tab.answer('no', () => tab.page.evaluate('history.forward()'));
+    await expect.poll(() => tab.page.evaluate('location.pathname')).toBe(`/ui/dc1/${path}`);
+    expect(await tab.field(label).inputValue()).toBe('a draft');
+    await tab.answer('yes', () => tab.page.evaluate('history.forward()'));
+    await tab.sees(/^Nodes/);
+    await tab.menu('Checks');
+    await tab.sees(/^Checks/);
+  });
+
+  it('asks before Back or signing in discards a draft', async () => {
+    const guest = await Tab.open(browser, shop.agent.httpAddress);
+    onTestFinished(() => guest.page.close());
+    await guest.menu('Key/Value');
+    await guest.button('Create key').click();
+    await guest.fill({ Value: 'a draft' });
+    await guest.answer('no', () => guest.button('Sign in').click());
+    await guest.answer('no', () => guest.page.evaluate('history.back()'));
+    await expect.poll(() => guest.page.evaluate('location.pathname')).toBe('/ui/dc1/kv');
+    expect([await guest.dialog.count(), await guest.field('Value').inputValue()]).toEqual([0, 'a draft']);
+    await guest.answer('yes', () => guest.page.evaluate('history.back()'));
+    await guest.sees('No services');
   });
 });

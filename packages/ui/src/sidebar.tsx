@@ -1,4 +1,5 @@
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
+import { mayLeavePage } from './api/draft.ts';
 import { useLive } from './api/live.ts';
 import { datacenter, link, linkIn, navigate, route } from './api/location.ts';
 import { settings, token } from './api/session.ts';
@@ -42,7 +43,7 @@ export function Sidebar() {
           <Select
             label="Datacenter"
             value={datacenter.value}
-            onChange={(name) => navigate(linkIn(name, current))}
+            onChange={(name) => mayLeavePage() && navigate(linkIn(name, current))}
             options={[...datacenters]}
           />
           <nav class="stack" aria-label="Main">

@@ -136,6 +136,12 @@ export class Tab {
     await expect.poll(() => this.main.getByRole('alert').allInnerTexts()).toEqual([]);
   }
 
+  /** Does something that makes the browser ask a question, and answers it. */
+  async answer(reply: 'yes' | 'no', cause: () => Promise<unknown>): Promise<void> {
+    const asked = this.page.waitForEvent('dialog');
+    await Promise.all([asked.then((question) => (reply === 'yes' ? question.accept() : question.dismiss())), cause()]);
+  }
+
   async copy(name: string): Promise<string> {
     await this.button(name).click();
     await this.button('Copied').waitFor();

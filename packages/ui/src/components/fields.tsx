@@ -86,10 +86,16 @@ export function Select<Value extends string>({
   options,
 }: Props<Value> & { options: readonly Value[] | Readonly<Record<Value, string>> }) {
   const named = Object.entries<string>(options).map(([key, name]) => [Array.isArray(options) ? name : key, name]);
+  const choose = (select: HTMLSelectElement): void => {
+    const chosen = select.value as Value;
+    // A choice that is refused causes no render, and must not stay visible.
+    select.value = value;
+    onChange(chosen);
+  };
   return (
     <Field label={label}>
       {(id) => (
-        <select id={id} value={value} onChange={(event) => onChange(event.currentTarget.value as Value)}>
+        <select id={id} value={value} onChange={(event) => choose(event.currentTarget)}>
           {named.map(([each, name]) => (
             <option value={each}>{name}</option>
           ))}

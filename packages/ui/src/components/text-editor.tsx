@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
-import { useLayoutEffect, useState } from 'preact/hooks';
-import { hasDraft } from '../api/location.ts';
+import { useState } from 'preact/hooks';
+import { useDraftGuard } from '../api/draft.ts';
 import type { Operation } from '../api/request.ts';
 import type { Right } from '../api/rights.ts';
 import { keepLineEndings } from '../text/bytes.ts';
@@ -32,10 +32,11 @@ export function TextEditor({ label, title, needs, stored, template = '', write, 
   const [base, setBase] = useState(stored);
   const [draft, setDraft] = useState(stored.text || template);
   const [error, setError] = useState<string>();
-  useLayoutEffect(() => () => void (hasDraft.value = false), []);
+  const [isEdited, setEdited] = useState(false);
+  useDraftGuard(isEdited);
   const edit = (text: string): void => {
     setDraft(text);
-    hasDraft.value = true;
+    setEdited(true);
     onEdit?.();
   };
   const review = (): void => {

@@ -1,5 +1,6 @@
 import type { AclToken } from '@lictor/protocol';
 import { useRef, useState } from 'preact/hooks';
+import { mayLeavePage } from '../../api/draft.ts';
 import { useLive } from '../../api/live.ts';
 import { askAgent, inDatacenter } from '../../api/request.ts';
 import { setToken, token } from '../../api/session.ts';
@@ -13,7 +14,7 @@ export function Account() {
   if (token.value !== '') return <SignedIn />;
   return (
     <>
-      <button type="button" class="primary" onClick={() => setOpen(true)}>
+      <button type="button" class="primary" onClick={() => setOpen(mayLeavePage())}>
         Sign in
       </button>
       {isOpen && <SignIn onClose={() => setOpen(false)} />}
@@ -30,7 +31,7 @@ function SignedIn() {
       ) : (
         <p class="muted">{value && `Signed in as ${value.Description || value.AccessorID}`}</p>
       )}
-      <button type="button" onClick={() => setToken('')}>
+      <button type="button" onClick={() => mayLeavePage() && setToken('')}>
         Sign out
       </button>
     </>

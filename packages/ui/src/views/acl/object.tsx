@@ -1,5 +1,6 @@
 import type { AclPolicy, AclToken } from '@lictor/protocol';
 import { useState } from 'preact/hooks';
+import { useDraftGuard } from '../../api/draft.ts';
 import { useLive } from '../../api/live.ts';
 import { link, navigate } from '../../api/location.ts';
 import { lictor, operation, requireIndex } from '../../api/request.ts';
@@ -90,6 +91,7 @@ function StoredObject({ tab, id, parents }: { tab: Tab; id: string; parents: rea
 function ObjectForm({ tab, target, stored }: { tab: Tab; target: string; stored: AclObject }) {
   const [base, setBase] = useState(stored);
   const [changes, setChanges] = useState<AclObject>({});
+  useDraftGuard(Object.keys(changes).length > 0);
   const change = (fields: AclObject): void => setChanges({ ...changes, ...fields });
   const hasConflict = stored.ModifyIndex !== base.ModifyIndex;
   // The same version may have other links, because deleting or renaming a policy does not modify the objects that link to it.

@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import { useDraftGuard } from '../../api/draft.ts';
 import { useLive } from '../../api/live.ts';
 import { link, navigate } from '../../api/location.ts';
 import { Action, propose, WriteButton } from '../../components/confirm.tsx';
@@ -87,6 +88,7 @@ export function IntentionPage({ pair }: { pair: Pair }) {
 function RuleForm({ entry, pair }: { entry: IntentionsEntry; pair: Pair }) {
   const [base, setBase] = useState(entry);
   const [edits, setEdits] = useState<Partial<Fields>>({});
+  useDraftGuard(Object.keys(edits).length > 0);
   const edit = (fields: Partial<Fields>): void => setEdits({ ...edits, ...fields });
   const stored = ruleIn(entry, pair);
   const baseRule = ruleIn(base, pair);
