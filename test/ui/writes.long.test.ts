@@ -1,4 +1,6 @@
+import type { Locator } from 'playwright-core';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import type { IntentionSuggestions } from '../../packages/protocol/src/index.ts';
 import { findChromium, Tab } from './support/browser.ts';
 import { browser, setUpUi, shop, tab } from './support/fixture.ts';
 
@@ -129,5 +131,33 @@ describe.skipIf(findChromium() === undefined)('writes in the web UI (needs Chrom
     expect([await guest.dialog.count(), await guest.field('Value').inputValue()]).toEqual([0, 'a draft']);
     await guest.answer('yes', () => guest.page.evaluate('history.back()'));
     await guest.sees('No services');
+  });
+
+  it('allows all suggested pairs, tells when they were seen, and overwrites no denial in any spelling', async () => {
+    await shop.api('PUT', '/v1/config', { Kind: 'mesh', AuditIntentions: true });
+    const counts = { Protocol: 'tcp', Allowed: 0, Denied: 0, Audited: 1, Errors: 0, Latency: [], LastOutcome: 'audited' };
+    const pairs = ['app mail', 'cron mail', 'app queue', 'cron queue'].map((pair) => pair.split(' '));
+    await shop.api('POST', '/v1/agent/lictor/traffic', {
+      Edges: pairs.map(([Source, Destination]) => ({ Source, Destination, ...counts })),
+    });
+    await tab.visit('intentions/observe');
+    await tab.sees('Default deny would break 4 of these pairs');
+    const { Since, Suggestions } = await shop.api<IntentionSuggestions>('GET', '/v1/connect/intentions/suggest');
+    const { FirstSeen, LastSeen } = Suggestions[0]!;
+    const timesIn = (part: Locator) => part.locator('time').evaluateAll((times) => times.map((time) => time.getAttribute('datetime')));
+    expect(await timesIn(tab.main.getByRole('note').filter({ hasText: 'Observation began' }))).toEqual([Since]);
+    expect(await timesIn(tab.row('app → mail'))).toEqual([FirstSeen, LastSeen]);
+
+    await tab.button('Allow all').click();
+    await shop.api('PUT', '/v1/connect/intentions/exact?source=Cron&destination=queue', { Action: 'deny' });
+    await tab.isRefused('Allow', 'The callers of 1 destination were allowed. For queue: Nothing was changed');
+    await tab.visit('intentions/observe');
+    await tab.act('Allow', 'Allow', tab.row('app → queue'));
+    const Description = `Calls were observed from ${FirstSeen} to ${LastSeen}`;
+    expect(await shop.api('GET', '/v1/config/service-intentions/mail')).toMatchObject({
+      Sources: ['app', 'cron'].map((Name) => ({ Name, Action: 'allow', Description })),
+    });
+    const { Sources } = await shop.api<{ Sources: { Name: string; Action: string }[] }>('GET', '/v1/config/service-intentions/queue');
+    expect(Sources.map(({ Name, Action }) => `${Name} ${Action}`).sort()).toEqual(['Cron deny', 'app allow']);
   });
 });

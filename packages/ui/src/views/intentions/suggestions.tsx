@@ -1,14 +1,14 @@
-import type { Intention, IntentionSuggestion, IntentionSuggestions, UnsettledPair } from '@lictor/protocol';
+import type { IntentionSuggestion, IntentionSuggestions, UnsettledPair } from '@lictor/protocol';
 import { useLive } from '../../api/live.ts';
-import { call, lictor, operation } from '../../api/request.ts';
-import { Action } from '../../components/confirm.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { Section } from '../../components/page.tsx';
 import { type Column, Table } from '../../components/table.tsx';
-import { Code, Notice, Status, Time } from '../../components/values.tsx';
+import { Notice, Status, Time } from '../../components/values.tsx';
 import { formatCount, plural } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
-import { describePair, intentionLink, pairOf, queryOf } from './pair.ts';
+import { AllowPairs } from './allow-pairs.tsx';
+import { describePair, intentionLink, queryOf } from './pair.ts';
+import type { IntentionsEntry } from './write.tsx';
 
 const PASSES_BY: Readonly<Record<IntentionSuggestion['PassesBy'], string>> = {
   default: 'the default policy',
@@ -28,16 +28,19 @@ const COLUMNS: readonly Column<IntentionSuggestion>[] = [
   ...PAIR_COLUMNS,
   { name: 'Passes by', value: ({ PassesBy }) => PASSES_BY[PassesBy] },
   { name: 'Under default deny', cell: (pair) => <Status is={pair.BreaksUnderDefaultDeny ? 'denied' : 'allowed'} /> },
-  { name: 'Actions', cell: (pair) => <AllowPairs label="Allow" pairs={[pair]} /> },
 ];
 
 /** Exact intentions for the calls that were seen, and what default deny would break without them. */
 export function Suggestions({ destination = '' }: { destination?: string }) {
   const answer = useLive<IntentionSuggestions>(path`/v1/connect/intentions/suggest?destination=${destination}`);
   const pairs = answer.value?.Suggestions ?? [];
+  const entries = useLive<IntentionsEntry[]>('/v1/config/service-intentions').value;
+  const allow = (label: string, chosen: readonly IntentionSuggestion[]) =>
+    entries && <AllowPairs label={label} pairs={chosen} entries={entries} />;
+  const columns: typeof COLUMNS = [...COLUMNS, { name: 'Actions', cell: (pair) => allow('Allow', [pair]) }];
   const broken = pairs.filter((pair) => pair.BreaksUnderDefaultDeny).length;
   return (
-    <Section title="Suggested intentions" actions={pairs.length > 1 && <AllowPairs label="Allow all" pairs={pairs} />}>
+    <Section title="Suggested intentions" actions={pairs.length > 1 && allow('Allow all', pairs)}>
       <Loaded answer={answer} what="calls">
         {({ Since, Truncated, Unsettled, Unobserved }) => (
           <>
@@ -46,7 +49,7 @@ export function Suggestions({ destination = '' }: { destination?: string }) {
               and callers that have been silent since then are not known.
               {Truncated && ' A limit was reached, so pairs may be missing.'}
             </Notice>
-            <Table what="suggestions" rows={pairs} columns={COLUMNS} id={queryOf} />
+            <Table what="suggestions" rows={pairs} columns={columns} id={queryOf} />
             {Unsettled.length > 0 && (
               <>
                 <Notice tone="warn">
@@ -65,38 +68,5 @@ export function Suggestions({ destination = '' }: { destination?: string }) {
         )}
       </Loaded>
     </Section>
-  );
-}
-
-function AllowPairs({ label, pairs }: { label: string; pairs: readonly IntentionSuggestion[] }) {
-  const writes = pairs.map((pair) => {
-    const body = {
-      Action: 'allow',
-      SourcePeer: pair.SourcePeer,
-      Description: `Calls were observed from ${pair.FirstSeen} to ${pair.LastSeen}`,
-    };
-    const command = pair.SourcePeer ? undefined : lictor('intention create', {}, pair.Source, pair.Destination);
-    return { id: queryOf(pair), ...operation('PUT', `/v1/connect/intentions/exact?${queryOf(pair)}`, { body, command }) };
-  });
-  const run = async (): Promise<void> => {
-    // A pair may have been denied while the dialog was open.
-    const decided = new Set((await call<Intention[]>('GET', '/v1/connect/intentions')).map((rule) => queryOf(pairOf(rule))));
-    for (const write of writes) if (!decided.has(write.id)) await write.run();
-  };
-  return (
-    <Action
-      needs={['intention', pairs[0]?.Destination ?? '']}
-      label={label}
-      verb="Allow"
-      title={`Allow ${plural(pairs.length, 'pair')}`}
-      command={writes.map(({ command }) => command).join('\n')}
-      run={run}
-      effect={
-        <>
-          <p>A caller that should not have called is listed too, so read the list.</p>
-          <Code>{pairs.map(describePair).join('\n')}</Code>
-        </>
-      }
-    />
   );
 }

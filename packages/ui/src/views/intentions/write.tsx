@@ -1,4 +1,5 @@
 import type { ConfigEntry } from '@lictor/protocol';
+import { isSameName } from '@lictor/protocol/service-name';
 import { type Answer, orElse, useLive } from '../../api/live.ts';
 import type { Operation } from '../../api/request.ts';
 import type { Right } from '../../api/rights.ts';
@@ -19,17 +20,16 @@ type EntrySource = Rule & { readonly Name: string; readonly Peer?: string };
 
 /** The entry with all intentions of a destination. One that does not exist is empty and has the index 0. */
 export function useIntentionsEntry(Name: string): Answer<IntentionsEntry> {
-  return orElse(useLive<IntentionsEntry>(path`/v1/config/service-intentions/${Name}`), {
-    Kind: 'service-intentions',
-    Name,
-    CreateIndex: 0,
-    ModifyIndex: 0,
-  });
+  return orElse(useLive<IntentionsEntry>(path`/v1/config/service-intentions/${Name}`), absentEntry(Name));
+}
+
+export function absentEntry(Name: string): IntentionsEntry {
+  return { Kind: 'service-intentions', Name, CreateIndex: 0, ModifyIndex: 0 };
 }
 
 /** Names of services ignore case. */
 export function ruleIn(entry: IntentionsEntry, { Source, SourcePeer = '' }: Pair): EntrySource | undefined {
-  return entry.Sources?.find(({ Name, Peer = '' }) => Name.toLowerCase() === Source.toLowerCase() && Peer === SourcePeer);
+  return entry.Sources?.find(({ Name, Peer = '' }) => isSameName(Name, Source) && Peer === SourcePeer);
 }
 
 /** Returns the entry with a new rule for the pair, or without one. */
