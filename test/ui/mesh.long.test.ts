@@ -1,9 +1,19 @@
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { findChromium, Tab } from './support/browser.ts';
 import { browser, report, setUpUi, shop, tab } from './support/fixture.ts';
 import { ADMIN } from './support/shop.ts';
 
 const RED = 'rgb(184, 31, 42)';
+
+/** Opens another tab, whose token has only these rules. */
+async function signInWith(Name: string, Rules: string): Promise<Tab> {
+  await shop.api('PUT', '/v1/acl/policy', { Name, Rules });
+  const { SecretID } = await shop.api<{ SecretID: string }>('PUT', '/v1/acl/token', { Policies: [{ Name }] });
+  const guest = await Tab.open(browser, shop.agent.httpAddress);
+  onTestFinished(() => guest.page.close());
+  await guest.signIn(SecretID);
+  return guest;
+}
 
 describe.skipIf(findChromium() === undefined)('the web UI of a mesh with traffic (needs Chromium)', () => {
   setUpUi();
@@ -61,6 +71,17 @@ describe.skipIf(findChromium() === undefined)('the web UI of a mesh with traffic
     await expect.poll(edges).toEqual(['web → api']);
     await tab.field('Distance').selectOption('All hops');
     await expect.poll(edges).toEqual(['web → api', 'api → db', 'api → payments']);
+  });
+
+  it('calls a service unregistered only when the token sees the whole catalog', async () => {
+    await shop.api('POST', '/v1/agent/connect/authorize', { Target: 'db', ClientCertURI: 'spiffe://a.consul/ns/default/dc/dc1/svc/gone' });
+    await tab.visit('services/db/topology');
+    await tab.sees('gone not registered');
+    const guest = await signInWith('services-only', 'service_prefix "" { policy = "read" }');
+    await guest.menu('Topology');
+    await guest.sees('web health unknown');
+    await guest.check();
+    expect(await guest.main.innerText()).not.toContain('not registered');
   });
 
   it('creates, edits and deletes an intention by the form and by its text', async () => {

@@ -1,7 +1,9 @@
 import type { ListedService, ObservedTraffic, TrafficEdge } from '@lictor/protocol';
+import { foldName } from '@lictor/protocol/service-name';
 import { useMemo, useState } from 'preact/hooks';
 import { useLive } from '../../api/live.ts';
 import { link } from '../../api/location.ts';
+import { settings, token } from '../../api/session.ts';
 import { Select } from '../../components/fields.tsx';
 import { Graph, type GraphEdge, type GraphNode } from '../../components/graph.tsx';
 import { Loaded } from '../../components/loaded.tsx';
@@ -23,17 +25,20 @@ export function Topology({ service }: { service?: string }) {
   const [hops, setHops] = useState<keyof typeof HOPS>('1');
   const [selected, select] = useState<Pair>();
   const answer = useLive<ObservedTraffic>(path`/v1/connect/traffic?window=${period}&service=${hops === '1' ? (service ?? '') : ''}`);
-  const services = useLive<ListedService[]>(SERVICES).value;
+  const services = useLive<ListedService[]>(SERVICES);
   const health = useMemo(
-    () => new Map(services?.filter(({ PeerName }) => !PeerName).map((each) => [each.Name, worstOf(each)])),
-    [services],
+    () => new Map(services.value?.filter(({ PeerName }) => !PeerName).map((each) => [foldName(each.Name), worstOf(each)])),
+    [services.value],
   );
+  // Servers do not tell a caller without a token that something is hidden.
+  const isAnonymous = settings.value.ACLsEnabled && token.value === '';
+  const knowsAllServices = services.status === 200 && !services.isFiltered && !isAnonymous;
   const all = answer.value?.Edges ?? [];
   const edges = service === undefined ? all : edgesAround(all, service, Number(hops));
   const drawn = edgesToDraw(edges);
   const nodeOf = (name: string, peer?: string): GraphNode => {
     if (peer) return { id: `peer:${peer}/${name}`, title: name, detail: `at peer ${peer}` };
-    const detail = health.get(name) ?? 'not registered';
+    const detail = health.get(foldName(name)) ?? (knowsAllServices ? 'not registered' : 'health unknown');
     return { id: name, title: name, detail, tone: toneOf(detail), href: link('services', name, 'topology'), isSelected: name === service };
   };
   const nodes = new Map(
