@@ -345,6 +345,6 @@ export class SharedQueries {
 
 const UNEVALUATED: Evaluation = { index: 0, value: undefined, resultsFilteredByAcls: false };
 
-function cancelled(): LictorError {
+export function cancelled(): LictorError {
   return new LictorError('cancelled', 'request cancelled');
 }

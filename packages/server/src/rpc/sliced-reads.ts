@@ -1,26 +1,65 @@
-import type { Clock, Steps } from '@lictor/protocol';
+import { type Clock, LictorError, type Steps } from '@lictor/protocol';
 import type { ReadContext } from '../queries/acl.ts';
 import { SliceQueue } from '../slices/steps.ts';
 import { TableReader } from '../state/reader.ts';
 import type { StateStore } from '../state/store.ts';
 import type { StateReader, Table } from '../state/types.ts';
+import { cancelled } from './shared-queries.ts';
+
+/** Each of them keeps a snapshot of the state alive. */
+const MAX_WAITING_QUERIES = 256;
 
 interface Computed<Value> {
   readonly value: Value;
   readonly resultsFilteredByAcls: boolean;
 }
 
-/** The answer of a sliced read. It is computed when the first caller needs it, and once for all that share it. */
-export class DeferredAnswer<Value> {
-  #answer: Promise<Computed<Value>> | (() => Promise<Computed<Value>>);
+interface Job<Value> {
+  readonly result: Promise<Computed<Value>>;
+  readonly abort: AbortController;
+  callers: number;
+}
 
-  constructor(compute: () => Promise<Computed<Value>>) {
-    this.#answer = compute;
+/**
+ * The answer of a sliced read. It is computed when the first caller needs it, and once for all that share it.
+ *
+ * 1. The computation ends when its last caller has gone.
+ * 2. Neither that nor a refusal is kept, because the answer may be cached: the next caller starts again.
+ */
+export class DeferredAnswer<Value> {
+  /** The function refers to a snapshot, so it is replaced by its outcome. */
+  #answer: Promise<Computed<Value>> | ((signal: AbortSignal) => Promise<Computed<Value>>);
+  #job: Job<Value> | undefined;
+
+  /** @param start throws when it refuses to begin */
+  constructor(start: (signal: AbortSignal) => Promise<Computed<Value>>) {
+    this.#answer = start;
   }
 
-  get(): Promise<Computed<Value>> {
-    if (typeof this.#answer === 'function') this.#answer = this.#answer();
-    return this.#answer;
+  /** @throws LictorError `rate-limited`, `cancelled`, or the error of the query */
+  async get(signal: AbortSignal | undefined): Promise<Computed<Value>> {
+    if (typeof this.#answer !== 'function') return this.#answer;
+    if (signal?.aborted) throw cancelled();
+    const job = (this.#job ??= this.#begin(this.#answer));
+    job.callers++;
+    return new Promise((resolve, reject) => {
+      const leave = (): void => {
+        reject(cancelled());
+        if (--job.callers > 0) return;
+        this.#job = undefined;
+        job.abort.abort();
+      };
+      signal?.addEventListener('abort', leave, { once: true });
+      void job.result.finally(() => signal?.removeEventListener('abort', leave)).then(resolve, reject);
+    });
+  }
+
+  #begin(start: (signal: AbortSignal) => Promise<Computed<Value>>): Job<Value> {
+    const abort = new AbortController();
+    const result: Promise<Computed<Value>> = start(abort.signal).finally(() => {
+      if (!abort.signal.aborted) this.#answer = result;
+    });
+    return { result, abort, callers: 0 };
   }
 }
 
@@ -29,11 +68,12 @@ export class DeferredAnswer<Value> {
  *
  * 1. Index and dependencies are those of whole tables, so they are known before the query runs. It must depend on no other table.
  * 2. The query reads a snapshot of the moment of that index.
- * 3. One query runs at a time, so a turn has one slice however many callers there are.
+ * 3. One query runs at a time, so a turn has one slice however many callers there are. A limited number of them wait.
  */
 export class SlicedReads {
   readonly #store: StateStore;
   readonly #slices: SliceQueue;
+  #waitingQueries = 0;
 
   constructor(store: StateStore, clock: Clock) {
     this.#store = store;
@@ -47,12 +87,18 @@ export class SlicedReads {
     return (reader, request, { authorizer, datacenter }) => {
       for (const table of tables) reader.count(table);
       const snapshot = new TableReader(this.#store.snapshot(), false);
-      return new DeferredAnswer(async () => {
+      return new DeferredAnswer((signal) => {
         let resultsFilteredByAcls = false;
         const noteFiltered = (): void => void (resultsFilteredByAcls = true);
-        const value = await this.#slices.run(query(snapshot, request, { authorizer, datacenter, noteFiltered }));
-        return { value, resultsFilteredByAcls };
+        const running = this.#enqueue(query(snapshot, request, { authorizer, datacenter, noteFiltered }), signal);
+        return running.then((value) => ({ value, resultsFilteredByAcls }));
       });
     };
+  }
+
+  #enqueue<Value>(steps: Steps<Value>, signal: AbortSignal): Promise<Value> {
+    if (this.#waitingQueries >= MAX_WAITING_QUERIES) throw new LictorError('rate-limited', 'too many queries of the catalog are waiting');
+    this.#waitingQueries++;
+    return this.#slices.run(steps, signal).finally(() => this.#waitingQueries--);
   }
 }

@@ -155,7 +155,8 @@ export class StateReads {
 
   #reply(call: ReadCall, evaluation: Evaluation, lowestIndex: number): Answer {
     const { index, value } = evaluation;
-    if (value instanceof DeferredAnswer) return value.get().then((computed) => this.#reply(call, { index, ...computed }, lowestIndex));
+    if (value instanceof DeferredAnswer)
+      return value.get(call.signal).then((computed) => this.#reply(call, { index, ...computed }, lowestIndex));
     return replyOf(index >= lowestIndex ? evaluation : { ...evaluation, index: lowestIndex }, call, this.#deps.consensus);
   }
 

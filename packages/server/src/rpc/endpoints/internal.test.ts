@@ -95,6 +95,24 @@ describe('the lists of services and nodes', () => {
     expect([meta.index, parse(value.at(-1)!)]).toMatchObject([index, { Name: 'web', ChecksCritical: 0 }]);
   });
 
+  it('refuse a query while 256 wait, and answer it afterwards', async () => {
+    const waiting = Array.from({ length: 256 }, (_, number) => services(`Service.Port == ${number}`));
+    // The second call of a query puts its answer into the cache.
+    const refused = await Promise.allSettled([1, 2, 3].map(() => services('Service.Service == none')));
+    expect(refused).toMatchObject([1, 2, 3].map(() => ({ reason: { code: 'rate-limited' } })));
+    await Promise.all(waiting);
+    expect(await services('Service.Service == none')).toEqual([]);
+  });
+
+  it('end the wait of a caller that has gone', async () => {
+    const caller = new AbortController();
+    const listing = services('', { signal: caller.signal });
+    setImmediate(() => caller.abort());
+    let nowMs = server.clock.monotonic();
+    vi.spyOn(server.clock, 'monotonic').mockImplementation(() => (nowMs += 3));
+    await expect(listing).rejects.toMatchObject({ code: 'cancelled' });
+  });
+
   it('are still answered after one has failed', async () => {
     await expect(services('Nonsense ==')).rejects.toThrow('Failed to create boolean expression evaluator');
     expect(await services('Service.Service == none')).toEqual([]);
