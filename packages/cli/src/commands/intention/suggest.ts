@@ -14,6 +14,7 @@ import { consistencyOf, serverFlags } from '../../framework/http-flags.ts';
 import { type Io, print, printError } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
 import { formatHcl } from '../../text/hcl.ts';
+import { escapeUnprintable, printable } from '../../text/printable.ts';
 import { addIntention } from './add.ts';
 import { callerName } from './names.ts';
 
@@ -68,7 +69,7 @@ Usage: {program} intention suggest [options]
     const found = { ...value, Suggestions: value.Suggestions.filter((each) => !isPreview || each.BreaksUnderDefaultDeny) };
     if (found.Truncated) printError(io, 'WARNING: The observation has reached a limit, so pairs may be missing.');
     if (meta.resultsFilteredByAcls) printError(io, 'WARNING: Services and intentions that the token may not read are left out.');
-    if (format === 'json') print(io, JSON.stringify(found, undefined, 2));
+    if (format === 'json') print(io, escapeUnprintable(JSON.stringify(found, undefined, 2)));
     else if (format === 'hcl')
       print(io, await withErrorPrefix('Error reading the config entry', () => formatEntry(client(), destination, found)));
     else print(io, formatTables(found, isPreview));
@@ -88,12 +89,12 @@ function formatTables({ Suggestions, Unsettled, Unobserved, ...period }: Intenti
     ...(unsettled.length === 0
       ? []
       : [`These pairs may break, and need your decision:\n${columnize([[...PAIR_COLUMNS, 'Reason'], ...unsettled])}`]),
-    ...(Unobserved.length === 0 ? [] : [`No call was reported for: ${Unobserved.join(', ')}`]),
+    ...(Unobserved.length === 0 ? [] : [`No call was reported for: ${printable(Unobserved.join(', '))}`]),
   ].join('\n\n');
 }
 
 function pairCells({ Source, SourcePeer, Destination, Calls, FirstSeen, LastSeen }: IntentionSuggestion | UnsettledPair): string[] {
-  return [callerName(Source, SourcePeer), Destination, String(Calls), FirstSeen, LastSeen];
+  return [callerName(Source, SourcePeer), Destination, String(Calls), FirstSeen, LastSeen].map(printable);
 }
 
 function describePeriod({ Since, Until }: ObservationPeriod): string {
@@ -111,14 +112,14 @@ async function formatEntry({ config }: LictorClient, destination: string, found:
     ...found.Suggestions.map((each) => ({ Name: each.Source, Peer: each.SourcePeer, ...ruleFor(each) })),
   ];
   const notes = found.Unsettled.map((each) => `Not suggested: ${callerName(each.Source, each.SourcePeer)}, because ${each.Reason}.`);
-  const comments = [describePeriod(found), ...notes].map((line) => `# ${line}\n`);
-  return comments.join('') + formatHcl(written({ Kind, Name: destination, ...entry, Sources }));
+  const comments = [describePeriod(found), ...notes].map((line) => `# ${printable(line)}\n`);
+  return comments.join('') + escapeUnprintable(formatHcl(written({ Kind, Name: destination, ...entry, Sources })));
 }
 
 async function apply(client: LictorClient, suggestion: IntentionSuggestion, io: Io): Promise<void> {
   const { Source, SourcePeer, Destination } = suggestion;
   const intention = { SourceName: Source, DestinationName: Destination, ...ruleFor(suggestion) };
-  const text = `${callerName(Source, SourcePeer)} => ${Destination} (allow)`;
+  const text = printable(`${callerName(Source, SourcePeer)} => ${Destination} (allow)`);
   await withErrorPrefix(`Error creating intention ${JSON.stringify(text)}`, () =>
     SourcePeer ? client.connect.upsertIntention({ ...intention, SourcePeer }) : addIntention(client, intention),
   );
