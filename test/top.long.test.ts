@@ -3,11 +3,13 @@ import { startServer, until } from '../packages/test-kit/src/index.ts';
 import { type LocalCluster, startCluster } from '../packages/testing/src/cluster/index.ts';
 import { LICTOR, missingPrograms, run, TerminalProcess } from './support/process.ts';
 
-const ALLOWED = /web +api +http +\S+ +50% +\S+s +\S+s +-/;
+const ALLOWED = /web +api +http +\S+ +([\d.]+)% +\S+s +\S+s +-/;
 const DENIED = /cron +api +http .* 2 +api\/cron/;
 const RED = '\x1b[31m';
 const RESTORED = '\x1b[?7h\x1b[?25h\x1b[?1049l';
 let cluster: LocalCluster;
+/** It is 50 unless a repeated request has reached the destination, which counts it. */
+let errorPercent: number;
 
 const top = (...flags: string[]): string[] => ['top', `-http-addr=${cluster.agent.httpAddress}`, '-window=15m', ...flags];
 
@@ -22,7 +24,11 @@ beforeAll(async () => {
     const port = (await agent.addService({ name, port: 9, upstreams: ['api'] })).upstreamPort('api');
     for (const status of statuses) await until(async () => (await fetch(`http://127.0.0.1:${port}/${status}`)).status === status);
   }
-  await until(async () => (await agent.client.connect.traffic()).value.Edges.some(({ Denied }) => Denied === 2));
+  // One proxy reports all calls in their order, so those of web are complete when the denials have arrived.
+  const edges = async () => (await agent.client.connect.traffic()).value.Edges;
+  await until(async () => (await edges()).some(({ Denied }) => Denied === 2));
+  const { Allowed, Errors } = (await edges()).find(({ Source }) => Source === 'web')!;
+  errorPercent = (100 * Errors) / Allowed;
   return () => Promise.all([cluster.stop(), app.close()]);
 });
 
@@ -36,6 +42,7 @@ it('top prints the real calls of one service once, without a terminal', async ()
   const { stdout } = await run(LICTOR, top('-service=web'));
   expect(stdout).toMatch(/^Leader: server\S+ +Healthy servers: 1 of 1/);
   expect(stdout).toMatch(ALLOWED);
+  expect(Math.abs(Number(ALLOWED.exec(stdout)?.[1]) - errorPercent)).toBeLessThanOrEqual(0.5);
   expect(stdout).not.toContain('cron');
   expect(stdout).not.toContain('\x1b');
 });

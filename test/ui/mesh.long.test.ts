@@ -45,8 +45,8 @@ describe.skipIf(findChromium() === undefined)('the web UI of a mesh with traffic
   it('denies an edge, shows it in red with its rule, explains it, and allows it again', async () => {
     await tab.visit('topology');
     await tab.button(/^reports to db: denied by default policy/).waitFor();
-    await tab.button(/^api to payments: \d+ req, [\d.]+ m?s [\d.]+ % errors/).waitFor();
-    await tab.button(/^web to api: \d+ req/).click();
+    await tab.button(/^api to payments: [\d.]+K? req, [\d.]+ m?s [\d.]+ % errors/).waitFor();
+    await tab.button(/^web to api: [\d.]+K? req/).click();
     await tab.button('Deny').click();
     await tab.check();
     const startedMs = performance.now();
@@ -60,7 +60,7 @@ describe.skipIf(findChromium() === undefined)('the web UI of a mesh with traffic
     await tab.sees(/Verdict deny .* Rule api\/web Precedence 9/);
     await tab.picture('topology');
     await tab.act('Allow');
-    await tab.button(/^web to api: \d+ req/).waitFor();
+    await tab.button(/^web to api: [\d.]+K? req/).waitFor();
     await tab.sees('Verdict allow');
     expect(await shop.call('web', 'api')).toBe(200);
   });
@@ -135,7 +135,7 @@ describe.skipIf(findChromium() === undefined)('the web UI of a mesh with traffic
     await tab.sees('Default deny would break none');
     await tab.act('Enforce intentions');
     await tab.menu('Topology');
-    await tab.button(/^reports to db: \d+ conn/).waitFor();
+    await tab.button(/^reports to db: [\d.]+K? conn/).waitFor();
     expect(await shop.call('reports', 'db')).toBe(200);
   });
 
