@@ -1,8 +1,9 @@
 import { generateKeyPairSync } from 'node:crypto';
+import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { TestAgent } from '../support/agent.ts';
 import { findChromium, Tab } from './support/browser.ts';
-import { browser, report, setUpUi, shop, tab } from './support/fixture.ts';
+import { browser, paste, report, setUpUi, shop, tab } from './support/fixture.ts';
 import { ADMIN } from './support/shop.ts';
 
 const MARKUP = `<img src=x onerror="alert('$(id)')">`;
@@ -241,6 +242,18 @@ describe.skipIf(findChromium() === undefined)('the web UI of a cluster (needs Ch
     await shop.api('PUT', '/v1/kv/teams/on-call', 'later');
     await tab.field('Snapshot to restore').setInputFiles(await download.path());
     await tab.act('Restore');
+    await expect.poll(() => shop.text('GET', '/v1/kv/teams/on-call?raw')).toBe('x');
+  });
+
+  it('offers commands that move the leadership, and save and restore a snapshot', async () => {
+    const follower = (await shop.cluster.followers())[0]!;
+    await tab.visit('servers');
+    await paste('Make leader', tab.row(`${follower.name} voter`));
+    await tab.row(`${follower.name} leader`).waitFor();
+    const command = await paste('Save snapshot');
+    await shop.api('PUT', '/v1/kv/teams/on-call', 'later');
+    await tab.field('Snapshot to restore').setInputFiles(join(shop.cluster.folder, command.split(' ').at(-1)!));
+    await paste('Restore');
     await expect.poll(() => shop.text('GET', '/v1/kv/teams/on-call?raw')).toBe('x');
   });
 

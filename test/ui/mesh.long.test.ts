@@ -84,6 +84,24 @@ describe.skipIf(findChromium() === undefined)('the web UI of a mesh with traffic
     expect(await guest.main.innerText()).not.toContain('not registered');
   });
 
+  it('says on each page of the mesh what the token hides', async () => {
+    await shop.api('PUT', '/v1/session/create', { Name: 'nightly' });
+    await shop.api('PUT', '/v1/connect/intentions/exact?source=cron&destination=billing', { Action: 'allow' });
+    const guest = await signInWith('web-and-api', 'service "web" { policy = "read" } service "api" { policy = "read" }');
+    for (const [section, text] of Object.entries({
+      Topology: /Some edges are hidden.*web → api/,
+      Intentions: /Some intentions are hidden.*web → api/,
+      'Config entries': /Some config entries are hidden.*api service-defaults/,
+      'Sessions and locks': 'Some sessions are hidden',
+      Peers: /The peers are hidden.*peering:read/,
+      'Certificate authority': /Trust domain.*The settings are hidden.*operator:write/,
+    })) {
+      await guest.menu(section);
+      await guest.sees(text);
+    }
+    expect(guest.problems).toEqual([]);
+  });
+
   it('creates, edits and deletes an intention by the form and by its text', async () => {
     await tab.visit('intentions');
     await tab.follow('Create intention');

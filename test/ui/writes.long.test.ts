@@ -1,20 +1,24 @@
 import type { Locator } from 'playwright-core';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { IntentionSuggestions } from '../../packages/protocol/src/index.ts';
+import { until } from '../support/process.ts';
 import { findChromium, Tab } from './support/browser.ts';
-import { browser, setUpUi, shop, tab } from './support/fixture.ts';
+import { browser, paste, setUpUi, shop, tab } from './support/fixture.ts';
 
 describe.skipIf(findChromium() === undefined)('writes in the web UI (needs Chromium)', () => {
   setUpUi();
+  // Gossip needs several seconds to notice a failure, which pass during the other tests.
+  beforeAll(async () => {
+    const client = shop.cluster.clients[0]!;
+    await client.start();
+    await until(async () => (await shop.text('GET', '/v1/agent/members')).includes(`"${client.name}"`), 'the client has joined');
+    await client.kill();
+  });
 
   it('offers commands that touch no other key for names that begin with a slash', async () => {
     const operations = ['/foo', '/prod/a', 'foo', 'prod/a'].map((Key) => ({ KV: { Verb: 'set', Key, Value: btoa('old') } }));
     await shop.api('PUT', '/v1/txn', operations);
     const keys = () => shop.api('GET', '/v1/kv/?keys');
-    const paste = async (button: string): Promise<void> => {
-      await tab.button(button).click();
-      expect(await shop.paste(await tab.copy('Copy command'))).toMatchObject({ code: 0 });
-    };
     await tab.visit('kv/%2Fprod/');
     await paste('Delete folder');
     expect(await keys()).toEqual(['/foo', 'foo', 'prod/a']);
@@ -24,7 +28,6 @@ describe.skipIf(findChromium() === undefined)('writes in the web UI (needs Chrom
     await tab.fill({ Value: "@it's\nnew\n" });
     await paste('Review changes');
     expect(await shop.text('GET', '/v1/kv/%2Ffoo?raw')).toBe("@it's\nnew\n");
-    await tab.button('Cancel').click();
     await tab.button('Discard').click();
     await tab.sees("@it's new");
     await paste('Delete');
@@ -159,5 +162,36 @@ describe.skipIf(findChromium() === undefined)('writes in the web UI (needs Chrom
     });
     const { Sources } = await shop.api<{ Sources: { Name: string; Action: string }[] }>('GET', '/v1/config/service-intentions/queue');
     expect(Sources.map(({ Name, Action }) => `${Name} ${Action}`).sort()).toEqual(['Cron deny', 'app allow']);
+  });
+
+  it('puts its own node into maintenance', async () => {
+    await tab.visit('nodes/s1');
+    await tab.act('Start maintenance');
+    await tab.row(/Node Maintenance Mode critical/).waitFor();
+    await tab.act('End maintenance');
+    await tab.button('Start maintenance').waitFor();
+    expect(await shop.api('GET', '/v1/agent/checks')).toEqual({});
+  });
+
+  it('deregisters a node, and offers commands that deregister one instance', async () => {
+    await shop.api('PUT', '/v1/agent/service/register', { Name: 'local' });
+    await tab.visit('services/local/instances/s1/local');
+    expect(await paste('Deregister')).toMatch(/^lictor /);
+    expect(await shop.api('GET', '/v1/agent/services')).toEqual({});
+
+    for (const Service of ['old', 'new'])
+      await shop.api('PUT', '/v1/catalog/register', { Node: 'rack', Address: '127.0.3.1', Service: { Service } });
+    await tab.visit('services/old/instances/rack/old');
+    expect(await paste('Deregister')).toMatch(/^curl /);
+    expect(await shop.api('GET', '/v1/catalog/node-services/rack')).toMatchObject({ Services: [{ ID: 'new' }] });
+    await tab.visit('nodes/rack');
+    await tab.act('Deregister');
+    expect(await shop.api('GET', '/v1/catalog/node/rack')).toBeNull();
+  });
+
+  it('makes a failed member leave', async () => {
+    await tab.visit('members');
+    await tab.act('Force leave', 'Force leave', tab.row('s4 failed client'));
+    await tab.row('s4 left client').waitFor();
   });
 });

@@ -1,4 +1,4 @@
-import type { Browser } from 'playwright-core';
+import type { Browser, Locator } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect } from 'vitest';
 import { launch, Tab } from './browser.ts';
 import { ADMIN, Shop } from './shop.ts';
@@ -17,6 +17,16 @@ export function setUpUi(): void {
   });
   afterEach(() => expect(tab.problems.splice(0)).toEqual([]));
   afterAll(() => Promise.all([browser.close(), shop.stop()]));
+}
+
+/** Presses a button, runs the command of its dialog in a shell, and cancels the dialog. @returns the command */
+export async function paste(button: string, within: Locator = tab.main): Promise<string> {
+  await tab.button(button, within).click();
+  const command = await tab.copy('Copy command');
+  expect(await shop.paste(command)).toMatchObject({ code: 0 });
+  await tab.page.keyboard.press('Escape');
+  await tab.dialog.waitFor({ state: 'detached' });
+  return command;
 }
 
 /** Prints a figure for docs/benchmarks.md. No test asserts a time, because a busy machine would fail it. */

@@ -32,7 +32,7 @@ export class Shop {
   static async create(): Promise<Shop> {
     // The browser keeps the processors busy, which must not cause elections.
     return new Shop(
-      await TestCluster.create({ args: ['-retry-interval=1s', `-hcl=${CONFIG}`, '-hcl=performance { raft_multiplier = 3 }'] }),
+      await TestCluster.create({ clients: 1, args: ['-retry-interval=1s', `-hcl=${CONFIG}`, '-hcl=performance { raft_multiplier = 3 }'] }),
     );
   }
 
