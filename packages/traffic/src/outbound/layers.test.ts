@@ -1,3 +1,5 @@
+import { canonicaliseRequest } from '@lictor/mesh';
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { getHeader } from '../http/headers.ts';
 import { Harness, MIRROR_PORT } from './testing/harness.ts';
@@ -14,6 +16,23 @@ describe('routes', () => {
     expect(mesh.last.request).toMatchObject({ target: '/users?a=1', headers: ['x-envoy-original-path', '/x/../v2/users?a=1'] });
     expect(notes).toMatchObject({ route: 0, service: 'other', datacenter: 'dc1', upstreamAddress: '127.0.0.1:9' });
     expect(notes.cluster).toBe('other.default.dc1.internal.test.consul');
+  });
+
+  it('see the same path as intentions in every spelling (Envoy CVE-2019-9901, CVE-2021-29492)', () => {
+    const mesh = new Harness({ routes });
+    const segment = fc.constantFrom('v2', '%76%32', 'V2', 'v2;a', 'a', '', '.', '..', '%2e', '%2E%2e', '%252e', 'a?/v2');
+    const routed = new Set<boolean>();
+    fc.assert(
+      fc.property(fc.array(segment, { maxLength: 6 }), (segments) => {
+        const target = `/${segments.join('/')}`;
+        const judged = canonicaliseRequest({ method: 'GET', target, headers: [] });
+        const isRouted = mesh.call({ target }).notes.route === 0;
+        routed.add(isRouted);
+        expect(isRouted).toBe(judged.ok && judged.request.path.startsWith('/v2/'));
+      }),
+      { numRuns: 1000 },
+    );
+    expect(routed.size).toBe(2);
   });
 
   it('match the host', () => {
