@@ -34,8 +34,8 @@ function start() {
   const service = new AccessLogService({ clock, slices: new TimeSlices(clock), traffic });
   const ticket = service.admit(TOKEN, PROXY);
   ticket.update(SNAPSHOT as unknown as ProxySnapshot);
-  const stream = (name: string, messages: Uint8Array[] = [], token = NO_TOKEN) => {
-    const call: Partial<GrpcCall> = { token, first: identifier(name), read: async () => messages.shift() };
+  const stream = (name: string, messages: Uint8Array[] = [], token = NO_TOKEN, { signal } = new AbortController()) => {
+    const call: Partial<GrpcCall> = { token, signal, first: identifier(name), read: async () => messages.shift() };
     return service.serve(call as GrpcCall);
   };
   return { clock, meter, service, ticket, stream };
@@ -111,5 +111,18 @@ describe('the access log service', () => {
     await expect.poll(() => clock.advance(1000).then(() => messages.length + clock.pendingTimers)).toBe(0);
     await running;
     expect(meter.noteLoss).toHaveBeenCalled();
+  });
+
+  it('neither counts nor charges the entries of a stream that ends while it waits', async () => {
+    const { clock, meter, ticket, stream } = start();
+    const leaving = new AbortController();
+    const large = Buffer.concat([connectionFrom(TRUST_DOMAIN), emptyEntries(4000)]);
+    const running = stream(ticket.name, [emptyEntries(4000), emptyEntries(4000), large], NO_TOKEN, leaving);
+    await expect.poll(() => clock.pendingTimers).toBe(1);
+    leaving.abort();
+    await running.catch(() => undefined);
+    expect([meter.count.mock.calls.length, meter.noteLoss.mock.calls.length]).toEqual([0, 1]);
+    await stream(ticket.name, [connectionFrom(TRUST_DOMAIN)]);
+    expect(meter.count).toHaveBeenCalledOnce();
   });
 });

@@ -68,10 +68,12 @@ export class AccessLogService {
       proof ??= this.#reporters.has(logName) ? logName : proofOf(call.token, logName);
       const reporter = this.#reporters.get(proof)?.[0];
       if (reporter === undefined) throw new LictorError('permission-denied', 'Permission denied: no connected proxy has this access log');
-      await this.#deps.slices.run(this.#count(calls, reporter));
       const cost = ENTRIES_PER_MESSAGE + Math.max(calls.length, bytes.length / BYTES_PER_ENTRY);
+      // The wait comes before the work, because a stream that ends while it waits is not charged.
+      const wasBlocked = await this.#limit.wait(call.signal, cost).catch(() => true);
       // Envoy drops entries when the stream stays blocked, and does not tell.
-      if (await this.#limit.wait(call.signal, cost)) this.#deps.traffic.meterOf(reporter.token)?.noteLoss();
+      if (wasBlocked) this.#deps.traffic.meterOf(reporter.token)?.noteLoss();
+      if (!call.signal.aborted) await this.#deps.slices.run(this.#count(calls, reporter));
     }
   }
 
