@@ -4,12 +4,14 @@ import { connect } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { ProxyReport } from '../../packages/protocol/src/index.ts';
+import { encodeMessage } from '../../packages/xds/src/index.ts';
 import { TestAgent } from '../support/agent.ts';
 import { until } from '../support/process.ts';
 import { connectGrpc, DELTA_ADS, framed, GRPC, HEALTH_CHECK, RawCall } from './support/raw-grpc.ts';
 import { SimulatedProxy, type SimulatedProxyOptions } from './support/simulated-proxy.ts';
 
 const MIB = 2 ** 20;
+const HEALTH_WATCH = '/grpc.health.v1.Health/Watch';
 const EMPTY = framed(Buffer.alloc(0));
 
 describe('the gRPC port', { timeout: 120_000 }, () => {
@@ -123,6 +125,28 @@ describe('the gRPC port', { timeout: 120_000 }, () => {
     const { responseCount } = proxies[0]!;
     await register('crowded', 'web', [{ DestinationName: 'db', LocalBindPort: 3 }]);
     await until(() => proxies[0]!.responseCount > responseCount);
+  });
+
+  it('resets the oldest calls without a token when they have sent 768 MiB together, and goes on serving proxies', async () => {
+    await register('steady', 'web');
+    const proxy = simulate({ id: 'steady', token: 'root' });
+    await current('steady');
+    const request = framed(encodeMessage('grpc.health.v1.HealthCheckRequest', { service: 'x'.repeat(120_000) }));
+    const calls: RawCall[] = [];
+    for (let connection = 0; connection < 52; connection++) {
+      const crowded = connectGrpc(agent.ports.grpc);
+      onTestFinished(() => crowded.destroy());
+      // The requests alone stay below the limit.
+      for (let at = 0; at < 128; at++) {
+        calls.push(new RawCall(crowded, HEALTH_WATCH, { padding: 'x'.repeat(10_000) }).write(request));
+        await once(calls.at(-1)!.stream, 'data');
+      }
+    }
+    await expect.poll(() => calls[0]!.stream.closed).toBe(true);
+    expect([calls[1_000]!.stream.closed, proxy.call.stream.closed]).toEqual([false, false]);
+    await register('newcomer', 'web');
+    simulate({ id: 'newcomer', token: 'root' });
+    await current('newcomer');
   });
 
   it('closes a connection that does not speak HTTP/2', async () => {

@@ -10,8 +10,11 @@ export function createPeeringService(
   { clock, logger }: Pick<RoleDeps, 'clock' | 'logger'>,
 ): SniService {
   const { service, method, maxMessageBytes } = PEERING_GRPC;
-  const serve = (call: GrpcCall): Promise<void> =>
-    new Promise((close) => port.accept({ incoming: messagesOf(call), send: (message) => call.send(message), close }));
+  const serve = (call: GrpcCall): Promise<void> => {
+    // The server ends the stream unless its first message has a secret.
+    call.markAuthorized();
+    return new Promise((close) => port.accept({ incoming: messagesOf(call), send: (message) => call.send(message), close }));
+  };
   return createSniService(
     {
       secureContextFor: (name) => port.secureContextFor(name),
@@ -25,5 +28,5 @@ export function createPeeringService(
 }
 
 async function* messagesOf(call: GrpcCall): AsyncGenerator<Uint8Array> {
-  for (let message: Uint8Array | undefined = call.first; message !== undefined; message = await call.read()) yield message;
+  for (let message = await call.read(); message !== undefined; message = await call.read()) yield message;
 }

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { ANONYMOUS_ACCESSOR_ID, LictorError } from '@lictor/protocol';
 import { decodeUntrusted, encodeMessage, type MessagePair, type ProtoMessage } from '@lictor/xds';
 import type { TokenRights } from '../contracts/index.ts';
-import type { GrpcCall, GrpcMethod } from '../grpc/call.ts';
+import { forEachMessage, type GrpcCall, type GrpcMethod } from '../grpc/call.ts';
 import { requireDuringCall } from '../grpc/rights.ts';
 import { UnauthenticatedError } from '../grpc/status.ts';
 
@@ -17,7 +17,7 @@ export function unary<Pair extends MessagePair>(
   pair: Pair,
   answer: (request: Request<Pair>, call: GrpcCall) => Promise<Response<Pair>>,
 ): GrpcMethod {
-  return async (call) => respond(pair, call, await answer(readRequest(pair, call.first), call));
+  return async (call) => respond(pair, call, await answer(readRequest(pair, call.peek()), call));
 }
 
 /** A method whose responses go on until the call ends. `start` only has to set them off. */
@@ -26,20 +26,20 @@ export function watching<Pair extends MessagePair>(
   start: (request: Request<Pair>, call: GrpcCall, send: (response: Response<Pair>) => Promise<void>) => Promise<void>,
 ): GrpcMethod {
   return async (call) => {
-    await start(readRequest(pair, call.first), call, (response) =>
-      respond(pair, call, response).catch((error: unknown) => call.fail(error)),
-    );
+    const send = (response: Response<Pair>): Promise<void> => respond(pair, call, response).catch((error: unknown) => call.fail(error));
+    let isStarted = false;
+    await forEachMessage(call, (bytes) => {
+      if (isStarted) throw new LictorError('invalid-argument', 'this method takes one request');
+      isStarted = true;
+      return start(readRequest(pair, bytes), call, send);
+    });
     if (!call.signal.aborted) await once(call.signal, 'abort');
   };
 }
 
 /** A method with one response to each of its requests. */
 export function conversing<Pair extends MessagePair>(pair: Pair, answer: (request: Request<Pair>) => Promise<Response<Pair>>): GrpcMethod {
-  return async (call) => {
-    for (let bytes: Uint8Array | undefined = call.first; bytes !== undefined; bytes = await call.read()) {
-      await respond(pair, call, await answer(readRequest(pair, bytes)));
-    }
-  };
+  return (call) => forEachMessage(call, async (bytes) => respond(pair, call, await answer(readRequest(pair, bytes))));
 }
 
 /** Requires, until the call ends, any token other than the anonymous one. @throws LictorError `permission-denied` */

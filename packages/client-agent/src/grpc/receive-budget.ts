@@ -1,7 +1,7 @@
 import type { Readable } from 'node:stream';
 
 /**
- * Limits the bytes that all calls together have sent and no method has read yet. Without it, every stream of an unauthenticated caller could hold
+ * Limits the bytes that all calls together have sent and no method has read yet. Without it, every stream could hold
  * a request of the largest size that it never completes.
  */
 export class ReceiveBudget {
@@ -14,12 +14,14 @@ export class ReceiveBudget {
   }
 
   /** Counts what a paused stream delivers. Returns the function that takes back the bytes of a message when it has been read. */
-  watch(stream: Readable): (bytes: number) => void {
-    stream.on('data', ({ length }: Buffer) => {
-      this.#add(stream, length);
+  watch(stream: Readable, unreadBytes = 0): (bytes: number) => void {
+    const charge = (bytes: number): void => {
+      this.#add(stream, bytes);
       while (this.#totalBytes > this.#maxBytes) this.#endLargest();
-    });
+    };
+    stream.on('data', ({ length }: Buffer) => charge(length));
     stream.once('close', () => this.#add(stream, Number.NEGATIVE_INFINITY));
+    charge(unreadBytes);
     return (bytes) => this.#add(stream, -bytes);
   }
 

@@ -14,7 +14,10 @@ export async function requireDuringCall(
   rights: TokenRights | undefined,
   check: (authorizer: Authorizer) => void,
 ): Promise<void> {
-  if (rights === undefined) return check(allowAll);
+  if (rights === undefined) {
+    check(allowAll);
+    return call.markAuthorized();
+  }
   const { token, signal } = call;
   let unwatch: (() => void) | undefined;
   const checkAndWatch = (authorizer: Authorizer): void => {
@@ -34,4 +37,5 @@ export async function requireDuringCall(
   };
   signal.addEventListener('abort', () => unwatch?.(), { once: true });
   await look();
+  call.markAuthorized();
 }

@@ -1,10 +1,10 @@
+import assert from 'node:assert';
 import type { Socket } from 'node:net';
-import { Readable } from 'node:stream';
 import * as grpc from '@grpc/grpc-js';
 import { type Clock, LictorError, type Logger, type Metrics, Secret } from '@lictor/protocol';
 import type { GrpcSettings } from '../contracts/index.ts';
 import type { GrpcMethod, GrpcServices } from './call.ts';
-import { ReceiveBudget } from './receive-budget.ts';
+import { Intake } from './intake.ts';
 import { grpcStatusOf } from './status.ts';
 import type { TimeSlices } from './time-slices.ts';
 
@@ -22,8 +22,6 @@ type Stream = grpc.ServerDuplexStream<Uint8Array, Uint8Array>;
 
 /** A gateway with 10,000 clusters names all of them and their versions when it resumes. */
 const MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
-const MAX_UNREAD_BYTES = 128 * 1024 * 1024;
-const MESSAGE_PREFIX_BYTES = 5;
 const MAX_STREAMS_PER_CONNECTION = 128;
 const FIRST_MESSAGE_TIMEOUT_MS = 10_000;
 const IDLE_TIMEOUT_MS = 300_000;
@@ -34,9 +32,7 @@ export class GrpcServer {
   readonly #deps: GrpcServerDeps;
   readonly #server: grpc.Server;
   readonly #injector: grpc.ConnectionInjector;
-  readonly #budget = new ReceiveBudget(MAX_UNREAD_BYTES);
-  /** The metadata is the one object that an interceptor and a method both get. */
-  readonly #releases = new WeakMap<grpc.Metadata, (bytes: number) => void>();
+  readonly #intake = new Intake();
   #streamCount = 0;
 
   constructor(services: GrpcServices, settings: GrpcSettings, deps: GrpcServerDeps) {
@@ -67,18 +63,14 @@ export class GrpcServer {
     this.#server.forceShutdown();
   }
 
-  /** grpc-js has no options for these two limits, so this reads its own fields of the call. */
   #intercept(call: grpc.ServerInterceptingCallInterface): grpc.ServerInterceptingCall {
-    // It would inflate all messages of a frame at once, to a thousand times their size.
+    this.#intake.add(call);
+    // grpc-js would inflate all messages of a frame at once, to a thousand times their size, and has no option against that.
     if ('incomingEncoding' in call && call.incomingEncoding !== 'identity') {
       const refusal = { code: grpc.status.UNIMPLEMENTED, details: 'compressed requests are not supported' };
       return new grpc.ServerInterceptingCall(call, { start: () => call.sendStatus(refusal) });
     }
-    const onReceiveMetadata = (metadata: grpc.Metadata, next: (metadata: grpc.Metadata) => void): void => {
-      if ('stream' in call && call.stream instanceof Readable) this.#releases.set(metadata, this.#budget.watch(call.stream));
-      next(metadata);
-    };
-    return new grpc.ServerInterceptingCall(call, { start: (next) => next({ onReceiveMetadata }) });
+    return new grpc.ServerInterceptingCall(call);
   }
 
   #serve(stream: Stream, method: GrpcMethod): void {
@@ -100,23 +92,38 @@ export class GrpcServer {
     metrics.incrCounter('grpc.server.request.count', 1, LABELS);
     metrics.setGauge('grpc.server.streams', ++this.#streamCount, LABELS);
 
+    const account = this.#intake.accountOf(stream.metadata);
     const messages = stream.iterator({ destroyOnReturn: false }) as AsyncIterator<Uint8Array, undefined>;
-    const read = async (): Promise<Uint8Array | undefined> => {
+    const receive = async (): Promise<Uint8Array | undefined> => {
       const next = await messages.next().catch(() => undefined);
       await slices.turn();
-      if (next?.value !== undefined) this.#releases.get(stream.metadata)?.(MESSAGE_PREFIX_BYTES + next.value.length);
+      if (next?.value !== undefined) account?.noteRead(next.value);
       return signal.aborted ? undefined : next?.value;
     };
-    const start = async (): Promise<void> => {
-      const first = await read();
+    // This function is not async, because it would keep the message until the call ends.
+    const start = (message: Uint8Array | undefined): Promise<void> => {
       timeout.cancel();
-      if (first === undefined) throw new LictorError('invalid-argument', 'the call has no request');
+      if (message === undefined) throw new LictorError('invalid-argument', 'the call has no request');
+      let first: Uint8Array | undefined = message;
       const given = String(stream.metadata.get('x-consul-token')[0] ?? '');
-      const token = given === '' ? defaultToken() : new Secret(given);
-      const peer = stream.getPeer().replace(/^unknown$|:\d+$/, '');
-      await method({ token, peer, signal, first, read, send: (message) => send(stream, message, signal), fail: end });
+      return method({
+        token: given === '' ? defaultToken() : new Secret(given),
+        peer: stream.getPeer().replace(/^unknown$|:\d+$/, ''),
+        signal,
+        peek: () => first ?? assert.fail('the first message has been read'),
+        read: async () => {
+          const unread = first;
+          first = undefined;
+          return unread ?? receive();
+        },
+        send: (response) => send(stream, response, signal),
+        markAuthorized: () => account?.markAuthorized(),
+        fail: end,
+      });
     };
-    start().then(() => end(), end);
+    receive()
+      .then(start)
+      .then(() => end(), end);
   }
 }
 

@@ -35,7 +35,8 @@ function start() {
   const ticket = service.admit(TOKEN, PROXY);
   ticket.update(SNAPSHOT as unknown as ProxySnapshot);
   const stream = (name: string, messages: Uint8Array[] = [], token = NO_TOKEN, { signal } = new AbortController()) => {
-    const call: Partial<GrpcCall> = { token, signal, first: identifier(name), read: async () => messages.shift() };
+    messages.unshift(identifier(name));
+    const call: Partial<GrpcCall> = { token, signal, read: async () => messages.shift(), markAuthorized: () => undefined };
     return service.serve(call as GrpcCall);
   };
   return { clock, meter, service, ticket, stream };

@@ -2,7 +2,7 @@ import { createHmac } from 'node:crypto';
 import { type Clock, LictorError, type ProxySnapshot, type Secret } from '@lictor/protocol';
 import { type AdsNode, CallCounter, decodeAccessLogs, type LoggedCall } from '@lictor/xds';
 import type { TrafficMeters } from '../contracts/index.ts';
-import type { GrpcCall } from '../grpc/call.ts';
+import { forEachMessage, type GrpcCall } from '../grpc/call.ts';
 import type { TimeSlices } from '../grpc/time-slices.ts';
 import { UpdateLimit } from './update-limit.ts';
 
@@ -63,18 +63,19 @@ export class AccessLogService {
 
   async serve(call: GrpcCall): Promise<void> {
     let proof: string | undefined;
-    for (let bytes: Uint8Array | undefined = call.first; bytes !== undefined; bytes = await call.read()) {
+    await forEachMessage(call, async (bytes) => {
       const { logName, calls } = decodeAccessLogs(bytes);
       proof ??= this.#reporters.has(logName) ? logName : proofOf(call.token, logName);
       const reporter = this.#reporters.get(proof)?.[0];
       if (reporter === undefined) throw new LictorError('permission-denied', 'Permission denied: no connected proxy has this access log');
+      call.markAuthorized();
       const cost = ENTRIES_PER_MESSAGE + Math.max(calls.length, bytes.length / BYTES_PER_ENTRY);
       // The wait comes before the work, because a stream that ends while it waits is not charged.
       const wasBlocked = await this.#limit.wait(call.signal, cost).catch(() => true);
       // Envoy drops entries when the stream stays blocked, and does not tell.
       if (wasBlocked) this.#deps.traffic.meterOf(reporter.token)?.noteLoss();
       if (!call.signal.aborted) await this.#deps.slices.run(this.#count(calls, reporter));
-    }
+    });
   }
 
   *#count(calls: readonly LoggedCall[], { token, counter }: Reporter): Generator<void, void> {

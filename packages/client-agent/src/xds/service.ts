@@ -50,7 +50,7 @@ export class AdsService {
     const { metrics, rights, leaderGuard } = this.#deps;
     // Only a token that exists learns which proxies do.
     await rights?.resolve(call.token);
-    const proxy = await this.#find(decodeAdsNode(variant, call.first), call);
+    const proxy = await this.#find(variant, call);
     const streamRights = new StreamRights();
     await requireDuringCall(call, rights, (authorizer) => {
       requireAccess(authorizer, 'service', proxy.service, 'write');
@@ -66,7 +66,9 @@ export class AdsService {
     await this.#follow(call, variant, proxy, streamRights).finally(() => count(-1));
   }
 
-  async #find(node: AdsNode, { token, signal }: GrpcCall): Promise<KnownProxy> {
+  async #find(variant: AdsVariant, call: GrpcCall): Promise<KnownProxy> {
+    const { token, signal } = call;
+    const node = decodeAdsNode(variant, call.peek());
     const { proxyId, nodeName } = node;
     if (proxyId === '') throw new LictorError('invalid-argument', 'node.id must be the ID of a registered proxy');
     const config = this.#deps.config();

@@ -24,7 +24,7 @@ import {
   type TrafficLog,
 } from '@lictor/xds';
 import { coalesce } from '../cache/coalesce.ts';
-import type { GrpcCall } from '../grpc/call.ts';
+import { forEachMessage, type GrpcCall } from '../grpc/call.ts';
 import type { TimeSlices } from '../grpc/time-slices.ts';
 import { reportTime } from '../proxy-snapshot/index.ts';
 import type { UpdateLimit } from './update-limit.ts';
@@ -75,10 +75,10 @@ export class AdsStream {
   /** Handles requests until the call ends. @throws LictorError for one that is malformed or too large */
   async readRequests(): Promise<void> {
     try {
-      for (let bytes: Uint8Array | undefined = this.#call.first; bytes !== undefined; bytes = await this.#call.read()) {
+      await forEachMessage(this.#call, (bytes) => {
         const request = decodeAdsRequest(this.#variant, bytes);
         if (request !== undefined) this.#receive(request);
-      }
+      });
     } finally {
       this.#retry?.cancel();
     }
