@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { ProxyReport } from '../../packages/protocol/src/index.ts';
-import { encodeMessage } from '../../packages/xds/src/index.ts';
+import { encodeMessage, RESOURCE_TYPES } from '../../packages/xds/src/index.ts';
 import { TestAgent } from '../support/agent.ts';
 import { until } from '../support/process.ts';
 import { connectGrpc, DELTA_ADS, framed, GRPC, HEALTH_CHECK, RawCall } from './support/raw-grpc.ts';
@@ -14,7 +14,7 @@ const MIB = 2 ** 20;
 const HEALTH_WATCH = '/grpc.health.v1.Health/Watch';
 const EMPTY = framed(Buffer.alloc(0));
 
-describe('the gRPC port', { timeout: 120_000 }, () => {
+describe('the gRPC port', () => {
   let agent: TestAgent;
   let session: ClientHttp2Session;
   const api = <T>(method: string, path: string, body?: object) =>
@@ -124,6 +124,30 @@ describe('the gRPC port', { timeout: 120_000 }, () => {
     await expect.poll(() => reportsOf('crowded')).toHaveLength(proxies.length - 1);
     const { responseCount } = proxies[0]!;
     await register('crowded', 'web', [{ DestinationName: 'db', LocalBindPort: 3 }]);
+    await until(() => proxies[0]!.responseCount > responseCount);
+  });
+
+  it('ends a stream when the unknown names of all streams exceed 512 MiB, and goes on serving the others', async () => {
+    await register('naming', 'web');
+    const proxies = Array.from({ length: 46 }, () => simulate({ id: 'naming', token: 'root' }));
+    await until(async () => (await reportsOf('naming')).filter(({ State }) => State === 'current').length === proxies.length);
+    const resource_names_subscribe = Array.from({ length: 4_000 }, (_, at) => String(at).padEnd(1_000, 'x'));
+    const requests = (['endpoints', 'routes', 'secrets'] as const).map((kind) => {
+      const type_url = `type.googleapis.com/${RESOURCE_TYPES[kind]}`;
+      return framed(encodeMessage('envoy.service.discovery.v3.DeltaDiscoveryRequest', { type_url, resource_names_subscribe }));
+    });
+    const codes: number[] = [];
+    for (const { call } of proxies) void call.ended.then(({ code }) => codes.push(code));
+    for (const proxy of proxies.slice(1)) {
+      for (const request of requests) {
+        const { responseCount } = proxy;
+        proxy.call.write(request);
+        await until(() => proxy.responseCount > responseCount || proxy.call.stream.readableEnded);
+      }
+    }
+    await expect.poll(() => new Set(codes)).toEqual(new Set([GRPC.exhausted]));
+    const { responseCount } = proxies[0]!;
+    await register('naming', 'web', [{ DestinationName: 'db', LocalBindPort: 3 }]);
     await until(() => proxies[0]!.responseCount > responseCount);
   });
 

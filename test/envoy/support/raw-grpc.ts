@@ -48,13 +48,19 @@ export class RawCall {
         .on('error', () => undefined);
       this.stream.on('close', () => resolve({ code: GRPC.none, details: '' }));
     });
-    let rest: Buffer = Buffer.alloc(0);
+    let parts: Buffer[] = [];
+    let missingBytes = 0;
     this.stream.on('data', (chunk: Buffer) => {
-      rest = Buffer.concat([rest, chunk]);
+      parts.push(chunk);
+      missingBytes -= chunk.length;
+      if (missingBytes > 0) return;
+      let rest = Buffer.concat(parts);
       while (rest.length >= 5 && rest.length >= 5 + rest.readUInt32BE(1)) {
         onMessage?.(rest.subarray(5, 5 + rest.readUInt32BE(1)));
         rest = rest.subarray(5 + rest.readUInt32BE(1));
       }
+      parts = [rest];
+      missingBytes = rest.length < 5 ? 0 : 5 + rest.readUInt32BE(1) - rest.length;
     });
   }
 

@@ -2,6 +2,7 @@ import { requireAccess } from '@lictor/mesh';
 import { envoyVersionWarning, isSameName, LictorError, type ProxyReport, type ServerRpc } from '@lictor/protocol';
 import { type AdsNode, type AdsVariant, decodeAdsNode, ResourceEncoder } from '@lictor/xds';
 import type { LocalServices, ProxySnapshots, ProxyStreams, RuntimeConfig, TokenRights } from '../contracts/index.ts';
+import { ByteBudget } from '../grpc/byte-budget.ts';
 import type { GrpcCall } from '../grpc/call.ts';
 import type { LeaderGuard } from '../grpc/leader-guard.ts';
 import { requireDuringCall } from '../grpc/rights.ts';
@@ -11,7 +12,7 @@ import { type CapacityDeps, StreamCapacity, tooManyStreams } from './capacity.ts
 import { AdsStream, type AdsStreamDeps } from './stream.ts';
 import { UpdateLimit } from './update-limit.ts';
 
-export interface AdsDeps extends Omit<AdsStreamDeps, 'updates' | 'encoder' | 'envoyVersion' | 'trafficLog'>, CapacityDeps {
+export interface AdsDeps extends Omit<AdsStreamDeps, 'updates' | 'unknownNames' | 'encoder' | 'envoyVersion' | 'trafficLog'>, CapacityDeps {
   readonly config: () => RuntimeConfig;
   readonly server: ServerRpc;
   readonly services: Pick<LocalServices, 'get'>;
@@ -29,6 +30,8 @@ interface KnownProxy extends AdsNode {
 }
 
 const MAX_STREAMS = 10_000;
+/** All streams can resume at once with 80 upstreams each, whose names are unknown until their configuration is built. */
+const MAX_UNKNOWN_NAME_BYTES = 512 * 1024 * 1024;
 /** How long a proxy that has a configuration keeps it, rather than get one that lacks an upstream's answers. Its intentions wait as long. */
 const GAPS_WAIT_MS = 20_000;
 
@@ -38,6 +41,9 @@ export class AdsService {
   readonly #capacity: StreamCapacity;
   readonly #updates: UpdateLimit;
   readonly #encoder = new ResourceEncoder();
+  readonly #unknownNames = new ByteBudget<GrpcCall>(MAX_UNKNOWN_NAME_BYTES, (call) =>
+    call.fail(new LictorError('rate-limited', 'the xDS streams of this agent name too many resources that do not exist')),
+  );
   #streamCount = 0;
 
   constructor(deps: AdsDeps) {
@@ -93,6 +99,7 @@ export class AdsService {
       slices,
       logger,
       updates: this.#updates,
+      unknownNames: this.#unknownNames,
       encoder: this.#encoder,
       envoyVersion: version,
       trafficLog: ticket && { cluster: proxy.agentCluster, name: ticket.name },

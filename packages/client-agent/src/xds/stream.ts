@@ -24,6 +24,7 @@ import {
   type TrafficLog,
 } from '@lictor/xds';
 import { coalesce } from '../cache/coalesce.ts';
+import type { ByteBudget } from '../grpc/byte-budget.ts';
 import { forEachMessage, type GrpcCall } from '../grpc/call.ts';
 import type { TimeSlices } from '../grpc/time-slices.ts';
 import { reportTime } from '../proxy-snapshot/index.ts';
@@ -35,6 +36,7 @@ export interface AdsStreamDeps {
   readonly metrics: Metrics;
   readonly slices: TimeSlices;
   readonly updates: UpdateLimit;
+  readonly unknownNames: ByteBudget<GrpcCall>;
   readonly encoder: ResourceEncoder;
   readonly envoyVersion: string;
   readonly trafficLog?: TrafficLog | undefined;
@@ -70,6 +72,7 @@ export class AdsStream {
     this.#deps = deps;
     this.#session = new AdsSession(variant);
     this.#startedMs = deps.clock.monotonic();
+    call.signal.addEventListener('abort', () => deps.unknownNames.set(call, 0));
   }
 
   /** Handles requests until the call ends. @throws LictorError for one that is malformed or too large */
@@ -123,7 +126,12 @@ export class AdsStream {
     const isAnswer = this.#session.receive(request);
     if (isAnswer && request.error !== undefined) this.#onRejection();
     else if (isAnswer) this.#timesMs[request.kind] = this.#deps.clock.now();
+    this.#chargeNames();
     this.#requestSend();
+  }
+
+  #chargeNames(): void {
+    if (!this.#call.signal.aborted) this.#deps.unknownNames.set(this.#call, this.#session.unknownBytes());
   }
 
   #onRejection(): void {
@@ -176,6 +184,7 @@ export class AdsStream {
   /** No response is made while earlier ones wait for the connection, even for a proxy that acknowledges what it has not read. */
   async #send(): Promise<void> {
     const responses = this.#session.takeResponses();
+    this.#chargeNames();
     if (!this.#isSynced && responses.length === 0 && this.#state() === 'current') {
       this.#isSynced = true;
       this.#timesMs.synced = this.#deps.clock.now();

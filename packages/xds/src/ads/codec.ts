@@ -36,7 +36,7 @@ export function decodeAdsNode(variant: AdsVariant, bytes: Uint8Array): AdsNode {
   // Envoy lists hundreds of extensions.
   const ignored = ['extensions', 'error_detail', 'resource_names_subscribe', 'resource_names'];
   const { node = {}, version_info, initial_resource_versions } = decodeEither(variant, bytes, ignored);
-  const text = (value: unknown): string => (typeof value === 'string' ? value.slice(0, MAX_NODE_TEXT_LENGTH) : '');
+  const text = (value: unknown): string => (typeof value === 'string' ? shortened(value, MAX_NODE_TEXT_LENGTH) : '');
   const build = node.user_agent_build_version?.version;
   return {
     isConfigured: version_info !== undefined || initial_resource_versions !== undefined,
@@ -60,7 +60,7 @@ export function decodeAdsRequest(variant: AdsVariant, bytes: Uint8Array): AdsReq
     unsubscribe: request.resource_names_unsubscribe ?? [],
     initialVersions: request.initial_resource_versions ?? {},
     nonce: request.response_nonce ?? '',
-    error: request.error_detail && withoutKeys((request.error_detail.message ?? '').slice(0, MAX_DETAIL_LENGTH)),
+    error: request.error_detail && withoutKeys(shortened(request.error_detail.message ?? '', MAX_DETAIL_LENGTH)),
   };
 }
 
@@ -95,6 +95,11 @@ function encodeDeltaResource({ name, version, bytes }: EncodedResource): Uint8Ar
     encodeField(DELTA_RESOURCE, 'version', version),
     encodeField(DELTA_RESOURCE, 'resource', bytes),
   ]);
+}
+
+/** Makes a copy, because V8 keeps the whole of a string for as long as a slice of it lives. */
+function shortened(text: string, maxLength: number): string {
+  return text.length <= maxLength ? text : Buffer.from(text.slice(0, maxLength)).toString();
 }
 
 /** Envoy quotes the resource in some errors, and they go into the log. */

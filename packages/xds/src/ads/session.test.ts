@@ -9,6 +9,7 @@ import type { AdsRequest, AdsVariant, EncodedResource, EncodedResources } from '
 const TESTDATA = join(import.meta.dirname, 'testdata');
 const KINDS = Object.keys(RESOURCE_TYPES) as ResourceKind[];
 const REQUEST: AdsRequest = { kind: 'endpoints', subscribe: [], unsubscribe: [], initialVersions: {}, nonce: '', error: undefined };
+const VERSION = 'f'.repeat(32);
 
 describe('an ADS session', () => {
   it.each(readdirSync(TESTDATA))('follows %s', (name) => {
@@ -22,7 +23,50 @@ describe('an ADS session', () => {
     expect(() => session.receive({ ...REQUEST, subscribe: ['one more'] })).toThrow('a stream may name 10000 endpoints');
     expect(() => new AdsSession('sotw').receive({ ...REQUEST, subscribe: ['x'.repeat(1_025)] })).toThrow('of 1024 characters');
   });
+
+  it.each([{ ['x'.repeat(1_025)]: '1' }, { db: 'x'.repeat(1_025) }])(
+    'limits the length of what a stream resumes (%#)',
+    (initialVersions) => {
+      expect(() => new AdsSession('delta').receive({ ...REQUEST, kind: 'clusters', initialVersions })).toThrow('1024 characters');
+    },
+  );
+
+  it('limits the unknown names and versions of all kinds together', () => {
+    const session = new AdsSession('delta');
+    const subscribe = namesOf(10_000, 1_000);
+    session.receive({ ...REQUEST, subscribe });
+    const initialVersions = Object.fromEntries(namesOf(10_000, 10).map((name) => [name, 'x'.repeat(1_000)]));
+    expect(() => session.receive({ ...REQUEST, kind: 'clusters', initialVersions })).toThrow('20 MiB');
+  });
+
+  it('counts names that were given up while a response still has them', () => {
+    const session = new AdsSession('delta');
+    const names = namesOf(5_000, 1_000);
+    session.update(resourcesOf([]));
+    session.receive({ ...REQUEST, subscribe: names });
+    session.takeResponses();
+    session.receive({ ...REQUEST, unsubscribe: names });
+    expect(session.unknownBytes()).toBeGreaterThan(5_000_000);
+  });
+
+  it('lets a gateway resume 10,000 resources of each kind, and counts none of them once they exist', () => {
+    const session = new AdsSession('delta');
+    const subscribe = namesOf(10_000, 100);
+    const initialVersions = Object.fromEntries(subscribe.map((name) => [name, VERSION]));
+    for (const kind of KINDS) session.receive({ ...REQUEST, kind, subscribe, initialVersions });
+    session.update(resourcesOf(subscribe));
+    expect(session.unknownBytes()).toBe(0);
+  });
 });
+
+function namesOf(count: number, length: number): string[] {
+  return Array.from({ length: count }, (_, at) => String(at).padEnd(length, 'x'));
+}
+
+function resourcesOf(names: readonly string[]): EncodedResources {
+  const byName = new Map(names.map((name) => [name, { name, version: VERSION, children: [], clusters: [], bytes: Buffer.of() }]));
+  return { secrets: byName, clusters: byName, endpoints: byName, listeners: byName, routes: byName };
+}
 
 /**
  * - `stream VARIANT` begins a stream.

@@ -1,9 +1,12 @@
+import { LictorError } from '@lictor/protocol';
 import type { ResourceKind } from '../proto/index.ts';
 import { Subscription } from './subscription.ts';
 import type { Accepted, AdsRequest, AdsResponse, AdsVariant, EncodedResource, EncodedResources, Rejection } from './types.ts';
 
 const PUSH_ORDER = ['secrets', 'clusters', 'endpoints', 'listeners', 'routes'] as const;
 const CHILD_KINDS: Partial<Record<ResourceKind, ResourceKind>> = { clusters: 'endpoints', listeners: 'routes' };
+/** All names are unknown until the first update. A gateway that resumes 10,000 resources of each kind stays below this. */
+const MAX_UNKNOWN_MIB = 20;
 
 /**
  * One stream of the aggregated discovery service, without I/O. It takes requests and resources, and returns responses in an order that
@@ -32,7 +35,16 @@ export class AdsSession {
 
   /** @returns whether the request is the ACK or NACK of a response. @throws LictorError `too-large` */
   receive(request: AdsRequest): boolean {
-    return this.#of[request.kind].receive(request);
+    const isAnswer = this.#of[request.kind].receive(request);
+    if (this.unknownBytes() > MAX_UNKNOWN_MIB * 2 ** 20) {
+      throw new LictorError('too-large', `a stream may have ${MAX_UNKNOWN_MIB} MiB of names and versions that do not exist`);
+    }
+    return isAnswer;
+  }
+
+  /** The size of the names and versions that the proxy has sent, and that no present resource has. */
+  unknownBytes(): number {
+    return PUSH_ORDER.reduce((sum, kind) => sum + this.#of[kind].unknownBytes(), 0);
   }
 
   update(resources: EncodedResources): void {

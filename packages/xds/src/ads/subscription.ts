@@ -6,6 +6,8 @@ import type { Accepted, AdsRequest, AdsResponse, AdsVariant, EncodedResource, Re
 const WILDCARD_NAME = '*';
 const MAX_NAMES = 10_000;
 const MAX_NAME_LENGTH = 1_024;
+/** About what a string and its entry in a set take besides the characters. */
+const BYTES_PER_TEXT = 64;
 /** The version of a resource that the proxy may have in any version, or not at all. */
 const UNCERTAIN = { version: '' };
 
@@ -103,6 +105,20 @@ export class Subscription {
     return this.#pending === undefined && this.#wanted().every(({ name, version }) => this.versionOf(name) === version);
   }
 
+  /** The size of the names and versions that only the proxy's word puts here. The others are bounded by the resources that exist. */
+  unknownBytes(): number {
+    let bytes = 0;
+    const countName = (name: string): void => {
+      if (name !== WILDCARD_NAME && !this.available.has(name)) bytes += BYTES_PER_TEXT + name.length;
+    };
+    this.#names.forEach(countName);
+    this.#pending?.removed.forEach(countName);
+    for (const [name, { version }] of this.#held) {
+      if (this.available.get(name)?.version !== version) bytes += BYTES_PER_TEXT + name.length + version.length;
+    }
+    return bytes;
+  }
+
   accepted(): Accepted {
     const held = [...this.#held.values()].filter((one) => one !== UNCERTAIN);
     return { kind: this.#kind, count: held.length, version: combinedVersion(held) };
@@ -179,6 +195,9 @@ export class Subscription {
   #resume(versions: AdsRequest['initialVersions']): void {
     this.#phase = 'asked';
     for (const [name, version] of Object.entries(versions)) {
+      if (Math.max(name.length, version.length) > MAX_NAME_LENGTH) {
+        throw new LictorError('too-large', `a name or version of ${this.#kind} may have ${MAX_NAME_LENGTH} characters`);
+      }
       this.#held.set(name, { version });
       this.#owed.delete(name);
     }
