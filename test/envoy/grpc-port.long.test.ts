@@ -61,6 +61,18 @@ describe('the gRPC port', () => {
     expect((await simulate({ id: 'missing', token: 'root' }).call.ended).code).toBe(GRPC.notFound);
   });
 
+  it('tells the anonymous token no more about which IDs exist than the HTTP API does', async () => {
+    await register('present', 'web');
+    const answers = ['present', 'absent'].map(async (id) => [
+      (await simulate({ id }).call.ended).code,
+      (await fetch(`http://127.0.0.1:${agent.ports.http}/v1/agent/service/${id}`)).status,
+    ]);
+    expect(await Promise.all(answers)).toEqual([
+      [GRPC.denied, 403],
+      [GRPC.notFound, 404],
+    ]);
+  });
+
   it.each([
     ['is deleted', (id: string) => api('DELETE', `/v1/acl/token/${id}`), GRPC.unauthenticated],
     ['loses its right', (id: string) => api('PUT', `/v1/acl/token/${id}`, {}), GRPC.denied],
