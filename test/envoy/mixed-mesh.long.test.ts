@@ -1,5 +1,7 @@
 import { once } from 'node:events';
+import { connect } from 'node:net';
 import { join as joinPath } from 'node:path';
+import type { Duplex } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createTestCa } from '../../packages/pki/src/testing/index.ts';
 import type { CaRoots, IssuedCert } from '../../packages/protocol/src/index.ts';
@@ -10,17 +12,22 @@ import { findConsul } from '../support/consul.ts';
 import { freePorts, until } from '../support/process.ts';
 import { ask, createEchoApp } from '../traffic/support/apps.ts';
 import { ENVOY, TestMesh } from '../traffic/support/mesh.ts';
+import { HeldConnection } from './support/held-connection.ts';
 
 const CONSUL = findConsul();
 /** One service for each kind of member. Each calls all four. */
 const MEMBERS = ['envoy', 'built-in', 'consul-proxy', 'program'] as const;
 type Member = (typeof MEMBERS)[number];
 const PAIRS = MEMBERS.flatMap((from) => MEMBERS.map((to) => ({ from, to, name: `${from} => ${to}` })));
+const NO_IDLE_TIMEOUT = { keepAliveTimeout: 0 };
 
 describe.skipIf(ENVOY === undefined || CONSUL === undefined)(
   "Envoy, the built-in proxy, Consul's proxy and a Node program in one mesh",
   () => {
     const callers = new Map<Member, (to: Member) => Promise<string>>();
+    const dialers = new Map<Member, (to: Member) => Promise<Duplex> | Duplex>();
+    /** One long connection for each allowed pair, by the pair's name. */
+    const held = new Map<string, HeldConnection>();
     const cleanUps: (() => unknown)[] = [];
     let servers: TestAgent[];
     /** Consul's proxy asks its agent about every connection, so it has one of its own, which is never restarted. */
@@ -49,12 +56,25 @@ describe.skipIf(ENVOY === undefined || CONSUL === undefined)(
       );
     }
 
-    /** Calls over new connections without a pause, from before the event until after it. */
+    /** The held connections that no longer carry a request. */
+    async function brokenConnections(): Promise<string[]> {
+      const lines = await Promise.all(
+        [...held].map(async ([name, each]) => ((await each.ask()) ? [] : [`${name}: the connection has ended`])),
+      );
+      return lines.flat();
+    }
+
+    function closeHeld(): void {
+      for (const connection of held.values()) connection.close();
+      held.clear();
+    }
+
+    /** Calls over new and held connections without a pause, from before the event until after it. */
     async function wrongDuring(event: () => Promise<unknown>, pairs = PAIRS): Promise<string[]> {
       const wrong = await wrongPairs(pairs);
       let roundsLeft = Number.POSITIVE_INFINITY;
       const load = async (): Promise<void> => {
-        while (roundsLeft-- > 0) wrong.push(...(await wrongPairs(pairs)));
+        while (roundsLeft-- > 0) wrong.push(...(await wrongPairs(pairs)), ...(await brokenConnections()));
       };
       await Promise.all([load(), event().finally(() => (roundsLeft = 5))]);
       return [...new Set(wrong)];
@@ -84,10 +104,11 @@ describe.skipIf(ENVOY === undefined || CONSUL === undefined)(
         const [Port, ...ports] = await freePorts(MEMBERS.length + 1);
         const Proxy = { Upstreams: MEMBERS.map((DestinationName, at) => ({ DestinationName, LocalBindPort: ports[at] })) };
         callers.set(name, async (to) => (await ask(ports[MEMBERS.indexOf(to)]!)).text);
+        dialers.set(name, (to) => connect(ports[MEMBERS.indexOf(to)]!, '127.0.0.1'));
         const mesh = name === 'consul-proxy' ? consulNode : node;
         await mesh.put('/v1/agent/service/register', {
           Name: name,
-          Port: await mesh.listen(createEchoApp(name)),
+          Port: await mesh.listen(Object.assign(createEchoApp(name), NO_IDLE_TIMEOUT)),
           Connect: { SidecarService: { Port, Proxy } },
         });
         if (name === 'consul-proxy') mesh.agent.spawn(CONSUL ?? '', 'connect', 'proxy', '-sidecar-for', name);
@@ -96,7 +117,9 @@ describe.skipIf(ENVOY === undefined || CONSUL === undefined)(
       const client = createClient({ address: node.agent.address });
       const program = await join('program', { client });
       cleanUps.unshift(() => program.close({ drainMs: 0 }).then(() => client.close()));
-      await once(program.createServer((_request, response) => response.end('{"app":"program"}')).listen(0, '127.0.0.1'), 'listening');
+      const app = program.createServer((_request, response) => response.end('{"app":"program"}'));
+      await once(Object.assign(app, NO_IDLE_TIMEOUT).listen(0, '127.0.0.1'), 'listening');
+      dialers.set('program', (to) => program.connect(to));
       callers.set('program', async (to) => {
         const socket = await program.connect(to);
         socket.write('GET / HTTP/1.0\r\n\r\n');
@@ -104,6 +127,7 @@ describe.skipIf(ENVOY === undefined || CONSUL === undefined)(
       });
     });
     afterAll(async () => {
+      closeHeld();
       for (const cleanUp of cleanUps) await cleanUp();
     });
 
@@ -111,7 +135,14 @@ describe.skipIf(ENVOY === undefined || CONSUL === undefined)(
 
     it('follow changes of intentions', async () => expect([await deny(1), await deny(2)]).toEqual([[], []]));
 
-    it('lose no allowed call and pass no denied one while the CA rotates', async () => {
+    it('open a long connection for each allowed pair', async () => {
+      for (const { from, to, name } of PAIRS) {
+        if (!denied.includes(name)) held.set(name, new HeldConnection(await dialers.get(from)!(to), to));
+      }
+      expect([held.size, await brokenConnections()]).toEqual([12, []]);
+    });
+
+    it('lose no allowed call or connection and pass no denied call while the CA rotates', async () => {
       const serialOf = async (name: Member) =>
         (await (name === 'consul-proxy' ? consulNode : node).agent.json<IssuedCert>(`/v1/agent/connect/ca/leaf/${name}`)).SerialNumber;
       const before = await Promise.all(MEMBERS.map(serialOf));
@@ -142,7 +173,10 @@ describe.skipIf(ENVOY === undefined || CONSUL === undefined)(
         await start(node.agent);
         await expect.poll(() => node.admin('envoy-sidecar-proxy', '/stats?filter=connected_state')).toContain(': 1');
       };
-      expect([await wrongDuring(restart), await deny(3)]).toEqual([[], []]);
+      expect(await wrongDuring(restart)).toEqual([]);
+      // The next intentions deny some of these pairs, which rightly ends their connections.
+      closeHeld();
+      expect(await deny(3)).toEqual([]);
     });
   },
 );
