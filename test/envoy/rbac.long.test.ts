@@ -1,3 +1,4 @@
+import { generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { Agent, request } from 'node:https';
@@ -57,12 +58,18 @@ const EXPORTED_SETS: readonly Rules[] = [
 const uriIn = (peer: string, service: string): string => `spiffe://${peer}.consul/ns/default/dc/dc1/svc/${service}`;
 const relayed = (peer: string, service: string): string => `By=gateway;Hash=0a;Cert="x";URI=${uriIn(peer, service)}`;
 
+const newKeys = () => generateKeyPairSync('ec', { namedCurve: 'P-256' });
+const { publicKey, privateKey } = newKeys();
+const JWKS = btoa(JSON.stringify({ keys: [publicKey.export({ format: 'jwk' })] }));
+const LOGIN = { Kind: 'jwt-provider', Name: 'login', Issuer: 'login', JSONWebKeySet: { Local: { JWKS } } };
+const BEARERS = { admin: bearer('admin', privateKey), guest: bearer('guest', privateKey), forged: bearer('admin', newKeys().privateKey) };
+
 const oracle = (rules: Rules, question: Question): boolean => decisionOf(rules, question)?.verdict === 'allow';
 
 /** What the built-in proxy decides; undefined for a malformed request. */
 function decisionOf(
   { Protocol, DefaultAllow, Audit, Intentions }: Rules,
-  { caller, method, target, tiers, peer = '' }: Question,
+  { caller, method, target, tiers, token, peer = '' }: Question,
 ): Decision | undefined {
   const input = {
     source: { name: caller, peer },
@@ -78,7 +85,8 @@ function decisionOf(
     target: Intentions.some(hasPathRule) ? target : '/',
     headers: tiers.map((tier) => ['x-tier', tier]),
   });
-  return read.ok ? evaluateIntention({ ...input, request: read.request }) : undefined;
+  const claims = new Map(token === undefined || token === 'forged' ? [] : [[LOGIN.Name, { role: token }]]);
+  return read.ok ? evaluateIntention({ ...input, request: { ...read.request, claims } }) : undefined;
 }
 
 describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of many random sets of intentions', () => {
@@ -89,14 +97,18 @@ describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of ma
   let lastShadowResult: unknown;
 
   /** The target that the application has received, or undefined when Envoy has refused the request. */
-  function send(set: number, { caller, method, target, tiers, clientCert }: Question): Promise<string | undefined> {
+  function send(set: number, { caller, method, target, tiers, token, clientCert }: Question): Promise<string | undefined> {
     return new Promise((resolve) => {
       const options = {
         socketPath: join(folder, String(set)),
         agent: agents.get(caller),
         method,
         path: target,
-        headers: { 'x-tier': tiers, ...(clientCert !== undefined && { 'x-forwarded-client-cert': clientCert }) },
+        headers: {
+          'x-tier': tiers,
+          ...(token !== undefined && { authorization: BEARERS[token] }),
+          ...(clientCert !== undefined && { 'x-forwarded-client-cert': clientCert }),
+        },
       };
       request(options, (response) => {
         lastShadowResult = response.headers['x-shadow'];
@@ -161,7 +173,7 @@ describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of ma
       Upstreams: {},
     };
     const built = [...SETS, ...EXPORTED_SETS.map((rules) => ({ ...rules, Peers }))].map((rules) =>
-      buildResources({ ...shared, Inbound: { ...rules, Config: {}, JwtProviders: [] } } as unknown as ProxySnapshot),
+      buildResources({ ...shared, Inbound: { ...rules, Config: {}, JwtProviders: providersOf(rules) } } as unknown as ProxySnapshot),
     );
     const listeners = built.map((each, set) => ({
       ...each.listeners[0],
@@ -183,20 +195,22 @@ describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of ma
     rmSync(folder, { recursive: true });
   });
 
-  const get = (caller: string, target = '/'): Question => ({ caller, method: 'GET', target, tiers: [] });
+  const get = (caller: string, target = '/'): Question => ({ caller, method: 'GET', target, tiers: [], token: undefined });
 
   it('answers plain requests as the built-in evaluator does, also for names with special characters (CVE-2026-39350)', async () => {
-    const counts = { allowed: 0, denied: 0, audited: 0 };
+    const counts = { allowed: 0, denied: 0, audited: 0, decidedByToken: 0 };
     for await (const { rules, question, forwarded } of answersTo(plainRequests)) {
       const decision = decisionOf(rules, { ...question, target: resolved(question.target) });
       const expected = decision?.verdict === 'allow';
       if ((forwarded !== undefined) !== expected) expect.fail(`expected ${expected}: ${JSON.stringify({ question, rules })}`);
       counts[expected ? 'allowed' : 'denied']++;
+      if (expected !== oracle(rules, { ...question, target: resolved(question.target), token: undefined })) counts.decidedByToken++;
       if (!expected || rules.Protocol === 'tcp') continue;
       const isAudited = decision.shadowVerdict === 'deny';
       if ((lastShadowResult === 'denied') !== isAudited) expect.fail(`audited ${isAudited}: ${JSON.stringify({ question, rules })}`);
       if (isAudited) counts.audited++;
     }
+    expect(counts.decidedByToken).toBeGreaterThan(10);
     expect(counts.audited).toBeGreaterThan(400);
     expect(Math.min(counts.allowed, counts.denied)).toBeGreaterThan(1500);
   });
@@ -261,6 +275,18 @@ describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of ma
     ]);
   });
 });
+
+function bearer(role: string, key: KeyObject): string {
+  const signed = [{ alg: 'ES256' }, { iss: 'login', role }]
+    .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
+    .join('.');
+  return `Bearer ${signed}.${sign('sha256', Buffer.from(signed), { key, dsaEncoding: 'ieee-p1363' }).toString('base64url')}`;
+}
+
+/** A snapshot has only the providers that its intentions name. */
+function providersOf({ Intentions }: Rules): readonly object[] {
+  return JSON.stringify(Intentions).includes(`"${LOGIN.Name}"`) ? [LOGIN] : [];
+}
 
 /** Makes each response tell the result of the shadow rules. */
 function showingShadowResults(config: string): string {

@@ -26,11 +26,15 @@ const valueRule = fc.oneof(
   fc.constant({ Present: true }),
 );
 const headerRule = fc.tuple(valueRule, fc.boolean()).map(([rule, Invert]) => ({ Name: 'X-Tier', Invert, ...rule }));
-/** No request has a token, which audit mode must not excuse. */
-const tokenRule = fc.oneof({ arbitrary: fc.constant({}), weight: 9 }, fc.constant({ JWT: { Providers: [{ Name: 'login' }] } }));
+/** Audit mode must not excuse a missing token. */
+const tokenRule = fc.oneof(
+  { arbitrary: fc.constant({}), weight: 6 },
+  fc.constant({ JWT: { Providers: [{ Name: 'login' }] } }),
+  fc.constant({ JWT: { Providers: [{ Name: 'login', VerifyClaims: [{ Path: ['role'], Value: 'admin' }] }] } }),
+);
 const permission = fc
   .tuple(action, pathRule, fc.array(headerRule, { maxLength: 1 }), fc.constantFrom([], [], ['GET'], ['GET', 'PUT']), tokenRule)
-  .map(([Action, path, Header, Methods, token]) => ({ Action, ...token, HTTP: { ...path, Header, Methods } }));
+  .map(([Action, path, Header, Methods, jwt]) => ({ Action, ...jwt, HTTP: { ...path, Header, Methods } }));
 const permissions = fc.record({ Permissions: fc.array(permission, { minLength: 1, maxLength: 6 }) });
 
 const anyIntention = fc
@@ -52,8 +56,10 @@ export const ruleSets = fc.record({
 });
 
 const VALUES = ['gold', 'GOLD', 'g.ld', 'gild', 'golden', 'old', 'iron', ''];
+/** The role in a valid token, or an administrator's token with a signature of another key. */
+const token = fc.constantFrom(undefined, undefined, 'admin', 'guest', 'forged');
 const requestsOf = (target: fc.Arbitrary<string>, tiers: fc.Arbitrary<string[]>) =>
-  fc.record({ caller: fc.constantFrom(...CALLERS), method: fc.constantFrom('GET', 'GET', 'PUT', 'POST'), target, tiers });
+  fc.record({ caller: fc.constantFrom(...CALLERS), method: fc.constantFrom('GET', 'GET', 'PUT', 'POST'), target, tiers, token });
 
 /** Requests that every server reads in the same way. */
 export const plainRequests = requestsOf(
