@@ -15,7 +15,7 @@ import { SimulatedProxy } from './support/simulated-proxy.ts';
 const PORT_NAMES = ['app', 'api', 'web', 'upstream', 'apiAdmin', 'webAdmin', 'graceful', 'dns', 'scrape', 'merge'] as const;
 const API_TOKEN = { AccessorID: randomUUID(), SecretID: randomUUID(), ServiceIdentities: [{ ServiceName: 'api' }] };
 
-describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('dataplanes at three servers', { timeout: 180_000 }, () => {
+describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('dataplanes at three servers', () => {
   const app = createServer((_, response) => response.end('app_requests 7'));
   const statsd = createSocket('udp4');
   const statsdLines: string[] = [];
@@ -59,6 +59,8 @@ describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('dataplanes
       );
     }
   };
+  /** A grace period is over when Envoy ends, so no test depends on its length. */
+  const quitWebEnvoy = () => ask(ports.webAdmin, '/quitquitquit', { method: 'POST' }).catch(() => undefined);
   const loginTokens = () => cluster.api<{ AccessorID: string; Description: string }[]>('GET', '/v1/acl/tokens?authmethod=pods');
 
   beforeAll(async () => {
@@ -72,12 +74,13 @@ describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('dataplanes
     await cluster.api('PUT', '/v1/config', { ...HTTP_EVERYWHERE, AccessLogs: { Enabled: true, TextFormat: 'served %REQ(:PATH)%' } });
     web = start(
       `-proxy-service-id=web-proxy -credential-type=login -login-auth-method=pods -envoy-admin-bind-port=${ports.webAdmin}
-      -graceful-port=${ports.graceful} -startup-grace-period-seconds=100 -shutdown-grace-period-seconds=3 -shutdown-drain-listeners
+      -graceful-port=${ports.graceful} -startup-grace-period-seconds=100 -shutdown-grace-period-seconds=3600 -shutdown-drain-listeners
       -consul-dns-bind-port=${ports.dns} -telemetry-prom-merge-port=${ports.merge} -telemetry-prom-service-metrics-url=http://127.0.0.1:${ports.app}`,
       { DP_CREDENTIAL_LOGIN_BEARER_TOKEN: cluster.bearerFor('web'), DP_CREDENTIAL_LOGIN_META1: 'pod=web-1' },
     );
     api = start(
-      `-proxy-service-id=api-proxy -credential-type=static -envoy-admin-bind-port=${ports.apiAdmin} -xds-bind-addr=unix://${cluster.folder}/xds -log-json`,
+      `-proxy-service-id=api-proxy -credential-type=static -envoy-admin-bind-port=${ports.apiAdmin} -xds-bind-addr=unix://${cluster.folder}/xds -log-json
+      -shutdown-grace-period-seconds=1`,
       {
         DP_CREDENTIAL_STATIC_TOKEN: API_TOKEN.SecretID,
         DP_CONSUL_ADDRESSES: `exec=echo ${HOSTS.join(' ')}`,
@@ -85,6 +88,7 @@ describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('dataplanes
     );
   }, 180_000);
   afterAll(async () => {
+    await quitWebEnvoy();
     await Promise.all(started.map((program) => program.stop('SIGTERM')));
     await cluster.stop();
     app.close();
@@ -133,8 +137,11 @@ describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('dataplanes
   });
 
   it.skipIf(missingPrograms('go').length > 0)("share the servers with Consul's published Go clients", async () => {
-    const args = ['run', '.', `${HOSTS[1]}:${cluster.ports.grpcTls}`, cluster.caFile, cluster.bearerFor('web')];
-    const { stdout, stderr } = await run('go', args, { cwd: join(import.meta.dirname, 'dataplane-client'), timeoutMs: 170_000 });
+    // Without a cache Go downloads and compiles for minutes, so the bearer token is made afterwards.
+    const client = join(cluster.folder, 'dataplane-client');
+    const built = await run('go', ['build', '-buildvcs=false', '-o', client, '.'], { cwd: join(import.meta.dirname, 'dataplane-client') });
+    expect(built.code, built.stderr).toBe(0);
+    const { stdout, stderr } = await run(client, [`${HOSTS[1]}:${cluster.ports.grpcTls}`, cluster.caFile, cluster.bearerFor('web')]);
     expect(stdout, stderr).not.toBe('');
     const certificate = expect.stringContaining('BEGIN CERTIFICATE');
     expect(JSON.parse(stdout)).toMatchObject({
@@ -220,13 +227,19 @@ describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('dataplanes
     await denyAndAllow();
   });
 
-  it('keep the upstreams for the grace period, end Envoy and log out', async () => {
+  it('keep the upstreams during the grace period, and log out when Envoy has ended', async () => {
     await ask(ports.graceful, '/graceful_shutdown');
     await web.waitFor(/dataplane: shutting down/);
     expect(await status()).toBe(200);
+    await quitWebEnvoy();
     expect(await web.exited).toBe(0);
     expect(web.output).not.toContain('Envoy does not drain');
     await expect(status()).rejects.toThrow('ECONNREFUSED');
     expect(await loginTokens()).toEqual([]);
+  });
+
+  it('end Envoy after the grace period', async () => {
+    expect(await api.stop('SIGTERM')).toBe(0);
+    await expect(ask(ports.apiAdmin, '/ready')).rejects.toThrow('ECONNREFUSED');
   });
 });

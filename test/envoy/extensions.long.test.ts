@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { freePorts } from '../support/process.ts';
+import { freePorts, until } from '../support/process.ts';
 import { ask } from '../traffic/support/apps.ts';
 import { ENVOY, TestMesh } from '../traffic/support/mesh.ts';
 import { GrpcMock } from './support/grpc-mock.ts';
@@ -54,9 +54,11 @@ describe.skipIf(ENVOY === undefined)('Envoy extensions', () => {
       luaHeader('outbound', 'x-foreign'),
     );
     await extend('web', luaHeader('outbound', 'x-web'));
-    await expect.poll(() => ask(ports.api)).toMatchObject({ received: { 'x-caller': 'web', 'x-web': 'yes' } });
-    expect((await ask(ports.api)).received).not.toHaveProperty('x-foreign');
-    expect(Object.keys((await ask(ports.db)).received ?? {})).toEqual(['host', 'connection']);
+    // A listener that is being replaced may close a connection, so each question is repeated until it has an answer.
+    const receivedAt = (port: number) => until(async () => (await ask(port)).received, 'the application answers', { retryErrors: true });
+    await expect.poll(() => receivedAt(ports.api)).toMatchObject({ 'x-caller': 'web', 'x-web': 'yes' });
+    expect(await receivedAt(ports.api)).not.toHaveProperty('x-foreign');
+    expect(Object.keys(await receivedAt(ports.db))).toEqual(['host', 'connection']);
   });
 
   it('applies only those for the versions of Envoy and of the API', async () => {
@@ -134,7 +136,7 @@ describe.skipIf(ENVOY === undefined)('Envoy extensions', () => {
     );
     await expect.poll(async () => [await statusOf(ports.db), calls.join().includes('/svc/web')]).toEqual(['closed', true]);
     code = 0;
-    expect(await statusOf(ports.db)).toBe(200);
+    await expect.poll(() => statusOf(ports.db)).toBe(200);
   });
 
   it('ext-authz: refuses requests while its server is down only when it is Required', async () => {

@@ -54,7 +54,7 @@ describe.skipIf(ENVOY === undefined)('resources equal their golden files, and re
 
     const printed = async () => print(await resourcesOf(name), ports, peerDomain);
     if (process.env['LICTOR_REWRITE'] === '1') writeGolden(name, await printed());
-    await expect.poll(printed, { timeout: 15_000 }).toEqual(readGolden(name));
+    await expect.poll(printed).toEqual(readGolden(name));
     const resources = await resourcesOf(name);
     expect(resources.warnings).toEqual(scenario.warnings ?? []);
 

@@ -9,7 +9,6 @@ const PRIMARY = 'alpha-to-primary';
 const XFCC = 'x-forwarded-client-cert';
 const WEB = 'web-sidecar-proxy';
 const GATEWAY = 'mesh-gateway';
-const SOON = { timeout: 30_000, interval: 100 };
 
 /** In alpha, `db`, `next`, `old` and `legacy` are services of TCP, and `api` and `admin` of HTTP. Primary has a `db` of its own. */
 const UPSTREAMS = {
@@ -52,7 +51,7 @@ describe.each(FLEETS)('peered clusters with %s sidecars and %s gateways', (kind,
     );
   const expectAnswer = (port: PortName, answer: string, target?: string) => {
     const headers = port.startsWith('ingress ') ? { host: `${port.split(' ')[1]}.ingress.consul` } : {};
-    return expect.poll(() => answerAt(port, target, { headers }), SOON).toBe(answer);
+    return expect.poll(() => answerAt(port, target, { headers })).toBe(answer);
   };
   /** An Envoy has connected through the cluster with Consul's name. */
   async function expectUsed(mesh: TestMesh, id: string, cluster: string): Promise<void> {
@@ -124,13 +123,13 @@ describe.each(FLEETS)('peered clusters with %s sidecars and %s gateways', (kind,
       ...http('api'),
       EnvoyExtensions: [{ Name: 'builtin/lua', Arguments: { ProxyType: 'connect-proxy', Listener: 'inbound', Script } }],
     });
-    await expect.poll(async () => (await ask(ports.api)).received?.['x-caller'], SOON).toBe('web in primary');
+    await expect.poll(async () => (await ask(ports.api)).received?.['x-caller']).toBe('web in primary');
   });
 
   it("case-cross-peers-http-router: the exporter's routes apply, and cannot name another caller", async () => {
     const Destination = { Service: 'admin', PrefixRewrite: '/', RequestHeaders: { Set: { 'X-Forwarded-Client-Cert': 'forged' } } };
     await alpha.write({ Kind: 'service-router', Name: 'api', Routes: [{ Match: { HTTP: { PathPrefix: '/admin/' } }, Destination }] });
-    await expect.poll(() => ask(ports.api, '/admin/users'), SOON).toMatchObject({ app: 'admin-alpha', target: '/users' });
+    await expect.poll(() => ask(ports.api, '/admin/users')).toMatchObject({ app: 'admin-alpha', target: '/users' });
     await expectAnswer('api', 'api-alpha');
     await expectUsed(alpha, GATEWAY, 'exported~admin.default.alpha');
     expect(await answerAt('unexported')).toBe('closed');
@@ -150,8 +149,8 @@ describe.each(FLEETS)('peered clusters with %s sidecars and %s gateways', (kind,
   });
 
   it('case-cfg-splitter-cluster-peering: requests go to a local service and to the peer', async () => {
-    await expect.poll(() => ask(ports.split), SOON).toMatchObject({ app: 'shop', headers: { 'x-split': 'shop' } });
-    await expect.poll(() => ask(ports.split), SOON).toMatchObject({ app: 'db-alpha', headers: { 'x-split': 'peer-db' } });
+    await expect.poll(() => ask(ports.split)).toMatchObject({ app: 'shop', headers: { 'x-split': 'shop' } });
+    await expect.poll(() => ask(ports.split)).toMatchObject({ app: 'db-alpha', headers: { 'x-split': 'peer-db' } });
   });
 
   it('case-cfg-splitter-peering-ingress-gateways: listeners lead to local and imported services, and split between these', async () => {
@@ -188,7 +187,7 @@ describe.each(FLEETS)('peered clusters with %s sidecars and %s gateways', (kind,
     await alpha.write(intentions('api', { Name: '*', Action: 'deny' }, { Name: 'web', Peer: PRIMARY, Permissions }));
     await expectAnswer('api', '403', '/private');
     await expectAnswer('api', 'api-alpha');
-    await expect.poll(() => answerAt('inAlpha', '/', { headers }), SOON).toBe('403');
+    await expect.poll(() => answerAt('inAlpha', '/', { headers })).toBe('403');
   });
 
   it('stops carrying a service that is no longer exported, and all when the peering is deleted', async () => {
@@ -197,7 +196,7 @@ describe.each(FLEETS)('peered clusters with %s sidecars and %s gateways', (kind,
     await alpha.agent.json(`/v1/peering/${PRIMARY}`, { method: 'DELETE' });
     await expectAnswer('viaLocal', 'closed');
     await expectAnswer('api', 'closed');
-    await expect.poll(() => alpha.agent.json('/v1/peerings'), SOON).toEqual([]);
+    await expect.poll(() => alpha.agent.json('/v1/peerings')).toEqual([]);
   });
 
   it('case-cross-peer-control-plane-mgw: the servers meet through both mesh gateways', async () => {
@@ -209,7 +208,7 @@ describe.each(FLEETS)('peered clusters with %s sidecars and %s gateways', (kind,
   });
 
   it.each(['next', 'api'])('names the peer of a caller in the observed traffic of %s', async (name) => {
-    await expect.poll(() => alpha.traffic(name), SOON).toContainEqual(expect.objectContaining({ Source: 'web', SourcePeer: PRIMARY }));
+    await expect.poll(() => alpha.traffic(name)).toContainEqual(expect.objectContaining({ Source: 'web', SourcePeer: PRIMARY }));
   });
 
   it('follows new roots of both clusters', async () => {
@@ -222,8 +221,8 @@ describe.each(FLEETS)('peered clusters with %s sidecars and %s gateways', (kind,
     let count = 0;
     const seesNew = async () =>
       (await Promise.all(Array.from({ length: (count += 4) }, certificateSeen))).some((seen = before) => seen !== before);
-    await expect.poll(seesNew, { ...SOON, interval: 1000 }).toBe(true);
+    await expect.poll(seesNew, { interval: 1000 }).toBe(true);
     await expectAnswer('viaLocal', 'next-alpha');
-    await expect.poll(() => primary.agent.json(`/v1/peering/${ALPHA}`), SOON).toHaveProperty('PeerCAPems.length', 2);
+    await expect.poll(() => primary.agent.json(`/v1/peering/${ALPHA}`)).toHaveProperty('PeerCAPems.length', 2);
   });
 });

@@ -56,7 +56,7 @@ describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('Envoy amon
   };
   const expectListeners = async (count: number): Promise<void> => {
     const stats = async () => (await ask(admin, '/stats?filter=(_removed|total_listeners_active)$')).text;
-    await expect.poll(stats, { timeout: 30_000 }).toContain(`total_listeners_active: ${count}\n`);
+    await expect.poll(stats).toContain(`total_listeners_active: ${count}\n`);
     expect(await stats()).toMatch(/cluster_removed: 0\n.*listener_removed: 0\n/s);
   };
 

@@ -46,12 +46,12 @@ describe.skipIf(ENVOY === undefined)('Envoy sidecars', () => {
   afterAll(() => mesh.stop());
 
   it('case-basic: carry TCP under the certificates of their services', async () => {
-    expect(await ask(db)).toMatchObject({ app: 'db' });
+    await expect.poll(() => ask(db)).toMatchObject({ app: 'db' });
     expect(await mesh.admin('db-sidecar-proxy', '/certs')).toContain('/ns/default/dc/dc1/svc/db"');
     expect(await mesh.admin('db-sidecar-proxy', '/stats?filter=connect_authz.rbac.allowed')).toMatch(/: [1-9]/);
   });
 
-  it('call the results of a prepared query', async () => expect(await ask(query)).toMatchObject({ app: 'db' }));
+  it('call the results of a prepared query', () => expect.poll(() => ask(query)).toMatchObject({ app: 'db' }));
 
   it('refuse an instance that proves another identity than that of the upstream (CVE-2021-32574)', async () => {
     const { Port } = await mesh.agent.json<{ Port: number }>('/v1/agent/service/db-sidecar-proxy');
@@ -92,7 +92,7 @@ describe.skipIf(ENVOY === undefined)('Envoy sidecars', () => {
     expect(await ask(flaky, '/first')).toMatchObject({ status: 503 });
     await route('flaky', { RetryOnStatusCodes: [503], RequestTimeout: '500ms' });
     await expect.poll(() => ask(flaky, `/${seen.length}`)).toMatchObject({ status: 200 });
-    expect(await ask(flaky, '/slow')).toMatchObject({ status: 504 });
+    await expect.poll(() => ask(flaky, '/slow')).toMatchObject({ status: 504 });
   });
 
   it('mirror requests, inject faults and limit rates', async () => {

@@ -19,7 +19,6 @@ const SETTINGS = `-hcl=
     verify_incoming = true verify_outgoing = true verify_server_hostname = true
   } }`;
 const SERVER = ['-server', '-data-dir=data', '-bind=127.0.0.1', SETTINGS];
-const SOON = { timeout: 25_000 };
 const ALIVE = 1;
 
 async function createServer(ca: AgentCa, datacenter: string): Promise<TestAgent> {
@@ -81,16 +80,16 @@ describe.each(PROXIES)('WAN federation through %s mesh gateways', (kind) => {
 
   it('case-wanfed-gw: the secondary reaches the primary before it has a gateway, and is reached once it has one', async () => {
     const primary = await startGateway(dc1, primaryPort);
-    await expect.poll(paths, SOON).toEqual([false, true]);
+    await expect.poll(paths).toEqual([false, true]);
     gateways = [primary, await startGateway(dc2)];
-    await expect.poll(paths, SOON).toEqual([true, true]);
-    for (const mesh of [dc1, dc2]) await expect.poll(() => livingMembers(mesh), SOON).toEqual(['One.dc1', 'two.dc2']);
+    await expect.poll(paths).toEqual([true, true]);
+    for (const mesh of [dc1, dc2]) await expect.poll(() => livingMembers(mesh)).toEqual(['One.dc1', 'two.dc2']);
   });
 
   it('carries gossip packets, whose round trips give the coordinates', async () => {
     const counts = async () =>
       (await dc1.agent.json<{ Coordinates: unknown[] }[]>('/v1/coordinate/datacenters')).map(({ Coordinates }) => Coordinates.length);
-    await expect.poll(counts, SOON).toEqual([1, 1]);
+    await expect.poll(counts).toEqual([1, 1]);
   });
 
   it('carries the calls of services through the same gateways', async () => {
@@ -99,25 +98,25 @@ describe.each(PROXIES)('WAN federation through %s mesh gateways', (kind) => {
       { Kind: 'service-resolver', Name: 'api', Redirect: { Datacenter: 'dc1' } },
     );
     const [ports] = await Promise.all([dc2.caller('api'), dc1.service('api')]);
-    await expect.poll(() => ask(ports.api), SOON).toMatchObject({ app: 'api' });
+    await expect.poll(() => ask(ports.api)).toMatchObject({ app: 'api' });
   });
 
   it('has no path for calls or gossip without the gateways', async () => {
     await stopGateways();
     expect(await paths()).toEqual([false, false]);
-    await expect.poll(() => Promise.all([dc1, dc2].map(livingMembers)), SOON).toEqual([['One.dc1'], ['two.dc2']]);
+    await expect.poll(() => Promise.all([dc1, dc2].map(livingMembers))).toEqual([['One.dc1'], ['two.dc2']]);
   });
 
   it("recovers when the secondary's gateway comes back at another address", async () => {
     gateways = await Promise.all([startGateway(dc1, primaryPort), startGateway(dc2)]);
-    await expect.poll(paths, SOON).toEqual([true, true]);
+    await expect.poll(paths).toEqual([true, true]);
   });
 
   it('recovers when everything restarts', async () => {
     await Promise.all([stopGateways(), ...[dc1, dc2].map(({ agent }) => agent.process.stop('SIGKILL'))]);
     await startServers();
     gateways = await Promise.all([dc1.run('mesh-gateway'), dc2.run('mesh-gateway')]);
-    await expect.poll(paths, SOON).toEqual([true, true]);
+    await expect.poll(paths).toEqual([true, true]);
   });
 
   it('connects two secondaries, one of which has two servers', async () => {
@@ -128,13 +127,13 @@ describe.each(PROXIES)('WAN federation through %s mesh gateways', (kind) => {
     const gateway = await startGateway(first);
     onTestFinished(async () => void (await gateway.stop('SIGKILL')));
     await second.agent.start(...common, '-node=b', `-retry-join=127.0.0.1:${first.agent.ports['serf-lan']}`);
-    await expect.poll(() => livingMembers(dc2), SOON).toEqual(['One.dc1', 'a.dc3', 'b.dc3', 'two.dc2']);
-    await expect.poll(() => Promise.all([reaches(second, 'dc2'), reaches(dc2, 'dc3')]), SOON).toEqual([true, true]);
+    await expect.poll(() => livingMembers(dc2)).toEqual(['One.dc1', 'a.dc3', 'b.dc3', 'two.dc2']);
+    await expect.poll(() => Promise.all([reaches(second, 'dc2'), reaches(dc2, 'dc3')])).toEqual([true, true]);
   });
 
   it("follows the primary's gateway to an address that is not in primary_gateways", async () => {
     await gateways[0]!.stop('SIGKILL');
     gateways[0] = await startGateway(dc1);
-    await expect.poll(paths, SOON).toEqual([true, true]);
+    await expect.poll(paths).toEqual([true, true]);
   });
 });
