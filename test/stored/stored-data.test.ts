@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, matchesGlob, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { until, freePorts, LICTOR, ROOT, run, TestProcess } from '../support/process.ts';
+import { ANY_AGE } from './flags.ts';
 
 type Row = Readonly<Record<string, unknown>>;
 
@@ -32,6 +33,7 @@ class StoredAgent {
       '-grpc-port=-1',
       '-grpc-tls-port=-1',
       '-retry-interval=1s',
+      ANY_AGE,
       ...joins.map((port) => `-retry-join=127.0.0.1:${port}`),
       ...flags,
     ]);
@@ -45,6 +47,10 @@ class StoredAgent {
 
   async hasLeader(): Promise<boolean> {
     return (await this.get('/v1/status/leader').catch(() => '')) !== '';
+  }
+
+  get output(): string {
+    return this.#process.output;
   }
 
   stop(): Promise<number | null> {
@@ -67,7 +73,11 @@ describe.each(['e472a30'])('the data that version %s has stored', (version) => {
       const flags = name === 'c1' ? [`-node=${name}`] : [`-node=${name}`, '-server'];
       agents.push(new StoredAgent(join(folder, name), ports.slice(4 * index, 4 * index + 4), lanPorts, flags));
     }
-    for (const agent of agents) await until(() => agent.hasLeader(), 'a leader');
+    for (const agent of agents)
+      await until(
+        () => agent.hasLeader(),
+        () => `a leader:\n${agent.output}`,
+      );
   });
   afterAll(async () => {
     await Promise.all(agents.map((agent) => agent.stop()));

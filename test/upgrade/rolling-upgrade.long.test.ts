@@ -7,6 +7,7 @@ import { readKey, writeKey } from '../cluster/support/operator.ts';
 import type { ClusterServer } from '../cluster/support/server.ts';
 import { KEY_WRITES, SteadyLoad, type SteadyRequest } from '../cluster/support/steady-load.ts';
 import { LICTOR, ROOT, run, until } from '../support/process.ts';
+import { ANY_AGE } from '../stored/flags.ts';
 import { earlierProgram } from './support/earlier-program.ts';
 import { readEveryKind } from './support/reads.ts';
 import { restoreSnapshot, saveSnapshot, statesAtOneIndex } from './support/replicated-state.ts';
@@ -48,7 +49,7 @@ describe(`a cluster of ${COMMIT} that is upgraded server by server`, () => {
 
   beforeAll(async () => {
     old = await earlierProgram(COMMIT);
-    cluster = await TestCluster.create({ clients: 1, args: ['-retry-interval=1s'] });
+    cluster = await TestCluster.create({ clients: 1, args: ['-retry-interval=1s', ANY_AGE] });
     expect(await run('tar', ['-xzf', join(ROOT, `test/stored/${COMMIT}.tgz`), '-C', fixture])).toMatchObject({ code: 0, stderr: '' });
     for (const server of cluster.servers) cpSync(join(fixture, server.name), server.dataDir, { recursive: true });
     const [first] = cluster.clients;
