@@ -25,8 +25,10 @@ describe('docs/benchmarks.md', () => {
     const tables = [...PAGE.matchAll(/^\| measurement \|.*\n\|-.*\n((?:\|.*\n)*)/gm)].map(([, rows = '']) => rows);
     const names = [...tables.join('').matchAll(/^\| ([^|]+) \|/gm)].map(([, name = '']) => name);
     expect(names.length).toBeGreaterThan(30);
-    // The bench has these rows only where Envoy is installed.
-    const measurable = names.filter((name) => findEnvoy() !== undefined || !name.startsWith('L7 beside Envoy'));
+    // The bench has Envoy's rows only where it is installed, and repeats those of the sidecars when it is given a baseline.
+    const measurable = names
+      .filter((name) => findEnvoy() !== undefined || !name.startsWith('L7 beside Envoy'))
+      .map((name) => name.replace(/^L4 against the baseline:/, 'proxy:'));
     expect(measurable.filter((name) => !ROWS.some((known) => known.name === name))).toEqual([]);
   });
 });
