@@ -3,7 +3,7 @@ import type { Clock } from '@lictor/protocol';
 import type { BodySink, HttpFailure } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';
 import type { Http1ClientExchange } from './client-exchange.ts';
-import { Deadline, NEVER } from './deadline.ts';
+import { Deadline, NEVER } from '../http/deadline.ts';
 import { Decoder, type MessageHandler } from './decoder.ts';
 import { Encoder } from './encoder.ts';
 import { parseResponseHead } from './parse-head.ts';

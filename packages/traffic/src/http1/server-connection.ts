@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import type { Clock } from '@lictor/protocol';
 import type { Caller, HttpHandler, ServedConnection } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';
-import { Deadline, NEVER } from './deadline.ts';
+import { Deadline, NEVER, STALL_MS } from '../http/deadline.ts';
 import { Decoder, type MessageHandler } from './decoder.ts';
 import { type EncodedHead, encodeResponseHead } from './encode-head.ts';
 import { Encoder } from './encoder.ts';
@@ -24,8 +24,6 @@ const IDLE_MS = 3_600_000;
 const DRAINING_IDLE_MS = 1000;
 /** From the first byte of a head to its last. */
 const HEAD_MS = 30_000;
-/** How long a client may stop sending its body, or stop reading the response. */
-const STALL_MS = 300_000;
 /** Closing with unread bytes sends a reset, which can erase the last response (RFC 9112 section 9.6). They are discarded for this long. */
 const LINGER_MS = 5000;
 /**

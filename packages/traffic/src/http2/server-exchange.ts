@@ -1,5 +1,6 @@
 import type { ServerHttp2Stream } from 'node:http2';
-import type { Clock, Timer } from '@lictor/protocol';
+import type { Clock } from '@lictor/protocol';
+import { Deadline, NEVER, STALL_MS } from '../http/deadline.ts';
 import type { BodySink, HttpFailure, HttpHandler, HttpRequest, ResponseSink } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';
 import { DISCARD } from '../http/local-reply.ts';
@@ -10,8 +11,6 @@ const ANSWERED: HttpFailure = { kind: 'cancelled', reason: 'the response was com
 const BAD_HEAD: HttpFailure = { kind: 'reset', reason: 'the status or the headers of the response cannot be sent in HTTP/2' };
 const LARGE_TRAILERS: HttpFailure = { kind: 'reset', reason: 'the trailers of the request are too large' };
 const STALLED: HttpFailure = { kind: 'timeout', reason: 'the client was too slow' };
-/** How long a client may leave the response unread, as in HTTP/1.1. */
-const STALL_MS = 300_000;
 const WITH_BODY = { waitForTrailers: true, sendDate: false };
 const WITHOUT_BODY = { endStream: true, sendDate: false };
 
@@ -20,18 +19,24 @@ export class ServerExchange implements ResponseSink {
   readonly #stream: ServerHttp2Stream;
   readonly #clock: Clock;
   readonly #method: string;
+  /** Runs while the response waits for the client, which could otherwise hold the stream, its buffers and the handler for ever. */
+  readonly #stall: Deadline;
   #sink: BodySink = DISCARD;
   #isRequestComplete: boolean;
   #isOver = false;
   /** Kept for the request's sink when the exchange ends before the handler has returned it. */
   #failure: HttpFailure | undefined;
-  #stallTimer: Timer | undefined;
 
   constructor(stream: ServerHttp2Stream, request: HttpRequest, clock: Clock) {
     this.#stream = stream;
     this.#clock = clock;
     this.#method = request.method;
     this.#isRequestComplete = !request.hasBody;
+    this.#stall = new Deadline(clock, () => {
+      reset(stream, INTERNAL_ERROR);
+      this.#finish(STALLED);
+    });
+    stream.once('close', () => this.#stall.cancel());
   }
 
   start(request: HttpRequest, handler: HttpHandler): void {
@@ -39,7 +44,10 @@ export class ServerExchange implements ResponseSink {
     if (this.#failure !== undefined) sink.abort(this.#failure);
     if (this.#isOver) return;
     this.#sink = sink;
-    this.#stream.on('drain', () => this.#sink.resume());
+    this.#stream.on('drain', () => {
+      this.#stall.set(NEVER);
+      this.#sink.resume();
+    });
     if (request.hasBody) this.#readBody();
   }
 
@@ -58,15 +66,16 @@ export class ServerExchange implements ResponseSink {
   }
 
   write(chunk: Buffer): boolean {
+    const wasFull = this.#stream.writableNeedDrain;
     if (this.#isOver || writeBody(this.#stream, chunk)) return true;
-    this.#awaitReading();
+    if (!wasFull) this.#stall.set(STALL_MS);
     return false;
   }
 
   end(trailers?: HeaderList): void {
     if (this.#isOver) return;
+    if (!this.#stream.destroyed && !this.#stream.writableNeedDrain) this.#stall.set(STALL_MS);
     endBody(this.#stream, trailers);
-    this.#awaitReading();
     this.#complete();
   }
 
@@ -84,23 +93,6 @@ export class ServerExchange implements ResponseSink {
     if (this.#isOver) return;
     reset(this.#stream, INTERNAL_ERROR);
     this.#finish(failure);
-  }
-
-  /** Without this limit, a client that keeps its window shut would hold the stream, its buffers and the handler for ever. */
-  #awaitReading(): void {
-    const stream = this.#stream;
-    if (this.#stallTimer !== undefined || stream.destroyed) return;
-    const stop = (): void => {
-      stream.off('drain', stop).off('close', stop);
-      this.#stallTimer?.cancel();
-      this.#stallTimer = undefined;
-    };
-    // The handler may write again as soon as it hears of the drain, which has to start a new timer.
-    stream.prependListener('drain', stop).on('close', stop);
-    this.#stallTimer = this.#clock.setTimer(STALL_MS, () => {
-      reset(stream, INTERNAL_ERROR);
-      this.#finish(STALLED);
-    });
   }
 
   #readBody(): void {

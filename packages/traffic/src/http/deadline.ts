@@ -1,6 +1,8 @@
 import type { Clock, Timer } from '@lictor/protocol';
 
 export const NEVER = Number.POSITIVE_INFINITY;
+/** How long a server waits for a client that has stopped reading or sending. */
+export const STALL_MS = 300_000;
 
 /** A deadline that moves with every request. Moving it later only stores a number: a timer that fires too early is set again. */
 export class Deadline {
