@@ -22,7 +22,7 @@ import type {
   WatchOptions,
 } from '../contracts/index.ts';
 import { coalesce } from './coalesce.ts';
-import { CacheEntry, type EntryEffects } from './entry.ts';
+import { CacheEntry, type EntryEffects, POLL_MS, QUERY_POLL_MS } from './entry.ts';
 import { EntryListeners } from './entry-listeners.ts';
 import { entryKey, isBackgroundType, rightsKey } from './types.ts';
 
@@ -126,6 +126,7 @@ export class Cache implements AgentCache {
       if (!listeners.isWatched) machine.endWatch();
     });
     this.#apply(slot, machine.watch(clock.monotonic()));
+    if (options.mustRevalidate === true) this.#apply(slot, machine.revalidate(clock.monotonic()));
   }
 
   /** Starts the fetches that wait because of a failure, because new servers were found. */
@@ -200,7 +201,7 @@ export class Cache implements AgentCache {
         type,
         request,
         options: { token: options.token, ...(Boolean(options.datacenter) && { datacenter: options.datacenter }) },
-        machine: new CacheEntry(isBackgroundType(type)),
+        machine: new CacheEntry(isBackgroundType(type), type === 'PreparedQuery.Execute' ? QUERY_POLL_MS : POLL_MS),
         listeners: new EntryListeners(),
         cancelled: new AbortController(),
         timer: undefined,

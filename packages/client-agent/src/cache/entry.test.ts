@@ -144,3 +144,16 @@ describe('a cache entry', () => {
     expect(entry.known).toBeUndefined();
   });
 });
+
+describe('a watched entry of a simple type that is declared out of date', () => {
+  it('is fetched at once, and once more when a fetch was already running', () => {
+    const entry = new CacheEntry(false);
+    entry.watch(0);
+    entry.reply(0, 'a', meta(1));
+    expect(entry.revalidate(10)).toEqual({ fetchMinIndex: 0 });
+    expect(entry.revalidate(11)).toEqual({});
+    expect(entry.reply(12, 'b', meta(2))).toMatchObject({ wakeAtMs: 12 });
+    expect(entry.retryDue(12)).toEqual({ fetchMinIndex: 0 });
+    expect(entry.reply(13, 'c', meta(3))).toMatchObject({ wakeAtMs: 13 + POLL_MS });
+  });
+});

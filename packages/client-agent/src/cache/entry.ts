@@ -10,6 +10,8 @@ const MAX_BACKOFF_MS = 60_000;
 const CONNECTED_AFTER_MS = 31_000;
 /** The interval at which a watched entry of a simple type is fetched again, as in Consul. */
 export const POLL_MS = 30_000;
+/** The same for a prepared query. Proxies follow its result, and a change of its definition cannot be watched with their permissions. */
+export const QUERY_POLL_MS = 5_000;
 
 export interface EntryValue {
   readonly value: unknown;
@@ -64,9 +66,14 @@ export class CacheEntry {
   #failures = 0;
   #lastError: LictorError | undefined;
   #isWatched = false;
+  /** The running fetch began before the value was declared out of date, so another one has to follow it. */
+  #isOutdated = false;
+  readonly #pollMs: number;
 
-  constructor(isBackground: boolean) {
+  /** @param pollMs the interval at which a simple type is fetched again while it is watched */
+  constructor(isBackground: boolean, pollMs = POLL_MS) {
     this.isBackground = isBackground;
+    this.#pollMs = pollMs;
   }
 
   get state(): EntryState {
@@ -116,8 +123,15 @@ export class CacheEntry {
   watch(nowMs: number): EntryEffects {
     this.#isWatched = true;
     const state = this.#state;
-    if (state.kind === 'fresh' && !this.isBackground) return this.#keep(state.known, state.known.receivedAtMs + POLL_MS);
+    if (state.kind === 'fresh' && !this.isBackground) return this.#keep(state.known, state.known.receivedAtMs + this.#pollMs);
     return this.request(nowMs, false);
+  }
+
+  /** Fetches a simple type again, because something that its value depends on has changed. */
+  revalidate(nowMs: number): EntryEffects {
+    if (this.isBackground) return NOTHING;
+    this.#isOutdated = this.#state.kind === 'fetching' || this.#state.kind === 'refreshing';
+    return this.request(nowMs, true);
   }
 
   /** Handles the end of the last watch. */
@@ -134,7 +148,11 @@ export class CacheEntry {
     // An unchanged value stays the same object, so that values derived from it can be cached by identity.
     const isSame = previous !== undefined && this.#isSame(previous, value, meta);
     const known = { value: isSame ? previous.value : value, meta, receivedAtMs: nowMs };
-    if (!this.isBackground) return { ...this.#keep(known, nowMs + POLL_MS), hasChanged: true };
+    if (!this.isBackground) {
+      const pauseMs = this.#isOutdated ? 0 : this.#pollMs;
+      this.#isOutdated = false;
+      return { ...this.#keep(known, nowMs + pauseMs), hasChanged: true };
+    }
     const hasChanged = !isSame;
     const answeredAtOnce = state.kind === 'refreshing' && nowMs - state.sinceMs < UNCHANGED_PAUSE_MS;
     if (answeredAtOnce && !hasChanged) {
@@ -150,7 +168,9 @@ export class CacheEntry {
     if (state.kind !== 'fetching' && state.kind !== 'refreshing') return NOTHING;
     this.#lastError = error;
     this.#failures += 1;
-    const retryAtMs = nowMs + backoffMs(this.#failures);
+    // That something does not exist is an answer, and no sign that the servers need a rest.
+    const isAnswer = !this.isBackground && error.code === 'not-found';
+    const retryAtMs = nowMs + Math.min(backoffMs(this.#failures), isAnswer ? this.#pollMs : Number.POSITIVE_INFINITY);
     // The value is dropped after a denial: a token that lost its rights must not read it any longer.
     const isDenied = error.code === 'permission-denied';
     if (isDenied || state.kind === 'fetching') {

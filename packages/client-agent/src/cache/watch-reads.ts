@@ -2,16 +2,18 @@ import type { AgentCache, CacheRequest, CacheType, CacheUpdate, WatchOptions } f
 import { coalesce } from './coalesce.ts';
 import { entryKey } from './types.ts';
 
+export interface ReadOptions extends Pick<WatchOptions, 'token' | 'datacenter'> {
+  /** For a read that does not block: it is repeated at once when one of these values is another object than in the last run. */
+  readonly dependsOn?: readonly unknown[];
+}
+
 /** Returns the present state of an entry, with neither a value nor an error until the first answer. */
-export type WatchedRead = <T extends CacheType>(
-  type: T,
-  request: CacheRequest<T>,
-  options: Pick<WatchOptions, 'token' | 'datacenter'>,
-) => CacheUpdate<T>;
+export type WatchedRead = <T extends CacheType>(type: T, request: CacheRequest<T>, options: ReadOptions) => CacheUpdate<T>;
 
 interface WatchedEntry {
   update: CacheUpdate<CacheType>;
   readonly ended: AbortController;
+  readonly dependsOn: readonly unknown[];
   /** The last run of `build` that read the entry. */
   lastRun: number;
 }
@@ -38,17 +40,20 @@ export function watchReads(
   const read: WatchedRead = <T extends CacheType>(
     type: T,
     request: CacheRequest<T>,
-    options: Pick<WatchOptions, 'token' | 'datacenter'>,
+    { dependsOn = [], ...options }: ReadOptions,
   ): CacheUpdate<T> => {
     const key = entryKey(type, request, options);
-    let entry = entries.get(key);
-    if (entry === undefined) {
-      const started: WatchedEntry = { update: NO_ANSWER_YET, ended: new AbortController(), lastRun: run };
+    const before = entries.get(key);
+    const mustRevalidate = before !== undefined && dependsOn.some((value, at) => value !== before.dependsOn[at]);
+    let entry = before;
+    if (entry === undefined || mustRevalidate) {
+      const started: WatchedEntry = { update: before?.update ?? NO_ANSWER_YET, ended: new AbortController(), dependsOn, lastRun: run };
       entries.set(key, (entry = started));
-      cache.watch(type, request, { ...options, signal: started.ended.signal }, (update) => {
+      cache.watch(type, request, { ...options, mustRevalidate, signal: started.ended.signal }, (update) => {
         started.update = update;
         requestRun();
       });
+      before?.ended.abort();
     }
     entry.lastRun = run;
     // The key contains the type, so that the entry's updates are of this type.

@@ -50,6 +50,8 @@ export interface CacheResult<T extends CacheType> {
 
 export interface WatchOptions extends Pick<CacheOptions, 'token' | 'datacenter'> {
   readonly signal: AbortSignal;
+  /** Repeats a read that does not block at once, because its value is known to be out of date. Default: false. */
+  readonly mustRevalidate?: boolean | undefined;
 }
 
 /** The state of a watched entry. */
@@ -73,7 +75,7 @@ export interface AgentCache {
    *    never called before `watch` returns, and it must not throw.
    * 2. While a promise from `onUpdate` is pending there is no other call. The next one has the latest state.
    * 3. An error does not end the watch. The entry is fetched again after pauses that grow up to a minute.
-   * 4. A watched entry stays in the cache. Reads that do not block are repeated every 30 seconds.
+   * 4. A watched entry stays in the cache. Reads that do not block are repeated every 30 seconds, and prepared queries every 5.
    *
    * `watchReads` combines several entries.
    */
@@ -86,7 +88,7 @@ export interface AgentCache {
   readonly entryCount: number;
 }
 
-export interface SnapshotOptions extends WatchOptions {
+export interface SnapshotOptions extends Omit<WatchOptions, 'mustRevalidate'> {
   /** Whether the token may have a service's private key now. The cache keeps a leaf after that right is gone. */
   readonly mayRepresent: (service: string) => boolean;
   /** Adds `Sidecar` and the upstreams of transparent mode, for which the built-in proxy has no use. */

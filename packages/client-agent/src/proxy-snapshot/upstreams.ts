@@ -5,6 +5,7 @@ import {
   type DiscoveryChain,
   type ImportedService,
   type MeshEndpoint,
+  type PreparedQueryResult,
   type Steps,
   upstreamId,
   type UpstreamName,
@@ -126,10 +127,30 @@ function readQuery(target: ChainTarget, reads: UpstreamReads): Outcome<readonly 
   const { read, token, config } = reads;
   const { nodeName, datacenter } = config;
   const query = { idOrName: Service, limit: 0, connect: true, near: '', ip: '', agent: { node: nodeName, datacenter, segment: '' } };
-  const { value, error } = read('PreparedQuery.Execute', query, { token, datacenter: Datacenter ?? datacenter });
+  const options = { token, datacenter: Datacenter ?? datacenter };
+  const found = read('PreparedQuery.Execute', query, options).value;
+  const dependsOn = found === undefined ? [] : readHealthBehind(found, options.datacenter, reads);
+  const { value, error } = read('PreparedQuery.Execute', query, { ...options, dependsOn });
   if (value?.PeerName && value.Nodes.length > 0)
     return readImportedTarget({ ...target, Service: value.Service, Peer: value.PeerName }, reads);
   return error?.code === 'not-found'
     ? { value: [] }
     : { value: value && endpointsOf(translateCheckedInstances(config, value.Datacenter, value.Nodes)), error };
+}
+
+/**
+ * A prepared query cannot be watched, but the service that it has found can: where it was found, and in the query's own datacenter, to which it
+ * returns after a failover.
+ */
+function readHealthBehind(
+  { Service, Datacenter, PeerName }: PreparedQueryResult,
+  home: string,
+  { read, token }: SnapshotReads,
+): readonly unknown[] {
+  const request = { service: Service, connect: true };
+  const atHome = read('Health.ServiceNodes', request, { token, datacenter: home });
+  const whereFound = PeerName
+    ? read('Health.ServiceNodes', { ...request, peer: PeerName }, { token })
+    : read('Health.ServiceNodes', request, { token, datacenter: Datacenter || home });
+  return [atHome.value, whereFound.value];
 }

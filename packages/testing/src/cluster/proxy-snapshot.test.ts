@@ -6,19 +6,21 @@ import { READ_NODES, serviceRules, startAclCluster } from './acl/testing/harness
 const API = 'service//api';
 
 /** Collects the snapshots of `web`, which calls `api`, or of a registered gateway. */
-function follow(client: LictorClient, ProxyID = '') {
+function follow(client: LictorClient, ProxyID = '', IsQuery = false) {
   const stop = new AbortController();
   onTestFinished(() => stop.abort());
   const all: ProxySnapshot[] = [];
   const collect = async (): Promise<void> => {
-    const request = { ProxyID, Service: ProxyID === '' ? 'web' : '', Upstreams: [{ Name: 'api', Datacenter: '', IsQuery: false }] };
+    const request = { ProxyID, Service: ProxyID === '' ? 'web' : '', Upstreams: [{ Name: 'api', Datacenter: '', IsQuery }] };
     for await (const snapshot of client.agent.proxySnapshots(request, { signal: stop.signal })) all.push(snapshot);
   };
   return { all, ended: collect().catch((error: unknown) => error), ports: () => portsOf(all.at(-1)) };
 }
 
 function portsOf(snapshot: ProxySnapshot | undefined): number[] {
-  return Object.values(snapshot?.Upstreams[API]?.Endpoints ?? {}).flatMap((endpoints) => endpoints.map(({ Port }) => Port));
+  return Object.values((snapshot?.Upstreams[API] ?? snapshot?.Upstreams['query//api'])?.Endpoints ?? {}).flatMap((endpoints) =>
+    endpoints.map(({ Port }) => Port),
+  );
 }
 
 async function startWithCa(options: Parameters<typeof startAclCluster>[0]) {
@@ -104,6 +106,37 @@ describe("a proxy's snapshot", () => {
     await expect.poll(() => all.at(-1)?.Upstreams[API]?.Error).toContain(`'service:read' on "api"`);
     await token.remove();
     expect(await ended).toMatchObject({ status: 403 });
+  });
+});
+
+describe('a prepared query in a snapshot', () => {
+  const QUERY = { Name: 'api', Service: { Service: 'api' } };
+
+  it('follows the health of the service that it finds, without waiting for its next turn', async () => {
+    const { agent, manage } = await start();
+    await manage('POST query', QUERY);
+    const web = follow(agent.client, '', true);
+    await expect.poll(web.ports).toEqual([1, 2]);
+    // Each change has less time than the five seconds after which the query is executed anyway.
+    const soon = { timeout: 4000 };
+    await manage('PUT agent/check/fail/service:passing');
+    await expect.poll(web.ports, soon).toEqual([2]);
+    await manage('PUT agent/check/fail/service:warning');
+    await expect.poll(web.ports, soon).toEqual([]);
+    await manage('PUT agent/check/pass/service:critical');
+    await expect.poll(web.ports, soon).toEqual([3]);
+  });
+
+  it('is found when it is created later, and follows its definition', async () => {
+    const { agent, manage, cluster } = await start();
+    const web = follow(agent.client, '', true);
+    await expect.poll(() => web.all.length).toBeGreaterThan(0);
+    const { ID } = JSON.parse(await manage('POST query', QUERY)) as { ID: string };
+    await cluster.clock.advance(5000);
+    await expect.poll(web.ports).toEqual([1, 2]);
+    await manage(`PUT query/${ID}`, { ...QUERY, Service: { Service: 'api', OnlyPassing: true } });
+    await cluster.clock.advance(5000);
+    await expect.poll(web.ports).toEqual([1]);
   });
 });
 
