@@ -1,5 +1,5 @@
-import { isIP } from 'node:net';
 import { type Cluster, type Listener, namedConfig, type TransportSocket } from '../proto/index.ts';
+import { envoyServerIdentity } from '../resources/server-identity.ts';
 import { buildAdminListeners } from './admin-listeners.ts';
 import { type Bootstrap, type BootstrapOptions, type BootstrapSettings, decodeBootstrapSettings, parseFragments } from './options.ts';
 import { fixedCluster, targetAddress } from './fixed-cluster.ts';
@@ -75,18 +75,16 @@ function agentCluster({ xdsAddress, xdsTls }: BootstrapOptions): Cluster {
 }
 
 function agentTls({ caPem, serverName }: NonNullable<BootstrapOptions['xdsTls']>): TransportSocket {
-  const isAddress = isIP(serverName ?? '') !== 0;
+  const identity = serverName ? envoyServerIdentity(serverName) : undefined;
   return namedConfig('tls', 'envoy.extensions.transport_sockets.tls.v3.UpstreamTlsContext', {
-    sni: isAddress ? undefined : serverName,
+    sni: identity?.sni,
     common_tls_context: {
       // As a client, Envoy offers only TLS 1.2 by default, which an agent may refuse.
       tls_params: { tls_maximum_protocol_version: 'TLSv1_3' },
       alpn_protocols: ['h2'],
       validation_context: {
         trusted_ca: { inline_string: caPem },
-        match_typed_subject_alt_names: serverName
-          ? [{ san_type: isAddress ? 'IP_ADDRESS' : 'DNS', matcher: { exact: serverName } }]
-          : undefined,
+        match_typed_subject_alt_names: identity?.match_typed_subject_alt_names,
       },
     },
   });

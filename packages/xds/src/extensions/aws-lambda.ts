@@ -2,6 +2,7 @@ import { type ExtensionArguments, isHttpLike, readExtensions, type WrittenExtens
 import { isSameName, type ProxySnapshot } from '@lictor/protocol';
 import { type Cluster, type HttpManager, namedConfig, type Resources } from '../proto/index.ts';
 import { loadAssignment } from '../resources/clusters.ts';
+import { envoyServerIdentity } from '../resources/server-identity.ts';
 import { addTrustedRoots, tlsParameters, UPSTREAM_TLS } from '../resources/tls.ts';
 import type { EnvoyEnvironment, ExtensionContext } from './context.ts';
 import { editChains, editManager, insertFilter } from './filters.ts';
@@ -83,8 +84,9 @@ function lambdaCluster(
 ): Cluster {
   const roots = publicRoots?.() ?? [];
   if (roots.length === 0) throw new Error(`there is no CA to verify ${host}`);
+  const { sni, ...names } = envoyServerIdentity(host);
   const combined_validation_context = {
-    default_validation_context: { match_typed_subject_alt_names: [{ san_type: 'DNS', matcher: { exact: host } }] },
+    default_validation_context: names,
     validation_context_sds_secret_config: addTrustedRoots(added, 'public-roots', roots),
   } as const;
   return {
@@ -98,7 +100,7 @@ function lambdaCluster(
     metadata: { filter_metadata: { 'com.amazonaws.lambda': { egress_gateway: true } } },
     load_assignment: { cluster_name: name, ...loadAssignment([[{ Host: host, Port: 443, Weight: 1 }]]) },
     transport_socket: namedConfig('tls', UPSTREAM_TLS, {
-      sni: host,
+      sni,
       common_tls_context: { tls_params: tlsParameters(), combined_validation_context },
     }),
   };

@@ -1,10 +1,10 @@
-import { isIP } from 'node:net';
 import { DEFAULT_CONNECT_TIMEOUT_MS, type JwtProvider, jwtProviderSchema } from '@lictor/mesh';
 import { type ConfigEntry, decode } from '@lictor/protocol';
 import { type HttpFilter, namedConfig, type ProtoMessage, protoDuration, socketAddress, type TransportSocket } from '../proto/index.ts';
 import { addFixedCluster } from './clusters.ts';
 import { JWT_FILTER, payloadKeyOf } from './rbac/claims.ts';
 import { maybeDuration, type ResourceSet } from './resource-set.ts';
+import { envoyServerIdentity } from './server-identity.ts';
 import { tlsParameters, UPSTREAM_TLS } from './tls.ts';
 
 type Provider = ProtoMessage<'envoy.extensions.filters.http.jwt_authn.v3.JwtProvider'>;
@@ -77,10 +77,9 @@ function verifiedTls(host: string, { JWKSCluster }: RemoteKeys): TransportSocket
     inline_string: roots?.InlineString || undefined,
     inline_bytes: roots?.InlineBytes || undefined,
   };
-  const isName = isIP(host) === 0;
-  const match_typed_subject_alt_names = [{ san_type: isName ? 'DNS' : 'IP_ADDRESS', matcher: { exact: host } }] as const;
+  const { sni, ...names } = envoyServerIdentity(host);
   return namedConfig('tls', UPSTREAM_TLS, {
-    sni: isName ? host : undefined,
-    common_tls_context: { tls_params: tlsParameters(), validation_context: { trusted_ca, match_typed_subject_alt_names } },
+    sni,
+    common_tls_context: { tls_params: tlsParameters(), validation_context: { trusted_ca, ...names } },
   });
 }

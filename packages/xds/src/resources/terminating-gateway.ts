@@ -1,4 +1,3 @@
-import { isIP } from 'node:net';
 import { usesHttp2 } from '@lictor/mesh';
 import { mapInSteps, type Steps, type TerminatedService } from '@lictor/protocol';
 import { type FilterChain, namedConfig, type TransportSocket } from '../proto/index.ts';
@@ -6,6 +5,7 @@ import { protocolOptions } from './clusters.ts';
 import { inboundChain } from './inbound.ts';
 import { maybeDuration, type ResourceSet } from './resource-set.ts';
 import { hashPolicies } from './routes.ts';
+import { envoyServerIdentity } from './server-identity.ts';
 import { addSniListeners, addTargetCluster } from './sni-gateway.ts';
 import { tlsParameters, UPSTREAM_TLS } from './tls.ts';
 
@@ -33,15 +33,18 @@ function originatedTls(
 ): TransportSocket | undefined {
   if (CAFile === undefined) return undefined;
   if (SNI === undefined) set.warn(`${Service} has no SNI, so any certificate from its CAFile passes for it`);
-  const names = SNI === undefined ? [] : ([{ san_type: isIP(SNI) === 0 ? 'DNS' : 'IP_ADDRESS', matcher: { exact: SNI } }] as const);
+  const identity = SNI === undefined ? undefined : envoyServerIdentity(SNI);
   return namedConfig('tls', UPSTREAM_TLS, {
-    sni: SNI,
+    sni: identity?.sni,
     common_tls_context: {
       tls_params: tlsParameters(),
       alpn_protocols: usesHttp2(Inbound.Protocol) ? ['h2'] : undefined,
       tls_certificates:
         CertFile === undefined ? undefined : [{ certificate_chain: { filename: CertFile }, private_key: { filename: KeyFile } }],
-      validation_context: { trusted_ca: { filename: CAFile }, match_typed_subject_alt_names: names },
+      validation_context: {
+        trusted_ca: { filename: CAFile },
+        match_typed_subject_alt_names: identity?.match_typed_subject_alt_names ?? [],
+      },
     },
   });
 }
