@@ -93,12 +93,11 @@ describe('certificates (Node CVE-2021-44531, CVE-2021-44532, CVE-2021-44533, CVE
       what: 'host check replaced',
       pattern: /checkServerIdentity/,
       allowed: {
-        'packages/cli/src/commands/dataplane/server-client.ts': 'passes on the check of server-identity.ts',
         'packages/pki/src/tls/server-identity.ts': 'the check for a name or an IP address, as Go makes it; rejectUnauthorized stays true',
         'packages/traffic/src/outbound/dial-peer.ts': 'replaced by the SPIFFE check, which alone verifies chains of peered clusters',
         'packages/sdk/src/connect/grpc/channel.ts': 'replaced by the SPIFFE check, which alone verifies chains of peered clusters',
         'packages/server/src/peering/grpc.ts': "replaced by the SPIFFE ID of the peer's servers; rejectUnauthorized stays true",
-        'packages/proxy/src/gateway/sni/external-service.ts': "checks the link's SNI, as Envoy does; rejectUnauthorized stays true",
+        'packages/proxy/src/gateway/sni/external-service.ts': 'a link without SNI has no name to check, as with Envoy',
         'packages/server/src/tls/outgoing.ts': 'replaced by the check for server.<dc>.<domain>; rejectUnauthorized stays true',
       },
     },
@@ -108,6 +107,39 @@ describe('certificates (Node CVE-2021-44531, CVE-2021-44532, CVE-2021-44533, CVE
       allowed: { 'packages/xds/src/proto/generated/messages.ts': "only types, which list the values of Envoy's fields" },
     },
   ])('no $what', check);
+});
+
+describe('outgoing TLS has one description of trust', () => {
+  /** A file that makes a TLS connection or an HTTPS request, or gives a gRPC channel its certificates. */
+  const CONNECTS =
+    /requestOutside\(|new OtlpClient\(|createFromSecureContext\(|\bcreateSsl\(|\b(?:connect|request|get)\b[^;]*\} from 'node:(?:tls|https|http2)'|\([^()]*'node:https'/;
+  const TAKES_TRUST = /\btlsOptionsForUrl\b|\bnew Trust\(|\bprobeTlsOptions\(|\.optionsFor\(/;
+  /** Files that connect without asking for the options themselves, each with the reason. */
+  const EXCEPTIONS: Readonly<Record<string, string>> = {
+    'packages/protocol/src/system/outside-request.ts': 'its callers pass the options',
+    'packages/protocol/src/telemetry/otlp-client.ts': 'its callers pass the options',
+    'packages/sdk/src/transport.ts': 'tls.ts beside it passes the options',
+    'packages/proxy/src/inbound/dial-application.ts': 'a terminating gateway passes the options',
+    'packages/client-agent/src/checks/probes/docker.ts': 'plain HTTP only',
+    'packages/client-agent/src/checks/probes/h2ping.ts': 'dial.ts beside it makes the connection',
+    'packages/server/src/tls/outgoing.ts': "the agents' own mTLS, which has the same anchors but never the CAs of the machine",
+  };
+  /** The mesh's own mTLS verifies SPIFFE IDs by the roots of the mesh. */
+  const MESH = /^packages\/(?:traffic\/src\/(?:identity|outbound|runtime)|sdk\/src\/connect)\//;
+  const outside = sources.filter(({ path }) => !MESH.test(path));
+
+  it('from which every client takes its options', () => {
+    const others = outside.filter(({ text }) => CONNECTS.test(text) && !TAKES_TRUST.test(text));
+    expect(others.map(({ path }) => path).sort()).toEqual(Object.keys(EXCEPTIONS).sort());
+  });
+
+  it('which alone chooses the CAs', () => {
+    const choosesCas =
+      /allowPartialTrustChain|rootCertificates|getCACertificates|readMachineCas|\bca: \[|createSecureContext\(\{[^}]*\bca\b/;
+    const others = outside.filter(({ path, text }) => choosesCas.test(text) && !path.startsWith('packages/pki/src/tls/'));
+    // The RPC port adds the roots of the mesh to the CAs by which it verifies its callers.
+    expect(others.map(({ path }) => path)).toEqual(['packages/server/src/tls/rpc-tls.ts']);
+  });
 });
 
 describe('HTTP (Node CVE-2026-21710, CVE-2024-27982; @fastify/http-proxy CVE-2021-21322, CVE-2026-15631, CVE-2026-16117, CVE-2026-107318, CVE-2026-120213)', () => {
@@ -152,7 +184,6 @@ describe('HTTP (Node CVE-2026-21710, CVE-2024-27982; @fastify/http-proxy CVE-202
       pattern: /(?<![.\w#])fetch\(/,
       allowed: {
         'packages/ui/src/api/request.ts': 'browsers have nothing else, and it refuses redirects',
-        'packages/cli/src/commands/dataplane/pages.ts': 'a redirect is an error',
         'packages/sdk/src/connect/mesh.ts': 'the standard fetch for programs; its dispatcher refuses hosts outside the mesh',
       },
     },

@@ -1,2 +1,2 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
-export type {};
+export { MACHINE_TRUST, machineCas, type OutgoingTlsOptions, tlsOptionsForUrl, Trust } from './tls/trust.ts';

@@ -113,7 +113,7 @@ export class LictorClient {
 export function createClient(config: ClientConfig = {}): LictorClient {
   const address = parseAddress(config.address || DEFAULT_ADDRESS, config.ssl ?? false);
   // Certificate files are read only for HTTPS.
-  const tls = address.origin.startsWith('https:') ? loadTls(config.tls ?? {}) : { rejectUnauthorized: true };
+  const tls = address.origin.startsWith('https:') ? loadTls(config.tls ?? {}, new URL(address.origin).hostname) : {};
   const transport = createTransport(address, tls, config.webProxy ?? true);
   const token = asSecret(config.token);
   const basicAuth = asSecret(config.basicAuth);

@@ -63,8 +63,8 @@ describe('TLS', () => {
 
   it('refuses an unknown CA and a certificate with another host name (CVE-2019-9764)', async () => {
     await expect(ask({ serverName: 'server.dc1.consul' })).rejects.toThrow(/self-signed certificate/);
-    await expect(ask({ caFile: file('server.pem') })).rejects.toThrow(/does not match certificate|altnames/);
-    await expect(ask({ caFile: file('server.pem'), serverName: 'other.dc1.consul' })).rejects.toThrow(/altnames/);
+    await expect(ask({ caFile: file('server.pem') })).rejects.toThrow(/valid for .*, not|IP SANs/);
+    await expect(ask({ caFile: file('server.pem'), serverName: 'other.dc1.consul' })).rejects.toThrow(/valid for .*, not other.dc1.consul/);
   });
 
   it('accepts any certificate only when verification is disabled', async () => {

@@ -1,17 +1,6 @@
 import { isIP } from 'node:net';
-import type { SecureContext } from 'node:tls';
-import {
-  buildSecureContext,
-  encodeCertificates,
-  loadCas,
-  readCertificates,
-  readMachineCasNow,
-  readPair,
-  readTlsFile,
-  type ServerIdentity,
-  serverIdentity,
-  TlsFileError,
-} from '@lictor/pki/tls';
+import { MACHINE_TRUST, type OutgoingTlsOptions, Trust } from '@lictor/pki/internal';
+import { encodeCertificates, loadCas, type Pair, readCertificates, readPair, readTlsFile, TlsFileError } from '@lictor/pki/tls';
 import { systemClock } from '@lictor/protocol/system';
 import { ConfigurationError } from './errors.ts';
 
@@ -31,69 +20,37 @@ export interface TlsOptions {
   readonly verify?: boolean;
 }
 
-/** The resulting options for node:tls. */
-export interface TlsConnectOptions extends Partial<ServerIdentity> {
-  readonly ca?: string[];
-  readonly cert?: string;
-  readonly key?: string;
-  /** Replaces `ca`, `cert` and `key`. The machine's CAs are too long for Node to compare them for each request. */
-  readonly secureContext?: SecureContext;
-  readonly rejectUnauthorized: boolean;
-  /** Trusts an intermediate CA without its root, as Go does. */
-  readonly allowPartialTrustChain?: boolean;
-}
+/** The resulting options for node:tls, which are empty for plain HTTP. */
+export type TlsConnectOptions = Partial<OutgoingTlsOptions>;
 
-/** Reads and validates the files. @throws ConfigurationError that names the file and the cause */
-export function loadTls(options: TlsOptions): TlsConnectOptions {
+/** Reads and validates the files for connections to `host`. @throws ConfigurationError that names the file and the cause */
+export function loadTls(options: TlsOptions, host: string): TlsConnectOptions {
   const isVerified = options.verify ?? true;
   try {
     const pair = loadPair(options);
-    const ca = loadAuthorities(options);
-    return {
-      rejectUnauthorized: isVerified,
-      ...pair,
-      ...(ca === undefined ? (isVerified ? trustMachine(pair) : {}) : { ca, allowPartialTrustChain: true }),
-      ...(options.serverName ? expectName(withoutPort(options.serverName)) : {}),
-    };
+    const caPems = loadAuthorities(options);
+    const isDefault = isVerified && pair === undefined && caPems === undefined;
+    const trust = isDefault ? MACHINE_TRUST : new Trust({ ...pair, caPems, isVerified });
+    return trust.optionsFor(options.serverName ? withoutPort(options.serverName) : host);
   } catch (error) {
     throw error instanceof TlsFileError ? new ConfigurationError(error.message, { cause: error }) : error;
   }
 }
 
-function loadPair({ certFile = '', keyFile = '', ...texts }: TlsOptions): { readonly cert?: string; readonly key?: string } {
+function loadPair({ certFile = '', keyFile = '', ...texts }: TlsOptions): Pair | undefined {
   const certPem = texts.certPem === undefined ? undefined : Buffer.from(texts.certPem);
   const keyPem = texts.keyPem === undefined ? undefined : Buffer.from(texts.keyPem);
   const [hasCert, hasKey] = [certPem !== undefined || certFile !== '', keyPem !== undefined || keyFile !== ''];
   if (hasCert !== hasKey) throw new ConfigurationError('both client cert and client key must be provided');
-  if (!hasCert) return {};
+  if (!hasCert) return undefined;
   const files = { certFile: certPem === undefined ? certFile : 'certPem', keyFile: keyPem === undefined ? keyFile : 'keyPem' };
-  const pair = readPair(certPem ?? readTlsFile(certFile), keyPem ?? readTlsFile(keyFile), files);
-  return { cert: pair.certPem, key: pair.keyPem.reveal() };
+  return readPair(certPem ?? readTlsFile(certFile), keyPem ?? readTlsFile(keyFile), files);
 }
 
 /** A file takes precedence over a directory, as in Consul. */
 function loadAuthorities({ caPem, caFile = '', caPath = '' }: TlsOptions): string[] | undefined {
   if (caPem) return [encodeCertificates(readCertificates(Buffer.from(caPem), 'caPem'))];
   return caFile === '' && caPath === '' ? undefined : [...loadCas({ caFile, caPath }, systemClock.now()).pems];
-}
-
-let machineContext: SecureContext | undefined;
-
-/** Trusts the CAs of this machine, as Go programs do. They are read once. */
-function trustMachine(pair: { readonly cert?: string; readonly key?: string }): { readonly secureContext?: SecureContext } {
-  if (pair.cert === undefined && machineContext !== undefined) return { secureContext: machineContext };
-  const ca = readMachineCasNow();
-  // Without a certificate store, Node's own list of CAs is used.
-  if (ca === undefined) return {};
-  const secureContext = buildSecureContext({ ...pair, ca: [...ca], allowPartialTrustChain: true });
-  if (pair.cert === undefined) machineContext = secureContext;
-  return { secureContext };
-}
-
-/** SNI does not allow IP addresses (RFC 6066 section 3), and Node refuses them, but the certificate must have the address all the same. */
-function expectName(name: string): Partial<ServerIdentity> {
-  const identity = serverIdentity(name);
-  return identity.servername === '' ? identity : { servername: name };
 }
 
 function withoutPort(name: string): string {

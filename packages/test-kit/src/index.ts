@@ -1,4 +1,5 @@
 /// <reference types="node" preserve="true" />
+export { type CertificateChain, createCertificateChain } from './certificates.ts';
 export { closed } from './closed.ts';
 export { type EnvoySidecar, envoyArguments, findEnvoy } from './envoy.ts';
 export { json, type Responder, type SeenRequest, startServer, type TestServer } from './http-server.ts';

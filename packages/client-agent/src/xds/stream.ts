@@ -1,5 +1,5 @@
-import { getCACertificates } from 'node:tls';
 import { auditWarnings } from '@lictor/mesh';
+import { machineCas } from '@lictor/pki/internal';
 import {
   type Clock,
   LictorError,
@@ -162,7 +162,7 @@ export class AdsStream {
     this.#unbuilt = undefined;
     this.#isBuilding = true;
     try {
-      const resources = await slices.run(buildResourcesInSteps(snapshot, { envoyVersion, trafficLog, publicRoots: getCACertificates }));
+      const resources = await slices.run(buildResourcesInSteps(snapshot, { envoyVersion, trafficLog, publicRoots: machineCas }));
       this.#encoded = await slices.run(encoder.encode(resources, this.#encoded));
       this.#session.update(this.#encoded);
       const warnings = [...resources.warnings, ...auditWarnings(snapshot)];

@@ -11,6 +11,11 @@ export interface ServerIdentity {
 
 /** @param name a host name or an IP address, also in brackets */
 export function serverIdentity(name: string): ServerIdentity {
+  return identityOf(name, false);
+}
+
+/** RFC 9525 section 6.3 and Go ignore the common name. With `allowsCommonName` it counts when the certificate has no DNS name. */
+export function identityOf(name: string, allowsCommonName: boolean): ServerIdentity {
   const host = name
     .replace(/^\[(.*)\]$/, '$1')
     .replace(/%.*$/, '')
@@ -20,7 +25,10 @@ export function serverIdentity(name: string): ServerIdentity {
     // An exception in this callback can end the process in Node 20 (CVE-2026-21637).
     checkServerIdentity: (_host, { raw }) => {
       try {
-        return identityProblem(new X509Certificate(raw), host);
+        const certificate = new X509Certificate(raw);
+        if (isValidFor(certificate, host, allowsCommonName)) return undefined;
+        // Programs that use the SDK know a wrong name by the code of Node's own check.
+        return Object.assign(new Error(describeMismatch(certificate, host)), { code: 'ERR_TLS_CERT_ALTNAME_INVALID' });
       } catch (error) {
         return new Error('x509: the certificate cannot be read', { cause: error });
       }
@@ -28,13 +36,14 @@ export function serverIdentity(name: string): ServerIdentity {
   };
 }
 
-/** The common name is ignored, as RFC 9525 section 6.3 requires and Go does since 1.15. */
-function identityProblem(certificate: X509Certificate, host: string): Error | undefined {
-  const isAddress = isIP(host) !== 0;
-  const found = isAddress ? certificate.checkIP(host) : certificate.checkHost(host, { subject: 'never', partialWildcards: false });
-  if (found !== undefined) return undefined;
+function isValidFor(certificate: X509Certificate, host: string, allowsCommonName: boolean): boolean {
+  if (isIP(host) !== 0) return certificate.checkIP(host) !== undefined;
+  return certificate.checkHost(host, { subject: allowsCommonName ? 'default' : 'never', partialWildcards: false }) !== undefined;
+}
+
+function describeMismatch(certificate: X509Certificate, host: string): string {
   const names = (certificate.subjectAltName ?? '').split(', ').flatMap((name) => /^(?:DNS|IP Address):(.+)$/.exec(name)?.[1] ?? []);
-  if (names.length > 0) return new Error(`x509: certificate is valid for ${names.join(', ')}, not ${host}`);
-  if (isAddress) return new Error(`x509: cannot validate certificate for ${host} because it doesn't contain any IP SANs`);
-  return new Error('x509: certificate relies on legacy Common Name field, use SANs instead');
+  if (names.length > 0) return `x509: certificate is valid for ${names.join(', ')}, not ${host}`;
+  if (isIP(host) !== 0) return `x509: cannot validate certificate for ${host} because it doesn't contain any IP SANs`;
+  return 'x509: certificate relies on legacy Common Name field, use SANs instead';
 }

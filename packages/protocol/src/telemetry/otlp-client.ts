@@ -1,4 +1,5 @@
 import { finished } from 'node:stream';
+import type { ConnectionOptions } from 'node:tls';
 import type { Clock, Logger } from '../ports/index.ts';
 import { requestOutside } from '../system/index.ts';
 
@@ -7,6 +8,9 @@ export interface Collector {
   readonly headers: Readonly<Record<string, string>>;
 }
 
+/** Gives the options with which a collector's certificate is verified. */
+type TlsOptionsFor = (url: URL) => Promise<Pick<ConnectionOptions, 'secureContext' | 'servername' | 'rejectUnauthorized'>>;
+
 export const EXPORT_TIMEOUT_MS = 10_000;
 
 /** Posts the requests of one signal to a collector. It logs the first failure of a series, and the recovery. */
@@ -14,12 +18,15 @@ export class OtlpClient {
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #stopped: AbortSignal;
+  readonly #tlsOptionsFor: TlsOptionsFor | undefined;
   #isFailing = false;
 
-  constructor(clock: Clock, logger: Logger, stopped: AbortSignal) {
+  /** @param tlsOptionsFor without it, Node's own list of CAs applies */
+  constructor(clock: Clock, logger: Logger, stopped: AbortSignal, tlsOptionsFor?: TlsOptionsFor) {
     this.#clock = clock;
     this.#logger = logger;
     this.#stopped = stopped;
+    this.#tlsOptionsFor = tlsOptionsFor;
   }
 
   /** Resolves with whether the collector has accepted the request. Never rejects. */
@@ -38,10 +45,11 @@ export class OtlpClient {
     return !this.#isFailing;
   }
 
-  #send({ url, headers }: Collector, body: string): Promise<number> {
+  async #send({ url, headers }: Collector, body: string): Promise<number> {
+    const tls = url.protocol === 'https:' ? await this.#tlsOptionsFor?.(url) : undefined;
     return new Promise((resolve, reject) => {
       this.#stopped.throwIfAborted();
-      const options = { method: 'POST', headers: { ...headers, 'content-type': 'application/json' }, signal: this.#stopped };
+      const options = { ...tls, method: 'POST', headers: { ...headers, 'content-type': 'application/json' }, signal: this.#stopped };
       const request = requestOutside(url, options).on('response', (response) => {
         finished(response.resume(), (error) => (error ? reject(error) : resolve(response.statusCode ?? 0)));
       });

@@ -1,3 +1,4 @@
+import { tlsOptionsForUrl } from '@lictor/pki/internal';
 import type { Clock, Logger, Random, Timer } from '@lictor/protocol';
 import { encodeMetrics, encodeTraces, type Metric, OtlpClient, type Producer } from '@lictor/protocol/telemetry';
 import type { HeaderList } from '@lictor/traffic';
@@ -32,8 +33,8 @@ export class OtlpExport {
     this.#collect = collect;
     this.#startedMs = clock.now();
     this.#instanceId = Buffer.from(random.bytes(16)).toString('hex');
-    this.#metricsClient = new OtlpClient(clock, logger.named('metrics'), this.#abort.signal);
-    const tracesClient = new OtlpClient(clock, logger.named('traces'), this.#abort.signal);
+    this.#metricsClient = new OtlpClient(clock, logger.named('metrics'), this.#abort.signal, tlsOptionsForUrl);
+    const tracesClient = new OtlpClient(clock, logger.named('traces'), this.#abort.signal, tlsOptionsForUrl);
     this.spans = new SpanExporter(clock, async (spans) => {
       const collector = this.#settings?.traces;
       return collector !== undefined && tracesClient.post(collector, encodeTraces(this.#producer, spans));

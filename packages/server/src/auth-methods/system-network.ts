@@ -1,6 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import type { IncomingMessage } from 'node:http';
 import { isIP, type LookupFunction } from 'node:net';
+import { tlsOptionsForUrl } from '@lictor/pki/internal';
 import { requestOutside, webProxyFor } from '@lictor/protocol/system';
 import { bareHost, type OutboundNetwork } from './outbound.ts';
 
@@ -21,15 +22,13 @@ export const systemNetwork: OutboundNetwork = {
   },
 
   exchange: async ({ url, headers, body, caPem }, addresses, signal) => {
-    const host = bareHost(url);
+    const tls = await tlsOptionsForUrl(url, caPem);
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       requestOutside(url, {
         method: body === undefined ? 'GET' : 'POST',
         headers: { 'user-agent': 'lictor', ...headers, ...(body !== undefined && { 'content-length': Buffer.byteLength(body) }) },
         lookup: fixedLookup(addresses),
-        // By default Node verifies the name in the Host header, which for AWS comes from the caller.
-        servername: isIP(host) === 0 ? host : '',
-        ...(caPem ? { ca: caPem } : {}),
+        ...tls,
         signal,
       })
         .on('response', resolve)

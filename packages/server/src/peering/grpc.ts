@@ -1,6 +1,7 @@
-import { createSecureContext, type PeerCertificate } from 'node:tls';
+import type { PeerCertificate } from 'node:tls';
 import { Client } from '@grpc/grpc-js';
 import { formatSpiffeId, parseCertificate } from '@lictor/pki';
+import { Trust } from '@lictor/pki/internal';
 import { type Clock, peeringServerName } from '@lictor/protocol';
 import { GRPC_CHANNEL_OPTIONS } from '@lictor/raft';
 import type { ClusterIdentity } from '../state/tables/peerings.ts';
@@ -28,7 +29,7 @@ export function createGrpcDial(clock: Clock): DialPeer {
       rejectUnauthorized: true,
       checkServerIdentity: (_host: string, shown: PeerCertificate) => identityError(shown, cluster),
     };
-    const context = createSecureContext({ ca: [...cluster.RootPEMs], allowPartialTrustChain: true });
+    const context = new Trust({ caPems: cluster.RootPEMs }).secureContext();
     const credentials = new RpcChannelCredentials(peeringServerName(cluster.Datacenter, cluster.TrustDomain), verify, () => context);
     // The scheme keeps grpc-js from taking a host named `unix` for one.
     const client = new Client(`dns:///${address}`, credentials, CHANNEL_OPTIONS);

@@ -2,7 +2,6 @@ import type { IncomingMessage } from 'node:http';
 import { CheckTls } from '@lictor/client-agent';
 import type { Logger } from '@lictor/protocol';
 import { requestOutside } from '@lictor/protocol/system';
-import { serverIdentity } from '@lictor/pki/tls';
 import { type ChildIo, startChild } from '../../framework/child-process.ts';
 import type { Io } from '../../framework/io.ts';
 import type { HttpHandler, WatchHandler } from './watch-definition.ts';
@@ -60,7 +59,7 @@ async function send(handler: HttpHandler, change: Change, signal: AbortSignal): 
     'content-length': Buffer.byteLength(change.json),
     ...Object.fromEntries(Object.entries(handler.headers).map(([name, values]) => [name, [...values]])),
   };
-  const tls = url.protocol === 'https:' ? await tlsOptions(url, handler.isVerified) : {};
+  const tls = url.protocol === 'https:' ? await machineTls.optionsFor(url.hostname, handler.isVerified) : {};
   try {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       const request = requestOutside(url, { method: handler.method, headers, signal: AbortSignal.any([signal, deadline]), ...tls });
@@ -74,9 +73,4 @@ async function send(handler: HttpHandler, change: Change, signal: AbortSignal): 
   } catch (error) {
     throw deadline.aborted ? new Error(`watch handler did not answer within ${handler.timeoutMs / 1000}s`, { cause: error }) : error;
   }
-}
-
-async function tlsOptions(url: URL, isVerified: boolean): Promise<object> {
-  const host = url.hostname.replace(/^\[|\]$/g, '');
-  return { secureContext: await machineTls.secureContext(isVerified), rejectUnauthorized: isVerified, ...serverIdentity(host) };
 }

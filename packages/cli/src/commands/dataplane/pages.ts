@@ -1,5 +1,7 @@
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type IncomingMessage, request as httpRequest } from 'node:http';
+import { request as httpsRequest } from 'node:https';
+import { tlsOptionsForUrl } from '@lictor/pki/internal';
 import type { HostPort } from '@lictor/protocol';
 import { messageOf } from '../../framework/command.ts';
 
@@ -22,15 +24,20 @@ export async function servePages(address: HostPort, pages: ReadonlyMap<string, (
   return () => server.close().closeAllConnections();
 }
 
-/** @throws Error unless the answer is a success */
-export async function readPage(url: string, method: 'GET' | 'POST' = 'GET'): Promise<string> {
-  const response = await fetch(url, { method, redirect: 'error', signal: AbortSignal.timeout(READ_TIMEOUT_MS) });
+/** Follows no redirect and uses no web proxy. @throws Error unless the answer is a success */
+export async function readPage(address: string, method: 'GET' | 'POST' = 'GET'): Promise<string> {
+  const url = new URL(address);
+  const options = { ...(await tlsOptionsForUrl(url)), method, agent: false, signal: AbortSignal.timeout(READ_TIMEOUT_MS) };
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, options, resolve).on('error', reject).end();
+  });
   const chunks: Uint8Array[] = [];
   let bytes = 0;
-  for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
+  for await (const chunk of response as AsyncIterable<Uint8Array>) {
     if ((bytes += chunk.length) > MAX_PAGE_BYTES) throw new Error(`the answer has more than ${MAX_PAGE_BYTES} bytes`);
     chunks.push(chunk);
   }
-  if (!response.ok) throw new Error(`status ${response.status}`);
+  const { statusCode = 0 } = response;
+  if (statusCode < 200 || statusCode > 299) throw new Error(`status ${statusCode}`);
   return Buffer.concat(chunks).toString();
 }

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
-import { rootCertificates } from 'node:tls';
 import * as grpc from '@grpc/grpc-js';
-import { buildSecureContext, loadCas, loadTlsFiles, readMachineCasNow, secureContextOptions, serverIdentity } from '@lictor/pki/tls';
+import { Trust } from '@lictor/pki/internal';
+import { loadCas, loadTlsFiles } from '@lictor/pki/tls';
 import { type Clock, joinHostPort, NO_TOKEN } from '@lictor/protocol';
 import { decodeMessage, encodeMessage, type MessagePair, type ProtoMessage } from '@lictor/xds';
 import type { DataplaneSettings } from './flags.ts';
@@ -112,23 +112,19 @@ export function readCas(path: string, clock: Clock): readonly string[] {
 
 /** @throws TlsFileError */
 export function channelSecurity(
-  host: string,
+  dialled: string,
   settings: DataplaneSettings,
   clock: Clock,
 ): { readonly credentials: grpc.ChannelCredentials; readonly options?: grpc.ChannelOptions } {
   if (settings['tls-disabled']) return { credentials: grpc.credentials.createInsecure() };
   const { addresses, 'ca-certs': cas, 'tls-cert': certFile, 'tls-key': keyFile } = settings;
-  const caPems = cas === '' ? (readMachineCasNow() ?? rootCertificates) : readCas(cas, clock);
+  const caPems = cas === '' ? undefined : readCas(cas, clock);
   const { material } = loadTlsFiles({ caFile: '', caPath: '', certFile, keyFile }, clock.now());
-  const context = buildSecureContext(secureContextOptions({ minVersion: 'TLSv1.2', ciphers: '' }, { ...material, caPems }));
-  const { servername, checkServerIdentity } = serverIdentity(
-    settings['tls-server-name'] || (addresses.startsWith('exec=') ? host : addresses),
-  );
+  const trust = new Trust({ ...material, caPems, isVerified: !settings['tls-insecure-skip-verify'], allowsCommonName: false });
+  const host = settings['tls-server-name'] || (addresses.startsWith('exec=') ? dialled : addresses);
+  const { secureContext, servername, ...verification } = trust.optionsFor(host);
   return {
-    credentials: grpc.credentials.createFromSecureContext(context, {
-      checkServerIdentity,
-      rejectUnauthorized: !settings['tls-insecure-skip-verify'],
-    }),
+    credentials: grpc.credentials.createFromSecureContext(secureContext, verification),
     // grpc-js always sends a server name, and Node refuses an IP address there.
     options: { 'grpc.ssl_target_name_override': servername || 'consul' },
   };

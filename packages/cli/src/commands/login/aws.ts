@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { defaultProvider } from '@aws-sdk/credential-provider-node';
+import { tlsOptionsForUrl } from '@lictor/pki/internal';
 import { requestOutside } from '@lictor/protocol/system';
 import { loadConfig } from '@smithy/core/config';
 import aws4, { type Credentials } from 'aws4';
@@ -85,8 +86,9 @@ async function entityHeaders(sts: Endpoint, common: HeaderValues, credentials: C
 
 async function fetchOwnArn(sts: Endpoint, credentials: Credentials): Promise<string> {
   const headers = sign(sts, GET_CALLER_IDENTITY, {}, credentials);
+  const tls = await tlsOptionsForUrl(sts.url);
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    requestOutside(sts.url, { method: 'POST', headers, signal: AbortSignal.timeout(STS_TIMEOUT_MS) })
+    requestOutside(sts.url, { ...tls, method: 'POST', headers, signal: AbortSignal.timeout(STS_TIMEOUT_MS) })
       .on('response', resolve)
       .on('error', reject)
       .end(GET_CALLER_IDENTITY);

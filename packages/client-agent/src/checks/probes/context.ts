@@ -1,5 +1,4 @@
-import type { SecureContext } from 'node:tls';
-import { type ServerIdentity, serverIdentity } from '@lictor/pki/tls';
+import type { OutgoingTlsOptions } from '@lictor/pki/internal';
 import type { CheckDefinition, Clock, Logger } from '@lictor/protocol';
 import { CheckTls } from '../check-tls.ts';
 
@@ -12,11 +11,6 @@ export interface ProbeContext {
   readonly logger: Logger;
   /** When absent, checks have no client certificate and trust the machine's CAs. */
   readonly tls?: CheckTls;
-}
-
-export interface ProbeTlsOptions extends ServerIdentity {
-  readonly secureContext: SecureContext;
-  readonly rejectUnauthorized: boolean;
 }
 
 const MACHINE_TLS = new CheckTls();
@@ -33,11 +27,6 @@ export function timeoutMs(definition: CheckDefinition, fallbackMs = DEFAULT_TIME
 /**
  * The options for node:tls: the CAs, the client certificate and the server's expected name. `host` is the host that the check connects to.
  */
-export async function probeTlsOptions({ definition, tls = MACHINE_TLS }: ProbeContext, host: string): Promise<ProbeTlsOptions> {
-  const isVerified = !definition.TLSSkipVerify;
-  return {
-    secureContext: await tls.secureContext(isVerified),
-    rejectUnauthorized: isVerified,
-    ...serverIdentity(definition.TLSServerName === '' ? host : definition.TLSServerName),
-  };
+export function probeTlsOptions({ definition, tls = MACHINE_TLS }: ProbeContext, host: string): Promise<OutgoingTlsOptions> {
+  return tls.optionsFor(definition.TLSServerName || host, !definition.TLSSkipVerify);
 }

@@ -1,3 +1,4 @@
+import { tlsOptionsForUrl } from '@lictor/pki/internal';
 import type { Clock, Logger, MetricLabels, Timer } from '@lictor/protocol';
 import { type Attributes, type Collector, encodeMetrics, Histogram, type Metric, OtlpClient } from '@lictor/protocol/telemetry';
 import { MAX_SERIES, type SeriesId, seriesId, seriesKey } from '../series.ts';
@@ -30,7 +31,7 @@ export class OtlpSink implements MetricsSink {
   constructor(options: OtlpSinkOptions, clock: Clock, logger: Logger) {
     this.#options = options;
     this.#clock = clock;
-    this.#client = new OtlpClient(clock, logger, this.#closed.signal);
+    this.#client = new OtlpClient(clock, logger, this.#closed.signal, tlsOptionsForUrl);
     this.#startedMs = clock.now();
     this.#schedule();
   }

@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
-import { type ConnectionOptions, checkServerIdentity, createSecureContext } from 'node:tls';
+import type { ConnectionOptions } from 'node:tls';
 import { isHttpLike, usesHttp2 } from '@lictor/mesh';
-import { joinHostPort, type TerminatedService } from '@lictor/protocol';
+import { Trust } from '@lictor/pki/internal';
+import { joinHostPort, Secret, type TerminatedService } from '@lictor/protocol';
 import type { ApplicationTarget } from '../../inbound/context.ts';
 import type { CancelDial, DialDone } from '../../inbound/dial-application.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
@@ -48,13 +49,12 @@ export class ExternalService implements ApplicationTarget {
 
 function originatedTls({ Inbound, Link: { CAFile, CertFile, KeyFile, SNI } }: TerminatedService): ConnectionOptions | undefined {
   if (CAFile === undefined) return undefined;
-  const [ca, cert, key] = [CAFile, CertFile, KeyFile].map((path) => path && readFileSync(path));
+  const read = (path?: string): string => (path === undefined ? '' : readFileSync(path, 'utf8'));
+  const trust = new Trust({ caPems: [read(CAFile)], certPem: read(CertFile), keyPem: new Secret(read(KeyFile)) });
   return {
-    secureContext: createSecureContext({ ca, cert, key }),
-    rejectUnauthorized: true,
-    // As with Envoy, a link without SNI accepts every certificate from its roots.
-    checkServerIdentity: (_host, certificate) => (SNI === undefined ? undefined : checkServerIdentity(SNI, certificate)),
-    servername: isIP(SNI ?? '') === 0 ? SNI : undefined,
+    ...trust.optionsFor(SNI ?? ''),
+    // As with Envoy, a link without SNI accepts every certificate from its CAs.
+    ...(SNI === undefined && { checkServerIdentity: () => undefined }),
     ALPNProtocols: usesHttp2(Inbound.Protocol) ? ['h2'] : undefined,
   };
 }

@@ -2,6 +2,7 @@ import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import type { JwtProvider } from '@lictor/mesh';
+import { tlsOptionsForUrl } from '@lictor/pki/internal';
 import { type Clock, decode, schema } from '@lictor/protocol';
 import type { JWK } from 'jose';
 
@@ -36,11 +37,11 @@ function parseKeys(bytes: Buffer): readonly JWK[] {
 async function download(remote: Remote, clock: Clock, stopped: AbortSignal): Promise<Buffer> {
   const url = new URL(remote.URI);
   const { get } = url.protocol === 'http:' ? await import('node:http') : await import('node:https');
-  const ca = await readCa(remote);
+  const tls = await tlsOptionsForUrl(url, await readCa(remote));
   const timeoutMs = remote.RequestTimeoutMs > 0 ? Math.min(remote.RequestTimeoutMs, MAX_TIMEOUT_MS) : DEFAULT_TIMEOUT_MS;
   const timeout = new AbortController();
   const timer = clock.setTimer(timeoutMs, () => timeout.abort());
-  const options = { agent: false, ca, rejectUnauthorized: true, signal: AbortSignal.any([stopped, timeout.signal]) };
+  const options = { ...tls, agent: false, signal: AbortSignal.any([stopped, timeout.signal]) };
   try {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       get(url, options, resolve).on('error', reject);
@@ -55,16 +56,16 @@ async function download(remote: Remote, clock: Clock, stopped: AbortSignal): Pro
   }
 }
 
-/** Undefined stands for the system's roots. */
-async function readCa({ JWKSCluster }: Remote): Promise<Buffer | string | undefined> {
+/** Undefined stands for the CAs of the machine. */
+async function readCa({ JWKSCluster }: Remote): Promise<string | undefined> {
   if (JWKSCluster?.TLSCertificates === undefined) return undefined;
   const trusted = JWKSCluster.TLSCertificates.TrustedCA;
   if (trusted === undefined) throw new Error('CaCertificateProviderInstance works only with Envoy: use TrustedCA');
-  if (trusted.Filename !== '') return readFile(trusted.Filename);
-  if (trusted.InlineBytes !== '') return Buffer.from(trusted.InlineBytes, 'base64');
-  if (trusted.InlineString !== '') return trusted.InlineString;
-  const pem = process.env[trusted.EnvironmentVariable] ?? '';
-  if (pem === '') throw new Error(`the environment variable ${trusted.EnvironmentVariable} is not set`);
+  const { Filename, InlineBytes, InlineString, EnvironmentVariable } = trusted;
+  const bytes = Filename === '' ? Buffer.from(InlineBytes, 'base64') : await readFile(Filename);
+  const pem = bytes.toString() || InlineString || (process.env[EnvironmentVariable] ?? '');
+  // An empty CA must not give way to those of the machine.
+  if (pem === '') throw new Error(`the trusted CA in ${Filename || `the environment variable ${EnvironmentVariable}`} is empty`);
   return pem;
 }
 

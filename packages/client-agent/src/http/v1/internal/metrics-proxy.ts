@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { requireAccessBelow } from '@lictor/mesh';
+import { tlsOptionsForUrl } from '@lictor/pki/internal';
 import { LictorError } from '@lictor/protocol';
 import { requestOutside } from '@lictor/protocol/system';
 import type { MetricsProxyConfig } from '../../../contracts/index.ts';
@@ -34,7 +35,7 @@ async function forward(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   });
   const url = backendUrl(metricsProxy, request);
   const headers = Object.fromEntries(metricsProxy.headers.map(({ name, value }) => [name, value.reveal()]));
-  const outgoing = requestOutside(url, { headers, signal: request.signal });
+  const outgoing = requestOutside(url, { ...(await tlsOptionsForUrl(url)), headers, signal: request.signal });
   const deadline = deps.clock.setTimer(TIMEOUT_MS, () => outgoing.destroy(new Error('the backend took too long')));
   try {
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {
