@@ -91,6 +91,8 @@ export interface HttpFailure {
    */
   readonly kind: 'connect' | 'refused' | 'stale' | 'overflow' | 'reset' | 'timeout' | 'cancelled';
   readonly reason: string;
+  /** The cause of a `reset` is a response that violates the protocol. The client then gets 502 instead of 503, as from Envoy. */
+  readonly isMalformed?: boolean;
 }
 
 /** An accepted connection on which a codec serves requests. Its socket's `close` event tells of its end. */

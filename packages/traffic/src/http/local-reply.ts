@@ -45,7 +45,8 @@ export function replyLocally(
 }
 
 /** The answer for a request that has failed before its response began. */
-export function failureReply({ kind, reason }: HttpFailure): LocalReply {
+export function failureReply({ kind, reason, isMalformed }: HttpFailure): LocalReply {
+  if (isMalformed === true) return { status: 502, reason, flags: 'UPE' };
   return { status: kind === 'timeout' ? 504 : 503, reason, flags: FAILURE_FLAGS[kind] };
 }
 

@@ -136,6 +136,7 @@ export class Http1ClientConnection implements BodySink, SocketHandler, MessageHa
   }
 
   onFinish(): void {
+    if (this.#decoder.hasPartialHead) return this.onInvalid(new InvalidMessage('its head is incomplete'));
     if (this.#endsByClose) this.onBodyEnd();
     if (!this.#isTunnel) this.close('the server closed the connection before its response was complete');
   }
@@ -173,7 +174,7 @@ export class Http1ClientConnection implements BodySink, SocketHandler, MessageHa
   }
 
   onInvalid({ message }: InvalidMessage): void {
-    this.abort({ kind: 'reset', reason: `invalid response: ${message}` });
+    this.abort({ kind: 'reset', reason: `invalid response: ${message}`, isMalformed: true });
   }
 
   #completeExchange(): void {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { failureReply } from '../http/local-reply.ts';
 import type { Dial } from '../http/exchange.ts';
 import { GET, OK, poolToRawServer, SWITCHED, UPGRADE, when } from './testing/peers.ts';
 
@@ -44,6 +45,19 @@ describe('an HTTP/1 pool', () => {
     (await peer(0)).socket.end(text);
     await response.settled();
     expect([response.body, response.failure?.kind]).toEqual(['part', kind]);
+  });
+
+  it.each([
+    ['garbage\r\n\r\n', 502],
+    ['HTTP/1.1 200 OK\r\ncontent-length: x\r\n\r\n', 502],
+    ['HTTP/1.1 200 OK\r\ncontent-le', 502],
+    ['', 503],
+  ])('reports the response %j so that the client gets %i, as from Envoy', async (text, status) => {
+    const { send, peer } = await poolToRawServer();
+    const { response } = send();
+    (await peer(0)).socket.end(text);
+    const { failure } = await response.settled();
+    expect(failure && failureReply(failure).status).toBe(status);
   });
 
   it.each([

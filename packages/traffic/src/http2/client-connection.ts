@@ -4,7 +4,7 @@ import type { Clock, Timer } from '@lictor/protocol';
 import type { HttpFailure } from '../http/exchange.ts';
 import type { ClientExchange } from './client-exchange.ts';
 import { MAX_STREAMS, SESSION_OPTIONS, startSession } from './session.ts';
-import { REFUSED_STREAM } from './stream.ts';
+import { PROTOCOL_ERROR, REFUSED_STREAM } from './stream.ts';
 
 const SETTINGS_TIMEOUT_MS = 10_000;
 const IDLE_TIMEOUT_MS = 60_000;
@@ -92,7 +92,7 @@ export class ClientConnection {
     if (id > this.#lastStreamId || (rstCode === REFUSED_STREAM && !this.#isLost))
       return { kind: 'refused', reason: 'the server has refused the stream' };
     if (this.#isLost) return { kind: wasIdle ? 'stale' : 'reset', reason: 'the connection closed before the response was complete' };
-    return { kind: 'reset', reason: `the stream was reset with the HTTP/2 error code ${rstCode}` };
+    return { kind: 'reset', reason: `the stream was reset with the HTTP/2 error code ${rstCode}`, isMalformed: rstCode === PROTOCOL_ERROR };
   }
 
   #restartIdleTimer(): void {

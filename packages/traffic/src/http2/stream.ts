@@ -6,6 +6,7 @@ import { encodeTrailers } from './fields.ts';
 /** The error codes of RFC 9113, section 7. They are repeated here so that node:http2 is loaded only when it is used. */
 export const NO_ERROR = 0;
 export const INTERNAL_ERROR = 2;
+export const PROTOCOL_ERROR = 1;
 export const REFUSED_STREAM = 7;
 export const CANCEL = 8;
 export const END_STREAM_FLAG = 1;
