@@ -1,2 +1,2 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
-export type {};
+export { escapeFormat, type FormatPart, type FormatVariable, parseFormat } from './proxy-settings/format.ts';
