@@ -4,7 +4,8 @@ import * as grpc from '@grpc/grpc-js';
 import { type Clock, LictorError, type Logger, type Metrics, Secret } from '@lictor/protocol';
 import type { GrpcSettings } from '../contracts/index.ts';
 import type { GrpcMethod, GrpcServices } from './call.ts';
-import { Intake } from './intake.ts';
+import { assertCallInternals } from './call-internals.ts';
+import { type CallAccount, CallMemoryLimiter } from './call-memory-limiter.ts';
 import { grpcStatusOf } from './status.ts';
 import type { TimeSlices } from './time-slices.ts';
 
@@ -32,7 +33,7 @@ export class GrpcServer {
   readonly #deps: GrpcServerDeps;
   readonly #server: grpc.Server;
   readonly #injector: grpc.ConnectionInjector;
-  readonly #intake = new Intake();
+  readonly #limiter = new CallMemoryLimiter();
   #streamCount = 0;
 
   constructor(services: GrpcServices, settings: GrpcSettings, deps: GrpcServerDeps) {
@@ -64,12 +65,16 @@ export class GrpcServer {
   }
 
   #intercept(call: grpc.ServerInterceptingCallInterface): grpc.ServerInterceptingCall {
-    this.#intake.add(call);
-    // grpc-js would inflate all messages of a frame at once, to a thousand times their size, and has no option against that.
-    if ('incomingEncoding' in call && call.incomingEncoding !== 'identity') {
-      const refusal = { code: grpc.status.UNIMPLEMENTED, details: 'compressed requests are not supported' };
-      return new grpc.ServerInterceptingCall(call, { start: () => call.sendStatus(refusal) });
+    try {
+      assertCallInternals(call);
+    } catch (thrown) {
+      const error = LictorError.from(thrown);
+      this.#deps.logger.error('call refused', { error });
+      return refuse(call, grpc.status.INTERNAL, error.message);
     }
+    this.#limiter.add(call);
+    // grpc-js would inflate all messages of a frame at once, to a thousand times their size, and has no option against that.
+    if (call.incomingEncoding !== 'identity') return refuse(call, grpc.status.UNIMPLEMENTED, 'compressed requests are not supported');
     return new grpc.ServerInterceptingCall(call);
   }
 
@@ -92,12 +97,17 @@ export class GrpcServer {
     metrics.incrCounter('grpc.server.request.count', 1, LABELS);
     metrics.setGauge('grpc.server.streams', ++this.#streamCount, LABELS);
 
-    const account = this.#intake.accountOf(stream.metadata);
+    let account: CallAccount;
+    try {
+      account = this.#limiter.accountOf(stream.metadata);
+    } catch (error) {
+      return end(error);
+    }
     const messages = stream.iterator({ destroyOnReturn: false }) as AsyncIterator<Uint8Array, undefined>;
     const receive = async (): Promise<Uint8Array | undefined> => {
       const next = await messages.next().catch(() => undefined);
       await slices.turn();
-      if (next?.value !== undefined) account?.noteRead(next.value);
+      if (next?.value !== undefined) account.noteRead(next.value);
       return signal.aborted ? undefined : next?.value;
     };
     // This function is not async, because it would keep the message until the call ends.
@@ -117,7 +127,7 @@ export class GrpcServer {
           return unread ?? receive();
         },
         send: (response) => send(stream, response, signal),
-        markAuthorized: () => account?.markAuthorized(),
+        markAuthorized: () => account.markAuthorized(),
         fail: end,
       });
     };
@@ -125,6 +135,10 @@ export class GrpcServer {
       .then(start)
       .then(() => end(), end);
   }
+}
+
+function refuse(call: grpc.ServerInterceptingCallInterface, code: grpc.status, details: string): grpc.ServerInterceptingCall {
+  return new grpc.ServerInterceptingCall(call, { start: () => call.sendStatus({ code, details }) });
 }
 
 function send(stream: Stream, message: Uint8Array, signal: AbortSignal): Promise<void> {

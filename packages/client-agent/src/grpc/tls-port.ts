@@ -19,7 +19,7 @@ export interface TlsPortDeps {
   readonly config: () => RuntimeConfig;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Tells of reloads. */
+  /** Notifies when the TLS files are reloaded. */
   readonly tls: Pick<AgentTlsStore, 'onChange'>;
   readonly httpsIdentity?: HttpsIdentity | undefined;
   readonly sniService?: SniService | undefined;

@@ -1,5 +1,6 @@
-import { Readable } from 'node:stream';
-import * as grpc from '@grpc/grpc-js';
+import type * as grpc from '@grpc/grpc-js';
+import { LictorError } from '@lictor/protocol';
+import type { CallInternals } from './call-internals.ts';
 import { ReceiveBudget } from './receive-budget.ts';
 import { UnauthorizedCalls } from './unauthorized-calls.ts';
 
@@ -15,23 +16,22 @@ export interface CallAccount {
 }
 
 /**
- * Limits the memory that callers can fill. Calls that have shown a right and those that have not have separate limits, so that the latter
- * cannot cause the end of the former. grpc-js has no options for this, so this reads its own fields of the call.
+ * Limits the memory that callers can fill. Authorised calls and calls that are not yet authorised have separate limits, so that a caller
+ * without permissions cannot end the calls of others.
  */
-export class Intake {
+export class CallMemoryLimiter {
   readonly #unauthorized = new UnauthorizedCalls(UNAUTHORIZED_LIMITS);
   readonly #budget = new ReceiveBudget(MAX_UNREAD_BYTES);
   /** The metadata is the one object that an interceptor and a method both get. */
   readonly #accounts = new WeakMap<grpc.Metadata, CallAccount>();
 
-  add(call: grpc.ServerInterceptingCallInterface): void {
-    if (!('stream' in call && call.stream instanceof Readable && 'metadata' in call && call.metadata instanceof grpc.Metadata)) return;
+  add(call: grpc.ServerInterceptingCallInterface & CallInternals): void {
     const { stream, metadata } = call;
     let unreadBytes = 0;
     let release: ((bytes: number) => void) | undefined;
     stream.on('data', ({ length }: Buffer) => {
       unreadBytes += length;
-      if ('decoder' in call) dropDecodedParts(call.decoder);
+      dropDecodedParts(call.decoder);
     });
     this.#unauthorized.add(stream, JSON.stringify([call.getHost(), metadata]).length);
     this.#accounts.set(metadata, {
@@ -45,16 +45,16 @@ export class Intake {
     });
   }
 
-  accountOf(metadata: grpc.Metadata): CallAccount | undefined {
-    return this.#accounts.get(metadata);
+  /** @throws LictorError `internal` when grpc-js has given the method other metadata than the interceptor */
+  accountOf(metadata: grpc.Metadata): CallAccount {
+    const account = this.#accounts.get(metadata);
+    if (account === undefined) throw new LictorError('internal', 'the limits on gRPC calls do not know this call');
+    return account;
   }
 }
 
 /** grpc-js keeps the parts of a complete message until the next one begins. Even its flag is a view of all that the socket read with it. */
-function dropDecodedParts(decoder: unknown): void {
-  if (typeof decoder !== 'object' || decoder === null) return;
-  if ('readPartialMessage' in decoder && 'readMessageRemaining' in decoder && decoder.readMessageRemaining === 0)
-    decoder.readPartialMessage = [];
-  if ('readCompressFlag' in decoder && Buffer.isBuffer(decoder.readCompressFlag))
-    decoder.readCompressFlag = Buffer.alloc(1, decoder.readCompressFlag[0]);
+function dropDecodedParts(decoder: CallInternals['decoder']): void {
+  if (decoder.readMessageRemaining === 0) decoder.readPartialMessage = [];
+  decoder.readCompressFlag = Buffer.alloc(1, decoder.readCompressFlag[0]);
 }
