@@ -311,7 +311,6 @@ describe('deprecated, Enterprise and inert options', () => {
   });
 
   it.each([
-    ['primary_datacenter = "other"', 'primary_datacenter "other" is only shown'],
     ['retry_join = ["provider=aws tag_key=a tag_value=b"]', 'retry_join: this version of Lictor finds no members by a cloud provider'],
     ['telemetry { prefix_filter = ["consul.raft"] }', 'telemetry.prefix_filter: "consul.raft" is ignored'],
     ['connect { ca_provider = "vault" }', '"vault" is not available in this version'],

@@ -3,6 +3,7 @@ import type { TlsParameters } from '@lictor/pki/tls';
 import { ConfigError } from '../config-error.ts';
 import type { KeyOf } from '../options/index.ts';
 import type { RawReader } from '../source/index.ts';
+import { warnOfTlsPorts } from './tls-ports.ts';
 
 type Protocol = 'https' | 'grpc' | 'internal_rpc';
 type Stanza = Protocol | 'defaults';
@@ -63,24 +64,17 @@ export function validateTls(config: RuntimeConfig, raw: RawReader): readonly str
       key: 'tls.internal_rpc.cert_file',
     });
   }
-  return [...lowVersions(raw), ...unusedFiles(config), ...unusedSwitches(config)];
+  return [...lowVersions(raw), ...unusedFiles(config), ...unusedSwitches(config), ...warnOfTlsPorts(config, raw)];
 }
 
 /** Warnings for configured files that are never read or never used. */
-function unusedFiles({ http, internalRpcTls, httpsListen, autoEncrypt }: RuntimeConfig): readonly string[] {
-  const warnings = (['tls.https', 'tls.internal_rpc'] as const).flatMap((stanza) => {
-    const { caFile, caPath, certFile, keyFile } = stanza === 'tls.https' ? http : internalRpcTls;
-    return [
-      ...(caFile !== '' && caPath !== '' ? [`${stanza}: ca_path is not read, because ca_file is set`] : []),
-      ...(certFile !== '' && keyFile === '' ? [`${stanza}: cert_file is not read without a key_file, so there is no certificate`] : []),
-      ...(certFile === '' && keyFile !== '' ? [`${stanza}: key_file is not read without a cert_file, so there is no certificate`] : []),
-    ];
-  });
-  const hasCertificate = (http.certFile !== '' && http.keyFile !== '') || autoEncrypt.tls;
-  if (httpsListen.length > 0 && !hasCertificate) {
-    warnings.push('the HTTPS port is on and has no certificate, so every connection to it fails: set tls.https.cert_file and key_file');
-  }
-  return warnings;
+function unusedFiles({ http, grpc, internalRpcTls, grpcTlsListen }: RuntimeConfig): readonly string[] {
+  const stanzas = { 'tls.https': http, 'tls.internal_rpc': internalRpcTls, ...(grpcTlsListen.length > 0 && { 'tls.grpc': grpc.tls }) };
+  return Object.entries(stanzas).flatMap(([stanza, { caFile, caPath, certFile, keyFile }]) => [
+    ...(caFile !== '' && caPath !== '' ? [`${stanza}: ca_path is not read, because ca_file is set`] : []),
+    ...(certFile !== '' && keyFile === '' ? [`${stanza}: cert_file is not read without a key_file, so there is no certificate`] : []),
+    ...(certFile === '' && keyFile !== '' ? [`${stanza}: key_file is not read without a cert_file, so there is no certificate`] : []),
+  ]);
 }
 
 function unusedSwitches({ server, devMode, autoEncrypt, internalRpcTls: tls }: RuntimeConfig): readonly string[] {

@@ -10,6 +10,7 @@ import { validateDefinitions } from './definitions.ts';
 import { isNetwork } from './network.ts';
 import { validateConnectCa } from './connect-ca.ts';
 import { warnOfGossip } from './gossip.ts';
+import { warnOfSecondary } from './secondary.ts';
 import { validateTls } from './tls.ts';
 
 const MAX_UINT32 = 2 ** 32 - 1;
@@ -63,11 +64,7 @@ function checkIdentity(config: RuntimeConfig, raw: RawReader, warnings: string[]
   }
   checkBasicName('datacenter', config.datacenter);
   checkBasicName('primary_datacenter', config.primaryDatacenter);
-  if (config.primaryDatacenter !== config.datacenter) {
-    warnings.push(
-      `primary_datacenter ${JSON.stringify(config.primaryDatacenter)} is only shown: this version of Lictor has a CA of its own in each datacenter`,
-    );
-  }
+  warnings.push(...warnOfSecondary(config));
   if (config.dataDir === null && !config.devMode) throw new ConfigError('data_dir cannot be empty', { key: 'data_dir' });
   const path = config.ui.contentPath;
   const pathError = (rule: string): ConfigError =>

@@ -8,7 +8,11 @@ export const agentOptions = [
   }),
   option('node_meta', 'stringMap', 'Add these key/value pairs to the metadata of the node, at most 64.', { flag: 'node-meta' }),
   option('datacenter', 'string', 'Set the name of the datacenter.', { flag: 'datacenter', default: 'dc1' }),
-  option('primary_datacenter', 'string', 'Set the datacenter that manages ACLs and the root CA. Default: this datacenter.'),
+  option(
+    'primary_datacenter',
+    'string',
+    'Set the datacenter that manages ACLs. Its CA, intentions and config entries are not shared. Default: this datacenter.',
+  ),
   option('data_dir', 'string', 'Store data that must survive a restart in this directory. Required unless -dev is set.', {
     flag: 'data-dir',
   }),

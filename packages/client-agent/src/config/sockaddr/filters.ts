@@ -107,6 +107,10 @@ const LINK_LOCAL = /^(169\.254\.|fe[89ab][\da-f]:)/;
 const LOOPBACK = /^(127\.|::1$)/;
 const UNSPECIFIED = /^(0\.0\.0\.0|::)$/;
 
+export function isLoopbackAddress(address: string): boolean {
+  return LOOPBACK.test(address);
+}
+
 /** The properties of an address by the same names. */
 const ADDRESS_FLAGS: Readonly<Record<string, ((address: string, network: IpNetwork) => boolean) | undefined>> = {
   forwardable: (_, network) => isForwardable(network),
@@ -114,7 +118,7 @@ const ADDRESS_FLAGS: Readonly<Record<string, ((address: string, network: IpNetwo
   'interface-local multicast': (address) => INTERFACE_LOCAL_MULTICAST.test(address),
   'link-local multicast': (address) => LINK_LOCAL_MULTICAST.test(address),
   'link-local unicast': (address) => LINK_LOCAL.test(address),
-  loopback: (address) => LOOPBACK.test(address),
+  loopback: isLoopbackAddress,
   multicast: (address) => MULTICAST.test(address),
   unspecified: (address) => UNSPECIFIED.test(address),
 };

@@ -1,0 +1,28 @@
+import { describe, expect, it } from 'vitest';
+import { loadTexts } from '../testing/environment.ts';
+
+const warningsOf = (hcl: string): readonly string[] =>
+  loadTexts({ '/a.hcl': `data_dir = "/d" primary_datacenter = "dc1" ${hcl}` }, { isDevMode: false }).warnings;
+
+describe('an agent of a secondary datacenter', () => {
+  it('says what is not shared, what follows from that, and the way across', () => {
+    expect(warningsOf('datacenter = "dc2"')).toEqual([
+      'primary_datacenter is "dc1". Shared with dc2: nothing, because ACLs are off. ' +
+        "Not shared, unlike in Consul: the mesh's CA, intentions and all other config entries. " +
+        'So dc2 allows calls that dc1 denies, unless its own intentions or its default policy deny them too. ' +
+        'To connect the services of both datacenters, use cluster peering (lictor peering generate-token).',
+    ]);
+  });
+
+  it.each([
+    ['acl { enabled = true }', 'ACL policies, roles and global tokens'],
+    ['server = true acl { enabled = true }', 'ACL policies and roles, which are replicated, and global tokens, which are looked up in dc1'],
+    ['server = true acl { enabled = true enable_token_replication = true }', 'ACL policies, roles and global tokens, which are replicated'],
+  ])('says what is shared with %s', (hcl, shared) => {
+    expect(warningsOf(`datacenter = "dc2" ${hcl}`)).toEqual([expect.stringContaining(`Shared with dc2: ${shared}. Not shared`)]);
+  });
+
+  it('differs from one of the primary, which says nothing', () => {
+    expect(warningsOf('datacenter = "DC1"')).toEqual([]);
+  });
+});
