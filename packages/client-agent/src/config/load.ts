@@ -10,6 +10,7 @@ import {
   defaultSource,
   deprecated,
   type FlagValues,
+  MergedSources,
   mergeRaw,
   Origin,
   Origins,
@@ -51,7 +52,8 @@ export interface LoadEnvironment extends Omit<BuildEnvironment, 'isDevMode'> {
  */
 export function loadConfig(request: LoadRequest, environment: LoadEnvironment): RuntimeConfig {
   const origins = new Origins();
-  const { raw, warnings } = readSources(request, environment, origins);
+  const { values, written, warnings } = readSources(request, environment, origins);
+  const raw = new RawReader(values);
   try {
     const built = buildRuntime(raw, origins, { ...environment, isDevMode: request.isDevMode });
     const config = settleFederation(built, raw, (warning) => warnings.push(warning));
@@ -59,7 +61,7 @@ export function loadConfig(request: LoadRequest, environment: LoadEnvironment): 
     warnings.push(...(environment.checkTls?.(config, { ...environment, describeOption: (key) => describeTlsOption(key, origins) }) ?? []));
     warnings.push(...(environment.inspect?.(config, (block) => origins.ofBlock(block)?.placeOf([])) ?? []));
     environment.checkStart?.(config);
-    return deepFreeze({ ...config, warnings: [...new Set(warnings)] });
+    return deepFreeze({ ...config, warnings: [...new Set(warnings)], optionSources: new MergedSources(values, written) });
   } catch (error) {
     const place = error instanceof ConfigError && error.file === '' ? origins.placeOf(error.key) : undefined;
     throw error instanceof ConfigError && place !== undefined ? error.at(place) : error;
@@ -78,15 +80,17 @@ function readSources(
   request: LoadRequest,
   environment: LoadEnvironment,
   origins: Origins,
-): { readonly raw: RawReader; readonly warnings: string[] } {
+): { readonly values: RawConfig; readonly written: RawConfig; readonly warnings: string[] } {
   const format = readFormat(request.configFormat);
   const flags = readFlags(request.flags);
   const found = readConfigFiles(environment.files, request.configPaths, format);
   const warnings = [...flags.warnings, ...found.warnings];
   const problems: ConfigError[] = [];
+  const written: RawConfig[] = [];
   const parse = (text: ConfigText): RawConfig => {
     try {
       const parsed = parseConfigText(text, origins);
+      written.push(parsed.values);
       const current = deprecated(parsed.values);
       warnings.push(...parsed.warnings, ...current.warnings);
       return current.values;
@@ -102,7 +106,7 @@ function readSources(
   const [first, ...others] = problems;
   if (first !== undefined) throw joinInputErrors([first, ...others]);
   const sources = [defaultSource(request.isDevMode), flags.lists, ...files, flags.values, ...fragments];
-  return { raw: new RawReader(mergeRaw(sources)), warnings };
+  return { values: mergeRaw(sources), written: mergeRaw(written), warnings };
 }
 
 function readFormat(written: string): 'hcl' | 'json' | undefined {

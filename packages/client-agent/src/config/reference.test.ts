@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { ALL_OPTIONS, type Option } from './options/index.ts';
 import { formatReferenceRows } from './reference.ts';
@@ -6,12 +6,20 @@ import { formatReferenceRows } from './reference.ts';
 const PAGE = new URL('../../../../docs/reference/config.md', import.meta.url);
 const options: readonly Option[] = ALL_OPTIONS;
 
+if (process.env['LICTOR_REWRITE'] === '1') {
+  const table = `${formatReferenceRows().join('\n')}\n`;
+  writeFileSync(
+    PAGE,
+    readFileSync(PAGE, 'utf8').replace(/(?:^\| `.*\n)+/m, () => table),
+  );
+}
+
 describe('docs/reference/config.md', () => {
   const rows = readFileSync(PAGE, 'utf8')
     .split('\n')
     .filter((line) => line.startsWith('| `'));
 
-  // After a change of the table, print formatReferenceRows() and paste the rows.
+  // After a change of the options, LICTOR_REWRITE=1 writes the rows.
   it('has a row for every option, with the text of the option table', () => {
     expect(formatReferenceRows().filter((row) => !rows.includes(row))).toEqual([]);
   });

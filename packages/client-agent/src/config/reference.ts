@@ -1,9 +1,10 @@
-import { ALL_OPTIONS, type Option } from './options/index.ts';
+import { ALL_OPTIONS, type Option, OPTIONS_BY_KEY } from './options/index.ts';
+import { IMPLIED_OPTIONS } from './source/index.ts';
 
 /** Formats an option as a row of the table in docs/reference/config.md. */
 export function formatReferenceRow(option: Option): string {
   const flag = option.flag === undefined ? '' : `\`-${option.flag}\``;
-  return `| \`${option.key}\` | ${flag} | ${TYPE_NAMES[option.type]} | ${formatDefault(option)} | ${option.doc}${formatStatus(option)} |`;
+  return `| \`${option.key}\` | ${flag} | ${TYPE_NAMES[option.type]} | ${formatDefault(option)} | ${formatReload(option)} | ${option.doc}${formatStatus(option)} |`;
 }
 
 /** The rows of all options, in the order of the option table. */
@@ -30,6 +31,17 @@ const TYPE_NAMES: Readonly<Record<Option['type'], string>> = {
 function formatDefault(option: Option): string {
   const standard = option.default === undefined ? '' : `\`${JSON.stringify(option.default)}\``;
   return option.dev === undefined ? standard : `${standard} (-dev: \`${JSON.stringify(option.dev)}\`)`.trim();
+}
+
+/** An old name is reloaded as its new one is, and an option of `tls.defaults` as those are that inherit from it. */
+function formatReload(option: Option): '' | 'partly' | 'yes' {
+  const current = OPTIONS_BY_KEY.get(option.replacedBy ?? '') ?? option;
+  const heirs = ALL_OPTIONS.filter(({ inherits }) => inherits === current.key);
+  const implied = ALL_OPTIONS.filter(({ key }) => key === IMPLIED_OPTIONS.get(option.key));
+  const acting = [...(heirs.length > 0 ? heirs : [current]), ...implied];
+  const reloaded = acting.filter(({ reloads }) => reloads !== undefined);
+  if (reloaded.length === 0) return '';
+  return reloaded.length === acting.length ? 'yes' : 'partly';
 }
 
 function formatStatus(option: Option): string {

@@ -9,6 +9,7 @@ import type {
   Secret,
   ServiceDefinition,
 } from '@lictor/protocol';
+import type { OptionSources } from './options.ts';
 
 /** An address to listen on: a host and port, or a Unix socket. */
 export type ListenAddress = { readonly host: string; readonly port: number } | { readonly socketPath: string; readonly mode?: number };
@@ -197,6 +198,8 @@ export interface RuntimeConfig extends FirstReleaseSettings {
   readonly serverSettings: ServerSettings;
   /** Warnings, which are logged at start and after a reload. */
   readonly warnings: readonly string[];
+  /** The values of the options as `loadConfig` has read them. A reload compares them to name the keys that it ignores. */
+  readonly optionSources?: OptionSources;
 }
 
 /**

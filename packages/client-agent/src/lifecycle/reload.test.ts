@@ -1,6 +1,7 @@
 import { NO_TOKEN } from '@lictor/protocol';
 import { afterEach, describe, expect, it } from 'vitest';
 import { ConfigError } from '../config/index.ts';
+import { loadTexts } from '../config/testing/environment.ts';
 import { createTestAgent, serviceOf, type TestAgent } from '../local/testing/harness.ts';
 import { createTestConfig } from '../testing/config.ts';
 
@@ -72,15 +73,15 @@ describe('reloading', () => {
 
   it('applies reloadable settings and warns about others', async () => {
     const test = await start();
-    await reload(test, {
-      services: [WEB, DB],
-      nodeMeta: { a: 'b' },
-      nodeName: 'other',
-      log: { ...createTestConfig().log, level: 'error' },
-    });
+    const hcl = 'node_meta { a = "b" } log_level = "error" retry_join = ["x"] performance { grpc_keepalive_interval = "1s" }';
+    await reload(test, loadTexts({ '/a.hcl': hcl }));
     expect(test.agent.config()).toMatchObject({ nodeName: 'test', nodeMeta: { a: 'b' }, log: { level: 'error' } });
     expect(test.catalog.node?.Meta).toMatchObject({ a: 'b' });
-    expect(test.logger.lines).toContainEqual(expect.objectContaining({ level: 'warn', fields: { options: 'node_name' } }));
+    const options = 'performance.grpc_keepalive_interval, retry_join';
+    expect(test.logger.lines).toContainEqual(expect.objectContaining({ level: 'warn', fields: { options } }));
+    expect(test.agent.lifecycle.ignoredKeys?.()).toEqual(['performance.grpc_keepalive_interval', 'retry_join']);
+    await reload(test, {});
+    expect(test.agent.lifecycle.ignoredKeys?.()).toEqual([]);
   });
 
   it('takes over the settings of DNS, calls, snapshots and metrics, as Consul does', async () => {

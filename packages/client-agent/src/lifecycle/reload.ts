@@ -4,7 +4,7 @@ import { checkRunnable } from '../checks/index.ts';
 import { ConfigError } from '../config/index.ts';
 import type { AgentLifecycle, RuntimeConfig } from '../contracts/index.ts';
 import type { AgentTls } from '../tls/index.ts';
-import { findIgnoredChanges, mergeReloaded } from './reloadable.ts';
+import { findIgnoredKeys, mergeReloaded } from './reloadable.ts';
 
 export interface LifecycleDeps {
   readonly logger: Logger;
@@ -24,6 +24,7 @@ export interface LifecycleDeps {
 export class Lifecycle implements AgentLifecycle {
   readonly #deps: LifecycleDeps;
   #reloading: Promise<void> = Promise.resolve();
+  #ignoredKeys: readonly string[] = [];
 
   constructor(deps: LifecycleDeps) {
     this.#deps = deps;
@@ -41,6 +42,10 @@ export class Lifecycle implements AgentLifecycle {
     return this.#reloading;
   }
 
+  ignoredKeys(): readonly string[] {
+    return this.#ignoredKeys;
+  }
+
   leave(): Promise<void> {
     return this.#deps.leave();
   }
@@ -48,15 +53,15 @@ export class Lifecycle implements AgentLifecycle {
   async #reload(): Promise<void> {
     const { logger } = this.#deps;
     logger.info('Reloading configuration...');
-    const running = this.#deps.running();
     const loaded = this.#load();
-    const next = mergeReloaded(running, loaded);
+    const next = mergeReloaded(this.#deps.running(), loaded);
     checkDefinitions(next);
     const tls = this.#loadTls(next);
     for (const warning of next.warnings) logger.warn(warning);
-    const ignored = findIgnoredChanges(running, loaded);
+    const ignored = findIgnoredKeys(next, loaded);
     if (ignored.length > 0) logger.warn('some changes take effect after a restart only', { options: ignored.join(', ') });
     await this.#deps.apply(next, tls);
+    this.#ignoredKeys = ignored;
   }
 
   /** Reads the TLS files. When they are invalid, such as a pair of which only one file has been renewed, the reload changes nothing. */

@@ -1,143 +1,77 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { TlsFiles } from '@lictor/pki/tls';
-import type { RuntimeConfig, ServerSettings } from '../contracts/index.ts';
+import { ALL_OPTIONS, type ConfigField, type Option } from '../config/options/index.ts';
+import { IMPLIED_OPTIONS } from '../config/source/index.ts';
+import type { RuntimeConfig } from '../contracts/index.ts';
+import type { OptionSources } from '../contracts/options.ts';
 
-/** The settings that a reload can change, as in Consul. Others need a restart. */
-const RELOADABLE = [
-  'tokens',
-  'services',
-  'checks',
-  'watches',
-  'discardCheckOutput',
-  'dns',
-  'enableDebug',
-  'raftSnapshots',
-  'nodeMeta',
-  'enableCentralServiceConfig',
-  'xdsUpdatesPerSecond',
-  'warnings',
-] as const satisfies readonly (keyof RuntimeConfig)[];
+const OPTIONS: readonly Option[] = ALL_OPTIONS;
+const RELOADED_FIELDS = new Set(OPTIONS.flatMap(({ reloads = [] }) => reloads));
+const INHERITED_KEYS = new Set(OPTIONS.map(({ inherits }) => inherits));
+/** The options that act by themselves. An old name acts through its new one, and `tls.defaults` through the options that inherit from it. */
+const EFFECTIVE_OPTIONS = OPTIONS.filter(({ key, status = 'active' }) => status === 'active' && !INHERITED_KEYS.has(key));
 
-/** The running configuration with the reloadable settings of the new one. */
+/** The running configuration with those fields of the loaded one that options declare in `reloads`. */
 export function mergeReloaded(running: RuntimeConfig, loaded: RuntimeConfig): RuntimeConfig {
-  const changed = Object.fromEntries(RELOADABLE.map((key) => [key, loaded[key]]));
-  return Object.freeze({
-    ...running,
-    ...changed,
-    log: Object.freeze({ ...running.log, level: loaded.log.level }),
-    limits: Object.freeze({ ...running.limits, ...callLimitsOf(loaded.limits) }),
-    telemetry: Object.freeze({ ...running.telemetry, ...metricFilterOf(loaded.telemetry) }),
-    http: Object.freeze({
-      ...running.http,
-      ...tlsFilesOf(loaded.http),
-      minVersion: loaded.http.minVersion,
-      ciphers: loaded.http.ciphers,
-      maxConnectionsPerClient: loaded.http.maxConnectionsPerClient,
-    }),
-    ui: Object.freeze({ ...running.ui, dashboardUrlTemplates: loaded.ui.dashboardUrlTemplates, metricsProxy: loaded.ui.metricsProxy }),
-    grpc: Object.freeze({ ...running.grpc, tls: Object.freeze({ ...loaded.grpc.tls, verifyIncoming: running.grpc.tls.verifyIncoming }) }),
-    internalRpcTls: hasSameParts(running.internalRpcTls, loaded.internalRpcTls)
-      ? Object.freeze({ ...running.internalRpcTls, ...tlsFilesOf(loaded.internalRpcTls) })
-      : running.internalRpcTls,
-    serverSettings: Object.freeze({ ...running.serverSettings, ...snapshotLimitsOf(loaded.serverSettings) }),
-  });
-}
-
-function snapshotLimitsOf({ snapshotThreshold, snapshotIntervalMs, trailingLogs }: ServerSettings): Partial<ServerSettings> {
-  return { snapshotThreshold, snapshotIntervalMs, trailingLogs };
-}
-
-function callLimitsOf({ rpcClientTimeoutMs, rpcRate, rpcMaxBurst }: RuntimeConfig['limits']): Partial<RuntimeConfig['limits']> {
-  return { rpcClientTimeoutMs, rpcRate, rpcMaxBurst };
-}
-
-function metricFilterOf({ prefixFilter, filterDefault }: RuntimeConfig['telemetry']): Partial<RuntimeConfig['telemetry']> {
-  return { prefixFilter, filterDefault };
-}
-
-function tlsFilesOf({ caFile, caPath, certFile, keyFile }: TlsFiles): TlsFiles {
-  return { caFile, caPath, certFile, keyFile };
+  let merged: RuntimeConfig = { ...running, warnings: loaded.warnings };
+  for (const field of RELOADED_FIELDS) merged = withValueAt(merged, field.split('.'), fieldOf(loaded, field));
+  // A reload turns TLS between agents neither on nor off, because all other agents would have to change at the same moment.
+  if (hasSameKindsOfFiles(running.internalRpcTls, loaded.internalRpcTls)) return merged;
+  return withValueAt(merged, ['internalRpcTls'], running.internalRpcTls);
 }
 
 /**
- * True when both configurations have the same kinds of files. A reload turns TLS between agents neither on nor off, because all other
- * agents would have to change at the same moment.
+ * Finds the options whose loaded value is not in force after a reload.
+ * @param merged the result of `mergeReloaded`, whose `optionSources` are those of the agent's start
+ * @returns their keys as the files spell them, in alphabetical order
  */
-function hasSameParts(running: TlsFiles, loaded: TlsFiles): boolean {
+export function findIgnoredKeys(merged: RuntimeConfig, loaded: RuntimeConfig): string[] {
+  const [before, after] = [merged.optionSources, loaded.optionSources];
+  if (before === undefined || after === undefined) return [];
+  const ignored = EFFECTIVE_OPTIONS.filter((option) => {
+    if (option.reloads !== undefined) return option.reloads.some((field) => !isSame(fieldOf(merged, field), fieldOf(loaded, field)));
+    return !isSame(before.get(sourceKeyOf(option, before)), after.get(sourceKeyOf(option, after)));
+  });
+  return [...new Set(ignored.flatMap((option) => findEditedKeys(option, before, after)))].sort();
+}
+
+/** The keys in files whose change has changed an option: its own, the one that it inherits from, or an old name of either. */
+function findEditedKeys(option: Option, before: OptionSources, after: OptionSources): string[] {
+  const sourceKeys = [sourceKeyOf(option, before), sourceKeyOf(option, after)];
+  const edited = OPTIONS.filter(({ key, replacedBy }) =>
+    sourceKeys.some((source) => source === key || source === replacedBy || source === IMPLIED_OPTIONS.get(key)),
+  )
+    .map(({ key }) => key)
+    .filter((key) => !isDeepStrictEqual(before.getWritten(key), after.getWritten(key)));
+  return edited.length > 0 ? edited : [sourceKeyOf(option, after)];
+}
+
+/** The key that supplies an option's value. */
+function sourceKeyOf({ key, inherits }: Option, sources: OptionSources): string {
+  return inherits !== undefined && sources.get(key) === undefined ? inherits : key;
+}
+
+/** An empty text, list or map is the same as none. */
+function isSame(one: unknown, other: unknown): boolean {
+  return (isEmpty(one) && isEmpty(other)) || isDeepStrictEqual(one, other);
+}
+
+function isEmpty(value: unknown): boolean {
+  return value === undefined || value === '' || (typeof value === 'object' && value !== null && Object.keys(value).length === 0);
+}
+
+function hasSameKindsOfFiles(running: TlsFiles, loaded: TlsFiles): boolean {
   const hasCa = ({ caFile, caPath }: TlsFiles): boolean => caFile !== '' || caPath !== '';
   const hasCertificate = ({ certFile, keyFile }: TlsFiles): boolean => certFile !== '' && keyFile !== '';
   return hasCa(running) === hasCa(loaded) && hasCertificate(running) === hasCertificate(loaded);
 }
 
-type SettingName = keyof RuntimeConfig | keyof ServerSettings;
-
-/** The names of options that differ from their field. */
-const OPTION_NAMES: Readonly<Partial<Record<SettingName, string>>> = {
-  bindAddress: 'bind_addr',
-  advertiseAddress: 'advertise_addr',
-  advertiseAddressWan: 'advertise_addr_wan',
-  clientAddresses: 'client_addr',
-  httpListen: 'ports.http',
-  httpsListen: 'ports.https',
-  grpcListen: 'ports.grpc',
-  grpcTlsListen: 'ports.grpc_tls',
-  grpc: 'tls.grpc',
-  dnsListen: 'ports.dns',
-  sidecarPorts: 'ports.sidecar_min_port',
-  exposePorts: 'ports.expose_min_port',
-  http: 'http_config',
-  internalRpcTls: 'tls.internal_rpc',
-  translateWanAddresses: 'translate_wan_addrs',
-  checkOutputMaxBytes: 'check_output_max_size',
-  raftTiming: 'performance.raft_multiplier',
-  rpcHoldMs: 'performance.rpc_hold_timeout',
-  leaveDrainMs: 'performance.leave_drain_time',
-  aclOptions: 'acl',
-  aclEnabled: 'acl.enabled',
-  aclDefaultPolicy: 'acl.default_policy',
-  rejoinAgeMaxMs: 'server_rejoin_age_max',
-  bootstrapConfigEntries: 'config_entries.bootstrap',
-  ui: 'ui_config',
-};
-
-/** `nodeName` is `node_name`, `maxQueryTimeMs` is `max_query_time`. */
-function optionNameOf(key: SettingName): string {
-  return OPTION_NAMES[key] ?? key.replace(/Ms$/, '').replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+function fieldOf(config: RuntimeConfig, field: ConfigField): unknown {
+  return field.split('.').reduce<unknown>((parent, name) => Reflect.get(parent as object, name), config);
 }
 
-/** Fields in which a change is not reported: those that every load changes, and those whose settings stand in `serverSettings`. */
-const NOT_COMPARED: readonly (keyof RuntimeConfig)[] = [
-  'tokens',
-  'nodeId',
-  'serverSettings',
-  'raftMultiplier',
-  'serverRejoinAgeMaxMs',
-  'autopilot',
-  'configEntriesBootstrap',
-];
-
-/** The server's settings that follow from fields which all agents have. A change is reported for those fields. */
-const DERIVED: readonly (keyof ServerSettings)[] = [
-  'rpcAddress',
-  'grpcPort',
-  'grpcTlsPort',
-  'network',
-  'isBootstrap',
-  'connectEnabled',
-  'peeringEnabled',
-  'autoEncryptAllowTls',
-  'caConfig',
-  'defaultIntentionPolicy',
-];
-
-/** The changed settings that need a restart, for a warning. */
-export function findIgnoredChanges(running: RuntimeConfig, loaded: RuntimeConfig): string[] {
-  const next = mergeReloaded(running, loaded);
-  const changed = [...changedKeys(next, loaded, NOT_COMPARED), ...changedKeys(next.serverSettings, loaded.serverSettings, DERIVED)];
-  return changed.map(optionNameOf);
-}
-
-function changedKeys<T extends object>(before: T, after: T, except: readonly (keyof T)[]): (keyof T)[] {
-  const keys = Object.keys(after) as (keyof T)[];
-  return keys.filter((key) => !except.includes(key) && !isDeepStrictEqual(before[key], after[key]));
+/** A frozen copy of `parent` with another value at `path`. */
+function withValueAt<T extends object>(parent: T, [name = '', ...rest]: readonly string[], value: unknown): T {
+  const child = rest.length === 0 ? value : withValueAt(Reflect.get(parent, name) as object, rest, value);
+  return Object.freeze({ ...parent, [name]: child });
 }

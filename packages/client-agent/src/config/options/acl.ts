@@ -1,6 +1,7 @@
 import { option } from './types.ts';
 
 const secret = { isSecret: true } as const;
+const agentToken = { ...secret, reloads: ['tokens'] } as const;
 
 /** Access control and the intention default. */
 export const aclOptions = [
@@ -25,7 +26,7 @@ export const aclOptions = [
   }),
   option('acl.policy_ttl', 'duration', 'This option is not needed: changes of policies reach agents at once.', { default: '30s' }),
   option('acl.role_ttl', 'duration', 'This option is not needed: changes of roles reach agents at once.', { default: '0s' }),
-  option('acl.enable_token_replication', 'bool', 'Replicate ACL tokens from the primary datacenter.'),
+  option('acl.enable_token_replication', 'bool', 'Replicate ACL tokens from the primary datacenter.', { default: false }),
   option('acl.enable_token_persistence', 'bool', 'Store tokens that are set through the API in data_dir.', { default: false }),
   option('acl.enable_key_list_policy', 'bool', 'Require a `list` rule to list keys.', { default: false }),
   option(
@@ -34,17 +35,22 @@ export const aclOptions = [
     'Let auth methods call only these names or `*.suffix` patterns. Default: all hosts but link-local ones.',
   ),
   option('acl.tokens.initial_management', 'string', 'Create the first management token with this secret.', secret),
-  option('acl.tokens.agent', 'string', "Use this token for the agent's own requests.", secret),
-  option('acl.tokens.agent_recovery', 'string', 'Accept this token for managing this agent, also while no server can be reached.', secret),
-  option('acl.tokens.default', 'string', 'Use this token for requests without a token.', secret),
-  option('acl.tokens.replication', 'string', 'Use this token to replicate data from the primary datacenter.', secret),
+  option('acl.tokens.agent', 'string', "Use this token for the agent's own requests.", agentToken),
+  option(
+    'acl.tokens.agent_recovery',
+    'string',
+    'Accept this token for managing this agent, also while no server can be reached.',
+    agentToken,
+  ),
+  option('acl.tokens.default', 'string', 'Use this token for requests without a token.', agentToken),
+  option('acl.tokens.replication', 'string', 'Use this token to replicate data from the primary datacenter.', agentToken),
   option(
     'acl.tokens.config_file_service_registration',
     'string',
     'Use this token to register services and checks from configuration files.',
-    secret,
+    agentToken,
   ),
-  option('acl.tokens.dns', 'string', 'Use this token for DNS queries.', secret),
+  option('acl.tokens.dns', 'string', 'Use this token for DNS queries.', agentToken),
   option('acl.tokens.managed_service_provider', 'maps', 'This option belongs to Consul Enterprise.', { status: 'enterprise' }),
   option('acl.msp_disable_bootstrap', 'bool', 'This option belongs to Consul Enterprise.', { status: 'enterprise' }),
   option(
@@ -77,7 +83,7 @@ export const aclOptions = [
     status: 'deprecated',
     replacedBy: 'acl.tokens.initial_management',
   }),
-  option('acl_replication_token', 'string', 'This is an old name.', {
+  option('acl_replication_token', 'string', 'This is an old name. It also enables token replication, which needs a restart.', {
     ...secret,
     status: 'deprecated',
     replacedBy: 'acl.tokens.replication',

@@ -6,7 +6,10 @@ export const agentOptions = [
   option('node_id', 'string', 'Set the UUID of the node. Default: the agent creates one at its first start and stores it in data_dir.', {
     flag: 'node-id',
   }),
-  option('node_meta', 'stringMap', 'Add these key/value pairs to the metadata of the node, at most 64.', { flag: 'node-meta' }),
+  option('node_meta', 'stringMap', 'Add these key/value pairs to the metadata of the node, at most 64.', {
+    flag: 'node-meta',
+    reloads: ['nodeMeta'],
+  }),
   option('datacenter', 'string', 'Set the name of the datacenter.', { flag: 'datacenter', default: 'dc1' }),
   option(
     'primary_datacenter',
@@ -23,6 +26,7 @@ export const agentOptions = [
     flag: 'log-level',
     default: 'INFO',
     dev: 'DEBUG',
+    reloads: ['log.level'],
   }),
   option('log_json', 'bool', 'Write the log as JSON lines.', { flag: 'log-json', default: false }),
   option('log_file', 'string', 'Write the log to this file as well.', { flag: 'log-file' }),
@@ -44,7 +48,7 @@ export const agentOptions = [
     flag: 'auto-reload-config',
     default: false,
   }),
-  option('enable_debug', 'bool', 'Serve the debugging endpoints.', { default: false, dev: true }),
+  option('enable_debug', 'bool', 'Serve the debugging endpoints.', { default: false, dev: true, reloads: ['enableDebug'] }),
   option('disable_host_node_id', 'bool', 'Create a random node ID instead of deriving it from the host.', {
     flag: 'disable-host-node-id',
     default: true,

@@ -59,9 +59,18 @@ export const clusterOptions = [
   option('primary_gateways', 'strings', 'Use these mesh gateways of the primary datacenter.', { flag: 'primary-gateway' }),
   option('primary_gateways_interval', 'duration', 'Wait this long between two attempts to reach a primary gateway.', { default: '30s' }),
   option('raft_protocol', 'int', 'Set the version of the Raft protocol. Only 3 is supported.', { flag: 'raft-protocol', default: 3 }),
-  option('raft_snapshot_threshold', 'int', 'Take a snapshot after this number of log entries.', { default: 16384 }),
-  option('raft_snapshot_interval', 'duration', 'Check the number of log entries this often.', { default: '30s' }),
-  option('raft_trailing_logs', 'int', 'Keep this number of log entries before a snapshot.', { default: 10240 }),
+  option('raft_snapshot_threshold', 'int', 'Take a snapshot after this number of log entries.', {
+    default: 16384,
+    reloads: ['serverSettings.snapshotThreshold', 'raftSnapshots'],
+  }),
+  option('raft_snapshot_interval', 'duration', 'Check the number of log entries this often.', {
+    default: '30s',
+    reloads: ['serverSettings.snapshotIntervalMs', 'raftSnapshots'],
+  }),
+  option('raft_trailing_logs', 'int', 'Keep this number of log entries before a snapshot.', {
+    default: 10240,
+    reloads: ['serverSettings.trailingLogs', 'raftSnapshots'],
+  }),
   option('raft_prevote_disabled', 'bool', 'Disable the pre-vote of Raft.', { default: false, ...inert }),
   option('raft_logstore', 'map', "Configure Consul's log store.", inert),
   option('raft_boltdb', 'map', "Configure Consul's older log store.", inert),
@@ -96,7 +105,10 @@ export const clusterOptions = [
     option(`gossip_lan.${name}`, type, `${doc}, in the datacenter.`),
     option(`gossip_wan.${name}`, type, `${doc}, between datacenters.`),
   ]),
-  option('limits.http_max_conns_per_client', 'int', 'Allow at most this many HTTP connections from one address.', { default: 200 }),
+  option('limits.http_max_conns_per_client', 'int', 'Allow at most this many HTTP connections from one address.', {
+    default: 200,
+    reloads: ['http.maxConnectionsPerClient'],
+  }),
   option('limits.https_handshake_timeout', 'duration', 'Allow at most this long for the TLS handshake of HTTPS.', { default: '5s' }),
   option(
     'limits.rpc_handshake_timeout',
@@ -110,6 +122,7 @@ export const clusterOptions = [
     'Let a client agent wait this long for an answer from a server, in addition to the time that a query blocks; 0 means no limit.',
     {
       default: '60s',
+      reloads: ['limits.rpcClientTimeoutMs'],
     },
   ),
   option(
@@ -122,9 +135,11 @@ export const clusterOptions = [
   ),
   option('limits.rpc_rate', 'float', 'Let a client agent send at most this many requests per second to the servers; -1 means no limit.', {
     default: -1,
+    reloads: ['limits.rpcRate'],
   }),
   option('limits.rpc_max_burst', 'int', 'Let a client agent send this many requests at once above limits.rpc_rate.', {
     default: 1000,
+    reloads: ['limits.rpcMaxBurst'],
   }),
   option('limits.kv_max_value_size', 'int', 'Allow KV values of at most this many bytes.', { default: 524_288 }),
   option('limits.txn_max_req_len', 'int', 'Allow transactions of at most this many bytes.', { default: 524_288 }),

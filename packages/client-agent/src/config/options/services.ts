@@ -2,14 +2,15 @@ import { option } from './types.ts';
 
 /** Services, checks and watches. */
 export const serviceOptions = [
-  option('service', 'service', 'Register this service.'),
-  option('services', 'services', 'Register these services.'),
-  option('check', 'check', 'Register this check of the node.'),
-  option('checks', 'checks', 'Register these checks of the node, or of a service by `service_id`.'),
+  option('service', 'service', 'Register this service.', { reloads: ['services'] }),
+  option('services', 'services', 'Register these services.', { reloads: ['services'] }),
+  option('check', 'check', 'Register this check of the node.', { reloads: ['checks'] }),
+  option('checks', 'checks', 'Register these checks of the node, or of a service by `service_id`.', { reloads: ['checks'] }),
   option(
     'watches',
     'maps',
     'Run a handler when the result of a query changes. Each watch has a `type`, its arguments, and `args` or `handler_type = "http"`.',
+    { reloads: ['watches'] },
   ),
   option('enable_script_checks', 'bool', 'Allow script checks from files and from the API.', {
     flag: 'enable-script-checks',
@@ -31,7 +32,10 @@ export const serviceOptions = [
     flag: 'check_output_max_size',
     default: 4096,
   }),
-  option('discard_check_output', 'bool', 'Do not store the output of checks in the catalog.', { default: false }),
+  option('discard_check_output', 'bool', 'Do not store the output of checks in the catalog.', {
+    default: false,
+    reloads: ['discardCheckOutput'],
+  }),
   option(
     'check_refuse_link_local',
     'bool',
@@ -41,7 +45,10 @@ export const serviceOptions = [
   option('enable_agent_tls_for_checks', 'bool', 'Use the certificate of `tls.internal_rpc` for checks over TLS, and trust only its CA.', {
     default: false,
   }),
-  option('enable_central_service_config', 'bool', 'Merge proxy-defaults and service-defaults into registrations.', { default: true }),
+  option('enable_central_service_config', 'bool', 'Merge proxy-defaults and service-defaults into registrations.', {
+    default: true,
+    reloads: ['enableCentralServiceConfig'],
+  }),
   option('config_entries.bootstrap', 'maps', 'Let the leader write these config entries if they do not exist.'),
   option('connect.enabled', 'bool', 'Enable the service mesh.', { default: true }),
   option('connect.ca_provider', 'string', 'Set the provider of the certificate authority: `consul`.', { default: '' }),

@@ -1,23 +1,60 @@
-import { option } from './types.ts';
+import { type Option, option } from './types.ts';
 
 const protocols = ['defaults', 'https', 'grpc', 'internal_rpc'] as const;
+type Protocol = (typeof protocols)[number];
+type Extra = Pick<Option, 'default' | 'inherits' | 'reloads'>;
+
+/** The fields of `RuntimeConfig` that have the settings of each listener. */
+const SETTINGS = { https: 'http', grpc: 'grpc.tls', internal_rpc: 'internalRpcTls' } as const;
 
 const inert = { status: 'inert' } as const;
+
+/** A file, which a reload reads again for every listener. */
+function file(protocol: Protocol, name: string, field: 'caFile' | 'caPath' | 'certFile' | 'keyFile'): Extra {
+  return protocol === 'defaults' ? {} : { inherits: `tls.defaults.${name}`, reloads: [`${SETTINGS[protocol]}.${field}`] };
+}
+
+/** A parameter of the handshake, which a reload changes for HTTPS and gRPC. */
+function parameter(protocol: Protocol, name: string, field: 'minVersion' | 'ciphers'): Extra {
+  if (protocol === 'defaults') return {};
+  return { inherits: `tls.defaults.${name}`, ...(protocol !== 'internal_rpc' && { reloads: [`${SETTINGS[protocol]}.${field}`] }) };
+}
+
+/** A kind of verification, whose change needs a restart. */
+function verification(protocol: Protocol, name: string): Extra {
+  return protocol === 'defaults' ? { default: false } : { inherits: `tls.defaults.${name}` };
+}
 
 /** TLS of the agent's listeners and of traffic between nodes. */
 export const tlsOptions = [
   ...protocols.flatMap((protocol) => [
-    option(`tls.${protocol}.ca_file`, 'string', 'Accept certificates of the CA in this PEM file.'),
-    option(`tls.${protocol}.cert_file`, 'string', 'Read the certificate from this PEM file.'),
-    option(`tls.${protocol}.key_file`, 'string', 'Read the private key from this PEM file.'),
+    option(`tls.${protocol}.ca_file`, 'string', 'Accept certificates of the CA in this PEM file.', file(protocol, 'ca_file', 'caFile')),
+    option(`tls.${protocol}.cert_file`, 'string', 'Read the certificate from this PEM file.', file(protocol, 'cert_file', 'certFile')),
+    option(`tls.${protocol}.key_file`, 'string', 'Read the private key from this PEM file.', file(protocol, 'key_file', 'keyFile')),
     option(
       `tls.${protocol}.ca_path`,
       'string',
       'Accept certificates of the CAs in the PEM files of this directory. `ca_file` takes precedence.',
+      file(protocol, 'ca_path', 'caPath'),
     ),
-    option(`tls.${protocol}.tls_min_version`, 'string', 'Set the lowest allowed version of TLS: TLSv1_2 or TLSv1_3.'),
-    option(`tls.${protocol}.tls_cipher_suites`, 'string', 'Allow these cipher suites for TLS 1.2: IANA names, separated by commas.'),
-    option(`tls.${protocol}.verify_incoming`, 'bool', 'Require clients to present a certificate of the configured CA.'),
+    option(
+      `tls.${protocol}.tls_min_version`,
+      'string',
+      'Set the lowest allowed version of TLS: TLSv1_2 or TLSv1_3.',
+      parameter(protocol, 'tls_min_version', 'minVersion'),
+    ),
+    option(
+      `tls.${protocol}.tls_cipher_suites`,
+      'string',
+      'Allow these cipher suites for TLS 1.2: IANA names, separated by commas.',
+      parameter(protocol, 'tls_cipher_suites', 'ciphers'),
+    ),
+    option(
+      `tls.${protocol}.verify_incoming`,
+      'bool',
+      'Require clients to present a certificate of the configured CA.',
+      verification(protocol, 'verify_incoming'),
+    ),
   ]),
   ...protocols.map((protocol) => {
     if (protocol === 'grpc')
@@ -26,18 +63,19 @@ export const tlsOptions = [
       `tls.${protocol}.verify_outgoing`,
       'bool',
       'Connect to servers with TLS and verify their certificates.',
-      protocol === 'https' ? inert : {},
+      protocol === 'https' ? inert : verification(protocol, 'verify_outgoing'),
     );
   }),
   ...protocols.map((protocol) => {
-    const isHere = protocol === 'defaults' || protocol === 'internal_rpc';
-    const doc = isHere
-      ? 'Require the name `server.<dc>.<domain>` in the certificates of servers, also for Raft.'
-      : 'This option is an error here. Set it in tls.defaults or tls.internal_rpc.';
-    return option(`tls.${protocol}.verify_server_hostname`, 'bool', doc);
+    const key = `tls.${protocol}.verify_server_hostname` as const;
+    if (protocol === 'https' || protocol === 'grpc')
+      return option(key, 'bool', 'This option is an error here. Set it in tls.defaults or tls.internal_rpc.');
+    const doc = 'Require the name `server.<dc>.<domain>` in the certificates of servers, also for Raft.';
+    return option(key, 'bool', doc, verification(protocol, 'verify_server_hostname'));
   }),
   ...protocols.map((protocol) => {
-    if (protocol === 'grpc') return option(`tls.${protocol}.use_auto_cert`, 'bool', 'Use the certificate of auto_encrypt.');
+    if (protocol === 'grpc')
+      return option(`tls.${protocol}.use_auto_cert`, 'bool', 'Use the certificate of auto_encrypt.', { default: false });
     return option(`tls.${protocol}.use_auto_cert`, 'bool', 'This option is an error here. Set it in tls.grpc.');
   }),
   option('ca_file', 'string', 'This is an old name.', { status: 'deprecated', replacedBy: 'tls.defaults.ca_file' }),

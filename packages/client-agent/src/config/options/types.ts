@@ -1,3 +1,5 @@
+import type { RuntimeConfig } from '../../contracts/index.ts';
+
 /** The type of an option's decoded value, by the type in the table. Durations are written as Go durations and decode to ms. */
 export interface OptionValues {
   string: string;
@@ -23,6 +25,12 @@ export type OptionType = keyof OptionValues;
  */
 export type OptionStatus = 'active' | 'inert' | 'enterprise' | 'deprecated';
 
+type FieldsOf<T> = keyof T & string;
+type FieldOfGroup<Group extends keyof RuntimeConfig> = Group extends unknown ? `${Group}.${FieldsOf<RuntimeConfig[Group]>}` : never;
+
+/** The dotted path of a field of `RuntimeConfig`, such as `log.level`. */
+export type ConfigField = keyof RuntimeConfig | FieldOfGroup<keyof RuntimeConfig> | `grpc.tls.${FieldsOf<RuntimeConfig['grpc']['tls']>}`;
+
 /** One option of the agent's configuration: its key in files, its flag and its text on the reference page. */
 export interface Option<K extends string = string, T extends OptionType = OptionType> {
   /** The dotted path in files, such as `acl.tokens.agent`. */
@@ -39,6 +47,10 @@ export interface Option<K extends string = string, T extends OptionType = Option
   readonly replacedBy?: string;
   /** True for values that are never printed. */
   readonly isSecret?: boolean;
+  /** The key whose value this option has when no source sets it. */
+  readonly inherits?: string;
+  /** The fields through which a reload puts a new value of this option into force. Without them a change needs a restart. */
+  readonly reloads?: readonly ConfigField[];
 }
 
 export function option<const K extends string, const T extends OptionType>(

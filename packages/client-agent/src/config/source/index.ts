@@ -1,6 +1,6 @@
 export { defaultSource } from './decode-option.ts';
-export { deprecated } from './deprecated.ts';
+export { deprecated, IMPLIED_OPTIONS } from './deprecated.ts';
 export { readFlags, type FlagValues } from './flags.ts';
 export { Origin, Origins } from './origins.ts';
 export { type ConfigFormat, type ConfigText, parseConfigText } from './parse-text.ts';
-export { mergeRaw, type RawConfig, RawReader } from './raw.ts';
+export { MergedSources, mergeRaw, type RawConfig, RawReader } from './raw.ts';

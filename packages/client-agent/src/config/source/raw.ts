@@ -1,3 +1,4 @@
+import type { OptionSources } from '../../contracts/options.ts';
 import type { KeyOf, KnownOption } from '../options/index.ts';
 
 /** The decoded values of one source by option key. Unset options are missing. */
@@ -24,6 +25,25 @@ function mergeValue(earlier: unknown, later: unknown): unknown {
 /** True for the value of a map option, which has no prototype. Decoded definitions have one, and replace each other as a whole. */
 function isPlainMap(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === null;
+}
+
+/** Keeps the values in private fields, so that printing or serialising a configuration does not show the secrets among them. */
+export class MergedSources implements OptionSources {
+  readonly #values: RawConfig;
+  readonly #written: RawConfig;
+
+  constructor(values: RawConfig, written: RawConfig) {
+    this.#values = values;
+    this.#written = written;
+  }
+
+  get(key: string): unknown {
+    return this.#values.get(key);
+  }
+
+  getWritten(key: string): unknown {
+    return this.#written.get(key);
+  }
 }
 
 /** Typed access to a merged configuration; a key of the wrong type does not compile. */
