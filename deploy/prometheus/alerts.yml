@@ -2,7 +2,8 @@ groups:
   - name: lictor
     rules:
       - alert: LictorNoLeader
-        expr: sum(consul_server_isLeader) != 1
+        # When all servers are down there is no series to sum, so the sum falls back to 0.
+        expr: (sum(consul_server_isLeader) or vector(0)) != 1
         for: 30s
         labels: { severity: critical }
         annotations: { summary: "{{ $value }} servers lead, and not one: writes fail" }

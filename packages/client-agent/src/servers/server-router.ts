@@ -84,7 +84,10 @@ export class ServerRouter implements ServerRpc {
           failure = LictorError.from(thrown);
           // A server that did not answer is called last from now on.
           if (failure.code === 'deadline-exceeded') servers.demote(server);
-          if (!mayRepeat(failure, METHODS[method].isRepeatable)) throw failure;
+          if (!mayRepeat(failure, METHODS[method].isRepeatable)) {
+            if (failure.code === 'deadline-exceeded' || failure.code === 'outcome-unknown') metrics.incrCounter('client.rpc.failed');
+            throw failure;
+          }
           this.#deps.logger.debug('RPC failed to server', { method, server: server.address, error: failure.message });
           servers.demote(server);
         }

@@ -1,4 +1,5 @@
 import type { MetricLabels } from '@lictor/protocol';
+import type { KnownMetric, MetricKind } from './catalog.ts';
 import { MAX_SERIES, type SeriesId, seriesId, seriesKey } from './series.ts';
 
 interface Series extends SeriesId {
@@ -16,12 +17,39 @@ const QUANTILES = [0.5, 0.9, 0.99] as const;
 const WINDOW_MS = 10_000;
 const RESERVOIR = 1_024;
 
+/** The type and the first value of a known series. */
+const BEGINNINGS: Readonly<Record<MetricKind, readonly [Series['kind'], number]>> = {
+  counter: ['counter', 0],
+  sample: ['summary', 0],
+  level: ['gauge', 0],
+  reading: ['gauge', Number.NaN],
+  'leader-reading': ['gauge', Number.NaN],
+};
+
 /**
  * Keeps all values since the start and formats them in Prometheus' text format 0.0.4. A series without an update for `retentionMs` is
- * dropped.
+ * dropped, unless its metric has been declared.
  */
 export class PrometheusStore {
   readonly #series = new Map<string, Series>();
+  readonly #declared = new Map<string, MetricKind>();
+
+  /** Creates the missing series of a metric, and keeps all of its series from expiring. `name` has the prefix. */
+  declare({ name, kind, series }: KnownMetric, nowMs: number): void {
+    if (series === 'per-peer' || this.#declared.has(name)) return;
+    this.#declared.set(name, kind);
+    const [type, value] = BEGINNINGS[kind];
+    for (const labels of series) {
+      const created = this.#find(type, name, labels, nowMs);
+      if (created !== undefined) created.value = value;
+    }
+  }
+
+  /** Removes the declarations and series of all metrics whose names `isKept` refuses. */
+  retain(isKept: (name: string) => boolean): void {
+    for (const name of this.#declared.keys()) if (!isKept(name)) this.#declared.delete(name);
+    for (const [key, { name }] of this.#series) if (!isKept(name)) this.#series.delete(key);
+  }
 
   setGauge(name: string, value: number, labels: MetricLabels | undefined, nowMs: number): void {
     const series = this.#find('gauge', name, labels, nowMs);
@@ -45,7 +73,10 @@ export class PrometheusStore {
   render(nowMs: number, retentionMs: number): string {
     const byName = new Map<string, Series[]>();
     for (const [key, series] of this.#series) {
-      if (nowMs - series.lastMs > retentionMs) {
+      const isStale = nowMs - series.lastMs > retentionMs;
+      const declared = this.#declared.get(series.name);
+      if (isStale && declared === 'leader-reading') series.value = Number.NaN;
+      if (isStale && declared === undefined) {
         this.#series.delete(key);
         continue;
       }

@@ -1,5 +1,6 @@
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { listKnownMetrics } from './catalog.ts';
 
 const REFERENCE = new URL('../../../../docs/reference/metrics.md', import.meta.url);
 const SOURCES = new URL('../', import.meta.url);
@@ -21,5 +22,14 @@ function measured(): string[] {
 describe('docs/reference/metrics.md', () => {
   it('lists exactly the metrics of the agent', () => {
     expect(documented().toSorted()).toEqual(measured().toSorted());
+  });
+
+  it('lists exactly the metrics of the catalog, with their types', () => {
+    const rows = [...readFileSync(REFERENCE, 'utf8').matchAll(/^\| (`[^|]+`) \| (counter|gauge|sample) \|/gm)];
+    const listed = rows.flatMap(([, cell = '', type]) => [...cell.matchAll(/`([^`]+)`/g)].map(([, name]) => `${name} ${type}`));
+    const known = listKnownMetrics(true, ['lan']).map(
+      ({ name, kind }) => `${name} ${kind === 'counter' || kind === 'sample' ? kind : 'gauge'}`,
+    );
+    expect(known.toSorted()).toEqual(listed.toSorted());
   });
 });

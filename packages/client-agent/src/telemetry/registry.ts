@@ -1,5 +1,6 @@
 import type { Clock, MetricLabels, Metrics, Timer } from '@lictor/protocol';
 import type { MetricsView } from '../contracts/index.ts';
+import type { KnownMetric } from './catalog.ts';
 import { Interval, type IntervalJson } from './interval.ts';
 import { PrometheusStore } from './prometheus.ts';
 
@@ -12,6 +13,8 @@ export interface RegistryOptions {
   readonly filterDefault: boolean;
   /** How long Prometheus' series are kept; 0 turns them off. */
   readonly prometheusRetentionMs: number;
+  /** The metrics that Prometheus gets before their first event, and that do not expire. Default: none. */
+  readonly known?: readonly KnownMetric[];
   readonly clock: Clock;
   /** Receives every measurement, for the sinks. */
   readonly forward?: MetricsForward;
@@ -43,12 +46,15 @@ export class MetricsRegistry implements Metrics, MetricsView {
     this.#filter = createPrefixFilter(options.prefixFilter, options.filterDefault);
     this.#prometheus = options.prometheusRetentionMs > 0 ? new PrometheusStore() : undefined;
     this.#intervals = [new Interval(intervalStart(options.clock.now()))];
+    this.#declareKnown();
   }
 
   /** Takes other rules of `telemetry.prefix_filter`. */
   setFilter(prefixFilter: readonly string[], filterDefault: boolean): void {
     this.#filter = createPrefixFilter(prefixFilter, filterDefault);
     this.#names.clear();
+    this.#prometheus?.retain(this.#filter);
+    this.#declareKnown();
   }
 
   start(): void {
@@ -108,6 +114,14 @@ export class MetricsRegistry implements Metrics, MetricsView {
     const first = new Interval(intervalStart(this.#options.clock.now()));
     this.#intervals.push(first);
     return first;
+  }
+
+  #declareKnown(): void {
+    const { known = [], clock } = this.#options;
+    for (const metric of known) {
+      const name = this.#nameOf(metric.name);
+      if (name !== '') this.#prometheus?.declare({ ...metric, name }, clock.monotonic());
+    }
   }
 
   #roll(): void {

@@ -2,6 +2,7 @@ import { availableParallelism, hostname } from 'node:os';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { type Clock, doneWithin, type Logger, type Metrics, silentLogger, type Timer } from '@lictor/protocol';
 import type { RuntimeConfig } from '../contracts/index.ts';
+import { listKnownMetrics } from './catalog.ts';
 import { MetricsRegistry } from './registry.ts';
 import { openSinks } from './sinks/open.ts';
 
@@ -70,6 +71,7 @@ export function startMetrics(config: RuntimeConfig, clock: Clock, logger: Logger
     prefixFilter: telemetry.prefixFilter,
     filterDefault: telemetry.filterDefault,
     prometheusRetentionMs: telemetry.prometheusRetentionMs,
+    known: listKnownMetrics(config.server, config.server && config.gossip.wan !== null ? ['lan', 'wan'] : ['lan']),
     clock,
     ...(sinks === undefined ? {} : { forward: sinks }),
   });

@@ -1,4 +1,4 @@
-import type { Clock, Metrics, Timer } from '@lictor/protocol';
+import { type Clock, CONFIG_ENTRY_KINDS, type Metrics, type Timer } from '@lictor/protocol';
 import type { Consensus } from '../consensus/types.ts';
 import { countUsage } from '../queries/usage.ts';
 import type { StateStore } from '../state/store.ts';
@@ -50,7 +50,7 @@ export class UsageReporter {
     for (const [kind, count] of Object.entries(usage.ConnectServiceInstances)) metrics.setGauge('state.connect_instances', count, { kind });
     metrics.setGauge('state.kv_entries', reader.count(kvTable));
     metrics.setGauge('state.sessions', reader.count(sessionsTable));
-    const byKind = new Map<string, number>();
+    const byKind = new Map<string, number>(CONFIG_ENTRY_KINDS.map((kind) => [kind, 0]));
     for (const entry of reader.scan(configEntriesTable)) byKind.set(entry.Kind, (byKind.get(entry.Kind) ?? 0) + 1);
     for (const [kind, count] of byKind) metrics.setGauge('state.config_entries', count, { kind });
     metrics.setGauge('members.servers', consensus.configuration().Servers.length);

@@ -100,8 +100,10 @@ export class Dispatcher implements ServerRpc {
   #read(call: ReadCall): Promise<unknown> {
     this.#deps.metrics.incrCounter('rpc.query');
     const preparing = this.#admit(call.query, call.token, call.signal);
-    if (preparing === undefined) return this.#answer(call);
-    return preparing.then(() => this.#answer(call)).catch((thrown: unknown) => Promise.reject(this.#fault(call.method.name, thrown)));
+    const answer = preparing === undefined ? this.#answer(call) : preparing.then(() => this.#answer(call));
+    // Only a read that waits can reject: any other has thrown by now.
+    const isWaiting = preparing !== undefined || (call.query.minIndex ?? 0) > 0;
+    return isWaiting ? answer.catch((thrown: unknown) => Promise.reject(this.#fault(call.method.name, thrown))) : answer;
   }
 
   /** Waits until this server may answer the read and knows the caller's token. Undefined when both hold already. */
@@ -118,9 +120,7 @@ export class Dispatcher implements ServerRpc {
 
   #answer(call: ReadCall): Promise<unknown> {
     const minIndex = call.query.minIndex ?? 0;
-    if (minIndex > 0) {
-      return this.#stateReads.block(call, minIndex).catch((thrown: unknown) => Promise.reject(this.#fault(call.method.name, thrown)));
-    }
+    if (minIndex > 0) return this.#stateReads.block(call, minIndex);
     const isLookup = call.method.rules.isLookup === true;
     return Promise.resolve(isLookup ? this.#stateReads.answerUncached(call) : this.#stateReads.answer(call));
   }
@@ -171,6 +171,7 @@ export class Dispatcher implements ServerRpc {
 
   #fault(method: string, thrown: unknown): LictorError {
     const error = LictorError.from(thrown);
+    if (error.code !== 'cancelled') this.#deps.metrics.incrCounter('rpc.request_error');
     if (error.code === 'internal') this.#deps.logger.error('RPC failed', { method, error: thrown });
     return error;
   }

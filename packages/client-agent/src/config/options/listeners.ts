@@ -70,7 +70,7 @@ export const listenerOptions = [
   option(
     'telemetry.prometheus_retention_time',
     'duration',
-    'Serve metrics for Prometheus, and drop those that have not changed for this long; 0 disables Prometheus.',
+    'Serve metrics for Prometheus, and drop the series of peers that have not changed for this long; 0 disables Prometheus.',
     {
       default: '0s',
     },
