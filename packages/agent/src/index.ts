@@ -1,3 +1,5 @@
+import '@lictor/protocol/internal/check-node';
+
 export { type EmbeddedAgent, type EmbeddedAgentOptions, startEmbeddedAgent } from './embedded.ts';
 export { isGossipEncrypted } from './gossip/keyrings.ts';
 export { agentEnvironment, loadAgentConfig } from './load-config.ts';

@@ -1,3 +1,5 @@
+import '@lictor/protocol/internal/check-node';
+
 export { type Agent, type AgentDeps, type AgentPorts, createAgent } from './agent.ts';
 export * from './auto-encrypt/index.ts';
 export * from './config/index.ts';

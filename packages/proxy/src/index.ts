@@ -1,3 +1,5 @@
+import '@lictor/protocol/internal/check-node';
+
 export { DEFAULTS, describeUpstream, type ProxyConfig, type PublicListenerConfig, type UpstreamConfig } from './config/types.ts';
 export { parsePort, parseUpstreamFlag } from './config/upstream-flag.ts';
 export { createAgentControlPlane } from './control-plane/agent-control-plane.ts';

@@ -1,3 +1,5 @@
+import '@lictor/protocol/internal/check-node';
+
 export { DEFAULT_ACL_CONFIG, type ServerAclConfig } from './acl/config.ts';
 export type {
   MemberPool,

@@ -1,3 +1,4 @@
+import '@lictor/protocol/internal/check-node';
 import { Server as HttpServer } from 'node:http';
 import { type ListenOptions, type Server, Socket } from 'node:net';
 import { Server as TlsServer } from 'node:tls';

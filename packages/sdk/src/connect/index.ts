@@ -1,4 +1,6 @@
 /// <reference types="node" preserve="true" />
+import '@lictor/protocol/internal/check-node';
+
 export type { ConnectOptions } from './client/connect.ts';
 export type { MeshDispatcher } from './client/dispatcher.ts';
 export { join, type JoinOptions, type Mesh } from './mesh.ts';

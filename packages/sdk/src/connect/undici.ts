@@ -1,3 +1,4 @@
+import '@lictor/protocol/internal/check-node';
 import { Dispatcher } from 'undici';
 import type { Mesh } from './mesh.ts';
 

@@ -1,3 +1,5 @@
+import '@lictor/protocol/internal/check-node';
+
 export { type DiskFault, Faults } from './faults/index.ts';
 export { ManualClock } from './manual-clock.ts';
 export { type ClusterOptions, LocalCluster, startCluster } from './start-cluster.ts';
