@@ -1,4 +1,5 @@
-import { createServer, type Server, type Socket } from 'node:net';
+import { createServer as createHttpServer } from 'node:http';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { until } from '@lictor/test-kit';
@@ -41,7 +42,51 @@ function say(port: number, text: string): Promise<string> {
   });
 }
 
+/** Starts a program that answers every request with the same text. */
+async function answerWith(text: string): Promise<number> {
+  const server = createHttpServer((_, response) => response.end(text));
+  servers.push(server);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return (server.address() as AddressInfo).port;
+}
+
+async function answersAt(port: number, count: number): Promise<string[]> {
+  const answers = [];
+  while (answers.length < count) answers.push(await (await fetch(`http://127.0.0.1:${port}/`)).text());
+  return answers;
+}
+
 describe('a cluster in this process', () => {
+  it.each(['system', 'manual'] as const)('has all its nodes in the catalog when it has started, with the %s clock', async (clock) => {
+    await using cluster = await startCluster({ servers: 3, clients: 1, clock });
+    const { value: checks } = await cluster.agent.client.health.state('passing');
+    expect(checks.map(({ Node, CheckID }) => `${Node} ${CheckID}`).sort()).toEqual(
+      ['client-1', 'server-1', 'server-2', 'server-3'].map((node) => `${node} serfHealth`),
+    );
+  });
+
+  it('runs several instances of a service, for tests of balancing and of splits', async () => {
+    const { agent } = await start();
+    const add = async (version: string, more: object = {}) =>
+      agent.addService({ name: 'api', port: await answerWith(version), protocol: 'http', meta: { version }, ...more });
+    const [v1, v2] = [await add('v1'), await add('v2', { tags: ['canary'], weights: { passing: 3 } })];
+    expect([v1.id, v2.id]).toEqual(['api', 'api-2']);
+    expect((await agent.client.agent.services())['api-2-sidecar-proxy']).toMatchObject({ Tags: ['canary'], Weights: { Passing: 3 } });
+    await expect(add('v3', { id: 'api-2' })).rejects.toThrow('server-1 has an instance with the ID api-2 already');
+    const web = await agent.addService({ name: 'web', upstreams: ['api'] });
+    const versions = async () => [...new Set(await answersAt(web.upstreamPort('api'), 30))].sort();
+    await expect.poll(versions).toEqual(['v1', 'v2']);
+
+    const Subsets = { v1: { Filter: 'Service.Meta.version == v1' }, v2: { Filter: 'canary in Service.Tags' } };
+    await agent.client.config.set({ Kind: 'service-resolver', Name: 'api', Subsets });
+    for (const ServiceSubset of ['v2', 'v1']) {
+      await agent.client.config.set({ Kind: 'service-splitter', Name: 'api', Splits: [{ ServiceSubset, Weight: 100 }] });
+      await expect.poll(versions).toEqual([ServiceSubset]);
+    }
+    await v2.stop();
+    expect(Object.keys(await agent.client.agent.services()).sort()).toEqual(['api', 'api-sidecar-proxy', 'web', 'web-sidecar-proxy']);
+  });
+
   it('connects programs through sidecars, as far as intentions allow', async () => {
     const { agent } = await start();
     await agent.addService({ name: 'echo', port: await listen() });

@@ -3,6 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts, SteadyClock } from '@lictor/protocol/testing';
+import { isInCatalog } from '../readiness.ts';
 import { aclConfig, agentConfig, type AgentPorts } from './agent-config.ts';
 import { Faults, relayCount } from './faults/index.ts';
 import { ManualClock } from './manual-clock.ts';
@@ -97,12 +98,24 @@ export class LocalCluster {
     await this.#eventually('the clients know a leader', look);
   }
 
+  /** Resolves when all running agents are in the catalog with a passing `serfHealth`, which sessions need. @throws Error after a timeout */
+  async nodesAreHealthy(): Promise<void> {
+    const running = [...this.servers, ...this.clients].filter(({ isRunning }) => isRunning);
+    const look = async (): Promise<true | undefined> =>
+      (await Promise.all(running.map(({ client }) => isInCatalog(client)))).every(Boolean) ? true : undefined;
+    await this.#eventually('the nodes are in the catalog', look);
+  }
+
   /** Stops all agents and sidecars and removes their files. */
   async stop(): Promise<void> {
     await this.#hasten(Promise.all(this.clients.map((agent) => agent.stop())));
     await this.#hasten(Promise.all(this.servers.map((agent) => agent.stop())));
     await this.#parts.faults?.stop();
     await rm(this.#parts.folder, { recursive: true, force: true });
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
   }
 
   /** Advances a manual clock during `work`, so that it does not wait for timeouts. */
@@ -132,7 +145,7 @@ export class LocalCluster {
 }
 
 /**
- * Starts servers and client agents. Resolves when all of them know the leader.
+ * Starts servers and client agents. Resolves when all of them know the leader and are in the catalog.
  * @throws Error after everything that was started has been stopped and removed
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<LocalCluster> {
@@ -141,6 +154,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<LocalC
     await Promise.all([...cluster.servers, ...cluster.clients].map((agent) => agent.start()));
     await cluster.leader();
     await cluster.clientsKnowLeader();
+    await cluster.nodesAreHealthy();
     return cluster;
   } catch (thrown) {
     await cluster.stop();

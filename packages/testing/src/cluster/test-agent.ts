@@ -19,8 +19,17 @@ export const CALM_TIMING: ServerTiming = {
 
 export interface ServiceDefinition {
   readonly name: string;
-  /** The port of the program on 127.0.0.1. */
-  readonly port: number;
+  /** The ID of the instance. Default: the name, and `NAME-2`, `NAME-3` and so on for further instances at this agent. */
+  readonly id?: string;
+  /** The port of the program on 127.0.0.1. A program that only calls others needs none. */
+  readonly port?: number;
+  /** The instance's tags and metadata, by which the subsets of a resolver select it. Default: none. */
+  readonly tags?: readonly string[];
+  readonly meta?: Readonly<Record<string, string>>;
+  /** The instance's share of the calls while its checks pass and while one warns. Default: 1 for each. */
+  readonly weights?: { readonly passing: number; readonly warning?: number };
+  /** Is written to the service's `service-defaults` entry, whose other fields stay. Default: the entry is left as it is. */
+  readonly protocol?: 'tcp' | 'http' | 'http2' | 'grpc';
   /** The services that the program calls. Each gets a free local port. */
   readonly upstreams?: readonly string[];
   /** The token of the registration and of the sidecar. Default: that of the agent's `client`. */
@@ -30,6 +39,8 @@ export interface ServiceDefinition {
 /** A service with its sidecar. */
 export interface TestService {
   readonly name: string;
+  /** The ID of the instance at its agent. `addService` always sets it. */
+  readonly id?: string;
   /** The local port of an upstream. @throws RangeError when there is no upstream of that name */
   upstreamPort(name: string): number;
   /** Deregisters the service and stops its sidecar. */
@@ -54,6 +65,8 @@ export class TestAgent {
   readonly #timing: ServerTiming;
   readonly #machine: Partial<SystemAdapters> & { readonly clock: Clock };
   readonly #services = new Set<TestService>();
+  /** The IDs of the instances that have been added or are being added. */
+  readonly #ids = new Set<string>();
   #agent: EmbeddedAgent | undefined;
   readonly #token: string | undefined;
   /** The clients of the agent's present run, by token. They are closed with the agent, because agents limit the connections from one address. */
@@ -118,18 +131,54 @@ export class TestAgent {
     await this.kill();
   }
 
-  /** Registers a service at this agent and starts its sidecar. Resolves when the sidecar is ready. */
-  async addService({ name, port, upstreams = [], token }: ServiceDefinition): Promise<TestService> {
+  /**
+   * Registers an instance of a service at this agent and starts its sidecar. Resolves when the sidecar is ready.
+   * @throws RangeError when the agent has an instance with the given `id` already
+   */
+  async addService(definition: ServiceDefinition): Promise<TestService & { readonly id: string }> {
+    const { id = this.#freeId(definition.name) } = definition;
+    if (this.#ids.has(id)) throw new RangeError(`${this.name} has an instance with the ID ${id} already`);
+    this.#ids.add(id);
+    try {
+      return await this.#startService(id, definition);
+    } catch (thrown) {
+      this.#ids.delete(id);
+      throw thrown;
+    }
+  }
+
+  /** Stops the agent and its sidecars. */
+  async stop(): Promise<void> {
+    await Promise.all([...this.#services].map((service) => service.stop()));
+    await this.kill();
+  }
+
+  #freeId(name: string): string {
+    let id = name;
+    for (let number = 2; this.#ids.has(id); number++) id = `${name}-${number}`;
+    return id;
+  }
+
+  async #startService(id: string, definition: ServiceDefinition): Promise<TestService & { readonly id: string }> {
+    const { name, port = 0, tags = [], meta = {}, weights, protocol, upstreams = [], token } = definition;
     const client = this.clientWith(token ?? this.#token);
+    if (protocol !== undefined) await setProtocol(client, name, protocol);
     const ports = new Map<string, number>();
     for (const upstream of upstreams) ports.set(upstream, await freePort());
+    // Callers balance over sidecars, which inherit tags and metadata from their service, but not its weights.
+    const weighted = weights === undefined ? {} : { Weights: { Passing: weights.passing, Warning: weights.warning ?? 1 } };
     await client.agent.registerService({
+      ID: id,
       Name: name,
       Port: port,
       Address: '127.0.0.1',
+      Tags: tags,
+      Meta: meta,
+      ...weighted,
       Connect: {
         SidecarService: {
           Port: await freePort(),
+          ...weighted,
           Proxy: {
             Upstreams: [...ports].map(([DestinationName, LocalBindPort]) => ({ DestinationName, LocalBindPort })),
           },
@@ -137,7 +186,7 @@ export class TestAgent {
       },
     });
     const proxy = createProxy(
-      { source: { kind: 'agent', proxyId: `${name}-sidecar-proxy` }, drainTimeoutMs: 0 },
+      { source: { kind: 'agent', proxyId: `${id}-sidecar-proxy` }, drainTimeoutMs: 0 },
       {
         controlPlane: createAgentControlPlane(client),
         clock: this.#machine.clock,
@@ -148,28 +197,29 @@ export class TestAgent {
     );
     proxy.start();
     await proxy.ready;
-    const service: TestService = {
+    const service: TestService & { readonly id: string } = {
       name,
+      id,
       upstreamPort: (upstream) => {
         const local = ports.get(upstream);
         if (local === undefined) throw new RangeError(`${name} has no upstream ${upstream}`);
         return local;
       },
-      stop: () => this.#stopService(service, proxy),
+      stop: () => this.#stopService(service, id, proxy),
     };
     this.#services.add(service);
     return service;
   }
 
-  /** Stops the agent and its sidecars. */
-  async stop(): Promise<void> {
-    await Promise.all([...this.#services].map((service) => service.stop()));
-    await this.kill();
-  }
-
-  async #stopService(service: TestService, proxy: Proxy): Promise<void> {
+  async #stopService(service: TestService, id: string, proxy: Proxy): Promise<void> {
     if (!this.#services.delete(service)) return;
     await proxy.stop();
-    if (this.isRunning) await this.client.agent.deregisterService(service.name).catch(() => undefined);
+    if (this.isRunning) await this.client.agent.deregisterService(id).catch(() => undefined);
+    this.#ids.delete(id);
   }
+}
+
+async function setProtocol(client: LictorClient, Name: string, Protocol: NonNullable<ServiceDefinition['protocol']>): Promise<void> {
+  const { value: entries } = await client.config.list('service-defaults');
+  await client.config.set({ ...entries.find((entry) => entry.Name === Name), Kind: 'service-defaults', Name, Protocol });
 }

@@ -19,18 +19,22 @@ export class LictorCluster {
     this.#options = completeOptions(options);
   }
 
-  /** Starts the cluster. Resolves when every agent knows a leader. If one agent fails to start, the others are stopped. */
+  /** Starts the cluster. Resolves when every agent knows a leader and is in the catalog. If one agent fails to start, the others are stopped. */
   async start(): Promise<StartedLictorCluster> {
     const network = await new Network().start();
     const settled = await Promise.allSettled(await this.#containers(network).then((made) => made.map((container) => container.start())));
     const started = settled.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
     const failed = settled.find((result) => result.status === 'rejected');
-    if (failed === undefined) {
+    try {
+      if (failed !== undefined) throw failed.reason;
       const { servers } = this.#options;
-      return new StartedLictorCluster(network, started.slice(0, servers), started.slice(servers));
+      const cluster = new StartedLictorCluster(network, started.slice(0, servers), started.slice(servers));
+      await cluster.nodesAreHealthy();
+      return cluster;
+    } catch (thrown) {
+      await stopAll(started, network);
+      throw thrown;
     }
-    await stopAll(started, network);
-    throw failed.reason;
   }
 
   async #containers(network: StartedNetwork): Promise<LictorContainer[]> {

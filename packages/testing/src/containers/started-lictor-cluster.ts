@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { StartedNetwork } from 'testcontainers';
+import { isInCatalog } from '../readiness.ts';
 import type { StartedLictorContainer } from './started-lictor-container.ts';
 import { getContainerRuntimeClient } from './testcontainers.ts';
 
@@ -43,6 +44,18 @@ export class StartedLictorCluster implements AsyncDisposable {
       await sleep(POLL_MS);
     }
     throw new Error(`no leader that a majority of ${this.servers.length} servers knows, after ${LEADER_TIMEOUT_MS} ms`);
+  }
+
+  /** Resolves when all agents are in the catalog with a passing `serfHealth`, which sessions need. @throws Error after 30 s */
+  async nodesAreHealthy(): Promise<void> {
+    const deadlineMs = performance.now() + LEADER_TIMEOUT_MS;
+    for (const agent of this.agents) {
+      await using client = agent.client();
+      while (!(await isInCatalog(client))) {
+        if (performance.now() > deadlineMs) throw new Error(`${agent.getHostname()} is not in the catalog after ${LEADER_TIMEOUT_MS} ms`);
+        await sleep(POLL_MS);
+      }
+    }
   }
 
   /** Disconnects an agent from the network, also from this process. `lictor` still works inside the container. */
