@@ -4,9 +4,16 @@ import type { ServiceRegistration } from '../../endpoints/agent-types.ts';
 import { ApiError } from '../../errors.ts';
 import type { Membership } from '../membership.ts';
 import { toError } from '../mesh-error.ts';
+import { hasListener } from './shared-port.ts';
 
 /** Fields that replace those of a server's registration, such as `Address`, `Tags` and `Meta`. `Checks` are added to its own check. */
 export type RegistrationOptions = Omit<ServiceRegistration, 'Name' | 'Kind' | 'Connect' | 'Proxy' | 'Check'>;
+
+/** Where a server listens. */
+export interface Binding extends AddressInfo {
+  /** Whether other processes may listen on the same port, as the workers of `node:cluster` do. */
+  readonly isShared: boolean;
+}
 
 const HEARTBEAT_MS = 5000;
 const CHECK = { Name: 'Program is serving', TTL: '15s', Status: 'passing', DeregisterCriticalServiceAfter: '10m' } as const;
@@ -14,10 +21,13 @@ const CHECK = { Name: 'Program is serving', TTL: '15s', Status: 'passing', Dereg
 /**
  * Keeps a listening server registered until `signal` is aborted, and resolves when it is deregistered. A TTL check also notices a blocked
  * event loop, for which the kernel would still accept connections, and its heartbeat notices an agent that has lost the registration.
+ *
+ * Processes that share a port are one instance, since callers cannot choose among them. Each of them keeps the one registration alive,
+ * and the last one to close removes it.
  */
 export async function keepRegistered(
   membership: Membership,
-  bound: AddressInfo,
+  bound: Binding,
   options: RegistrationOptions,
   signal: AbortSignal,
 ): Promise<void> {
@@ -43,11 +53,26 @@ export async function keepRegistered(
       return false;
     }
   };
+  const register = (): Promise<boolean> => attempt('register', (limit) => client.agent.registerService(registration, limit));
   let isRegistered = false;
   while (!signal.aborted) {
     isRegistered &&= await attempt('pass the check of', (limit) => client.agent.updateCheck(CheckID, 'passing', '', limit));
-    isRegistered ||= await attempt('register', (limit) => client.agent.registerService(registration, limit));
+    isRegistered ||= await register();
     await sleep(clock, HEARTBEAT_MS, signal).catch(() => undefined);
   }
+  const isStillNeeded = async (): Promise<boolean> => {
+    if (!bound.isShared || !(await hasListener(bound, clock))) return false;
+    if (options.ID === undefined) return true;
+    // A program may give each worker an ID of its own. The others then have their own registrations for the port.
+    let isOnlyOne = true;
+    await attempt('list the instances beside', async (limit) => {
+      const all = Object.values(await client.agent.services(limit));
+      isOnlyOne = !all.some((other) => other.ID !== ID && other.Service === service && other.Address === Address && other.Port === Port);
+    });
+    return isOnlyOne;
+  };
+  if (await isStillNeeded()) return;
   await attempt('deregister', (limit) => client.agent.deregisterService(ID, limit));
+  // A worker that has started meanwhile may have registered just before that.
+  if (options.ID === undefined && (await isStillNeeded())) await register();
 }

@@ -7,6 +7,7 @@ import { type Authorize, createAuthorize } from './authorize.ts';
 import { guardHttp1 } from './http1.ts';
 import { guardHttp2 } from './http2.ts';
 import { keepRegistered, type RegistrationOptions } from './registration.ts';
+import { trackSharing } from './shared-port.ts';
 
 export interface MeshServerOptions {
   /** By default a server is registered as a Connect-native instance while it listens. False leaves that to you. */
@@ -34,6 +35,7 @@ export class Servers {
     const acceptor = new Acceptor(server, protocol, this.#membership);
     if (protocol === 'http') guardHttp1(server, this.authorize);
     if (protocol === 'http2') guardHttp2(server, this.authorize);
+    const isShared = trackSharing(server);
     let listening: AbortController | undefined;
     server.prependListener('listening', () => {
       const bound = server.address();
@@ -43,7 +45,8 @@ export class Servers {
       this.#open.set(server, acceptor);
       if (register === false) return;
       listening = new AbortController();
-      const registration = keepRegistered(this.#membership, bound, register === true ? {} : register, listening.signal);
+      const binding = { ...bound, isShared: isShared() };
+      const registration = keepRegistered(this.#membership, binding, register === true ? {} : register, listening.signal);
       this.#registrations.add(registration);
       void registration.then(() => this.#registrations.delete(registration));
     });
