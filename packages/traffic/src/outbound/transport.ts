@@ -9,6 +9,7 @@ import { reauthenticate } from '../identity/authenticate.ts';
 import type { Credentials } from '../identity/credentials.ts';
 import type { OpenStream, StreamRegistry } from '../registry/registry.ts';
 import { type DialedPeer, type DialFailure, dialPeer, identitiesOf } from './dial-peer.ts';
+import { createMixedPool } from './mixed-pool.ts';
 
 /** Its fields are read at each dial, so they may change. */
 export interface Destination {
@@ -79,10 +80,10 @@ export class TlsTransport implements Transport {
 
   createPool(destination: Destination, protocol: string): HttpPool {
     const { clock } = this.#deps;
-    const dial: Dial = (done) => this.dial(destination, [usesHttp2(protocol) ? 'h2' : 'http/1.1'], done);
-    return usesHttp2(protocol)
-      ? createHttp2Pool(dial, { clock, scheme: 'https', maxConcurrentRequests: UNLIMITED })
-      : createHttp1Pool(dial, { clock });
+    const dialHttp1: Dial = (done) => this.dial(destination, ['http/1.1'], done);
+    const dialHttp2: Dial = (done) => this.dial(destination, ['h2'], done);
+    const http2 = (): HttpPool => createHttp2Pool(dialHttp2, { clock, scheme: 'https', maxConcurrentRequests: UNLIMITED });
+    return usesHttp2(protocol) ? http2() : createMixedPool(createHttp1Pool(dialHttp1, { clock }), http2);
   }
 
   close(): void {

@@ -1,36 +1,41 @@
-import { once } from 'node:events';
 import type { Socket } from 'node:net';
-import { connect } from 'node:tls';
 import * as grpc from '@grpc/grpc-js';
-import { upstreamId, type UpstreamName } from '@lictor/protocol';
-import { authenticate, identitiesOf, type Instance } from '@lictor/traffic';
+import type { UpstreamName } from '@lictor/protocol';
+import { type HttpFailure, type HttpHandler, serveHttp2, type Upstream } from '@lictor/traffic';
+import { HTTP2_ONLY_CALLER } from '@lictor/traffic/internal';
 import type { Membership } from '../membership.ts';
 import { Mesh } from '../mesh.ts';
 import { MeshError, toError } from '../mesh-error.ts';
 import { parseUpstreamName } from '../upstream-name.ts';
-import { addressOf, instancesAt } from './addresses.ts';
+import { Loopback, type LoopbackAddress } from './loopback.ts';
 
 const SCHEME = 'lictor';
 /** The channel option by which the resolver finds its mesh. It is a function, because grpc-js prints the options as JSON. */
 const DESTINATION = `${grpc.experimental.SUBCHANNEL_ARGS_EXCLUDE_KEY_PREFIX}.lictor`;
-const HANDSHAKE_TIMEOUT_MS = 10_000;
+/** A channel has one address at most. This policy lets go of it when the resolver withdraws it, which the default policy does not. */
 const ROUND_ROBIN = JSON.stringify({ loadBalancingConfig: [{ round_robin: {} }], methodConfig: [] });
 
 interface Destination {
   readonly membership: Membership;
   readonly name: UpstreamName;
+  readonly loopback: Loopback;
 }
 
+const loopbacks = new WeakMap<Membership, Loopback>();
+
 /**
- * The address, the credentials and the options for a client of a service: `new Greeter(...grpcChannel(mesh, 'greeter'))`. Calls are
- * balanced over the instances of the default route. @throws MeshError
+ * The address, the credentials and the options for a client of a service: `new Greeter(...grpcChannel(mesh, 'greeter'))`.
+ *
+ * The channel's only connection leads back into this process, where each call takes the way of a request of `mesh.fetch`. Routes, splits,
+ * weights, retries, timeouts, passive health checks and failover therefore apply to it. @throws MeshError
  */
 export function grpcChannel(
   mesh: Mesh,
   upstream: string,
   options: grpc.ClientOptions = {},
 ): [address: string, credentials: grpc.ChannelCredentials, options: grpc.ClientOptions] {
-  const destination = { membership: Mesh.partsOf(mesh).membership, name: parseUpstreamName(upstream) };
+  const { membership } = Mesh.partsOf(mesh);
+  const destination = { membership, name: parseUpstreamName(upstream), loopback: loopbackOf(membership) };
   grpc.experimental.registerResolver(SCHEME, MeshResolver);
   return [
     `${SCHEME}:${upstream}`,
@@ -39,14 +44,26 @@ export function grpcChannel(
   ];
 }
 
-function instancesOf({ membership, name }: Destination): readonly Instance[] | undefined {
-  return membership.upstreams.get(upstreamId(name))?.instances();
+/** All channels of a mesh share one port, which closes with the mesh. */
+function loopbackOf(membership: Membership): Loopback {
+  const known = loopbacks.get(membership);
+  if (known !== undefined) return known;
+  const loopback = new Loopback(membership.clock);
+  loopbacks.set(membership, loopback);
+  membership.watch(() => membership.isClosed && loopback.close());
+  return loopback;
 }
 
+/**
+ * Gives a channel the loopback's address while any route of its upstream has an instance. grpc-js derives the channel's state from that,
+ * so `waitForReady` waits for an instance.
+ */
 class MeshResolver implements grpc.experimental.Resolver {
   readonly #destination: Destination;
   readonly #listener: grpc.experimental.ResolverListener;
-  #reported: string | undefined;
+  #resolved: { readonly upstream: Upstream; readonly address: LoopbackAddress } | undefined;
+  #isResolving = false;
+  #hasReportedAddress = false;
   #unwatch: (() => void) | undefined;
 
   constructor(_: grpc.experimental.GrpcUri, listener: grpc.experimental.ResolverListener, options: grpc.ChannelOptions) {
@@ -63,35 +80,56 @@ class MeshResolver implements grpc.experimental.Resolver {
   /** The agent sends changes by itself, so only the first call has work to do. */
   updateResolution(): void {
     if (this.#unwatch !== undefined) return;
-    const { membership, name } = this.#destination;
-    this.#unwatch = membership.watch(() => this.#report());
-    membership.resolve(name).then(
-      () => this.#report(),
-      (error: unknown) => this.#fail(toError(error).message),
-    );
+    this.#unwatch = this.#destination.membership.watch(() => this.#update());
+    this.#update();
   }
 
+  /** grpc-js also calls this when a channel becomes idle, and `updateResolution` when it is used again. */
   destroy(): void {
     this.#unwatch?.();
     this.#unwatch = undefined;
-    this.#reported = undefined;
+    this.#resolved = undefined;
+    this.#hasReportedAddress = false;
   }
 
-  #report(): void {
-    const endpoints = instancesOf(this.#destination)?.map((instance) => ({ addresses: [addressOf(instance)] }));
-    if (endpoints === undefined || this.#unwatch === undefined || JSON.stringify(endpoints) === this.#reported) return;
-    this.#reported = JSON.stringify(endpoints);
-    this.#listener(grpc.experimental.statusOrFromValue(endpoints), {}, null, '');
-    // After an empty list alone, round robin would let calls wait without end.
-    if (endpoints.length === 0) this.#fail(`${this.#destination.name.Name} has no healthy instance`);
+  #update(): void {
+    const { membership, name } = this.#destination;
+    if (this.#resolved === undefined || membership.isClosed) void this.#resolve();
+    else if (this.#resolved.upstream.status().targets.some(({ endpoints }) => endpoints > 0)) this.#reportAddress(this.#resolved.address);
+    else this.#reportFailure(`${name.Name} has no healthy instance`);
   }
 
-  #fail(details: string): void {
-    if (this.#unwatch === undefined) return;
+  async #resolve(): Promise<void> {
+    if (this.#isResolving) return;
+    const { membership, name, loopback } = this.#destination;
+    this.#isResolving = true;
+    try {
+      const resolved = { upstream: await membership.resolve(name), address: await loopback.open() };
+      this.#isResolving = false;
+      if (this.#unwatch === undefined) return;
+      this.#resolved = resolved;
+      this.#update();
+    } catch (error) {
+      this.#isResolving = false;
+      if (this.#unwatch !== undefined) this.#reportFailure(toError(error).message);
+    }
+  }
+
+  #reportAddress(address: LoopbackAddress): void {
+    if (this.#hasReportedAddress) return;
+    this.#hasReportedAddress = true;
+    this.#listener(grpc.experimental.statusOrFromValue([{ addresses: [address] }]), {}, null, '');
+  }
+
+  /** grpc-js ignores a failure while it has an address. Calls in progress go on without one. */
+  #reportFailure(details: string): void {
+    if (this.#hasReportedAddress) this.#listener(grpc.experimental.statusOrFromValue([]), {}, null, '');
+    this.#hasReportedAddress = false;
     this.#listener(grpc.experimental.statusOrFromError({ code: grpc.status.UNAVAILABLE, details }), {}, null, '');
   }
 }
 
+/** Serves the other end of each connection that a channel makes. The methods with an underscore are the abstract ones of the base class. */
 class MeshCredentials extends grpc.ChannelCredentials {
   readonly #destination: Destination;
 
@@ -100,6 +138,7 @@ class MeshCredentials extends grpc.ChannelCredentials {
     this.#destination = destination;
   }
 
+  /** Calls leave the process only by mutual TLS, so they may carry call credentials. */
   _isSecure(): boolean {
     return true;
   }
@@ -114,40 +153,37 @@ class MeshCredentials extends grpc.ChannelCredentials {
     callCredentials = grpc.CallCredentials.createEmpty(),
   ): grpc.experimental.SecureConnector {
     return {
-      connect: async (socket) => ({ socket: await secure(socket, this.#destination), secure: true }),
+      connect: (socket) => this.#connect(socket),
       waitForReady: () => Promise.resolve(),
       getCallCredentials: () => callCredentials,
       destroy: () => undefined,
     };
   }
+
+  async #connect(socket: Socket): Promise<grpc.experimental.SecureConnectResult> {
+    const { membership, name, loopback } = this.#destination;
+    const handler = withFailureStatus((await membership.resolve(name)).handle);
+    loopback.claim(socket, (accepted) => serveHttp2(accepted, HTTP2_ONLY_CALLER, handler, { clock: membership.clock, idleTimeoutMs: 0 }));
+    return { socket, secure: true };
+  }
 }
 
-/** Performs the handshake on a connection that grpc-js has opened. grpc-js closes the connection when this fails. */
-async function secure(tcp: Socket, destination: Destination): Promise<Socket> {
-  const { membership } = destination;
-  const credentials = membership.credentials();
-  if (typeof credentials === 'string') throw new MeshError('unavailable', credentials);
-  const instances = instancesAt(tcp, instancesOf(destination) ?? []);
-  const [first] = instances;
-  if (first === undefined) throw new MeshError('unavailable', 'the instance has left');
-  // Peers have a SPIFFE ID and no host name. It is verified below, before any byte is sent.
-  const socket = connect({
-    socket: tcp,
-    servername: first.serverName,
-    secureContext: credentials.context,
-    ALPNProtocols: ['h2'],
-    rejectUnauthorized: first.imported === undefined,
-    checkServerIdentity: () => undefined,
-  });
-  socket.on('error', () => undefined);
-  const timer = membership.clock.setTimer(HANDSHAKE_TIMEOUT_MS, () =>
-    socket.destroy(new MeshError('unavailable', 'TLS handshake timeout')),
-  );
-  await once(socket, 'secureConnect').finally(() => timer.cancel());
-  const distinct = new Map(instances.map((each) => [`${each.datacenter}/${each.service}`, each]));
-  const expected = [...distinct.values()].flatMap((instance) => identitiesOf(instance, credentials));
-  const peer = authenticate(socket, credentials, membership.clock.now(), expected);
-  if (!peer.ok) throw new MeshError('unavailable', peer.reason);
-  membership.track('upstream', socket, peer);
-  return socket;
+/**
+ * Ends a response that breaks off with a status that gives the reason. grpc-js would report the reset of its stream as `INTERNAL`, whereas
+ * programs expect `UNAVAILABLE` when an instance has gone.
+ */
+function withFailureStatus(handle: HttpHandler): HttpHandler {
+  return (request, response) =>
+    handle(request, {
+      head: (status, headers, hasBody) => response.head(status, headers, hasBody),
+      write: (chunk) => response.write(chunk),
+      end: (trailers) => response.end(trailers),
+      resume: () => response.resume(),
+      abort: (failure) => response.end(trailersOf(failure)),
+    });
+}
+
+function trailersOf({ kind, reason }: HttpFailure): string[] {
+  const status = kind === 'timeout' ? grpc.status.DEADLINE_EXCEEDED : grpc.status.UNAVAILABLE;
+  return ['grpc-status', String(status), 'grpc-message', encodeURI(reason.toWellFormed())];
 }
