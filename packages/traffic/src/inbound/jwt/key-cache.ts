@@ -1,5 +1,5 @@
+import type { JwtKey } from '@lictor/pki/internal';
 import { type Clock, type Logger, type Random, sleep } from '@lictor/protocol';
-import type { JWK } from 'jose';
 import { messageOf } from '../screen.ts';
 import { type KeySource, readKeys } from './read-keys.ts';
 
@@ -22,7 +22,7 @@ const MAX_BACKOFF_MS = 10_000;
 export class KeyCache {
   readonly #source: KeySource;
   readonly #deps: KeyCacheDeps;
-  #keys: readonly JWK[] | undefined;
+  #keys: readonly JwtKey[] | undefined;
   #loading: Promise<void> | undefined;
   #triedMs = Number.NEGATIVE_INFINITY;
   #isFailing = false;
@@ -34,7 +34,7 @@ export class KeyCache {
   }
 
   /** The keys, unless a request has to wait for `refresh`. */
-  current(): readonly JWK[] | undefined {
+  current(): readonly JwtKey[] | undefined {
     if (this.#isFailing) {
       void this.refresh();
       return this.#keys;
@@ -44,7 +44,7 @@ export class KeyCache {
   }
 
   /** Never rejects. Resolves with undefined when the keys have never been read. */
-  async refresh(): Promise<readonly JWK[] | undefined> {
+  async refresh(): Promise<readonly JwtKey[] | undefined> {
     if (this.#deps.clock.monotonic() - this.#triedMs >= MIN_INTERVAL_MS) this.#loading ??= this.#load();
     await this.#loading;
     return this.#keys;
@@ -55,6 +55,7 @@ export class KeyCache {
     try {
       this.#keys = await this.#readWithRetries();
       this.#isFailing = false;
+      if (this.#keys.length === 0) logger.warn('the key set of a JWT provider has no key that can verify a token');
     } catch (error) {
       this.#isFailing = true;
       if (!signal.aborted) logger.error('failed to read the keys of a JWT provider', { error: messageOf(error) });
@@ -63,7 +64,7 @@ export class KeyCache {
     this.#loading = undefined;
   }
 
-  async #readWithRetries(): Promise<readonly JWK[]> {
+  async #readWithRetries(): Promise<readonly JwtKey[]> {
     const { clock, random, signal } = this.#deps;
     const { NumRetries = 0, RetryPolicyBackOff: backOff } = this.#source.Remote?.RetryPolicy ?? {};
     const baseMs = backOff?.BaseInterval || DEFAULT_BACKOFF_MS;

@@ -2,35 +2,21 @@ import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import type { JwtProvider } from '@lictor/mesh';
-import { tlsOptionsForUrl } from '@lictor/pki/internal';
-import { type Clock, decode, schema } from '@lictor/protocol';
-import type { JWK } from 'jose';
+import { type JwtKey, readKeySet, tlsOptionsForUrl } from '@lictor/pki/internal';
+import type { Clock } from '@lictor/protocol';
 
 export type KeySource = NonNullable<JwtProvider['JSONWebKeySet']>;
 type Remote = NonNullable<KeySource['Remote']>;
 
 const MAX_BYTES = 1024 * 1024;
-const MAX_KEYS = 256;
 const DEFAULT_TIMEOUT_MS = 5000;
 const MAX_TIMEOUT_MS = 60_000;
 
-const keySet = schema.object({ keys: schema.list(schema.record(schema.unknown()), MAX_KEYS) });
-
 /** Reads a provider's keys from its entry, a file or a URL. @throws Error, whose message never has any of the content */
-export async function readKeys({ Local, Remote }: KeySource, clock: Clock, signal: AbortSignal): Promise<readonly JWK[]> {
-  if (Remote !== undefined) return parseKeys(await download(Remote, clock, signal));
+export async function readKeys({ Local, Remote }: KeySource, clock: Clock, signal: AbortSignal): Promise<readonly JwtKey[]> {
+  if (Remote !== undefined) return readKeySet((await download(Remote, clock, signal)).toString());
   if (Local === undefined) throw new Error('the provider has no key set');
-  return parseKeys(Local.Filename === '' ? Buffer.from(Local.JWKS, 'base64') : await readFile(Local.Filename));
-}
-
-function parseKeys(bytes: Buffer): readonly JWK[] {
-  try {
-    const document: unknown = JSON.parse(bytes.toString());
-    if (Object.hasOwn(document ?? {}, 'keys')) return decode(keySet, document).keys;
-  } catch {
-    // The parser's message would quote the content.
-  }
-  throw new Error(`the content is not a JSON Web Key Set of at most ${MAX_KEYS} keys`);
+  return readKeySet((Local.Filename === '' ? Buffer.from(Local.JWKS, 'base64') : await readFile(Local.Filename)).toString());
 }
 
 /** Follows no redirect, so that only the address in the entry is ever called (Istio CVE-2026-41413). */

@@ -1,6 +1,7 @@
 import type { JwtProvider } from '@lictor/mesh';
+import type { JwtKey } from '@lictor/pki/internal';
 import type { Clock } from '@lictor/protocol';
-import type { JWK, JWTPayload } from 'jose';
+import type { JWSHeaderParameters, JWTPayload } from 'jose';
 import { KeyCache, type KeyCacheDeps } from './key-cache.ts';
 
 /** The claims of a valid token, or why it is not valid. The reasons are Envoy's, and callers see them. */
@@ -20,12 +21,14 @@ const BAD_CLAIMS: Readonly<Record<string, string>> = {
 /** Verifies the tokens of one provider, and remembers valid ones until they expire or the keys are read again. */
 export class JwtVerifier {
   readonly #provider: JwtProvider;
+  readonly #audiences: ReadonlySet<string>;
   readonly #clock: Clock;
   readonly #keys: KeyCache;
-  readonly #valid = new Map<string, { readonly claims: JWTPayload; readonly keys: readonly JWK[] }>();
+  readonly #valid = new Map<string, { readonly claims: JWTPayload; readonly keys: readonly JwtKey[] }>();
 
   constructor(provider: JwtProvider, deps: KeyCacheDeps) {
     this.#provider = provider;
+    this.#audiences = new Set(provider.Audiences.map(bareAudience));
     this.#clock = deps.clock;
     this.#keys = new KeyCache(provider.JSONWebKeySet ?? {}, deps);
   }
@@ -45,31 +48,31 @@ export class JwtVerifier {
 
   async #verifyAnew(token: string): Promise<Verification> {
     const { decodeJwt, decodeProtectedHeader } = await import('jose');
-    const { kid } = decodeProtectedHeader(token);
+    const header = decodeProtectedHeader(token);
+    const { iss, aud } = decodeJwt(token);
     // A token that is meant for another provider must not wait for the keys of this one.
-    if (this.#provider.Issuer !== '' && decodeJwt(token).iss !== this.#provider.Issuer) return describeClaim('iss');
+    if (this.#provider.Issuer !== '' && iss !== this.#provider.Issuer) return describeClaim('iss');
+    if (!this.#allowsAudience(aud)) return describeClaim('aud');
     const keys = this.#keys.current() ?? (await this.#keys.refresh());
     if (keys === undefined) return 'Jwks could not be read';
-    const outcome = await this.#verifyWith(keys, token, kid);
+    const outcome = await this.#verifyWith(keys, token, header);
     if (outcome !== BAD_SIGNATURE) return outcome;
     // The provider may have rotated its keys.
     const newest = (await this.#keys.refresh()) ?? keys;
-    return newest === keys ? outcome : this.#verifyWith(newest, token, kid);
+    return newest === keys ? outcome : this.#verifyWith(newest, token, header);
   }
 
-  async #verifyWith(keys: readonly JWK[], token: string, kid: string | undefined): Promise<Verification> {
+  #allowsAudience(claim: unknown): boolean {
+    return this.#audiences.size === 0 || [claim].flat().some((each) => typeof each === 'string' && this.#audiences.has(bareAudience(each)));
+  }
+
+  async #verifyWith(keys: readonly JwtKey[], token: string, header: JWSHeaderParameters): Promise<Verification> {
     const { errors, jwtVerify } = await import('jose');
-    const { Audiences, ClockSkewSeconds } = this.#provider;
-    const options = {
-      currentDate: new Date(this.#clock.now()),
-      clockTolerance: ClockSkewSeconds,
-      ...(Audiences.length > 0 && { audience: Audiences }),
-    };
-    for (const key of keys) {
-      if (kid !== undefined && key.kid !== undefined && key.kid !== kid) continue;
+    const options = { currentDate: new Date(this.#clock.now()), clockTolerance: this.#provider.ClockSkewSeconds };
+    for (const { jwk } of keys.filter((key) => mayHaveSigned(key, header))) {
       try {
         // The library refuses `none`, and any algorithm that does not belong to the type of the key.
-        const { payload } = await jwtVerify(token, key, options);
+        const { payload } = await jwtVerify(token, jwk, options);
         this.#remember(token, payload, keys);
         return payload;
       } catch (error) {
@@ -79,11 +82,21 @@ export class JwtVerifier {
     return BAD_SIGNATURE;
   }
 
-  #remember(token: string, claims: JWTPayload, keys: readonly JWK[]): void {
+  #remember(token: string, claims: JWTPayload, keys: readonly JwtKey[]): void {
     const size = Math.min(this.#provider.CacheConfig?.Size || DEFAULT_CACHE_SIZE, MAX_CACHE_SIZE);
     if (this.#valid.size >= size) this.#valid.delete(this.#valid.keys().next().value ?? '');
     this.#valid.set(token, { claims, keys });
   }
+}
+
+/** Envoy compares audiences without `http://` or `https://` and without one final slash. */
+function bareAudience(audience: string): string {
+  return audience.replace(/^https?:\/\/|\/$/g, '');
+}
+
+/** As in Envoy, the IDs have to be equal only when both the key and the token have one. */
+function mayHaveSigned({ id, algorithm }: JwtKey, { kid = '', alg }: JWSHeaderParameters): boolean {
+  return (id === '' || kid === '' || id === kid) && (algorithm === '' || algorithm === alg);
 }
 
 function describeClaim(claim: string): string {
