@@ -7,7 +7,7 @@ import { serveProvider, testVerifierDeps } from './testing/provider.ts';
 /** Its network has no sockets. */
 function offline(allowed: readonly string[], addresses = ['192.0.2.1']) {
   const clock = new FakeClock();
-  const exchange = vi.fn<OutboundNetwork['exchange']>(async () => ({ status: 200, body: '' }));
+  const exchange = vi.fn<OutboundNetwork['exchange']>(async () => ({ status: 200, headers: {}, body: '' }));
   const outbound = createOutbound(allowed, clock, { resolve: async () => addresses, exchange });
   return { clock, exchange, get: (host: string) => outbound.send({ url: new URL(`https://${host}`) }) };
 }
@@ -38,7 +38,7 @@ describe('requests of auth methods', () => {
     await expect(get('id.test')).rejects.toMatchObject({ code: 'rate-limited' });
     await clock.advance(OUTBOUND_TIMEOUT_MS);
     expect(new Set(await waiting)).toEqual(new Set(['LictorError: id.test did not answer within 10s']));
-    exchange.mockResolvedValue({ status: 200, body: '' });
+    exchange.mockResolvedValue({ status: 200, headers: {}, body: '' });
     expect((await get('id.test')).status).toBe(200);
   });
 

@@ -49,7 +49,8 @@ export function createOutbound(allowedHosts: readonly string[], clock: Clock, ne
       requireAllowed(request.url);
       if (running >= MAX_OUTBOUND_REQUESTS) throw new LictorError('rate-limited', 'too many logins are in progress; try again later');
       const timeout = new AbortController();
-      const response = exchange(request, timeout.signal).catch(refuseWithin(`request to ${request.url.host} failed`));
+      const signal = request.signal === undefined ? timeout.signal : AbortSignal.any([request.signal, timeout.signal]);
+      const response = exchange(request, signal).catch(refuseWithin(`request to ${request.url.host} failed`));
       if (await doneWithin(clock, OUTBOUND_TIMEOUT_MS, response)) return response;
       timeout.abort();
       return refuse(`${request.url.host} did not answer within ${formatDuration(OUTBOUND_TIMEOUT_MS)}`);

@@ -36,7 +36,7 @@ export const systemNetwork: OutboundNetwork = {
         .on('close', () => reject(new Error('the connection was closed without an answer')))
         .end(body);
     });
-    return { status: response.statusCode ?? 0, body: await readBody(response) };
+    return { status: response.statusCode ?? 0, headers: response.headers, body: await readBody(response) };
   },
 };
 

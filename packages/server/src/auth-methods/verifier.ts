@@ -46,10 +46,14 @@ export interface OutboundRequest {
   readonly body?: string;
   /** The only authorities to trust; empty or absent for those of the machine. */
   readonly caPem?: string;
+  /** Ends the request when its caller has gone. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface OutboundResponse {
   readonly status: number;
+  /** By lower-case name. */
+  readonly headers: Readonly<Partial<Record<'content-type' | 'retry-after', string | undefined>>>;
   readonly body: string;
 }
 

@@ -40,7 +40,7 @@ async function login(config: object, token: string) {
 
 /** A verifier without a network. */
 function offline(config: object = {}) {
-  const send = vi.fn<Outbound['send']>(async () => ({ status: 503, body: '' }));
+  const send = vi.fn<Outbound['send']>(async () => ({ status: 503, headers: {}, body: '' }));
   const deps = { ...testVerifierDeps(), outbound: { send, requireAllowed: () => undefined } };
   return { send, clock: deps.clock, verifier: createAwsIamVerifier({ ...BOUND, ...config }, deps) };
 }

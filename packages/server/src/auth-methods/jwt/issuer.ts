@@ -1,15 +1,12 @@
+import { type JwtKey, readKeySet } from '@lictor/pki/internal';
 import { schema } from '@lictor/protocol';
-import type { JWK } from 'jose';
-import { fetchJson } from '../json.ts';
+import { fetchAnswer, fetchJson } from '../json.ts';
 import { isCertificatePem, parseEndpoint, urlBelow } from '../settings.ts';
 import { refuse, refuseWithin, type VerifierDeps } from '../verifier.ts';
 import { cacheDocument } from './cached-document.ts';
 import type { KeySource } from './signature.ts';
 
-const MAX_KEYS = 256;
-
-const { list, object, record, string, unknown } = schema;
-const keySet = object({ keys: list(record(unknown())) });
+const { list, object, string } = schema;
 /** OpenID Connect Discovery 1.0, section 3. */
 const discoveryDocument = object({
   issuer: string(),
@@ -66,22 +63,23 @@ export function issuerByDiscovery(issuer: string, caPem: string, deps: VerifierD
 }
 
 function remoteIssuer(setting: string, locateKeys: () => Promise<URL>, caPem: string, deps: VerifierDeps): JwtIssuer {
-  const document = cacheDocument<readonly JWK[]>(async () => {
-    const { keys } = await fetchJson(deps.outbound, keySet, { url: await locateKeys(), caPem });
-    return keys.length > MAX_KEYS ? refuse(`the key set has more than ${MAX_KEYS} keys`) : keys;
+  const document = cacheDocument(async () => {
+    const { body } = await fetchAnswer(deps.outbound, { url: await locateKeys(), caPem });
+    return readKeySet(body);
   }, deps);
   return {
     probe: async () => {
       const keys = await document.get().catch(refuseWithin(`error checking ${setting}`));
-      if (keys.length === 0) refuse(`error checking ${setting}: the key set is empty`);
+      if (keys.length === 0) refuse(`error checking ${setting}: the key set has no key that can verify a token`);
     },
     keys: async function* (keyId) {
-      const isCandidate = ({ kid }: JWK): boolean => keyId === undefined || kid === keyId;
+      // As in Consul, only the ID selects a key, and a token without one may be signed by any.
+      const candidatesIn = (keys: readonly JwtKey[]) => keys.filter(({ id }) => !keyId || id === keyId).map(({ jwk }) => jwk);
       const cached = await document.get().catch(refuseWithin('error fetching keys'));
-      yield* cached.filter(isCandidate);
+      yield* candidatesIn(cached);
       // No cached key has verified the token, so the provider may have rotated its keys.
       const fresh = await document.refresh().catch(refuseWithin('error fetching keys'));
-      if (fresh !== cached) yield* fresh.filter(isCandidate);
+      if (fresh !== cached) yield* candidatesIn(fresh);
     },
   };
 }

@@ -61,6 +61,35 @@ describe('the auth method jwt', () => {
     expect(() => create(config)).toThrow(message);
   });
 
+  it.each<[Partial<OpenIdProvider>, object, string]>([
+    [{ keyMembers: { key_ops: ['sign', 'verify'] } }, {}, 'accepted'],
+    [{ keyMembers: { use: 'jwt-svid' } }, {}, 'accepted'],
+    [{ keyMembers: { use: '', alg: '', d: '', n: null, key_ops: [], x5c: [] } }, {}, 'accepted'],
+    [{ keyMembers: { alg: 'ES384' } }, {}, 'accepted'],
+    [{ otherKeys: [null, 'k', { kty: 'AKP' }, { kty: 'RSA' }] }, {}, 'accepted'],
+    [{}, { kid: undefined }, 'accepted'],
+    [{}, { kid: '' }, 'accepted'],
+    [{}, { kid: 'other' }, 'no known key'],
+    [{ keyMembers: { kid: '' } }, {}, 'no known key'],
+    [{ otherKeys: [{ kty: 'oct', k: 'c2VjcmV0' }] }, { alg: 'HS256', kid: '' }, 'algorithm'],
+  ])('reads a key set with %j as Consul does, for the header %j: %s', async (changes, header, expected) => {
+    const deps = testVerifierDeps();
+    const provider = Object.assign(await OpenIdProvider.start(deps.clock), changes);
+    const verifier = createJwtVerifier({ JWKSURL: `${provider.url}/keys`, JWKSCACert: provider.caPem }, deps);
+    expect(await outcome(verifier.verify(provider.signer.sign({ iat: now }, header)))).toContain(expected);
+  });
+
+  it('accepts a padded signature', async () => {
+    expect(await outcome(create({}).verify(`${signer.sign({ iat: now })}==`))).toBe('accepted');
+  });
+
+  it('says when it is written that the key set has no usable key', async () => {
+    const deps = testVerifierDeps();
+    const provider = Object.assign(await OpenIdProvider.start(deps.clock), { keyMembers: { kty: 'AKP' } });
+    const verifier = createJwtVerifier({ JWKSURL: `${provider.url}/keys`, JWKSCACert: provider.caPem }, deps);
+    await expect(verifier.probe?.()).rejects.toThrow('no key that can verify');
+  });
+
   it('follows a rotation of keys at a limited rate, and uses known keys through an outage of limited length', async () => {
     const deps = testVerifierDeps();
     const provider = await OpenIdProvider.start(deps.clock);

@@ -1,15 +1,16 @@
 import { createPrivateKey, hash, type KeyObject } from 'node:crypto';
 import { randomUuid, schema } from '@lictor/protocol';
 import { SignJWT } from 'jose';
-import { fetchJson } from '../json.ts';
+import { decodeJson, fetchAnswer, fetchJson } from '../json.ts';
 import { refuse, refuseWithin, type VerifierDeps } from '../verifier.ts';
-import { audiencesOf, refuseClaims, validateAudience, validateClaimTimes, validateOpenIdClaims } from './claims.ts';
+import { audiencesOf, refuseClaims, validateAudience, validateClaimTimes, validateIssuer, validateOpenIdClaims } from './claims.ts';
 import { type DiscoveredIssuer, issuerByDiscovery } from './issuer.ts';
 import { hasMappedClaims } from './mappings.ts';
 import type { JwtSettings } from './settings.ts';
 import { type Claims, claimsSchema, parseAlgorithms, verifyJwtSignature } from './signature.ts';
 
 const ASSERTION_LIFE_SECONDS = 300;
+const JWT_TYPE = /^application\/jwt\s*(?:;|$)/i;
 const tokenAnswer = schema.object({ id_token: schema.string(), access_token: schema.string() });
 
 /** The values that tie the provider's answer to one request for authorization. */
@@ -128,12 +129,23 @@ export class OidcClient {
   /** Empty when the provider has no such endpoint, or when the ID token has every mapped claim. */
   async #userInfo(accessToken: string, claims: Claims): Promise<Claims> {
     if (hasMappedClaims(claims, this.#settings) || (await this.#issuer.describe()).userinfo_endpoint === '') return {};
-    const details = await fetchJson(this.#deps.outbound, claimsSchema, {
+    const { headers, body } = await fetchAnswer(this.#deps.outbound, {
       url: await this.#issuer.endpoint('userinfo_endpoint'),
-      headers: { authorization: `Bearer ${accessToken}` },
+      headers: { accept: 'application/json, application/jwt', authorization: `Bearer ${accessToken}` },
       caPem: this.#settings.OIDCDiscoveryCACert,
     });
+    const isSigned = JWT_TYPE.test(headers['content-type'] ?? '');
+    const details = isSigned ? await this.#verifyUserInfo(body.trim()) : decodeJson(claimsSchema, body, 'the answer');
     return details['sub'] === claims['sub'] ? details : refuse('it describes another subject than the ID token');
+  }
+
+  /** A signed answer should name its issuer and audience, but does not have to (OpenID Connect Core 1.0, section 5.3.2). */
+  async #verifyUserInfo(answer: string): Promise<Claims> {
+    const { OIDCClientID, OIDCDiscoveryURL } = this.#settings;
+    const details = await verifyJwtSignature(answer, this.#algorithms, this.#issuer.keys);
+    if ('iss' in details) validateIssuer(details, OIDCDiscoveryURL);
+    if ('aud' in details && !audiencesOf(details).includes(OIDCClientID)) refuseClaims('the answer was made for another client');
+    return details;
   }
 }
 

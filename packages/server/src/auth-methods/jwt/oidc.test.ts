@@ -1,6 +1,6 @@
 import { generateKeyPairSync, verify } from 'node:crypto';
 import { assert, describe, expect, it } from 'vitest';
-import { OpenIdProvider } from '../testing/openid.ts';
+import { JwtSigner, OpenIdProvider } from '../testing/openid.ts';
 import { testVerifierDeps } from '../testing/provider.ts';
 import { createOidcVerifier, MAX_PENDING_LOGINS, PENDING_LOGIN_TTL_MS } from './oidc.ts';
 
@@ -43,6 +43,19 @@ describe('the auth method oidc', () => {
   ])('refuses the answer %j', async (changes, message) => {
     const { begin, finish } = await setUp(changes);
     await expect(finish(await begin())).rejects.toThrow(message);
+  });
+
+  it.each<[string, OpenIdProvider['signUserInfo'], string]>([
+    ['issuer and audience', ({ signer, userInfo, url }) => signer.sign({ ...userInfo, iss: url, aud: ['lictor'] }), '"groups":["ops"]'],
+    ['neither', ({ signer, userInfo }) => signer.sign(userInfo), '"groups":["ops"]'],
+    ['another key', ({ signer, userInfo }) => new JwtSigner().sign(userInfo, { kid: signer.jwk.kid }), 'no known key'],
+    ['the algorithm none', ({ signer, userInfo }) => signer.sign(userInfo, { alg: 'none' }), 'algorithm'],
+    ['another issuer', ({ signer, userInfo }) => signer.sign({ ...userInfo, iss: 'other' }), 'issuer'],
+    ['another audience', ({ signer, userInfo }) => signer.sign({ ...userInfo, aud: 'other' }), 'another client'],
+    ['another subject', ({ signer }) => signer.sign({ sub: 'other' }), 'another subject'],
+  ])('verifies a signed userinfo answer with %s', async (_name, signUserInfo, expected) => {
+    const { begin, finish } = await setUp({ signUserInfo });
+    expect(await finish(await begin()).then(({ identity }) => JSON.stringify(identity.fields), String)).toContain(expected);
   });
 
   it('refuses other redirect URIs and other clients', async () => {

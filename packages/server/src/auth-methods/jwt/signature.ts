@@ -7,6 +7,8 @@ import { refuse } from '../verifier.ts';
 /** Only asymmetric algorithms: with HMAC, anyone who knows the public key could sign (RFC 8725, section 2.1). */
 const ALGORITHMS = ['RS256', 'RS384', 'RS512', 'ES256', 'ES384', 'ES512', 'PS256', 'PS384', 'PS512', 'EdDSA'];
 const MIN_RSA_BITS = 2048;
+/** RFC 7515 allows no padding, but some issuers add it, and Consul accepts it. */
+const COMPACT_JWS = /^[\w-]+={0,2}\.[\w-]+={0,2}\.[\w-]+={0,2}$/;
 
 export const claimsSchema = schema.record(schema.unknown());
 export type Claims = Readonly<Record<string, unknown>>;
@@ -17,7 +19,7 @@ export type KeySource = (keyId: string | undefined) => Iterable<KeyObject> | Asy
 /** Undefined when the text is not a signed JWT. */
 export function jwtHeader(token: string): ProtectedHeaderParameters | undefined {
   try {
-    return /^[\w-]+\.[\w-]+\.[\w-]+$/.test(token) ? decodeProtectedHeader(token) : undefined;
+    return COMPACT_JWS.test(token) ? decodeProtectedHeader(token) : undefined;
   } catch {
     return undefined;
   }

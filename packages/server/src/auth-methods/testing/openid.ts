@@ -22,6 +22,11 @@ export class OpenIdProvider {
   discovery: object = {};
   idClaims: object = {};
   userInfo: object = { sub: 'ada', groups: ['ops'] };
+  /** When it is set, the userinfo endpoint answers with this JWT. */
+  signUserInfo: ((provider: OpenIdProvider) => string) | undefined;
+  /** Members that are added to the published key, and entries that stand before it. */
+  keyMembers: object = {};
+  otherKeys: readonly unknown[] = [];
   isClient = (authorization: string | undefined, _form: URLSearchParams): boolean =>
     authorization === `Basic ${btoa('lictor:canary%2Fsecret')}`;
   url = '';
@@ -58,11 +63,16 @@ export class OpenIdProvider {
     return new URL(`${query.get('redirect_uri')}?code=${code}&state=${query.get('state')}`);
   }
 
+  #userInfo(): ProviderAnswer {
+    if (this.signUserInfo === undefined) return [200, this.userInfo];
+    return [200, `${this.signUserInfo(this)}\n`, { 'content-type': 'application/jwt; charset=utf-8' }];
+  }
+
   #answer(path: string | undefined, authorization: string | undefined, body: string, nowMs: number): ProviderAnswer {
     const { url } = this;
     if (this.isDown) return [503, ''];
-    if (path === '/keys') return [200, { keys: [this.signer.jwk] }];
-    if (path === '/me') return authorization === 'Bearer canary-access' ? [200, this.userInfo] : [401, ''];
+    if (path === '/keys') return [200, { keys: [...this.otherKeys, { ...this.signer.jwk, ...this.keyMembers }] }];
+    if (path === '/me') return authorization === 'Bearer canary-access' ? this.#userInfo() : [401, ''];
     if (path === '/.well-known/openid-configuration') {
       const endpoints = { authorization_endpoint: `${url}/auth`, token_endpoint: `${url}/token`, userinfo_endpoint: `${url}/me` };
       return [200, { issuer: url, jwks_uri: `${url}/keys`, ...endpoints, ...this.discovery }];

@@ -1,0 +1,42 @@
+import { type Clock, LictorError, sleep } from '@lictor/protocol';
+import { MAX_OUTBOUND_REQUESTS } from './outbound.ts';
+import type { Outbound, OutboundResponse } from './verifier.ts';
+
+/** The number of retries that Kubernetes' own client, client-go, makes. */
+export const MAX_RETRIES = 10;
+/** No retry begins later than this after the first attempt. */
+export const RETRY_PERIOD_MS = 30_000;
+
+/**
+ * Repeats a request for as long as the answer has status 429 or 5xx and a `Retry-After` header. The last answer is returned at once when
+ * the pause that it asks for would exceed a limit. The signal of the request ends a pause.
+ */
+export function obeyRetryAfter(outbound: Pick<Outbound, 'send'>, clock: Clock): Pick<Outbound, 'send'> {
+  // Anyone can begin a login, and the limit of requests in progress does not count those that pause.
+  let pausing = 0;
+  const pause = async (delayMs: number, signal: AbortSignal | undefined): Promise<void> => {
+    if (pausing >= MAX_OUTBOUND_REQUESTS) throw new LictorError('rate-limited', 'too many logins are in progress; try again later');
+    pausing++;
+    await sleep(clock, delayMs, signal).finally(() => pausing--);
+  };
+  return {
+    send: async (request) => {
+      const endMs = clock.monotonic() + RETRY_PERIOD_MS;
+      for (let retries = 0; ; retries++) {
+        const response = await outbound.send(request);
+        const delayMs = requestedDelayMs(response, clock.now());
+        if (delayMs === undefined || retries >= MAX_RETRIES || clock.monotonic() + delayMs > endMs) return response;
+        await pause(delayMs, request.signal);
+      }
+    },
+  };
+}
+
+/** The header has a number of seconds or a date (RFC 9110, section 10.2.3). Undefined when the answer is final. */
+function requestedDelayMs({ status, headers }: OutboundResponse, nowMs: number): number | undefined {
+  if (status !== 429 && status < 500) return undefined;
+  const value = headers['retry-after'] ?? '';
+  if (/^\d+$/.test(value)) return Number(value) * 1000;
+  const atMs = value.endsWith(' GMT') ? Date.parse(value) : Number.NaN;
+  return Number.isNaN(atMs) ? undefined : Math.max(0, atMs - nowMs);
+}
