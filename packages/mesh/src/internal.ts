@@ -1,2 +1,3 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
 export { escapeFormat, type FormatPart, type FormatVariable, parseFormat } from './proxy-settings/format.ts';
+export { hiddenShare, largestShare } from './acl/hidden.ts';

@@ -47,6 +47,8 @@ export interface QueryMeta {
   readonly cacheHit: boolean;
   readonly cacheAgeMs: number;
   readonly resultsFilteredByAcls: boolean;
+  /** How many of an agent's members or proxies the token's rules hide. Absent when they hide none, and for other endpoints. */
+  readonly hiddenByAcls?: 'some' | 'all';
   /** `allow` or `deny`; empty when ACLs are disabled. */
   readonly defaultAclPolicy: string;
   /** The decision without a matching intention. A Lictor agent with ACLs sends it with the matches of intentions. */
@@ -99,6 +101,7 @@ function applyCacheOptions(options: QueryOptions, query: URLSearchParams, header
 
 /** Reads the metadata from the response's headers. @param header Returns a header by its lower-case name */
 export function parseQueryMeta(header: (name: string) => string): QueryMeta {
+  const hidden = header('x-lictor-hidden-by-acls');
   return {
     index: count(header('x-consul-index')),
     indexText: header('x-consul-index'),
@@ -108,6 +111,7 @@ export function parseQueryMeta(header: (name: string) => string): QueryMeta {
     cacheHit: header('x-cache').toUpperCase() === 'HIT',
     cacheAgeMs: count(header('age')) * 1000,
     resultsFilteredByAcls: header('x-consul-results-filtered-by-acls') === 'true',
+    ...((hidden === 'some' || hidden === 'all') && { hiddenByAcls: hidden }),
     defaultAclPolicy: header('x-consul-default-acl-policy'),
     defaultIntentionPolicy: header('x-lictor-default-intention-policy') || undefined,
     queryBackend: header('x-consul-query-backend'),

@@ -26,12 +26,17 @@ export interface TrafficEdge {
   readonly Series?: { readonly Calls: readonly number[]; readonly Errors: readonly number[]; readonly Denied: readonly number[] };
 }
 
+/** How much of an answer the rules of a token hide. With `some` they allow only certain names, whether or not others exist. */
+export type HiddenShare = 'some' | 'all';
+
 /** The time that an answer covers, in RFC 3339. It is shorter than was asked for when the servers have not observed for that long. */
 export interface ObservationPeriod {
   readonly Since: string;
   readonly Until: string;
   /** A limit was reached in this period, so edges may be missing. */
   readonly Truncated: boolean;
+  /** Absent when the token may see all calls that were asked for. An empty answer means that there were none only then. */
+  readonly Hidden?: HiddenShare;
 }
 
 /** The answer of GET /v1/connect/traffic. */

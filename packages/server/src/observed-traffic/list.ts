@@ -1,3 +1,4 @@
+import { hiddenShare } from '@lictor/mesh/internal';
 import { isSameName, type ObservedTraffic, type Steps, type TrafficEdge, type TrafficQuery } from '@lictor/protocol';
 import { isHidden, type ReadContext } from '../queries/acl.ts';
 import type { EdgeFacts } from './edge-history.ts';
@@ -15,7 +16,7 @@ export function* listTraffic(store: TrafficStore, query: TrafficQuery, context: 
   };
   const Edges: TrafficEdge[] = [];
   const names = [query.service, query.source, query.destination];
-  if (names.some((name) => name && isHidden(context, 'service', name))) return { ...period, Edges };
+  if (names.some((name) => name && isHidden(context, 'service', name))) return { ...period, Hidden: 'all', Edges };
   for (const [, edge] of store.edges()) {
     yield;
     const { Source, Destination, lastSeenMs, denial } = edge.facts;
@@ -28,7 +29,9 @@ export function* listTraffic(store: TrafficStore, query: TrafficQuery, context: 
     if (hidesDenial) context.noteFiltered();
     Edges.push(edge.describe(window, { series: query.series === true, denial: !hidesDenial }));
   }
-  return { ...period, Edges };
+  // Unless the query names both ends of its edges, the other end may be any service.
+  const Hidden = query.source && query.destination ? undefined : hiddenShare(authorizer, 'service', 'read');
+  return { ...period, ...(Hidden && { Hidden }), Edges };
 }
 
 /** A peer's service is not ours of the same name. */

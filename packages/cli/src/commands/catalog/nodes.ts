@@ -1,10 +1,11 @@
 import type { Node } from '@lictor/protocol';
-import type { LictorClient, QueryOptions } from '@lictor/sdk';
+import type { LictorClient, QueryOptions, Answer } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { loadTextArgument } from '../../framework/data-source.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { booleanFlag, mapFlag, stringFlag } from '../../framework/flag-types.ts';
-import { consistencyOf, partitionFlag, serverFlags } from '../../framework/http-flags.ts';
+import { warnOfHidden } from '../../framework/hidden.ts';
+import { clientConfig, consistencyOf, partitionFlag, serverFlags } from '../../framework/http-flags.ts';
 import { print, printError } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
 
@@ -38,9 +39,10 @@ Usage: {program} catalog nodes [options]
     if (args.length > 0) throw new CommandFailure(`Too many arguments (expected 0, got ${args.length})`);
     const { text: filter } = await loadTextArgument(flags.filter, io);
     const query: QueryOptions = { filter, near: flags.near, nodeMeta: flags['node-meta'], ...consistencyOf(flags) };
-    const nodes = await listNodes(client(), flags.service, query);
+    const { value: nodes, meta } = await listNodes(client(), flags.service, query);
     if (nodes.length === 0) {
       printError(io, 'No nodes match the given query - try expanding your search.');
+      warnOfHidden(io, meta, Boolean(clientConfig(flags, io).token));
       return EXIT.ok;
     }
     print(io, columnize(flags.detailed ? detailedTable(nodes) : shortTable(nodes)));
@@ -48,10 +50,10 @@ Usage: {program} catalog nodes [options]
   },
 });
 
-async function listNodes({ catalog }: LictorClient, service: string, query: QueryOptions): Promise<readonly NodeRow[]> {
-  if (service === '') return (await withErrorPrefix('Error listing nodes', () => catalog.nodes(query))).value;
-  const { value: instances } = await withErrorPrefix('Error listing nodes for service', () => catalog.service(service, query));
-  return instances.map((instance) => ({ ...instance, Meta: instance.NodeMeta }));
+async function listNodes({ catalog }: LictorClient, service: string, query: QueryOptions): Promise<Answer<readonly NodeRow[]>> {
+  if (service === '') return withErrorPrefix('Error listing nodes', () => catalog.nodes(query));
+  const { value: instances, meta } = await withErrorPrefix('Error listing nodes for service', () => catalog.service(service, query));
+  return { value: instances.map((instance) => ({ ...instance, Meta: instance.NodeMeta })), meta };
 }
 
 function shortTable(nodes: readonly NodeRow[]): string[][] {

@@ -1,8 +1,9 @@
-import type { LictorClient, QueryOptions } from '@lictor/sdk';
+import type { LictorClient, QueryOptions, Answer } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { booleanFlag, mapFlag, stringFlag } from '../../framework/flag-types.ts';
-import { consistencyOf, serverFlags, tenancyFlags } from '../../framework/http-flags.ts';
+import { warnOfHidden } from '../../framework/hidden.ts';
+import { clientConfig, consistencyOf, serverFlags, tenancyFlags } from '../../framework/http-flags.ts';
 import { print, printError } from '../../framework/io.ts';
 import { tabulate } from '../../text/columns.ts';
 
@@ -27,9 +28,10 @@ Usage: {program} catalog services [options]
   },
   run: async ({ flags, args, io, client }) => {
     if (args.length > 0) throw new CommandFailure(`Too many arguments (expected 0, got ${args.length})`);
-    const tagsByName = await listServices(client(), flags.node, { nodeMeta: flags['node-meta'], ...consistencyOf(flags) });
+    const { value: tagsByName, meta } = await listServices(client(), flags.node, { nodeMeta: flags['node-meta'], ...consistencyOf(flags) });
     if (tagsByName.size === 0) {
       printError(io, 'No services match the given query - try expanding your search.');
+      warnOfHidden(io, meta, Boolean(clientConfig(flags, io).token));
       return EXIT.ok;
     }
     const names = [...tagsByName.keys()].sort();
@@ -40,14 +42,14 @@ Usage: {program} catalog services [options]
   },
 });
 
-async function listServices({ catalog }: LictorClient, node: string, query: QueryOptions): Promise<Map<string, readonly string[]>> {
+async function listServices({ catalog }: LictorClient, node: string, query: QueryOptions): Promise<Answer<Map<string, readonly string[]>>> {
   if (node === '') {
-    const { value } = await withErrorPrefix('Error listing services', () => catalog.services(query));
-    return new Map(Object.entries(value));
+    const { value, meta } = await withErrorPrefix('Error listing services', () => catalog.services(query));
+    return { value: new Map(Object.entries(value)), meta };
   }
-  const { value } = await withErrorPrefix('Error listing services for node', () => catalog.node(node, query));
+  const { value, meta } = await withErrorPrefix('Error listing services for node', () => catalog.node(node, query));
   const services = new Map<string, readonly string[]>();
   for (const { Service, Tags } of Object.values(value?.Services ?? {}))
     services.set(Service, [...(services.get(Service) ?? []), ...(Tags ?? [])]);
-  return services;
+  return { value: services, meta };
 }

@@ -60,8 +60,9 @@ async function saveIntervals(capture: Capture): Promise<void> {
 
 async function saveReadings(capture: Capture, readings: readonly Reading[], folder: string): Promise<void> {
   const { client, bundle, ownToken } = capture;
-  const save = async ({ file, read }: Reading): Promise<void> => {
-    const answer = await withDeadline(client.clock, ANSWER_TIMEOUT_MS, capture.signal, (signal) => read(client, signal));
+  const save = async ({ target, file, read }: Reading): Promise<void> => {
+    const warn = (message: string): void => capture.onFailure(target, message);
+    const answer = await withDeadline(client.clock, ANSWER_TIMEOUT_MS, capture.signal, (signal) => read(client, signal, warn));
     await bundle.append(folder + file, redactedJson(answer, ownToken));
   };
   await Promise.all(readings.map((reading) => attempt(capture, reading.target, () => save(reading))));

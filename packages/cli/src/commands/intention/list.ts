@@ -1,7 +1,8 @@
 import { WILDCARD } from '@lictor/protocol';
 import { defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
-import { consistencyOf, serverFlags, tenancyFlags } from '../../framework/http-flags.ts';
+import { warnOfHidden } from '../../framework/hidden.ts';
+import { clientConfig, consistencyOf, serverFlags, tenancyFlags } from '../../framework/http-flags.ts';
 import { print, printError } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
 import { warnOfAudit } from './audited.ts';
@@ -16,12 +17,13 @@ Usage: {program} intention list [options]
 `,
   flags: { ...serverFlags, ...tenancyFlags },
   run: async ({ flags, io, client }) => {
-    const { value: intentions } = await withErrorPrefix('Failed to retrieve the intentions list', () =>
+    const { value: intentions, meta } = await withErrorPrefix('Failed to retrieve the intentions list', () =>
       client().connect.intentions(consistencyOf(flags)),
     );
     await warnOfAudit(client(), io, WILDCARD, consistencyOf(flags));
     if (intentions.length === 0) {
       printError(io, 'There are no intentions.');
+      warnOfHidden(io, meta, Boolean(clientConfig(flags, io).token));
       return EXIT.other;
     }
     const rows = intentions.map((intention) => [

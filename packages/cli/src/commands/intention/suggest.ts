@@ -10,6 +10,7 @@ import type { LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { booleanFlag, stringFlag } from '../../framework/flag-types.ts';
+import { hiddenOf } from '../../framework/hidden.ts';
 import { consistencyOf, serverFlags } from '../../framework/http-flags.ts';
 import { type Io, print, printError } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
@@ -66,9 +67,18 @@ Usage: {program} intention suggest [options]
     const { value, meta } = await withErrorPrefix('Error reading the suggestions', () =>
       client().connect.suggestIntentions({ ...consistencyOf(flags), destination, window: flags.window }),
     );
-    const found = { ...value, Suggestions: value.Suggestions.filter((each) => !isPreview || each.BreaksUnderDefaultDeny) };
+    if (value.Hidden === 'all')
+      throw new CommandFailure(
+        'The ACL token may see none of these calls. It needs service:read on both services, and intention:read on the destination.',
+      );
+    const Hidden = value.Hidden ?? hiddenOf(meta);
+    const found = {
+      ...value,
+      ...(Hidden && { Hidden }),
+      Suggestions: value.Suggestions.filter((each) => !isPreview || each.BreaksUnderDefaultDeny),
+    };
     if (found.Truncated) printError(io, 'WARNING: The observation has reached a limit, so pairs may be missing.');
-    if (meta.resultsFilteredByAcls) printError(io, 'WARNING: Services and intentions that the token may not read are left out.');
+    if (Hidden !== undefined) printError(io, 'WARNING: Services and intentions that the token may not read are left out.');
     if (format === 'json') print(io, escapeUnprintable(JSON.stringify(found, undefined, 2)));
     else if (format === 'hcl')
       print(io, await withErrorPrefix('Error reading the config entry', () => formatEntry(client(), destination, found)));
@@ -81,8 +91,9 @@ Usage: {program} intention suggest [options]
 function formatTables({ Suggestions, Unsettled, Unobserved, ...period }: IntentionSuggestions, isPreview: boolean): string {
   const suggested = Suggestions.map((each) => [...pairCells(each), each.PassesBy, each.BreaksUnderDefaultDeny ? 'breaks' : 'passes']);
   const unsettled = Unsettled.map((each) => [...pairCells(each), each.Reason]);
-  const none =
-    isPreview && unsettled.length === 0 ? 'Default deny would break none of the observed calls.' : 'There is no intention to suggest.';
+  const calls = period.Hidden === undefined ? 'the observed calls' : 'the calls that the token may see';
+  const nothingToSuggest = `There is no intention to suggest${period.Hidden === undefined ? '' : ` for ${calls}`}.`;
+  const none = isPreview && unsettled.length === 0 ? `Default deny would break none of ${calls}.` : nothingToSuggest;
   return [
     describePeriod(period),
     suggested.length === 0 ? none : columnize([[...PAIR_COLUMNS, 'Passes by', 'Default deny'], ...suggested]),
@@ -112,6 +123,7 @@ async function formatEntry({ config }: LictorClient, destination: string, found:
     ...found.Suggestions.map((each) => ({ Name: each.Source, Peer: each.SourcePeer, ...ruleFor(each) })),
   ];
   const notes = found.Unsettled.map((each) => `Not suggested: ${callerName(each.Source, each.SourcePeer)}, because ${each.Reason}.`);
+  if (found.Hidden !== undefined) notes.push('Callers that the token may not read are left out.');
   const comments = [describePeriod(found), ...notes].map((line) => `# ${printable(line)}\n`);
   return comments.join('') + escapeUnprintable(formatHcl(written({ Kind, Name: destination, ...entry, Sources })));
 }

@@ -6,7 +6,8 @@ import type { ProxyStatus } from '@lictor/proxy';
 import { CommandFailure, defineApiCommand, messageOf, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { stringFlag } from '../../framework/flag-types.ts';
-import { type Io, print } from '../../framework/io.ts';
+import { hiddenOf } from '../../framework/hidden.ts';
+import { type Io, print, printError } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
 import { parseHostPort } from './config-source.ts';
 import { formatReport, formatReports, fromNow } from './reports.ts';
@@ -41,8 +42,16 @@ Usage: {program} proxy status [options] [PROXY_ID | SERVICE]
     const allowed = address === '' ? 1 : 0;
     if (args.length > allowed) throw new CommandFailure(`Too many arguments (expected ${allowed}, got ${args.length})`);
     if (format !== 'pretty' && format !== 'json') throw new CommandFailure(`Unknown format: ${format}`);
-    if (address === '')
-      return showReports(await withErrorPrefix('Error asking the agent', () => client().agent.proxies()), args[0], format, io);
+    if (address === '') {
+      const { value, meta } = await withErrorPrefix('Error asking the agent', () =>
+        client().http.list<ProxyReport>('/v1/agent/lictor/proxies'),
+      );
+      if (args.length === 0 && hiddenOf(meta) === 'all')
+        throw new CommandFailure('The ACL token may see no proxy: it needs service:write.');
+      if (args.length === 0 && hiddenOf(meta) === 'some')
+        printError(io, 'WARNING: Proxies for which the ACL token lacks service:write are left out.');
+      return showReports(value, args[0], format, io);
+    }
     const status = await readStatus(address).catch((error: unknown) => {
       const cause = error instanceof Error ? (error.cause ?? error) : error;
       throw new CommandFailure(`Error asking the sidecar at ${address}: ${messageOf(cause)}`, EXIT.failure, { cause });

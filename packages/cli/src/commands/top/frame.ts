@@ -53,12 +53,13 @@ export function limitScrolling({ observation, view }: Frame, display: Display): 
 }
 
 function content({ observation, failure, view }: Frame, columns: number, pageRows: number): Line[] {
-  const { Edges, Since, Until, Truncated } = observation.traffic;
+  const { Edges, Since, Until, Truncated, Hidden } = observation.traffic;
   const seconds = Math.max(1, (Date.parse(Until) - Date.parse(Since)) / 1000);
   const page = selectEdges(Edges, view).slice(view.scrolled, view.scrolled + pageRows);
   const [titles = '', ...rows] = formatEdges(page, seconds, columns);
   const summary = [
     `Edges: ${page.length < Edges.length ? `${page.length} of ` : ''}${Edges.length}${Truncated ? ' (incomplete)' : ''}`,
+    ...(Hidden === undefined ? [] : ['The token may hide others']),
     `With denials: ${Edges.filter(({ Denied }) => Denied > 0).length}`,
     `Period: ${formatDuration(Math.round(seconds) * 1000)} until ${Until.slice(11, 19)} UTC`,
     ...(view.search === '' ? [] : [`Filter: ${view.search}`]),
@@ -73,10 +74,11 @@ function content({ observation, failure, view }: Frame, columns: number, pageRow
   ];
 }
 
-function clusterLine({ leader, servers, criticalChecks }: Observation): Line {
+function clusterLine({ leader, servers, criticalChecks, hidesChecks }: Observation): Line {
   const healthy = servers === undefined ? 'unknown' : `${servers.healthy} of ${servers.total}`;
+  const critical = criticalChecks === undefined ? 'unknown' : `${criticalChecks}${hidesChecks ? ' that the token may see' : ''}`;
   return {
-    text: `Leader: ${leader || 'none'}   Healthy servers: ${healthy}   Critical checks: ${criticalChecks ?? 'unknown'}`,
+    text: `Leader: ${leader || 'none'}   Healthy servers: ${healthy}   Critical checks: ${critical}`,
     style: leader === '' || servers?.healthy !== servers?.total ? 'red' : undefined,
   };
 }

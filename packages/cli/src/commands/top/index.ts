@@ -5,7 +5,7 @@ import { serverFlags } from '../../framework/http-flags.ts';
 import { print } from '../../framework/io.ts';
 import { renderPlain } from './frame.ts';
 import { showLive } from './live.ts';
-import { observe } from './observation.ts';
+import { hidesNodes, observe } from './observation.ts';
 
 export const command = defineApiCommand({
   synopsis: 'Show the calls between services as they happen',
@@ -28,7 +28,8 @@ Usage: {program} top [options]
   },
   run: async ({ flags, args, io, client }) => {
     if (args.length > 0) throw new CommandFailure(`Too many arguments (expected 0, got ${args.length})`);
-    const next = (signal: AbortSignal) => observe(client(), { service: flags.service, windowMs: flags.window }, signal);
+    const scope = { service: flags.service, windowMs: flags.window, hidesNodes: await hidesNodes(client(), io.signal) };
+    const next = (signal: AbortSignal) => observe(client(), scope, signal);
     const first = await withErrorPrefix('Error reading the traffic', () => next(io.signal));
     const terminal = flags.once || io.env.TERM === 'dumb' ? undefined : io.terminal;
     if (terminal === undefined) print(io, renderPlain(first));

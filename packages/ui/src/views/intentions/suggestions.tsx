@@ -39,15 +39,23 @@ export function Suggestions({ destination = '' }: { destination?: string }) {
     entries && <AllowPairs label={label} pairs={chosen} entries={entries} />;
   const columns: typeof COLUMNS = [...COLUMNS, { name: 'Actions', cell: (pair) => allow('Allow', [pair]) }];
   const broken = pairs.filter((pair) => pair.BreaksUnderDefaultDeny).length;
+  const hidden = answer.value?.Hidden;
+  if (hidden === 'all')
+    return (
+      <Section title="Suggested intentions">
+        <Notice tone="warn">The calls are hidden from your token, so it is not known what default deny would break.</Notice>
+      </Section>
+    );
   return (
     <Section title="Suggested intentions" actions={pairs.length > 1 && allow('Allow all', pairs)}>
       <Loaded answer={answer} what="calls">
         {({ Since, Truncated, Unsettled, Unobserved }) => (
           <>
-            <Notice tone={broken > 0 ? 'warn' : 'plain'}>
+            <Notice tone={broken > 0 || hidden ? 'warn' : 'plain'}>
               Default deny would break {broken === 0 ? 'none' : formatCount(broken)} of these pairs. Observation began <Time at={Since} />,
               and callers that have been silent since then are not known.
               {Truncated && ' A limit was reached, so pairs may be missing.'}
+              {hidden && ' Pairs that your token may not see are left out, and may break.'}
             </Notice>
             <Table what="suggestions" rows={pairs} columns={columns} id={queryOf} />
             {Unsettled.length > 0 && (

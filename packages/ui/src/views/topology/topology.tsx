@@ -18,6 +18,12 @@ import { callsOf, edgesAround, edgesToDraw } from './select-edges.ts';
 
 const WINDOWS = { '5m': 'Last 5 minutes', '15m': 'Last 15 minutes', '1h': 'Last hour' };
 const HOPS = { '1': '1 hop', '2': '2 hops', '3': '3 hops', Infinity: 'All hops' };
+/** By how much the token hides. */
+const WITHOUT_EDGES = {
+  none: 'No calls in this period. An edge appears with its first call through the mesh.',
+  some: 'No calls that your token may see in this period.',
+  all: 'Your token may see no calls. It needs service:read on both services of an edge.',
+};
 
 /** The calls that proxies and programs have reported, in the whole mesh or around one service. */
 export function Topology({ service }: { service?: string }) {
@@ -57,10 +63,11 @@ export function Topology({ service }: { service?: string }) {
         <Select label="Period" value={period} onChange={setPeriod} options={WINDOWS} />
         {service !== undefined && <Select label="Distance" value={hops} onChange={setHops} options={HOPS} />}
       </div>
+      {answer.value?.Hidden === 'some' && !answer.isFiltered && <Notice tone="warn">Edges may be hidden from your token.</Notice>}
       <Loaded answer={answer} what="edges">
-        {({ Truncated }) =>
+        {({ Truncated, Hidden }) =>
           edges.length === 0 ? (
-            <p class="empty">No calls in this period. An edge appears with its first call through the mesh.</p>
+            <p class="empty">{WITHOUT_EDGES[Hidden ?? 'none']}</p>
           ) : (
             <>
               {Truncated && <Notice tone="warn">The servers have reached a limit, so edges may be missing.</Notice>}

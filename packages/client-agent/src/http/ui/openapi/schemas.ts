@@ -9,6 +9,7 @@ const verdict = enumOf('allow', 'deny');
 const Resource = enumOf(...ACL_RESOURCES);
 const Access = enumOf(...ACL_ACCESSES);
 const period = { Since: time, Until: time, Truncated: boolean };
+const hidden = { Hidden: enumOf('some', 'all') };
 const seenPair = { Source: text, Destination: text, FirstSeen: time, LastSeen: time };
 const ConfigEntry = {
   type: 'object',
@@ -94,13 +95,16 @@ export const SCHEMAS = {
       audit: enumOf('destination', 'mesh'),
     },
   ),
-  IntentionSuggestions: objectOf<api.IntentionSuggestions>({
-    ...period,
-    Suggestions: listOf(suggestion),
-    Unsettled: listOf(objectOf<api.UnsettledPair>({ ...seenPair, Calls: integer, Reason: text }, { SourcePeer: text })),
-    Unobserved: texts,
-  }),
-  ObservedTraffic: objectOf<api.ObservedTraffic>({ ...period, Edges: listOf(trafficEdge) }),
+  IntentionSuggestions: objectOf<api.IntentionSuggestions>(
+    {
+      ...period,
+      Suggestions: listOf(suggestion),
+      Unsettled: listOf(objectOf<api.UnsettledPair>({ ...seenPair, Calls: integer, Reason: text }, { SourcePeer: text })),
+      Unobserved: texts,
+    },
+    hidden,
+  ),
+  ObservedTraffic: objectOf<api.ObservedTraffic>({ ...period, Edges: listOf(trafficEdge) }, hidden),
   ProxyReport: objectOf<api.ProxyReport>({
     ProxyID: text,
     Node: text,

@@ -8,6 +8,7 @@ import { refusePartition } from '../../request/enterprise.ts';
 import { badRequest } from '../../errors.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { filterItems } from './filtered.ts';
+import { hiddenHeader } from './hidden-header.ts';
 
 /** GET /v1/agent/members. */
 export const agentMembersRoutes = [
@@ -28,5 +29,5 @@ async function members(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
     request,
     deps,
   );
-  return jsonReply(encodeJson(items, request.indent), headers);
+  return jsonReply(encodeJson(items, request.indent), [...headers, ...(await hiddenHeader(request, deps, 'node', 'read'))]);
 }

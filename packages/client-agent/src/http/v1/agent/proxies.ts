@@ -7,6 +7,7 @@ import { jsonReply, type Reply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { readableItems } from './filtered.ts';
+import { hiddenHeader } from './hidden-header.ts';
 
 const REPORTS_PER_TURN = 64;
 
@@ -33,5 +34,5 @@ async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
     request,
     deps,
   );
-  return jsonReply(encodeJson(items, request.indent), headers);
+  return jsonReply(encodeJson(items, request.indent), [...headers, ...(await hiddenHeader(request, deps, 'service', 'write'))]);
 }

@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { splitDefaultRule, suggestIntentions } from '@lictor/mesh';
+import { hiddenShare, largestShare } from '@lictor/mesh/internal';
 import {
   type CallOptions,
   foldName,
@@ -15,6 +16,7 @@ import { jsonReply, metaHeaders, type Reply } from '../../reply/reply.ts';
 import { encodeWithLists } from '../../reply/sliced-json.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { refuseNamespace } from '../../request/enterprise.ts';
+import { withRights } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { readOptions } from '../../request/read-options.ts';
 import { readableItems } from '../agent/filtered.ts';
@@ -49,7 +51,14 @@ async function suggest(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const Unobserved = (await namesInMesh(services.value)).filter(
     (name) => !byDestination.has(foldName(name)) && (destination === '' || isSameName(name, destination)),
   );
-  const answer: IntentionSuggestions = { ...period, ...(await suggestForAll(readable.items, deps, options)), Unobserved };
+  const hiddenIntentions = await withRights(request, deps, (rights) => hiddenShare(rights, 'intention', 'read', destination));
+  const Hidden = largestShare(period.Hidden, hiddenIntentions);
+  const answer: IntentionSuggestions = {
+    ...period,
+    ...(Hidden && { Hidden }),
+    ...(await suggestForAll(readable.items, deps, options)),
+    Unobserved,
+  };
   const isFiltered =
     traffic.meta.resultsFilteredByAcls || readable.headers.length > 0 || (destination === '' && services.meta.resultsFilteredByAcls);
   return jsonReply(await encodeWithLists(answer, request.indent), metaHeaders({ ...traffic.meta, resultsFilteredByAcls: isFiltered }));
