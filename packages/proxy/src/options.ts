@@ -20,7 +20,7 @@ export interface ProxyOptions {
   readonly drainTimeoutMs?: number;
   /** `host:port` of the admin endpoint with `/metrics`, `/ready` and `/status`. Without it there is no endpoint. */
   readonly prometheusBindAddr?: string;
-  /** The process's variables, of which those of OpenTelemetry (`OTEL_*`) are read. */
+  /** The process's variables, of which those of OpenTelemetry (`OTEL_*`) and those that `%ENVIRONMENT(name)%` names are read. */
   readonly environment?: Readonly<Record<string, string | undefined>>;
   readonly poolLimits?: PoolLimits;
 }

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { compileRouteMatch } from './match-route.ts';
 
 const path = '/Shop/caf%C3%A9';
-const headers = new Map(Object.entries({ host: ['api'], tag: ['a', 'b'] }));
+const headers = new Map(Object.entries({ host: ['api'], tag: ['a', 'b'], accept: ['a', 'b'], cookie: ['a=1', 'b=2'] }));
 const request = { method: 'GET', path, pathReadings: [path], query: '?debug&v=1&v=2', headers };
 
 it.each<[RouteMatch | undefined, boolean]>([
@@ -16,7 +16,12 @@ it.each<[RouteMatch | undefined, boolean]>([
   [{ PathRegex: '/S' }, false],
   [{ PathPrefix: '/Shop', Methods: ['PUT'] }, false],
   [{ Methods: ['PUT', 'GET'] }, true],
-  [{ Header: [{ Name: 'Tag', Exact: 'a,b' }] }, true],
+  [{ Header: [{ Name: 'Tag', Exact: 'a,b' }] }, false],
+  [{ Header: [{ Name: 'Tag', Exact: 'b' }] }, true],
+  [{ Header: [{ Name: 'cookie', Regex: '(.*; )?b=2' }] }, true],
+  [{ Header: [{ Name: 'accept', Exact: 'a,b' }] }, true],
+  [{ Header: [{ Name: 'tag', Exact: 'b', Invert: true }] }, false],
+  [{ PathPrefix: '/%53hop' }, false],
   [{ Header: [{ Name: 'tag', Prefix: 'a', Invert: true }] }, false],
   [{ Header: [{ Name: ':authority', Suffix: 'pi' }] }, true],
   [{ Header: [{ Name: 'none', Present: true, Invert: true }] }, true],

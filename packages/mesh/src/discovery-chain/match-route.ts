@@ -1,11 +1,19 @@
 import type { RouteMatch, RouteValueMatch } from '@lictor/protocol';
-import { type CanonicalRequest, spellRulePath } from '../canonical-request/index.ts';
+import type { CanonicalRequest } from '../canonical-request/index.ts';
 import { compileRegex } from '../regex.ts';
 
 type Condition = (request: CanonicalRequest) => boolean;
 
+/** Envoy joins the lines of these headers with commas when it reads a request. It keeps those of all others apart. */
+const JOINED_HEADERS = new Set(
+  `accept accept-encoding access-control-request-headers access-control-request-method authentication authorization cache-control cdn-loop
+  content-type grpc-accept-encoding grpc-timeout if-match if-modified-since if-none-match if-range if-unmodified-since origin pragma referer
+  user-agent via x-client-trace-id x-forwarded-for x-forwarded-host x-forwarded-port x-forwarded-proto x-request-id`.split(/\s+/),
+);
+
 /**
- * Compiles the conditions of a service-router's route, with the meaning that they have in Envoy. All of them must hold.
+ * Compiles the conditions of a service-router's route, with the meaning that they have in Envoy. All of them must hold. Routers pass the path
+ * as it was sent, and it is compared byte for byte.
  * @throws Error for a regular expression that does not compile
  */
 export function compileRouteMatch(match: RouteMatch | undefined): (request: CanonicalRequest) => boolean {
@@ -15,33 +23,45 @@ export function compileRouteMatch(match: RouteMatch | undefined): (request: Cano
   return (request) => conditions.every((holds) => holds(request));
 }
 
+/** The values that routes, hash policies and variables see in the lines of one request header. */
+export function headerValuesOf(name: string, lines: readonly string[]): readonly string[] {
+  return lines.length > 1 && JOINED_HEADERS.has(name) ? [lines.join(',')] : lines;
+}
+
+/** The path of a route as a request has to spell it. Only the characters that no request may contain are escaped. */
+export function spellRoutePath(path: string): string {
+  return path.toWellFormed().replace(/[^!-~]+/g, encodeURIComponent);
+}
+
 function pathCondition({ PathExact, PathPrefix = '/', PathRegex, CaseInsensitive = false }: RouteMatch): Condition {
   if (PathRegex !== undefined) {
     const regex = compileRegex(PathRegex);
     return ({ path }) => regex.matchesWhole(path);
   }
   const fold = (text: string): string => (CaseInsensitive ? text.toLowerCase() : text);
-  const wanted = fold(spellRulePath(PathExact ?? PathPrefix));
+  const wanted = fold(spellRoutePath(PathExact ?? PathPrefix));
   if (PathExact !== undefined) return ({ path }) => fold(path) === wanted;
   // The default route has to take `OPTIONS *`, too.
-  return wanted === '/' ? () => true : ({ path }) => fold(path).startsWith(wanted);
+  if (wanted === '/') return () => true;
+  // Envoy compares a prefix with the whole target, so it may reach into the query.
+  return ({ path, query }) => fold(path + query).startsWith(wanted);
 }
 
-/** An absent header satisfies only an inverted `Present`. */
+/** One matching line of a repeated header is enough, and `Invert` asks that none matches. An absent header satisfies only an inverted `Present`. */
 function headerCondition(match: RouteValueMatch): Condition {
   const { Present = false, Invert = false } = match;
   const name = match.Name.toLowerCase();
   const test = valueTest(match);
   return (request) => {
-    const value = headerValue(request, name);
-    return value === undefined ? Present && Invert : test(value) !== Invert;
+    const values = headerValues(request, name);
+    return values.length === 0 ? Present && Invert : values.some(test) !== Invert;
   };
 }
 
-function headerValue({ method, path, query, headers }: CanonicalRequest, name: string): string | undefined {
-  if (name === ':method') return method;
-  if (name === ':path') return path + query;
-  return headers.get(name === ':authority' ? 'host' : name)?.join(',');
+function headerValues({ method, path, query, headers }: CanonicalRequest, name: string): readonly string[] {
+  if (name === ':method') return [method];
+  if (name === ':path') return [path + query];
+  return headerValuesOf(name, headers.get(name === ':authority' ? 'host' : name) ?? []);
 }
 
 /** The first parameter of the name counts, and it is not decoded. */

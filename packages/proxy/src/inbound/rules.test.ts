@@ -16,12 +16,24 @@ async function statuses(callee: Callee, paths: readonly string[], from = 'web'):
 describe('headers', () => {
   it('of the mesh cannot be set by a caller (CVE-2023-27487, CVE-2024-45806)', async () => {
     const callee = await Callee.start();
-    const names = ['X-Envoy-Original-Path', 'x-envoy-internal', 'x-lictor-any', 'x-forwarded-client-cert', 'x_forwarded_client_cert'];
+    const names = ['x_envoy_original_path', 'X-Envoy-Internal', 'x-lictor-any', 'x-forwarded-client-cert', 'x_forwarded_client_cert'];
     await callee.call('/', { headers: Object.fromEntries(names.map((name) => [name, 'forged'])) });
     expect(callee.seen[0]?.rawHeaders).not.toContain('forged');
     expect(callee.seen[0]?.headers['x-forwarded-client-cert']).toMatch(
       /^By=spiffe:\S+\/svc\/api;Hash=[0-9a-f]{64};Cert="-----BEGIN%20\S+";Chain="\S+";Subject=".*";URI=spiffe:\S+\/svc\/web$/,
     );
+  });
+
+  it("that the caller's proxy has set for the application arrive", async () => {
+    const callee = await Callee.start();
+    const headers = {
+      'x-envoy-original-path': '/old',
+      'x-envoy-external-address': '192.0.2.1',
+      'x-request-id': '1',
+      'x-forwarded-proto': 'http',
+    };
+    await callee.call('/', { headers });
+    expect(callee.seen[0]?.headers).toMatchObject(headers);
   });
 
   it('follow the mesh entry', async () => {
@@ -34,7 +46,7 @@ describe('headers', () => {
     };
     expect(await call('REJECT_REQUEST')).toMatchObject({ status: 400 });
     await call('DROP_HEADER');
-    expect(Object.keys(callee.seen[0]?.headers ?? {})).toEqual(['host']);
+    expect(Object.keys(callee.seen[0]?.headers ?? {})).toEqual(['host', 'x-forwarded-proto', 'x-request-id']);
   });
 });
 

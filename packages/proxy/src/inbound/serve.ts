@@ -21,7 +21,7 @@ export interface InboundRequest {
 }
 
 export function callerOf(socket: Socket, peer: AuthenticatedPeer | undefined): Caller {
-  return { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0, peer };
+  return { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0, peer, socket };
 }
 
 /**

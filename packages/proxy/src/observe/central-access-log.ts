@@ -1,5 +1,6 @@
 import { DEFAULT_ACCESS_LOG_FIELDS } from '@lictor/mesh';
 import type { Clock, ConfigEntry, ConnectProxyConfig, Logger } from '@lictor/protocol';
+import type { VariableContext } from '@lictor/traffic/internal';
 import { type AccessFormat, compileJsonFormat, compileTextFormat } from './access-format.ts';
 import type { AccessRecord } from './access-log.ts';
 import { LogFile } from './log-file.ts';
@@ -10,7 +11,7 @@ type Settings = Partial<NonNullable<ConnectProxyConfig['AccessLogs']>>;
 /** Both functions take a line without its break, and must not block. */
 export type StandardStreams = Readonly<Record<'stdout' | 'stderr', (line: string) => void>>;
 
-export interface CentralAccessLogDeps {
+export interface CentralAccessLogDeps extends VariableContext {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly standardStreams?: StandardStreams;
@@ -40,7 +41,8 @@ export class CentralAccessLog {
     if (!Enabled) return void this.close();
     try {
       const fields: unknown = JSONFormat ? JSON.parse(JSONFormat) : DEFAULT_ACCESS_LOG_FIELDS;
-      const format = TextFormat ? compileTextFormat(TextFormat, warn) : compileJsonFormat(fields, warn);
+      const context = { ...this.#deps, warn };
+      const format = TextFormat ? compileTextFormat(TextFormat, context) : compileJsonFormat(fields, context);
       const file = Type === 'file' ? this.#fileAt(Path) : undefined;
       if (file !== this.#file) void this.#file?.close();
       this.#file = file;

@@ -43,7 +43,7 @@ export class Telemetry {
     this.#deps = deps;
     this.auditLog = new AuditLog(deps.logger.named('connect'), deps.clock);
     this.#environment = options.environment ?? {};
-    this.#centralLog = new CentralAccessLog(deps);
+    this.#centralLog = new CentralAccessLog({ ...deps, environment: this.#environment });
     this.#otlp = new OtlpExport(deps, () => this.metrics());
   }
 

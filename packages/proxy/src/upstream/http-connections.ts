@@ -20,7 +20,7 @@ export class HttpConnections {
   }
 
   serve(socket: Socket, handler: HttpHandler): ServedConnection {
-    const caller = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0, peer: undefined };
+    const caller = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0, peer: undefined, socket };
     const served = serveHttp(socket, caller, handler, { clock: this.#clock });
     const counters = countersOf(socket);
     const closed = Promise.withResolvers<void>();

@@ -1,15 +1,15 @@
 import { chainBehind, createHostTable, edgeUpstreamId, type Warn } from '@lictor/mesh';
-import type { EdgeBackend, EdgeListener, EdgeRule, Random, RouteMatch } from '@lictor/protocol';
+import type { EdgeBackend, EdgeListener, EdgeRule, RouteMatch } from '@lictor/protocol';
 import { weightedChoice } from '../balancer/policies.ts';
 import type { HttpHandler, HttpLayer } from '../http/exchange.ts';
 import { type LocalReply, replyLocally } from '../http/local-reply.ts';
+import { grpcBridge } from '../outbound/grpc-bridge.ts';
 import { createRouter } from '../outbound/router.ts';
 import type { Upstreams } from '../outbound/upstreams.ts';
 import { type EdgeSettings, edgeScreens } from './screens.ts';
 
 export interface EdgeHandlerDeps extends EdgeSettings {
   readonly upstreams: Upstreams;
-  readonly random: Random;
   readonly warn: Warn;
   /** The outermost layer of requests to an upstream or, without an id, of those that the gateway answers itself. */
   observe(upstreamId?: string): HttpLayer;
@@ -34,13 +34,14 @@ export function createEdgeHandler(listener: EdgeListener, deps: EdgeHandlerDeps)
       return Domains.map((domain) => [domain, router] as const);
     }),
   );
-  return (request, response) => {
+  const handle: HttpHandler = (request, response) => {
     for (const screen of screens) {
       const refusal = screen(request);
       if (refusal !== undefined) return answer(refusal, deps)(request, response);
     }
     return (findHost(request.authority) ?? notFound)(request, response);
   };
+  return listener.Protocol === 'grpc' ? grpcBridge(handle) : handle;
 }
 
 function ruleHandler({ Match, Backends }: EdgeRule, deps: EdgeHandlerDeps): HttpHandler {

@@ -1,29 +1,35 @@
 import { EDGE_LIMITS, HIDDEN_DOT_SEGMENT, meshSchema } from '@lictor/mesh';
-import { type ConfigEntry, decode, type EdgeListener } from '@lictor/protocol';
-import { getHeader, setHeader } from '../http/headers.ts';
-import { stripInternalHeaders } from '../inbound/internal-headers.ts';
+import { type ConfigEntry, decode, type EdgeListener, type Random } from '@lictor/protocol';
+import { completeHeaders, RequestIds, trustForwardedFor } from '../http/forwarded.ts';
+import { removeHeader, setHeader } from '../http/headers.ts';
+import { headerLines, pathOf } from '../http/read-request.ts';
+import { EXTERNAL_ADDRESS, stripInternalHeaders } from '../inbound/internal-headers.ts';
 import { normalisePath, screenUnderscores } from '../inbound/normalise.ts';
-import { badRequest, pathOf, type Screen } from '../inbound/screen.ts';
+import { badRequest, type Screen } from '../inbound/screen.ts';
 
 export interface EdgeSettings {
   /** The config entry `mesh`. */
   readonly mesh: ConfigEntry | null;
   /** A load balancer stands in front of the gateway, and says who the client is. */
   readonly trustsForwardedHeaders: boolean;
+  readonly random: Random;
 }
 
 /** What a request from outside the mesh passes before it is routed, in this order. */
-export function edgeScreens(listener: EdgeListener, { mesh, trustsForwardedHeaders }: EdgeSettings): readonly Screen[] {
+export function edgeScreens(listener: EdgeListener, { mesh, trustsForwardedHeaders, random }: EdgeSettings): readonly Screen[] {
   const normalization = decode(meshSchema, mesh ?? {}).HTTP?.Incoming?.RequestNormalization;
   const scheme = listener.Certificates.length > 0 ? 'https' : 'http';
-  return [
+  const ids = new RequestIds(random);
+  const screens: readonly (Screen | undefined)[] = [
     limitHead(listener.MaxRequestHeadersKB ?? EDGE_LIMITS.headersKB),
     screenUnderscores(normalization),
     stripInternalHeaders([]),
-    trustsForwardedHeaders ? completeScheme(scheme) : nameClient(scheme),
+    trustsForwardedHeaders ? trustForwardedFor : setForwardedHeaders,
+    (request) => completeHeaders(request, scheme, ids),
     normalisePath(normalization),
     normalization?.InsecureDisablePathNormalization ? undefined : refuseHiddenDots,
-  ].filter((screen) => screen !== undefined);
+  ];
+  return screens.filter((screen) => screen !== undefined);
 }
 
 function limitHead(kibibytes: number): Screen {
@@ -33,21 +39,13 @@ function limitHead(kibibytes: number): Screen {
 }
 
 /** The last address in `x-forwarded-for` is the one that the gateway has seen. Those before it are the client's claim. */
-function nameClient(scheme: string): Screen {
-  return ({ headers, caller }) => {
-    const claimed = headers.filter((_, at) => at % 2 === 1 && headers[at - 1] === 'x-forwarded-for');
-    setHeader(headers, 'x-forwarded-for', [...claimed, caller.host].join());
-    setHeader(headers, 'x-forwarded-proto', scheme);
-    return undefined;
-  };
-}
-
-function completeScheme(scheme: string): Screen {
-  return ({ headers }) => {
-    if (getHeader(headers, 'x-forwarded-proto') === undefined) headers.push('x-forwarded-proto', scheme);
-    return undefined;
-  };
-}
+const setForwardedHeaders: Screen = ({ headers, caller }) => {
+  setHeader(headers, 'x-forwarded-for', [...headerLines(headers, 'x-forwarded-for'), caller.host].join());
+  headers.push(EXTERNAL_ADDRESS, caller.host);
+  // `completeHeaders` then sets the listener's own scheme.
+  removeHeader(headers, 'x-forwarded-proto');
+  return undefined;
+};
 
 const refuseHiddenDots: Screen = ({ target }) =>
   HIDDEN_DOT_SEGMENT.test(pathOf(target)) ? badRequest('hidden dot segment in path') : undefined;

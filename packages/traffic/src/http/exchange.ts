@@ -41,6 +41,8 @@ export interface Caller {
   readonly peer: AuthenticatedPeer | undefined;
   /** A client of a gateway, which is not told the names and addresses in the reasons of failures. */
   readonly isExternal?: boolean;
+  /** The accepted connection, from which variables read the local address and the TLS session. A call through the SDK has none. */
+  readonly socket?: Socket;
 }
 
 /** What layers have found out about a request, for metrics, traces and the access log. */
@@ -55,8 +57,10 @@ export class RequestNotes {
   /** The `host:port` that the request was last sent to. */
   upstreamAddress = '';
   retries = 0;
-  /** What the hash policies make of the request. It decides on the split and the instance. */
+  /** What the hash policies make of the request. It decides on the instance. */
   hash: number | undefined;
+  /** The client's address, when a caller that is trusted has named one in `x-forwarded-for`. */
+  forwardedFor?: string | undefined;
   /** Envoy's response flags, such as `UH` or `UT`, when the proxy has answered or ended the request itself, and why it has. */
   flags = '';
   reason = '';

@@ -1,4 +1,5 @@
 import { hash, X509Certificate } from 'node:crypto';
+import { distinguishedName } from '../http/tls-variables.ts';
 import type { AuthenticatedPeer } from '../identity/authenticate.ts';
 import type { Screen } from './screen.ts';
 
@@ -20,8 +21,7 @@ export function forwardClientCert(ownUri: string): Screen {
 function encodeClientCert(ownUri: string, peer: AuthenticatedPeer): string {
   const leaf = new X509Certificate(peer.leafDer);
   const chain = [leaf, ...peer.intermediatesDer.map((der) => new X509Certificate(der))];
-  // Node gives an empty subject as undefined, although its type says otherwise.
-  const subject = (leaf.subject as string | undefined)?.split('\n').reverse().join(',') ?? '';
+  const subject = distinguishedName(leaf.subject);
   return [
     `By=${escapeUri(ownUri)}`,
     `Hash=${hash('sha256', peer.leafDer)}`,

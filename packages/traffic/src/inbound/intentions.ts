@@ -12,7 +12,8 @@ import type { HttpRequest } from '../http/exchange.ts';
 import type { LocalReply } from '../http/local-reply.ts';
 import type { AuthenticatedPeer } from '../identity/authenticate.ts';
 import type { Tokens } from './jwt/providers.ts';
-import { badRequest, pathOf } from './screen.ts';
+import { pathOf } from '../http/read-request.ts';
+import { badRequest } from './screen.ts';
 
 const NO_IDENTITY: LocalReply = { status: 403, reason: 'RBAC: access denied: this service requires mutual TLS' };
 

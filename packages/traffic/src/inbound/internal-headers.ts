@@ -1,17 +1,25 @@
+import { ORIGINAL_PATH } from '../http/read-request.ts';
 import type { Screen } from './screen.ts';
 
+/** The header in which a gateway names the address of its client. */
+export const EXTERNAL_ADDRESS = 'x-envoy-external-address';
+
 const INTERNAL = /^x[-_](?:envoy[-_]|lictor[-_]|forwarded[-_]client[-_]cert$)/;
+/** The first proxy on a request's way removes a client's own, and sets these for the application. */
+const SET_BY_FIRST_PROXY = new Set([ORIGINAL_PATH, EXTERNAL_ADDRESS]);
 
 /**
  * Removes the headers that applications trust because only the mesh sets them (Envoy CVE-2023-27487, CVE-2024-45806). Underscores count as
- * hyphens, because CGI and its successors give both spellings the same name.
+ * hyphens, because CGI and its successors give both spellings the same name. A caller with a certificate of the mesh is the first proxy, and
+ * what that has to tell the application stays.
  */
 export function stripInternalHeaders(payloadHeaders: readonly string[]): Screen {
   const reserved = new Set(payloadHeaders.map(hyphenate));
-  return ({ headers }) => {
+  return ({ headers, caller }) => {
     for (let at = headers.length - 2; at >= 0; at -= 2) {
       const name = headers[at] ?? '';
-      if (INTERNAL.test(name) || (reserved.size > 0 && reserved.has(hyphenate(name)))) headers.splice(at, 2);
+      const isInternal = INTERNAL.test(name) && !(caller.peer !== undefined && SET_BY_FIRST_PROXY.has(name));
+      if (isInternal || (reserved.size > 0 && reserved.has(hyphenate(name)))) headers.splice(at, 2);
     }
     return undefined;
   };

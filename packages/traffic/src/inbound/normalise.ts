@@ -1,5 +1,6 @@
 import type { Mesh } from '@lictor/mesh';
-import { badRequest, pathOf, type Screen } from './screen.ts';
+import { pathOf } from '../http/read-request.ts';
+import { badRequest, type Screen } from './screen.ts';
 
 type Normalization = NonNullable<NonNullable<Mesh['HTTP']>['Incoming']>['RequestNormalization'];
 

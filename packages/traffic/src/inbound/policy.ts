@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { meshSchema, rateLimitsSchema } from '@lictor/mesh';
 import { decode, type InboundSnapshot, type ProxySnapshot } from '@lictor/protocol';
+import { completeHeaders, RequestIds } from '../http/forwarded.ts';
 import { forwardClientCert } from './client-cert.ts';
 import { Intentions } from './intentions.ts';
 import { stripInternalHeaders } from './internal-headers.ts';
@@ -34,11 +35,17 @@ export function compilePolicy({ Service, Inbound, Mesh, Leaf }: ProxySnapshot, d
     Inbound.Peers && adoptRelayedCaller(Inbound.Peers),
     screenUnderscores(normalization),
     stripInternalHeaders(jwt.payloadHeaders),
+    completeRequest(new RequestIds(deps.random)),
     HTTP?.SanitizeXForwardedClientCert === true ? undefined : forwardClientCert(Leaf.ServiceURI ?? ''),
     normalisePath(normalization),
   ].filter((screen) => screen !== undefined);
   const intentions = new Intentions(Service, Inbound, normalization?.InsecureDisablePathNormalization === true);
   return { screens, jwt, intentions, rate: compileRate(Inbound, deps, former?.rate) };
+}
+
+/** A caller that is no proxy, such as a gRPC channel of the SDK or a client in permissive mode, has not set these headers. */
+function completeRequest(ids: RequestIds): Screen {
+  return (request) => completeHeaders(request, request.caller.peer === undefined ? 'http' : 'https', ids);
 }
 
 function compileRate(inbound: InboundSnapshot, { settings, clock, logger }: PolicyDeps, former: Policy['rate']): Policy['rate'] {

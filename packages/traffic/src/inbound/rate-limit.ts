@@ -2,7 +2,8 @@ import { canonicalisePath, compileRegex, type RateLimits, spellRulePath } from '
 import { type Clock, foldName } from '@lictor/protocol';
 import type { LocalReply } from '../http/local-reply.ts';
 import { qualifiedNameOf } from '../identity/authenticate.ts';
-import { pathOf, type Screen } from './screen.ts';
+import { pathOf } from '../http/read-request.ts';
+import type { Screen } from './screen.ts';
 
 interface Rate {
   /** 0 means no limit. */

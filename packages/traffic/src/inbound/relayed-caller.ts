@@ -1,6 +1,7 @@
 import { CLIENT_CERT_HEADER, RELAYED_CALLER_PREFIX } from '@lictor/mesh';
 import { DEFAULT_PARTITION, maybeParseSpiffeId } from '@lictor/pki';
 import { DEFAULT_NAMESPACE, type PeerTrustBundle } from '@lictor/protocol';
+import { headerLines } from '../http/read-request.ts';
 import type { Screen } from './screen.ts';
 
 const RELAYED_CALLER = new RegExp(`^${RELAYED_CALLER_PREFIX}(.*)$`);
@@ -11,7 +12,7 @@ export function adoptRelayedCaller(peers: readonly PeerTrustBundle[]): Screen {
   return (request) => {
     const { caller, headers } = request;
     if (caller.peer?.id.kind !== 'mesh-gateway') return undefined;
-    const relayedCert = headers.filter((_value, at) => at % 2 === 1 && headers[at - 1] === CLIENT_CERT_HEADER).join();
+    const relayedCert = headerLines(headers, CLIENT_CERT_HEADER).join();
     const uri = RELAYED_CALLER.exec(relayedCert)?.[1] ?? '';
     const id = maybeParseSpiffeId(uri);
     if (id?.kind !== 'service' || id.namespace !== DEFAULT_NAMESPACE || id.partition !== DEFAULT_PARTITION) return undefined;

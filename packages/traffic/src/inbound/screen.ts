@@ -4,11 +4,6 @@ import type { LocalReply } from '../http/local-reply.ts';
 /** An inbound layer that needs only the head of a request. It may rewrite the request, and returns the answer when it refuses it. */
 export type Screen = (request: HttpRequest) => LocalReply | undefined;
 
-export function pathOf(target: string): string {
-  const mark = target.indexOf('?');
-  return mark === -1 ? target : target.slice(0, mark);
-}
-
 export function badRequest(reason: string): LocalReply {
   return { status: 400, reason: `bad request: ${reason}` };
 }

@@ -4,15 +4,15 @@ import type { HeaderList } from '../http/headers.ts';
 /** Passes a response on after `edit` has changed its headers. */
 export class EditedResponse implements ResponseSink {
   readonly #response: ResponseSink;
-  readonly #edit: (headers: HeaderList) => void;
+  readonly #edit: (headers: HeaderList, status: number) => void;
 
-  constructor(response: ResponseSink, edit: (headers: HeaderList) => void) {
+  constructor(response: ResponseSink, edit: (headers: HeaderList, status: number) => void) {
     this.#response = response;
     this.#edit = edit;
   }
 
   head(status: number, headers: HeaderList, hasBody: boolean): void {
-    this.#edit(headers);
+    this.#edit(headers, status);
     this.#response.head(status, headers, hasBody);
   }
 

@@ -1,5 +1,5 @@
 import type { ChainTarget, Timer } from '@lictor/protocol';
-import type { BodySink, HttpFailure, HttpHandler, HttpRequest, ResponseSink } from '../http/exchange.ts';
+import type { BodySink, HttpFailure, HttpHandler, HttpLayer, HttpRequest, ResponseSink } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';
 import { failureReply, type LocalReply, replyLocally } from '../http/local-reply.ts';
 import { Attempt, type AttemptOwner } from './attempt.ts';
@@ -18,6 +18,21 @@ export function forwardTo(cluster: Cluster, policy: RetryPolicy): HttpHandler {
     forwarding.start();
     return forwarding;
   };
+}
+
+/** Notes the cluster's own target before a host is chosen, for the variables in request headers. */
+export function noteTargetLayer(cluster: Cluster): HttpLayer {
+  return (next) => (request, response) => {
+    noteTarget(request, cluster, cluster.config.primary);
+    return next(request, response);
+  };
+}
+
+function noteTarget({ notes }: HttpRequest, cluster: Cluster, target: ChainTarget): void {
+  notes.cluster = cluster.config.namePrefix + (target.Name ?? target.ID);
+  notes.service = target.Service;
+  notes.subset = target.ServiceSubset ?? '';
+  notes.datacenter = target.Datacenter ?? '';
 }
 
 class Forwarding implements BodySink, AttemptOwner {
@@ -47,7 +62,7 @@ class Forwarding implements BodySink, AttemptOwner {
   start(): void {
     const cluster = this.#cluster;
     if (cluster.isReady && cluster.waiting.size === 0) return this.#send();
-    this.#note(cluster.config.primary);
+    noteTarget(this.#request, cluster, cluster.config.primary);
     if (cluster.waiting.size >= cluster.config.maxPending) return this.#overflow('max_pending_requests');
     this.#waiter = () => this.#send();
     cluster.waiting.add(this.#waiter);
@@ -102,7 +117,7 @@ class Forwarding implements BodySink, AttemptOwner {
     const { notes } = this.#request;
     this.#timer?.cancel();
     const choice = cluster.pick(notes.hash, this.#tried);
-    this.#note(choice?.target ?? cluster.config.primary);
+    noteTarget(this.#request, cluster, choice?.target ?? cluster.config.primary);
     const refusal = cluster.deps.transport.refusal();
     if (refusal !== undefined) return this.#reply({ status: 503, reason: refusal, flags: 'UF' });
     if (choice === undefined) return this.#reply({ status: 503, reason: cluster.config.emptyReason, flags: 'UH' });
@@ -114,14 +129,6 @@ class Forwarding implements BodySink, AttemptOwner {
     this.#attempt = attempt;
     attempt.send(this.#request);
     if (body?.replay(attempt.sink) === true) attempt.resume();
-  }
-
-  #note(target: ChainTarget): void {
-    const { notes } = this.#request;
-    notes.cluster = this.#cluster.config.namePrefix + (target.Name ?? target.ID);
-    notes.service = target.Service;
-    notes.subset = target.ServiceSubset ?? '';
-    notes.datacenter = target.Datacenter ?? '';
   }
 
   /** A request holds one unit of the budget from its first retry until it is committed. */

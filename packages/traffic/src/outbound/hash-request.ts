@@ -3,8 +3,8 @@ import { type ChainLoadBalancer, HTTP_TOKEN, type Random } from '@lictor/protoco
 import { hashText } from '../balancer/hash.ts';
 import type { HttpLayer, HttpRequest } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';
+import { headerLines, queryValue, requestHeaderValues } from '../http/read-request.ts';
 import { EditedResponse } from './edited-response.ts';
-import { requestHeader } from './header-values.ts';
 
 type HashPolicy = NonNullable<ChainLoadBalancer['HashPolicies']>[number];
 /** Reads the value to hash. One that generates a cookie adds it to the headers of the response. */
@@ -12,7 +12,7 @@ type KeyReader = (request: HttpRequest, responseHeaders: HeaderList) => string |
 
 const COOKIE_PATH = /^[ -:<-~]*$/;
 
-/** Sets `notes.hash`, which decides on the split and the instance. Undefined without hash policies. */
+/** Sets `notes.hash`, which decides on the instance. Undefined without hash policies. */
 export function hashLayer(balancer: ChainLoadBalancer | undefined, random: Random, warn: Warn): HttpLayer | undefined {
   const policies = (balancer?.HashPolicies ?? []).map((policy) => ({ read: keyReader(policy, random, warn), isTerminal: policy.Terminal }));
   if (policies.length === 0) return undefined;
@@ -30,12 +30,15 @@ export function hashLayer(balancer: ChainLoadBalancer | undefined, random: Rando
 }
 
 function keyReader({ SourceIP, Field, FieldValue: name = '', CookieConfig }: HashPolicy, random: Random, warn: Warn): KeyReader {
-  if (SourceIP === true) return ({ caller }) => caller.host;
+  if (SourceIP === true) return ({ caller, notes }) => notes.forwardedFor ?? caller.host;
   if (Field === 'cookie') return cookieReader(name, CookieConfig, random, warn);
-  if (Field === 'query_parameter')
-    return ({ target }) => (target.includes('?') ? findValue(target.slice(target.indexOf('?') + 1).split('&'), name) : undefined);
+  if (Field === 'query_parameter') return ({ target }) => queryValue(target, name);
   const header = name.toLowerCase();
-  return (request) => requestHeader(request, header);
+  return (request) => {
+    // All lines of a repeated header count, in any order.
+    const values = requestHeaderValues(request, header);
+    return values.length > 1 ? values.toSorted().join('\n') : values[0];
+  };
 }
 
 function cookieReader(name: string, config: HashPolicy['CookieConfig'], random: Random, warn: Warn): KeyReader {
@@ -57,11 +60,7 @@ function cookieReader(name: string, config: HashPolicy['CookieConfig'], random: 
 }
 
 function findCookie(headers: HeaderList, name: string): string | undefined {
-  const lines = headers.filter((_, at) => at % 2 === 1 && headers[at - 1] === 'cookie');
-  const cookies = lines.flatMap((line) => line.split(';')).map((cookie) => cookie.trim());
-  return findValue(cookies, name)?.replaceAll('"', '') || undefined;
-}
-
-function findValue(pairs: readonly string[], name: string): string | undefined {
-  return pairs.find((pair) => pair.startsWith(`${name}=`))?.slice(name.length + 1);
+  const cookies = headerLines(headers, 'cookie').flatMap((line) => line.split(';').map((cookie) => cookie.trim()));
+  const value = cookies.find((cookie) => cookie.startsWith(`${name}=`))?.slice(name.length + 1);
+  return value?.replace(/^"(.*)"$/, '$1') || undefined;
 }

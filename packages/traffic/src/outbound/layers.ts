@@ -1,23 +1,22 @@
-import { type Faults, NS_PER_MS, type Warn } from '@lictor/mesh';
-import { type ChainDestination, type Clock, type DiscoveryChain, parseDuration, type Random, type ServiceRoute } from '@lictor/protocol';
-import { HASH_RANGE, rehash } from '../balancer/hash.ts';
+import { type Faults, NS_PER_MS } from '@lictor/mesh';
+import { type ChainDestination, type ChainLoadBalancer, type DiscoveryChain, parseDuration, type ServiceRoute } from '@lictor/protocol';
 import { weightedChoice } from '../balancer/policies.ts';
 import type { HttpHandler, HttpLayer } from '../http/exchange.ts';
+import { completeHeaders, RequestIds, trustForwardedFor } from '../http/forwarded.ts';
 import { replyLocally, stack } from '../http/local-reply.ts';
+import { stripInternalHeaders } from '../inbound/internal-headers.ts';
 import type { Cluster } from './cluster.ts';
 import { abortLayer, delayLayer } from './faults.ts';
-import { forwardTo } from './forward.ts';
+import { forwardTo, noteTargetLayer } from './forward.ts';
+import { grpcBridge } from './grpc-bridge.ts';
 import { hashLayer } from './hash-request.ts';
 import { type Mirror, mirrorLayer } from './mirror.ts';
-import { headerLayer } from './modify-headers.ts';
+import { type HeaderContext, headerLayer } from './modify-headers.ts';
 import { compileRetryPolicy } from './retry-policy.ts';
-import { createRouter } from './router.ts';
+import { createRouter, rewriteLayer } from './router.ts';
 import { timeoutLayer, type Timeouts } from './timeouts.ts';
 
-export interface LayerContext {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly warn: Warn;
+export interface LayerContext extends HeaderContext {
   readonly chain: DiscoveryChain;
   /** By the key of their resolver in the chain. */
   readonly clusters: ReadonlyMap<string, Cluster>;
@@ -25,46 +24,75 @@ export interface LayerContext {
 
 type Destination = NonNullable<ServiceRoute['Destination']>;
 
+interface Split {
+  readonly Definition: ChainDestination;
+  readonly NextNode: string;
+}
+
 export const NO_CHAIN = 'the discovery chain is incomplete';
 export const noChain: HttpHandler = (request, response) => replyLocally(request, response, { status: 503, reason: NO_CHAIN, flags: 'NC' });
 
-/** A request passes: delay, abort, mirror, and then in `chainHandler` router, hash, timeouts, splitter, headers, forwarding. */
+/** What a request passes before its chain, in this order. */
 export function upstreamHandler(routed: HttpHandler, faults: Faults, mirror: Mirror | undefined, context: LayerContext): HttpHandler {
   const { clock, random } = context;
-  return stackOf([delayLayer(faults, clock, random), abortLayer(faults, random), mirror && mirrorLayer(mirror, clock, random)], routed);
+  const layers = [delayLayer(faults, clock, random), abortLayer(faults, random), mirror && mirrorLayer(mirror, clock, random)];
+  return entryLayer(context)(stackOf(layers, routed));
 }
 
+/** Prepares the requests of the local application. A gateway has done that for those of its clients, by the settings of its listener. */
+function entryLayer({ chain, random }: LayerContext): HttpLayer {
+  const ids = new RequestIds(random);
+  const stripInternal = stripInternalHeaders([]);
+  return (next) => {
+    const bridged = chain.Protocol === 'grpc' ? grpcBridge(next) : next;
+    return (request, response) => {
+      if (request.caller.isExternal === true) return next(request, response);
+      stripInternal(request);
+      completeHeaders(request, 'http', ids);
+      trustForwardedFor(request);
+      return bridged(request, response);
+    };
+  };
+}
+
+/** A request passes the router, the splitter, and then the layers of `resolverHandler`. */
 export function chainHandler(context: LayerContext): HttpHandler {
   const { Nodes, StartNode } = context.chain;
   const start = Nodes[StartNode];
   if (start?.Type !== 'router') return routeHandler(StartNode, {}, context);
   const routes = start.Routes.map(({ Definition, NextNode }) => ({
     definition: Definition,
-    handler: routeHandler(NextNode, Definition.Destination ?? {}, context),
+    handler: routeHandler(NextNode, Definition, context),
   }));
   return createRouter(routes, context.warn);
 }
 
-function routeHandler(key: string, destination: Destination, context: LayerContext): HttpHandler {
-  const { chain, clock, random, warn } = context;
+/** The weights alone choose a split. A hash chooses only among that split's instances. */
+function routeHandler(key: string, route: ServiceRoute, context: LayerContext): HttpHandler {
+  const { chain, random } = context;
   const node = chain.Nodes[key];
   if (node === undefined || node.Type === 'router') return noChain;
-  const layers = [hashLayer(node.LoadBalancer, random, warn), timeoutLayer(timeoutsOf(destination, chain), clock)];
-  if (node.Type === 'resolver') return stackOf(layers, resolverHandler(key, {}, destination, context));
-  const handlers = node.Splits.map(({ Definition, NextNode }) => resolverHandler(NextNode, Definition, destination, context));
+  if (node.Type === 'resolver') return resolverHandler({ Definition: {}, NextNode: key }, route, node.LoadBalancer, context);
+  const handlers = node.Splits.map((split) => resolverHandler(split, route, node.LoadBalancer, context));
   const choose = weightedChoice(node.Splits.map(({ Weight = 0 }) => Weight));
-  return stackOf(layers, (request, response) => {
-    const { hash } = request.notes;
-    // Without a second hash, a split would get only one part of the ring of its instances.
-    const fraction = hash === undefined ? random.float() : rehash(hash, 1) / HASH_RANGE;
-    return (handlers[choose(fraction)] ?? noChain)(request, response);
-  });
+  return (request, response) => (handlers[choose(random.float())] ?? noChain)(request, response);
 }
 
-function resolverHandler(key: string, split: ChainDestination, destination: Destination, context: LayerContext): HttpHandler {
-  const cluster = context.clusters.get(key);
+/** The order is Envoy's: variables see the path before its rewrite, and the hash sees the request as the instance will. */
+function resolverHandler(split: Split, route: ServiceRoute, balancer: ChainLoadBalancer | undefined, context: LayerContext): HttpHandler {
+  const { chain, clock, random, warn } = context;
+  const { Destination: destination = {} } = route;
+  const cluster = context.clusters.get(split.NextNode);
   if (cluster === undefined) return noChain;
-  return stackOf([headerLayer([split, destination], context.clock, context.warn)], forwardTo(cluster, compileRetryPolicy(destination)));
+  const headers = headerLayer([split.Definition, destination], context);
+  const layers = [
+    headers && noteTargetLayer(cluster),
+    headers,
+    rewriteLayer(route, warn),
+    hashLayer(balancer, random, warn),
+    timeoutLayer(timeoutsOf(destination, chain), clock),
+  ];
+  return stackOf(layers, forwardTo(cluster, compileRetryPolicy(destination)));
 }
 
 /** As with Envoy, a resolver's timeout counts only when no router or splitter stands before it. A negative timeout means none. */

@@ -1,8 +1,10 @@
-import { canonicalisePath, type CanonicalRequest, compileRouteMatch, spellRulePath, type Warn } from '@lictor/mesh';
+import { type CanonicalRequest, compileRouteMatch, type Warn } from '@lictor/mesh';
+import { spellRoutePath } from '@lictor/mesh/internal';
 import type { ServiceRoute } from '@lictor/protocol';
-import type { HttpHandler, HttpRequest } from '../http/exchange.ts';
+import type { HttpHandler, HttpLayer, HttpRequest } from '../http/exchange.ts';
 import { setHeader } from '../http/headers.ts';
 import { replyLocally } from '../http/local-reply.ts';
+import { ORIGINAL_PATH, pathOf } from '../http/read-request.ts';
 
 export interface Route {
   readonly definition: ServiceRoute;
@@ -12,25 +14,40 @@ export interface Route {
 const NO_HEADERS: CanonicalRequest['headers'] = new Map();
 const PATH = /^\/[!-~]*$/;
 
-/** Passes a request to the first route that matches, and rewrites its path if the route says so. */
+/** Passes a request to the first route that matches. As in Envoy, routes see the path as it was sent. */
 export function createRouter(routes: readonly Route[], warn: Warn): HttpHandler {
   const needsHeaders = routes.some(({ definition }) => definition.Match?.HTTP?.Header !== undefined);
   const compiled = routes.map(({ definition, handler }, position) => ({
     position,
     handler,
     matches: compileMatch(definition, position, warn),
-    rewrite: compileRewrite(definition, warn),
   }));
   return (request, response) => {
-    const canonical = canonicalFormOf(request, needsHeaders);
-    const route = compiled.find(({ matches }) => matches(canonical));
+    const matched = matchedFormOf(request, needsHeaders);
+    const route = compiled.find(({ matches }) => matches(matched));
     if (route === undefined) return replyLocally(request, response, { status: 404, reason: 'no route matches', flags: 'NR' });
     request.notes.route = route.position;
-    if (route.rewrite !== undefined && request.target !== '*') {
-      setHeader(request.headers, 'x-envoy-original-path', request.target);
-      request.target = route.rewrite(canonical.path) + canonical.query;
-    }
     return route.handler(request, response);
+  };
+}
+
+/** Replaces the part of the target that a route has matched by its `PrefixRewrite`, and leaves every other byte. Undefined without one. */
+export function rewriteLayer({ Match, Destination }: ServiceRoute, warn: Warn): HttpLayer | undefined {
+  const replacement = Destination?.PrefixRewrite;
+  if (replacement === undefined) return undefined;
+  if (!PATH.test(replacement)) {
+    warn(`PrefixRewrite must be a path in printable ASCII, not ${JSON.stringify(replacement)}`);
+    return undefined;
+  }
+  const { PathExact, PathPrefix = '/', PathRegex } = Match?.HTTP ?? {};
+  const prefixLength = PathRegex === undefined ? spellRoutePath(PathExact ?? PathPrefix).length : undefined;
+  return (next) => (request, response) => {
+    const { target } = request;
+    if (target !== '*') {
+      setHeader(request.headers, ORIGINAL_PATH, target);
+      request.target = replacement + target.slice(prefixLength ?? pathOf(target).length);
+    }
+    return next(request, response);
   };
 }
 
@@ -43,29 +60,10 @@ function compileMatch({ Match }: ServiceRoute, position: number, warn: Warn): (r
   }
 }
 
-function compileRewrite({ Match, Destination }: ServiceRoute, warn: Warn): ((path: string) => string) | undefined {
-  const prefix = Destination?.PrefixRewrite;
-  if (prefix === undefined) return undefined;
-  const { length } = spellRulePath(Match?.HTTP?.PathExact ?? Match?.HTTP?.PathPrefix ?? '/');
-  if (PATH.test(prefix)) return Match?.HTTP?.PathRegex === undefined ? (path) => prefix + path.slice(length) : () => prefix;
-  warn(`PrefixRewrite must be a path in printable ASCII, not ${JSON.stringify(prefix)}`);
-  return undefined;
-}
-
-/** A path without a canonical form is matched as it is: whether it is acceptable is for the destination to decide. */
-function canonicalFormOf(request: HttpRequest, needsHeaders: boolean): CanonicalRequest {
+function matchedFormOf(request: HttpRequest, needsHeaders: boolean): CanonicalRequest {
   const { method, target } = request;
-  const mark = target.indexOf('?');
-  const sent = mark === -1 ? target : target.slice(0, mark);
-  const canonical = canonicalisePath(sent);
-  const { path, readings } = 'refused' in canonical ? { path: sent, readings: [sent] } : canonical;
-  return {
-    method,
-    path,
-    pathReadings: readings,
-    query: target.slice(sent.length),
-    headers: needsHeaders ? headerMap(request) : NO_HEADERS,
-  };
+  const path = pathOf(target);
+  return { method, path, pathReadings: [path], query: target.slice(path.length), headers: needsHeaders ? headerMap(request) : NO_HEADERS };
 }
 
 function headerMap({ authority, headers }: HttpRequest): CanonicalRequest['headers'] {

@@ -4,6 +4,7 @@ import type { DiscoveryChain, UpstreamSnapshot } from '@lictor/protocol';
 import type { Instance } from '../balancer/balancer.ts';
 import { weightedChoice } from '../balancer/policies.ts';
 import type { HttpHandler, ResponseSink } from '../http/exchange.ts';
+import type { VariableContext } from '../http/variables.ts';
 import type { Cluster, ClusterDeps } from './cluster.ts';
 import { Clusters, type OtherLoad, type TargetStatus } from './clusters.ts';
 import { type ConnectOptions, connectTo, unavailable } from './connect.ts';
@@ -34,7 +35,7 @@ export interface UpstreamStatus {
   readonly targets: readonly TargetStatus[];
 }
 
-export interface UpstreamDeps extends Omit<ClusterDeps, 'onAvoided'> {
+export interface UpstreamDeps extends Omit<ClusterDeps, 'onAvoided'>, VariableContext {
   /** Finds the `routed` handler of another upstream. */
   readonly mirrorTarget: (upstreamId: string) => HttpHandler | undefined;
 }
@@ -61,14 +62,14 @@ export class ChainUpstream implements Upstream {
   }
 
   update(snapshot: UpstreamSnapshot, origin: Origin): void {
-    const { clock, random, logger, mirrorTarget } = this.#deps;
+    const { clock, random, logger, mirrorTarget, environment } = this.#deps;
     const { Chain: chain, Mirror: mirrorId } = snapshot;
     const [known, problems] = [this.#problems, new Set<string>()];
     const warn = (problem: string): void => {
       if (!known.has(problem) && !problems.has(problem)) logger.warn('ignoring a setting', { problem });
       problems.add(problem);
     };
-    const context = { clock, random, chain, clusters: this.#clusters.byNode, warn };
+    const context = { clock, random, environment, chain, clusters: this.#clusters.byNode, warn };
     const settings = readUpstreamSettings(snapshot, context.warn);
     const mirror = { percent: settings.mirrorPercent, target: () => mirrorTarget(mirrorId), copies: this.#copies };
     this.#clusters.update(snapshot, settings, origin);

@@ -7,6 +7,8 @@ import { type ChainEdit, ChainUpstream, type Upstream } from './upstream.ts';
 export interface UpstreamsDeps extends TransportDeps {
   readonly random: Random;
   readonly logger: Logger;
+  /** What `%ENVIRONMENT(name)%` in a header's value may read. The default is nothing. */
+  readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
 }
 
 type OutboundSnapshot = Pick<ProxySnapshot, 'Datacenter' | 'Locality' | 'Upstreams'>;
@@ -76,10 +78,11 @@ export class Upstreams {
   }
 
   #add(id: string): ChainUpstream {
-    const { clock, random, logger } = this.#deps;
+    const { clock, random, logger, environment } = this.#deps;
     const upstream = new ChainUpstream({
       clock,
       random,
+      environment,
       logger: logger.with({ upstream: id }),
       transport: this.#transport,
       mirrorTarget: (other) => this.#byId.get(other)?.routed,

@@ -83,7 +83,7 @@ export class EdgePort {
       this.#tls?.isMisdirected(serverName, withoutPort(request.authority))
         ? telemetry.layer('inbound', service)(misdirected)(request, response)
         : this.#handler(request, response);
-    const caller = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0, peer: undefined, isExternal: true };
+    const caller = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0, peer: undefined, isExternal: true, socket };
     return serveHttp(socket, caller, handle, { clock: deps.clock, idleTimeoutMs: EDGE_LIMITS.idleMs });
   }
 

@@ -1,7 +1,7 @@
 import type { JwtProvider } from '@lictor/mesh';
 import type { HttpRequest } from '../../http/exchange.ts';
 import { removeHeader } from '../../http/headers.ts';
-import { pathOf } from '../screen.ts';
+import { pathOf } from '../../http/read-request.ts';
 
 /** A place in a request where a provider looks for its token. */
 export interface Location {
