@@ -9,6 +9,7 @@ const NEED_A_CURRENT_NODE = [
   'sdk/src/connect/grpc/index.ts',
   'sdk/src/connect/undici.ts',
   'testing/src/cluster/index.ts',
+  'testing/src/containers/index.ts',
   'agent/src/index.ts',
   'client-agent/src/index.ts',
   'gossip/src/index.ts',

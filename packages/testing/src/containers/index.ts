@@ -1,3 +1,5 @@
+import '@lictor/protocol/internal/check-node';
+
 export type { ClusterOptions } from './cluster-options.ts';
 export { LictorCluster } from './lictor-cluster.ts';
 export { LictorContainer } from './lictor-container.ts';
