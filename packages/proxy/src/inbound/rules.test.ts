@@ -83,8 +83,8 @@ describe('intentions', () => {
 
   it('forward the path that they have decided on', async () => {
     const callee = await Callee.start({ Intentions: denyWeb({ PathPrefix: '/admin' }) });
-    await callee.call('/admin/..//%70ublic?q=a\\b%2f');
-    expect(callee.seen[0]?.url).toBe('/public?q=a\\b%2f');
+    await callee.call('/admin/..//%70ublic/a%2bb?q=a\\b%2f');
+    expect(callee.seen[0]?.url).toBe('/public/a%2bb?q=a\\b%2f');
   });
 
   it('deny by any value of a header (CVE-2024-10006, CVE-2020-25017, CVE-2021-32777)', async () => {

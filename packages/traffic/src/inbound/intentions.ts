@@ -1,4 +1,5 @@
 import {
+  canonicalisePath,
   canonicaliseRequest,
   type CanonicalRequest,
   type CompiledIntentions,
@@ -13,25 +14,31 @@ import type { LocalReply } from '../http/local-reply.ts';
 import type { AuthenticatedPeer } from '../identity/authenticate.ts';
 import type { Tokens } from './jwt/providers.ts';
 import { pathOf } from '../http/read-request.ts';
+import type { Normalization } from './normalise.ts';
 import { badRequest } from './screen.ts';
 
 const NO_IDENTITY: LocalReply = { status: 403, reason: 'RBAC: access denied: this service requires mutual TLS' };
+const ESCAPED_SLASH = /%2f/gi;
+/** A segment that some servers take for nothing or for `..`. */
+const DOT_SEGMENT = /\/(?:\.+|\.*(?:;|%3b)[^/]*)(?:\/|$)/i;
 
 /** Decides about connections and requests by the intentions of one snapshot. */
 export class Intentions {
   readonly #compiled: CompiledIntentions;
   readonly #isPermissive: boolean;
   readonly #canonicalisesPaths: boolean;
+  readonly #keepsEscapedSlashes: boolean;
   readonly #consumers: ReadonlySet<string>;
   readonly #byPeer = new WeakMap<AuthenticatedPeer, Decision>();
 
-  /** @param comparesRawPaths the operator has turned normalisation off, so another spelling of a path escapes its rule, as with Envoy */
-  constructor(service: string, inbound: InboundSnapshot, comparesRawPaths: boolean) {
+  /** When the operator has turned normalisation off, another spelling of a path escapes its rule, as with Envoy */
+  constructor(service: string, inbound: InboundSnapshot, normalization: Normalization) {
     const defaultVerdict = inbound.DefaultAllow ? 'allow' : 'deny';
     this.#compiled = compileIntentions(service, inbound.Intentions, { defaultVerdict, defaultOrigin: 'acl', audit: inbound.Audit });
     this.#consumers = new Set(inbound.Peers?.map(({ PeerName }) => PeerName));
     this.#isPermissive = inbound.IsPermissive;
-    this.#canonicalisesPaths = !comparesRawPaths && inbound.Intentions.some(hasPathRule);
+    this.#canonicalisesPaths = normalization?.InsecureDisablePathNormalization !== true && inbound.Intentions.some(hasPathRule);
+    this.#keepsEscapedSlashes = normalization?.PathWithEscapedSlashesAction === 'KEEP_UNCHANGED';
   }
 
   /** The decision for a whole connection. With the layer `L7` it does not hold for the connection's requests. */
@@ -48,7 +55,7 @@ export class Intentions {
     return this.#compiled.decide(source);
   }
 
-  /** Returns the refusal, if any. The request is rewritten to the form that was decided on (CVE-2024-10005). */
+  /** Returns the refusal, if any. The decision holds for every spelling of the path, and empty segments are removed (CVE-2024-10005). */
   authorize(request: HttpRequest, tokens: Tokens): LocalReply | undefined {
     const { peer } = request.caller;
     if (peer === undefined) return this.#isPermissive ? undefined : NO_IDENTITY;
@@ -84,17 +91,31 @@ export class Intentions {
     const lines: [string, string][] = [['host', request.authority]];
     if (request.upgrade !== '') lines.push(['upgrade', request.upgrade]);
     for (let at = 0; at < request.headers.length; at += 2) lines.push([request.headers[at] ?? '', request.headers[at + 1] ?? '']);
-    const result = canonicaliseRequest({ method: request.method, target: this.#canonicalisesPaths ? path : '/', headers: lines });
+    const divided = this.#canonicalisesPaths && this.#keepsEscapedSlashes ? path.replace(ESCAPED_SLASH, '/') : path;
+    if (divided !== path && DOT_SEGMENT.test(divided)) return 'dot segment in a path with an encoded slash';
+    const result = canonicaliseRequest({ method: request.method, target: this.#canonicalisesPaths ? divided : '/', headers: lines });
     if (!result.ok) return result.reason;
     request.method = result.request.method;
-    if (this.#canonicalisesPaths) request.target = result.request.path + request.target.slice(path.length);
+    const query = request.target.slice(path.length);
+    const pathReadings = this.#canonicalisesPaths ? result.request.pathReadings : [path];
+    // As with Envoy, the application gets the escapes as they were sent.
+    if (this.#canonicalisesPaths) request.target = path.replace(/\/{2,}/g, '/') + query;
+    const decidedPath = this.#canonicalisesPaths ? result.request.path : path;
     // Rules that were written for Envoy may name pseudo-headers.
     const headers = new Map(result.request.headers)
       .set(':authority', [request.authority])
       .set(':method', [request.method])
-      .set(':path', [request.target]);
-    return { ...result.request, ...(!this.#canonicalisesPaths && { path, pathReadings: [path] }), headers, claims };
+      .set(':path', [decidedPath + query]);
+    const readings = divided === path ? pathReadings : [...pathReadings, ...readingsWithEscapedSlashes(path)];
+    return { ...result.request, path: decidedPath, pathReadings: readings, headers, claims };
   }
+}
+
+/** How servers read a path when they take `%2F` for a part of its segment, or decode it only after they have cut parameters and dots. */
+function readingsWithEscapedSlashes(path: string): readonly string[] {
+  const canonical = canonicalisePath(path.replace(ESCAPED_SLASH, '%252F'));
+  const readings = 'refused' in canonical ? [path] : canonical.readings;
+  return readings.flatMap((reading) => [reading.replaceAll('%252F', '%2F'), reading.replace(/(?:\/|%252F)+/g, '/')]);
 }
 
 /** The text begins with Envoy's, which clients match. */

@@ -2,13 +2,17 @@ import type { Mesh } from '@lictor/mesh';
 import { pathOf } from '../http/read-request.ts';
 import { badRequest, type Screen } from './screen.ts';
 
-type Normalization = NonNullable<NonNullable<Mesh['HTTP']>['Incoming']>['RequestNormalization'];
+export type Normalization = NonNullable<NonNullable<Mesh['HTTP']>['Incoming']>['RequestNormalization'];
 
 /** Most paths have nothing that a setting could change. */
 const UNUSUAL = /[%\\]|\/[./]/;
 const ESCAPED_SLASH = /%2f|%5c/gi;
+/** An escape of a letter, a digit or `-._~`, which means the same as the character (RFC 3986 section 6.2.2.2). */
+const NEEDLESS_ESCAPE = /%(?:2[de]|3\d|[46][1-9a-f]|5[\daf]|7[\dae])/gi;
+/** A percent sign that would begin an escape once those behind it are decoded. */
+const NESTED_ESCAPE = /%(?![\da-f]{2})(?=(?:[\da-f]|%3\d|%[46][1-6]){2})/gi;
 
-/** Applies the mesh entry's settings for paths as Envoy does. By default that resolves dot segments and refuses nothing. */
+/** Applies the mesh entry's settings for paths as Envoy does. By default that decodes needless escapes, resolves dot segments and refuses nothing. */
 export function normalisePath(settings: Normalization): Screen {
   const action = settings?.PathWithEscapedSlashesAction ?? '';
   return (request) => {
@@ -17,7 +21,7 @@ export function normalisePath(settings: Normalization): Screen {
     const unescaped = given.replace(ESCAPED_SLASH, decodeURIComponent);
     if (unescaped !== given && action === 'REJECT_REQUEST') return badRequest('encoded slash in path');
     let path = action.startsWith('UNESCAPE_') ? unescaped : given;
-    if (settings?.InsecureDisablePathNormalization !== true) path = resolveDotSegments(path);
+    if (settings?.InsecureDisablePathNormalization !== true) path = resolveDotSegments(decodeNeedlessEscapes(path));
     if (settings?.MergeSlashes === true) path = path.replace(/\/{2,}/g, '/');
     request.target = path + request.target.slice(given.length);
     if (unescaped === given || action !== 'UNESCAPE_AND_REDIRECT') return undefined;
@@ -40,14 +44,17 @@ export function screenUnderscores(settings: Normalization): Screen | undefined {
   };
 }
 
-/** RFC 3986 section 5.2.4, with backslashes as separators and `%2e` as a dot. */
+function decodeNeedlessEscapes(path: string): string {
+  return path.replace(NESTED_ESCAPE, '%25').replace(NEEDLESS_ESCAPE, decodeURIComponent);
+}
+
+/** RFC 3986 section 5.2.4, with backslashes as separators. */
 function resolveDotSegments(path: string): string {
   const segments: string[] = [];
   let endsWithDots = false;
   for (const segment of path.split(/[/\\]/).slice(1)) {
-    const plain = segment.replace(/%2e/gi, '.');
-    endsWithDots = plain === '.' || plain === '..';
-    if (plain === '..') segments.pop();
+    endsWithDots = segment === '.' || segment === '..';
+    if (segment === '..') segments.pop();
     if (!endsWithDots) segments.push(segment);
   }
   if (endsWithDots) segments.push('');

@@ -39,7 +39,7 @@ export function compilePolicy({ Service, Inbound, Mesh, Leaf }: ProxySnapshot, d
     HTTP?.SanitizeXForwardedClientCert === true ? undefined : forwardClientCert(Leaf.ServiceURI ?? ''),
     normalisePath(normalization),
   ].filter((screen) => screen !== undefined);
-  const intentions = new Intentions(Service, Inbound, normalization?.InsecureDisablePathNormalization === true);
+  const intentions = new Intentions(Service, Inbound, normalization);
   return { screens, jwt, intentions, rate: compileRate(Inbound, deps, former?.rate) };
 }
 

@@ -63,11 +63,12 @@ export function authorizeConnections(set: ResourceSet, inbound: InboundSnapshot)
 /** Puts normalisation, JWTs and intentions in front of a connection manager's own filters. */
 export function authorizeRequests(set: ResourceSet, inbound: InboundSnapshot, manager: HttpManager): HttpManager {
   const settings = set.mesh.HTTP?.Incoming?.RequestNormalization;
+  const requests = settings?.PathWithEscapedSlashesAction === 'KEEP_UNCHANGED' ? 'requests-with-escaped-slashes' : 'requests';
   const normalizes = settings?.InsecureDisablePathNormalization !== true;
   const rules = rbacRules(inbound, {
     trustDomain: set.snapshot.Roots.TrustDomain,
     datacenter: set.snapshot.Datacenter,
-    subject: normalizes ? 'requests' : 'raw-requests',
+    subject: normalizes ? requests : 'raw-requests',
   });
   const rbac = namedConfig('envoy.filters.http.rbac', 'envoy.extensions.filters.http.rbac.v3.RBAC', rules);
   return normalizeRequests(set, {

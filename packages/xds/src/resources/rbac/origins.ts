@@ -9,7 +9,7 @@ export interface RbacScope {
   readonly trustDomain: string;
   readonly datacenter: string;
   /** What the filter sees. The paths of raw requests are not normalised. */
-  readonly subject: 'connections' | 'requests' | 'raw-requests';
+  readonly subject: 'connections' | 'requests' | 'requests-with-escaped-slashes' | 'raw-requests';
 }
 
 /** A cluster whose services may call: ours, or a peer. */

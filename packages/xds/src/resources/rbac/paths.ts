@@ -15,31 +15,46 @@ const PARAMETERS = '(?:;|%3[bB])[^/]*';
 /** What some servers cut from the end of a segment. */
 const IGNORED_END = `(?:${DOT}+|${DOT}*${PARAMETERS})`;
 
-/** The path has only harmless escapes, and no segment that some servers take for nothing or for `..`. */
-export const IS_SOUND_PATH = allOf(
-  pathMatches(`(?i)(?:[^%]|${ASCII_ESCAPE}|${UTF8_ESCAPES})*`),
-  not(pathMatches(`.*/${IGNORED_END}(?:/.*)?`)),
-);
+/** With `KEEP_UNCHANGED`, a path may contain `%2F`, which some servers take for a slash. */
+const ANY_SLASH = '(?:/|%2[fF])';
 
-const HAS_OTHER_READING = pathMatches(`.*${IGNORED_END}(?:/.*)?`);
+/** The path has only harmless escapes, and no segment that some servers take for nothing or for `..`. */
+export function isSoundPath(keepsEscapedSlashes: boolean): Condition {
+  const slash = keepsEscapedSlashes ? ANY_SLASH : '/';
+  return allOf(
+    pathMatches(`(?i)(?:[^%]|${keepsEscapedSlashes ? '%2f|' : ''}${ASCII_ESCAPE}|${UTF8_ESCAPES})*`),
+    not(pathMatches(`.*${slash}${IGNORED_END}(?:${slash}.*)?`)),
+  );
+}
+
+const HAS_ESCAPED_SLASH = pathMatches('.*%2[fF].*');
 const HAS_ESCAPE = pathMatches('.*%.*');
 /** An escape of a letter, a digit or `-._~`. */
 const HAS_NEEDLESS_ESCAPE = pathMatches(`(?i).*%(?:2[de]|3[0-9]|[46][1-9a-f]|5[0-9af]|7[0-9ae]).*`);
 /** An escape of one of `!$&'()*+,:=@`, which the canonical form spells out. */
 const HAS_ESCAPED_DELIMITER = pathMatches('(?i).*%(?:2[146-9a-c]|3[ad]|40).*');
 
-export function pathCondition({ PathExact, PathPrefix, PathRegex }: IntentionHttpPermission, isDenial: boolean): Condition {
+export function pathCondition(
+  { PathExact, PathPrefix, PathRegex }: IntentionHttpPermission,
+  isDenial: boolean,
+  keepsEscapedSlashes: boolean,
+): Condition {
+  const hasOtherReading = pathMatches(`.*${IGNORED_END}(?:${keepsEscapedSlashes ? ANY_SLASH : '/'}.*)?`);
+  // A rule that denies has to match when any reading does.
+  const separator = isDenial && keepsEscapedSlashes ? `${ANY_SLASH}+` : '/';
   if (PathRegex !== '') {
     const escapes = tellsEscapesApart(PathRegex) && (isDenial ? HAS_ESCAPE : HAS_ESCAPED_DELIMITER);
-    const isDoubtful = anyOf(HAS_OTHER_READING, HAS_NEEDLESS_ESCAPE, escapes);
-    return isDenial ? anyOf(pathMatches(PathRegex), isDoubtful) : allOf(pathMatches(PathRegex), not(isDoubtful));
+    const isDoubtful = anyOf(hasOtherReading, HAS_NEEDLESS_ESCAPE, escapes);
+    if (isDenial) return anyOf(pathMatches(separator === '/' ? PathRegex : withSeparator(PathRegex, separator)), isDoubtful);
+    const mayDivide = keepsEscapedSlashes && !ignoresSegments(PathRegex) && HAS_ESCAPED_SLASH;
+    return allOf(pathMatches(PathRegex), not(anyOf(isDoubtful, mayDivide)));
   }
   if (PathExact === '' && (PathPrefix === '' || PathPrefix === '/')) return true;
   const spelled = spellRulePath(PathExact + PathPrefix);
   const segments = spelled.split('/').map((segment) => anySpelling(segment) + (isDenial && segment !== '' ? `${IGNORED_END}?` : ''));
-  const matches = pathMatches(segments.join('/') + (PathPrefix && '.*'));
+  const matches = pathMatches(segments.join(separator) + (PathPrefix && '.*'));
   // A rule that allows has to match every reading, and the other readings lack what servers cut.
-  return !isDenial && /;|\.(\/|$)/.test(spelled) ? allOf(matches, not(HAS_OTHER_READING)) : matches;
+  return !isDenial && /;|\.(\/|$)/.test(spelled) ? allOf(matches, not(hasOtherReading)) : matches;
 }
 
 /** The condition for a mesh with `InsecureDisablePathNormalization`. */
@@ -62,6 +77,17 @@ function anySpelling(segment: string): string {
 function tellsEscapesApart(pattern: string): boolean {
   const rest = pattern.replace(/\\[dw./-]|(?:\.|\[\^\/\])[*+]|\[(?:a-[a-z]|A-[A-Z]|\d-\d|[\w.])+-?\]|\{[\d,]+\}|\(\?:/g, '');
   return /[^\w\-~/()|?*+^$]/.test(rest);
+}
+
+/** Replaces the slashes of a usual pattern. For any other, a path with an escape is doubtful already. */
+function withSeparator(pattern: string, separator: string): string {
+  if (tellsEscapesApart(pattern)) return pattern;
+  return pattern.replace(/\[\^\/\]|\\?\//g, (text) => (text === '[^/]' ? text : `(?:${separator})`));
+}
+
+/** Whether the only wildcard that can match `%2F` is a final `.*`, so that the pattern also matches the path with a slash in its place. */
+function ignoresSegments(pattern: string): boolean {
+  return !tellsEscapesApart(pattern) && !/\[\^|\.[*+]/.test(pattern.replace(/\.\*\$?$/, ''));
 }
 
 function pathMatches(regex: string): Condition {

@@ -16,7 +16,7 @@ import { allOf, anyOf, type Condition, escapePattern, not } from './condition.ts
 import { compileInbound } from './handshake.ts';
 import { headerCondition, headerIs } from './headers.ts';
 import { type CallerOrigin, callerOrigins, type RbacScope } from './origins.ts';
-import { IS_SOUND_PATH, pathCondition, rawPathCondition } from './paths.ts';
+import { isSoundPath, pathCondition, rawPathCondition } from './paths.ts';
 
 type Principal = ProtoMessage<'envoy.config.rbac.v3.Principal'>;
 type Policy = ProtoMessage<'envoy.config.rbac.v3.Policy'>;
@@ -61,7 +61,12 @@ function waiverOf(inbound: InboundSnapshot, { subject }: RbacScope): Waiver {
 }
 
 function readablePaths({ Intentions }: InboundSnapshot, subject: RbacScope['subject']): Condition {
-  return subject !== 'requests' || !Intentions.some(hasPathRule) || IS_SOUND_PATH;
+  return (
+    subject === 'connections' ||
+    subject === 'raw-requests' ||
+    !Intentions.some(hasPathRule) ||
+    isSoundPath(subject === 'requests-with-escaped-slashes')
+  );
 }
 
 function policiesOf(origin: CallerOrigin, rules: InboundSnapshot, { subject }: RbacScope, waived: Waiver): [string, Policy][] {
@@ -110,7 +115,8 @@ function stepOf({ Action, HTTP, JWT }: IntentionPermission, subject: RbacScope['
   const methods = (HTTP?.Methods ?? []).map((exact) => headerIs(':method', { exact, ignore_case: !allows }));
   const matches = allOf(
     methods.length === 0 || anyOf(...methods),
-    HTTP === undefined || (subject === 'requests' ? pathCondition(HTTP, !allows) : rawPathCondition(HTTP)),
+    HTTP === undefined ||
+      (subject === 'raw-requests' ? rawPathCondition(HTTP) : pathCondition(HTTP, !allows, subject === 'requests-with-escaped-slashes')),
     ...(HTTP?.Header ?? []).map((header) => headerCondition(header, !allows)),
     JWT === undefined || hasToken(JWT),
   );
