@@ -13,7 +13,9 @@ x-agent: &agent
 # Commands that are run in a server's container use the management token. Requests to its API do not.
 x-server: &server
   <<: *agent
-  environment: &management { CONSUL_HTTP_TOKEN_FILE: /lictor/secrets/management.token }
+  environment:
+    <<: &management { CONSUL_HTTP_TOKEN_FILE: /lictor/secrets/management.token }
+    LICTOR_LOCAL_CONFIG: 'server_rejoin_age_max = "${LICTOR_REJOIN_AGE_MAX:-168h}"'
 
 x-sidecar: &sidecar
   <<: *agent

@@ -34,7 +34,7 @@ data:
       }
     }
 ---
-# Only agents may connect to the ports of Raft, RPC and gossip.
+# Only agents may connect to the ports of Raft, RPC and gossip, and only pods with the label for Prometheus to the API.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -52,6 +52,12 @@ spec:
         - { port: 8300, protocol: TCP }
         - { port: 8301, protocol: TCP }
         - { port: 8301, protocol: UDP }
+    - from:
+        - namespaceSelector: {}
+          podSelector:
+            matchLabels: { lictor-metrics: "yes" }
+      ports:
+        - { port: 8500, protocol: TCP }
 ---
 # This configuration has no ACLs, so only pods with the label may use their node's agent.
 apiVersion: networking.k8s.io/v1

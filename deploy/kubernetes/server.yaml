@@ -7,6 +7,10 @@ data:
   server.hcl: |
     server           = true
     bootstrap_expect = 3
+    # A server that is being replaced keeps its vote. Otherwise it would return without one, and the next restart would end the quorum.
+    autopilot { min_quorum = 3 }
+    # Other pods may only read from the API, for Prometheus.
+    http_config { allow_write_http_from = ["127.0.0.0/8", "::1/128"] }
 ---
 # Gives the servers names before they are ready, because they need them to find each other.
 apiVersion: v1
@@ -69,23 +73,29 @@ spec:
       containers:
         - name: lictor
           image: lictor:dev
-          args: ["agent", "-node=$(POD_NAME)", "-advertise=$(POD_IP)", "-config-dir=/lictor/role", "-config-dir=/lictor/secrets"]
+          args: ["agent", "-node=$(POD_NAME)", "-advertise=$(POD_IP)", '-hcl=addresses { http = "0.0.0.0" }', "-config-dir=/lictor/role", "-config-dir=/lictor/secrets"]
           env:
             - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
+            - { name: LICTOR_RAFT_ADDRESS, value: "$(POD_IP):8300" }
           ports:
+            - { name: http, containerPort: 8500 }
             - { name: server, containerPort: 8300 }
             - { name: serf-lan-tcp, containerPort: 8301 }
             - { name: serf-lan-udp, containerPort: 8301, protocol: UDP }
-          # A server is ready when it knows a leader. The HTTP API listens only on the pod's loopback.
+          # The API opens when the server has loaded its data, which may take ten minutes. It needs no leader for that.
+          startupProbe:
+            tcpSocket: { port: http }
+            periodSeconds: 5
+            failureThreshold: 120
+          # A server is ready when it knows a leader and has a vote. A rollout stops the next server only then.
           readinessProbe:
-            exec: { command: ["node", "/opt/lictor/healthcheck.mjs"] }
+            exec: { command: ["node", "/opt/lictor/healthcheck.mjs", "--voter"] }
             periodSeconds: 5
             timeoutSeconds: 4
           # Liveness checks only the port, because a server without a leader must not be restarted.
           livenessProbe:
             tcpSocket: { port: serf-lan-tcp }
-            initialDelaySeconds: 30
             periodSeconds: 10
             failureThreshold: 6
           securityContext:

@@ -10,7 +10,7 @@ scrape_configs:
     params: { format: [prometheus] }
     static_configs:
       - targets: [127.0.0.1:8500]
-  # On Kubernetes, every client agent of deploy/kubernetes. The servers' API listens only on their loopback.
+  # On Kubernetes, every agent of deploy/kubernetes. Prometheus' pod needs the labels `lictor-metrics` and `lictor-mesh`, both "yes".
   - job_name: lictor-pods
     metrics_path: /v1/agent/metrics
     params: { format: [prometheus] }

@@ -44,6 +44,7 @@ describe('deploy/compose', () => {
     expect(load('config/server/server.hcl')).toMatchObject({
       server: true,
       bootstrapExpect: 3,
+      serverSettings: { autopilot: { MinQuorum: 3 } },
       aclEnabled: true,
       aclDefaultPolicy: 'deny',
     });

@@ -152,7 +152,11 @@ describe('deploy/kubernetes', () => {
     const withoutTls = { '/config/common.hcl': common['/config/common.hcl']?.replace(/ {0,4}tls \{[^]*/, '') ?? '' };
     const load = (role: string) =>
       loadTexts({ ...withoutTls, '/config/data.hcl': 'data_dir = "/lictor/data"', ...texts(role) }, { isDevMode: false });
-    expect(load('lictor-server')).toMatchObject({ server: true, bootstrapExpect: replicas });
+    expect(load('lictor-server')).toMatchObject({
+      server: true,
+      bootstrapExpect: replicas,
+      serverSettings: { autopilot: { MinQuorum: replicas } },
+    });
     expect(load('lictor-client')).toMatchObject({ server: false });
     const names = [...(common['/config/common.hcl'] ?? '').matchAll(/"([\w.-]+\.svc)"/g)].map(([, name]) => name);
     expect(names).toEqual(Array.from({ length: replicas }, (_, at) => `${servers.metadata.name}-${at}.${serviceName}.lictor.svc`));

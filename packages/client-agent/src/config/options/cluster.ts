@@ -54,6 +54,7 @@ export const clusterOptions = [
   option('disable_coordinates', 'bool', 'Disable network coordinates.', { default: false }),
   option('server_name', 'string', 'Expect this name in server certificates.', inert),
   option('server_rejoin_age_max', 'duration', 'Refuse to start a server that was stopped for longer than this. At least 6h.', {
+    flag: 'server-rejoin-age-max',
     default: '168h',
   }),
   option('primary_gateways', 'strings', 'Use these mesh gateways of the primary datacenter.', { flag: 'primary-gateway' }),

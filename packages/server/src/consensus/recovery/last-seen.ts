@@ -12,6 +12,8 @@ export interface LastSeenDeps {
 /** The same name as in Consul, whose documentation tells operators to delete this file. */
 const FILE = 'server_metadata.json';
 const SAVE_EVERY_MS = 3_600_000;
+/** Ten years. */
+const ANY_AGE = '87600h';
 
 /**
  * Records when this server last ran. A server that was stopped for longer than `server_rejoin_age_max` refuses to start, because the others may
@@ -36,7 +38,10 @@ export class LastSeen {
     const age = formatDuration(this.#maxAgeMs);
     throw new LictorError(
       'rejected',
-      `refusing to rejoin cluster because server has been offline for more than the configured server_rejoin_age_max (${age}) - consider wiping your data dir, or delete ${FILE} there to go on with what it holds`,
+      `refusing to rejoin cluster because server has been offline for more than the configured server_rejoin_age_max (${age}) - consider wiping your data dir, ` +
+        'but only if the other servers have kept running. If all servers were off, keep the data: ' +
+        `start each once with -server-rejoin-age-max=${ANY_AGE} added to its command, ` +
+        `or in deploy/compose run: LICTOR_REJOIN_AGE_MAX=${ANY_AGE} docker-compose up -d`,
     );
   }
 
