@@ -31,6 +31,8 @@ export const opaque = (): Schema<Record<string, unknown>> => record(unknown());
 export const pointer = <T>(field: Schema<T>): OptionalSchema<T> => tag({ json: 'present' }, optional(field));
 /** An optional field that is null in JSON when it is absent. */
 export const nullPointer = <T>(field: Schema<T>): OptionalSchema<T> => always(optional(field));
+/** An optional block that takes effect by its presence alone, so that an empty one is not stored (see `config-entry/empty-values.ts`). */
+export const toggle = <T>(field: Schema<T>): OptionalSchema<T> => tag({ isToggle: true }, pointer(field));
 
 /** Fields of every config entry. */
 export const commonFields = {

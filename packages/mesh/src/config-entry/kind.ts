@@ -1,4 +1,5 @@
 import { type ConfigEntryKind, schema } from '@lictor/protocol';
+import { withoutEmptyBlocks } from './empty-values.ts';
 
 /** The fields and rules of one kind of config entry. */
 export interface KindRules<T> {
@@ -6,7 +7,7 @@ export interface KindRules<T> {
   readonly schema: schema.Schema<T>;
   /** Fills in defaults, in place. @throws LictorError for what cannot be normalised */
   readonly normalise?: (entry: T) => void;
-  /** @throws LictorError `rejected`, with Consul's message */
+  /** Checks the entry, in which empty blocks are absent. @throws LictorError `rejected`, with Consul's message */
   readonly validate: (entry: T) => void;
   /** The name of the only entry of a kind whose JSON has no Name in Consul. */
   readonly fixedName?: string;
@@ -27,6 +28,7 @@ export interface KindDefinition {
 
 export function defineKind<T>(rules: KindRules<T>): KindDefinition {
   const encode = schema.encoder(rules.schema);
+  const type = schema.typeOf(rules.schema);
   return {
     kind: rules.kind,
     ...(rules.fixedName !== undefined && { fixedName: rules.fixedName }),
@@ -34,8 +36,9 @@ export function defineKind<T>(rules: KindRules<T>): KindDefinition {
     parse: (decodeWith) => {
       const entry = decodeWith(rules.schema);
       rules.normalise?.(entry);
-      rules.validate(entry);
-      return encode(entry as schema.Immutable<T>) as Record<string, unknown>;
+      rules.validate(withoutEmptyBlocks(type, entry, () => true));
+      const stored = withoutEmptyBlocks(type, entry, ({ isToggle = false }) => isToggle);
+      return encode(stored as schema.Immutable<T>) as Record<string, unknown>;
     },
   };
 }

@@ -16,10 +16,12 @@ import {
 } from '@lictor/protocol';
 import { contentHash } from '../content-hash.ts';
 import { joinProblems, quote, rejected } from '../problems.ts';
+import { isAbsentMember } from './empty-values.ts';
 import { KINDS } from './kinds/index.ts';
 
 /** Fields that clients send back after a read. They are ignored and computed again. */
 const DERIVED_FIELDS = ['Hash', 'CreateIndex', 'ModifyIndex'];
+const DECODING: DecodeOptions = { unknownKeys: 'error', weak: true, isAbsent: isAbsentMember };
 
 /**
  * Decodes a config entry from a request or file (CamelCase or snake_case keys, HCL blocks or JSON), fills in defaults and validates it. The
@@ -27,7 +29,7 @@ const DERIVED_FIELDS = ['Hash', 'CreateIndex', 'ModifyIndex'];
  * @throws LictorError `invalid-argument` when it cannot be decoded, `rejected` when it violates a rule
  */
 export function parseConfigEntry(input: Readonly<Record<string, unknown>>): ConfigEntry {
-  return parseEntry(input, { unknownKeys: 'error', weak: true });
+  return parseEntry(input, DECODING);
 }
 
 /** The parsed text of a config entry. */
@@ -41,7 +43,7 @@ export interface ConfigEntrySource extends schema.DecodeSource {
  */
 export function parseWrittenConfigEntry(input: Readonly<Record<string, unknown>>, source: ConfigEntrySource): ConfigEntry {
   try {
-    return parseEntry(input, { unknownKeys: 'error', weak: true, source });
+    return parseEntry(input, { ...DECODING, source });
   } catch (error) {
     if (!(error instanceof LictorError)) throw error;
     if (!(error.cause instanceof DecodeError)) {

@@ -1,5 +1,5 @@
 import { intentionJwtRequirement, intentionPermission, schema } from '@lictor/protocol';
-import { boolean, commonFields, integer, kept, list, MAX_ITEMS, object, pointer, record, string } from '../fields.ts';
+import { boolean, commonFields, integer, kept, list, MAX_ITEMS, object, pointer, record, string, toggle } from '../fields.ts';
 
 /** One source of a `service-intentions` entry. */
 export const intentionSourceSchema = object({
@@ -23,7 +23,7 @@ export const serviceIntentionsSchema = object({
   ...commonFields,
   Audit: schema.optional(boolean()),
   Sources: kept(schema.list(intentionSourceSchema, MAX_ITEMS)),
-  JWT: pointer(intentionJwtRequirement),
+  JWT: toggle(intentionJwtRequirement),
 });
 export type ServiceIntentions = schema.Infer<typeof serviceIntentionsSchema>;
 export type IntentionSourceFields = ServiceIntentions['Sources'][number];

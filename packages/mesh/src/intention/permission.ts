@@ -50,7 +50,7 @@ function compilePermission(permission: IntentionPermission): PermissionMatcher {
       (methods.size === 0 || methods.has(request.method)) &&
       path(request, quantifier) &&
       headers.every((header) => header(request.headers, quantifier)) &&
-      (permission.JWT === undefined || satisfiesJwt(permission.JWT, request)),
+      (!permission.JWT?.Providers.length || satisfiesJwt(permission.JWT, request)),
   };
 }
 

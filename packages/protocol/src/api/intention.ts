@@ -33,7 +33,7 @@ export type IntentionJwtRequirement = Infer<typeof intentionJwtRequirement>;
 export const intentionPermission = object({
   Action: always(string()),
   HTTP: optional(httpPermission),
-  JWT: optional(intentionJwtRequirement),
+  JWT: tag({ isToggle: true }, optional(intentionJwtRequirement)),
 });
 export type IntentionPermission = Infer<typeof intentionPermission>;
 

@@ -48,6 +48,11 @@ export interface DecodeOptions {
   readonly weak?: boolean;
   /** The text that the value (its `plain` form) was read from. */
   readonly source?: DecodeSource;
+  /**
+   * Whether a member of an object, at any depth, is read as if it were absent. `type` is that of its field, or undefined for an unknown key.
+   * Default: none is.
+   */
+  readonly isAbsent?: (key: string, value: unknown, type: SchemaType | undefined) => boolean;
 }
 
 /** The parts of a parsed text that decoding needs. */

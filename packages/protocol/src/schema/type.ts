@@ -47,6 +47,8 @@ export interface FieldTags {
   readonly since?: number;
   /** False for a field that Consul leaves out of its content hashes. */
   readonly isHashed?: boolean;
+  /** True for an optional block of a config entry that takes effect by its presence alone. It is not stored when it sets nothing. */
+  readonly isToggle?: boolean;
 }
 
 /** What holds for an object's JSON as a whole. */

@@ -1,13 +1,15 @@
 import type { schema } from '@lictor/protocol';
 import { quote, rejected } from '../../problems.ts';
-import { boolean, commonFields, integer, kept, list, object, pointer, port, string } from '../../fields.ts';
+import { boolean, commonFields, integer, kept, list, object, pointer, port, string, toggle } from '../../fields.ts';
 import { defineKind } from '../kind.ts';
+import { gatewayJwt } from './common.ts';
 import { validateMeta } from './meta.ts';
 import { resourceReference, status } from './resource-reference.ts';
 import { gatewayTls, sds, validateTlsParameters } from './tls-parameters.ts';
 import { gatewayLimits, validateGatewayLimits } from './upstream-config.ts';
 
-// `Override` and `Default` contain JWT settings, which are an Enterprise feature.
+/** The JWT settings of a listener are an Enterprise feature, so only empty ones are accepted. */
+const listenerPolicy = toggle(object({ JWT: toggle(gatewayJwt) }));
 const listener = object({
   Name: kept(string()),
   Hostname: kept(string()),
@@ -15,12 +17,14 @@ const listener = object({
   Protocol: kept(string()),
   TLS: object({
     Certificates: kept(list(resourceReference)),
-    SDS: pointer(sds),
+    SDS: toggle(sds),
     MaxVersion: kept(string()),
     MinVersion: kept(string()),
     CipherSuites: kept(list(string())),
   }),
   MaxRequestHeadersKB: pointer(integer()),
+  Override: listenerPolicy,
+  Default: listenerPolicy,
 });
 
 /** `TLS`, `SDS`, `Defaults`, `ExtAuthz` and `MaxRequestHeadersKB` exist since Consul 2.x. */
@@ -97,6 +101,7 @@ function validateSds(entry: ApiGateway, listener: Listener): void {
 }
 
 function validateListener(listener: Listener): void {
+  if ((listener.Override ?? listener.Default) !== undefined) throw rejected('api-gateway jwt validation is a consul enterprise feature');
   if (!PROTOCOLS.includes(listener.Protocol)) {
     throw rejected(`unsupported listener protocol ${quote(listener.Protocol)}, must be one of 'tcp', 'http', 'http2', or 'grpc'`);
   }

@@ -27,6 +27,8 @@ export const envoyExtensions = list(
   }),
 );
 export const headerModifiers = object({ Add: record(string()), Set: record(string()), Remove: list(string()) });
+/** The JWT requirement of an API gateway's listener or route, which only Consul Enterprise enforces. */
+export const gatewayJwt = object({ Providers: list(opaque()) });
 
 const MUTUAL_TLS_MODES = ['', 'strict', 'permissive'];
 

@@ -9,12 +9,13 @@ import {
   nanoseconds,
   nullPointer,
   object,
-  opaque,
   pointer,
   record,
   string,
+  toggle,
 } from '../../fields.ts';
 import { defineKind } from '../kind.ts';
+import { gatewayJwt } from './common.ts';
 import { isDomainName, isHttpMethod, validateMeta } from './meta.ts';
 import { normaliseParents, resourceReference, status, validateParents } from './resource-reference.ts';
 import { gatewayServiceTls } from './tls-parameters.ts';
@@ -40,7 +41,7 @@ const filters = object({
     }),
   ),
   TimeoutFilter: nullPointer(object({ RequestTimeout: kept(nanoseconds()), IdleTimeout: kept(nanoseconds()) })),
-  JWT: nullPointer(opaque()),
+  JWT: kept(toggle(gatewayJwt)),
   ExtProc: list(extProc),
   ExtAuthz: pointer(object({ Enabled: kept(boolean()) })),
 });

@@ -1,6 +1,6 @@
 import type { schema } from '@lictor/protocol';
 import { joinProblems, quote, rejected } from '../../problems.ts';
-import { boolean, commonFields, integer, kept, list, nanoseconds, object, pointer, string } from '../../fields.ts';
+import { boolean, commonFields, integer, kept, list, nanoseconds, object, pointer, string, toggle } from '../../fields.ts';
 import { defineKind } from '../kind.ts';
 import { requireName, validateMeta } from './meta.ts';
 
@@ -15,10 +15,10 @@ const remote = object({
   JWKSCluster: pointer(
     object({
       DiscoveryType: string(),
-      TLSCertificates: pointer(
+      TLSCertificates: toggle(
         object({
-          CaCertificateProviderInstance: pointer(object({ InstanceName: string(), CertificateName: string() })),
-          TrustedCA: pointer(object({ Filename: string(), EnvironmentVariable: string(), InlineString: string(), InlineBytes: string() })),
+          CaCertificateProviderInstance: toggle(object({ InstanceName: string(), CertificateName: string() })),
+          TrustedCA: toggle(object({ Filename: string(), EnvironmentVariable: string(), InlineString: string(), InlineBytes: string() })),
         }),
       ),
       ConnectTimeout: nanoseconds(),
@@ -28,17 +28,17 @@ const remote = object({
 
 export const jwtProviderSchema = object({
   ...commonFields,
-  JSONWebKeySet: pointer(object({ Local: pointer(object({ JWKS: string(), Filename: string() })), Remote: pointer(remote) })),
+  JSONWebKeySet: pointer(object({ Local: toggle(object({ JWKS: string(), Filename: string() })), Remote: toggle(remote) })),
   Issuer: string(),
   Audiences: list(string()),
   Locations: list(
     object({
-      Header: pointer(object({ Name: string(), ValuePrefix: string(), Forward: boolean() })),
-      QueryParam: pointer(object({ Name: string() })),
-      Cookie: pointer(object({ Name: string() })),
+      Header: toggle(object({ Name: string(), ValuePrefix: string(), Forward: boolean() })),
+      QueryParam: toggle(object({ Name: string() })),
+      Cookie: toggle(object({ Name: string() })),
     }),
   ),
-  Forwarding: pointer(object({ HeaderName: string(), PadForwardPayloadHeader: kept(boolean()) })),
+  Forwarding: toggle(object({ HeaderName: string(), PadForwardPayloadHeader: kept(boolean()) })),
   ClockSkewSeconds: integer(),
   CacheConfig: pointer(object({ Size: integer() })),
 });

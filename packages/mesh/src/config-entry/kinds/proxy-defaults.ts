@@ -1,7 +1,7 @@
-import { LictorError, type schema } from '@lictor/protocol';
+import { LictorError, schema } from '@lictor/protocol';
 import { findMetaProblems, joinProblems, quote, rejected } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
-import { commonFields, kept, object, opaque, pointer, string } from '../../fields.ts';
+import { commonFields, kept, list, object, opaque, pointer, string } from '../../fields.ts';
 import { validateLocalityMode } from './load-balancer.ts';
 import {
   accessLogs,
@@ -25,7 +25,7 @@ export const proxyDefaultsSchema = object({
   Expose: expose,
   AccessLogs: accessLogs,
   EnvoyExtensions: envoyExtensions,
-  FailoverPolicy: pointer(object({ Mode: string() })),
+  FailoverPolicy: pointer(object({ Mode: string(), Regions: schema.optional(list(string())) })),
   PrioritizeByLocality: pointer(object({ Mode: string() })),
 });
 export type ProxyDefaults = schema.Infer<typeof proxyDefaultsSchema>;

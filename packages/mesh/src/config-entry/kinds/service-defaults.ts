@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import type { schema } from '@lictor/protocol';
 import { findMetaProblems, joinProblems, rejected } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
-import { commonFields, integer, kept, list, object, pointer, port, string } from '../../fields.ts';
+import { commonFields, integer, kept, list, object, pointer, port, string, toggle } from '../../fields.ts';
 import { envoyExtensions, expose, findExtensionProblems, meshGateway, transparentProxy, validateMutualTlsMode } from './common.ts';
 import { findRateLimitProblems, rateLimitsSchema } from './rate-limits.ts';
 import { findUpstreamConfigProblems, normaliseUpstreamConfig, upstreamConfig } from './upstream-config.ts';
@@ -17,7 +17,7 @@ export const serviceDefaultsSchema = object({
   Expose: expose,
   ExternalSNI: string(),
   UpstreamConfig: pointer(object({ Overrides: list(upstreamConfig), Defaults: pointer(upstreamConfig) })),
-  Destination: pointer(object({ Addresses: list(string()), Port: port() })),
+  Destination: toggle(object({ Addresses: list(string()), Port: port() })),
   MaxInboundConnections: integer(),
   LocalConnectTimeoutMs: integer(),
   LocalRequestTimeoutMs: integer(),

@@ -1,7 +1,7 @@
 import { formatDuration, isSameName, type schema } from '@lictor/protocol';
 import { FilterError, parseExpression } from '../../filter/index.ts';
 import { quote, rejected } from '../../problems.ts';
-import { boolean, commonFields, duration, list, object, pointer, record, string } from '../../fields.ts';
+import { boolean, commonFields, duration, list, object, pointer, record, string, toggle } from '../../fields.ts';
 import { defineKind } from '../kind.ts';
 import { loadBalancer, validateLoadBalancer, validateLocalityMode } from './load-balancer.ts';
 import { requireName, validateMeta } from './meta.ts';
@@ -19,7 +19,7 @@ const entrySchema = object({
   ...commonFields,
   DefaultSubset: string(),
   Subsets: record(object({ Filter: string(), OnlyPassing: boolean() })),
-  Redirect: pointer(object({ ...target, SamenessGroup: string() })),
+  Redirect: toggle(object({ ...target, SamenessGroup: string() })),
   Failover: record(
     object({
       Service: string(),
@@ -89,7 +89,6 @@ function validateRedirect(entry: ServiceResolver, redirect: Redirect): void {
     if (redirect[field] !== '') throw rejected(`Redirect: Setting ${field} requires Consul Enterprise`);
   }
   if (Object.keys(entry.Failover).length > 0) throw rejected('Redirect and Failover cannot both be set');
-  if (Object.values(redirect).every((value) => value === '')) throw rejected('Redirect is empty');
   if (redirect.Peer !== '' && redirect.ServiceSubset !== '') throw rejected('Redirect.Peer cannot be set with Redirect.ServiceSubset');
   if (redirect.Peer !== '' && redirect.Datacenter !== '') throw rejected('Redirect.Peer cannot be set with Redirect.Datacenter');
   if (redirect.Service === '') {

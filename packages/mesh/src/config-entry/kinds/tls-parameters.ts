@@ -1,18 +1,18 @@
 import { rejected } from '../../problems.ts';
-import { boolean, kept, list, object, pointer, string } from '../../fields.ts';
+import { boolean, kept, list, object, string, toggle } from '../../fields.ts';
 
 /** The Envoy secret discovery service from which a gateway gets its certificate. */
 export const sds = object({ ClusterName: string(), CertResource: string() });
 /** The TLS settings of a gateway or of one of its listeners. */
 export const gatewayTls = object({
   Enabled: kept(boolean()),
-  SDS: pointer(sds),
+  SDS: toggle(sds),
   TLSMinVersion: string(),
   TLSMaxVersion: string(),
   CipherSuites: list(string()),
 });
 /** The TLS settings for one service of a gateway. */
-export const gatewayServiceTls = object({ SDS: pointer(sds) });
+export const gatewayServiceTls = object({ SDS: toggle(sds) });
 
 const VERSIONS = ['TLS_AUTO', 'TLSv1_0', 'TLSv1_1', 'TLSv1_2', 'TLSv1_3'];
 /** Cipher suites can be configured only with these minimum versions, because those of TLS 1.3 are fixed. */

@@ -23,7 +23,7 @@ describe.each<[string, readonly (readonly [Fields, string])[]]>([
       [{ Meta: { k: longValue } }, 'Meta value for key "k" exceeds maximum length 512'],
       [{ MutualTLSMode: 'x' }, 'Invalid MutualTLSMode "x". Must be one of "", "strict", or "permissive".'],
       [{ BalanceInboundConnections: 'x' }, 'invalid value for balance_inbound_connections: x'],
-      [{ UpstreamConfig: {}, Destination: {} }, 'UpstreamConfig and Destination are mutually exclusive for service defaults'],
+      [{ UpstreamConfig: { Defaults: { Protocol: 'tcp' } }, Destination: { Port: 80 } }, 'UpstreamConfig and Destination are mutually exclusive for service defaults'],
       [{ UpstreamConfig: { Overrides: [{}] } }, 'error in upstream override for : Name is required'],
       [{ UpstreamConfig: { Overrides: [{ Name: '*' }] } }, 'Wildcard name is not supported'],
       [{ UpstreamConfig: { Defaults: { Name: 'x' } } }, 'error in upstream defaults: Name must be empty'],
@@ -79,7 +79,6 @@ describe.each<[string, readonly (readonly [Fields, string])[]]>([
     [
       [{ DefaultSubset: 'x' }, 'DefaultSubset "x" is not a valid subset'],
       [{ Subsets: { 'A!': {} } }, 'Subset "A!" is invalid'],
-      [{ Redirect: {} }, 'Redirect is empty'],
       [{ Redirect: { ServiceSubset: 'v1' } }, 'Redirect.ServiceSubset defined without Redirect.Service'],
       [{ Redirect: { Service: 'a', Namespace: 'x' } }, 'Redirect: Setting Namespace requires Consul Enterprise'],
       [{ Redirect: { Service: 'a' }, Failover: { '*': { Service: 'b' } } }, 'Redirect and Failover cannot both be set'],
@@ -212,9 +211,9 @@ describe.each<[string, readonly (readonly [Fields, string])[]]>([
     'jwt-provider',
     [
       [{}, 'JSONWebKeySet is required'],
-      [{ JSONWebKeySet: {} }, 'must specify exactly one of Local or Remote JSON Web key set'],
+      [{ JSONWebKeySet: { Local: { JWKS: 'eyJh' }, Remote: { URI: 'a' } } }, 'must specify exactly one of Local or Remote JSON Web key set'],
       [{ JSONWebKeySet: { Local: { JWKS: '!' } } }, 'JWKS must be valid base64 encoded string'],
-      [{ JSONWebKeySet: { Remote: {} } }, 'Remote JWKS URI is required'],
+      [{ JSONWebKeySet: { Remote: { RequestTimeoutMs: 1 } } }, 'Remote JWKS URI is required'],
       [
         { JSONWebKeySet: { Local: { JWKS: 'eyJh' } }, Locations: [{}] },
         'must set exactly one of: JWT location header, query param or cookie',
@@ -235,7 +234,7 @@ describe.each<[string, readonly (readonly [Fields, string])[]]>([
       ],
       [{ Sources: [{ Name: 'a', Permissions: [{ Action: 'x' }] }] }, "Sources[0].Permissions[0].Action must be set to 'allow' or 'deny'"],
       [{ Sources: [{ Name: 'a', Permissions: [{ Action: 'deny' }] }] }, 'Sources[0].Permissions[0].HTTP is required'],
-      [{ Sources: [{ Name: 'a', Permissions: [{ Action: 'deny', HTTP: {} }] }] }, 'Sources[0].Permissions[0].HTTP should not be empty'],
+      [{ Sources: [{ Name: 'a', Permissions: [{ Action: 'deny', HTTP: {} }] }] }, 'Sources[0].Permissions[0].HTTP is required'],
       [
         { Sources: [{ Name: 'a', Permissions: [{ Action: 'deny', HTTP: { PathRegex: '(' } }] }] },
         'PathRegex is not a valid regular expression',

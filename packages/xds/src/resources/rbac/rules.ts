@@ -118,7 +118,7 @@ function stepOf({ Action, HTTP, JWT }: IntentionPermission, subject: RbacScope['
     HTTP === undefined ||
       (subject === 'raw-requests' ? rawPathCondition(HTTP) : pathCondition(HTTP, !allows, subject === 'requests-with-escaped-slashes')),
     ...(HTTP?.Header ?? []).map((header) => headerCondition(header, !allows)),
-    JWT === undefined || hasToken(JWT),
+    !JWT?.Providers.length || hasToken(JWT),
   );
   return { allows, matches };
 }
