@@ -1,11 +1,11 @@
 import type { schema } from '@lictor/protocol';
 import { quote, rejected } from '../../problems.ts';
-import { boolean, integer, list, nanoseconds, object, pointer, string } from '../../fields.ts';
+import { boolean, integer, list, nanoseconds, object, pointer, string, toggle } from '../../fields.ts';
 
 export const loadBalancer = object({
   Policy: string(),
-  RingHashConfig: pointer(object({ MinimumRingSize: integer(), MaximumRingSize: integer() })),
-  LeastRequestConfig: pointer(object({ ChoiceCount: integer() })),
+  RingHashConfig: toggle(object({ MinimumRingSize: integer(), MaximumRingSize: integer() })),
+  LeastRequestConfig: toggle(object({ ChoiceCount: integer() })),
   HashPolicies: list(
     object({
       Field: string(),

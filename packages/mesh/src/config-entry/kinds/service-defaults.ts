@@ -22,7 +22,7 @@ export const serviceDefaultsSchema = object({
   LocalConnectTimeoutMs: integer(),
   LocalRequestTimeoutMs: integer(),
   BalanceInboundConnections: string(),
-  RateLimits: pointer(rateLimitsSchema),
+  RateLimits: toggle(rateLimitsSchema),
   EnvoyExtensions: envoyExtensions,
 });
 export type ServiceDefaults = schema.Infer<typeof serviceDefaultsSchema>;

@@ -23,7 +23,10 @@ describe.each<[string, readonly (readonly [Fields, string])[]]>([
       [{ Meta: { k: longValue } }, 'Meta value for key "k" exceeds maximum length 512'],
       [{ MutualTLSMode: 'x' }, 'Invalid MutualTLSMode "x". Must be one of "", "strict", or "permissive".'],
       [{ BalanceInboundConnections: 'x' }, 'invalid value for balance_inbound_connections: x'],
-      [{ UpstreamConfig: { Defaults: { Protocol: 'tcp' } }, Destination: { Port: 80 } }, 'UpstreamConfig and Destination are mutually exclusive for service defaults'],
+      [
+        { UpstreamConfig: { Defaults: { Protocol: 'tcp' } }, Destination: { Port: 80 } },
+        'UpstreamConfig and Destination are mutually exclusive for service defaults',
+      ],
       [{ UpstreamConfig: { Overrides: [{}] } }, 'error in upstream override for : Name is required'],
       [{ UpstreamConfig: { Overrides: [{ Name: '*' }] } }, 'Wildcard name is not supported'],
       [{ UpstreamConfig: { Defaults: { Name: 'x' } } }, 'error in upstream defaults: Name must be empty'],
@@ -211,7 +214,10 @@ describe.each<[string, readonly (readonly [Fields, string])[]]>([
     'jwt-provider',
     [
       [{}, 'JSONWebKeySet is required'],
-      [{ JSONWebKeySet: { Local: { JWKS: 'eyJh' }, Remote: { URI: 'a' } } }, 'must specify exactly one of Local or Remote JSON Web key set'],
+      [
+        { JSONWebKeySet: { Local: { JWKS: 'eyJh' }, Remote: { URI: 'a' } } },
+        'must specify exactly one of Local or Remote JSON Web key set',
+      ],
       [{ JSONWebKeySet: { Local: { JWKS: '!' } } }, 'JWKS must be valid base64 encoded string'],
       [{ JSONWebKeySet: { Remote: { RequestTimeoutMs: 1 } } }, 'Remote JWKS URI is required'],
       [

@@ -12,7 +12,12 @@ export const SAMPLE_ENTRIES: readonly SampleEntry[] = [
   { Kind: 'proxy-defaults', Name: 'global', Config: { protocol: 'http' } },
   { Kind: 'mesh' },
   { Kind: 'service-defaults', Name: 'db', Protocol: 'tcp' },
-  { Kind: 'service-defaults', Name: 'web', Protocol: 'http', UpstreamConfig: { Overrides: [{ Name: 'api' }], Defaults: { Limits: { MaxConnections: 7 } } } },
+  {
+    Kind: 'service-defaults',
+    Name: 'web',
+    Protocol: 'http',
+    UpstreamConfig: { Overrides: [{ Name: 'api' }], Defaults: { Limits: { MaxConnections: 7 } } },
+  },
   { Kind: 'service-defaults', Name: 'outside', Destination: { Addresses: ['example.org'], Port: 80 } },
   {
     Kind: 'service-resolver',
@@ -23,7 +28,14 @@ export const SAMPLE_ENTRIES: readonly SampleEntry[] = [
   },
   { Kind: 'service-resolver', Name: 'spare' },
   { Kind: 'service-resolver', Name: 'old', Redirect: { Service: 'spare' } },
-  { Kind: 'service-splitter', Name: 'api', Splits: [{ Weight: 60, ServiceSubset: 'v1' }, { Weight: 40, Service: 'spare' }] },
+  {
+    Kind: 'service-splitter',
+    Name: 'api',
+    Splits: [
+      { Weight: 60, ServiceSubset: 'v1' },
+      { Weight: 40, Service: 'spare' },
+    ],
+  },
   {
     Kind: 'service-router',
     Name: 'api',
