@@ -2,3 +2,4 @@
 export { escapeFormat, type FormatPart, type FormatVariable, parseFormat } from './proxy-settings/format.ts';
 export { hiddenShare, largestShare } from './acl/hidden.ts';
 export { headerValuesOf, spellRoutePath } from './discovery-chain/match-route.ts';
+export { parsePolicy } from './acl/parse-rules.ts';

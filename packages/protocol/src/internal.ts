@@ -1,2 +1,3 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
-export type {};
+export { RepeatedValues } from './encoding/hcl/document.ts';
+export { parseTolerantInput } from './encoding/input-text.ts';

@@ -2,7 +2,7 @@ import { ACL_RESOURCES } from '@lictor/protocol';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseDenial, permissionDenied, permissionDeniedById } from './denial.ts';
-import { parseRules } from './parse-rules.ts';
+import { parsePolicy, parseRules } from './parse-rules.ts';
 import { Permissions } from './permissions.ts';
 import { formatRule } from './rule.ts';
 import { globalRules, POLICY_TEMPLATES, renderTemplate } from './templates.ts';
@@ -25,13 +25,34 @@ describe('rules', () => {
       'p.hcl:3:3: Invalid node policy "list": expected one of read, write, deny',
     ],
     ['service "a" { intentions = "read" }', 'the rule for "a" has no policy'],
-    ['key { policy = "read" }', 'expected a block with a name'],
-    ['namespace "a" { acl = "read" }', 'namespace rules belong to Consul Enterprise'],
+    ['key { policy = "deny" }', 'expected a block with a name'],
+    ['namespace "a" { acl = "deny" }', 'namespace rules belong to Consul Enterprise'],
     ['key "a" { policy = "deny" policy = "write" }', 'already set'],
-    ['key "a" { policy = "deny" Policy = "write" }', 'policy is set twice'],
-    ['{ "acl": "deny", "acl": "write" }', 'p.hcl:1:18'],
+    ['key "a" { policy = "deny" Policy = "write" }', 'set twice'],
+    ['{ "acl": "deny", "acl": "write" }', 'p.hcl:1:3: the value is set twice'],
+    ['service "a" { policy = "write" intention = "DENY" }', 'a part that denies cannot be skipped'],
   ])('%j are refused', (text, detail) => {
     expect(() => parseRules(text, 'p.hcl')).toThrow(expect.objectContaining({ detail: expect.stringContaining(detail) }));
+  });
+
+  it.each([
+    ['key "a" { policy = "read" intention = "read" }', 'Rules:1:27: unknown key "intention": expected one of policy (skipped)'],
+    ['key "a" { policy = "read" } kv "b" { policy = "write" }', 'unknown key "kv"'],
+    ['key "a" { policy = "read" } namespace_prefix "" { acl = "write" }', 'belong to Consul Enterprise (skipped)'],
+    ['key "a" { policy = "read" } node { policy = "write" }', 'expected a block with a name'],
+    ['{ "key": { "a": { "policy": "write", "policy": "read" } } }', 'duplicate key "policy"'],
+    ['{ "key": { "a": { "policy": "read" }, }, "acl": null }', 'a comma after the last member'],
+  ])('%j are read with a warning', (text, warning) => {
+    const { rules, warnings } = parsePolicy(text);
+    expect(rules.map(formatRule)).toEqual(['key "a" { policy = "read" }']);
+    expect(warnings[0]).toContain(warning);
+  });
+
+  it('under a repeated JSON key all hold', () => {
+    const rules = parseRules(
+      '{ "key": { "a": { "policy": "deny" }, "a": { "policy": "read" } }, "key": [{ "b": { "policy": "write" } }] }',
+    );
+    expect(rules.map(({ name, level }) => `${name} ${level}`)).toEqual(['a deny', 'a read', 'b write']);
   });
 
   it('of the old syntax become prefixes', () => {

@@ -32,12 +32,24 @@ export function parseInputJson(text: string, file: string): InputDocument {
   return located(file, () => parseJsonValue(text, { filename: file, bigIntegers: true, isUnbounded: true }));
 }
 
+/**
+ * Parses HCL or JSON, and also accepts the faults of JSON that Consul's reader of policies accepts. `tolerate` is told of each. The values of
+ * a repeated key are `RepeatedValues`.
+ * @throws InputError with file, line and column
+ */
+export function parseTolerantInput(text: string, file: string, tolerate: (fault: InputError) => void): HclDocument {
+  return located(file, () => parseHcl(text, { filename: file, tolerate: (error) => tolerate(inputErrorOf(error, file)) }));
+}
+
+function inputErrorOf(error: HclError, file: string): InputError {
+  const { reason, line, column, key } = error;
+  return new InputError(reason, { file, line, column, key }, { cause: error });
+}
+
 function located<T>(file: string, parse: () => T): T {
   try {
     return parse();
   } catch (error) {
-    if (!(error instanceof HclError)) throw error;
-    const { reason, line, column, key } = error;
-    throw new InputError(reason, { file, line, column, key }, { cause: error });
+    throw error instanceof HclError ? inputErrorOf(error, file) : error;
   }
 }

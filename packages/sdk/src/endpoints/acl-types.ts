@@ -45,7 +45,10 @@ export interface TokenInput
   readonly ExpirationTTL?: string;
 }
 
-export type ApiPolicy = InJson<AclPolicy, { readonly Datacenters?: readonly string[] | null }>;
+export type ApiPolicy = InJson<AclPolicy, { readonly Datacenters?: readonly string[] | null }> & {
+  /** The parts of the rules that are skipped, each with its line and column. Absent when there are none, and in lists. */
+  readonly Warnings?: readonly string[];
+};
 export type PolicySummary = Omit<ApiPolicy, 'Rules'>;
 export type PolicyInput = Sparse<Pick<ApiPolicy, 'Name' | 'Description' | 'Rules' | 'Datacenters'>, 'Description' | 'Rules'>;
 

@@ -28,6 +28,8 @@ const FEATURES = {
   peering: 3,
   /** Intentions, their entries and the mesh entry have the switches of audit mode. */
   'audit-mode': 3,
+  /** Policies may have parts that are skipped with a warning. Earlier servers cannot resolve a token that has such a policy. */
+  'tolerant-policies': 4,
 } as const;
 
 /** The highest feature level that this version knows. The first release knows none and has level 0. */

@@ -26,6 +26,9 @@ export interface InputDocument<T = unknown> {
 /** A decoded configuration text. */
 export type HclDocument = InputDocument<Record<string, unknown>>;
 
+/** The values of a key that a JSON object has more than once, in the order of the text. */
+export class RepeatedValues extends Array<unknown> {}
+
 /** The offsets and spellings of the members of every object and list, recorded by the parsers. */
 export class Positions {
   readonly #offsets = new Map<object, Map<string, number>>();

@@ -1,5 +1,5 @@
 import { characterHint, guessFormat, showCharacter, wordHint } from './characters.ts';
-import { createDocument, type HclDocument, type InputDocument, Positions } from './document.ts';
+import { createDocument, type HclDocument, type InputDocument, Positions, RepeatedValues } from './document.ts';
 import { type JsonOptions, type ParseOptions, Source } from './source.ts';
 
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
@@ -102,16 +102,34 @@ class JsonParser {
       if (this.#source.text[keyAt] !== '"') throw this.#unexpected('looking for beginning of object key string');
       const key = this.#parseString();
       this.#source.countKey(keyAt);
-      if (key in out) throw this.#source.errorAt(keyAt, `duplicate key ${JSON.stringify(key)}`);
+      if (key in out) this.#source.tolerate(keyAt, `duplicate key ${JSON.stringify(key)}`);
       this.#skipSpace();
       if (!this.#take(':')) throw this.#unexpected('after object key');
       this.#skipSpace();
       this.#positions.record(out, key, keyAt);
-      out[key] = this.#parseValue(depth + 1, out, key);
+      const value = this.#parseValue(depth + 1, out, key);
+      out[key] = key in out ? this.#repeat(out[key], value, keyAt) : value;
       this.#skipSpace();
       if (this.#close('}')) return out;
       if (!this.#take(',')) throw this.#unexpected('after object key:value pair');
+      if (this.#closeAfterComma('}')) return out;
     }
+  }
+
+  #repeat(earlier: unknown, value: unknown, offset: number): RepeatedValues {
+    const values = earlier instanceof RepeatedValues ? earlier : RepeatedValues.of(earlier);
+    this.#positions.record(values, values.length, offset);
+    values.push(value);
+    return values;
+  }
+
+  #closeAfterComma(char: string): boolean {
+    if (!this.#source.isTolerant) return false;
+    const commaAt = this.#at - 1;
+    this.#skipSpace();
+    const isClosed = this.#close(char);
+    if (isClosed) this.#source.tolerate(commaAt, 'a comma after the last member');
+    return isClosed;
   }
 
   #parseList(depth: number): unknown[] {
@@ -128,6 +146,7 @@ class JsonParser {
       this.#skipSpace();
       if (this.#close(']')) return out;
       if (!this.#take(',')) throw this.#unexpected('after array element');
+      if (this.#closeAfterComma(']')) return out;
     }
   }
 

@@ -10,6 +10,10 @@ export interface ParseOptions {
   readonly filename?: string;
   /** Disables the limits for length and keys, for data of the user who runs the command. Depth is still limited. */
   readonly isUnbounded?: boolean;
+  /**
+   * Accepts what HCL 1 accepts in JSON, a repeated key and a comma after the last member, and is told of each. Default: both are errors.
+   */
+  readonly tolerate?: (error: HclError) => void;
 }
 
 export interface JsonOptions extends ParseOptions {
@@ -22,6 +26,7 @@ export class Source {
   readonly text: string;
   readonly filename: string;
   readonly #isUnbounded: boolean;
+  readonly #tolerate: ParseOptions['tolerate'];
   #lineStarts: number[] | undefined;
   #keys = 0;
 
@@ -30,6 +35,7 @@ export class Source {
     this.text = text;
     this.filename = options.filename ?? '';
     this.#isUnbounded = options.isUnbounded ?? false;
+    this.#tolerate = options.tolerate;
     if (text.length > MAX_TEXT_LENGTH && !this.#isUnbounded)
       throw new HclError(`text exceeds ${MAX_TEXT_LENGTH} characters`, { line: 1, column: 1 }, this.filename);
   }
@@ -52,6 +58,17 @@ export class Source {
 
   errorAt(offset: number, reason: string, key = ''): HclError {
     return new HclError(reason, this.positionOf(offset), this.filename, key);
+  }
+
+  get isTolerant(): boolean {
+    return this.#tolerate !== undefined;
+  }
+
+  /** @throws HclError unless the caller tolerates it */
+  tolerate(offset: number, reason: string): void {
+    const error = this.errorAt(offset, reason);
+    if (this.#tolerate === undefined) throw error;
+    this.#tolerate(error);
   }
 
   /** @throws HclError for an integer that would lose digits and for a number out of range */

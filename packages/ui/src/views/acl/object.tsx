@@ -12,7 +12,7 @@ import { Diff } from '../../components/diff.tsx';
 import { Form, TextArea, TextField } from '../../components/fields.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { type NamedLink, Page } from '../../components/page.tsx';
-import { Facts, Time } from '../../components/values.tsx';
+import { Facts, Notice, Time } from '../../components/values.tsx';
 import { path } from '../../text/path.ts';
 import { describeGrants, GrantFields, type Grants } from './grants.tsx';
 
@@ -45,9 +45,9 @@ export function AclObjectPage({ tab, id }: { tab: Tab; id: string }) {
 function StoredObject({ tab, id, parents }: { tab: Tab; id: string; parents: readonly NamedLink[] }) {
   const noun = NOUNS[tab];
   const target = path`/v1/acl/${noun}/${id}`;
-  const answer = useLive<AclObject>(target);
+  const answer = useLive<AclObject & { readonly Warnings?: readonly string[] }>(target);
   // The secret goes to the clipboard on request, and never into the page or a command.
-  const { SecretID: secret, ...stored } = answer.value ?? {};
+  const { SecretID: secret, Warnings = [], ...stored } = answer.value ?? {};
   const title = stored.Name || stored.Description || id;
   const actions = answer.value && (
     <>
@@ -80,6 +80,11 @@ function StoredObject({ tab, id, parents }: { tab: Tab; id: string; parents: rea
                 Grants: describeGrants(stored).join(', '),
               }}
             />
+            {Warnings.map((warning) => (
+              <Notice key={warning} tone="warn">
+                {warning}
+              </Notice>
+            ))}
             <ObjectForm tab={tab} target={target} stored={stored} />
           </>
         )}

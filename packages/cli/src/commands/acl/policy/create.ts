@@ -1,9 +1,9 @@
 import { withErrorPrefix } from '../../../framework/command.ts';
 import { stringFlag } from '../../../framework/flag-types.ts';
 import { defineAclCommand, requireFlags } from '../shared/command.ts';
-import { outputFlags, show } from '../shared/output.ts';
+import { outputFlags } from '../shared/output.ts';
 import { loadRules, policyFlags } from './input.ts';
-import { renderPolicy } from './render.ts';
+import { showPolicy } from './render.ts';
 
 export const command = defineAclCommand({
   synopsis: 'Create a policy',
@@ -26,6 +26,6 @@ Usage: {program} acl policy create [options]
       Datacenters: flags['valid-datacenter'],
     };
     const created = await withErrorPrefix('Failed to create new policy', () => client().acl.policies.create(input));
-    show(call, created, renderPolicy);
+    showPolicy(call, created);
   },
 });

@@ -2,8 +2,8 @@ import { withErrorPrefix } from '../../../framework/command.ts';
 import { stringFlag } from '../../../framework/flag-types.ts';
 import { defineAclCommand } from '../shared/command.ts';
 import { idFlag, selectedId } from '../shared/ids.ts';
-import { outputFlags, show } from '../shared/output.ts';
-import { renderPolicy } from './render.ts';
+import { outputFlags } from '../shared/output.ts';
+import { showPolicy } from './render.ts';
 
 export const command = defineAclCommand({
   synopsis: 'Show a policy',
@@ -19,6 +19,6 @@ Usage: {program} acl policy read [options]
     const { client, query } = call;
     const id = await selectedId(call, 'policy');
     const { value } = await withErrorPrefix(`Error reading policy "${id}"`, () => client().acl.policies.read(id, query));
-    show(call, value, renderPolicy);
+    showPolicy(call, value);
   },
 });

@@ -1,5 +1,12 @@
 import type { ApiPolicy, PolicySummary } from '@lictor/sdk';
-import { type Field, fieldLines, metaFields, section } from '../shared/output.ts';
+import { printError } from '../../../framework/io.ts';
+import { type Field, fieldLines, metaFields, section, show } from '../shared/output.ts';
+
+/** Prints a policy, and its warnings on standard error. */
+export function showPolicy(call: Parameters<typeof show>[0], policy: ApiPolicy): void {
+  show(call, policy, renderPolicy);
+  for (const warning of policy.Warnings ?? []) printError(call.io, `Warning: ${warning}`);
+}
 
 export function renderPolicy(policy: ApiPolicy, showsMeta: boolean): string[] {
   return [...fieldLines([['ID', policy.ID], ['Name', policy.Name], ...details(policy, showsMeta)]), 'Rules:', policy.Rules];

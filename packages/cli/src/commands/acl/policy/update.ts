@@ -2,9 +2,9 @@ import { withErrorPrefix } from '../../../framework/command.ts';
 import { stringFlag } from '../../../framework/flag-types.ts';
 import { defineAclCommand, noMergeFlag, sets } from '../shared/command.ts';
 import { idFlag, selectedId } from '../shared/ids.ts';
-import { outputFlags, show } from '../shared/output.ts';
+import { outputFlags } from '../shared/output.ts';
 import { loadRules, policyFlags } from './input.ts';
-import { renderPolicy } from './render.ts';
+import { showPolicy } from './render.ts';
 
 export const command = defineAclCommand({
   synopsis: 'Change a policy',
@@ -35,6 +35,6 @@ Usage: {program} acl policy update [options]
       ...(sets(call, 'valid-datacenter') && { Datacenters: flags['valid-datacenter'] }),
     };
     const updated = await withErrorPrefix(`Error updating policy "${id}"`, () => client().acl.policies.update(id, input));
-    show(call, updated, renderPolicy);
+    showPolicy(call, updated);
   },
 });

@@ -17,8 +17,13 @@ export function readAcl<M extends ReadMethod>(
 }
 
 /** @param failure the words before the cause in the 400 for a malformed body, which differ between Consul's endpoints */
-export function readAclBody<T>(request: ApiRequest, as: schema.Schema<T>, failure = 'Failed to decode request body'): Promise<T> {
-  return readJsonBody(request, as, { fail: (reason) => badRequest(`${failure}: ${reason}`) });
+export function readAclBody<T>(
+  request: ApiRequest,
+  as: schema.Schema<T>,
+  failure = 'Failed to decode request body',
+  ignoredKeys: readonly string[] = [],
+): Promise<T> {
+  return readJsonBody(request, as, { ignoredKeys, fail: (reason) => badRequest(`${failure}: ${reason}`) });
 }
 
 /** The id or name at the end of the path. */

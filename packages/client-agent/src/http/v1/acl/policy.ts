@@ -1,4 +1,5 @@
-import { aclPolicy } from '@lictor/protocol';
+import { parsePolicy } from '@lictor/mesh/internal';
+import { type AclPolicy, aclPolicy, InputError } from '@lictor/protocol';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import { encodeJson } from '../../reply/encode-json.ts';
@@ -20,23 +21,23 @@ export const aclPolicyRoutes = [
 ] as const satisfies readonly Route[];
 
 async function set(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
-  const sent = await readAclBody(request, aclPolicy, 'Policy decoding failed');
+  const sent = await readAclBody(request, aclPolicy, 'Policy decoding failed', ['Warnings']);
   if (request.pathSuffix === '' && sent.ID !== '') throw badRequest('Cannot specify the ID when creating a new policy');
   const ID = matchingSuffix(request, sent.ID, 'Policy ID');
   const stored = await write('ACL.PolicySet', { ...sent, ID }, request, deps);
-  return jsonReply(encodeJson(policyJson(stored), request.indent));
+  return jsonReply(encodeJson(withWarnings(stored), request.indent));
 }
 
 async function read(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { value, meta } = await readAcl('ACL.PolicyRead', { id: requireSuffix(request, 'policy ID'), name: '' }, request, deps);
-  return jsonReply(encodeJson(policyJson(mustExist(value, 'policy')), request.indent), metaHeaders(meta));
+  return jsonReply(encodeJson(withWarnings(mustExist(value, 'policy')), request.indent), metaHeaders(meta));
 }
 
 async function readByName(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   // Consul's Go client escapes the slash of a name such as builtin/global-read-only twice.
   const name = requireSuffix(request, 'policy Name').replace(/%2f/i, '/');
   const { value, meta } = await readAcl('ACL.PolicyRead', { id: '', name }, request, deps);
-  return jsonReply(encodeJson(policyJson(mustExist(value, 'policy')), request.indent), metaHeaders(meta));
+  return jsonReply(encodeJson(withWarnings(mustExist(value, 'policy')), request.indent), metaHeaders(meta));
 }
 
 async function remove(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
@@ -47,4 +48,20 @@ async function remove(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { value, meta } = await readAcl('ACL.PolicyList', {}, request, deps);
   return jsonReply(await serializePolicies(value, request.indent), metaHeaders(meta));
+}
+
+/** Adds Lictor's own field `Warnings` to a policy that has parts which are skipped. */
+function withWarnings(policy: AclPolicy): unknown {
+  const Warnings = warningsOf(policy.Rules);
+  return Warnings.length === 0 ? policyJson(policy) : { ...(policyJson(policy) as object), Warnings };
+}
+
+function warningsOf(rules: string): readonly string[] {
+  try {
+    return parsePolicy(rules).warnings;
+  } catch (error) {
+    // A later version may have stored rules that this agent cannot read. The policy must stay readable, so that it can be mended.
+    if (error instanceof InputError) return [error.detail];
+    throw error;
+  }
 }

@@ -1,13 +1,15 @@
-import { parseRules } from '@lictor/mesh';
+import { parsePolicy } from '@lictor/mesh/internal';
 import { type AclPolicy, InputError, LictorError, randomUuid } from '@lictor/protocol';
 import { BUILT_IN_POLICIES } from '../../../acl/built-ins.ts';
 import type { AclLeader } from '../../../acl/leader.ts';
 import { findLinked } from '../../../acl/links.ts';
 import { checkDatacenters, checkSize, rejected, toRow } from '../../../acl/rows.ts';
 import { ACL_POLICY_DELETE, ACL_POLICY_SET } from '../../../fsm/commands/acl.ts';
+import { hasFeature } from '../../../fsm/features.ts';
 import { isUuid } from '../../../fsm/prepared-query/guards.ts';
 import { aclPoliciesTable } from '../../../state/tables/acl.ts';
 import { rowKey } from '../../../state/tables/keys.ts';
+import type { StateReader } from '../../../state/types.ts';
 import type { ReadEndpoints, WriteEndpoints } from '../../types.ts';
 import { timed } from '../shared/wrappers.ts';
 
@@ -27,6 +29,7 @@ export function createAclPolicyWrites(acl: AclLeader) {
     'ACL.PolicySet': timed<'ACL.PolicySet'>('acl.policy.upsert', async (policy, context) => {
       if (!acl.isPrimary) return acl.passOn('ACL.PolicySet', policy, context.options);
       checkPolicy(policy);
+      checkRules(policy.Rules, context.reader());
       const { ID, Name, Description, Rules, Datacenters } = policy;
       const row: AclPolicy = { ID: rowKey(ID) || randomUuid(context.random), ...toRow({ Name, Description, Rules, Datacenters }) };
       const { index, result } = await context.propose<AclPolicy>(ACL_POLICY_SET, { row, isUpdate: ID !== '' });
@@ -52,9 +55,14 @@ function checkPolicy({ ID, Name, Rules, Datacenters }: AclPolicy): void {
     if (Rules !== builtIn.Rules) throw rejected(`Changing the Rules for the builtin ${builtIn.Name} policy is not permitted`);
   }
   checkDatacenters(Datacenters);
-  checkSize('Rules', Rules, MAX_RULES_BYTES);
+}
+
+function checkRules(rules: string, reader: StateReader): void {
+  checkSize('Rules', rules, MAX_RULES_BYTES);
   try {
-    parseRules(Rules);
+    const [warning] = parsePolicy(rules).warnings;
+    if (warning !== undefined && !hasFeature(reader, 'tolerant-policies'))
+      throw rejected(`These ACL rules can be stored once all servers run a version that tolerates this: ${warning}`);
   } catch (thrown) {
     throw thrown instanceof InputError ? rejected(`Failed to parse ACL rules: ${thrown.detail}`) : thrown;
   }
