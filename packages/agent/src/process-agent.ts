@@ -15,7 +15,7 @@ import {
   startHttpApi,
   startMetrics,
 } from '@lictor/client-agent';
-import { API_VERSION, type Clock, type Logger } from '@lictor/protocol';
+import { API_VERSION, type Clock, joinHostPort, type Logger } from '@lictor/protocol';
 import { systemRandom } from '@lictor/protocol/system';
 import type { PoolDeps } from './gossip/create-pool.ts';
 import { type Gossip, startGossip } from './gossip/index.ts';
@@ -210,7 +210,7 @@ async function startHttp(
   });
   for (const { scheme, host, port, socketPath } of http.addresses) {
     options.logger.info('Starting server', {
-      address: socketPath ?? `${host}:${port}`,
+      address: socketPath ?? joinHostPort(host ?? '', port ?? 0),
       network: socketPath === undefined ? 'tcp' : 'unix',
       protocol: scheme,
     });
@@ -241,7 +241,7 @@ async function startDns(
   for (const listen of options.config.dnsListen) {
     const dns = new DnsServer(listen, { handler, clock: clockOf(options), logger });
     await dns.start();
-    options.logger.info('Started DNS server', { address: `${listen.host}:${listen.port}`, network: 'udp+tcp' });
+    options.logger.info('Started DNS server', { address: joinHostPort(listen.host, listen.port), network: 'udp+tcp' });
     started.push(dns);
   }
   return started;

@@ -1,4 +1,4 @@
-import type { LictorError, Logger, LogLevel } from '@lictor/protocol';
+import { joinHostPort, type LictorError, type Logger, type LogLevel } from '@lictor/protocol';
 import type { ApiRequest } from './request/api-request.ts';
 
 /** A logger that can say whether a line would be written: formatting a line for each request costs more than answering it. */
@@ -39,7 +39,7 @@ export class RequestLog {
 }
 
 function describe(request: ApiRequest): Record<string, unknown> {
-  const from = `${request.message.socket.remoteAddress ?? '@'}:${request.message.socket.remotePort ?? 0}`;
+  const from = joinHostPort(request.message.socket.remoteAddress ?? '@', request.message.socket.remotePort ?? 0);
   return { method: request.method, url: loggableUrl(request), from };
 }
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { chmodSync, rmSync, statSync } from 'node:fs';
 import type { AddressInfo, Server } from 'node:net';
-import { LictorError } from '@lictor/protocol';
+import { joinHostPort, LictorError } from '@lictor/protocol';
 import type { ListenAddress } from '../contracts/index.ts';
 
 /** @returns the address, with the real port in place of 0. @throws LictorError `unavailable` when it cannot be bound */
@@ -22,7 +22,7 @@ function removeStaleSocket(path: string): void {
 }
 
 function listenError(error: NodeJS.ErrnoException, address: ListenAddress): LictorError {
-  const where = 'socketPath' in address ? `unix ${address.socketPath}` : `tcp ${address.host}:${address.port}`;
+  const where = 'socketPath' in address ? `unix ${address.socketPath}` : `tcp ${joinHostPort(address.host, address.port)}`;
   const why = error.code === 'EADDRINUSE' ? 'bind: address already in use' : error.message;
   return new LictorError('unavailable', `listen ${where}: ${why}`, { cause: error });
 }

@@ -1,4 +1,4 @@
-import { DEFAULT_NAMESPACE } from '@lictor/protocol';
+import { DEFAULT_NAMESPACE, joinHostPort } from '@lictor/protocol';
 import type { ProxyRegistration } from '../control-plane/control-plane.ts';
 import { DEFAULTS, type ProxyConfig, type PublicListenerConfig, type UpstreamConfig } from './types.ts';
 
@@ -62,7 +62,7 @@ export function describeUnreachableListener(registration: ProxyRegistration): st
   const differs = port !== registration.port || (registration.address !== '' && host !== registration.address && !ANY.has(host));
   if (!differs) return undefined;
   const registered = `${registration.address === '' ? 'port ' : `${registration.address}:`}${registration.port}`;
-  return `bind_address or bind_port put the public listener on ${host}:${port}, and others connect to the registered ${registered}: something must forward them`;
+  return `bind_address or bind_port put the public listener on ${joinHostPort(host, port)}, and others connect to the registered ${registered}: something must forward them`;
 }
 
 const NUMBERS = ['bind_port', 'local_connect_timeout_ms', 'handshake_timeout_ms', 'max_inbound_connections'];

@@ -1,4 +1,4 @@
-import type { UpstreamName } from '@lictor/protocol';
+import { joinHostPort, type UpstreamName } from '@lictor/protocol';
 
 /** A proxy's complete configuration, with every default filled in. Immutable. */
 export interface ProxyConfig {
@@ -53,7 +53,7 @@ export const DEFAULTS = {
 
 /** Formats an upstream for log lines as Consul 1.8 does: `127.0.0.1:9191->service:default/socat`. */
 export function describeUpstream(upstream: UpstreamConfig): string {
-  const bind = upstream.socketPath === '' ? `${upstream.host}:${upstream.port}` : upstream.socketPath;
+  const bind = upstream.socketPath === '' ? joinHostPort(upstream.host, upstream.port) : upstream.socketPath;
   return `${bind}->${upstream.destinationType}:${upstream.namespace}/${upstream.service}`;
 }
 

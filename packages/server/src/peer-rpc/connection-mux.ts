@@ -1,6 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { ConnectionInjector } from '@grpc/grpc-js';
-import { LictorError } from '@lictor/protocol';
+import { joinHostPort, LictorError } from '@lictor/protocol';
 import { ENROLL_PREFACE } from './protocol.ts';
 import type { PeerRpcDeps } from './types.ts';
 
@@ -50,7 +50,7 @@ export class ConnectionMux {
     const { host, port } = this.#options;
     return new Promise((resolve, reject) => {
       this.#server.once('error', (error) => {
-        reject(new LictorError('unavailable', `listen tcp ${host}:${port}: ${error.message}`, { cause: error }));
+        reject(new LictorError('unavailable', `listen tcp ${joinHostPort(host, port)}: ${error.message}`, { cause: error }));
       });
       this.#server.listen({ host, port }, () => {
         this.#server.removeAllListeners('error');

@@ -1,3 +1,4 @@
+import { joinHostPort } from '@lictor/protocol';
 import { createClient, type ClientConfig, type LictorClient } from '@lictor/sdk';
 import type { StartedTestContainer } from 'testcontainers';
 import { AbstractStartedContainer, getContainerRuntimeClient } from './testcontainers.ts';
@@ -15,7 +16,7 @@ export class StartedLictorContainer extends AbstractStartedContainer {
 
   /** `host:port` of the HTTP API for this process. It changes when the container is restarted. */
   get address(): string {
-    return `${this.getHost()}:${this.#mappedPort}`;
+    return joinHostPort(this.getHost(), this.#mappedPort);
   }
 
   /** Creates a client for this agent's API. The caller must close it. */

@@ -1,4 +1,4 @@
-import { type HostPort, isSameName, sleep, splitHostPort } from '@lictor/protocol';
+import { type HostPort, isSameName, joinHostPort, sleep, splitHostPort } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
 import { type ConfigSource, DEFAULTS, parsePort, type PublicListenerConfig } from '@lictor/proxy';
 import { type AgentService, type LictorClient, TransportError } from '@lictor/sdk';
@@ -87,14 +87,16 @@ function flagsSource(values: ProxyFlagValues, io: Io): ConfigSource {
   const given = upstreams.map(([name, upstream]) => {
     // Consul prints the configured address, which is empty for the default.
     const host = upstream.host === DEFAULTS.upstreamHost ? '' : upstream.host;
-    printInfo(io, 'Upstream', `${name} => ${host}:${upstream.port}`);
+    printInfo(io, 'Upstream', `${name} => ${joinHostPort(host, upstream.port)}`);
     return upstream;
   });
   const publicListener = values.listen === '' ? undefined : listenerFromFlags(values);
   printInfo(
     io,
     'Public listener',
-    publicListener === undefined ? 'Disabled' : `${parseHostPort(values.listen).host}:${publicListener.port} => ${values['service-addr']}`,
+    publicListener === undefined
+      ? 'Disabled'
+      : `${joinHostPort(parseHostPort(values.listen).host, publicListener.port)} => ${values['service-addr']}`,
   );
   const config = { service, upstreams: given, ...(publicListener !== undefined && { publicListener }) };
   if (!values.register) return { kind: 'static', config };

@@ -1,5 +1,5 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
-import { formatDuration, parseHostPort } from '@lictor/protocol';
+import { formatDuration, joinHostPort, parseHostPort } from '@lictor/protocol';
 import type { RuntimeConfig } from '../../contracts/index.ts';
 import { ConfigError } from '../config-error.ts';
 import { type ConfigFiles, ConfigFileError } from '../files.ts';
@@ -201,13 +201,14 @@ function checkAddressesUnique(config: RuntimeConfig): void {
     if (other !== undefined) throw new ConfigError(`${name} address ${address} already configured for ${other}`);
     used.set(address, name);
   };
-  for (const { host, port } of config.dnsListen) claim('DNS', `${host}:${port}`);
-  for (const address of config.httpListen) claim('HTTP', 'socketPath' in address ? address.socketPath : `${address.host}:${address.port}`);
+  for (const { host, port } of config.dnsListen) claim('DNS', joinHostPort(host, port));
+  for (const address of config.httpListen)
+    claim('HTTP', 'socketPath' in address ? address.socketPath : joinHostPort(address.host, address.port));
   for (const address of config.httpsListen)
-    claim('HTTPS', 'socketPath' in address ? address.socketPath : `${address.host}:${address.port}`);
-  if (config.server) claim('RPC Advertise', `${config.advertiseAddress}:${config.ports.server}`);
-  claim('Serf Advertise LAN', `${config.advertiseAddress}:${config.ports.serfLan}`);
-  if (config.ports.serfWan > 0) claim('Serf Advertise WAN', `${config.advertiseAddressWan}:${config.ports.serfWan}`);
+    claim('HTTPS', 'socketPath' in address ? address.socketPath : joinHostPort(address.host, address.port));
+  if (config.server) claim('RPC Advertise', joinHostPort(config.advertiseAddress, config.ports.server));
+  claim('Serf Advertise LAN', joinHostPort(config.advertiseAddress, config.ports.serfLan));
+  if (config.ports.serfWan > 0) claim('Serf Advertise WAN', joinHostPort(config.advertiseAddressWan, config.ports.serfWan));
 }
 
 function validateTelemetry({ telemetry }: RuntimeConfig): readonly string[] {

@@ -1,4 +1,4 @@
-import { decode, DecodeError, LictorError } from '@lictor/protocol';
+import { decode, DecodeError, foldKey, LictorError } from '@lictor/protocol';
 import type { schema } from '@lictor/protocol';
 import type { ApiRequest } from './api-request.ts';
 import { readBody } from './body.ts';
@@ -15,7 +15,7 @@ export interface JsonBodyOptions {
   readonly goType?: string;
   /** Go's name of the struct before a field: `.Alias` in `Go struct field .Alias.Port`. */
   readonly goStruct?: string;
-  /** Keys that Consul accepts and this schema ignores. */
+  /** Keys that Consul accepts and this schema ignores, in any case. */
   readonly ignoredKeys?: readonly string[];
   /** Accepts unknown keys, which Consul's strict decoder refuses. */
   readonly allowUnknownKeys?: boolean;
@@ -69,7 +69,9 @@ export function decodeJson<T>(value: unknown, as: schema.Schema<T>, options: Jso
     return decode(as, value, options.allowUnknownKeys ? {} : { unknownKeys: 'error' });
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    const unknownKey = error.unknownKeys.map(lastSegment).find((key) => !options.ignoredKeys?.includes(key));
+    const unknownKey = error.unknownKeys
+      .map(lastSegment)
+      .find((key) => !options.ignoredKeys?.some((each) => foldKey(each) === foldKey(key)));
     if (unknownKey !== undefined) throw fail(`json: unknown field ${JSON.stringify(unknownKey)}`);
     if (error.unknownKeys.length > 0) return decodeJson(value, as, { ...options, allowUnknownKeys: true }, fail);
     throw fail(inGoWords(error, options));

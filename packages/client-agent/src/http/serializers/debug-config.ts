@@ -1,4 +1,4 @@
-import { formatDuration, Secret } from '@lictor/protocol';
+import { formatDuration, joinHostPort, Secret } from '@lictor/protocol';
 import type { ListenAddress, RuntimeConfig } from '../../contracts/index.ts';
 import type { BuildInfo } from '../deps.ts';
 
@@ -97,7 +97,7 @@ function dns(config: RuntimeConfig): object {
   const { dns: settings } = config;
   return {
     DNSARecordLimit: settings.aRecordLimit,
-    DNSAddrs: config.dnsListen.flatMap(({ host, port }) => [`tcp://${host}:${port}`, `udp://${host}:${port}`]),
+    DNSAddrs: config.dnsListen.flatMap(({ host, port }) => [`tcp://${joinHostPort(host, port)}`, `udp://${joinHostPort(host, port)}`]),
     DNSAllowStale: settings.allowStale,
     DNSAltDomain: config.altDomain,
     DNSCacheMaxAge: formatDuration(settings.cacheMaxAgeMs),
@@ -177,11 +177,11 @@ function hideJoinSecrets(address: string): string {
 }
 
 function tcp(host: string, port: number): string {
-  return `tcp://${host.includes(':') ? `[${host}]` : host}:${port}`;
+  return `tcp://${joinHostPort(host, port)}`;
 }
 
 function addressText(address: ListenAddress): string {
-  return 'socketPath' in address ? `unix://${address.socketPath}` : `tcp://${address.host}:${address.port}`;
+  return 'socketPath' in address ? `unix://${address.socketPath}` : `tcp://${joinHostPort(address.host, address.port)}`;
 }
 
 function hideSecrets(value: unknown, key = ''): unknown {

@@ -43,8 +43,20 @@ export const catalogRoutes = [
   { method: 'GET', path: '/v1/catalog/node-services/', acl: acl.server('node', 'read'), handle: nodeServices },
 ] as const satisfies readonly Route[];
 
-/** Fields of Consul's types that this endpoint ignores. Clients send back the fields that they have read. */
-const IGNORED_KEYS = ['Locality', 'ContentHash', 'Datacenter', 'ServiceVirtualIP', 'SidecarService', 'Namespace', 'Partition'];
+/** Fields of Consul's types that this endpoint ignores. Clients send back the fields that they have read. A `Token` in a body grants nothing. */
+const IGNORED_KEYS = [
+  'Token',
+  'CreateIndex',
+  'ModifyIndex',
+  'PeerMeta',
+  'Locality',
+  'ContentHash',
+  'Datacenter',
+  'ServiceVirtualIP',
+  'SidecarService',
+  'Namespace',
+  'Partition',
+];
 
 async function register(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
@@ -56,7 +68,7 @@ async function register(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 
 async function deregister(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
-  const body = await readJsonBody(request, deregisterRequest, { goStruct: 'DeregisterRequest', ignoredKeys: ['Address'] });
+  const body = await readJsonBody(request, deregisterRequest, { goStruct: 'DeregisterRequest', ignoredKeys: ['Address', 'Token'] });
   const datacenter = body.Datacenter || request.datacenter;
   await write('Catalog.Deregister', { ...body, Datacenter: datacenter }, request, deps, { token: request.token, datacenter });
   return TRUE_REPLY;

@@ -55,7 +55,10 @@ function inSegment(request: ApiRequest, coordinates: readonly NodeCoordinate[]):
 
 async function update(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refusePartition(request);
-  const body = await readJsonBody(request, coordinateUpdateRequest, { goStruct: 'CoordinateUpdateRequest' });
+  const body = await readJsonBody(request, coordinateUpdateRequest, {
+    goStruct: 'CoordinateUpdateRequest',
+    ignoredKeys: ['Token', 'Datacenter'],
+  });
   await deps.server.call('Coordinate.Update', body, writeOptions(request));
   return EMPTY_REPLY;
 }

@@ -34,7 +34,7 @@ async function get(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 
 async function readOverrides(request: ApiRequest): Promise<ChainOverrides> {
   const fail = (reason: string): LictorError => badRequest(`Request decoding failed: ${reason}`);
-  const overrides = await readJsonBody(request, chainOverrides, { fail });
+  const overrides = await readJsonBody(request, chainOverrides, { fail, allowUnknownKeys: true });
   if (!GATEWAY_MODES.includes(overrides.OverrideMeshGateway.Mode)) throw badRequest('Invalid OverrideMeshGateway.Mode parameter');
   return overrides;
 }

@@ -18,7 +18,7 @@ const assignment = object({ Service: string(), ManualVIPs: list(string()), Datac
 
 async function assign(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
-  const body = await readJsonBody(request, assignment, { goStruct: 'AssignServiceManualVIPsRequest' });
+  const body = await readJsonBody(request, assignment, { goStruct: 'AssignServiceManualVIPsRequest', ignoredKeys: ['Token'] });
   const value = await write('Catalog.AssignManualIps', { service: body.Service, addresses: body.ManualVIPs }, request, deps, {
     token: request.token,
     datacenter: body.Datacenter || request.config.datacenter,

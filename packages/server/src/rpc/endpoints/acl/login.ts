@@ -31,7 +31,8 @@ export function createLoginWrites(config: ServerAclConfig, acl: AclLeader, verif
       limitSize('BearerToken', BearerToken, MAX_CREDENTIAL_BYTES);
       limitSize('Meta', JSON.stringify(Meta), MAX_META_BYTES);
       const loaded = await load(AuthMethod, context);
-      const identity = await loaded.verifier.verify(BearerToken, context.options.signal);
+      // A token that a program has read from a file often ends in a line break.
+      const identity = await loaded.verifier.verify(BearerToken.trim(), context.options.signal);
       return createToken(tokenFor(loaded, identity, describeLogin('login', Meta), context), context);
     },
     'ACL.OidcAuthUrl': async (request, context) => {
