@@ -1,10 +1,12 @@
 import type { Socket } from 'node:net';
 import type { Clock } from '@lictor/protocol';
 import type { BodySink, HttpFailure } from '../http/exchange.ts';
+import { MAX_HEADER_BYTES } from '../http/header-limits.ts';
 import type { HeaderList } from '../http/headers.ts';
 import type { Http1ClientExchange } from './client-exchange.ts';
 import { Deadline, NEVER } from '../http/deadline.ts';
 import { Decoder, type MessageHandler } from './decoder.ts';
+import { RESPONSES } from './dialects.ts';
 import { Encoder } from './encoder.ts';
 import { parseResponseHead } from './parse-head.ts';
 import { attachSocket, resetSocket, type SocketHandler } from './socket.ts';
@@ -30,7 +32,7 @@ export class Http1ClientConnection implements BodySink, SocketHandler, MessageHa
   isReusable = true;
   readonly #socket: Socket;
   readonly #owner: ConnectionOwner;
-  readonly #decoder: Decoder = new Decoder(this);
+  readonly #decoder: Decoder = new Decoder(this, RESPONSES, () => MAX_HEADER_BYTES);
   readonly #encoder: Encoder;
   readonly #deadline: Deadline;
   #exchange: Http1ClientExchange | undefined;

@@ -6,6 +6,7 @@ import { describe, expect, it } from 'vitest';
 import type { HttpRequest } from '../http/exchange.ts';
 import { type HeaderList, removeHeader } from '../http/headers.ts';
 import { Decoder } from './decoder.ts';
+import { REQUESTS } from './dialects.ts';
 import { encodeRequestHead } from './encode-head.ts';
 import { Encoder } from './encoder.ts';
 import { parseRequestHead } from './parse-head.ts';
@@ -21,7 +22,7 @@ interface Message {
 const SAMPLES = [
   'GET /a/b?c=d HTTP/1.1\r\nHost: api\r\nAccept: text/plain, text/html\r\nConnection: x-hop\r\nX-Hop: 1\r\n\r\n',
   `POST http://api/a HTTP/1.1\r\nHost: api\r\nContent-Length: ${GET.length}\r\n\r\n${GET}`,
-  'PUT /b HTTP/1.1\r\nHost: api\r\nTransfer-Encoding: chunked\r\n\r\n5;a="b"\r\n0\r\n\r\n\r\nA\r\n0123456789\r\n0\r\nSum: 1\r\n\r\n',
+  'PUT /b HTTP/1.1\r\nHost: api\r\nTransfer-Encoding: chunked\r\n\r\n5 ; a = "b"\r\n0\r\n\r\n\r\nA\r\n0123456789\r\n0\r\nSum: 1\r\n\r\n',
   '\r\nDELETE /c HTTP/1.0\r\nContent-Length: 02\r\n\r\nab',
 ];
 const INSERTS = ['', '\r\n', 'Content-Length: 3\r\n', 'Transfer-Encoding: chunked\r\n', ...'\r\n\0\t\v\x7f\xa0 :;,"01a'.split('')];
@@ -81,17 +82,21 @@ describe('the HTTP/1 decoder', () => {
 function decode(text: string, sizes = [text.length]): Message[] {
   const messages: Message[] = [];
   let message: Message;
-  const decoder: Decoder = new Decoder({
-    onHead(head) {
-      const { request, framing } = parseRequestHead(head, CALLER);
-      message = { request, body: '', trailers: [], isComplete: framing === 0 };
-      messages.push(message);
-      decoder.expectBody(framing);
+  const decoder: Decoder = new Decoder(
+    {
+      onHead(head) {
+        const { request, framing } = parseRequestHead(head, CALLER);
+        message = { request, body: '', trailers: [], isComplete: framing === 0 };
+        messages.push(message);
+        decoder.expectBody(framing);
+      },
+      onBody: (chunk) => (message.body += chunk.toString('latin1')),
+      onBodyEnd: (trailers = []) => Object.assign(message, { trailers, isComplete: true }),
+      onInvalid: () => undefined,
     },
-    onBody: (chunk) => (message.body += chunk.toString('latin1')),
-    onBodyEnd: (trailers = []) => Object.assign(message, { trailers, isComplete: true }),
-    onInvalid: () => undefined,
-  });
+    REQUESTS,
+    () => 65_536,
+  );
   for (let at = 0, read = 0; at < text.length; read++) {
     const chunk = Buffer.from(text.slice(at, at + (sizes[read % sizes.length] ?? 1)), 'latin1');
     at += chunk.length;

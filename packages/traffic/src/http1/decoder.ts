@@ -1,18 +1,10 @@
 import type { HeaderList } from '../http/headers.ts';
-import { Fields } from './fields.ts';
+import type { Dialect } from './dialects.ts';
 import { type Framing, InvalidMessage } from './syntax.ts';
-
-/** The limit for a head, and for trailers. */
-const MAX_HEAD_BYTES = 64 * 1024;
-/** The limit for all chunk extensions of a message together. They are checked and dropped. */
-const MAX_EXTENSION_BYTES = 16 * 1024;
 
 const CR = 0x0d;
 const LF = 0x0a;
 const HEAD_END = Buffer.from('\r\n\r\n');
-/** A size, then extensions of the forms `;name`, `;name=token` and `;name="quoted"` (RFC 9112 section 7.1.1). */
-const CHUNK_LINE =
-  /^([0-9a-f]{1,16})((?:[ \t]*;[ \t]*[\w!#$%&'*+.^`|~-]+(?:=(?:[\w!#$%&'*+.^`|~-]+|"(?:[\t !#-[\]-~\x80-\xff]|\\[\t -~\x80-\xff])*"))?)*)\r\n$/i;
 
 export interface MessageHandler {
   /** Gets a head without its empty line. It may throw `InvalidMessage`. */
@@ -35,18 +27,23 @@ type State = 'waiting' | 'head' | 'body' | 'chunk-size' | 'chunk-data' | 'chunk-
  */
 export class Decoder {
   readonly #handler: MessageHandler;
+  readonly #dialect: Dialect;
+  readonly #maxSectionBytes: () => number;
   #state: State = 'waiting';
   #backlog: Buffer | undefined;
   /** The unfinished line, and the finished lines of an unfinished head or of trailers. */
   #line = '';
-  #section = '';
+  #section: string[] = [];
   #sectionBytes = 0;
   #extensionBytes = 0;
   /** What is missing of the body or the chunk. */
   #remainingBytes = 0;
 
-  constructor(handler: MessageHandler) {
+  /** `maxSectionBytes` returns the present limit for a head, for trailers and for the first line of a chunk. */
+  constructor(handler: MessageHandler, dialect: Dialect, maxSectionBytes: () => number) {
     this.#handler = handler;
+    this.#dialect = dialect;
+    this.#maxSectionBytes = maxSectionBytes;
   }
 
   get isWaiting(): boolean {
@@ -58,7 +55,7 @@ export class Decoder {
   }
 
   get hasPartialHead(): boolean {
-    return this.#state === 'head' && (this.#line !== '' || this.#section !== '');
+    return this.#state === 'head' && (this.#line !== '' || this.#section.length > 0);
   }
 
   expectHead(): void {
@@ -97,7 +94,7 @@ export class Decoder {
 
   #enter(state: State): void {
     if (this.#state !== 'stopped') this.#state = state;
-    this.#section = '';
+    if (this.#section.length > 0) this.#section = [];
     this.#sectionBytes = 0;
   }
 
@@ -119,11 +116,13 @@ export class Decoder {
 
   /** Nearly every head arrives in one read and is taken whole. The others are read line by line. */
   #readHead(chunk: Buffer, at: number): number {
-    const found = chunk[at] === CR ? -1 : chunk.indexOf(HEAD_END, at);
+    const found = chunk[at] === CR || chunk[at] === LF ? -1 : chunk.indexOf(HEAD_END, at);
     const end = found + HEAD_END.length;
-    if (found < 0 || end - at > MAX_HEAD_BYTES) return this.#readLine(chunk, at);
+    if (found < 0 || end - at > this.#maxSectionBytes()) return this.#readLine(chunk, at);
+    const text = chunk.toString('latin1', at, end - 2);
+    if (this.#dialect.needsRepair(text)) return this.#readLine(chunk, at);
     this.#enter('waiting');
-    this.#handler.onHead(chunk.toString('latin1', at, end - 2));
+    this.#handler.onHead(text);
     return end;
   }
 
@@ -141,11 +140,10 @@ export class Decoder {
     const found = chunk.indexOf(LF, at);
     const end = found < 0 ? chunk.length : found + 1;
     this.#sectionBytes += end - at;
-    if (this.#sectionBytes > MAX_HEAD_BYTES) {
+    const maxBytes = this.#maxSectionBytes();
+    if (this.#sectionBytes > maxBytes) {
       const isHeaders = this.#state === 'head' || this.#state === 'trailers';
-      throw isHeaders
-        ? new InvalidMessage(`headers larger than ${MAX_HEAD_BYTES} bytes`, 431)
-        : new InvalidMessage('chunk line too long', 413);
+      throw isHeaders ? new InvalidMessage(`headers larger than ${maxBytes} bytes`, 431) : new InvalidMessage('chunk line too long', 413);
     }
     const line = this.#line + chunk.toString('latin1', at, end);
     this.#line = found < 0 ? line : '';
@@ -154,33 +152,32 @@ export class Decoder {
   }
 
   #takeLine(line: string): void {
-    if (!line.endsWith('\r\n')) throw new InvalidMessage('line without CRLF');
     if (this.#state === 'chunk-size') {
       this.#beginChunk(line);
     } else if (this.#state === 'chunk-end') {
-      if (line !== '\r\n') throw new InvalidMessage('chunk longer than its size');
+      if (!this.#dialect.chunkEnd.test(line)) throw new InvalidMessage('chunk longer than its size');
       this.#enter('chunk-size');
-    } else if (line === '\r\n') {
-      this.#endSection(this.#section);
     } else {
-      this.#section += line;
+      const regular = this.#dialect.readLine(line);
+      if (regular === '\r\n') this.#endSection(this.#section.join(''));
+      else this.#dialect.appendLine(this.#section, regular);
     }
   }
 
   #beginChunk(line: string): void {
-    const [, size = '', extensions = ''] = CHUNK_LINE.exec(line) ?? [];
+    const { chunkLine, maxExtensionBytes } = this.#dialect;
+    const [, size = '', extensions = ''] = chunkLine.exec(line) ?? [];
     this.#remainingBytes = Number.parseInt(size, 16);
     if (!Number.isSafeInteger(this.#remainingBytes)) throw new InvalidMessage('invalid chunk size');
     this.#extensionBytes += extensions.length;
-    if (this.#extensionBytes > MAX_EXTENSION_BYTES)
-      throw new InvalidMessage(`chunk extensions larger than ${MAX_EXTENSION_BYTES} bytes`, 413);
+    if (this.#extensionBytes > maxExtensionBytes) throw new InvalidMessage(`chunk extensions larger than ${maxExtensionBytes} bytes`, 413);
     this.#enter(this.#remainingBytes === 0 ? 'trailers' : 'chunk-data');
   }
 
   /** Empty lines before a head are skipped (RFC 9112 section 2.2), and count towards its size. */
   #endSection(text: string): void {
     if (this.#state === 'trailers') {
-      this.#endBody(text === '' ? undefined : parseTrailers(text));
+      this.#endBody(text === '' ? undefined : this.#dialect.parseTrailers(text));
     } else if (text !== '') {
       this.#enter('waiting');
       this.#handler.onHead(text);
@@ -191,10 +188,4 @@ export class Decoder {
     this.#enter('waiting');
     this.#handler.onBodyEnd(trailers);
   }
-}
-
-function parseTrailers(text: string): HeaderList {
-  const { headers, host, contentLength, isChunked } = new Fields(text, 0);
-  if (host !== undefined || contentLength !== undefined || isChunked) throw new InvalidMessage('host or framing in trailers');
-  return headers;
 }

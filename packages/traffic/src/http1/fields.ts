@@ -18,9 +18,11 @@ export class Fields {
   keepAlive = '';
   upgrade = '';
   expect = '';
+  readonly #isRequest: boolean;
 
   /** Parses the lines of `text` from `start` on. Each ends with CRLF. @throws InvalidMessage */
-  constructor(text: string, start: number) {
+  constructor(text: string, start: number, kind: 'request' | 'response') {
+    this.#isRequest = kind === 'request';
     FIELD_LINES.lastIndex = start;
     if (!FIELD_LINES.test(text)) throw new InvalidMessage('invalid header line');
     for (let at = start, count = 1; at < text.length; count++) {
@@ -50,7 +52,7 @@ export class Fields {
   #addCodecHeader(name: string, value: string): void {
     switch (name) {
       case 'host':
-        if (this.host !== undefined) throw new InvalidMessage('more than one host');
+        if (this.host !== undefined && this.#isRequest) throw new InvalidMessage('more than one host');
         this.host = value;
         break;
       case 'connection':
@@ -76,7 +78,7 @@ export class Fields {
   /** This happens before any layer adds headers, so a client cannot have those removed by naming them. */
   #removeConnectionOptions(): void {
     const options = new Set(this.connection);
-    if (options.has('content-length')) throw new InvalidMessage('connection names content-length');
+    if (options.delete('content-length') && this.#isRequest) throw new InvalidMessage('connection names content-length');
     options.delete('te');
     for (let at = this.headers.length - 2; at >= 0; at -= 2) if (options.has(this.headers[at] ?? '')) this.headers.splice(at, 2);
   }

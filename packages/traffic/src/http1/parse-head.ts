@@ -21,7 +21,8 @@ export interface ResponseHead {
 }
 
 const REQUEST_LINE = /^([^ \r]+) ([^ \r]+) (HTTP\/\d\.\d)\r\n/;
-const STATUS_LINE = /^HTTP\/1\.[01] [1-9]\d\d(?: [\t -~\x80-\xff]*)?\r\n/;
+/** As in Envoy, any version passes, and so do extra blanks and a status with a sign or zeros in front. */
+const STATUS_LINE = /^HTTP\/(\d\.\d)[ \t]+\+?0*([1-9]\d\d)(?:[ \t][\t -~\x80-\xff]*)?\r\n/;
 const ABSOLUTE_FORM = /^https?:\/\/([^/?]+)\/?/i;
 const KEEP_ALIVE_TIMEOUT = /\btimeout=(\d+)/;
 
@@ -32,7 +33,7 @@ export function parseRequestHead(text: string, caller: Caller): RequestHead {
   const [{ length }, method = '', uri = '', version] = line;
   if (version !== 'HTTP/1.1' && version !== 'HTTP/1.0') throw new InvalidMessage('unsupported version of HTTP', 505);
   const isHttp11 = version === 'HTTP/1.1';
-  const fields = new Fields(text, length);
+  const fields = new Fields(text, length, 'request');
   if (isHttp11 && fields.host === undefined) throw new InvalidMessage('missing host');
   if (fields.expect !== '' && fields.expect !== '100-continue') throw new InvalidMessage('unsupported expectation', 417);
 
@@ -42,7 +43,8 @@ export function parseRequestHead(text: string, caller: Caller): RequestHead {
   const authority = absolute?.[1] ?? fields.host ?? '';
   validateRequest(method, target, authority);
 
-  const framing = framingOf(fields, isHttp11) ?? 0;
+  if (fields.isChunked && !isHttp11) throw new InvalidMessage('transfer-encoding in HTTP/1.0');
+  const framing = framingOf(fields) ?? 0;
   const isUpgrade = fields.upgrade === WEBSOCKET && fields.connection.includes('upgrade') && isHttp11 && method === 'GET' && framing === 0;
   const hasBody = isUpgrade || framing !== 0;
   const upgrade = isUpgrade ? WEBSOCKET : '';
@@ -56,16 +58,17 @@ export function parseRequestHead(text: string, caller: Caller): RequestHead {
 
 /** `method` and `isUpgrade` describe the request that is answered. @throws InvalidMessage */
 export function parseResponseHead(text: string, method: string, isUpgrade: boolean): ResponseHead {
-  if (!STATUS_LINE.test(text)) throw new InvalidMessage('invalid status line');
-  const isHttp11 = text.startsWith('HTTP/1.1');
-  const status = Number(text.slice('HTTP/1.1 '.length, 'HTTP/1.1 200'.length));
-  const fields = new Fields(text, text.indexOf('\n') + 1);
+  const line = STATUS_LINE.exec(text);
+  if (line === null) throw new InvalidMessage('invalid status line');
+  const isHttp11 = line[1] === '1.1';
+  const status = Number(line[2]);
+  const fields = new Fields(text, line[0].length, 'response');
   const { headers } = fields;
   if (status === 101) {
     if (!isUpgrade || fields.upgrade !== WEBSOCKET) throw new InvalidMessage('switch to a protocol that was not requested');
     return { status, headers, framing: 'close', isPersistent: false, keepAliveMs: undefined };
   }
-  const declared = framingOf(fields, isHttp11);
+  const declared = framingOf(fields);
   const declaresBody = declared !== undefined && declared !== 0;
   if (status < 200 && declaresBody) throw new InvalidMessage('interim response with a body');
   const framing = status < 200 || endsWithHead(method, status) ? 0 : (declared ?? 'close');
@@ -75,11 +78,11 @@ export function parseResponseHead(text: string, method: string, isUpgrade: boole
   return { status, headers, framing, isPersistent, keepAliveMs: seconds === undefined ? undefined : Number(seconds) * 1000 };
 }
 
-function framingOf({ isChunked, contentLength }: Fields, isHttp11: boolean): Framing | undefined {
-  if (isChunked && !isHttp11) throw new InvalidMessage('transfer-encoding in HTTP/1.0');
+function framingOf({ isChunked, contentLength }: Fields): Framing | undefined {
   return isChunked ? 'chunked' : contentLength;
 }
 
-function persists({ connection }: Fields, isHttp11: boolean): boolean {
-  return !connection.includes('close') && (isHttp11 || connection.includes('keep-alive'));
+/** HTTP/1.0 has no chunks, so what follows a message that uses them is not trusted (RFC 9112 section 6.1). */
+function persists({ connection, isChunked }: Fields, isHttp11: boolean): boolean {
+  return !connection.includes('close') && (isHttp11 || (connection.includes('keep-alive') && !isChunked));
 }

@@ -85,6 +85,7 @@ describe('an HTTP/1 pool', () => {
   it.each([
     'HTTP/1.1 204\r\nconnection: close\r\n\r\n',
     'HTTP/1.0 204\r\n\r\n',
+    'HTTP/1.0 200\r\nconnection: keep-alive\r\ntransfer-encoding: chunked\r\n\r\n0\r\n\r\n',
     'HTTP/1.1 204\r\ncontent-length: 40\r\n\r\n',
     `HTTP/1.1 304\r\ncontent-length: 40\r\n\r\n${OK}`,
     OK + OK,

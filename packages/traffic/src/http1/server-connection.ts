@@ -1,9 +1,11 @@
 import type { Duplex } from 'node:stream';
 import type { Clock } from '@lictor/protocol';
 import type { Caller, HttpHandler, ServedConnection } from '../http/exchange.ts';
+import type { HeaderLimit } from '../http/header-limits.ts';
 import type { HeaderList } from '../http/headers.ts';
 import { Deadline, NEVER, STALL_MS } from '../http/deadline.ts';
 import { Decoder, type MessageHandler } from './decoder.ts';
+import { REQUESTS } from './dialects.ts';
 import { type EncodedHead, encodeResponseHead } from './encode-head.ts';
 import { Encoder } from './encoder.ts';
 import { parseRequestHead } from './parse-head.ts';
@@ -15,10 +17,13 @@ export interface Http1ServerOptions {
   readonly clock: Clock;
   /** How long the connection stays open without a request. The default is an hour, as in Envoy, and zero sets no limit. */
   readonly idleTimeoutMs?: number | undefined;
+  /** Limits the size of a request's head. The default is 64 KiB. */
+  readonly maxHeaderBytes?: HeaderLimit | undefined;
   /** What was read from the socket before. */
   readonly firstBytes?: Buffer | undefined;
 }
 
+const DEFAULT_MAX_HEAD_BYTES = 64 * 1024;
 const IDLE_MS = 3_600_000;
 /** A draining connection waits this long for a request that may be on its way. */
 const DRAINING_IDLE_MS = 1000;
@@ -41,7 +46,7 @@ export function serveHttp1(socket: Duplex, caller: Caller, handler: HttpHandler,
 }
 
 class Http1ServerConnection implements ServedConnection, ServerLink, SocketHandler, MessageHandler {
-  readonly decoder: Decoder = new Decoder(this);
+  readonly decoder: Decoder;
   readonly encoder: Encoder;
   readonly #socket: Duplex;
   readonly #caller: Caller;
@@ -61,7 +66,9 @@ class Http1ServerConnection implements ServedConnection, ServerLink, SocketHandl
   /** How long the response may be silent. */
   #silenceMs = NEVER;
 
-  constructor(socket: Duplex, caller: Caller, handler: HttpHandler, { clock, idleTimeoutMs = IDLE_MS, firstBytes }: Http1ServerOptions) {
+  constructor(socket: Duplex, caller: Caller, handler: HttpHandler, options: Http1ServerOptions) {
+    const { clock, idleTimeoutMs = IDLE_MS, maxHeaderBytes, firstBytes } = options;
+    this.decoder = new Decoder(this, REQUESTS, () => maxHeaderBytes?.() ?? DEFAULT_MAX_HEAD_BYTES);
     this.#socket = socket;
     this.#caller = caller;
     this.#handler = handler;

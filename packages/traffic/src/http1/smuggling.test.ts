@@ -54,6 +54,8 @@ describe('the HTTP/1 server', () => {
     '1\r\nab\r\n',
     '0x1\r\na\r\n',
     ' 1\r\na\r\n',
+    '1 \r\na\r\n',
+    '1\r\na \r\n',
     '1;a\rb\r\na\r\n',
     '1;a="\r\na\r\n',
     '10000000000000001\r\na\r\n',
@@ -175,7 +177,6 @@ describe('the HTTP/1 pool', () => {
   it.each([
     ['two lengths', 'HTTP/1.1 200 OK\r\ncontent-length: 0\r\nContent-Length: 2\r\n\r\nok'],
     ['a length and chunks', 'HTTP/1.1 200 OK\r\ncontent-length: 5\r\ntransfer-encoding: chunked\r\n\r\n0\r\n\r\n'],
-    ['bare line feeds', 'HTTP/1.1 200 OK\n\n'],
     ['a status of four digits', 'HTTP/1.1 2000 OK\r\n\r\n'],
     ['a switch that was not requested', SWITCHED],
     ['an interim body', `HTTP/1.1 100\r\ncontent-length: 40\r\n\r\n${OK}`],

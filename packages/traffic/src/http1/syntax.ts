@@ -27,7 +27,7 @@ const METHOD = /^[A-Z][A-Z0-9_-]*$/;
 /** Bytes above ASCII pass because clients such as curl send UTF-8 in a query without escaping it. */
 const PATH_AND_QUERY = /^\/[!"$-~\x80-\xff]*$/;
 const AUTHORITY = /^(?:[\w.~%!$&'()*+;=-]*|\[[\w:.%-]+\])(?::\d*)?$/;
-const LENGTH = /^\d{1,15}$/;
+const LENGTH = /^0*\d{1,15}$/;
 
 export function validateRequest(method: string, target: string, authority: string): void {
   if (!METHOD.test(method)) throw new InvalidMessage('invalid method');

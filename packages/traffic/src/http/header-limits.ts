@@ -1,0 +1,8 @@
+/** The most that a server can be set to accept of a request's headers, and what is accepted of a response's. */
+export const MAX_HEADER_BYTES = 96 * 1024;
+
+/**
+ * Returns how many bytes the headers of a request may have, at most 96 KiB, or undefined for the codec's default. It is called for each
+ * request, so that open connections follow a change.
+ */
+export type HeaderLimit = () => number | undefined;
