@@ -19,7 +19,7 @@ export class Application {
       });
     this.#context = context;
     this.#http1 = createHttp1Pool(dial, { clock });
-    this.#http2 = createHttp2Pool(dial, { clock, scheme: 'http' });
+    this.#http2 = createHttp2Pool(dial, { clock, scheme: 'http', repeatsRefused: true });
     this.#pool = this.#http1;
   }
 

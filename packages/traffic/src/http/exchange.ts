@@ -110,7 +110,7 @@ export interface ServedConnection {
 /** Opens a connection, with TLS and the peer's verification where that applies. It calls back once, and later than it returns. */
 export type Dial = (done: (outcome: Socket | HttpFailure) => void) => void;
 
-/** The connections to one address. It reports failures by `abort` and repeats nothing. */
+/** The connections to one address. It reports failures by `abort`, and repeats nothing unless an option says so. */
 export interface HttpPool {
   readonly handle: HttpHandler;
   /** Closes the present connections when their requests have ended. Later requests get new ones. */

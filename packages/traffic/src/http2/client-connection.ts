@@ -5,16 +5,22 @@ import type { HttpFailure } from '../http/exchange.ts';
 import type { ClientExchange } from './client-exchange.ts';
 import { MAX_STREAMS, SESSION_OPTIONS, startSession } from './session.ts';
 import { PROTOCOL_ERROR, REFUSED_STREAM } from './stream.ts';
+import type { ReceiveWindows } from './windows.ts';
+import { Wire } from './wire.ts';
 
 const SETTINGS_TIMEOUT_MS = 10_000;
 const IDLE_TIMEOUT_MS = 60_000;
 /** Half of the stream ids that a client has. */
 const MAX_REQUESTS = 2 ** 29;
+const [NODE_MAJOR = 0, NODE_MINOR = 0] = process.versions.node.split('.').map(Number);
+/** Node 24.17 stops reading while a write is unfinished, and needs a `Wire`. These later versions are known not to. */
+const READS_WHILE_WRITING = NODE_MAJOR > 26 || (NODE_MAJOR === 26 && NODE_MINOR >= 10) || (NODE_MAJOR === 24 && NODE_MINOR >= 24);
 
 /** One connection of a pool. It takes requests once the server's settings have told how many it may have. */
 export class ClientConnection {
   readonly #socket: Socket;
   readonly #session: ClientHttp2Session;
+  readonly #windows: ReceiveWindows;
   readonly #clock: Clock;
   #timer: Timer | undefined;
   #streamLimit = 0;
@@ -23,21 +29,24 @@ export class ClientConnection {
   #isRetired = false;
   /** The server's GOAWAY promises that it has not processed streams above this one. */
   #lastStreamId = Number.POSITIVE_INFINITY;
+  #goawayCode: number | undefined;
 
   /** `onSettled` is called once: when the connection is ready, or with the reason why it never will be. */
   constructor(socket: Socket, clock: Clock, onSettled: (failure?: HttpFailure) => void) {
     this.#socket = socket;
     this.#clock = clock;
+    const wire = READS_WHILE_WRITING ? socket : new Wire(socket);
     // The URL only supplies the authority of requests that have none.
     this.#session = process
       .getBuiltinModule('node:http2')
-      .connect('http://localhost', { ...SESSION_OPTIONS, createConnection: () => socket });
+      .connect('http://localhost', { ...SESSION_OPTIONS, createConnection: () => wire });
     const onEarlyClose = (): void =>
       onSettled({ kind: 'connect', reason: 'the server has closed the connection or does not speak HTTP/2' });
     this.#timer = clock.setTimer(SETTINGS_TIMEOUT_MS, () => socket.destroy());
     socket.once('close', onEarlyClose).once('close', () => this.#timer?.cancel());
     this.#session.on('error', () => socket.destroy());
-    this.#session.on('goaway', (_code, lastStreamId) => {
+    this.#session.on('goaway', (code, lastStreamId) => {
+      this.#goawayCode = code;
       this.#lastStreamId = lastStreamId;
     });
     this.#session.on('remoteSettings', ({ maxConcurrentStreams = MAX_STREAMS }) => {
@@ -48,7 +57,7 @@ export class ClientConnection {
       this.#restartIdleTimer();
       onSettled();
     });
-    startSession(this.#session, socket, clock);
+    this.#windows = startSession(this.#session, wire, clock);
   }
 
   get hasRoom(): boolean {
@@ -75,7 +84,7 @@ export class ClientConnection {
       exchange.streamClosed(stream, () => this.#explain(stream, wasIdle));
       this.#restartIdleTimer();
     });
-    exchange.start(stream);
+    exchange.start(stream, this.#windows);
   }
 
   /** Takes no more requests, and closes after the last one. */
@@ -89,7 +98,9 @@ export class ClientConnection {
   }
 
   #explain({ id = 0, rstCode }: ClientHttp2Stream, wasIdle: boolean): HttpFailure {
-    if (id > this.#lastStreamId || (rstCode === REFUSED_STREAM && !this.#isLost))
+    // A stream that a GOAWAY has overtaken before it was sent has this code too. Node also gives the code of a GOAWAY to all open streams.
+    const isRefused = rstCode === REFUSED_STREAM && this.#goawayCode !== REFUSED_STREAM;
+    if (isRefused || id > this.#lastStreamId)
       return { kind: 'refused', reason: 'the server has refused the stream' };
     if (this.#isLost) return { kind: wasIdle ? 'stale' : 'reset', reason: 'the connection closed before the response was complete' };
     return { kind: 'reset', reason: `the stream was reset with the HTTP/2 error code ${rstCode}`, isMalformed: rstCode === PROTOCOL_ERROR };

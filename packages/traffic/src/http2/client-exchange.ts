@@ -4,41 +4,60 @@ import type { BodySink, HttpFailure, HttpRequest, ResponseSink } from '../http/e
 import type { HeaderList } from '../http/headers.ts';
 import { decodeFields, forbidsBody } from './fields.ts';
 import { CANCEL, END_STREAM_FLAG, endBody, ignoreError, linger, onEndStream, reset, writeBody } from './stream.ts';
+import type { ReceiveWindows } from './windows.ts';
+
+/** A refused request is sent again this many times, unless more than gRPC's default for the largest message has been sent of its body. */
+const MAX_REPEATS = 5;
+const MAX_REPLAY_BYTES = 4 * 1024 * 1024 + 1024;
+
+/** What an exchange needs of its pool. */
+export interface ExchangeOwner {
+  readonly clock: Clock;
+  /** Whether refused requests are sent again. */
+  readonly repeatsRefused: boolean;
+  /** How many more bytes of bodies the exchanges of the pool may keep for that. They take from it and give back. */
+  spareReplayBytes: number;
+  /** The exchange needs another stream. */
+  onRefused(exchange: ClientExchange): void;
+  onOver(exchange: ClientExchange): void;
+}
 
 /** One request to a server, and the sink for its body. It exists before its stream does, while the pool connects. */
 export class ClientExchange implements BodySink {
   readonly fields: HeaderList;
   readonly hasBody: boolean;
   readonly #method: string;
-  readonly #clock: Clock;
-  readonly #onOver: (exchange: ClientExchange) => void;
+  readonly #owner: ExchangeOwner;
   /** Undefined when the exchange is over. */
   #response: ResponseSink | undefined;
   #stream: ClientHttp2Stream | undefined;
-  readonly #earlyChunks: Buffer[] = [];
+  /** The part of the body that the next stream begins with: all of it while the request may be repeated, and else what is still unsent. */
+  #chunks: Buffer[] = [];
+  #replayBytes = 0;
+  #repeatsLeft: number;
   #requestTrailers: HeaderList | undefined;
   #responseTrailers: HeaderList | undefined;
   #isRequestComplete: boolean;
   #hasHead = false;
   #hasEndStream = false;
 
-  constructor(request: HttpRequest, fields: HeaderList, response: ResponseSink, clock: Clock, onOver: (exchange: ClientExchange) => void) {
+  constructor(request: HttpRequest, fields: HeaderList, response: ResponseSink, owner: ExchangeOwner) {
     this.fields = fields;
     this.hasBody = request.hasBody;
     this.#method = request.method;
     this.#isRequestComplete = !request.hasBody;
     this.#response = response;
-    this.#clock = clock;
-    this.#onOver = onOver;
+    this.#owner = owner;
+    this.#repeatsLeft = owner.repeatsRefused ? MAX_REPEATS : 0;
   }
 
-  start(stream: ClientHttp2Stream): void {
+  start(stream: ClientHttp2Stream, windows: ReceiveWindows): void {
     this.#stream = stream;
     onEndStream(stream, () => {
       this.#hasEndStream = true;
     });
     stream.on('error', ignoreError);
-    stream.on('response', (head, flags, fields) => this.#readResponse(stream, head[':status'] ?? 0, flags, fields));
+    stream.on('response', (head, flags, fields) => this.#readResponse(stream, windows, head[':status'] ?? 0, flags, fields));
     // An end without END_STREAM is a failure, which `streamClosed` reports.
     stream.on('end', () =>
       this.#hasEndStream && this.#hasHead ? this.#complete(stream)?.end(this.#responseTrailers) : reset(stream, CANCEL),
@@ -46,7 +65,8 @@ export class ClientExchange implements BodySink {
     if (!this.hasBody) return;
 
     stream.on('drain', () => this.#response?.resume());
-    const chunks = this.#earlyChunks.splice(0);
+    const chunks = this.#chunks;
+    if (this.#repeatsLeft === 0) this.#commit();
     for (const chunk of chunks) stream.write(chunk);
     if (this.#isRequestComplete) endBody(stream, this.#requestTrailers);
     else if (chunks.length > 0 && !stream.writableNeedDrain) this.#response?.resume();
@@ -54,16 +74,20 @@ export class ClientExchange implements BodySink {
 
   write(chunk: Buffer): boolean {
     if (this.#response === undefined) return true;
-    if (this.#stream !== undefined) return writeBody(this.#stream, chunk);
-    this.#earlyChunks.push(Buffer.from(chunk));
-    return false;
+    const stream = this.#stream;
+    if (this.#repeatsLeft > 0) this.#reserveForReplay(chunk.length);
+    if (stream !== undefined && this.#repeatsLeft === 0) return writeBody(stream, chunk);
+    if (chunk.length === 0) return true;
+    const copy = Buffer.from(chunk);
+    this.#chunks.push(copy);
+    return stream?.writable === true && stream.write(copy);
   }
 
   end(trailers?: HeaderList): void {
     if (this.#response === undefined) return;
     this.#isRequestComplete = true;
-    if (this.#stream === undefined) this.#requestTrailers = trailers;
-    else endBody(this.#stream, trailers);
+    this.#requestTrailers = trailers;
+    if (this.#stream !== undefined) endBody(this.#stream, trailers);
   }
 
   resume(): void {
@@ -83,7 +107,7 @@ export class ClientExchange implements BodySink {
   /** Ends the exchange, if it is not over, because its stream has closed. */
   streamClosed(stream: ClientHttp2Stream, explain: () => HttpFailure): void {
     if (this.#response === undefined) return;
-    if (!this.#hasHead) return this.fail(explain());
+    if (!this.#hasHead) return this.#repeatOrFail(explain());
     if (!this.#hasEndStream) return this.fail({ kind: 'reset', reason: explain().reason });
     // The server has sent everything and left while the reader was behind. The rest is at most one window.
     stream.removeAllListeners('data');
@@ -91,8 +115,30 @@ export class ClientExchange implements BodySink {
     this.#finish()?.end(this.#responseTrailers);
   }
 
-  #readResponse(stream: ClientHttp2Stream, status: number, flags: number, fields: readonly string[]): void {
+  #repeatOrFail(failure: HttpFailure): void {
+    if (failure.kind !== 'refused' || this.#repeatsLeft === 0) return this.fail(failure);
+    this.#repeatsLeft--;
+    this.#stream = undefined;
+    this.#owner.onRefused(this);
+  }
+
+  #reserveForReplay(bytes: number): void {
+    if (this.#replayBytes + bytes > MAX_REPLAY_BYTES || bytes > this.#owner.spareReplayBytes) return this.#commit();
+    this.#replayBytes += bytes;
+    this.#owner.spareReplayBytes -= bytes;
+  }
+
+  /** From now on the request is not repeated, so the part of its body that a stream has taken is released. */
+  #commit(): void {
+    this.#repeatsLeft = 0;
+    this.#owner.spareReplayBytes += this.#replayBytes;
+    this.#replayBytes = 0;
+    if (this.#stream !== undefined && this.#chunks.length > 0) this.#chunks = [];
+  }
+
+  #readResponse(stream: ClientHttp2Stream, windows: ReceiveWindows, status: number, flags: number, fields: readonly string[]): void {
     this.#hasHead = true;
+    this.#commit();
     if ((flags & END_STREAM_FLAG) !== 0 || forbidsBody(this.#method, status)) {
       stream.resume();
       this.#complete(stream)?.head(status, decodeFields(fields), false);
@@ -102,7 +148,7 @@ export class ClientExchange implements BodySink {
       this.#responseTrailers = decodeFields(trailers);
     });
     stream.on('data', (chunk: Buffer) => {
-      if (!this.#deliver(chunk)) stream.pause();
+      if (!this.#deliver(chunk)) windows.pause(stream);
     });
     this.#response?.head(status, decodeFields(fields), true);
   }
@@ -115,14 +161,15 @@ export class ClientExchange implements BodySink {
   #complete(stream: ClientHttp2Stream): ResponseSink | undefined {
     if (this.#response === undefined) return undefined;
     if (!this.#isRequestComplete) reset(stream, CANCEL);
-    else if (!this.#hasEndStream || (this.hasBody && stream.sentTrailers === undefined)) linger(stream, this.#clock, CANCEL);
+    else if (!this.#hasEndStream || (this.hasBody && stream.sentTrailers === undefined)) linger(stream, this.#owner.clock, CANCEL);
     return this.#finish();
   }
 
   #finish(): ResponseSink | undefined {
     const response = this.#response;
     this.#response = undefined;
-    if (response !== undefined) this.#onOver(this);
+    this.#commit();
+    if (response !== undefined) this.#owner.onOver(this);
     return response;
   }
 }

@@ -1,11 +1,11 @@
 import type { HeaderList } from '../http/headers.ts';
-import { MAX_HEADER_BYTES } from './session.ts';
+import { fitsInField, splitCookies } from './field-size.ts';
+import { FIELD_OVERHEAD_BYTES, MAX_BLOCK_BYTES } from './session.ts';
 
 /** RFC 9113, section 8.2.2 forbids all but `host`, whose place `:authority` takes. */
 const DROPPED = new Set(['connection', 'host', 'http2-settings', 'keep-alive', 'proxy-connection', 'transfer-encoding', 'upgrade']);
 const NAME = /^[-!#$%&'*+.^_`|~0-9a-z]+$/;
 const VALUE = /^[\t\x20-\x7e\x80-\xff]*$/;
-const FIELD_OVERHEAD_BYTES = 32;
 
 /** Turns a received block into a header list. Cookies are joined, as HTTP/1 needs them (RFC 9113, section 8.2.3). */
 export function decodeFields(fields: readonly string[]): HeaderList {
@@ -31,9 +31,12 @@ export function encodeFields(pseudoHeaders: HeaderList, headers: HeaderList): He
     const value = headers[at + 1] ?? '';
     if (DROPPED.has(name) || (name === 'te' && value !== 'trailers')) continue;
     if (!NAME.test(name) || !VALUE.test(value)) return undefined;
-    fields.push(name, trimBlanks(value));
+    if (name === 'cookie') for (const cookies of splitCookies(value)) fields.push(name, trimBlanks(cookies));
+    else fields.push(name, trimBlanks(value));
   }
-  return isTooLarge(fields) ? undefined : fields;
+  const bytes = sizeOf(fields);
+  const isTooLarge = bytes + (fields.length / 2) * FIELD_OVERHEAD_BYTES > MAX_BLOCK_BYTES || !fields.every(fitsInField);
+  return isTooLarge ? undefined : fields;
 }
 
 /** Like `encodeFields`, but as an object, which is the only form in which Node takes trailers. */
@@ -45,10 +48,11 @@ export function encodeTrailers(trailers: HeaderList): Record<string, string[]> |
   return grouped;
 }
 
-export function isTooLarge(fields: readonly string[]): boolean {
-  let bytes = (fields.length / 2) * FIELD_OVERHEAD_BYTES;
+/** The bytes of all names and values, which is how Envoy measures headers. */
+export function sizeOf(fields: readonly string[]): number {
+  let bytes = 0;
   for (const text of fields) bytes += text.length;
-  return bytes > MAX_HEADER_BYTES;
+  return bytes;
 }
 
 /** Whether a response has no body, whatever its frames say. */

@@ -74,6 +74,30 @@ describe('an HTTP/2 pool', () => {
     expect([await first.response.outcome, await third.response.outcome, sockets.length]).toEqual(['complete', 'complete', 2]);
   });
 
+  it('repeats a request that crosses a GOAWAY on a new connection, with its body and trailers', async () => {
+    const { pool, streams, sockets } = await start({}, { repeatsRefused: true });
+    send(pool);
+    (await itemOf(streams)).session?.close();
+    const { response, body } = send(pool, POST);
+    body.write(Buffer.alloc(300_000, 'a'));
+    body.end(['sum', '1']);
+    const stream = await itemOf(streams, 1);
+    stream.pipe(stream);
+    expect((await once(stream, 'trailers'))[2]).toEqual(['sum', '1']);
+    expect([await response.outcome, response.body.length, sockets.length]).toEqual(['complete', 300_000, 2]);
+  });
+
+  it.each([
+    [10, 6],
+    [5 * 2 ** 20, 1],
+  ])('sends a request of %d bytes that is always refused %d times', async (bytes, attempts) => {
+    const { pool, streams } = await start({}, { repeatsRefused: true });
+    const { response, body } = send(pool, POST);
+    body.write(Buffer.alloc(bytes));
+    for (let attempt = 0; attempt < attempts; attempt++) (await itemOf(streams, attempt)).close(REFUSED_STREAM);
+    expect([await response.outcome, streams.length]).toEqual(['refused', attempts]);
+  });
+
   it.each(['stream', 'socket'])('does not take a body for complete when the server destroys its %s', async (what) => {
     const { pool, streams, sockets } = await start();
     const { response } = send(pool);
@@ -135,7 +159,7 @@ describe('an HTTP/2 pool', () => {
     expect(await response.outcome).toBe('connect');
   });
 
-  it.each([{ upgrade: 'websocket', hasBody: true }, { headers: ['x', 'a\r\nb'] }, { target: '/\0' }])(
+  it.each([{ upgrade: 'websocket', hasBody: true }, { headers: ['x', 'a\r\nb'] }, { target: '/\0' }, { headers: ['x', 'Z'.repeat(70_000)] }])(
     'answers 400 to %j',
     async (fields) => {
       const { pool } = await start();

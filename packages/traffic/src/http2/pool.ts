@@ -3,7 +3,7 @@ import type { Clock } from '@lictor/protocol';
 import type { Dial, HttpFailure, HttpHandler, HttpPool } from '../http/exchange.ts';
 import { DISCARD, type LocalReply, replyLocally } from '../http/local-reply.ts';
 import { ClientConnection } from './client-connection.ts';
-import { ClientExchange } from './client-exchange.ts';
+import { ClientExchange, type ExchangeOwner } from './client-exchange.ts';
 import { encodeFields } from './fields.ts';
 
 export interface Http2PoolOptions {
@@ -11,9 +11,15 @@ export interface Http2PoolOptions {
   readonly scheme: 'http' | 'https';
   /** Counts the requests on all connections and those that wait for one. The default is 16,384. */
   readonly maxConcurrentRequests?: number;
+  /**
+   * Whether a request that the server has not processed, because of a GOAWAY or REFUSED_STREAM, is sent again. Until their responses begin,
+   * bodies of up to 4 MiB are kept for this, and 64 MiB in all. The default is false, for callers that would rather try another server.
+   */
+  readonly repeatsRefused?: boolean;
 }
 
 const DEFAULT_MAX_CONCURRENT_REQUESTS = 16_384;
+const MAX_POOL_REPLAY_BYTES = 64 * 1024 * 1024;
 // These are answers and not failures, since a client's mistake must not count against the server's health.
 const NO_UPGRADE: LocalReply = { status: 400, reason: 'upgrades such as WebSocket need a service with the protocol "http"' };
 const BAD_HEAD: LocalReply = { status: 400, reason: 'the headers of the request are malformed or too large for HTTP/2' };
@@ -23,7 +29,10 @@ export function createHttp2Pool(dial: Dial, options: Http2PoolOptions): HttpPool
   return new Http2Pool(dial, options);
 }
 
-class Http2Pool implements HttpPool {
+class Http2Pool implements HttpPool, ExchangeOwner {
+  readonly clock: Clock;
+  readonly repeatsRefused: boolean;
+  spareReplayBytes = MAX_POOL_REPLAY_BYTES;
   readonly #dial: Dial;
   readonly #options: Http2PoolOptions;
   readonly #connections = new Set<ClientConnection>();
@@ -37,10 +46,12 @@ class Http2Pool implements HttpPool {
   constructor(dial: Dial, options: Http2PoolOptions) {
     this.#dial = dial;
     this.#options = options;
+    this.clock = options.clock;
+    this.repeatsRefused = options.repeatsRefused ?? false;
   }
 
   readonly handle: HttpHandler = (request, response) => {
-    const { clock, scheme, maxConcurrentRequests = DEFAULT_MAX_CONCURRENT_REQUESTS } = this.#options;
+    const { scheme, maxConcurrentRequests = DEFAULT_MAX_CONCURRENT_REQUESTS } = this.#options;
     if (this.#closed !== undefined || this.#exchanges.size >= maxConcurrentRequests) {
       response.abort(this.#closed ?? { kind: 'overflow', reason: `the limit of ${maxConcurrentRequests} concurrent requests is reached` });
       return DISCARD;
@@ -51,11 +62,9 @@ class Http2Pool implements HttpPool {
     const fields = encodeFields(pseudoHeaders, request.headers);
     if (fields === undefined) return replyLocally(request, response, BAD_HEAD);
 
-    const exchange = new ClientExchange(request, fields, response, clock, this.#forget);
+    const exchange = new ClientExchange(request, fields, response, this);
     this.#exchanges.add(exchange);
-    this.#waiting.add(exchange);
-    this.#sendWaiting();
-    this.#maybeConnect();
+    this.#enqueue(exchange);
     return exchange;
   };
 
@@ -71,10 +80,20 @@ class Http2Pool implements HttpPool {
     for (const connection of this.#connections) connection.close();
   }
 
-  readonly #forget = (exchange: ClientExchange): void => {
+  onRefused(exchange: ClientExchange): void {
+    this.#enqueue(exchange);
+  }
+
+  onOver(exchange: ClientExchange): void {
     this.#exchanges.delete(exchange);
     this.#waiting.delete(exchange);
-  };
+  }
+
+  #enqueue(exchange: ClientExchange): void {
+    this.#waiting.add(exchange);
+    this.#sendWaiting();
+    this.#maybeConnect();
+  }
 
   #sendWaiting(): void {
     for (const connection of this.#connections) {
@@ -98,7 +117,7 @@ class Http2Pool implements HttpPool {
   }
 
   #adopt(socket: Socket): void {
-    const connection = new ClientConnection(socket, this.#options.clock, (failure) => {
+    const connection = new ClientConnection(socket, this.clock, (failure) => {
       if (failure !== undefined || connection.hasRoom) return this.#settle(failure);
       // To dial again would go on without end.
       connection.retire();

@@ -2,10 +2,12 @@ import type { ServerHttp2Stream } from 'node:http2';
 import type { Clock } from '@lictor/protocol';
 import { Deadline, NEVER, STALL_MS } from '../http/deadline.ts';
 import type { BodySink, HttpFailure, HttpHandler, HttpRequest, ResponseSink } from '../http/exchange.ts';
+import { MAX_HEADER_BYTES } from '../http/header-limits.ts';
 import type { HeaderList } from '../http/headers.ts';
 import { DISCARD } from '../http/local-reply.ts';
-import { decodeFields, encodeFields, forbidsBody, isTooLarge } from './fields.ts';
+import { decodeFields, encodeFields, forbidsBody, sizeOf } from './fields.ts';
 import { endBody, INTERNAL_ERROR, isOpen, linger, NO_ERROR, reset, writeBody } from './stream.ts';
+import type { ReceiveWindows } from './windows.ts';
 
 const ANSWERED: HttpFailure = { kind: 'cancelled', reason: 'the response was complete before the request' };
 const BAD_HEAD: HttpFailure = { kind: 'reset', reason: 'the status or the headers of the response cannot be sent in HTTP/2' };
@@ -39,7 +41,7 @@ export class ServerExchange implements ResponseSink {
     stream.once('close', () => this.#stall.cancel());
   }
 
-  start(request: HttpRequest, handler: HttpHandler): void {
+  start(request: HttpRequest, handler: HttpHandler, windows: ReceiveWindows): void {
     const sink = handler(request, this);
     if (this.#failure !== undefined) sink.abort(this.#failure);
     if (this.#isOver) return;
@@ -48,7 +50,7 @@ export class ServerExchange implements ResponseSink {
       this.#stall.set(NEVER);
       this.#sink.resume();
     });
-    if (request.hasBody) this.#readBody();
+    if (request.hasBody) this.#readBody(windows);
   }
 
   head(status: number, headers: HeaderList, hasBody: boolean): void {
@@ -95,14 +97,14 @@ export class ServerExchange implements ResponseSink {
     this.#finish(failure);
   }
 
-  #readBody(): void {
+  #readBody(windows: ReceiveWindows): void {
     const stream = this.#stream;
     let trailers: HeaderList | undefined;
     stream.on('data', (chunk: Buffer) => {
-      if (!this.#sink.write(chunk) && !this.#isOver) stream.pause();
+      if (!this.#sink.write(chunk) && !this.#isOver) windows.pause(stream);
     });
     stream.on('trailers', (_headers, _flags, fields) => {
-      if (isTooLarge(fields)) this.fail(LARGE_TRAILERS);
+      if (sizeOf(fields) > MAX_HEADER_BYTES) this.fail(LARGE_TRAILERS);
       else trailers = decodeFields(fields);
     });
     stream.on('end', () => {

@@ -4,8 +4,9 @@ import { text } from 'node:stream/consumers';
 import { describe, expect, it } from 'vitest';
 import type { HttpRequest, ResponseSink } from '../http/exchange.ts';
 import { replyLocally } from '../http/local-reply.ts';
+import { connectRaw } from '../http1/testing/peers.ts';
 import { CANCEL, INTERNAL_ERROR, ignoreError, NO_ERROR } from './stream.ts';
-import { CLIENT_PREFACE, CONTINUATION, frame, GET, HEADERS, RST_STREAM, WHOLE_MESSAGE } from './testing/frames.ts';
+import { CLIENT_PREFACE, CONTINUATION, frame, GET, GOAWAY, HEADERS, RST_STREAM, WHOLE_MESSAGE } from './testing/frames.ts';
 import { clientFor, closeOf, itemOf, Recorder, serveForTest } from './testing/peers.ts';
 
 const POST = { ':method': 'POST' };
@@ -102,8 +103,10 @@ describe('an HTTP/2 server', () => {
     const stream = client.request();
     const { request, response } = await itemOf(calls);
     await new Promise((resolve) => client.ping(resolve));
+    const lastStreamIds: number[] = [];
+    client.on('goaway', (_code, lastStreamId) => lastStreamIds.push(lastStreamId));
     served[0]?.drain();
-    await once(client, 'goaway');
+    await expect.poll(() => lastStreamIds).toEqual([2 ** 31 - 1, 1]);
     for (let probe = 0; probe < 3; probe++) {
       await Promise.all([once(client, 'remoteSettings'), clock.advance(30_000)]);
       // The answer to these settings shows that the server has read the answer to its own.
@@ -112,6 +115,19 @@ describe('an HTTP/2 server', () => {
     replyLocally(request, response, { status: 200, reason: 'late' });
     expect(await text(stream)).toBe('late\n');
     await expect.poll(() => sockets[0]?.destroyed).toBe(true);
+  });
+
+  it('serves a request that crosses the first GOAWAY, and names it in the second', async () => {
+    const { port, calls, served, clock } = await start();
+    const client = connectRaw(port);
+    const goaway = (lastStreamId: readonly number[]): string => frame(GOAWAY, 0, 0, [...lastStreamId, 0, 0, 0, NO_ERROR]).toString('latin1');
+    client.socket.write(CLIENT_PREFACE);
+    (await itemOf(served)).drain();
+    await client.readUntil(goaway([0x7f, 0xff, 0xff, 0xff]));
+    client.socket.write(frame(HEADERS, WHOLE_MESSAGE, 1, GET));
+    await itemOf(calls);
+    await clock.advance(5000);
+    expect(await client.readUntil(goaway([0, 0, 0, 1]))).toContain(goaway([0, 0, 0, 1]));
   });
 
   it('aborts its requests when it is closed', async () => {
@@ -127,7 +143,7 @@ describe('an HTTP/2 server', () => {
     const { port, sockets, clock } = await start();
     connect({ port, host: '127.0.0.1', allowHalfOpen: true }).on('error', ignoreError);
     const socket = await itemOf(sockets);
-    await clock.advance(3_615_000);
+    await clock.advance(3_620_000);
     expect(socket.destroyed).toBe(true);
   });
 });

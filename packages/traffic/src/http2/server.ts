@@ -9,22 +9,34 @@ import {
   RequestNotes,
   type ServedConnection,
 } from '../http/exchange.ts';
+import { type HeaderLimit, MAX_HEADER_BYTES } from '../http/header-limits.ts';
 import { removeHeader } from '../http/headers.ts';
 import { type LocalReply, replyLocally } from '../http/local-reply.ts';
-import { decodeFields, isTooLarge } from './fields.ts';
+import { decodeFields, sizeOf } from './fields.ts';
 import { ServerExchange } from './server-exchange.ts';
 import { SESSION_OPTIONS, startSession, watchClosingSession } from './session.ts';
 import { ignoreError, isOpen } from './stream.ts';
+import type { ReceiveWindows } from './windows.ts';
+import { Wire } from './wire.ts';
 
 export interface Http2ServerOptions {
   readonly clock: Clock;
   /** How long the connection may stay without a request. The default is one hour, and 0 means no limit. */
   readonly idleTimeoutMs?: number;
+  /** Limits the names and values of a request's headers together. The default is 96 KiB. */
+  readonly maxHeaderBytes?: HeaderLimit | undefined;
   /** What has been read from the socket already. */
   readonly firstBytes?: Buffer;
 }
 
 export const DEFAULT_IDLE_TIMEOUT_MS = 3_600_000;
+/** How long a client that does not answer PING may go on opening streams after the first GOAWAY. Envoy waits as long. */
+const DRAIN_TIMEOUT_MS = 5000;
+/**
+ * A GOAWAY with the highest stream id and no error. `session.goaway` can send the same bytes, but Node ignores all new streams from then on,
+ * which is what this frame is meant to avoid.
+ */
+const SHUTDOWN_NOTICE = Buffer.from([0, 0, 8, 7, 0, 0, 0, 0, 0, 0x7f, 0xff, 0xff, 0xff, 0, 0, 0, 0]);
 /** How long a client has to close a drained connection after its last response. */
 const CLOSE_TIMEOUT_MS = 15_000;
 /** Limits rapid resets (CVE-2023-44487). The rate is per second, and above Node's, since a sidecar passes on the cancellations of many clients. */
@@ -38,13 +50,17 @@ export function serveHttp2(socket: Duplex, caller: Caller, handler: HttpHandler,
 
 class ServerConnection implements ServedConnection {
   readonly #socket: Duplex;
+  readonly #wire: Wire;
+  readonly #windows: ReceiveWindows;
   readonly #session: ServerHttp2Session;
   readonly #caller: Caller;
   readonly #handler: HttpHandler;
   readonly #clock: Clock;
   readonly #idleTimeoutMs: number;
+  readonly #maxHeaderBytes: HeaderLimit | undefined;
   readonly #exchanges = new Set<ServerExchange>();
   #idleTimer: Timer | undefined;
+  #drainTimer: Timer | undefined;
 
   constructor(socket: Duplex, caller: Caller, handler: HttpHandler, options: Http2ServerOptions) {
     this.#socket = socket;
@@ -52,24 +68,43 @@ class ServerConnection implements ServedConnection {
     this.#handler = handler;
     this.#clock = options.clock;
     this.#idleTimeoutMs = options.idleTimeoutMs ?? DEFAULT_IDLE_TIMEOUT_MS;
-    if (options.firstBytes !== undefined) socket.unshift(options.firstBytes);
-    this.#session = process.getBuiltinModule('node:http2').performServerHandshake(socket, SERVER_OPTIONS);
+    this.#maxHeaderBytes = options.maxHeaderBytes;
+    this.#wire = new Wire(socket, options.firstBytes);
+    this.#session = process.getBuiltinModule('node:http2').performServerHandshake(this.#wire, SERVER_OPTIONS);
     this.#session.on('error', ignoreError);
     this.#session.on('stream', (stream, head, _flags, fields) => this.#accept(stream, head, fields));
-    socket.once('close', () => this.#idleTimer?.cancel());
-    startSession(this.#session, socket, this.#clock);
+    socket.once('close', () => {
+      this.#idleTimer?.cancel();
+      this.#drainTimer?.cancel();
+    });
+    this.#windows = startSession(this.#session, this.#wire, this.#clock);
     this.#restartIdleTimer();
   }
 
+  /**
+   * Sends two GOAWAY frames, as RFC 9113, section 6.8 advises. The first asks the client to open no more streams. The answer to a PING
+   * behind it shows that all which were on their way have arrived, and only then does the second name the last stream.
+   */
   drain(): void {
-    watchClosingSession(this.#session, this.#socket, this.#clock);
-    this.#session.close();
-    this.#restartIdleTimer();
+    if (this.#drainTimer !== undefined || this.#socket.destroyed) return;
+    // The client has sent a GOAWAY, which Node has answered with the final one. A higher stream id must not follow that.
+    if (this.#session.closed) return this.#refuseNewStreams();
+    this.#drainTimer = this.#clock.setTimer(DRAIN_TIMEOUT_MS, () => this.#refuseNewStreams());
+    this.#wire.insertFrame(SHUTDOWN_NOTICE, () => {
+      if (!this.#session.destroyed) this.#session.ping(() => this.#refuseNewStreams());
+    });
   }
 
   close(reason: string): void {
     for (const exchange of this.#exchanges) exchange.fail({ kind: 'cancelled', reason });
     this.#socket.destroy();
+  }
+
+  #refuseNewStreams(): void {
+    this.#drainTimer?.cancel();
+    watchClosingSession(this.#session, this.#wire, this.#clock);
+    this.#session.close();
+    this.#restartIdleTimer();
   }
 
   #accept(stream: ServerHttp2Stream, head: IncomingHttpHeaders, fields: readonly string[]): void {
@@ -97,7 +132,7 @@ class ServerConnection implements ServedConnection {
       exchange.fail(CANCELLED);
     });
 
-    const refusal = refusalOf(request, fields);
+    const refusal = refusalOf(request, fields, this.#maxHeaderBytes?.() ?? MAX_HEADER_BYTES);
     if (refusal !== undefined) {
       replyLocally(request, exchange, refusal);
       return;
@@ -106,7 +141,7 @@ class ServerConnection implements ServedConnection {
       removeHeader(request.headers, 'expect');
       stream.additionalHeaders({ ':status': 100 });
     }
-    exchange.start(request, this.#handler);
+    exchange.start(request, this.#handler, this.#windows);
   }
 
   #restartIdleTimer(): void {
@@ -120,9 +155,8 @@ class ServerConnection implements ServedConnection {
 }
 
 /** Finds what nghttp2 lets through and no handler should see. */
-function refusalOf({ method, target, authority }: HttpRequest, fields: readonly string[]): LocalReply | undefined {
-  // Node applies the limit only after the client has acknowledged it.
-  if (isTooLarge(fields)) return { status: 431, reason: 'the headers of the request are too large' };
+function refusalOf({ method, target, authority }: HttpRequest, fields: readonly string[], maxBytes: number): LocalReply | undefined {
+  if (sizeOf(fields) > maxBytes) return { status: 431, reason: 'the headers of the request are too large' };
   if (method === 'CONNECT') return { status: 405, reason: 'CONNECT is not supported' };
   if (!target.startsWith('/') && !(target === '*' && method === 'OPTIONS')) return { status: 400, reason: 'the path must begin with "/"' };
   if (authority.includes('@')) return { status: 400, reason: 'the authority must not name a user' };
