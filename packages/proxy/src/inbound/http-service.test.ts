@@ -33,6 +33,17 @@ describe('an HTTP service', () => {
     expect([answer.body, callee.seen[0]?.headers['content-encoding']]).toEqual(['not compressed', coding]);
   });
 
+  it.each([
+    [undefined, 431],
+    [70, 431],
+    [96, 200],
+  ])('answers a header of 80 KB, with max_request_headers_kb %s, by %d', async (kibibytes, status) => {
+    const callee = await Callee.start({ Config: kibibytes === undefined ? {} : { max_request_headers_kb: kibibytes } });
+    callee.onConnection = (socket) =>
+      socket.on('error', () => undefined).once('data', () => socket.write('HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n'));
+    expect((await callee.call('/', { headers: { 'x-roles': 'a'.repeat(80_000) } })).status).toBe(status);
+  });
+
   it('gets the requests of many connections over a pooled one', async () => {
     const callee = await Callee.start();
     expect((await callee.call('/', { method: 'POST', body: LARGE })).body === LARGE).toBe(true);

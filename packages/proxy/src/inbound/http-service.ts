@@ -12,6 +12,7 @@ import {
   serveHttp,
   stack,
 } from '@lictor/traffic';
+import { maxRequestHeaderBytes } from '../config/header-limit.ts';
 import { Application } from './application.ts';
 import type { InboundContext } from './context.ts';
 import { requestTimeout } from './request-timeout.ts';
@@ -46,6 +47,7 @@ export class HttpService {
   #toApplication: HttpHandler;
   #protocol = 'tcp';
   #maxAgeMs = 0;
+  #maxHeaderBytes: number | undefined;
 
   constructor(context: InboundContext, deps: HttpServiceDeps) {
     this.#context = context;
@@ -70,6 +72,7 @@ export class HttpService {
   update(snapshot: ProxySnapshot): void {
     const { Inbound } = snapshot;
     this.#protocol = Inbound.Protocol;
+    this.#maxHeaderBytes = maxRequestHeaderBytes(Inbound.Config);
     this.#rules.update(snapshot);
     if (this.isEnabled) this.#application.update(this.#protocol);
     else this.drain();
@@ -84,7 +87,7 @@ export class HttpService {
   /** Serves a paused socket. The intentions decide about each request, so that a denied caller learns why. */
   serve(socket: CountedSocket, caller: Caller): void {
     const { clock, registry, stats } = this.#context;
-    const served = serveHttp(socket, caller, this.#handle, { clock });
+    const served = serveHttp(socket, caller, this.#handle, { clock, maxHeaderBytes: () => this.#maxHeaderBytes });
     const connection: Connection = { served, caller, openedMs: clock.monotonic() };
     const close = (reason: string): void => served.close(reason);
     const { peer } = caller;

@@ -1,6 +1,7 @@
 import { DEFAULT_CONNECT_TIMEOUT_MS, isHttpLike } from '@lictor/mesh';
 import { parseDuration, type ProxySnapshot, type UpstreamSnapshot, upstreamId } from '@lictor/protocol';
 import type { HttpHandler, Upstream } from '@lictor/traffic';
+import { maxRequestHeaderBytes } from '../config/header-limit.ts';
 import { type ConfigDiff, upstreamKey } from '../config/diff.ts';
 import { describeUpstream, nameOfUpstream, type UpstreamConfig } from '../config/types.ts';
 import { watch } from '../control-plane/watch.ts';
@@ -179,7 +180,15 @@ export class UpstreamSide {
           maxConnections: config.maxConnections,
           connectTimeoutMs: () => connectTimeoutOf(running),
         },
-        { connector, registry, stats: this.#statsOf(config), clock: deps.clock, logger, accessLog: telemetry.enabledAccessLog },
+        {
+          connector,
+          registry,
+          stats: this.#statsOf(config),
+          clock: deps.clock,
+          logger,
+          accessLog: telemetry.enabledAccessLog,
+          maxHeaderBytes: () => maxRequestHeaderBytes(this.#context.snapshot?.Inbound.Config),
+        },
       ),
     };
     return running;

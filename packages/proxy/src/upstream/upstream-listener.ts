@@ -32,6 +32,7 @@ export interface UpstreamContext {
   readonly stats: ListenerStats;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly maxHeaderBytes?: () => number | undefined;
   accessLog(): AccessLog | undefined;
 }
 
@@ -49,7 +50,7 @@ export class UpstreamListener {
   constructor(options: UpstreamListenerOptions, context: UpstreamContext) {
     this.#options = options;
     this.#context = context;
-    this.http = new HttpConnections(context.clock, context.stats);
+    this.http = new HttpConnections(context.clock, context.stats, context.maxHeaderBytes);
     this.#server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (socket) => this.#onConnection(socket));
   }
 

@@ -100,8 +100,7 @@ export class ClientConnection {
   #explain({ id = 0, rstCode }: ClientHttp2Stream, wasIdle: boolean): HttpFailure {
     // A stream that a GOAWAY has overtaken before it was sent has this code too. Node also gives the code of a GOAWAY to all open streams.
     const isRefused = rstCode === REFUSED_STREAM && this.#goawayCode !== REFUSED_STREAM;
-    if (isRefused || id > this.#lastStreamId)
-      return { kind: 'refused', reason: 'the server has refused the stream' };
+    if (isRefused || id > this.#lastStreamId) return { kind: 'refused', reason: 'the server has refused the stream' };
     if (this.#isLost) return { kind: wasIdle ? 'stale' : 'reset', reason: 'the connection closed before the response was complete' };
     return { kind: 'reset', reason: `the stream was reset with the HTTP/2 error code ${rstCode}`, isMalformed: rstCode === PROTOCOL_ERROR };
   }

@@ -159,11 +159,13 @@ describe('an HTTP/2 pool', () => {
     expect(await response.outcome).toBe('connect');
   });
 
-  it.each([{ upgrade: 'websocket', hasBody: true }, { headers: ['x', 'a\r\nb'] }, { target: '/\0' }, { headers: ['x', 'Z'.repeat(70_000)] }])(
-    'answers 400 to %j',
-    async (fields) => {
-      const { pool } = await start();
-      expect([send(pool, fields).response.status, pool.sockets]).toEqual([400, []]);
-    },
-  );
+  it.each([
+    { upgrade: 'websocket', hasBody: true },
+    { headers: ['x', 'a\r\nb'] },
+    { target: '/\0' },
+    { headers: ['x', 'Z'.repeat(70_000)] },
+  ])('answers 400 to %j', async (fields) => {
+    const { pool } = await start();
+    expect([send(pool, fields).response.status, pool.sockets]).toEqual([400, []]);
+  });
 });

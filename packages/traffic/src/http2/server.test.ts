@@ -120,7 +120,8 @@ describe('an HTTP/2 server', () => {
   it('serves a request that crosses the first GOAWAY, and names it in the second', async () => {
     const { port, calls, served, clock } = await start();
     const client = connectRaw(port);
-    const goaway = (lastStreamId: readonly number[]): string => frame(GOAWAY, 0, 0, [...lastStreamId, 0, 0, 0, NO_ERROR]).toString('latin1');
+    const goaway = (lastStreamId: readonly number[]): string =>
+      frame(GOAWAY, 0, 0, [...lastStreamId, 0, 0, 0, NO_ERROR]).toString('latin1');
     client.socket.write(CLIENT_PREFACE);
     (await itemOf(served)).drain();
     await client.readUntil(goaway([0x7f, 0xff, 0xff, 0xff]));

@@ -14,7 +14,12 @@ const PROBE_INTERVAL_MS = 30_000;
 
 /** What clients and servers have in common. */
 export const SESSION_OPTIONS = {
-  settings: { enablePush: false, maxConcurrentStreams: MAX_STREAMS, initialWindowSize: MIN_STREAM_WINDOW_BYTES, maxHeaderListSize: MAX_BLOCK_BYTES },
+  settings: {
+    enablePush: false,
+    maxConcurrentStreams: MAX_STREAMS,
+    initialWindowSize: MIN_STREAM_WINDOW_BYTES,
+    maxHeaderListSize: MAX_BLOCK_BYTES,
+  },
   maxHeaderListPairs: MAX_FIELDS,
   // Node closes the whole session when a block is too long to send, so this must lie above what `encodeFields` lets through.
   maxSendHeaderBlockLength: 2 * MAX_BLOCK_BYTES,

@@ -2,7 +2,9 @@ import type { Socket } from 'node:net';
 import { EDGE_LIMITS, edgeUpstreamId, OpaqueConfig, type Warn, withoutPort } from '@lictor/mesh';
 import type { EdgeListener, IssuedCert, ProxySnapshot } from '@lictor/protocol';
 import { createEdgeHandler, type HttpHandler, replyLocally, serveHttp } from '@lictor/traffic';
+import { MAX_HEADER_BYTES } from '@lictor/traffic/internal';
 import { handshakeTimeoutMs } from '../../config/from-registration.ts';
+import { maxRequestHeaderBytes } from '../../config/header-limit.ts';
 import type { CancelDial, DialDone } from '../../inbound/dial-application.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 import type { Drainable } from '../gateway.ts';
@@ -19,6 +21,7 @@ export class EdgePort {
   readonly #hellos: SniRouter<never>;
   #tls: ListenerTls | undefined;
   #service = '';
+  #maxHeaderBytes: number | undefined;
   #handler = misdirected;
 
   constructor(context: ServiceContext) {
@@ -32,14 +35,22 @@ export class EdgePort {
     this.#tls =
       listener.Certificates.length === 0 ? undefined : new ListenerTls(listener, { leaf, warn, log: this.#hellos.log }, this.#tls);
     this.#service = listener.Service;
-    this.#handler = createEdgeHandler(listener, {
-      mesh: Mesh,
-      trustsForwardedHeaders: new OpaqueConfig(Inbound.Config, warn).flag('trust_forwarded_headers'),
-      upstreams,
-      random: deps.random,
-      warn,
-      observe: (id) => (id === undefined ? telemetry.layer('inbound', service) : telemetry.layer('upstream', id)),
-    });
+    const configuredBytes = maxRequestHeaderBytes(Inbound.Config);
+    const MaxRequestHeadersKB =
+      listener.MaxRequestHeadersKB ?? (configuredBytes === undefined ? EDGE_LIMITS.headersKB : configuredBytes / 1024);
+    // The handler enforces the listener's limit, so the codec must let through at least as much.
+    this.#maxHeaderBytes = MaxRequestHeadersKB > EDGE_LIMITS.headersKB ? MAX_HEADER_BYTES : undefined;
+    this.#handler = createEdgeHandler(
+      { ...listener, MaxRequestHeadersKB },
+      {
+        mesh: Mesh,
+        trustsForwardedHeaders: new OpaqueConfig(Inbound.Config, warn).flag('trust_forwarded_headers'),
+        upstreams,
+        random: deps.random,
+        warn,
+        observe: (id) => (id === undefined ? telemetry.layer('inbound', service) : telemetry.layer('upstream', id)),
+      },
+    );
   }
 
   /** Returns whether the file of a certificate has changed. */
@@ -84,7 +95,11 @@ export class EdgePort {
         ? telemetry.layer('inbound', service)(misdirected)(request, response)
         : this.#handler(request, response);
     const caller = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0, peer: undefined, isExternal: true, socket };
-    return serveHttp(socket, caller, handle, { clock: deps.clock, idleTimeoutMs: EDGE_LIMITS.idleMs });
+    return serveHttp(socket, caller, handle, {
+      clock: deps.clock,
+      idleTimeoutMs: EDGE_LIMITS.idleMs,
+      maxHeaderBytes: () => this.#maxHeaderBytes,
+    });
   }
 
   #dial(onDialed: DialDone): CancelDial {

@@ -12,6 +12,7 @@ import {
   stripInternalHeaders,
 } from '@lictor/traffic';
 import { handshakeTimeoutMs } from '../../config/from-registration.ts';
+import { maxRequestHeaderBytes } from '../../config/header-limit.ts';
 import { callerOf } from '../../inbound/serve.ts';
 import type { RateLimitedLog } from '../../observe/rate-limited-log.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
@@ -81,6 +82,7 @@ export class ExportedServices {
       return upstream.handle(request, response);
     };
     const served = serveHttp(socket, { ...callerOf(socket, peer), isExternal: true }, telemetry.layer('upstream', upstreamId)(forward), {
+      maxHeaderBytes: () => maxRequestHeaderBytes(this.#context.snapshot?.Inbound.Config),
       clock,
     });
     const expiry = clock.setTimer(Math.max(0, peer.validUntilMs - clock.now()), () => served.drain());

@@ -1,0 +1,20 @@
+import { OpaqueConfig } from '@lictor/mesh';
+import type { InboundSnapshot } from '@lictor/protocol';
+import { MAX_HEADER_BYTES } from '@lictor/traffic/internal';
+
+type Config = InboundSnapshot['Config'];
+
+/** The limit is asked for with every request, so each configuration is read once. Zero stands for the default. */
+const limits = new WeakMap<Config, number>();
+
+/** The bytes that `max_request_headers_kb` allows, at most 96 KiB. Undefined when the key is absent or unusable. */
+export function maxRequestHeaderBytes(config: Config | undefined): number | undefined {
+  if (config === undefined) return undefined;
+  let bytes = limits.get(config);
+  if (bytes === undefined) {
+    const kibibytes = new OpaqueConfig(config, () => undefined).count('max_request_headers_kb') ?? 0;
+    bytes = Math.min(kibibytes * 1024, MAX_HEADER_BYTES);
+    limits.set(config, bytes);
+  }
+  return bytes === 0 ? undefined : bytes;
+}
