@@ -32,8 +32,7 @@ describe.each(PROXIES)('a terminating gateway, with %s proxies', (kind) => {
   beforeAll(async () => {
     mesh = await TestMesh.startWith(kind);
     await mesh.write(HTTP_EVERYWHERE, { Kind: 'service-defaults', Name: 'db', Protocol: 'tcp' });
-    // As in Consul, callers apply the filter of a subset to the gateway's own registration.
-    gatewayPort = (await mesh.gateway('terminating-gateway', { Meta: { version: 'v1' } })).port;
+    gatewayPort = (await mesh.gateway('terminating-gateway')).port;
     ports = await mesh.caller('db', 'api', 'named', 'secure');
   });
   afterAll(() => mesh.stop());
@@ -81,6 +80,13 @@ describe.each(PROXIES)('a terminating gateway, with %s proxies', (kind) => {
     await mesh.write({ Kind: 'service-resolver', Name: 'api', Subsets: SUBSETS, DefaultSubset: 'v1' });
     await expect.poll(() => appsBehind(ports.api)).toEqual(['v1']);
     await expect.poll(() => mesh.traffic('api')).toMatchObject([{ Source: 'web', Protocol: 'http' }]);
+  });
+
+  it('fails over from a subset without instances to one behind the gateway', async () => {
+    const Subsets = { ...SUBSETS, v3: { Filter: 'Service.Meta.version == v3' } };
+    const Failover = { v3: { Targets: [{ ServiceSubset: 'v2' }] } };
+    await mesh.write({ Kind: 'service-resolver', Name: 'api', Subsets, DefaultSubset: 'v3', Failover });
+    await expect.poll(() => appsBehind(ports.api)).toEqual(['v2']);
   });
 
   it('applies L7 intentions', async () => {

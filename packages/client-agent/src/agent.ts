@@ -190,7 +190,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     services,
     checks,
     cache,
-    proxySnapshots: new ProxySnapshotSource({ cache, state, config }),
+    proxySnapshots: new ProxySnapshotSource({ cache, state, config, logger }),
     proxyStreams: new Set(),
     traffic,
     events,

@@ -119,7 +119,9 @@ export class Cache implements AgentCache {
     const { machine, listeners } = slot;
     const deliver = (): void | Promise<void> => {
       const { known, lastError: error } = machine;
-      if (known !== undefined || error !== undefined) return onUpdate({ value: known?.value as CacheValue<T> | undefined, error });
+      if (known === undefined && error === undefined) return;
+      const value = known?.value as CacheValue<T> | undefined;
+      return onUpdate({ value, error, ...(known?.meta.resultsFilteredByAcls === true && { isFiltered: true }) });
     };
     listeners.watch(options.signal, deliver, () => {
       slot.lastUsedMs = clock.monotonic();
@@ -251,7 +253,9 @@ export class Cache implements AgentCache {
     const { machine, listeners } = slot;
     const { known, lastError } = machine;
     this.#apply(slot, step());
-    if (machine.known?.value !== known?.value || machine.lastError !== lastError) listeners.notifyWatches();
+    const isSameAnswer =
+      machine.known?.value === known?.value && machine.known?.meta.resultsFilteredByAcls === known?.meta.resultsFilteredByAcls;
+    if (!isSameAnswer || machine.lastError !== lastError) listeners.notifyWatches();
   }
 
   /** Drops the least recently used idle entries, a few at a time, so that a flood of keys costs little for each. */

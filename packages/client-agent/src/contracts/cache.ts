@@ -60,6 +60,8 @@ export interface CacheUpdate<T extends CacheType> {
   readonly value: CacheValue<T> | undefined;
   /** The reason why the last attempt to refresh the value failed. Undefined after a success. */
   readonly error: LictorError | undefined;
+  /** True when the servers have left rows out of the value, because the token may not read them. */
+  readonly isFiltered?: boolean;
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { EdgeKind, EdgeSnapshot, NodeService } from '@lictor/protocol';
 import { needed, type SnapshotReads } from './reads.ts';
 import type { WantedUpstream } from './upstreams.ts';
+import { noteWithheldServices } from './withheld-services.ts';
 
 export interface EdgePart {
   readonly Edge: EdgeSnapshot;
@@ -8,15 +9,15 @@ export interface EdgePart {
 }
 
 /** The servers resolve an ingress or API gateway from one state of the config entries. The agent adds the leaf, whose key only it has. */
-export function readEdgeGateway(
-  kind: EdgeKind,
-  { Service, Proxy }: NodeService,
-  { read, token, config }: SnapshotReads,
-): EdgePart | undefined {
+export function readEdgeGateway(kind: EdgeKind, { Service, Proxy }: NodeService, reads: SnapshotReads): EdgePart | undefined {
+  const { read, token, config } = reads;
   const options = { token, datacenter: config.datacenter };
-  const resolved = needed(read('ConfigEntry.ResolveEdgeGateway', { kind, name: Service }, options));
+  const answer = read('ConfigEntry.ResolveEdgeGateway', { kind, name: Service }, options);
+  const resolved = needed(answer);
   if (resolved === undefined) return undefined;
   const { Listeners, Problems, Upstreams, DnsNames } = resolved;
+  const served = Upstreams.map((upstream) => upstream.Service);
+  if (kind === 'ingress-gateway' && answer.isFiltered === true) noteWithheldServices(kind, Service, served, reads);
   const Leaf = needed(read('ConnectCA.Leaf', { service: Service, dnsNames: DnsNames }, options));
   const local = { Datacenter: '', IsQuery: false, gatewayMode: Proxy.MeshGateway.Mode };
   const upstreams = Upstreams.map(({ Service: Name, Config }) => ({ ...local, Name, Config }));

@@ -1,26 +1,53 @@
 import type { CheckServiceNode, MeshEndpoint, MeshLocality } from '@lictor/protocol';
 
+/** The instances of a target, each list sorted by id. Only the healthy ones may be called. */
+export interface EndpointsByHealth {
+  readonly healthy: readonly MeshEndpoint[];
+  readonly unhealthy: readonly MeshEndpoint[];
+}
+
+export const NO_ENDPOINTS: EndpointsByHealth = { healthy: [], unhealthy: [] };
+
 /** A list in the cache is converted once for all proxies that read it. */
-const converted = new WeakMap<readonly CheckServiceNode[], readonly MeshEndpoint[]>();
+const converted = new WeakMap<readonly CheckServiceNode[], EndpointsByHealth>();
+const convertedForOnlyPassing = new WeakMap<readonly CheckServiceNode[], EndpointsByHealth>();
 
 /**
- * The instances that can be called, sorted by their id.
+ * Turns instances into endpoints. Those without a usable port or identity are left out.
  * @param service the identity that all of them have. Undefined for a prepared query, which may find instances of several services
+ * @param onlyPassing whether a warning makes an instance unhealthy
  */
-export function endpointsOf(instances: readonly CheckServiceNode[], service?: string): readonly MeshEndpoint[] {
-  let endpoints = converted.get(instances);
+export function endpointsOf(instances: readonly CheckServiceNode[], service?: string, onlyPassing = false): EndpointsByHealth {
+  const known = onlyPassing ? convertedForOnlyPassing : converted;
+  let endpoints = known.get(instances);
   if (endpoints === undefined) {
-    endpoints = instances.flatMap((instance) => endpointOf(instance, service) ?? []).sort((a, b) => (a.ID < b.ID ? -1 : 1));
-    converted.set(instances, endpoints);
+    const convert = (group: readonly CheckServiceNode[] = []): readonly MeshEndpoint[] =>
+      group.flatMap((instance) => endpointOf(instance, service) ?? []).sort((a, b) => (a.ID < b.ID ? -1 : 1));
+    const groups = Map.groupBy(instances, (instance) => isHealthy(instance, onlyPassing));
+    endpoints = { healthy: convert(groups.get(true)), unhealthy: convert(groups.get(false)) };
+    known.set(instances, endpoints);
   }
   return endpoints;
 }
 
+export function mapEndpoints({ healthy, unhealthy }: EndpointsByHealth, edit: (endpoint: MeshEndpoint) => MeshEndpoint): EndpointsByHealth {
+  return { healthy: healthy.map(edit), unhealthy: unhealthy.map(edit) };
+}
+
+export function joinEndpoints(parts: readonly EndpointsByHealth[]): EndpointsByHealth {
+  return { healthy: parts.flatMap(({ healthy }) => healthy), unhealthy: parts.flatMap(({ unhealthy }) => unhealthy) };
+}
+
+/** A subset's `OnlyPassing` is about the instances behind a terminating gateway, and not about the gateway. */
+export function isHealthy({ Service, Checks }: CheckServiceNode, onlyPassing: boolean): boolean {
+  const excludesWarnings = (onlyPassing && Service.Kind !== 'terminating-gateway') || Service.Weights.Warning < 1;
+  return !Checks.some(({ Status }) => Status === 'critical' || (Status === 'warning' && excludesWarnings));
+}
+
 function endpointOf({ Node, Service, Checks }: CheckServiceNode, service: string | undefined): MeshEndpoint | undefined {
   const identity = service ?? (Service.Connect.Native ? Service.Service : Service.Proxy.DestinationServiceName);
-  const Weight = Checks.some(({ Status }) => Status === 'warning') ? Service.Weights.Warning : Math.max(1, Service.Weights.Passing);
-  const isCritical = Checks.some(({ Status }) => Status === 'critical');
-  if (isCritical || Weight < 1 || identity === '' || Service.Port < 1 || Service.Port > 65_535) return undefined;
+  const Weight = Math.max(1, Checks.some(({ Status }) => Status === 'warning') ? Service.Weights.Warning : Service.Weights.Passing);
+  if (identity === '' || Service.Port < 1 || Service.Port > 65_535) return undefined;
   const Locality = localityOf(Service.Locality) ?? localityOf(Node.Locality);
   return {
     ID: `${Node.Node}/${Service.ID}`,

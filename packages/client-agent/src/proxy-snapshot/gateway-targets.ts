@@ -1,13 +1,6 @@
-import {
-  type ChainLoadBalancer,
-  type ChainTarget,
-  type ConfigEntry,
-  foldName,
-  type GatewayTarget,
-  type MeshEndpoint,
-  parseDuration,
-} from '@lictor/protocol';
-import { endpointsOf } from './endpoints.ts';
+import { type ChainLoadBalancer, type ChainTarget, type ConfigEntry, foldName, type GatewayTarget, parseDuration } from '@lictor/protocol';
+import { type EndpointsByHealth, NO_ENDPOINTS } from './endpoints.ts';
+import { readMeshInstances, readOwnInstances } from './instances.ts';
 import { needed, type Outcome, type SnapshotReads } from './reads.ts';
 
 type Resolver = ConfigEntry & {
@@ -39,7 +32,7 @@ export function prepareTargets(reads: SnapshotReads): TargetReads | undefined {
  * @param connect whether they lead to the service's proxies, or to its own instances
  */
 export function readServiceTargets(service: string, connect: boolean, reads: TargetReads): readonly PendingTarget[] {
-  const { read, token, config, trustDomain } = reads;
+  const { datacenter } = reads.config;
   const resolver: Partial<Resolver> = reads.resolvers.get(foldName(service)) ?? {};
   const { Subsets = {}, DefaultSubset = '', ConnectTimeout = '', RequestTimeout = '', LoadBalancer } = resolver;
   const settings = {
@@ -48,25 +41,28 @@ export function readServiceTargets(service: string, connect: boolean, reads: Tar
     RequestTimeoutMs: parseDuration(RequestTimeout) || undefined,
   };
   return ['', ...Object.keys(Subsets)].map((subset) => {
-    const { Filter: filter = '', OnlyPassing: passingOnly = false } = Subsets[subset || DefaultSubset] ?? {};
-    const { value, error } = read(
-      'Health.ServiceNodes',
-      { service, connect, filter, passingOnly },
-      { token, datacenter: config.datacenter },
-    );
-    const name = `${subset}${subset && '.'}${service}.default.${config.datacenter}.internal.${trustDomain}`;
-    return pendingTarget(name, { value: value && endpointsOf(value, service), error }, settings);
+    const selection = { service, datacenter, subset: Subsets[subset || DefaultSubset] ?? {} };
+    const name = `${subset}${subset && '.'}${service}.default.${datacenter}.internal.${reads.trustDomain}`;
+    return pendingTarget(name, (connect ? readMeshInstances : readOwnInstances)(selection, reads), reads, settings);
   });
 }
 
 /** A target whose instances cannot be read has none. */
 export function pendingTarget(
   name: string,
-  { value, error }: Outcome<readonly MeshEndpoint[]>,
+  { value, error }: Outcome<EndpointsByHealth>,
+  reads: Pick<SnapshotReads, 'isEnvoy'>,
   settings: Partial<GatewayTarget> = {},
 ): PendingTarget {
-  const ServerName = name.toLowerCase();
-  return [ServerName, (value ?? error) && { ServerName, Endpoints: value ?? [], ...settings }];
+  return [name.toLowerCase(), (value ?? error) && { ...gatewayTarget(name, value ?? NO_ENDPOINTS, reads), ...settings }];
+}
+
+export function gatewayTarget(
+  name: string,
+  { healthy, unhealthy }: EndpointsByHealth,
+  { isEnvoy }: Pick<SnapshotReads, 'isEnvoy'>,
+): GatewayTarget {
+  return { ServerName: name.toLowerCase(), Endpoints: healthy, ...(isEnvoy === true && unhealthy.length > 0 && { Unhealthy: unhealthy }) };
 }
 
 /**

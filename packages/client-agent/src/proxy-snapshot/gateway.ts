@@ -9,7 +9,7 @@ import type { WantedUpstream } from './upstreams.ts';
 
 /** A gateway's own part of the snapshot, and the services that are its upstreams. */
 export interface GatewayPart {
-  readonly snapshot: Omit<GatewaySnapshot, 'Addresses'>;
+  readonly snapshot: Omit<GatewaySnapshot, 'Addresses' | 'Problems'>;
   readonly upstreams: readonly WantedUpstream[];
   /** Replaces the leaf of the gateway's service. */
   readonly leaf?: IssuedCert | undefined;
@@ -27,8 +27,8 @@ export function readGateway(gateway: NodeService, reads: SnapshotReads): Gateway
     const services = readPassthroughs(peering?.passthroughs ?? [], reads);
     const servers = readExposedServers(gateway, reads);
     if (peering === undefined || services === undefined || servers === undefined) return undefined;
-    const { exports: Exports, problems: Problems, upstreams, leaf } = peering;
-    return { snapshot: { ...EMPTY, Passthroughs: [...services, ...servers], Exports, Problems }, upstreams, leaf };
+    const { exports: Exports, upstreams, leaf } = peering;
+    return { snapshot: { ...EMPTY, Passthroughs: [...services, ...servers], Exports }, upstreams, leaf };
   }
   const Terminated = readTerminated(gateway.Service, reads);
   return Terminated && { snapshot: { ...EMPTY, Terminated }, upstreams: [] };

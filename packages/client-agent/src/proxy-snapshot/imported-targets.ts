@@ -1,7 +1,7 @@
 import { compileChain } from '@lictor/mesh';
-import type { ChainOverrides, ChainTarget, ConfigEntry, DiscoveryChain, ImportedService, MeshEndpoint } from '@lictor/protocol';
-import { endpointsOf } from './endpoints.ts';
-import { readMeshGateways } from './mesh-gateway.ts';
+import type { ChainOverrides, ChainTarget, ConfigEntry, DiscoveryChain, ImportedService } from '@lictor/protocol';
+import { type EndpointsByHealth, endpointsOf, mapEndpoints, NO_ENDPOINTS } from './endpoints.ts';
+import { readMeshGateways, standIn } from './mesh-gateway.ts';
 import type { Outcome, SnapshotReads } from './reads.ts';
 
 /** The chain of an upstream that names a peer. It has one target and the exporter's protocol, because our config entries are about our services. */
@@ -31,27 +31,28 @@ export function readImportedChain(
 export function readImportedTarget(
   { Service: service, Peer: peer = '', MeshGateway }: ChainTarget,
   reads: SnapshotReads,
-): Outcome<readonly MeshEndpoint[]> & { readonly imported?: ImportedService } {
+): Outcome<EndpointsByHealth> & { readonly imported?: ImportedService } {
   const { read, token, config } = reads;
   const { value: imported, error } = read('Peering.ImportedService', { peer, service }, { token });
   const instances = read('Health.ServiceNodes', { service, connect: true, peer }, { token });
   const local = MeshGateway.Mode === 'local' ? readMeshGateways(config.datacenter, reads) : undefined;
-  if (imported === null) return { value: [] };
+  if (imported === null) return { value: NO_ENDPOINTS };
   if (imported === undefined || instances.value === undefined) return { value: undefined, error: error ?? instances.error };
   const remote = endpointsOf(instances.value, service);
-  // Our gateways stand in only while the peer has some, so that failover still works.
-  const gateways: Outcome<readonly MeshEndpoint[]> = local !== undefined && remote.length > 0 ? local : { value: remote };
+  const gateways = local === undefined ? { value: remote } : standIn(local, remote);
   const {
     SNI: ServerName,
     Identities,
     TrustBundle: { TrustDomain, Datacenter },
   } = imported;
-  const value = gateways.value?.map((gateway) => ({
-    ...gateway,
-    Service: service,
-    Datacenter,
-    ServerName,
-    Import: { TrustDomain, Identities },
-  }));
+  const value =
+    gateways.value &&
+    mapEndpoints(gateways.value, (gateway) => ({
+      ...gateway,
+      Service: service,
+      Datacenter,
+      ServerName,
+      Import: { TrustDomain, Identities },
+    }));
   return { value, error: gateways.error, imported };
 }

@@ -19,12 +19,15 @@ export function readInbound(
 
 function readRules(
   service: string,
-  { read, token, config }: SnapshotReads,
+  { read, token, config, omissions }: SnapshotReads,
 ): Pick<InboundSnapshot, 'Intentions' | 'DefaultAllow' | 'Audit' | 'JwtProviders'> | undefined {
   const options = { token, datacenter: config.datacenter };
   const matched = read('Intention.Match', { by: 'destination', names: [service], withDefault: true }, options);
   // A token that may not read the intentions can still call upstreams.
-  if (matched.error?.code === 'permission-denied') return { Intentions: [], DefaultAllow: false, JwtProviders: [] };
+  if (matched.error?.code === 'permission-denied') {
+    omissions?.addText(`the gateway denies all calls to ${service}, because its token lacks intention:read for it`);
+    return { Intentions: [], DefaultAllow: false, JwtProviders: [] };
+  }
   const [rules] = needed(matched) ?? [];
   if (rules === undefined) return undefined;
   const { intentions: Intentions, audit } = splitDefaultRule(rules);

@@ -11,6 +11,7 @@ import {
   upstreamId,
   type UpstreamSnapshot,
 } from '@lictor/protocol';
+import { NO_ENDPOINTS } from './endpoints.ts';
 import { type PendingTarget, pendingTarget } from './gateway-targets.ts';
 import { needed, neededOr, type SnapshotReads } from './reads.ts';
 import { readUpstreams, type WantedUpstream } from './upstreams.ts';
@@ -23,7 +24,6 @@ export interface PeeringPart {
   readonly upstreams: readonly WantedUpstream[];
   /** With the identity of mesh gateways, while there are `exports`. */
   readonly leaf: IssuedCert | undefined;
-  readonly problems: readonly string[];
 }
 
 type PeeringReads = SnapshotReads & { readonly trustDomain: string };
@@ -39,11 +39,14 @@ export function readPeeringPart(gateway: string, snapshotReads: SnapshotReads): 
   if (roots === undefined || routes === undefined) return undefined;
   const reads = { ...snapshotReads, trustDomain: roots.TrustDomain };
   const offered = routes.Exports.map((service) => readExport(service, routes, reads));
-  const passthroughs = [...routes.Passthroughs.map(toPassthrough), ...offered.flatMap((each) => each.passthroughs)];
+  const passthroughs = [
+    ...routes.Passthroughs.map((route) => toPassthrough(route, reads)),
+    ...offered.flatMap((each) => each.passthroughs),
+  ];
   const exports = offered.flatMap((each) => each.terminated ?? []);
   const unopened = (refusal: Error | undefined): PeeringPart => {
-    const problems = refusal === undefined ? [] : [`the gateway needs mesh:write to serve peers: ${refusal.message}`];
-    return { passthroughs, exports: [], upstreams: [], leaf: undefined, problems };
+    if (refusal !== undefined) reads.omissions?.addText(`the gateway needs mesh:write to serve peers: ${refusal.message}`);
+    return { passthroughs, exports: [], upstreams: [], leaf: undefined };
   };
   if (exports.length === 0) return unopened(answer.error?.code === 'permission-denied' ? answer.error : undefined);
 
@@ -51,7 +54,7 @@ export function readPeeringPart(gateway: string, snapshotReads: SnapshotReads): 
   if (error?.code === 'permission-denied') return unopened(error);
   if (value === undefined) return last === undefined ? needed<never>({ value, error }) : unopened(undefined);
   const leaf = { ...value, ServiceURI: meshGatewayUri(roots.TrustDomain, config.datacenter) };
-  return { passthroughs, exports, upstreams: exports.map(({ Service }) => upstreamOf(Service)), leaf, problems: [] };
+  return { passthroughs, exports, upstreams: exports.map(({ Service }) => upstreamOf(Service)), leaf };
 }
 
 /** HTTP ends at the gateway, so that the service's routes apply. TCP passes through. */
@@ -65,7 +68,9 @@ function readExport(
   const upstream = runToEnd(readUpstreams([wanted], reads)).get(Upstream) ?? reads.last?.Upstreams[Upstream];
   const ServerNames = Consumers.Peers.map((peer) => exportedServiceSni(Service, peer, reads.trustDomain));
   if (upstream === undefined || !isHttpLike(upstream.Chain.Protocol)) {
-    return { passthroughs: ServerNames.map((name) => (upstream === undefined ? [name, undefined] : resolvedTarget(name, upstream))) };
+    return {
+      passthroughs: ServerNames.map((name) => (upstream === undefined ? [name, undefined] : resolvedTarget(name, upstream, reads))),
+    };
   }
   const Peers = TrustBundles.filter(({ PeerName }) => Consumers.Peers.includes(PeerName));
   return { passthroughs: [], terminated: { Service, Upstream, ServerNames, Peers } };
@@ -76,23 +81,24 @@ function upstreamOf(Name: string): WantedUpstream {
 }
 
 /** The first of the resolver's targets that has instances. A chain of TCP is a single resolver. */
-function resolvedTarget(serverName: string, { Chain, Endpoints }: UpstreamSnapshot): PendingTarget {
+function resolvedTarget(serverName: string, { Chain, Endpoints, Unhealthy }: UpstreamSnapshot, reads: SnapshotReads): PendingTarget {
   const start = Chain.Nodes[Chain.StartNode];
-  if (start?.Type !== 'resolver') return pendingTarget(serverName, { value: [] });
+  if (start?.Type !== 'resolver') return pendingTarget(serverName, { value: NO_ENDPOINTS }, reads);
   const { Target, Failover, ConnectTimeout } = start.Resolver;
-  const value = [Target, ...(Failover?.Targets ?? [])].map((id) => Endpoints[id] ?? []).find(({ length }) => length > 0) ?? [];
+  const chosen = [Target, ...(Failover?.Targets ?? [])].find((id) => Endpoints[id]?.length) ?? Target;
+  const value = { healthy: Endpoints[chosen] ?? [], unhealthy: Unhealthy?.[chosen] ?? [] };
   const Name = `exported~${Chain.Targets[Target]?.Name ?? Target}`;
-  return pendingTarget(
-    serverName,
-    { value },
-    { Name, LoadBalancer: start.LoadBalancer, ConnectTimeoutMs: parseDuration(ConnectTimeout) || undefined },
-  );
+  return pendingTarget(serverName, { value }, reads, {
+    Name,
+    LoadBalancer: start.LoadBalancer,
+    ConnectTimeoutMs: parseDuration(ConnectTimeout) || undefined,
+  });
 }
 
-function toPassthrough({ SNI, Addresses }: PeeringRoutes['Passthroughs'][number]): PendingTarget {
-  const value = [...new Set(Addresses)].flatMap((ID) => {
+function toPassthrough({ SNI, Addresses }: PeeringRoutes['Passthroughs'][number], reads: SnapshotReads): PendingTarget {
+  const healthy = [...new Set(Addresses)].flatMap((ID) => {
     const place = parseHostPort(ID);
     return place === undefined ? [] : { ID, Host: place.host, Port: place.port, Service: '', Datacenter: '', Weight: 1 };
   });
-  return pendingTarget(SNI, { value }, { IsRemote: true });
+  return pendingTarget(SNI, { value: { healthy, unhealthy: [] } }, reads, { IsRemote: true });
 }

@@ -2,6 +2,7 @@ import { isTokenNotFound } from '@lictor/mesh';
 import type { ConfigEntry, LictorError, ProxySnapshot } from '@lictor/protocol';
 import type { WatchedRead } from '../cache/index.ts';
 import type { RuntimeConfig, SnapshotOptions } from '../contracts/index.ts';
+import type { Omissions } from './omissions.ts';
 
 /** What the parts of a snapshot are read with. Each part is undefined while answers are missing. */
 export interface SnapshotReads extends Pick<SnapshotOptions, 'token' | 'mayRepresent' | 'isEnvoy'> {
@@ -9,12 +10,16 @@ export interface SnapshotReads extends Pick<SnapshotOptions, 'token' | 'mayRepre
   readonly config: RuntimeConfig;
   /** The snapshot that the proxy has. */
   readonly last?: ProxySnapshot | undefined;
+  /** Collects what a gateway leaves out. Absent for a sidecar. */
+  readonly omissions?: Omissions | undefined;
 }
 
 /** Neither is there while the servers have not answered. */
 export interface Outcome<T> {
   readonly value: T | undefined;
   readonly error?: LictorError | undefined;
+  /** The servers have left out rows that the token may not read. */
+  readonly isFiltered?: boolean | undefined;
 }
 
 /** The value of an entry that no snapshot can do without. @throws LictorError why there is none, unless waiting will bring it */

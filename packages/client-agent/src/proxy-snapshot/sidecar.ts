@@ -47,7 +47,7 @@ function readInstances(
   { ServiceName: service, Datacenter: datacenter }: DiscoveryChain,
   { read, token }: SnapshotReads,
 ): readonly CheckServiceNode[] {
-  return read('Health.ServiceNodes', { service, connect: true, filter: '', passingOnly: false }, { token, datacenter }).value ?? [];
+  return read('Health.ServiceNodes', { service, connect: true, filter: '' }, { token, datacenter }).value ?? [];
 }
 
 /** No registration can take an address that the servers have assigned. Among registrations the newest wins, because schedulers reuse addresses. */

@@ -3,6 +3,7 @@ import {
   decode,
   type ExposePath,
   LictorError,
+  type Logger,
   nodeService,
   type NodeService,
   type ProxySnapshot,
@@ -23,6 +24,7 @@ import { readGateway } from './gateway.ts';
 import { gatewayAddresses } from './gateway-addresses.ts';
 import { readImpliedUpstreams } from './implied-upstreams.ts';
 import { readInbound } from './inbound.ts';
+import { Omissions } from './omissions.ts';
 import { needed, noticingGaps, readEntry, type SnapshotReads } from './reads.ts';
 import { readSidecar } from './sidecar.ts';
 import { readUpstreams, type WantedUpstream } from './upstreams.ts';
@@ -31,6 +33,8 @@ export interface ProxySnapshotDeps {
   readonly cache: AgentCache;
   readonly state: Pick<LocalState, 'liveServices' | 'checks' | 'onService'>;
   readonly config: () => RuntimeConfig;
+  /** Is told what a gateway leaves out. */
+  readonly logger?: Logger;
 }
 
 /**
@@ -50,17 +54,19 @@ export class ProxySnapshotSource implements ProxySnapshots {
     onSnapshot: (snapshot: ProxySnapshot) => void | Promise<void>,
   ): Promise<void> {
     if (signal.aborted) return;
-    const { cache, state, config } = this.#deps;
+    const { cache, state, config, logger } = this.#deps;
     const unregistered = request.ProxyID === '' ? sidecarFor(request) : undefined;
     const ended = Promise.withResolvers<void>();
     const watching = new AbortController();
     let last: ProxySnapshot | undefined;
+    let logged: ReadonlySet<string> = new Set();
     const rebuild = watchReads(cache, watching.signal, async (read) => {
       await slices?.turn();
       if (watching.signal.aborted) return;
       try {
         let hasGaps = false;
-        const reads = noticingGaps({ read, token, mayRepresent, isEnvoy, config: config() }, () => (hasGaps = true));
+        const omissions = new Omissions();
+        const reads = noticingGaps({ read, token, mayRepresent, isEnvoy, config: config(), omissions }, () => (hasGaps = true));
         const steps =
           catalogNode === undefined
             ? this.#build(unregistered ?? this.#registered(request.ProxyID), reads, last)
@@ -68,7 +74,10 @@ export class ProxySnapshotSource implements ProxySnapshots {
         const next = slices === undefined ? runToEnd(steps) : await slices.run(steps);
         watching.signal.throwIfAborted();
         if (hasGaps && last === undefined && noGapsUntil?.aborted === false) return;
-        if (next !== undefined && next !== last) await onSnapshot((last = next));
+        if (next === undefined) return;
+        for (const omission of omissions.all.difference(logged)) logger?.warn(omission, { proxy: request.ProxyID });
+        logged = omissions.all;
+        if (next !== last) await onSnapshot((last = next));
       } catch (error) {
         ended.reject(error);
       }
@@ -115,7 +124,7 @@ export class ProxySnapshotSource implements ProxySnapshots {
   }
 
   /** Undefined while answers are missing. Everything that can be asked for is read before that is decided, so the calls run side by side. */
-  *#build(own: NodeService, reads: SnapshotReads, last: ProxySnapshot | undefined): Steps<ProxySnapshot | undefined> {
+  *#build(own: NodeService, { omissions, ...reads }: SnapshotReads, last: ProxySnapshot | undefined): Steps<ProxySnapshot | undefined> {
     const { read, token, config } = reads;
     const { datacenter } = config;
     const options = { token, datacenter };
@@ -125,7 +134,7 @@ export class ProxySnapshotSource implements ProxySnapshots {
     const central = needed(read('ConfigEntry.ResolveServiceConfig', centralConfigRequest(own), options));
     const Mesh = readEntry('mesh', 'mesh', reads);
     const ProxyDefaults = readEntry('proxy-defaults', 'global', reads);
-    const gateway = own.Kind === 'connect-proxy' ? null : readGateway(own, { ...reads, last });
+    const gateway = own.Kind === 'connect-proxy' ? null : readGateway(own, { ...reads, last, omissions });
     const {
       ID,
       Kind,
@@ -139,7 +148,8 @@ export class ProxySnapshotSource implements ProxySnapshots {
     if (Roots === undefined || central === undefined || gateway === undefined || completed === undefined) return undefined;
 
     const wanted = gateway === null ? wantedBy(Proxy) : gateway.upstreams;
-    const upstreams = [...(yield* readUpstreams(wanted, { ...reads, trustDomain: Roots.TrustDomain }))];
+    const upstreamReads = { ...reads, trustDomain: Roots.TrustDomain, ...(gateway !== null && { omissions }) };
+    const upstreams = [...(yield* readUpstreams(wanted, upstreamReads))];
     if (Leaf === undefined || Inbound === undefined || Mesh === undefined || ProxyDefaults === undefined) return undefined;
     // Later on an upstream that is not ready stays as it was, so that it delays no intention.
     if (last === undefined && upstreams.some(([, upstream]) => upstream === undefined)) return undefined;
@@ -161,7 +171,11 @@ export class ProxySnapshotSource implements ProxySnapshots {
       Upstreams,
       ...(completed !== null && { Sidecar: readSidecar(completed, Upstreams, this.#exposedChecks(own), reads) }),
       ...(gateway !== null && {
-        Gateway: yield* reuseUnchanged(last?.Gateway, { ...gateway.snapshot, Addresses: gatewayAddresses({ ...own, Proxy }) }),
+        Gateway: yield* reuseUnchanged(last?.Gateway, {
+          ...gateway.snapshot,
+          Addresses: gatewayAddresses({ ...own, Proxy }),
+          Problems: omissions?.problems ?? [],
+        }),
       }),
     });
   }

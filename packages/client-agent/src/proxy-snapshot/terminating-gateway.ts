@@ -10,15 +10,22 @@ import {
 } from './gateway-targets.ts';
 import { readInbound } from './inbound.ts';
 import { needed, type SnapshotReads } from './reads.ts';
+import { noteWithheldServices } from './withheld-services.ts';
 
 /** The linked services of a terminating gateway for which its token has `service:write`, and their subsets. */
 export function readTerminated(gateway: string, snapshotReads: SnapshotReads): readonly TerminatedService[] | undefined {
-  const { read, token, mayRepresent, last } = snapshotReads;
-  const links = needed(read('Catalog.GatewayServices', { gateway }, { token }));
+  const { read, token, mayRepresent, last, omissions } = snapshotReads;
+  const answer = read('Catalog.GatewayServices', { gateway }, { token });
+  const links = needed(answer)?.filter(({ GatewayKind }) => GatewayKind === 'terminating-gateway');
   const reads = prepareTargets(snapshotReads);
   if (links === undefined || reads === undefined) return undefined;
-  const own = links.filter(({ GatewayKind, Service }) => GatewayKind === 'terminating-gateway' && mayRepresent(Service.Name));
-  const pending = own.flatMap((link) => readLink(link, reads));
+  const readable = links.map(({ Service }) => Service.Name);
+  if (answer.isFiltered === true) noteWithheldServices('terminating-gateway', gateway, readable, reads);
+  const pending = links.flatMap((link) => {
+    if (mayRepresent(link.Service.Name)) return readLink(link, reads);
+    omissions?.add(`the service ${link.Service.Name}`, 'service:write for it');
+    return [];
+  });
   return settleTargets(pending, last?.Gateway?.Terminated);
 }
 
@@ -27,7 +34,10 @@ function readLink(Link: GatewayService, reads: TargetReads): readonly PendingTar
   const options = { token: reads.token, datacenter: reads.config.datacenter };
   const { value: Leaf, error } = reads.read('ConnectCA.Leaf', { service }, options);
   // A service that cannot have a certificate, such as one with an unusable name, must not hold up the others.
-  if (Leaf === undefined && error !== undefined && error.code !== 'rate-limited') return [];
+  if (Leaf === undefined && error !== undefined && error.code !== 'rate-limited') {
+    reads.omissions?.addText(`the gateway leaves out the service ${service}, because it gets no certificate for it: ${error.message}`);
+    return [];
+  }
   const central = needed(reads.read('ConfigEntry.ResolveServiceConfig', { service, upstreams: [] }, options));
   const Inbound = readInbound(service, central?.proxyConfig, false, reads);
   const destination = destinationOf(Inbound?.ServiceDefaults);
@@ -42,13 +52,14 @@ function readLink(Link: GatewayService, reads: TargetReads): readonly PendingTar
   return targets.map(([name, target]) => [name, target && Leaf && Inbound && { ...target, Service: service, Leaf, Inbound, Link }]);
 }
 
-function destinationTargets(
-  Service: string,
-  { Addresses, Port }: ExternalDestination,
-  { config, trustDomain }: TargetReads,
-): readonly PendingTarget[] {
+function destinationTargets(Service: string, { Addresses, Port }: ExternalDestination, reads: TargetReads): readonly PendingTarget[] {
+  const { config, trustDomain } = reads;
   return Addresses.map((Host) => {
     const endpoint = { ID: Host, Host, Port, Service, Datacenter: config.datacenter, Weight: 1 };
-    return pendingTarget(destinationServerName(Host, Service, config.datacenter, trustDomain), { value: [endpoint] });
+    return pendingTarget(
+      destinationServerName(Host, Service, config.datacenter, trustDomain),
+      { value: { healthy: [endpoint], unhealthy: [] } },
+      reads,
+    );
   });
 }

@@ -12,9 +12,10 @@ import {
   type UpstreamSnapshot,
 } from '@lictor/protocol';
 import { translateCheckedInstances } from '../addresses/translate-results.ts';
-import { endpointsOf } from './endpoints.ts';
+import { type EndpointsByHealth, endpointsOf, mapEndpoints, NO_ENDPOINTS } from './endpoints.ts';
 import { readImportedChain, readImportedTarget } from './imported-targets.ts';
-import { readMeshGateways } from './mesh-gateway.ts';
+import { readMeshInstances } from './instances.ts';
+import { readMeshGateways, standIn } from './mesh-gateway.ts';
 import type { Outcome, SnapshotReads } from './reads.ts';
 
 /** An upstream with its settings, merged with central configuration. */
@@ -48,6 +49,7 @@ export function* readUpstreams(wanted: readonly WantedUpstream[], reads: Upstrea
 function readUpstream(upstream: WantedUpstream, reads: UpstreamReads): UpstreamSnapshot | undefined {
   const { value: Chain, error } = readChain(upstream, reads);
   const own = { Config: upstream.Config, Mirror: '' };
+  if (error?.code === 'permission-denied') reads.omissions?.add(`the service ${upstream.Name}`, 'service:read for it');
   if (Chain === undefined) return error && { ...own, Chain: plainChain(upstream, reads), Endpoints: {}, Error: error.message };
   const targets = Object.values(Chain.Targets).map((target) => ({
     id: target.ID,
@@ -55,12 +57,14 @@ function readUpstream(upstream: WantedUpstream, reads: UpstreamReads): UpstreamS
   }));
   const missing = targets.filter(({ value }) => value === undefined);
   if (missing.some((target) => target.error === undefined)) return undefined;
-  const Endpoints = Object.fromEntries(targets.map(({ id, value = [] }) => [id, value]));
+  const Endpoints = Object.fromEntries(targets.map(({ id, value = NO_ENDPOINTS }) => [id, value.healthy]));
+  const unhealthy = targets.flatMap(({ id, value }) => (value?.unhealthy.length ? [[id, value.unhealthy] as const] : []));
   const imports = targets.flatMap(({ id, imported }) => (imported === undefined ? [] : [[id, imported] as const]));
   return {
     ...own,
     Chain: upstream.isExported === true ? withoutCallerEdits(Chain) : Chain,
     Endpoints,
+    ...(reads.isEnvoy === true && unhealthy.length > 0 && { Unhealthy: Object.fromEntries(unhealthy) }),
     ...(imports.length > 0 && { Imports: Object.fromEntries(imports) }),
     Error: missing.map((target) => `${target.id}: ${target.error?.message}`).join('; '),
   };
@@ -99,30 +103,25 @@ function readEndpoints(
   upstream: WantedUpstream,
   target: ChainTarget,
   reads: UpstreamReads,
-): Outcome<readonly MeshEndpoint[]> & { readonly imported?: ImportedService } {
+): Outcome<EndpointsByHealth> & { readonly imported?: ImportedService } {
   if (target.Peer === undefined) return (upstream.IsQuery ? readQuery : readTarget)(target, reads);
-  return upstream.isExported === true ? { value: [] } : readImportedTarget(target, reads);
+  return upstream.isExported === true ? { value: NO_ENDPOINTS } : readImportedTarget(target, reads);
 }
 
-function readTarget(target: ChainTarget, reads: UpstreamReads): Outcome<readonly MeshEndpoint[]> {
-  const { read, token, config } = reads;
-  const { Service, Subset, Datacenter = config.datacenter, MeshGateway, SNI: ServerName = '' } = target;
-  const query = { service: Service, connect: true, filter: Subset.Filter ?? '', passingOnly: Subset.OnlyPassing ?? false };
-  const { value, error } = read('Health.ServiceNodes', query, { token, datacenter: Datacenter });
-  const gateways = wantsGateway(target, config.datacenter)
-    ? readMeshGateways(MeshGateway.Mode === 'local' ? config.datacenter : Datacenter, reads)
-    : undefined;
+function readTarget(target: ChainTarget, reads: UpstreamReads): Outcome<EndpointsByHealth> {
+  const own = reads.config.datacenter;
+  const { Service, Subset, Datacenter = own, MeshGateway, SNI: ServerName = '' } = target;
+  const { value, error, hasGateways } = readMeshInstances({ service: Service, datacenter: Datacenter, subset: Subset }, reads);
+  const gateways = wantsGateway(target, own) ? readMeshGateways(MeshGateway.Mode === 'local' ? own : Datacenter, reads) : undefined;
   if (value === undefined) return { value, error };
-  const instances = endpointsOf(translateCheckedInstances(config, Datacenter, value), Service);
   const named = (endpoint: MeshEndpoint): MeshEndpoint => ({ ...endpoint, Service, Datacenter, ServerName });
-  // Gateways stand in only for a target that has instances, so that failover still works. Where none is registered the call goes directly, as
-  // in the first release.
-  if (gateways?.isRegistered === true && instances.length > 0) return { value: gateways.value?.map(named), error: gateways.error };
-  const needsName = target.External === true || value.some((instance) => instance.Service.Kind === 'terminating-gateway');
-  return { value: needsName ? instances.map(named) : instances };
+  // Where no mesh gateway is registered the call goes directly, as in the first release.
+  if (gateways?.isRegistered !== true) return { value: target.External === true || hasGateways ? mapEndpoints(value, named) : value };
+  const through = standIn(gateways, value);
+  return { value: through.value && mapEndpoints(through.value, named), error: through.error };
 }
 
-function readQuery(target: ChainTarget, reads: UpstreamReads): Outcome<readonly MeshEndpoint[]> {
+function readQuery(target: ChainTarget, reads: UpstreamReads): Outcome<EndpointsByHealth> {
   const { Service, Datacenter } = target;
   const { read, token, config } = reads;
   const { nodeName, datacenter } = config;
@@ -134,7 +133,7 @@ function readQuery(target: ChainTarget, reads: UpstreamReads): Outcome<readonly 
   if (value?.PeerName && value.Nodes.length > 0)
     return readImportedTarget({ ...target, Service: value.Service, Peer: value.PeerName }, reads);
   return error?.code === 'not-found'
-    ? { value: [] }
+    ? { value: NO_ENDPOINTS }
     : { value: value && endpointsOf(translateCheckedInstances(config, value.Datacenter, value.Nodes)), error };
 }
 

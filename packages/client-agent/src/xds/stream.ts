@@ -169,7 +169,8 @@ export class AdsStream {
       for (const warning of warnings) if (!this.#warnings.includes(warning)) logger.warn(warning);
       if (this.#built === undefined) metrics.addSample('xds.server.streamStart', clock.monotonic() - this.#startedMs);
       this.#built = snapshot;
-      this.#warnings = warnings;
+      // The source of the snapshots has logged a gateway's problems.
+      this.#warnings = [...warnings, ...(snapshot.Gateway?.Problems ?? [])];
       this.#buildError = '';
     } catch (thrown) {
       const { message } = LictorError.from(thrown);

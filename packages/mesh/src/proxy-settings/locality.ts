@@ -1,11 +1,11 @@
 import type { ChainTarget, MeshEndpoint, MeshLocality } from '@lictor/protocol';
 
 /** A target's endpoints in the order of preference: by zone, region and the rest where locality counts, else as one group. */
-export function localityTiers(
+export function localityTiers<Endpoint extends MeshEndpoint = MeshEndpoint>(
   target: ChainTarget,
-  endpoints: readonly MeshEndpoint[],
+  endpoints: readonly Endpoint[],
   own: MeshLocality | null,
-): readonly (readonly MeshEndpoint[])[] {
+): readonly (readonly Endpoint[])[] {
   if (own === null || target.PrioritizeByLocality?.Mode !== 'failover') return [endpoints];
   return [0, 1, 2].map((tier) => endpoints.filter(({ Locality }) => distance(own, Locality) === tier));
 }

@@ -60,7 +60,7 @@ export interface GatewaySnapshot {
   readonly Passthroughs: readonly GatewayTarget[];
   /** Only a mesh gateway has these. While there are some, the snapshot's leaf has the identity of mesh gateways. */
   readonly Exports?: readonly GatewayExport[];
-  /** Why a mesh gateway does not serve peers. */
+  /** What the gateway leaves out, mostly for a permission that its token lacks. No text names a service that the token cannot know of. */
   readonly Problems?: readonly string[];
 }
 
@@ -92,6 +92,8 @@ export interface GatewayTarget {
   /** In lower case. A name that begins with `*.` stands for all names below it. */
   readonly ServerName: string;
   readonly Endpoints: readonly MeshEndpoint[];
+  /** The instances that must not be called. Only the snapshots for Envoy have them, which counts them in its statistics. */
+  readonly Unhealthy?: readonly MeshEndpoint[];
   /** The name in Envoy's statistics, where it is not the server name. */
   readonly Name?: string;
   /** The endpoints are in another datacenter, or serve a peering. */
@@ -133,6 +135,8 @@ export interface UpstreamSnapshot {
   readonly Chain: DiscoveryChain;
   /** The instances that may be called, by the id of their target: those of its subset without a critical check, or with `OnlyPassing` a warning. */
   readonly Endpoints: Readonly<Record<string, readonly MeshEndpoint[]>>;
+  /** The other instances of these targets. Only the snapshots for Envoy have them, which counts them in its statistics. */
+  readonly Unhealthy?: Readonly<Record<string, readonly MeshEndpoint[]>>;
   /** The targets in peers, by their id. One that its peer does not export is absent, and has no endpoints. */
   readonly Imports?: Readonly<Record<string, ImportedService>>;
   /** The upstream's `config`, merged with central configuration: `limits`, `passive_health_check` and others. */

@@ -44,7 +44,8 @@ export class GatewaySide {
     if (snapshot.Gateway === undefined) return;
     const known = new Set(this.#plan.problems);
     try {
-      this.#plan = this.#gatewayOf(snapshot.Registration?.Kind ?? '').update(snapshot, snapshot.Gateway);
+      const plan = this.#gatewayOf(snapshot.Registration?.Kind ?? '').update(snapshot, snapshot.Gateway);
+      this.#plan = { ...plan, problems: [...new Set([...plan.problems, ...(snapshot.Gateway.Problems ?? [])])] };
     } catch (error) {
       this.#plan = { ...this.#plan, problems: [messageOf(error)] };
     }

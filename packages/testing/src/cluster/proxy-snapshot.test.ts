@@ -29,8 +29,8 @@ async function startWithCa(options: Parameters<typeof startAclCluster>[0]) {
   return started;
 }
 
-async function start() {
-  const started = await startWithCa({ hcl: 'locality { region = "eu" zone = "a" }' });
+async function start(onLog?: (line: string) => void) {
+  const started = await startWithCa({ ...(onLog && { onLog }), hcl: 'locality { region = "eu" zone = "a" }' });
   for (const [at, Status] of ['passing', 'warning', 'critical'].entries()) {
     await started.manage('PUT agent/service/register', {
       ID: Status,
@@ -191,5 +191,84 @@ describe("a gateway's snapshot", () => {
       ]);
     await token.setRules(rules('read'));
     await expect.poll(terminated).toEqual([]);
+  });
+});
+
+describe('a gateway whose token lacks a permission', () => {
+  const Services = [{ Name: 'api' }];
+  const GATEWAY = serviceRules('write', 'edge');
+
+  async function startWith(Kind: string, rules: string, ...entries: readonly object[]) {
+    const log: string[] = [];
+    const { agent, manage, createToken } = await start((...parts) => log.push(parts.join(' ')));
+    await manage('PUT agent/service/register', { Kind, Name: 'edge', Port: 9 }, agent);
+    for (const entry of entries) await manage('PUT config', { Name: 'edge', ...entry });
+    const token = await createToken(GATEWAY + rules);
+    const { all } = follow(agent.clientWith(token.secret), 'edge');
+    const logged = (text: string): number => log.filter((line) => line.includes(text)).length;
+    return { all, manage, agent, token, logged, problems: () => all.at(-1)?.Gateway?.Problems };
+  }
+
+  it('says so once in the log and in its report, until the permission is granted', async () => {
+    const rules = serviceRules('read', 'api') + READ_NODES;
+    const { all, manage, agent, token, logged, problems } = await startWith('terminating-gateway', rules, {
+      Kind: 'terminating-gateway',
+      Services,
+    });
+    const text = 'the gateway leaves out the service api, because its token lacks service:write for it';
+    await expect.poll(problems).toEqual([text]);
+    await manage('PUT config', { Kind: 'mesh', AllowEnablingPermissiveMutualTLS: true });
+    await expect.poll(() => all.at(-1)?.Mesh).not.toBeNull();
+    expect(logged(text)).toBe(1);
+    expect(await manage('GET agent/lictor/proxies', undefined, agent)).toContain(text);
+    await token.setRules(GATEWAY + serviceRules('write', 'api') + READ_NODES);
+    await expect.poll(problems).toEqual([]);
+  });
+
+  it.each([
+    ['terminating-gateway', { Services }, 'service:write'],
+    ['ingress-gateway', { Listeners: [{ Port: 80, Services }] }, 'service:read'],
+  ])('as %s names a service that it may not read only in the log', async (Kind, entry, permission) => {
+    const { all, logged, problems } = await startWith(Kind, READ_NODES, { Kind, ...entry });
+    await expect.poll(problems).toEqual([expect.stringContaining(`lacks ${permission} for them`)]);
+    await expect.poll(() => logged(`the service api, because its token lacks ${permission}`)).toBe(1);
+    expect(JSON.stringify(all)).not.toMatch(/\bapi\b/);
+  });
+
+  it('as api-gateway names the service of a route', async () => {
+    const gateway = { Kind: 'api-gateway', Listeners: [{ Name: 'main', Port: 80, Protocol: 'tcp' }] };
+    const route = { Kind: 'tcp-route', Parents: [{ Name: 'edge' }], Services };
+    const { problems } = await startWith('api-gateway', `mesh = "read"\n${READ_NODES}`, gateway, route);
+    await expect.poll(problems).toEqual(['the gateway leaves out the service api, because its token lacks service:read for it']);
+  });
+
+  it.each([
+    ['services', READ_NODES, 'the services that it may not read, because its token lacks service:read'],
+    ['nodes', 'service_prefix "" { policy = "read" }', 'node:read for their nodes'],
+  ])('as mesh-gateway says that it may not read %s', async (_what, rules, text) => {
+    const { problems } = await startWith('mesh-gateway', rules);
+    await expect.poll(problems).toContainEqual(expect.stringContaining(text));
+  });
+});
+
+describe('a subset behind a terminating gateway', () => {
+  it('leads to the gateway, whatever its own registration says, while the subset has a healthy instance', async () => {
+    const { agent, manage } = await startWithCa({});
+    const register = (Node: string, Service: object, Status: string) =>
+      manage('PUT catalog/register', { Node, Address: '127.0.0.1', Service, Check: { Name: 'own', Status } });
+    const version = { Service: 'api', Port: 1, Meta: { version: 'v2' } };
+    await register('outside', version, 'passing');
+    await register('gateway', { Kind: 'terminating-gateway', Service: 'exit', Port: 9 }, 'warning');
+    await manage('PUT config', { Kind: 'terminating-gateway', Name: 'exit', Services: [{ Name: 'api' }] });
+    const Subsets = { v2: { Filter: 'Service.Meta.version == v2 or Service.Meta.version == v3', OnlyPassing: true } };
+    await manage('PUT config', { Kind: 'service-resolver', Name: 'api', DefaultSubset: 'v2', Subsets });
+    const web = follow(agent.client);
+    await expect.poll(web.ports).toEqual([9]);
+    await register('outside', version, 'warning');
+    await expect.poll(web.ports).toEqual([]);
+    await register('outside', version, 'passing');
+    await expect.poll(web.ports).toEqual([9]);
+    await register('outside', { ...version, Meta: { version: 'v1' } }, 'passing');
+    await expect.poll(web.ports).toEqual([]);
   });
 });

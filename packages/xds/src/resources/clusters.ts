@@ -4,19 +4,42 @@ import type { ChainLoadBalancer, MeshEndpoint } from '@lictor/protocol';
 import { type Cluster, type EnvoyAddress, type Resource, socketAddress, typed } from '../proto/index.ts';
 import type { ResourceSet } from './resource-set.ts';
 
-/** Groups of instances. A group gets traffic while those before it cannot take it. */
-type Tiers = readonly (readonly Pick<MeshEndpoint, 'Host' | 'Port' | 'Weight'>[])[];
+type Instance = Pick<MeshEndpoint, 'Host' | 'Port' | 'Weight'>;
+
+/** An instance as Envoy lists it. An unhealthy one gets no traffic, and only counts in the statistics. */
+export interface Member extends Instance {
+  readonly isUnhealthy?: boolean;
+}
+
+/** Groups of instances. A group gets traffic while those before it have no healthy instance. */
+type Tiers = readonly (readonly Member[])[];
 
 const HTTP_OPTIONS = 'envoy.extensions.upstreams.http.v3.HttpProtocolOptions';
+/** Envoy otherwise sends traffic to all instances, the unhealthy ones included, when fewer than half are healthy. */
+export const NO_PANIC = { healthy_panic_threshold: { value: 0 } };
+/** In percent. One healthy instance of 10,000 keeps all traffic in its group, where Envoy's default passes some on below 72% of them. */
+const OVERPROVISIONING = 1_000_000;
+const DEFAULT_EJECTION_PERCENT = 10;
+
+/** Envoy keeps one host for each address, so a stale registration must not stand beside a healthy one that has its address. */
+export function membersOf<T extends Instance>(healthy: readonly T[], unhealthy: readonly T[] = []): readonly (T & Member)[] {
+  if (unhealthy.length === 0) return healthy;
+  const taken = new Set(healthy.map(addressOf));
+  return [
+    ...healthy,
+    ...unhealthy.filter((instance) => !taken.has(addressOf(instance))).map((instance) => ({ ...instance, isUnhealthy: true })),
+  ];
+}
 
 /** Adds a cluster with its instances. Endpoint discovery carries only IP addresses, so a cluster with host names lists them itself. */
 export function addCluster(set: ResourceSet, name: string, tiers: Tiers, fields: Cluster): string {
-  const instances = tiers.flat();
-  if (instances.every(({ Host }) => isIP(Host) !== 0)) {
+  const members = tiers.flat();
+  if (members.every(({ Host }) => isIP(Host) !== 0)) {
     set.add('endpoints', name, loadAssignment(tiers));
-    return set.add('clusters', name, { type: 'EDS', eds_cluster_config: { eds_config: set.ads }, ...fields });
+    return set.add('clusters', name, { type: 'EDS', eds_cluster_config: { eds_config: set.ads }, ...fields, common_lb_config: NO_PANIC });
   }
-  const isStrict = instances.length > 1 || set.config.text('envoy_dns_discovery_type')?.toLowerCase() === 'strict_dns';
+  const isSingle = members.length === 1 && members[0]?.isUnhealthy !== true;
+  const isStrict = !isSingle || set.config.text('envoy_dns_discovery_type')?.toLowerCase() === 'strict_dns';
   return set.add('clusters', name, {
     type: isStrict ? 'STRICT_DNS' : 'LOGICAL_DNS',
     // A name server that does not answer would otherwise hold up all other clusters.
@@ -24,6 +47,7 @@ export function addCluster(set: ResourceSet, name: string, tiers: Tiers, fields:
     dns_lookup_family: 'V4_PREFERRED',
     load_assignment: { cluster_name: name, ...loadAssignment(tiers) },
     ...fields,
+    common_lb_config: NO_PANIC,
   });
 }
 
@@ -42,12 +66,34 @@ export function loadAssignment(tiers: Tiers): Resource<'endpoints'> {
   return {
     endpoints: groups.map((instances, priority) => ({
       priority,
-      lb_endpoints: instances.map(({ Host, Port, Weight }) => ({
+      lb_endpoints: instances.map(({ Host, Port, Weight, isUnhealthy }) => ({
         endpoint: { address: socketAddress(Host, Port) },
-        health_status: 'HEALTHY',
+        health_status: isUnhealthy === true ? 'UNHEALTHY' : 'HEALTHY',
         load_balancing_weight: Weight,
       })),
     })),
+    policy: { overprovisioning_factor: OVERPROVISIONING },
+  };
+}
+
+/**
+ * How many instances the passive health check may eject. The built-in proxy can always eject one, and calls ejected ones when it has no others.
+ * Envoy would call the unhealthy ones too, so it must not eject the last healthy instance, unless the user allows 100%.
+ * @param hasFailover whether another target takes the traffic when all instances are ejected
+ */
+export function ejectionLimits(
+  members: readonly Member[],
+  maxPercent = DEFAULT_EJECTION_PERCENT,
+  hasFailover = false,
+): Cluster['outlier_detection'] {
+  const count = (some: readonly Member[]): number => new Set(some.map(addressOf)).size;
+  const healthy = count(members.filter(({ isUnhealthy }) => isUnhealthy !== true));
+  const mayEjectAll = hasFailover || maxPercent === 100 || healthy === 0;
+  // Envoy's percentage is one of all instances, the unhealthy ones included.
+  const ceiling = mayEjectAll ? 100 : Math.ceil((100 * healthy) / count(members)) - 1;
+  return {
+    max_ejection_percent: Math.min(Math.round(maxPercent), ceiling),
+    always_eject_one_host: maxPercent > 0 && (hasFailover || healthy > 1),
   };
 }
 
@@ -63,4 +109,8 @@ export function balancerOptions({ Policy, RingHashConfig: ring, LeastRequestConf
     ring_hash_lb_config: ring && { minimum_ring_size: ring.MinimumRingSize, maximum_ring_size: ring.MaximumRingSize },
     least_request_lb_config: least && { choice_count: least.ChoiceCount && Math.max(2, least.ChoiceCount) },
   };
+}
+
+function addressOf({ Host, Port }: Instance): string {
+  return `${Host}:${Port}`;
 }

@@ -13,7 +13,7 @@ export function exportChain(set: ResourceSet, { Service, Upstream, ServerNames, 
   if (upstream === undefined) return undefined;
   const { Protocol } = upstream.chain;
   const manager = httpManager(set, Protocol, {
-    stat_prefix: `mesh_gateway_local_peering.${Service}.default.default.${set.snapshot.Datacenter}`,
+    stat_prefix: `mesh_gateway_local_peered.${Service}.default.default.${set.snapshot.Datacenter}`,
     rds: addRoutes(set, Service, forAllHosts(Service, chainRoutes(upstream))),
     forward_client_cert_details: 'SANITIZE_SET',
     // The subject and the DNS names are left out: the peer's CA chooses them, and Envoy does not escape them.

@@ -1,6 +1,7 @@
 import { type Mesh, meshSchema, OpaqueConfig, type Warn } from '@lictor/mesh';
 import { decode, type ProxySnapshot } from '@lictor/protocol';
 import { type ProtoMessage, protoDuration, type Resource, type ResourceKind, type Resources } from '../proto/index.ts';
+import { ClusterNames } from './cluster-names.ts';
 
 const NO_MESH_ENTRY = decode(meshSchema, {});
 
@@ -13,6 +14,7 @@ export class ResourceSet {
   readonly config: OpaqueConfig;
   /** Tells Envoy to ask for a resource on the stream that it already has. */
   readonly ads: ProtoMessage<'envoy.config.core.v3.ConfigSource'>;
+  readonly clusterNames: ClusterNames;
   readonly #warnings = new Set<string>();
   readonly #byKind: { readonly [Kind in ResourceKind]: Map<string, Resource<Kind>> } = {
     secrets: new Map(),
@@ -28,6 +30,7 @@ export class ResourceSet {
     this.registration = snapshot.Registration;
     this.mesh = snapshot.Mesh === null ? NO_MESH_ENTRY : decode(meshSchema, snapshot.Mesh);
     this.config = new OpaqueConfig(snapshot.Inbound.Config, this.warn);
+    this.clusterNames = new ClusterNames(snapshot);
     this.ads = { ads: {}, resource_api_version: 'V3', initial_fetch_timeout: maybeDuration(this.config.count('xds_fetch_timeout_ms')) };
   }
 

@@ -1,8 +1,8 @@
 import { DEFAULT_CONNECT_TIMEOUT_MS } from '@lictor/mesh';
 import type { GatewayTarget, Steps } from '@lictor/protocol';
 import { type Cluster, type FilterChain, type Listener, protoDuration, socketAddress } from '../proto/index.ts';
-import { addCluster, balancerOptions } from './clusters.ts';
-import { addListener } from './listeners.ts';
+import { addCluster, balancerOptions, ejectionLimits, membersOf } from './clusters.ts';
+import { addListener, tcpProxy } from './listeners.ts';
 import type { ResourceSet } from './resource-set.ts';
 import { TLS_INSPECTOR } from './tls.ts';
 
@@ -12,23 +12,25 @@ import { TLS_INSPECTOR } from './tls.ts';
  */
 export function* addSniListeners(
   set: ResourceSet,
+  statFamily: string,
   chainsOf: (listener: string) => Steps<readonly FilterChain[]>,
   fields: Listener = {},
 ): Steps {
   for (const { Name, Host, Port } of set.snapshot.Gateway?.Addresses ?? []) {
     addListener(set, Name, socketAddress(Host, Port), {
       listener_filters: [TLS_INSPECTOR],
-      // A chain without filters closes the connection. It also lets a gateway without targets listen, and pass its health check.
-      filter_chains: [...(yield* chainsOf(Name)), { name: 'unknown_server_name' }],
+      // A proxy without a cluster counts the connection and closes it. It also lets a gateway without targets listen, and pass its health check.
+      filter_chains: [...(yield* chainsOf(Name)), { name: 'unknown_server_name', filters: [tcpProxy(set, `${statFamily}.${Name}`, '')] }],
       ...fields,
     });
   }
 }
 
 export function addTargetCluster(set: ResourceSet, target: GatewayTarget, fields: Cluster): string {
-  return addCluster(set, target.Name ?? target.ServerName.replace(/^\*\./, ''), [target.Endpoints], {
+  const members = membersOf(target.Endpoints, target.Unhealthy);
+  return addCluster(set, target.Name ?? target.ServerName.replace(/^\*\./, ''), [members], {
     connect_timeout: protoDuration(target.ConnectTimeoutMs ?? (set.config.count('connect_timeout_ms') || DEFAULT_CONNECT_TIMEOUT_MS)),
-    outlier_detection: {},
+    outlier_detection: ejectionLimits(members),
     ...balancerOptions(target.LoadBalancer),
     ...fields,
   });

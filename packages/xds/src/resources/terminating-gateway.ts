@@ -12,7 +12,7 @@ import { tlsParameters, UPSTREAM_TLS } from './tls.ts';
 /** A terminating gateway is the sidecar of each of its services, chosen by the server name. */
 export function addTerminatingGateway(set: ResourceSet): Steps {
   const chains = () => mapInSteps(set.snapshot.Gateway?.Terminated ?? [], (service) => terminatingChain(set, service));
-  return addSniListeners(set, chains, { traffic_direction: 'INBOUND' });
+  return addSniListeners(set, 'terminating_gateway', chains, { traffic_direction: 'INBOUND' });
 }
 
 function terminatingChain(set: ResourceSet, service: TerminatedService): FilterChain {

@@ -23,7 +23,17 @@ import {
   RESOURCE_TYPES,
   type TransportSocket,
 } from '../proto/index.ts';
-import { addCluster, balancerOptions, loadAssignment, protocolOptions } from './clusters.ts';
+import type { ClusterName } from './cluster-names.ts';
+import {
+  addCluster,
+  balancerOptions,
+  ejectionLimits,
+  loadAssignment,
+  type Member,
+  membersOf,
+  NO_PANIC,
+  protocolOptions,
+} from './clusters.ts';
 import { readHatch } from './escape-hatches.ts';
 import type { ResourceSet } from './resource-set.ts';
 import { importTls, outboundTls } from './tls.ts';
@@ -39,6 +49,7 @@ export class EnvoyUpstream {
   readonly config: OpaqueConfig;
   readonly settings: UpstreamSettings;
   readonly #set: ResourceSet;
+  readonly #id: string;
   readonly #snapshot: UpstreamSnapshot;
   readonly #isQuery: boolean;
 
@@ -52,6 +63,7 @@ export class EnvoyUpstream {
     const { ServiceName, Datacenter } = snapshot.Chain;
     const [type, place] = id.split('/');
     this.#set = set;
+    this.#id = id;
     this.#snapshot = snapshot;
     this.isImported = type === 'peer';
     this.#isQuery = type === 'query';
@@ -88,25 +100,30 @@ export class EnvoyUpstream {
 
   #addResolver(node: ResolverNode): string {
     const primary = this.chain.Targets[node.Resolver.Target]!;
-    const others = (node.Resolver.Failover?.Targets ?? []).map((id) => this.chain.Targets[id]!);
-    const name = this.#clusterName(primary);
-    if (others.length === 0) return this.#addCustom(name, primary) ?? this.#addTarget(name, primary, node);
-    const clusters = [primary, ...others].map((target, at) => this.#addTarget(`failover-target~${at}~${name}`, target, node));
+    const targets = [primary, ...(node.Resolver.Failover?.Targets ?? []).map((id) => this.chain.Targets[id]!)];
+    const { name, statName } = this.#clusterName(primary);
+    if (targets.length === 1) return this.#addCustom(name, primary) ?? this.#addTarget({ name, statName }, primary, node, false);
+    const clusters = targets.map((target, at) => {
+      const prefix = `failover-target~${at}~`;
+      const hasFailover = targets.slice(at + 1).some((later) => this.#endpointsOf(later).length > 0);
+      return this.#addTarget({ name: prefix + name, statName: prefix + statName }, target, node, hasFailover);
+    });
     // Under the primary's name it would replace that cluster at once, and fail requests until its members have their endpoints.
     return this.#set.add('clusters', `failover~${name}`, {
-      alt_stat_name: name,
+      alt_stat_name: statName,
       lb_policy: 'CLUSTER_PROVIDED',
       cluster_type: namedConfig('envoy.clusters.aggregate', 'envoy.extensions.clusters.aggregate.v3.ClusterConfig', { clusters }),
       circuit_breakers: circuitBreakers(this.settings),
     });
   }
 
-  #addTarget(name: string, target: ChainTarget, node: ResolverNode): string {
-    return addCluster(this.#set, name, localityTiers(target, this.#endpointsOf(target), this.#set.snapshot.Locality), {
+  #addTarget({ name, statName }: ClusterName, target: ChainTarget, node: ResolverNode, hasFailover: boolean): string {
+    const members = this.#membersOf(target);
+    return addCluster(this.#set, name, localityTiers(target, members, this.#set.snapshot.Locality), {
+      alt_stat_name: statName === name ? undefined : statName,
       connect_timeout: protoDuration(parseDuration(target.ConnectTimeout) || DEFAULT_CONNECT_TIMEOUT_MS),
       circuit_breakers: circuitBreakers(this.settings),
-      outlier_detection: outlierDetection(this.settings),
-      common_lb_config: { healthy_panic_threshold: { value: 0 } },
+      outlier_detection: outlierDetection(this.settings, members, hasFailover),
       transport_socket: this.#tlsOf(target),
       ...protocolOptions(this.chain.Protocol),
       ...balancerOptions(node.LoadBalancer),
@@ -118,22 +135,22 @@ export class EnvoyUpstream {
     const custom = this.hatch('envoy_cluster_json', RESOURCE_TYPES.clusters);
     if (custom === undefined) return undefined;
     const { name = defaultName, eds_cluster_config: discovery } = custom;
-    if (discovery !== undefined) this.#set.add('endpoints', discovery.service_name ?? name, loadAssignment([this.#endpointsOf(target)]));
-    return this.#set.add('clusters', name, { ...custom, transport_socket: this.#tlsOf(target) });
+    const secured = { ...custom, transport_socket: this.#tlsOf(target) };
+    if (discovery === undefined) return this.#set.add('clusters', name, secured);
+    this.#set.add('endpoints', discovery.service_name ?? name, loadAssignment([this.#membersOf(target)]));
+    return this.#set.add('clusters', name, { ...secured, common_lb_config: { ...NO_PANIC, ...custom.common_lb_config } });
   }
 
   #endpointsOf(target: ChainTarget): readonly MeshEndpoint[] {
     return this.#snapshot.Endpoints[target.ID] ?? [];
   }
 
-  #clusterName(target: ChainTarget): string {
-    if (this.#isQuery) return `${target.Service}.default.${target.Datacenter}.query.${this.#set.snapshot.Roots.TrustDomain}`;
-    const { CustomizationHash } = this.chain;
-    const peer = this.#snapshot.Imports?.[target.ID]?.TrustBundle;
-    const name =
-      peer === undefined ? (target.Name ?? target.ID) : `${target.Service}.default.${peer.PeerName}.external.${peer.TrustDomain}`;
-    const prefix = this.#set.registration.Kind === 'mesh-gateway' ? 'exported' : CustomizationHash;
-    return prefix === undefined ? name : `${prefix}~${name}`;
+  #membersOf(target: ChainTarget): readonly (MeshEndpoint & Member)[] {
+    return membersOf(this.#endpointsOf(target), this.#snapshot.Unhealthy?.[target.ID]);
+  }
+
+  #clusterName(target: ChainTarget): ClusterName {
+    return this.#set.clusterNames.of(this.#id, this.#snapshot, target);
   }
 
   #tlsOf(target: ChainTarget): TransportSocket {
@@ -144,7 +161,7 @@ export class EnvoyUpstream {
     if (!this.#isQuery) return outboundTls(this.#set, target.SNI, [identityOf(target)]);
     // Only the results of a prepared query tell which service it stands for.
     const [first = identityOf(target), ...others] = new Set(this.#endpointsOf(target).map(identityOf).sort());
-    return outboundTls(this.#set, this.#clusterName(target), [first, ...others]);
+    return outboundTls(this.#set, this.#clusterName(target).statName, [first, ...others]);
   }
 }
 
@@ -158,14 +175,14 @@ function circuitBreakers({ limits }: UpstreamSettings): Cluster['circuit_breaker
   return { thresholds: [threshold] };
 }
 
-function outlierDetection({ outliers }: UpstreamSettings): Cluster['outlier_detection'] {
+function outlierDetection({ outliers }: UpstreamSettings, members: readonly Member[], hasFailover: boolean): Cluster['outlier_detection'] {
   return {
     consecutive_5xx: outliers.maxFailures,
     enforcing_consecutive_5xx: Math.round(outliers.enforcingPercent),
     consecutive_gateway_failure: outliers.maxGatewayFailures,
     enforcing_consecutive_gateway_failure: Math.round(outliers.enforcingGatewayPercent),
-    max_ejection_percent: Math.round(outliers.maxEjectionPercent),
     base_ejection_time: protoDuration(outliers.baseEjectionMs),
     interval: protoDuration(outliers.intervalMs),
+    ...ejectionLimits(members, outliers.maxEjectionPercent, hasFailover),
   };
 }

@@ -16,6 +16,8 @@ const MAX_SERVER_NAME_BYTES = 255;
 interface Destination {
   readonly host: string;
   readonly port: number;
+  /** The name by which the gateway knows this address. */
+  readonly serverName: string;
   readonly upstream: EnvoyUpstream;
 }
 
@@ -43,7 +45,8 @@ function destinationsOf(set: ResourceSet, { Name, Destination }: AllowedUpstream
       isSameName(target.Service, Name) ? { ...target, SNI, Name: SNI } : target,
     );
     const Chain = { ...snapshot.Chain, Targets: Object.fromEntries(targets.map((target) => [target.ID, target])) };
-    return { host: address.toLowerCase(), port: Destination.Port, upstream: new EnvoyUpstream(set, id, { ...snapshot, Chain }) };
+    const upstream = new EnvoyUpstream(set, id, { ...snapshot, Chain });
+    return { host: address.toLowerCase(), port: Destination.Port, serverName: SNI, upstream };
   });
 }
 
@@ -57,9 +60,10 @@ export function chooseDestination(
   destinations: readonly Destination[],
   passthrough: string | undefined,
 ): ChainChoice | undefined {
-  const caseOf = ({ host, port, upstream }: Destination): ChainCase => {
+  const caseOf = (destination: Destination): ChainCase => {
+    const { host, port } = destination;
     const name = `destination.${port}.${host}`;
-    return [host, chains.add(name, destinationFilter(set, name, upstream))];
+    return [host, chains.add(name, destinationFilter(set, name, destination))];
   };
   const ports = [...Map.groupBy(destinations, ({ port }) => port)].map(([port, atPort]): ChainCase => {
     const { address = [], tls = [], http } = Object.groupBy(atPort, recognitionOf);
@@ -75,10 +79,16 @@ function recognitionOf({ host, upstream }: Destination): 'address' | 'tls' | 'ht
   return isHttpLike(upstream.chain.Protocol) ? 'http' : 'tls';
 }
 
-function destinationFilter(set: ResourceSet, name: string, upstream: EnvoyUpstream): NetworkFilter {
-  const { chain, statPrefix } = upstream;
-  if (!isHttpLike(chain.Protocol)) return tcpProxy(set, statPrefix, upstream.addCluster());
-  return httpManager(set, chain.Protocol, { stat_prefix: statPrefix, rds: addRoutes(set, name, forAllHosts(name, chainRoutes(upstream))) });
+function destinationFilter(set: ResourceSet, name: string, { port, serverName, upstream }: Destination): NetworkFilter {
+  const { Protocol } = upstream.chain;
+  if (!isHttpLike(Protocol)) return tcpProxy(set, `upstream.${serverName}`, upstream.addCluster());
+  const rds = addRoutes(set, name, forAllHosts(name, chainRoutes(upstream)));
+  return httpManager(set, Protocol, { stat_prefix: httpStatPrefix(set, port), rds });
+}
+
+/** Consul counts the requests to all destinations at one port together. */
+function httpStatPrefix({ snapshot: { Datacenter, Roots } }: ResourceSet, port: number): string {
+  return `upstream.destination.${port}.~http.default.${Datacenter}.internal.${Roots.TrustDomain}`;
 }
 
 function hostsFilter(set: ResourceSet, name: string, destinations: readonly Destination[], cluster: string | undefined): NetworkFilter {
@@ -88,7 +98,7 @@ function hostsFilter(set: ResourceSet, name: string, destinations: readonly Dest
     virtual_hosts: cluster === undefined ? known : [...known, others],
     ignore_port_in_host_matching: true,
   });
-  return httpManager(set, 'http', { stat_prefix: `upstream.${name}`, rds });
+  return httpManager(set, 'http', { stat_prefix: httpStatPrefix(set, destinations[0]!.port), rds });
 }
 
 /** The inspector waits for the client's first bytes, which delays protocols in which the server speaks first. So it runs only where it is needed. */

@@ -82,7 +82,9 @@ function describeStream(request: ApiRequest, { clock }: ApiDeps): ProxyStream {
 function reportOf(snapshot: ProxySnapshot, Node: string, Stream: ProxyStream): ProxyReport {
   const { Registration, Service, Upstreams } = snapshot;
   const failed = Object.values(Upstreams).filter((upstream) => upstream.Error !== '');
-  const Warnings = failed.map((upstream) => `upstream ${upstream.Chain.ServiceName}: ${upstream.Error}`).concat(auditWarnings(snapshot));
+  const Warnings = failed
+    .map((upstream) => `upstream ${upstream.Chain.ServiceName}: ${upstream.Error}`)
+    .concat(auditWarnings(snapshot), snapshot.Gateway?.Problems ?? []);
   return { ...blankReport({ ProxyID: Registration?.ID ?? '', Node, Service, Stream }), Warnings };
 }
 
