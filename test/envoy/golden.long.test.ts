@@ -122,6 +122,7 @@ async function resourcesOf(id: string): Promise<Resources> {
     endpoints: all('endpoints'),
     listeners: all('listeners'),
     routes: all('routes'),
+    filters: all('filters'),
     warnings: Warnings,
   };
 }
@@ -129,7 +130,7 @@ async function resourcesOf(id: string): Promise<Resources> {
 /** The files by name, without what differs from run to run. */
 function print(resources: Resources, ports: readonly number[], peerDomain = 'PEER.consul'): Record<string, string> {
   const virtualIps = new Set<string>();
-  const files = KINDS.filter((kind) => resources[kind].length > 0).map((kind) => {
+  const files = KINDS.filter((kind) => (resources[kind] ?? []).length > 0).map((kind) => {
     const json = JSON.stringify(resources[kind])
       .replace(/"-----BEGIN ([A-Z ]+)-----[^"]*"/g, '"($1)"')
       .replaceAll(peerDomain.replace('.consul', ''), 'PEER')

@@ -78,14 +78,11 @@ describe.skipIf(ENVOY === undefined)('the discovery protocol with Envoy', { time
       await mesh.write({
         Kind: 'service-router',
         Name: upstream,
-        Routes: [{ Destination: { Service: 'green', RequestHeaders: { Set: { a: '%NO_SUCH_THING%' } } } }],
+        Routes: [{ Destination: { Service: 'green', PrefixRewrite: '/two\nlines' }, Match: { HTTP: { PathPrefix: '/' } } }],
       });
       await reaches(id, 'rejected');
       const { code, stdout } = await mesh.agent.lictor('proxy', 'status');
-      expect([code, stdout]).toEqual([
-        2,
-        expect.stringContaining(`service-router/${upstream}: Routes[0].Destination.RequestHeaders.Set.a`),
-      ]);
+      expect([code, stdout]).toEqual([2, expect.stringContaining(`service-router/${upstream}: Routes[0].Destination.PrefixRewrite`)]);
       expect((await ask(port)).app).toBe('blue');
       await mesh.remove('service-router', upstream);
       await reaches(id, 'current');

@@ -15,6 +15,11 @@ import { addOutboundListener } from './resources/transparent/outbound-listener.t
 export interface BuildEnvironment extends EnvoyEnvironment {
   /** Absent for an Envoy that cannot report its traffic. */
   readonly trafficLog?: TrafficLog | undefined;
+  /**
+   * Puts the HTTP filters that carry the intentions into `Resources.filters`, which the caller then has to serve by ECDS. A changed intention
+   * then applies to open connections. Default: false, and listeners contain these filters.
+   */
+  readonly discoversFilters?: boolean | undefined;
 }
 
 /** The parts of each kind of proxy. Those that grow with the mesh work in steps. */
@@ -36,7 +41,7 @@ export function buildResources(snapshot: ProxySnapshot, environment: BuildEnviro
 
 /** `buildResources` with a step for each upstream, target or rule. */
 export function* buildResourcesInSteps(snapshot: ProxySnapshot, environment: BuildEnvironment = {}): Steps<Resources> {
-  const set = new ResourceSet(snapshot);
+  const set = new ResourceSet(snapshot, environment.discoversFilters);
   const parts = PARTS[set.registration.Kind];
   if (parts === undefined) throw new Error(`Envoy cannot run a service of the kind "${set.registration.Kind}"`);
   for (const add of parts) yield* add(set) ?? [];

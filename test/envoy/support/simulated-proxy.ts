@@ -65,6 +65,7 @@ export class SimulatedProxy {
       );
       this.#subscribe('secrets', text.match(/[^"]+(?=","sds_config")/g) ?? []);
       this.#subscribe('routes', text.match(/(?<="route_config_name":")[^"]+/g) ?? []);
+      this.#subscribe('filters', text.match(/[^"]+(?=","config_discovery")/g) ?? []);
     }
     this.#send({ type_url, response_nonce: nonce });
   }

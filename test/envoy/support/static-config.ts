@@ -3,17 +3,19 @@ import type { Resources } from '../../../packages/xds/src/index.ts';
 interface Reference {
   readonly name: string;
   readonly sds_config?: { readonly ads?: object };
+  readonly config_discovery?: object;
   readonly rds?: { readonly route_config_name: string };
   readonly eds_cluster_config?: { readonly service_name?: string };
 }
 
 /** A bootstrap that contains all resources, each in the place that refers to it. @throws Error when a reference has no resource */
-export function staticConfig({ listeners, clusters, secrets, routes, endpoints }: Resources): string {
+export function staticConfig({ listeners, clusters, secrets, routes, endpoints, filters = [] }: Resources): string {
   const missing = (name: string): never => {
     throw new Error(`there is no resource ${name}`);
   };
   const inline = (_key: string, value: Reference | null | undefined): unknown => {
     if (value?.sds_config?.ads !== undefined) return { name: value.name };
+    if (value?.config_discovery !== undefined) return filters.find(({ name }) => name === value.name) ?? missing(value.name);
     if (value?.rds !== undefined) {
       const wanted = value.rds.route_config_name;
       return { ...value, rds: undefined, route_config: routes.find(({ name }) => name === wanted) ?? missing(wanted) };

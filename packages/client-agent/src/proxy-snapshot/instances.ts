@@ -44,7 +44,7 @@ export function readMeshInstances(
 }
 
 /**
- * Whether it is certain that a terminating gateway has nobody to call. The caller's token may see fewer instances than the gateway's, and a
+ * Whether it is certain that a terminating gateway has no instance to call. The caller's token may see fewer instances than the gateway's, and a
  * service with a `Destination` has none at all.
  */
 function isDeadEnd(

@@ -162,7 +162,9 @@ export class AdsStream {
     this.#unbuilt = undefined;
     this.#isBuilding = true;
     try {
-      const resources = await slices.run(buildResourcesInSteps(snapshot, { envoyVersion, trafficLog, publicRoots: machineCas }));
+      const resources = await slices.run(
+        buildResourcesInSteps(snapshot, { envoyVersion, trafficLog, publicRoots: machineCas, discoversFilters: true }),
+      );
       this.#encoded = await slices.run(encoder.encode(resources, this.#encoded));
       this.#session.update(this.#encoded);
       const warnings = [...resources.warnings, ...auditWarnings(snapshot)];

@@ -36,13 +36,14 @@ export class ResourceEncoder {
       endpoints: yield* this.#encodeAll('endpoints', resources, before),
       listeners: yield* this.#encodeAll('listeners', resources, before),
       routes: yield* this.#encodeAll('routes', resources, before),
+      filters: yield* this.#encodeAll('filters', resources, before),
     };
   }
 
   *#encodeAll(kind: ResourceKind, resources: Resources, before: EncodedResources | undefined): Steps<ResourcesByName> {
     const byName = new Map<string, EncodedResource>();
-    for (const resource of resources[kind]) {
-      const last = before?.[kind].get(resourceNameOf(resource));
+    for (const resource of resources[kind] ?? []) {
+      const last = before?.[kind]?.get(resourceNameOf(resource));
       const encoded = last !== undefined && isSameJson(this.#sources.get(last), resource) ? last : yield* this.#encodeOne(kind, resource);
       byName.set(encoded.name, encoded);
       yield;
@@ -55,10 +56,11 @@ export class ResourceEncoder {
     yield;
     let encoded = this.#byVersion.get(version)?.deref();
     if (encoded === undefined) {
-      const { types, routes, clusters } = referencesOf(resource);
+      const { types, routes, clusters, filters } = referencesOf(resource);
       for (const type of [RESOURCE_TYPES[kind], ...types]) yield* loadProtoType(type);
       const children = kind === 'clusters' ? endpointNamesOf(resource as Cluster) : [...routes];
-      encoded = { name: resourceNameOf(resource), version, children, clusters: [...clusters], bytes: yield* encodeAny(kind, resource) };
+      const references = { children, clusters: [...clusters], ...(filters.size > 0 && { filters: [...filters] }) };
+      encoded = { name: resourceNameOf(resource), version, ...references, bytes: yield* encodeAny(kind, resource) };
       this.#byVersion.set(version, new WeakRef(encoded));
       this.#sources.set(encoded, resource);
       this.#collected.register(encoded, version);
@@ -113,15 +115,18 @@ function endpointNamesOf({ name = '', type, eds_cluster_config }: Cluster): read
 }
 
 /** Goes by the names of fields, which all of Envoy's filters use alike, so it also covers escape hatches and extensions. */
-function referencesOf(resource: Resource): Record<'types' | 'routes' | 'clusters', ReadonlySet<string>> {
-  const found = { types: new Set<string>(), routes: new Set<string>(), clusters: new Set<string>() };
+function referencesOf(resource: Resource): Record<'types' | 'routes' | 'clusters' | 'filters', ReadonlySet<string>> {
+  const found = { types: new Set<string>(), routes: new Set<string>(), clusters: new Set<string>(), filters: new Set<string>() };
   const visit = (value: unknown, field: string, parent: string): void => {
     if (typeof value === 'string') {
       if (field === '@type') found.types.add(value.slice(value.lastIndexOf('/') + 1));
       else if (field === 'route_config_name') found.routes.add(value);
       else if (field === 'cluster' || field === 'cluster_name' || (field === 'name' && parent === 'clusters')) found.clusters.add(value);
     } else if (Array.isArray(value)) for (const item of value) visit(item, field, parent);
-    else if (typeof value === 'object' && value !== null) for (const [key, member] of Object.entries(value)) visit(member, key, field);
+    else if (typeof value === 'object' && value !== null) {
+      if ('config_discovery' in value && 'name' in value) found.filters.add(String(value.name));
+      for (const [key, member] of Object.entries(value)) visit(member, key, field);
+    }
   };
   visit(resource, '', '');
   return found;

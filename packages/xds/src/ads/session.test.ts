@@ -35,8 +35,8 @@ describe('an ADS session', () => {
     const session = new AdsSession('delta');
     const subscribe = namesOf(10_000, 1_000);
     session.receive({ ...REQUEST, subscribe });
-    const initialVersions = Object.fromEntries(namesOf(10_000, 10).map((name) => [name, 'x'.repeat(1_000)]));
-    expect(() => session.receive({ ...REQUEST, kind: 'clusters', initialVersions })).toThrow('20 MiB');
+    const initialVersions = Object.fromEntries(namesOf(10_000, 500).map((name) => [name, 'x'.repeat(1_000)]));
+    expect(() => session.receive({ ...REQUEST, kind: 'clusters', initialVersions })).toThrow('24 MiB');
   });
 
   it('counts names that were given up while a response still has them', () => {
@@ -65,7 +65,7 @@ function namesOf(count: number, length: number): string[] {
 
 function resourcesOf(names: readonly string[]): EncodedResources {
   const byName = new Map(names.map((name) => [name, { name, version: VERSION, children: [], clusters: [], bytes: Buffer.of() }]));
-  return { secrets: byName, clusters: byName, endpoints: byName, listeners: byName, routes: byName };
+  return { secrets: byName, clusters: byName, endpoints: byName, listeners: byName, routes: byName, filters: byName };
 }
 
 /**

@@ -3,10 +3,10 @@ import type { ResourceKind } from '../proto/index.ts';
 import { Subscription } from './subscription.ts';
 import type { Accepted, AdsRequest, AdsResponse, AdsVariant, EncodedResource, EncodedResources, Rejection } from './types.ts';
 
-const PUSH_ORDER = ['secrets', 'clusters', 'endpoints', 'listeners', 'routes'] as const;
+const PUSH_ORDER = ['secrets', 'clusters', 'endpoints', 'listeners', 'routes', 'filters'] as const;
 const CHILD_KINDS: Partial<Record<ResourceKind, ResourceKind>> = { clusters: 'endpoints', listeners: 'routes' };
 /** All names are unknown until the first update. A gateway that resumes 10,000 resources of each kind stays below this. */
-const MAX_UNKNOWN_MIB = 20;
+const MAX_UNKNOWN_MIB = 24;
 
 /**
  * One stream of the aggregated discovery service, without I/O. It takes requests and resources, and returns responses in an order that
@@ -14,9 +14,11 @@ const MAX_UNKNOWN_MIB = 20;
  *
  * 1. Nothing is sent before the first `update`, so a proxy keeps what it has while the agent knows nothing.
  * 2. Secrets, clusters and endpoints wait for no other kind. Envoy acknowledges a cluster only when it has its endpoints and secrets.
- * 3. A listener or route waits until the proxy has the clusters that it names, and for no others.
+ * 3. A listener, route or filter waits until the proxy has the clusters that it names, and for no others. Filters wait together, because the
+ *    intentions in one rest on the tokens that another has verified.
  * 4. The children of a cluster or listener follow it even when they are unchanged, because its replacement waits for them.
- * 5. Clusters are removed when the proxy has accepted all listeners and routes; endpoints and secrets after that.
+ * 5. Clusters are removed when the proxy has accepted all listeners, routes and filters; endpoints and secrets after that.
+ * 6. Filters are never removed. Connections of a former listener still pass them, and the proxy gives them up when the last one has ended.
  */
 export class AdsSession {
   readonly #of: Readonly<Record<ResourceKind, Subscription>>;
@@ -30,6 +32,7 @@ export class AdsSession {
       endpoints: new Subscription('endpoints', variant),
       listeners: new Subscription('listeners', variant),
       routes: new Subscription('routes', variant),
+      filters: new Subscription('filters', variant),
     };
   }
 
@@ -49,7 +52,7 @@ export class AdsSession {
 
   update(resources: EncodedResources): void {
     this.#hasResources = true;
-    for (const kind of PUSH_ORDER) this.#of[kind].available = resources[kind];
+    for (const kind of PUSH_ORDER) this.#of[kind].available = resources[kind] ?? new Map();
   }
 
   /** Offers the rejected resources again. The cause may have been outside of them, such as a port that was taken. */
@@ -81,7 +84,7 @@ export class AdsSession {
     const due = subscription.due();
     const ready = due.filter((resource) => !this.#lacksCluster(kind, resource));
     const isComplete = ready.length === due.length;
-    if (!isComplete && subscription.expectsAll) return undefined;
+    if (!isComplete && (subscription.expectsAll || kind === 'filters')) return undefined;
     const obsolete = subscription.obsolete();
     const removed = obsolete.length > 0 && isComplete && this.#mayRemove(kind) ? obsolete : [];
     const response = subscription.send(ready, removed, String(this.#sentCount + 1));
@@ -91,17 +94,18 @@ export class AdsSession {
     if (childKind !== undefined) {
       const replaced = response.resources.filter(({ name, version }) => subscription.versionOf(name) !== version);
       this.#of[childKind].owe(replaced.flatMap(({ children }) => children));
+      this.#of.filters.owe(replaced.flatMap(({ filters = [] }) => filters));
     }
     return response;
   }
 
   #lacksCluster(kind: ResourceKind, resource: EncodedResource): boolean {
-    if (kind !== 'listeners' && kind !== 'routes') return false;
+    if (kind !== 'listeners' && kind !== 'routes' && kind !== 'filters') return false;
     const { clusters, routes } = this.#of;
     const lacking = resource.clusters.filter(
       (name) => clusters.available.has(name) && clusters.wants(name) && clusters.versionOf(name) === '',
     );
-    // A route that works is better than one to a rejected cluster. A listener cannot wait that long, because it carries the intentions.
+    // A route that works is better than one to a rejected cluster. Listeners and filters cannot wait that long, because they carry the intentions.
     const hasWorkingRoute = kind === 'routes' && routes.versionOf(resource.name) !== '';
     return lacking.some((name) => hasWorkingRoute || !clusters.isRejected(name));
   }
@@ -109,17 +113,20 @@ export class AdsSession {
   #mayRemove(kind: ResourceKind): boolean {
     // A listener's successor may need its port, so both go into one response.
     if (kind === 'listeners') return true;
-    if (!this.#hasMovedTraffic()) return false;
+    if (kind === 'filters' || !this.#hasMovedTraffic()) return false;
     const { clusters } = this.#of;
     return kind === 'clusters' || kind === 'routes' || (clusters.isCurrent() && clusters.obsolete().length === 0);
   }
 
-  /** True when no listener or route of an earlier update takes new traffic. */
+  /** True when no listener, route or filter of an earlier update takes new traffic. */
   #hasMovedTraffic(): boolean {
-    const { listeners, routes } = this.#of;
-    if (!listeners.isAsked || !listeners.isCurrent() || listeners.obsolete().length > 0 || !routes.isCurrent()) return false;
-    // A listener that has not yet asked for its routes is still warming, and its predecessor serves.
-    const isWarm = ({ children }: EncodedResource): boolean => children.every((name) => routes.wants(name) || !routes.available.has(name));
+    const { listeners, routes, filters } = this.#of;
+    if (!listeners.isAsked || listeners.obsolete().length > 0 || ![listeners, routes, filters].every((kind) => kind.isCurrent()))
+      return false;
+    // A listener that has not yet asked for its routes and filters is still warming, and its predecessor serves.
+    const hasAsked = (kind: Subscription, names: readonly string[] = []): boolean =>
+      names.every((name) => kind.wants(name) || !kind.available.has(name));
+    const isWarm = (listener: EncodedResource): boolean => hasAsked(routes, listener.children) && hasAsked(filters, listener.filters);
     return listeners.available.values().every((listener) => !listeners.wants(listener.name) || isWarm(listener));
   }
 }

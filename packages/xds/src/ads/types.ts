@@ -10,14 +10,16 @@ export interface EncodedResource {
   readonly version: string;
   /** The endpoints of a cluster, or the routes of a listener. */
   readonly children: readonly string[];
-  /** The clusters to which a listener or a route sends traffic. */
+  /** The filters that a listener discovers. Absent without any. */
+  readonly filters?: readonly string[];
+  /** The clusters to which a listener, a route or a filter sends traffic. */
   readonly clusters: readonly string[];
   /** A `google.protobuf.Any`. */
   readonly bytes: Uint8Array;
 }
 
 export type ResourcesByName = ReadonlyMap<string, EncodedResource>;
-export type EncodedResources = Readonly<Record<ResourceKind, ResourcesByName>>;
+export type EncodedResources = Readonly<Record<Exclude<ResourceKind, 'filters'>, ResourcesByName>> & { readonly filters?: ResourcesByName };
 
 /** A request of either variant. */
 export interface AdsRequest {

@@ -1,4 +1,5 @@
 import { type ExtensionArguments, hasTarget } from '@lictor/mesh';
+import { escapeFormat } from '@lictor/mesh/internal';
 import { namedConfig, type ProtoMessage, protoDuration, type Resources, schemaOf } from '../proto/index.ts';
 import type { ExtensionContext } from './context.ts';
 import { editChains, insertFilter, insertHttpFilter, readsHttp } from './filters.ts';
@@ -62,7 +63,7 @@ function addHttpService(
   return {
     server_uri: { uri: cluster, cluster, timeout: protoDuration(Target.Timeout || HTTP_TIMEOUT_MS) },
     path_prefix: PathPrefix,
-    authorization_request: { headers_to_add: request.HeadersToAdd.map(({ Key, Value }) => ({ key: Key, value: Value })) },
+    authorization_request: { headers_to_add: request.HeadersToAdd.map(({ Key, Value }) => ({ key: Key, value: escapeFormat(Value) })) },
     authorization_response: {
       allowed_upstream_headers: headerMatcher(response.AllowedUpstreamHeaders),
       allowed_upstream_headers_to_append: headerMatcher(response.AllowedUpstreamHeadersToAppend),

@@ -7,12 +7,15 @@ export const RESOURCE_TYPES = {
   endpoints: 'envoy.config.endpoint.v3.ClusterLoadAssignment',
   listeners: 'envoy.config.listener.v3.Listener',
   routes: 'envoy.config.route.v3.RouteConfiguration',
+  filters: 'envoy.config.core.v3.TypedExtensionConfig',
 } as const;
 export type ResourceKind = keyof typeof RESOURCE_TYPES;
 export type Resource<Kind extends ResourceKind = ResourceKind> = ProtoMessage<(typeof RESOURCE_TYPES)[Kind]>;
 
 /** The configuration of one Envoy. Each resource has a `name` that is unique in its kind; that of endpoints is `cluster_name`. */
-export type Resources = { readonly [Kind in ResourceKind]: readonly Resource<Kind>[] } & {
+export type Resources = { readonly [Kind in Exclude<ResourceKind, 'filters'>]: readonly Resource<Kind>[] } & {
+  /** HTTP filters that listeners discover by ECDS. Absent when they contain all their filters. */
+  readonly filters?: readonly Resource<'filters'>[];
   /** Settings that were ignored, each with its reason. */
   readonly warnings: readonly string[];
 };

@@ -1,5 +1,6 @@
 import type { OpaqueConfig, Warn } from '@lictor/mesh';
-import { type MessageName, normalizeMessage, type ProtoMessage } from '../proto/index.ts';
+import { type MessageName, normalizeMessage, type ProtoMessage, schemaOf } from '../proto/index.ts';
+import { wrapUnknownTypes } from '../proto/unknown-types.ts';
 
 /**
  * Reads a setting whose value is a message of Envoy as JSON.
@@ -10,7 +11,7 @@ export function mustReadHatch<Name extends MessageName>(config: OpaqueConfig, ke
   if (text === undefined) return undefined;
   try {
     const { '@type': _type, ...fields } = JSON.parse(text) as Record<string, unknown>;
-    return normalizeMessage(type, fields);
+    return normalizeMessage(type, wrapUnknownTypes(schemaOf(type), fields));
   } catch (cause) {
     // The parser's message quotes the text, which may hold a key.
     const { message } = cause as Error;

@@ -39,9 +39,11 @@ export function explainRejection(snapshot: ProxySnapshot, detail: string): reado
   return [...new Set(original.map(({ source, field }) => `${source}: ${field}`))].slice(0, MAX_CAUSES);
 }
 
-/** Of a format Envoy quotes only the operator that it does not know. */
+/** Of a format Envoy quotes only the operator that it does not know, and it escapes line breaks. */
 function quotesOf(value: string): readonly string[] {
-  return [value, ...(value.match(/(?<=%)[A-Z_]+/g) ?? [])].filter((quote) => quote.length >= MIN_QUOTE_LENGTH);
+  return [value, JSON.stringify(value).slice(1, -1), ...(value.match(/(?<=%)[A-Z_]+/g) ?? [])].filter(
+    (quote) => quote.length >= MIN_QUOTE_LENGTH,
+  );
 }
 
 function* settingsOf({ Service, Registration, Inbound, Mesh, ProxyDefaults, Upstreams, Gateway }: ProxySnapshot): Generator<Setting> {

@@ -1,11 +1,10 @@
 import { hasPathRule, isHttpLike, OpaqueConfig } from '@lictor/mesh';
 import type { InboundSnapshot, IssuedCert } from '@lictor/protocol';
 import { type FilterChain, type HttpFilter, type HttpManager, type NetworkFilter, namedConfig } from '../proto/index.ts';
-import { jwtFilters } from './jwt.ts';
-import { forAllHosts, httpManager, tcpProxy } from './listeners.ts';
+import { intentionFilters } from './intention-filters.ts';
+import { forAllHosts, httpManager, maxHeadersKb, tcpProxy } from './listeners.ts';
 import { acceptRelayedCallers } from './peering.ts';
 import { limitRates } from './rate-limits.ts';
-import { joinHeaderLines } from './rbac/headers.ts';
 import { rbacRules } from './rbac/rules.ts';
 import { maybeDuration, type ResourceSet } from './resource-set.ts';
 import type { RouteAction } from './routes.ts';
@@ -13,6 +12,7 @@ import { inboundTls } from './tls.ts';
 
 /** A service in whose name a sidecar or a terminating gateway accepts calls. */
 export interface Callee {
+  readonly service: string;
   readonly leaf: IssuedCert;
   readonly inbound: InboundSnapshot;
   readonly statPrefix: string;
@@ -21,7 +21,7 @@ export interface Callee {
 }
 
 /** Mutual TLS, then the intentions, then the service. */
-export function inboundChain(set: ResourceSet, { leaf, inbound, statPrefix, cluster, action }: Callee): FilterChain {
+export function inboundChain(set: ResourceSet, { service, leaf, inbound, statPrefix, cluster, action }: Callee): FilterChain {
   const transport_socket = inboundTls(set, leaf, inbound, isHttpLike(inbound.Protocol));
   const config = new OpaqueConfig(inbound.Config, set.warn);
   const limit = connectionLimit(config.count('max_inbound_connections'));
@@ -34,8 +34,9 @@ export function inboundChain(set: ResourceSet, { leaf, inbound, statPrefix, clus
     set.warn('source_requests_per_second is ignored, because only the built-in proxy has it');
   }
   const { filters, routes } = limitRates(inbound, { cluster, ...action });
-  const manager = authorizeRequests(set, inbound, {
+  const manager = authorizeRequests(set, service, inbound, {
     stat_prefix: statPrefix,
+    max_request_headers_kb: maxHeadersKb(config),
     route_config: forAllHosts(statPrefix, routes),
     common_http_protocol_options: { max_connection_duration: maybeDuration(maxAgeMs || undefined) },
     http_filters: [...callerMetadata(set), ...filters],
@@ -61,20 +62,14 @@ export function authorizeConnections(set: ResourceSet, inbound: InboundSnapshot)
 }
 
 /** Puts normalisation, JWTs and intentions in front of a connection manager's own filters. */
-export function authorizeRequests(set: ResourceSet, inbound: InboundSnapshot, manager: HttpManager): HttpManager {
+export function authorizeRequests(set: ResourceSet, service: string, inbound: InboundSnapshot, manager: HttpManager): HttpManager {
   const settings = set.mesh.HTTP?.Incoming?.RequestNormalization;
   const requests = settings?.PathWithEscapedSlashesAction === 'KEEP_UNCHANGED' ? 'requests-with-escaped-slashes' : 'requests';
   const normalizes = settings?.InsecureDisablePathNormalization !== true;
-  const rules = rbacRules(inbound, {
-    trustDomain: set.snapshot.Roots.TrustDomain,
-    datacenter: set.snapshot.Datacenter,
-    subject: normalizes ? requests : 'raw-requests',
-  });
-  const rbac = namedConfig('envoy.filters.http.rbac', 'envoy.extensions.filters.http.rbac.v3.RBAC', rules);
   return normalizeRequests(set, {
     ...manager,
     merge_slashes: manager.merge_slashes || (normalizes && inbound.Intentions.some(hasPathRule)),
-    http_filters: [...jwtFilters(set, inbound.JwtProviders), ...joinHeaderLines(inbound.Intentions), rbac, ...(manager.http_filters ?? [])],
+    http_filters: [...intentionFilters(set, service, inbound, normalizes ? requests : 'raw-requests'), ...(manager.http_filters ?? [])],
   });
 }
 

@@ -1,3 +1,4 @@
+import type { OpaqueConfig } from '@lictor/mesh';
 import { joinHostPort } from '@lictor/protocol';
 import {
   type EnvoyAddress,
@@ -15,6 +16,8 @@ import type { ResourceSet } from './resource-set.ts';
 
 export const HTTP_MANAGER_FILTER = 'envoy.filters.network.http_connection_manager';
 
+/** Envoy refuses a listener with a higher limit. */
+const MAX_HEADERS_KB = 8192;
 const ROUTER = namedConfig('envoy.filters.http.router', 'envoy.extensions.filters.http.router.v3.Router', {});
 const GRPC_FILTERS = [
   namedConfig('envoy.filters.http.grpc_stats', 'envoy.extensions.filters.http.grpc_stats.v3.FilterConfig', { stats_for_all_methods: true }),
@@ -45,8 +48,15 @@ export function httpManager(set: ResourceSet, protocol: string, { http_filters =
     tracing: readHatch(set.config, 'envoy_listener_tracing_json', `${HTTP_MANAGER}.Tracing`, set.warn) ?? { random_sampling: { value: 0 } },
     upgrade_configs: [{ upgrade_type: 'websocket' }],
     ...fields,
+    max_request_headers_kb: fields.max_request_headers_kb ?? maxHeadersKb(set.config),
     http_filters: [...http_filters, ...(protocol === 'grpc' ? GRPC_FILTERS : []), ROUTER],
   });
+}
+
+/** The setting `max_request_headers_kb`. Undefined leaves the default in place. */
+export function maxHeadersKb(config: OpaqueConfig): number | undefined {
+  const isValid = (kb: number): boolean => Number.isInteger(kb) && kb >= 0 && kb <= MAX_HEADERS_KB;
+  return config.number('max_request_headers_kb', `a whole number up to ${MAX_HEADERS_KB}`, isValid) || undefined;
 }
 
 /** Adds routes as a resource of their own, which can change without draining a listener. Returns the `rds` of a connection manager. */

@@ -13,7 +13,7 @@ import {
 import { addFixedCluster, protocolOptions } from './clusters.ts';
 import { mustReadHatch, readHatch } from './escape-hatches.ts';
 import { authorizeConnections, authorizeRequests, inboundChain } from './inbound.ts';
-import { addListener, connectionBalance } from './listeners.ts';
+import { addListener, connectionBalance, maxHeadersKb } from './listeners.ts';
 import { maybeDuration, type ResourceSet } from './resource-set.ts';
 import { inboundTls } from './tls.ts';
 import { publicChains } from './transparent/permissive.ts';
@@ -34,7 +34,8 @@ export function addPublicListener(set: ResourceSet): void {
     timeout: maybeDuration(config.count('local_request_timeout_ms')),
     idle_timeout: maybeDuration(config.count('local_idle_timeout_ms')),
   };
-  const secured = inboundChain(set, { leaf: snapshot.Leaf, inbound: snapshot.Inbound, statPrefix: PUBLIC_LISTENER, cluster, action });
+  const { Service: service, Leaf: leaf, Inbound: inbound } = snapshot;
+  const secured = inboundChain(set, { service, leaf, inbound, statPrefix: PUBLIC_LISTENER, cluster, action });
   addListener(set, PUBLIC_LISTENER, socketAddress(config.text('bind_address') ?? (registration.Address || '0.0.0.0'), port), {
     traffic_direction: 'INBOUND',
     connection_balance_config: connectionBalance(config.text('balance_inbound_connections')),
@@ -67,11 +68,12 @@ function addCustomListener(set: ResourceSet, custom: Listener): void {
 
 /** Every chain gets mutual TLS and the intentions. They apply to requests where the chain reads HTTP, and otherwise to connections. */
 function secure(set: ResourceSet, { filters = [], ...chain }: FilterChain): FilterChain {
-  const { Leaf, Inbound } = set.snapshot;
+  const { Service, Leaf, Inbound } = set.snapshot;
   const last = filters.at(-1);
   if (!isHttpLike(Inbound.Protocol) || last?.typed_config?.['@type'] !== typeUrlOf(HTTP_MANAGER)) {
     return { ...chain, transport_socket: inboundTls(set, Leaf, Inbound, false), filters: [authorizeConnections(set, Inbound), ...filters] };
   }
-  const typed_config = typed(HTTP_MANAGER, authorizeRequests(set, Inbound, last.typed_config as HttpManager));
+  const manager = { max_request_headers_kb: maxHeadersKb(set.config), ...(last.typed_config as HttpManager) };
+  const typed_config = typed(HTTP_MANAGER, authorizeRequests(set, Service, Inbound, manager));
   return { ...chain, transport_socket: inboundTls(set, Leaf, Inbound, true), filters: filters.with(-1, { ...last, typed_config }) };
 }

@@ -14,6 +14,8 @@ export class ResourceSet {
   readonly config: OpaqueConfig;
   /** Tells Envoy to ask for a resource on the stream that it already has. */
   readonly ads: ProtoMessage<'envoy.config.core.v3.ConfigSource'>;
+  /** Whether the filters that carry intentions are resources of their own. */
+  readonly discoversFilters: boolean;
   readonly clusterNames: ClusterNames;
   readonly #warnings = new Set<string>();
   readonly #byKind: { readonly [Kind in ResourceKind]: Map<string, Resource<Kind>> } = {
@@ -22,14 +24,16 @@ export class ResourceSet {
     endpoints: new Map(),
     listeners: new Map(),
     routes: new Map(),
+    filters: new Map(),
   };
 
-  constructor(snapshot: ProxySnapshot) {
+  constructor(snapshot: ProxySnapshot, discoversFilters = false) {
     if (snapshot.Registration === null) throw new Error('Envoy needs a registered proxy');
     this.snapshot = snapshot;
     this.registration = snapshot.Registration;
     this.mesh = snapshot.Mesh === null ? NO_MESH_ENTRY : decode(meshSchema, snapshot.Mesh);
     this.config = new OpaqueConfig(snapshot.Inbound.Config, this.warn);
+    this.discoversFilters = discoversFilters;
     this.clusterNames = new ClusterNames(snapshot);
     this.ads = { ads: {}, resource_api_version: 'V3', initial_fetch_timeout: maybeDuration(this.config.count('xds_fetch_timeout_ms')) };
   }
@@ -51,6 +55,7 @@ export class ResourceSet {
       endpoints: all('endpoints'),
       listeners: all('listeners'),
       routes: all('routes'),
+      ...(this.discoversFilters && { filters: all('filters') }),
       warnings: [...this.#warnings],
     };
   }

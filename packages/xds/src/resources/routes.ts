@@ -1,4 +1,5 @@
 import { NS_PER_MS, type Warn } from '@lictor/mesh';
+import { escapeFormat } from '@lictor/mesh/internal';
 import {
   type ChainDestination,
   type ChainLoadBalancer,
@@ -15,8 +16,9 @@ import type { EnvoyUpstream } from './upstream.ts';
 export type RouteAction = NonNullable<Route['route']>;
 type HeaderEdits = Pick<Route, `${'request' | 'response'}_headers_to_${'add' | 'remove'}`>;
 
-/** Envoy refuses all routes when one of them changes such a header. */
-const FIXED_HEADER = /^(:|host$)/i;
+/** Envoy refuses all routes when one of them changes such a header, or sets a value that is longer or has a line break. */
+const FIXED_HEADER = /^(:|host$|$)|[\0\r\n]/i;
+const MAX_VALUE_BYTES = 16_384;
 
 /** The routes of an upstream's chain, of which the last matches every request. It adds their clusters. */
 export function chainRoutes(upstream: EnvoyUpstream): readonly Route[] {
@@ -105,7 +107,12 @@ export function headerEdits({ RequestHeaders, ResponseHeaders }: ChainDestinatio
     return !FIXED_HEADER.test(name);
   };
   const options = (values: HeaderModifiers['Set'], append_action: 'OVERWRITE_IF_EXISTS_OR_ADD' | 'APPEND_IF_EXISTS_OR_ADD') =>
-    Object.entries(values ?? {}).flatMap(([key, value]) => (mayChange(key) ? { header: { key, value }, append_action } : []));
+    Object.entries(values ?? {}).flatMap(([key, written]) => {
+      const value = escapeFormat(written);
+      const isUsable = !/[\0\r\n]/.test(value) && Buffer.byteLength(value) <= MAX_VALUE_BYTES;
+      if (!isUsable) warn(`the header ${key} is not set, because its value has a line break or more than ${MAX_VALUE_BYTES} bytes`);
+      return isUsable && mayChange(key) ? { header: { key, value }, append_action } : [];
+    });
   const additions = (edits: HeaderModifiers | undefined) =>
     edits && [...options(edits.Set, 'OVERWRITE_IF_EXISTS_OR_ADD'), ...options(edits.Add, 'APPEND_IF_EXISTS_OR_ADD')];
   return {

@@ -24,7 +24,10 @@ function terminatingChain(set: ResourceSet, service: TerminatedService): FilterC
     timeout: maybeDuration(RequestTimeoutMs),
   };
   const statPrefix = `upstream.${Service}.default.default.${set.snapshot.Datacenter}`;
-  return { filter_chain_match: { server_names: [ServerName] }, ...inboundChain(set, { leaf, inbound, statPrefix, cluster, action }) };
+  return {
+    filter_chain_match: { server_names: [ServerName] },
+    ...inboundChain(set, { service: Service, leaf, inbound, statPrefix, cluster, action }),
+  };
 }
 
 function originatedTls(

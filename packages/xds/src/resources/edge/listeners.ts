@@ -2,7 +2,7 @@ import { EDGE_LIMITS, edgeUpstreamId } from '@lictor/mesh';
 import type { EdgeCertificate, EdgeListener, EdgeSnapshot, Steps } from '@lictor/protocol';
 import { type FilterChain, type NetworkFilter, namedConfig, protoDuration, socketAddress } from '../../proto/index.ts';
 import { connectionLimit, normalizeRequests } from '../inbound.ts';
-import { addListener, httpManager, tcpProxy } from '../listeners.ts';
+import { addListener, httpManager, maxHeadersKb, tcpProxy } from '../listeners.ts';
 import type { ResourceSet } from '../resource-set.ts';
 import { TLS_INSPECTOR } from '../tls.ts';
 import { EnvoyUpstream } from '../upstream.ts';
@@ -62,7 +62,7 @@ function tcpFilter(set: ResourceSet, { Service }: EdgeListener): NetworkFilter |
 
 /** Serves the hosts that belong to this certificate, or to none. Undefined when there are no such hosts. */
 function* httpFilter(set: ResourceSet, listener: EdgeListener, certificate: string | undefined): Steps<NetworkFilter | undefined> {
-  const { Port, Protocol, VirtualHosts, MaxRequestHeadersKB = EDGE_LIMITS.headersKB } = listener;
+  const { Port, Protocol, VirtualHosts, MaxRequestHeadersKB } = listener;
   if (!VirtualHosts.some(({ Certificate }) => Certificate === certificate)) return undefined;
   const name = certificate === undefined ? String(Port) : `${Port}_${certificate}`;
   const manager = normalizeRequests(set, {
@@ -71,7 +71,7 @@ function* httpFilter(set: ResourceSet, listener: EdgeListener, certificate: stri
     http_filters: [FAULTS],
     use_remote_address: !set.config.flag('trust_forwarded_headers'),
     preserve_external_request_id: true,
-    max_request_headers_kb: MaxRequestHeadersKB,
+    max_request_headers_kb: MaxRequestHeadersKB ?? maxHeadersKb(set.config) ?? EDGE_LIMITS.headersKB,
     request_headers_timeout: protoDuration(HEADERS_TIMEOUT_MS),
     common_http_protocol_options: { idle_timeout: protoDuration(EDGE_LIMITS.idleMs) },
     http2_protocol_options: HTTP2_LIMITS,

@@ -2,6 +2,8 @@ import type { Intention, IntentionHeaderMatch } from '@lictor/protocol';
 import { type HttpFilter, namedConfig, type ProtoMessage } from '../../proto/index.ts';
 import { allOf, anyOf, type Condition, escapePattern, not } from './condition.ts';
 
+export const JOIN_FILTER = 'lictor.join_header_lines';
+
 /** No request has a header with another name, and none of these characters can end a string in Lua. */
 const HEADER_TOKEN = /^[!#$%&'*+\-.^`|~\w]+$/;
 /** In RE2 `\C` is any byte, while `.` matches only valid UTF-8. */
@@ -37,7 +39,7 @@ export function joinHeaderLines(intentions: readonly Intention[]): readonly Http
     if headers:getNumValues(name) > 1 then headers:replace(name, headers:get(name)) end
   end
 end`;
-  return [namedConfig('lictor.join_header_lines', 'envoy.extensions.filters.http.lua.v3.Lua', { default_source_code: { inline_string } })];
+  return [namedConfig(JOIN_FILTER, 'envoy.extensions.filters.http.lua.v3.Lua', { default_source_code: { inline_string } })];
 }
 
 export function headerIs(name: string, string_match: ProtoMessage<'envoy.type.matcher.v3.StringMatcher'>): Condition {

@@ -22,6 +22,9 @@ type Principal = ProtoMessage<'envoy.config.rbac.v3.Principal'>;
 type Policy = ProtoMessage<'envoy.config.rbac.v3.Policy'>;
 type Rbac = ProtoMessage<'envoy.config.rbac.v3.RBAC'>;
 
+/** A listener begins to merge slashes with the first rule for a path. Connections of its predecessor get that rule too, and must not evade it. */
+const HAS_MERGED_SLASHES = not({ url_path: { path: { contains: '//' } } });
+
 /** What audit mode lets pass from a caller, although the intentions deny it. */
 type Waiver = (caller: IntentionSource) => Condition;
 
@@ -61,12 +64,8 @@ function waiverOf(inbound: InboundSnapshot, { subject }: RbacScope): Waiver {
 }
 
 function readablePaths({ Intentions }: InboundSnapshot, subject: RbacScope['subject']): Condition {
-  return (
-    subject === 'connections' ||
-    subject === 'raw-requests' ||
-    !Intentions.some(hasPathRule) ||
-    isSoundPath(subject === 'requests-with-escaped-slashes')
-  );
+  if (subject === 'connections' || subject === 'raw-requests' || !Intentions.some(hasPathRule)) return true;
+  return allOf(isSoundPath(subject === 'requests-with-escaped-slashes'), HAS_MERGED_SLASHES);
 }
 
 function policiesOf(origin: CallerOrigin, rules: InboundSnapshot, { subject }: RbacScope, waived: Waiver): [string, Policy][] {

@@ -1,4 +1,6 @@
 - cluster_name: cart.default.dc1.internal.CLUSTER.consul
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: shop.default.dc1.internal.CLUSTER.consul
   endpoints:
   - lb_endpoints:
@@ -9,3 +11,5 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000

@@ -22,6 +22,7 @@
     enforcing_consecutive_5xx: 100
     consecutive_gateway_failure: 5
     enforcing_consecutive_gateway_failure: 0
+    always_eject_one_host: false
   transport_socket:
     name: tls
     typed_config:
@@ -73,6 +74,7 @@
     enforcing_consecutive_5xx: 100
     consecutive_gateway_failure: 5
     enforcing_consecutive_gateway_failure: 0
+    always_eject_one_host: false
   transport_socket:
     name: tls
     typed_config:

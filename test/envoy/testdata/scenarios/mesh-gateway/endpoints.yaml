@@ -15,6 +15,8 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: v2.billing.default.dc1.internal.CLUSTER.consul
   endpoints:
   - lb_endpoints:
@@ -25,4 +27,8 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: consul.default.dc1.internal.CLUSTER.consul
+  policy:
+    overprovisioning_factor: 1000000

@@ -40,7 +40,13 @@
         stat_prefix: mesh_gateway_remote.default.dc2
         cluster: dc2.internal.CLUSTER.consul
         "@type": type.googleapis.com/envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy
-  - name: unknown_server_name
+  - filters:
+    - name: envoy.filters.network.tcp_proxy
+      typed_config:
+        stat_prefix: mesh_gateway_local.default
+        cluster: ""
+        "@type": type.googleapis.com/envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy
+    name: unknown_server_name
   listener_filters:
   - name: envoy.filters.listener.tls_inspector
     typed_config:

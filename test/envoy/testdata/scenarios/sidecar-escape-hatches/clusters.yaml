@@ -30,6 +30,8 @@
               resource_api_version: V3
       sni: db.default.dc1.internal.CLUSTER.consul
       "@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.UpstreamTlsContext
+  common_lb_config:
+    healthy_panic_threshold: {}
 - name: api.default.dc1.internal.CLUSTER.consul
   type: EDS
   eds_cluster_config:
@@ -54,6 +56,7 @@
     enforcing_consecutive_5xx: 100
     consecutive_gateway_failure: 5
     enforcing_consecutive_gateway_failure: 0
+    always_eject_one_host: false
   transport_socket:
     name: tls
     typed_config:

@@ -12,21 +12,27 @@
         stat_prefix: own
         route_config: {}
         http_filters:
+        - name: envoy.filters.http.jwt_authn
+          config_discovery:
+            config_source:
+              ads: {}
+              resource_api_version: V3
+            type_urls:
+            - type.googleapis.com/envoy.extensions.filters.http.jwt_authn.v3.JwtAuthentication
+        - name: lictor.join_header_lines
+          config_discovery:
+            config_source:
+              ads: {}
+              resource_api_version: V3
+            type_urls:
+            - type.googleapis.com/envoy.extensions.filters.http.lua.v3.Lua
         - name: envoy.filters.http.rbac
-          typed_config:
-            rules:
-              policies:
-                from *:
-                  permissions:
-                  - any: true
-                  principals:
-                  - and_ids:
-                      ids:
-                      - authenticated:
-                          principal_name:
-                            safe_regex:
-                              regex: spiffe://CLUSTER\.consul/ns/default/dc/[^/]+/svc/[^/]+
-            "@type": type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBAC
+          config_discovery:
+            config_source:
+              ads: {}
+              resource_api_version: V3
+            type_urls:
+            - type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBAC
         - name: router
           typed_config:
             "@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router

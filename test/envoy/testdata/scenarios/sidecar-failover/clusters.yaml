@@ -34,6 +34,7 @@
     enforcing_consecutive_5xx: 100
     consecutive_gateway_failure: 5
     enforcing_consecutive_gateway_failure: 0
+    always_eject_one_host: true
   transport_socket:
     name: tls
     typed_config:
@@ -85,6 +86,7 @@
     enforcing_consecutive_5xx: 100
     consecutive_gateway_failure: 5
     enforcing_consecutive_gateway_failure: 0
+    always_eject_one_host: false
   transport_socket:
     name: tls
     typed_config:

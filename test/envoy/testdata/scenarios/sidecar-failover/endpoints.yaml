@@ -17,6 +17,8 @@
       health_status: HEALTHY
       load_balancing_weight: 1
     priority: 1
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: failover-target~1~db.default.dc1.internal.CLUSTER.consul
   endpoints:
   - lb_endpoints:
@@ -27,3 +29,5 @@
             port_value: 2
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000

@@ -39,6 +39,7 @@
     enforcing_consecutive_5xx: 100
     consecutive_gateway_failure: 5
     enforcing_consecutive_gateway_failure: 0
+    always_eject_one_host: false
   transport_socket:
     name: tls
     typed_config:
@@ -96,6 +97,7 @@
     enforcing_consecutive_5xx: 100
     consecutive_gateway_failure: 5
     enforcing_consecutive_gateway_failure: 0
+    always_eject_one_host: false
   ring_hash_lb_config:
     minimum_ring_size: "64"
   transport_socket:
@@ -155,6 +157,7 @@
     enforcing_consecutive_5xx: 100
     consecutive_gateway_failure: 5
     enforcing_consecutive_gateway_failure: 0
+    always_eject_one_host: true
   ring_hash_lb_config:
     minimum_ring_size: "64"
   transport_socket:

@@ -1,4 +1,6 @@
 - cluster_name: shadow.default.dc1.internal.CLUSTER.consul
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: v2.api.default.dc1.internal.CLUSTER.consul
   endpoints:
   - lb_endpoints:
@@ -9,6 +11,8 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: api.default.dc1.internal.CLUSTER.consul
   endpoints:
   - lb_endpoints:
@@ -26,3 +30,5 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000

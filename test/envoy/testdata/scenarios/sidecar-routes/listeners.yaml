@@ -20,21 +20,27 @@
               route:
                 cluster: local_app
         http_filters:
+        - name: envoy.filters.http.jwt_authn
+          config_discovery:
+            config_source:
+              ads: {}
+              resource_api_version: V3
+            type_urls:
+            - type.googleapis.com/envoy.extensions.filters.http.jwt_authn.v3.JwtAuthentication
+        - name: lictor.join_header_lines
+          config_discovery:
+            config_source:
+              ads: {}
+              resource_api_version: V3
+            type_urls:
+            - type.googleapis.com/envoy.extensions.filters.http.lua.v3.Lua
         - name: envoy.filters.http.rbac
-          typed_config:
-            rules:
-              policies:
-                from *:
-                  permissions:
-                  - any: true
-                  principals:
-                  - and_ids:
-                      ids:
-                      - authenticated:
-                          principal_name:
-                            safe_regex:
-                              regex: spiffe://CLUSTER\.consul/ns/default/dc/[^/]+/svc/[^/]+
-            "@type": type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBAC
+          config_discovery:
+            config_source:
+              ads: {}
+              resource_api_version: V3
+            type_urls:
+            - type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBAC
         - name: envoy.filters.http.header_to_metadata
           typed_config:
             request_rules:

@@ -8,6 +8,8 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 3
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: nearest-db.default.dc1.query.CLUSTER.consul
   endpoints:
   - lb_endpoints:
@@ -18,3 +20,5 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 3
+  policy:
+    overprovisioning_factor: 1000000

@@ -44,6 +44,7 @@
     enforcing_consecutive_5xx: 100
     consecutive_gateway_failure: 5
     enforcing_consecutive_gateway_failure: 0
+    always_eject_one_host: false
   transport_socket:
     name: tls
     typed_config:
@@ -95,6 +96,7 @@
     enforcing_consecutive_5xx: 100
     consecutive_gateway_failure: 5
     enforcing_consecutive_gateway_failure: 0
+    always_eject_one_host: false
   transport_socket:
     name: tls
     typed_config:
@@ -175,6 +177,7 @@
     enforcing_consecutive_5xx: 100
     consecutive_gateway_failure: 5
     enforcing_consecutive_gateway_failure: 0
+    always_eject_one_host: false
   transport_socket:
     name: tls
     typed_config:
@@ -226,6 +229,7 @@
     enforcing_consecutive_5xx: 100
     consecutive_gateway_failure: 5
     enforcing_consecutive_gateway_failure: 0
+    always_eject_one_host: false
   transport_socket:
     name: tls
     typed_config:
@@ -277,6 +281,7 @@
     enforcing_consecutive_5xx: 100
     consecutive_gateway_failure: 5
     enforcing_consecutive_gateway_failure: 0
+    always_eject_one_host: false
   transport_socket:
     name: tls
     typed_config:
@@ -328,6 +333,7 @@
     enforcing_consecutive_5xx: 100
     consecutive_gateway_failure: 5
     enforcing_consecutive_gateway_failure: 0
+    always_eject_one_host: false
   transport_socket:
     name: tls
     typed_config:
@@ -379,6 +385,7 @@
     enforcing_consecutive_5xx: 100
     consecutive_gateway_failure: 5
     enforcing_consecutive_gateway_failure: 0
+    always_eject_one_host: false
   transport_socket:
     name: tls
     typed_config:

@@ -8,6 +8,8 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: ledger.default.dc1.internal.CLUSTER.consul
   endpoints:
   - lb_endpoints:
@@ -18,6 +20,8 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: orders.default.dc1.internal.CLUSTER.consul
   endpoints:
   - lb_endpoints:
@@ -28,6 +32,8 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: shop.default.dc1.internal.CLUSTER.consul
   endpoints:
   - lb_endpoints:
@@ -38,6 +44,8 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: destination.192-0-2-7.bank.default.dc1.internal.CLUSTER.consul
   endpoints:
   - lb_endpoints:
@@ -48,6 +56,8 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: destination.bank-test.bank.default.dc1.internal.CLUSTER.consul
   endpoints:
   - lb_endpoints:
@@ -58,6 +68,8 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: destination.shop-test.shop.default.dc1.internal.CLUSTER.consul
   endpoints:
   - lb_endpoints:
@@ -68,3 +80,5 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000

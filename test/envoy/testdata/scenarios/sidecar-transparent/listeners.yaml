@@ -127,21 +127,21 @@
   - filters:
     - name: envoy.filters.network.tcp_proxy
       typed_config:
-        stat_prefix: upstream.bank.default.default.dc1
+        stat_prefix: upstream.destination.192-0-2-7.bank.default.dc1.internal.CLUSTER.consul
         cluster: destination.192-0-2-7.bank.default.dc1.internal.CLUSTER.consul
         "@type": type.googleapis.com/envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy
     name: destination.443.192.0.2.7
   - filters:
     - name: envoy.filters.network.tcp_proxy
       typed_config:
-        stat_prefix: upstream.bank.default.default.dc1
+        stat_prefix: upstream.destination.bank-test.bank.default.dc1.internal.CLUSTER.consul
         cluster: destination.bank-test.bank.default.dc1.internal.CLUSTER.consul
         "@type": type.googleapis.com/envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy
     name: destination.443.bank.test
   - filters:
     - name: envoy.filters.network.http_connection_manager
       typed_config:
-        stat_prefix: upstream.destination.80.~http
+        stat_prefix: upstream.destination.80.~http.default.dc1.internal.CLUSTER.consul
         rds:
           config_source:
             ads: {}

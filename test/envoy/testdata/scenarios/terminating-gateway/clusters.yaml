@@ -5,13 +5,19 @@
       ads: {}
       resource_api_version: V3
   connect_timeout: 5s
-  outlier_detection: {}
+  outlier_detection:
+    max_ejection_percent: 10
+    always_eject_one_host: false
+  common_lb_config:
+    healthy_panic_threshold: {}
 - name: payments.default.dc1.internal.CLUSTER.consul
   type: LOGICAL_DNS
   connect_timeout: 5s
   lb_policy: MAGLEV
   dns_lookup_family: V4_PREFERRED
-  outlier_detection: {}
+  outlier_detection:
+    max_ejection_percent: 10
+    always_eject_one_host: false
   transport_socket:
     name: tls
     typed_config:
@@ -34,6 +40,8 @@
         - h2
       sni: payments.example
       "@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.UpstreamTlsContext
+  common_lb_config:
+    healthy_panic_threshold: {}
   load_assignment:
     cluster_name: payments.default.dc1.internal.CLUSTER.consul
     endpoints:
@@ -45,6 +53,8 @@
               port_value: 1
         health_status: HEALTHY
         load_balancing_weight: 1
+    policy:
+      overprovisioning_factor: 1000000
   typed_extension_protocol_options:
     envoy.extensions.upstreams.http.v3.HttpProtocolOptions:
       explicit_http_config:

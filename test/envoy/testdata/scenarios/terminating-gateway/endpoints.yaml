@@ -8,3 +8,5 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000

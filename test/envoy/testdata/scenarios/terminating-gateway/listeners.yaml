@@ -81,21 +81,27 @@
                     name: user
                     ttl: 60s
         http_filters:
-        - name: envoy.filters.http.rbac
-          typed_config:
-            rules:
-              policies:
-                from *:
-                  permissions:
-                  - any: true
-                  principals:
-                  - and_ids:
-                      ids:
-                      - authenticated:
-                          principal_name:
-                            safe_regex:
-                              regex: spiffe://CLUSTER\.consul/ns/default/dc/[^/]+/svc/[^/]+
-            "@type": type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBAC
+        - name: payments/envoy.filters.http.jwt_authn
+          config_discovery:
+            config_source:
+              ads: {}
+              resource_api_version: V3
+            type_urls:
+            - type.googleapis.com/envoy.extensions.filters.http.jwt_authn.v3.JwtAuthentication
+        - name: payments/lictor.join_header_lines
+          config_discovery:
+            config_source:
+              ads: {}
+              resource_api_version: V3
+            type_urls:
+            - type.googleapis.com/envoy.extensions.filters.http.lua.v3.Lua
+        - name: payments/envoy.filters.http.rbac
+          config_discovery:
+            config_source:
+              ads: {}
+              resource_api_version: V3
+            type_urls:
+            - type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBAC
         - name: envoy.filters.http.router
           typed_config:
             "@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router
@@ -142,7 +148,13 @@
         disable_stateless_session_resumption: true
         disable_stateful_session_resumption: true
         "@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.DownstreamTlsContext
-  - name: unknown_server_name
+  - filters:
+    - name: envoy.filters.network.tcp_proxy
+      typed_config:
+        stat_prefix: terminating_gateway.default
+        cluster: ""
+        "@type": type.googleapis.com/envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy
+    name: unknown_server_name
   listener_filters:
   - name: envoy.filters.listener.tls_inspector
     typed_config:

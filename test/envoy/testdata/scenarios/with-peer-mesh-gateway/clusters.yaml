@@ -22,6 +22,7 @@
     enforcing_consecutive_5xx: 100
     consecutive_gateway_failure: 5
     enforcing_consecutive_gateway_failure: 0
+    always_eject_one_host: false
   transport_socket:
     name: tls
     typed_config:
@@ -59,7 +60,11 @@
   circuit_breakers:
     thresholds:
     - max_connections: 16384
-  outlier_detection: {}
+  outlier_detection:
+    max_ejection_percent: 10
+    always_eject_one_host: false
+  common_lb_config:
+    healthy_panic_threshold: {}
 - name: ledger.default.dc1.internal.CLUSTER.consul
   type: EDS
   eds_cluster_config:
@@ -70,7 +75,11 @@
   circuit_breakers:
     thresholds:
     - max_connections: 16384
-  outlier_detection: {}
+  outlier_detection:
+    max_ejection_percent: 10
+    always_eject_one_host: false
+  common_lb_config:
+    healthy_panic_threshold: {}
 - name: shop.default.dc1.internal.CLUSTER.consul
   type: EDS
   eds_cluster_config:
@@ -81,7 +90,11 @@
   circuit_breakers:
     thresholds:
     - max_connections: 16384
-  outlier_detection: {}
+  outlier_detection:
+    max_ejection_percent: 10
+    always_eject_one_host: false
+  common_lb_config:
+    healthy_panic_threshold: {}
 - name: dc2.internal.CLUSTER.consul
   type: EDS
   eds_cluster_config:
@@ -92,7 +105,11 @@
   circuit_breakers:
     thresholds:
     - max_connections: 16384
-  outlier_detection: {}
+  outlier_detection:
+    max_ejection_percent: 10
+    always_eject_one_host: false
+  common_lb_config:
+    healthy_panic_threshold: {}
 - name: api.default.default.west.external.PEER.consul
   type: EDS
   eds_cluster_config:
@@ -103,7 +120,11 @@
   circuit_breakers:
     thresholds:
     - max_connections: 16384
-  outlier_detection: {}
+  outlier_detection:
+    max_ejection_percent: 10
+    always_eject_one_host: false
+  common_lb_config:
+    healthy_panic_threshold: {}
 - name: db.default.default.west.external.PEER.consul
   type: EDS
   eds_cluster_config:
@@ -114,7 +135,11 @@
   circuit_breakers:
     thresholds:
     - max_connections: 16384
-  outlier_detection: {}
+  outlier_detection:
+    max_ejection_percent: 10
+    always_eject_one_host: false
+  common_lb_config:
+    healthy_panic_threshold: {}
 - name: exported~ledger.default.dc1.internal.CLUSTER.consul
   type: EDS
   eds_cluster_config:
@@ -125,4 +150,8 @@
   circuit_breakers:
     thresholds:
     - max_connections: 16384
-  outlier_detection: {}
+  outlier_detection:
+    max_ejection_percent: 10
+    always_eject_one_host: false
+  common_lb_config:
+    healthy_panic_threshold: {}

@@ -8,7 +8,11 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: consul.default.dc1.internal.CLUSTER.consul
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: ledger.default.dc1.internal.CLUSTER.consul
   endpoints:
   - lb_endpoints:
@@ -19,6 +23,8 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: shop.default.dc1.internal.CLUSTER.consul
   endpoints:
   - lb_endpoints:
@@ -29,7 +35,11 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: dc2.internal.CLUSTER.consul
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: api.default.default.west.external.PEER.consul
   endpoints:
   - lb_endpoints:
@@ -40,6 +50,8 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: db.default.default.west.external.PEER.consul
   endpoints:
   - lb_endpoints:
@@ -50,6 +62,8 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: exported~ledger.default.dc1.internal.CLUSTER.consul
   endpoints:
   - lb_endpoints:
@@ -60,3 +74,5 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000

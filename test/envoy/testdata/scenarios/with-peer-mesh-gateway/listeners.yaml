@@ -46,7 +46,7 @@
     filters:
     - name: envoy.filters.network.tcp_proxy
       typed_config:
-        stat_prefix: mesh_gateway_remote.default.api
+        stat_prefix: mesh_gateway_local.default
         cluster: api.default.default.west.external.PEER.consul
         "@type": type.googleapis.com/envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy
   - filter_chain_match:
@@ -55,7 +55,7 @@
     filters:
     - name: envoy.filters.network.tcp_proxy
       typed_config:
-        stat_prefix: mesh_gateway_remote.default.db
+        stat_prefix: mesh_gateway_local.default
         cluster: db.default.default.west.external.PEER.consul
         "@type": type.googleapis.com/envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy
   - filter_chain_match:
@@ -64,7 +64,7 @@
     filters:
     - name: envoy.filters.network.tcp_proxy
       typed_config:
-        stat_prefix: mesh_gateway_local.default
+        stat_prefix: mesh_gateway_local_peered.ledger.default.default.dc1
         cluster: exported~ledger.default.dc1.internal.CLUSTER.consul
         "@type": type.googleapis.com/envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy
   - filter_chain_match:
@@ -73,7 +73,7 @@
     filters:
     - name: envoy.filters.network.http_connection_manager
       typed_config:
-        stat_prefix: mesh_gateway_local_peering.shop.default.default.dc1
+        stat_prefix: mesh_gateway_local_peered.shop.default.default.dc1
         rds:
           config_source:
             ads: {}
@@ -121,7 +121,13 @@
         disable_stateless_session_resumption: true
         disable_stateful_session_resumption: true
         "@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.DownstreamTlsContext
-  - name: unknown_server_name
+  - filters:
+    - name: envoy.filters.network.tcp_proxy
+      typed_config:
+        stat_prefix: mesh_gateway_local.default
+        cluster: ""
+        "@type": type.googleapis.com/envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy
+    name: unknown_server_name
   listener_filters:
   - name: envoy.filters.listener.tls_inspector
     typed_config:

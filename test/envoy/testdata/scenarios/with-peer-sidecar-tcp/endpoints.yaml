@@ -8,6 +8,8 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: api.default.east.external.PEER.consul
   endpoints:
   - lb_endpoints:
@@ -18,3 +20,5 @@
             port_value: 1
       health_status: HEALTHY
       load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000

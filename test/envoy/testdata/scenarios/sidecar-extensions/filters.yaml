@@ -1,0 +1,21 @@
+- name: envoy.filters.http.jwt_authn
+  typed_config:
+    "@type": type.googleapis.com/envoy.extensions.filters.http.jwt_authn.v3.JwtAuthentication
+- name: lictor.join_header_lines
+  typed_config:
+    "@type": type.googleapis.com/envoy.extensions.filters.http.lua.v3.Lua
+- name: envoy.filters.http.rbac
+  typed_config:
+    rules:
+      policies:
+        from *:
+          permissions:
+          - any: true
+          principals:
+          - and_ids:
+              ids:
+              - authenticated:
+                  principal_name:
+                    safe_regex:
+                      regex: spiffe://CLUSTER\.consul/ns/default/dc/[^/]+/svc/[^/]+
+    "@type": type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBAC
