@@ -22,8 +22,11 @@ type Principal = ProtoMessage<'envoy.config.rbac.v3.Principal'>;
 type Policy = ProtoMessage<'envoy.config.rbac.v3.Policy'>;
 type Rbac = ProtoMessage<'envoy.config.rbac.v3.RBAC'>;
 
-/** A listener begins to merge slashes with the first rule for a path. Connections of its predecessor get that rule too, and must not evade it. */
-const HAS_MERGED_SLASHES = not({ url_path: { path: { contains: '//' } } });
+/**
+ * A listener begins to merge slashes with the first rule for a path. Connections of its predecessor get that rule too, and must not evade it.
+ * Envoy's merging leaves a path of only two slashes as it is.
+ */
+const HAS_MERGED_SLASHES = not({ url_path: { path: { safe_regex: { regex: '.+//.*|//.+' } } } });
 
 /** What audit mode lets pass from a caller, although the intentions deny it. */
 type Waiver = (caller: IntentionSource) => Condition;

@@ -107,7 +107,8 @@
               - not_rule:
                   url_path:
                     path:
-                      contains: //
+                      safe_regex:
+                        regex: .+//.*|//.+
               - or_rules:
                   rules:
                   - sourced_metadata:
