@@ -62,7 +62,7 @@ const FOLDER_ORDER: Readonly<Record<string, string>> = {
   'client-agent': `contracts addresses telemetry acl cache leaf local checks services proxy-snapshot observed-traffic events membership tls config
     coordinates servers auto-encrypt anti-entropy lifecycle listen dns grpc xds grpc-api http`,
   xds: 'proto resources extensions observed-traffic bootstrap ads',
-  traffic: 'identity registry balancer relay http http1 http2 inbound outbound edge',
+  traffic: 'identity registry balancer relay tls http http1 http2 inbound outbound edge runtime',
   proxy: 'control-plane config authz tunnel observe upstream inbound runtime gateway',
   ui: 'text api components views',
   cli: 'framework text completion snapshot commands',

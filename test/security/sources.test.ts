@@ -84,9 +84,7 @@ describe('certificates (Node CVE-2021-44531, CVE-2021-44532, CVE-2021-44533, CVE
       pattern: /rejectUnauthorized: false/,
       allowed: {
         'packages/client-agent/src/grpc/tls-port.ts': 'checked after the handshake, when the server name is known',
-        'packages/proxy/src/inbound/public-listener.ts': 'verified by our own rules in authenticate.ts, so that the reason can be told',
-        'packages/sdk/src/connect/server/acceptor.ts': 'verified in the same way',
-        'packages/proxy/src/gateway/sni/exported-services.ts': 'verified in the same way',
+        'packages/traffic/src/tls/mesh-acceptor.ts': 'verified by our own rules in authenticate.ts, so that the reason can be told',
       },
     },
     {
@@ -95,7 +93,6 @@ describe('certificates (Node CVE-2021-44531, CVE-2021-44532, CVE-2021-44533, CVE
       allowed: {
         'packages/pki/src/tls/server-identity.ts': 'the check for a name or an IP address, as Go makes it; rejectUnauthorized stays true',
         'packages/traffic/src/outbound/dial-peer.ts': 'replaced by the SPIFFE check, which alone verifies chains of peered clusters',
-        'packages/sdk/src/connect/grpc/channel.ts': 'replaced by the SPIFFE check, which alone verifies chains of peered clusters',
         'packages/server/src/peering/grpc.ts': "replaced by the SPIFFE ID of the peer's servers; rejectUnauthorized stays true",
         'packages/proxy/src/gateway/sni/external-service.ts': 'a link without SNI has no name to check, as with Envoy',
         'packages/server/src/tls/outgoing.ts': 'replaced by the check for server.<dc>.<domain>; rejectUnauthorized stays true',

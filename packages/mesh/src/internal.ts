@@ -3,3 +3,4 @@ export { escapeFormat, type FormatPart, type FormatVariable, parseFormat } from 
 export { hiddenShare, largestShare } from './acl/hidden.ts';
 export { headerValuesOf, spellRoutePath } from './discovery-chain/match-route.ts';
 export { parsePolicy } from './acl/parse-rules.ts';
+export { isAclOutage } from './acl/outage.ts';

@@ -104,7 +104,7 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
     followSnapshots(snapshotRequestOf(source), deps, abort.signal, {
       onSnapshot,
       onUnsupported,
-      onDenied: (reason) => runtime?.tokenRefused(reason),
+      onRefused: (reason) => runtime?.tokenRefused(reason),
     });
   };
 
@@ -115,7 +115,6 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
       await waitForStreams(runtime, options, deps, (skip) => {
         skipDrain = skip;
       });
-      runtime.context.registry.closeAll('proxy is shutting down');
       runtime.close();
     }
     // Rules and tokens count for open streams until the end.

@@ -7,14 +7,17 @@ export class ApiError extends Error {
   readonly body: string;
   /** Where the refused token came from: a `TokenSource`, `header`, `query`, `agent-default` or `anonymous`. Empty for other errors, and with Consul. */
   readonly tokenSource: string;
+  /** `acl-denied` when the token is refused, `acl-outage` when `acl.down_policy` refuses every token. Absent for other errors, and with Consul. */
+  readonly code?: string;
 
-  constructor(status: number, body: string, tokenSource = '') {
+  constructor(status: number, body: string, tokenSource = '', code = '') {
     // Lictor adds advice below the first line of a refusal. It follows the parenthesis, so that the first line equals Consul's.
     const [reason, ...advice] = tokenSource === '' ? [body] : body.split('\n');
     super([`Unexpected response code: ${status} (${reason})`, ...advice].join('\n'));
     this.tokenSource = tokenSource;
     this.status = status;
     this.body = body;
+    if (code !== '') this.code = code;
   }
 }
 
@@ -38,4 +41,14 @@ export class ConfigurationError extends Error {
 export function isRetryable(error: unknown): boolean {
   if (error instanceof ApiError) return error.status >= 500;
   return error instanceof TransportError && (error.kind === 'connect' || error.kind === 'broken' || error.kind === 'deadline');
+}
+
+/** Consul and earlier agents send no code. These are their answers about a token itself. */
+const REFUSAL_TEXT = /ACL not found|lacks permission|Permission denied$/;
+
+/** Returns the reason when the agent refuses the token itself. The 403 of `acl.down_policy` is an outage, and no such refusal. */
+export function tokenRefusalOf(error: unknown): string | undefined {
+  if (!(error instanceof ApiError) || error.status !== 403) return undefined;
+  const [reason = ''] = error.body.split('\n', 1);
+  return (error.code === undefined ? REFUSAL_TEXT.test(reason) : error.code === 'acl-denied') ? reason : undefined;
 }

@@ -120,7 +120,12 @@ export class HttpClient {
   /** Returns the body of a successful response. @throws ApiError for any other status */
   async expectOk(response: HttpResponse): Promise<Readable> {
     if (response.status === 200) return response.body;
-    throw new ApiError(response.status, (await readText(response.body, MAX_ERROR_BYTES)).trim(), response.header(TOKEN_SOURCE_HEADER));
+    throw new ApiError(
+      response.status,
+      (await readText(response.body, MAX_ERROR_BYTES)).trim(),
+      response.header(TOKEN_SOURCE_HEADER),
+      response.header('x-lictor-error-code'),
+    );
   }
 
   async #read(response: HttpResponse, accepted: readonly number[]): Promise<string> {

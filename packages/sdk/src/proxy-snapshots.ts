@@ -1,5 +1,6 @@
 import { createInterface } from 'node:readline';
 import { type ProxySnapshot, type ProxySnapshotChange, type ProxySnapshotRequest, SNAPSHOT_HEARTBEAT_MS } from '@lictor/protocol';
+import { applyChange } from '@lictor/protocol/internal';
 import { TransportError } from './errors.ts';
 import { apiPath, type HttpClient } from './http.ts';
 import type { WriteOptions } from './query.ts';
@@ -19,8 +20,7 @@ export async function* followProxySnapshots(
     let snapshot: ProxySnapshot | undefined;
     for await (const line of streamLines(http, request, options)) {
       if (line === '{}') continue;
-      const change = parseChange(line);
-      yield (snapshot = snapshot === undefined ? (change as ProxySnapshot) : applyChange(snapshot, change));
+      yield (snapshot = applyChange(snapshot, parseChange(line)));
     }
     if (snapshot === undefined) throw new TransportError('broken', 'the agent has ended the stream without a snapshot');
   }
@@ -53,12 +53,4 @@ function parseChange(line: string): ProxySnapshotChange {
   } catch {
     throw new TransportError('broken', 'the stream of snapshots has a line that is not JSON');
   }
-}
-
-function applyChange(snapshot: ProxySnapshot, { Upstreams: changed, ...fields }: ProxySnapshotChange): ProxySnapshot {
-  if (changed === undefined) return { ...snapshot, ...fields };
-  const kept = Object.entries({ ...snapshot.Upstreams, ...changed }).flatMap(([id, upstream]) =>
-    upstream === null ? [] : [[id, upstream] as const],
-  );
-  return { ...snapshot, ...fields, Upstreams: Object.fromEntries(kept) };
 }

@@ -1,4 +1,5 @@
-export * from './balancer/balancer.ts';
+export { Balancer } from './balancer/deprecated-balancer.ts';
+export * from './balancer/instance.ts';
 export * from './edge/index.ts';
 export * from './http/exchange.ts';
 export * from './http/headers.ts';
@@ -7,7 +8,7 @@ export * from './http1/index.ts';
 export * from './http2/index.ts';
 export * from './identity/authenticate.ts';
 export * from './identity/credentials.ts';
-export * from './identity/expiry.ts';
+export { type LeafHealth, leafHealth } from './identity/expiry.ts';
 export { parseTlsSettings } from './identity/mesh-tls.ts';
 export * from './identity/peer-trust.ts';
 export * from './outbound/index.ts';

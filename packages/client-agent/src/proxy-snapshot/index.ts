@@ -1,4 +1,3 @@
-export { changeBetween } from './change.ts';
 export { ProxySnapshotSource, representedBy } from './source.ts';
 export { catalogProxyOf } from './catalog.ts';
 export { blankReport, reportTime } from './report.ts';

@@ -1,4 +1,5 @@
 import { isTokenNotFound } from '@lictor/mesh';
+import { isAclOutage } from '@lictor/mesh/internal';
 import type { ConfigEntry, LictorError, ProxySnapshot } from '@lictor/protocol';
 import type { WatchedRead } from '../cache/index.ts';
 import type { RuntimeConfig, SnapshotOptions } from '../contracts/index.ts';
@@ -29,15 +30,15 @@ export function needed<T>({ value, error }: Outcome<T>): T | undefined {
 }
 
 /**
- * Calls `onGap` for each answer that is missing and may still come. A read throws when the token is gone: entries learn of that one by one, and
- * the last snapshot must not be one without its upstreams.
+ * Calls `onGap` for each answer that is missing and may still come. A read throws when the token is gone or `acl.down_policy` refuses it:
+ * entries learn of that one by one, and the last snapshot must not be one without its upstreams or its intentions.
  */
 export function noticingGaps(reads: SnapshotReads, onGap: () => void): SnapshotReads {
   const read: WatchedRead = (type, request, options) => {
     const update = reads.read(type, request, options);
     const { value, error } = update;
     const isLocal = !options.datacenter || options.datacenter === reads.config.datacenter;
-    if (isLocal && error !== undefined && isTokenNotFound(error)) throw error;
+    if (isLocal && error !== undefined && (isTokenNotFound(error) || isAclOutage(error))) throw error;
     if (
       value === undefined &&
       !(isLocal && (error?.code === 'permission-denied' || error?.code === 'not-found' || error?.code === 'invalid-argument'))

@@ -13,6 +13,7 @@ import {
 } from '@lictor/protocol';
 import { LRUCache } from 'lru-cache';
 import { tokenNotFound } from './denial.ts';
+import { aclOutage } from './outage.ts';
 import { globalRules } from './templates.ts';
 
 export interface RemoteTokensConfig extends Pick<AclSettings, 'downPolicy' | 'tokenTtlMs'> {
@@ -161,10 +162,7 @@ export class RemoteTokens {
     if (value !== undefined && value !== null && isExpired(value, this.#deps.clock)) throw tokenNotFound();
     if (value !== undefined && (!entry.isStale || !entry.isDown || this.#extendsCache)) return value;
     if (this.#downPolicy === 'allow') return ALLOWED_WHILE_DOWN;
-    throw new LictorError(
-      'permission-denied',
-      'Permission denied: the servers that know the token cannot be reached, and acl.down_policy is "deny"',
-    );
+    throw aclOutage();
   }
 
   #add(token: Secret): Entry {

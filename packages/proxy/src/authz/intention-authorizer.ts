@@ -1,18 +1,11 @@
-import { type CompiledIntentions, compileIntentions, type Decision } from '@lictor/mesh';
+import { type CompiledIntentions, compileIntentions } from '@lictor/mesh';
 import type { AuthenticatedPeer } from '@lictor/traffic';
+import type { Admission } from '@lictor/traffic/internal';
 import type { ControlPlane, IntentionSet } from '../control-plane/control-plane.ts';
 
-export interface AuthzVerdict {
-  readonly allowed: boolean;
-  /** Names the rule that decided, in Consul's wording. */
-  readonly reason: string;
-  /** Absent when the agent has decided, which then counts the call, and when the intentions were not asked. */
-  readonly decision?: Decision;
-}
-
 /**
- * Decides whether a peer may connect to this service, from the watched intentions. The agent is asked only while they are
- * not known. Errors deny.
+ * Decides about callers at an agent that sends no snapshots, from the intentions that a blocking query watches. The agent is asked only
+ * while they are not known. Errors deny.
  */
 export class IntentionAuthorizer {
   readonly #service: string;
@@ -38,7 +31,7 @@ export class IntentionAuthorizer {
   }
 
   /** Undefined until intentions have been read. */
-  decide({ id, uri, peerName: peer = '' }: AuthenticatedPeer): AuthzVerdict | undefined {
+  decide({ id, uri, peerName: peer = '' }: AuthenticatedPeer): Admission | undefined {
     if (id.kind !== 'service') return { allowed: false, reason: `${uri} is not a service` };
     // The agent would take it for our service of the same name.
     if (peer !== '' && this.#compiled === undefined) return { allowed: false, reason: 'the intentions are not known' };
@@ -46,18 +39,9 @@ export class IntentionAuthorizer {
     return decision === undefined ? undefined : { allowed: decision.verdict === 'allow', reason: decision.reason, decision };
   }
 
-  /** Calls back once: synchronously when intentions have been read, otherwise after the agent's answer. */
-  authorize(peer: AuthenticatedPeer, done: (verdict: AuthzVerdict) => void): void {
-    const known = this.decide(peer);
-    if (known !== undefined) {
-      done(known);
-      return;
-    }
-    void this.#askAgent(peer, done);
-  }
-
-  async #askAgent(peer: AuthenticatedPeer, done: (verdict: AuthzVerdict) => void): Promise<void> {
-    let verdict: AuthzVerdict;
+  /** Has the agent decide, for a caller about whom `decide` knows nothing. */
+  async askAgent(peer: AuthenticatedPeer, done: (verdict: Admission) => void): Promise<void> {
+    let verdict: Admission;
     try {
       const reply = await this.#controlPlane.authorize(this.#service, peer.uri, peer.serial);
       verdict = { allowed: reply.authorized, reason: reply.reason };

@@ -101,6 +101,7 @@ function upstreamOf(upstream: ProxyRegistration['proxy']['Upstreams'][number]): 
     host: upstream.LocalBindAddress || DEFAULTS.upstreamHost,
     port: upstream.LocalBindPort,
     socketPath: upstream.LocalBindSocketPath,
+    ...(/^[0-7]+$/.test(upstream.LocalBindSocketMode) && { socketMode: Number.parseInt(upstream.LocalBindSocketMode, 8) }),
     ...(upstream.DestinationPeer !== '' && { peer: upstream.DestinationPeer }),
     ...(upstream.DestinationPort !== '' && { destinationPort: upstream.DestinationPort }),
     connectTimeoutMs: positive(upstream.Config, 'connect_timeout_ms') ?? DEFAULTS.connectTimeoutMs,

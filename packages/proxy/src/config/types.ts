@@ -31,7 +31,10 @@ export interface UpstreamConfig {
   readonly host: string;
   /** A number below 1 means that the registration has no `local_bind_port`. */
   readonly port: number;
+  /** The path of a Unix socket to listen on instead of host and port, or empty. */
   readonly socketPath: string;
+  /** The permission bits of that socket's file. Default: what the process's umask leaves. */
+  readonly socketMode?: number;
   /** The destination's cluster peer. This proxy does not support it yet and does not start such an upstream. */
   readonly peer?: string;
   /** The name of one of the destination's ports, which this proxy does not support yet either. */

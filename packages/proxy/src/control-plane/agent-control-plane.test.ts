@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createClient, type LictorClient } from '@lictor/sdk';
 import { configFromRegistration } from '../config/from-registration.ts';
-import { instancesOf } from '../upstream/instances.ts';
+import { endpointsOf } from '../upstream/instances.ts';
 import { createAgentControlPlane } from './agent-control-plane.ts';
 
 interface Reply {
@@ -156,10 +156,10 @@ describe('the control plane on the HTTP API', () => {
     });
     const { value } = await createAgentControlPlane(client).readInstances('socat', 'dc2')(undefined, signal);
     expect(requests.at(-1)).toBe('GET /v1/health/connect/socat?dc=dc2&passing=1&stale=');
-    expect(instancesOf(value, 'socat')).toEqual([
-      { id: 'n1/a', host: '10.0.0.1', port: 1, datacenter: 'dc2', service: 'socat', weight: 5 },
-      { id: 'n1/b', host: '10.0.0.9', port: 2, datacenter: 'dc2', service: 'socat', weight: 2 },
-      { id: 'n1/c', host: '10.0.0.1', port: 3, datacenter: 'dc2', service: 'socat', weight: 1 },
+    expect(endpointsOf(value, 'socat')).toEqual([
+      { ID: 'n1/a', Host: '10.0.0.1', Port: 1, Datacenter: 'dc2', Service: 'socat', Weight: 5 },
+      { ID: 'n1/b', Host: '10.0.0.9', Port: 2, Datacenter: 'dc2', Service: 'socat', Weight: 2 },
+      { ID: 'n1/c', Host: '10.0.0.1', Port: 3, Datacenter: 'dc2', Service: 'socat', Weight: 1 },
     ]);
   });
 

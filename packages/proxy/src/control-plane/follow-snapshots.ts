@@ -1,46 +1,41 @@
-import type { ProxySnapshot, ProxySnapshotRequest, UpstreamSnapshot } from '@lictor/protocol';
+import type { ProxySnapshot, ProxySnapshotRequest } from '@lictor/protocol';
+import { tokenRefusalOf } from '@lictor/sdk/internal';
+import { SnapshotFeed } from '@lictor/traffic/internal';
 import type { ControlPlane } from './control-plane.ts';
-import { watch, type WatchDeps } from './watch.ts';
+import type { WatchDeps } from './watch.ts';
 
 export interface SnapshotEvents {
-  onSnapshot(snapshot: ProxySnapshot): void;
+  readonly onSnapshot: (snapshot: ProxySnapshot) => void;
   /** The agent has begun to refuse the token. */
-  readonly onDenied: (reason: string) => void;
+  readonly onRefused: (reason: string) => void;
   /** The agent is Consul's, or one of the first release. No snapshot follows. */
   onUnsupported(): void;
 }
 
-/** There is one stream only, and revocations wait for it, so its retries do not slow down. */
-const MAX_RETRY_MS = 5000;
-
-/** Follows the proxy's snapshots through outages and restarts of the agent, until aborted. */
+/** Feeds a proxy with the snapshots of its control plane until aborted. */
 export function followSnapshots(
   request: ProxySnapshotRequest,
-  deps: WatchDeps & { readonly controlPlane: ControlPlane },
+  { controlPlane, clock, random, logger }: WatchDeps & { readonly controlPlane: ControlPlane },
   signal: AbortSignal,
   events: SnapshotEvents,
 ): void {
-  const read = deps.controlPlane.readSnapshots?.(request);
+  const read = controlPlane.readSnapshots?.(request);
   if (read === undefined) return events.onUnsupported();
-  const unsupported = new AbortController();
-  const options = { ...deps, onDenied: events.onDenied, maxRetryMs: MAX_RETRY_MS };
-  let last: ProxySnapshot | undefined;
-  watch('proxy_snapshot', read, options, AbortSignal.any([signal, unsupported.signal]), (snapshot) => {
-    if (snapshot !== undefined) return events.onSnapshot((last = keepEndpoints(last, snapshot)));
-    if (last !== undefined) throw new Error('the agent no longer sends snapshots: restart the proxy');
-    unsupported.abort();
+  let hasSnapshots = false;
+  const open = async function* (_: ProxySnapshotRequest, streamSignal: AbortSignal): AsyncGenerator<ProxySnapshot> {
+    let reading = await read(undefined, streamSignal);
+    for (; reading.value !== undefined; reading = await read(reading.cursor, streamSignal)) {
+      hasSnapshots = true;
+      yield reading.value;
+    }
+    if (hasSnapshots) throw new Error('the agent no longer sends snapshots: restart the proxy');
+    feed.close();
     events.onUnsupported();
-  });
-}
-
-/** An agent that has restarted during an outage of another datacenter has lost the endpoints there, which may well be reachable. */
-function keepEndpoints(last: ProxySnapshot | undefined, next: ProxySnapshot): ProxySnapshot {
-  const isLost = ({ Error: error, Endpoints }: UpstreamSnapshot): boolean =>
-    error !== '' && Object.values(Endpoints).every(({ length }) => length === 0);
-  if (last === undefined || !Object.values(next.Upstreams).some(isLost)) return next;
-  const upstreams = Object.entries(next.Upstreams).map(([id, upstream]) => {
-    const known = isLost(upstream) ? last.Upstreams[id] : undefined;
-    return [id, known === undefined ? upstream : { ...known, Error: upstream.Error }] as const;
-  });
-  return { ...next, Upstreams: Object.fromEntries(upstreams) };
+  };
+  const feed = new SnapshotFeed(
+    { source: { open, refusalOf: tokenRefusalOf }, clock, random, logger },
+    { request: () => request, onSnapshot: events.onSnapshot, onRefused: events.onRefused },
+  );
+  signal.addEventListener('abort', () => feed.close(), { once: true });
+  feed.open();
 }

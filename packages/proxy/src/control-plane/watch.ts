@@ -1,5 +1,5 @@
 import { type Clock, type Logger, type Random, sleep } from '@lictor/protocol';
-import { ApiError } from '@lictor/sdk';
+import { tokenRefusalOf } from '@lictor/sdk/internal';
 import type { Read } from './control-plane.ts';
 
 export interface WatchDeps {
@@ -8,8 +8,6 @@ export interface WatchDeps {
   readonly logger: Logger;
   /** Called when the agent begins to refuse the token. The next value means that it accepts the token again. */
   readonly onDenied?: (reason: string) => void;
-  /** The longest pause after a failure. Default: 180 s. */
-  readonly maxRetryMs?: number;
 }
 
 /** When a read returns sooner than this without a change, the next one is delayed, so that the loop cannot spin. */
@@ -22,9 +20,6 @@ const RETRY_STEP_MS = 5000;
 const MAX_RETRY_MS = 180_000;
 /** The pause after a denial does not grow, so that a right that is granted again takes effect soon. */
 const DENIED_RETRY_MS = 2000;
-
-/** The answers about a token itself. The 403 of `acl.down_policy` is none of them: it reports an outage. */
-const DENIAL = /ACL not found|lacks permission|Permission denied$/;
 
 /**
  * Reads repeatedly until aborted and passes each new value to `onValue`. While the agent is unreachable, `onValue` is not called, so the
@@ -55,7 +50,7 @@ async function run<T>(what: string, read: Read<T>, deps: WatchDeps, signal: Abor
       if (reading.isUnindexed === true) await sleep(deps.clock, POLL_MS, signal);
     } catch (error) {
       if (signal.aborted) return;
-      const reason = denialOf(error);
+      const reason = tokenRefusalOf(error);
       const retryMs = reason === undefined ? retryDelayMs(++attempt, deps) : DENIED_RETRY_MS;
       if (reason === undefined) report(what, error, retryMs, cursor !== undefined, deps.logger);
       else if (reason !== denial) {
@@ -70,12 +65,6 @@ async function run<T>(what: string, read: Read<T>, deps: WatchDeps, signal: Abor
   }
 }
 
-function denialOf(error: unknown): string | undefined {
-  if (!(error instanceof ApiError) || error.status !== 403) return undefined;
-  const [reason = ''] = error.body.split('\n', 1);
-  return DENIAL.test(reason) ? reason : undefined;
-}
-
 function report(what: string, error: unknown, retryMs: number, hasValue: boolean, logger: Logger): void {
   const message = error instanceof Error ? error.message : String(error);
   const keeping = hasValue ? { note: 'serving with the last good data' } : {};
@@ -83,7 +72,7 @@ function report(what: string, error: unknown, retryMs: number, hasValue: boolean
 }
 
 /** Retries as Consul's watches do, after 5 s times the attempt squared and at most 180 s. Jitter shortens the delay by up to a quarter. */
-function retryDelayMs(attempt: number, { random, maxRetryMs = MAX_RETRY_MS }: WatchDeps): number {
-  const fullMs = Math.min(RETRY_STEP_MS * attempt * attempt, maxRetryMs);
+function retryDelayMs(attempt: number, { random }: WatchDeps): number {
+  const fullMs = Math.min(RETRY_STEP_MS * attempt * attempt, MAX_RETRY_MS);
   return fullMs * (1 - random.float() / 4);
 }

@@ -23,6 +23,7 @@ export class GatewaySide {
   constructor(context: ServiceContext, options: ProxyOptions) {
     this.#context = context;
     this.#options = options;
+    context.mesh.observe({ onSuspended: (closesStreams) => this.#tokenRefused(closesStreams) });
     const logger = context.deps.logger.named('gateway');
     this.#deps = {
       clock: context.deps.clock,
@@ -70,13 +71,6 @@ export class GatewaySide {
     if (this.#context.isReady) void this.open();
   }
 
-  tokenRefused(closesStreams: boolean): void {
-    for (const listener of this.#listeners()) {
-      if (closesStreams) listener.closeConnections();
-      else listener.drainConnections();
-    }
-  }
-
   stopAccepting(): void {
     this.#isStopped = true;
     this.#follow({ listeners: [], problems: [] });
@@ -90,6 +84,13 @@ export class GatewaySide {
     this.stopAccepting();
     for (const listener of this.#listeners()) listener.closeConnections();
     this.#running?.gateway.close?.();
+  }
+
+  #tokenRefused(closesStreams: boolean): void {
+    for (const listener of this.#listeners()) {
+      if (closesStreams) listener.closeConnections();
+      else listener.drainConnections();
+    }
   }
 
   #gatewayOf(kind: string): Gateway {

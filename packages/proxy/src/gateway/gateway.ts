@@ -1,6 +1,9 @@
 import type { Socket } from 'node:net';
 import type { GatewaySnapshot, ProxySnapshot } from '@lictor/protocol';
 import type { ListenAddress } from '@lictor/traffic';
+import type { TlsAcceptorDeps } from '@lictor/traffic/internal';
+import { handshakeTimeoutMs } from '../config/from-registration.ts';
+import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ProxyOptions } from '../options.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 
@@ -34,4 +37,17 @@ export interface ListenerPlan extends ListenAddress {
 /** A connection that can be asked to end without the loss of a request. */
 export interface Drainable {
   drain(): void;
+}
+
+/** How a gateway that ends TLS limits, counts and logs its handshakes. Health checks connect and leave, which is not worth a line. */
+export function handshakeDepsOf(context: ServiceContext, log: RateLimitedLog): TlsAcceptorDeps {
+  return {
+    clock: context.deps.clock,
+    timeoutMs: () => handshakeTimeoutMs(context.snapshot?.Inbound.Config),
+    onFailure: ({ kind, reason, from }) => {
+      if (kind === 'hung-up') return;
+      context.inboundStats.refused();
+      log.error('TLS handshake failed', { error: reason, from: from.host });
+    },
+  };
 }

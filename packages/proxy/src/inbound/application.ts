@@ -25,19 +25,20 @@ export class Application {
 
   /** Always answers, by a local reply when the application does not. */
   readonly handle: HttpHandler = (request, response) => {
-    const { address, authority } = this.#context.application();
+    const { address, authority, handle } = this.#context.application();
     request.notes.upstreamAddress = address;
     // Intentions are checked again while a request runs, and have to see the caller's own host then.
-    return new ApplicationExchange(authority === undefined ? request : { ...request, authority }, response, this.#pool.handle).send();
+    const sent = authority === undefined ? request : { ...request, authority };
+    return handle?.(sent, response) ?? new ApplicationExchange(sent, response, this.#pool.handle).send();
   };
 
   /** Follows the protocol and the application's address. Requests in progress finish on their connections. */
   update(protocol: string): void {
     const pool = protocol === 'http' ? this.#http1 : this.#http2;
-    const { address, revision = '' } = this.#context.application();
-    if (pool !== this.#pool || address + revision !== this.#destination) this.#pool.retire();
+    const { address } = this.#context.application();
+    if (pool !== this.#pool || address !== this.#destination) this.#pool.retire();
     this.#pool = pool;
-    this.#destination = address + revision;
+    this.#destination = address;
   }
 
   close(reason: string): void {

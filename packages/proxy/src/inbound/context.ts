@@ -1,7 +1,7 @@
 import type { AuditLog, TrafficMeter } from '@lictor/mesh';
 import type { Clock, Logger } from '@lictor/protocol';
-import type { StreamRegistry } from '@lictor/traffic';
-import type { IntentionAuthorizer } from '../authz/intention-authorizer.ts';
+import type { AuthenticatedPeer, HttpHandler, StreamRegistry } from '@lictor/traffic';
+import type { Admission } from '@lictor/traffic/internal';
 import type { AccessLog } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
 import type { CancelDial, DialDone } from './dial-application.ts';
@@ -9,7 +9,6 @@ import type { CancelDial, DialDone } from './dial-application.ts';
 /** What inbound streams need, whether they arrive in a tunnel or on a connection of their own. */
 export interface InboundContext {
   readonly service: string;
-  readonly authorizer: IntentionAuthorizer;
   readonly registry: StreamRegistry;
   readonly stats: ListenerStats;
   readonly meter: TrafficMeter;
@@ -17,6 +16,8 @@ export interface InboundContext {
   readonly logger: Logger;
   readonly authzLogger: Logger;
   readonly auditLog: AuditLog;
+  /** Calls back once: at once when the intentions are known, and otherwise after the agent's answer. */
+  authorize(peer: AuthenticatedPeer, done: (admission: Admission) => void): void;
   accessLog(): AccessLog | undefined;
   application(): ApplicationTarget;
   isDraining(): boolean;
@@ -28,8 +29,8 @@ export interface InboundContext {
 /** Where allowed calls go: to a sidecar's own application, or to a service behind a terminating gateway. */
 export interface ApplicationTarget {
   readonly address: string;
-  /** Open connections get no further requests after this or the address has changed. */
-  readonly revision?: string;
+  /** Set by a target with several instances, which balances each request and keeps its own connections. */
+  readonly handle?: HttpHandler;
   /** Replaces the `Host` of requests. */
   readonly authority?: string | undefined;
   dial(done: DialDone): CancelDial;

@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
-import type { Clock } from '@lictor/protocol';
+import { type Clock, joinHostPort } from '@lictor/protocol';
 
 export interface ApplicationAddress {
   readonly host: string;
@@ -45,5 +45,5 @@ export function dialApplication(address: ApplicationAddress, timeoutMs: number, 
 
 export function formatAddress(address: ApplicationAddress): string {
   if (address.path !== undefined) return address.path;
-  return address.host.includes(':') ? `[${address.host}]:${address.port}` : `${address.host}:${address.port}`;
+  return joinHostPort(address.host, address.port);
 }

@@ -1,12 +1,11 @@
 import type { Duplex } from 'node:stream';
 import { isHttpLike } from '@lictor/mesh';
-import type { ProxySnapshot, Timer } from '@lictor/protocol';
+import type { Clock, Logger, ProxySnapshot, Random, Timer } from '@lictor/protocol';
 import {
   type Caller,
   type HttpHandler,
   type HttpLayer,
-  InboundRules,
-  type InboundRulesDeps,
+  type InboundRules,
   InboundSettings,
   type ServedConnection,
   serveHttp,
@@ -18,7 +17,12 @@ import type { InboundContext } from './context.ts';
 import { requestTimeout } from './request-timeout.ts';
 import { countersOf } from '../observe/listener-stats.ts';
 
-export interface HttpServiceDeps extends InboundRulesDeps {
+export interface HttpServiceDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  /** The service's runtime keeps them current. */
+  readonly rules: InboundRules;
   /** The outermost layer, for metrics, traces and the access log. */
   readonly observe: HttpLayer;
 }
@@ -39,7 +43,6 @@ const AGE_JITTER = 0.1;
 export class HttpService {
   readonly #context: InboundContext;
   readonly #deps: HttpServiceDeps;
-  readonly #rules: InboundRules;
   readonly #settings: InboundSettings;
   readonly #application: Application;
   readonly #connections = new Set<Connection>();
@@ -52,11 +55,10 @@ export class HttpService {
   constructor(context: InboundContext, deps: HttpServiceDeps) {
     this.#context = context;
     this.#deps = deps;
-    this.#rules = new InboundRules({ ...deps, auditLog: context.auditLog });
     this.#settings = new InboundSettings(deps.logger);
     this.#application = new Application(context);
     this.#toApplication = this.#application.handle;
-    this.#handle = stack([deps.observe, this.#rules.layer], (request, response) => this.#toApplication(request, response));
+    this.#handle = stack([deps.observe, deps.rules.layer], (request, response) => this.#toApplication(request, response));
   }
 
   /** Whether new connections are served as HTTP. */
@@ -73,7 +75,6 @@ export class HttpService {
     const { Inbound } = snapshot;
     this.#protocol = Inbound.Protocol;
     this.#maxHeaderBytes = maxRequestHeaderBytes(Inbound.Config);
-    this.#rules.update(snapshot);
     if (this.isEnabled) this.#application.update(this.#protocol);
     else this.drain();
     const timeoutMs = this.#settings.number(Inbound, 'local_request_timeout_ms');
@@ -121,7 +122,6 @@ export class HttpService {
   close(reason: string): void {
     for (const { served } of this.#connections) served.close(reason);
     this.#application.close(reason);
-    this.#rules.close();
   }
 
   #limitAge(connection: Connection): void {

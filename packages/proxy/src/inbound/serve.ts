@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Decision, EdgeTally } from '@lictor/mesh';
+import { joinHostPort } from '@lictor/protocol';
 import { type AuthenticatedPeer, type ByteEnd, type Caller, type Refusal, REFUSAL, type Relay, relay, SocketEnd } from '@lictor/traffic';
 import { type AccessRecord, auditOf, startStopwatch } from '../observe/access-log.ts';
 import type { InboundContext } from './context.ts';
@@ -37,7 +38,7 @@ export function serveInbound(request: InboundRequest, context: ListenerContext):
       durationMs: stopwatch.elapsedMs(),
       direction: 'inbound',
       peer: peer?.uri ?? '',
-      from: `${host}:${port}`,
+      from: joinHostPort(host, port),
       to: context.application().address,
       transport: request.transport,
       rxBytes: running?.counters.forward ?? 0,
@@ -65,7 +66,7 @@ export function serveInbound(request: InboundRequest, context: ListenerContext):
 }
 
 function authorize(request: InboundRequest, peer: AuthenticatedPeer, context: InboundContext, report: Report): void {
-  context.authorizer.authorize(peer, (verdict) => {
+  context.authorize(peer, (verdict) => {
     const tally = verdict.decision && context.meter.count(verdict.decision, 'tcp');
     if (!verdict.allowed) {
       context.stats.refused();

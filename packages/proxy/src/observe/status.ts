@@ -1,6 +1,6 @@
 import { auditWarnings } from '@lictor/mesh';
 import type { ProxySnapshot } from '@lictor/protocol';
-import type { Credentials, Instance, InstanceLoad, StreamRegistry, Upstream, Upstreams } from '@lictor/traffic';
+import type { Credentials, StreamRegistry, Upstreams } from '@lictor/traffic';
 import type { PlaintextCaller } from './plaintext-callers.ts';
 import type { Telemetry } from './telemetry.ts';
 
@@ -49,9 +49,6 @@ export interface UpstreamReport {
   readonly Error: string;
 }
 
-/** Returns what the listeners of a TCP upstream count for an instance. They balance by themselves, because they use tunnels. */
-export type TcpLoad = (upstream: Upstream, instance: Instance) => readonly InstanceLoad[];
-
 /** What the admin endpoint reads of the service beside the proxy. */
 export interface ObservedService {
   readonly service: string;
@@ -62,7 +59,6 @@ export interface ObservedService {
   readonly snapshot: ProxySnapshot | undefined;
   readonly isReady: boolean;
   readonly isDraining: boolean;
-  readonly tcpLoad?: TcpLoad;
   readonly gatewayReport?: () => GatewayReport;
 }
 
@@ -96,10 +92,9 @@ function auditReport({ snapshot, telemetry }: ObservedService): Pick<ProxyStatus
   return Warnings.length === 0 ? {} : { Audit: { Warnings, Calls: telemetry.auditLog.total } };
 }
 
-function upstreamReports({ snapshot, upstreams, tcpLoad }: ObservedService): UpstreamReport[] {
+function upstreamReports({ snapshot, upstreams }: ObservedService): UpstreamReport[] {
   return Object.entries(snapshot?.Upstreams ?? {}).map(([id, upstream]) => {
-    const running = upstreams.get(id);
-    const targets = running?.status((instance) => tcpLoad?.(running, instance) ?? []).targets ?? [];
+    const targets = upstreams.get(id)?.status().targets ?? [];
     return {
       Name: upstream.Chain.ServiceName,
       Protocol: upstream.Chain.Protocol,

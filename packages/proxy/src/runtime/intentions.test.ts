@@ -130,7 +130,7 @@ describe('live revocation', () => {
     const foreign = await rawClient(socat.publicPort, await harness.authority.issue({ service: 'web' }));
     const received = readToEnd(foreign);
     foreign.write('x');
-    await until(() => socat.proxy.openStreams === 1);
+    await until(() => foreign.bytesRead === 1);
     harness.mesh.setDefault(false);
     expect((await received).toString()).toBe('x');
     await until(() => socat.proxy.openStreams === 0);

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Clock, ProxySnapshot } from '@lictor/protocol';
-import type { AuthenticatedPeer, Credentials } from '@lictor/traffic';
+import type { MeshRuntime } from '@lictor/traffic/internal';
 import type { PublicListenerChange } from '../config/diff.ts';
 import { maxInboundConnections } from '../config/from-registration.ts';
 import { DEFAULTS, type PublicListenerConfig } from '../config/types.ts';
@@ -8,12 +8,19 @@ import { dialApplication, formatAddress } from '../inbound/dial-application.ts';
 import type { ApplicationTarget, InboundContext } from '../inbound/context.ts';
 import { HttpService } from '../inbound/http-service.ts';
 import { PublicListener } from '../inbound/public-listener.ts';
-import type { ProxyOptions } from '../options.ts';
 import type { ServiceContext } from './service-context.ts';
+
+/** A service outside the mesh, for which a terminating gateway accepts calls. */
+export interface LinkedTarget {
+  readonly service: string;
+  readonly mesh: MeshRuntime;
+  readonly application: ApplicationTarget;
+}
 
 /** Manages the public listener: opens it when there is a certificate and replaces it when its address changes. */
 export class PublicSide {
   readonly #context: ServiceContext;
+  readonly #mesh: MeshRuntime;
   readonly #inbound: InboundContext;
   readonly #http: HttpService;
   #snapshot: ProxySnapshot | undefined;
@@ -21,15 +28,21 @@ export class PublicSide {
   #local: ApplicationTarget;
   #listener: PublicListener | undefined;
 
-  /** @param external stands in for the application that the configuration names */
-  constructor(context: ServiceContext, { revocation = 'live' }: ProxyOptions, external?: ApplicationTarget) {
+  /** @param linked stands in for the proxy's own service and for the application that its configuration names */
+  constructor(context: ServiceContext, linked?: LinkedTarget) {
+    const { service, mesh } = linked ?? context;
+    this.#mesh = mesh;
     this.#context = context;
     this.#local = localApplication(undefined, context.deps.clock);
     const { clock, random, logger } = context.deps;
     this.#inbound = {
-      service: context.service,
-      authorizer: context.authorizer,
-      registry: context.registry,
+      service,
+      authorize: (peer, done) => {
+        const admission = mesh.admit(peer);
+        if (admission === undefined) void context.authorizer.askAgent(peer, done);
+        else done(admission);
+      },
+      registry: mesh.registry,
       stats: context.inboundStats,
       meter: context.meter,
       clock,
@@ -37,13 +50,21 @@ export class PublicSide {
       authzLogger: logger.named('connect'),
       auditLog: context.telemetry.auditLog,
       accessLog: context.telemetry.enabledAccessLog,
-      application: () => external ?? this.#local,
+      application: () => linked?.application ?? this.#local,
       isDraining: () => context.isDraining,
       isPermissive: () => this.#snapshot?.Inbound.IsPermissive === true,
       reportPlaintextCaller: (host) => context.telemetry.plaintextCaller(host),
     };
-    const observe = context.telemetry.layer('inbound', context.service);
-    this.#http = new HttpService(this.#inbound, { clock, random, logger: this.#inbound.logger, revocation, observe, meter: context.meter });
+    const observe = context.telemetry.layer('inbound', service);
+    this.#http = new HttpService(this.#inbound, { clock, random, logger: this.#inbound.logger, observe, rules: mesh.rules });
+    mesh.observe({
+      onCredentials: () => this.#listener?.retireTunnels(),
+      onRevocation: () => this.#listener?.closeIdleTunnels((peer) => mesh.admit(peer)?.allowed === false),
+      onSuspended: () => {
+        this.#http.drain();
+        this.#listener?.closeIdleTunnels(() => true);
+      },
+    });
   }
 
   /** Undefined while the listener is not open. */
@@ -57,7 +78,7 @@ export class PublicSide {
       this.#context.deps.logger.warn('EnvoyExtensions are ignored, also required ones, because only Envoy runs them');
     this.#snapshot = snapshot;
     this.#http.update(snapshot);
-    if (!snapshot.Inbound.IsPermissive) this.#context.registry.closePlaintext('this service requires mutual TLS');
+    if (!snapshot.Inbound.IsPermissive) this.#mesh.registry.closePlaintext('this service requires mutual TLS');
   }
 
   /** Applies the new settings and closes a listener that they replace. `open` opens the new one. */
@@ -94,20 +115,7 @@ export class PublicSide {
   /** Serves a connection that a gateway has accepted. */
   accept(socket: Socket): void {
     this.#listener ??= this.#createListener({ host: '', port: 0, maxConnections: maxInboundConnections(this.#snapshot?.Inbound.Config) });
-    socket.allowHalfOpen = false;
     this.#listener.accept(socket);
-  }
-
-  credentialsChanged(credentials: Credentials): void {
-    this.#listener?.credentialsChanged(credentials);
-  }
-
-  closeIdleTunnels(isDenied: (peer: AuthenticatedPeer) => boolean): void {
-    this.#listener?.closeIdleTunnels(isDenied);
-  }
-
-  drainHttp(): void {
-    this.#http.drain();
   }
 
   tick(): void {
@@ -128,7 +136,7 @@ export class PublicSide {
   #createListener({ host, port, maxConnections }: Pick<PublicListenerConfig, 'host' | 'port' | 'maxConnections'>): PublicListener {
     const handshakeTimeoutMs = (): number => this.#config?.handshakeTimeoutMs ?? DEFAULTS.handshakeTimeoutMs;
     const context = { ...this.#inbound, http: this.#http };
-    return new PublicListener({ host, port, maxConnections, handshakeTimeoutMs }, context, () => this.#context.credentials.current);
+    return new PublicListener({ host, port, maxConnections, handshakeTimeoutMs }, context, this.#mesh);
   }
 }
 

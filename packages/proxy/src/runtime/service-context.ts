@@ -1,9 +1,10 @@
 import { TrafficMeter } from '@lictor/mesh';
 import type { ProxySnapshot } from '@lictor/protocol';
-import { CredentialStore, StreamRegistry, Upstreams } from '@lictor/traffic';
+import type { CredentialStore, StreamRegistry, Upstreams } from '@lictor/traffic';
+import { MeshRuntime } from '@lictor/traffic/internal';
 import { IntentionAuthorizer } from '../authz/intention-authorizer.ts';
 import { ListenerStats } from '../observe/listener-stats.ts';
-import type { GatewayReport, TcpLoad } from '../observe/status.ts';
+import type { GatewayReport } from '../observe/status.ts';
 import { Telemetry } from '../observe/telemetry.ts';
 import type { ProxyDeps, ProxyOptions } from '../options.ts';
 import { TunnelPool } from '../upstream/tunnel-pool.ts';
@@ -12,50 +13,60 @@ import { TunnelPool } from '../upstream/tunnel-pool.ts';
 export interface ServiceContext {
   readonly service: string;
   readonly deps: ProxyDeps;
+  readonly mesh: MeshRuntime;
+  /** These three, and `snapshot`, are the parts of `mesh` that most listeners need. */
   readonly credentials: CredentialStore;
-  readonly authorizer: IntentionAuthorizer;
   readonly registry: StreamRegistry;
-  readonly pool: TunnelPool;
   readonly upstreams: Upstreams;
+  readonly authorizer: IntentionAuthorizer;
+  readonly pool: TunnelPool;
   readonly telemetry: Telemetry;
   readonly meter: TrafficMeter;
   readonly inboundStats: ListenerStats;
   /** Statistics by destination. They outlive their listeners, so that counters never decrease. */
   readonly upstreamStats: Map<string, ListenerStats>;
   /** Undefined before the first one, and at an agent that sends none. */
-  snapshot: ProxySnapshot | undefined;
+  readonly snapshot: ProxySnapshot | undefined;
   /** The proxy has its certificate, and its listeners are open. */
   isReady: boolean;
   isDraining: boolean;
-  tcpLoad?: TcpLoad;
   /** Only a gateway has one. */
   gatewayReport?: () => GatewayReport;
 }
 
 export function createServiceContext(service: string, options: ProxyOptions, deps: ProxyDeps): ServiceContext {
-  const credentials = new CredentialStore();
-  const registry = new StreamRegistry();
-  const { clock, random, logger } = deps;
+  const { clock, random, logger, controlPlane } = deps;
+  const { revocation = 'live', environment } = options;
+  const telemetry = new Telemetry(deps, options);
+  const meter = new TrafficMeter(clock, async (report, signal) => controlPlane.reportTraffic?.(report, signal) ?? 'unsupported');
+  const authorizer = new IntentionAuthorizer(service, controlPlane);
+  const admitWithoutSnapshot = authorizer.decide.bind(authorizer);
+  const mesh = new MeshRuntime({
+    clock,
+    random,
+    logger,
+    revocation,
+    environment,
+    meter,
+    auditLog: telemetry.auditLog,
+    admitWithoutSnapshot,
+  });
   return {
     service,
     deps,
-    telemetry: new Telemetry(deps, options),
-    meter: new TrafficMeter(clock, async (report, signal) => deps.controlPlane.reportTraffic?.(report, signal) ?? 'unsupported'),
-    credentials,
-    authorizer: new IntentionAuthorizer(service, deps.controlPlane),
-    registry,
-    upstreams: new Upstreams({
-      clock,
-      random,
-      logger: logger.named('upstream'),
-      credentials: () => credentials.current,
-      registry,
-      environment: options.environment,
-    }),
+    telemetry,
+    meter,
+    mesh,
+    credentials: mesh.credentials,
+    registry: mesh.registry,
+    upstreams: mesh.upstreams,
+    authorizer,
     pool: new TunnelPool(deps.clock, options.poolLimits),
     inboundStats: new ListenerStats(`proxy.${service}.inbound`, { dst: service }),
     upstreamStats: new Map(),
-    snapshot: undefined,
+    get snapshot() {
+      return mesh.snapshot;
+    },
     isReady: false,
     isDraining: false,
   };

@@ -1,27 +1,26 @@
 import { DEFAULT_CONNECT_TIMEOUT_MS, isHttpLike } from '@lictor/mesh';
-import { parseDuration, type ProxySnapshot, type UpstreamSnapshot, upstreamId } from '@lictor/protocol';
-import type { HttpHandler, Upstream } from '@lictor/traffic';
-import { maxRequestHeaderBytes } from '../config/header-limit.ts';
+import { type CheckServiceNode, type ProxySnapshot, type UpstreamSnapshot, upstreamId } from '@lictor/protocol';
+import type { HttpHandler } from '@lictor/traffic';
+import { type ChainUpstream, upstreamOf } from '@lictor/traffic/internal';
 import { type ConfigDiff, upstreamKey } from '../config/diff.ts';
+import { maxRequestHeaderBytes } from '../config/header-limit.ts';
 import { describeUpstream, nameOfUpstream, type UpstreamConfig } from '../config/types.ts';
 import { watch } from '../control-plane/watch.ts';
 import { formatAddress } from '../inbound/dial-application.ts';
 import { ListenerStats } from '../observe/listener-stats.ts';
-import { Connector } from '../upstream/connector.ts';
-import { instancesOf } from '../upstream/instances.ts';
+import { endpointsOf } from '../upstream/instances.ts';
 import { pollQuery, type QueryPoll } from '../upstream/query-poll.ts';
 import { UpstreamListener } from '../upstream/upstream-listener.ts';
 import type { ServiceContext } from './service-context.ts';
 
 interface RunningUpstream {
   config: UpstreamConfig;
-  readonly connector: Connector;
   readonly listener: UpstreamListener;
   readonly abort: AbortController;
-  /** Set when the destination is a prepared query, which is polled. The instances of services are watched. */
+  /** Set when the proxy has to execute a prepared query itself, because its agent sends no snapshots. */
   query?: QueryPoll;
   /** What the last snapshot has given it. */
-  applied?: { readonly part: UpstreamSnapshot; readonly upstream: Upstream; readonly handler: HttpHandler };
+  applied?: { readonly part: UpstreamSnapshot; readonly upstream: ChainUpstream; readonly handler: HttpHandler };
 }
 
 const PREPARED_QUERY = 'prepared_query';
@@ -32,15 +31,22 @@ const RETRY_LISTEN_MS = 5000;
 export class UpstreamSide {
   readonly #context: ServiceContext;
   readonly #running = new Map<string, RunningUpstream>();
+  /** Listeners that accept no more, until their last connection has closed. */
   readonly #removed = new Set<UpstreamListener>();
-  #watchesSeparately = false;
+  /** The upstreams as blocking queries have shown them, at an agent that sends no snapshots. */
+  #watched: ProxySnapshot['Upstreams'] | undefined;
 
   constructor(context: ServiceContext) {
     this.#context = context;
-    context.tcpLoad = (upstream, instance) =>
-      [...this.#running.values()].flatMap(({ applied, connector }) =>
-        applied?.upstream === upstream ? (connector.loadOf(instance) ?? []) : [],
-      );
+    const { mesh, pool, credentials } = context;
+    mesh.observe({
+      onCredentials: ({ generation }) => {
+        pool.retire(generation);
+        if (this.#watched !== undefined) this.#applyWatched(this.#watched);
+      },
+      onSuspended: () => pool.retire(Infinity),
+      onResumed: () => pool.retire(credentials.current?.generation ?? 0),
+    });
   }
 
   /** Ports of the listeners by destination service. */
@@ -59,19 +65,13 @@ export class UpstreamSide {
   }
 
   update(snapshot: ProxySnapshot): void {
-    this.#context.upstreams.update(snapshot);
-    for (const running of this.#running.values()) this.#follow(running, snapshot);
+    for (const running of this.#running.values()) this.#follow(running, snapshot.Upstreams);
   }
 
   /** Watches the instances of each upstream, at an agent that sends no snapshots. */
   watchSeparately(): void {
-    this.#watchesSeparately = true;
+    this.#watched = {};
     for (const running of this.#running.values()) this.#watch(running);
-  }
-
-  /** Continues streams that were waiting for the first credentials. */
-  wake(): void {
-    for (const { connector } of this.#running.values()) connector.wake();
   }
 
   stopAccepting(): void {
@@ -91,7 +91,6 @@ export class UpstreamSide {
   close(): void {
     for (const { abort } of this.#running.values()) abort.abort();
     for (const listener of this.#listeners()) listener.close();
-    this.#context.upstreams.close();
   }
 
   #listeners(): UpstreamListener[] {
@@ -107,81 +106,73 @@ export class UpstreamSide {
     }
     const running = this.#create(config);
     this.#running.set(upstreamKey(config), running);
-    this.#discover(running);
+    if (this.#watched !== undefined) this.#watch(running);
+    else this.#follow(running, this.#context.snapshot?.Upstreams ?? {});
     await this.#listen(running);
   }
 
-  #discover(running: RunningUpstream): void {
+  #watch(running: RunningUpstream): void {
     const { deps } = this.#context;
-    const { controlPlane } = deps;
-    const { config, connector, abort } = running;
+    const { config, abort } = running;
     const { service, datacenter } = config;
-    if (config.destinationType === PREPARED_QUERY) {
-      const execute = (signal: AbortSignal) => controlPlane.executeQuery(service, datacenter, signal);
-      running.query = pollQuery(`prepared query ${service}`, execute, deps, abort.signal, (entries) =>
-        // Only the snapshot has the server name and the identities for the instances of a peer.
-        connector.update(
-          entries.some(({ Service }) => Service.PeerName) ? (running.applied?.upstream.instances() ?? []) : instancesOf(entries, undefined),
-        ),
-      );
-    }
-    if (this.#context.snapshot !== undefined) this.#follow(running, this.#context.snapshot);
-    else if (this.#watchesSeparately) this.#watch(running);
-  }
-
-  #watch({ config, connector, listener, abort, query }: RunningUpstream): void {
-    const { deps } = this.#context;
-    const { service, datacenter } = config;
-    listener.setRoute('tcp');
-    if (query !== undefined) return;
     if (config.peer !== undefined)
       return deps.logger.error('destination_peer needs an agent that sends snapshots', { upstream: describeUpstream(config) });
-    watch(`connect instances of ${service}`, deps.controlPlane.readInstances(service, datacenter), deps, abort.signal, (entries) =>
-      connector.update(instancesOf(entries, service)),
-    );
+    const isQuery = config.destinationType === PREPARED_QUERY;
+    const onInstances = (entries: readonly CheckServiceNode[]): void => {
+      const endpoints = endpointsOf(entries, isQuery ? undefined : service);
+      const upstream = upstreamOf({ name: service, protocol: 'tcp', endpoints, connectTimeoutMs: DEFAULT_CONNECT_TIMEOUT_MS });
+      this.#applyWatched({ ...this.#watched, [upstreamId(nameOfUpstream(config))]: upstream });
+    };
+    const execute = (signal: AbortSignal) => deps.controlPlane.executeQuery(service, datacenter, signal);
+    if (isQuery) running.query = pollQuery(`prepared query ${service}`, execute, deps, abort.signal, onInstances);
+    else watch(`connect instances of ${service}`, deps.controlPlane.readInstances(service, datacenter), deps, abort.signal, onInstances);
   }
 
-  #follow(running: RunningUpstream, snapshot: ProxySnapshot): void {
+  /** Instances may arrive before the certificate. The listeners get their routes only with both, and hold their connections until then. */
+  #applyWatched(watched: ProxySnapshot['Upstreams']): void {
+    const { upstreams, credentials } = this.#context;
+    const wanted = new Set(this.#running.values().map(({ config }) => upstreamId(nameOfUpstream(config))));
+    this.#watched = Object.fromEntries(Object.entries(watched).filter(([id]) => wanted.has(id)));
+    upstreams.update({ Datacenter: '', Locality: null, Upstreams: this.#watched });
+    if (credentials.current !== undefined) for (const running of this.#running.values()) this.#follow(running, this.#watched);
+  }
+
+  #follow(running: RunningUpstream, parts: ProxySnapshot['Upstreams']): void {
     const { upstreams, telemetry, deps } = this.#context;
-    const { config, connector, listener, query, applied } = running;
+    const { config, listener, applied } = running;
     const id = upstreamId(nameOfUpstream(config));
-    const part = snapshot.Upstreams[id];
+    const part = parts[id];
     const upstream = upstreams.get(id);
     if (part === undefined || upstream === undefined) return;
     if (part.Error !== '' && part.Error !== applied?.part.Error)
       deps.logger.warn('upstream is incomplete', { upstream: id, error: part.Error });
     const handler = upstream === applied?.upstream ? applied.handler : telemetry.layer('upstream', id)(upstream.handle);
     running.applied = { part, upstream, handler };
-    if (isHttpLike(upstream.protocol)) return listener.setRoute(handler);
-    if (query === undefined || part.Imports !== undefined) connector.update(...upstream.tiers());
-    listener.setRoute('tcp');
+    listener.setRoute(isHttpLike(upstream.protocol) ? handler : upstream);
   }
 
   #create(config: UpstreamConfig): RunningUpstream {
-    const { deps, credentials, pool, registry, telemetry } = this.#context;
+    const { deps, upstreams, pool, registry, telemetry } = this.#context;
     const logger = deps.logger.named('upstream');
-    const connector = new Connector(config.namespace, {
-      clock: deps.clock,
-      random: deps.random,
-      logger,
-      pool,
-      credentials: () => credentials.current,
-      onNoInstance: () => running.query?.pollNow(),
-    });
+    const { transport } = upstreams;
     const running: RunningUpstream = {
       config,
-      connector,
       abort: new AbortController(),
       listener: new UpstreamListener(
         {
           host: config.host,
           port: config.port,
+          socketPath: config.socketPath,
+          socketMode: config.socketMode,
           destination: config.service,
           maxConnections: config.maxConnections,
+          holdTimeoutMs: () => running.config.connectTimeoutMs,
           connectTimeoutMs: () => connectTimeoutOf(running),
+          onNoInstance: () => running.query?.pollNow(),
         },
         {
-          connector,
+          transport,
+          pool,
           registry,
           stats: this.#statsOf(config),
           clock: deps.clock,
@@ -197,7 +188,7 @@ export class UpstreamSide {
   async #listen(running: RunningUpstream): Promise<void> {
     const { logger, clock } = this.#context.deps;
     const upstream = describeUpstream(running.config);
-    logger.info('Starting listener', { listener: upstream, bind_addr: formatAddress(running.config) });
+    logger.info('Starting listener', { listener: upstream, bind_addr: running.config.socketPath || formatAddress(running.config) });
     try {
       await running.listener.listen();
     } catch (error) {
@@ -216,6 +207,7 @@ export class UpstreamSide {
     running.abort.abort();
     running.listener.stopAccepting();
     this.#removed.add(running.listener);
+    void running.listener.whenIdle().then(() => this.#removed.delete(running.listener));
     this.#context.deps.logger.info('listener stopped', { listener: describeUpstream(config) });
   }
 
@@ -231,17 +223,15 @@ export class UpstreamSide {
   }
 }
 
-/** The time for all attempts together. A resolver's `ConnectTimeout` is that of one attempt, and the upstream's own setting precedes it. */
-function connectTimeoutOf({ config, connector, applied }: RunningUpstream): number {
+/** The time for all attempts together. Undefined leaves it to a resolver's `ConnectTimeout`, which the upstream's own setting precedes. */
+function connectTimeoutOf({ config, applied }: RunningUpstream): number | undefined {
   const node = applied?.part.Chain.Nodes[applied.part.Chain.StartNode];
   const hasOwn = applied?.part.Config['connect_timeout_ms'] !== undefined;
-  if (hasOwn || node?.Type !== 'resolver' || node.Resolver.Default === true) return config.connectTimeoutMs;
-  return (parseDuration(node.Resolver.ConnectTimeout) || DEFAULT_CONNECT_TIMEOUT_MS) * Math.max(1, connector.maxAttempts);
+  return hasOwn || node?.Type !== 'resolver' || node.Resolver.Default === true ? config.connectTimeoutMs : undefined;
 }
 
 function unsupported(config: UpstreamConfig): string | undefined {
-  if (config.socketPath !== '') return 'local_bind_socket_path is not supported with this proxy implementation.';
-  if (config.port < 1) return 'upstream has no local_bind_port.';
+  if (config.port < 1 && config.socketPath === '') return 'upstream has no local_bind_port or local_bind_socket_path.';
   if (config.destinationPort !== undefined) return `destination_port ${config.destinationPort} is not supported yet.`;
   if (config.destinationType !== 'service' && config.destinationType !== PREPARED_QUERY)
     return `upstream type ${config.destinationType} is not supported yet.`;

@@ -1,27 +1,17 @@
-import type { CheckServiceNode } from '@lictor/protocol';
-import type { Instance } from '@lictor/traffic';
+import type { CheckServiceNode, MeshEndpoint } from '@lictor/protocol';
 
 /**
- * Converts catalog entries to instances. An entry without an address of its own has its node's address.
+ * Converts the catalog's entries to endpoints, at an agent that sends no snapshots. An entry without an address of its own has its node's.
  * @param service The identity that all instances must have. Undefined for prepared queries, which may find instances of several services
  */
-export function instancesOf(entries: readonly CheckServiceNode[], service: string | undefined): Instance[] {
+export function endpointsOf(entries: readonly CheckServiceNode[], service: string | undefined): MeshEndpoint[] {
   return entries.flatMap(({ Node, Service, Checks }) => {
-    const port = Service.Port;
+    const { Port, Weights } = Service;
     const identity = service ?? meshServiceOf(Service);
-    if (port < 1 || port > 65_535 || identity === '') return [];
-    const warning = Checks.some((check) => check.Status === 'warning');
-    const weight = warning ? Service.Weights.Warning : Service.Weights.Passing;
-    return [
-      {
-        id: `${Node.Node}/${Service.ID}`,
-        host: Service.Address || Node.Address,
-        port,
-        datacenter: Node.Datacenter,
-        service: identity,
-        weight: Math.max(1, weight),
-      },
-    ];
+    const Weight = Checks.some((check) => check.Status === 'warning') ? Weights.Warning : Math.max(1, Weights.Passing);
+    if (Weight < 1 || Port < 1 || Port > 65_535 || identity === '') return [];
+    const Host = Service.Address || Node.Address;
+    return { ID: `${Node.Node}/${Service.ID}`, Host, Port, Service: identity, Datacenter: Node.Datacenter, Weight };
   });
 }
 

@@ -1,36 +1,43 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import type { Clock, Logger, Timer } from '@lictor/protocol';
+import { joinHostPort, type Logger, type Timer } from '@lictor/protocol';
 import {
   boundPort,
   type HttpHandler,
   listen,
+  type ListenAddress,
   type OpenStream,
   REFUSAL,
+  type Refusal,
   type Relay,
   relay,
   SocketEnd,
   StreamFailure,
   type StreamRegistry,
 } from '@lictor/traffic';
+import { type ChainUpstream, type Dialed, unavailable } from '@lictor/traffic/internal';
 import { type AccessLog, type AccessRecord, startStopwatch } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
-import type { Connected, Connector } from './connector.ts';
+import { type Connected, Connector, type ConnectorDeps } from './connector.ts';
 import { HttpConnections } from './http-connections.ts';
 import { UpstreamEnd } from './upstream-end.ts';
 
-export interface UpstreamListenerOptions {
-  readonly host: string;
-  readonly port: number;
+export interface UpstreamListenerOptions extends ListenAddress {
   readonly destination: string;
   readonly maxConnections: number;
-  connectTimeoutMs(): number;
+  /** How long a connection waits for the first route. */
+  holdTimeoutMs(): number;
+  /** The time for all attempts to connect. Undefined gives each attempt the resolver's `ConnectTimeout`. */
+  connectTimeoutMs(): number | undefined;
+  /** Called when a stream finds no instance, so that a list that is polled can be read again. */
+  onNoInstance(): void;
 }
 
-export interface UpstreamContext {
-  readonly connector: Connector;
+/** A handler serves the requests of HTTP, and an upstream takes the streams of TCP. */
+export type Route = HttpHandler | ChainUpstream;
+
+export interface UpstreamContext extends ConnectorDeps {
   readonly registry: StreamRegistry;
   readonly stats: ListenerStats;
-  readonly clock: Clock;
   readonly logger: Logger;
   readonly maxHeaderBytes?: () => number | undefined;
   accessLog(): AccessLog | undefined;
@@ -45,7 +52,7 @@ export class UpstreamListener {
   readonly #sockets = new Set<Socket>();
   /** Connections that came before the destination's protocol was known. */
   readonly #held = new Map<Socket, Timer>();
-  #route: HttpHandler | 'tcp' | undefined;
+  #route: Route | undefined;
 
   constructor(options: UpstreamListenerOptions, context: UpstreamContext) {
     this.#options = options;
@@ -64,16 +71,21 @@ export class UpstreamListener {
   }
 
   /** Sets how new connections are served. HTTP connections of the former route are drained; relayed ones stay as they are. */
-  setRoute(route: HttpHandler | 'tcp'): void {
+  setRoute(route: Route): void {
     if (route === this.#route) return;
     this.#route = route;
     this.http.drain();
-    for (const socket of this.#held.keys()) this.#release(socket, this.#options.connectTimeoutMs());
+    for (const socket of this.#held.keys()) this.#release(socket);
   }
 
   stopAccepting(): void {
     this.#server.close();
     this.http.drain();
+  }
+
+  /** Resolves when the connections that are open now have closed. */
+  async whenIdle(): Promise<void> {
+    await Promise.all(this.#sockets.values().map((socket) => new Promise((resolve) => socket.once('close', resolve))));
   }
 
   close(): void {
@@ -93,38 +105,40 @@ export class UpstreamListener {
     this.#sockets.add(socket);
     socket.once('close', () => this.#sockets.delete(socket));
     if (this.#route === undefined) this.#hold(socket);
-    else this.#serve(socket, this.#options.connectTimeoutMs());
+    else this.#serve(socket);
   }
 
-  /** Relaying an HTTP connection would take all its requests past the routes, so it waits. The connector reports a timeout. */
+  /** Relaying an HTTP connection would take all its requests past the routes, so it waits for the route. */
   #hold(socket: Socket): void {
     socket.on('error', () => undefined);
     this.#held.set(
       socket,
-      this.#context.clock.setTimer(this.#options.connectTimeoutMs(), () => this.#release(socket, 0)),
+      this.#context.clock.setTimer(this.#options.holdTimeoutMs(), () => this.#release(socket)),
     );
   }
 
-  #release(socket: Socket, connectTimeoutMs: number): void {
+  #release(socket: Socket): void {
     this.#held.get(socket)?.cancel();
     this.#held.delete(socket);
-    if (!socket.destroyed) this.#serve(socket, connectTimeoutMs);
+    if (!socket.destroyed) this.#serve(socket);
   }
 
-  #serve(socket: Socket, connectTimeoutMs: number): void {
-    if (typeof this.#route !== 'function') return this.#relay(new SocketEnd(socket), connectTimeoutMs, this.#startRecord(socket));
+  #serve(socket: Socket): void {
+    if (typeof this.#route !== 'function') return this.#relay(new SocketEnd(socket), this.#route, this.#startRecord(socket));
     const served = this.http.serve(socket, this.#route);
     if (!this.#server.listening) served.drain();
   }
 
-  #relay(application: SocketEnd, connectTimeoutMs: number, report: ReportOutcome): void {
-    const { connector, registry, stats, logger } = this.#context;
+  #relay(application: SocketEnd, upstream: ChainUpstream | undefined, report: ReportOutcome): void {
+    const { transport, registry, stats, logger } = this.#context;
     const destination = this.#options.destination;
-    let connected: Connected | undefined;
+    let connected: Dialed<Connected> | undefined;
+    let cancel = (): void => undefined;
     let stream: OpenStream | undefined;
     const onClosed = (error?: Error): void => {
+      cancel();
       if (connected !== undefined) {
-        connector.countStream(connected.instance, false);
+        connected.release();
         stats.closed(running.counters);
       }
       if (stream !== undefined) registry.remove(stream);
@@ -135,21 +149,23 @@ export class UpstreamListener {
     };
     const end = new UpstreamEnd();
     const running: Relay = relay(application, end, onClosed);
-    connector.connect(connectTimeoutMs, {
-      end,
-      onConnected: (present) => {
-        connected = present;
-        const { peer, authenticatedMs } = present;
-        stream = { direction: 'upstream', peer, authenticatedMs, close: (reason) => running.abort({ code: REFUSAL.reset, reason }) };
-        connector.countStream(present.instance, true);
-        registry.add(stream);
-        stats.opened(running.counters);
-      },
-      onFailed: (refusal) => {
-        stats.failed();
-        logger.error('failed to dial', { upstream: destination, error: refusal.reason });
-        end.fail(refusal);
-      },
+    const onFailed = (refusal: Refusal): void => {
+      if (end.isClosed) return;
+      this.#options.onNoInstance();
+      stats.failed();
+      logger.error('failed to dial', { upstream: destination, error: refusal.reason });
+      end.fail(refusal);
+    };
+    if (upstream === undefined) return onFailed(unavailable(transport.refusal() ?? 'the instances are not known yet'));
+    if (upstream.isEmpty) this.#options.onNoInstance();
+    cancel = upstream.dial(new Connector(end, this.#options.connectTimeoutMs(), this.#context), (outcome) => {
+      if ('code' in outcome) return onFailed(outcome);
+      connected = outcome;
+      const { peer, authenticatedMs } = outcome.connection;
+      stream = { direction: 'upstream', peer, authenticatedMs, close: (reason) => running.abort({ code: REFUSAL.reset, reason }) };
+      registry.add(stream);
+      stats.opened(running.counters);
+      end.accept();
     });
   }
 
@@ -157,16 +173,16 @@ export class UpstreamListener {
     const accessLog = this.#context.accessLog();
     if (accessLog === undefined) return () => undefined;
     const stopwatch = startStopwatch(this.#context.clock);
-    const from = `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`;
+    const from = joinHostPort(socket.remoteAddress ?? '', socket.remotePort ?? 0);
     return (outcome, reason, connected, running) =>
       accessLog({
         startedMs: stopwatch.startedMs,
         durationMs: stopwatch.elapsedMs(),
         direction: 'upstream',
-        peer: connected?.peer.uri ?? '',
+        peer: connected?.connection.peer.uri ?? '',
         from,
-        to: connected === undefined ? '' : `${connected.instance.host}:${connected.instance.port}`,
-        transport: connected?.transport ?? 'tls',
+        to: connected?.host.address ?? '',
+        transport: connected?.connection.transport ?? 'tls',
         rxBytes: running?.counters.forward ?? 0,
         txBytes: running?.counters.backward ?? 0,
         outcome,
@@ -175,4 +191,4 @@ export class UpstreamListener {
   }
 }
 
-type ReportOutcome = (outcome: AccessRecord['outcome'], reason: string, connected?: Connected, running?: Relay) => void;
+type ReportOutcome = (outcome: AccessRecord['outcome'], reason: string, connected?: Dialed<Connected>, running?: Relay) => void;

@@ -1,7 +1,9 @@
 import type { OutlierPolicy } from '@lictor/mesh';
 
 const MAX_EJECTION_MS = 300_000;
-const UNREACHABLE_MS = 1000;
+/** An instance that cannot be reached is avoided for this long. The time doubles with each further failure in a row, up to the maximum. */
+const FIRST_AVOIDANCE_MS = 1000;
+const MAX_AVOIDANCE_MS = 30_000;
 
 export function isGatewayError(status: number): boolean {
   return status >= 502 && status <= 504;
@@ -15,10 +17,12 @@ export class OutlierState {
   #failures = 0;
   #gatewayFailures = 0;
   #ejections = 0;
+  #avoidanceMs = 0;
 
   succeeded(): void {
     this.#failures = 0;
     this.#gatewayFailures = 0;
+    this.#avoidanceMs = 0;
   }
 
   /** Returns the chance in percent with which the instance is to be ejected now. */
@@ -32,7 +36,8 @@ export class OutlierState {
   }
 
   unreachable(nowMs: number): void {
-    this.avoidedUntilMs = nowMs + UNREACHABLE_MS;
+    this.#avoidanceMs = Math.min(2 * this.#avoidanceMs || FIRST_AVOIDANCE_MS, MAX_AVOIDANCE_MS);
+    this.avoidedUntilMs = nowMs + this.#avoidanceMs;
   }
 
   eject(nowMs: number, { baseEjectionMs, intervalMs }: OutlierPolicy): void {

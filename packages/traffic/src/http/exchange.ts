@@ -87,13 +87,14 @@ export interface ResponseSink extends BodySink {
 export interface HttpFailure {
   /**
    * - `connect`: no connection was made, so nothing was sent
+   * - `denied`: an intention of the destination denies the whole connection, so nothing was sent
    * - `refused`: the peer has not processed the request (GOAWAY, REFUSED_STREAM), so it can be sent again
    * - `stale`: a reused connection closed before any answer. The peer has probably not processed the request
    * - `overflow`: a limit of connections or requests is reached, and nothing was sent
    * - `reset`: the connection or stream broke, or the peer violated the protocol
    * - `timeout`, `cancelled`: this side, or the client, has given up
    */
-  readonly kind: 'connect' | 'refused' | 'stale' | 'overflow' | 'reset' | 'timeout' | 'cancelled';
+  readonly kind: 'connect' | 'denied' | 'refused' | 'stale' | 'overflow' | 'reset' | 'timeout' | 'cancelled';
   readonly reason: string;
   /** The cause of a `reset` is a response that violates the protocol. The client then gets 502 instead of 503, as from Envoy. */
   readonly isMalformed?: boolean;

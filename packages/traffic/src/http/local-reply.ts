@@ -47,6 +47,7 @@ export function replyLocally(
 /** The answer for a request that has failed before its response began. */
 export function failureReply({ kind, reason, isMalformed }: HttpFailure): LocalReply {
   if (isMalformed === true) return { status: 502, reason, flags: 'UPE' };
+  if (kind === 'denied') return { status: 403, reason: `RBAC: access denied: ${reason}` };
   return { status: kind === 'timeout' ? 504 : 503, reason, flags: FAILURE_FLAGS[kind] };
 }
 

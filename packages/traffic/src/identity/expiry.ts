@@ -9,3 +9,9 @@ export function leafHealth(leaf: { readonly notBeforeMs: number; readonly notAft
   if (nowMs >= leaf.notAfterMs) return 'expired';
   return nowMs >= leaf.notBeforeMs + (leaf.notAfterMs - leaf.notBeforeMs) * OVERDUE_SHARE ? 'overdue' : 'valid';
 }
+
+/** Returns the credentials when a new connection may use them, or else the reason why it may not. */
+export function usableCredentials<T extends { readonly notAfterMs: number }>(credentials: T | undefined, nowMs: number): T | string {
+  if (credentials === undefined) return 'no certificate yet';
+  return nowMs < credentials.notAfterMs ? credentials : `own certificate expired ${new Date(credentials.notAfterMs).toISOString()}`;
+}

@@ -2,7 +2,7 @@ import type { OutlierPolicy } from '@lictor/mesh';
 import { type ChainLoadBalancer, type ChainTarget, type Clock, type Logger, type Random, randomInteger } from '@lictor/protocol';
 import { createPicker, type Picker } from '../balancer/policies.ts';
 import type { Host } from './host.ts';
-import type { Transport } from './transport.ts';
+import type { HttpTransport } from './transport.ts';
 
 /** Hosts of one target that are preferred alike, sorted by address. */
 export interface Tier {
@@ -34,7 +34,7 @@ export interface ClusterDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  readonly transport: Transport;
+  readonly transport: HttpTransport;
   /** A host is avoided from now on, which concerns every cluster that contains it. */
   onAvoided(): void;
 }
@@ -48,7 +48,10 @@ interface Selection extends Tier {
 /** How long a call waits for a first instance, so that services that start at the same time find each other. */
 export const EMPTY_WAIT_MS = 1000;
 
-/** The hosts of one resolver, those of its failover included. It outlives updates, so a waiting or repeated request sees the newest hosts. */
+/**
+ * The one balancer, for requests and TCP connections alike. It holds the hosts of one resolver, those of its failover included, and outlives
+ * updates, so that a call that waits or is repeated sees the newest hosts.
+ */
 export class Cluster {
   readonly deps: ClusterDeps;
   /** Requests and connections in progress, and the requests that hold a part of the retry budget. */

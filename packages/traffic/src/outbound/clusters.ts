@@ -1,6 +1,6 @@
 import { DEFAULT_CONNECT_TIMEOUT_MS, type UpstreamSettings, usesHttp2 } from '@lictor/mesh';
 import { type ChainTarget, foldName, type MeshEndpoint, parseDuration, type ResolverNode, type UpstreamSnapshot } from '@lictor/protocol';
-import { type Instance, type InstanceLoad, instanceOf } from '../balancer/balancer.ts';
+import { type Instance, type InstanceLoad, instanceOf } from '../balancer/instance.ts';
 import { Cluster, type ClusterConfig, type ClusterDeps, type Tier } from './cluster.ts';
 import { Host } from './host.ts';
 import { endpointTiers, type Origin, whyEmpty } from './tiers.ts';
@@ -12,14 +12,14 @@ export interface TargetStatus {
   readonly activeRequests: number;
 }
 
-/** Returns the load that a balancer outside of the clusters has put on an instance. */
+/** Returns the load that a program's own balancer has put on an instance. */
 export type OtherLoad = (instance: Instance) => readonly InstanceLoad[];
 
 /** The clusters and hosts of one upstream. An update keeps those that remain, and drains the hosts that do not. */
 export class Clusters {
   /** By the key of their resolver in the chain. */
   readonly byNode = new Map<string, Cluster>();
-  /** By protocol, identity and address, so that a connection never serves another identity than the one that it has proved. */
+  /** The hosts of all targets, by their `key`. */
   readonly hosts = new Map<string, Host>();
   readonly #deps: ClusterDeps;
   #tiersByTarget = new Map<string, readonly Tier[]>();
@@ -77,7 +77,7 @@ export class Clusters {
       instance.serverName,
       instance.imported,
     ]);
-    const host = this.hosts.get(key) ?? new Host(instance, protocol, this.#deps.transport);
+    const host = this.hosts.get(key) ?? new Host(key, instance, protocol, this.#deps.transport);
     host.instance = instance;
     host.connectTimeoutMs = connectTimeoutMs;
     this.hosts.set(key, host);

@@ -1,7 +1,7 @@
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
-import { type Clock, DEFAULT_NAMESPACE } from '@lictor/protocol';
+import { type Clock, DEFAULT_NAMESPACE, joinHostPort } from '@lictor/protocol';
 import { DEFAULT_PARTITION, type SpiffeId } from '@lictor/pki';
-import type { Instance } from '../balancer/balancer.ts';
+import type { Instance } from '../balancer/instance.ts';
 import { authenticate, type AuthenticatedPeer } from '../identity/authenticate.ts';
 import type { Credentials } from '../identity/credentials.ts';
 
@@ -74,7 +74,7 @@ export function dialPeer(
     if (failure.kind !== 'wrong-identity') socket.destroy();
     onFailure(failure);
   };
-  const target = `${instance.host}:${instance.port}`;
+  const target = joinHostPort(instance.host, instance.port);
   const timer = clock.setTimer(request.timeoutMs, () => fail({ kind: 'failed', reason: `dial tcp ${target}: i/o timeout` }));
   socket.setNoDelay(true);
   socket.on('error', (error) => fail({ kind: 'code' in error && error.code === NO_ALPN ? 'no-alpn' : 'failed', reason: error.message }));

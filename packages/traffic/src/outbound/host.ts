@@ -1,23 +1,26 @@
 import { joinHostPort } from '@lictor/protocol';
-import type { Instance } from '../balancer/balancer.ts';
+import type { Instance } from '../balancer/instance.ts';
 import { OutlierState } from '../balancer/outlier.ts';
 import type { Candidate } from '../balancer/policies.ts';
 import type { HttpPool } from '../http/exchange.ts';
-import type { Destination, Transport } from './transport.ts';
+import type { Destination, HttpTransport } from './transport.ts';
 
 /** One identity at one address, with its connections, load and failures. All targets of an upstream that contain it share it. */
 export class Host implements Candidate, Destination {
+  /** Names the protocol, the identity and the address, so that a kept connection never serves another identity than it has proved. */
+  readonly key: string;
   readonly address: string;
   readonly outlier = new OutlierState();
   instance: Instance;
   connectTimeoutMs = 0;
   active = 0;
   readonly #protocol: string;
-  readonly #transport: Transport;
+  readonly #transport: HttpTransport;
   #pool: HttpPool | undefined;
   #isDraining = false;
 
-  constructor(instance: Instance, protocol: string, transport: Transport) {
+  constructor(key: string, instance: Instance, protocol: string, transport: HttpTransport) {
+    this.key = key;
     this.address = joinHostPort(instance.host, instance.port);
     this.instance = instance;
     this.#protocol = protocol;

@@ -1,13 +1,17 @@
 import type { TLSSocket } from 'node:tls';
 import { usesHttp2 } from '@lictor/mesh';
-import type { Clock } from '@lictor/protocol';
-import type { Instance } from '../balancer/balancer.ts';
+import { type Clock, joinHostPort, type Logger } from '@lictor/protocol';
+import type { Instance } from '../balancer/instance.ts';
 import type { Dial, HttpFailure, HttpPool } from '../http/exchange.ts';
 import { createHttp1Pool } from '../http1/index.ts';
 import { createHttp2Pool } from '../http2/index.ts';
 import { reauthenticate } from '../identity/authenticate.ts';
 import type { Credentials } from '../identity/credentials.ts';
+import { usableCredentials } from '../identity/expiry.ts';
+import { messageOf } from '../inbound/screen.ts';
 import type { OpenStream, StreamRegistry } from '../registry/registry.ts';
+import { REFUSAL, type Refusal } from '../relay/refusal.ts';
+import { offerVerdict, readVerdict } from '../tls/verdict.ts';
 import { type DialedPeer, type DialFailure, dialPeer, identitiesOf } from './dial-peer.ts';
 import { createMixedPool } from './mixed-pool.ts';
 
@@ -19,30 +23,41 @@ export interface Destination {
 
 type DialDone = (outcome: TLSSocket | HttpFailure) => void;
 
-/** How upstreams reach their instances. */
-export interface Transport {
+/** How the requests of a cluster reach its hosts. */
+export interface HttpTransport {
   /** Why nothing may be sent now, or undefined. */
   refusal(): string | undefined;
-  /** Calls back once, and later than it returns. */
-  dial(destination: Destination, alpn: readonly string[], done: DialDone): void;
   createPool(destination: Destination, protocol: string): HttpPool;
+}
+
+/** How upstreams reach their instances. */
+export interface Transport extends HttpTransport {
+  /** Opens a connection that the destination has accepted. It calls back once, and never before it has returned. */
+  dial(destination: Destination, alpn: readonly string[], done: DialDone): void;
 }
 
 export interface TransportDeps {
   readonly clock: Clock;
+  readonly logger: Logger;
   readonly credentials: () => Credentials | undefined;
   readonly registry: StreamRegistry;
 }
 
+/** A verified connection, with the generation of the credentials that its handshake has used. */
+export interface Handshake extends DialedPeer {
+  readonly generation: number;
+}
+
 const CLOSED = 'upstreams are closed';
-const NO_CERTIFICATE = 'no certificate yet';
 /** Limits apply to all instances of a cluster together, so a pool needs none of its own. */
 const UNLIMITED = Number.MAX_SAFE_INTEGER;
 
-/** Makes verified connections with mutual TLS. Each stands in the registry for as long as it is open. */
+/** Makes the verified connections with mutual TLS of one proxy or program. */
 export class TlsTransport implements Transport {
   readonly #deps: TransportDeps;
   readonly #open = new Set<OpenStream>();
+  /** The last ALPN offer that each destination has refused, so that later connections save the failing handshake. */
+  readonly #refusedOffers = new WeakMap<Destination, string>();
   #isClosed = false;
 
   constructor(deps: TransportDeps) {
@@ -50,32 +65,50 @@ export class TlsTransport implements Transport {
   }
 
   refusal(): string | undefined {
-    if (this.#isClosed) return CLOSED;
-    const { clock, credentials, registry } = this.#deps;
-    const notAfterMs = credentials()?.notAfterMs;
-    if (notAfterMs === undefined) return NO_CERTIFICATE;
-    return registry.suspension ?? (notAfterMs <= clock.now() ? `own certificate expired ${new Date(notAfterMs).toISOString()}` : undefined);
+    const credentials = this.#credentials();
+    return typeof credentials === 'string' ? credentials : undefined;
   }
 
-  dial(destination: Destination, alpn: readonly string[], done: DialDone): void {
-    const { instance, connectTimeoutMs: timeoutMs } = destination;
-    const failLater = (reason: string): void => queueMicrotask(() => done({ kind: 'connect', reason }));
-    const credentials = this.#deps.credentials();
-    const refusal = this.refusal();
-    if (credentials === undefined || refusal !== undefined) return failLater(refusal ?? NO_CERTIFICATE);
+  /** Performs a handshake and verifies the peer. It calls back once, and never before it has returned. */
+  handshake(destination: Destination, alpn: readonly string[], timeoutMs: number, done: (outcome: Handshake | DialFailure) => void): void {
+    const failLater = (reason: string): void => queueMicrotask(() => done({ kind: 'failed', reason }));
+    const credentials = this.#credentials();
+    if (typeof credentials === 'string') return failLater(credentials);
+    const { instance } = destination;
+    const wanted = offerVerdict(alpn);
+    const offer = this.#refusedOffers.get(destination) === wanted.join() ? [] : wanted;
     const onFailure = (failure: DialFailure): void => {
-      if (failure.kind === 'wrong-identity') failure.socket.destroy();
+      if (failure.kind !== 'no-alpn' || offer.length === 0) return done(failure);
       // A peer that only relays bytes may know none of the protocols, although its application does.
-      if (failure.kind === 'no-alpn' && alpn.length > 0) this.dial(destination, [], done);
-      else done({ kind: 'connect', reason: failure.reason });
+      this.#refusedOffers.set(destination, offer.join());
+      this.handshake(destination, alpn, timeoutMs, done);
     };
-    const request = { instance, credentials, expected: identitiesOf(instance, credentials), alpn, timeoutMs };
+    const request = { instance, credentials, expected: identitiesOf(instance, credentials), alpn: offer, timeoutMs };
     try {
-      dialPeer(request, this.#deps.clock, (dialed) => done(this.#admit(dialed, credentials)), onFailure);
+      dialPeer(request, this.#deps.clock, (dialed) => done(this.#confirm(dialed, credentials)), onFailure);
     } catch (error) {
       // Node throws for a port that is out of range.
-      failLater(error instanceof Error ? error.message : String(error));
+      failLater(messageOf(error));
     }
+  }
+
+  /** The connection stands in the registry for as long as it is open. */
+  dial(destination: Destination, alpn: readonly string[], done: DialDone): void {
+    const { clock, logger } = this.#deps;
+    const { instance, connectTimeoutMs } = destination;
+    this.handshake(destination, alpn, connectTimeoutMs, (outcome) => {
+      if ('kind' in outcome) {
+        if (outcome.kind === 'wrong-identity') outcome.socket.destroy();
+        return done({ kind: 'connect', reason: outcome.reason });
+      }
+      this.#register(outcome);
+      readVerdict(outcome.socket, connectTimeoutMs, clock, (refusal) => {
+        if (refusal === undefined) return done(outcome.socket);
+        const { code, reason } = refusedBy(instance, refusal);
+        if (code === REFUSAL.denied) logger.warn('connection denied', { service: instance.service, reason });
+        done({ kind: code === REFUSAL.denied ? 'denied' : 'connect', reason });
+      });
+    });
   }
 
   createPool(destination: Destination, protocol: string): HttpPool {
@@ -91,15 +124,24 @@ export class TlsTransport implements Transport {
     for (const stream of this.#open) stream.close(CLOSED);
   }
 
-  /** The roots may have changed, or traffic may have been suspended, during the handshake. */
-  #admit({ socket, peer }: DialedPeer, dialedWith: Credentials): TLSSocket | HttpFailure {
+  /** The credentials for a new connection, or why there may be none. */
+  #credentials(): Credentials | string {
     const { clock, credentials, registry } = this.#deps;
-    const verdict = reauthenticate(peer, credentials() ?? dialedWith, clock.now());
-    const refusal = verdict.ok ? this.refusal() : verdict.reason;
-    if (refusal !== undefined) {
-      socket.destroy();
-      return { kind: 'connect', reason: refusal };
-    }
+    return this.#isClosed ? CLOSED : (registry.suspension ?? usableCredentials(credentials(), clock.now()));
+  }
+
+  /** The roots may have changed, or traffic may have been suspended, during the handshake. */
+  #confirm(dialed: DialedPeer, dialedWith: Credentials): Handshake | DialFailure {
+    const { clock, credentials } = this.#deps;
+    const verdict = reauthenticate(dialed.peer, credentials() ?? dialedWith, clock.now());
+    const reason = verdict.ok ? this.refusal() : verdict.reason;
+    if (reason === undefined) return { ...dialed, generation: dialedWith.generation };
+    dialed.socket.destroy();
+    return { kind: 'failed', reason };
+  }
+
+  #register({ socket, peer }: DialedPeer): void {
+    const { clock, registry } = this.#deps;
     const close = (reason: string): void => void socket.destroy(new Error(reason));
     const stream: OpenStream = { direction: 'upstream', peer, authenticatedMs: clock.now(), close };
     this.#open.add(stream);
@@ -108,6 +150,10 @@ export class TlsTransport implements Transport {
       this.#open.delete(stream);
       registry.remove(stream);
     });
-    return socket;
   }
+}
+
+/** Adds to a refusal which instance has sent it. */
+export function refusedBy({ service, host, port }: Instance, { code, reason }: Refusal): Refusal {
+  return { code, reason: `refused by ${service} at ${joinHostPort(host, port)}: ${reason}` };
 }

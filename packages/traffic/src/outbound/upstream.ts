@@ -1,15 +1,24 @@
 import type { TLSSocket } from 'node:tls';
 import { readUpstreamSettings } from '@lictor/mesh';
-import type { DiscoveryChain, UpstreamSnapshot } from '@lictor/protocol';
-import type { Instance } from '../balancer/balancer.ts';
+import { type DiscoveryChain, LictorError, type UpstreamSnapshot } from '@lictor/protocol';
+import type { Instance } from '../balancer/instance.ts';
 import { weightedChoice } from '../balancer/policies.ts';
 import type { HttpHandler, ResponseSink } from '../http/exchange.ts';
 import type { VariableContext } from '../http/variables.ts';
+import { REFUSAL, type Refusal } from '../relay/refusal.ts';
 import type { Cluster, ClusterDeps } from './cluster.ts';
 import { Clusters, type OtherLoad, type TargetStatus } from './clusters.ts';
-import { type ConnectOptions, connectTo, unavailable } from './connect.ts';
-import { chainHandler, NO_CHAIN, noChain, upstreamHandler } from './layers.ts';
+import { type CancelDial, type Dialed, type Dialer, dialCluster } from './dial-cluster.ts';
+import { chainHandler, noChain, upstreamHandler } from './layers.ts';
 import { lacksGateway, type Origin } from './tiers.ts';
+import type { Transport } from './transport.ts';
+
+export interface ConnectOptions {
+  /** The application protocols to offer, such as `h2`. Default: none. */
+  readonly alpn?: readonly string[] | undefined;
+  /** Gives up connecting. It has no effect on a socket that has been returned. */
+  readonly signal?: AbortSignal | undefined;
+}
 
 /** A service or prepared query that can be called. It follows updates. */
 export interface Upstream {
@@ -19,11 +28,11 @@ export interface Upstream {
   readonly handle: HttpHandler;
   /** The instances that a TCP connection may use now: those of the default route, after failover and locality. */
   instances(): readonly Instance[];
-  /** All instances of a TCP upstream, in the order of failover and locality, for a caller that notices by itself which of them fail. */
+  /** All instances of the default route, in the order of failover and locality, whether they fail or not. */
   tiers(): readonly (readonly Instance[])[];
   /**
    * Opens a verified connection by the default route, which allows half-closes. It tries up to three instances.
-   * @throws LictorError `unavailable`, or the signal's reason
+   * @throws LictorError `permission-denied` with the rule that denies the caller, `unavailable`, or the signal's reason
    */
   connect(options?: ConnectOptions): Promise<TLSSocket>;
   status(otherLoad?: OtherLoad): UpstreamStatus;
@@ -36,6 +45,7 @@ export interface UpstreamStatus {
 }
 
 export interface UpstreamDeps extends Omit<ClusterDeps, 'onAvoided'>, VariableContext {
+  readonly transport: Transport;
   /** Finds the `routed` handler of another upstream. */
   readonly mirrorTarget: (upstreamId: string) => HttpHandler | undefined;
 }
@@ -54,6 +64,7 @@ export class ChainUpstream implements Upstream {
   readonly #copies = new Set<ResponseSink>();
   #handler = noChain;
   #defaultRoute: readonly { readonly cluster: Cluster | undefined; readonly weight: number }[] = [];
+  #chooseSplit = weightedChoice([]);
   #problems = new Set<string>();
 
   constructor(deps: UpstreamDeps) {
@@ -79,6 +90,7 @@ export class ChainUpstream implements Upstream {
     this.#handler = complete(this.routed);
     this.reroute = (edit) => complete(chainHandler({ ...context, chain: edit(chain) }));
     this.#defaultRoute = defaultResolvers(chain, chain.StartNode).map(([key, weight]) => ({ cluster: context.clusters.get(key), weight }));
+    this.#chooseSplit = weightedChoice(this.#defaultRoute.map(({ weight }) => weight));
     if (Object.values(chain.Targets).some((target) => lacksGateway(target, snapshot, origin))) context.warn(NO_GATEWAYS);
     this.#problems = problems;
   }
@@ -93,10 +105,38 @@ export class ChainUpstream implements Upstream {
     return tiers.map(({ hosts }) => hosts.map(({ instance }) => instance));
   }
 
-  connect(options: ConnectOptions = {}): Promise<TLSSocket> {
-    const choose = weightedChoice(this.#defaultRoute.map(({ weight }) => weight));
-    const cluster = this.#defaultRoute[choose(this.#deps.random.float())]?.cluster;
-    return cluster === undefined ? Promise.reject(unavailable(NO_CHAIN)) : connectTo(cluster, options);
+  /** Whether the default route has no instance at all. */
+  get isEmpty(): boolean {
+    return this.#defaultRoute.every(({ cluster }) => cluster?.isEmpty !== false);
+  }
+
+  /** Connects by the default route, with the caller's own kind of connection, such as a sidecar's tunnel. */
+  dial<T>(dialer: Dialer<T>, done: (outcome: Dialed<T> | Refusal) => void): CancelDial {
+    return dialCluster(this.#defaultRoute[this.#chooseSplit(this.#deps.random.float())]?.cluster, dialer, done);
+  }
+
+  connect({ alpn = [], signal }: ConnectOptions = {}): Promise<TLSSocket> {
+    const dialer: Dialer<TLSSocket> = {
+      dialHost: (host, _timeoutMs, done) =>
+        this.#deps.transport.dial(host, alpn, (outcome) => {
+          if ('kind' in outcome) done({ code: outcome.kind === 'denied' ? REFUSAL.denied : REFUSAL.unavailable, reason: outcome.reason });
+          else done({ connection: outcome });
+        }),
+      discard: (socket) => void socket.destroy(),
+    };
+    return new Promise((resolve, reject) => {
+      signal?.throwIfAborted();
+      const onAbort = (): void => {
+        cancel();
+        reject(signal?.reason as Error);
+      };
+      const cancel = this.dial(dialer, (outcome) => {
+        signal?.removeEventListener('abort', onAbort);
+        if ('connection' in outcome) resolve(outcome.connection.once('close', outcome.release));
+        else reject(new LictorError(outcome.code === REFUSAL.denied ? 'permission-denied' : 'unavailable', outcome.reason));
+      });
+      signal?.addEventListener('abort', onAbort);
+    });
   }
 
   status(otherLoad?: OtherLoad): UpstreamStatus {

@@ -1,12 +1,11 @@
-import type { Logger, ProxySnapshot, Random } from '@lictor/protocol';
+import type { ProxySnapshot, Random } from '@lictor/protocol';
 import type { HttpHandler } from '../http/exchange.ts';
 import { noChain } from './layers.ts';
 import { TlsTransport, type TransportDeps } from './transport.ts';
-import { type ChainEdit, ChainUpstream, type Upstream } from './upstream.ts';
+import { type ChainEdit, ChainUpstream } from './upstream.ts';
 
 export interface UpstreamsDeps extends TransportDeps {
   readonly random: Random;
-  readonly logger: Logger;
   /** What `%ENVIRONMENT(name)%` in a header's value may read. The default is nothing. */
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
 }
@@ -15,15 +14,15 @@ type OutboundSnapshot = Pick<ProxySnapshot, 'Datacenter' | 'Locality' | 'Upstrea
 
 /** All that one proxy or program calls. */
 export class Upstreams {
+  readonly transport: TlsTransport;
   readonly #deps: UpstreamsDeps;
-  readonly #transport: TlsTransport;
   readonly #byId = new Map<string, ChainUpstream>();
   #snapshot: OutboundSnapshot | undefined;
   #isDraining = false;
 
   constructor(deps: UpstreamsDeps) {
     this.#deps = deps;
-    this.#transport = new TlsTransport(deps);
+    this.transport = new TlsTransport(deps);
   }
 
   /** Keeps the connections, load and ejections of the instances that remain. Requests to removed ones run to their end. */
@@ -44,7 +43,7 @@ export class Upstreams {
   }
 
   /** The same object for as long as the snapshots contain the upstream. */
-  get(upstreamId: string): Upstream | undefined {
+  get(upstreamId: string): ChainUpstream | undefined {
     return this.#byId.get(upstreamId);
   }
 
@@ -73,7 +72,7 @@ export class Upstreams {
 
   /** Closes all connections, and refuses later calls. */
   close(): void {
-    this.#transport.close();
+    this.transport.close();
     this.drain();
   }
 
@@ -84,7 +83,7 @@ export class Upstreams {
       random,
       environment,
       logger: logger.with({ upstream: id }),
-      transport: this.#transport,
+      transport: this.transport,
       mirrorTarget: (other) => this.#byId.get(other)?.routed,
     });
     this.#byId.set(id, upstream);

@@ -1,16 +1,39 @@
-import type { Server } from 'node:net';
+import { chmod, lstat, unlink } from 'node:fs/promises';
+import { connect, type ListenOptions, type Server } from 'node:net';
 import type { Logger } from '@lictor/protocol';
 
 export interface ListenAddress {
   readonly host: string;
   readonly port: number;
+  /** The path of a Unix socket, which replaces host and port. One that begins with `@` is in Linux's abstract namespace. Default: none. */
+  readonly socketPath?: string | undefined;
+  /** The permission bits of that socket's file. Default: what the process's umask leaves. */
+  readonly socketMode?: number | undefined;
 }
 
 /** Resolves when the server accepts connections. Later errors are logged. @throws the error of listen(2) */
-export function listen(server: Server, { host, port }: ListenAddress, logger: Logger): Promise<void> {
+export async function listen(server: Server, { host, port, socketPath = '', socketMode }: ListenAddress, logger: Logger): Promise<void> {
+  if (socketPath === '') return bind(server, { host, port }, logger);
+  if (socketPath.startsWith('@')) return bind(server, { path: `\0${socketPath.slice(1)}` }, logger);
+  if (await isAbandonedSocket(socketPath)) await unlink(socketPath);
+  await bind(server, { path: socketPath }, logger);
+  if (socketMode !== undefined) await chmod(socketPath, socketMode);
+}
+
+/** A process that was killed leaves its socket's file behind. Any other file at the path, and a socket in use, must stay. */
+async function isAbandonedSocket(path: string): Promise<boolean> {
+  const file = await lstat(path).catch(() => undefined);
+  if (file?.isSocket() !== true) return false;
+  const probe = connect(path);
+  return new Promise<boolean>((resolve) => {
+    probe.on('connect', () => resolve(false)).on('error', (error) => resolve('code' in error && error.code === 'ECONNREFUSED'));
+  }).finally(() => probe.destroy());
+}
+
+function bind(server: Server, address: ListenOptions, logger: Logger): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once('error', reject);
-    server.listen({ host, port, backlog: 1024 }, () => {
+    server.listen({ ...address, backlog: 1024 }, () => {
       server.off('error', reject);
       server.on('error', (error) => logger.error('listener error', { error: error.message }));
       resolve();

@@ -1,4 +1,5 @@
 import { type Denial, formatRule, hasNames, isTokenNotFound, parseDenial, ruleFor } from '@lictor/mesh';
+import { isAclOutage } from '@lictor/mesh/internal';
 import type { LictorError } from '@lictor/protocol';
 import { type HeaderList, type Reply, textReply } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
@@ -23,7 +24,9 @@ export function isAclDenial(error: LictorError): boolean {
 }
 
 /** The first line is Consul's, because clients match it. For a missing permission, further lines say how to get it. */
-export function denialReply({ message }: LictorError, request: ApiRequest, headers: HeaderList): Reply {
+export function denialReply(error: LictorError, request: ApiRequest, headers: HeaderList): Reply {
+  const { message } = error;
+  const code = isAclOutage(error) ? 'acl-outage' : 'acl-denied';
   const source = tokenSource(request);
   const denial = parseDenial(message);
   const lines =
@@ -34,7 +37,7 @@ export function denialReply({ message }: LictorError, request: ApiRequest, heade
           `Missing rule: ${formatRule(ruleFor(denial))}`,
           `Details: ${explainCommand(denial)}`,
         ];
-  return textReply(403, [message, ...lines].join('\n'), [...headers, 'X-Lictor-Token-Source', source]);
+  return textReply(403, [message, ...lines].join('\n'), [...headers, 'X-Lictor-Token-Source', source, 'X-Lictor-Error-Code', code]);
 }
 
 /** Consul's Go client puts the whole body into its error, and programs compare that text, as the client's own tests do. */

@@ -2,14 +2,13 @@ import type { Socket } from 'node:net';
 import { EDGE_LIMITS, edgeUpstreamId, OpaqueConfig, type Warn, withoutPort } from '@lictor/mesh';
 import type { EdgeListener, IssuedCert, ProxySnapshot } from '@lictor/protocol';
 import { createEdgeHandler, type HttpHandler, replyLocally, serveHttp } from '@lictor/traffic';
-import { MAX_HEADER_BYTES } from '@lictor/traffic/internal';
-import { handshakeTimeoutMs } from '../../config/from-registration.ts';
+import { MAX_HEADER_BYTES, TlsAcceptor } from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../../config/header-limit.ts';
 import type { CancelDial, DialDone } from '../../inbound/dial-application.ts';
+import { RateLimitedLog } from '../../observe/rate-limited-log.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
-import type { Drainable } from '../gateway.ts';
+import { type Drainable, handshakeDepsOf } from '../gateway.ts';
 import { relayConnection } from '../relay-connection.ts';
-import { SniRouter } from '../sni/sni-router.ts';
 import { ListenerTls } from './listener-tls.ts';
 
 /** A client that has reused the connection of another host then opens a new one (RFC 9110 section 15.5.20). */
@@ -18,7 +17,8 @@ const misdirected: HttpHandler = (request, response) => replyLocally(request, re
 /** Serves the connections of one listener. Requests on open connections follow its updates. */
 export class EdgePort {
   readonly #context: ServiceContext;
-  readonly #hellos: SniRouter<never>;
+  readonly #log: RateLimitedLog;
+  readonly #acceptor: TlsAcceptor;
   #tls: ListenerTls | undefined;
   #service = '';
   #maxHeaderBytes: number | undefined;
@@ -26,14 +26,14 @@ export class EdgePort {
 
   constructor(context: ServiceContext) {
     this.#context = context;
-    this.#hellos = new SniRouter(context);
+    this.#log = new RateLimitedLog(context.deps.logger.named('gateway'), context.deps.clock);
+    this.#acceptor = new TlsAcceptor(handshakeDepsOf(context, this.#log));
   }
 
   /** @throws Error when the built-in proxy cannot carry the listener */
   update(listener: EdgeListener, leaf: IssuedCert, { Mesh, Inbound }: ProxySnapshot, warn: Warn): void {
     const { upstreams, telemetry, service, deps } = this.#context;
-    this.#tls =
-      listener.Certificates.length === 0 ? undefined : new ListenerTls(listener, { leaf, warn, log: this.#hellos.log }, this.#tls);
+    this.#tls = listener.Certificates.length === 0 ? undefined : new ListenerTls(listener, { leaf, warn }, this.#tls);
     this.#service = listener.Service;
     const configuredBytes = maxRequestHeaderBytes(Inbound.Config);
     const MaxRequestHeadersKB =
@@ -60,20 +60,15 @@ export class EdgePort {
 
   accept(socket: Socket): Drainable | undefined {
     if (this.#tls === undefined) return this.#serve(socket, '');
-    const { deps, snapshot } = this.#context;
-    const timer = deps.clock.setTimer(handshakeTimeoutMs(snapshot?.Inbound.Config), () => socket.destroy());
     let served: Drainable | undefined;
     let isDraining = false;
-    socket.once('close', () => timer.cancel());
-    this.#hellos.accept(socket, (name) => {
-      const terminator = this.#tls?.choose(name);
-      if (terminator === undefined) socket.destroy();
-      terminator?.accept(socket, (secure) => {
-        timer.cancel();
-        served = this.#serve(secure, name);
+    this.#acceptor.accept(socket, {
+      choose: ({ serverName }) => this.#tls?.choose(serverName)?.options ?? 'no certificate has the server name',
+      onSecure: (secure, { serverName }) => {
+        secure.pause().allowHalfOpen = true;
+        served = this.#serve(secure, serverName);
         if (isDraining) served?.drain();
-      });
-      return undefined;
+      },
     });
     return {
       drain() {
@@ -87,7 +82,7 @@ export class EdgePort {
     const { deps, telemetry, service } = this.#context;
     if (this.#service !== '') {
       const transport = this.#tls === undefined ? 'plaintext' : 'tls';
-      relayConnection(socket, { to: this.#service, transport, dial: (done) => this.#dial(done) }, this.#context, this.#hellos.log);
+      relayConnection(socket, { to: this.#service, transport, dial: (done) => this.#dial(done) }, this.#context, this.#log);
       return undefined;
     }
     const handle: HttpHandler = (request, response) =>

@@ -1,13 +1,12 @@
+import { constants, X509Certificate } from 'node:crypto';
+import type { TlsOptions } from 'node:tls';
 import { createHostTable, type Warn } from '@lictor/mesh';
 import type { EdgeCertificate, EdgeListener, IssuedCert } from '@lictor/protocol';
 import { parseTlsSettings } from '@lictor/traffic';
-import type { RateLimitedLog } from '../../observe/rate-limited-log.ts';
 import { CertificateFiles, type KeyPair } from './certificate-files.ts';
-import { TlsTerminator } from './tls-terminator.ts';
 
 export interface ListenerTlsDeps {
   readonly leaf: IssuedCert;
-  readonly log: RateLimitedLog;
   readonly warn: Warn;
 }
 
@@ -17,9 +16,9 @@ const ALPN: Readonly<Record<string, string[]>> = { http: ['http/1.1'], http2: BO
 /** The certificates of one listener. Unchanged ones are taken over from the former ones, so that clients can resume their sessions. */
 export class ListenerTls {
   readonly #files = new Map<string, CertificateFiles>();
-  readonly #terminators = new Map<string, TlsTerminator>();
-  readonly #findNamed: (name: string) => TlsTerminator | undefined;
-  readonly #defaults: readonly TlsTerminator[];
+  readonly #certificates = new Map<string, ListenerCertificate>();
+  readonly #findNamed: (name: string) => ListenerCertificate | undefined;
+  readonly #defaults: readonly ListenerCertificate[];
 
   /** @throws Error for settings that the built-in proxy does not support. A file that cannot be read is only a warning. */
   constructor({ Certificates, TLS, Protocol }: EdgeListener, deps: ListenerTlsDeps, former: ListenerTls | undefined) {
@@ -28,16 +27,16 @@ export class ListenerTls {
       const pair = this.#pairOf(certificate, deps, former);
       if (pair === undefined) return [];
       const key = JSON.stringify([pair.Certificate, options]);
-      const terminator = (former && former.#terminators.get(key)) ?? new TlsTerminator(pair, options, deps.log);
-      this.#terminators.set(key, terminator);
-      return { names: certificate.ServerNames, terminator };
+      const served = (former && former.#certificates.get(key)) ?? new ListenerCertificate(pair, options);
+      this.#certificates.set(key, served);
+      return { names: certificate.ServerNames, served };
     });
-    this.#findNamed = createHostTable(usable.flatMap(({ names, terminator }) => names.map((name) => [name, terminator] as const)));
-    this.#defaults = usable.filter(({ names }) => names.length === 0).map(({ terminator }) => terminator);
+    this.#findNamed = createHostTable(usable.flatMap(({ names, served }) => names.map((name) => [name, served] as const)));
+    this.#defaults = usable.filter(({ names }) => names.length === 0).map(({ served }) => served);
   }
 
   /** The certificate for a server name, which is empty when the client has sent none. */
-  choose(name: string): TlsTerminator | undefined {
+  choose(name: string): ListenerCertificate | undefined {
     return this.#meantFor(name) ?? this.#defaults[0];
   }
 
@@ -53,7 +52,7 @@ export class ListenerTls {
     return [...this.#files.values()].map((files) => files.reload()).includes(true);
   }
 
-  #meantFor(name: string): TlsTerminator | undefined {
+  #meantFor(name: string): ListenerCertificate | undefined {
     return this.#findNamed(name) ?? (this.#defaults.length > 1 ? this.#defaults.find((each) => each.covers(name)) : undefined);
   }
 
@@ -66,5 +65,23 @@ export class ListenerTls {
     this.#files.set(key, files);
     if (files.problem !== '') warn(`file-system-certificate/${Name}: ${files.problem}`);
     return files.pair;
+  }
+}
+
+/** One certificate of a listener, with the settings of its handshakes. */
+class ListenerCertificate {
+  readonly options: TlsOptions;
+  readonly #pem: string;
+  #parsed: X509Certificate | undefined;
+
+  constructor({ Certificate: cert, PrivateKey: key }: KeyPair, options: TlsOptions) {
+    this.options = { secureOptions: constants.SSL_OP_NO_RENEGOTIATION, ...options, cert, key };
+    this.#pem = cert;
+  }
+
+  /** Whether the certificate is valid for a name that a client has sent. */
+  covers(name: string): boolean {
+    this.#parsed ??= new X509Certificate(this.#pem);
+    return /^[\w.-]+$/.test(name) && this.#parsed.checkHost(name) !== undefined;
   }
 }

@@ -3,21 +3,18 @@ import type { TLSSocket } from 'node:tls';
 import type { GatewayExport } from '@lictor/protocol';
 import {
   type AuthenticatedPeer,
-  authenticate,
-  type Credentials,
   forwardClientCert,
   type HttpHandler,
   replyLocally,
   serveHttp,
   stripInternalHeaders,
 } from '@lictor/traffic';
-import { handshakeTimeoutMs } from '../../config/from-registration.ts';
+import { MeshAcceptor } from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../../config/header-limit.ts';
 import { callerOf } from '../../inbound/serve.ts';
 import type { RateLimitedLog } from '../../observe/rate-limited-log.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
-import { TlsTerminator } from '../edge/tls-terminator.ts';
-import type { Drainable } from '../gateway.ts';
+import { type Drainable, handshakeDepsOf } from '../gateway.ts';
 
 const NOT_EXPORTED = 'the service is not exported to this peer';
 
@@ -25,14 +22,19 @@ const NOT_EXPORTED = 'the service is not exported to this peer';
 export class ExportedServices {
   readonly #context: ServiceContext;
   readonly #log: RateLimitedLog;
+  readonly #acceptor: MeshAcceptor;
   /** Each closes its connection when the caller is no consumer any more. */
   readonly #reviews = new Set<() => void>();
   #exports: ReadonlyMap<string, GatewayExport> = new Map();
-  #tls: { readonly credentials: Credentials; readonly terminator: TlsTerminator } | undefined;
 
   constructor(context: ServiceContext, log: RateLimitedLog) {
     this.#context = context;
     this.#log = log;
+    this.#acceptor = new MeshAcceptor({
+      ...handshakeDepsOf(context, log),
+      credentials: () => context.mesh.usableCredentials(),
+      chooseProtocol: (offer) => ['h2', 'http/1.1'].find((protocol) => offer.includes(protocol)),
+    });
   }
 
   update(exports: readonly GatewayExport[]): void {
@@ -40,31 +42,17 @@ export class ExportedServices {
     for (const review of this.#reviews) review();
   }
 
-  accept(socket: Socket, upstreamId: string): Drainable | undefined {
-    const { deps, snapshot } = this.#context;
-    const credentials = this.#context.credentials.current;
-    if (credentials === undefined) return void socket.destroy();
-    const timer = deps.clock.setTimer(handshakeTimeoutMs(snapshot?.Inbound.Config), () => socket.destroy());
-    const served = Promise.withResolvers<Drainable | undefined>();
-    socket.once('close', () => timer.cancel());
-    this.#terminatorOf(credentials).accept(socket, (secure) => {
-      timer.cancel();
-      const peer = authenticate(secure, this.#context.credentials.current ?? credentials, deps.clock.now());
-      if (peer.ok && this.#isConsumer(peer, upstreamId)) return served.resolve(this.#serve(secure, peer, upstreamId, credentials.uri));
+  accept(socket: Socket, upstreamId: string): Drainable {
+    const served = Promise.withResolvers<Drainable>();
+    this.#acceptor.accept(socket, ({ socket: secure, peer }) => {
+      secure.pause().allowHalfOpen = true;
+      const ownUri = this.#context.credentials.current?.uri ?? '';
+      if (peer.ok && this.#isConsumer(peer, upstreamId)) return served.resolve(this.#serve(secure, peer, upstreamId, ownUri));
       this.#context.inboundStats.refused();
       this.#log.error('connection refused', { error: peer.ok ? NOT_EXPORTED : peer.reason, from: socket.remoteAddress });
       secure.destroy();
     });
-    return { drain: () => void served.promise.then((connection) => connection?.drain()) };
-  }
-
-  #terminatorOf(credentials: Credentials): TlsTerminator {
-    if (this.#tls?.credentials === credentials) return this.#tls.terminator;
-    // `authenticate` verifies the caller after the handshake, with the roots of its own cluster.
-    const options = { ...credentials.tls, requestCert: true, rejectUnauthorized: false, ALPNProtocols: ['h2', 'http/1.1'] };
-    const terminator = new TlsTerminator({ Certificate: options.cert as string, PrivateKey: options.key as string }, options, this.#log);
-    this.#tls = { credentials, terminator };
-    return terminator;
+    return { drain: () => void served.promise.then((connection) => connection.drain()) };
   }
 
   #isConsumer({ id }: AuthenticatedPeer, upstreamId: string): boolean {

@@ -4,21 +4,24 @@ import type { ConnectionOptions } from 'node:tls';
 import { isHttpLike, usesHttp2 } from '@lictor/mesh';
 import { Trust } from '@lictor/pki/internal';
 import { joinHostPort, Secret, type TerminatedService } from '@lictor/protocol';
+import type { HttpHandler } from '@lictor/traffic';
 import type { ApplicationTarget } from '../../inbound/context.ts';
 import type { CancelDial, DialDone } from '../../inbound/dial-application.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
-import { failSoon, TargetDialer } from './target-dialer.ts';
+import { TargetDialer } from './target-dialer.ts';
 
 /** The instances of a service outside the mesh, as a terminating gateway reaches them. */
 export class ExternalService implements ApplicationTarget {
   address = '';
   authority: string | undefined;
-  revision = '';
+  readonly handle: HttpHandler;
   readonly #dialer: TargetDialer;
+  #revision = '';
   #tls: ConnectionOptions | Error | undefined;
 
   constructor(context: ServiceContext) {
     this.#dialer = new TargetDialer(context);
+    this.handle = this.#dialer.handle;
   }
 
   /** Why no connection can be made, whatever the instances do. */
@@ -32,18 +35,25 @@ export class ExternalService implements ApplicationTarget {
     this.authority = rewrites ? service.Endpoints.find(({ Host }) => isIP(Host) === 0)?.Host : undefined;
     // The header is set before a connection is chosen, so only instances with that name can be used. Consul has the same limit.
     const Endpoints = service.Endpoints.filter(({ Host }) => Host === (this.authority ?? Host));
-    this.#dialer.update({ ...service, Endpoints });
     this.address = Endpoints.map(({ Host, Port }) => joinHostPort(Host, Port)).join();
-    this.revision = JSON.stringify([Link.CAFile, Link.CertFile, Link.SNI]);
     try {
       this.#tls = originatedTls(service);
     } catch (error) {
       this.#tls = new Error(`the TLS files of ${service.Service} are unusable: ${(error as Error).message}`);
     }
+    this.#dialer.update({ ...service, Endpoints }, Inbound.Protocol, this.#tls);
+    // A kept connection has been verified by the former settings.
+    const revision = JSON.stringify([Link.CAFile, Link.CertFile, Link.SNI]);
+    if (revision !== this.#revision) this.#dialer.retire();
+    this.#revision = revision;
   }
 
   dial(done: DialDone): CancelDial {
-    return this.#tls instanceof Error ? failSoon(done, new Error('its TLS files are unusable')) : this.#dialer.dial(done, this.#tls);
+    return this.#dialer.dial(done);
+  }
+
+  close(): void {
+    this.#dialer.drain();
   }
 }
 

@@ -1,10 +1,10 @@
 import type { Socket } from 'node:net';
 import type { GatewayAddress } from '@lictor/protocol';
+import { peekClientHello } from '@lictor/traffic/internal';
 import { DEFAULTS } from '../../config/types.ts';
 import { RateLimitedLog } from '../../observe/rate-limited-log.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 import type { Drainable, ListenerPlan } from '../gateway.ts';
-import { readClientHello } from './client-hello.ts';
 
 export interface SniTarget {
   /** Takes over a paused socket from which the ClientHello can be read again. */
@@ -30,31 +30,16 @@ export class SniRouter<Target extends SniTarget> {
     return addresses.map(({ Name, Host, Port }) => ({ name: Name, host: Host, port: Port, accept: (socket) => this.accept(socket) }));
   }
 
-  /** @param route Takes over the socket in place of the targets */
-  accept(socket: Socket, route = (name: string) => this.#route(socket, name)): Drainable {
-    const chunks: Buffer[] = [];
-    let neededBytes = 1;
+  accept(socket: Socket): Drainable {
     let accepted: Drainable | undefined;
     const timeoutMs = DEFAULTS.handshakeTimeoutMs;
     const timer = this.#context.deps.clock.setTimer(timeoutMs, () => this.#refuse(socket, `no ClientHello within ${timeoutMs} ms`));
-    // Health checks connect and leave, which is not worth a line in the log.
-    const onEnd = (): void => void socket.destroy();
-    const onData = (chunk: Buffer): void => {
-      chunks.push(chunk);
-      if (socket.bytesRead < neededBytes) return;
-      const bytes = Buffer.concat(chunks);
-      const hello = readClientHello(bytes);
-      if ('error' in hello) this.#refuse(socket, hello.error);
-      else if ('neededBytes' in hello) neededBytes = hello.neededBytes;
-      else {
-        timer.cancel();
-        chunks.length = 0;
-        socket.off('data', onData).off('end', onEnd).pause().unshift(bytes);
-        accepted = route(hello.serverName.slice(0, MAX_NAME_LENGTH));
-      }
-    };
     socket.once('close', () => timer.cancel());
-    socket.on('data', onData).once('end', onEnd).resume();
+    peekClientHello(socket, (hello) => {
+      timer.cancel();
+      if ('error' in hello) this.#refuse(socket, hello.error);
+      else accepted = this.#route(socket, hello.serverName.slice(0, MAX_NAME_LENGTH));
+    });
     return { drain: () => accepted?.drain() };
   }
 

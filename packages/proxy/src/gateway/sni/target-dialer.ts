@@ -1,56 +1,84 @@
+import type { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
-import { DEFAULT_CONNECT_TIMEOUT_MS, OpaqueConfig } from '@lictor/mesh';
+import { DEFAULT_CONNECT_TIMEOUT_MS, OpaqueConfig, usesHttp2 } from '@lictor/mesh';
 import type { GatewayTarget } from '@lictor/protocol';
-import { Balancer, instanceOf } from '@lictor/traffic';
+import { createHttp1Pool, createHttp2Pool, type Dial, type HttpHandler, type HttpPool } from '@lictor/traffic';
+import { type Destination, DirectTarget, unavailable } from '@lictor/traffic/internal';
 import { type CancelDial, type DialDone, dialApplication } from '../../inbound/dial-application.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 
-const MAX_ATTEMPTS = 3;
-
-/** Connects to one of the instances of a gateway's target, and to another when that fails. */
+/** Reaches the instances of a gateway's target without the mesh's TLS, by connection or by request. */
 export class TargetDialer {
+  readonly handle: HttpHandler;
   readonly #context: ServiceContext;
-  readonly #balancer: Balancer;
-  #timeoutMs = DEFAULT_CONNECT_TIMEOUT_MS;
+  readonly #target: DirectTarget;
+  /** How a terminating gateway encrypts its connections, or why it cannot. */
+  #tls: ConnectionOptions | Error | undefined;
 
   constructor(context: ServiceContext) {
-    this.#context = context;
-    this.#balancer = new Balancer(context.deps.random);
-  }
-
-  update({ Endpoints, ConnectTimeoutMs }: GatewayTarget): void {
-    this.#balancer.update(Endpoints.map(instanceOf));
-    const config = new OpaqueConfig(this.#context.snapshot?.Inbound.Config, () => undefined);
-    this.#timeoutMs = ConnectTimeoutMs ?? (config.count('connect_timeout_ms') || DEFAULT_CONNECT_TIMEOUT_MS);
-  }
-
-  dial(done: DialDone, tls?: ConnectionOptions): CancelDial {
-    const { clock } = this.#context.deps;
-    const tried = new Set<string>();
-    const attempt = (lastError?: Error): CancelDial => {
-      const instance = tried.size < MAX_ATTEMPTS ? this.#balancer.pick(clock.monotonic(), tried) : undefined;
-      if (instance === undefined) return failSoon(done, lastError ?? new Error('no healthy instances'));
-      tried.add(instance.id);
-      return dialApplication({ host: instance.host, port: instance.port, tls }, this.#timeoutMs, clock, (error, socket) => {
-        if (socket === undefined) {
-          this.#balancer.failed(instance, clock.monotonic());
-          cancel = attempt(error);
-          return;
-        }
-        this.#balancer.succeeded(instance);
-        this.#balancer.started(instance);
-        socket.once('close', () => this.#balancer.finished(instance));
-        done(undefined, socket);
-      });
+    const { clock, random, logger } = context.deps;
+    const transport = {
+      refusal: () => (this.#tls instanceof Error ? 'its TLS files are unusable' : undefined),
+      createPool: (destination: Destination, protocol: string) => this.#createPool(destination, protocol),
     };
-    let cancel = attempt();
-    return () => cancel();
+    this.#context = context;
+    this.#target = new DirectTarget({ clock, random, logger: logger.named('gateway'), transport });
+    this.handle = this.#target.handle;
   }
-}
 
-/** Those who dial expect the answer later than the call returns. */
-export function failSoon(done: DialDone, error: Error): CancelDial {
-  let isWanted = true;
-  queueMicrotask(() => isWanted && done(error, undefined));
-  return () => (isWanted = false);
+  update(
+    { ServerName, Endpoints, LoadBalancer, ConnectTimeoutMs }: GatewayTarget,
+    protocol = 'tcp',
+    tls?: ConnectionOptions | Error,
+  ): void {
+    const config = new OpaqueConfig(this.#context.snapshot?.Inbound.Config, () => undefined);
+    const connectTimeoutMs = ConnectTimeoutMs ?? (config.count('connect_timeout_ms') || DEFAULT_CONNECT_TIMEOUT_MS);
+    this.#tls = tls;
+    this.#target.update({ name: ServerName, protocol, endpoints: Endpoints, connectTimeoutMs, balancer: LoadBalancer });
+  }
+
+  /** Calls back once with a paused socket, and never before it has returned. */
+  dial(done: DialDone): CancelDial {
+    return this.#target.dial<Socket>(
+      {
+        dialHost: (host, _timeoutMs, hostDone) =>
+          this.#connect(host, (outcome) => hostDone(typeof outcome === 'string' ? unavailable(outcome) : { connection: outcome })),
+        discard: (socket) => socket.destroy(),
+      },
+      (outcome) => {
+        if ('connection' in outcome) done(undefined, outcome.connection.once('close', outcome.release));
+        else done(new Error(outcome.reason), undefined);
+      },
+    );
+  }
+
+  /** Later requests get new connections. */
+  retire(): void {
+    this.#target.retire();
+  }
+
+  /** Closes the kept connections as their requests end. */
+  drain(): void {
+    this.#target.drain();
+  }
+
+  #createPool(destination: Destination, protocol: string): HttpPool {
+    const { deps, inboundStats } = this.#context;
+    const { clock } = deps;
+    const dial: Dial = (done) =>
+      this.#connect(destination, (outcome) => {
+        if (typeof outcome === 'string') inboundStats.failed();
+        done(typeof outcome === 'string' ? { kind: 'connect', reason: outcome } : outcome);
+      });
+    return usesHttp2(protocol) ? createHttp2Pool(dial, { clock, scheme: 'http' }) : createHttp1Pool(dial, { clock });
+  }
+
+  #connect({ instance: { host, port }, connectTimeoutMs }: Destination, done: (outcome: Socket | string) => void): void {
+    const tls = this.#tls;
+    // A request that waited in a pool must not leave in clear text because the files have become unusable meanwhile.
+    if (tls instanceof Error) return queueMicrotask(() => done(tls.message));
+    dialApplication({ host, port, tls }, connectTimeoutMs, this.#context.deps.clock, (error, socket) =>
+      done(socket ?? error?.message ?? ''),
+    );
+  }
 }

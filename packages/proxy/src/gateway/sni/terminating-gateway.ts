@@ -1,11 +1,9 @@
 import type { Socket } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import type { GatewaySnapshot, ProxySnapshot, TerminatedService } from '@lictor/protocol';
-import { CredentialStore, peerTrustOf, StreamRegistry } from '@lictor/traffic';
-import { IntentionAuthorizer } from '../../authz/intention-authorizer.ts';
+import { MeshRuntime } from '@lictor/traffic/internal';
 import type { ProxyOptions } from '../../options.ts';
 import { PublicSide } from '../../runtime/public-side.ts';
-import { Revocation } from '../../runtime/revocation.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 import type { Drainable, Gateway, GatewayPlan } from '../gateway.ts';
 import { ExternalService } from './external-service.ts';
@@ -48,18 +46,17 @@ export class TerminatingGateway implements Gateway {
 class LinkedService implements SniTarget, Drainable {
   readonly side: PublicSide;
   problems: string[] = [];
-  readonly #context: ServiceContext;
+  readonly #mesh: MeshRuntime;
   readonly #external: ExternalService;
-  readonly #revocation: Revocation | undefined;
   #applied: unknown;
   #hasUndrained = false;
 
-  constructor(service: string, gateway: ServiceContext, options: ProxyOptions) {
-    const authorizer = new IntentionAuthorizer(service, gateway.deps.controlPlane);
-    this.#context = { ...gateway, service, authorizer, credentials: new CredentialStore(), registry: new StreamRegistry() };
+  constructor(service: string, gateway: ServiceContext, { revocation = 'live' }: ProxyOptions) {
+    const { deps, meter, telemetry } = gateway;
+    const { clock, random, logger } = deps;
+    this.#mesh = new MeshRuntime({ clock, random, logger: logger.with({ service }), revocation, meter, auditLog: telemetry.auditLog });
     this.#external = new ExternalService(gateway);
-    this.side = new PublicSide(this.#context, options, this.#external);
-    this.#revocation = options.revocation === 'new-connections' ? undefined : new Revocation(this.#context, this.side);
+    this.side = new PublicSide(gateway, { service, mesh: this.#mesh, application: this.#external });
   }
 
   update(snapshot: ProxySnapshot, service: TerminatedService): void {
@@ -68,25 +65,11 @@ class LinkedService implements SniTarget, Drainable {
     if (this.problems.length === 0 && isDeepStrictEqual(this.#applied, inputs)) return;
     this.#applied = inputs;
     const { Service, Leaf, Inbound } = service;
-    const { authorizer, credentials } = this.#context;
-    authorizer.update({ intentions: Inbound.Intentions, defaultAllow: Inbound.DefaultAllow, audit: Inbound.Audit });
+    const own = { ...snapshot, Service, Leaf, Inbound, Upstreams: {} };
     this.#external.update(service);
-    this.problems = this.#external.problem === undefined ? [] : [this.#external.problem];
-    this.side.update({ ...snapshot, Service, Leaf, Inbound });
-    for (const change of [
-      () => credentials.setMesh(Mesh),
-      () => credentials.setPeers(peerTrustOf({ ...snapshot, Inbound })),
-      () => credentials.setRoots(Roots),
-      () => credentials.setLeaf(Leaf),
-    ]) {
-      try {
-        if (change() && credentials.current !== undefined) this.side.credentialsChanged(credentials.current);
-      } catch (error) {
-        this.problems.push(`${Service}: ${(error as Error).message}`);
-      }
-    }
-    // This checks the open connections against the intentions, too.
-    this.#revocation?.rootsChanged();
+    this.#mesh.update(own);
+    this.side.update(own);
+    this.problems = [this.#external.problem ?? [], this.#mesh.credentialProblems.map((problem) => `${Service}: ${problem}`)].flat();
   }
 
   accept(socket: Socket): Drainable {
@@ -102,7 +85,8 @@ class LinkedService implements SniTarget, Drainable {
   }
 
   close(): void {
-    this.#revocation?.stop();
+    this.#mesh.close('the gateway no longer serves this service');
     this.side.close();
+    this.#external.close();
   }
 }

@@ -1,5 +1,5 @@
 import type { TLSSocket } from 'node:tls';
-import type { UpstreamName } from '@lictor/protocol';
+import { LictorError, type UpstreamName } from '@lictor/protocol';
 import type { Membership } from '../membership.ts';
 import { MeshError, toError } from '../mesh-error.ts';
 
@@ -21,6 +21,7 @@ export async function connectTo(membership: Membership, name: UpstreamName, opti
     return socket;
   } catch (cause) {
     options.signal?.throwIfAborted();
-    throw new MeshError('unavailable', `cannot connect to ${name.Name}: ${toError(cause).message}`, { cause });
+    const kind = LictorError.from(cause).code === 'permission-denied' ? 'denied' : 'unavailable';
+    throw new MeshError(kind, `cannot connect to ${name.Name}: ${toError(cause).message}`, { cause });
   }
 }

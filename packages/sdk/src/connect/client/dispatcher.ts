@@ -1,4 +1,4 @@
-import type { Upstream } from '@lictor/traffic';
+import { upstreamId } from '@lictor/protocol';
 import type { Membership } from '../membership.ts';
 import { toError } from '../mesh-error.ts';
 import { parseMeshHost } from '../upstream-name.ts';
@@ -15,13 +15,14 @@ export interface MeshDispatcher {
 const MAX_CACHED_ORIGINS = 4096;
 
 export function createMeshDispatcher(membership: Membership): MeshDispatcher {
-  const origins = new Map<string, { readonly host: string; readonly upstream: Upstream }>();
+  const origins = new Map<string, { readonly host: string; readonly id: string }>();
 
   async function resolveAndSend(call: Call, origin: string, options: DispatchOptions): Promise<void> {
     const { host, hostname } = new URL(origin);
     const request = parseRequest(options, host);
-    const upstream = await membership.resolve(parseMeshHost(hostname));
-    if (origins.size < MAX_CACHED_ORIGINS) origins.set(origin, { host, upstream });
+    const name = parseMeshHost(hostname);
+    const upstream = await membership.resolve(name);
+    if (origins.size < MAX_CACHED_ORIGINS) origins.set(origin, { host, id: upstreamId(name) });
     call.send(upstream.handle, request);
   }
 
@@ -31,10 +32,12 @@ export function createMeshDispatcher(membership: Membership): MeshDispatcher {
       const call = new Call(handler, options.body);
       const origin = String(options.origin);
       const known = membership.isClosed ? undefined : origins.get(origin);
+      const upstream = known && membership.resolved(known.id);
       try {
         handler.onRequestStart?.(call, null);
-        if (known === undefined) resolveAndSend(call, origin, options).catch((error: unknown) => call.abort(toError(error)));
-        else call.send(known.upstream.handle, parseRequest(options, known.host));
+        if (known === undefined || upstream === undefined)
+          resolveAndSend(call, origin, options).catch((error: unknown) => call.abort(toError(error)));
+        else call.send(upstream.handle, parseRequest(options, known.host));
       } catch (error) {
         call.abort(toError(error));
       }

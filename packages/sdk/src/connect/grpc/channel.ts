@@ -104,7 +104,7 @@ class MeshResolver implements grpc.experimental.Resolver {
     const { membership, name, loopback } = this.#destination;
     this.#isResolving = true;
     try {
-      const resolved = { upstream: await membership.resolve(name), address: await loopback.open() };
+      const resolved = { upstream: await membership.resolve(name, undefined, true), address: await loopback.open() };
       this.#isResolving = false;
       if (this.#unwatch === undefined) return;
       this.#resolved = resolved;
@@ -162,7 +162,7 @@ class MeshCredentials extends grpc.ChannelCredentials {
 
   async #connect(socket: Socket): Promise<grpc.experimental.SecureConnectResult> {
     const { membership, name, loopback } = this.#destination;
-    const handler = withFailureStatus((await membership.resolve(name)).handle);
+    const handler = withFailureStatus((await membership.resolve(name, undefined, true)).handle);
     loopback.claim(socket, (accepted) => serveHttp2(accepted, HTTP2_ONLY_CALLER, handler, { clock: membership.clock, idleTimeoutMs: 0 }));
     return { socket, secure: true };
   }

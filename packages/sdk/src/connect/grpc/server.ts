@@ -4,7 +4,7 @@ import { isFailedResponse } from '@lictor/mesh';
 import { getHeader, type HeaderList } from '@lictor/traffic';
 import { groupHeaders } from '../header-list.ts';
 import { Mesh } from '../mesh.ts';
-import { connectionKey } from '../server/acceptor.ts';
+import { connectionKey } from '@lictor/traffic/internal';
 import type { Authorize } from '../server/authorize.ts';
 import { callerOf, identityOfRequest, maybeCaller, type MeshCaller, type VerifiedCaller } from '../server/caller.ts';
 import type { MeshServerOptions } from '../server/servers.ts';

@@ -19,15 +19,12 @@ export class Servers {
   readonly authorize: Authorize;
   readonly #membership: Membership;
   /** From `listening` until the last connection has ended. */
-  readonly #open = new Map<Server, Acceptor>();
+  readonly #open = new Set<Server>();
   readonly #registrations = new Set<Promise<void>>();
 
   constructor(membership: Membership) {
     this.#membership = membership;
     this.authorize = createAuthorize(membership.rules);
-    membership.watch(() => {
-      for (const acceptor of this.#open.values()) acceptor.revoke();
-    });
   }
 
   /** Makes a plain server serve only what the rules allow. The calls of a gRPC server are checked by its interceptor. */
@@ -42,7 +39,7 @@ export class Servers {
       if (bound === null || typeof bound === 'string')
         return fail(server, new MeshError('unsupported', 'a server of the mesh needs a TCP port'));
       if (this.#membership.isClosed) return fail(server, new MeshError('closed', 'the program has left the mesh'));
-      this.#open.set(server, acceptor);
+      this.#open.add(server);
       if (register === false) return;
       listening = new AbortController();
       const binding = { ...bound, isShared: isShared() };
@@ -62,7 +59,7 @@ export class Servers {
 
   /** Closes and deregisters all servers, and waits up to `drainMs` for their connections to end. */
   async close(drainMs: number): Promise<void> {
-    const closed = [...this.#open.keys()].map((server) => new Promise((resolve) => server.close(resolve)));
+    const closed = [...this.#open].map((server) => new Promise((resolve) => server.close(resolve)));
     if (drainMs > 0) await doneWithin(this.#membership.clock, drainMs, Promise.all(closed));
     await Promise.all(this.#registrations);
   }

@@ -264,3 +264,10 @@ describe('a gRPC channel', () => {
     expect([await call(), await clientOf(web).call()]).toEqual([left, left]);
   });
 });
+
+it('a denied channel learns the rule, also with the protocol tcp', async () => {
+  const { call, add, intend } = await start('tcp');
+  await add(serverOf(answering('up')));
+  await intend({ Action: 'deny' });
+  await expect.poll(() => call()).toMatch(/^PERMISSION_DENIED: .*web => default\/api/);
+});

@@ -31,7 +31,7 @@ describe('a program', () => {
     expect(await echoes(socket)).toBe(true);
     await Promise.all([closed(socket), programs[name].token.setRules(`service "${name}" { policy = "deny" }`)]);
     expect(await connects()).toBe(false);
-    expect(warnings).toContain("no connections while the service's ACL token is refused");
+    expect(warnings).toContain('the ACL token is refused: no connections until it has service:write');
     await programs[name].token.setRules(serviceRules('read', name));
     await cluster.clock.advance(3000);
     await expect.poll(connects).toBe(true);
@@ -40,17 +40,39 @@ describe('a program', () => {
   it('joins and serves although it cannot use the TLS settings of the mesh entry', async () => {
     const { api, serve, agent, warnings } = await startPrograms('http');
     await agent.client.config.set({ Kind: 'mesh', TLS: { Incoming: { TLSMinVersion: 'TLSv1_0', TLSMaxVersion: 'TLSv1_1' } } });
-    await expect.poll(() => warnings).toContain('keeping the former TLS settings');
+    await expect.poll(() => warnings).toContain('failed to use new TLS settings, keeping the former');
     await serve(api.createServer((_, response) => response.end('up')));
     await using late = await join('web', { client: agent.client, logger: silentLogger });
     expect(await get(late)).toBe('200 up');
+  });
+
+  it('keeps its connections through an outage of the servers, even with down_policy = deny', async () => {
+    const hcl = 'acl { down_policy = "deny" token_ttl = "2s" }';
+    const { web, api, serve, leader, agent, cluster, warnings } = await startPrograms('tcp', { clients: 1, hcl });
+    await serve(api.createTlsServer((socket) => socket.pipe(socket)));
+    const socket = await web.connect('api');
+    await leader.kill();
+    await expect.poll(() => cluster.clock.advance(5000).then(() => warnings)).toContain('Watch errored');
+    await cluster.clock.advance(20_000);
+    await expect(agent.clientWith(web.token.secret).agent.self()).rejects.toMatchObject({ status: 403, code: 'acl-outage' });
+    expect([await echoes(socket), await web.connect('api').then(echoes)]).toEqual([true, true]);
+  });
+
+  it('learns the rule that denies it, from connect, from fetch and in its log', async () => {
+    const { web, api, serve, intend, warnings } = await startPrograms();
+    await serve(api.createServer((_, response) => response.setHeader('connection', 'close').end('up')));
+    expect(await get(web)).toBe('200 up');
+    await intend({ Action: 'deny' });
+    await expect.poll(() => get(web)).toMatch(/^403 RBAC: access denied: refused by api at .*default\/web => default\/api/);
+    await expect(web.connect('api')).rejects.toMatchObject({ kind: 'denied', message: expect.stringContaining('web => default/api') });
+    expect(warnings).toContain('connection denied');
   });
 
   it('goes on while its agent is away, and follows the rules again afterwards', async () => {
     const { web, api, serve, agent, cluster, intend, warnings } = await startPrograms('http', { clients: 1 });
     await serve(api.createServer((_, response) => response.setHeader('connection', 'close').end('up')));
     await agent.kill();
-    await expect.poll(() => warnings).toContain('keeping the last configuration of the mesh');
+    await expect.poll(() => warnings).toContain('Watch errored');
     await intend({ Action: 'deny' });
     expect(await get(web)).toBe('200 up');
     await agent.start();

@@ -132,9 +132,11 @@ describe('a server', () => {
     const callers: string[] = [];
     await serve(api.createTlsServer((socket) => callers.push(socket.pipe(socket).caller.service)));
     const socket = await web.connect('api');
-    expect([await echoes(socket), await echoes(await (await enter('other')).connect('api'))]).toEqual([true, false]);
+    expect(await echoes(socket)).toBe(true);
+    await expect((await enter('other')).connect('api')).rejects.toMatchObject({ kind: 'denied' });
     await Promise.all([closed(socket), intend({ Action: 'deny' })]);
-    expect([await echoes(await web.connect('api')), callers]).toEqual([false, ['web']]);
+    await expect(web.connect('api')).rejects.toMatchObject({ kind: 'denied' });
+    expect(callers).toEqual(['web']);
   });
 
   it('refuses a caller without a certificate', async () => {

@@ -9,7 +9,8 @@ import {
   SNAPSHOT_HEARTBEAT_MS,
   sleep,
 } from '@lictor/protocol';
-import { blankReport, changeBetween, reportTime, representedBy, StreamRights } from '../../../proxy-snapshot/index.ts';
+import { changeBetween } from '@lictor/protocol/internal';
+import { blankReport, reportTime, representedBy, StreamRights } from '../../../proxy-snapshot/index.ts';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import { type Reply, type StreamSink, streamReply } from '../../reply/reply.ts';

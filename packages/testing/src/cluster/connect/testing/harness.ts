@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { onTestFinished } from 'vitest';
-import { silentLogger } from '@lictor/protocol';
+import { type Logger, silentLogger } from '@lictor/protocol';
 import { createClient } from '@lictor/sdk';
 import { join, type Mesh } from '@lictor/sdk/connect';
 import { READ_NODES, startAclCluster } from '../../acl/testing/harness.ts';
@@ -15,7 +15,8 @@ export const API = 'http://api.service.consul';
 export async function startPrograms(protocol = 'tcp', options: ClusterOptions = {}) {
   const started = await startAclCluster({ clients: 0, ...options });
   const warnings: string[] = [];
-  const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
+  const note = (message: string): void => void warnings.push(message);
+  const logger: Logger = { ...silentLogger, warn: note, error: note, named: () => logger };
   const configure = (Kind: string, fields: object, Name = 'api') => started.manage('PUT config', { Kind, Name, ...fields });
   /** Replaces the intention from `web` to `api`. */
   const intend = (source: object) => configure('service-intentions', { Sources: [{ Name: 'web', ...source }] });

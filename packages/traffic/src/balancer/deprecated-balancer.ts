@@ -1,39 +1,5 @@
-import { type MeshEndpoint, type Random, randomInteger } from '@lictor/protocol';
-
-/** One address at which a service can be reached. */
-export interface Instance {
-  /** Unique among the instances of an upstream. A gateway is a different instance for each service that it stands for. */
-  readonly id: string;
-  readonly host: string;
-  readonly port: number;
-  /** The datacenter that the peer's certificate must name. */
-  readonly datacenter: string;
-  /** The service that the peer's certificate must name. */
-  readonly service: string;
-  /** Share of the traffic, at least 1. */
-  readonly weight: number;
-  /** The TLS server name by which a gateway at this address finds the service. */
-  readonly serverName?: string | undefined;
-  readonly imported?: MeshEndpoint['Import'];
-}
-
-export function instanceOf({ ID, Host, Port, Service, Datacenter, Weight, ServerName, Import }: MeshEndpoint): Instance {
-  return {
-    id: `${Datacenter}/${ID} ${ServerName ?? ''}`,
-    host: Host,
-    port: Port,
-    service: Service,
-    datacenter: Datacenter,
-    weight: Weight,
-    serverName: ServerName,
-    imported: Import,
-  };
-}
-
-export interface InstanceLoad {
-  readonly active: number;
-  readonly ejectedUntilMs: number;
-}
+import { type Random, randomInteger } from '@lictor/protocol';
+import type { Instance, InstanceLoad } from './instance.ts';
 
 /** A failed instance is ejected for this long. The time doubles with each consecutive failure, up to the cap. */
 const EJECTION_BASE_MS = 1000;
@@ -53,6 +19,8 @@ interface Entry extends InstanceLoad {
  * 1. An ejected instance is picked only when no healthy one is left; the one whose ejection ends first comes first.
  * 2. A tier gets traffic only while no earlier tier has a healthy instance left.
  * 3. Load and failures of an instance survive an update that keeps its id and address.
+ *
+ * @deprecated Lictor does not use it. `Upstreams` balances connections and requests by the resolver's policy and the passive health check.
  */
 export class Balancer {
   readonly #random: Random;

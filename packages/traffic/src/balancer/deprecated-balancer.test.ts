@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '@lictor/protocol/testing';
-import { Balancer, type Instance } from './balancer.ts';
+import { Balancer } from './deprecated-balancer.ts';
+import type { Instance } from './instance.ts';
 
 const NONE: ReadonlySet<string> = new Set();
 

@@ -8,7 +8,7 @@ import { readClientHello } from './client-hello.ts';
 async function helloFor(servername: string): Promise<Buffer> {
   const { promise, resolve } = Promise.withResolvers<Buffer>();
   const socket = new Duplex({ read: () => undefined, write: (chunk: Buffer) => resolve(chunk) });
-  const client = connect({ socket, servername }).on('error', () => undefined);
+  const client = connect({ socket, servername, ALPNProtocols: ['h2', 'http/1.1'] }).on('error', () => undefined);
   return promise.finally(() => client.destroy());
 }
 
@@ -20,15 +20,18 @@ function inRecordsOf(size: number, record: Buffer): Buffer {
 const hello = await helloFor('API.default');
 
 describe('a ClientHello', () => {
-  it.each([hello, inRecordsOf(100, hello)])('gives its name in lower case, and asks for more bytes until it is whole (%#)', (bytes) => {
-    expect(readClientHello(bytes)).toEqual({ serverName: 'api.default' });
-    for (let length = 0; length < bytes.length; length++) {
-      const reading = readClientHello(bytes.subarray(0, length));
-      expect('neededBytes' in reading && reading.neededBytes > length && reading.neededBytes <= bytes.length).toBe(true);
-    }
-  });
+  it.each([hello, inRecordsOf(100, hello)])(
+    'gives its name in lower case and its protocols, and asks for more bytes until it is whole (%#)',
+    (bytes) => {
+      expect(readClientHello(bytes)).toEqual({ serverName: 'api.default', protocols: ['h2', 'http/1.1'] });
+      for (let length = 0; length < bytes.length; length++) {
+        const reading = readClientHello(bytes.subarray(0, length));
+        expect('neededBytes' in reading && reading.neededBytes > length && reading.neededBytes <= bytes.length).toBe(true);
+      }
+    },
+  );
 
-  it('may have no name', async () => expect(readClientHello(await helloFor(''))).toEqual({ serverName: '' }));
+  it('may have no name', async () => expect(readClientHello(await helloFor(''))).toMatchObject({ serverName: '' }));
 
   it.each([
     ['not a TLS handshake', Buffer.from('GET /')],

@@ -1,0 +1,27 @@
+import type { ProxySnapshot, ProxySnapshotChange } from './proxy-snapshot.ts';
+
+// A snapshot leaves its thread or process as a series of changes, which are plain JSON. Applying them restores what a copy would lose:
+// that unchanged parts stay the same objects, by which every reader skips them.
+
+/** What a reader that has `before` needs in order to have `next`. */
+export function changeBetween(before: ProxySnapshot | undefined, next: ProxySnapshot): ProxySnapshotChange {
+  if (before === undefined) return next;
+  const removed = Object.keys(before.Upstreams).filter((id) => next.Upstreams[id] === undefined);
+  const Upstreams = { ...Object.fromEntries(removed.map((id) => [id, null])), ...changedMembers(before.Upstreams, next.Upstreams) };
+  return { ...changedMembers(before, next), ...(before.Upstreams !== next.Upstreams && { Upstreams }) } as ProxySnapshotChange;
+}
+
+/** The reverse of `changeBetween`. The first change of a series is a whole snapshot. */
+export function applyChange(before: ProxySnapshot | undefined, change: ProxySnapshotChange): ProxySnapshot {
+  if (before === undefined) return change as ProxySnapshot;
+  const { Upstreams: changed, ...fields } = change;
+  if (changed === undefined) return { ...before, ...fields };
+  const kept = Object.entries({ ...before.Upstreams, ...changed }).flatMap(([id, upstream]) =>
+    upstream === null ? [] : [[id, upstream] as const],
+  );
+  return { ...before, ...fields, Upstreams: Object.fromEntries(kept) };
+}
+
+function changedMembers<T extends object>(before: T, next: T): Partial<T> {
+  return Object.fromEntries(Object.entries(next).filter(([key, value]) => before[key as keyof T] !== value)) as Partial<T>;
+}

@@ -1,0 +1,50 @@
+import { upstreamId, type UpstreamName } from '@lictor/protocol';
+import { MeshError } from './mesh-error.ts';
+
+/** The agent's limit for one stream. */
+export const MAX_UPSTREAMS = 1024;
+
+interface Wanted {
+  readonly name: UpstreamName;
+  isKept: boolean;
+  lastUse: number;
+}
+
+/** The upstreams that a program follows. At the agent's limit the one that was used longest ago gives way, so typos use up no room. */
+export class WantedUpstreams {
+  readonly #byId = new Map<string, Wanted>();
+  readonly #isBusy: (id: string) => boolean;
+  #uses = 0;
+
+  /** @param isBusy Whether calls to an upstream are in progress */
+  constructor(isBusy: (id: string) => boolean) {
+    this.#isBusy = isBusy;
+  }
+
+  names(): UpstreamName[] {
+    return Array.from(this.#byId.values(), ({ name }) => name);
+  }
+
+  /** Notes a use. Returns false for an upstream that is not followed. */
+  touch(id: string): boolean {
+    const wanted = this.#byId.get(id);
+    if (wanted !== undefined) wanted.lastUse = ++this.#uses;
+    return wanted !== undefined;
+  }
+
+  /** Returns whether the name is new. One that `isKept` never gives way. @throws MeshError when all names are kept or busy */
+  add(name: UpstreamName, { isKept }: { readonly isKept: boolean }): boolean {
+    const id = upstreamId(name);
+    const known = this.#byId.get(id);
+    if (known === undefined && this.#byId.size >= MAX_UPSTREAMS) this.#makeRoom();
+    this.#byId.set(id, { name, isKept: isKept || known?.isKept === true, lastUse: ++this.#uses });
+    return known === undefined;
+  }
+
+  #makeRoom(): void {
+    const oldestFirst = [...this.#byId].sort(([, a], [, b]) => a.lastUse - b.lastUse);
+    const unused = oldestFirst.find(([id, { isKept }]) => !isKept && !this.#isBusy(id));
+    if (unused === undefined) throw new MeshError('invalid', `a program can call at most ${MAX_UPSTREAMS} upstreams at a time`);
+    this.#byId.delete(unused[0]);
+  }
+}

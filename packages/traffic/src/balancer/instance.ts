@@ -1,0 +1,37 @@
+import type { MeshEndpoint } from '@lictor/protocol';
+
+/** One address at which a service can be reached. */
+export interface Instance {
+  /** Unique among the instances of an upstream. A gateway is a different instance for each service that it stands for. */
+  readonly id: string;
+  readonly host: string;
+  readonly port: number;
+  /** The datacenter that the peer's certificate must name. */
+  readonly datacenter: string;
+  /** The service that the peer's certificate must name. */
+  readonly service: string;
+  /** Share of the traffic, at least 1. */
+  readonly weight: number;
+  /** The TLS server name by which a gateway at this address finds the service. */
+  readonly serverName?: string | undefined;
+  readonly imported?: MeshEndpoint['Import'];
+}
+
+export function instanceOf({ ID, Host, Port, Service, Datacenter, Weight, ServerName, Import }: MeshEndpoint): Instance {
+  return {
+    id: `${Datacenter}/${ID} ${ServerName ?? ''}`,
+    host: Host,
+    port: Port,
+    service: Service,
+    datacenter: Datacenter,
+    weight: Weight,
+    serverName: ServerName,
+    imported: Import,
+  };
+}
+
+/** @deprecated Only `Balancer` reports it. */
+export interface InstanceLoad {
+  readonly active: number;
+  readonly ejectedUntilMs: number;
+}

@@ -1,0 +1,140 @@
+import type { Timer } from '@lictor/protocol';
+import { REFUSAL, type Refusal } from '../relay/refusal.ts';
+import { type Choice, type Cluster, EMPTY_WAIT_MS } from './cluster.ts';
+import type { Host } from './host.ts';
+import { NO_CHAIN } from './layers.ts';
+
+/** Makes one kind of connection, such as a TLS socket, a stream in a tunnel, or a plain socket behind a gateway. */
+export interface Dialer<T> {
+  /** The time for all attempts together. Without it, each attempt has the `ConnectTimeout` of its target. */
+  readonly timeoutMs?: number | undefined;
+  /** Connects to one host. It calls back once within `timeoutMs`, and never before it has returned. */
+  dialHost(host: Host, timeoutMs: number, done: (outcome: { readonly connection: T } | Refusal) => void): void;
+  /** Closes a connection that was established after the dial had been cancelled. */
+  discard(connection: T): void;
+}
+
+export interface Dialed<T> {
+  readonly connection: T;
+  readonly host: Host;
+  /** The connection counts towards the host's load and the upstream's limit until this is called, once. */
+  readonly release: () => void;
+}
+
+/** Gives a dial up. Its callback is not called afterwards. */
+export type CancelDial = () => void;
+
+/** One connection is tried with at most this many hosts. */
+const MAX_ATTEMPTS = 3;
+
+/** These refusals are not the host's fault: every instance would deny the caller alike, or the caller itself has gone. */
+const FINAL: ReadonlySet<Refusal['code']> = new Set([REFUSAL.denied, REFUSAL.unauthenticated, REFUSAL.reset]);
+
+/**
+ * The one dial loop. It waits briefly for a first host, lets the cluster pick, tries other hosts after a failure, and reports each outcome
+ * to the passive health check. It calls back once, and never before it has returned.
+ */
+export function dialCluster<T>(cluster: Cluster | undefined, dialer: Dialer<T>, done: (outcome: Dialed<T> | Refusal) => void): CancelDial {
+  if (cluster === undefined) return refuseLater(unavailable(NO_CHAIN), done);
+  const loop = new DialLoop(cluster, dialer, done);
+  loop.start();
+  return () => loop.cancel();
+}
+
+/** Ends a dial that cannot begin. */
+function refuseLater(refusal: Refusal, done: (refusal: Refusal) => void): CancelDial {
+  let isWanted = true;
+  queueMicrotask(() => isWanted && done(refusal));
+  return () => (isWanted = false);
+}
+
+export function unavailable(reason: string): Refusal {
+  return { code: REFUSAL.unavailable, reason };
+}
+
+class DialLoop<T> {
+  readonly #cluster: Cluster;
+  readonly #dialer: Dialer<T>;
+  readonly #done: (outcome: Dialed<T> | Refusal) => void;
+  readonly #deadlineMs: number | undefined;
+  readonly #tried: Host[] = [];
+  #lastRefusal: Refusal | undefined;
+  #wait: { readonly timer: Timer; readonly proceed: () => void } | undefined;
+  #isCancelled = false;
+
+  constructor(cluster: Cluster, dialer: Dialer<T>, done: (outcome: Dialed<T> | Refusal) => void) {
+    this.#cluster = cluster;
+    this.#dialer = dialer;
+    this.#done = done;
+    this.#deadlineMs = dialer.timeoutMs === undefined ? undefined : cluster.deps.clock.monotonic() + dialer.timeoutMs;
+  }
+
+  start(): void {
+    const cluster = this.#cluster;
+    if (!cluster.isEmpty) return this.#tryNext();
+    const proceed = (): void => {
+      this.#stopWaiting();
+      this.#tryNext();
+    };
+    this.#wait = { proceed, timer: cluster.deps.clock.setTimer(Math.min(EMPTY_WAIT_MS, this.#dialer.timeoutMs ?? Infinity), proceed) };
+    cluster.waiting.add(proceed);
+  }
+
+  /** An attempt in progress runs to its end, because a host that never answers has to be noticed even when its callers are impatient. */
+  cancel(): void {
+    this.#isCancelled = true;
+    this.#stopWaiting();
+  }
+
+  #stopWaiting(): void {
+    if (this.#wait === undefined) return;
+    this.#wait.timer.cancel();
+    this.#cluster.waiting.delete(this.#wait.proceed);
+  }
+
+  #tryNext(): void {
+    const cluster = this.#cluster;
+    const suspension = cluster.deps.transport.refusal();
+    if (suspension !== undefined) return this.#fail(unavailable(suspension));
+    const choice = this.#tried.length < MAX_ATTEMPTS ? cluster.pick(undefined, this.#tried) : undefined;
+    if (choice === undefined || this.#tried.includes(choice.host))
+      return this.#fail(this.#lastRefusal ?? unavailable(cluster.config.emptyReason));
+    if (!cluster.isReady) return this.#fail(unavailable('upstream overflow: max_connections is reached'));
+    const timeoutMs = this.#timeoutFor(choice.host);
+    if (timeoutMs <= 0) return this.#fail(this.#lastRefusal ?? unavailable('the connect timeout has passed'));
+    cluster.started(choice.host);
+    this.#dialer.dialHost(choice.host, timeoutMs, (outcome) =>
+      'connection' in outcome ? this.#connected(choice, outcome.connection) : this.#refused(choice, outcome),
+    );
+  }
+
+  /** The remaining time is shared among the remaining attempts, so that one silent host cannot use all of it. */
+  #timeoutFor(host: Host): number {
+    if (this.#deadlineMs === undefined) return host.connectTimeoutMs;
+    const { config, deps } = this.#cluster;
+    const hosts = config.tiers.reduce((sum, tier) => sum + tier.hosts.length, 0);
+    return (this.#deadlineMs - deps.clock.monotonic()) / Math.max(1, Math.min(hosts, MAX_ATTEMPTS) - this.#tried.length);
+  }
+
+  #connected(choice: Choice, connection: T): void {
+    const { host } = choice;
+    const release = (): void => this.#cluster.finished(host);
+    this.#cluster.record(choice, 200);
+    if (!this.#isCancelled) return this.#done({ connection, host, release });
+    release();
+    this.#dialer.discard(connection);
+  }
+
+  #refused(choice: Choice, refusal: Refusal): void {
+    this.#cluster.finished(choice.host);
+    if (FINAL.has(refusal.code)) return this.#fail(refusal);
+    this.#cluster.record(choice, 503, true);
+    this.#tried.push(choice.host);
+    this.#lastRefusal = unavailable(refusal.reason);
+    if (!this.#isCancelled) this.#tryNext();
+  }
+
+  #fail(refusal: Refusal): void {
+    queueMicrotask(() => this.#isCancelled || this.#done(refusal));
+  }
+}

@@ -1,0 +1,220 @@
+import type { Decision } from '@lictor/mesh';
+import type { CaRoots, IssuedCert, ProxySnapshot, Timer } from '@lictor/protocol';
+import { type AuthenticatedPeer, reauthenticate } from '../identity/authenticate.ts';
+import { type Credentials, CredentialStore } from '../identity/credentials.ts';
+import { type LeafHealth, leafHealth, usableCredentials } from '../identity/expiry.ts';
+import { peerTrustOf } from '../identity/peer-trust.ts';
+import { InboundRules, type InboundRulesDeps } from '../inbound/rules.ts';
+import { messageOf } from '../inbound/screen.ts';
+import { Upstreams, type UpstreamsDeps } from '../outbound/upstreams.ts';
+import { type OpenStream, StreamRegistry } from '../registry/registry.ts';
+
+/** Whether a caller may open a connection whose bytes are not read as HTTP. */
+export interface Admission {
+  readonly allowed: boolean;
+  /** Names the rule that has decided, in Consul's wording. */
+  readonly reason: string;
+  /** Absent when the intentions were not asked, or when the agent has decided and counts the call itself. */
+  readonly decision?: Decision | undefined;
+}
+
+export interface MeshRuntimeDeps extends InboundRulesDeps, Pick<UpstreamsDeps, 'environment'> {
+  /** Decides about callers while there is no snapshot, for a sidecar at an agent that sends none. */
+  readonly admitWithoutSnapshot?: (peer: AuthenticatedPeer) => Admission | undefined;
+}
+
+/** What the owners of listeners and of kept connections learn from a runtime. */
+export interface RuntimeObserver {
+  /** New connections use these credentials. Kept ones should take no further streams. */
+  onCredentials?(credentials: Credentials): void;
+  /** The open streams have been checked against changed intentions. */
+  onRevocation?(): void;
+  /** The token is refused. `closesStreams` is false when open connections are to end by themselves. */
+  onSuspended?(closesStreams: boolean): void;
+  onResumed?(): void;
+}
+
+/** Peers get this text. The control plane's reason names the token, and only goes to the log. */
+const TOKEN_REFUSED = 'the ACL token is refused';
+/** The leaf's expiry is a time of the wall clock, which jumps when the machine was suspended, so it is polled. */
+const EXPIRY_CHECK_MS = 5000;
+
+/**
+ * The state of one service in the mesh: its credentials, its rules, its upstreams and its open connections. A sidecar, a gateway, each
+ * service behind a terminating gateway and a program with the SDK have one each.
+ *
+ * 1. It opens no listener and asks no agent. Its owner gives it snapshots, from whatever source, and tells it when the token is refused.
+ * 2. It shares no state with other runtimes, so one process can hold many.
+ * 3. The last snapshot holds until the next, through any outage. Only a rule, a removed root or a refused token closes connections.
+ */
+export class MeshRuntime {
+  readonly credentials = new CredentialStore();
+  readonly registry = new StreamRegistry();
+  readonly rules: InboundRules;
+  readonly upstreams: Upstreams;
+  readonly #deps: MeshRuntimeDeps;
+  readonly #isLive: boolean;
+  readonly #observers = new Set<RuntimeObserver>();
+  #snapshot: ProxySnapshot | undefined;
+  #credentialProblems: readonly string[] = [];
+  #leafHealth: LeafHealth = 'valid';
+  #expiryCheck: Timer | undefined;
+  #isClosed = false;
+
+  constructor(deps: MeshRuntimeDeps) {
+    const { clock, random, logger, revocation, environment } = deps;
+    this.#deps = deps;
+    this.#isLive = revocation !== 'new-connections';
+    this.rules = new InboundRules({ ...deps, logger: logger.named('inbound') });
+    const credentials = (): Credentials | undefined => this.credentials.current;
+    this.upstreams = new Upstreams({ clock, random, environment, logger: logger.named('upstream'), credentials, registry: this.registry });
+  }
+
+  /** Undefined before the first one, and at an agent that sends none. */
+  get snapshot(): ProxySnapshot | undefined {
+    return this.#snapshot;
+  }
+
+  /** Why parts of the last snapshot's certificates or TLS settings are not in use. */
+  get credentialProblems(): readonly string[] {
+    return this.#credentialProblems;
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** Calls the observer until the returned function is called. */
+  observe(observer: RuntimeObserver): () => void {
+    this.#observers.add(observer);
+    return () => void this.#observers.delete(observer);
+  }
+
+  /** Applies the parts of a snapshot that have changed, and closes the connections that it no longer allows. */
+  update(snapshot: ProxySnapshot): void {
+    if (this.#isClosed) return;
+    const before = this.#snapshot;
+    const { Mesh, Roots, Leaf, Inbound } = snapshot;
+    const store = this.credentials;
+    this.#snapshot = snapshot;
+    this.rules.update(snapshot);
+    this.upstreams.update(snapshot);
+    this.#resume();
+    this.#changeCredentials({
+      'TLS settings': () => store.setMesh(Mesh),
+      'roots of peers': () => store.setPeers(peerTrustOf(snapshot)),
+      roots: () => store.setRoots(Roots),
+      leaf: () => store.setLeaf(Leaf),
+    });
+    if (Inbound !== before?.Inbound) this.revokeDenied();
+  }
+
+  /** Takes the roots from an agent that sends no snapshots. */
+  setRoots(roots: CaRoots): void {
+    this.#changeCredentials({ roots: () => this.credentials.setRoots(roots) });
+  }
+
+  /** Takes the leaf from an agent that sends no snapshots. Only a token with `service:write` gets one. */
+  setLeaf(leaf: IssuedCert): void {
+    this.#resume();
+    this.#changeCredentials({ leaf: () => this.credentials.setLeaf(leaf) });
+  }
+
+  /** The credentials for a new connection, or why there may be none. */
+  usableCredentials(): Credentials | string {
+    return usableCredentials(this.credentials.current, this.#deps.clock.now());
+  }
+
+  /** Undefined while the intentions are not known. */
+  admit(peer: AuthenticatedPeer): Admission | undefined {
+    return this.#snapshot === undefined ? this.#deps.admitWithoutSnapshot?.(peer) : this.rules.admit(peer);
+  }
+
+  /** Closes the inbound connections that the intentions deny now. On a connection of HTTP they decide about each request instead. */
+  revokeDenied(): void {
+    if (!this.#isLive) return;
+    this.#closeWhere(({ direction, isHttp, peer }) => {
+      const admission = direction === 'inbound' && isHttp !== true ? this.admit(peer) : undefined;
+      return admission?.allowed === false ? admission.reason : undefined;
+    });
+    for (const observer of this.#observers) observer.onRevocation?.();
+  }
+
+  /** Stops all traffic until the next snapshot or leaf: the token may no longer act for the service, although the leaf is valid for days. */
+  suspend(reason: string): void {
+    if (this.#isClosed) return;
+    this.#deps.logger.error(`${TOKEN_REFUSED}: no connections until it has service:write`, { reason });
+    this.registry.suspension = TOKEN_REFUSED;
+    if (this.#isLive) this.registry.closeAll(TOKEN_REFUSED);
+    for (const observer of this.#observers) observer.onSuspended?.(this.#isLive);
+  }
+
+  /** Closes all connections, and refuses later ones with the reason. */
+  close(reason: string): void {
+    this.#isClosed = true;
+    this.#expiryCheck?.cancel();
+    this.registry.suspension = reason;
+    this.registry.closeAll(reason);
+    this.upstreams.close();
+    this.rules.close();
+  }
+
+  #resume(): void {
+    if (this.registry.suspension !== TOKEN_REFUSED) return;
+    this.registry.suspension = undefined;
+    this.#deps.logger.info('the ACL token is accepted again');
+    for (const observer of this.#observers) observer.onResumed?.();
+  }
+
+  /** A part that cannot be used keeps its former value and does not hold up the others, because certificates have to stay current. */
+  #changeCredentials(changes: Readonly<Record<string, () => boolean>>): void {
+    const { logger } = this.#deps;
+    const before = this.credentials.current;
+    const known = this.#credentialProblems;
+    this.#credentialProblems = Object.entries(changes).flatMap(([part, change]) => {
+      try {
+        change();
+        return [];
+      } catch (thrown) {
+        const error = messageOf(thrown);
+        if (!known.includes(error)) logger.error(`failed to use new ${part}, keeping the former`, { error });
+        return error;
+      }
+    });
+    const { current } = this.credentials;
+    if (current === undefined || current === before) return;
+    this.#leafHealth = 'valid';
+    this.upstreams.credentialsChanged();
+    for (const observer of this.#observers) observer.onCredentials?.(current);
+    if (before === undefined) return this.#watchExpiry();
+    logger.debug('TLS identity changed', { uri: current.uri });
+    if (this.#isLive) this.#revokeUntrusted(current);
+  }
+
+  /** Peers are verified as of their handshake: a removed root closes a connection, a certificate that has expired since does not. */
+  #revokeUntrusted(credentials: Credentials): void {
+    this.#closeWhere(({ peer, authenticatedMs }) => {
+      const verdict = reauthenticate(peer, credentials, authenticatedMs);
+      return verdict.ok ? undefined : `CA changed: ${verdict.reason}`;
+    });
+  }
+
+  #closeWhere(reasonToClose: (stream: OpenStream) => string | undefined): void {
+    for (const { direction, peerUri, reason, count } of this.registry.closeWhere(reasonToClose))
+      this.#deps.logger.named(direction).warn('closed open connections', { client: peerUri, connections: count, reason });
+  }
+
+  #watchExpiry(): void {
+    const { clock, logger } = this.#deps;
+    this.#expiryCheck = clock.setTimer(EXPIRY_CHECK_MS, () => {
+      this.#watchExpiry();
+      const { current } = this.credentials;
+      const health = current === undefined ? 'valid' : leafHealth(current, clock.now());
+      if (current === undefined || health === this.#leafHealth) return;
+      this.#leafHealth = health;
+      const fields = { uri: current.uri, expires: new Date(current.notAfterMs).toISOString() };
+      if (health === 'overdue') logger.warn('certificate should have been renewed', fields);
+      if (health === 'expired') logger.error('certificate expired: refusing new connections', fields);
+    });
+  }
+}

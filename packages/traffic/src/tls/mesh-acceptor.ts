@@ -1,0 +1,82 @@
+import type { Socket } from 'node:net';
+import type { TLSSocket, TlsOptions } from 'node:tls';
+import { authenticate, type AuthenticatedPeer, type RefusedPeer } from '../identity/authenticate.ts';
+import type { Credentials } from '../identity/credentials.ts';
+import type { Refusal } from '../relay/refusal.ts';
+import { type PlaintextPlan, TlsAcceptor, type TlsAcceptorDeps } from './tls-acceptor.ts';
+import { applicationProtocols, sendAcceptance, sendRefusal, VERDICT_PROTOCOL } from './verdict.ts';
+
+export interface MeshAcceptorDeps extends TlsAcceptorDeps {
+  /** The credentials for a new connection, or why there may be none. */
+  credentials(): Credentials | string;
+  /** Chooses among the protocols of an ALPN offer. Undefined ignores the offer. With `VERDICT_PROTOCOL` the caller awaits a verdict. */
+  chooseProtocol(offer: readonly string[]): string | undefined;
+}
+
+/** A connection whose handshake is complete. Its owner has to call `accept` or `refuse`, before it reads or writes. */
+export interface IncomingConnection {
+  readonly socket: TLSSocket;
+  /** The caller, or why its certificate does not count. */
+  readonly peer: AuthenticatedPeer | RefusedPeer;
+  /** @param onSent Called when no write is in progress any more. Node's HTTP/2 server aborts the process if it takes a socket over before */
+  accept(onSent?: () => void): void;
+  /** Closes the connection. A caller that awaits a verdict learns the reason. */
+  refuse(refusal: Refusal): void;
+}
+
+/** Accepts the mutual TLS of the mesh, with the service's present credentials, and authenticates the caller. */
+export class MeshAcceptor {
+  readonly #deps: MeshAcceptorDeps;
+  readonly #tls: TlsAcceptor;
+  #options: { readonly credentials: Credentials; readonly withAlpn: TlsOptions; readonly withoutAlpn: TlsOptions } | undefined;
+
+  constructor(deps: MeshAcceptorDeps) {
+    this.#deps = deps;
+    this.#tls = new TlsAcceptor(deps);
+  }
+
+  accept(socket: Socket, onConnection: (connection: IncomingConnection) => void, plaintext?: PlaintextPlan): void {
+    this.#tls.accept(socket, {
+      plaintext,
+      choose: ({ protocols }) => this.#optionsFor(protocols),
+      onSecure: (secure, { protocols }) => onConnection(this.#authenticate(secure, protocols)),
+    });
+  }
+
+  /** Closes the connections whose handshakes are unfinished. */
+  abortHandshakes(): void {
+    this.#tls.abortHandshakes();
+  }
+
+  #optionsFor(offer: readonly string[]): TlsOptions | string {
+    const credentials = this.#deps.credentials();
+    if (typeof credentials === 'string') return credentials;
+    if (this.#options?.credentials !== credentials) {
+      // `authenticate` verifies the certificate after the handshake, so that the caller can be told why it is refused. With
+      // `rejectUnauthorized` Node would close the connection without a reason.
+      const withoutAlpn: TlsOptions = { ...credentials.tls, requestCert: true, rejectUnauthorized: false };
+      const withAlpn: TlsOptions = { ...withoutAlpn, ALPNCallback: ({ protocols }) => this.#deps.chooseProtocol(protocols) };
+      this.#options = { credentials, withAlpn, withoutAlpn };
+    }
+    return this.#deps.chooseProtocol(offer) === undefined ? this.#options.withoutAlpn : this.#options.withAlpn;
+  }
+
+  #authenticate(socket: TLSSocket, offer: readonly string[]): IncomingConnection {
+    // The roots may have changed during the handshake, and the newest ones count.
+    const credentials = this.#deps.credentials();
+    const peer =
+      typeof credentials === 'string'
+        ? ({ ok: false, reason: credentials } as const)
+        : authenticate(socket, credentials, this.#deps.clock.now());
+    if (socket.alpnProtocol !== VERDICT_PROTOCOL)
+      return { socket, peer, accept: (onSent) => onSent?.(), refuse: () => void socket.destroy() };
+    const protocol = this.#deps.chooseProtocol(applicationProtocols(offer));
+    socket.alpnProtocol = protocol ?? false;
+    return {
+      socket,
+      peer,
+      accept: (onSent) => sendAcceptance(socket, protocol, onSent),
+      refuse: (refusal) => sendRefusal(socket, refusal),
+    };
+  }
+}

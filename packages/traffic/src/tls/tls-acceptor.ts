@@ -1,0 +1,159 @@
+import type { Socket } from 'node:net';
+import { createServer, type Server, type TLSSocket, type TlsOptions } from 'node:tls';
+import type { Clock, Timer } from '@lictor/protocol';
+import { type ClientHello, NOT_TLS, peekClientHello } from './client-hello.ts';
+
+/** A connection that has ended before its handshake was complete. Its socket is closed already. */
+export interface HandshakeFailure {
+  /**
+   * - `limit`: too many handshakes are unfinished
+   * - `hung-up`: the client has left, as TCP health checks do
+   * - `failed`: the handshake has failed or has taken too long
+   */
+  readonly kind: 'limit' | 'hung-up' | 'failed';
+  readonly reason: string;
+  readonly from: { readonly host: string; readonly port: number };
+}
+
+export interface TlsAcceptorDeps {
+  readonly clock: Clock;
+  /** The time for a whole handshake, from the connection's first moment. */
+  timeoutMs(): number;
+  onFailure(failure: HandshakeFailure): void;
+}
+
+/** What to do with one connection. */
+export interface HandshakePlan {
+  /** Returns the settings for a client, or the reason to refuse it. Equal settings should be the same object, which gets one TLS server. */
+  choose(hello: ClientHello): TlsOptions | string;
+  /** Takes over the TLS socket, which ignores errors and does not allow half-closes yet. */
+  onSecure(socket: TLSSocket, hello: ClientHello): void;
+  /** Without it a client that does not begin with a TLS handshake is refused. */
+  readonly plaintext?: PlaintextPlan | undefined;
+}
+
+export interface PlaintextPlan {
+  /** A client that is silent for this long counts as one without TLS, because in protocols such as MySQL's the server speaks first. */
+  readonly silenceMs: number | undefined;
+  /** Takes over the paused socket, or returns false to refuse it. */
+  accept(): boolean;
+}
+
+interface Unfinished {
+  readonly socket: Socket;
+  readonly from: HandshakeFailure['from'];
+  readonly timers: Timer[];
+  onSecure?: (socket: TLSSocket) => void;
+}
+
+/** This limit and the timeout bound the memory that unauthenticated clients can use. */
+const MAX_HANDSHAKES = 1024;
+/** Node's longest timer, 24 days. It switches off Node's own timeout, which follows neither the clock nor the configuration. */
+const NO_TIMEOUT_MS = 2 ** 31 - 1;
+
+/**
+ * The one place where sidecars, gateways and programs accept TLS. It reads the ClientHello before OpenSSL does, because Node cannot choose a
+ * certificate of another key type, nor ignore an ALPN offer, once the handshake has begun.
+ */
+export class TlsAcceptor {
+  readonly #deps: TlsAcceptorDeps;
+  /** These servers never listen: they only perform handshakes. */
+  readonly #servers = new WeakMap<TlsOptions, Server>();
+  /** By `connectionKey`, because the events of TLS name the TLS socket and not the TCP one. */
+  readonly #unfinished = new Map<string, Unfinished>();
+
+  constructor(deps: TlsAcceptorDeps) {
+    this.#deps = deps;
+  }
+
+  accept(socket: Socket, plan: HandshakePlan): void {
+    const { clock } = this.#deps;
+    const key = connectionKey(socket);
+    const handshake: Unfinished = { socket, from: { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 }, timers: [] };
+    const fail = (kind: HandshakeFailure['kind'], reason: string): void => this.#fail(key, handshake, kind, reason);
+    socket.on('error', () => undefined);
+    // A client that has reset the connection has no address any more, so the key would not tell it from others.
+    if (handshake.from.port === 0) return void socket.destroy();
+    const isFull = this.#unfinished.size >= MAX_HANDSHAKES;
+    this.#unfinished.set(key, handshake);
+    if (isFull) return fail('limit', `${MAX_HANDSHAKES} handshakes are unfinished`);
+    // The TLS socket copies this setting. A client that closes its half during the handshake has gone.
+    socket.allowHalfOpen = false;
+    socket.setNoDelay().once('close', () => fail('hung-up', 'the client has hung up during the TLS handshake'));
+    const timeoutMs = this.#deps.timeoutMs();
+    handshake.timers.push(clock.setTimer(timeoutMs, () => fail('failed', `no handshake within ${timeoutMs} ms`)));
+
+    const serveWithoutTls = (): void => {
+      if (plan.plaintext?.accept() === true) this.#finish(key, handshake);
+      else fail('failed', NOT_TLS);
+    };
+    const stopPeeking = peekClientHello(socket, (hello) => {
+      if ('error' in hello) return hello.error === NOT_TLS ? serveWithoutTls() : fail('failed', hello.error);
+      const options = plan.choose(hello);
+      if (typeof options === 'string') return fail('failed', options);
+      handshake.onSecure = (secure) => plan.onSecure(secure, hello);
+      try {
+        this.#serverOf(options).emit('connection', socket);
+      } catch (error) {
+        fail('failed', (error as Error).message);
+      }
+    });
+    const silenceMs = plan.plaintext?.silenceMs;
+    if (silenceMs === undefined) return;
+    const onSilence = (): void => {
+      if (socket.bytesRead > 0) return;
+      stopPeeking();
+      serveWithoutTls();
+    };
+    handshake.timers.push(clock.setTimer(silenceMs, onSilence));
+  }
+
+  /** Closes the connections whose handshakes are unfinished. */
+  abortHandshakes(): void {
+    for (const [key, handshake] of this.#unfinished) if (this.#finish(key, handshake)) handshake.socket.destroy();
+  }
+
+  #serverOf(options: TlsOptions): Server {
+    let server = this.#servers.get(options);
+    if (server !== undefined) return server;
+    server = createServer({ ...options, handshakeTimeout: NO_TIMEOUT_MS });
+    server.on('secureConnection', (socket) => this.#onSecure(socket));
+    server.on('tlsClientError', (error, socket) => this.#onError(error, socket));
+    this.#servers.set(options, server);
+    return server;
+  }
+
+  #onSecure(socket: TLSSocket): void {
+    socket.on('error', () => undefined);
+    const key = connectionKey(socket);
+    const handshake = this.#unfinished.get(key);
+    if (handshake?.onSecure === undefined) return void socket.destroy();
+    this.#finish(key, handshake);
+    handshake.onSecure(socket);
+  }
+
+  #onError(error: Error, socket: TLSSocket): void {
+    const key = connectionKey(socket);
+    const handshake = this.#unfinished.get(key);
+    socket.on('error', () => undefined).destroy();
+    if (handshake === undefined) return;
+    this.#fail(key, handshake, 'code' in error && error.code === 'ECONNRESET' ? 'hung-up' : 'failed', error.message);
+  }
+
+  #fail(key: string, handshake: Unfinished, kind: HandshakeFailure['kind'], reason: string): void {
+    if (!this.#finish(key, handshake)) return;
+    handshake.socket.destroy();
+    this.#deps.onFailure({ kind, reason, from: handshake.from });
+  }
+
+  /** Returns false when the handshake had ended before. */
+  #finish(key: string, handshake: Unfinished): boolean {
+    for (const timer of handshake.timers.splice(0)) timer.cancel();
+    return this.#unfinished.get(key) === handshake && this.#unfinished.delete(key);
+  }
+}
+
+/** Identifies a TCP connection by its addresses, which are all that the events of TLS and the calls of gRPC tell of it. */
+export function connectionKey(ends: Partial<Record<'localAddress' | 'remoteAddress' | 'remotePort', string | number | undefined>>): string {
+  return `${ends.localAddress} ${ends.remoteAddress} ${ends.remotePort}`;
+}
