@@ -107,6 +107,14 @@ export class AgentApi {
     await this.#put(['reload'], options);
   }
 
+  /** Reloads as `reload` does, and returns the changed keys of the configuration that need a restart. Consul's agents report none. */
+  async reloadAndReport(options: WriteOptions = {}): Promise<{ readonly ignoredKeys: readonly string[] }> {
+    const response = await this.#http.stream('PUT', apiPath('agent', 'reload'), options);
+    (await this.#http.expectOk(response)).resume();
+    const keys = response.header('x-lictor-ignored-keys');
+    return { ignoredKeys: keys ? keys.split(', ') : [] };
+  }
+
   /** Sets one of the agent's tokens. An empty secret removes it. */
   async setToken(kind: AgentTokenKind, secretId: string, options: WriteOptions = {}): Promise<void> {
     await this.#put(['token', kind], options, {}, { Token: secretId });
