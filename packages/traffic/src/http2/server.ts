@@ -1,4 +1,4 @@
-import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
+import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream, ServerOptions } from 'node:http2';
 import type { Duplex } from 'node:stream';
 import type { Clock, Timer } from '@lictor/protocol';
 import {
@@ -14,7 +14,7 @@ import { removeHeader } from '../http/headers.ts';
 import { type LocalReply, replyLocally } from '../http/local-reply.ts';
 import { decodeFields, sizeOf } from './fields.ts';
 import { ServerExchange } from './server-exchange.ts';
-import { SESSION_OPTIONS, startSession, watchClosingSession } from './session.ts';
+import { MAX_STREAMS, SESSION_OPTIONS, startSession, watchClosingSession } from './session.ts';
 import { ignoreError, isOpen } from './stream.ts';
 import type { ReceiveWindows } from './windows.ts';
 import { Wire } from './wire.ts';
@@ -25,6 +25,8 @@ export interface Http2ServerOptions {
   readonly idleTimeoutMs?: number;
   /** Limits the names and values of a request's headers together. The default is 96 KiB. */
   readonly maxHeaderBytes?: HeaderLimit | undefined;
+  /** How many requests the client may have in progress at a time. The default is 1,024, and `Infinity` means no limit. */
+  readonly maxStreams?: number;
   /** What has been read from the socket already. */
   readonly firstBytes?: Buffer;
 }
@@ -40,7 +42,9 @@ const SHUTDOWN_NOTICE = Buffer.from([0, 0, 8, 7, 0, 0, 0, 0, 0, 0x7f, 0xff, 0xff
 /** How long a client has to close a drained connection after its last response. */
 const CLOSE_TIMEOUT_MS = 15_000;
 /** Limits rapid resets (CVE-2023-44487). The rate is per second, and above Node's, since a sidecar passes on the cancellations of many clients. */
-const SERVER_OPTIONS = { ...SESSION_OPTIONS, streamResetBurst: 2048, streamResetRate: 512 };
+const RESET_LIMITS = { streamResetBurst: 2048, streamResetRate: 512 };
+/** Stream ids have 31 bits, so no connection reaches this number of streams. */
+const UNLIMITED_STREAMS = 2 ** 31 - 1;
 const CANCELLED: HttpFailure = { kind: 'cancelled', reason: 'the client has reset the stream or closed the connection' };
 
 /** Serves HTTP/2 on a connection whose client begins with the preface. */
@@ -70,7 +74,7 @@ class ServerConnection implements ServedConnection {
     this.#idleTimeoutMs = options.idleTimeoutMs ?? DEFAULT_IDLE_TIMEOUT_MS;
     this.#maxHeaderBytes = options.maxHeaderBytes;
     this.#wire = new Wire(socket, options.firstBytes);
-    this.#session = process.getBuiltinModule('node:http2').performServerHandshake(this.#wire, SERVER_OPTIONS);
+    this.#session = process.getBuiltinModule('node:http2').performServerHandshake(this.#wire, sessionOptionsOf(options));
     this.#session.on('error', ignoreError);
     this.#session.on('stream', (stream, head, _flags, fields) => this.#accept(stream, head, fields));
     socket.once('close', () => {
@@ -152,6 +156,11 @@ class ServerConnection implements ServedConnection {
       this.#idleTimer = this.#clock.setTimer(CLOSE_TIMEOUT_MS, () => this.#socket.destroy());
     else if (this.#idleTimeoutMs > 0) this.#idleTimer = this.#clock.setTimer(this.#idleTimeoutMs, () => this.drain());
   }
+}
+
+function sessionOptionsOf({ maxStreams = MAX_STREAMS }: Http2ServerOptions): ServerOptions {
+  const settings = { ...SESSION_OPTIONS.settings, maxConcurrentStreams: Math.min(maxStreams, UNLIMITED_STREAMS) };
+  return { ...SESSION_OPTIONS, ...RESET_LIMITS, settings };
 }
 
 /** Finds what nghttp2 lets through and no handler should see. */

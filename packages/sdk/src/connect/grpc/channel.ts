@@ -163,7 +163,8 @@ class MeshCredentials extends grpc.ChannelCredentials {
   async #connect(socket: Socket): Promise<grpc.experimental.SecureConnectResult> {
     const { membership, name, loopback } = this.#destination;
     const handler = withFailureStatus((await membership.resolve(name, undefined, true)).handle);
-    loopback.claim(socket, (accepted) => serveHttp2(accepted, HTTP2_ONLY_CALLER, handler, { clock: membership.clock, idleTimeoutMs: 0 }));
+    const options = { clock: membership.clock, idleTimeoutMs: 0, maxStreams: Infinity };
+    loopback.claim(socket, (accepted) => serveHttp2(accepted, HTTP2_ONLY_CALLER, handler, options));
     return { socket, secure: true };
   }
 }

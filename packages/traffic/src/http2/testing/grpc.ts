@@ -8,8 +8,8 @@ const CHAT = '/test/Chat';
 const encode = (message: string): Buffer => Buffer.from(message);
 
 /** Serves one method that streams texts in both directions, until the test ends. Returns the port. */
-export function serveChat(handler: ChatHandler): Promise<number> {
-  const server = new grpc.Server();
+export function serveChat(handler: ChatHandler, options: grpc.ServerOptions = {}): Promise<number> {
+  const server = new grpc.Server(options);
   server.register(CHAT, handler, encode, String, 'bidi');
   onTestFinished(() => server.forceShutdown());
   return promisify(server.bindAsync.bind(server))('127.0.0.1:0', grpc.ServerCredentials.createInsecure());
