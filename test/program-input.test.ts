@@ -18,6 +18,10 @@ describe('an agent', () => {
     expect(await send('PUT', 'catalog/deregister', { Node: 'a', token: 'x' })).toBe(200);
     expect(await send('POST', 'discovery-chain/web', { Token: '' })).toBe(200);
     expect(await send('PUT', 'catalog/deregister', { Node: 'a', Tokens: '' })).toBe(400);
+    expect(await send('PUT', 'catalog/deregister', { Node: 'a', PeerName: '' })).toBe(200);
+    expect(await send('PUT', 'catalog/deregister', { Node: 'a', PeerName: 'west' })).toBe(400);
+    const readOptions = { AllowStale: false, MaxQueryTime: 0, Filter: '', NodeMetaFilters: null, Source: { Node: '' } };
+    expect(await send('PUT', 'internal/service-virtual-ip', { Service: 'web', ManualVIPs: [], ...readOptions })).toBe(200);
   }, 60_000);
 
   it.skipIf(!hasIpv6)(

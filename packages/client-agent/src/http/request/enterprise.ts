@@ -1,6 +1,9 @@
 import type { ApiRequest } from './api-request.ts';
 import { badRequest } from '../errors.ts';
 
+/** The fields of Consul Enterprise in a body. Clients that are written for both editions send them empty. */
+export const ENTERPRISE_KEYS = ['Namespace', 'Partition'] as const;
+
 /** Refuses namespaces and partitions, which are Enterprise features, with the text of Consul's open edition. */
 export function refuseNamespace(request: ApiRequest): void {
   if (request.header('x-consul-namespace') !== '')

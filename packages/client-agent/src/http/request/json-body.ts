@@ -17,6 +17,8 @@ export interface JsonBodyOptions {
   readonly goStruct?: string;
   /** Keys that Consul accepts and this schema ignores, in any case. */
   readonly ignoredKeys?: readonly string[];
+  /** Keys that this schema lacks and that are accepted only while they are empty or null, because a value would change the meaning. */
+  readonly emptyKeys?: readonly string[];
   /** Accepts unknown keys, which Consul's strict decoder refuses. */
   readonly allowUnknownKeys?: boolean;
   /** Makes the endpoint's error from Go's text; by default 400 `Request decode failed: …`. */
@@ -69,13 +71,29 @@ export function decodeJson<T>(value: unknown, as: schema.Schema<T>, options: Jso
     return decode(as, value, options.allowUnknownKeys ? {} : { unknownKeys: 'error' });
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    const unknownKey = error.unknownKeys
-      .map(lastSegment)
-      .find((key) => !options.ignoredKeys?.some((each) => foldKey(each) === foldKey(key)));
-    if (unknownKey !== undefined) throw fail(`json: unknown field ${JSON.stringify(unknownKey)}`);
-    if (error.unknownKeys.length > 0) return decodeJson(value, as, { ...options, allowUnknownKeys: true }, fail);
-    throw fail(inGoWords(error, options));
+    if (error.unknownKeys.length === 0) throw fail(inGoWords(error, options));
+    const { emptyKeys, ...others } = options;
+    if (emptyKeys === undefined) {
+      const unknownKey = error.unknownKeys.map(lastSegment).find((key) => !includesKey(options.ignoredKeys ?? [], key));
+      if (unknownKey !== undefined) throw fail(`json: unknown field ${JSON.stringify(unknownKey)}`);
+    } else {
+      // The copy serves only to find other unknown keys. Maps of the user, such as `Meta`, must keep their empty values.
+      decodeJson(withoutEmpty(value, emptyKeys), as, others, fail);
+    }
+    return decodeJson(value, as, { ...others, allowUnknownKeys: true }, fail);
   }
+}
+
+function includesKey(keys: readonly string[], key: string): boolean {
+  return keys.some((each) => foldKey(each) === foldKey(key));
+}
+
+/** Returns a copy that lacks the keys at any depth where their value is empty or null. */
+function withoutEmpty(value: unknown, keys: readonly string[]): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map((item) => withoutEmpty(item, keys));
+  const kept = Object.entries(value).filter(([key, item]) => !((item === '' || item === null) && includesKey(keys, key)));
+  return Object.fromEntries(kept.map(([key, item]) => [key, withoutEmpty(item, keys)]));
 }
 
 export function decodeFailed(reason: string): LictorError {

@@ -68,7 +68,9 @@ async function register(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 
 async function deregister(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
-  const body = await readJsonBody(request, deregisterRequest, { goStruct: 'DeregisterRequest', ignoredKeys: ['Address', 'Token'] });
+  // A peer's name must not be ignored, because the request would then remove the local node of the same name.
+  const options = { goStruct: 'DeregisterRequest', ignoredKeys: ['Address', 'Token'], emptyKeys: ['PeerName'] };
+  const body = await readJsonBody(request, deregisterRequest, options);
   const datacenter = body.Datacenter || request.datacenter;
   await write('Catalog.Deregister', { ...body, Datacenter: datacenter }, request, deps, { token: request.token, datacenter });
   return TRUE_REPLY;

@@ -12,6 +12,7 @@ import { ReplyHeadersError } from '../errors.ts';
 import { encodeJson } from '../reply/encode-json.ts';
 import { catalogMetaHeaders, EMPTY_REPLY, jsonReply, type Reply } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
+import { ENTERPRISE_KEYS } from '../request/enterprise.ts';
 import { decodeFailed, decodeJson, parseJson, readJsonBody, readJsonBytes } from '../request/json-body.ts';
 import { parseReadParameters, readOptions, toCallOptions } from '../request/read-options.ts';
 import { parseGoBoolean } from '../request/strconv.ts';
@@ -29,7 +30,7 @@ export const preparedQueryRoutes = [
   { method: 'DELETE', path: '/v1/query/', acl: acl.server('query', 'write'), methodsOf, handle: remove },
 ] as const satisfies readonly Route[];
 
-const BODY = { goStruct: 'PreparedQuery', goType: 'structs.PreparedQuery' } as const;
+const BODY = { goStruct: 'PreparedQuery', goType: 'structs.PreparedQuery', emptyKeys: ENTERPRISE_KEYS } as const;
 const MAX_INT64 = 2n ** 63n - 1n;
 
 async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {

@@ -3,7 +3,7 @@ import type { ApiDeps } from '../deps.ts';
 import { encodeJson } from '../reply/encode-json.ts';
 import { jsonReply, type Reply } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
-import { refuseNamespace } from '../request/enterprise.ts';
+import { ENTERPRISE_KEYS, refuseNamespace } from '../request/enterprise.ts';
 import { readJsonBody } from '../request/json-body.ts';
 import { write } from '../request/write.ts';
 import { acl, type Route } from '../routing/route.ts';
@@ -15,10 +15,29 @@ export const serviceVirtualIpRoutes = [
 
 const { object, string, list } = schema;
 const assignment = object({ Service: string(), ManualVIPs: list(string()), Datacenter: string() });
+/** Consul's type for this write includes the options of a read, which have no effect. */
+const IGNORED_KEYS = [
+  'Token',
+  'NodeMetaFilters',
+  'Source',
+  'PeerName',
+  'MinQueryIndex',
+  'MaxQueryTime',
+  'AllowStale',
+  'RequireConsistent',
+  'UseCache',
+  'MaxStaleDuration',
+  'MaxAge',
+  'MustRevalidate',
+  'StaleIfError',
+  'Filter',
+  'AllowNotModifiedResponse',
+];
+const BODY = { goStruct: 'AssignServiceManualVIPsRequest', ignoredKeys: IGNORED_KEYS, emptyKeys: ENTERPRISE_KEYS };
 
 async function assign(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
-  const body = await readJsonBody(request, assignment, { goStruct: 'AssignServiceManualVIPsRequest', ignoredKeys: ['Token'] });
+  const body = await readJsonBody(request, assignment, BODY);
   const value = await write('Catalog.AssignManualIps', { service: body.Service, addresses: body.ManualVIPs }, request, deps, {
     token: request.token,
     datacenter: body.Datacenter || request.config.datacenter,

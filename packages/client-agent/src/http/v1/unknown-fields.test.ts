@@ -48,6 +48,22 @@ describe('unknown fields', () => {
   });
 });
 
+describe('the fields of Consul Enterprise in a prepared query', () => {
+  const create = (Service: object) => api.request('/v1/query', { method: 'POST', body: JSON.stringify({ Service }) });
+
+  it('are accepted while they are empty, and equal keys of metadata stay', async () => {
+    api.server.handlers = { 'PreparedQuery.Create': () => writeReply('id') };
+    const Failover = { Targets: [{ Peer: 'west', namespace: '', Partition: null }] };
+    expect((await create({ Service: 'web', Namespace: '', Failover, NodeMeta: { Namespace: '', Partition: 'a' } })).status).toBe(200);
+    expect(JSON.stringify(api.server.calls)).toContain('"NodeMeta":{"Namespace":"","Partition":"a"}');
+  });
+
+  it('are refused with a value', async () => {
+    const response = await create({ Service: 'web', Namespace: '', Partition: 'a' });
+    expect([response.status, await response.text()]).toEqual([400, 'Request decode failed: json: unknown field "Partition"']);
+  });
+});
+
 describe('a number for a duration', () => {
   it('means nanoseconds, as Go’s client sends them', async () => {
     const definition = { HTTP: 'http://x', Interval: 10_000_000_000 };

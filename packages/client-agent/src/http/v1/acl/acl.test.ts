@@ -39,6 +39,7 @@ describe('/v1/acl', () => {
   it.each([
     ['PUT /v1/acl/bootstrap', '{', 'Request decoding failed: unexpected EOF'],
     ['PUT /v1/acl/token', '{"Polices":[]}', 'Token decoding failed: json: unknown field "Polices"'],
+    ['PUT /v1/acl/token', '{"Partition":"","Namespace":"a"}', 'Token decoding failed: json: unknown field "Namespace"'],
     ['PUT /v1/acl/token/a', '{"AccessorID":"b"}', 'Token Accessor ID in URL and payload do not match'],
     ['PUT /v1/acl/policy', '{"ID":"b"}', 'Cannot specify the ID when creating a new policy'],
     ['PUT /v1/acl/role/a', '{"ID":"b"}', 'Role ID in URL and payload do not match'],
@@ -55,6 +56,19 @@ describe('/v1/acl', () => {
     const { ask, calls } = await start();
     expect(await ask(request, body)).toContain(`400 ${error}`);
     expect(calls).toEqual([]);
+  });
+
+  it.each([
+    'PUT /v1/acl/token',
+    'PUT /v1/acl/policy',
+    'PUT /v1/acl/role',
+    'PUT /v1/acl/auth-method',
+    'PUT /v1/acl/binding-rule',
+    'POST /v1/acl/login',
+  ])('passes on %s with an empty namespace and partition', async (request) => {
+    const { ask, calls } = await start();
+    await ask(request, '{"Namespace":"","Partition":""}');
+    expect(calls).toHaveLength(1);
   });
 
   it('translates legacy rules', async () => {

@@ -2,6 +2,7 @@ import { LictorError, type ReadMethod, type RpcReply, type RpcRequest, type sche
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
+import { ENTERPRISE_KEYS } from '../../request/enterprise.ts';
 import { readJsonBody } from '../../request/json-body.ts';
 import { readOptions } from '../../request/read-options.ts';
 import { withFailedMeta } from '../read.ts';
@@ -23,7 +24,7 @@ export function readAclBody<T>(
   failure = 'Failed to decode request body',
   ignoredKeys: readonly string[] = [],
 ): Promise<T> {
-  return readJsonBody(request, as, { ignoredKeys, fail: (reason) => badRequest(`${failure}: ${reason}`) });
+  return readJsonBody(request, as, { ignoredKeys, emptyKeys: ENTERPRISE_KEYS, fail: (reason) => badRequest(`${failure}: ${reason}`) });
 }
 
 /** The id or name at the end of the path. */
