@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { destinationServerName, isHttpLike } from '@lictor/mesh';
-import { type AllowedUpstream, isSameName, upstreamId } from '@lictor/protocol';
+import { type AllowedUpstream, isSameName, joinHostPort, upstreamId } from '@lictor/protocol';
 import type { Listener, NetworkFilter } from '../../proto/index.ts';
 import { addRoutes, forAllHosts, httpManager, tcpProxy } from '../listeners.ts';
 import type { ResourceSet } from '../resource-set.ts';
@@ -23,7 +23,7 @@ interface Destination {
 
 export function findDestinations(set: ResourceSet): readonly Destination[] {
   const all = (set.snapshot.Sidecar?.Destinations ?? []).flatMap((allowed) => destinationsOf(set, allowed));
-  return [...Map.groupBy(all, ({ host, port }) => `${host}:${port}`)].map(([address, [first, second]]) => {
+  return [...Map.groupBy(all, ({ host, port }) => joinHostPort(host, port))].map(([address, [first, second]]) => {
     if (second !== undefined) second.upstream.warn(`${address} is already a destination of ${first!.upstream.name}`);
     return first!;
   });
