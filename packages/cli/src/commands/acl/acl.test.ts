@@ -89,7 +89,7 @@ describe('acl policy', () => {
   });
 
   it('names the file and line of a mistake', async () => {
-    save('web.hcl', `${RULES}servce "web" { policy = "read" }`);
+    save('web.hcl', `${RULES}servce "web" { policy = "deny" }`);
     await expect(acl('policy create -name bad -rules @web.hcl')).rejects.toThrow(/web\.hcl:2.*did you mean service/);
   });
 });
@@ -296,5 +296,30 @@ describe('a mistake in the command line', () => {
     ['explain self key', 'needs a NAME'],
   ])('acl %s fails with: %s', async (line, message) => {
     expect(await lictor(`acl ${line}`)).toEqual({ exitCode: 1, stdout: '', stderr: expect.stringContaining(message) });
+  });
+});
+
+describe('a policy with a skipped part', () => {
+  const rules = 'key "a" { policy = "read" intention = "read" }';
+  const warning = 'Rules:1:27: unknown key "intention": expected one of policy (skipped)';
+  const api = async (path: string, body?: object): Promise<Record<string, unknown>> => {
+    const write = body && { method: 'PUT', body: JSON.stringify(body) };
+    const response = await fetch(`http://${agent.address}/v1/acl/${path}`, { ...write, headers: { 'x-consul-token': MANAGEMENT } });
+    return (await response.json()) as Record<string, unknown>;
+  };
+
+  it('has Warnings in the answers of the API, which a client may send back', async () => {
+    const created = await api('policy', { Name: 'stray-api', Rules: rules });
+    const path = `policy/${String(created['ID'])}`;
+    for (const answer of [created, await api(path), await api('policy/name/stray-api')])
+      expect(answer).toMatchObject({ Rules: rules, Warnings: [warning] });
+    expect(Object.keys(await api(path, { ...created, Rules: RULES }))).not.toContain('Warnings');
+  });
+
+  it('makes the commands warn on standard error', async () => {
+    for (const line of ['create -rules -', 'read', 'update -description new']) {
+      const result = await lictor(`acl policy ${line} -name stray-cli`, rules);
+      expect(result, line).toMatchObject({ exitCode: 0, stdout: expect.stringContaining(rules), stderr: `Warning: ${warning}\n` });
+    }
   });
 });

@@ -135,6 +135,20 @@ describe('lictor agent', () => {
     await agent.ended;
   });
 
+  it('names the keys that a reload ignores, in a header and in the output of the command', async () => {
+    const agent = await start('-dev', `-config-dir=${folder}`);
+    const reload = (): Promise<RunResult> => run('reload', { agent: new URL(agent.address).host });
+    const stdout = 'Configuration reload triggered\n';
+    expect(await reload()).toMatchObject({ exitCode: 0, stdout, stderr: '' });
+    writeFileSync(join(folder, 'a.hcl'), 'log_level = "warn" domain = "mesh" performance { grpc_keepalive_interval = "1s" }');
+    const keys = 'domain, performance.grpc_keepalive_interval';
+    const response = await fetch(`${agent.address}/v1/agent/reload`, { method: 'PUT' });
+    expect([response.headers.get('x-lictor-ignored-keys'), await response.text()]).toEqual([keys, '']);
+    expect(await reload()).toMatchObject({ exitCode: 0, stdout, stderr: `These changes take effect after a restart only: ${keys}\n` });
+    agent.signal('SIGTERM');
+    await agent.ended;
+  });
+
   it('serves a renewed certificate by itself with -auto-reload-config', async () => {
     const nowMs = systemClock.now();
     const ca = await createTestCa({ nowMs: nowMs - 60_000 });

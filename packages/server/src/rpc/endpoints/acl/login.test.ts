@@ -19,12 +19,13 @@ async function setUp(method: object = {}) {
   const setMethod = async (body: object) =>
     (await port.call('ACL.AuthMethodSet', decode(aclAuthMethod, { ...METHOD, ...body }), ROOT)).value;
   await setMethod(method);
+  const sign = (sub: string): string => signer.sign({ sub, iat: clock.now() / 1000 });
   return {
     port,
+    sign,
     setMethod,
     setRule: async (body: object = {}) => (await port.call('ACL.BindingRuleSet', decode(aclBindingRule, { ...RULE, ...body }), ROOT)).value,
-    login: async (sub = 'Web', Meta = {}) =>
-      (await port.call('ACL.Login', { AuthMethod: 'ci', BearerToken: signer.sign({ sub, iat: clock.now() / 1000 }), Meta }, {})).value,
+    login: async (sub = 'Web', Meta = {}) => (await port.call('ACL.Login', { AuthMethod: 'ci', BearerToken: sign(sub), Meta }, {})).value,
   };
 }
 
@@ -48,6 +49,13 @@ describe('a login', () => {
       TemplatedPolicies: [{ TemplateVariables: { name: 'n-web' } }],
     });
     expect(Date.parse(token.ExpirationTime) - Date.parse(token.CreateTime)).toBe(300_000);
+  });
+
+  it.each(['\n', '\r\n', ' '])('ignores %j around the bearer token', async (space) => {
+    const { port, setRule, sign } = await setUp();
+    await setRule();
+    const { value } = await port.call('ACL.Login', { AuthMethod: 'ci', BearerToken: `${space}${sign('web')}${space}`, Meta: {} }, {});
+    expect(value.ServiceIdentities).toMatchObject([{ ServiceName: 'web' }]);
   });
 
   it('is refused without a grant, and with too much metadata', async () => {

@@ -1,5 +1,5 @@
 import { GLOBAL_MANAGEMENT_POLICY_ID, GLOBAL_READ_ONLY_POLICY_ID } from '@lictor/protocol';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { aclCaller, TEST_ACL_CONFIG } from '../../../testing/acl.ts';
 import { createTestServer, type TestServer } from '../../../testing/server.ts';
 
@@ -32,6 +32,15 @@ describe('policies', () => {
     ['the limit is 524288', { Rules: ' '.repeat(524_289) }],
   ])('are refused with: %s', async (message, body) => {
     await expect(admin.setPolicy({ Name: 'p', ...body })).rejects.toThrow(message);
+  });
+
+  it('may have skipped parts only when all servers tolerate them', async () => {
+    const body = { Name: 'p', Rules: 'key "a" { policy = "read" } kv "b" { policy = "write" }' };
+    const older = await createTestServer({ acl: TEST_ACL_CONFIG, connectEnabled: false, featureLevel: 3 });
+    onTestFinished(() => older.stop());
+    await expect(aclCaller(older).setPolicy(body)).rejects.toThrow(/once all servers run .* unknown key "kv"/);
+    expect(await aclCaller(older).setPolicy({ Name: 'p', Rules: 'key "a" { policy = "read" }' })).toMatchObject({ Name: 'p' });
+    expect(await admin.setPolicy(body)).toMatchObject(body);
   });
 
   it('have unique names and stay deleted under concurrent requests', async () => {
