@@ -39,6 +39,11 @@ const SETS: readonly Rules[] = [
     DefaultAllow: true,
     Intentions: [decode(intention, { SourceName: 'web', DestinationName: 'api', Permissions: alternating })],
   },
+  ...[{ PathExact: '/' }, { PathRegex: '/[a-z]?' }].map((HTTP) => ({
+    Protocol: 'http' as const,
+    DefaultAllow: true,
+    Intentions: [decode(intention, { SourceName: 'web', DestinationName: 'api', Permissions: [{ Action: 'deny', HTTP }] })],
+  })),
   ...fc.sample(ruleSets, { seed, numRuns: 150 }),
 ];
 
@@ -262,6 +267,11 @@ describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of ma
     expect(await claim('gateway', `${relayed('east', 'web')};URI=${uriIn('west', 'web')}`)).toBeUndefined();
     expect(await claim('gateway', `${relayed('east', 'web')},${relayed('west', 'web')}`)).toBeUndefined();
     expect(await send(SETS.length + 1, get('gateway'))).toBeUndefined();
+  });
+
+  it.each([2, 3])('takes a path of only slashes for the root, in the set %i', async (set) => {
+    const targets = ['/', '//', '///', '//.', '//ab'];
+    expect(await Promise.all(targets.map((target) => send(set, get('web', target))))).toEqual([...Array(4).fill(undefined), '/ab']);
   });
 
   it('follows 200 permissions in their order, and lets harmless escapes pass', async () => {

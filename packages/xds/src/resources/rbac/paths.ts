@@ -1,4 +1,4 @@
-import { spellRulePath } from '@lictor/mesh';
+import { compileRegex, spellRulePath } from '@lictor/mesh';
 import type { IntentionHttpPermission } from '@lictor/protocol';
 import { allOf, anyOf, type Condition, escapePattern, not } from './condition.ts';
 
@@ -34,7 +34,20 @@ const HAS_NEEDLESS_ESCAPE = pathMatches(`(?i).*%(?:2[de]|3[0-9]|[46][1-9a-f]|5[0
 /** An escape of one of `!$&'()*+,:=@`, which the canonical form spells out. */
 const HAS_ESCAPED_DELIMITER = pathMatches('(?i).*%(?:2[146-9a-c]|3[ad]|40).*');
 
-export function pathCondition(
+/** Where Envoy merges slashes, it turns a path of only slashes into two of them. That is a spelling of the root. */
+const IS_DOUBLED_ROOT = pathMatches('//');
+
+export function pathCondition(permission: IntentionHttpPermission, isDenial: boolean, keepsEscapedSlashes: boolean): Condition {
+  const matches = mergedPathCondition(permission, isDenial, keepsEscapedSlashes);
+  if (permission.PathExact === '/') return anyOf(matches, IS_DOUBLED_ROOT);
+  if (permission.PathRegex === '') return matches;
+  const regex = compileRegex(permission.PathRegex);
+  const matchesRoot = regex.matchesWhole('/');
+  if (matchesRoot === regex.matchesWhole('//')) return matches;
+  return matchesRoot ? anyOf(matches, IS_DOUBLED_ROOT) : allOf(matches, not(IS_DOUBLED_ROOT));
+}
+
+function mergedPathCondition(
   { PathExact, PathPrefix, PathRegex }: IntentionHttpPermission,
   isDenial: boolean,
   keepsEscapedSlashes: boolean,
