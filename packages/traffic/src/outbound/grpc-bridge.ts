@@ -11,6 +11,7 @@ const GRPC_CONTENT_TYPE = /^application\/grpc(?:\+|$)/;
 /**
  * Lets clients of HTTP/1.1, which seldom read trailers, make unary gRPC calls, as Envoy's filter `grpc_http1_bridge` does. The response is held
  * back until its trailers arrive. Their `grpc-status` and `grpc-message` become headers, and a call that has failed gets the status 503.
+ * A response that consists only of headers passes unchanged.
  */
 export const grpcBridge: HttpLayer = (next) => (request, response) => {
   // A program that calls through the SDK has no connection of HTTP/1.1, and gets the trailers themselves.
@@ -36,7 +37,7 @@ class BridgedResponse implements ResponseSink {
 
   head(status: number, headers: HeaderList, hasBody: boolean): void {
     if (hasBody) this.#held = { status, headers, body: new BodyBuffer() };
-    else this.#response.head(hasFailed(headers) ? 503 : status, headers, false);
+    else this.#response.head(status, headers, false);
   }
 
   write(chunk: Buffer): boolean {
@@ -58,7 +59,8 @@ class BridgedResponse implements ResponseSink {
       if (value !== undefined) setHeader(headers, name, value);
     }
     if (this.#request.method !== 'HEAD') setHeader(headers, 'content-length', String(body.size));
-    this.#response.head(hasFailed(trailers) ? 503 : status, headers, true);
+    const hasFailed = (getHeader(trailers, 'grpc-status') ?? '0') !== '0';
+    this.#response.head(hasFailed ? 503 : status, headers, true);
     body.end(undefined);
     body.replay(this.#response);
   }
@@ -71,8 +73,4 @@ class BridgedResponse implements ResponseSink {
     this.#held = undefined;
     this.#response.abort(failure);
   }
-}
-
-function hasFailed(fields: HeaderList): boolean {
-  return (getHeader(fields, 'grpc-status') ?? '0') !== '0';
 }

@@ -210,7 +210,16 @@ describe('the bridge for gRPC over HTTP/1.1', () => {
   });
 
   it('holds at most 1 MiB back', () => {
-    expect(answered({}, 'x'.repeat(2 ** 20 + 1), ['grpc-status', '0'])).toMatchObject({ status: 503, body: '', hasEnded: true });
+    const call = answered({}, 'x'.repeat(2 ** 20 + 1), ['grpc-status', '0']);
+    expect(call).toMatchObject({ body: '', hasEnded: true });
+    expect(call.headers.slice(2, 4)).toEqual(['grpc-status', '14']);
+  });
+
+  it('keeps the status of a failure that has only headers, as Envoy does', () => {
+    const mesh = new Harness({ protocol: 'grpc' }, () => 'hold');
+    const call = mesh.call({ method: 'POST', headers: ['content-type', 'application/grpc'], caller });
+    mesh.last.response.head(200, ['grpc-status', '7'], false);
+    expect(call).toMatchObject({ status: 200, headers: ['grpc-status', '7'] });
   });
 });
 
