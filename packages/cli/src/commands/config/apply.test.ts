@@ -91,3 +91,10 @@ it('intention explain shows where the chain leads a request', async () => {
   route 0  10%  api.default.default.dc1
 What goes to api is decided`);
 });
+
+it('intention explain routes a path as it is sent', async () => {
+  const { lictor } = await start();
+  await lictor('config apply -f .');
+  expect(await lictor('intention explain -path /api/../x app web')).toContain('route 0  90%');
+  expect(await lictor('intention explain -path /x/../api app web')).toContain('route default  100%');
+});

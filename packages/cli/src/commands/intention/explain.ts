@@ -16,7 +16,7 @@ import { consistencyOf, serverFlags, tenancyFlags } from '../../framework/http-f
 import { print } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
 import { formatIntention } from './names.ts';
-import { formatWays, type Way, waysThrough } from './route.ts';
+import { asSent, formatWays, type Way, waysThrough } from './route.ts';
 
 interface Explanation {
   readonly decision: Decision;
@@ -72,7 +72,7 @@ Usage: {program} intention explain [options] SRC DST
     const explanation = await explain(connected, source, destination, intentions, request, told);
     // The chain needs a permission of its own, and the verdict stands without it.
     const chain = (await connected.config.discoveryChain(destination, consistencyOf(flags)).catch(() => undefined))?.value;
-    const ways = chain === undefined || chain.Default === true ? [] : waysThrough(chain, request);
+    const ways = chain === undefined || chain.Default === true ? [] : waysThrough(chain, request && asSent(request, flags.path));
     print(io, flags.format === 'json' ? formatJson(explanation, ways) : formatPretty(explanation));
     if (flags.format === 'pretty' && ways.length > 0) print(io, `\n${formatWays(ways, destination)}`);
     return explanation.decision.verdict === 'allow' ? EXIT.ok : EXIT.failure;

@@ -12,6 +12,12 @@ export interface Way {
   readonly Failover: readonly string[];
 }
 
+/** Intentions read a path in its canonical form, but a router compares it as it was sent. */
+export function asSent(request: CanonicalRequest, target: string | undefined): CanonicalRequest {
+  const [path = ''] = target?.startsWith('/') === true ? target.split('?', 1) : [request.path];
+  return { ...request, path, pathReadings: [path] };
+}
+
 /** The ways that a request takes, or without one the ways of all routes. */
 export function waysThrough(chain: DiscoveryChain, request: CanonicalRequest | undefined): readonly Way[] {
   const follow = (key: string, Route: string, Percent: number): Way[] => {
