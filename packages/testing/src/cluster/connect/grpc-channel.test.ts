@@ -183,6 +183,20 @@ describe('a gRPC channel', () => {
     expect(await hanging).toBe('DEADLINE_EXCEEDED: upstream request timeout');
   });
 
+  it('carries more than 1,024 calls at a time', async () => {
+    const { call, add, configure } = await start('grpc');
+    const count = 1100;
+    const Limits = { MaxConcurrentRequests: 2 * count, MaxPendingRequests: 2 * count };
+    await configure('service-defaults', { UpstreamConfig: { Defaults: { Limits } } }, 'web');
+    const held: grpc.sendUnaryData<string>[] = [];
+    await add(
+      serverOf((_call, done) => {
+        if (held.push(done) === count) for (const answer of held) answer(null, 'together');
+      }),
+    );
+    expect(await Promise.all(Array.from({ length: count }, () => call()))).toEqual(Array(count).fill('together'));
+  });
+
   it('passes on deadlines, call credentials and cancellations', async () => {
     const { call, bidi, add } = await start('tcp');
     const started = Promise.withResolvers<grpc.ServerDuplexStream<string, string>>();
