@@ -28,6 +28,7 @@ describe('docs/benchmarks.md', () => {
     // The bench has Envoy's rows only where it is installed, and repeats those of the sidecars when it is given a baseline.
     const measurable = names
       .filter((name) => findEnvoy() !== undefined || !name.startsWith('L7 beside Envoy'))
+      .filter((name) => !name.startsWith('L7 against the baseline'))
       .map((name) => name.replace(/^L4 against the baseline:/, 'proxy:'));
     expect(measurable.filter((name) => !ROWS.some((known) => known.name === name))).toEqual([]);
   });

@@ -6,7 +6,7 @@ import { envoyArguments, findEnvoy, until } from '@lictor/test-kit';
 import { requestBytes } from '../load/http-load.ts';
 import { compareRates, measureRate, type Rate, type RateOptions } from '../load/rate.ts';
 import type { Row } from '../row.ts';
-import type { DevAgent, Target } from '../targets/target.ts';
+import { BASELINE, type DevAgent, type Target } from '../targets/target.ts';
 import { withAgent } from './agent.ts';
 import { shareMeasurement } from './shared-measurement.ts';
 
@@ -27,7 +27,26 @@ export const proxyHttpRows: readonly Row[] = [
     measure: (target) => withApplication(target, async (agent, port) => measureRate(await startSidecars(agent, port))),
   },
   ...envoyRows(),
+  ...(BASELINE === undefined ? [] : [baselineRow(BASELINE)]),
 ];
+
+/** The rate as a percentage of another build's. Two processes of the same build differ by a few percent, which the goal allows. */
+function baselineRow(baseline: Target): Row {
+  return {
+    name: 'L7 against the baseline: HTTP through two sidecars',
+    unit: '%',
+    better: 'more',
+    goal: { atLeast: 95 },
+    only: 'lictor',
+    measure: (target) =>
+      withApplication(target, (agent, port) =>
+        withAgent(baseline, async (other) => {
+          const [own, former] = await compareRates(await startSidecars(agent, port), await startSidecars(other, port));
+          return (own.perSecond / former.perSecond) * 100;
+        }),
+      ),
+  };
+}
 
 /** They are left out until scripts/fetch-envoy.sh has been run. */
 function envoyRows(): Row[] {
