@@ -139,6 +139,14 @@ describe('a server', () => {
     expect(callers).toEqual(['web']);
   });
 
+  it("ignores an ALPN offer that it cannot serve, such as the h2 of Consul's Go programs", async () => {
+    const { api, serve, agent } = await startPrograms();
+    const port = await serve(api.createTlsServer((socket) => socket.pipe(socket)));
+    const { CertPEM: cert, PrivateKeyPEM: key = '' } = (await agent.client.agent.connectLeaf('web')).value;
+    const socket = connectTls({ host: '127.0.0.1', port, cert, key, rejectUnauthorized: false, ALPNProtocols: ['h2'] });
+    expect([await echoes(socket), socket.alpnProtocol]).toEqual([true, false]);
+  });
+
   it('refuses a caller without a certificate', async () => {
     const { api } = await startPrograms('http');
     const server = api.createServer();
