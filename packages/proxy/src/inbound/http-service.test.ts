@@ -97,6 +97,41 @@ describe('an HTTP service', () => {
     expect(await answer).toMatchObject({ status: 504 });
   });
 
+  it('answers 504 when the application is silent for local_idle_timeout_ms, and 408 when the caller is', async () => {
+    const callee = await Callee.start({ Config: { local_idle_timeout_ms: 300 } });
+    const complete = callee.call('/');
+    await nextResponse(callee);
+    const incomplete = callee.call('/', { method: 'POST', headers: { 'content-length': 2 }, body: 'x' });
+    await nextResponse(callee);
+    await callee.clock.advance(300);
+    expect(await complete).toMatchObject({ status: 504, body: 'stream timeout\n' });
+    expect(await incomplete).toMatchObject({ status: 408 });
+  });
+
+  it('lets a response outlast local_idle_timeout_ms while it carries data, and breaks it off afterwards', async () => {
+    const callee = await Callee.start({ Config: { local_idle_timeout_ms: 300 } });
+    const opened = callee.open('/');
+    const response = await nextResponse(callee);
+    response.flushHeaders();
+    const incoming = await opened;
+    for (const part of ['a', 'b', 'c']) {
+      await callee.clock.advance(299);
+      response.write(part);
+      expect(String(await once(incoming, 'data'))).toBe(part);
+    }
+    const broken = once(incoming, 'error');
+    await callee.clock.advance(300);
+    expect(await broken).toMatchObject([{ code: 'ECONNRESET' }]);
+  });
+
+  it('does not apply local_idle_timeout_ms to TCP, as Consul does not', async () => {
+    const callee = await Callee.start({ Protocol: 'tcp', Config: { local_idle_timeout_ms: 300 } });
+    const socket = await callee.connect();
+    await probe(socket);
+    await callee.clock.advance(1000);
+    expect(await probe(socket)).toContain('200 OK');
+  });
+
   it('applies L7 rules inside a tunnel', async () => {
     const port = await tunnelTo(await Callee.start({ Intentions: NO_ADMIN }));
     expect((await send(plain(port), '/', { method: 'POST', body: LARGE })).body === LARGE).toBe(true);

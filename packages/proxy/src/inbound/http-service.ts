@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { isHttpLike } from '@lictor/mesh';
-import type { Clock, Logger, ProxySnapshot, Random, Timer } from '@lictor/protocol';
+import type { Clock, InboundSnapshot, Logger, ProxySnapshot, Random, Timer } from '@lictor/protocol';
 import {
   type Caller,
   type HttpHandler,
@@ -11,6 +11,7 @@ import {
   serveHttp,
   stack,
 } from '@lictor/traffic';
+import { timeoutLayer } from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../config/header-limit.ts';
 import { Application } from './application.ts';
 import type { InboundContext } from './context.ts';
@@ -77,8 +78,7 @@ export class HttpService {
     this.#maxHeaderBytes = maxRequestHeaderBytes(Inbound.Config);
     if (this.isEnabled) this.#application.update(this.#protocol);
     else this.drain();
-    const timeoutMs = this.#settings.number(Inbound, 'local_request_timeout_ms');
-    this.#toApplication = stack(timeoutMs > 0 ? [requestTimeout(timeoutMs, this.#deps.clock)] : [], this.#application.handle);
+    this.#toApplication = stack(this.#timeoutsOf(Inbound), this.#application.handle);
     const maxAgeMs = this.#settings.durationMs(Inbound, 'max_connection_age');
     if (maxAgeMs === this.#maxAgeMs) return;
     this.#maxAgeMs = maxAgeMs;
@@ -122,6 +122,16 @@ export class HttpService {
   close(reason: string): void {
     for (const { served } of this.#connections) served.close(reason);
     this.#application.close(reason);
+  }
+
+  #timeoutsOf(inbound: InboundSnapshot): HttpLayer[] {
+    const { clock } = this.#deps;
+    const idleMs = this.#settings.number(inbound, 'local_idle_timeout_ms');
+    const requestMs = this.#settings.number(inbound, 'local_request_timeout_ms');
+    return [
+      ...(idleMs > 0 ? [timeoutLayer({ requestMs: Infinity, idleMs }, clock)] : []),
+      ...(requestMs > 0 ? [requestTimeout(requestMs, clock)] : []),
+    ];
   }
 
   #limitAge(connection: Connection): void {

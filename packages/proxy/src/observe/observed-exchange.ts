@@ -24,7 +24,7 @@ const NO_HEADERS: HeaderList = [];
 /** The name that Consul gives Envoy's cluster for the service beside the proxy. */
 const LOCAL_CLUSTER = 'local_app';
 /** The flags of requests that the rules had let through before they failed. */
-const FORWARDING_FLAGS = new Set(['UF', 'UC', 'UR', 'UT', 'UO', 'UPE']);
+const FORWARDING_FLAGS = new Set(['UF', 'UC', 'UR', 'UT', 'UO', 'UPE', 'SI']);
 
 /**
  * Passes a request and its response on unchanged, and notes what happens to them. It reports the end before it passes the end on, because a
