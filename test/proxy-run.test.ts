@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { TestCollector } from '../packages/proxy/src/testing/telemetry.ts';
 import { TestAgent } from './support/agent.ts';
 import { freePorts, isRunning, LICTOR, until } from './support/process.ts';
@@ -91,6 +91,28 @@ describe('proxy run', () => {
       Upstreams: [{ Name: 'api', Targets: [{ Endpoints: 1, Ejected: 0 }] }],
     });
     expect(await job.stop('SIGTERM')).toBe(143);
+  });
+
+  it("carries the agent's checks and an exposed path to the program", async () => {
+    const [Port, sidecarPort, ListenerPort, exposedPort] = await freePorts(4);
+    const own = await (await TestAgent.create()).start(
+      '-dev',
+      `-hcl=ports { expose_min_port = ${exposedPort}, expose_max_port = ${exposedPort} }`,
+    );
+    onTestFinished(() => own.stop());
+    const Expose = { Checks: true, Paths: [{ Path: '/metrics', ListenerPort, LocalPathPort: Port }] };
+    const Check = { CheckID: 'alive', HTTP: `http://127.0.0.1:${Port}/health`, Interval: '1s' };
+    const Connect = { SidecarService: { Address: '127.0.0.1', Port: sidecarPort, Proxy: { Expose } } };
+    const body = JSON.stringify({ Name: 'probed', Port, Check, Connect });
+    expect((await fetch(`http://${own.address}/v1/agent/service/register`, { method: 'PUT', body })).status).toBe(200);
+    const script = `http.createServer((q, r) => r.end("at " + q.headers.host + q.url)).listen(${Port}, "127.0.0.1")`;
+    const job = own.spawn(LICTOR, 'proxy', 'run', '-sidecar-for=probed', '-access-log=-', ...node(script));
+    await job.waitFor(/"path":"\/health"[^\n]*"status":200/);
+    await expect
+      .poll(() => own.json('/v1/agent/checks'))
+      .toMatchObject({ alive: { Status: 'passing', Output: expect.stringContaining(`at 127.0.0.1:${exposedPort}/health`) } });
+    expect(await (await fetch(`http://127.0.0.1:${ListenerPort}/metrics`)).text()).toBe(`at 127.0.0.1:${ListenerPort}/metrics`);
+    expect((await fetch(`http://127.0.0.1:${exposedPort}/metrics`)).status).toBe(404);
   });
 
   it('traces, counts and logs a request through two sidecars, as proxy-defaults says', async () => {

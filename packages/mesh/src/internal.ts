@@ -4,3 +4,4 @@ export { hiddenShare, largestShare } from './acl/hidden.ts';
 export { headerValuesOf, spellRoutePath } from './discovery-chain/match-route.ts';
 export { parsePolicy } from './acl/parse-rules.ts';
 export { isAclOutage } from './acl/outage.ts';
+export { type ExposedPath, exposedPathsOf } from './proxy-settings/exposed-paths.ts';

@@ -169,14 +169,18 @@ async function waitForStreams(
 ): Promise<void> {
   const timeoutMs = options.drainTimeoutMs ?? DEFAULT_DRAIN_TIMEOUT_MS;
   const { registry } = runtime.context;
-  const { upstreamSide, gatewaySide } = runtime;
-  const connections = registry.size + upstreamSide.httpConnections + gatewaySide.connections;
+  const { upstreamSide, gatewaySide, exposedSide } = runtime;
+  const connections = registry.size + upstreamSide.httpConnections + gatewaySide.listeners.connections + exposedSide.listeners.connections;
   if (connections === 0) return;
   deps.logger.info('draining', { connections, timeout: `${timeoutMs / 1000}s` });
   const skipped = Promise.withResolvers<void>();
   onSkip(skipped.resolve);
   const timer = deps.clock.setTimer(timeoutMs, () => skipped.resolve());
-  const callersGone = Promise.all([upstreamSide.whenHttpClosed(), gatewaySide.whenDrained()]);
+  const callersGone = Promise.all([
+    upstreamSide.whenHttpClosed(),
+    gatewaySide.listeners.whenDrained(),
+    exposedSide.listeners.whenDrained(),
+  ]);
   await Promise.race([callersGone.then(() => registry.whenEmpty()), skipped.promise]);
   timer.cancel();
 }

@@ -4,6 +4,7 @@ import type { ProxyConfig } from './config/types.ts';
 import { watch } from './control-plane/watch.ts';
 import { GatewaySide } from './gateway/gateway-side.ts';
 import type { ProxyDeps, ProxyOptions } from './options.ts';
+import { ExposedSide } from './runtime/exposed-side.ts';
 import { PublicSide } from './runtime/public-side.ts';
 import { allStats, createServiceContext, type ServiceContext } from './runtime/service-context.ts';
 import { UpstreamSide } from './runtime/upstream-side.ts';
@@ -24,6 +25,7 @@ export class ServiceRuntime {
   readonly publicSide: PublicSide;
   readonly upstreamSide: UpstreamSide;
   readonly gatewaySide: GatewaySide;
+  readonly exposedSide: ExposedSide;
   readonly #events: RuntimeEvents;
   readonly #abort = new AbortController();
   #config: ProxyConfig | undefined;
@@ -36,6 +38,7 @@ export class ServiceRuntime {
     this.publicSide = new PublicSide(this.context);
     this.upstreamSide = new UpstreamSide(this.context);
     this.gatewaySide = new GatewaySide(this.context, options);
+    this.exposedSide = new ExposedSide(this.context, options);
     this.context.mesh.observe({ onCredentials: () => this.#serveSoon() });
     this.#events = events;
     this.context.telemetry.start(this.context);
@@ -48,7 +51,8 @@ export class ServiceRuntime {
     this.publicSide.update(snapshot);
     this.upstreamSide.update(snapshot);
     this.gatewaySide.update(snapshot);
-    if (snapshot.Gateway !== undefined) this.#serveSoon();
+    const hasNewPaths = this.exposedSide.update(snapshot);
+    if (hasNewPaths || snapshot.Gateway !== undefined) this.#serveSoon();
   }
 
   tokenRefused(reason: string): void {
@@ -86,7 +90,8 @@ export class ServiceRuntime {
     this.context.isDraining = true;
     this.publicSide.stopAccepting();
     this.upstreamSide.stopAccepting();
-    this.gatewaySide.stopAccepting();
+    this.gatewaySide.listeners.stopAccepting();
+    this.exposedSide.listeners.stopAccepting();
   }
 
   close(): void {
@@ -98,13 +103,14 @@ export class ServiceRuntime {
     this.publicSide.close();
     this.upstreamSide.close();
     this.gatewaySide.close();
+    this.exposedSide.close();
   }
 
   #serveSoon(): void {
     this.#applying = this.#applying.then(() => this.#serve());
   }
 
-  /** Opens the public listener, or those of a gateway, once there is a certificate. Called after each change of the configuration too. */
+  /** Opens the listeners for inbound traffic once there is a certificate. Called after each change of the configuration too. */
   async #serve(): Promise<void> {
     const { credentials, deps } = this.context;
     const { current } = credentials;
@@ -116,6 +122,7 @@ export class ServiceRuntime {
     }
     try {
       await this.publicSide.open();
+      await this.exposedSide.listeners.open();
       await this.gatewaySide.open();
     } catch (error) {
       this.#listenFailed(error);
@@ -137,6 +144,7 @@ export class ServiceRuntime {
       this.#flush();
       this.publicSide.tick();
       this.gatewaySide.tick();
+      if (this.context.isReady) void this.exposedSide.listeners.open();
       this.#scheduleTick();
     });
   }

@@ -29,7 +29,7 @@ export function exposedChecksOf(
 
 /**
  * A probe that goes through the sidecar while the check is exposed and the sidecar listens for it. Otherwise it goes to the check's own address:
- * the built-in proxy has no such listeners, and a sidecar that is down fails a check of its own.
+ * an older built-in proxy has no such listeners, and a sidecar that is down fails a check of its own.
  */
 export function createExposableProbe(
   definition: CheckDefinition,

@@ -18,6 +18,11 @@ interface Claim extends Omit<InterceptedAddresses, 'Addresses'> {
   readonly rank: number;
 }
 
+/** The built-in proxy has neither transparent mode nor extensions, so it needs only the exposed checks. */
+export function builtInSidecar(ExposedChecks: readonly ExposePath[], { config }: SnapshotReads): SidecarSnapshot {
+  return { ExposedChecks, AgentAddress: config.advertiseAddress, Intercepted: [], Destinations: [], TerminatedUpstreams: [] };
+}
+
 export function readSidecar(
   { Proxy, allowed }: CompletedProxy,
   upstreams: ProxySnapshot['Upstreams'],

@@ -26,7 +26,7 @@ import { readImpliedUpstreams } from './implied-upstreams.ts';
 import { readInbound } from './inbound.ts';
 import { Omissions } from './omissions.ts';
 import { needed, noticingGaps, readEntry, type SnapshotReads } from './reads.ts';
-import { readSidecar } from './sidecar.ts';
+import { builtInSidecar, readSidecar } from './sidecar.ts';
 import { readUpstreams, type WantedUpstream } from './upstreams.ts';
 
 export interface ProxySnapshotDeps {
@@ -169,6 +169,7 @@ export class ProxySnapshotSource implements ProxySnapshots {
       Mesh,
       ProxyDefaults,
       Upstreams,
+      ...(completed === null && gateway === null && ID !== '' && { Sidecar: builtInSidecar(this.#exposedChecks(own), reads) }),
       ...(completed !== null && { Sidecar: readSidecar(completed, Upstreams, this.#exposedChecks(own), reads) }),
       ...(gateway !== null && {
         Gateway: yield* reuseUnchanged(last?.Gateway, {

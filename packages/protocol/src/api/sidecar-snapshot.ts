@@ -1,6 +1,6 @@
 import type { ExposePath } from './service.ts';
 
-/** What only Envoy needs as a sidecar. */
+/** What only a registered sidecar needs. The built-in proxy gets the exposed checks, and the other lists are empty for it. */
 export interface SidecarSnapshot {
   /** The checks that the agent sends through the sidecar, from `AgentAddress` or from loopback. */
   readonly ExposedChecks: readonly ExposePath[];

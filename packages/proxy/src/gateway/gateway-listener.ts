@@ -17,7 +17,7 @@ export interface GatewayListenerDeps {
 
 const KEEP_ALIVE_MS = 30_000;
 
-/** One address of a gateway, with the connections that it has accepted. */
+/** One address of a gateway or an exposed path, with the connections that it has accepted. */
 export class GatewayListener {
   readonly #deps: GatewayListenerDeps;
   readonly #server: Server;

@@ -2,15 +2,17 @@ import { createHttp1Pool, createHttp2Pool, type Dial, type HttpHandler, type Htt
 import { ApplicationExchange } from './application-exchange.ts';
 import type { InboundContext } from './context.ts';
 
+type ApplicationContext = Pick<InboundContext, 'clock' | 'stats' | 'application'>;
+
 /** The HTTP connections to the local application. */
 export class Application {
-  readonly #context: InboundContext;
+  readonly #context: ApplicationContext;
   readonly #http1: HttpPool;
   readonly #http2: HttpPool;
   #pool: HttpPool;
   #destination = '';
 
-  constructor(context: InboundContext) {
+  constructor(context: ApplicationContext) {
     const { clock } = context;
     const dial: Dial = (done) =>
       void context.application().dial((error, socket) => {
@@ -39,6 +41,11 @@ export class Application {
     if (pool !== this.#pool || address !== this.#destination) this.#pool.retire();
     this.#pool = pool;
     this.#destination = address;
+  }
+
+  /** Closes the connections as their requests end. */
+  retire(): void {
+    this.#pool.retire();
   }
 
   close(reason: string): void {

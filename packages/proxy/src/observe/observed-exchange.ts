@@ -15,6 +15,8 @@ export type Direction = 'inbound' | 'upstream';
 export interface ExchangeObserver {
   readonly direction: Direction;
   readonly clock: Clock;
+  /** The cluster that inbound requests go to. Default: `local_app`. */
+  readonly localCluster?: string;
   /** Called exactly once for each exchange. */
   ended(exchange: ObservedExchange): void;
 }
@@ -84,7 +86,7 @@ export class ObservedExchange implements ResponseSink {
   get cluster(): string {
     const { cluster, flags, reason } = this.request.notes;
     if (this.direction === 'upstream') return cluster;
-    return reason === '' || FORWARDING_FLAGS.has(flags) ? LOCAL_CLUSTER : '';
+    return reason === '' || FORWARDING_FLAGS.has(flags) ? (this.#observer.localCluster ?? LOCAL_CLUSTER) : '';
   }
 
   get grpcStatus(): number | undefined {

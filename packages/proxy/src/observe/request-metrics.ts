@@ -42,6 +42,14 @@ export class RequestMetrics {
       direction === 'inbound'
         ? { envoy_http_conn_manager_prefix: 'public_listener' }
         : { envoy_http_conn_manager_prefix: 'upstream', ...serviceLabels('upstream', service, datacenter) };
+    return this.#listenerWith(direction, labels);
+  }
+
+  exposedListener(statPrefix: string): ListenerRequests {
+    return this.#listenerWith('inbound', { envoy_http_conn_manager_prefix: statPrefix });
+  }
+
+  #listenerWith(direction: Direction, labels: MetricLabels): ListenerRequests {
     const key = JSON.stringify(labels);
     const listener = this.#listeners.get(key) ?? new ListenerRequests(direction, labels);
     this.#listeners.set(key, listener);

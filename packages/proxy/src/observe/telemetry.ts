@@ -71,12 +71,13 @@ export class Telemetry {
   layer(direction: Direction, name: string): HttpLayer {
     // A listener may be older than the first snapshot, which has its labels.
     let counters: ListenerRequests | undefined;
-    const listener = (): ListenerRequests => (counters ??= this.#listener(direction, name));
-    const observer: ExchangeObserver = { direction, clock: this.#deps.clock, ended: (exchange) => this.#ended(listener(), exchange) };
-    return (next) => (request, response) => {
-      listener().active++;
-      return new ObservedExchange(request, response, observer, this.#otlp.startSpan(request.headers)).sendTo(next);
-    };
+    return this.#layer(() => (counters ??= this.#listener(direction, name)), { direction });
+  }
+
+  /** The outermost layer of an exposed path, with Envoy's names for its listener and its cluster. */
+  exposedLayer(statPrefix: string, localCluster: string): HttpLayer {
+    const counters = this.#requests.exposedListener(statPrefix);
+    return this.#layer(() => counters, { direction: 'inbound', localCluster });
   }
 
   /** Undefined while no log is configured, so that a stream makes no record. */
@@ -114,6 +115,14 @@ export class Telemetry {
     this.#centralLog.configure(this.#snapshot?.ProxyDefaults ?? null, warn);
     for (const problem of problems) if (!this.#problems.has(problem)) this.#deps.logger.warn(problem);
     this.#problems = problems;
+  }
+
+  #layer(listener: () => ListenerRequests, place: Pick<ExchangeObserver, 'direction' | 'localCluster'>): HttpLayer {
+    const observer: ExchangeObserver = { ...place, clock: this.#deps.clock, ended: (exchange) => this.#ended(listener(), exchange) };
+    return (next) => (request, response) => {
+      listener().active++;
+      return new ObservedExchange(request, response, observer, this.#otlp.startSpan(request.headers)).sendTo(next);
+    };
   }
 
   #listener(direction: Direction, name: string): ListenerRequests {

@@ -60,9 +60,9 @@ describe('an edge gateway', () => {
     const [silent, stalled, leaving] = [await dial(), await dial(), await dial()];
     for (const socket of [stalled, leaving]) await Promise.all([once(socket, 'data'), Promise.resolve(socket.write(hello))]);
     leaving.end();
-    await expect.poll(() => runtime.gatewaySide.connections).toBe(2);
+    await expect.poll(() => runtime.gatewaySide.listeners.connections).toBe(2);
     await Promise.all([closed(silent.resume()), closed(stalled), clock.advance(10_000)]);
-    await expect.poll(() => runtime.gatewaySide.connections).toBe(0);
+    await expect.poll(() => runtime.gatewaySide.listeners.connections).toBe(0);
   });
 
   it('waits for the files of a certificate, and keeps the last pair that fits', async () => {

@@ -1,0 +1,91 @@
+import { joinHostPort, type Logger } from '@lictor/protocol';
+import { maxInboundConnections } from '../config/from-registration.ts';
+import { RateLimitedLog } from '../observe/rate-limited-log.ts';
+import type { ListenerReport } from '../observe/status.ts';
+import { DEFAULT_DRAIN_TIMEOUT_MS, type ProxyOptions } from '../options.ts';
+import type { ServiceContext } from '../runtime/service-context.ts';
+import type { ListenerPlan } from './gateway.ts';
+import { GatewayListener, type GatewayListenerDeps } from './gateway-listener.ts';
+
+/** Listeners that come and go with the snapshots: those of a gateway, or of a sidecar's exposed paths. */
+export class ListenerSet {
+  readonly #deps: GatewayListenerDeps;
+  readonly #byAddress = new Map<string, GatewayListener>();
+  /** Listeners that accept no more, each with a promise that resolves when its last connection has closed. */
+  readonly #draining = new Map<GatewayListener, Promise<void>>();
+  #isStopped = false;
+
+  /** @param suspension Tells why no connection is accepted at present, if that is so. */
+  constructor(context: ServiceContext, options: ProxyOptions, logger: Logger, suspension?: () => string | undefined) {
+    const { clock } = context.deps;
+    this.#deps = {
+      clock,
+      drainTimeoutMs: options.drainTimeoutMs ?? DEFAULT_DRAIN_TIMEOUT_MS,
+      logger,
+      rateLimitedLog: new RateLimitedLog(logger, clock),
+      stats: context.inboundStats,
+      reasonToRefuse: (open) =>
+        open >= maxInboundConnections(context.snapshot?.Inbound.Config) ? `${open} connections are open` : suspension?.(),
+    };
+  }
+
+  get connections(): number {
+    return this.#all().reduce((sum, listener) => sum + listener.report().Connections, 0);
+  }
+
+  reports(): ListenerReport[] {
+    return [...this.#byAddress.values()].map((listener) => listener.report());
+  }
+
+  /** Drains the listeners that the plans lack. `open` opens the new ones. */
+  follow(plans: readonly ListenerPlan[]): void {
+    if (this.#isStopped) return;
+    const wanted = new Map(plans.map((plan) => [joinHostPort(plan.host, plan.port), plan]));
+    for (const [address, listener] of this.#byAddress) {
+      if (wanted.has(address)) continue;
+      this.#byAddress.delete(address);
+      this.#draining.set(listener, this.#drain(listener));
+    }
+    for (const [address, plan] of wanted) {
+      const listener = this.#byAddress.get(address);
+      if (listener === undefined) this.#byAddress.set(address, new GatewayListener(plan, this.#deps));
+      else listener.follow(plan);
+    }
+  }
+
+  /** Opens the listeners that are not open. One that fails is logged, and holds up no other. */
+  async open(): Promise<void> {
+    await Promise.all(this.#byAddress.values().map((listener) => listener.open()));
+  }
+
+  stopAccepting(): void {
+    this.follow([]);
+    this.#isStopped = true;
+  }
+
+  async whenDrained(): Promise<void> {
+    await Promise.all(this.#draining.values());
+  }
+
+  drainConnections(): void {
+    for (const listener of this.#all()) listener.drainConnections();
+  }
+
+  closeConnections(): void {
+    for (const listener of this.#all()) listener.closeConnections();
+  }
+
+  close(): void {
+    this.stopAccepting();
+    this.closeConnections();
+  }
+
+  async #drain(listener: GatewayListener): Promise<void> {
+    await listener.stopAccepting();
+    this.#draining.delete(listener);
+  }
+
+  #all(): readonly GatewayListener[] {
+    return [...this.#byAddress.values(), ...this.#draining.keys()];
+  }
+}

@@ -1,0 +1,107 @@
+import { BlockList, isIP, type Socket } from 'node:net';
+import { usesHttp2 } from '@lictor/mesh';
+import type { ExposedPath } from '@lictor/mesh/internal';
+import type { Clock } from '@lictor/protocol';
+import {
+  type HttpHandler,
+  type HttpLayer,
+  replyLocally,
+  type ServedConnection,
+  serveHttp,
+  stack,
+  stripInternalHeaders,
+} from '@lictor/traffic';
+import { type HeaderLimit, timeoutLayer } from '@lictor/traffic/internal';
+import type { ListenerStats } from '../observe/listener-stats.ts';
+import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
+import { Application } from './application.ts';
+import type { ApplicationTarget } from './context.ts';
+import { callerOf } from './serve.ts';
+
+export interface ExposedPortDeps {
+  readonly clock: Clock;
+  readonly stats: ListenerStats;
+  readonly log: RateLimitedLog;
+  readonly maxHeaderBytes: HeaderLimit;
+}
+
+export interface ExposedRoute {
+  readonly path: ExposedPath;
+  readonly application: ApplicationTarget;
+  /** The agent's advertised address, which may call the path of a check. */
+  readonly agentAddress: string;
+  /** The outermost layer, for metrics, traces and the access log. */
+  readonly observe: HttpLayer;
+}
+
+const DEFAULT_TIMEOUTS = { requestMs: undefined, idleMs: undefined };
+const stripHeaders = stripInternalHeaders([]);
+
+/** Serves one path of the application without TLS and intentions. Requests on open connections follow its updates. */
+export class ExposedPort {
+  readonly #deps: ExposedPortDeps;
+  readonly #application: Application;
+  #route: ExposedRoute;
+  #handler: HttpHandler;
+
+  constructor(route: ExposedRoute, deps: ExposedPortDeps) {
+    this.#deps = deps;
+    this.#route = route;
+    this.#application = new Application({ clock: deps.clock, stats: deps.stats, application: () => this.#route.application });
+    this.#handler = this.#handlerOf(route);
+  }
+
+  update(route: ExposedRoute): void {
+    this.#route = route;
+    this.#handler = this.#handlerOf(route);
+  }
+
+  accept(socket: Socket): ServedConnection | undefined {
+    const { clock, stats, log, maxHeaderBytes } = this.#deps;
+    const caller = callerOf(socket, undefined);
+    if (mayCall(this.#route, caller.host)) {
+      return serveHttp(socket, caller, (request, response) => this.#handler(request, response), { clock, maxHeaderBytes });
+    }
+    stats.refused();
+    log.error('connection refused', { error: 'only the agent may call an exposed check', from: caller.host });
+    socket.destroy();
+    return undefined;
+  }
+
+  /** Refuses further requests. Those in progress finish, and their connections to the application close then. */
+  close(): void {
+    this.#handler = notFound;
+    this.#application.retire();
+  }
+
+  #handlerOf({ path, observe }: ExposedRoute): HttpHandler {
+    this.#application.update(usesHttp2(path.Protocol) ? 'http2' : 'http');
+    const screen: HttpLayer = (next) => (request, response) => {
+      // The port may have become that of a check since the caller connected.
+      if (request.target.split('?', 1)[0] !== path.Path || !mayCall(this.#route, request.caller.host)) return notFound(request, response);
+      // An upgraded connection could carry requests for other paths.
+      if (request.upgrade !== '') return replyLocally(request, response, { status: 403, reason: 'an exposed path allows no upgrade' });
+      stripHeaders(request);
+      return next(request, response);
+    };
+    return stack([observe, screen, timeoutLayer(DEFAULT_TIMEOUTS, this.#deps.clock)], this.#application.handle);
+  }
+}
+
+const notFound: HttpHandler = (request, response) => replyLocally(request, response, { status: 404, reason: 'no route', flags: 'NR' });
+
+/** Anyone may call a configured path. That of a check is only for loopback and the agent's address. */
+export function mayCall(
+  { path, agentAddress }: { path: Pick<ExposedPath, 'ParsedFromCheck'>; agentAddress: string },
+  host: string,
+): boolean {
+  if (!path.ParsedFromCheck) return true;
+  const callers = new BlockList();
+  callers.addSubnet('127.0.0.0', 8);
+  for (const address of ['::1', agentAddress]) if (isIP(address) !== 0) callers.addAddress(address, familyOf(address));
+  return callers.check(host, familyOf(host));
+}
+
+function familyOf(address: string): 'ipv4' | 'ipv6' {
+  return isIP(address) === 6 ? 'ipv6' : 'ipv4';
+}
