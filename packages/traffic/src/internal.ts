@@ -15,3 +15,4 @@ export { type IncomingConnection, MeshAcceptor } from './tls/mesh-acceptor.ts';
 export { connectionKey, type HandshakeFailure, TlsAcceptor, type TlsAcceptorDeps } from './tls/tls-acceptor.ts';
 export { applicationProtocols, readVerdict, VERDICT_PROTOCOL } from './tls/verdict.ts';
 export { timeoutLayer } from './outbound/timeouts.ts';
+export type { ClusterName } from './outbound/cluster.ts';

@@ -4,6 +4,7 @@ import { type RelayCounters, relay, SocketEnd } from '@lictor/traffic';
 import type { CancelDial, DialDone } from '../inbound/dial-application.ts';
 import { startStopwatch } from '../observe/access-log.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
+import type { CountedStream } from '../observe/stream-metrics.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 
 export interface RelayTarget {
@@ -11,11 +12,18 @@ export interface RelayTarget {
   readonly to: string;
   /** How the client has connected. */
   readonly transport: 'tls' | 'plaintext';
+  /** `dial` tells it the attempts. */
+  readonly counted: CountedStream;
   readonly dial: (done: DialDone) => CancelDial;
 }
 
 /** Relays an accepted connection to a new one, and logs its end. */
-export function relayConnection(socket: Socket, { to, transport, dial }: RelayTarget, context: ServiceContext, log: RateLimitedLog): void {
+export function relayConnection(
+  socket: Socket,
+  { to, transport, counted, dial }: RelayTarget,
+  context: ServiceContext,
+  log: RateLimitedLog,
+): void {
   const { deps, telemetry, inboundStats } = context;
   const stopwatch = startStopwatch(deps.clock);
   const from = joinHostPort(socket.remoteAddress ?? '', socket.remotePort ?? 0);
@@ -35,10 +43,15 @@ export function relayConnection(socket: Socket, { to, transport, dial }: RelayTa
     });
   const cancel = dial((error, next) => {
     if (next !== undefined) {
-      const { counters } = relay(new SocketEnd(socket), new SocketEnd(next), (failure) => report(failure, counters));
+      const { counters } = relay(new SocketEnd(socket), new SocketEnd(next), (failure) => {
+        counted.closed();
+        report(failure, counters);
+      });
+      counted.opened(counters);
       return;
     }
     inboundStats.failed();
+    counted.failed();
     log.error('failed to dial', { to, error: error?.message });
     report(error);
     socket.destroy();

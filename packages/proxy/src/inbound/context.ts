@@ -1,9 +1,10 @@
 import type { AuditLog, TrafficMeter } from '@lictor/mesh';
 import type { Clock, Logger } from '@lictor/protocol';
 import type { AuthenticatedPeer, HttpHandler, StreamRegistry } from '@lictor/traffic';
-import type { Admission } from '@lictor/traffic/internal';
+import type { Admission, ClusterName } from '@lictor/traffic/internal';
 import type { AccessLog } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
+import type { CountedStream } from '../observe/stream-metrics.ts';
 import type { CancelDial, DialDone } from './dial-application.ts';
 
 /** What inbound streams need, whether they arrive in a tunnel or on a connection of their own. */
@@ -18,6 +19,8 @@ export interface InboundContext {
   readonly auditLog: AuditLog;
   /** Calls back once: at once when the intentions are known, and otherwise after the agent's answer. */
   authorize(peer: AuthenticatedPeer, done: (admission: Admission) => void): void;
+  /** Counts a new TCP stream in Envoy's series. */
+  countStream(isPlaintext: boolean): CountedStream;
   accessLog(): AccessLog | undefined;
   application(): ApplicationTarget;
   isDraining(): boolean;
@@ -29,6 +32,8 @@ export interface InboundContext {
 /** Where allowed calls go: to a sidecar's own application, or to a service behind a terminating gateway. */
 export interface ApplicationTarget {
   readonly address: string;
+  /** Its name in the metrics of TCP streams. Default: `local_app`. */
+  readonly cluster?: ClusterName;
   /** Set by a target with several instances, which balances each request and keeps its own connections. */
   readonly handle?: HttpHandler;
   /** Replaces the `Host` of requests. */

@@ -3,6 +3,8 @@ import type { Decision, EdgeTally } from '@lictor/mesh';
 import { joinHostPort } from '@lictor/protocol';
 import { type AuthenticatedPeer, type ByteEnd, type Caller, type Refusal, REFUSAL, type Relay, relay, SocketEnd } from '@lictor/traffic';
 import { type AccessRecord, auditOf, startStopwatch } from '../observe/access-log.ts';
+import { LOCAL_CLUSTER } from '../observe/envoy-labels.ts';
+import type { CountedStream } from '../observe/stream-metrics.ts';
 import type { InboundContext } from './context.ts';
 import type { CountedSocket, HttpService } from './http-service.ts';
 
@@ -61,11 +63,12 @@ export function serveInbound(request: InboundRequest, context: ListenerContext):
     return;
   }
   if (context.http.isEnabled) context.http.serve(request.acceptHttp(), request.caller);
-  else if (peer === undefined) serveAllowed(request, context, report);
+  else if (peer === undefined) serveAllowed(request, context, report, context.countStream(true));
   else authorize(request, peer, context, report);
 }
 
 function authorize(request: InboundRequest, peer: AuthenticatedPeer, context: InboundContext, report: Report): void {
+  const counted = context.countStream(false);
   context.authorize(peer, (verdict) => {
     const tally = verdict.decision && context.meter.count(verdict.decision, 'tcp');
     if (!verdict.allowed) {
@@ -76,14 +79,14 @@ function authorize(request: InboundRequest, peer: AuthenticatedPeer, context: In
       return;
     }
     context.auditLog.record(verdict.decision);
-    serveAllowed(request, context, (outcome, reason, running) => report(outcome, reason, running, verdict.decision), tally);
+    serveAllowed(request, context, (outcome, reason, running) => report(outcome, reason, running, verdict.decision), counted, tally);
   });
 }
 
 type Report = (outcome: AccessRecord['outcome'], reason: string, running?: Relay, decision?: Decision) => void;
 
 /** Registers the stream before the application is dialled, so that a rule that changes meanwhile still closes it. */
-function serveAllowed(request: InboundRequest, context: InboundContext, report: Report, tally?: EdgeTally): void {
+function serveAllowed(request: InboundRequest, context: InboundContext, report: Report, counted: CountedStream, tally?: EdgeTally): void {
   let open = tally?.open();
   let running: Relay | undefined;
   let revoked: string | undefined;
@@ -102,6 +105,7 @@ function serveAllowed(request: InboundRequest, context: InboundContext, report: 
     context.registry.remove(stream);
     open?.close(false);
     open = undefined;
+    counted.closed();
     if (running !== undefined) context.stats.closed(running.counters);
     if (revoked !== undefined) report('revoked', revoked, running);
     else if (error !== undefined) report('failed', error.message, running);
@@ -111,6 +115,7 @@ function serveAllowed(request: InboundRequest, context: InboundContext, report: 
     if (socket === undefined) {
       const reason = error?.message ?? 'dial failed';
       context.stats.failed();
+      counted.failed();
       open?.conclude(true);
       context.logger.error('failed to dial', { error: reason });
       request.refuse({ code: REFUSAL.unavailable, reason: `local application: ${reason}` });
@@ -125,7 +130,10 @@ function serveAllowed(request: InboundRequest, context: InboundContext, report: 
     }
     running = relay(end, new SocketEnd(socket), onClosed);
     context.stats.opened(running.counters);
+    counted.opened(running.counters);
   };
   context.registry.add(stream);
-  const cancelDial = context.application().dial(onDialled);
+  const application = context.application();
+  counted.attempt(application.cluster ?? LOCAL_CLUSTER);
+  const cancelDial = application.dial(onDialled);
 }

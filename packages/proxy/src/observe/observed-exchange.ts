@@ -8,6 +8,7 @@ import {
   type HttpRequest,
   type ResponseSink,
 } from '@lictor/traffic';
+import { LOCAL_CLUSTER } from './envoy-labels.ts';
 import type { SpanContext } from './trace-context.ts';
 
 export type Direction = 'inbound' | 'upstream';
@@ -23,8 +24,6 @@ export interface ExchangeObserver {
 
 const SWITCHING_PROTOCOLS = 101;
 const NO_HEADERS: HeaderList = [];
-/** The name that Consul gives Envoy's cluster for the service beside the proxy. */
-const LOCAL_CLUSTER = 'local_app';
 /** The flags of requests that the rules had let through before they failed. */
 const FORWARDING_FLAGS = new Set(['UF', 'UC', 'UR', 'UT', 'UO', 'UPE', 'SI']);
 
@@ -86,7 +85,7 @@ export class ObservedExchange implements ResponseSink {
   get cluster(): string {
     const { cluster, flags, reason } = this.request.notes;
     if (this.direction === 'upstream') return cluster;
-    return reason === '' || FORWARDING_FLAGS.has(flags) ? (this.#observer.localCluster ?? LOCAL_CLUSTER) : '';
+    return reason === '' || FORWARDING_FLAGS.has(flags) ? (this.#observer.localCluster ?? LOCAL_CLUSTER.cluster) : '';
   }
 
   get grpcStatus(): number | undefined {

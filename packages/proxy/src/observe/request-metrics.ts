@@ -1,5 +1,6 @@
 import type { MetricLabels } from '@lictor/protocol';
 import type { Metric, Sample } from '@lictor/protocol/telemetry';
+import { destinationLabels, serviceLabels } from './envoy-labels.ts';
 import type { Direction, ObservedExchange } from './observed-exchange.ts';
 import { ListenerRequests, Tallies, type Tally } from './request-stats.ts';
 
@@ -34,7 +35,9 @@ const CLUSTER_FAMILIES: readonly Family[] = [
 /** Counts HTTP requests under Envoy's names, with the labels that `consul connect envoy` configures. */
 export class RequestMetrics {
   readonly #listeners = new Map<string, ListenerRequests>();
-  readonly #clusters = new Tallies('envoy_cluster_name', destinationLabels);
+  readonly #clusters = new Tallies('envoy_cluster_name', ({ direction, request }) =>
+    direction === 'inbound' ? {} : destinationLabels(request.notes),
+  );
 
   /** The counters outlive their listener, so that they never decrease. */
   listener(direction: Direction, service: string, datacenter: string): ListenerRequests {
@@ -62,8 +65,7 @@ export class RequestMetrics {
     if (cluster !== '') this.#clusters.add(cluster, exchange);
   }
 
-  *collect(service: string, datacenter: string): Generator<Metric> {
-    const source = { local_cluster: service, ...serviceLabels('source', service, datacenter) };
+  *collect(source: MetricLabels): Generator<Metric> {
     const listeners = [...this.#listeners.values()];
     const samples = listeners.map(({ labels, active }) => ({ labels: { ...source, ...labels }, value: active }));
     yield { name: 'envoy_http_downstream_rq_active', type: 'gauge', help: 'Requests in progress.', samples };
@@ -86,21 +88,4 @@ function* samplesOf(tallies: Tallies, read: Family['read'], common: MetricLabels
       yield { labels: { ...common, ...tally.labels, ...labels }, value };
     }
   }
-}
-
-function serviceLabels(role: 'source' | 'upstream' | 'destination', service: string, datacenter: string): MetricLabels {
-  return {
-    [`consul_${role}_service`]: service,
-    [`consul_${role}_namespace`]: 'default',
-    [`consul_${role}_partition`]: 'default',
-    [`consul_${role}_datacenter`]: datacenter,
-  };
-}
-
-function destinationLabels({ direction, request: { notes } }: ObservedExchange): MetricLabels {
-  if (direction === 'inbound') return {};
-  return {
-    ...serviceLabels('destination', notes.service, notes.datacenter),
-    ...(notes.subset !== '' && { consul_destination_service_subset: notes.subset }),
-  };
 }

@@ -7,7 +7,7 @@ import type { Direction, ObservedExchange } from './observed-exchange.ts';
 export const MAX_TALLIES = 1024;
 /** The most status codes that are counted singly for one cluster. Their classes are always counted. */
 export const MAX_STATUS_CODES = 32;
-const OTHER = '(other)';
+export const OTHER = '(other)';
 const PLAINTEXT = '(plaintext)';
 
 /** The totals of the requests that have the same labels. */

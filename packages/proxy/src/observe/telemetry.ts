@@ -5,12 +5,14 @@ import type { HttpLayer } from '@lictor/traffic';
 import { type AccessLog, recordOfExchange } from './access-log.ts';
 import { CentralAccessLog, type CentralAccessLogDeps } from './central-access-log.ts';
 import { connectionMetrics, type MeasuredService } from './connection-metrics.ts';
+import { sourceLabels } from './envoy-labels.ts';
 import { type Direction, type ExchangeObserver, ObservedExchange } from './observed-exchange.ts';
 import { OtlpExport } from './otlp-export.ts';
 import { type Environment, parseOtlpSettings } from './otlp-settings.ts';
 import { PlaintextCallers } from './plaintext-callers.ts';
 import { RequestMetrics } from './request-metrics.ts';
 import type { ListenerRequests } from './request-stats.ts';
+import { StreamMetrics } from './stream-metrics.ts';
 
 /** How long the proxy's exit waits for a collector or a disk. */
 export const FLUSH_TIMEOUT_MS = 2000;
@@ -20,13 +22,14 @@ export interface TelemetryDeps extends CentralAccessLogDeps {
   readonly accessLog?: AccessLog;
 }
 
-export type TelemetrySnapshot = Pick<ProxySnapshot, 'Service' | 'Datacenter' | 'ProxyDefaults' | 'Upstreams'> & {
+export type TelemetrySnapshot = Pick<ProxySnapshot, 'Service' | 'Datacenter' | 'ProxyDefaults' | 'Upstreams' | 'Gateway'> & {
   readonly Inbound: Pick<ProxySnapshot['Inbound'], 'Config'> & { readonly Protocol?: string };
 };
 
 /** The metrics, traces and access logs of one proxy. */
 export class Telemetry {
   readonly plaintextCallers = new PlaintextCallers();
+  readonly streams = new StreamMetrics();
   readonly auditLog: AuditLog;
   readonly #deps: TelemetryDeps;
   readonly #environment: Environment;
@@ -64,6 +67,7 @@ export class Telemetry {
     this.#updatedMs = this.#deps.clock.monotonic();
     // As in Envoy, the public listener is listed before its first request.
     if (isHttpLike(snapshot.Inbound.Protocol ?? 'tcp')) this.#listener('inbound', snapshot.Service);
+    else if (snapshot.Gateway === undefined) this.streams.declare('public_listener');
     if (snapshot.Inbound !== before?.Inbound || snapshot.ProxyDefaults !== before.ProxyDefaults) this.#configure(snapshot.Service);
   }
 
@@ -96,7 +100,9 @@ export class Telemetry {
 
   *metrics(): Generator<Metric> {
     if (this.#measured !== undefined) yield* connectionMetrics(this.#measured, this.#deps.clock.now());
-    if (this.#snapshot !== undefined) yield* this.#requests.collect(this.#snapshot.Service, this.#snapshot.Datacenter);
+    const source = sourceLabels(this.#snapshot?.Service ?? this.#measured?.service ?? '', this.#snapshot?.Datacenter ?? '');
+    if (this.#snapshot !== undefined) yield* this.#requests.collect(source);
+    yield* this.streams.collect(source);
     yield singleMetric('lictor_proxy_plaintext_connections_total', 'counter', 'Connections without TLS.', this.plaintextCallers.total);
     yield singleMetric('lictor_proxy_audited_calls_total', 'counter', 'Calls that only audit mode has let pass.', this.auditLog.total);
     yield singleMetric('lictor_proxy_dropped_spans_total', 'counter', 'Spans that no collector has taken.', this.#otlp.spans.dropped);

@@ -49,6 +49,10 @@ export class PublicSide {
       logger: logger.named('inbound'),
       authzLogger: logger.named('connect'),
       auditLog: context.telemetry.auditLog,
+      countStream: (isPlaintext) =>
+        linked === undefined
+          ? context.telemetry.streams.accept(isPlaintext ? 'permissive_public_listener' : 'public_listener')
+          : context.telemetry.streams.accept('upstream', { service, datacenter: this.#snapshot?.Datacenter ?? '' }),
       accessLog: context.telemetry.enabledAccessLog,
       application: () => linked?.application ?? this.#local,
       isDraining: () => context.isDraining,

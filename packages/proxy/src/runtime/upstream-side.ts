@@ -8,6 +8,7 @@ import { describeUpstream, nameOfUpstream, type UpstreamConfig } from '../config
 import { watch } from '../control-plane/watch.ts';
 import { formatAddress } from '../inbound/dial-application.ts';
 import { ListenerStats } from '../observe/listener-stats.ts';
+import type { ListenerUpstream } from '../observe/stream-metrics.ts';
 import { endpointsOf } from '../upstream/instances.ts';
 import { pollQuery, type QueryPoll } from '../upstream/query-poll.ts';
 import { UpstreamListener } from '../upstream/upstream-listener.ts';
@@ -148,6 +149,7 @@ export class UpstreamSide {
       deps.logger.warn('upstream is incomplete', { upstream: id, error: part.Error });
     const handler = upstream === applied?.upstream ? applied.handler : telemetry.layer('upstream', id)(upstream.handle);
     running.applied = { part, upstream, handler };
+    if (!isHttpLike(upstream.protocol)) telemetry.streams.declare(...this.#seriesOf(config));
     listener.setRoute(isHttpLike(upstream.protocol) ? handler : upstream);
   }
 
@@ -177,6 +179,7 @@ export class UpstreamSide {
           stats: this.#statsOf(config),
           clock: deps.clock,
           logger,
+          countStream: () => telemetry.streams.accept(...this.#seriesOf(config)),
           accessLog: telemetry.enabledAccessLog,
           maxHeaderBytes: () => maxRequestHeaderBytes(this.#context.snapshot?.Inbound.Config),
         },
@@ -209,6 +212,13 @@ export class UpstreamSide {
     this.#removed.add(running.listener);
     void running.listener.whenIdle().then(() => this.#removed.delete(running.listener));
     this.#context.deps.logger.info('listener stopped', { listener: describeUpstream(config) });
+  }
+
+  /** What Consul calls the listener in Envoy's series of TCP streams. */
+  #seriesOf({ destinationType, service, datacenter, peer }: UpstreamConfig): [prefix: string, upstream: ListenerUpstream] {
+    const name = destinationType === PREPARED_QUERY ? `prepared_query_${service}` : service;
+    const upstream = { service: name, datacenter: datacenter || (this.#context.snapshot?.Datacenter ?? ''), peer };
+    return [peer === undefined ? 'upstream' : 'upstream_peered', upstream];
   }
 
   #statsOf(config: UpstreamConfig): ListenerStats {

@@ -1,6 +1,16 @@
 import type { Clock } from '@lictor/protocol';
 import { type AuthenticatedPeer, type DialFailure, REFUSAL, type Refusal, SocketEnd } from '@lictor/traffic';
-import { type Dialer, type Handshake, type Host, readVerdict, refusedBy, type TlsTransport, unavailable } from '@lictor/traffic/internal';
+import {
+  type ClusterName,
+  type Dialer,
+  type Handshake,
+  type Host,
+  readVerdict,
+  refusedBy,
+  type TlsTransport,
+  unavailable,
+} from '@lictor/traffic/internal';
+import type { CountedStream } from '../observe/stream-metrics.ts';
 import { TunnelConnection } from '../tunnel/connection.ts';
 import { TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
 import { CallerTunnel } from './caller-tunnel.ts';
@@ -29,13 +39,19 @@ const ABANDONED: Refusal = { code: REFUSAL.reset, reason: 'the application has d
 export class Connector implements Dialer<Connected> {
   readonly timeoutMs: number | undefined;
   readonly #end: UpstreamEnd;
+  readonly #counted: CountedStream;
   readonly #deps: ConnectorDeps;
 
   /** @param end The far end of the application's connection, already attached */
-  constructor(end: UpstreamEnd, timeoutMs: number | undefined, deps: ConnectorDeps) {
+  constructor(end: UpstreamEnd, counted: CountedStream, timeoutMs: number | undefined, deps: ConnectorDeps) {
     this.timeoutMs = timeoutMs;
     this.#end = end;
+    this.#counted = counted;
     this.#deps = deps;
+  }
+
+  onAttempt(name: ClusterName): void {
+    this.#counted.attempt(name);
   }
 
   dialHost(host: Host, timeoutMs: number, done: Done): void {

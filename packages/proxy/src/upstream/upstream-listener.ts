@@ -17,6 +17,7 @@ import {
 import { type ChainUpstream, type Dialed, unavailable } from '@lictor/traffic/internal';
 import { type AccessLog, type AccessRecord, startStopwatch } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
+import type { CountedStream } from '../observe/stream-metrics.ts';
 import { type Connected, Connector, type ConnectorDeps } from './connector.ts';
 import { HttpConnections } from './http-connections.ts';
 import { UpstreamEnd } from './upstream-end.ts';
@@ -40,6 +41,8 @@ export interface UpstreamContext extends ConnectorDeps {
   readonly stats: ListenerStats;
   readonly logger: Logger;
   readonly maxHeaderBytes?: () => number | undefined;
+  /** Counts a new TCP stream in Envoy's series. */
+  countStream(): CountedStream;
   accessLog(): AccessLog | undefined;
 }
 
@@ -132,6 +135,7 @@ export class UpstreamListener {
   #relay(application: SocketEnd, upstream: ChainUpstream | undefined, report: ReportOutcome): void {
     const { transport, registry, stats, logger } = this.#context;
     const destination = this.#options.destination;
+    const counted = this.#context.countStream();
     let connected: Dialed<Connected> | undefined;
     let cancel = (): void => undefined;
     let stream: OpenStream | undefined;
@@ -140,6 +144,7 @@ export class UpstreamListener {
       if (connected !== undefined) {
         connected.release();
         stats.closed(running.counters);
+        counted.closed();
       }
       if (stream !== undefined) registry.remove(stream);
       if (error instanceof StreamFailure && error.refusal.code === REFUSAL.denied) {
@@ -153,18 +158,21 @@ export class UpstreamListener {
       if (end.isClosed) return;
       this.#options.onNoInstance();
       stats.failed();
+      // A denial is the answer of an instance that was reached.
+      if (refusal.code !== REFUSAL.denied) counted.failed();
       logger.error('failed to dial', { upstream: destination, error: refusal.reason });
       end.fail(refusal);
     };
     if (upstream === undefined) return onFailed(unavailable(transport.refusal() ?? 'the instances are not known yet'));
     if (upstream.isEmpty) this.#options.onNoInstance();
-    cancel = upstream.dial(new Connector(end, this.#options.connectTimeoutMs(), this.#context), (outcome) => {
+    cancel = upstream.dial(new Connector(end, counted, this.#options.connectTimeoutMs(), this.#context), (outcome) => {
       if ('code' in outcome) return onFailed(outcome);
       connected = outcome;
       const { peer, authenticatedMs } = outcome.connection;
       stream = { direction: 'upstream', peer, authenticatedMs, close: (reason) => running.abort({ code: REFUSAL.reset, reason }) };
       registry.add(stream);
       stats.opened(running.counters);
+      counted.opened(running.counters);
       end.accept();
     });
   }

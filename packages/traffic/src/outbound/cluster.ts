@@ -30,6 +30,14 @@ export interface ClusterConfig {
   readonly maxPending: number;
 }
 
+/** What metrics call a target: the name of Envoy's cluster, and the service behind it, which is empty when there is none. */
+export interface ClusterName {
+  readonly cluster: string;
+  readonly service: string;
+  readonly subset: string;
+  readonly datacenter: string;
+}
+
 export interface ClusterDeps {
   readonly clock: Clock;
   readonly random: Random;
@@ -100,6 +108,10 @@ export class Cluster {
     const host = hosts[picker(hash)];
     if (host === undefined) return undefined;
     return (tried?.includes(host) === true ? this.#pickUntried(tried) : undefined) ?? { target, host };
+  }
+
+  nameOf({ Name, ID, Service, ServiceSubset = '', Datacenter = '' }: ChainTarget): ClusterName {
+    return { cluster: this.config.namePrefix + (Name ?? ID), service: Service, subset: ServiceSubset, datacenter: Datacenter };
   }
 
   started(host: Host): void {

@@ -1,6 +1,6 @@
 import type { Timer } from '@lictor/protocol';
 import { REFUSAL, type Refusal } from '../relay/refusal.ts';
-import { type Choice, type Cluster, EMPTY_WAIT_MS } from './cluster.ts';
+import { type Choice, type Cluster, type ClusterName, EMPTY_WAIT_MS } from './cluster.ts';
 import type { Host } from './host.ts';
 import { NO_CHAIN } from './layers.ts';
 
@@ -10,6 +10,8 @@ export interface Dialer<T> {
   readonly timeoutMs?: number | undefined;
   /** Connects to one host. It calls back once within `timeoutMs`, and never before it has returned. */
   dialHost(host: Host, timeoutMs: number, done: (outcome: { readonly connection: T } | Refusal) => void): void;
+  /** Is told the target of each attempt, before `dialHost`. */
+  onAttempt?(name: ClusterName): void;
   /** Closes a connection that was established after the dial had been cancelled. */
   discard(connection: T): void;
 }
@@ -103,6 +105,7 @@ class DialLoop<T> {
     const timeoutMs = this.#timeoutFor(choice.host);
     if (timeoutMs <= 0) return this.#fail(this.#lastRefusal ?? unavailable('the connect timeout has passed'));
     cluster.started(choice.host);
+    this.#dialer.onAttempt?.(cluster.nameOf(choice.target));
     this.#dialer.dialHost(choice.host, timeoutMs, (outcome) =>
       'connection' in outcome ? this.#connected(choice, outcome.connection) : this.#refused(choice, outcome),
     );

@@ -115,13 +115,14 @@ export class ChainUpstream implements Upstream {
     return dialCluster(this.#defaultRoute[this.#chooseSplit(this.#deps.random.float())]?.cluster, dialer, done);
   }
 
-  connect({ alpn = [], signal }: ConnectOptions = {}): Promise<TLSSocket> {
+  connect({ alpn = [], signal }: ConnectOptions = {}, onAttempt?: Dialer<TLSSocket>['onAttempt']): Promise<TLSSocket> {
     const dialer: Dialer<TLSSocket> = {
       dialHost: (host, _timeoutMs, done) =>
         this.#deps.transport.dial(host, alpn, (outcome) => {
           if ('kind' in outcome) done({ code: outcome.kind === 'denied' ? REFUSAL.denied : REFUSAL.unavailable, reason: outcome.reason });
           else done({ connection: outcome });
         }),
+      ...(onAttempt && { onAttempt }),
       discard: (socket) => void socket.destroy(),
     };
     return new Promise((resolve, reject) => {

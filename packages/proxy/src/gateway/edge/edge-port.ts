@@ -6,6 +6,7 @@ import { MAX_HEADER_BYTES, TlsAcceptor } from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../../config/header-limit.ts';
 import type { CancelDial, DialDone } from '../../inbound/dial-application.ts';
 import { RateLimitedLog } from '../../observe/rate-limited-log.ts';
+import type { CountedStream } from '../../observe/stream-metrics.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 import { type Drainable, handshakeDepsOf } from '../gateway.ts';
 import { relayConnection } from '../relay-connection.ts';
@@ -79,10 +80,16 @@ export class EdgePort {
   }
 
   #serve(socket: Socket, serverName: string): Drainable | undefined {
-    const { deps, telemetry, service } = this.#context;
+    const { deps, telemetry, service, snapshot } = this.#context;
     if (this.#service !== '') {
       const transport = this.#tls === undefined ? 'plaintext' : 'tls';
-      relayConnection(socket, { to: this.#service, transport, dial: (done) => this.#dial(done) }, this.#context, this.#log);
+      const counted = telemetry.streams.accept('upstream', { service: this.#service, datacenter: snapshot?.Datacenter ?? '' });
+      relayConnection(
+        socket,
+        { to: this.#service, transport, counted, dial: (done) => this.#dial(counted, done) },
+        this.#context,
+        this.#log,
+      );
       return undefined;
     }
     const handle: HttpHandler = (request, response) =>
@@ -97,11 +104,11 @@ export class EdgePort {
     });
   }
 
-  #dial(onDialed: DialDone): CancelDial {
+  #dial(counted: CountedStream, onDialed: DialDone): CancelDial {
     const cancelled = new AbortController();
     const { signal } = cancelled;
     const upstream = this.#context.upstreams.get(edgeUpstreamId(this.#service));
-    (upstream?.connect({ signal }) ?? Promise.reject(new Error('the service is no longer exposed'))).then(
+    (upstream?.connect({ signal }, (name) => counted.attempt(name)) ?? Promise.reject(new Error('the service is no longer exposed'))).then(
       (socket) => onDialed(undefined, socket.pause()),
       (error: Error) => signal.aborted || onDialed(error, undefined),
     );

@@ -7,12 +7,14 @@ import { joinHostPort, Secret, type TerminatedService } from '@lictor/protocol';
 import type { HttpHandler } from '@lictor/traffic';
 import type { ApplicationTarget } from '../../inbound/context.ts';
 import type { CancelDial, DialDone } from '../../inbound/dial-application.ts';
+import { clusterOfServerName } from '../../observe/envoy-labels.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 import { TargetDialer } from './target-dialer.ts';
 
 /** The instances of a service outside the mesh, as a terminating gateway reaches them. */
 export class ExternalService implements ApplicationTarget {
   address = '';
+  cluster = clusterOfServerName('');
   authority: string | undefined;
   readonly handle: HttpHandler;
   readonly #dialer: TargetDialer;
@@ -31,6 +33,7 @@ export class ExternalService implements ApplicationTarget {
 
   update(service: TerminatedService): void {
     const { Link, Inbound } = service;
+    this.cluster = clusterOfServerName(service.ServerName);
     const rewrites = Link.AutoHostRewrite === true && isHttpLike(Inbound.Protocol);
     this.authority = rewrites ? service.Endpoints.find(({ Host }) => isIP(Host) === 0)?.Host : undefined;
     // The header is set before a connection is chosen, so only instances with that name can be used. Consul has the same limit.

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import type { GatewaySnapshot, ProxySnapshot } from '@lictor/protocol';
+import { clusterOfServerName } from '../../observe/envoy-labels.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 import type { Gateway, GatewayPlan } from '../gateway.ts';
 import { relayConnection } from '../relay-connection.ts';
@@ -20,7 +21,7 @@ export class MeshGateway implements Gateway {
 
   constructor(context: ServiceContext) {
     this.#context = context;
-    this.#router = new SniRouter(context);
+    this.#router = new SniRouter(context, 'mesh_gateway_local');
     this.#exported = new ExportedServices(context, this.#router.log);
   }
 
@@ -40,6 +41,14 @@ export class MeshGateway implements Gateway {
   }
 
   #pass(socket: Socket, to: string, dialer: TargetDialer): undefined {
-    relayConnection(socket, { to, transport: 'tls', dial: (done) => dialer.dial(done) }, this.#context, this.#router.log);
+    const counted = this.#context.telemetry.streams.accept(statPrefixOf(to));
+    counted.attempt(clusterOfServerName(to));
+    relayConnection(socket, { to, transport: 'tls', counted, dial: (done) => dialer.dial(done) }, this.#context, this.#router.log);
   }
+}
+
+/** The form of a target's server name tells whether it is another datacenter, a service that is exported to a peer, or a local one. */
+function statPrefixOf(serverName: string): string {
+  if (serverName.startsWith('*.')) return 'mesh_gateway_remote';
+  return /\.external\.[^.]+\.consul$/.test(serverName) ? 'mesh_gateway_local_peered' : 'mesh_gateway_local';
 }

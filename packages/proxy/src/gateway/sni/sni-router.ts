@@ -20,8 +20,11 @@ export class SniRouter<Target extends SniTarget> {
   targets: ReadonlyMap<string, Target> = new Map();
   readonly log: RateLimitedLog;
   readonly #context: ServiceContext;
+  readonly #statPrefix: string;
 
-  constructor(context: ServiceContext) {
+  /** @param statPrefix The `envoy_tcp_prefix` under which unknown server names are counted */
+  constructor(context: ServiceContext, statPrefix: string) {
+    this.#statPrefix = statPrefix;
     this.#context = context;
     this.log = new RateLimitedLog(context.deps.logger.named('gateway'), context.deps.clock);
   }
@@ -48,8 +51,10 @@ export class SniRouter<Target extends SniTarget> {
     for (let dot = name.indexOf('.'); target === undefined && dot !== -1; dot = name.indexOf('.', dot + 1)) {
       target = this.targets.get(`*${name.slice(dot)}`);
     }
-    if (target === undefined) this.#refuse(socket, `unknown server name ${JSON.stringify(name)}`);
-    return target?.accept(socket);
+    if (target !== undefined) return target.accept(socket);
+    this.#context.telemetry.streams.accept(this.#statPrefix).failed();
+    this.#refuse(socket, `unknown server name ${JSON.stringify(name)}`);
+    return undefined;
   }
 
   #refuse(socket: Socket, error: string): void {

@@ -15,7 +15,7 @@ export class TerminatingGateway implements Gateway {
   readonly #create: (service: string) => LinkedService;
 
   constructor(context: ServiceContext, options: ProxyOptions) {
-    this.#router = new SniRouter(context);
+    this.#router = new SniRouter(context, 'terminating_gateway');
     this.#create = (service) => new LinkedService(service, context, options);
   }
 
