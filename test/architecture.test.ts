@@ -63,7 +63,7 @@ const FOLDER_ORDER: Readonly<Record<string, string>> = {
     coordinates servers auto-encrypt anti-entropy lifecycle listen dns grpc xds grpc-api http`,
   xds: 'proto resources extensions observed-traffic bootstrap ads',
   traffic: 'identity registry balancer relay tls http http1 http2 inbound outbound edge runtime',
-  proxy: 'control-plane config authz tunnel observe upstream inbound runtime gateway',
+  proxy: 'control-plane config authz tunnel observe upstream inbound runtime gateway expose',
   ui: 'text api components views',
   cli: 'framework text completion snapshot commands',
 };

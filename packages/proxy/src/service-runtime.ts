@@ -4,7 +4,7 @@ import type { ProxyConfig } from './config/types.ts';
 import { watch } from './control-plane/watch.ts';
 import { GatewaySide } from './gateway/gateway-side.ts';
 import type { ProxyDeps, ProxyOptions } from './options.ts';
-import { ExposedSide } from './runtime/exposed-side.ts';
+import { ExposedSide } from './expose/exposed-side.ts';
 import { PublicSide } from './runtime/public-side.ts';
 import { allStats, createServiceContext, type ServiceContext } from './runtime/service-context.ts';
 import { UpstreamSide } from './runtime/upstream-side.ts';

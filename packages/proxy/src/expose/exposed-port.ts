@@ -14,9 +14,9 @@ import {
 import { type HeaderLimit, timeoutLayer } from '@lictor/traffic/internal';
 import type { ListenerStats } from '../observe/listener-stats.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
-import { Application } from './application.ts';
-import type { ApplicationTarget } from './context.ts';
-import { callerOf } from './serve.ts';
+import { Application } from '../inbound/application.ts';
+import type { ApplicationTarget } from '../inbound/context.ts';
+import { callerOf } from '../inbound/serve.ts';
 
 export interface ExposedPortDeps {
   readonly clock: Clock;
