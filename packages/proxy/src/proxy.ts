@@ -12,7 +12,7 @@ import { SelfRegistrar } from './control-plane/self-registrar.ts';
 import { watch } from './control-plane/watch.ts';
 import { AdminEndpoint } from './observe/admin-endpoint.ts';
 import { type ConfigSource, DEFAULT_DRAIN_TIMEOUT_MS, type ProxyDeps, type ProxyOptions } from './options.ts';
-import { ServiceRuntime } from './service-runtime.ts';
+import { ServiceProxy } from './service-proxy.ts';
 
 /** A running data plane for one service. */
 export interface Proxy {
@@ -37,7 +37,7 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
   ready.promise.catch(() => undefined);
   const abort = new AbortController();
   const { source } = options;
-  let runtime: ServiceRuntime | undefined;
+  let runtime: ServiceProxy | undefined;
   let admin: AdminEndpoint | undefined;
   let registrar: SelfRegistrar | undefined;
   let stopping: Promise<void> | undefined;
@@ -59,7 +59,7 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
   const apply = (config: ProxyConfig): void => {
     serveAdmin(config.prometheusBindAddr);
     if (runtime === undefined) {
-      runtime = new ServiceRuntime(config.service, options, deps, { onReady, onFatal: ready.reject });
+      runtime = new ServiceProxy(config.service, options, deps, { onReady, onFatal: ready.reject });
       runtime.apply(config);
     } else if (!isSameName(runtime.context.service, config.service)) {
       deps.logger.error('destination service changed: restart the proxy', { from: runtime.context.service, to: config.service });
@@ -162,7 +162,7 @@ async function reportReady(proxyId: string, deps: ProxyDeps): Promise<void> {
 }
 
 async function waitForStreams(
-  runtime: ServiceRuntime,
+  runtime: ServiceProxy,
   options: ProxyOptions,
   deps: ProxyDeps,
   onSkip: (skip: () => void) => void,

@@ -5,7 +5,7 @@ import type { GatewayService, GatewaySnapshot, ProxySnapshot } from '@lictor/pro
 import { freePort } from '@lictor/protocol/testing';
 import { closed } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { ServiceRuntime } from '../service-runtime.ts';
+import { ServiceProxy } from '../service-proxy.ts';
 import { Callee } from '../testing/callee.ts';
 import { startEdge } from '../testing/edge.ts';
 import { upstreamTo } from '../testing/harness.ts';
@@ -17,7 +17,7 @@ const TO_API = { consul_upstream_service: 'api', consul_upstream_datacenter: 'dc
 const AT_API = { consul_destination_service: 'api', consul_destination_datacenter: 'dc1', consul_destination_namespace: 'default' };
 
 /** The series of connections that have these labels, by the end of their names. */
-function seriesOf(runtime: ServiceRuntime, labels: Record<string, string>): Record<string, unknown> {
+function seriesOf(runtime: ServiceProxy, labels: Record<string, string>): Record<string, unknown> {
   const found = [...runtime.context.telemetry.metrics()].flatMap(({ name, samples }) =>
     [...samples]
       .filter((sample) => name.includes('stream_cx_') && Object.entries(labels).every(([key, value]) => sample.labels[key] === value))
@@ -39,10 +39,10 @@ async function greet(socket: Socket): Promise<Socket> {
 }
 
 /** Starts another proxy with the identity and the upstream of the edge gateway. */
-async function startBeside(edge: ServiceRuntime, change: (snapshot: ProxySnapshot) => Partial<ProxySnapshot>, upstreamPort?: number) {
+async function startBeside(edge: ServiceProxy, change: (snapshot: ProxySnapshot) => Partial<ProxySnapshot>, upstreamPort?: number) {
   const ready = Promise.withResolvers<void>();
   const events = { onReady: ready.resolve, onFatal: ready.reject };
-  const runtime = new ServiceRuntime('edge', { source: { kind: 'agent', proxyId: 'edge' } }, edge.context.deps, events);
+  const runtime = new ServiceProxy('edge', { source: { kind: 'agent', proxyId: 'edge' } }, edge.context.deps, events);
   onTestFinished(() => runtime.close());
   const { Gateway: _, ...snapshot } = edge.context.snapshot as ProxySnapshot;
   runtime.apply({ service: 'edge', upstreams: upstreamPort === undefined ? [] : [upstreamTo('api', upstreamPort)] });
@@ -51,7 +51,7 @@ async function startBeside(edge: ServiceRuntime, change: (snapshot: ProxySnapsho
   return runtime;
 }
 
-async function startGateway(edge: ServiceRuntime, Kind: 'mesh-gateway' | 'terminating-gateway', targets: Partial<GatewaySnapshot>) {
+async function startGateway(edge: ServiceProxy, Kind: 'mesh-gateway' | 'terminating-gateway', targets: Partial<GatewaySnapshot>) {
   const Port = await freePort();
   const Gateway = { Addresses: [{ Name: 'default', Host, Port }], Terminated: [], Passthroughs: [], ...targets };
   const runtime = await startBeside(edge, ({ Registration }) => ({ Gateway, Registration: Registration && { ...Registration, Kind } }));

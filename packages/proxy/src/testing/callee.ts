@@ -17,7 +17,7 @@ import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
 import { onTestFinished } from 'vitest';
 import type { AccessRecord } from '../observe/access-log.ts';
 import type { ProxyOptions } from '../options.ts';
-import { ServiceRuntime } from '../service-runtime.ts';
+import { ServiceProxy } from '../service-proxy.ts';
 import { Harness, publicListener } from './harness.ts';
 import { rawClient, type RawOptions } from './raw-client.ts';
 
@@ -47,7 +47,7 @@ export class Callee {
   readonly seen: IncomingMessage[] = [];
   readonly accessRecords: AccessRecord[] = [];
   readonly harness: Harness;
-  readonly runtime: ServiceRuntime;
+  readonly runtime: ServiceProxy;
   readonly server = createServer((incoming, response) => {
     this.seen.push(incoming);
     this.respond(incoming, response);
@@ -85,7 +85,7 @@ export class Callee {
   private constructor(harness: Harness, options: Partial<ProxyOptions>, snapshot: ProxySnapshot) {
     this.harness = harness;
     this.#snapshot = snapshot;
-    this.runtime = new ServiceRuntime(
+    this.runtime = new ServiceProxy(
       'api',
       { source: { kind: 'agent', proxyId: 'api-sidecar-proxy' }, ...options },
       {

@@ -4,7 +4,7 @@ import { compileChain, edgeUpstreamId, parseConfigEntry } from '@lictor/mesh';
 import { connectProxyConfig, decode, type EdgeListener, type ProxySnapshot } from '@lictor/protocol';
 import { freePort } from '@lictor/protocol/testing';
 import { onTestFinished } from 'vitest';
-import { ServiceRuntime } from '../service-runtime.ts';
+import { ServiceProxy } from '../service-proxy.ts';
 import { Callee } from './callee.ts';
 
 const Host = '127.0.0.1';
@@ -22,7 +22,7 @@ export async function startEdge(listener: Partial<EdgeListener> = {}, Config: Re
   const port = await freePort();
   const ready = Promise.withResolvers<void>();
   const events = { onReady: ready.resolve, onFatal: ready.reject };
-  const runtime = new ServiceRuntime('edge', { source: { kind: 'agent', proxyId: 'edge' } }, callee.runtime.context.deps, events);
+  const runtime = new ServiceProxy('edge', { source: { kind: 'agent', proxyId: 'edge' } }, callee.runtime.context.deps, events);
   onTestFinished(() => runtime.close());
   const base = await snapshotBefore(callee, Config);
   const setListeners = (...listeners: readonly Partial<EdgeListener>[]): void => {

@@ -20,7 +20,7 @@ export interface RuntimeEvents {
 }
 
 /** Runs the listeners of one sidecar or gateway on top of its `MeshRuntime`. */
-export class ServiceRuntime {
+export class ServiceProxy {
   readonly context: ServiceContext;
   readonly publicSide: PublicSide;
   readonly upstreamSide: UpstreamSide;
