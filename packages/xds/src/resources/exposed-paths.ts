@@ -1,5 +1,6 @@
 import { isIPv6 } from 'node:net';
 import { DEFAULT_CONNECT_TIMEOUT_MS, usesHttp2 } from '@lictor/mesh';
+import { exposedPathsOf } from '@lictor/mesh/internal';
 import type { ExposePath } from '@lictor/protocol';
 import { type FilterChain, protoDuration, socketAddress } from '../proto/index.ts';
 import { addFixedCluster, protocolOptions } from './clusters.ts';
@@ -10,20 +11,8 @@ export const EXPOSED_CLUSTER = 'exposed_cluster_';
 
 /** Adds a listener without TLS and intentions for each exposed path, and for each check that the agent sends through the sidecar. */
 export function addExposedPaths(set: ResourceSet): void {
-  const { ExposedChecks = [], AgentAddress } = set.snapshot.Sidecar ?? {};
-  const taken = new Set([set.config.count('bind_port') || set.registration.Port]);
-  for (const path of [...ExposedChecks, ...set.registration.Proxy.Expose.Paths]) {
-    const localPort = path.LocalPathPort || set.registration.Proxy.LocalServicePort;
-    // The paths of config entries are not validated, and one unusable listener would make Envoy reject the whole update.
-    if (isPort(path.ListenerPort) && isPort(localPort) && !taken.has(path.ListenerPort)) {
-      addExposedPath(set, { ...path, LocalPathPort: localPort }, path.ParsedFromCheck ? fromAgent(AgentAddress) : undefined);
-    } else set.warn(`the path ${path.Path} is not exposed, because it needs a ListenerPort of its own and a LocalPathPort`);
-    taken.add(path.ListenerPort);
-  }
-}
-
-function isPort(port: number): boolean {
-  return port >= 1 && port <= 65_535;
+  const agent = fromAgent(set.snapshot.Sidecar?.AgentAddress);
+  for (const path of exposedPathsOf(set.snapshot, set.warn)) addExposedPath(set, path, path.ParsedFromCheck ? agent : undefined);
 }
 
 function addExposedPath(
