@@ -104,9 +104,10 @@ describe.skipIf(ENVOY === undefined)("Envoy's clusters and filters", () => {
     expect(await status()).toBe(200);
     const [opened, replaced] = [await connections(), await stat(SHOP, 'listener_modified')];
 
-    await change({ Action: 'deny' });
+    const denial = { Permissions: [{ Action: 'deny', HTTP: { Methods: ['GET'] } }] };
+    await change(denial);
     expect(await status()).toBe(403);
-    await change({ Action: 'deny' }, { Audit: true });
+    await change(denial, { Audit: true });
     expect(await status()).toBe(200);
     const JWKS = btoa(JSON.stringify({ keys: [{ kty: 'oct', alg: 'HS256', k: 'c2VjcmV0' }] }));
     await mesh.write({ Kind: 'jwt-provider', Name: 'login', Issuer: 'login', JSONWebKeySet: { Local: { JWKS } } });

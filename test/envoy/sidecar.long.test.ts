@@ -107,8 +107,9 @@ describe.skipIf(ENVOY === undefined)('Envoy sidecars', () => {
   });
 
   it('keep their routes when they refuse new ones, and the status names the entry and the field', async () => {
-    await route('api', { RequestHeaders: { Set: { 'x-from': 'at %NO_SUCH_THING%' } } });
-    await expect.poll(() => status(WEB)).toContain('service-router/api: Routes[0].Destination.RequestHeaders.Set.x-from');
+    const Routes = [{ Match: { HTTP: { PathPrefix: '/old' } }, Destination: { PrefixRewrite: '/two\nlines' } }];
+    await mesh.write({ Kind: 'service-router', Name: 'api', Routes });
+    await expect.poll(() => status(WEB)).toContain('service-router/api: Routes[0].Destination.PrefixRewrite');
     await expect.poll(() => ask(api)).toMatchObject({ app: 'api' });
     await route('api', { RequestHeaders: { Set: { 'x-from': 'here' } } });
     await expect.poll(() => ask(api)).toMatchObject({ received: { 'x-from': 'here' } });
@@ -125,11 +126,12 @@ describe.skipIf(ENVOY === undefined)('Envoy sidecars', () => {
     await expect.poll(() => ask(api, '/logged').then(() => readFileSync(Path, 'utf8'))).toContain('/logged from web\n');
   });
 
-  it('name the field of a key set that they refuse', async () => {
+  it('name the field of a key set without a key, and let no request pass', async () => {
     await mesh.write(
       { Kind: 'jwt-provider', Name: 'staff', JSONWebKeySet: { Local: { JWKS: btoa('no keys') } } },
       { Kind: 'service-intentions', Name: 'api', JWT: { Providers: [{ Name: 'staff' }] }, Sources: [{ Name: 'web', Action: 'allow' }] },
     );
     await expect.poll(() => status('api-sidecar-proxy')).toContain('jwt-provider/staff: JSONWebKeySet.Local.JWKS');
+    await expect.poll(() => ask(api)).toMatchObject({ status: 403 });
   });
 });

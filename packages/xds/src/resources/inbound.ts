@@ -46,7 +46,18 @@ export function inboundChain(set: ResourceSet, { service, leaf, inbound, statPre
       set_current_client_cert_details: { subject: true, cert: true, chain: true, dns: true, uri: true },
     }),
   });
-  return { transport_socket, filters: [...limit, httpManager(set, inbound.Protocol, acceptRelayedCallers(set, inbound, manager))] };
+  const http = httpManager(set, inbound.Protocol, acceptRelayedCallers(set, inbound, manager));
+  return { transport_socket, ...lockedOutCallers(inbound), filters: [...limit, http] };
+}
+
+/**
+ * Discovered rules decide only about new requests, and nothing but the drain of its filter chain ends a gRPC stream or a WebSocket in progress.
+ * So the chain names the callers that are denied altogether, and changes when one is locked out.
+ */
+export function lockedOutCallers({ Intentions, Audit }: InboundSnapshot): Pick<FilterChain, 'metadata'> {
+  const enforced = Audit === undefined ? Intentions.filter((intention) => intention.Action === 'deny' && intention.Audit !== true) : [];
+  const denied = enforced.map(({ SourcePeer, SourceName }) => (SourcePeer ? `${SourcePeer}/${SourceName}` : SourceName)).sort();
+  return denied.length === 0 ? {} : { metadata: { filter_metadata: { lictor: { denied } } } };
 }
 
 export function authorizeConnections(set: ResourceSet, inbound: InboundSnapshot): NetworkFilter {

@@ -1,4 +1,5 @@
 import { DEFAULT_CONNECT_TIMEOUT_MS, type JwtProvider, jwtProviderSchema } from '@lictor/mesh';
+import { readKeySet } from '@lictor/pki/internal';
 import { type ConfigEntry, decode } from '@lictor/protocol';
 import { type HttpFilter, namedConfig, type ProtoMessage, protoDuration, socketAddress, type TransportSocket } from '../proto/index.ts';
 import { addFixedCluster } from './clusters.ts';
@@ -28,6 +29,9 @@ export function jwtFilters(set: ResourceSet, entries: readonly ConfigEntry[]): r
 function providerOf(set: ResourceSet, entry: JwtProvider): Provider {
   const { Name, Locations, Forwarding, CacheConfig, JSONWebKeySet: keys } = entry;
   const headers = Locations.flatMap(({ Header }) => Header ?? []);
+  // Envoy acknowledges a discovered filter whose keys it cannot read, so no rejection would tell the operator.
+  if (keys?.Local?.JWKS && !hasKey(keys.Local.JWKS))
+    set.warn(`jwt-provider/${Name}: JSONWebKeySet.Local.JWKS has no usable key, so no token is verified`);
   return {
     issuer: entry.Issuer,
     audiences: entry.Audiences,
@@ -43,6 +47,14 @@ function providerOf(set: ResourceSet, entry: JwtProvider): Provider {
     pad_forward_payload_header: Forwarding?.PadForwardPayloadHeader,
     jwt_cache_config: CacheConfig && { jwt_cache_size: CacheConfig.Size },
   };
+}
+
+function hasKey(base64: string): boolean {
+  try {
+    return readKeySet(Buffer.from(base64, 'base64').toString()).length > 0;
+  } catch {
+    return false;
+  }
 }
 
 function remoteKeys(set: ResourceSet, provider: string, remote: RemoteKeys): Provider['remote_jwks'] {

@@ -12,7 +12,7 @@ import {
 } from '../proto/index.ts';
 import { addFixedCluster, protocolOptions } from './clusters.ts';
 import { mustReadHatch, readHatch } from './escape-hatches.ts';
-import { authorizeConnections, authorizeRequests, inboundChain } from './inbound.ts';
+import { authorizeConnections, authorizeRequests, inboundChain, lockedOutCallers } from './inbound.ts';
 import { addListener, connectionBalance, maxHeadersKb } from './listeners.ts';
 import { maybeDuration, type ResourceSet } from './resource-set.ts';
 import { inboundTls } from './tls.ts';
@@ -75,5 +75,10 @@ function secure(set: ResourceSet, { filters = [], ...chain }: FilterChain): Filt
   }
   const manager = { max_request_headers_kb: maxHeadersKb(set.config), ...(last.typed_config as HttpManager) };
   const typed_config = typed(HTTP_MANAGER, authorizeRequests(set, Service, Inbound, manager));
-  return { ...chain, transport_socket: inboundTls(set, Leaf, Inbound, true), filters: filters.with(-1, { ...last, typed_config }) };
+  return {
+    ...lockedOutCallers(Inbound),
+    ...chain,
+    transport_socket: inboundTls(set, Leaf, Inbound, true),
+    filters: filters.with(-1, { ...last, typed_config }),
+  };
 }

@@ -97,6 +97,11 @@
         merge_slashes: true
         common_http_protocol_options: {}
         "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
+    metadata:
+      filter_metadata:
+        lictor:
+          denied:
+          - "*"
     transport_socket:
       name: tls
       typed_config:

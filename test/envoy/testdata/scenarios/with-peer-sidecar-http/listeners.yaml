@@ -70,6 +70,11 @@
         normalize_path: true
         common_http_protocol_options: {}
         "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
+    metadata:
+      filter_metadata:
+        lictor:
+          denied:
+          - east/*
     transport_socket:
       name: tls
       typed_config:
