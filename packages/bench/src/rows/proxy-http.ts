@@ -99,11 +99,16 @@ async function withApplication<T>(target: Target, measure: (agent: DevAgent, por
 }
 
 async function startSidecars(agent: DevAgent, applicationPort: number): Promise<RateOptions> {
-  const [port = 0] = await freePorts(1);
+  // Two agents would both choose the first port of their range for a sidecar.
+  const [port = 0, apiPort = 0, webPort = 0] = await freePorts(3);
   const Proxy = { Upstreams: [{ DestinationName: 'api', LocalBindPort: port }] };
   await agent.api('PUT', '/v1/config', { Kind: 'service-defaults', Name: 'api', Protocol: 'http' });
-  await agent.api('PUT', '/v1/agent/service/register', { Name: 'api', Port: applicationPort, Connect: { SidecarService: {} } });
-  await agent.api('PUT', '/v1/agent/service/register', { Name: 'web', Connect: { SidecarService: { Proxy } } });
+  await agent.api('PUT', '/v1/agent/service/register', {
+    Name: 'api',
+    Port: applicationPort,
+    Connect: { SidecarService: { Port: apiPort } },
+  });
+  await agent.api('PUT', '/v1/agent/service/register', { Name: 'web', Connect: { SidecarService: { Port: webPort, Proxy } } });
   for (const name of ['api', 'web']) agent.spawn('connect', 'proxy', '-sidecar-for', name, '-log-level', 'error');
   return loadThrough(agent, port);
 }
