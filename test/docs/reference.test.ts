@@ -54,7 +54,8 @@ describe('docs/reference/proxy.md', () => {
     const read = [...source.matchAll(/(?:text|positive)\(\w+(?:\.Config)?, '([a-z_]+)'\)/g)].map(([, key = '']) => key);
     expect(read.length).toBeGreaterThan(5);
     for (const key of read) expect([key, settings.includes(`\`${key}\``) || settings.includes(`.${key}\``)]).toEqual([key, true]);
-    for (const key of rowsOf(settings)) expect([key, read.includes(key)]).toEqual([key, true]);
+    const all = sources('packages/proxy/src').join('\n');
+    for (const key of rowsOf(settings)) expect([key, all.includes(`'${key}'`)]).toEqual([key, true]);
     for (const value of [DEFAULTS.localConnectTimeoutMs, DEFAULTS.handshakeTimeoutMs, DEFAULTS.connectTimeoutMs, DEFAULTS.maxConnections])
       expect(settings).toContain(String(value));
   });

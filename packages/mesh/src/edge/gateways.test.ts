@@ -27,7 +27,7 @@ describe('an API gateway', () => {
   it.each([
     [{ Services: [] }, 'at least one upstream service'],
     [{ Services: [{ Name: 'db' }, ...Services] }, 'route protocol does not match'],
-    [{ Services: [{ Name: 'api', Filters: { JWT: { Providers: [] } } }] }, 'JWT is not supported'],
+    [{ Services: [{ Name: 'api', Filters: { JWT: { Providers: [{ Name: 'staff' }] } } }] }, 'JWT is not supported'],
     [{ Filters: { ExtAuthz: { Enabled: true } } }, 'ExtAuthz is not supported'],
     [{ Filters: { Headers: [{ Set: { Host: 'x' } }] } }, '"Host" cannot be modified'],
     [{ Filters: { URLRewrite: { Path: 'no slash' } } }, 'URLRewrite must be a path'],
