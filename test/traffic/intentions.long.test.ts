@@ -86,7 +86,7 @@ describe.each(PROXIES)('with %s proxies', (kind) => {
         HeadersWithUnderscoresAction: 'REJECT_REQUEST',
       };
       await mesh.write(GUARDED, normalization(strict));
-      await until(async () => (await ask(port, '/a//b')).target === '/a/b', 'both entries apply');
+      await until(async () => (await ask(port, '/a%2F/b')).target === '/a/b', 'both entries apply');
     });
 
     it.each(PLAIN_SECRETS)('denies %s', async (target) => expect(await statusOf(target)).toBe(403));
