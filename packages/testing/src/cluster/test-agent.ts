@@ -21,8 +21,8 @@ export interface ServiceDefinition {
   readonly name: string;
   /** The ID of the instance. Default: the name, and `NAME-2`, `NAME-3` and so on for further instances at this agent. */
   readonly id?: string;
-  /** The port of the program on 127.0.0.1. A program that only calls others needs none. */
-  readonly port?: number;
+  /** The port of the program on 127.0.0.1. */
+  readonly port: number;
   /** The instance's tags and metadata, by which the subsets of a resolver select it. Default: none. */
   readonly tags?: readonly string[];
   readonly meta?: Readonly<Record<string, string>>;
@@ -35,6 +35,9 @@ export interface ServiceDefinition {
   /** The token of the registration and of the sidecar. Default: that of the agent's `client`. */
   readonly token?: string;
 }
+
+/** A program that only calls others needs no port. */
+type ServiceOrCaller = Omit<ServiceDefinition, 'port'> & Partial<Pick<ServiceDefinition, 'port'>>;
 
 /** A service with its sidecar. */
 export interface TestService {
@@ -135,7 +138,7 @@ export class TestAgent {
    * Registers an instance of a service at this agent and starts its sidecar. Resolves when the sidecar is ready.
    * @throws RangeError when the agent has an instance with the given `id` already
    */
-  async addService(definition: ServiceDefinition): Promise<TestService & { readonly id: string }> {
+  async addService(definition: ServiceOrCaller): Promise<TestService & { readonly id: string }> {
     const { id = this.#freeId(definition.name) } = definition;
     if (this.#ids.has(id)) throw new RangeError(`${this.name} has an instance with the ID ${id} already`);
     this.#ids.add(id);
@@ -159,7 +162,7 @@ export class TestAgent {
     return id;
   }
 
-  async #startService(id: string, definition: ServiceDefinition): Promise<TestService & { readonly id: string }> {
+  async #startService(id: string, definition: ServiceOrCaller): Promise<TestService & { readonly id: string }> {
     const { name, port = 0, tags = [], meta = {}, weights, protocol, upstreams = [], token } = definition;
     const client = this.clientWith(token ?? this.#token);
     if (protocol !== undefined) await setProtocol(client, name, protocol);
