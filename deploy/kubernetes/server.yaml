@@ -73,7 +73,15 @@ spec:
       containers:
         - name: lictor
           image: lictor:dev
-          args: ["agent", "-node=$(POD_NAME)", "-advertise=$(POD_IP)", '-hcl=addresses { http = "0.0.0.0" }', "-config-dir=/lictor/role", "-config-dir=/lictor/secrets"]
+          args:
+            [
+              "agent",
+              "-node=$(POD_NAME)",
+              "-advertise=$(POD_IP)",
+              '-hcl=addresses { http = "0.0.0.0" }',
+              "-config-dir=/lictor/role",
+              "-config-dir=/lictor/secrets",
+            ]
           env:
             - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }

@@ -52,9 +52,9 @@ describe.skipIf(ENVOY === undefined)('a sidecar that denies all callers', () => 
     await expect.poll(() => mesh.admin('api-sidecar-proxy', '/listeners')).not.toContain('exposed_path');
   });
 
-  it('leaves the check of a service with the built-in proxy at its own address', async () => {
+  it('carries the check of a service with the built-in proxy, too', async () => {
     await mesh.service('plain', { app, kind: 'built-in', proxy: { Expose: { Checks: true } } });
     await setCheck({ ServiceID: 'plain', HTTP: `http://127.0.0.1:${app}/plain` });
-    await expect.poll(check).toMatchObject(passing(`:${app}/plain`, checkPort));
+    await expect.poll(check).toMatchObject(passing(`:${checkPort}/plain`, checkPort));
   });
 });
