@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { usesHttp2 } from '@lictor/mesh';
-import type { ChainLoadBalancer, MeshEndpoint } from '@lictor/protocol';
+import { type ChainLoadBalancer, joinHostPort, type MeshEndpoint } from '@lictor/protocol';
 import { type Cluster, type EnvoyAddress, type Resource, socketAddress, typed } from '../proto/index.ts';
 import type { ResourceSet } from './resource-set.ts';
 
@@ -112,5 +112,5 @@ export function balancerOptions({ Policy, RingHashConfig: ring, LeastRequestConf
 }
 
 function addressOf({ Host, Port }: Instance): string {
-  return `${Host}:${Port}`;
+  return joinHostPort(Host, Port);
 }

@@ -1,7 +1,6 @@
 import { isIPv6 } from 'node:net';
 import { DEFAULT_CONNECT_TIMEOUT_MS, usesHttp2 } from '@lictor/mesh';
-import { exposedPathsOf } from '@lictor/mesh/internal';
-import type { ExposePath } from '@lictor/protocol';
+import { type ExposedPath, exposedPathsOf } from '@lictor/mesh/internal';
 import { type FilterChain, protoDuration, socketAddress } from '../proto/index.ts';
 import { addFixedCluster, protocolOptions } from './clusters.ts';
 import { addListener, forAllHosts, httpManager } from './listeners.ts';
@@ -17,18 +16,16 @@ export function addExposedPaths(set: ResourceSet): void {
 
 function addExposedPath(
   set: ResourceSet,
-  { Path, ListenerPort, LocalPathPort, Protocol }: ExposePath,
+  { Path, ListenerPort, LocalPathPort, Protocol: protocol, statPrefix: stat_prefix }: ExposedPath,
   filter_chain_match: FilterChain['filter_chain_match'],
 ): void {
   const { config, registration } = set;
-  const protocol = Protocol.toLowerCase();
   const application = socketAddress(registration.Proxy.LocalServiceAddress || '127.0.0.1', LocalPathPort);
   const cluster = addFixedCluster(set, `${EXPOSED_CLUSTER}${LocalPathPort}${usesHttp2(protocol) ? '_http2' : ''}`, application, {
     connect_timeout: protoDuration(config.count('local_connect_timeout_ms') || DEFAULT_CONNECT_TIMEOUT_MS),
     ...protocolOptions(protocol),
   });
   const label = Path.replaceAll(/[^a-z0-9]/gi, '');
-  const stat_prefix = `exposed_path_filter_${label}_${ListenerPort}`;
   const route_config = forAllHosts(stat_prefix, [{ match: { path: Path }, route: { cluster } }]);
   addListener(
     set,
