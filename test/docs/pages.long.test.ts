@@ -1,9 +1,6 @@
-import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
-import { spawn, spawnSync } from 'node:child_process';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
-import { until, missingPrograms, ROOT, TerminalProcess } from '../support/process.ts';
+import { describe, expect, it } from 'vitest';
+import { blocksOf, canPaste, createSandbox, Shell } from '../support/paste.ts';
+import { ROOT } from '../support/process.ts';
 
 /**
  * Each block of these pages is pasted into a terminal, as a reader does it, and must print what the page says. The terminals are in a
@@ -22,9 +19,7 @@ interface Paste {
 /** These commands build the checkout. They are tested separately and by CI. */
 const WHOLE_CHECKOUT = new Set(['npm start\n', 'npm test\n']);
 
-const WAIT_MS = 60_000;
 const CTRL_C = '\x03';
-const PROMPTS = /^(?:bash-[\d.]+[#$] |> )+/gm;
 const REFUSED = /command not found|No such file|^Error|^\w+: .*error|usage:/im;
 
 const PAGES: Readonly<Record<string, readonly Paste[]>> = {
@@ -63,71 +58,16 @@ const PAGES: Readonly<Record<string, readonly Paste[]>> = {
   ],
 };
 
-const canPaste = missingPrograms('python3', 'socat', 'curl', 'unshare', 'nsenter', 'pgrep', 'ip', 'bash').length === 0 && hasOwnNetworks();
-
-function hasOwnNetworks(): boolean {
-  const isAble = process.platform === 'linux' && spawnSync('unshare', ['-rn', 'true']).status === 0;
-  if (!isAble && process.env['CI'] === 'true') throw new Error('CI must be able to make network namespaces (unshare -rn)');
-  if (!isAble) process.stderr.write('skipped: no network namespaces here\n');
-  return isAble;
-}
-
-/** A shell in a new terminal. */
-class Shell {
-  readonly #terminal: TerminalProcess;
-  #count = 0;
-
-  /** @param enter A command that runs another one in the shell's network namespace */
-  constructor(folder: string, enter: readonly string[] = ['env']) {
-    const [command, ...args] = [...enter, 'bash', '--norc', '--noprofile', '-i'];
-    this.#terminal = new TerminalProcess(command, args, { cwd: folder, env: { TERM: 'dumb', HISTFILE: '' } });
-  }
-
-  /** Pastes a block and returns the output until `isDone` holds. The output does not contain the typed text, which could match too. */
-  async paste(block: string, isDone: (shown: string) => boolean, waitsForPrompt: boolean): Promise<string> {
-    const from = this.#terminal.output.length;
-    const end = `pasted-${(this.#count += 1)}`;
-    this.#terminal.write(`stty -echo\n`);
-    this.#terminal.write(waitsForPrompt ? `${block}\necho ${end.replace('-', "'-'")}\n` : block);
-    const shown = (): string => this.#terminal.output.slice(from).replace(PROMPTS, '');
-    await until(async () => (waitsForPrompt ? shown().includes(end) : true) && isDone(shown()), `the block is done:\n${block}`, {
-      timeoutMs: WAIT_MS,
-    }).catch((error: unknown) => {
-      throw new Error(`${String(error)}\nit shows:\n${shown()}`);
-    });
-    return shown();
-  }
-
-  type(text: string): void {
-    this.#terminal.write(text);
-  }
-
-  /** Closes the terminal. */
-  async close(): Promise<void> {
-    this.#terminal.endInput();
-    await this.#terminal.exited;
-  }
-}
-
-describe.skipIf(!canPaste)('every block of a page prints what the page says', () => {
-  const cleanUp: (() => Promise<void> | void)[] = [];
-  afterEach(async () => {
-    for (const step of cleanUp.splice(0).reverse()) await step();
-  });
-
+describe.skipIf(!canPaste('socat', 'curl'))('every block of a page prints what the page says', () => {
   it.each(Object.keys(PAGES))('%s', { timeout: 600_000 }, async (page) => {
-    const blocks = [...readFileSync(join(ROOT, page), 'utf8').matchAll(/^```sh\n(.*?)^```$/gms)]
-      .map(([, block = '']) => block)
+    const blocks = blocksOf(page)
+      .map(({ commands }) => commands)
       .filter((block) => !WHOLE_CHECKOUT.has(block));
     const pastes = PAGES[page] ?? [];
     expect(blocks.length).toBe(pastes.length);
 
-    const folder = mkdtempSync(join(tmpdir(), 'lictor-pages-'));
-    cleanUp.push(() => rmSync(folder, { recursive: true, force: true }));
-    symlinkSync(join(ROOT, 'packages'), join(folder, 'packages'));
-    const enter = await createNetwork(folder);
+    const { folder, enter } = await createSandbox();
     const shells = { first: new Shell(folder, enter), second: new Shell(folder, enter) };
-    cleanUp.push(async () => void (await Promise.all([shells.first.close(), shells.second.close()])));
     for (const [position, { terminal, shows, hides, fails }] of pastes.entries()) {
       const block = blocks[position] ?? '';
       const isLasting = /^lictor agent [^&]*\n$/.test(block.slice(block.trimEnd().lastIndexOf('\n') + 1));
@@ -137,19 +77,8 @@ describe.skipIf(!canPaste)('every block of a page prints what the page says', ()
     }
   });
 
-  /** Creates a network namespace, whose processes end with the test. @returns a command that runs another one in it */
-  async function createNetwork(folder: string): Promise<readonly string[]> {
-    const flags = ['-rn', '--pid', '--fork', '--mount-proc', '--kill-child'];
-    const network = spawn('unshare', [...flags, 'sh', '-c', 'ip link set lo up; echo up; exec cat']);
-    cleanUp.push(() => void network.kill('SIGKILL'));
-    await new Promise((up) => network.stdout.once('data', up));
-    const { stdout } = spawnSync('pgrep', ['-P', String(network.pid)], { encoding: 'utf8' });
-    return ['nsenter', '--target', stdout.trim(), '--user', '--net', '--pid', '--mount', `--wdns=${folder}`, '--preserve-credentials'];
-  }
-
   it('README.md, `npm start`', { timeout: 300_000 }, async () => {
     const shell = new Shell(ROOT);
-    cleanUp.push(() => shell.close());
     const text = await shell.paste('npm start\n', (shown) => shown.includes('It stays up until you press Ctrl-C'), false);
     expect(text).toMatch(/mutual TLS.*hello, mesh.*deny.*hello again/s);
     shell.type(CTRL_C);

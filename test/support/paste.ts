@@ -1,0 +1,95 @@
+/** Runs the blocks of a page of the manual as a reader does: by pasting them into a terminal. */
+import { spawn, spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { onTestFinished } from 'vitest';
+import { missingPrograms, ROOT, TerminalProcess, until } from './process.ts';
+
+export interface Block {
+  /** The text of a block marked `sh`. */
+  readonly commands: string;
+  /** The text of a block marked `text` that follows it directly: what the page says that the commands print. */
+  readonly output: string | undefined;
+}
+
+/** A folder and a network namespace, in which the standard ports are free. */
+export interface Sandbox {
+  /** An empty folder, except for a link to `packages`, so that the pages find the command as they do in a clone. */
+  readonly folder: string;
+  /** A command that runs another one in the sandbox. */
+  readonly enter: readonly string[];
+}
+
+const WAIT_MS = 60_000;
+const PROMPTS = /^(?:bash-[\d.]+[#$] |> )+/gm;
+const BLOCK = /^```sh\n(.*?)^```$(?:\n\n```text\n(.*?)^```$)?/gms;
+
+/** Returns the blocks of a page, whose path is relative to the repository. */
+export function blocksOf(page: string): Block[] {
+  return [...readFileSync(join(ROOT, page), 'utf8').matchAll(BLOCK)].map(([, commands = '', output]) => ({ commands, output }));
+}
+
+/** Whether this machine can make sandboxes and has the programs that a page uses. In CI a missing requirement is an error. */
+export function canPaste(...programs: readonly string[]): boolean {
+  return missingPrograms('python3', 'unshare', 'nsenter', 'pgrep', 'ip', 'bash', ...programs).length === 0 && hasOwnNetworks();
+}
+
+function hasOwnNetworks(): boolean {
+  const isAble = process.platform === 'linux' && spawnSync('unshare', ['-rn', 'true']).status === 0;
+  if (!isAble && process.env['CI'] === 'true') throw new Error('CI must be able to make network namespaces (unshare -rn)');
+  if (!isAble) process.stderr.write('skipped: no network namespaces here\n');
+  return isAble;
+}
+
+/** Creates a sandbox. Its folder is removed and its processes are killed when the test ends. */
+export async function createSandbox(): Promise<Sandbox> {
+  const folder = mkdtempSync(join(tmpdir(), 'lictor-pages-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  symlinkSync(join(ROOT, 'packages'), join(folder, 'packages'));
+
+  const flags = ['-rn', '--pid', '--fork', '--mount-proc', '--kill-child'];
+  const network = spawn('unshare', [...flags, 'sh', '-c', 'ip link set lo up; echo up; exec cat']);
+  onTestFinished(() => void network.kill('SIGKILL'));
+  await new Promise((up) => network.stdout.once('data', up));
+  const pid = spawnSync('pgrep', ['-P', String(network.pid)], { encoding: 'utf8' }).stdout.trim();
+  const enter = ['nsenter', '--target', pid, '--user', '--net', '--pid', '--mount', `--wdns=${folder}`, '--preserve-credentials'];
+  return { folder, enter };
+}
+
+/** A shell in a new terminal, which is closed when the test ends. */
+export class Shell {
+  readonly #terminal: TerminalProcess;
+  #count = 0;
+
+  /** @param enter A command that runs another one in the shell's network namespace */
+  constructor(folder: string, enter: readonly string[] = ['env']) {
+    const [command, ...args] = [...enter, 'bash', '--norc', '--noprofile', '-i'];
+    this.#terminal = new TerminalProcess(command, args, { cwd: folder, env: { TERM: 'dumb', HISTFILE: '' } });
+    onTestFinished(() => this.#close());
+  }
+
+  /** Pastes a block and returns the output until `isDone` holds. The output does not contain the typed text, which could match too. */
+  async paste(block: string, isDone: (shown: string) => boolean, waitsForPrompt: boolean): Promise<string> {
+    const from = this.#terminal.output.length;
+    const end = `pasted-${(this.#count += 1)}`;
+    this.#terminal.write(`stty -echo\n`);
+    this.#terminal.write(waitsForPrompt ? `${block}\necho ${end.replace('-', "'-'")}\n` : block);
+    const shown = (): string => this.#terminal.output.slice(from).replace(PROMPTS, '');
+    await until(async () => (waitsForPrompt ? shown().includes(end) : true) && isDone(shown()), `the block is done:\n${block}`, {
+      timeoutMs: WAIT_MS,
+    }).catch((error: unknown) => {
+      throw new Error(`${String(error)}\nit shows:\n${shown()}`);
+    });
+    return shown();
+  }
+
+  type(text: string): void {
+    this.#terminal.write(text);
+  }
+
+  async #close(): Promise<void> {
+    this.#terminal.endInput();
+    await this.#terminal.exited;
+  }
+}
