@@ -1,5 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { createHash } from 'node:crypto';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { commandEntries } from './commands.ts';
 import { configurationEntries } from './configuration.ts';
@@ -7,12 +6,13 @@ import { dnsEntries } from './dns.ts';
 import { environmentEntries } from './environment.ts';
 import { exportEntries } from './exports.ts';
 import { fieldEntries } from './fields.ts';
+import { RELEASES, SurfaceList } from './lists.ts';
 import { metricEntries } from './metrics.ts';
 import { routeEntries } from './routes.ts';
 
 /**
- * What programs and people use of Lictor, one list for each kind. A list begins with what the first release had, which has to go on
- * working; `LICTOR_REWRITE=1` writes what was added since into its second part.
+ * What programs and people use of Lictor, one list for each kind. A list begins with what the releases had, which has to go on working.
+ * `LICTOR_REWRITE=1` writes its last part, "Added since".
  */
 const LISTS: Readonly<Record<string, () => readonly string[] | Promise<readonly string[]>>> = {
   commands: commandEntries,
@@ -24,27 +24,34 @@ const LISTS: Readonly<Record<string, () => readonly string[] | Promise<readonly 
   metrics: metricEntries,
   routes: routeEntries,
 };
-const ADDED = '\n# Added since.\n';
+/** The SHA-256 of the released parts of all lists. It changes only when a release is added. */
+const RELEASED_DIGEST = 'dba02bd23e4462ffdfe8749098a1b823eb6b75c8905c69e16089bbcd87a6e189';
+/** What sibling packages take from each other is no public surface. Only the names that a release has listed must stay. */
+const INTERNAL_EXPORT = /^@lictor\/\S+\/internal /;
+
+it('the released parts of the lists are unchanged', () => {
+  const hash = createHash('sha256');
+  for (const kind of Object.keys(LISTS)) hash.update(new SurfaceList(kind).releasedText);
+  expect(hash.digest('hex'), 'a released entry stays in its list, and its old name stays as an alias').toBe(RELEASED_DIGEST);
+});
 
 describe.each(Object.entries(LISTS))('the public surface: %s', (kind, readEntries) => {
-  const path = join(import.meta.dirname, `${kind}.txt`);
-  const [released = '', added = ''] = readFileSync(path, 'utf8').split(ADDED);
-  const fixed = released.split('\n').filter((line) => line !== '' && !line.startsWith('#'));
+  const list = new SurfaceList(kind);
   let today: ReadonlySet<string>;
   beforeAll(async () => {
     today = new Set(await readEntries());
   });
 
-  it('keeps everything of the first release', () => {
-    expect(fixed.length).toBeGreaterThan(20);
-    expect(fixed.filter((entry) => !today.has(entry))).toEqual([]);
+  it.each(RELEASES)('keeps everything of release %s', (release) => {
+    const released = list.entriesAt(release);
+    expect(released.length).toBeGreaterThan(20);
+    expect(released.filter((entry) => !today.has(entry))).toEqual([]);
   });
 
-  it('is listed', () => {
-    const known = new Set(fixed);
-    const isNew = [...today].filter((entry) => !known.has(entry)).sort();
-    if (process.env['LICTOR_REWRITE'] !== undefined)
-      writeFileSync(path, `${released}${ADDED}${isNew.map((entry) => `${entry}\n`).join('')}`);
-    else expect(added.split('\n').filter((line) => line !== '')).toEqual(isNew);
+  it('lists what was added since', () => {
+    const released = new Set(RELEASES.flatMap((release) => list.entriesAt(release)));
+    const added = [...today].filter((entry) => !released.has(entry) && !INTERNAL_EXPORT.test(entry)).sort();
+    if (process.env['LICTOR_REWRITE'] !== undefined) list.writeAdded(added);
+    else expect(list.added).toEqual(added);
   });
 });
