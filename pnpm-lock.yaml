@@ -63,9 +63,15 @@ importers:
 
   packages/agent:
     dependencies:
+      '@lictor/api':
+        specifier: workspace:*
+        version: link:../api
       '@lictor/client-agent':
         specifier: workspace:*
         version: link:../client-agent
+      '@lictor/config':
+        specifier: workspace:*
+        version: link:../config
       '@lictor/gossip':
         specifier: workspace:*
         version: link:../gossip
@@ -84,6 +90,46 @@ importers:
       '@lictor/xds':
         specifier: workspace:*
         version: link:../xds
+
+  packages/api:
+    dependencies:
+      '@fastify/helmet':
+        specifier: 13.2.0
+        version: 13.2.0
+      '@fastify/static':
+        specifier: 11.0.0
+        version: 11.0.0
+      '@grpc/grpc-js':
+        specifier: 1.14.7
+        version: 1.14.7
+      '@lictor/config':
+        specifier: workspace:*
+        version: link:../config
+      '@lictor/mesh':
+        specifier: workspace:*
+        version: link:../mesh
+      '@lictor/pki':
+        specifier: workspace:*
+        version: link:../pki
+      '@lictor/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@lictor/ui':
+        specifier: workspace:*
+        version: link:../ui
+      '@lictor/xds':
+        specifier: workspace:*
+        version: link:../xds
+      dns-packet:
+        specifier: 5.6.1
+        version: 5.6.1
+      fastify:
+        specifier: 5.12.10
+        version: 5.12.10
+    devDependencies:
+      '@types/dns-packet':
+        specifier: 5.6.5
+        version: 5.6.5
 
   packages/bench:
     dependencies:
@@ -111,9 +157,15 @@ importers:
       '@lictor/agent':
         specifier: workspace:*
         version: link:../agent
+      '@lictor/api':
+        specifier: workspace:*
+        version: link:../api
       '@lictor/client-agent':
         specifier: workspace:*
         version: link:../client-agent
+      '@lictor/config':
+        specifier: workspace:*
+        version: link:../config
       '@lictor/gossip':
         specifier: workspace:*
         version: link:../gossip
@@ -176,15 +228,15 @@ importers:
 
   packages/client-agent:
     dependencies:
-      '@fastify/helmet':
-        specifier: 13.2.0
-        version: 13.2.0
-      '@fastify/static':
-        specifier: 11.0.0
-        version: 11.0.0
       '@grpc/grpc-js':
         specifier: 1.14.7
         version: 1.14.7
+      '@lictor/api':
+        specifier: workspace:*
+        version: link:../api
+      '@lictor/config':
+        specifier: workspace:*
+        version: link:../config
       '@lictor/mesh':
         specifier: workspace:*
         version: link:../mesh
@@ -194,18 +246,6 @@ importers:
       '@lictor/protocol':
         specifier: workspace:*
         version: link:../protocol
-      '@lictor/ui':
-        specifier: workspace:*
-        version: link:../ui
-      '@lictor/xds':
-        specifier: workspace:*
-        version: link:../xds
-      dns-packet:
-        specifier: 5.6.1
-        version: 5.6.1
-      fastify:
-        specifier: 5.12.10
-        version: 5.12.10
       pino:
         specifier: 10.4.0
         version: 10.4.0
@@ -213,9 +253,18 @@ importers:
       '@lictor/test-kit':
         specifier: workspace:*
         version: link:../test-kit
-      '@types/dns-packet':
-        specifier: 5.6.5
-        version: 5.6.5
+
+  packages/config:
+    dependencies:
+      '@lictor/mesh':
+        specifier: workspace:*
+        version: link:../mesh
+      '@lictor/pki':
+        specifier: workspace:*
+        version: link:../pki
+      '@lictor/protocol':
+        specifier: workspace:*
+        version: link:../protocol
 
   packages/conformance:
     dependencies:

@@ -15,12 +15,14 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   server: ['protocol', 'pki', 'mesh', 'raft'],
   xds: ['protocol', 'pki', 'mesh'],
   ui: ['protocol', 'mesh'],
-  'client-agent': ['protocol', 'pki', 'mesh', 'xds', 'ui'],
+  config: ['protocol', 'pki', 'mesh'],
+  api: ['protocol', 'pki', 'mesh', 'xds', 'ui', 'config'],
+  'client-agent': ['protocol', 'pki', 'mesh', 'config', 'api'],
   traffic: ['protocol', 'pki', 'mesh'],
   sdk: ['protocol', 'pki', 'mesh', 'traffic'],
   proxy: ['protocol', 'pki', 'mesh', 'traffic', 'sdk'],
-  agent: ['protocol', 'pki', 'mesh', 'gossip', 'server', 'xds', 'client-agent'],
-  cli: ['protocol', 'pki', 'mesh', 'server', 'xds', 'client-agent', 'agent', 'proxy', 'sdk'],
+  agent: ['protocol', 'pki', 'mesh', 'gossip', 'server', 'xds', 'config', 'api', 'client-agent'],
+  cli: ['protocol', 'pki', 'mesh', 'server', 'xds', 'config', 'api', 'client-agent', 'agent', 'proxy', 'sdk'],
   conformance: ['test-kit', 'protocol', 'sdk'],
   bench: ['test-kit', 'protocol', 'sdk', 'pki', 'proxy'],
   sim: ['protocol', 'raft', 'server', 'test-kit'],
@@ -59,8 +61,10 @@ const LAYERS: Readonly<Record<string, Readonly<Record<string, readonly string[]>
 const FOLDER_ORDER: Readonly<Record<string, string>> = {
   raft: 'core driver storage transport',
   gossip: 'swim wire keyring serf driver',
-  'client-agent': `contracts addresses telemetry acl cache leaf local checks services proxy-snapshot observed-traffic events membership tls config
-    coordinates servers auto-encrypt anti-entropy lifecycle listen dns grpc xds grpc-api http`,
+  config: 'tls sockaddr options source build',
+  api: 'contracts proxy-streams listen dns grpc xds grpc-api http',
+  'client-agent': `telemetry acl cache leaf local checks services proxy-snapshot observed-traffic events membership coordinates servers
+    auto-encrypt anti-entropy lifecycle`,
   xds: 'proto resources extensions observed-traffic bootstrap ads',
   traffic: 'identity registry balancer relay tls http http1 http2 inbound outbound edge runtime',
   proxy: 'control-plane config authz tunnel observe upstream inbound runtime gateway expose',
@@ -166,6 +170,15 @@ describe('packages', () => {
         .map((to) => `${file.path} -> ${to}`),
     );
     expect(wrong).toEqual([]);
+  });
+});
+
+describe('client-agent', () => {
+  it('takes only types from api, except to re-export the names that it has released', () => {
+    const withValues = production
+      .filter((file) => file.packageName === 'client-agent')
+      .filter((file) => /^(?:import|export) (?!type )[^;]*from '@lictor\/api['/]|\bimport\('@lictor\/api['/]/m.test(file.text));
+    expect(withValues.map((file) => file.path)).toEqual(['packages/client-agent/src/deprecated.ts']);
   });
 });
 

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import { loadTexts } from '../../packages/client-agent/src/config/testing/environment.ts';
+import { loadTexts } from '../../packages/config/src/testing/environment.ts';
 import { ROOT } from '../support/process.ts';
 
 type Labels = Readonly<Record<string, string>>;

@@ -17,6 +17,8 @@ interface Example {
 
 const EXAMPLES: Readonly<Record<string, Example>> = {
   agent: { prints: /^http:\/\/127\.0\.0\.1:9500\n$/ },
+  api: { prints: /^ENOTFOUND\n$/ },
+  config: { prints: /^dc1 8500\n$/ },
   'client-agent': { prints: /^spiffe:\/\/[0-9a-f-]{36}\.consul\/ns\/default\/dc\/dc1\/svc\/web\n$/, from: 'cli' },
   mesh: { prints: /^Matched L4 intention: default\/\* => default\/socat \(Precedence: 8, Action: DENY\)\n\/hello allow\n\/admin deny\n$/ },
   pki: { prints: /^spiffe:\/\/[0-9a-f-]{36}\.consul\/ns\/default\/dc\/dc1\/svc\/web serial 08\n$/ },

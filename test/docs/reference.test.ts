@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { loadTexts } from '../../packages/client-agent/src/config/testing/environment.ts';
+import { loadTexts } from '../../packages/config/src/testing/environment.ts';
 import { run } from '../../packages/cli/src/testing/run.ts';
 import { DEFAULTS } from '../../packages/proxy/src/config/types.ts';
 import { OPERATORS } from '../../packages/proxy/src/observe/access-operators.ts';

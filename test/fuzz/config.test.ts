@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ConfigError } from '../../packages/client-agent/src/config/config-error.ts';
-import { expandTemplate } from '../../packages/client-agent/src/config/sockaddr/template.ts';
-import { LOOPBACK, loadTexts, PRIVATE } from '../../packages/client-agent/src/config/testing/environment.ts';
+import { ConfigError } from '../../packages/config/src/config-error.ts';
+import { expandTemplate } from '../../packages/config/src/sockaddr/template.ts';
+import { loadTexts, LOOPBACK, PRIVATE } from '../../packages/config/src/testing/environment.ts';
 import { mutatedBytes, mutatedJson, mutatedText } from './support/mutate.ts';
 
 /** Configuration files with mistakes. Tests beside the code use any text, and any value for any option. */

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createApiRoutes } from '../../packages/client-agent/src/http/routes.ts';
-import { sendRaw, statusesOf } from '../../packages/client-agent/src/testing/raw-http.ts';
+import { createApiRoutes } from '../../packages/api/src/http/routes.ts';
+import { sendRaw, statusesOf } from '../../packages/api/src/testing/raw-http.ts';
 import { type LiveAgent, startLiveAgent } from '../../packages/cli/src/testing/live-agent.ts';
 import { mutatedBytes, mutatedJson, mutatedText } from './support/mutate.ts';
 

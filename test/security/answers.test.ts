@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createApiRoutes } from '../../packages/client-agent/src/http/routes.ts';
-import { sendRaw, statusesOf } from '../../packages/client-agent/src/testing/raw-http.ts';
+import { createApiRoutes } from '../../packages/api/src/http/routes.ts';
+import { sendRaw, statusesOf } from '../../packages/api/src/testing/raw-http.ts';
 import { type LiveAgent, startLiveAgent } from '../../packages/cli/src/testing/live-agent.ts';
 
 /** Tests a whole agent's responses to browsers, and to requests that an attacker's page makes a browser send. */

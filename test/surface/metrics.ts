@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, sourcesOf } from './sources.ts';
 
-const PACKAGES = ['client-agent/src', 'server/src', 'raft/src', 'gossip/src', 'agent/src'];
+const PACKAGES = ['api/src', 'client-agent/src', 'server/src', 'raft/src', 'gossip/src', 'agent/src'];
 const ROW = /^\| (`[^|]*`) \| (gauge|counter|sample) \|/gm;
 const LITERAL = /'([a-z][\w-]*(?:\.[\w-]+)+)'|`([a-z][\w-]*\.(?:[\w.-]|\$\{[^}]+\})+)`/g;
 

@@ -1,17 +1,17 @@
 import { IncomingMessage } from 'node:http';
 import { Socket } from 'node:net';
 import { decode, NO_TOKEN, serviceDefinition } from '../../packages/protocol/src/index.ts';
-import type { RuntimeConfig } from '../../packages/client-agent/src/contracts/index.ts';
-import type { ApiDeps } from '../../packages/client-agent/src/http/deps.ts';
-import { ApiRequest } from '../../packages/client-agent/src/http/request/api-request.ts';
-import { parseReadParameters } from '../../packages/client-agent/src/http/request/read-options.ts';
-import { parseTarget, QueryString } from '../../packages/client-agent/src/http/request/target.ts';
-import { createRoutes } from '../../packages/client-agent/src/http/routes.ts';
-import type { Route } from '../../packages/client-agent/src/http/routing/route.ts';
-import { createTestConfig } from '../../packages/client-agent/src/testing/config.ts';
-import { testDeps } from '../../packages/client-agent/src/testing/http.ts';
-import { MemoryChecks, MemoryServices } from '../../packages/client-agent/src/testing/local.ts';
-import { FakeServerRpc, readReply } from '../../packages/client-agent/src/testing/server-rpc.ts';
+import type { RuntimeConfig } from '../../packages/config/src/runtime-config.ts';
+import type { ApiDeps } from '../../packages/api/src/http/deps.ts';
+import { ApiRequest } from '../../packages/api/src/http/request/api-request.ts';
+import { parseReadParameters } from '../../packages/api/src/http/request/read-options.ts';
+import { parseTarget, QueryString } from '../../packages/api/src/http/request/target.ts';
+import { createRoutes } from '../../packages/api/src/http/routes.ts';
+import type { Route } from '../../packages/api/src/http/routing/route.ts';
+import { createTestConfig } from '../../packages/config/src/testing/config.ts';
+import { testDeps } from '../../packages/api/src/testing/http.ts';
+import { MemoryChecks, MemoryServices } from '../../packages/api/src/testing/local.ts';
+import { FakeServerRpc, readReply } from '../../packages/api/src/testing/server-rpc.ts';
 
 type Parameter = readonly [name: string, value: string];
 

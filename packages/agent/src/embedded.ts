@@ -1,4 +1,5 @@
-import { LogHub, NOTHING_REQUESTED, type RuntimeConfig, systemLoadEnvironment } from '@lictor/client-agent';
+import { LogHub } from '@lictor/client-agent';
+import { NOTHING_REQUESTED, type RuntimeConfig, systemLoadEnvironment } from '@lictor/config';
 import { joinHostPort } from '@lictor/protocol';
 import { loadAgentConfig } from './load-config.ts';
 import { startProcessAgent } from './process-agent.ts';

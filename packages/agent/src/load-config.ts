@@ -1,14 +1,14 @@
 import { statSync } from 'node:fs';
 import {
-  checkNodeId,
   ConfigError,
+  loadConfig,
   type LoadEnvironment,
   type LoadRequest,
-  loadConfig,
   resolveNodeId,
   type RuntimeConfig,
   systemLoadEnvironment,
-} from '@lictor/client-agent';
+} from '@lictor/config';
+import { checkNodeId } from '@lictor/config/internal';
 import { LictorError } from '@lictor/protocol';
 import { systemRandom } from '@lictor/protocol/system';
 import { checkKeyrings } from './gossip/keyrings.ts';

@@ -1,20 +1,14 @@
+import { type ApiDeps, createDnsHandler, DnsServer, type HttpApi, startGrpcApi, startHttpApi } from '@lictor/api';
 import {
   type Agent,
   type AgentMetrics,
-  type ApiDeps,
   createAgent,
-  createDnsHandler,
   formatInterval,
-  DnsServer,
-  type HttpApi,
-  loadAgentTls,
   type LogHub,
   openAgentTokens,
-  type RuntimeConfig,
-  startGrpcApi,
-  startHttpApi,
   startMetrics,
 } from '@lictor/client-agent';
+import { loadAgentTls, type RuntimeConfig } from '@lictor/config';
 import { API_VERSION, type Clock, joinHostPort, type Logger } from '@lictor/protocol';
 import { systemRandom } from '@lictor/protocol/system';
 import type { PoolDeps } from './gossip/create-pool.ts';

@@ -4,7 +4,8 @@ import { createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, type ConnectionOptions, TLSSocket } from 'node:tls';
-import { ALL_OPTIONS, loadConfig, NOTHING_REQUESTED, type Option, systemLoadEnvironment } from '@lictor/client-agent';
+import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config';
+import { ALL_OPTIONS, type Option } from '@lictor/config/internal';
 import { createTestCa, type TestCa, type TestLeaf } from '@lictor/pki/testing';
 import { NO_TOKEN, silentLogger, silentMetrics } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
@@ -241,7 +242,7 @@ describe('every TLS setting', () => {
   });
 
   it('has an effect that is tested above, is refused, or gets a warning', () => {
-    // The effects of tls.grpc are tested in client-agent/src/grpc/ports.test.ts.
+    // The effects of tls.grpc are tested in api/src/grpc/ports.test.ts.
     const effective =
       /^tls\.grpc\.use_auto_cert$|^(tls\.(defaults|https|grpc|internal_rpc)\.)?(ca_file|ca_path|cert_file|key_file|tls_min_version|tls_cipher_suites|verify_incoming)$|^verify_incoming_(https|rpc)$|^(tls\.(defaults|internal_rpc)\.)?verify_(outgoing|server_hostname)$/;
     for (const { key, type } of settings.filter((option) => !effective.test(option.key))) {

@@ -1,26 +1,26 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Clock, Logger, Metrics, Random, ServerRpc } from '@lictor/protocol';
-import { AgentRights, type AgentTokenStore } from './acl/index.ts';
-import { type NodeInfo, Syncer } from './anti-entropy/index.ts';
-import { Cache } from './cache/index.ts';
-import { CheckManager, type CheckTlsMaterial, CheckTls, CriticalServiceReaper } from './checks/index.ts';
 import type {
   AgentCache,
   AgentLifecycle,
   AgentPools,
+  HttpsIdentity,
   LocalChecks,
   LocalServices,
   Membership,
   ProxySnapshots,
   ProxyStreams,
-  RuntimeConfig,
   TokenRights,
   TrafficMeters,
   UserEvents,
-} from './contracts/index.ts';
+} from '@lictor/api';
+import { type AgentTls, AgentTlsStore, loadAgentTls, type RuntimeConfig } from '@lictor/config';
+import type { Clock, Logger, Metrics, Random, ServerRpc } from '@lictor/protocol';
+import { AgentRights, type AgentTokenStore } from './acl/index.ts';
+import { type NodeInfo, Syncer } from './anti-entropy/index.ts';
+import { Cache } from './cache/index.ts';
+import { CheckManager, type CheckTlsMaterial, CheckTls, CriticalServiceReaper } from './checks/index.ts';
 import { CoordinateSender } from './coordinates/index.ts';
 import { AgentUserEvents } from './events/index.ts';
-import type { HttpsIdentity } from './http/deps.ts';
 import { LeafManager } from './leaf/index.ts';
 import { checkDefinitions, Lifecycle } from './lifecycle/index.ts';
 import { createFileStore, LocalState, memoryStore, openAgentTokens } from './local/index.ts';
@@ -28,7 +28,6 @@ import { TrafficForwarder } from './observed-traffic/index.ts';
 import { ProxySnapshotSource } from './proxy-snapshot/index.ts';
 import { ConfigRegistrations, EffectiveServices, ExposedChecks, ServiceRegistry } from './services/index.ts';
 import { AgentMembership } from './membership/index.ts';
-import { type AgentTls, AgentTlsStore, loadAgentTls } from './tls/index.ts';
 
 export interface AgentDeps {
   readonly server: ServerRpc;

@@ -5,3 +5,8 @@ export { headerValuesOf, spellRoutePath } from './discovery-chain/match-route.ts
 export { parsePolicy } from './acl/parse-rules.ts';
 export { isAclOutage } from './acl/outage.ts';
 export { type ExposedPath, exposedPathsOf } from './proxy-settings/exposed-paths.ts';
+export { translateCheckedInstances, translateInstances, translateNodes, translateNodeServices } from './addresses/translate-results.ts';
+export { type Addresses, nodeAddresses, serviceAddresses, servicePort } from './addresses/translate.ts';
+export { catalogProxyOf, representedBy } from './catalog-proxy.ts';
+export { emptyCheckRow, LIVENESS_CHECK_ID, NODE_MAINTENANCE_ID, serviceMaintenanceId } from './check-rows.ts';
+export { indexOfEvents } from './event-index.ts';

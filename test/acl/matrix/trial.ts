@@ -1,4 +1,4 @@
-import type { RouteName } from '../../../packages/client-agent/src/http/routes.ts';
+import type { RouteName } from '../../../packages/api/src/http/routes.ts';
 import type { Need } from '../../../packages/server/src/testing/needed-rules.ts';
 import type { Fixture } from './fixtures.ts';
 

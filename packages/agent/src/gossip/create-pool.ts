@@ -1,4 +1,5 @@
-import { type GossipPoolConfig, memberName, memberTags, type RuntimeConfig } from '@lictor/client-agent';
+import { memberName, memberTags } from '@lictor/client-agent';
+import type { GossipPoolConfig, RuntimeConfig } from '@lictor/config';
 import { type Candidate, GossipPool, LAN_PROFILE, NodeTransport, type Transport, WAN_PROFILE } from '@lictor/gossip';
 import { compileRegex } from '@lictor/mesh';
 import { API_VERSION, type Clock, joinHostPort, type Logger, type Metrics, type Random } from '@lictor/protocol';

@@ -1,4 +1,4 @@
-import type { RuntimeConfig } from '@lictor/client-agent';
+import type { RuntimeConfig } from '@lictor/config';
 import type { GossipPool, Transport } from '@lictor/gossip';
 import { type Clock, joinHostPort, LictorError, type Logger, type Member, sleep } from '@lictor/protocol';
 import type { FederatedServer, GatewayFederation, GossipMessage, SendGossip } from '@lictor/server';

@@ -1,4 +1,5 @@
-import { findServers, type JoinConfig, memberName, retryJoin, type RuntimeConfig } from '@lictor/client-agent';
+import { findServers, memberName, retryJoin } from '@lictor/client-agent';
+import type { JoinConfig, RuntimeConfig } from '@lictor/config';
 import type { GossipPool } from '@lictor/gossip';
 import type { DatacenterDirectory, GatewayFederation, GossipKeyrings } from '@lictor/server';
 import { createPool, type PoolDeps } from './create-pool.ts';

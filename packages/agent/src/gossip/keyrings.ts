@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type RuntimeConfig, writeFileAtomic } from '@lictor/client-agent';
+import type { RuntimeConfig } from '@lictor/config';
+import { writeFileAtomic } from '@lictor/config/internal';
 import type { GossipPool } from '@lictor/gossip';
 import { decodeText, LictorError, type Logger, Secret } from '@lictor/protocol';
 import type { GossipKeyrings, PoolKeyring } from '@lictor/server';

@@ -1,4 +1,5 @@
-import { memberName, type RuntimeConfig } from '@lictor/client-agent';
+import { memberName } from '@lictor/client-agent';
+import type { RuntimeConfig } from '@lictor/config';
 import type { GossipPool } from '@lictor/gossip';
 import {
   type Clock,

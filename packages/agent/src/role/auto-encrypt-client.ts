@@ -1,5 +1,7 @@
 import { lookup } from 'node:dns/promises';
-import { AutoEncrypt, enrollAddresses, type EnrolledIdentity, type HttpsIdentity, type RuntimeConfig } from '@lictor/client-agent';
+import type { HttpsIdentity } from '@lictor/api';
+import { AutoEncrypt, enrollAddresses, type EnrolledIdentity } from '@lictor/client-agent';
+import type { RuntimeConfig } from '@lictor/config';
 import type { GossipPool } from '@lictor/gossip';
 import { LictorError, type ServerRpc } from '@lictor/protocol';
 import { createEnrolledCalls, type EnrolledCalls } from '@lictor/server/agent-rpc';

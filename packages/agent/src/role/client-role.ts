@@ -1,4 +1,5 @@
-import { type RuntimeConfig, ServerList, ServerRouter } from '@lictor/client-agent';
+import { ServerList, ServerRouter } from '@lictor/client-agent';
+import type { RuntimeConfig } from '@lictor/config';
 import type { GossipPool } from '@lictor/gossip';
 import { createAgentCalls } from '@lictor/server/agent-rpc';
 import { createAutoEncryptClient } from './auto-encrypt-client.ts';

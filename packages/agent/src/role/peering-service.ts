@@ -1,4 +1,5 @@
-import { createSniService, type GrpcCall, type RuntimeConfig, type SniService } from '@lictor/client-agent';
+import { createSniService, type GrpcCall, type SniService } from '@lictor/api/internal';
+import type { RuntimeConfig } from '@lictor/config';
 import { silentMetrics } from '@lictor/protocol';
 import { PEERING_GRPC, type PeeringPort } from '@lictor/server';
 import type { RoleDeps } from './role.ts';

@@ -1,4 +1,6 @@
-import type { AgentStats, HttpsIdentity, RuntimeConfig, SniService } from '@lictor/client-agent';
+import type { AgentStats, HttpsIdentity } from '@lictor/api';
+import type { SniService } from '@lictor/api/internal';
+import type { RuntimeConfig } from '@lictor/config';
 import type { GossipPool } from '@lictor/gossip';
 import type { TlsMaterial } from '@lictor/pki/tls';
 import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';

@@ -1,4 +1,4 @@
-import type { RuntimeConfig } from '@lictor/client-agent';
+import type { RuntimeConfig } from '@lictor/config';
 import type { TlsMaterial } from '@lictor/pki/tls';
 import type { NetworkConfig } from '@lictor/server';
 

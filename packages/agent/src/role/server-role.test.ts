@@ -1,4 +1,4 @@
-import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/client-agent';
+import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config';
 import { createServerConfig, DEFAULT_SERVER_CONFIG } from '@lictor/server';
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,5 @@
-import { fireInPool, type RuntimeConfig } from '@lictor/client-agent';
+import { fireInPool } from '@lictor/client-agent';
+import type { RuntimeConfig } from '@lictor/config';
 import { countProxies, createServer, createServerConfig, type DatacenterDirectory } from '@lictor/server';
 import { candidatesOf } from '../gossip/servers.ts';
 import { createPeeringService } from './peering-service.ts';

@@ -1,5 +1,7 @@
 import { arch, availableParallelism, platform } from 'node:os';
-import type { Agent, AgentStats, RuntimeConfig } from '@lictor/client-agent';
+import type { AgentStats } from '@lictor/api';
+import type { Agent } from '@lictor/client-agent';
+import type { RuntimeConfig } from '@lictor/config';
 import { formatDuration, type RaftStats } from '@lictor/protocol';
 import type { Server } from '@lictor/server';
 

@@ -1,4 +1,4 @@
-import { loadConfig, NOTHING_REQUESTED, type RuntimeConfig } from '@lictor/client-agent';
+import { loadConfig, NOTHING_REQUESTED, type RuntimeConfig } from '@lictor/config';
 import type { InputPlace } from '@lictor/protocol';
 import { CommandFailure, defineCommand, messageOf } from '../framework/command.ts';
 import { EXIT } from '../framework/exit-codes.ts';

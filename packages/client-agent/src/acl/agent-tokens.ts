@@ -1,5 +1,6 @@
+import type { RegisterOptions } from '@lictor/api';
+import type { RuntimeConfig } from '@lictor/config';
 import type { Secret } from '@lictor/protocol';
-import type { RegisterOptions, RuntimeConfig } from '../contracts/index.ts';
 
 type ConfiguredTokens = RuntimeConfig['tokens'];
 type TokenKind = keyof ConfiguredTokens;

@@ -1,6 +1,7 @@
+import type { TokenRights } from '@lictor/api';
+import type { RuntimeConfig } from '@lictor/config';
 import { type Authorizer, Authorizers, formatRule, TokenCache, type TokenCacheDeps } from '@lictor/mesh';
 import type { Secret } from '@lictor/protocol';
-import type { RuntimeConfig, TokenRights } from '../contracts/index.ts';
 import type { AgentTokenStore } from './agent-tokens.ts';
 
 /** What tokens allow on this agent: the recovery token, which only the agent knows, and the tokens of the servers. */

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { LIVENESS_CHECK_ID } from '@lictor/mesh/internal';
 import { type HealthCheck, NO_TOKEN, type Node, type NodeService } from '@lictor/protocol';
 import type { LocalState } from '../local/index.ts';
 import { isSameCheck, isSameService } from './content.ts';
@@ -25,7 +26,6 @@ export interface RemoteNode {
  * Anti-entropy never removes these two rows: servers register their own service, and the leader writes the liveness check of every node.
  */
 const SERVER_SERVICE_ID = 'consul';
-export const LIVENESS_CHECK_ID = 'serfHealth';
 const RESERVED_TAG_PREFIX = 'consul-';
 
 /**

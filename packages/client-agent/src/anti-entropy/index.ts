@@ -1,2 +1,2 @@
-export { LIVENESS_CHECK_ID, type NodeInfo } from './compare.ts';
+export type { NodeInfo } from './compare.ts';
 export { Syncer, type SyncerDeps } from './syncer.ts';

@@ -1,10 +1,10 @@
+import { FakeServerRpc } from '@lictor/api/internal/testing';
 import { LictorError, NO_TOKEN, silentLogger, silentMetrics } from '@lictor/protocol';
 import { normaliseService } from '@lictor/mesh';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
 import { LocalState } from '../local/index.ts';
 import { FakeCatalog, serviceOf } from '../local/testing/harness.ts';
-import { FakeServerRpc } from '../testing/server-rpc.ts';
 import { syncChanges, type SyncDeps } from './sync.ts';
 
 const NEVER = new AbortController().signal;

@@ -1,9 +1,9 @@
+import { FakeServerRpc, readReply, writeReply } from '@lictor/api/internal/testing';
 import { parseCsr, verifyCsr } from '@lictor/pki';
 import { type CaRoots, type IssuedCert, LictorError, Secret, type SignedAgentCert, silentMetrics } from '@lictor/protocol';
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import { until } from '@lictor/test-kit';
 import { afterEach, describe, expect, it } from 'vitest';
-import { FakeServerRpc, readReply, writeReply } from '../testing/server-rpc.ts';
 import { AutoEncrypt, type EnrolledIdentity } from './auto-encrypt.ts';
 
 const HOUR_MS = 3_600_000;

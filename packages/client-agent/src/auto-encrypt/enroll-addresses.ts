@@ -1,4 +1,4 @@
-import { plainAddresses } from '../membership/plain-addresses.ts';
+import { plainAddresses } from '@lictor/config/internal';
 import { joinHostPort, parseHostPortOr } from '@lictor/protocol';
 
 export interface EnrollAddressesOptions {

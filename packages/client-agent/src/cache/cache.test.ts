@@ -1,7 +1,7 @@
+import { type FakeHandlers, FakeServerRpc, readReply } from '@lictor/api/internal/testing';
 import { LictorError, NO_TOKEN, Secret, silentMetrics } from '@lictor/protocol';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
-import { type FakeHandlers, FakeServerRpc, readReply } from '../testing/server-rpc.ts';
 import { Cache, IDLE_TTL_MS } from './cache.ts';
 
 /** Never answers, like a blocking query without a change. */

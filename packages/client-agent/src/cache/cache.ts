@@ -1,14 +1,3 @@
-import type { Authorizer } from '@lictor/mesh';
-import {
-  type Clock,
-  LictorError,
-  type Metrics,
-  type ReadMethod,
-  type RpcRequest,
-  type RpcValue,
-  type ServerRpc,
-  type Timer,
-} from '@lictor/protocol';
 import type {
   AgentCache,
   CacheOptions,
@@ -20,8 +9,19 @@ import type {
   LeafRequest,
   TokenRights,
   WatchOptions,
-} from '../contracts/index.ts';
-import { coalesce } from './coalesce.ts';
+} from '@lictor/api';
+import type { Authorizer } from '@lictor/mesh';
+import {
+  type Clock,
+  LictorError,
+  type Metrics,
+  type ReadMethod,
+  type RpcRequest,
+  type RpcValue,
+  type ServerRpc,
+  type Timer,
+} from '@lictor/protocol';
+import { coalesce } from '@lictor/protocol/internal';
 import { CacheEntry, type EntryEffects, POLL_MS, QUERY_POLL_MS } from './entry.ts';
 import { EntryListeners } from './entry-listeners.ts';
 import { entryKey, isBackgroundType, rightsKey } from './types.ts';

@@ -1,5 +1,5 @@
 import { type Clock, LictorError } from '@lictor/protocol';
-import { coalesce } from './coalesce.ts';
+import { coalesce } from '@lictor/protocol/internal';
 
 interface Waiter {
   readonly minIndex: number;

@@ -1,6 +1,6 @@
+import { TEST_META } from '@lictor/api/internal/testing';
 import { LictorError, type QueryMeta } from '@lictor/protocol';
 import { describe, expect, it } from 'vitest';
-import { TEST_META } from '../testing/server-rpc.ts';
 import { CacheEntry, POLL_MS } from './entry.ts';
 
 const meta = (index: number): QueryMeta => ({ ...TEST_META, index });

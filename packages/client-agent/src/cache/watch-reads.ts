@@ -1,5 +1,5 @@
-import type { AgentCache, CacheRequest, CacheType, CacheUpdate, WatchOptions } from '../contracts/index.ts';
-import { coalesce } from './coalesce.ts';
+import type { AgentCache, CacheRequest, CacheType, CacheUpdate, WatchOptions } from '@lictor/api';
+import { coalesce } from '@lictor/protocol/internal';
 import { entryKey } from './types.ts';
 
 export interface ReadOptions extends Pick<WatchOptions, 'token' | 'datacenter'> {

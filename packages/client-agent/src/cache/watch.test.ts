@@ -1,8 +1,8 @@
+import type { CacheUpdate, WatchOptions } from '@lictor/api';
+import { type FakeHandlers, FakeServerRpc, readReply } from '@lictor/api/internal/testing';
 import { type Clock, LictorError, NO_TOKEN, Secret, silentMetrics } from '@lictor/protocol';
 import { FakeClock } from '@lictor/protocol/testing';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { CacheUpdate, WatchOptions } from '../contracts/index.ts';
-import { type FakeHandlers, FakeServerRpc, readReply } from '../testing/server-rpc.ts';
 import { Cache, IDLE_TTL_MS } from './cache.ts';
 import { watchReads } from './watch-reads.ts';
 

@@ -1,8 +1,8 @@
+import { FakeServerRpc, readReply } from '@lictor/api/internal/testing';
 import { type HealthCheck, NO_TOKEN, silentLogger } from '@lictor/protocol';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
 import { createMaintenanceRow } from '../local/rows.ts';
-import { FakeServerRpc, readReply } from '../testing/server-rpc.ts';
 import { aliasStatus, LocalAliasCheck, RemoteAliasCheck } from './alias.ts';
 
 const row = (fields: Partial<HealthCheck>): HealthCheck => ({

@@ -1,3 +1,4 @@
+import type { CheckUpdateStatus } from '@lictor/api';
 import {
   type Clock,
   type HealthCheck,
@@ -9,7 +10,6 @@ import {
   sleep,
   type Timer,
 } from '@lictor/protocol';
-import type { CheckUpdateStatus } from '../contracts/index.ts';
 import type { CheckRunner, ProbeResult, Publish } from './runner.ts';
 
 /** The status is evaluated again after this time, in case a notification was missed. */

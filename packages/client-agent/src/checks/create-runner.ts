@@ -1,6 +1,6 @@
+import type { RuntimeConfig } from '@lictor/config';
 import { checkType } from '@lictor/mesh';
 import { type CheckDefinition, type Clock, LictorError, type Logger, type Random, type Secret, type ServerRpc } from '@lictor/protocol';
-import type { RuntimeConfig } from '../contracts/index.ts';
 import type { LocalState } from '../local/state.ts';
 import { type AliasSource, LocalAliasCheck, RemoteAliasCheck } from './alias.ts';
 import type { CheckTls } from './check-tls.ts';

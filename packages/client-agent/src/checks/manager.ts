@@ -1,3 +1,4 @@
+import type { CheckUpdateStatus, LocalChecks, RegisterOptions } from '@lictor/api';
 import { isValidCheckStatus, validateCheck } from '@lictor/mesh';
 import {
   type CheckDefinition,
@@ -11,7 +12,6 @@ import {
   Secret,
 } from '@lictor/protocol';
 import type { AgentTokenStore } from '../acl/index.ts';
-import type { CheckUpdateStatus, LocalChecks, RegisterOptions } from '../contracts/index.ts';
 import type { LocalStore } from '../local/persistence.ts';
 import { createCheckRow, type RowOrigin } from '../local/rows.ts';
 import type { LocalState } from '../local/state.ts';

@@ -1,6 +1,6 @@
+import type { CheckUpdateStatus } from '@lictor/api';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { CheckUpdateStatus } from '../contracts/index.ts';
 import { Thresholds } from './thresholds.ts';
 
 const run = (

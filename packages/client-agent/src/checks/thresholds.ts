@@ -1,4 +1,4 @@
-import type { CheckUpdateStatus } from '../contracts/index.ts';
+import type { CheckUpdateStatus } from '@lictor/api';
 
 export interface ThresholdOptions {
   readonly successBeforePassing: number;

@@ -1,8 +1,8 @@
+import { FakeServerRpc, writeReply } from '@lictor/api/internal/testing';
 import { LictorError, Secret } from '@lictor/protocol';
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { FakeServerRpc, writeReply } from '../testing/server-rpc.ts';
 import { CoordinateSender, sendIntervalMs } from './coordinate-sender.ts';
 
 const COORDINATE = { Vec: [1, 0, 0, 0, 0, 0, 0, 0], Error: 0.5, Adjustment: 0, Height: 0.001 };

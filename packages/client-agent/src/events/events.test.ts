@@ -1,11 +1,11 @@
+import type { PoolEvent } from '@lictor/api';
+import { FakeServerRpc, readReply } from '@lictor/api/internal/testing';
 import { Secret, silentLogger } from '@lictor/protocol';
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import { normaliseService } from '@lictor/mesh';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { serviceOf } from '../local/testing/harness.ts';
-import { FakeServerRpc, readReply } from '../testing/server-rpc.ts';
-import type { PoolEvent } from '../contracts/index.ts';
 import { testPool } from '../testing/pool.ts';
 import { decodeEvent, encodeEvent } from './event-codec.ts';
 import { AgentUserEvents, fireInPool } from './events.ts';

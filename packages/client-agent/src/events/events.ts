@@ -1,4 +1,6 @@
+import type { AgentPool, PoolEvent, UserEvent, UserEvents } from '@lictor/api';
 import { compileRegex, type Regex } from '@lictor/mesh';
+import { indexOfEvents } from '@lictor/mesh/internal';
 import {
   type CallOptions,
   type Clock,
@@ -10,7 +12,6 @@ import {
   randomUuid,
   type ServerRpc,
 } from '@lictor/protocol';
-import type { AgentPool, PoolEvent, UserEvent, UserEvents } from '../contracts/index.ts';
 import { decodeEvent, encodeEvent } from './event-codec.ts';
 
 /** The number of events that are kept. */
@@ -124,9 +125,6 @@ export class AgentUserEvents implements UserEvents {
   }
 }
 
-/** The index without events. It is not 0, on which a query cannot block: a client that waits for the first event would poll in a loop. */
-const NO_EVENTS_INDEX = 1n;
-
 interface Filters {
   readonly node: Regex | undefined;
   readonly service: Regex | undefined;
@@ -151,16 +149,4 @@ function compileFilter(name: string, pattern: string): Regex | undefined {
   } catch (error) {
     throw new LictorError('rejected', `Invalid ${name} filter: ${error instanceof Error ? error.message : String(error)}`);
   }
-}
-
-/** The XOR of both halves of the UUID, as Consul's clients compute it. */
-function indexOfId(id: string): bigint {
-  const hex = id.replaceAll('-', '');
-  return BigInt(`0x${hex.slice(0, 16)}`) ^ BigInt(`0x${hex.slice(16)}`);
-}
-
-/** The index of a list of events, which follows from its last one. */
-export function indexOfEvents(events: readonly UserEvent[]): bigint {
-  const last = events.at(-1);
-  return last === undefined ? NO_EVENTS_INDEX : indexOfId(last.ID);
 }

@@ -1,1 +1,1 @@
-export { type EventDeps, AgentUserEvents, fireInPool, indexOfEvents } from './events.ts';
+export { type EventDeps, AgentUserEvents, fireInPool } from './events.ts';

@@ -1,10 +1,10 @@
+import { FakeServerRpc, readReply, writeReply } from '@lictor/api/internal/testing';
+import { createTestConfig } from '@lictor/config/internal/testing';
 import { parseCsr } from '@lictor/pki';
 import { type CaRoots, isSameName, LictorError, NO_TOKEN, Secret, silentLogger, silentMetrics } from '@lictor/protocol';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Cache } from '../cache/index.ts';
-import { createTestConfig } from '../testing/config.ts';
-import { FakeServerRpc, readReply, writeReply } from '../testing/server-rpc.ts';
 import { LeafManager } from './manager.ts';
 
 const HOUR_MS = 3_600_000;

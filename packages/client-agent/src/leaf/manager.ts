@@ -1,3 +1,5 @@
+import type { AgentCache, CacheOptions, CacheResult, CacheUpdate, LeafRequest, WatchOptions } from '@lictor/api';
+import type { RuntimeConfig } from '@lictor/config';
 import {
   type Clock,
   foldName,
@@ -11,10 +13,9 @@ import {
   type ServerRpc,
   type Timer,
 } from '@lictor/protocol';
+import { coalesce } from '@lictor/protocol/internal';
 import { IDLE_TTL_MS, type LeafSource } from '../cache/index.ts';
-import { coalesce } from '../cache/coalesce.ts';
 import { EntryListeners } from '../cache/entry-listeners.ts';
-import type { AgentCache, CacheOptions, CacheResult, CacheUpdate, LeafRequest, RuntimeConfig, WatchOptions } from '../contracts/index.ts';
 import { type IssueRequest, issueLeaf } from './issue.ts';
 import { LeafMachine } from './machine.ts';
 import { SigningQueue } from './signing-queue.ts';

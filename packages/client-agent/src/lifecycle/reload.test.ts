@@ -1,9 +1,8 @@
+import { ConfigError } from '@lictor/config';
+import { createTestConfig, loadTexts } from '@lictor/config/internal/testing';
 import { NO_TOKEN } from '@lictor/protocol';
 import { afterEach, describe, expect, it } from 'vitest';
-import { ConfigError } from '../config/index.ts';
-import { loadTexts } from '../config/testing/environment.ts';
 import { createTestAgent, serviceOf, type TestAgent } from '../local/testing/harness.ts';
-import { createTestConfig } from '../testing/config.ts';
 
 const API = { token: NO_TOKEN, source: 'api' } as const;
 const agents: TestAgent[] = [];

@@ -1,9 +1,8 @@
+import type { AgentLifecycle } from '@lictor/api';
+import { type AgentTls, ConfigError, type RuntimeConfig } from '@lictor/config';
 import { validateCheck, validateService } from '@lictor/mesh';
 import { LictorError, type Logger } from '@lictor/protocol';
 import { checkRunnable } from '../checks/index.ts';
-import { ConfigError } from '../config/index.ts';
-import type { AgentLifecycle, RuntimeConfig } from '../contracts/index.ts';
-import type { AgentTls } from '../tls/index.ts';
 import { findIgnoredKeys, mergeReloaded } from './reloadable.ts';
 
 export interface LifecycleDeps {

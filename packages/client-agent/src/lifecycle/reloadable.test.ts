@@ -1,10 +1,9 @@
 import { inspect } from 'node:util';
+import type { RuntimeConfig } from '@lictor/config';
+import { ALL_OPTIONS, formatReferenceRow, type Option } from '@lictor/config/internal';
+import { loadTexts } from '@lictor/config/internal/testing';
 import { Secret } from '@lictor/protocol';
 import { describe, expect, it } from 'vitest';
-import { ALL_OPTIONS, type Option } from '../config/options/index.ts';
-import { formatReferenceRow } from '../config/reference.ts';
-import { loadTexts } from '../config/testing/environment.ts';
-import type { RuntimeConfig } from '../contracts/index.ts';
 import { findIgnoredKeys, mergeReloaded } from './reloadable.ts';
 
 const FILES = 'ca_file = "ca" cert_file = "cert" key_file = "key"';

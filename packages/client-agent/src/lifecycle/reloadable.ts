@@ -1,9 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { RuntimeConfig } from '@lictor/config';
+import { ALL_OPTIONS, type ConfigField, IMPLIED_OPTIONS, type Option, type OptionSources } from '@lictor/config/internal';
 import type { TlsFiles } from '@lictor/pki/tls';
-import { ALL_OPTIONS, type ConfigField, type Option } from '../config/options/index.ts';
-import { IMPLIED_OPTIONS } from '../config/source/index.ts';
-import type { RuntimeConfig } from '../contracts/index.ts';
-import type { OptionSources } from '../contracts/options.ts';
 
 const OPTIONS: readonly Option[] = ALL_OPTIONS;
 const RELOADED_FIELDS = new Set(OPTIONS.flatMap(({ reloads = [] }) => reloads));

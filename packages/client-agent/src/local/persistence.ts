@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
+import type { CheckUpdateStatus } from '@lictor/api';
 import { type CheckDefinition, type HealthCheck, LictorError, type Logger, type NodeService } from '@lictor/protocol';
-import type { CheckUpdateStatus } from '../contracts/index.ts';
 import { DurableFiles } from './durable-files.ts';
 
 export interface StoredService {

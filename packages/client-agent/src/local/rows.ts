@@ -1,5 +1,6 @@
 import { isIPv4, isIPv6 } from 'node:net';
 import { checkType } from '@lictor/mesh';
+import { emptyCheckRow, NODE_MAINTENANCE_ID, serviceMaintenanceId } from '@lictor/mesh/internal';
 import { type CheckDefinition, type CheckStatus, formatDuration, type HealthCheck, type NodeService } from '@lictor/protocol';
 
 const FAMILY_TAGS = { ipv4: ['lan_ipv4', 'wan_ipv4'], ipv6: ['lan_ipv6', 'wan_ipv6'] } as const;
@@ -53,35 +54,6 @@ export function createMaintenanceRow(nodeName: string, service: NodeService | un
     Notes: reason === '' ? standard : reason,
     Status: 'critical',
     Type: 'maintenance',
-  };
-}
-
-export const NODE_MAINTENANCE_ID = '_node_maintenance';
-
-export function serviceMaintenanceId(serviceId: string): string {
-  return `_service_maintenance:${serviceId}`;
-}
-
-/** A critical check without a name, which the other functions complete. */
-export function emptyCheckRow(nodeName: string, checkId: string, service: NodeService | undefined): HealthCheck {
-  return {
-    Node: nodeName,
-    CheckID: checkId,
-    Name: '',
-    Status: 'critical',
-    Notes: '',
-    Output: '',
-    ServiceID: service?.ID ?? '',
-    ServiceName: service?.Service ?? '',
-    ServiceTags: service?.Tags ?? [],
-    Type: '',
-    Interval: '',
-    Timeout: '',
-    ExposedPort: 0,
-    Definition: {},
-    PeerName: '',
-    CreateIndex: 0,
-    ModifyIndex: 0,
   };
 }
 

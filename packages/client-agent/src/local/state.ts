@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { CheckUpdateStatus, RegisterOptions } from '@lictor/api';
 import {
   type CheckDefinition,
   type Clock,
@@ -10,7 +11,6 @@ import {
   type Secret,
   type Timer,
 } from '@lictor/protocol';
-import type { CheckUpdateStatus, RegisterOptions } from '../contracts/index.ts';
 
 /**
  * A service of this agent and its sync state.

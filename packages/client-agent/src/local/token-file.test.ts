@@ -1,10 +1,10 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config';
 import { Secret } from '@lictor/protocol';
 import { MemoryLogger } from '@lictor/protocol/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '../config/index.ts';
 import { openAgentTokens } from './token-file.ts';
 
 function setUp(persists: boolean) {

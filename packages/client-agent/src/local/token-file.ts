@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
+import type { RuntimeConfig } from '@lictor/config';
 import { LictorError, type Logger, Secret } from '@lictor/protocol';
 import { AgentTokenStore, type StoredTokens } from '../acl/index.ts';
-import type { RuntimeConfig } from '../contracts/index.ts';
 import { DurableFiles } from './durable-files.ts';
 
 /** The keys of Consul's file. */

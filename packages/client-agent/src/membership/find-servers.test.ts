@@ -1,7 +1,7 @@
+import type { AgentPool } from '@lictor/api';
 import { type Member, type MemberStatus, silentLogger } from '@lictor/protocol';
 import { FakeClock } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
-import type { AgentPool } from '../contracts/index.ts';
 import { testMember } from '../testing/pool.ts';
 import { findServers } from './find-servers.ts';
 

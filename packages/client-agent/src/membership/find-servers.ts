@@ -1,6 +1,6 @@
+import type { AgentPool } from '@lictor/api';
+import { plainAddresses } from '@lictor/config/internal';
 import { type Clock, isServerMember, joinHostPort, type Logger, parseHostPortOr, type Timer } from '@lictor/protocol';
-import type { AgentPool } from '../contracts/index.ts';
-import { plainAddresses } from './plain-addresses.ts';
 
 export interface FindServersDeps {
   readonly clock: Clock;

@@ -1,4 +1,4 @@
-import type { RuntimeConfig } from '../contracts/index.ts';
+import type { RuntimeConfig } from '@lictor/config';
 
 /** This agent's Serf tags in the LAN or the WAN pool, as in Consul. `buildTag` has the form `1.21.0dev:`. */
 export function memberTags(config: RuntimeConfig, wan: boolean, buildTag: string): Readonly<Record<string, string>> {

@@ -1,8 +1,8 @@
 import { createServer } from 'node:net';
+import { createTestConfig } from '@lictor/config/internal/testing';
 import { silentLogger } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
 import { describe, expect, it } from 'vitest';
-import { createTestConfig } from '../testing/config.ts';
 import { testMember, testPool } from '../testing/pool.ts';
 import { AgentMembership } from './membership.ts';
 

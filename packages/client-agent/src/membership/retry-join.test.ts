@@ -1,6 +1,6 @@
+import type { PoolJoin } from '@lictor/api';
 import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
-import type { PoolJoin } from '../contracts/index.ts';
 import { retryJoin } from './retry-join.ts';
 
 function setUp(answers: readonly PoolJoin[]) {

@@ -1,6 +1,7 @@
+import type { AgentPool } from '@lictor/api';
+import type { JoinConfig } from '@lictor/config';
+import { plainAddresses } from '@lictor/config/internal';
 import { type Clock, joinHostPort, type Logger, parseHostPortOr, sleep } from '@lictor/protocol';
-import type { AgentPool, JoinConfig } from '../contracts/index.ts';
-import { plainAddresses } from './plain-addresses.ts';
 
 export interface RetryJoinDeps {
   readonly clock: Clock;

@@ -1,6 +1,6 @@
+import type { TrafficMeters } from '@lictor/api';
 import { type ReportDelivery, TrafficMeter } from '@lictor/mesh';
 import { type Clock, LictorError, type Logger, type Secret, type ServerRpc, type TrafficReport } from '@lictor/protocol';
-import type { TrafficMeters } from '../contracts/index.ts';
 
 const MAX_TOKENS = 10_000;
 const SWEEP_INTERVAL_MS = 60_000;

@@ -1,5 +1,5 @@
+import { translateCheckedInstances } from '@lictor/mesh/internal';
 import type { ChainTarget, CheckServiceNode } from '@lictor/protocol';
-import { translateCheckedInstances } from '../addresses/translate-results.ts';
 import { type EndpointsByHealth, endpointsOf, isHealthy } from './endpoints.ts';
 import type { Outcome, SnapshotReads } from './reads.ts';
 

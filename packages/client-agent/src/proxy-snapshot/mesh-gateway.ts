@@ -1,5 +1,5 @@
+import { translateCheckedInstances } from '@lictor/mesh/internal';
 import type { CheckServiceNode, GatewayTarget } from '@lictor/protocol';
-import { translateCheckedInstances } from '../addresses/translate-results.ts';
 import { type EndpointsByHealth, endpointsOf, joinEndpoints, NO_ENDPOINTS } from './endpoints.ts';
 import { pendingTarget, type PendingTarget, prepareTargets, readServiceTargets, settleTargets } from './gateway-targets.ts';
 import { needed, type Outcome, type SnapshotReads } from './reads.ts';

@@ -1,8 +1,9 @@
+import type { SnapshotOptions } from '@lictor/api';
+import type { RuntimeConfig } from '@lictor/config';
 import { isTokenNotFound } from '@lictor/mesh';
 import { isAclOutage } from '@lictor/mesh/internal';
 import type { ConfigEntry, LictorError, ProxySnapshot } from '@lictor/protocol';
 import type { WatchedRead } from '../cache/index.ts';
-import type { RuntimeConfig, SnapshotOptions } from '../contracts/index.ts';
 import type { Omissions } from './omissions.ts';
 
 /** What the parts of a snapshot are read with. Each part is undefined while answers are missing. */

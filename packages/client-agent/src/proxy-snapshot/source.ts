@@ -1,4 +1,7 @@
+import type { AgentCache, ProxySnapshots, SnapshotOptions } from '@lictor/api';
+import type { RuntimeConfig } from '@lictor/config';
 import { mergeServiceConfig } from '@lictor/mesh';
+import { catalogProxyOf, representedBy } from '@lictor/mesh/internal';
 import {
   decode,
   type ExposePath,
@@ -14,10 +17,8 @@ import {
 } from '@lictor/protocol';
 import { watchReads } from '../cache/index.ts';
 import { exposedChecksOf } from '../checks/index.ts';
-import type { AgentCache, ProxySnapshots, RuntimeConfig, SnapshotOptions } from '../contracts/index.ts';
 import type { LocalState } from '../local/index.ts';
 import { centralConfigRequest } from '../services/index.ts';
-import { catalogProxyOf } from './catalog.ts';
 import { reuseUnchanged } from './change.ts';
 import { localityOf } from './endpoints.ts';
 import { readGateway } from './gateway.ts';
@@ -180,11 +181,6 @@ export class ProxySnapshotSource implements ProxySnapshots {
       }),
     });
   }
-}
-
-/** The service whose certificate a proxy or gateway shows. */
-export function representedBy({ Kind, Service, Proxy }: NodeService): string {
-  return Kind === 'connect-proxy' ? Proxy.DestinationServiceName : Service;
 }
 
 function wantedBy({ Upstreams }: NodeService['Proxy']): readonly WantedUpstream[] {

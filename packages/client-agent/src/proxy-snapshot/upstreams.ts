@@ -1,4 +1,5 @@
 import { CLIENT_CERT_HEADER, compileChain, wantsGateway } from '@lictor/mesh';
+import { translateCheckedInstances } from '@lictor/mesh/internal';
 import {
   type ChainOverrides,
   type ChainTarget,
@@ -11,7 +12,6 @@ import {
   type UpstreamName,
   type UpstreamSnapshot,
 } from '@lictor/protocol';
-import { translateCheckedInstances } from '../addresses/translate-results.ts';
 import { type EndpointsByHealth, endpointsOf, mapEndpoints, NO_ENDPOINTS } from './endpoints.ts';
 import { readImportedChain, readImportedTarget } from './imported-targets.ts';
 import { readMeshInstances } from './instances.ts';

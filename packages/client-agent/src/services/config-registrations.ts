@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { LocalChecks, LocalServices } from '@lictor/api';
+import type { RuntimeConfig } from '@lictor/config';
 import { type CheckDefinition, LictorError, type Logger, NO_TOKEN, Secret, type ServiceDefinition } from '@lictor/protocol';
-import type { LocalChecks, LocalServices, RuntimeConfig } from '../contracts/index.ts';
 
 export interface ConfigRegistrationDeps {
   readonly services: LocalServices;

@@ -1,8 +1,9 @@
+import type { AgentCache, EffectiveService, TokenRights } from '@lictor/api';
+import type { RuntimeConfig } from '@lictor/config';
 import { mergeServiceConfig, unobserved, upstreamKey } from '@lictor/mesh';
 import type { Clock, NodeService, ResolvedServiceConfig, Secret } from '@lictor/protocol';
 import type { AgentTokenStore } from '../acl/index.ts';
 import { watchReads } from '../cache/index.ts';
-import type { AgentCache, EffectiveService, RuntimeConfig, TokenRights } from '../contracts/index.ts';
 import { hashService } from './service-hash.ts';
 import type { LocalState } from '../local/state.ts';
 

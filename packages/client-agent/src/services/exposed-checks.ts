@@ -1,9 +1,10 @@
+import type { AgentCache } from '@lictor/api';
+import type { RuntimeConfig } from '@lictor/config';
 import { mergeServiceConfig } from '@lictor/mesh';
 import { isSameName, type Logger, type NodeService } from '@lictor/protocol';
 import type { AgentTokenStore } from '../acl/index.ts';
 import { type WatchedRead, watchReads } from '../cache/index.ts';
 import { checkedPathOf } from '../checks/index.ts';
-import type { AgentCache, RuntimeConfig } from '../contracts/index.ts';
 import type { LocalStore } from '../local/persistence.ts';
 import type { CheckRecord, LocalState, ServiceRecord } from '../local/state.ts';
 import { centralConfigRequest } from './effective.ts';

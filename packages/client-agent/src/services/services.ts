@@ -1,4 +1,7 @@
+import type { EffectiveService, LocalServices, RegisterOptions } from '@lictor/api';
+import type { RuntimeConfig } from '@lictor/config';
 import { assignCheckIds, expandSidecar, type NormalisedService, normaliseService, sidecarId, validateService } from '@lictor/mesh';
+import { NODE_MAINTENANCE_ID, serviceMaintenanceId } from '@lictor/mesh/internal';
 import {
   type CheckDefinition,
   LictorError,
@@ -9,10 +12,9 @@ import {
   type ServiceDefinition,
 } from '@lictor/protocol';
 import { type CheckManager, checkRunnable } from '../checks/index.ts';
-import type { EffectiveService, LocalServices, RegisterOptions, RuntimeConfig } from '../contracts/index.ts';
 import type { EffectiveServices } from './effective.ts';
 import type { LocalStore } from '../local/persistence.ts';
-import { createMaintenanceRow, NODE_MAINTENANCE_ID, serviceMaintenanceId, withFamilyAddresses } from '../local/rows.ts';
+import { createMaintenanceRow, withFamilyAddresses } from '../local/rows.ts';
 import { SidecarPorts } from './sidecar-ports.ts';
 import type { LocalState } from '../local/state.ts';
 

@@ -1,5 +1,5 @@
+import type { LogStream } from '@lictor/api';
 import { type Clock, type LogFields, type Logger, type LogLevel } from '@lictor/protocol';
-import type { LogStream } from '../contracts/index.ts';
 import { formatJson, formatText } from './log-format.ts';
 import { type LogRecord, severity } from './log-record.ts';
 

@@ -1,5 +1,5 @@
+import type { RuntimeConfig } from '@lictor/config';
 import type { Clock } from '@lictor/protocol';
-import type { RuntimeConfig } from '../contracts/index.ts';
 import type { LossListener } from './line-queue.ts';
 import { RotatingLogFile } from './log-file.ts';
 import { LogHub, type LogWriter } from './log-hub.ts';

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { listKnownMetrics } from './catalog.ts';
 
 const REFERENCE = new URL('../../../../docs/reference/metrics.md', import.meta.url);
-const SOURCES = new URL('../', import.meta.url);
+const SOURCES = new URL('../../../', import.meta.url);
 const CALL = /(?:setGauge|incrCounter|addSample)\(\s*'([\w.-]+)'/g;
 /** Metrics whose names the code builds from parts. */
 const COMPUTED = ['cache.hit', 'cache.miss', 'dns.domain_query', 'dns.ptr_query'];
@@ -14,7 +14,7 @@ function documented(): string[] {
 }
 
 function measured(): string[] {
-  const files = globSync('**/*.ts', { cwd: SOURCES }).filter((file) => !file.endsWith('.test.ts') && !file.startsWith('testing'));
+  const files = globSync('{api,client-agent}/src/**/*.ts', { cwd: SOURCES }).filter((file) => !/\.test\.ts$|\btesting\b/.test(file));
   const names = files.flatMap((file) => [...readFileSync(new URL(file, SOURCES), 'utf8').matchAll(CALL)].map(([, name]) => name ?? ''));
   return [...new Set([...names, ...COMPUTED])];
 }

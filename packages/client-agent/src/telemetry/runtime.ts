@@ -1,7 +1,7 @@
 import { availableParallelism, hostname } from 'node:os';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
+import type { RuntimeConfig } from '@lictor/config';
 import { type Clock, doneWithin, type Logger, type Metrics, silentLogger, type Timer } from '@lictor/protocol';
-import type { RuntimeConfig } from '../contracts/index.ts';
 import { listKnownMetrics } from './catalog.ts';
 import { MetricsRegistry } from './registry.ts';
 import { openSinks } from './sinks/open.ts';

@@ -1,6 +1,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Agent, LoadRequest } from '@lictor/client-agent';
+import type { Agent } from '@lictor/client-agent';
+import type { LoadRequest } from '@lictor/config';
 import { type Clock, LictorError, type Logger, type Timer } from '@lictor/protocol';
 
 /** How often the files are compared with their last state. */

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/client-agent';
+import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config';
 import { API_VERSION, LICTOR_VERSION } from '@lictor/protocol';
 import { afterEach, describe, expect, it } from 'vitest';
 import { formatBanner } from './banner.ts';

@@ -1,4 +1,4 @@
-import type { RuntimeConfig } from '@lictor/client-agent';
+import type { RuntimeConfig } from '@lictor/config';
 import { API_VERSION, LICTOR_VERSION } from '@lictor/protocol';
 
 /** The banner's number for a port on which nothing listens. */

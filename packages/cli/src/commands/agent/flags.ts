@@ -1,4 +1,5 @@
-import { ALL_OPTIONS, type LoadRequest, type Option } from '@lictor/client-agent';
+import type { LoadRequest } from '@lictor/config';
+import { ALL_OPTIONS, type Option } from '@lictor/config/internal';
 import { adviseDuration, parseDuration } from '@lictor/protocol';
 import { booleanFlag, stringFlag } from '../../framework/flag-types.ts';
 import { type Flag, FlagError, type Flags } from '../../framework/flags.ts';

@@ -1,6 +1,7 @@
 import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { ConfigError, createLogHub, type LoadRequest, LogHub, type RuntimeConfig } from '@lictor/client-agent';
+import { createLogHub, LogHub } from '@lictor/client-agent';
 import { agentEnvironment, createServiceNotifier, isGossipEncrypted, loadAgentConfig, startProcessAgent } from '@lictor/agent';
+import { ConfigError, type LoadRequest, type RuntimeConfig } from '@lictor/config';
 import { doneWithin, LictorError } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
 import { type Command, printUsageError } from '../../framework/command.ts';

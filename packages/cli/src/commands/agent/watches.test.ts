@@ -4,7 +4,7 @@ import { createServer as createHttpsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { RuntimeConfig } from '@lictor/client-agent';
+import type { RuntimeConfig } from '@lictor/config';
 import { createTestCa, leafExtKeyUsageExtension, subjectAltNameExtension } from '@lictor/pki/testing';
 import { systemClock } from '@lictor/protocol/system';
 import { MemoryLogger } from '@lictor/protocol/testing';

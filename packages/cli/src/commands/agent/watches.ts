@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { RuntimeConfig } from '@lictor/client-agent';
+import type { RuntimeConfig } from '@lictor/config';
 import { joinHostPort, type Logger } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
 import { type ClientConfig, createClient, type LictorClient, stringifyJson } from '@lictor/sdk';

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { expandTemplate, listSystemInterfaces } from '@lictor/client-agent';
+import { expandTemplate, listSystemInterfaces } from '@lictor/config/internal';
 import { joinHostPort, parseHostPort, type ServiceAddress } from '@lictor/protocol';
 import type { LictorClient, ServiceRegistration } from '@lictor/sdk';
 import { CommandFailure, messageOf, withErrorPrefix } from '../../framework/command.ts';

@@ -1,4 +1,4 @@
-import { DnsServer } from '@lictor/client-agent';
+import { DnsServer } from '@lictor/api';
 import { messageOf } from '../../framework/command.ts';
 import type { DataplaneDeps, ServerLink } from './server-link.ts';
 

@@ -1,4 +1,4 @@
-import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/client-agent';
+import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config';
 import type { ServiceDefinition } from '@lictor/protocol';
 import { type Io, printError } from '../../framework/io.ts';
 

@@ -1,9 +1,9 @@
+import { type FakeHandlers, FakeServerRpc, readReply, writeReply } from '@lictor/api/internal/testing';
+import type { RuntimeConfig } from '@lictor/config';
+import { createTestConfig } from '@lictor/config/internal/testing';
 import { decode, type HealthCheck, type NodeService, type ServiceDefinition, serviceDefinition, silentMetrics } from '@lictor/protocol';
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import { type Agent, createAgent } from '../../agent.ts';
-import type { RuntimeConfig } from '../../contracts/index.ts';
-import { createTestConfig } from '../../testing/config.ts';
-import { type FakeHandlers, FakeServerRpc, readReply, writeReply } from '../../testing/server-rpc.ts';
 
 /** The catalog of one node, for anti-entropy and central configuration. */
 export class FakeCatalog {

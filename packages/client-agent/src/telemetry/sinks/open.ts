@@ -1,5 +1,5 @@
+import type { RuntimeConfig } from '@lictor/config';
 import { type Clock, type HostPort, type Logger, parseHostPort } from '@lictor/protocol';
-import type { RuntimeConfig } from '../../contracts/index.ts';
 import { Link, openTcp, openUdp } from './links.ts';
 import { OtlpSink } from './otlp.ts';
 import { combineSinks, type MetricsSink } from './sink.ts';

@@ -1,0 +1,6 @@
+export type * from './acl.ts';
+export * from './agent.ts';
+export * from './cache.ts';
+export * from './local.ts';
+export * from './pool.ts';
+export type * from './traffic.ts';

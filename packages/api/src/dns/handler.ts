@@ -1,0 +1,133 @@
+import type { RuntimeConfig } from '@lictor/config';
+import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';
+import type { AgentCache } from '../contracts/index.ts';
+import { decodeRequest } from './decode.ts';
+import { fitResponse } from './fit.ts';
+import { type AliasWalk, resolveWithAliases } from './alias-walk.ts';
+import { cutDomain, isReverse, isReverseNetwork, parseReverse, trimDot } from './lookup.ts';
+import { type ClientSubnet, CLASS_IN, type DnsRequest, RCODE, type Resolution, TYPE } from './record.ts';
+import { type DnsTransport, recurse, type RecursorOptions } from './recursor.ts';
+import { soaRecord } from './resolve/apex.ts';
+import { NO_SUCH_NAME, type ResolveContext, resolutionOfError } from './resolve/context.ts';
+import { resolveReverse } from './resolve/reverse.ts';
+
+export type { DnsTransport } from './recursor.ts';
+
+export interface DnsDeps {
+  /** The configuration in force; a reload can change it. */
+  config(): RuntimeConfig;
+  readonly server: ServerRpc;
+  readonly cache?: Pick<AgentCache, 'get'>;
+  /** The token for reads. Default: the configuration's DNS token, or else its default token. */
+  readonly token?: () => Secret;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  /** The nodes of the LAN pool; without it a node's name with dots has no parents. */
+  readonly nodeNames?: () => readonly string[];
+}
+
+/** Answers one message, or returns undefined for messages that get no answer. It never rejects. `peer` is the sender's IP address. */
+export type DnsHandler = (message: Buffer, transport: DnsTransport, peer?: string) => Promise<Buffer | undefined>;
+
+export function createDnsHandler(deps: DnsDeps): DnsHandler {
+  return async (message, transport, peer = '') => {
+    const decoded = decodeRequest(message);
+    if (decoded.kind === 'malformed') {
+      const { id, echoedFlags, notImplemented } = decoded;
+      return id === undefined ? undefined : bareAnswer(id, echoedFlags, notImplemented ? RCODE.NOTIMP : RCODE.FORMERR);
+    }
+    const startedMs = deps.clock.monotonic();
+    try {
+      return await answer(deps, decoded.request, message, transport, peer);
+    } catch (error) {
+      deps.logger.error('dns: request failed', { name: decoded.request.question.name, error });
+      return bareAnswer(decoded.request.id, decoded.request.echoedFlags, RCODE.SERVFAIL);
+    } finally {
+      const metric = isReverse(decoded.request.question.name) ? 'dns.ptr_query' : 'dns.domain_query';
+      deps.metrics.addSample(metric, deps.clock.monotonic() - startedMs);
+    }
+  };
+}
+
+async function answer(deps: DnsDeps, request: DnsRequest, message: Buffer, transport: DnsTransport, peer: string): Promise<Buffer> {
+  const config = deps.config();
+  const { name, type } = request.question;
+  const domains = [config.domain, config.altDomain].map((domain) => trimDot(domain.toLowerCase())).filter((domain) => domain !== '');
+  const own = cutDomain(name, domains);
+  const context = contextOf(deps, config, own?.domain ?? domains[0] ?? 'consul', sourceOf(request, peer));
+  const fit = (resolution: Resolution, authoritative: boolean): Buffer =>
+    fitResponse(request, resolution, {
+      transport,
+      udpAnswerLimit: config.dns.udpAnswerLimit,
+      aRecordLimit: config.dns.aRecordLimit,
+      enableTruncate: config.dns.enableTruncate,
+      compress: !config.dns.disableCompression,
+      authoritative,
+      recursionAvailable: config.dns.recursors.length > 0,
+    });
+  if (request.question.class !== CLASS_IN && request.question.class !== TYPE.ANY) return fit(withoutAnswers(RCODE.REFUSED), false);
+  if (type === TYPE.AXFR) return fit(withoutAnswers(RCODE.NOTIMP), false);
+  if (own !== undefined) {
+    const walk: AliasWalk = { domains, recursors: recursorsOf(config), deps: deps };
+    const found = await resolveWithAliases(context, trimDot(name), type, walk).catch(resolutionOfError);
+    return fit(withSoa(context, found), true);
+  }
+  if (isReverse(name)) {
+    const address = parseReverse(name);
+    const found = address === undefined ? undefined : await resolveReverse(context, trimDot(name), type, address).catch(resolutionOfError);
+    if (found !== undefined) return fit(withSoa(context, found), true);
+    const nothing = isReverseNetwork(name) ? withoutAnswers(RCODE.NOERROR) : NO_SUCH_NAME;
+    if (config.dns.recursors.length === 0) return fit(withSoa(context, nothing), true);
+  }
+  if (config.dns.recursors.length === 0) return fit(withoutAnswers(RCODE.REFUSED), false);
+  return (await recurse(message, transport, recursorsOf(config), deps)) ?? fit(withoutAnswers(RCODE.SERVFAIL), false);
+}
+
+function recursorsOf({ dns }: RuntimeConfig): RecursorOptions {
+  return { recursors: dns.recursors, strategy: dns.recursorStrategy, timeoutMs: dns.recursorTimeoutMs };
+}
+
+function contextOf(deps: DnsDeps, config: RuntimeConfig, domain: string, source: string): ResolveContext {
+  const { server, cache, clock, random, nodeNames = () => [] } = deps;
+  const token = deps.token?.() ?? (config.tokens.dns.isEmpty ? config.tokens.default : config.tokens.dns);
+  return { config, token, server, cache, clock, random, domain, source, asked: new Set(), nodeNames };
+}
+
+/** The client's address: the subnet that a resolver names (RFC 7871), or else the sender. */
+function sourceOf({ edns }: DnsRequest, peer: string): string {
+  return (edns?.subnet === undefined ? undefined : subnetAddress(edns.subnet)) ?? peer.replace(/^::ffff:(?=\d+\.)/, '');
+}
+
+/** Address families in the client subnet option (RFC 7871 section 6). */
+const IPV4 = 1;
+const IPV6 = 2;
+
+/** The first address of a subnet; missing bytes are zero (RFC 7871 section 6). Undefined for an unknown family. */
+function subnetAddress({ family, address }: ClientSubnet): string | undefined {
+  const length = family === IPV4 ? 4 : 16;
+  if ((family !== IPV4 && family !== IPV6) || address.length > length) return undefined;
+  const bytes = Buffer.alloc(length);
+  bytes.set(address);
+  if (family === IPV4) return bytes.join('.');
+  return Array.from({ length: 8 }, (_, group) => bytes.readUInt16BE(group * 2).toString(16)).join(':');
+}
+
+/** Adds the SOA record to NXDOMAIN and to empty answers; its minimum limits how long they are cached (RFC 2308). */
+function withSoa(context: ResolveContext, resolution: Resolution): Resolution {
+  const isNegative = resolution.rcode === RCODE.NXDOMAIN || (resolution.rcode === RCODE.NOERROR && resolution.answers.length === 0);
+  return isNegative ? { ...resolution, authorities: [soaRecord(context)] } : resolution;
+}
+
+function withoutAnswers(rcode: number): Resolution {
+  return { rcode, answers: [], authorities: [] };
+}
+
+/** An answer without a question section, for a question that could not be decoded. */
+function bareAnswer(id: number, echoedFlags: number, rcode: number): Buffer {
+  const header = Buffer.alloc(12);
+  header.writeUInt16BE(id, 0);
+  header.writeUInt16BE(0x8000 | echoedFlags | rcode, 2);
+  return header;
+}

@@ -1,0 +1,53 @@
+import { isIP } from 'node:net';
+import type { Addresses } from '@lictor/mesh/internal';
+import { type Answer, type AliasRecord, type DnsRecord, isWritableName, type Resolution, TYPE } from '../record.ts';
+import { trimDot } from '../lookup.ts';
+
+/** The address records of each family. */
+export function addressRecords(name: string, { ipv4, ipv6 }: Addresses, ttlSeconds: number): DnsRecord[] {
+  const records: DnsRecord[] = [];
+  if (ipv4 !== '') records.push({ type: 'A', name, address: ipv4, ttlSeconds });
+  if (ipv6 !== '') records.push({ type: 'AAAA', name, address: ipv6, ttlSeconds });
+  return records;
+}
+
+/**
+ * The answer for a name with several places. Host names are used only when there is no address, because a name with a CNAME has no other
+ * records (RFC 1034 section 3.6.2).
+ */
+export function resolutionOf(
+  name: string,
+  type: number,
+  places: readonly Addresses[],
+  ttlSeconds: number,
+): Pick<Resolution, 'answers' | 'aliases'> {
+  const records = places.flatMap((place) => addressRecords(name, place, ttlSeconds));
+  if (records.length > 0) return { answers: toAnswers(records.filter((record) => matchesType(type, record))) };
+  const targets = new Set(places.map(({ main }) => trimDot(main)).filter(isWritableName));
+  return { answers: [], aliases: [...targets].map((target): AliasRecord => ({ type: 'CNAME', name, target, ttlSeconds })) };
+}
+
+export function toAnswers(records: readonly DnsRecord[]): Answer[] {
+  return records.map((record) => ({ record, additionals: [] }));
+}
+
+export function matchesType(type: number, record: DnsRecord): boolean {
+  return type === TYPE.ANY || type === TYPE[record.type];
+}
+
+/** The address in the form of `<hex>.addr` names, such as `0a000001`; undefined for other texts. */
+export function hexOfAddress(address: string, ipv6Groups: (address: string) => number[]): string | undefined {
+  switch (isIP(address)) {
+    case 4:
+      return address
+        .split('.')
+        .map((octet) => Number(octet).toString(16).padStart(2, '0'))
+        .join('');
+    case 6:
+      return ipv6Groups(address)
+        .map((group) => group.toString(16).padStart(4, '0'))
+        .join('');
+    default:
+      return undefined;
+  }
+}

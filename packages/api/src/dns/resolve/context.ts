@@ -1,0 +1,64 @@
+import type { RuntimeConfig } from '@lictor/config';
+import {
+  type CallOptions,
+  type Clock,
+  LictorError,
+  type Random,
+  type ReadMethod,
+  type RpcRequest,
+  type RpcValue,
+  type Secret,
+  type ServerRpc,
+} from '@lictor/protocol';
+import type { AgentCache } from '../../contracts/index.ts';
+import type { Resolution } from '../record.ts';
+import { RCODE } from '../record.ts';
+
+/** The dependencies and the context of a question. `domain` is the one in the question, so that answers stay in it. */
+export interface ResolveContext {
+  readonly config: RuntimeConfig;
+  readonly token: Secret;
+  readonly server: ServerRpc;
+  readonly cache: Pick<AgentCache, 'get'> | undefined;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly domain: string;
+  /** The client's IP address; empty when it is unknown. */
+  readonly source: string;
+  /** The name that is being resolved and the aliases that led to it, in lower case. */
+  readonly asked: ReadonlySet<string>;
+  /** The nodes of this datacenter's LAN pool. */
+  readonly nodeNames: () => readonly string[];
+}
+
+/** Reads from the servers with the agent's DNS token, from any server, and from the cache when the configuration says so. */
+export async function read<M extends ReadMethod>(
+  context: ResolveContext,
+  method: M,
+  request: RpcRequest<M>,
+  datacenter: string,
+): Promise<RpcValue<M>> {
+  const { token } = context;
+  const { dns } = context.config;
+  if (dns.useCache && context.cache !== undefined) {
+    const maxAge = dns.cacheMaxAgeMs > 0 ? { maxAgeMs: dns.cacheMaxAgeMs } : {};
+    const cached = await context.cache.get<M>(method, request as never, { token, datacenter, ...maxAge });
+    return cached.value as RpcValue<M>;
+  }
+  const query = dns.allowStale ? { consistency: 'stale' as const, maxStaleMs: dns.maxStaleMs } : {};
+  const options: CallOptions = { token, query, ...(datacenter === '' ? {} : { datacenter }) };
+  const reply = await context.server.call(method, request, options);
+  return reply.value as RpcValue<M>;
+}
+
+/** The answer for a failed read. Names that the token may not read do not exist. */
+export function resolutionOfError(thrown: unknown): Resolution {
+  const { code } = LictorError.from(thrown);
+  const hidden = code === 'permission-denied' || code === 'no-path-to-datacenter' || code === 'not-found';
+  return { rcode: hidden ? RCODE.NXDOMAIN : RCODE.SERVFAIL, answers: [], authorities: [] };
+}
+
+export const NO_SUCH_NAME: Resolution = { rcode: RCODE.NXDOMAIN, answers: [], authorities: [] };
+
+/** The name exists without records of this type, such as a name with others below it (RFC 8020). */
+export const NO_RECORDS: Resolution = { rcode: RCODE.NOERROR, answers: [], authorities: [] };

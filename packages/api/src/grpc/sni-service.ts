@@ -1,0 +1,32 @@
+import type { GrpcSettings } from '@lictor/config';
+import { NO_TOKEN } from '@lictor/protocol';
+import type { GrpcServices } from './call.ts';
+import type { GrpcServer, GrpcServerDeps } from './server.ts';
+import { TimeSlices } from './time-slices.ts';
+import type { SniService } from './tls-port.ts';
+
+export interface SniServiceOptions extends Pick<SniService, 'secureContextFor'> {
+  readonly services: GrpcServices;
+  readonly settings: GrpcSettings;
+  readonly maxMessageBytes: number;
+}
+
+const IDLE_TIMEOUT_MS = 10_000;
+
+/** Serves gRPC methods under a server name of their own. Callers need no certificate, so each connection gets one stream and little time without it. */
+export function createSniService(options: SniServiceOptions, deps: Pick<GrpcServerDeps, 'clock' | 'logger' | 'metrics'>): SniService {
+  const limits = {
+    'grpc.max_receive_message_length': options.maxMessageBytes,
+    'grpc.max_concurrent_streams': 1,
+    'grpc.max_connection_idle_ms': IDLE_TIMEOUT_MS,
+  };
+  const serverDeps = { ...deps, limits, slices: new TimeSlices(deps.clock), defaultToken: () => NO_TOKEN };
+  let loading: Promise<GrpcServer> | undefined;
+  return {
+    secureContextFor: options.secureContextFor,
+    accept: (socket) => {
+      loading ??= import('./server.ts').then((loaded) => new loaded.GrpcServer(options.services, options.settings, serverDeps));
+      loading.then((server) => socket.destroyed || server.accept(socket)).catch(() => socket.destroy());
+    },
+  };
+}

@@ -1,0 +1,84 @@
+import type { RequestListener } from 'node:http';
+import type { AgentTlsStore, RuntimeConfig } from '@lictor/config';
+import type { Authorizer } from '@lictor/mesh';
+import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';
+import type {
+  AgentCache,
+  AgentLifecycle,
+  HttpsIdentity,
+  LocalChecks,
+  LocalServices,
+  LogStream,
+  Membership,
+  MetricsView,
+  ProxySnapshots,
+  ProxyStreams,
+  TokenRights,
+  TrafficMeters,
+  UserEvents,
+} from '../contracts/index.ts';
+
+export interface BuildInfo {
+  /** The version that clients compare, such as `1.21.0`. */
+  readonly version: string;
+  readonly prerelease: string;
+  readonly revision: string;
+  /** Time in RFC 3339. */
+  readonly buildDate: string;
+}
+
+/** Names of the agent's own tokens, as PUT /v1/agent/token/:type sets them. */
+export type AgentTokenKind = keyof RuntimeConfig['tokens'];
+
+export interface AgentTokens {
+  get(kind: AgentTokenKind): Secret;
+  /** Persists the token when the configuration says so, and starts a sync when anti-entropy uses it. */
+  set(kind: AgentTokenKind, token: Secret): Promise<void>;
+}
+
+/** Counters by part of the process (`agent`, `consul`, `raft`, `serf_lan`, ...), as GET /v1/agent/self shows them. */
+export type AgentStats = Readonly<Record<string, Readonly<Record<string, string>>>>;
+
+/** The dependencies of the HTTP API. */
+export interface ApiDeps {
+  /** The configuration in force; changes at reload. */
+  config(): RuntimeConfig;
+  readonly build: BuildInfo;
+  readonly server: ServerRpc;
+  readonly cache: Omit<AgentCache, 'watch'>;
+  /** When absent, proxies fall back to Consul's endpoints. */
+  readonly proxySnapshots?: ProxySnapshots | undefined;
+  readonly proxyStreams?: ProxyStreams | undefined;
+  /** When absent, reports of traffic are refused. */
+  readonly traffic?: TrafficMeters | undefined;
+  /** The gRPC ports that are open. When absent, the configured ones are shown. */
+  readonly grpcPorts?: Pick<RuntimeConfig['ports'], 'grpc' | 'grpcTls'>;
+  readonly services: LocalServices;
+  readonly checks: LocalChecks;
+  readonly membership: Membership;
+  readonly events: UserEvents;
+  readonly lifecycle: AgentLifecycle;
+  readonly tokens: AgentTokens;
+  readonly logs: LogStream;
+  readonly metricsView: MetricsView;
+  readonly metrics: Metrics;
+  readonly logger: Logger;
+  readonly clock: Clock;
+  readonly random: Random;
+  /** The certificates in force. When absent, they are read from the files of the configuration. */
+  readonly tls?: AgentTlsStore;
+  /** When absent, HTTPS uses the configured certificate only. */
+  readonly httpsIdentity?: HttpsIdentity;
+  /**
+   * Serves a web UI or other pages: it gets every request outside of `/v1` for which the agent has no page of its own. The response already
+   * has the headers of `http_config.response_headers`. When absent, the built-in UI answers below its path, and other paths are 404.
+   */
+  readonly webHandler?: RequestListener;
+  stats(): AgentStats;
+  /** Resolves when local changes are in the catalog, or when writing them has failed for now. Answers to registrations wait for this. */
+  synced(): Promise<void>;
+  /** Without this and `authorizer`, everything that needs a rule is denied while ACLs are on. */
+  readonly rights?: TokenRights | undefined;
+  /** Stands in for `rights`. It is asked for every request, and cannot end those that block. */
+  authorizer?(token: Secret): Promise<Authorizer>;
+}

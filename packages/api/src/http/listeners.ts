@@ -1,0 +1,138 @@
+import { createServer as createHttpServer, type RequestListener, type Server as HttpServer, type ServerOptions } from 'node:http';
+import { createServer as createHttpsServer } from 'node:https';
+import type { Server, Socket } from 'node:net';
+import type { SecureContextOptions, TLSSocket } from 'node:tls';
+import type { AgentTlsStore, ListenAddress, RuntimeConfig } from '@lictor/config';
+import { secureContextOptions } from '@lictor/pki/tls';
+import { listenOn } from '../listen/index.ts';
+import type { HttpsIdentity } from '../contracts/index.ts';
+
+/** The address that a server is bound to. A configured port of 0 is replaced by the real one. */
+export interface BoundAddress {
+  readonly scheme: 'http' | 'https';
+  readonly host?: string;
+  readonly port?: number;
+  readonly socketPath?: string;
+}
+
+/** The certificates and CAs for HTTPS: the configured files and, when they name no certificate, the identity from the servers. */
+export interface HttpsCertificates {
+  readonly files: AgentTlsStore;
+  readonly identity: HttpsIdentity | undefined;
+}
+
+export interface Listener {
+  readonly server: HttpServer;
+  readonly address: BoundAddress;
+}
+
+/** Go allows 1 MiB. No request of the API needs more than this (docs/reference/http.md). */
+const DEFAULT_MAX_HEADER_BYTES = 65_536;
+/** Limits how long a request may take to arrive, snapshot uploads included. Answers may take longer: blocking queries last 10 minutes. */
+const REQUEST_TIMEOUT_MS = 600_000;
+const HEADERS_TIMEOUT_MS = 30_000;
+/** Longer than the 90 s for which Go clients keep an idle connection, so that they never write to one that is being closed. */
+const KEEP_ALIVE_TIMEOUT_MS = 120_000;
+
+export async function openListeners(
+  config: () => RuntimeConfig,
+  onRequest: RequestListener,
+  prepare: (server: Server) => void,
+  certificates: HttpsCertificates,
+): Promise<Listener[]> {
+  const open: Listener[] = [];
+  try {
+    for (const address of config().httpListen) {
+      open.push(await listen(createPlain(config(), onRequest), 'http', address, prepare));
+    }
+    for (const address of config().httpsListen) {
+      open.push(await listen(createTls(config, onRequest, certificates), 'https', address, prepare));
+    }
+  } catch (error) {
+    for (const { server } of open) server.close();
+    throw error;
+  }
+  return open;
+}
+
+function createPlain(config: RuntimeConfig, onRequest: RequestListener): HttpServer {
+  return configure(createHttpServer(serverOptions(config), onRequest));
+}
+
+function createTls(config: () => RuntimeConfig, onRequest: RequestListener, certificates: HttpsCertificates): HttpServer {
+  const { http } = config();
+  const server = createHttpsServer(
+    {
+      ...serverOptions(config()),
+      ...secureContext(config(), certificates),
+      requestCert: http.verifyIncoming,
+      rejectUnauthorized: http.verifyIncoming,
+      handshakeTimeout: http.handshakeTimeoutMs,
+    },
+    onRequest,
+  );
+  server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
+    if (error.code === 'ERR_SSL_HTTP_REQUEST') answerPlainRequest(socket);
+    else socket.destroy();
+  });
+  const renew = (): void => server.setSecureContext(secureContext(config(), certificates));
+  const unsubscribers = [certificates.files.onChange(renew), certificates.identity?.onChange(renew)];
+  server.once('close', () => {
+    for (const unsubscribe of unsubscribers) unsubscribe?.();
+  });
+  return configure(server);
+}
+
+/** Tells a client that speaks plain HTTP why it gets no answer, as Go's server does. */
+function answerPlainRequest(socket: TLSSocket & { readonly _parent?: Socket }): void {
+  // Node documents no way to the TCP socket below; without it the connection closes without a word.
+  const plain = socket._parent;
+  plain?.on('error', () => undefined);
+  plain?.end('HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n');
+  socket.destroy();
+}
+
+/** Without a certificate the port is open and every handshake fails, as in Consul. */
+function secureContext({ http }: RuntimeConfig, { files, identity }: HttpsCertificates): SecureContextOptions {
+  const own = files.https;
+  if (own.certPem !== '' || identity === undefined) return secureContextOptions(http, own);
+  const { certPem, keyPem, caPems } = identity.current();
+  return secureContextOptions(http, { certPem, keyPem, caPems: [...own.caPems, ...caPems] });
+}
+
+function serverOptions(config: RuntimeConfig): ServerOptions {
+  return {
+    maxHeaderSize: config.http.maxHeaderBytes > 0 ? config.http.maxHeaderBytes : DEFAULT_MAX_HEADER_BYTES,
+    requestTimeout: REQUEST_TIMEOUT_MS,
+    headersTimeout: HEADERS_TIMEOUT_MS,
+    keepAliveTimeout: KEEP_ALIVE_TIMEOUT_MS,
+    noDelay: true,
+    insecureHTTPParser: false,
+    joinDuplicateHeaders: false,
+  };
+}
+
+function configure<S extends HttpServer>(server: S): S {
+  server.timeout = 0;
+  server.maxRequestsPerSocket = 0;
+  server.on('clientError', (error: NodeJS.ErrnoException, socket) => {
+    if (!socket.writable || error.code === 'ECONNRESET') {
+      socket.destroy();
+      return;
+    }
+    const status = error.code === 'HPE_HEADER_OVERFLOW' ? '431 Request Header Fields Too Large' : '400 Bad Request';
+    const head = 'Content-Type: text/plain; charset=utf-8\r\nX-Content-Type-Options: nosniff\r\nConnection: close';
+    socket.end(`HTTP/1.1 ${status}\r\n${head}\r\n\r\n${status}`);
+  });
+  return server;
+}
+
+async function listen(
+  server: HttpServer,
+  scheme: 'http' | 'https',
+  address: ListenAddress,
+  prepare: (server: Server) => void,
+): Promise<Listener> {
+  prepare(server);
+  return { server, address: { scheme, ...(await listenOn(server, address)) } };
+}

@@ -1,0 +1,111 @@
+import type { IncomingMessage } from 'node:http';
+import type { RuntimeConfig } from '@lictor/config';
+import type { Authorizer } from '@lictor/mesh';
+import { type LictorError, NO_TOKEN, Secret } from '@lictor/protocol';
+import type { QueryString, RequestTarget } from './target.ts';
+
+/** Per-request resources, created on first use. */
+export interface RequestScope {
+  createSignal(): AbortSignal;
+  /** The agent's default token, for requests without a token. */
+  defaultToken(): Secret;
+  /** The answer becomes part of one line, so it is never indented. */
+  readonly isCompact?: boolean;
+}
+
+/** @throws LictorError `permission-denied` when the rights do not suffice */
+export type AccessCheck = (authorizer: Authorizer) => void;
+
+/** One matched API request. */
+export class ApiRequest {
+  readonly message: IncomingMessage;
+  readonly method: string;
+  readonly target: RequestTarget;
+  /** The decoded path after the route's prefix; empty when the route is an exact path. */
+  readonly pathSuffix: string;
+  readonly query: QueryString;
+  /** The log index at which the request's writes were applied; 0 before any. */
+  appliedIndex = 0;
+  /** What the token must allow for as long as the request waits in the agent. */
+  accessCheck: AccessCheck | undefined;
+  /** Why `accessCheck` has ended the wait. */
+  refusal: LictorError | undefined;
+  readonly #config: RuntimeConfig;
+  readonly #scope: RequestScope;
+  #token: Secret | undefined;
+  #signal: AbortSignal | undefined;
+
+  constructor(
+    message: IncomingMessage,
+    target: RequestTarget,
+    pathSuffix: string,
+    query: QueryString,
+    config: RuntimeConfig,
+    scope: RequestScope,
+  ) {
+    this.message = message;
+    this.method = message.method ?? '';
+    this.target = target;
+    this.pathSuffix = pathSuffix;
+    this.query = query;
+    this.#config = config;
+    this.#scope = scope;
+  }
+
+  /** The configuration in force when the request came in. */
+  get config(): RuntimeConfig {
+    return this.#config;
+  }
+
+  /** The header's value. Names are in lower case. Node joins repeated headers with `, `. */
+  header(name: string): string {
+    const value = this.message.headers[name];
+    return typeof value === 'string' ? value : '';
+  }
+
+  /** True when JSON is indented: for `?pretty`, and always with -dev. */
+  get indent(): boolean {
+    return (this.#config.devMode || this.query.has('pretty')) && this.#scope.isCompact !== true;
+  }
+
+  /** Aborts when the client disconnects, the agent stops or `accessCheck` fails. It is created on first use, because most requests never wait. */
+  get signal(): AbortSignal {
+    this.#signal ??= this.#scope.createSignal();
+    return this.#signal;
+  }
+
+  /** True for a request that may have blocked. */
+  get hasWaited(): boolean {
+    return this.#signal !== undefined;
+  }
+
+  /** The caller's token, in Consul's order: `?token=`, X-Consul-Token, a bearer token, the agent's default token. */
+  get token(): Secret {
+    this.#token ??= this.#findToken();
+    return this.#token;
+  }
+
+  /** True when the request carries a token. */
+  get sentToken(): boolean {
+    return !readToken(this).isEmpty;
+  }
+
+  get datacenter(): string {
+    return this.query.get('datacenter') || this.query.get('dc') || this.#config.datacenter;
+  }
+
+  #findToken(): Secret {
+    const sent = readToken(this);
+    return sent.isEmpty ? this.#scope.defaultToken() : sent;
+  }
+}
+
+function readToken(request: ApiRequest): Secret {
+  const value = request.query.get('token') || request.header('x-consul-token') || bearerToken(request.header('authorization'));
+  return value === '' ? NO_TOKEN : new Secret(value);
+}
+
+function bearerToken(header: string): string {
+  const match = /^bearer +([^ ]*)/i.exec(header);
+  return match?.[1] ?? '';
+}

@@ -1,0 +1,50 @@
+import { AgentTlsStore, loadAgentTls } from '@lictor/config';
+import type { ApiDeps } from './deps.ts';
+import { ConnectionCap } from './connection-cap.ts';
+import { Dispatcher } from './dispatch.ts';
+import { type BoundAddress, openListeners } from './listeners.ts';
+import { createRoutes } from './routes.ts';
+import { BlockingRequests } from './blocking-requests.ts';
+
+/** The running HTTP API. */
+export interface HttpApi {
+  readonly addresses: readonly BoundAddress[];
+  /** The number of requests that wait now: blocking queries and streams. */
+  readonly waiting: number;
+  /** Stops accepting connections, ends waiting requests, gives running ones `drainMs` to finish, then closes the remaining connections. */
+  close(drainMs?: number): Promise<void>;
+}
+
+const DRAIN_MS = 5_000;
+
+/**
+ * Starts the HTTP API. Nothing stays open after an error.
+ * @throws LictorError `unavailable` when an address cannot be bound, `invalid-argument` for TLS files that cannot be used
+ */
+export async function startHttpApi(deps: ApiDeps): Promise<HttpApi> {
+  const blocking = new BlockingRequests();
+  const dispatcher = new Dispatcher(deps, createRoutes(), blocking);
+  const cap = new ConnectionCap(() => deps.config().http.maxConnectionsPerClient);
+  const listeners = await openListeners(
+    () => deps.config(),
+    (request, response) => dispatcher.handle(request, response),
+    (server) => cap.watch(server),
+    { files: deps.tls ?? new AgentTlsStore(loadAgentTls(deps.config(), deps.clock.now())), identity: deps.httpsIdentity },
+  );
+  return {
+    addresses: listeners.map((listener) => listener.address),
+    get waiting() {
+      return blocking.count;
+    },
+    close: async (drainMs = DRAIN_MS) => {
+      const closed = listeners.map(({ server }) => new Promise<void>((resolve) => server.close(() => resolve())));
+      blocking.stop();
+      for (const { server } of listeners) server.closeIdleConnections();
+      const cut = deps.clock.setTimer(drainMs, () => {
+        for (const { server } of listeners) server.closeAllConnections();
+      });
+      await Promise.all(closed);
+      cut.cancel();
+    },
+  };
+}

@@ -1,0 +1,56 @@
+import { validateHeaderName, validateHeaderValue } from 'node:http';
+import type { RuntimeConfig } from '@lictor/config';
+import { enforcedDefaultPolicy } from '@lictor/config/internal';
+import type { Logger } from '@lictor/protocol';
+import { createWriteAccess, type WriteRules } from './routing/write-access.ts';
+
+/** Values that the HTTP API derives from a configuration; a reload creates new ones. */
+export interface HttpSettings extends WriteRules {
+  readonly config: RuntimeConfig;
+  /** The headers of every API answer. */
+  readonly baseHeaders: readonly string[];
+  /** The headers of answers outside of the API. */
+  readonly userHeaders: readonly string[];
+}
+
+export const NOSNIFF = ['X-Content-Type-Options', 'nosniff'];
+
+/** Headers that the API sets itself. Configured headers must not duplicate them. */
+const RESERVED = new Set([
+  'content-type',
+  'content-length',
+  'content-encoding',
+  'transfer-encoding',
+  'connection',
+  'x-content-type-options',
+  'vary',
+]);
+
+export function createHttpSettings(config: RuntimeConfig, logger: Logger): HttpSettings {
+  const userHeaders = readUserHeaders(config, logger);
+  const policy = ['X-Consul-Default-Acl-Policy', enforcedDefaultPolicy(config)];
+  const translation = config.translateWanAddresses ? ['X-Consul-Translate-Addresses', 'true'] : [];
+  return {
+    config,
+    userHeaders: [...userHeaders, ...NOSNIFF],
+    baseHeaders: [...userHeaders, 'Vary', 'Accept-Encoding', ...NOSNIFF, ...policy, ...translation],
+    writeAccess: createWriteAccess(config.http.allowWriteFrom),
+    allowsOrigins: userHeaders.some((text) => text.toLowerCase() === 'access-control-allow-origin'),
+  };
+}
+
+/** The headers of `http_config.response_headers` that HTTP can carry; others are logged and left out. */
+function readUserHeaders(config: RuntimeConfig, logger: Logger): string[] {
+  const headers: string[] = [];
+  for (const [name, value] of Object.entries(config.http.responseHeaders)) {
+    if (RESERVED.has(name.toLowerCase())) continue;
+    try {
+      validateHeaderName(name);
+      validateHeaderValue(name, value);
+      headers.push(name, value);
+    } catch {
+      logger.error('response header cannot be sent', { name });
+    }
+  }
+  return headers;
+}

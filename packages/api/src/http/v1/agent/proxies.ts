@@ -1,0 +1,39 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { representedBy } from '@lictor/mesh/internal';
+import type { ProxyReport } from '@lictor/protocol';
+import { blankReport } from '../../../proxy-streams/report.ts';
+import type { ApiDeps } from '../../deps.ts';
+import { encodeJson } from '../../reply/encode-json.ts';
+import { jsonReply, type Reply } from '../../reply/reply.ts';
+import type { ApiRequest } from '../../request/api-request.ts';
+import { acl, type Route } from '../../routing/route.ts';
+import { readableItems } from './filtered.ts';
+import { hiddenHeader } from './hidden-header.ts';
+
+const REPORTS_PER_TURN = 64;
+
+/**
+ * GET /v1/agent/lictor/proxies, Lictor's own endpoint. Errors quote a proxy's configuration, so a report needs the right that the proxy
+ * itself needs.
+ */
+export const agentProxiesRoutes = [
+  { method: 'GET', path: '/v1/agent/lictor/proxies', acl: acl.items('service', 'write'), handle: list },
+] as const satisfies readonly Route[];
+
+async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+  const Node = request.config.nodeName;
+  const reports: ProxyReport[] = [];
+  for (const report of Array.from(deps.proxyStreams ?? [])) if (reports.push(report()) % REPORTS_PER_TURN === 0) await nextTurn();
+  const connected = new Set(reports.filter((report) => report.Node === Node).map(({ ProxyID }) => ProxyID));
+  for (const proxy of deps.services.list().values()) {
+    if (proxy.Kind === '' || connected.has(proxy.ID)) continue;
+    reports.push(blankReport({ ProxyID: proxy.ID, Node, Service: representedBy(proxy), Stream: null }));
+  }
+  const { items, headers } = await readableItems(
+    reports,
+    (rights, { Service }) => rights.allows('service', Service, 'write'),
+    request,
+    deps,
+  );
+  return jsonReply(encodeJson(items, request.indent), [...headers, ...(await hiddenHeader(request, deps, 'service', 'write'))]);
+}

@@ -1,0 +1,107 @@
+import { auditWarnings, requireAccess } from '@lictor/mesh';
+import { representedBy } from '@lictor/mesh/internal';
+import {
+  LictorError,
+  type ProxyReport,
+  type ProxySnapshot,
+  type ProxySnapshotRequest,
+  proxySnapshotRequest,
+  type ProxyStream,
+  SNAPSHOT_HEARTBEAT_MS,
+  sleep,
+} from '@lictor/protocol';
+import { changeBetween } from '@lictor/protocol/internal';
+import { blankReport, reportTime } from '../../../proxy-streams/report.ts';
+import { StreamRights } from '../../../proxy-streams/stream-rights.ts';
+import type { ApiDeps } from '../../deps.ts';
+import { badRequest } from '../../errors.ts';
+import { type Reply, type StreamSink, streamReply } from '../../reply/reply.ts';
+import type { ApiRequest } from '../../request/api-request.ts';
+import { readJsonBody } from '../../request/json-body.ts';
+import { requireThroughout } from '../../routing/authorize.ts';
+import { acl, type Route } from '../../routing/route.ts';
+
+/** POST /v1/agent/lictor/proxy-snapshot, Lictor's own endpoint: a line of JSON with a proxy's snapshot, then a line for each change. */
+export const proxySnapshotRoutes = [
+  {
+    method: 'POST',
+    path: '/v1/agent/lictor/proxy-snapshot',
+    acl: acl.items('service', 'write'),
+    handle: follow,
+    streams: true,
+    isRead: true,
+  },
+] as const satisfies readonly Route[];
+
+/** The answer begins with the first snapshot, so an error before it has its status. A later one ends the stream, and the next request gets it. */
+async function follow(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+  if (deps.proxySnapshots === undefined) throw new LictorError('not-found', 'This agent makes no snapshots for proxies');
+  const wanted = await readJsonBody(request, proxySnapshotRequest);
+  if ((wanted.ProxyID === '') === (wanted.Service === '')) throw badRequest('Exactly one of ProxyID and Service is required');
+  const mayRepresent = await requireRights(wanted, request, deps);
+
+  const first = Promise.withResolvers<void>();
+  const opened = Promise.withResolvers<StreamSink>();
+  let sent: ProxySnapshot | undefined;
+  let progress: Partial<ProxyReport> = {};
+  const following = deps.proxySnapshots.follow(wanted, { token: request.token, signal: request.signal, mayRepresent }, async (snapshot) => {
+    // The registration may have changed since the token was checked, and the snapshot has the service's private key.
+    const isOther = (sent !== undefined && sent.Service !== snapshot.Service) || !mayRepresent(snapshot.Service);
+    if (isOther) throw new LictorError('rejected', 'The proxy has another service now');
+    const change = changeBetween(sent, snapshot);
+    sent = snapshot;
+    progress = { ...progress, State: 'pending', ChangedAt: reportTime(deps.clock.now()) };
+    first.resolve();
+    await (await opened.promise).send(`${JSON.stringify(change)}\n`);
+    progress = { ...progress, State: 'current', SyncedAt: reportTime(deps.clock.now()) };
+  });
+  await Promise.race([first.promise, following]);
+  if (request.signal.aborted) throw new LictorError('unavailable', 'agent is shutting down');
+
+  return streamReply('application/x-ndjson', async (sink) => {
+    opened.resolve(sink);
+    const Stream = describeStream(request, deps);
+    const report = (): ProxyReport => ({ ...reportOf(sent!, request.config.nodeName, Stream), ...progress });
+    deps.proxyStreams?.add(report);
+    const ended = new AbortController();
+    const beat = async (): Promise<void> => {
+      for (;;) await sleep(deps.clock, SNAPSHOT_HEARTBEAT_MS, ended.signal).then(() => sink.send('{}\n'));
+    };
+    await Promise.race([following, beat()]).catch((error: unknown) => deps.logger.debug('stream of a proxy has ended', { error }));
+    ended.abort();
+    deps.proxyStreams?.delete(report);
+  });
+}
+
+function describeStream(request: ApiRequest, { clock }: ApiDeps): ProxyStream {
+  return {
+    Protocol: 'snapshot',
+    Software: 'lictor',
+    Address: request.message.socket.remoteAddress ?? '',
+    ConnectedAt: reportTime(clock.now()),
+  };
+}
+
+function reportOf(snapshot: ProxySnapshot, Node: string, Stream: ProxyStream): ProxyReport {
+  const { Registration, Service, Upstreams } = snapshot;
+  const failed = Object.values(Upstreams).filter((upstream) => upstream.Error !== '');
+  const Warnings = failed
+    .map((upstream) => `upstream ${upstream.Chain.ServiceName}: ${upstream.Error}`)
+    .concat(auditWarnings(snapshot), snapshot.Gateway?.Problems ?? []);
+  return { ...blankReport({ ProxyID: Registration?.ID ?? '', Node, Service, Stream }), Warnings };
+}
+
+/**
+ * Requires `service:write` for the proxy's service.
+ * @returns a test for the further services of a terminating gateway. The stream ends when one of its answers no longer holds
+ */
+async function requireRights(wanted: ProxySnapshotRequest, request: ApiRequest, deps: ApiDeps): Promise<(service: string) => boolean> {
+  const rights = new StreamRights();
+  await requireThroughout(request, deps, (authorizer) => {
+    const registered = deps.services.get(wanted.ProxyID);
+    const service = wanted.Service || (registered && representedBy(registered));
+    if (service) requireAccess(authorizer, 'service', service, 'write');
+    rights.update(authorizer);
+  });
+  return rights.mayRepresent;
+}

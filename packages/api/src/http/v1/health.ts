@@ -1,0 +1,89 @@
+import { translateCheckedInstances } from '@lictor/mesh/internal';
+import type { CheckStatus, ServiceQuery } from '@lictor/protocol';
+import type { ApiDeps } from '../deps.ts';
+import { badRequest } from '../errors.ts';
+import { catalogMetaHeaders, jsonReply, type Reply } from '../reply/reply.ts';
+import type { ApiRequest } from '../request/api-request.ts';
+import { refuseNamespace } from '../request/enterprise.ts';
+import { parseReadParameters, readOptions } from '../request/read-options.ts';
+import { parseGoBoolean } from '../request/strconv.ts';
+import { acl, type Route } from '../routing/route.ts';
+import { serializeHealthService } from '../serializers/catalog.ts';
+import { serializeChecks } from '../serializers/check.ts';
+import { catalogFilter, catalogReply, readThroughCache, serviceQuery, withFailedMeta } from './read.ts';
+
+/** /v1/health. */
+export const healthRoutes = [
+  { method: 'GET', path: '/v1/health/node/', acl: acl.server('node', 'read'), handle: nodeChecks },
+  { method: 'GET', path: '/v1/health/checks/', acl: acl.server('service', 'read'), handle: serviceChecks },
+  { method: 'GET', path: '/v1/health/state/', acl: acl.server('node', 'read'), handle: checksInState },
+  {
+    method: 'GET',
+    path: '/v1/health/service/',
+    acl: acl.server('service', 'read'),
+    handle: (request, deps) => instances(request, deps, {}),
+  },
+  {
+    method: 'GET',
+    path: '/v1/health/connect/',
+    acl: acl.server('service', 'read'),
+    handle: (request, deps) => instances(request, deps, { connect: true }),
+  },
+  {
+    method: 'GET',
+    path: '/v1/health/ingress/',
+    acl: acl.server('service', 'read'),
+    handle: (request, deps) => instances(request, deps, { ingress: true }),
+  },
+] as const satisfies readonly Route[];
+
+async function nodeChecks(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+  refuseNamespace(request);
+  const options = readOptions(request);
+  if (request.pathSuffix === '') throw badRequest('Missing node name');
+  const { value, meta } = await withFailedMeta(
+    deps.server.call('Health.NodeChecks', { ...catalogFilter(request), node: request.pathSuffix }, options),
+  );
+  return jsonReply(await serializeChecks(value, request.indent), catalogMetaHeaders(meta));
+}
+
+async function serviceChecks(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+  refuseNamespace(request);
+  const options = readOptions(request);
+  if (request.pathSuffix === '') throw badRequest('Missing service name');
+  const { value, meta } = await deps.server.call(
+    'Health.ServiceChecks',
+    { ...catalogFilter(request), service: request.pathSuffix },
+    options,
+  );
+  return jsonReply(await serializeChecks(value, request.indent), catalogMetaHeaders(meta));
+}
+
+async function checksInState(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+  refuseNamespace(request);
+  const options = readOptions(request);
+  if (request.pathSuffix === '') throw badRequest('Missing check state');
+  // An unknown state matches nothing; Consul does not refuse it.
+  const state = request.pathSuffix as CheckStatus | 'any';
+  const { value, meta } = await withFailedMeta(deps.server.call('Health.ChecksInState', { ...catalogFilter(request), state }, options));
+  return jsonReply(await serializeChecks(value, request.indent), catalogMetaHeaders(meta));
+}
+
+async function instances(request: ApiRequest, deps: ApiDeps, kind: Pick<ServiceQuery, 'connect' | 'ingress'>): Promise<Reply> {
+  refuseNamespace(request);
+  const parameters = parseReadParameters(request);
+  if (request.pathSuffix === '') throw badRequest('Missing service name');
+  const query = { ...serviceQuery(request, request.pathSuffix), ...kind, ...(parsePassing(request) ? { passingOnly: true } : {}) };
+  const result = await readThroughCache('Health.ServiceNodes', query, request, deps, parameters);
+  const shown = translateCheckedInstances(request.config, request.datacenter, result.value);
+  return catalogReply(result, await serializeHealthService(shown, request.indent));
+}
+
+/** `?passing` without a value means true; `?passing=false` is accepted too. */
+function parsePassing(request: ApiRequest): boolean {
+  if (!request.query.has('passing')) return false;
+  const text = request.query.get('passing');
+  const passing = text === '' ? true : parseGoBoolean(text);
+  if (passing === undefined) throw badRequest('Invalid value for ?passing');
+  return passing;
+}

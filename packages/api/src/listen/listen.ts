@@ -1,0 +1,28 @@
+import { once } from 'node:events';
+import { chmodSync, rmSync, statSync } from 'node:fs';
+import type { AddressInfo, Server } from 'node:net';
+import type { ListenAddress } from '@lictor/config';
+import { joinHostPort, LictorError } from '@lictor/protocol';
+
+/** @returns the address, with the real port in place of 0. @throws LictorError `unavailable` when it cannot be bound */
+export async function listenOn(server: Server, address: ListenAddress): Promise<ListenAddress> {
+  if ('socketPath' in address) removeStaleSocket(address.socketPath);
+  server.listen('socketPath' in address ? { path: address.socketPath } : { ...address });
+  await once(server, 'listening').catch((error: NodeJS.ErrnoException) => Promise.reject(listenError(error, address)));
+  server.on('error', () => undefined);
+  if ('host' in address) return { host: address.host, port: (server.address() as AddressInfo).port };
+  if (address.mode !== undefined) chmodSync(address.socketPath, address.mode);
+  return { socketPath: address.socketPath };
+}
+
+/** Removes the socket of a killed agent, which would make every later start fail. Other kinds of files are kept. */
+function removeStaleSocket(path: string): void {
+  const found = statSync(path, { throwIfNoEntry: false });
+  if (found?.isSocket()) rmSync(path);
+}
+
+function listenError(error: NodeJS.ErrnoException, address: ListenAddress): LictorError {
+  const where = 'socketPath' in address ? `unix ${address.socketPath}` : `tcp ${joinHostPort(address.host, address.port)}`;
+  const why = error.code === 'EADDRINUSE' ? 'bind: address already in use' : error.message;
+  return new LictorError('unavailable', `listen ${where}: ${why}`, { cause: error });
+}

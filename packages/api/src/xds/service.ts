@@ -1,0 +1,155 @@
+import type { RuntimeConfig } from '@lictor/config';
+import { requireAccess } from '@lictor/mesh';
+import { catalogProxyOf, representedBy } from '@lictor/mesh/internal';
+import { envoyVersionWarning, isSameName, LictorError, type ProxyReport, type ServerRpc } from '@lictor/protocol';
+import { type AdsNode, type AdsVariant, decodeAdsNode, ResourceEncoder } from '@lictor/xds';
+import type { LocalServices, ProxySnapshots, ProxyStreams, TokenRights } from '../contracts/index.ts';
+import { ByteBudget } from '../grpc/byte-budget.ts';
+import type { GrpcCall } from '../grpc/call.ts';
+import type { LeaderGuard } from '../grpc/leader-guard.ts';
+import { requireDuringCall } from '../grpc/rights.ts';
+import { reportTime } from '../proxy-streams/report.ts';
+import { StreamRights } from '../proxy-streams/stream-rights.ts';
+import type { AccessLogService } from './access-logs.ts';
+import { type CapacityDeps, StreamCapacity, tooManyStreams } from './capacity.ts';
+import { AdsStream, type AdsStreamDeps } from './stream.ts';
+import { UpdateLimit } from './update-limit.ts';
+
+export interface AdsDeps extends Omit<AdsStreamDeps, 'updates' | 'unknownNames' | 'encoder' | 'envoyVersion' | 'trafficLog'>, CapacityDeps {
+  readonly config: () => RuntimeConfig;
+  readonly server: ServerRpc;
+  readonly services: Pick<LocalServices, 'get'>;
+  readonly proxySnapshots: ProxySnapshots;
+  readonly proxyStreams: ProxyStreams;
+  readonly accessLogs: Pick<AccessLogService, 'admit'>;
+  readonly rights?: TokenRights | undefined;
+  readonly leaderGuard: LeaderGuard | undefined;
+}
+
+interface KnownProxy extends AdsNode {
+  readonly service: string;
+  /** Undefined for a proxy that is registered with this agent. */
+  readonly catalogNode?: string;
+}
+
+const MAX_STREAMS = 10_000;
+/** All streams can resume at once with 80 upstreams each, whose names are unknown until their configuration is built. */
+const MAX_UNKNOWN_NAME_BYTES = 512 * 1024 * 1024;
+/** How long a proxy that has a configuration keeps it, rather than get one that lacks an upstream's answers. Its intentions wait as long. */
+const GAPS_WAIT_MS = 20_000;
+
+/** Envoy's aggregated discovery service. Whatever goes wrong ends the stream: Envoy then keeps its configuration, and connects again. */
+export class AdsService {
+  readonly #deps: AdsDeps;
+  readonly #capacity: StreamCapacity;
+  readonly #updates: UpdateLimit;
+  readonly #encoder = new ResourceEncoder();
+  readonly #unknownNames = new ByteBudget<GrpcCall>(MAX_UNKNOWN_NAME_BYTES, (call) =>
+    call.fail(new LictorError('rate-limited', 'the xDS streams of this agent name too many resources that do not exist')),
+  );
+  #streamCount = 0;
+
+  constructor(deps: AdsDeps) {
+    this.#deps = deps;
+    this.#capacity = new StreamCapacity(deps);
+    this.#updates = new UpdateLimit(deps.clock, () => deps.config().xdsUpdatesPerSecond);
+  }
+
+  async serve(call: GrpcCall, variant: AdsVariant): Promise<void> {
+    const { metrics, rights, leaderGuard } = this.#deps;
+    // Only a token that exists learns which proxies do.
+    await rights?.resolve(call.token);
+    const proxy = await this.#find(variant, call);
+    const streamRights = new StreamRights();
+    await requireDuringCall(call, rights, (authorizer) => {
+      requireAccess(authorizer, 'service', proxy.service, 'write');
+      streamRights.update(authorizer);
+    });
+    if (this.#streamCount >= MAX_STREAMS) throw tooManyStreams();
+    if (proxy.catalogNode !== undefined) {
+      this.#capacity.admit(call);
+      leaderGuard?.add(call);
+    }
+    const count = (change: number): void => metrics.setGauge('xds.server.streams', (this.#streamCount += change), { version: 'v3' });
+    count(1);
+    await this.#follow(call, variant, proxy, streamRights).finally(() => count(-1));
+  }
+
+  async #find(variant: AdsVariant, call: GrpcCall): Promise<KnownProxy> {
+    const { token, signal } = call;
+    const node = decodeAdsNode(variant, call.peek());
+    const { proxyId, nodeName } = node;
+    if (proxyId === '') throw new LictorError('invalid-argument', 'node.id must be the ID of a registered proxy');
+    const config = this.#deps.config();
+    const own = this.#deps.services.get(proxyId);
+    const mayBeInCatalog = config.server && nodeName !== '';
+    if (own !== undefined && (!mayBeInCatalog || isSameName(nodeName, config.nodeName))) return { ...node, service: representedBy(own) };
+    if (!mayBeInCatalog) throw new LictorError('not-found', `unknown service ID: ${proxyId}`);
+    const { value } = await this.#deps.server.call('Catalog.NodeServices', { node: nodeName, serviceId: proxyId }, { token, signal });
+    return { ...node, service: representedBy(catalogProxyOf(value, proxyId).proxy), catalogNode: nodeName };
+  }
+
+  async #follow(call: GrpcCall, variant: AdsVariant, proxy: KnownProxy, { mayRepresent }: StreamRights): Promise<void> {
+    const { clock, metrics, slices, config, proxySnapshots, proxyStreams } = this.#deps;
+    const { proxyId: ProxyID, service: Service, catalogNode, software, version } = proxy;
+    const logger = this.#deps.logger.with({ proxy: ProxyID });
+    const warning = software === 'envoy' ? envoyVersionWarning(version) : undefined;
+    if (warning !== undefined) logger.warn(warning);
+    const ticket = proxy.agentCluster === '' ? undefined : this.#deps.accessLogs.admit(call.token, proxy);
+    const stream = new AdsStream(call, variant, {
+      clock,
+      metrics,
+      slices,
+      logger,
+      updates: this.#updates,
+      unknownNames: this.#unknownNames,
+      encoder: this.#encoder,
+      envoyVersion: version,
+      trafficLog: ticket && { cluster: proxy.agentCluster, name: ticket.name },
+    });
+    const Stream = {
+      Protocol: variant,
+      Software: `${software} ${version}`.trim(),
+      Address: call.peer,
+      ConnectedAt: reportTime(clock.now()),
+    };
+    const report = (): ProxyReport => {
+      const progress = stream.report();
+      return {
+        ProxyID,
+        Node: catalogNode ?? config().nodeName,
+        Service,
+        Stream,
+        ...progress,
+        Warnings: progress.Warnings.concat(warning ?? []),
+      };
+    };
+
+    const gaps = proxy.isConfigured ? new AbortController() : undefined;
+    const gapsTimer = gaps && clock.setTimer(GAPS_WAIT_MS, () => gaps.abort());
+    const options = {
+      token: call.token,
+      signal: call.signal,
+      mayRepresent,
+      isEnvoy: true,
+      catalogNode,
+      noGapsUntil: gaps?.signal,
+      slices,
+    };
+    const following = proxySnapshots.follow({ ProxyID, Service: '', Upstreams: [] }, options, (snapshot) => {
+      // The snapshot has the private key of its service, for which the token was not checked.
+      if (snapshot.Service !== Service) throw new LictorError('rejected', 'The proxy has another service now');
+      gapsTimer?.cancel();
+      ticket?.update(snapshot);
+      stream.offer(snapshot);
+    });
+    proxyStreams.add(report);
+    try {
+      await Promise.race([following, stream.readRequests()]);
+    } finally {
+      proxyStreams.delete(report);
+      ticket?.close();
+      gapsTimer?.cancel();
+    }
+  }
+}

@@ -1,0 +1,197 @@
+import { auditWarnings } from '@lictor/mesh';
+import { machineCas } from '@lictor/pki/internal';
+import {
+  type Clock,
+  LictorError,
+  type Logger,
+  type Metrics,
+  type ProxyRejection,
+  type ProxyReport,
+  type ProxySnapshot,
+  type Timer,
+} from '@lictor/protocol';
+import { coalesce } from '@lictor/protocol/internal';
+import {
+  type AdsRequest,
+  AdsSession,
+  type AdsVariant,
+  buildResourcesInSteps,
+  decodeAdsRequest,
+  type EncodedResources,
+  encodeAdsResponse,
+  explainRejection,
+  type ResourceEncoder,
+  type ResourceKind,
+  type TrafficLog,
+} from '@lictor/xds';
+import type { ByteBudget } from '../grpc/byte-budget.ts';
+import { forEachMessage, type GrpcCall } from '../grpc/call.ts';
+import type { TimeSlices } from '../grpc/time-slices.ts';
+import { reportTime } from '../proxy-streams/report.ts';
+import type { UpdateLimit } from './update-limit.ts';
+
+export interface AdsStreamDeps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  readonly slices: TimeSlices;
+  readonly updates: UpdateLimit;
+  readonly unknownNames: ByteBudget<GrpcCall>;
+  readonly encoder: ResourceEncoder;
+  readonly envoyVersion: string;
+  readonly trafficLog?: TrafficLog | undefined;
+}
+
+const RETRY_REJECTED_MS = 10_000;
+
+/** Drives the session of one proxy: turns its snapshots into resources, and carries its requests and responses. */
+export class AdsStream {
+  readonly #call: GrpcCall;
+  readonly #variant: AdsVariant;
+  readonly #deps: AdsStreamDeps;
+  readonly #session: AdsSession;
+  readonly #requestBuild = coalesce(() => this.#build().catch((error: unknown) => this.#call.fail(error)));
+  readonly #requestSend = coalesce(() => this.#send().catch((error: unknown) => this.#call.fail(error)));
+  /** The newest snapshot, until its build begins. */
+  #unbuilt: ProxySnapshot | undefined;
+  #built: ProxySnapshot | undefined;
+  #encoded: EncodedResources | undefined;
+  #buildError = '';
+  #warnings: readonly string[] = [];
+  /** The likely causes of the rejections in force, by their text. */
+  #causes = new Map<string, readonly string[]>();
+  #isSynced = false;
+  #isBuilding = false;
+  readonly #timesMs: Partial<Record<ResourceKind | 'changed' | 'synced', number>> = {};
+  readonly #startedMs: number;
+  #retry: Timer | undefined;
+
+  constructor(call: GrpcCall, variant: AdsVariant, deps: AdsStreamDeps) {
+    this.#call = call;
+    this.#variant = variant;
+    this.#deps = deps;
+    this.#session = new AdsSession(variant);
+    this.#startedMs = deps.clock.monotonic();
+    call.signal.addEventListener('abort', () => deps.unknownNames.set(call, 0));
+  }
+
+  /** Handles requests until the call ends. @throws LictorError for one that is malformed or too large */
+  async readRequests(): Promise<void> {
+    try {
+      await forEachMessage(this.#call, (bytes) => {
+        const request = decodeAdsRequest(this.#variant, bytes);
+        if (request !== undefined) this.#receive(request);
+      });
+    } finally {
+      this.#retry?.cancel();
+    }
+  }
+
+  /** Replaces a snapshot that still waits for its turn. */
+  offer(snapshot: ProxySnapshot): void {
+    this.#unbuilt = snapshot;
+    this.#isSynced = false;
+    this.#timesMs.changed = this.#deps.clock.now();
+    this.#requestBuild();
+  }
+
+  report(): Omit<ProxyReport, 'ProxyID' | 'Node' | 'Service' | 'Stream'> {
+    const Rejections = this.#session
+      .rejections()
+      .map(
+        ({ kind, names, detail }): ProxyRejection => ({ Kind: kind, Names: names, Detail: detail, Causes: this.#causes.get(detail) ?? [] }),
+      );
+    const Resources = this.#session
+      .accepted()
+      .map(({ kind, count, version }) => ({ Kind: kind, Count: count, Version: version, AcknowledgedAt: reportTime(this.#timesMs[kind]) }));
+    const { changed, synced } = this.#timesMs;
+    return {
+      State: this.#state(),
+      ChangedAt: reportTime(changed),
+      SyncedAt: reportTime(synced),
+      Resources,
+      Rejections,
+      Error: this.#buildError,
+      Warnings: this.#warnings,
+    };
+  }
+
+  #state(): ProxyReport['State'] {
+    if (this.#buildError !== '') return 'failed';
+    if (this.#session.rejections().length > 0) return 'rejected';
+    return this.#unbuilt === undefined && !this.#isBuilding && this.#session.isCurrent() ? 'current' : 'pending';
+  }
+
+  #receive(request: AdsRequest): void {
+    const isAnswer = this.#session.receive(request);
+    if (isAnswer && request.error !== undefined) this.#onRejection();
+    else if (isAnswer) this.#timesMs[request.kind] = this.#deps.clock.now();
+    this.#chargeNames();
+    this.#requestSend();
+  }
+
+  #chargeNames(): void {
+    if (!this.#call.signal.aborted) this.#deps.unknownNames.set(this.#call, this.#session.unknownBytes());
+  }
+
+  #onRejection(): void {
+    const { clock, logger, metrics } = this.#deps;
+    metrics.incrCounter('xds.server.rejected');
+    const known = this.#causes;
+    this.#causes = new Map();
+    for (const { kind, names, detail } of this.#session.rejections()) {
+      const causes = known.get(detail) ?? explainRejection(this.#built!, detail);
+      this.#causes.set(detail, causes);
+      if (!known.has(detail))
+        logger.error('the proxy has rejected its configuration', { kind, names: names.join(), detail, causes: causes.join('; ') });
+    }
+    this.#retry ??= clock.setTimer(RETRY_REJECTED_MS, () => {
+      this.#retry = undefined;
+      this.#session.retry();
+      this.#requestSend();
+    });
+  }
+
+  async #build(): Promise<void> {
+    if (this.#unbuilt === undefined) return;
+    const { clock, logger, metrics, slices, updates, encoder, envoyVersion, trafficLog } = this.#deps;
+    await updates.wait(this.#call.signal);
+    await slices.turn();
+    if (this.#call.signal.aborted) return;
+    const snapshot = this.#unbuilt;
+    this.#unbuilt = undefined;
+    this.#isBuilding = true;
+    try {
+      const resources = await slices.run(
+        buildResourcesInSteps(snapshot, { envoyVersion, trafficLog, publicRoots: machineCas, discoversFilters: true }),
+      );
+      this.#encoded = await slices.run(encoder.encode(resources, this.#encoded));
+      this.#session.update(this.#encoded);
+      const warnings = [...resources.warnings, ...auditWarnings(snapshot)];
+      for (const warning of warnings) if (!this.#warnings.includes(warning)) logger.warn(warning);
+      if (this.#built === undefined) metrics.addSample('xds.server.streamStart', clock.monotonic() - this.#startedMs);
+      this.#built = snapshot;
+      // The source of the snapshots has logged a gateway's problems.
+      this.#warnings = [...warnings, ...(snapshot.Gateway?.Problems ?? [])];
+      this.#buildError = '';
+    } catch (thrown) {
+      const { message } = LictorError.from(thrown);
+      if (message !== this.#buildError)
+        logger.error('the configuration cannot be built, so the proxy keeps what it has', { error: message });
+      this.#buildError = message;
+    }
+    this.#isBuilding = false;
+    this.#requestSend();
+  }
+
+  /** No response is made while earlier ones wait for the connection, even for a proxy that acknowledges what it has not read. */
+  async #send(): Promise<void> {
+    const responses = this.#session.takeResponses();
+    this.#chargeNames();
+    if (!this.#isSynced && responses.length === 0 && this.#state() === 'current') {
+      this.#isSynced = true;
+      this.#timesMs.synced = this.#deps.clock.now();
+    }
+    await Promise.all(responses.map((response) => this.#call.send(encodeAdsResponse(this.#variant, response))));
+  }
+}

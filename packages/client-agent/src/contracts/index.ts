@@ -1,7 +1,0 @@
-export type * from './acl.ts';
-export * from './agent.ts';
-export * from './cache.ts';
-export * from './config.ts';
-export * from './local.ts';
-export * from './pool.ts';
-export type * from './traffic.ts';

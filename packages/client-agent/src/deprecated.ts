@@ -1,0 +1,93 @@
+// This package has released these names, which now belong to `@lictor/api` and `@lictor/config`.
+export {
+  /** @deprecated Use `AgentStats` of `@lictor/api`. */
+  type AgentStats,
+  /** @deprecated Use `ApiDeps` of `@lictor/api`. */
+  type ApiDeps,
+  /** @deprecated Use `BuildInfo` of `@lictor/api`. */
+  type BuildInfo,
+  /** @deprecated Use `createDnsHandler` of `@lictor/api`. */
+  createDnsHandler,
+  /** @deprecated Use `DnsServer` of `@lictor/api`. */
+  DnsServer,
+  /** @deprecated Use `HttpApi` of `@lictor/api`. */
+  type HttpApi,
+  /** @deprecated Use `startGrpcApi` of `@lictor/api`. */
+  startGrpcApi,
+  /** @deprecated Use `startHttpApi` of `@lictor/api`. */
+  startHttpApi,
+} from '@lictor/api';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  createSniService,
+  /** @deprecated Only Lictor's own packages need this. */
+  type GrpcCall,
+  /** @deprecated Only Lictor's own packages need this. */
+  type SniService,
+} from '@lictor/api/internal';
+export {
+  /** @deprecated Use `AclOptions` of `@lictor/config`. */
+  type AclOptions,
+  /** @deprecated Use `AgentTls` of `@lictor/config`. */
+  type AgentTls,
+  /** @deprecated Use `AgentTlsStore` of `@lictor/config`. */
+  AgentTlsStore,
+  /** @deprecated Use `ConfigError` of `@lictor/config`. */
+  ConfigError,
+  /** @deprecated Use `FlagValues` of `@lictor/config`. */
+  type FlagValues,
+  /** @deprecated Use `GossipConfig` of `@lictor/config`. */
+  type GossipConfig,
+  /** @deprecated Use `GossipPoolConfig` of `@lictor/config`. */
+  type GossipPoolConfig,
+  /** @deprecated Use `GossipTiming` of `@lictor/config`. */
+  type GossipTiming,
+  /** @deprecated Use `GrpcSettings` of `@lictor/config`. */
+  type GrpcSettings,
+  /** @deprecated Use `JoinConfig` of `@lictor/config`. */
+  type JoinConfig,
+  /** @deprecated Use `ListenAddress` of `@lictor/config`. */
+  type ListenAddress,
+  /** @deprecated Use `loadAgentTls` of `@lictor/config`. */
+  loadAgentTls,
+  /** @deprecated Use `loadConfig` of `@lictor/config`. */
+  loadConfig,
+  /** @deprecated Use `LoadEnvironment` of `@lictor/config`. */
+  type LoadEnvironment,
+  /** @deprecated Use `LoadRequest` of `@lictor/config`. */
+  type LoadRequest,
+  /** @deprecated Use `MetricsProxyConfig` of `@lictor/config`. */
+  type MetricsProxyConfig,
+  /** @deprecated Use `NOTHING_REQUESTED` of `@lictor/config`. */
+  NOTHING_REQUESTED,
+  /** @deprecated Use `resolveNodeId` of `@lictor/config`. */
+  resolveNodeId,
+  /** @deprecated Use `RuntimeConfig` of `@lictor/config`. */
+  type RuntimeConfig,
+  /** @deprecated Use `ServerSettings` of `@lictor/config`. */
+  type ServerSettings,
+  /** @deprecated Use `systemLoadEnvironment` of `@lictor/config`. */
+  systemLoadEnvironment,
+  /** @deprecated Use `TlsSettings` of `@lictor/config`. */
+  type TlsSettings,
+} from '@lictor/config';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  ALL_OPTIONS,
+  /** @deprecated Only Lictor's own packages need this. */
+  checkNodeId,
+  /** @deprecated Only Lictor's own packages need this. */
+  enforcedDefaultPolicy,
+  /** @deprecated Only Lictor's own packages need this. */
+  expandTemplate,
+  /** @deprecated Only Lictor's own packages need this. */
+  type FirstReleaseSettings,
+  /** @deprecated Only Lictor's own packages need this. */
+  listSystemInterfaces,
+  /** @deprecated Only Lictor's own packages need this. */
+  type Option,
+  /** @deprecated Only Lictor's own packages need this. */
+  OPTIONS_BY_FLAG,
+  /** @deprecated Only Lictor's own packages need this. */
+  writeFileAtomic,
+} from '@lictor/config/internal';

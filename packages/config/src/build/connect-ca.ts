@@ -1,0 +1,46 @@
+import { BUILTIN_PROVIDER, parseBuiltinCaConfig, PkiError } from '@lictor/pki';
+import { caConfigurationRequest, caLifetimes, DecodeError, decode } from '@lictor/protocol';
+import type { RuntimeConfig, ServerSettings } from '../runtime-config.ts';
+import { ConfigError } from '../config-error.ts';
+
+const KEY = 'connect.ca_config';
+const PROVIDERS = ['', BUILTIN_PROVIDER, 'vault', 'aws-pca'];
+
+/** Checks the settings with which the leader would configure the mesh's certificate authority. @throws ConfigError @returns the warnings */
+export function validateConnectCa({ connect, server }: RuntimeConfig): readonly string[] {
+  const { caProvider, caConfig } = connect;
+  if (!PROVIDERS.includes(caProvider)) throw new ConfigError(`${caProvider} is not a valid CA provider`, { key: 'connect.ca_provider' });
+  if (caProvider !== '' && caProvider !== BUILTIN_PROVIDER) {
+    return [
+      `connect.ca_provider: ${JSON.stringify(caProvider)} is not available in this version of Lictor: the mesh will have no certificates`,
+    ];
+  }
+  if (!server) return [];
+  try {
+    decode(caLifetimes, caConfig, { source: { literalOf: () => undefined } });
+    parseBuiltinCaConfig(caConfig);
+    return [];
+  } catch (error) {
+    if (error instanceof DecodeError) throw new ConfigError(error.message, { key: [KEY, ...error.steps].join('.') }, { cause: error });
+    if (error instanceof PkiError) throw new ConfigError(error.message, { key: KEY }, { cause: error });
+    throw error;
+  }
+}
+
+/** Builds the first CA configuration of a new cluster. Returns null when the built-in CA is to use its defaults. */
+export function buildCaConfig({ caProvider, caConfig }: RuntimeConfig['connect']): ServerSettings['caConfig'] {
+  if (caProvider === 'consul' && Object.keys(caConfig).length === 0) return null;
+  const Config = Object.fromEntries(Object.entries(caConfig).map(([key, value]) => [toApiKey(key), value]));
+  return decode(caConfigurationRequest, { Provider: caProvider, Config });
+}
+
+const UPPER_WORDS: ReadonlySet<string> = new Set(['ttl', 'csr', 'ca', 'pki', 'tls', 'id', 'arn']);
+
+/** Turns a name of configuration files into that of the API: `leaf_cert_ttl` is `LeafCertTTL` there. */
+function toApiKey(key: string): string {
+  if (!key.includes('_') && /^[A-Z]/.test(key)) return key;
+  return key
+    .split('_')
+    .map((word) => (UPPER_WORDS.has(word) ? word.toUpperCase() : word.charAt(0).toUpperCase() + word.slice(1)))
+    .join('');
+}

@@ -1,0 +1,116 @@
+import { type CheckDefinition, LOG_LEVELS, type LogLevel, type ServiceDefinition } from '@lictor/protocol';
+import type { RuntimeConfig } from '../runtime-config.ts';
+import { ConfigError } from '../config-error.ts';
+import type { ListInterfaces } from '../sockaddr/index.ts';
+import type { Origins, RawReader } from '../source/index.ts';
+import { buildAcl } from './acl.ts';
+import { buildAddresses } from './addresses.ts';
+import { AddressExpander } from './expand.ts';
+import { buildListeners } from './listeners.ts';
+import { buildUi } from './ui.ts';
+import { buildGossip } from './gossip.ts';
+import { buildAutoEncrypt } from './auto-encrypt.ts';
+import { buildFirstReleaseSettings, buildServerSettings, type CommonSettings } from './server-settings.ts';
+import { buildInternalRpcTls } from './tls.ts';
+
+export interface BuildEnvironment {
+  readonly isDevMode: boolean;
+  readonly hostname: string;
+  readonly listInterfaces: ListInterfaces;
+  /** Receives problems that concern only this machine's network, when the configuration may be for another machine. */
+  readonly onMachineProblem?: (problem: string) => void;
+}
+
+/** Builds the complete configuration. `validateRuntime` then checks the rules that span several options. @throws ConfigError */
+export function buildRuntime(raw: RawReader, origins: Origins, environment: BuildEnvironment): RuntimeConfig {
+  const isServer = raw.boolean('server');
+  const dataDir = raw.string('data_dir');
+  const datacenter = raw.string('datacenter').toLowerCase();
+  const expander = new AddressExpander(environment.listInterfaces, environment.onMachineProblem);
+  const addresses = buildAddresses(raw, expander, environment.isDevMode);
+  const config: CommonSettings = {
+    ...addresses,
+    gossip: buildGossip(raw, expander, addresses, isServer),
+    ...buildListeners(raw, expander),
+    ...buildChecks(raw),
+    internalRpcTls: buildInternalRpcTls(raw),
+    autoEncrypt: buildAutoEncrypt(raw),
+    devMode: environment.isDevMode,
+    server: isServer,
+    bootstrap: raw.boolean('bootstrap') || raw.integer('bootstrap_expect') === 1,
+    bootstrapExpect: raw.integer('bootstrap_expect') === 1 ? 0 : raw.integer('bootstrap_expect'),
+    datacenter,
+    primaryDatacenter: raw.string('primary_datacenter').toLowerCase() || datacenter,
+    domain: raw.string('domain'),
+    altDomain: raw.string('alt_domain'),
+    nodeName: (raw.string('node_name') || environment.hostname).trim(),
+    nodeId: raw.string('node_id').toLowerCase(),
+    nodeMeta: raw.stringMap('node_meta'),
+    locality: readLocality(raw),
+    dataDir: environment.isDevMode || dataDir === '' ? null : dataDir,
+    log: {
+      level: readLogLevel(raw.string('log_level')),
+      json: raw.boolean('log_json'),
+      file: raw.string('log_file'),
+      rotateBytes: raw.integer('log_rotate_bytes'),
+      rotateDurationMs: raw.durationMs('log_rotate_duration'),
+      rotateMaxFiles: raw.integer('log_rotate_max_files'),
+    },
+    defaultQueryTimeMs: raw.durationMs('default_query_time'),
+    maxQueryTimeMs: raw.durationMs('max_query_time'),
+    discoveryMaxStaleMs: raw.durationMs('discovery_max_stale'),
+    translateWanAddresses: raw.boolean('translate_wan_addrs'),
+    enableDebug: raw.boolean('enable_debug'),
+    leaveOnTerminate: raw.maybeBoolean('leave_on_terminate') ?? !isServer,
+    skipLeaveOnInterrupt: raw.maybeBoolean('skip_leave_on_interrupt') ?? isServer,
+    pidFile: raw.string('pid_file'),
+    autoReloadConfig: raw.boolean('auto_reload_config'),
+    rpcHoldMs: raw.durationMs('performance.rpc_hold_timeout'),
+    leaveDrainMs: raw.durationMs('performance.leave_drain_time'),
+    ...buildAcl(raw),
+    connect: {
+      // The mesh's CA signs the certificates of client agents.
+      enabled: raw.boolean('connect.enabled') || raw.boolean('auto_encrypt.allow_tls'),
+      caProvider: raw.string('connect.ca_provider') || 'consul',
+      caConfig: raw.map('connect.ca_config'),
+      leafRootChangeSpreadMs: raw.durationMs('connect.test_ca_leaf_root_change_spread') || 30_000,
+    },
+    sessionTtlMinMs: raw.durationMs('session_ttl_min'),
+    services: raw.definitions<ServiceDefinition>('services'),
+    checks: raw.definitions<CheckDefinition>('checks'),
+    watches: raw.maps('watches'),
+    ...buildUi(raw),
+  };
+  const serverSettings = buildServerSettings(raw, origins, config);
+  return { ...config, serverSettings, ...buildFirstReleaseSettings(raw, serverSettings) };
+}
+
+function buildChecks(raw: RawReader) {
+  return {
+    checkUpdateIntervalMs: raw.durationMs('check_update_interval'),
+    checkOutputMaxBytes: raw.integer('check_output_max_size'),
+    discardCheckOutput: raw.boolean('discard_check_output'),
+    checkRefuseLinkLocal: raw.boolean('check_refuse_link_local'),
+    enableAgentTlsForChecks: raw.boolean('enable_agent_tls_for_checks'),
+    enableScriptChecks: raw.boolean('enable_script_checks'),
+    enableLocalScriptChecks: raw.boolean('enable_local_script_checks') || raw.boolean('enable_script_checks'),
+    enableCentralServiceConfig: raw.boolean('enable_central_service_config'),
+  };
+}
+
+function readLocality(raw: RawReader): RuntimeConfig['locality'] {
+  const { region, zone } = raw.map('locality');
+  if (typeof region !== 'string' || region === '') return undefined;
+  return typeof zone === 'string' && zone !== '' ? { region, zone } : { region };
+}
+
+function readLogLevel(written: string): LogLevel {
+  const lower = written.toLowerCase();
+  // Consul accepts two further names of levels.
+  const level = lower === 'err' ? 'error' : lower === 'warning' ? 'warn' : lower;
+  const found = LOG_LEVELS.find((candidate) => candidate === level);
+  if (found === undefined) {
+    throw new ConfigError(`Invalid log level: ${written}. Valid log levels are: [TRACE DEBUG INFO WARN ERROR]`, { key: 'log_level' });
+  }
+  return found;
+}

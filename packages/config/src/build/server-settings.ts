@@ -1,0 +1,81 @@
+import { parseWrittenConfigEntry } from '@lictor/mesh';
+import { type ConfigEntry, DEFAULT_AUTOPILOT, DEV_RAFT_TIMING, type InputPlace, joinHostPort, raftTiming } from '@lictor/protocol';
+import type { FirstReleaseSettings, RuntimeConfig, ServerSettings } from '../runtime-config.ts';
+import type { Origins, RawReader } from '../source/index.ts';
+import { buildCaConfig } from './connect-ca.ts';
+import { enforcedDefaultPolicy } from './acl.ts';
+
+/** How long a leader collects network coordinates. The short period of `-dev` lets `rtt` and `?near=` work soon after the start. */
+const COORDINATE_PERIOD_MS = 5000;
+const DEV_COORDINATE_PERIOD_MS = 100;
+
+/** The settings that all agents have. */
+export type CommonSettings = Omit<RuntimeConfig, 'serverSettings' | keyof FirstReleaseSettings>;
+
+/** Builds the settings that only a server has. `config` has those that all agents have. @throws ConfigError */
+export function buildServerSettings(raw: RawReader, origins: Origins, config: CommonSettings): ServerSettings {
+  const { devMode, advertiseAddress, bindAddress, ports, limits } = config;
+  return {
+    rpcAddress: joinHostPort(advertiseAddress, ports.server),
+    grpcPort: Math.max(0, ports.grpc),
+    grpcTlsPort: Math.max(0, ports.grpcTls),
+    network: {
+      rpcHost: bindAddress,
+      rpcPort: ports.server,
+      bootstrapExpect: config.bootstrapExpect,
+      limits: { handshakeTimeoutMs: limits.rpcHandshakeTimeoutMs, maxConnectionsPerClient: limits.rpcMaxConnectionsPerClient },
+    },
+    isBootstrap: devMode || config.bootstrap,
+    raftTiming: devMode ? DEV_RAFT_TIMING : raftTiming(raw.integer('performance.raft_multiplier')),
+    snapshotThreshold: raw.integer('raft_snapshot_threshold'),
+    snapshotIntervalMs: raw.durationMs('raft_snapshot_interval'),
+    trailingLogs: raw.integer('raft_trailing_logs'),
+    rejoinAgeMaxMs: raw.durationMs('server_rejoin_age_max'),
+    autopilot: {
+      ...DEFAULT_AUTOPILOT,
+      CleanupDeadServers: raw.boolean('autopilot.cleanup_dead_servers'),
+      LastContactThreshold: raw.durationMs('autopilot.last_contact_threshold'),
+      MaxTrailingLogs: raw.integer('autopilot.max_trailing_logs'),
+      MinQuorum: raw.integer('autopilot.min_quorum'),
+      ServerStabilizationTime: raw.durationMs('autopilot.server_stabilization_time'),
+    },
+    connectEnabled: config.connect.enabled,
+    peeringEnabled: raw.boolean('peering.enabled'),
+    autoEncryptAllowTls: config.autoEncrypt.allowTls,
+    caConfig: buildCaConfig(config.connect),
+    defaultIntentionPolicy: config.defaultIntentionPolicy || enforcedDefaultPolicy(config),
+    bootstrapConfigEntries: readBootstrapEntries(raw, origins),
+    coordinatePeriodMs: devMode ? DEV_COORDINATE_PERIOD_MS : COORDINATE_PERIOD_MS,
+  };
+}
+
+const BOOTSTRAP = 'config_entries.bootstrap';
+
+/** Reads `config_entries.bootstrap`, the entries that the leader writes when they are missing. @throws ConfigError */
+function readBootstrapEntries(raw: RawReader, origins: Origins): readonly ConfigEntry[] {
+  return raw.maps(BOOTSTRAP).map((entry) => {
+    const origin = origins.ofBlock(entry);
+    return parseWrittenConfigEntry(entry, {
+      placeOf: (steps): InputPlace => origin?.placeOf(steps) ?? { key: [BOOTSTRAP, ...steps].join('.') },
+      literalOf: (steps) => origin?.literalOf(steps),
+    });
+  });
+}
+
+/** Builds the server's settings again in the form of the first release. */
+export function buildFirstReleaseSettings(raw: RawReader, settings: ServerSettings): FirstReleaseSettings {
+  const { snapshotThreshold, snapshotIntervalMs, trailingLogs, rejoinAgeMaxMs, autopilot, bootstrapConfigEntries } = settings;
+  return {
+    raftMultiplier: raw.integer('performance.raft_multiplier'),
+    raftSnapshots: { threshold: snapshotThreshold, intervalMs: snapshotIntervalMs, trailingLogs },
+    serverRejoinAgeMaxMs: rejoinAgeMaxMs,
+    autopilot: {
+      cleanupDeadServers: autopilot.CleanupDeadServers,
+      lastContactThresholdMs: autopilot.LastContactThreshold,
+      maxTrailingLogs: autopilot.MaxTrailingLogs,
+      minQuorum: autopilot.MinQuorum,
+      serverStabilizationTimeMs: autopilot.ServerStabilizationTime,
+    },
+    configEntriesBootstrap: bootstrapConfigEntries,
+  };
+}

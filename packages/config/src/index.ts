@@ -1,0 +1,22 @@
+import '@lictor/protocol/internal/check-node';
+
+export { ConfigError } from './config-error.ts';
+export { loadConfig, type LoadEnvironment, type LoadRequest, NOTHING_REQUESTED } from './load.ts';
+export { resolveNodeId } from './node-id.ts';
+export type {
+  AclOptions,
+  GossipConfig,
+  GossipPoolConfig,
+  GossipTiming,
+  GrpcSettings,
+  JoinConfig,
+  ListenAddress,
+  MetricsProxyConfig,
+  RuntimeConfig,
+  ServerSettings,
+  TlsSettings,
+} from './runtime-config.ts';
+export type { FlagValues } from './source/flags.ts';
+export { systemLoadEnvironment } from './system.ts';
+export { type AgentTls, loadAgentTls } from './tls/load.ts';
+export { AgentTlsStore } from './tls/store.ts';

@@ -1,0 +1,123 @@
+import { type InputPlace, joinInputErrors } from '@lictor/protocol';
+import type { RuntimeConfig } from './runtime-config.ts';
+import type { TlsCheckContext } from './tls/load.ts';
+import { settleFederation } from './build/federation.ts';
+import { type BuildEnvironment, buildRuntime, validateRuntime } from './build/index.ts';
+import { ConfigError } from './config-error.ts';
+import { type ConfigFiles, readConfigFiles } from './files.ts';
+import {
+  type ConfigText,
+  defaultSource,
+  deprecated,
+  type FlagValues,
+  MergedSources,
+  mergeRaw,
+  Origin,
+  Origins,
+  parseConfigText,
+  type RawConfig,
+  RawReader,
+  readFlags,
+} from './source/index.ts';
+
+/** The configuration flags of the command line. */
+export interface LoadRequest {
+  readonly isDevMode: boolean;
+  /** The paths of -config-file and -config-dir in their order. */
+  readonly configPaths: readonly string[];
+  /** The value of -config-format; empty when the file's extension decides. */
+  readonly configFormat: string;
+  /** The fragments of -hcl. */
+  readonly hclFragments: readonly string[];
+  /** All other flags by name. */
+  readonly flags: FlagValues;
+}
+
+export const NOTHING_REQUESTED: LoadRequest = { isDevMode: false, configPaths: [], configFormat: '', hclFragments: [], flags: new Map() };
+
+export interface LoadEnvironment extends Omit<BuildEnvironment, 'isDevMode'> {
+  readonly files: ConfigFiles;
+  /** Checks the configured TLS files; absent when they should not be read. @returns the warnings @throws ConfigError */
+  readonly checkTls?: (config: RuntimeConfig, context: TlsCheckContext) => readonly string[];
+  /** Looks at parts of the configuration that another package runs. @returns the warnings */
+  readonly inspect?: (config: RuntimeConfig, placeOf: (block: object) => InputPlace | undefined) => readonly string[];
+  /** Checks what an agent needs to start in addition to a valid configuration. @throws ConfigError */
+  readonly checkStart?: (config: RuntimeConfig) => void;
+}
+
+/**
+ * Merges all sources in their order (defaults, -dev overlay, list flags, files, other flags, -hcl), then builds and validates the
+ * configuration. The node ID is the configured one; `resolveNodeId` replaces an empty one.
+ * @throws ConfigError naming file, line and key
+ */
+export function loadConfig(request: LoadRequest, environment: LoadEnvironment): RuntimeConfig {
+  const origins = new Origins();
+  const { values, written, warnings } = readSources(request, environment, origins);
+  const raw = new RawReader(values);
+  try {
+    const built = buildRuntime(raw, origins, { ...environment, isDevMode: request.isDevMode });
+    const config = settleFederation(built, raw, (warning) => warnings.push(warning));
+    warnings.push(...config.warnings, ...validateRuntime(config, { raw, origins, files: environment.files }));
+    warnings.push(...(environment.checkTls?.(config, { ...environment, describeOption: (key) => describeTlsOption(key, origins) }) ?? []));
+    warnings.push(...(environment.inspect?.(config, (block) => origins.ofBlock(block)?.placeOf([])) ?? []));
+    environment.checkStart?.(config);
+    return deepFreeze({ ...config, warnings: [...new Set(warnings)], optionSources: new MergedSources(values, written) });
+  } catch (error) {
+    const place = error instanceof ConfigError && error.file === '' ? origins.placeOf(error.key) : undefined;
+    throw error instanceof ConfigError && place !== undefined ? error.at(place) : error;
+  }
+}
+
+/** Names the option that a TLS setting comes from: `tls.defaults` applies when the listener's own stanza lacks it. */
+function describeTlsOption(key: string, origins: Origins): string {
+  const place = origins.placeOf(key) ?? origins.placeOf(key.replace(/^tls\.(https|internal_rpc)\./, 'tls.defaults.'));
+  if (place?.file === undefined) return key;
+  return `${place.file}${place.line === undefined ? '' : `:${place.line}`}, ${key}`;
+}
+
+/** Reads every text before it throws, so that one run reports the errors of all files. */
+function readSources(
+  request: LoadRequest,
+  environment: LoadEnvironment,
+  origins: Origins,
+): { readonly values: RawConfig; readonly written: RawConfig; readonly warnings: string[] } {
+  const format = readFormat(request.configFormat);
+  const flags = readFlags(request.flags);
+  const found = readConfigFiles(environment.files, request.configPaths, format);
+  const warnings = [...flags.warnings, ...found.warnings];
+  const problems: ConfigError[] = [];
+  const written: RawConfig[] = [];
+  const parse = (text: ConfigText): RawConfig => {
+    try {
+      const parsed = parseConfigText(text, origins);
+      written.push(parsed.values);
+      const current = deprecated(parsed.values);
+      warnings.push(...parsed.warnings, ...current.warnings);
+      return current.values;
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      problems.push(error);
+      return new Map();
+    }
+  };
+  const files = found.texts.map(parse);
+  for (const [key, flag] of flags.origins) origins.noteOption(key, Origin.ofFlag(flag));
+  const fragments = request.hclFragments.map((text, position) => parse({ name: `flags-${position}.hcl`, format: 'hcl', text }));
+  const [first, ...others] = problems;
+  if (first !== undefined) throw joinInputErrors([first, ...others]);
+  const sources = [defaultSource(request.isDevMode), flags.lists, ...files, flags.values, ...fragments];
+  return { values: mergeRaw(sources), written: mergeRaw(written), warnings };
+}
+
+function readFormat(written: string): 'hcl' | 'json' | undefined {
+  if (written === '') return undefined;
+  if (written === 'hcl' || written === 'json') return written;
+  throw new ConfigError("config: -config-format must be either 'hcl' or 'json'");
+}
+
+function deepFreeze<T>(value: T): T {
+  if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
+  Object.freeze(value);
+  for (const item of Object.values(value)) deepFreeze(item);
+  return value;
+}

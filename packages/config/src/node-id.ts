@@ -1,0 +1,38 @@
+import { mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { decodeInputText, type Random, randomUuid } from '@lictor/protocol';
+import { writeFileAtomic } from './atomic-file.ts';
+import { ConfigError } from './config-error.ts';
+
+const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+
+/**
+ * The node's UUID: the configured one, or the one stored in data_dir, or a new one, which is stored there. Without data_dir it is random.
+ * @throws ConfigError when the stored file is invalid
+ */
+export function resolveNodeId(configured: string, dataDir: string | null, random: Random): string {
+  if (dataDir === null) return configured === '' ? randomUuid(random) : configured;
+  const file = join(dataDir, 'node-id');
+  const kept = configured === '' ? readKept(file) : undefined;
+  if (kept !== undefined) return kept;
+  const nodeId = configured === '' ? randomUuid(random) : configured;
+  mkdirSync(dataDir, { recursive: true, mode: 0o755 });
+  writeFileAtomic(file, nodeId, 0o600);
+  return nodeId;
+}
+
+/** Checks the node's UUID as the next start will. @throws ConfigError */
+export function checkNodeId(configured: string, dataDir: string | null): void {
+  if (configured === '' && dataDir !== null) readKept(join(dataDir, 'node-id'));
+}
+
+function readKept(file: string): string | undefined {
+  try {
+    const kept = decodeInputText(readFileSync(file), file).trim().toLowerCase();
+    if (UUID.test(kept)) return kept;
+    throw new ConfigError('the node id is invalid: must be a UUID', { file });
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
+    throw error;
+  }
+}

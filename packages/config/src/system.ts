@@ -1,0 +1,46 @@
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { decodeInputText } from '@lictor/protocol';
+import { systemClock } from '@lictor/protocol/system';
+import { checkAgentTls } from './tls/index.ts';
+import { type ConfigFiles, ConfigFileError } from './files.ts';
+import type { LoadEnvironment } from './load.ts';
+import { listSystemInterfaces } from './system-interfaces.ts';
+
+const GO_TEXT: Readonly<Record<string, string>> = {
+  ENOENT: 'no such file or directory',
+  EACCES: 'permission denied',
+  ENOTDIR: 'not a directory',
+  ELOOP: 'too many levels of symbolic links',
+};
+
+/** Loads from this machine's files and network interfaces. */
+export const systemLoadEnvironment: LoadEnvironment = {
+  get hostname() {
+    return hostname();
+  },
+  listInterfaces: listSystemInterfaces,
+  files: createSystemFiles(),
+  checkTls: (config, context) => checkAgentTls(config, systemClock.now(), context),
+};
+
+function createSystemFiles(): ConfigFiles {
+  return {
+    isDirectory: (path) => attempt(() => statSync(path).isDirectory()),
+    list: (path) => attempt(() => readdirSync(path)),
+    read: (path) =>
+      decodeInputText(
+        attempt(() => readFileSync(path)),
+        path,
+      ),
+  };
+}
+
+function attempt<T>(action: () => T): T {
+  try {
+    return action();
+  } catch (error) {
+    const code = error instanceof Error && 'code' in error ? String(error.code) : '';
+    throw new ConfigFileError(GO_TEXT[code] ?? (code || String(error)), { cause: error });
+  }
+}

@@ -1,0 +1,76 @@
+import { loadTlsFiles, TlsFileError, type TlsMaterial } from '@lictor/pki/tls';
+import { InputError, LictorError } from '@lictor/protocol';
+import type { RuntimeConfig, TlsSettings } from '../runtime-config.ts';
+
+/** The contents of the agent's TLS files. */
+export interface AgentTls {
+  readonly https: TlsMaterial;
+  readonly internalRpc: TlsMaterial;
+}
+
+export interface TlsCheckContext {
+  /** Describes an option with the place where it was written. */
+  readonly describeOption: (key: string) => string;
+  /** Receives problems with files that only another machine may have; when absent, they are errors. */
+  readonly onMachineProblem?: ((problem: string) => void) | undefined;
+}
+
+type TlsConfig = Pick<RuntimeConfig, 'http' | 'internalRpcTls'>;
+
+/** Reads and checks all TLS files. @throws LictorError `invalid-argument` naming the file and the cause */
+export function loadAgentTls({ http, internalRpcTls }: TlsConfig, nowMs: number): AgentTls {
+  const load = (settings: TlsSettings, stanza: string): TlsMaterial => {
+    const { material } = attempt(
+      () => loadTlsFiles(settings, nowMs, settings),
+      (error) => new LictorError('invalid-argument', `Failed to load TLS files: ${error.message} (${stanza})`, { cause: error }),
+    );
+    // Without CAs Node would trust the public ones.
+    if (settings.verifyIncoming && material.caPems.length === 0) {
+      throw new LictorError('invalid-argument', `VerifyIncoming set but no CA certificates were provided (${stanza})`);
+    }
+    return material;
+  };
+  return { https: load(http, 'tls.https'), internalRpc: load(internalRpcTls, 'tls.internal_rpc') };
+}
+
+/**
+ * Checks the files as `loadAgentTls` does.
+ * @returns the warnings
+ * @throws InputError naming the file, the cause and the option
+ */
+export function checkAgentTls(
+  { http, internalRpcTls, grpc }: TlsConfig & Pick<RuntimeConfig, 'grpc'>,
+  nowMs: number,
+  { describeOption, onMachineProblem }: TlsCheckContext,
+): readonly string[] {
+  const check = (settings: TlsSettings, stanza: string): readonly string[] => {
+    try {
+      return loadTlsFiles(settings, nowMs, settings).warnings;
+    } catch (error) {
+      if (!(error instanceof TlsFileError)) throw error;
+      if (!error.isUnreadable || onMachineProblem === undefined) {
+        const option = describeOption(`${stanza}.${optionOf(settings, error.file)}`);
+        // Version 0.1.0 started without reading these files.
+        if (stanza === 'tls.grpc') return [`the gRPC port cannot use its TLS files: ${error.message} (${option})`];
+        throw new InputError(`Failed to load TLS files: ${error.message} (${option})`);
+      }
+      onMachineProblem(error.message);
+      return [];
+    }
+  };
+  return [...new Set([...check(http, 'tls.https'), ...check(internalRpcTls, 'tls.internal_rpc'), ...check(grpc.tls, 'tls.grpc')])];
+}
+
+function optionOf({ caFile, certFile, keyFile }: TlsSettings, file: string): string {
+  if (file === certFile) return 'cert_file';
+  if (file === keyFile) return 'key_file';
+  return file === caFile ? 'ca_file' : 'ca_path';
+}
+
+function attempt<T>(action: () => T, translate: (error: TlsFileError) => Error): T {
+  try {
+    return action();
+  } catch (error) {
+    throw error instanceof TlsFileError ? translate(error) : error;
+  }
+}
