@@ -12,15 +12,17 @@ export interface Rate {
 
 export interface RateOptions extends LoadOptions {
   readonly warmUpMs: number;
+  /** Makes the load. Default: `loadHttp`. */
+  readonly send?: typeof loadHttp;
   /** Returns the processor time that the measured program has used so far. */
   readonly processorMs: () => number;
 }
 
 /** Loads a server after a warm-up. @throws Error when a request fails */
-export async function measureRate({ warmUpMs, processorMs, ...load }: RateOptions): Promise<Rate> {
-  await loadHttp({ ...load, durationMs: warmUpMs });
+export async function measureRate({ warmUpMs, processorMs, send = loadHttp, ...load }: RateOptions): Promise<Rate> {
+  await send({ ...load, durationMs: warmUpMs });
   const beforeMs = processorMs();
-  const { requestsPerSecond, completed, errors } = await loadHttp(load);
+  const { requestsPerSecond, completed, errors } = await send(load);
   if (errors > 0) throw new Error(`${errors} requests failed`);
   return { perSecond: requestsPerSecond, processorUs: ((processorMs() - beforeMs) / completed) * 1000 };
 }
@@ -30,13 +32,13 @@ export async function measureRate({ warmUpMs, processorMs, ...load }: RateOption
  * @throws Error when a request fails
  */
 export async function compareRates(first: RateOptions, second: RateOptions): Promise<[Rate, Rate]> {
-  const sumsOf = (load: RateOptions) => ({ load, perSecond: 0, completed: 0, processorMs: 0 });
+  const sumsOf = (load: RateOptions) => ({ load, send: load.send ?? loadHttp, perSecond: 0, completed: 0, processorMs: 0 });
   const sides = [sumsOf(first), sumsOf(second)] as const;
-  for (const { load } of sides) await loadHttp({ ...load, durationMs: load.warmUpMs, latenciesMs: undefined });
+  for (const { load, send } of sides) await send({ ...load, durationMs: load.warmUpMs, latenciesMs: undefined });
   for (let turn = 0; turn < TURNS; turn++) {
     for (const side of turn % 2 === 0 ? sides : sides.toReversed()) {
       const beforeMs = side.load.processorMs();
-      const { requestsPerSecond, completed, errors } = await loadHttp({ ...side.load, durationMs: side.load.durationMs / TURNS });
+      const { requestsPerSecond, completed, errors } = await side.send({ ...side.load, durationMs: side.load.durationMs / TURNS });
       if (errors > 0) throw new Error(`${errors} requests failed`);
       side.processorMs += side.load.processorMs() - beforeMs;
       side.perSecond += requestsPerSecond / TURNS;

@@ -1,9 +1,11 @@
 import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
+import { createServer as createHttp2Server, type ServerHttp2Stream } from 'node:http2';
+import { type AddressInfo, createServer, type Server } from 'node:net';
 import type { CaRoots, IssuedCert } from '@lictor/protocol';
 import { freePorts } from '@lictor/protocol/testing';
 import { envoyArguments, findEnvoy, until } from '@lictor/test-kit';
-import { requestBytes } from '../load/http-load.ts';
+import { loadHttp, requestBytes } from '../load/http-load.ts';
+import { loadHttp2 } from '../load/http2-load.ts';
 import { compareRates, measureRate, type Rate, type RateOptions } from '../load/rate.ts';
 import type { Row } from '../row.ts';
 import { BASELINE, type DevAgent, type Target } from '../targets/target.ts';
@@ -11,7 +13,37 @@ import { withAgent } from './agent.ts';
 import { shareMeasurement } from './shared-measurement.ts';
 
 const REQUEST = requestBytes('GET', '/items/42?view=full');
-const RESPONSE = Buffer.from(`HTTP/1.1 200 OK\r\ncontent-type: text/plain\r\ncontent-length: 256\r\n\r\n${'x'.repeat(256)}`);
+const BODY = 'x'.repeat(256);
+const RESPONSE = Buffer.from(`HTTP/1.1 200 OK\r\ncontent-type: text/plain\r\ncontent-length: ${BODY.length}\r\n\r\n${BODY}`);
+
+/** A version of HTTP, which client, sidecars and application all speak. */
+interface HttpVersion {
+  readonly name: string;
+  /** The `Protocol` of the service. */
+  readonly protocol: string;
+  readonly send: typeof loadHttp;
+  readonly createApplication: () => Server;
+}
+
+const HTTP1: HttpVersion = {
+  name: 'HTTP',
+  protocol: 'http',
+  send: loadHttp,
+  // The application answers every chunk without parsing it, so that it leaves the machine to the sidecars.
+  createApplication: () =>
+    createServer({ noDelay: true }, (socket) => socket.on('error', () => undefined).on('data', () => socket.write(RESPONSE))),
+};
+
+const HTTP2: HttpVersion = {
+  name: 'HTTP/2',
+  protocol: 'http2',
+  send: loadHttp2,
+  createApplication: () =>
+    createHttp2Server().on('stream', (stream: ServerHttp2Stream) => {
+      stream.on('error', () => undefined).respond({ 'content-type': 'text/plain' });
+      stream.end(BODY);
+    }),
+};
 
 interface Measured extends Rate {
   readonly p99Ms: number;
@@ -24,24 +56,24 @@ export const proxyHttpRows: readonly Row[] = [
     unit: 'req/s',
     better: 'more',
     goal: { ratio: 0.7 },
-    measure: (target) => withApplication(target, async (agent, port) => measureRate(await startSidecars(agent, port))),
+    measure: (target) => withApplication(target, HTTP1, async (agent, port) => measureRate(await startSidecars(agent, port, HTTP1))),
   },
   ...envoyRows(),
-  ...(BASELINE === undefined ? [] : [baselineRow(BASELINE)]),
+  ...(BASELINE === undefined ? [] : [baselineRow(BASELINE, HTTP1), baselineRow(BASELINE, HTTP2)]),
 ];
 
 /** The rate as a percentage of another build's. Two processes of the same build differ by a few percent, which the goal allows. */
-function baselineRow(baseline: Target): Row {
+function baselineRow(baseline: Target, version: HttpVersion): Row {
   return {
-    name: 'L7 against the baseline: HTTP through two sidecars',
+    name: `L7 against the baseline: ${version.name} through two sidecars`,
     unit: '%',
     better: 'more',
     goal: { atLeast: 95 },
     only: 'lictor',
     measure: (target) =>
-      withApplication(target, (agent, port) =>
+      withApplication(target, version, (agent, port) =>
         withAgent(baseline, async (other) => {
-          const [own, former] = await compareRates(await startSidecars(agent, port), await startSidecars(other, port));
+          const [own, former] = await compareRates(await startSidecars(agent, port, version), await startSidecars(other, port, version));
           return (own.perSecond / former.perSecond) * 100;
         }),
       ),
@@ -53,8 +85,8 @@ function envoyRows(): Row[] {
   const program = findEnvoy();
   if (program === undefined) return [];
   const read = shareMeasurement((target) =>
-    withApplication(target, (own, port) =>
-      withAgent(target, async (other) => compare(await startSidecars(own, port), await startEnvoys(program, other, port))),
+    withApplication(target, HTTP1, (own, port) =>
+      withAgent(target, async (other) => compare(await startSidecars(own, port, HTTP1), await startEnvoys(program, other, port))),
     ),
   );
   const rate = { only: 'lictor', unit: 'req/s', better: 'more', goal: { ratio: 1 } } as const;
@@ -91,18 +123,21 @@ async function compare(own: RateOptions, envoy: RateOptions): Promise<readonly [
   return [measured(0), measured(1)];
 }
 
-/** The application answers every chunk without parsing it, so that it leaves the machine to the sidecars. */
-async function withApplication<T>(target: Target, measure: (agent: DevAgent, port: number) => Promise<T>): Promise<T> {
-  const server = createServer({ noDelay: true }, (socket) => socket.on('error', () => undefined).on('data', () => socket.write(RESPONSE)));
+async function withApplication<T>(
+  target: Target,
+  version: HttpVersion,
+  measure: (agent: DevAgent, port: number) => Promise<T>,
+): Promise<T> {
+  const server = version.createApplication();
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return withAgent(target, (agent) => measure(agent, (server.address() as AddressInfo).port)).finally(() => server.close());
 }
 
-async function startSidecars(agent: DevAgent, applicationPort: number): Promise<RateOptions> {
+async function startSidecars(agent: DevAgent, applicationPort: number, version: HttpVersion): Promise<RateOptions> {
   // Two agents would both choose the first port of their range for a sidecar.
   const [port = 0, apiPort = 0, webPort = 0] = await freePorts(3);
   const Proxy = { Upstreams: [{ DestinationName: 'api', LocalBindPort: port }] };
-  await agent.api('PUT', '/v1/config', { Kind: 'service-defaults', Name: 'api', Protocol: 'http' });
+  await agent.api('PUT', '/v1/config', { Kind: 'service-defaults', Name: 'api', Protocol: version.protocol });
   await agent.api('PUT', '/v1/agent/service/register', {
     Name: 'api',
     Port: applicationPort,
@@ -110,7 +145,7 @@ async function startSidecars(agent: DevAgent, applicationPort: number): Promise<
   });
   await agent.api('PUT', '/v1/agent/service/register', { Name: 'web', Connect: { SidecarService: { Port: webPort, Proxy } } });
   for (const name of ['api', 'web']) agent.spawn('connect', 'proxy', '-sidecar-for', name, '-log-level', 'error');
-  return loadThrough(agent, port);
+  return loadThrough(agent, port, version);
 }
 
 async function startEnvoys(envoy: string, agent: DevAgent, applicationPort: number): Promise<RateOptions> {
@@ -120,18 +155,16 @@ async function startEnvoys(envoy: string, agent: DevAgent, applicationPort: numb
   const rootPem = (await read<CaRoots>('roots')).Roots[0]?.RootCert ?? '';
   agent.spawnProgram(envoy, envoyArguments({ direction: 'inbound', port: publicPort, targetPort: applicationPort, leaf: api, rootPem }));
   agent.spawnProgram(envoy, envoyArguments({ direction: 'upstream', port, targetPort: publicPort, leaf: web, rootPem }));
-  return loadThrough(agent, port);
+  return loadThrough(agent, port, HTTP1);
 }
 
-async function loadThrough(agent: DevAgent, port: number): Promise<RateOptions> {
-  await until(
-    () =>
-      fetch(`http://127.0.0.1:${port}/`).then(
-        ({ ok }) => ok,
-        () => false,
-      ),
-    'the sidecars carry a request',
-  );
-  const load = { host: '127.0.0.1', port, connections: 32, warmUpMs: 4000, durationMs: 8000 };
-  return { ...load, request: () => REQUEST, processorMs: () => agent.othersProcessorMs() };
+async function loadThrough(agent: DevAgent, port: number, { send }: HttpVersion): Promise<RateOptions> {
+  const load = { host: '127.0.0.1', port, connections: 32, request: () => REQUEST };
+  const carriesRequests = (): Promise<boolean> =>
+    send({ ...load, durationMs: 50 }).then(
+      ({ completed, errors }) => completed > 0 && errors === 0,
+      () => false,
+    );
+  await until(carriesRequests, 'the sidecars carry requests');
+  return { ...load, send, warmUpMs: 4000, durationMs: 8000, processorMs: () => agent.othersProcessorMs() };
 }

@@ -7,8 +7,8 @@ const DURATION_MS = 3000;
 const TURNS = 12;
 
 interface PairMeasurement extends Omit<Row, 'measure'> {
-  /** Set when a pair gives one value, which a second turn would only repeat. */
-  readonly isOnce?: true;
+  /** How many pairs a comparison starts of each build, for a measurement that gives only one value for each pair. */
+  readonly starts?: number;
   readonly measure: (pair: Pair, durationMs: number) => Promise<number | Rate>;
 }
 
@@ -18,7 +18,7 @@ const MEASUREMENTS: readonly PairMeasurement[] = [
     unit: 'ms',
     better: 'less',
     goal: { atMost: 1500 },
-    isOnce: true,
+    starts: 8,
     measure: async (pair) => pair.firstEchoMs,
   },
   { name: 'new connections', unit: 'conn/s', better: 'more', goal: { ratio: 3 }, measure: (pair, ms) => newConnections(pair, 8, ms) },
@@ -31,7 +31,7 @@ const MEASUREMENTS: readonly PairMeasurement[] = [
     unit: 'MiB',
     better: 'less',
     goal: { atMost: 160 },
-    isOnce: true,
+    starts: 1,
     measure: memoryAfterLoad,
   },
 ];
@@ -54,27 +54,39 @@ async function memoryAfterLoad(pair: Pair): Promise<number> {
 
 /** The value as a percentage of another build's. Two processes of the same build differ by a few percent, which the goal allows. */
 function baselineRow(measurement: PairMeasurement, baseline: Target): Row {
-  const { name, better } = measurement;
+  const { name, better, starts } = measurement;
   return {
     name: `L4 against the baseline: ${name}`,
     unit: '%',
     better,
     goal: better === 'more' ? { atLeast: 95 } : { atMost: 105 },
     only: 'lictor',
-    measure: (target) => withPair(target, (own) => withPair(baseline, (other) => compare(measurement, own, other))),
+    measure: (target) =>
+      starts === undefined
+        ? withPair(target, (own) => withPair(baseline, (other) => compareRunning(measurement, own, other)))
+        : compareInTurns(starts, target, baseline, (build) => withPair(build, (pair) => measurement.measure(pair, DURATION_MS))),
   };
 }
 
-/** Measures two pairs in short turns (A B, B A, ...), so that changes in the machine's speed affect both alike. */
-async function compare({ measure, isOnce }: PairMeasurement, own: Pair, other: Pair): Promise<number> {
+async function compareRunning({ measure }: PairMeasurement, own: Pair, other: Pair): Promise<number> {
+  for (const pair of [own, other]) await measure(pair, DURATION_MS / 3);
+  return compareInTurns(TURNS, own, other, (pair) => measure(pair, DURATION_MS / TURNS));
+}
+
+/** Measures both sides in turns (A B, B A, ...), so that changes in the machine's speed affect both alike. */
+async function compareInTurns<Side>(
+  turns: number,
+  own: Side,
+  other: Side,
+  measure: (side: Side) => Promise<number | Rate>,
+): Promise<number> {
   const [ownValues, otherValues]: [(number | Rate)[], (number | Rate)[]] = [[], []];
   const sides = [
     [own, ownValues],
     [other, otherValues],
   ] as const;
-  if (!isOnce) for (const [pair] of sides) await measure(pair, DURATION_MS / 3);
-  for (let turn = 0; turn < (isOnce ? 1 : TURNS); turn++) {
-    for (const [pair, values] of turn % 2 === 0 ? sides : sides.toReversed()) values.push(await measure(pair, DURATION_MS / TURNS));
+  for (let turn = 0; turn < turns; turn++) {
+    for (const [side, values] of turn % 2 === 0 ? sides : sides.toReversed()) values.push(await measure(side));
   }
   return (summarize(ownValues).value / summarize(otherValues).value) * 100;
 }
