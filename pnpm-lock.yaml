@@ -66,6 +66,9 @@ importers:
       '@lictor/api':
         specifier: workspace:*
         version: link:../api
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
       '@lictor/client-agent':
         specifier: workspace:*
         version: link:../client-agent
@@ -102,6 +105,9 @@ importers:
       '@grpc/grpc-js':
         specifier: 1.14.7
         version: 1.14.7
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
       '@lictor/config':
         specifier: workspace:*
         version: link:../config
@@ -131,8 +137,13 @@ importers:
         specifier: 5.6.5
         version: 5.6.5
 
+  packages/base: {}
+
   packages/bench:
     dependencies:
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
       '@lictor/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -160,6 +171,9 @@ importers:
       '@lictor/api':
         specifier: workspace:*
         version: link:../api
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
       '@lictor/client-agent':
         specifier: workspace:*
         version: link:../client-agent
@@ -234,6 +248,9 @@ importers:
       '@lictor/api':
         specifier: workspace:*
         version: link:../api
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
       '@lictor/config':
         specifier: workspace:*
         version: link:../config
@@ -256,6 +273,9 @@ importers:
 
   packages/config:
     dependencies:
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
       '@lictor/mesh':
         specifier: workspace:*
         version: link:../mesh
@@ -268,6 +288,9 @@ importers:
 
   packages/conformance:
     dependencies:
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
       '@lictor/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -287,6 +310,9 @@ importers:
 
   packages/gossip:
     dependencies:
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
       '@lictor/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -300,6 +326,9 @@ importers:
 
   packages/mesh:
     dependencies:
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
       '@lictor/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -312,6 +341,9 @@ importers:
 
   packages/pki:
     dependencies:
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
       '@lictor/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -322,10 +354,17 @@ importers:
         specifier: 1.4.3
         version: 1.4.3
 
-  packages/protocol: {}
+  packages/protocol:
+    dependencies:
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
 
   packages/proxy:
     dependencies:
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
       '@lictor/mesh':
         specifier: workspace:*
         version: link:../mesh
@@ -351,6 +390,9 @@ importers:
       '@grpc/grpc-js':
         specifier: 1.14.7
         version: 1.14.7
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
       '@lictor/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -367,6 +409,9 @@ importers:
 
   packages/sdk:
     dependencies:
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
       '@lictor/mesh':
         specifier: workspace:*
         version: link:../mesh
@@ -398,6 +443,9 @@ importers:
       '@grpc/grpc-js':
         specifier: 1.14.7
         version: 1.14.7
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
       '@lictor/mesh':
         specifier: workspace:*
         version: link:../mesh
@@ -435,6 +483,9 @@ importers:
 
   packages/sim:
     dependencies:
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
       '@lictor/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -456,6 +507,9 @@ importers:
       '@lictor/agent':
         specifier: workspace:*
         version: link:../agent
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
       '@lictor/pki':
         specifier: workspace:*
         version: link:../pki
@@ -490,6 +544,9 @@ importers:
 
   packages/traffic:
     dependencies:
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
       '@lictor/mesh':
         specifier: workspace:*
         version: link:../mesh
@@ -515,6 +572,9 @@ importers:
       '@dagrejs/dagre':
         specifier: 3.1.5
         version: 3.1.5
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
       '@lictor/mesh':
         specifier: workspace:*
         version: link:../mesh
@@ -539,6 +599,9 @@ importers:
       '@bufbuild/protobuf':
         specifier: 2.17.0
         version: 2.17.0
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
       '@lictor/mesh':
         specifier: workspace:*
         version: link:../mesh

@@ -4,9 +4,10 @@ import { describe, expect, it } from 'vitest';
 
 const ROOT = resolve(import.meta.dirname, '..');
 
-/** The packages that each package may import (docs/architecture.md). A lower package never imports a higher one. */
+/** The packages that each package may import (docs/architecture.md). A lower package never imports a higher one, and all may import `base`. */
 const ARROWS: Readonly<Record<string, readonly string[]>> = {
   'test-kit': [],
+  base: [],
   protocol: [],
   pki: ['protocol'],
   mesh: ['protocol'],
@@ -88,6 +89,7 @@ const BANS: readonly { readonly pattern: RegExp; readonly instead: string }[] = 
 
 /** Folders whose code is pure: same input, same output, no I/O. */
 const CORES = [
+  'packages/base/src',
   'packages/protocol/src',
   'packages/mesh/src',
   'packages/pki/src',
@@ -109,9 +111,9 @@ const CORES = [
 ];
 /** Adapters to the operating system that are in a core's folder. */
 const ADAPTERS = [
-  'packages/protocol/src/system/',
-  'packages/protocol/src/telemetry/otlp-client.ts',
-  'packages/protocol/src/testing/',
+  'packages/base/src/system/',
+  'packages/base/src/telemetry/otlp-client.ts',
+  'packages/base/src/testing/',
   'packages/pki/src/tls/',
 ];
 
@@ -130,7 +132,10 @@ describe('packages', () => {
     const wrong = production.flatMap((file) =>
       file.imports
         .map((specifier) => /^@lictor\/([^/]+)/.exec(specifier)?.[1])
-        .filter((target) => target !== undefined && target !== file.packageName && !ARROWS[file.packageName]?.includes(target))
+        .filter(
+          (target) =>
+            target !== undefined && target !== file.packageName && target !== 'base' && !ARROWS[file.packageName]?.includes(target),
+        )
         .map((target) => `${file.path} -> ${target}`),
     );
     expect(wrong).toEqual([]);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type LiveAgent, startLiveAgent } from '../packages/cli/src/testing/live-agent.ts';
 import { run, type RunOptions, type RunResult } from '../packages/cli/src/testing/run.ts';
-import { systemClock } from '../packages/protocol/src/system/index.ts';
+import { systemClock } from '../packages/base/src/system/index.ts';
 import { AWS_KEY, startAws } from '../packages/server/src/auth-methods/testing/aws.ts';
 import { startKubernetes } from '../packages/server/src/auth-methods/testing/kubernetes.ts';
 import { JwtSigner, OpenIdProvider } from '../packages/server/src/auth-methods/testing/openid.ts';

@@ -3,7 +3,7 @@ import { get } from 'node:https';
 import { join } from 'node:path';
 import { buildRoot, generatePrivateKey, parseCertificate } from '../../packages/pki/src/index.ts';
 import { LictorError, Secret, silentLogger, silentMetrics } from '../../packages/protocol/src/index.ts';
-import { systemClock } from '../../packages/protocol/src/system/index.ts';
+import { systemClock } from '../../packages/base/src/system/index.ts';
 import { createAgentCalls } from '../../packages/server/src/agent-rpc.ts';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { until, LICTOR, run } from '../support/process.ts';

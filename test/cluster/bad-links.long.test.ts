@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { systemClock, systemRandom } from '../../packages/protocol/src/system/index.ts';
+import { systemClock, systemRandom } from '../../packages/base/src/system/index.ts';
 import { type AgentTls, createAgentTlsIssuer } from '../../packages/testing/src/credentials/agent-tls.ts';
 import { until } from '../support/process.ts';
 import { TestCluster } from './support/cluster.ts';

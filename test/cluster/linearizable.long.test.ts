@@ -1,5 +1,5 @@
 import { randomInteger } from '../../packages/protocol/src/index.ts';
-import { seededRandom } from '../../packages/protocol/src/testing/index.ts';
+import { seededRandom } from '../../packages/base/src/testing/index.ts';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { checkFencing, checkHistory, explainFailure } from '../../packages/conformance/src/linearizability/index.ts';
 import { until } from '../support/process.ts';

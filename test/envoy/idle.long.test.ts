@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { startEmbeddedAgent } from '../../packages/agent/src/index.ts';
 import type { ProxyReport, Timer } from '../../packages/protocol/src/index.ts';
-import { FakeClock } from '../../packages/protocol/src/testing/index.ts';
+import { FakeClock } from '../../packages/base/src/testing/index.ts';
 import { aclConfig, agentConfig } from '../../packages/testing/src/cluster/agent-config.ts';
 import { freePorts, until } from '../support/process.ts';
 import { SimulatedProxy } from './support/simulated-proxy.ts';

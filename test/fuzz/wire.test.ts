@@ -3,7 +3,7 @@ import { Duplex } from 'node:stream';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { decode, registerRequest, silentMetrics } from '../../packages/protocol/src/index.ts';
-import { FakeClock, MemoryLogger, seededRandom } from '../../packages/protocol/src/testing/index.ts';
+import { FakeClock, MemoryLogger, seededRandom } from '../../packages/base/src/testing/index.ts';
 import { createDnsHandler, type DnsHandler } from '../../packages/api/src/dns/index.ts';
 import { decodeRequest } from '../../packages/api/src/dns/decode.ts';
 import { createTestConfig } from '../../packages/config/src/testing/config.ts';

@@ -113,8 +113,8 @@ describe('outgoing TLS has one description of trust', () => {
   const TAKES_TRUST = /\btlsOptionsForUrl\b|\bnew Trust\(|\bprobeTlsOptions\(|\.optionsFor\(/;
   /** Files that connect without asking for the options themselves, each with the reason. */
   const EXCEPTIONS: Readonly<Record<string, string>> = {
-    'packages/protocol/src/system/outside-request.ts': 'its callers pass the options',
-    'packages/protocol/src/telemetry/otlp-client.ts': 'its callers pass the options',
+    'packages/base/src/system/outside-request.ts': 'its callers pass the options',
+    'packages/base/src/telemetry/otlp-client.ts': 'its callers pass the options',
     'packages/sdk/src/transport.ts': 'tls.ts beside it passes the options',
     'packages/proxy/src/inbound/dial-application.ts': 'a terminating gateway passes the options',
     'packages/client-agent/src/checks/probes/docker.ts': 'plain HTTP only',

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { TestProcess, type TestProcessOptions } from '../../packages/test-kit/src/index.ts';
 
-export { freePortRange, freePorts } from '../../packages/protocol/src/testing/index.ts';
+export { freePortRange, freePorts } from '../../packages/base/src/testing/index.ts';
 export { type Finished, run, TestProcess, until } from '../../packages/test-kit/src/index.ts';
 
 export const ROOT = resolve(import.meta.dirname, '../..');

@@ -11,7 +11,7 @@ const PRODUCT = [
   'proxy/src',
   'sdk/src',
   'pki/src/tls',
-  'protocol/src/system',
+  'base/src/system',
   'testing/src/containers',
 ];
 const READ = /\benv(?:ironment)?(?:\.|\[')([A-Z][A-Z\d_]+)/g;

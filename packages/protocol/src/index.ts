@@ -9,11 +9,29 @@ export { decodeInputText, type InputFormat, parseInput, parseInputJson } from '.
 export { MSGPACK_OPTIONS } from './encoding/msgpack-options.ts';
 export { jsonInteger } from './encoding/json-integer.ts';
 export { decodeText, TextEncodingError } from './encoding/text.ts';
-export { type HostPort, joinHostPort, parseHostPort, parseHostPortOr, splitHostPort } from './encoding/host-port.ts';
+export { type HostPort, joinHostPort, parseHostPort, parseHostPortOr, splitHostPort } from '@lictor/base';
 export { ENVOY_VERSIONS, envoyVersionWarning } from './envoy-versions.ts';
 export { assert, ERROR_CODES, type ErrorCode, LictorError } from './errors.ts';
 export { hostOfMember, isServerMember, type Member, type MemberStatus, portOfMember, type PortTag } from './member.ts';
-export * from './ports/index.ts';
+export {
+  type Clock,
+  doneWithin,
+  LOG_LEVELS,
+  type LogFields,
+  type Logger,
+  type LogLevel,
+  type MetricLabels,
+  type Metrics,
+  type Random,
+  randomInteger,
+  randomUuid,
+  shuffle,
+  shuffled,
+  silentLogger,
+  silentMetrics,
+  sleep,
+  type Timer,
+} from '@lictor/base';
 export { DEV_RAFT_TIMING, type RaftTiming, raftTiming } from './raft-timing.ts';
 export * from './rpc/index.ts';
 export * as schema from './schema/index.ts';
@@ -21,5 +39,5 @@ export { DecodeError, type DecodeOptions, decode } from './schema/index.ts';
 export { locateFaults, withHint } from './schema/locate-faults.ts';
 export { NO_TOKEN, Secret } from './secret.ts';
 export { foldName, isSameName } from './service-name.ts';
-export { mapInSteps, runToEnd, type Steps } from './steps.ts';
+export { mapInSteps, runToEnd, type Steps } from '@lictor/base';
 export { API_VERSION, LICTOR_VERSION } from './version.ts';

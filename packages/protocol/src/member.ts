@@ -1,4 +1,4 @@
-import { parseHostPortOr } from './encoding/host-port.ts';
+import { parseHostPortOr } from '@lictor/base';
 
 /** The status of a member in Serf's terms, as `members` shows it. A suspected member is still `alive` until its failure is certain. */
 export type MemberStatus = 'alive' | 'leaving' | 'left' | 'failed';

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { systemClock } from '../../../packages/protocol/src/system/index.ts';
+import { systemClock } from '../../../packages/base/src/system/index.ts';
 import { Link, Links } from '../../../packages/testing/src/cluster/faults/links.ts';
 import { RelayedConnection } from '../../../packages/testing/src/cluster/faults/relayed-connection.ts';
 import { freePorts } from '../../support/process.ts';

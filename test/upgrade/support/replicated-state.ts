@@ -1,4 +1,4 @@
-import { systemClock } from '../../../packages/protocol/src/system/index.ts';
+import { systemClock } from '../../../packages/base/src/system/index.ts';
 import { readArchive } from '../../../packages/server/src/fsm/snapshot/archive.ts';
 import { decodeSnapshotNow } from '../../../packages/server/src/fsm/snapshot/index.ts';
 import { ALL_TABLES } from '../../../packages/server/src/state/tables/index.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { LictorError } from '../errors.ts';
-import { FakeClock } from '../testing/index.ts';
+import { FakeClock } from '@lictor/base/testing';
 import { RetryBudget } from './retry-budget.ts';
 
 const OPTIONS = { holdMs: 7_000, defaultWaitMs: 300_000, maxWaitMs: 600_000 };

@@ -1,5 +1,5 @@
 import type { LictorError } from '../errors.ts';
-import type { Clock } from '../ports/clock.ts';
+import type { Clock } from '@lictor/base';
 import type { CallOptions, QueryOptions } from './query.ts';
 import { type WaitLimits, waitTimeMs } from './wait-time.ts';
 

@@ -1,5 +1,5 @@
 import { LictorError } from '../errors.ts';
-import type { Clock, Random } from '../ports/index.ts';
+import type { Clock, Random } from '@lictor/base';
 
 /** Errors which mean that the call was not executed, so another server can be asked. */
 const NOT_DONE: ReadonlySet<string> = new Set(['no-leader', 'unavailable']);

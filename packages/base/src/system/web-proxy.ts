@@ -1,6 +1,6 @@
 import { BlockList, isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
-import { splitHostPort } from '../encoding/host-port.ts';
+import { splitHostPort } from '../host-port.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

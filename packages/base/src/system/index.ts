@@ -5,3 +5,4 @@ export { malformedAnswerText, refusedAnswerBytes } from './malformed-answer.ts';
 export { forwardThrough, requestOutside, tunnelThrough } from './outside-request.ts';
 export { systemRandom } from './random.ts';
 export { proxyAuthorization, webProxyFor } from './web-proxy.ts';
+export { SliceQueue } from './time-slicer.ts';

@@ -18,3 +18,13 @@ export function* mapInSteps<Item, Result>(items: Iterable<Item>, transform: (ite
   }
   return results;
 }
+
+/** Like `flatMap`, with one step for each item. */
+export function* flatMapInSteps<Item, Result>(items: Iterable<Item>, transform: (item: Item) => readonly Result[]): Steps<Result[]> {
+  const results: Result[] = [];
+  for (const item of items) {
+    for (const result of transform(item)) results.push(result);
+    yield;
+  }
+  return results;
+}

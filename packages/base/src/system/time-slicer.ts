@@ -1,0 +1,124 @@
+import type { Clock } from '../ports/clock.ts';
+import type { Steps } from '../steps.ts';
+
+/**
+ * The time in ms that all queues together may use in one turn of the event loop. `runNow` has the same amount once more, so a turn spends 6 ms
+ * at most on long work, apart from the step that crosses the limit, and stays below 10 ms with its I/O.
+ */
+const SLICE_MS = 3;
+
+type MonotonicClock = Pick<Clock, 'monotonic'>;
+
+/** Does one step of a job. `handed-over` means that the job has resolved a promise, and that its work is done by the code that awaits it. */
+type Job = () => 'unfinished' | 'finished' | 'handed-over';
+
+/**
+ * Runs long jobs one after the other, in slices between which the event loop turns. All queues with the same clock share one slice in each
+ * turn and take steps in rotation. A process has one clock, so its limit holds however many queues there are, and no queue starves another.
+ */
+export class SliceQueue {
+  readonly #slicer: TimeSlicer;
+  readonly #jobs: Job[] = [];
+
+  constructor(clock: MonotonicClock) {
+    this.#slicer = TimeSlicer.of(clock);
+  }
+
+  /** Runs the steps after the earlier jobs of this queue. It rejects with the error of a step, or with the reason of the signal. */
+  run<T>(steps: Steps<T>, signal?: AbortSignal): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.#slicer.add(this.#jobs, () => {
+        try {
+          signal?.throwIfAborted();
+          const { done, value } = steps.next();
+          if (done !== true) return 'unfinished';
+          resolve(value);
+        } catch (thrown) {
+          reject(thrown);
+        }
+        return 'finished';
+      });
+    });
+  }
+
+  /** Like `run`, but takes the first steps at once if this turn has time left, so that short work is not delayed. */
+  runNow<T>(steps: Steps<T>, signal?: AbortSignal): Promise<T> {
+    const result = this.run(steps, signal);
+    this.#slicer.serveNow(this.#jobs);
+    return result;
+  }
+
+  /** Resolves when the caller may do a short piece of work. What it does until it next waits for I/O or a timer counts towards the slice. */
+  turn(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#slicer.add(this.#jobs, () => {
+        resolve();
+        return 'handed-over';
+      });
+    });
+  }
+}
+
+/** Divides the slice of each turn among the queues of one clock. Tests and simulated servers have their own clocks, and so their own slicers. */
+class TimeSlicer {
+  static readonly #byClock = new WeakMap<MonotonicClock, TimeSlicer>();
+
+  readonly #clock: MonotonicClock;
+  /** The queues that have jobs, in the order of their next steps. */
+  readonly #rotation = new Set<Job[]>();
+  #isServing = false;
+  /** The time in ms that `serveNow` has used since the last slice. */
+  #usedNowMs = 0;
+
+  private constructor(clock: MonotonicClock) {
+    this.#clock = clock;
+  }
+
+  static of(clock: MonotonicClock): TimeSlicer {
+    let slicer = TimeSlicer.#byClock.get(clock);
+    if (slicer === undefined) TimeSlicer.#byClock.set(clock, (slicer = new TimeSlicer(clock)));
+    return slicer;
+  }
+
+  add(queue: Job[], job: Job): void {
+    queue.push(job);
+    this.#rotation.add(queue);
+    if (this.#isServing) return;
+    this.#isServing = true;
+    this.#serveNextTurn();
+  }
+
+  serveNow(queue: Job[]): void {
+    const startMs = this.#clock.monotonic();
+    const endMs = startMs + SLICE_MS - this.#usedNowMs;
+    for (let nowMs = startMs; queue.length > 0 && nowMs < endMs; nowMs = this.#clock.monotonic()) {
+      if (this.#step(queue) === 'handed-over') break;
+    }
+    this.#usedNowMs += this.#clock.monotonic() - startMs;
+  }
+
+  #serveNextTurn(): void {
+    setImmediate(() => {
+      this.#usedNowMs = 0;
+      this.#serveUntil(this.#clock.monotonic() + SLICE_MS);
+    });
+  }
+
+  #serveUntil(endMs: number): void {
+    // A set's iterator also visits a queue that `#step` has moved to the end, so this loop rotates.
+    for (const queue of this.#rotation) {
+      if (this.#clock.monotonic() >= endMs) return this.#serveNextTurn();
+      // A tick that a microtask requests runs after all microtasks, so the work of the awaiting code is done and counted by then.
+      if (this.#step(queue) === 'handed-over') return queueMicrotask(() => process.nextTick(() => this.#serveUntil(endMs)));
+    }
+    this.#isServing = false;
+  }
+
+  #step(queue: Job[]): ReturnType<Job> {
+    const outcome = queue[0]?.() ?? 'finished';
+    if (outcome !== 'unfinished') queue.shift();
+    this.#rotation.delete(queue);
+    if (queue.length > 0) this.#rotation.add(queue);
+    return outcome;
+  }
+}

@@ -1,0 +1,16 @@
+// These functions narrow values of the type `unknown`: what `catch` binds, and what a parser returns.
+
+/** Returns the message of an error, or the text of any other thrown value. */
+export function messageOf(thrown: unknown): string {
+  return thrown instanceof Error ? thrown.message : String(thrown);
+}
+
+/** Returns an error unchanged, and wraps any other thrown value in one. */
+export function toError(thrown: unknown): Error {
+  return thrown instanceof Error ? thrown : new Error(String(thrown));
+}
+
+/** Whether a value is an object in the sense of JSON, which excludes `null` and arrays. */
+export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}

@@ -1,0 +1,12 @@
+// The implementations of the ports that a test controls, and ports of the network that no other test uses.
+export {
+  FakeClock,
+  freePort,
+  freePortRange,
+  freePorts,
+  type LogLine,
+  MemoryLogger,
+  SteadyClock,
+  seededRandom,
+  VirtualTime,
+} from '@lictor/base/testing';
