@@ -1,17 +1,60 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+// Compares the exported types with those of the releases. It reads the built declarations, and takes some seconds:
+//
+//   npx tsc -b && npx vitest run test/surface/types.long.test.ts
+//
+// A failure names an export and the use of it that no longer compiles. Mend the type: make a new member optional, and keep a renamed one as
+// a deprecated alias. Only a new variant of a result is no break. List it at the end of types.txt.
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
-import { SurfaceList } from './lists.ts';
-import { typeEntries } from './types.ts';
+import { describe, expect, it } from 'vitest';
+import { readArchivedDeclarations, readBuiltDeclarations } from './declarations.ts';
+import { entriesOf, type Release, SurfaceList } from './lists.ts';
+import { ROOT } from './sources.ts';
+import { findTypeBreaks, type NewVariant, withoutVariant } from './types.ts';
 
-const HEADER = '# Types that no longer fit a program for the first release, and why. LICTOR_REWRITE=1 writes this list.\n';
-const read = (file: string): string[] => readFileSync(join(import.meta.dirname, file), 'utf8').split('\n');
-/** The reasons change with the texts of the compiler. */
-const withoutReason = (entry: string): string => entry.replace(/: .*/, '');
+const ARCHIVES: Readonly<Record<Release, string>> = { e472a30: 'first-release-types.tgz', '59c8247d': 'second-release-types.tgz' };
+/** The SHA-256 of the part of types.txt that lists released breaks. */
+const RELEASED_BREAKS_DIGEST = 'c0f560abb6809a3ab5ef323a78cfd61afa5f6de84cc45c7f8e33dea03f9abc0b';
+/**
+ * The compiler cannot relate two copies of these generic functions, even equal ones. `second-release/libraries.ts` uses them instead, and
+ * `scripts/check-packages.mjs` compiles it.
+ */
+const INCOMPARABLE = new Set([
+  '@lictor/protocol schema',
+  ...['completeObject', 'object', 'optionalFields', 'partial'].map((name) => `@lictor/protocol/schema ${name}`),
+]);
 
-it('the types of the first release fit as listed', async () => {
-  const found = await typeEntries(new SurfaceList('exports').entriesAt('e472a30'));
-  if (process.env['LICTOR_REWRITE'] !== undefined) writeFileSync(join(import.meta.dirname, 'types.txt'), `${HEADER}${found.join('\n')}\n`);
-  const listed = read('types.txt').filter((line) => line !== '' && !line.startsWith('#'));
-  expect(found.map(withoutReason)).toEqual(listed.map(withoutReason));
+const [releasedBreaks = '', variantLines = ''] = readFileSync(join(import.meta.dirname, 'types.txt'), 'utf8').split(/\n# New variants.*/);
+const variants = entriesOf(variantLines).map(parseVariant);
+
+describe('the exported types', () => {
+  it('fit every program for 59c8247d, apart from the listed variants', async () => {
+    expect(await breaksSince('59c8247d')).toEqual([]);
+  });
+
+  it('break no more programs for e472a30 than 59c8247d did', async () => {
+    expect(createHash('sha256').update(releasedBreaks).digest('hex'), 'types.txt takes no further break').toBe(RELEASED_BREAKS_DIGEST);
+    const nameOf = (line: string): string => line.split(' ', 2).join(' ');
+    const subjectOf = (line: string): string => line.replace(/: .*/, '');
+    const listed = entriesOf(releasedBreaks);
+    // The list has no lines for the use `by member`. The comparison with 59c8247d covers the members of the names that it lists.
+    const known = new Set(listed.flatMap((line) => [subjectOf(line), `${nameOf(line)} by member`]));
+    const breaks = await breaksSince('e472a30');
+    expect(breaks.filter((line) => !known.has(subjectOf(line)))).toEqual([]);
+  });
 });
+
+async function breaksSince(release: Release): Promise<string[]> {
+  const names = new SurfaceList('exports').entriesAt(release).filter((name) => !INCOMPARABLE.has(name));
+  const released = readArchivedDeclarations(join(import.meta.dirname, ARCHIVES[release]));
+  const breaks = await findTypeBreaks(names, released, variants.reduce(withoutVariant, readBuiltDeclarations(ROOT)));
+  return breaks.map(({ subject, reason }) => `${subject}: ${reason}`);
+}
+
+function parseVariant(line: string): NewVariant {
+  const [, packageName, type, member, variant] = /^(@lictor\/[\w-]+) (\w+)(?:\.(\w+))? ('[^']*'|\{.*\})$/.exec(line) ?? [];
+  if (packageName === undefined || type === undefined || variant === undefined)
+    throw new Error(`types.txt: a variant is a string literal or an object type, after its package and its union: ${line}`);
+  return { packageName, type, member, variant };
+}

@@ -1,123 +1,179 @@
-import { spawnSync } from 'node:child_process';
-import { cpSync, globSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { run } from '../support/process.ts';
+import { type Declarations, writeDeclarations } from './declarations.ts';
 import { ROOT } from './sources.ts';
 
-/** The declarations of the first release, as its packages had them, without comments. */
-const RELEASED = join(import.meta.dirname, 'first-release-types.tgz');
-/** Classes with private members only accept their own instances, even when nothing else differs. */
-const PRIVATE = /^\s*(?:#private|(?:private|protected) (?!constructor).*);\n/gm;
-const ERROR = /^compare\.ts\((\d+),\d+\): error (TS\d+): (.*(?:\n .*)*)/gm;
-const MAX_REASON = 200;
-const WRONG_ARITY = 'TS2314';
-const NOT_ASSIGNABLE = ['TS2322', 'TS2739', 'TS2740', 'TS2741'];
+const PRIVATE_MEMBER = /^ *(?:#private|(?:private|protected) (?!constructor).*);\n/gm;
+const CLASS = /^((?:export )?declare (?:abstract )?class (\w+)[^]*?\{\n)([^]*?)^\}/gm;
+/** The compiler indents the members of a class by four spaces, and their further lines by more, except for closing brackets. */
+const MEMBER_START = /^(?= {4}[^\s})\]>])/m;
+const MEMBER_NAME = /^ *(?:(?:static|abstract|private|protected|readonly|get|set) )*([\w#]+|\[[\w.]+\])/;
+const ERROR = /^compare\.ts\((\d+),\d+\): error TS\d+: (.*(?:\n .*)*)/gm;
+const MAX_REASON_LENGTH = 200;
 
-/** How a program uses an exported name. */
-type Use = 'as input' | 'as output' | 'as value';
+/**
+ * How a program uses an exported name: it makes a value of the type (`as input`), it gets one (`as output`), it names a member, also an
+ * optional one (`by member`), or it uses a function, class or constant (`as value`).
+ */
+type Use = 'as input' | 'as output' | 'by member' | 'as value';
+
+/** A use of an exported name that compiled with a release and no longer does. */
+export interface TypeBreak {
+  /** The entry point, the name and the use, such as `@lictor/sdk ApiError as input`. */
+  readonly subject: string;
+  /** The compiler's innermost reason. */
+  readonly reason: string;
+}
+
+/** A variant that a union has gained since a release. */
+export interface NewVariant {
+  readonly packageName: string;
+  /** A type alias, or the interface or class that has `member`. */
+  readonly type: string;
+  readonly member: string | undefined;
+  /** A type that only the new variant fits, such as `'denied'` or `{ kind: 'denied' }`. */
+  readonly variant: string;
+}
 
 interface Statement {
   readonly name: string;
   readonly use: Use;
+  /** The statement, in which `Released` and `Today` stand for the entry point of `name`. */
   readonly text: string;
 }
 
-interface Fault {
+interface CompilerError {
   readonly statement: Statement;
-  readonly code: string;
-  /** The innermost reason. */
   readonly reason: string;
 }
 
-/**
- * Returns the exported names of the first release whose types no longer fit a program of then, with the reason: `as input` when what the
- * program makes is not accepted, `as output` when what it gets lacks something, `as value` for functions, classes and constants. Needs the
- * built declarations.
- */
-export async function typeEntries(names: readonly string[]): Promise<string[]> {
+/** Has the compiler compare each of `names`, which are entries of `exports.txt`, between a release and today. */
+export async function findTypeBreaks(names: readonly string[], released: Declarations, today: Declarations): Promise<TypeBreak[]> {
+  // Below the repository's node_modules the declarations find Node's types.
   mkdirSync(join(ROOT, 'node_modules/.cache'), { recursive: true });
   const folder = mkdtempSync(join(ROOT, 'node_modules/.cache/surface-types-'));
   try {
-    unpackReleased(join(folder, 'released/node_modules'));
-    copyDeclarations(join(folder, 'today/node_modules'));
-    const modules = [...new Set(names.map((name) => name.split(' ')[0] ?? ''))];
-    for (const side of ['released', 'today'])
-      for (const [position, module] of modules.entries())
-        writeFileSync(join(folder, side, `module${position}.ts`), `export * from '${module}';\n`);
-    const arities = new Map<string, number>();
-    const all = names.flatMap((name) => statementsOf(name, modules.indexOf(name.split(' ')[0] ?? ''), arities));
-    // The first run tells which names are types, which are values, and how many parameters the types have.
-    const faults = await compile(folder, modules.length, all);
-    const wrong = new Set(faults.filter(({ code }) => !NOT_ASSIGNABLE.includes(code)).map(({ statement }) => statement));
-    for (const { statement, code, reason } of faults)
-      if (code === WRONG_ARITY) arities.set(statement.name, Number(/requires (\d+)/.exec(reason)?.[1]));
-    const generic = [...arities.keys()].flatMap((name) => statementsOf(name, modules.indexOf(name.split(' ')[0] ?? ''), arities));
-    const sound = [...all.filter((statement) => !wrong.has(statement)), ...generic.filter(({ use }) => use !== 'as value')];
-    const found = await compile(folder, modules.length, sound);
-    return found.map(({ statement: { name, use }, reason }) => `${name} ${use}: ${reason}`);
+    writeSides(folder, released, withoutNewMembersOfSealedClasses(today, released));
+    // The first run tells which names of the release are types, which are values, and how many parameters the types have.
+    const probes = names.flatMap((name) => probesOf(name));
+    const errorOf = new Map((await compile(folder, probes)).map((error) => [error.statement, error]));
+    const statements = probes.flatMap((probe) => statementsOf(probe, errorOf.get(probe)));
+    const errors = await compile(folder, statements);
+    // What a program passes in can hold only today's instances of a sealed class, so differences of such classes do not count there.
+    // The use `as output` compares their members.
+    const doubtful = errors.map(({ statement }) => statement).filter(({ use }) => use === 'as input' || use === 'as value');
+    writeSides(folder, withOpaqueSealedClasses(released), withOpaqueSealedClasses(today));
+    const confirmed = new Set((await compile(folder, doubtful)).map(({ statement }) => statement));
+    const breaks = errors.filter(({ statement }) => confirmed.has(statement) || !doubtful.includes(statement));
+    return breaks.map(({ statement: { name, use }, reason }) => ({ subject: `${name} ${use}`, reason }));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-function unpackReleased(folder: string): void {
-  mkdirSync(folder, { recursive: true });
-  const { status, stderr } = spawnSync('tar', ['-xzf', RELEASED, '-C', folder], { encoding: 'utf8' });
-  if (status !== 0) throw new Error(`tar: ${stderr}`);
-  hidePrivateMembers(folder);
+/** Takes a new variant out of today's union, so that the rest can be compared. Leaving the union out would hide its other changes. */
+export function withoutVariant(today: Declarations, { packageName, type, member, variant }: NewVariant): Declarations {
+  const union =
+    member === undefined
+      ? new RegExp(`^((?:export )?type ${type} = )([^]*?);$(?!\\n[ }])`, 'm')
+      : new RegExp(`^((?:export )?(?:interface|declare class) ${type}\\b.*\\n(?: .*\\n)*? {4}(?:readonly )?${member}\\??: )(.*);$`, 'm');
+  const [file, text] = [...today].find(([file, text]) => file.startsWith(`${packageName}/`) && union.test(text)) ?? [];
+  if (file === undefined || text === undefined) throw new Error(`types.txt: ${packageName} does not declare the union of ${type}`);
+  return new Map(today).set(file, text.replace(union, `$1Exclude<$2, ${variant}>;`));
 }
 
-function copyDeclarations(folder: string): void {
-  for (const name of readdirSync(join(ROOT, 'packages'))) {
-    const from = join(ROOT, 'packages', name);
-    const to = join(folder, '@lictor', name);
-    cpSync(join(from, 'dist'), join(to, 'dist'), { recursive: true, filter: (path) => !/\.(?:js|map)$|\/bundle$/.test(path) });
-    const manifest = JSON.parse(readFileSync(join(from, 'package.json'), 'utf8')) as object;
-    // TypeScript takes two packages of one name and version for the same one.
-    writeFileSync(join(to, 'package.json'), JSON.stringify({ ...manifest, version: '0.0.0-today' }));
-  }
-  hidePrivateMembers(folder);
+function writeSides(folder: string, released: Declarations, today: Declarations): void {
+  writeDeclarations(withoutPrivateMembers(released), join(folder, 'released/node_modules'));
+  writeDeclarations(withoutPrivateMembers(today), join(folder, 'today/node_modules'));
 }
 
-function hidePrivateMembers(folder: string): void {
-  for (const file of globSync('**/*.d.ts', { cwd: folder })) {
-    const path = join(folder, file);
-    const text = readFileSync(path, 'utf8');
-    writeFileSync(path, text.replace(PRIVATE, '').replaceAll('private constructor', 'constructor'));
-  }
+/** A class with private members accepts only its own instances, so the two sides could not be compared with them. */
+function withoutPrivateMembers(declarations: Declarations): Declarations {
+  return mapTexts(declarations, (text) => text.replace(PRIVATE_MEMBER, '').replaceAll('private constructor', 'constructor'));
 }
 
-function statementsOf(name: string, module: number, arities: ReadonlyMap<string, number>): Statement[] {
-  const exported = name.split(' ')[1] ?? '';
-  const parameters = Array.from({ length: arities.get(name) ?? 0 }, () => 'any');
-  const type = parameters.length === 0 ? exported : `${exported}<${parameters.join()}>`;
-  const [released, today] = [`Released${module}`, `Today${module}`];
+/** A new member of a sealed class breaks nothing, whether or not it is optional. */
+function withoutNewMembersOfSealedClasses(today: Declarations, released: Declarations): Declarations {
+  const membersByClass = new Map<string, readonly (string | undefined)[]>();
+  for (const text of released.values())
+    for (const [, , name = '', body = ''] of text.matchAll(CLASS))
+      if (isSealed(body)) membersByClass.set(name, ['constructor', ...(membersByClass.get(name) ?? []), ...body.split('\n').map(nameOf)]);
+  return filterMembers(today, (member, name) => membersByClass.get(name)?.includes(nameOf(member)) ?? true);
+}
+
+/** Leaves only the constructor and the static members of each sealed class, so that any two of their instances fit each other. */
+function withOpaqueSealedClasses(declarations: Declarations): Declarations {
+  return filterMembers(declarations, (member, _name, body) => !isSealed(body) || /^ *(?:static |(?:\w+ )?constructor\()/.test(member));
+}
+
+function filterMembers(declarations: Declarations, isKept: (member: string, className: string, body: string) => boolean): Declarations {
+  return mapTexts(declarations, (text) =>
+    text.replace(CLASS, (_whole, head: string, name: string, body: string) => {
+      const kept = body.split(MEMBER_START).filter((member) => isKept(member, name, body));
+      return `${head}${kept.join('')}}`;
+    }),
+  );
+}
+
+/** A class is sealed if it has private members. A program cannot imitate it, so every instance comes from the installed package. */
+function isSealed(body: string): boolean {
+  return body.search(PRIVATE_MEMBER) >= 0;
+}
+
+function nameOf(member: string): string | undefined {
+  return MEMBER_NAME.exec(member)?.[1];
+}
+
+function mapTexts(declarations: Declarations, change: (text: string) => string): Declarations {
+  return new Map([...declarations].map(([file, text]) => [file, change(text)]));
+}
+
+/** Returns two statements, which compile if the name was a type without parameters, and if it was a value. */
+function probesOf(name: string): Statement[] {
+  const [, exported] = name.split(' ');
   return [
-    { name, use: 'as input', text: `(x: ${released}.${type}): ${today}.${type} => x` },
-    { name, use: 'as output', text: `(x: ${today}.${type}): ${released}.${type} => x` },
-    { name, use: 'as value', text: `(x: typeof ${today}.${exported}): typeof ${released}.${exported} => x` },
+    { name, use: 'as input', text: `(x: Released.${exported}) => x` },
+    { name, use: 'as value', text: `(x: typeof Released.${exported}) => x` },
   ];
 }
 
-async function compile(folder: string, modules: number, statements: readonly Statement[]): Promise<Fault[]> {
-  const imports = Array.from({ length: modules }, (_, position) =>
-    [
-      `import type * as Released${position} from './released/module${position}.ts';`,
-      `import type * as Today${position} from './today/module${position}.ts';`,
-    ].join(' '),
+function statementsOf({ name, use }: Statement, probeError: CompilerError | undefined): Statement[] {
+  const [, exported] = name.split(' ');
+  const arity = Number(/requires (?:between )?(\d+)/.exec(probeError?.reason ?? '')?.[1] ?? 0);
+  if (probeError !== undefined && arity === 0) return [];
+  if (use === 'as value') return [{ name, use, text: `(x: typeof Today.${exported}): typeof Released.${exported} => x` }];
+  const type = arity === 0 ? exported : `${exported}<${Array.from({ length: arity }, () => 'any').join()}>`;
+  return [
+    { name, use: 'as input', text: `(x: Released.${type}): Today.${type} => x` },
+    { name, use: 'as output', text: `(x: Today.${type}): Released.${type} => x` },
+    { name, use: 'by member', text: `(x: keyof Released.${type}): keyof Today.${type} => x` },
+  ];
+}
+
+async function compile(folder: string, statements: readonly Statement[]): Promise<CompilerError[]> {
+  const entryPointOf = ({ name }: Statement): string => name.split(' ')[0] ?? '';
+  const entryPoints = [...new Set(statements.map(entryPointOf))];
+  const imports = entryPoints.map((entryPoint, position) => {
+    for (const side of ['released', 'today']) writeFileSync(join(folder, side, `${position}.ts`), `export * from '${entryPoint}';\n`);
+    return `import type * as Released${position} from './released/${position}.ts'; import type * as Today${position} from './today/${position}.ts';`;
+  });
+  const lines = statements.map(
+    (statement) => `(${statement.text.replaceAll(/\b(Released|Today)\./g, `$1${entryPoints.indexOf(entryPointOf(statement))}.`)});`,
   );
-  const lines = [...imports, ...statements.map(({ text }) => `(${text});`)];
-  writeFileSync(join(folder, 'compare.ts'), lines.join('\n'));
+  writeFileSync(join(folder, 'compare.ts'), [...imports, ...lines].join('\n'));
   const types = ['--types', 'node', '--typeRoots', join(ROOT, 'node_modules/@types')];
   const flags = ['--noEmit', '--strict', '--skipLibCheck', '--target', 'es2024', '--module', 'esnext', '--moduleResolution', 'bundler'];
   const compiler = join(ROOT, 'node_modules/typescript/bin/tsc');
   const args = [compiler, ...flags, '--ignoreConfig', '--allowImportingTsExtensions', ...types, 'compare.ts'];
-  const { stdout } = await run(process.execPath, args, { cwd: folder });
-  if (/^error /m.test(stdout)) throw new Error(stdout);
-  return [...stdout.matchAll(ERROR)].map(([, line, code = '', text = '']) => {
+  const { code, stdout, stderr } = await run(process.execPath, args, { cwd: folder });
+  const errors = [...stdout.matchAll(ERROR)];
+  // An error outside of the statements means that nothing was compared.
+  if (/^(?!compare\.ts\(| |$)/m.test(stdout) || (code !== 0 && errors.length === 0)) throw new Error(stdout + stderr);
+  return errors.map(([, line, text = '']) => {
     const statement = statements[Number(line) - 1 - imports.length];
     if (statement === undefined) throw new Error(text);
     const reason = text.split('\n').at(-1)?.trim() ?? '';
-    return { statement, code, reason: reason.replaceAll(/import\("[^"]*"\)\./g, '').slice(0, MAX_REASON) };
+    return { statement, reason: reason.replaceAll(/import\("[^"]*"\)\./g, '').slice(0, MAX_REASON_LENGTH) };
   });
 }
