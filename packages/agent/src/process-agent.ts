@@ -1,4 +1,5 @@
 import { type ApiDeps, createDnsHandler, DnsServer, type HttpApi, startGrpcApi, startHttpApi } from '@lictor/api';
+import { messageOf } from '@lictor/base';
 import {
   type Agent,
   type AgentMetrics,
@@ -153,7 +154,7 @@ async function startPools(config: RuntimeConfig, deps: PoolDeps): Promise<Gossip
   } catch (error) {
     if (!isDevServer) throw error;
     deps.logger.warn('gossip cannot start: this development server is by itself', {
-      error: error instanceof Error ? error.message : String(error),
+      error: messageOf(error),
     });
     return undefined;
   }

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { commandTable } from './commands/table.ts';
-import { type Command, messageOf } from './framework/command.ts';
+import { type Command, describeError } from './framework/command.ts';
 import { dispatch } from './framework/dispatch.ts';
 import { EXIT } from './framework/exit-codes.ts';
 import { type Io, type Output, print } from './framework/io.ts';
@@ -85,7 +85,7 @@ export async function runCommandLine(
     beforeRun(decision.command);
     return await decision.command.run(decision.args, io);
   } catch (error) {
-    io.stderr.write(`Error: ${messageOf(error)}\n`);
+    io.stderr.write(`Error: ${describeError(error)}\n`);
     if (io.env.LICTOR_DEBUG && error instanceof Error) io.stderr.write(`${error.stack}\n`);
     return EXIT.failure;
   }

@@ -1,6 +1,7 @@
 // Runs one pool under random faults per seed: `npm run storm -- [--seeds 200] [--from 1] [--serf] [--until-failure]`. Prints each failing
 // seed and then exits with 1.
 import { parseArgs } from 'node:util';
+import { messageOf } from '@lictor/base';
 import { SerfStorm } from '../src/testing/serf-storm.ts';
 import { Storm } from '../src/testing/storm.ts';
 
@@ -22,7 +23,7 @@ for (let seed = from; seed < from + seeds && !(values['until-failure'] && failed
     for (const [name, count] of Object.entries(result)) totals.set(name, (totals.get(name) ?? 0) + Number(count));
   } catch (error) {
     failed++;
-    process.stdout.write(`seed ${seed}: ${error instanceof Error ? error.message : String(error)}\n`);
+    process.stdout.write(`seed ${seed}: ${messageOf(error)}\n`);
   }
 }
 process.stdout.write(`${seeds} seeds, ${failed} failed: ${JSON.stringify(Object.fromEntries(totals))}\n`);

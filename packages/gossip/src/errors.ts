@@ -1,3 +1,5 @@
+import { messageOf } from '@lictor/base';
+
 export const GOSSIP_ERROR_CODES = [
   /** The bytes are not a message of this protocol, or exceed one of its limits. */
   'malformed',
@@ -29,7 +31,7 @@ export class GossipError extends Error {
   /** Returns a GossipError unchanged. Any other error came from the network and becomes `unreachable`. */
   static from(thrown: unknown): GossipError {
     if (thrown instanceof GossipError) return thrown;
-    return new GossipError('unreachable', thrown instanceof Error ? thrown.message : String(thrown), { cause: thrown });
+    return new GossipError('unreachable', messageOf(thrown), { cause: thrown });
   }
 }
 

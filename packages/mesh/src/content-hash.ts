@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { isObject } from '@lictor/base';
 
 /** A hash of a value that does not depend on the order of keys. It is a safe integer, so JSON represents it exactly. */
 export function contentHash(value: unknown): number {
@@ -9,7 +10,7 @@ export function contentHash(value: unknown): number {
 /** Serialises to JSON with sorted keys. */
 export function stableStringify(value: unknown): string {
   return JSON.stringify(value, (_key, member: unknown) => {
-    if (typeof member !== 'object' || member === null || Array.isArray(member)) return member;
+    if (!isObject(member)) return member;
     const sorted = Object.create(null) as Record<string, unknown>;
     for (const key of Object.keys(member).toSorted()) sorted[key] = (member as Record<string, unknown>)[key];
     return sorted;

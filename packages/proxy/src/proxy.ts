@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { isSameName, type ProxySnapshot, type ProxySnapshotRequest } from '@lictor/protocol';
 import {
   configFromRegistration,
@@ -76,7 +77,7 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
       for (const problem of problems) if (!warned.has(problem)) deps.logger.warn(problem, { service_id: registration.id });
       warned = new Set(problems);
     } catch (error) {
-      deps.logger.error(error instanceof Error ? error.message : String(error), { service_id: registration.id });
+      deps.logger.error(messageOf(error), { service_id: registration.id });
     }
   };
   const onSnapshot = (snapshot: ProxySnapshot): void => {
@@ -157,7 +158,7 @@ async function reportReady(proxyId: string, deps: ProxyDeps): Promise<void> {
   try {
     await deps.controlPlane.reportReady(proxyId);
   } catch (error) {
-    deps.logger.debug('readiness not reported', { error: error instanceof Error ? error.message : String(error) });
+    deps.logger.debug('readiness not reported', { error: messageOf(error) });
   }
 }
 

@@ -1,3 +1,4 @@
+import { toError } from '@lictor/base';
 import type { ProxySnapshot, Timer } from '@lictor/protocol';
 import { diffConfig } from './config/diff.ts';
 import type { ProxyConfig } from './config/types.ts';
@@ -134,7 +135,7 @@ export class ServiceProxy {
   }
 
   #listenFailed(error: unknown): void {
-    const failure = error instanceof Error ? error : new Error(String(error));
+    const failure = toError(error);
     this.context.deps.logger.error('failed to start public listener', { error: failure.message });
     if (!this.context.isReady) this.#events.onFatal(failure);
   }

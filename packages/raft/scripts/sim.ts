@@ -1,6 +1,7 @@
 // Simulates one cluster of cores per seed: `npm run sim -- [--seeds 500] [--from 1] [--until-failure]`. Prints each failing seed and then
 // exits with 1.
 import { parseArgs } from 'node:util';
+import { messageOf } from '@lictor/base';
 import { Simulation } from '../src/testing/simulation.ts';
 
 const { values } = parseArgs({
@@ -20,7 +21,7 @@ for (let seed = from; seed < from + seeds && !(values['until-failure'] && failed
     for (const name of Object.keys(totals) as (keyof typeof totals)[]) totals[name] += result[name];
   } catch (error) {
     failed++;
-    process.stdout.write(`seed ${seed}: ${error instanceof Error ? error.message : String(error)}\n`);
+    process.stdout.write(`seed ${seed}: ${messageOf(error)}\n`);
   }
 }
 process.stdout.write(`${seeds} seeds, ${failed} failed: ${JSON.stringify(totals)}\n`);

@@ -1,6 +1,7 @@
 // Runs three whole servers under random faults, once per seed: `npm run storm -- [--seeds 100] [--from 1] [--until-failure]`. Prints each
 // failing seed and then exits with 1.
 import { parseArgs } from 'node:util';
+import { messageOf } from '@lictor/base';
 import { Storm, type StormResult } from '../src/driver/testing/storm.ts';
 
 const { values } = parseArgs({
@@ -21,7 +22,7 @@ for (let seed = from; seed < from + seeds && !(values['until-failure'] && failed
   } catch (error) {
     failed++;
     const cause = error instanceof Error && error.cause instanceof Error ? ` (${error.cause.message})` : '';
-    process.stdout.write(`seed ${seed}: ${error instanceof Error ? error.message : String(error)}${cause}\n`);
+    process.stdout.write(`seed ${seed}: ${messageOf(error)}${cause}\n`);
   }
 }
 process.stdout.write(`${seeds} seeds, ${failed} failed: ${JSON.stringify(totals)}\n`);

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { messageOf } from '@lictor/base';
 import { decodeText, TextEncodingError } from '@lictor/protocol';
 import { parseAddress } from './address.ts';
 import { type ClientConfig, createClient, type LictorClient } from './client.ts';
@@ -58,7 +59,7 @@ function readAddress(text: string): string {
     if (text !== '') parseAddress(text);
     return text;
   } catch (error) {
-    throw new ConfigurationError(`CONSUL_HTTP_ADDR: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+    throw new ConfigurationError(`CONSUL_HTTP_ADDR: ${messageOf(error)}`, { cause: error });
   }
 }
 

@@ -1,5 +1,6 @@
+import { messageOf } from '@lictor/base';
+import { malformedAnswerText } from '@lictor/base/system';
 import { describeHandshakeError } from '@lictor/pki/tls';
-import { malformedAnswerText } from '@lictor/protocol/system';
 import type { Address } from './address.ts';
 import type { TransportError } from './errors.ts';
 
@@ -46,6 +47,6 @@ function reason(error: unknown, kind: TransportError['kind'], dialled: Dialled):
       // Node reports a response that ended before its first byte as "socket hang up".
       return error instanceof Error && error.message === 'socket hang up' ? 'EOF' : 'read: connection reset by peer';
     default:
-      return malformedAnswerText(error) ?? describeHandshakeError(error) ?? (error instanceof Error ? error.message : String(error));
+      return malformedAnswerText(error) ?? describeHandshakeError(error) ?? messageOf(error);
   }
 }

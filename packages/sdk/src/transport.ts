@@ -1,7 +1,8 @@
 import { type AgentOptions, type ClientRequest, Agent as HttpAgent, type IncomingMessage, request as httpRequest } from 'node:http';
 import type { Socket } from 'node:net';
 import { pipeline, Readable } from 'node:stream';
-import { forwardThrough, tunnelThrough, webProxyFor } from '@lictor/protocol/system';
+import { messageOf } from '@lictor/base';
+import { forwardThrough, tunnelThrough, webProxyFor } from '@lictor/base/system';
 import type { Address } from './address.ts';
 import { ConfigurationError, TransportError } from './errors.ts';
 import { goTransportMessage } from './go-errors.ts';
@@ -77,7 +78,7 @@ function proxyOf({ origin, socketPath }: Address): URL | undefined {
   try {
     return socketPath === undefined ? webProxyFor(new URL(origin)) : undefined;
   } catch (error) {
-    throw new ConfigurationError(error instanceof Error ? error.message : String(error), { cause: error });
+    throw new ConfigurationError(messageOf(error), { cause: error });
   }
 }
 

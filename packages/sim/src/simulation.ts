@@ -1,3 +1,4 @@
+import { toError } from '@lictor/base';
 import type { Random } from '@lictor/protocol';
 import { seededRandom } from '@lictor/protocol/testing';
 import { Caller, type PendingCall } from './clients/caller.ts';
@@ -141,7 +142,7 @@ export class Simulation {
       }).run();
       return this.#result();
     } catch (thrown) {
-      const cause = thrown instanceof Error ? thrown : new Error(String(thrown));
+      const cause = toError(thrown);
       throw new FailedSimulation(this.#seed, cause, scheduler.trace.last(EVENTS_SHOWN));
     } finally {
       process.off('unhandledRejection', onRejection);

@@ -21,3 +21,4 @@ export * from './relay/refusal.ts';
 export * from './relay/relay.ts';
 export * from './relay/shared-read.ts';
 export * from './relay/socket-end.ts';
+export { messageOf } from '@lictor/base';

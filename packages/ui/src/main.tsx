@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import type { UiSettings } from '@lictor/protocol';
 import { render } from 'preact';
 import { useErrorBoundary, useLayoutEffect, useRef } from 'preact/hooks';
@@ -10,7 +11,6 @@ import { Page } from './components/page.tsx';
 import { Notice } from './components/values.tsx';
 import { pageFor } from './routes.tsx';
 import { Sidebar } from './sidebar.tsx';
-import { messageOf } from './text/format.ts';
 import { AuditBanner } from './views/intentions/audit.tsx';
 
 function App() {

@@ -1,4 +1,5 @@
-import { type ProxySnapshot, runToEnd, type ServiceKind, type Steps } from '@lictor/protocol';
+import { runToEnd, type Steps } from '@lictor/base';
+import type { ProxySnapshot, ServiceKind } from '@lictor/protocol';
 import { applyExtensions } from './extensions/apply.ts';
 import type { EnvoyEnvironment } from './extensions/context.ts';
 import { addTrafficLoggers, type TrafficLog } from './observed-traffic/loggers.ts';

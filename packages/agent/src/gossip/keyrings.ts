@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { messageOf } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
 import { writeFileAtomic } from '@lictor/config/internal';
 import type { GossipPool } from '@lictor/gossip';
@@ -97,7 +98,7 @@ function isMissing(thrown: unknown): boolean {
 }
 
 function unreadable(path: string, why: unknown): LictorError {
-  return new LictorError('internal', `the keyring ${path} cannot be used: ${why instanceof Error ? why.message : String(why)}`);
+  return new LictorError('internal', `the keyring ${path} cannot be used: ${messageOf(why)}`);
 }
 
 /** Lets the keyring endpoints change the keys of this server's pools. */

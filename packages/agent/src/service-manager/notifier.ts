@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import type { Logger } from '@lictor/protocol';
 import { createNotifySocket, type NotifySocket } from './socket.ts';
 
@@ -31,7 +32,7 @@ export function notifyThrough(
   let state: 'starting' | 'running' | 'stopping' = 'starting';
   const send = (message: string): void => {
     socket.send(message).catch((error: unknown) => {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       logger.warn('the service manager could not be told the state of the agent', { message: message.split('\n', 1)[0], error: reason });
     });
   };

@@ -1,6 +1,7 @@
 import { execFile } from 'node:child_process';
 import { endianness } from 'node:os';
 import { promisify } from 'node:util';
+import { messageOf } from '@lictor/base';
 
 /** The datagram socket that a service manager names in NOTIFY_SOCKET. */
 export interface NotifySocket {
@@ -50,7 +51,7 @@ export function createNotifySocket(
         left = [way];
         return;
       } catch (error) {
-        reasons.push(error instanceof Error ? error.message : String(error));
+        reasons.push(messageOf(error));
       }
     }
     throw new Error(reasons.join('; '));

@@ -1,3 +1,4 @@
+import type { Steps } from '@lictor/base';
 import type {
   IssuedCert,
   LictorError,
@@ -9,7 +10,6 @@ import type {
   RpcRequest,
   RpcValue,
   Secret,
-  Steps,
 } from '@lictor/protocol';
 
 /**

@@ -1,4 +1,5 @@
-import type { Clock, Steps } from '@lictor/protocol';
+import type { Steps } from '@lictor/base';
+import type { Clock } from '@lictor/protocol';
 
 const SLICE_MS = 4;
 

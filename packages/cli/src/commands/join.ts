@@ -1,4 +1,4 @@
-import { CommandFailure, defineApiCommand, messageOf } from '../framework/command.ts';
+import { CommandFailure, defineApiCommand, describeError } from '../framework/command.ts';
 import { EXIT } from '../framework/exit-codes.ts';
 import { booleanFlag } from '../framework/flag-types.ts';
 import { partitionFlag } from '../framework/http-flags.ts';
@@ -21,7 +21,7 @@ Usage: {program} join [options] ADDRESS...
         await agent.join(address, flags.wan);
         joined++;
       } catch (error) {
-        printError(io, `Error joining address '${address}': ${messageOf(error)}`);
+        printError(io, `Error joining address '${address}': ${describeError(error)}`);
       }
     }
     if (joined === 0) throw new CommandFailure('Failed to join any nodes.');

@@ -3,7 +3,7 @@ import { doneWithin } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
 import { type LictorClient, Lock, LockError, Semaphore } from '@lictor/sdk';
 import { type ChildOptions, type RunningChild, startChild } from '../framework/child-process.ts';
-import { CommandFailure, defineApiCommand, withErrorPrefix, messageOf } from '../framework/command.ts';
+import { CommandFailure, defineApiCommand, withErrorPrefix, describeError } from '../framework/command.ts';
 import { EXIT } from '../framework/exit-codes.ts';
 import { booleanFlag, durationFlag, integerFlag, stringFlag } from '../framework/flag-types.ts';
 import type { FlagValues } from '../framework/flags.ts';
@@ -123,7 +123,7 @@ async function runHolding(
     child = await startChild(program, io, options);
     forgetHangups();
   } catch (error) {
-    printError(io, `Error starting handler: ${messageOf(error)}`);
+    printError(io, `Error starting handler: ${describeError(error)}`);
     say('Child terminated, releasing lock');
     return true;
   }
@@ -160,7 +160,7 @@ async function cleanUp(locking: Locking, say: (text: string) => void): Promise<v
     say('Cleanup succeeded');
   } catch (error) {
     if (error instanceof LockError && error.code === 'in-use') say('Cleanup aborted, lock in use');
-    else throw new CommandFailure(`Lock cleanup failed: ${messageOf(error)}`);
+    else throw new CommandFailure(`Lock cleanup failed: ${describeError(error)}`);
   }
 }
 

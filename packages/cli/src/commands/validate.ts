@@ -1,6 +1,6 @@
 import { loadConfig, NOTHING_REQUESTED, type RuntimeConfig } from '@lictor/config';
 import type { InputPlace } from '@lictor/protocol';
-import { CommandFailure, defineCommand, messageOf } from '../framework/command.ts';
+import { CommandFailure, defineCommand, describeError } from '../framework/command.ts';
 import { EXIT } from '../framework/exit-codes.ts';
 import { booleanFlag, stringFlag } from '../framework/flag-types.ts';
 import { print, printError } from '../framework/io.ts';
@@ -52,7 +52,7 @@ function findWatchProblems({ watches }: RuntimeConfig, placeOf: (block: object) 
       return [];
     } catch (error) {
       const { file = '', line = '' } = placeOf(watch) ?? {};
-      return [`watches[${position}] of ${file}:${line} cannot run: ${messageOf(error)}`];
+      return [`watches[${position}] of ${file}:${line} cannot run: ${describeError(error)}`];
     }
   });
 }

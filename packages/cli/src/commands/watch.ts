@@ -1,7 +1,7 @@
 import { type Answer, parseBool, stringifyJson } from '@lictor/sdk';
 import { systemClock } from '@lictor/protocol/system';
 import { startChild } from '../framework/child-process.ts';
-import { CommandFailure, defineApiCommand, withErrorPrefix, messageOf } from '../framework/command.ts';
+import { CommandFailure, defineApiCommand, withErrorPrefix, describeError } from '../framework/command.ts';
 import { EXIT } from '../framework/exit-codes.ts';
 import { booleanFlag, listFlag, stringFlag } from '../framework/flag-types.ts';
 import { consistencyOf, serverFlags } from '../framework/http-flags.ts';
@@ -48,7 +48,7 @@ Usage: {program} watch [options] -type=TYPE [PROGRAM...]
     await withErrorPrefix('Error querying Consul agent', () => client().status.leader());
     const handle = args.length === 0 ? printOnce(io) : runHandler(args, flags.shell, io);
     const onError = (error: unknown, retryMs: number): void =>
-      printError(io, `Watch errored: ${messageOf(error)}, retry in ${retryMs / 1000}s`);
+      printError(io, `Watch errored: ${describeError(error)}, retry in ${retryMs / 1000}s`);
     const options = { type, query: consistencyOf(flags), signal: io.signal, clock: systemClock, onError };
     for await (const answer of watchChanges(query, options)) {
       const exitCode = await handle(answer);
@@ -77,7 +77,7 @@ function runHandler(words: readonly string[], shell: boolean, io: Io): Handler {
       if (failure === undefined) return undefined;
       printError(io, `Error executing handler: ${failure}`);
     } catch (error) {
-      printError(io, `Error starting handler: ${messageOf(error)}`);
+      printError(io, `Error starting handler: ${describeError(error)}`);
     }
     return EXIT.failure;
   };

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { messageOf } from '@lictor/base';
 import { completionScript, type Shell } from './scripts.ts';
 
 /** The start files of each shell; the first existing one is used. */
@@ -52,7 +53,7 @@ async function forEachShell(target: InstallTarget, action: (shell: Shell, file: 
   if (files.length === 0) throw new Error('did not find any shells to install');
   const failures: string[] = [];
   for (const [shell, file] of files) {
-    await action(shell, file).catch((error: unknown) => failures.push(error instanceof Error ? error.message : String(error)));
+    await action(shell, file).catch((error: unknown) => failures.push(messageOf(error)));
   }
   if (failures.length > 0) throw new Error(failures.join('\n'));
   return files.map(([, file]) => file);

@@ -145,7 +145,7 @@ export async function withErrorPrefix<T>(context: string, action: () => Promise<
     return await action();
   } catch (error) {
     if (error instanceof SetupFailure || error instanceof InputError) throw error;
-    throw new CommandFailure(`${context}: ${messageOf(error)}`, exitCode, { cause: error });
+    throw new CommandFailure(`${context}: ${describeError(error)}`, exitCode, { cause: error });
   }
 }
 
@@ -156,12 +156,12 @@ function setUpClient(values: ClientFlagValues, io: Io): LictorClient {
   try {
     return createHttpClient(values, io);
   } catch (error) {
-    throw new SetupFailure(`Error connecting to Consul agent: ${messageOf(error)}`, EXIT.failure, { cause: error });
+    throw new SetupFailure(`Error connecting to Consul agent: ${describeError(error)}`, EXIT.failure, { cause: error });
   }
 }
 
 /** The message of an error. Errors of the file system have Go's form: `open /backup/x: no such file or directory`. */
-export function messageOf(error: unknown): string {
+export function describeError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (error instanceof ApiError) return describeApiError(error);
   const { syscall, path } = error as NodeJS.ErrnoException;

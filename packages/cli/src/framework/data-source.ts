@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { messageOf } from '@lictor/base';
 import { decodeInputText, InputError } from '@lictor/protocol';
 import type { Io } from './io.ts';
 
@@ -58,7 +59,7 @@ function fileErrorReason(error: unknown): string {
     EEXIST: 'file exists',
   };
   const known = typeof code === 'string' && Object.hasOwn(texts, code) ? texts[code] : undefined;
-  return known ?? (error instanceof Error ? error.message : String(error));
+  return known ?? messageOf(error);
 }
 
 async function readAll(stream: AsyncIterable<Uint8Array>): Promise<Uint8Array> {

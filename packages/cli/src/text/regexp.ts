@@ -1,3 +1,5 @@
+import { messageOf } from '@lictor/base';
+
 /**
  * Compiles an operator's pattern in the syntax of Go's regular expressions, which agents use. The result tells whether a text contains a
  * match. The regular expression engine is loaded on first use.
@@ -9,6 +11,6 @@ export async function compileRegExp(pattern: string, fail: (reason: string) => E
     const regex = compileRegex(pattern);
     return (text) => regex.matchesPart(text);
   } catch (error) {
-    throw fail(error instanceof Error ? error.message : String(error));
+    throw fail(messageOf(error));
   }
 }

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import type { Clock, Random, Timer } from '@lictor/protocol';
 import { type SyncEffects, SyncSchedule } from './schedule.ts';
 import { isDenied, syncChanges, syncFull, type SyncDeps } from './sync.ts';
@@ -120,7 +121,7 @@ export class Syncer {
     } catch (error) {
       if (signal.aborted) return;
       if (isDenied(error)) this.#retryDenied();
-      logger.error('failed to sync remote state', { error: error instanceof Error ? error.message : String(error) });
+      logger.error('failed to sync remote state', { error: messageOf(error) });
       this.#apply(this.#schedule.failed(clock.monotonic(), error));
       this.#release();
     }

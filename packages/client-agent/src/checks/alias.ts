@@ -1,4 +1,5 @@
 import type { CheckUpdateStatus } from '@lictor/api';
+import { messageOf } from '@lictor/base';
 import {
   type Clock,
   type HealthCheck,
@@ -151,7 +152,7 @@ export class RemoteAliasCheck implements CheckRunner {
         if (signal.aborted) return;
         failures += 1;
         if (failures > 1) {
-          this.#publish('critical', `Failure checking aliased node or service: ${error instanceof Error ? error.message : String(error)}`);
+          this.#publish('critical', `Failure checking aliased node or service: ${messageOf(error)}`);
         }
         const backoffMs = Math.min(MAX_BACKOFF_MS, 1000 * 2 ** Math.max(0, failures - FAILURES_BEFORE_BACKOFF));
         await sleep(this.#deps.clock, backoffMs, signal);

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
 import { checkType } from '@lictor/mesh';
 import { type CheckDefinition, type Clock, LictorError, type Logger, type Random, type Secret, type ServerRpc } from '@lictor/protocol';
@@ -69,7 +70,7 @@ function requireEngine(): void {
   try {
     parseEngineAddress(engineHost());
   } catch (thrown) {
-    throw new LictorError('rejected', thrown instanceof Error ? thrown.message : String(thrown), { cause: thrown });
+    throw new LictorError('rejected', messageOf(thrown), { cause: thrown });
   }
 }
 

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import type { Clock, Logger, Random, Timer } from '@lictor/protocol';
 import type { CheckRunner, Probe, Publish } from './runner.ts';
 import { type ThresholdOptions, Thresholds } from './thresholds.ts';
@@ -81,7 +82,7 @@ export class PeriodicCheck implements CheckRunner {
     const { checkId, probe, publish, logger } = this.#options;
     const result = await probe(signal).catch((error: unknown) => ({
       status: 'critical' as const,
-      output: error instanceof Error ? error.message : String(error),
+      output: messageOf(error),
     }));
     if (this.#isStopped) return;
     const status = this.#thresholds.next(result.status);

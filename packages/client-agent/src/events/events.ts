@@ -1,4 +1,5 @@
 import type { AgentPool, PoolEvent, UserEvent, UserEvents } from '@lictor/api';
+import { messageOf } from '@lictor/base';
 import { compileRegex, type Regex } from '@lictor/mesh';
 import { indexOfEvents } from '@lictor/mesh/internal';
 import {
@@ -147,6 +148,6 @@ function compileFilter(name: string, pattern: string): Regex | undefined {
   try {
     return compileRegex(pattern);
   } catch (error) {
-    throw new LictorError('rejected', `Invalid ${name} filter: ${error instanceof Error ? error.message : String(error)}`);
+    throw new LictorError('rejected', `Invalid ${name} filter: ${messageOf(error)}`);
   }
 }

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CheckUpdateStatus } from '@lictor/api';
+import { messageOf } from '@lictor/base';
 import { type CheckDefinition, type HealthCheck, LictorError, type Logger, type NodeService } from '@lictor/protocol';
 import { DurableFiles } from './durable-files.ts';
 
@@ -111,7 +112,7 @@ export function createFileStore(dataDir: string, logger: Logger): LocalStore {
     saveExposedPorts: (ports) => write(exposedPortsFile, { ports: Object.fromEntries(ports) }),
     settled: () =>
       files.settled().catch((error: unknown) => {
-        const reason = error instanceof Error ? error.message : String(error);
+        const reason = messageOf(error);
         throw new LictorError('internal', `failed to persist registration: ${reason}`, { cause: error });
       }),
   };
@@ -139,7 +140,7 @@ function readRow<T>(file: string, isValid: (value: unknown) => value is T, logge
     logger.error('a damaged file was renamed; its content is ignored', {
       file,
       kept_as: aside,
-      error: error instanceof Error ? error.message : String(error),
+      error: messageOf(error),
     });
     return undefined;
   }

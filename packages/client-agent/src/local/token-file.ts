@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
+import { isObject } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
 import { LictorError, type Logger, Secret } from '@lictor/protocol';
 import { AgentTokenStore, type StoredTokens } from '../acl/index.ts';
@@ -45,7 +46,7 @@ function maybeParse(text: string): StoredTokens | undefined {
   } catch {
     return undefined;
   }
-  if (typeof json !== 'object' || json === null || Array.isArray(json)) return undefined;
+  if (!isObject(json)) return undefined;
   const fields: Record<string, unknown> = { ...json };
   // Before Consul 1.11 the recovery token had another name.
   fields['agent_recovery'] ??= fields['agent_master'];

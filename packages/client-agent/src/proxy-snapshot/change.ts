@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Steps } from '@lictor/protocol';
+import type { Steps } from '@lictor/base';
 
 /** `next`, in which every member that equals the one of `before` is that same object; `before` itself when all are. */
 export function* reuseUnchanged<T extends object>(before: T | undefined, next: T): Steps<T> {

@@ -1,3 +1,4 @@
+import { runToEnd } from '@lictor/base';
 import { isHttpLike, meshGatewayUri } from '@lictor/mesh';
 import {
   type ExportedService,
@@ -7,7 +8,6 @@ import {
   parseDuration,
   parseHostPort,
   type PeeringRoutes,
-  runToEnd,
   upstreamId,
   type UpstreamSnapshot,
 } from '@lictor/protocol';

@@ -1,4 +1,5 @@
 import type { AgentCache, ProxySnapshots, SnapshotOptions } from '@lictor/api';
+import { runToEnd, type Steps } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
 import { mergeServiceConfig } from '@lictor/mesh';
 import { catalogProxyOf, representedBy } from '@lictor/mesh/internal';
@@ -7,12 +8,10 @@ import {
   type ExposePath,
   LictorError,
   type Logger,
-  nodeService,
   type NodeService,
+  nodeService,
   type ProxySnapshot,
   type ProxySnapshotRequest,
-  runToEnd,
-  type Steps,
   WILDCARD,
 } from '@lictor/protocol';
 import { watchReads } from '../cache/index.ts';

@@ -1,3 +1,4 @@
+import type { Steps } from '@lictor/base';
 import { CLIENT_CERT_HEADER, compileChain, wantsGateway } from '@lictor/mesh';
 import { translateCheckedInstances } from '@lictor/mesh/internal';
 import {
@@ -7,7 +8,6 @@ import {
   type ImportedService,
   type MeshEndpoint,
   type PreparedQueryResult,
-  type Steps,
   upstreamId,
   type UpstreamName,
   type UpstreamSnapshot,

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
 import type { Clock } from '@lictor/protocol';
 import type { LossListener } from './line-queue.ts';
@@ -25,8 +26,4 @@ export function createLogHub(config: Pick<RuntimeConfig, 'log'>, clock: Clock): 
     writers.push(new RotatingLogFile({ path, rotateBytes, rotateDurationMs, maxFiles, clock, listener, onRotationFailed }));
   }
   return hub;
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { messageOf } from '@lictor/base';
 import { ConfigError } from '../config-error.ts';
 import { expandTemplate, type InterfaceAddress, type ListInterfaces, NoDefaultRouteError } from '../sockaddr/index.ts';
 
@@ -56,7 +57,7 @@ export class AddressExpander {
     try {
       return expandTemplate(written, this.interfaces);
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       const problem = new ConfigError(`${key}: error parsing ${JSON.stringify(written)}: ${reason}`, { key });
       if (error instanceof Error && error.cause instanceof NoDefaultRouteError) return this.reportMachineProblem(problem);
       throw problem;

@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import type { HttpAnswer } from '../replay/exchange.ts';
 import type { Bindings } from './bindings.ts';
 import { normalise, normaliseText } from './normalise.ts';
@@ -63,7 +64,7 @@ function compareValues(ours: unknown, theirs: unknown, path: string): Difference
     if (ours.length === theirs.length) return members;
     return [{ path: `${path}.length`, ours: `${ours.length} ${show(ours)}`, theirs: `${theirs.length} ${show(theirs)}` }];
   }
-  if (isRecord(ours) && isRecord(theirs)) {
+  if (isObject(ours) && isObject(theirs)) {
     const keys = [...new Set([...Object.keys(ours), ...Object.keys(theirs)])];
     return keys.flatMap((key) => {
       if (!Object.hasOwn(ours, key)) return [{ path: `${path}.${key}`, ours: 'none', theirs: show(theirs[key]) }];
@@ -80,10 +81,6 @@ function parse(body: Buffer): { readonly value: unknown } | undefined {
   } catch {
     return undefined;
   }
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function show(value: unknown): string {

@@ -1,3 +1,5 @@
+import { isObject } from '@lictor/base';
+
 /** Fields whose values are compared. All other values are random or depend on time or on the build. */
 const MEANINGFUL = new Set([
   'Action',
@@ -19,7 +21,7 @@ const CUT = /^\.\.\. \d+ more$/;
 /** Returns differences in field names, types and compared values, each with its path. */
 export function compareJson(expected: unknown, actual: unknown, path = '$'): string[] {
   if (Array.isArray(expected)) return Array.isArray(actual) ? compareLists(expected, actual, path) : [typeDiffers(expected, actual, path)];
-  if (isRecord(expected)) return isRecord(actual) ? compareRecords(expected, actual, path) : [typeDiffers(expected, actual, path)];
+  if (isObject(expected)) return isObject(actual) ? compareRecords(expected, actual, path) : [typeDiffers(expected, actual, path)];
   if (kindOf(expected) !== kindOf(actual)) return [typeDiffers(expected, actual, path)];
   const field = path.slice(path.lastIndexOf('.') + 1);
   const isCompared = typeof expected === 'boolean' || (MEANINGFUL.has(field) && typeof expected === 'string') || field === 'Precedence';
@@ -38,7 +40,7 @@ function compareLists(expected: readonly unknown[], actual: readonly unknown[], 
 
 /** Sorts a list by the names of its items, because Consul returns some lists in the random order of a map. */
 function sorted(list: readonly unknown[]): readonly unknown[] {
-  const allHave = (field: string): boolean => list.every((item) => isRecord(item) && Object.hasOwn(item, field));
+  const allHave = (field: string): boolean => list.every((item) => isObject(item) && Object.hasOwn(item, field));
   // Tokens are listed by their random ids.
   const name = allHave('AccessorID') ? 'Description' : ['CheckID', 'Active'].find(allHave);
   if (name === undefined) return list;
@@ -46,7 +48,7 @@ function sorted(list: readonly unknown[]): readonly unknown[] {
 }
 
 function keyOf(item: unknown, field: string): string {
-  return isRecord(item) ? String(item[field]) : '';
+  return isObject(item) ? String(item[field]) : '';
 }
 
 /** Replaces indexes, ids and ports in texts, which differ from run to run. */
@@ -85,8 +87,4 @@ function typeDiffers(expected: unknown, actual: unknown, path: string): string {
 function kindOf(value: unknown): string {
   if (value === null) return 'null';
   return Array.isArray(value) ? 'list' : typeof value;
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

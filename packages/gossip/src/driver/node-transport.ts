@@ -2,6 +2,7 @@ import { createSocket, type Socket as DatagramSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { setMaxListeners } from 'node:events';
 import { createServer, isIP, type Server } from 'node:net';
+import { messageOf } from '@lictor/base';
 import { GossipError } from '../errors.ts';
 import type { Address } from '../swim/index.ts';
 import { formatAddress, parseAddress, plainIp } from './address.ts';
@@ -58,7 +59,7 @@ export class NodeTransport implements Transport {
       } catch (error) {
         await this.#close();
         if (tries > 1) continue;
-        const reason = error instanceof Error ? error.message : String(error);
+        const reason = messageOf(error);
         throw new GossipError('unreachable', `gossip cannot listen on ${formatAddress(host, port)}: ${reason}`, { cause: error });
       }
     }

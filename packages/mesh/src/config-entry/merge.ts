@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import {
   type ConnectProxyConfig,
   decode,
@@ -114,7 +115,7 @@ function mergeMaps(own: Readonly<Record<string, unknown>> | null, below: Readonl
 }
 
 function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return isObject(value);
 }
 
 /** Whether a value is a zero value of Go, which does not override central configuration. */

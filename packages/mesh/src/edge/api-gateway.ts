@@ -1,3 +1,4 @@
+import { runToEnd } from '@lictor/base';
 import {
   type ConfigEntry,
   type EdgeCertificate,
@@ -5,7 +6,6 @@ import {
   type EdgeListener,
   type EdgeVirtualHost,
   isSameName,
-  runToEnd,
 } from '@lictor/protocol';
 import type { ApiGateway } from '../config-entry/kinds/api-gateway.ts';
 import { bindRoutes, type BoundGateway, type BoundListener, isConflicted, routesAt } from './binding.ts';

@@ -1,4 +1,5 @@
-import { type ConfigEntry, foldName, mapInSteps, type Steps } from '@lictor/protocol';
+import { mapInSteps, type Steps } from '@lictor/base';
+import { type ConfigEntry, foldName } from '@lictor/protocol';
 import type { ApiGateway } from '../config-entry/kinds/api-gateway.ts';
 import type { ResourceReference } from '../config-entry/kinds/resource-reference.ts';
 import type { ConfigEntryLookup } from '../discovery-chain/index.ts';

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { type EdgeFilters, type EdgeRule, formatDuration, HTTP_TOKEN, type RouteMatch, type RouteValueMatch } from '@lictor/protocol';
 import type { HttpRoute } from '../config-entry/kinds/http-route.ts';
 import { compileRouteMatch } from '../discovery-chain/index.ts';
@@ -98,7 +99,7 @@ function findMatchProblem(match: Match): string | undefined {
     compileRouteMatch(routeMatchOf(match));
     return undefined;
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return messageOf(error);
   }
 }
 

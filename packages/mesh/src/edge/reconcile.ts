@@ -1,4 +1,5 @@
-import { type ConfigEntry, mapInSteps, type Steps } from '@lictor/protocol';
+import { mapInSteps, type Steps } from '@lictor/base';
+import type { ConfigEntry } from '@lictor/protocol';
 import type { ResourceReference } from '../config-entry/kinds/resource-reference.ts';
 import { bindRoutes, type BoundGateway } from './binding.ts';
 import type { Condition } from './conditions.ts';

@@ -1,4 +1,5 @@
-import { type ConfigEntry, mapInSteps, type Steps } from '@lictor/protocol';
+import { mapInSteps, type Steps } from '@lictor/base';
+import type { ConfigEntry } from '@lictor/protocol';
 import { isHttpLike } from '../config-entry/kinds/meta.ts';
 import type { ResourceReference } from '../config-entry/kinds/resource-reference.ts';
 import type { TcpRoute } from '../config-entry/kinds/tcp-route.ts';

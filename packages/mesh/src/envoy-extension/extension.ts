@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import type { ConfigEntry } from '@lictor/protocol';
 import { DecodeError, decode, type Infer } from '@lictor/protocol/schema';
 import { envoyExtensions } from '../config-entry/kinds/common.ts';
@@ -49,6 +50,6 @@ function problemOf(place: string, check: () => unknown): string[] {
     check();
     return [];
   } catch (error) {
-    return [`invalid EnvoyExtensions${place}: ${(error as Error).message}`];
+    return [`invalid EnvoyExtensions${place}: ${messageOf(error)}`];
   }
 }

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { compileRegex } from '../regex.ts';
 import type { Expression, MatchExpression, MatchOperator } from './ast.ts';
 import { coerce, type Primitive } from './coerce.ts';
@@ -128,7 +129,7 @@ function compilePattern(raw: string): Test {
     const regex = compileRegex(raw);
     return (value) => regex.matchesPart(typeof value === 'string' ? value : '');
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     throw new FilterError(`Failed to compile regular expression ${JSON.stringify(raw)}: ${reason}`);
   }
 }

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { BUILTINS } from './builtins.ts';
 import { type Operand, parseTemplate, type Pipeline, type Statement } from './parse.ts';
 import { isList, isObject, isTrue, printValue, type TemplateFunction, type TemplateFunctions, type Value } from './values.ts';
@@ -142,7 +143,7 @@ class Execution {
     try {
       return called.call(...args);
     } catch (error) {
-      throw new Error(`error calling ${name}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+      throw new Error(`error calling ${name}: ${messageOf(error)}`, { cause: error });
     }
   }
 }

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { type AuditScope, decode, foldName, type Intention, intentionJwtRequirement, WILDCARD } from '@lictor/protocol';
 import type { CanonicalRequest } from '../canonical-request/index.ts';
 import { asAudited, isAudited, type TokenGuard, tokenGuardsOf, waiveDenial } from './audit.ts';
@@ -139,8 +140,4 @@ function decideL4(intention: Intention, rule: Pick<Decision, 'source' | 'destina
 function findPermission(intention: Intention, request: CanonicalRequest): number {
   const matchers = (intention.Permissions ?? []).map(permissionMatcher);
   return matchers.findIndex((matcher) => matcher.matches(request));
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

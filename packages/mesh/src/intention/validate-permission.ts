@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import type { IntentionSourceFields } from './entry-schema.ts';
 import { quote, rejected } from '../problems.ts';
 import { compileRegex } from '../regex.ts';
@@ -58,6 +59,6 @@ function validateRegex(pattern: string, where: string): void {
   try {
     compileRegex(pattern);
   } catch (error) {
-    throw rejected(`${where} is not a valid regular expression: ${error instanceof Error ? error.message : String(error)}`);
+    throw rejected(`${where} is not a valid regular expression: ${messageOf(error)}`);
   }
 }

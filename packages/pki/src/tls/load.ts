@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { Secret } from '@lictor/protocol';
 import { loadCas } from './authorities.ts';
 import { TlsFileError } from './error.ts';
@@ -31,7 +32,7 @@ export function loadTlsFiles(files: TlsFiles, nowMs: number, parameters: TlsPara
   try {
     buildSecureContext(secureContextOptions(parameters, material));
   } catch (error) {
-    throw new TlsFileError(certFile, `${certFile}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+    throw new TlsFileError(certFile, `${certFile}: ${messageOf(error)}`, { cause: error });
   }
   const [leaf] = chain;
   const warnings = [

@@ -1,4 +1,5 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { messageOf } from '@lictor/base';
 import { TlsFileError } from './error.ts';
 
 /** The size limit, several times that of the largest bundle of public CAs. */
@@ -33,7 +34,7 @@ export function readTlsFile(file: string): Buffer {
 /** @param error the error of the file system */
 export function unreadable(file: string, error: unknown): TlsFileError {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
-  const cause = CAUSES[code] ?? (error instanceof Error ? error.message : String(error));
+  const cause = CAUSES[code] ?? messageOf(error);
   return new TlsFileError(file, `${file}: ${cause}`, { isUnreadable: true, cause: error });
 }
 

@@ -1,5 +1,6 @@
 import { constants } from 'node:crypto';
 import type { SecureContext, SecureContextOptions } from 'node:tls';
+import { messageOf } from '@lictor/base';
 import type { TlsMaterial, TlsParameters } from './types.ts';
 
 /**
@@ -41,7 +42,7 @@ export function buildSecureContext(options: SecureContextOptions): SecureContext
   try {
     return process.getBuiltinModule('node:tls').createSecureContext(options);
   } catch (thrown) {
-    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    const reason = messageOf(thrown);
     throw new Error(CAUSES.find(([pattern]) => pattern.test(reason))?.[1] ?? reason, { cause: thrown });
   }
 }

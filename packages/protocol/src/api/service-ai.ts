@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { float, integer, list, object, optional, port, type Schema, string } from '../schema/index.ts';
 
 /** The role of an AI workload and its settings (Consul 2.x), with the field names of Consul's Go client. Unset fields are omitted. */
@@ -32,8 +33,4 @@ function withoutZeros(value: object): ServiceAi {
     ([, member]) => member !== '' && member !== 0 && !(Array.isArray(member) && member.length === 0),
   );
   return Object.fromEntries(kept.map(([name, member]: [string, unknown]) => [name, isObject(member) ? withoutZeros(member) : member]));
-}
-
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

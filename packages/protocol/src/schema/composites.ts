@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { closestTo } from '../encoding/closest.ts';
 import { foldKey } from '../encoding/fold-key.ts';
 import { type DecodeContext, DecodeError, descend, type Infer, mismatch, type Schema, typeOf } from './schema.ts';
@@ -43,7 +44,7 @@ export function object<F extends Fields>(fields: F, options: ObjectOptions = {})
     decode: (value, context) => {
       if (value === null || value === undefined) return zero();
       const source = unwrapBlock(value, context);
-      if (typeof source !== 'object' || source === null || Array.isArray(source)) throw mismatch(context, value, 'struct');
+      if (!isObject(source)) throw mismatch(context, value, 'struct');
       const found = readFields(source, { fields, names, ignoresKey }, context);
       const out: Record<string, unknown> = {};
       for (const [name, schema] of Object.entries(fields)) {
@@ -253,7 +254,7 @@ export function record<T>(item: Schema<T>): Schema<Record<string, T>> {
       if (value === null || value === undefined) return out;
       const takesBlocks = context.options.weak || context.options.source !== undefined;
       const source = takesBlocks && isBlockList(value) ? mergeBlocks(value, context) : value;
-      if (typeof source !== 'object' || source === null || Array.isArray(source)) throw mismatch(context, value, goType);
+      if (!isObject(source)) throw mismatch(context, value, goType);
       for (const [key, element] of Object.entries(source as object)) out[key] = item.decode(element, descend(context, key));
       return out;
     },
@@ -262,7 +263,7 @@ export function record<T>(item: Schema<T>): Schema<Record<string, T>> {
 
 /** HCL represents a map as a list of blocks, which are merged. */
 function isBlockList(value: unknown): value is readonly object[] {
-  return Array.isArray(value) && value.every((block) => typeof block === 'object' && block !== null && !Array.isArray(block));
+  return Array.isArray(value) && value.every((block) => isObject(block));
 }
 
 function mergeBlocks(blocks: readonly object[], context: DecodeContext): object {

@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { type Schema, typeOf } from './schema.ts';
 import type { SchemaType } from './type.ts';
 
@@ -60,10 +61,6 @@ const isBytes: Test = (value) => value instanceof Uint8Array;
 function isUint64(value: unknown): boolean {
   if (typeof value === 'bigint') return value >= 0n && value < 2n ** 64n;
   return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** Most values are text. Testing those here saves a call that V8 cannot inline. */

@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import type { FieldTags, SchemaType } from './type.ts';
 
 /**
@@ -165,7 +166,7 @@ export function describeKind(value: unknown): string {
 }
 
 function isBlock(value: unknown): boolean {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return isObject(value);
 }
 
 function jsonKind(value: unknown): string {

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { type CompiledIntentions, compileIntentions } from '@lictor/mesh';
 import type { AuthenticatedPeer } from '@lictor/traffic';
 import type { Admission } from '@lictor/traffic/internal';
@@ -46,7 +47,7 @@ export class IntentionAuthorizer {
       const reply = await this.#controlPlane.authorize(this.#service, peer.uri, peer.serial);
       verdict = { allowed: reply.authorized, reason: reply.reason };
     } catch (error) {
-      verdict = { allowed: false, reason: `authz call failed: ${error instanceof Error ? error.message : String(error)}` };
+      verdict = { allowed: false, reason: `authz call failed: ${messageOf(error)}` };
     }
     done(verdict);
   }

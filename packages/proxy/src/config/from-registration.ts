@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { DEFAULT_NAMESPACE, joinHostPort } from '@lictor/protocol';
 import type { ProxyRegistration } from '../control-plane/control-plane.ts';
 import { DEFAULTS, type ProxyConfig, type PublicListenerConfig, type UpstreamConfig } from './types.ts';
@@ -111,7 +112,7 @@ function upstreamOf(upstream: ProxyRegistration['proxy']['Upstreams'][number]): 
 
 function limitsOf(config: Opaque): Opaque {
   const limits = config?.['limits'];
-  return typeof limits === 'object' && limits !== null && !Array.isArray(limits) ? (limits as Record<string, unknown>) : undefined;
+  return isObject(limits) ? (limits as Record<string, unknown>) : undefined;
 }
 
 function defaultPort(ports: ProxyRegistration['proxy']['LocalServicePorts']): number | undefined {

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { type Clock, type Logger, sleep } from '@lictor/protocol';
 import type { ControlPlane, SelfRegistration } from './control-plane.ts';
 
@@ -81,8 +82,4 @@ export class SelfRegistrar {
       logger.warn('heartbeat failed', { error: messageOf(error) });
     }
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { type Clock, type Logger, type Random, sleep } from '@lictor/protocol';
 import { tokenRefusalOf } from '@lictor/sdk/internal';
 import type { Read } from './control-plane.ts';
@@ -66,7 +67,7 @@ async function run<T>(what: string, read: Read<T>, deps: WatchDeps, signal: Abor
 }
 
 function report(what: string, error: unknown, retryMs: number, hasValue: boolean, logger: Logger): void {
-  const message = error instanceof Error ? error.message : String(error);
+  const message = messageOf(error);
   const keeping = hasValue ? { note: 'serving with the last good data' } : {};
   logger.error('Watch errored', { type: what, error: message, retry: `${Math.round(retryMs / 1000)}s`, ...keeping });
 }

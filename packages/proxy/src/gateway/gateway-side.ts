@@ -1,5 +1,5 @@
+import { messageOf } from '@lictor/base';
 import type { Logger, ProxySnapshot } from '@lictor/protocol';
-import { messageOf } from '@lictor/traffic';
 import type { ProxyOptions } from '../options.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 import type { Gateway, GatewayPlan } from './gateway.ts';

@@ -1,6 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { pipeline } from 'node:stream';
+import { messageOf } from '@lictor/base';
 import { type Clock, joinHostPort, type Logger, splitHostPort } from '@lictor/protocol';
 import { parsePort } from '../config/upstream-flag.ts';
 import { prometheusText } from './prometheus-text.ts';
@@ -30,8 +31,7 @@ export class AdminEndpoint {
 
   /** Starts to listen. A failure is logged and the proxy runs without the endpoint. */
   start(bindAddr: string): void {
-    const fail = (error: unknown): void =>
-      this.#logger.error('admin endpoint failed', { error: error instanceof Error ? error.message : String(error) });
+    const fail = (error: unknown): void => this.#logger.error('admin endpoint failed', { error: messageOf(error) });
     this.#server.on('error', fail);
     const parts = splitHostPort(/^\d+$/.test(bindAddr) ? `:${bindAddr}` : bindAddr);
     if (typeof parts === 'string') return fail(parts);

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { DEFAULT_ACCESS_LOG_FIELDS } from '@lictor/mesh';
 import type { Clock, ConfigEntry, ConnectProxyConfig, Logger } from '@lictor/protocol';
 import type { VariableContext } from '@lictor/traffic/internal';
@@ -49,7 +50,7 @@ export class CentralAccessLog {
       this.#format = format;
       this.#writeLine = file?.writeLine ?? this.#deps.standardStreams?.[Type === 'stderr' ? 'stderr' : 'stdout'];
     } catch (error) {
-      warn(`AccessLogs has no effect: ${error instanceof Error ? error.message : String(error)}`);
+      warn(`AccessLogs has no effect: ${messageOf(error)}`);
     }
   }
 

@@ -1,4 +1,4 @@
-import { type Metric, singleMetric } from '@lictor/protocol/telemetry';
+import { type Metric, singleMetric } from '@lictor/base/telemetry';
 import type { ListenerStats, ListenerTotals } from './listener-stats.ts';
 
 interface Family {

@@ -1,5 +1,5 @@
+import { EXPORT_TIMEOUT_MS } from '@lictor/base/telemetry';
 import { seededRandom } from '@lictor/protocol/testing';
-import { EXPORT_TIMEOUT_MS } from '@lictor/protocol/telemetry';
 import { describe, expect, it } from 'vitest';
 import { logged } from '../testing/logs.ts';
 import { answer, TestCollector, TestTelemetry } from '../testing/telemetry.ts';

@@ -1,6 +1,6 @@
+import { encodeMetrics, encodeTraces, type Metric, OtlpClient, type Producer } from '@lictor/base/telemetry';
 import { tlsOptionsForUrl } from '@lictor/pki/internal';
 import type { Clock, Logger, Random, Timer } from '@lictor/protocol';
-import { encodeMetrics, encodeTraces, type Metric, OtlpClient, type Producer } from '@lictor/protocol/telemetry';
 import type { HeaderList } from '@lictor/traffic';
 import type { OtlpSettings } from './otlp-settings.ts';
 import { SpanExporter } from './span-exporter.ts';

@@ -1,5 +1,5 @@
 import { unescape } from 'node:querystring';
-import type { Collector } from '@lictor/protocol/telemetry';
+import type { Collector } from '@lictor/base/telemetry';
 import type { Sampler } from './trace-context.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;

@@ -1,4 +1,4 @@
-import { encodeAttributes, encodeTime } from '@lictor/protocol/telemetry';
+import { encodeAttributes, encodeTime } from '@lictor/base/telemetry';
 import { qualifiedNameOf } from '@lictor/traffic';
 import type { ObservedExchange } from './observed-exchange.ts';
 

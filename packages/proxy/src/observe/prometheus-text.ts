@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { BUCKET_BOUNDS_MS, type Metric, type Sample } from '@lictor/protocol/telemetry';
+import { BUCKET_BOUNDS_MS, type Metric, type Sample } from '@lictor/base/telemetry';
 
 const PART_LENGTH = 64 * 1024;
 

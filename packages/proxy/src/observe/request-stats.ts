@@ -1,5 +1,5 @@
+import { Histogram } from '@lictor/base/telemetry';
 import type { MetricLabels } from '@lictor/protocol';
-import { Histogram } from '@lictor/protocol/telemetry';
 import { qualifiedNameOf } from '@lictor/traffic';
 import type { Direction, ObservedExchange } from './observed-exchange.ts';
 

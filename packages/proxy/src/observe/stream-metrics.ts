@@ -1,5 +1,5 @@
+import type { Metric } from '@lictor/base/telemetry';
 import type { MetricLabels } from '@lictor/protocol';
-import type { Metric } from '@lictor/protocol/telemetry';
 import type { RelayCounters } from '@lictor/traffic';
 import type { ClusterName } from '@lictor/traffic/internal';
 import { destinationLabels, serviceLabels } from './envoy-labels.ts';

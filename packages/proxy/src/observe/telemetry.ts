@@ -1,6 +1,6 @@
+import { type Metric, singleMetric } from '@lictor/base/telemetry';
 import { AuditLog, isHttpLike } from '@lictor/mesh';
 import { doneWithin, type ProxySnapshot, type Random } from '@lictor/protocol';
-import { type Metric, singleMetric } from '@lictor/protocol/telemetry';
 import type { HttpLayer } from '@lictor/traffic';
 import { type AccessLog, recordOfExchange } from './access-log.ts';
 import { CentralAccessLog, type CentralAccessLogDeps } from './central-access-log.ts';

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { DEFAULT_CONNECT_TIMEOUT_MS, isHttpLike } from '@lictor/mesh';
 import { type CheckServiceNode, type ProxySnapshot, type UpstreamSnapshot, upstreamId } from '@lictor/protocol';
 import type { HttpHandler } from '@lictor/traffic';
@@ -195,7 +196,7 @@ export class UpstreamSide {
     try {
       await running.listener.listen();
     } catch (error) {
-      logger.error('failed to start upstream', { upstream, error: error instanceof Error ? error.message : String(error) });
+      logger.error('failed to start upstream', { upstream, error: messageOf(error) });
       clock.setTimer(RETRY_LISTEN_MS, () => {
         if (!running.abort.signal.aborted) void this.#listen(running);
       });

@@ -1,3 +1,4 @@
+import { toError } from '@lictor/base';
 import type { Timer } from '@lictor/protocol';
 import type { Effects, PersistBatch, Status } from '../core/effects.ts';
 import type { Entry, Membership, SnapshotMeta } from '../core/entry.ts';
@@ -327,7 +328,7 @@ export class Engine {
 
   fail(error: unknown): void {
     if (this.#stopped) return;
-    const cause = error instanceof Error ? error : new Error(String(error));
+    const cause = toError(error);
     this.#deps.logger.error('raft stopped after a fatal error', { error: cause.message });
     this.end('the server has failed');
     void this.#deps.transport.stop().catch((thrown: unknown) => {

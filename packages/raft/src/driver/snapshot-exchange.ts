@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import type { SnapshotMeta } from '../core/entry.ts';
 import { RaftError } from '../core/errors.ts';
 import type { SnapshotRequest } from '../core/message.ts';
@@ -72,7 +73,7 @@ export class SnapshotExchange {
     } catch (thrown) {
       logger.warn('a snapshot could not be delivered', {
         to: request.to,
-        error: thrown instanceof Error ? thrown.message : String(thrown),
+        error: messageOf(thrown),
       });
       return false;
     }

@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
+import { messageOf } from '@lictor/base';
 import { type Entry, entryBytes, type SnapshotMeta } from '../core/entry.ts';
 import type { NodeOptions, NodeDeps } from './options.ts';
 
@@ -116,7 +117,7 @@ export class Snapshotter {
     } catch (thrown) {
       // The log still contains everything, so it only grows. The next attempt waits for the usual interval.
       metrics.incrCounter('raft.snapshot.failed', 1);
-      logger.error('a snapshot could not be written', { index, error: thrown instanceof Error ? thrown.message : String(thrown) });
+      logger.error('a snapshot could not be written', { index, error: messageOf(thrown) });
       throw thrown;
     } finally {
       this.#bytesAtLast = this.#bytes;

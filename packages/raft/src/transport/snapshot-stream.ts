@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import type { Client, ClientDuplexStream, Metadata, ServerDuplexStream } from '@grpc/grpc-js';
 import { status } from '@grpc/grpc-js';
+import { messageOf } from '@lictor/base';
 import type { SnapshotMeta } from '../core/entry.ts';
 import { RaftError } from '../core/errors.ts';
 import type { Message, SnapshotRequest } from '../core/message.ts';
@@ -58,7 +59,7 @@ export async function receiveSnapshot(
     return message;
   } catch (error) {
     await receiver?.close();
-    call.emit('error', { code: status.ABORTED, details: error instanceof Error ? error.message : String(error) });
+    call.emit('error', { code: status.ABORTED, details: messageOf(error) });
     throw error;
   }
 }

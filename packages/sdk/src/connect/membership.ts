@@ -1,10 +1,11 @@
+import { toError } from '@lictor/base';
 import { AuditLog, TrafficMeter } from '@lictor/mesh';
 import { type Clock, type Logger, type ProxySnapshot, type Random, silentLogger, upstreamId, type UpstreamName } from '@lictor/protocol';
 import type { InboundRules, Upstream } from '@lictor/traffic';
 import { MeshRuntime, SnapshotFeed } from '@lictor/traffic/internal';
 import type { LictorClient } from '../client.ts';
 import { ApiError, tokenRefusalOf } from '../errors.ts';
-import { MeshError, toError } from './mesh-error.ts';
+import { MeshError } from './mesh-error.ts';
 import { WantedUpstreams } from './wanted-upstreams.ts';
 
 const RESOLVE_TIMEOUT_MS = 15_000;

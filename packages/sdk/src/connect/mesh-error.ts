@@ -16,7 +16,3 @@ export class MeshError extends Error {
     this.kind = kind;
   }
 }
-
-export function toError(thrown: unknown): Error {
-  return thrown instanceof Error ? thrown : new Error(String(thrown));
-}

@@ -1,3 +1,5 @@
+import { messageOf } from '@lictor/base';
+
 /** The reason why an operation on a lock or semaphore failed. The messages have the wording of Consul's Go client. */
 export class LockError extends Error {
   override readonly name = 'LockError';
@@ -15,6 +17,6 @@ export async function withErrorPrefix<T>(context: string, action: () => Promise<
     return await action();
   } catch (error) {
     if (error instanceof LockError) throw error;
-    throw new LockError('failed', `${context}: ${error instanceof Error ? error.message : String(error)}`, error);
+    throw new LockError('failed', `${context}: ${messageOf(error)}`, error);
   }
 }

@@ -1,4 +1,5 @@
 import { Buffer } from 'node:buffer';
+import { messageOf } from '@lictor/base';
 import type { KvEntry } from '@lictor/protocol';
 import { LockError } from './lock-error.ts';
 
@@ -19,7 +20,7 @@ export function decodeSlots(entry: KvEntry | undefined, limit: number): Slots {
     };
     return { limit: Number(Limit ?? 0), holders: new Set(Object.keys(Holders ?? {})) };
   } catch (error) {
-    throw new LockError('failed', `lock decoding failed: ${error instanceof Error ? error.message : String(error)}`, error);
+    throw new LockError('failed', `lock decoding failed: ${messageOf(error)}`, error);
   }
 }
 

@@ -1,8 +1,8 @@
 import { lookup } from 'node:dns/promises';
 import type { IncomingMessage } from 'node:http';
 import { isIP, type LookupFunction } from 'node:net';
+import { requestOutside, webProxyFor } from '@lictor/base/system';
 import { tlsOptionsForUrl } from '@lictor/pki/internal';
-import { requestOutside, webProxyFor } from '@lictor/protocol/system';
 import { bareHost, type OutboundNetwork } from './outbound.ts';
 
 export const MAX_PROVIDER_ANSWER_BYTES = 1024 * 1024;

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { decode, LictorError, schema } from '@lictor/protocol';
 import { type ServerHeartbeat, MAX_MEMBERS } from './member-table.ts';
 
@@ -34,7 +35,7 @@ export function decodeHeartbeat(bytes: Uint8Array): ServerHeartbeat {
     if ([value.from, ...value.known].some(({ id, name }) => id === '' || name === '')) throw new Error('a server without id or name');
     return value;
   } catch (thrown) {
-    const why = thrown instanceof Error ? thrown.message : String(thrown);
+    const why = messageOf(thrown);
     throw new LictorError('invalid-argument', `not a server heartbeat: ${why}`, { cause: thrown });
   }
 }

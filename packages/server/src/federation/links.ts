@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
+import { isObject } from '@lictor/base';
 import { LictorError, parseHostPort } from '@lictor/protocol';
 import type { RemoteCalls } from '../forward/forwarder.ts';
-import { isObject } from '../fsm/catalog/guards.ts';
 import {
   AGENT_CALLS,
   createPeerRpcService,

@@ -1,4 +1,5 @@
-import { LictorError, type ObservedTraffic, type Steps, type TrafficQuery, type TrafficReport } from '@lictor/protocol';
+import type { Steps } from '@lictor/base';
+import { LictorError, type ObservedTraffic, type TrafficQuery, type TrafficReport } from '@lictor/protocol';
 import type { ServerDirectory } from '../cluster/directory.ts';
 import { SliceQueue } from '../slices/steps.ts';
 import type { ReadContext } from '../queries/acl.ts';

@@ -1,4 +1,5 @@
-import { type CallOptions, ERROR_CODES, type ErrorCode, LictorError, type QueryOptions, runToEnd, Secret } from '@lictor/protocol';
+import { runToEnd } from '@lictor/base';
+import { type CallOptions, ERROR_CODES, type ErrorCode, LictorError, type QueryOptions, Secret } from '@lictor/protocol';
 import { checkMsgpack } from '../msgpack/measure.ts';
 import { Body } from './body.ts';
 import { encodeSteps, isHeavy } from './encode-steps.ts';

@@ -1,4 +1,4 @@
-import type { Steps } from '@lictor/protocol';
+import type { Steps } from '@lictor/base';
 import { measureMsgpack, MAX_ENTRY_DEPTH, type MsgpackHead, readHead, type ValueCount } from '../msgpack/measure.ts';
 import { MAX_VALUES, VIEWED_BYTES } from './limits.ts';
 import { packr, viewingPackr } from './msgpack.ts';

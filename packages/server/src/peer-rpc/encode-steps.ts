@@ -1,4 +1,5 @@
-import { LictorError, type Steps } from '@lictor/protocol';
+import type { Steps } from '@lictor/base';
+import { LictorError } from '@lictor/protocol';
 import { MAX_ENTRY_DEPTH } from '../msgpack/measure.ts';
 import { packr } from './msgpack.ts';
 

@@ -1,5 +1,6 @@
+import { runToEnd, type Steps } from '@lictor/base';
 import { otherPackr, rpcValue } from './testing/values.ts';
-import { LictorError, runToEnd, type Steps } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_ENTRY_DEPTH } from '../msgpack/measure.ts';

@@ -1,5 +1,5 @@
+import { isObject } from '@lictor/base';
 import { type ConfigEntry, type GatewayService, WILDCARD } from '@lictor/protocol';
-import { isObject } from '../fsm/catalog/guards.ts';
 import { protocolOf } from '../fsm/config-entries/chain.ts';
 import {
   type ConfiguredGatewayService,

@@ -1,5 +1,5 @@
+import { isObject } from '@lictor/base';
 import { type CheckServiceNode, type HostPort, isSameName, joinHostPort } from '@lictor/protocol';
-import { isObject } from '../fsm/catalog/guards.ts';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { nodeKey, nodesTable } from '../state/tables/nodes.ts';
 import type { Acceptor } from '../state/tables/peerings.ts';

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { decode, preparedQueryDefinition } from '@lictor/protocol';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -19,7 +20,7 @@ function resolved(store: TestStore, name: string): string {
   try {
     return resolveQuery(store.reader(), name, '').Service.Service;
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return messageOf(error);
   }
 }
 

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { type Authorizer, permissionDeniedById, unobserved } from '@lictor/mesh';
 import { LictorError, type PreparedQuery, type PreparedQueryDefinition } from '@lictor/protocol';
 import { foldName } from '../state/tables/keys.ts';
@@ -49,7 +50,7 @@ function render(query: PreparedQuery, name: string, segment: string): PreparedQu
   try {
     return { ...query, Service: templateOf(query).render(name, segment) };
   } catch (thrown) {
-    throw new LictorError('rejected', thrown instanceof Error ? thrown.message : String(thrown), { cause: thrown });
+    throw new LictorError('rejected', messageOf(thrown), { cause: thrown });
   }
 }
 

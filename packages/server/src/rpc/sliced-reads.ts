@@ -1,4 +1,5 @@
-import { type Clock, LictorError, type Steps } from '@lictor/protocol';
+import type { Steps } from '@lictor/base';
+import { type Clock, LictorError } from '@lictor/protocol';
 import type { ReadContext } from '../queries/acl.ts';
 import { SliceQueue } from '../slices/steps.ts';
 import { TableReader } from '../state/reader.ts';

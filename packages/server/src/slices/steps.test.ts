@@ -1,4 +1,4 @@
-import type { Steps } from '@lictor/protocol';
+import type { Steps } from '@lictor/base';
 import { describe, expect, it } from 'vitest';
 import { SliceQueue } from './steps.ts';
 

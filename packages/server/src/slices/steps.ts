@@ -1,4 +1,5 @@
-import type { Clock, Steps } from '@lictor/protocol';
+import type { Steps } from '@lictor/base';
+import type { Clock } from '@lictor/protocol';
 
 /** How long one turn of the event loop may spend on such work. With other work, a turn has to stay below 10 ms. */
 const SLICE_MS = 3;

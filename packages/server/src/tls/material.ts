@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { type Clock, LictorError, type Logger } from '@lictor/protocol';
 import type { SecureContext, SecureContextOptions } from 'node:tls';
 import * as tls from '@lictor/pki/tls';
@@ -53,7 +54,7 @@ export function buildSecureContext(options: SecureContextOptions): SecureContext
   try {
     return tls.buildSecureContext(options);
   } catch (thrown) {
-    const why = thrown instanceof Error ? thrown.message : String(thrown);
+    const why = messageOf(thrown);
     throw new LictorError('invalid-argument', `Failed to load cert/key pair: ${why}`, { cause: thrown });
   }
 }

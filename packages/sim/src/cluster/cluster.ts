@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import type { Random } from '@lictor/protocol';
 import { createServerConfig, type ServerConfig } from '@lictor/server';
 import { rpcAddressOf, type VirtualNetwork } from '../network/virtual-network.ts';
@@ -142,7 +143,7 @@ export class Cluster {
 
   #startFailed(process: ServerProcess, thrown: unknown): void {
     const { machine } = process;
-    const why = thrown instanceof Error ? thrown.message : String(thrown);
+    const why = messageOf(thrown);
     this.#scheduler.note('start failed', machine.name, why);
     process.end();
     if (this.damaged.has(machine)) {

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import type { Random } from '@lictor/protocol';
 import { rpcAddressOf } from '../network/virtual-network.ts';
 import type { Scheduler } from '../time/scheduler.ts';
@@ -118,7 +119,7 @@ export class Operator {
           after();
           finish('done');
         },
-        (thrown: unknown) => finish(thrown instanceof Error ? thrown.message : String(thrown)),
+        (thrown: unknown) => finish(messageOf(thrown)),
       );
     });
   }

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import type { Logger } from '@lictor/protocol';
 import type { StateStore } from '@lictor/server/internal';
 import type { ServerProcess } from '../cluster/process.ts';
@@ -81,6 +82,6 @@ export class Observers {
 
 function describe(fields: object = {}): string {
   return Object.entries(fields)
-    .map(([key, value]) => `${key}=${value instanceof Error ? value.message : String(value)}`)
+    .map(([key, value]) => `${key}=${messageOf(value)}`)
     .join(' ');
 }

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server } from 'node:net';
+import { messageOf } from '@lictor/base';
 import type { LictorClient } from '@lictor/sdk';
 
 /** The number of a load's operations so far. */
@@ -81,7 +82,7 @@ export class Loads {
         } catch (thrown) {
           if (signal.aborted) return;
           count.failed++;
-          count.lastFailure = thrown instanceof Error ? thrown.message : String(thrown);
+          count.lastFailure = messageOf(thrown);
           await pause(500);
         }
         await pause(pauseMs);

@@ -1,5 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
+import { messageOf } from '@lictor/base';
 import {
   DEFAULT_PARTITION,
   formatSpiffeId,
@@ -65,7 +66,7 @@ export function authenticate(
       return refused(`certificate chain: ${String(socket.authorizationError)}`);
     return peer;
   } catch (error) {
-    return refused(error instanceof Error ? error.message : String(error));
+    return refused(messageOf(error));
   }
 }
 
@@ -76,7 +77,7 @@ export function reauthenticate(peer: AuthenticatedPeer, credentials: Credentials
     const again = verify(peer.leafDer, peer.intermediatesDer, credentials, nowMs, peer.isCallee === true ? [peer.id] : undefined);
     return again.ok && again.peerName !== peer.peerName ? refused('the peering has been replaced') : again;
   } catch (error) {
-    return refused(error instanceof Error ? error.message : String(error));
+    return refused(messageOf(error));
   }
 }
 

@@ -1,6 +1,6 @@
 export { GuardedExchange } from './guarded-exchange.ts';
 export { InboundRules, type InboundRulesDeps } from './rules.ts';
 export { InboundSettings } from './settings.ts';
-export { messageOf } from './screen.ts';
+
 export { forwardClientCert } from './client-cert.ts';
 export { stripInternalHeaders } from './internal-headers.ts';

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { messageOf } from '@lictor/base';
 import { meshSchema, rateLimitsSchema } from '@lictor/mesh';
 import { decode, type InboundSnapshot, type ProxySnapshot } from '@lictor/protocol';
 import { completeHeaders, RequestIds } from '../http/forwarded.ts';
@@ -10,7 +11,7 @@ import { JwtProviders } from './jwt/providers.ts';
 import { normalisePath, screenUnderscores } from './normalise.ts';
 import { type Limits, limitRate } from './rate-limit.ts';
 import { adoptRelayedCaller } from './relayed-caller.ts';
-import { messageOf, type Screen } from './screen.ts';
+import type { Screen } from './screen.ts';
 import type { InboundSettings } from './settings.ts';
 
 /** The inbound layers of one snapshot, in the order in which a request passes them. */

@@ -7,7 +7,3 @@ export type Screen = (request: HttpRequest) => LocalReply | undefined;
 export function badRequest(reason: string): LocalReply {
   return { status: 400, reason: `bad request: ${reason}` };
 }
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { type CanonicalRequest, compileRouteMatch, type Warn } from '@lictor/mesh';
 import { spellRoutePath } from '@lictor/mesh/internal';
 import type { ServiceRoute } from '@lictor/protocol';
@@ -55,7 +56,7 @@ function compileMatch({ Match }: ServiceRoute, position: number, warn: Warn): (r
   try {
     return compileRouteMatch(Match?.HTTP);
   } catch (error) {
-    warn(`Route[${position}]: ${error instanceof Error ? error.message : String(error)}`);
+    warn(`Route[${position}]: ${messageOf(error)}`);
     return () => false;
   }
 }

@@ -1,4 +1,5 @@
 import type { TLSSocket } from 'node:tls';
+import { messageOf } from '@lictor/base';
 import { usesHttp2 } from '@lictor/mesh';
 import { type Clock, joinHostPort, type Logger } from '@lictor/protocol';
 import type { Instance } from '../balancer/instance.ts';
@@ -8,7 +9,6 @@ import { createHttp2Pool } from '../http2/index.ts';
 import { reauthenticate } from '../identity/authenticate.ts';
 import type { Credentials } from '../identity/credentials.ts';
 import { usableCredentials } from '../identity/expiry.ts';
-import { messageOf } from '../inbound/screen.ts';
 import type { OpenStream, StreamRegistry } from '../registry/registry.ts';
 import { REFUSAL, type Refusal } from '../relay/refusal.ts';
 import { offerVerdict, readVerdict } from '../tls/verdict.ts';

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import type { Decision } from '@lictor/mesh';
 import type { CaRoots, IssuedCert, ProxySnapshot, Timer } from '@lictor/protocol';
 import { type AuthenticatedPeer, reauthenticate } from '../identity/authenticate.ts';
@@ -5,7 +6,6 @@ import { type Credentials, CredentialStore } from '../identity/credentials.ts';
 import { type LeafHealth, leafHealth, usableCredentials } from '../identity/expiry.ts';
 import { peerTrustOf } from '../identity/peer-trust.ts';
 import { InboundRules, type InboundRulesDeps } from '../inbound/rules.ts';
-import { messageOf } from '../inbound/screen.ts';
 import { Upstreams, type UpstreamsDeps } from '../outbound/upstreams.ts';
 import { type OpenStream, StreamRegistry } from '../registry/registry.ts';
 

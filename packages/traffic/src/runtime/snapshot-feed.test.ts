@@ -1,4 +1,5 @@
 import { EventEmitter, on } from 'node:events';
+import { messageOf } from '@lictor/base';
 import { type ProxySnapshot, upstreamId, type UpstreamName } from '@lictor/protocol';
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -17,7 +18,7 @@ async function start() {
     async *open(_: unknown, signal: AbortSignal) {
       for await (const [Upstreams] of on(events, 'snapshot', { signal })) yield { Upstreams } as ProxySnapshot;
     },
-    refusalOf: (error: unknown) => ((error as Error).message === 'ACL not found' ? 'ACL not found' : undefined),
+    refusalOf: (error: unknown) => (messageOf(error) === 'ACL not found' ? 'ACL not found' : undefined),
   };
   const feed = new SnapshotFeed(
     { source, clock, logger, random: seededRandom(1) },

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import {
   type Clock,
   type Logger,
@@ -8,7 +9,6 @@ import {
   upstreamId,
   type UpstreamSnapshot,
 } from '@lictor/protocol';
-import { messageOf } from '../inbound/screen.ts';
 
 /** Where snapshots come from: the local agent, a server, or another thread. */
 export interface SnapshotSource {

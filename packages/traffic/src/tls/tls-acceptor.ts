@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket, type TlsOptions } from 'node:tls';
+import { messageOf } from '@lictor/base';
 import type { Clock, Timer } from '@lictor/protocol';
 import { type ClientHello, NOT_TLS, peekClientHello } from './client-hello.ts';
 
@@ -95,7 +96,7 @@ export class TlsAcceptor {
       try {
         this.#serverOf(options).emit('connection', socket);
       } catch (error) {
-        fail('failed', (error as Error).message);
+        fail('failed', messageOf(error));
       }
     });
     const silenceMs = plan.plaintext?.silenceMs;

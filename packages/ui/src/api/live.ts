@@ -1,7 +1,7 @@
+import { messageOf } from '@lictor/base';
 import type { UiEvent } from '@lictor/protocol';
 import { type Signal, signal } from '@preact/signals';
 import { useLayoutEffect, useMemo } from 'preact/hooks';
-import { messageOf } from '../text/format.ts';
 import { readEvents } from './event-stream.ts';
 import { askAgent, inDatacenter } from './request.ts';
 import { token } from './session.ts';

@@ -1,6 +1,6 @@
+import { messageOf } from '@lictor/base';
 import type { ComponentChildren } from 'preact';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { messageOf } from '../text/format.ts';
 import { Form } from './fields.tsx';
 import { Notice } from './values.tsx';
 

@@ -1,10 +1,10 @@
+import { messageOf } from '@lictor/base';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { useDraftGuard } from '../api/draft.ts';
 import type { Operation } from '../api/request.ts';
 import type { Right } from '../api/rights.ts';
 import { keepLineEndings } from '../text/bytes.ts';
-import { messageOf } from '../text/format.ts';
 import { propose, WriteButton } from './confirm.tsx';
 import { Conflict } from './conflict.tsx';
 import { Diff } from './diff.tsx';

@@ -11,8 +11,6 @@ const UNITS = [
 export const formatCount = (count: number): string => WHOLE.format(count);
 export const formatRoughly = (value: number): string => ROUGH.format(value);
 export const formatJson = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
-
 export function plural(count: number, noun: string): string {
   return `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
 }

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
-import { LictorError, type Steps } from '@lictor/protocol';
+import type { Steps } from '@lictor/base';
+import { LictorError } from '@lictor/protocol';
 import { encodeMessageInSteps } from '../proto/encode-steps.ts';
 import {
   type Cluster,

@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import type { HostPort, Secret } from '@lictor/protocol';
 import { decode, type Infer, list, object, string } from '@lictor/protocol/schema';
 import type { ProtoMessage } from '../proto/index.ts';
@@ -75,7 +76,7 @@ export function parseFragments<T extends object>(settings: BootstrapSettings, ke
   } catch (cause) {
     throw new Error(`${key} is not valid JSON`, { cause });
   }
-  if (values.some((value) => typeof value !== 'object' || value === null || Array.isArray(value))) {
+  if (values.some((value) => !isObject(value))) {
     throw new Error(`${key} must hold JSON objects, without square brackets around them`);
   }
   return values as T[];

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { executeTemplate, type Value } from '@lictor/mesh/go-template';
 import type { Bootstrap, BootstrapOptions } from './options.ts';
 
@@ -8,7 +9,7 @@ export function renderBootstrapTemplate(template: string, options: BootstrapOpti
   try {
     text = executeTemplate(template, new Map(), { text: '', field: (name) => variables.get(name) });
   } catch (cause) {
-    throw new Error(`envoy_bootstrap_json_tpl: ${(cause as Error).message}`, { cause });
+    throw new Error(`envoy_bootstrap_json_tpl: ${messageOf(cause)}`, { cause });
   }
   try {
     return JSON.parse(text);

@@ -14,7 +14,7 @@ const DURATION = 'google.protobuf.Duration';
 export function patchMessage(type: DescMessage, json: unknown, [name = '', ...rest]: readonly string[], value: unknown): unknown {
   const field = findField(type, name);
   const { [name]: before, ...others } = expand(type, json);
-  const after = rest.length > 0 ? patchMessage(messageOf(field), before, rest, value) : fieldValue(field, value);
+  const after = rest.length > 0 ? patchMessage(messageTypeOf(field), before, rest, value) : fieldValue(field, value);
   if (after === undefined) return json === undefined ? undefined : contract(type, others);
   for (const alternative of field.oneof?.fields ?? []) delete others[alternative.name];
   return contract(type, { ...others, [name]: after });
@@ -29,14 +29,14 @@ function findField({ fields, typeName }: DescMessage, name: string): DescField {
 }
 
 /** Filters and TLS contexts are lists of messages and `Any` fields, so a patch cannot rewrite the intentions. */
-function messageOf(field: DescField): DescMessage {
+function messageTypeOf(field: DescField): DescMessage {
   if (field.fieldKind === 'message' && field.message.typeName !== 'google.protobuf.Any') return field.message;
   throw new Error(`a patch cannot set the parts of "${field.name}", because it is a list, a map, an Any or a single value`);
 }
 
 function fieldValue(field: DescField, written: unknown): unknown {
   if (written === undefined || field.message === undefined) return written;
-  const type = messageOf(field);
+  const type = messageTypeOf(field);
   // HCL wraps a block in a list.
   const value: unknown = Array.isArray(written) && written.length === 1 ? written[0] : written;
   if (typeof value !== 'object' || value === null) return value;

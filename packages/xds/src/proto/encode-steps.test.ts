@@ -1,4 +1,4 @@
-import { runToEnd } from '@lictor/protocol';
+import { runToEnd } from '@lictor/base';
 import { expect, it } from 'vitest';
 import { encodeMessageInSteps } from './encode-steps.ts';
 import { type Listener, RESOURCE_TYPES } from './envoy.ts';

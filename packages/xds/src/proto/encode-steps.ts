@@ -1,5 +1,5 @@
 import type { DescField } from '@bufbuild/protobuf';
-import { mapInSteps, type Steps } from '@lictor/protocol';
+import { mapInSteps, type Steps } from '@lictor/base';
 import { encodeMessage, type MessageName, schemaOf } from './messages.ts';
 import { lengthDelimited } from './wire.ts';
 

@@ -1,4 +1,5 @@
 import type { DescField, DescMessage } from '@bufbuild/protobuf';
+import { isObject } from '@lictor/base';
 import { protoRegistry } from './registry.ts';
 
 type JsonObject = Readonly<Record<string, unknown>>;
@@ -41,5 +42,5 @@ function mapValues(json: JsonObject, edit: (value: unknown, key: string) => unkn
 }
 
 function isJsonObject(json: unknown): json is JsonObject {
-  return typeof json === 'object' && json !== null && !Array.isArray(json);
+  return isObject(json);
 }

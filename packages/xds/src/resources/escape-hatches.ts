@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import type { OpaqueConfig, Warn } from '@lictor/mesh';
 import { type MessageName, normalizeMessage, type ProtoMessage, schemaOf } from '../proto/index.ts';
 import { wrapUnknownTypes } from '../proto/unknown-types.ts';
@@ -30,7 +31,7 @@ export function readHatch<Name extends MessageName>(
   try {
     return mustReadHatch(config, key, type);
   } catch (error) {
-    warn((error as Error).message);
+    warn(messageOf(error));
     return undefined;
   }
 }

@@ -1,5 +1,6 @@
+import { mapInSteps, type Steps } from '@lictor/base';
 import { DEFAULT_UPSTREAM_LIMIT } from '@lictor/mesh';
-import { type GatewayTarget, mapInSteps, type ProxySnapshot, type Steps } from '@lictor/protocol';
+import type { GatewayTarget, ProxySnapshot } from '@lictor/protocol';
 import type { Cluster, FilterChain } from '../proto/index.ts';
 import { tcpProxy } from './listeners.ts';
 import { exportChain } from './peering.ts';

@@ -1,5 +1,6 @@
+import type { Steps } from '@lictor/base';
 import { type Faults, isHttpLike } from '@lictor/mesh';
-import { type Steps, type Upstream, upstreamId } from '@lictor/protocol';
+import { type Upstream, upstreamId } from '@lictor/protocol';
 import {
   type EnvoyAddress,
   type HttpFilter,

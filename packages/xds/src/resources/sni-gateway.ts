@@ -1,5 +1,6 @@
+import type { Steps } from '@lictor/base';
 import { DEFAULT_CONNECT_TIMEOUT_MS } from '@lictor/mesh';
-import type { GatewayTarget, Steps } from '@lictor/protocol';
+import type { GatewayTarget } from '@lictor/protocol';
 import { type Cluster, type FilterChain, type Listener, protoDuration, socketAddress } from '../proto/index.ts';
 import { addCluster, balancerOptions, ejectionLimits, membersOf } from './clusters.ts';
 import { addListener, tcpProxy } from './listeners.ts';

@@ -1,5 +1,6 @@
+import { mapInSteps, type Steps } from '@lictor/base';
 import { usesHttp2 } from '@lictor/mesh';
-import { mapInSteps, type Steps, type TerminatedService } from '@lictor/protocol';
+import type { TerminatedService } from '@lictor/protocol';
 import { type FilterChain, namedConfig, type TransportSocket } from '../proto/index.ts';
 import { protocolOptions } from './clusters.ts';
 import { inboundChain } from './inbound.ts';

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { decodeFailed, parseJson } from './json-body.ts';
 
@@ -15,7 +16,7 @@ function refusal(text: string): string {
     parseJson(Buffer.from(text), decodeFailed);
     return '';
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return messageOf(error);
   }
 }
 

@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { LictorError, type Session, sessionCreateRequest } from '@lictor/protocol';
 import type { ApiDeps } from '../deps.ts';
 import { encodeJson } from '../reply/encode-json.ts';
@@ -59,7 +60,7 @@ function sessionChecks(checks: readonly string[], nodeChecks: readonly string[])
 }
 
 function secondsToDuration(raw: unknown): unknown {
-  if (typeof raw !== 'object' || raw === null || Array.isArray(raw)) return raw;
+  if (!isObject(raw)) return raw;
   const entries = Object.entries(raw).map(([key, value]): [string, unknown] => {
     const isDelay = key.toLowerCase() === 'lockdelay' && typeof value === 'number' && value > 0 && value < SECONDS_BELOW_NS;
     return [key, isDelay ? `${value}s` : value];

@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import type { Agent } from '@lictor/client-agent';
 import type { Logger } from '@lictor/protocol';
 import { EXIT } from '../../framework/exit-codes.ts';
@@ -79,7 +80,3 @@ export function awaitStop({ io, agent, logger, left, joined }: StopDeps): Promis
 
 /** Go's names of the signals, which stand in Consul's log lines. */
 const SIGNAL_TEXT: Readonly<Record<string, string>> = { SIGHUP: 'hangup', SIGINT: 'interrupt', SIGTERM: 'terminated' };
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}

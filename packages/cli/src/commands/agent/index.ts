@@ -1,4 +1,5 @@
 import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { messageOf } from '@lictor/base';
 import { createLogHub, LogHub } from '@lictor/client-agent';
 import { agentEnvironment, createServiceNotifier, isGossipEncrypted, loadAgentConfig, startProcessAgent } from '@lictor/agent';
 import { ConfigError, type LoadRequest, type RuntimeConfig } from '@lictor/config';
@@ -134,7 +135,7 @@ function writePidFile(path: string): void {
   try {
     writeFileSync(path, String(process.pid), { mode: 0o644 });
   } catch (error) {
-    throw new Error(`Could not open pid file: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+    throw new Error(`Could not open pid file: ${messageOf(error)}`, { cause: error });
   }
 }
 

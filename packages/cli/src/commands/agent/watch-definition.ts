@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { type Consistency, HTTP_TOKEN, parseDuration } from '@lictor/protocol';
 import type { WatchParameters } from '../watch-plan.ts';
 
@@ -153,7 +154,7 @@ class Fields {
   block(name: string): Readonly<Record<string, unknown>> {
     const value = this.#take(name) ?? {};
     const single: unknown = Array.isArray(value) && value.length === 1 ? value[0] : value;
-    if (typeof single !== 'object' || single === null || Array.isArray(single)) throw this.#expected(name, 'one block');
+    if (!isObject(single)) throw this.#expected(name, 'one block');
     return single as Record<string, unknown>;
   }
 

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
+import { requestOutside } from '@lictor/base/system';
 import { CheckTls } from '@lictor/client-agent';
 import type { Logger } from '@lictor/protocol';
-import { requestOutside } from '@lictor/protocol/system';
 import { type ChildIo, startChild } from '../../framework/child-process.ts';
 import type { Io } from '../../framework/io.ts';
 import type { HttpHandler, WatchHandler } from './watch-definition.ts';

@@ -3,7 +3,7 @@ import type { RuntimeConfig } from '@lictor/config';
 import { joinHostPort, type Logger } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
 import { type ClientConfig, createClient, type LictorClient, stringifyJson } from '@lictor/sdk';
-import { messageOf } from '../../framework/command.ts';
+import { describeError } from '../../framework/command.ts';
 import type { Io } from '../../framework/io.ts';
 import { watchChanges } from '../watch-loop.ts';
 import { createWatchQuery } from '../watch-plan.ts';
@@ -50,7 +50,7 @@ export class ConfiguredWatches {
     const stopped = new AbortController();
     void this.#run(entry, config, stopped.signal).catch((error: unknown) => {
       if (!stopped.signal.aborted)
-        this.#deps.logger.error('Failed to run watch', { watch: name, type: entry['type'], error: messageOf(error) });
+        this.#deps.logger.error('Failed to run watch', { watch: name, type: entry['type'], error: describeError(error) });
     });
     return { entry, stopped };
   }
@@ -63,21 +63,21 @@ export class ConfiguredWatches {
     const connect = (): LictorClient => createClient({ ...ownApi(config), datacenter, token });
     let client = connect();
     const onError = (error: unknown, retryMs: number): void => {
-      logger.error('Watch errored', { type, error: messageOf(error), retry: `${retryMs / 1000}s` });
+      logger.error('Watch errored', { type, error: describeError(error), retry: `${retryMs / 1000}s` });
       try {
         // The API may ask the client for the agent's certificate, and that may have been renewed.
         const renewed = connect();
         void client.close();
         client = renewed;
       } catch (thrown) {
-        logger.error('Failed to renew the certificate of a watch. It continues with the old one', { type, error: messageOf(thrown) });
+        logger.error('Failed to renew the certificate of a watch. It continues with the old one', { type, error: describeError(thrown) });
       }
     };
     try {
       for await (const { value, meta } of watchChanges(ask, { type, query: { consistency }, signal, clock: systemClock, onError })) {
         const change = { json: stringifyJson(value), index: meta.indexText || '0' };
         await runHandler(handler, change, io, logger, signal).catch((error: unknown) => {
-          if (!signal.aborted) logger.error('Failed to run watch handler', { handler: nameOf(handler), error: messageOf(error) });
+          if (!signal.aborted) logger.error('Failed to run watch handler', { handler: nameOf(handler), error: describeError(error) });
         });
       }
     } finally {

@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { expandTemplate, listSystemInterfaces } from '@lictor/config/internal';
 import { joinHostPort, parseHostPort, type ServiceAddress } from '@lictor/protocol';
 import type { LictorClient, ServiceRegistration } from '@lictor/sdk';
-import { CommandFailure, messageOf, withErrorPrefix } from '../../framework/command.ts';
+import { CommandFailure, describeError, withErrorPrefix } from '../../framework/command.ts';
 import { booleanFlag, stringFlag } from '../../framework/flag-types.ts';
 import { type Flag, FlagError, type FlagValues } from '../../framework/flags.ts';
 
@@ -113,6 +113,6 @@ function parseAddress(template: string): ServiceAddress {
     if (address === undefined) throw new Error('it is neither an IP address nor host:port');
     return { Address: address.host, Port: address.port };
   } catch (error) {
-    throw new FlagError(`Error parsing address ${JSON.stringify(template)}: ${messageOf(error)}`);
+    throw new FlagError(`Error parsing address ${JSON.stringify(template)}: ${describeError(error)}`);
   }
 }

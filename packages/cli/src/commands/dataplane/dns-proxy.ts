@@ -1,5 +1,5 @@
 import { DnsServer } from '@lictor/api';
-import { messageOf } from '../../framework/command.ts';
+import { describeError } from '../../framework/command.ts';
 import type { DataplaneDeps, ServerLink } from './server-link.ts';
 
 /** Passes DNS queries on to the latest server. When that fails a query gets no answer, and its sender repeats it. */
@@ -9,7 +9,7 @@ export async function startDnsProxy({ settings, clock, logger }: DataplaneDeps, 
     const answer = await link.latest
       ?.call('hashicorp.consul.dns.Query', { msg: query.toString('base64'), protocol })
       .catch((error: unknown) => {
-        logger.debug('a DNS query has failed', { error: messageOf(error) });
+        logger.debug('a DNS query has failed', { error: describeError(error) });
         return undefined;
       });
     return answer?.msg === undefined ? undefined : Buffer.from(answer.msg, 'base64');

@@ -2,7 +2,7 @@ import { status } from '@grpc/grpc-js';
 import { doneWithin, type HostPort, joinHostPort, sleep } from '@lictor/protocol';
 import type { BootstrapOptions } from '@lictor/xds';
 import type { RunningChild } from '../../framework/child-process.ts';
-import { messageOf } from '../../framework/command.ts';
+import { describeError } from '../../framework/command.ts';
 import { type Io, print } from '../../framework/io.ts';
 import type { DataplaneSettings } from './flags.ts';
 import { readPage } from './pages.ts';
@@ -46,7 +46,7 @@ export async function fetchBootstrapOptions(deps: DataplaneDeps, link: ServerLin
       };
     } catch (error) {
       if (statusOf(error) === status.INVALID_ARGUMENT) throw error;
-      logger.warn("waiting for the proxy's registration", { error: messageOf(error) });
+      logger.warn("waiting for the proxy's registration", { error: describeError(error) });
       await sleep(clock, RETRY_MS, signal).catch(() => undefined);
     }
   }
@@ -88,12 +88,12 @@ export async function shutDownEnvoy(envoy: RunningChild, { settings, clock, logg
     // Envoy leaves out private keys, and has never seen the token.
     await askEnvoy(settings, '/config_dump?include_eds').then(
       (dump) => print(io, dump),
-      (error: unknown) => logger.warn('Envoy does not show its configuration', { error: messageOf(error) }),
+      (error: unknown) => logger.warn('Envoy does not show its configuration', { error: describeError(error) }),
     );
   }
   if (settings['shutdown-drain-listeners']) {
     await askEnvoy(settings, '/drain_listeners?inboundonly&graceful&skip_exit', 'POST').catch((error: unknown) =>
-      logger.warn('Envoy does not drain', { error: messageOf(error) }),
+      logger.warn('Envoy does not drain', { error: describeError(error) }),
     );
   }
   logger.info('shutting down', { grace_period_seconds: settings['shutdown-grace-period-seconds'] });

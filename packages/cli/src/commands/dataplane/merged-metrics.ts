@@ -1,4 +1,4 @@
-import { messageOf } from '../../framework/command.ts';
+import { describeError } from '../../framework/command.ts';
 import { askEnvoy } from './envoy.ts';
 import { readPage, servePages } from './pages.ts';
 import type { DataplaneDeps } from './server-link.ts';
@@ -12,7 +12,7 @@ export function serveMergedMetrics({ settings, logger, metrics }: DataplaneDeps,
   // Envoy's metrics matter most when the application is down.
   const readApplication = async (): Promise<string | undefined> => {
     const text = await readPage(url).catch((error: unknown) => {
-      logger.warn("the application's metrics are missing", { error: messageOf(error) });
+      logger.warn("the application's metrics are missing", { error: describeError(error) });
       return undefined;
     });
     metrics.setGauge('service_metrics_success', Number(text !== undefined));

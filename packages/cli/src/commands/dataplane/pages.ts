@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, request as httpRequest } from 'node
 import { request as httpsRequest } from 'node:https';
 import { tlsOptionsForUrl } from '@lictor/pki/internal';
 import type { HostPort } from '@lictor/protocol';
-import { messageOf } from '../../framework/command.ts';
+import { describeError } from '../../framework/command.ts';
 
 const READ_TIMEOUT_MS = 10_000;
 const MAX_PAGE_BYTES = 64 * 1024 * 1024;
@@ -17,7 +17,7 @@ export async function servePages(address: HostPort, pages: ReadonlyMap<string, (
     if (page === undefined) return answer(404, 'not found\n');
     page().then(
       (text) => answer(200, text),
-      (error: unknown) => answer(500, `${messageOf(error)}\n`),
+      (error: unknown) => answer(500, `${describeError(error)}\n`),
     );
   });
   await once(server.listen(address.port, address.host), 'listening');

@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import { promisify } from 'node:util';
 import { status } from '@grpc/grpc-js';
 import { type Clock, type Logger, type Metrics, type Random, Secret, shuffled, sleep } from '@lictor/protocol';
-import { messageOf } from '../../framework/command.ts';
+import { describeError } from '../../framework/command.ts';
 import type { DataplaneSettings } from './flags.ts';
 import { ServerClient, statusOf } from './server-client.ts';
 import { valueOrFile } from './settings.ts';
@@ -76,7 +76,7 @@ export class ServerLink {
       this.#isReady = false;
       if (this.#client !== this.#latest) this.#client?.close();
       if (signal.aborted) return;
-      logger.warn('no connection to a server', { error: messageOf(error) });
+      logger.warn('no connection to a server', { error: describeError(error) });
       metrics.incrCounter('connection_errors', 1, { error: status[statusOf(error)] });
       if (statusOf(error) === status.UNAUTHENTICATED) this.#loginToken = undefined;
       if (clock.monotonic() - startedMs > MAX_PAUSE_MS) pauseMs = FIRST_PAUSE_MS;
@@ -98,7 +98,7 @@ export class ServerLink {
       own = new ServerClient(client.host, settings, this.#deps.clock);
       await own.call('hashicorp.consul.acl.Logout', { token: this.#loginToken.reveal(), datacenter: settings['login-datacenter'] });
     } catch (error) {
-      logger.warn('the logout has failed, so the token stays valid', { error: messageOf(error) });
+      logger.warn('the logout has failed, so the token stays valid', { error: describeError(error) });
     }
     own?.close();
   }

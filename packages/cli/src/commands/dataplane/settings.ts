@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { CommandFailure, type Invocation, messageOf } from '../../framework/command.ts';
+import { CommandFailure, type Invocation, describeError } from '../../framework/command.ts';
 import type { Flag } from '../../framework/flags.ts';
 import type { Io } from '../../framework/io.ts';
 import { readDataplaneFile } from './config-file.ts';
@@ -49,7 +49,7 @@ function readVariables(env: Io['env']): Partial<DataplaneSettings> {
       try {
         if (env[variable]) values[name] = flag.parse(env[variable], values[name] ?? flag.initial);
       } catch (error) {
-        throw new CommandFailure(`invalid value of ${variable}: ${messageOf(error)}`);
+        throw new CommandFailure(`invalid value of ${variable}: ${describeError(error)}`);
       }
     }
   }

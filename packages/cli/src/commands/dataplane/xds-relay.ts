@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import * as grpc from '@grpc/grpc-js';
 import { joinHostPort } from '@lictor/protocol';
 import { ACCESS_LOG_SERVICE, ADS_SERVICE, type SocketTarget } from '@lictor/xds';
-import { messageOf } from '../../framework/command.ts';
+import { describeError } from '../../framework/command.ts';
 import type { DataplaneSettings } from './flags.ts';
 import { toBuffer } from './server-client.ts';
 import type { ServerLink } from './server-link.ts';
@@ -22,7 +22,7 @@ export async function startXdsRelay(settings: DataplaneSettings, link: ServerLin
   const server = new grpc.Server();
   let streamCount = 0;
   const pass = (envoy: EnvoyStream): void => {
-    relay(envoy, link).catch((error: unknown) => envoy.emit('error', { code: grpc.status.UNAVAILABLE, details: messageOf(error) }));
+    relay(envoy, link).catch((error: unknown) => envoy.emit('error', { code: grpc.status.UNAVAILABLE, details: describeError(error) }));
   };
   const serve = (envoy: EnvoyStream): void => {
     streamCount += 1;

@@ -1,7 +1,7 @@
 import type { Readable } from 'node:stream';
 import { sleep } from '@lictor/protocol';
 import { ApiError, type LictorClient } from '@lictor/sdk';
-import { messageOf } from '../../framework/command.ts';
+import { describeError } from '../../framework/command.ts';
 import { withDeadline } from '../../framework/deadline.ts';
 import { type Bundle, timeInName } from './bundle.ts';
 import { redact, redactedJson } from './redact.ts';
@@ -120,7 +120,7 @@ async function attempt({ targets, signal, onFailure }: Capture, target: Target, 
   } catch (error) {
     if (signal.aborted) return;
     const isOff = target === 'pprof' && error instanceof ApiError && error.status === 404;
-    onFailure(target, isOff ? 'an agent without ACLs needs enable_debug = true for profiles' : messageOf(error));
+    onFailure(target, isOff ? 'an agent without ACLs needs enable_debug = true for profiles' : describeError(error));
   }
 }
 

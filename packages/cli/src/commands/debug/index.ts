@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { formatDuration, Secret } from '@lictor/protocol';
 import { ApiError, type LictorClient } from '@lictor/sdk';
-import { CommandFailure, defineApiCommand, messageOf, withErrorPrefix } from '../../framework/command.ts';
+import { CommandFailure, defineApiCommand, describeError, withErrorPrefix } from '../../framework/command.ts';
 import { withDeadline } from '../../framework/deadline.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { booleanFlag, durationFlag, listFlag, stringFlag } from '../../framework/flag-types.ts';
@@ -91,7 +91,7 @@ async function readVersion(client: LictorClient, io: Io): Promise<string> {
     );
   } catch (cause) {
     if (cause instanceof ApiError && cause.body.startsWith('Permission denied')) return 'unknown';
-    throw new Error(`error querying target agent: ${messageOf(cause)}`, { cause });
+    throw new Error(`error querying target agent: ${describeError(cause)}`, { cause });
   }
 }
 

@@ -1,8 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { defaultProvider } from '@aws-sdk/credential-provider-node';
+import { requestOutside } from '@lictor/base/system';
 import { tlsOptionsForUrl } from '@lictor/pki/internal';
-import { requestOutside } from '@lictor/protocol/system';
 import { loadConfig } from '@smithy/core/config';
 import aws4, { type Credentials } from 'aws4';
 import type { AwsFlags } from './aws-flags.ts';

@@ -2,7 +2,7 @@ import { type HostPort, isSameName, joinHostPort, sleep, splitHostPort } from '@
 import { systemClock } from '@lictor/protocol/system';
 import { type ConfigSource, DEFAULTS, parsePort, type PublicListenerConfig } from '@lictor/proxy';
 import { type AgentService, type LictorClient, TransportError } from '@lictor/sdk';
-import { CommandFailure, messageOf } from '../../framework/command.ts';
+import { CommandFailure, describeError } from '../../framework/command.ts';
 import { type Io, print } from '../../framework/io.ts';
 import type { ProxyFlagValues } from './flags.ts';
 
@@ -40,7 +40,7 @@ export async function findSidecar(client: LictorClient, sidecarFor: string): Pro
   try {
     services = await client.agent.services();
   } catch (error) {
-    throw new Error(`Failed looking up sidecar proxy info for ${sidecarFor}: ${messageOf(error)}`, {
+    throw new Error(`Failed looking up sidecar proxy info for ${sidecarFor}: ${describeError(error)}`, {
       cause: error,
     });
   }
@@ -67,7 +67,7 @@ export async function waitForAgent(client: LictorClient, io: Io): Promise<void> 
       return;
     } catch (error) {
       if (!isAgentMissing(error)) return;
-      if (!hasTold) heading(io, `Waiting for the agent to start: ${messageOf(error)}`);
+      if (!hasTold) heading(io, `Waiting for the agent to start: ${describeError(error)}`);
       hasTold = true;
       await sleep(systemClock, AGENT_RETRY_MS, io.signal).catch(() => undefined);
     }

@@ -1,5 +1,5 @@
 import { parseUpstreamFlag, type UpstreamConfig } from '@lictor/proxy';
-import { messageOf } from '../../framework/command.ts';
+import { describeError } from '../../framework/command.ts';
 import { booleanFlag, durationFlag, stringFlag } from '../../framework/flag-types.ts';
 import { type Flag, FlagError, type FlagValues } from '../../framework/flags.ts';
 import { serverFlags } from '../../framework/http-flags.ts';
@@ -14,7 +14,7 @@ const upstreamFlag: Flag<ReadonlyMap<string, UpstreamConfig>> = {
       const upstream = parseUpstreamFlag(text);
       return new Map([...previous, [upstream.service, upstream]]);
     } catch (error) {
-      throw new FlagError(messageOf(error));
+      throw new FlagError(describeError(error));
     }
   },
 };

@@ -1,5 +1,5 @@
 import { startChild } from '../../framework/child-process.ts';
-import { CommandFailure, defineApiCommand, messageOf } from '../../framework/command.ts';
+import { CommandFailure, defineApiCommand, describeError } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import type { Io } from '../../framework/io.ts';
 import { proxyFlags } from './flags.ts';
@@ -36,7 +36,7 @@ Usage: {program} proxy run [options] -- PROGRAM [args]
 
 async function runProgram(words: readonly string[], io: Io): Promise<number> {
   const child = await startChild(words, io, { shell: false, env: {}, passStdin: true }).catch((error: unknown) => {
-    throw new CommandFailure(`Error starting the program: ${messageOf(error)}`, NOT_STARTED, { cause: error });
+    throw new CommandFailure(`Error starting the program: ${describeError(error)}`, NOT_STARTED, { cause: error });
   });
   // A third signal ends this process at once. The program must not stay behind without its sidecar.
   const kill = (): void => child.kill('SIGKILL');

@@ -3,7 +3,7 @@ import { LOG_LEVELS, type LogLevel, silentMetrics, sleep } from '@lictor/protoco
 import { systemClock, systemRandom } from '@lictor/protocol/system';
 import { createAgentControlPlane, createProxy, createTextLogger, jsonAccessLog, LogFile, type Proxy } from '@lictor/proxy';
 import type { LictorClient } from '@lictor/sdk';
-import { CommandFailure, messageOf } from '../../framework/command.ts';
+import { CommandFailure, describeError } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { type Io, print, printError } from '../../framework/io.ts';
 import { configSource, heading } from './config-source.ts';
@@ -41,7 +41,7 @@ export async function runSidecar(invocation: SidecarInvocation, whileReady: () =
   const forget = io.onSignal(skipDrain, ['SIGINT', 'SIGTERM']);
   proxy.start();
   try {
-    const failure = await Promise.race([stopRequested(io), proxy.ready.catch(messageOf)]);
+    const failure = await Promise.race([stopRequested(io), proxy.ready.catch(describeError)]);
     if (failure === undefined) return io.signal.aborted ? undefined : await whileReady();
     printError(io, `==> Failed running proxy: ${failure}`);
     // Consul exits with 0 here, but a supervisor only restarts a program that failed.
@@ -119,6 +119,6 @@ async function withPreparationError<T>(context: string, action: () => Promise<T>
     return await action();
   } catch (error) {
     if (error instanceof CommandFailure) throw error;
-    throw new CommandFailure(`==> ${context}: ${messageOf(error)}`, EXIT.failure, { cause: error });
+    throw new CommandFailure(`==> ${context}: ${describeError(error)}`, EXIT.failure, { cause: error });
   }
 }

@@ -3,7 +3,7 @@ import { json } from 'node:stream/consumers';
 import type { ProxyReport } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
 import type { ProxyStatus } from '@lictor/proxy';
-import { CommandFailure, defineApiCommand, messageOf, withErrorPrefix } from '../../framework/command.ts';
+import { CommandFailure, defineApiCommand, describeError, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { stringFlag } from '../../framework/flag-types.ts';
 import { hiddenOf } from '../../framework/hidden.ts';
@@ -54,7 +54,7 @@ Usage: {program} proxy status [options] [PROXY_ID | SERVICE]
     }
     const status = await readStatus(address).catch((error: unknown) => {
       const cause = error instanceof Error ? (error.cause ?? error) : error;
-      throw new CommandFailure(`Error asking the sidecar at ${address}: ${messageOf(cause)}`, EXIT.failure, { cause });
+      throw new CommandFailure(`Error asking the sidecar at ${address}: ${describeError(cause)}`, EXIT.failure, { cause });
     });
     print(io, format === 'json' ? JSON.stringify(status, null, 2) : formatStatus(status, systemClock.now()));
     return status.State === 'ready' ? EXIT.ok : EXIT.other;

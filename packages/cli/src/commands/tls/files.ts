@@ -1,7 +1,7 @@
 import { lstatSync } from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { CommandFailure, messageOf } from '../../framework/command.ts';
+import { CommandFailure, describeError } from '../../framework/command.ts';
 import { type Io, print } from '../../framework/io.ts';
 
 export const CERTIFICATE_MODE = 0o666;
@@ -29,7 +29,7 @@ export async function saveNew(io: Io, file: string, text: string, mode: number):
     }
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'EEXIST') throw new CommandFailure(`${file} already exists.`);
-    throw new CommandFailure(messageOf(error), undefined, { cause: error });
+    throw new CommandFailure(describeError(error), undefined, { cause: error });
   }
   print(io, `==> Saved ${file}`);
 }

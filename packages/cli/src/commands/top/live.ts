@@ -1,5 +1,5 @@
 import { type Clock, sleep } from '@lictor/protocol';
-import { messageOf } from '../../framework/command.ts';
+import { describeError } from '../../framework/command.ts';
 import type { Io, Terminal } from '../../framework/io.ts';
 import { type Display, type Frame, limitScrolling, pageRowsOf, renderScreen } from './frame.ts';
 import type { Observation } from './observation.ts';
@@ -42,7 +42,7 @@ export async function showLive({ clock, first, next }: Source, terminal: Termina
       return { observation: await next(signal), failure: '' };
     } catch (error) {
       // The request's URL would push the reason off the screen.
-      return { failure: messageOf(error).replace(/^Get "[^"]*": /, '') };
+      return { failure: describeError(error).replace(/^Get "[^"]*": /, '') };
     }
   };
   try {

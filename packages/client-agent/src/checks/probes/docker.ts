@@ -1,6 +1,7 @@
 import { type ClientRequest, type IncomingMessage, type OutgoingHttpHeaders, request as requestHttp } from 'node:http';
+import { messageOf } from '@lictor/base';
+import { requestOutside } from '@lictor/base/system';
 import { type Clock, formatDuration, joinHostPort, sleep } from '@lictor/protocol';
-import { requestOutside } from '@lictor/protocol/system';
 import { OutputBuffer } from '../output-buffer.ts';
 import type { Probe } from '../runner.ts';
 import { AttachedOutput } from './attached-output.ts';
@@ -42,7 +43,7 @@ export function createDockerProbe(context: ProbeContext, host: string): Probe {
       await startExec(engine, id, output);
       return byExitCode(await exitCodeOf(engine, id), output.toCapturedText());
     } catch (error) {
-      const text = error instanceof Error ? error.message : String(error);
+      const text = messageOf(error);
       return { status: 'critical', output: deadline.isOver() ? `Timed out (${formatDuration(limitMs)}) running check` : text };
     } finally {
       deadline.end();

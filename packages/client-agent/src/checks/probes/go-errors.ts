@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { describeHandshakeError } from '@lictor/pki/tls';
 import { joinHostPort, parseHostPort } from '@lictor/protocol';
 
@@ -28,7 +29,7 @@ export function dialErrorText(network: 'tcp' | 'udp', target: string, error: unk
   const cause = innermost(error);
   const handshake = describeHandshakeError(cause);
   if (handshake !== undefined) return handshake;
-  if (!isSystemError(cause)) return cause instanceof Error ? cause.message : String(cause);
+  if (!isSystemError(cause)) return messageOf(cause);
   if (cause.code === 'ENOTFOUND' || cause.code === 'EAI_AGAIN') return `dial ${network}: lookup ${cause.hostname ?? target}: no such host`;
   const address = cause.address === undefined ? target : joinHostPort(cause.address, cause.port ?? portOf(target));
   // Node's text for a connection that ended before the answer began.

@@ -1,5 +1,6 @@
 import { connect as connectHttp2 } from 'node:http2';
 import type { Socket } from 'node:net';
+import { messageOf } from '@lictor/base';
 import type { Probe } from '../runner.ts';
 import type { ProbeContext } from './context.ts';
 import { timeoutMs } from './context.ts';
@@ -24,7 +25,7 @@ export function createH2PingProbe(context: ProbeContext): Probe {
       await ping(socket, useTls, target, deadline.signal);
       return { status: 'passing', output: 'HTTP2 ping was successful' };
     } catch (error) {
-      return { status: 'critical', output: `HTTP2 ping failed: ${error instanceof Error ? error.message : String(error)}` };
+      return { status: 'critical', output: `HTTP2 ping failed: ${messageOf(error)}` };
     } finally {
       deadline.end();
       socket.destroy();

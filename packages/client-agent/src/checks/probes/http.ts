@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { malformedAnswerText, requestOutside, webProxyFor } from '@lictor/protocol/system';
+import { malformedAnswerText, requestOutside, webProxyFor } from '@lictor/base/system';
 import { OutputBuffer } from '../output-buffer.ts';
 import type { Probe } from '../runner.ts';
 import type { ProbeContext } from './context.ts';

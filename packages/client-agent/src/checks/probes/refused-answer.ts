@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
-import { refusedAnswerBytes } from '@lictor/protocol/system';
+import { refusedAnswerBytes } from '@lictor/base/system';
 
 /** The part of an HTTP answer that a check reads. */
 export type HttpAnswer = Readable & Pick<IncomingMessage, 'statusCode' | 'statusMessage' | 'headers'>;

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { messageOf } from '@lictor/base';
 import { formatDuration } from '@lictor/protocol';
 import { OutputBuffer } from '../output-buffer.ts';
 import type { Probe } from '../runner.ts';
@@ -61,5 +62,5 @@ function spawnErrorText(command: string, error: unknown): string {
   if (code === 'ENOENT' && command.includes('/')) return `fork/exec ${command}: no such file or directory`;
   if (code === 'ENOENT') return `exec: "${command}": executable file not found in $PATH`;
   if (code === 'EACCES') return `fork/exec ${command}: permission denied`;
-  return error instanceof Error ? error.message : String(error);
+  return messageOf(error);
 }

@@ -1,4 +1,5 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { messageOf } from '@lictor/base';
 import type { schema } from '@lictor/protocol';
 import { rejected } from '../../problems.ts';
 import { commonFields, kept, object, string } from '../../fields.ts';
@@ -50,6 +51,6 @@ function parseCertificate(pem: string): X509Certificate {
   try {
     return new X509Certificate(pem);
   } catch (error) {
-    throw rejected(`failed to parse certificate: ${error instanceof Error ? error.message : String(error)}`);
+    throw rejected(`failed to parse certificate: ${messageOf(error)}`);
   }
 }

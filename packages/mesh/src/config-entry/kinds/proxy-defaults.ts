@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { LictorError, schema } from '@lictor/protocol';
 import { findMetaProblems, joinProblems, quote, rejected } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
@@ -63,7 +64,7 @@ function validateAccessLogs(logs: ProxyDefaults['AccessLogs']): void {
   try {
     JSON.parse(logs.JSONFormat);
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = messageOf(cause);
     throw new LictorError('rejected', `invalid access log json for JSON format: ${reason}`, { cause });
   }
 }

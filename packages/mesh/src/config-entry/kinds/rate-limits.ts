@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import type { schema } from '@lictor/protocol';
 import { integer, list, object, string } from '../../fields.ts';
 import { compileRegex } from '../../regex.ts';
@@ -33,7 +34,7 @@ function findRouteProblems(route: Route): string[] {
   try {
     compileRegex(route.PathRegex);
   } catch (error) {
-    problems.push(`PathRegex is invalid: ${error instanceof Error ? error.message : String(error)}`);
+    problems.push(`PathRegex is invalid: ${messageOf(error)}`);
   }
   return problems;
 }

@@ -1,4 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto';
+import { messageOf } from '@lictor/base';
 import { describe, expect, it } from 'vitest';
 import { parseConfigEntry } from '../parse.ts';
 
@@ -8,7 +9,7 @@ function refusal(kind: string, fields: Fields): string {
   try {
     parseConfigEntry({ Kind: kind, Name: 'web', ...fields });
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return messageOf(error);
   }
   return 'accepted';
 }
@@ -282,7 +283,7 @@ function refusalOf(input: Fields): string {
   try {
     parseConfigEntry(input);
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return messageOf(error);
   }
   return 'accepted';
 }

@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { schema, Secret } from '@lictor/protocol';
 import { parseCertificate } from '../../certificate/index.ts';
 import { PkiError } from '../../errors.ts';
@@ -40,7 +41,7 @@ export function parseBuiltinCaConfig(raw: RawCaConfig): BuiltinCaConfig {
 
 /** Ignores values that are not text, as Consul does: this setting must never prevent the CA from starting. */
 function parseTestState(raw: unknown): Readonly<Record<string, string>> | undefined {
-  if (typeof raw !== 'object' || raw === null || Array.isArray(raw)) return undefined;
+  if (!isObject(raw)) return undefined;
   return Object.fromEntries(Object.entries(raw).filter((entry): entry is [string, string] => typeof entry[1] === 'string'));
 }
 

@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { characterHint, guessFormat, showCharacter, wordHint } from './characters.ts';
 import { createDocument, type HclDocument, type InputDocument, Positions, RepeatedValues } from './document.ts';
 import { type JsonOptions, type ParseOptions, Source } from './source.ts';
@@ -37,10 +38,6 @@ export function parseJsonWithPositions(text: string, options: ParseOptions = {})
 /** Like `parseJsonWithPositions`, but the top level can be any value. @throws HclError with line and column */
 export function parseJsonValue(text: string, { bigIntegers = false, ...options }: JsonOptions = {}): InputDocument {
   return new JsonParser(new Source(text, options), bigIntegers).parseDocument();
-}
-
-function isObject(value: unknown): boolean {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 class JsonParser {

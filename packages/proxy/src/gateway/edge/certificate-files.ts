@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
-import { messageOf } from '@lictor/traffic';
+import { messageOf } from '@lictor/base';
 
 /** PEM texts, or their paths. */
 export interface KeyPair {

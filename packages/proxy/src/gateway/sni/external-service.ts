@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
+import { messageOf } from '@lictor/base';
 import { isHttpLike, usesHttp2 } from '@lictor/mesh';
 import { Trust } from '@lictor/pki/internal';
 import { joinHostPort, Secret, type TerminatedService } from '@lictor/protocol';
@@ -42,7 +43,7 @@ export class ExternalService implements ApplicationTarget {
     try {
       this.#tls = originatedTls(service);
     } catch (error) {
-      this.#tls = new Error(`the TLS files of ${service.Service} are unusable: ${(error as Error).message}`);
+      this.#tls = new Error(`the TLS files of ${service.Service} are unusable: ${messageOf(error)}`);
     }
     this.#dialer.update({ ...service, Endpoints }, Inbound.Protocol, this.#tls);
     // A kept connection has been verified by the former settings.

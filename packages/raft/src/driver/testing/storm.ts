@@ -1,3 +1,4 @@
+import { toError } from '@lictor/base';
 import { type Random, randomInteger, silentMetrics } from '@lictor/protocol';
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import type { NodeId } from '../../core/entry.ts';
@@ -185,7 +186,7 @@ export class Storm {
 
   #watch(outcome: Promise<void>): void {
     outcome.catch((thrown: unknown) => {
-      this.#violation ??= thrown instanceof Error ? thrown : new Error(String(thrown));
+      this.#violation ??= toError(thrown);
     });
   }
 
@@ -200,7 +201,7 @@ export class Storm {
       this.#observer.sent(message, state === undefined ? undefined : decodeLogState(state)?.hardState);
       if (from?.node?.canAnswerReads() === true) this.#observer.readFrom(from.machine.last);
     } catch (thrown) {
-      this.#watch(Promise.reject(thrown instanceof Error ? thrown : new Error(String(thrown))));
+      this.#watch(Promise.reject(toError(thrown)));
     }
     const { lossRate, delayMs } = this.#networkFaults;
     const copies = this.#isFaulty && this.random.float() < lossRate / 3 ? 2 : 1;

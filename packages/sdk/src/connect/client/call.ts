@@ -1,8 +1,9 @@
 import { STATUS_CODES } from 'node:http';
 import { Duplex, Readable } from 'node:stream';
+import { toError } from '@lictor/base';
 import { type BodySink, DISCARD, type HeaderList, type HttpHandler } from '@lictor/traffic';
 import { headerRecord } from '../header-list.ts';
-import { MeshError, toError } from '../mesh-error.ts';
+import { MeshError } from '../mesh-error.ts';
 import type { DispatchController, DispatchHandler } from './handler.ts';
 import { type Chunks, type OutgoingRequest, toBuffer } from './request.ts';
 

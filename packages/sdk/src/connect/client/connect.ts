@@ -1,7 +1,8 @@
 import type { TLSSocket } from 'node:tls';
+import { toError } from '@lictor/base';
 import { LictorError, type UpstreamName } from '@lictor/protocol';
 import type { Membership } from '../membership.ts';
-import { MeshError, toError } from '../mesh-error.ts';
+import { MeshError } from '../mesh-error.ts';
 
 export interface ConnectOptions {
   /** The application protocols to offer, such as `h2`. */

@@ -1,6 +1,6 @@
+import { toError } from '@lictor/base';
 import { upstreamId } from '@lictor/protocol';
 import type { Membership } from '../membership.ts';
-import { toError } from '../mesh-error.ts';
 import { parseMeshHost } from '../upstream-name.ts';
 import { Call } from './call.ts';
 import { type DispatchHandler, type LegacyDispatchHandler, modernHandler } from './handler.ts';

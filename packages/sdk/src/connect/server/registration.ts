@@ -1,9 +1,9 @@
 import type { AddressInfo } from 'node:net';
+import { toError } from '@lictor/base';
 import { doneWithin, sleep } from '@lictor/protocol';
 import type { ServiceRegistration } from '../../endpoints/agent-types.ts';
 import { ApiError } from '../../errors.ts';
 import type { Membership } from '../membership.ts';
-import { toError } from '../mesh-error.ts';
 import { hasListener } from './shared-port.ts';
 
 /** Fields that replace those of a server's registration, such as `Address`, `Tags` and `Meta`. `Checks` are added to its own check. */

@@ -1,5 +1,6 @@
 import { access, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { messageOf } from '@lictor/base';
 import { LictorError, type Logger } from '@lictor/protocol';
 import {
   decodeMembership,
@@ -78,7 +79,7 @@ async function readLog(folder: string, dataDir: string, logger: Logger): Promise
   } catch (thrown) {
     if (isLocked(thrown)) throw new LictorError('rejected', `${dataDir} is in use: stop the server first`, { cause: thrown });
     await log.close().catch(() => undefined);
-    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    const reason = messageOf(thrown);
     throw new LictorError('rejected', `the log in ${dataDir} cannot be read: ${reason}`, { cause: thrown });
   }
 }

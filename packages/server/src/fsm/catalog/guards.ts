@@ -28,10 +28,6 @@ export function isHealthCheck(value: unknown): value is HealthCheck {
   return isCheck(value) && isName(value.Node) && isName(value.CheckID);
 }
 
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 /** Rejects control characters, because one of them separates the parts of composite keys. */
 export function isName(value: string): boolean {
   for (let position = 0; position < value.length; position++) {

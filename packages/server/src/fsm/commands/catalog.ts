@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import type { HealthCheck } from '@lictor/protocol';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import type { StateTxn } from '../../state/types.ts';
@@ -5,7 +6,7 @@ import { ensureCheck, removeCheck } from '../catalog/checks.ts';
 import { ensureNode, type NodeFields, removeNode } from '../catalog/nodes.ts';
 import type { ServiceFields } from '../catalog/rows.ts';
 import { ensureService, removeService } from '../catalog/services.ts';
-import { isHealthCheck, isNodeFields, isServiceFields, isObject } from '../catalog/guards.ts';
+import { isHealthCheck, isNodeFields, isServiceFields } from '../catalog/guards.ts';
 import { nonThrowingHandler } from './non-throwing-handler.ts';
 import { CommandFailure, type CommandHandlers } from '../types.ts';
 

@@ -1,6 +1,6 @@
+import { isObject } from '@lictor/base';
 import { type ConfigEntry, foldName } from '@lictor/protocol';
 import type { StateTxn } from '../../state/types.ts';
-import { isObject } from '../catalog/guards.ts';
 import { findGraphProblem, mutualTlsProblem, type ProposedChange } from '../config-entries/graph.ts';
 import { readConfigEntry, storeConfigEntry } from '../config-entries/write.ts';
 import { CommandFailure, type CommandHandlers } from '../types.ts';

@@ -1,6 +1,7 @@
+import { isObject } from '@lictor/base';
 import type { ConfigEntry } from '@lictor/protocol';
 import type { StateTxn } from '../../state/types.ts';
-import { isName, isObject } from '../catalog/guards.ts';
+import { isName } from '../catalog/guards.ts';
 import { isConfigEntry } from '../config-entries/guards.ts';
 import { nonThrowingHandler } from './non-throwing-handler.ts';
 import { type NameRule, nameKeyOf } from '../config-entries/name-rule.ts';

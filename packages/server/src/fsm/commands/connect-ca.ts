@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { type CaConfiguration, type CaRoot, caConfiguration, caRoot, schema } from '@lictor/protocol';
 import {
   CA_CONFIG_KEY,
@@ -9,7 +10,6 @@ import {
   SERIAL_COUNTER,
 } from '../../state/tables/connect-ca.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
-import { isObject } from '../catalog/guards.ts';
 import { nonThrowingHandler } from './non-throwing-handler.ts';
 import { CommandFailure, type CommandHandlers } from '../types.ts';
 import { withoutIndexes } from '../without-indexes.ts';

@@ -1,6 +1,6 @@
+import { isObject } from '@lictor/base';
 import { systemMetadataTable } from '../../state/tables/system.ts';
 import type { StateTxn } from '../../state/types.ts';
-import { isObject } from '../catalog/guards.ts';
 import { FEATURE_LEVEL, featureLevelOf, featureLevelRow } from '../features.ts';
 import { CommandFailure, type CommandHandlers, UnknownToThisVersion } from '../types.ts';
 

@@ -1,7 +1,7 @@
+import { isObject } from '@lictor/base';
 import type { GatewayWrite } from '@lictor/mesh';
 import { configEntriesTable, configEntryKey } from '../../state/tables/config-entries.ts';
 import type { StateTxn } from '../../state/types.ts';
-import { isObject } from '../catalog/guards.ts';
 import type { CommandHandlers } from '../types.ts';
 import { isStorableEntry } from './config-entry.ts';
 import { nonThrowingHandler } from './non-throwing-handler.ts';

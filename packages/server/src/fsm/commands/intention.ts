@@ -1,6 +1,6 @@
+import { isObject } from '@lictor/base';
 import { intentionRequest, schema } from '@lictor/protocol';
 import type { StateTxn } from '../../state/types.ts';
-import { isObject } from '../catalog/guards.ts';
 import { nonThrowingHandler } from './non-throwing-handler.ts';
 import { editIntentions, type IntentionEdit } from '../config-entries/intentions.ts';
 import { nameKeyOf } from '../config-entries/name-rule.ts';

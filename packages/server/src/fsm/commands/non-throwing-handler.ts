@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { LictorError } from '@lictor/protocol';
 import type { StateTxn } from '../../state/types.ts';
 import { CommandFailure } from '../types.ts';
@@ -24,7 +25,7 @@ export function nonThrowingHandler<Body, Result>(
 /** The validation of `@lictor/mesh` throws LictorErrors; the client gets their messages. */
 function toFailure(type: string, thrown: unknown): CommandFailure {
   if (thrown instanceof LictorError && isFailureCode(thrown.code)) return new CommandFailure(thrown.code, thrown.message);
-  const reason = thrown instanceof Error ? thrown.message : String(thrown);
+  const reason = messageOf(thrown);
   return new CommandFailure('rejected', `command ${type} failed: ${reason}`);
 }
 

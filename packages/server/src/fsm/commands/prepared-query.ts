@@ -1,5 +1,5 @@
+import { isObject, messageOf } from '@lictor/base';
 import type { PreparedQueryDefinition } from '@lictor/protocol';
-import { isObject } from '../catalog/guards.ts';
 import { nonThrowingHandler } from './non-throwing-handler.ts';
 import { compileTemplate, isTemplate } from '../prepared-query/template.ts';
 import { isPreparedQueryFields, isUuid, MAX_QUERIES } from '../prepared-query/guards.ts';
@@ -62,7 +62,7 @@ function templateProblem(query: PreparedQueryFields): string | undefined {
     compileTemplate(query);
     return undefined;
   } catch (thrown) {
-    return `failed compiling template: ${thrown instanceof Error ? thrown.message : String(thrown)}`;
+    return `failed compiling template: ${messageOf(thrown)}`;
   }
 }
 

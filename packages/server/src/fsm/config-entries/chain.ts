@@ -1,5 +1,5 @@
+import { isObject } from '@lictor/base';
 import type { ConfigEntry } from '@lictor/protocol';
-import { isObject } from '../catalog/guards.ts';
 import type { NameKey } from './name-rule.ts';
 
 /** Looks up config entries as they would be after the proposed change. */

@@ -1,5 +1,5 @@
+import { isObject } from '@lictor/base';
 import { type ConfigEntry, WILDCARD } from '@lictor/protocol';
-import { isObject } from '../catalog/guards.ts';
 import { type EntryLookup, objectsOf } from './chain.ts';
 import type { NameKey } from './name-rule.ts';
 

@@ -1,9 +1,9 @@
+import { isObject } from '@lictor/base';
 import { type ConfigEntry, WILDCARD } from '@lictor/protocol';
 import { joinProblems } from '@lictor/mesh';
 import { configEntriesTable, configEntryKey, configEntryKindPrefix } from '../../state/tables/config-entries.ts';
 import { foldName } from '../../state/tables/keys.ts';
 import type { StateReader } from '../../state/types.ts';
-import { isObject } from '../catalog/guards.ts';
 import { type EntryLookup, findChainProblem, isHttpLike, objectsOf, protocolOf } from './chain.ts';
 import { findExportProblem, isExported, peerExportsOf } from './exports.ts';
 import type { NameKey } from './name-rule.ts';

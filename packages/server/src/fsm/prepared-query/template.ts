@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { compileRegex, type Regex, regexSize } from '@lictor/mesh';
 import { NAME_PREFIX_MATCH, type PreparedQuery, type PreparedQueryDefinition, type PreparedQueryService } from '@lictor/protocol';
 import { checkNames, evaluateText, type Scope } from './evaluate-text.ts';
@@ -96,10 +97,6 @@ function inContext<Result>(path: string, text: string, what: string, run: () => 
   } catch (thrown) {
     throw new Error(`Bad ${what} '${text}' in Service${path}: ${messageOf(thrown)}`, { cause: thrown });
   }
-}
-
-function messageOf(thrown: unknown): string {
-  return thrown instanceof Error ? thrown.message : String(thrown);
 }
 
 /**

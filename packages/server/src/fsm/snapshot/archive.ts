@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { type Clock, LictorError, type RaftConfiguration } from '@lictor/protocol';
 import { decodeSnapshot, inSlices } from './index.ts';
 import { createHash } from 'node:crypto';
@@ -135,7 +136,7 @@ async function unpack(archive: Uint8Array): Promise<Map<string, Buffer>> {
 
 /** The message of Go for an error of zlib or tar-stream. */
 function reasonOf(error: unknown): string {
-  const message = error instanceof Error ? error.message : String(error);
+  const message = messageOf(error);
   if (/^unexpected end of (file|data)$/i.test(message)) return 'unexpected EOF';
   return message === 'incorrect header check' ? 'gzip: invalid header' : message;
 }

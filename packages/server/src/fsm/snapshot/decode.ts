@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { LictorError, type RaftIndex } from '@lictor/protocol';
 import { crc32 } from 'node:zlib';
 import { createTableState, entryKey, type IndexState, type TableState } from '../../state/table-state.ts';
@@ -194,7 +195,7 @@ class RecordReader {
     if (end === 'truncated') return undefined;
     if (typeof end === 'string') throw damaged(end);
     const value = decodeMsgpack(this.#bytes.subarray(start, end));
-    if (typeof value !== 'object' || value === null || Array.isArray(value)) throw damaged('a record is not a map');
+    if (!isObject(value)) throw damaged('a record is not a map');
     this.#position = end;
     return value as Readonly<Record<string, unknown>>;
   }

@@ -1,4 +1,5 @@
-import { healthCheck, type JsonText, type Node, type NodeInfo, nodeService, schema, type Steps } from '@lictor/protocol';
+import type { Steps } from '@lictor/base';
+import { healthCheck, type JsonText, type Node, type NodeInfo, nodeService, schema } from '@lictor/protocol';
 import { checksTable } from '../../state/tables/checks.ts';
 import { keyPrefix } from '../../state/tables/keys.ts';
 import { nodesTable } from '../../state/tables/nodes.ts';

@@ -1,4 +1,5 @@
-import type { CatalogOverview, HealthCheck, HealthCounts, Steps } from '@lictor/protocol';
+import type { Steps } from '@lictor/base';
+import type { CatalogOverview, HealthCheck, HealthCounts } from '@lictor/protocol';
 import { checkGroupKey, checksTable } from '../../state/tables/checks.ts';
 import { nodesTable } from '../../state/tables/nodes.ts';
 import { servicesTable } from '../../state/tables/services.ts';

@@ -1,4 +1,5 @@
-import { type CheckServiceNode, foldName, type JsonText, type ListedService, type Steps } from '@lictor/protocol';
+import type { Steps } from '@lictor/base';
+import { type CheckServiceNode, foldName, type JsonText, type ListedService } from '@lictor/protocol';
 import { servicesTable } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';
 import { isHidden, type ReadContext } from '../acl.ts';

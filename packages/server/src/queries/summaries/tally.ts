@@ -1,4 +1,5 @@
-import { type CheckServiceNode, foldName, type HealthCheck, type ServiceSummary, type Steps } from '@lictor/protocol';
+import type { Steps } from '@lictor/base';
+import { type CheckServiceNode, foldName, type HealthCheck, type ServiceSummary } from '@lictor/protocol';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import type { ServiceRow } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';

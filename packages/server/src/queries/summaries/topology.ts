@@ -1,4 +1,5 @@
-import { EDGE_KINDS, foldName, type ServiceTopology, type Steps, type TopologyKind, type TopologyNeighbour } from '@lictor/protocol';
+import type { Steps } from '@lictor/base';
+import { EDGE_KINDS, foldName, type ServiceTopology, type TopologyKind, type TopologyNeighbour } from '@lictor/protocol';
 import { objectsOf, protocolOf } from '../../fsm/config-entries/chain.ts';
 import { readConfigEntry } from '../../fsm/config-entries/write.ts';
 import { configEntriesTable } from '../../state/tables/config-entries.ts';

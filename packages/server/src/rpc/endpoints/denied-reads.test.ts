@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { type IdempotentMethod, NO_TOKEN, type ReadMethod as ReadLikeMethod, type RpcRequest, type Secret } from '@lictor/protocol';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { CANARY, CANARY_EXECUTION, CANARY_QUERY } from '../../testing/canary-state.ts';
@@ -155,7 +156,7 @@ async function outcome<M extends ReadMethod>(server: GuardedServer, method: M, r
           '{"Nodes"',
         );
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return messageOf(error);
   }
 }
 

@@ -1,5 +1,6 @@
+import type { Steps } from '@lictor/base';
 import { evaluateIntention, type IngressPlace, matchIntentions, requireAccess, ruleIdOf, unobserved, type Verdict } from '@lictor/mesh';
-import { type Intention, LictorError, type RpcRequest, type Steps, type TopologyNeighbour, WILDCARD } from '@lictor/protocol';
+import { type Intention, LictorError, type RpcRequest, type TopologyNeighbour, WILDCARD } from '@lictor/protocol';
 import { isHidden } from '../../queries/acl.ts';
 import { auditScopeOf } from '../../queries/audit-mode.ts';
 import { exportedTo, findExports } from '../../queries/exports.ts';

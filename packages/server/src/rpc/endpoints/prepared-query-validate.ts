@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { validateNodeMeta } from '@lictor/mesh';
 import {
   LictorError,
@@ -7,7 +8,6 @@ import {
   type PreparedQueryService,
   type PreparedQueryRemoteRequest,
 } from '@lictor/protocol';
-import { isObject } from '../../fsm/catalog/guards.ts';
 import {
   isPreparedQueryFields,
   MAX_LIST_ITEMS,

@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { type ConfigEntry, configEntry } from '@lictor/protocol';
 import type { Table } from '../types.ts';
 import { compositeKey, foldName, keyPrefix } from './keys.ts';
@@ -98,8 +99,4 @@ function objectsOf(value: unknown): readonly Readonly<Record<string, unknown>>[]
 
 function textOf(value: unknown): string {
   return typeof value === 'string' ? value : '';
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -1,6 +1,6 @@
+import { messageOf } from '@lictor/base';
 import type { JwtKey } from '@lictor/pki/internal';
 import { type Clock, type Logger, type Random, sleep } from '@lictor/protocol';
-import { messageOf } from '../screen.ts';
 import { type KeySource, readKeys } from './read-keys.ts';
 
 export interface KeyCacheDeps {

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
+import { messageOf } from '@lictor/base';
 import { type JwtProvider, jwtProviderSchema } from '@lictor/mesh';
 import { type ConfigEntry, decode, HTTP_TOKEN } from '@lictor/protocol';
 import type { HttpRequest } from '../../http/exchange.ts';
 import { setHeader } from '../../http/headers.ts';
-import { messageOf } from '../screen.ts';
 import type { KeyCacheDeps } from './key-cache.ts';
 import { compileLocations, type Location } from './locations.ts';
 import { JwtVerifier, type Verification } from './verifier.ts';

@@ -1,8 +1,9 @@
+import { messageOf } from '@lictor/base';
 import type { IntentionSuggestion } from '@lictor/protocol';
 import { foldName } from '@lictor/protocol/service-name';
 import { type Proposal, propose, WriteButton } from '../../components/confirm.tsx';
 import { Code } from '../../components/values.tsx';
-import { messageOf, plural } from '../../text/format.ts';
+import { plural } from '../../text/format.ts';
 import { LegacyWarning } from '../config/entries.tsx';
 import { putEntry, writableFields } from '../config/entry.ts';
 import { describePair } from './pair.ts';

@@ -1,5 +1,6 @@
+import { mapInSteps, type Steps } from '@lictor/base';
 import { chainBehind, edgeUpstreamId, HIDDEN_DOT_SEGMENT } from '@lictor/mesh';
-import { type EdgeBackend, type EdgeRule, type EdgeVirtualHost, mapInSteps, type RouteMatch, type Steps } from '@lictor/protocol';
+import type { EdgeBackend, EdgeRule, EdgeVirtualHost, RouteMatch } from '@lictor/protocol';
 import type { HttpManager, Route } from '../../proto/index.ts';
 import { addRoutes } from '../listeners.ts';
 import { faultFilters } from '../outbound.ts';

@@ -4,7 +4,7 @@ import { type HostPort, parseHostPort } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import type { BootstrapOptions } from '@lictor/xds';
-import { CommandFailure, messageOf, withErrorPrefix } from '../../../framework/command.ts';
+import { CommandFailure, describeError, withErrorPrefix } from '../../../framework/command.ts';
 import { clientConfig } from '../../../framework/http-flags.ts';
 import { type Io, printError } from '../../../framework/io.ts';
 import type { EnvoyFlagValues } from './flags.ts';
@@ -38,7 +38,7 @@ export async function findXdsServer(
 async function askForGrpcUrl(client: LictorClient, hasCa: boolean, io: Io): Promise<string> {
   const self = await client.agent.self().catch((error: unknown) => {
     if (error instanceof ApiError && error.status === 403) return undefined;
-    throw new CommandFailure(`Error looking up xDS port: ${messageOf(error)}`);
+    throw new CommandFailure(`Error looking up xDS port: ${describeError(error)}`);
   });
   if (self === undefined) {
     printError(io, `Warning: the token lacks agent:read to ask for the gRPC port, so Envoy uses ${DEFAULT_GRPC_ADDRESS}. Set -grpc-addr.`);

@@ -1,4 +1,4 @@
-import { CommandFailure, defineApiCommand, messageOf } from '../../../framework/command.ts';
+import { CommandFailure, defineApiCommand, describeError } from '../../../framework/command.ts';
 import { EXIT } from '../../../framework/exit-codes.ts';
 import { stringFlag } from '../../../framework/flag-types.ts';
 import { serverFlags } from '../../../framework/http-flags.ts';
@@ -21,7 +21,7 @@ Usage: {program} operator raft transfer-leader [options]
     try {
       isDone = await operator.transferLeader(flags.id);
     } catch (error) {
-      throw new CommandFailure(`${FAILURE} ${messageOf(error)}`);
+      throw new CommandFailure(`${FAILURE} ${describeError(error)}`);
     }
     if (!isDone) throw new CommandFailure(FAILURE);
     print(io, 'Success');

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { parseCertificate, parsePrivateKey, permitsDnsName, permittedDomainsOf, PkiError, publicKeyOf, type Signer } from '@lictor/pki';
 import { readCertificates, readPrivateKey } from '@lictor/pki/tls';
-import { CommandFailure, messageOf } from '../../../framework/command.ts';
+import { CommandFailure, describeError } from '../../../framework/command.ts';
 import type { Io } from '../../../framework/io.ts';
 
 /** The contents of a CA's files, which `parseSigner` validates. */
@@ -16,10 +16,10 @@ export interface SignerFiles {
 /** Checks the arguments. @throws CommandFailure with Consul's text */
 export async function readSignerFiles(io: Io, caFile: string, keyFile: string): Promise<SignerFiles> {
   const ca = await readFile(resolve(io.cwd, caFile)).catch((error: unknown) => {
-    throw new CommandFailure(`Error reading CA: ${messageOf(error)}`, undefined, { cause: error });
+    throw new CommandFailure(`Error reading CA: ${describeError(error)}`, undefined, { cause: error });
   });
   const key = await readFile(resolve(io.cwd, keyFile)).catch((error: unknown) => {
-    throw new CommandFailure(`Error reading CA key: ${messageOf(error)}`, undefined, { cause: error });
+    throw new CommandFailure(`Error reading CA key: ${describeError(error)}`, undefined, { cause: error });
   });
   return { caFile, keyFile, ca, key };
 }
