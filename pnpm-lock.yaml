@@ -162,15 +162,9 @@ importers:
       '@aws-sdk/credential-provider-node':
         specifier: 3.973.2
         version: 3.973.2
-      '@grpc/grpc-js':
-        specifier: 1.14.7
-        version: 1.14.7
       '@lictor/agent':
         specifier: workspace:*
         version: link:../agent
-      '@lictor/api':
-        specifier: workspace:*
-        version: link:../api
       '@lictor/base':
         specifier: workspace:*
         version: link:../base
@@ -180,6 +174,9 @@ importers:
       '@lictor/config':
         specifier: workspace:*
         version: link:../config
+      '@lictor/dataplane':
+        specifier: workspace:*
+        version: link:../dataplane
       '@lictor/gossip':
         specifier: workspace:*
         version: link:../gossip
@@ -307,6 +304,30 @@ importers:
       dns-packet:
         specifier: 5.6.1
         version: 5.6.1
+
+  packages/dataplane:
+    dependencies:
+      '@grpc/grpc-js':
+        specifier: 1.14.7
+        version: 1.14.7
+      '@lictor/api':
+        specifier: workspace:*
+        version: link:../api
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
+      '@lictor/client-agent':
+        specifier: workspace:*
+        version: link:../client-agent
+      '@lictor/pki':
+        specifier: workspace:*
+        version: link:../pki
+      '@lictor/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@lictor/xds':
+        specifier: workspace:*
+        version: link:../xds
 
   packages/gossip:
     dependencies:

@@ -14,6 +14,7 @@ const NEED_A_CURRENT_NODE = [
   'api/src/index.ts',
   'client-agent/src/index.ts',
   'config/src/index.ts',
+  'dataplane/src/index.ts',
   'gossip/src/index.ts',
   'proxy/src/index.ts',
   'server/src/index.ts',

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { readPage } from '../../packages/cli/src/commands/dataplane/pages.ts';
+import { readPage } from '../../packages/dataplane/src/pages.ts';
 import { jwtProviderSchema } from '../../packages/mesh/src/index.ts';
 import { tlsOptionsForUrl, Trust } from '../../packages/pki/src/internal.ts';
 import { hasOpenssl } from '../../packages/pki/src/testing/index.ts';

@@ -2,7 +2,7 @@ import { parseInput, schema } from '@lictor/protocol';
 import { loadTextFile } from '../../framework/data-source.ts';
 import { decodeInput } from '../../framework/decode-input.ts';
 import type { Io } from '../../framework/io.ts';
-import { type DataplaneFlagName, type DataplaneSettings, dataplaneFlags } from './flags.ts';
+import { type DataplaneFlagName, dataplaneFlags, type DataplaneFlags } from './flags.ts';
 
 type Layout = DataplaneFlagName | { readonly [key: string]: Layout };
 
@@ -87,7 +87,7 @@ export const FILE_LAYOUT: Layout = {
 };
 
 /** The settings that the file contains, by the names of their flags. @throws InputError */
-export async function readDataplaneFile(path: string, io: Io): Promise<Partial<DataplaneSettings>> {
+export async function readDataplaneFile(path: string, io: Io): Promise<Partial<DataplaneFlags>> {
   const { text, name } = await loadTextFile(path, io);
   return Object.fromEntries(valuesByFlag(FILE_LAYOUT, decodeInput(schemaOf(FILE_LAYOUT), parseInput(text, name, 'json'), io)));
 }

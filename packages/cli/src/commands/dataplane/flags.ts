@@ -1,16 +1,16 @@
+import { DEFAULT_DATAPLANE_SETTINGS as DEFAULTS } from '@lictor/dataplane';
 import { booleanFlag, durationFlag, integerFlag, mapFlag, stringFlag } from '../../framework/flag-types.ts';
 import type { FlagValues } from '../../framework/flags.ts';
 
-const LOOPBACK = '127.0.0.1';
 const ONLY_DEFAULT = 'Only "default" is accepted.';
 
 /** The flags of consul-dataplane. */
 export const dataplaneFlags = {
   'config-file': stringFlag('Read settings from this JSON file. Flags and variables take precedence.'),
   addresses: stringFlag('Find the servers at this DNS name or IP address, or in the output of exec=COMMAND.'),
-  'grpc-port': integerFlag('Connect to this gRPC port of the servers. Default: 8502.', 8502),
+  'grpc-port': integerFlag('Connect to this gRPC port of the servers. Default: 8502.', DEFAULTS.grpcPort),
   'server-watch-disabled': booleanFlag('Use only -addresses, as for servers behind a load balancer.'),
-  mode: stringFlag('Run as sidecar, or as dns-proxy without Envoy. Default: sidecar.', 'sidecar'),
+  mode: stringFlag('Run as sidecar, or as dns-proxy without Envoy. Default: sidecar.', DEFAULTS.mode),
   'proxy-node-name': stringFlag('Name the node on which the proxy is registered.'),
   'proxy-node-id': stringFlag('Give the node by its ID instead of its name.'),
   'proxy-id': stringFlag('Run the proxy or gateway with this ID.'),
@@ -38,38 +38,53 @@ export const dataplaneFlags = {
   'tls-key': stringFlag('Read the private key of the certificate from this file.'),
   'tls-server-name': stringFlag("Require this name in the servers' certificates. Default: -addresses."),
   'tls-insecure-skip-verify': booleanFlag("Do not verify the servers' certificates."),
-  'xds-bind-addr': stringFlag('Serve xDS to Envoy at this loopback address or unix:///path. Default: 127.0.0.1.', LOOPBACK),
+  'xds-bind-addr': stringFlag('Serve xDS to Envoy at this loopback address or unix:///path. Default: 127.0.0.1.', DEFAULTS.xdsBindAddr),
   'xds-bind-port': integerFlag('Serve xDS on this port. Default: a free one.'),
-  'consul-dns-bind-addr': stringFlag('Serve DNS at this address. Default: 127.0.0.1.', LOOPBACK),
-  'consul-dns-bind-port': integerFlag('Serve DNS on this port. Default: none.', -1),
+  'consul-dns-bind-addr': stringFlag('Serve DNS at this address. Default: 127.0.0.1.', DEFAULTS.consulDnsBindAddr),
+  'consul-dns-bind-port': integerFlag('Serve DNS on this port. Default: none.', DEFAULTS.consulDnsBindPort),
   'envoy-executable-path': stringFlag('Run this Envoy. Default: envoy in PATH.'),
-  'envoy-admin-bind-address': stringFlag("Bind Envoy's admin interface to this address. Default: 127.0.0.1.", LOOPBACK),
-  'envoy-admin-bind-port': integerFlag("Bind Envoy's admin interface to this port. Default: 19000.", 19_000),
+  'envoy-admin-bind-address': stringFlag(
+    "Bind Envoy's admin interface to this address. Default: 127.0.0.1.",
+    DEFAULTS.envoyAdminBindAddress,
+  ),
+  'envoy-admin-bind-port': integerFlag("Bind Envoy's admin interface to this port. Default: 19000.", DEFAULTS.envoyAdminBindPort),
   'envoy-ready-bind-address': stringFlag("Serve Envoy's /ready at this address."),
   'envoy-ready-bind-port': integerFlag("Serve Envoy's /ready on this port."),
-  'envoy-concurrency': integerFlag("Set the number of Envoy's worker threads. Default: 2.", 2),
-  'envoy-drain-time-seconds': integerFlag('Let Envoy drain connections for this long. Default: 30.', 30),
-  'envoy-drain-strategy': stringFlag("Set Envoy's drain strategy: immediate or gradual. Default: immediate.", 'immediate'),
-  'graceful-addr': stringFlag('Serve the startup and shutdown paths at this address. Default: 127.0.0.1.', LOOPBACK),
-  'graceful-port': integerFlag('Serve the startup and shutdown paths on this port; -1 disables it. Default: 20300.', 20_300),
-  'graceful-startup-path': stringFlag('Answer at this path when Envoy is ready. Default: /graceful_startup.', '/graceful_startup'),
-  'graceful-shutdown-path': stringFlag('Shut down after a request to this path. Default: /graceful_shutdown.', '/graceful_shutdown'),
+  'envoy-concurrency': integerFlag("Set the number of Envoy's worker threads. Default: 2.", DEFAULTS.envoyConcurrency),
+  'envoy-drain-time-seconds': integerFlag('Let Envoy drain connections for this long. Default: 30.', DEFAULTS.envoyDrainTimeSeconds),
+  'envoy-drain-strategy': stringFlag("Set Envoy's drain strategy: immediate or gradual. Default: immediate.", DEFAULTS.envoyDrainStrategy),
+  'graceful-addr': stringFlag('Serve the startup and shutdown paths at this address. Default: 127.0.0.1.', DEFAULTS.gracefulAddr),
+  'graceful-port': integerFlag('Serve the startup and shutdown paths on this port; -1 disables it. Default: 20300.', DEFAULTS.gracefulPort),
+  'graceful-startup-path': stringFlag('Answer at this path when Envoy is ready. Default: /graceful_startup.', DEFAULTS.gracefulStartupPath),
+  'graceful-shutdown-path': stringFlag(
+    'Shut down after a request to this path. Default: /graceful_shutdown.',
+    DEFAULTS.gracefulShutdownPath,
+  ),
   'startup-grace-period-seconds': integerFlag('Let the startup path wait at most this long.'),
   'shutdown-grace-period-seconds': integerFlag('Keep Envoy running for this long after the request to stop.'),
   'shutdown-drain-listeners': booleanFlag('Drain inbound connections during the grace period.'),
   'dump-envoy-config-on-exit': booleanFlag("Print Envoy's configuration when the shutdown begins."),
-  'telemetry-use-central-config': booleanFlag("Apply the bootstrap settings in the proxy's config. Default: true.", true),
-  'telemetry-prom-merge-port': integerFlag('Merge metrics on this local port. Default: 20100.', 20_100),
-  'telemetry-prom-scrape-path': stringFlag('Serve metrics at this path of envoy_prometheus_bind_addr. Default: /metrics.', '/metrics'),
+  'telemetry-use-central-config': booleanFlag(
+    "Apply the bootstrap settings in the proxy's config. Default: true.",
+    DEFAULTS.telemetryUseCentralConfig,
+  ),
+  'telemetry-prom-merge-port': integerFlag('Merge metrics on this local port. Default: 20100.', DEFAULTS.telemetryPromMergePort),
+  'telemetry-prom-scrape-path': stringFlag(
+    'Serve metrics at this path of envoy_prometheus_bind_addr. Default: /metrics.',
+    DEFAULTS.telemetryPromScrapePath,
+  ),
   'telemetry-prom-service-metrics-url': stringFlag("Add the application's metrics from this URL."),
-  'telemetry-prom-retention-time': durationFlag("Keep the dataplane's own metrics for this long. Default: 1m.", 60_000),
+  'telemetry-prom-retention-time': durationFlag(
+    "Keep the dataplane's own metrics for this long. Default: 1m.",
+    DEFAULTS.telemetryPromRetentionMs,
+  ),
   'telemetry-prom-ca-certs-path': stringFlag('Verify scrapers with the CAs in this file or directory.'),
   'telemetry-prom-cert-file': stringFlag('Serve metrics with the certificate in this file.'),
   'telemetry-prom-key-file': stringFlag('Read the private key of the certificate from this file.'),
-  'log-level': stringFlag('Set the log level, also for Envoy: trace, debug, info, warn or error. Default: info.', 'info'),
+  'log-level': stringFlag('Set the log level, also for Envoy: trace, debug, info, warn or error. Default: info.', DEFAULTS.logLevel),
   'log-json': booleanFlag('Log in JSON.'),
   version: booleanFlag('Print the version.'),
 };
 
 export type DataplaneFlagName = keyof typeof dataplaneFlags;
-export type DataplaneSettings = FlagValues<typeof dataplaneFlags>;
+export type DataplaneFlags = FlagValues<typeof dataplaneFlags>;

@@ -1,9 +1,11 @@
-import { readFileSync } from 'node:fs';
-import { CommandFailure, type Invocation, describeError } from '../../framework/command.ts';
+import type { DataplaneSettings } from '@lictor/dataplane';
+import { isLocalXdsAddress } from '@lictor/dataplane/internal';
+import { LOG_LEVELS, Secret } from '@lictor/protocol';
+import { CommandFailure, describeError, type Invocation } from '../../framework/command.ts';
 import type { Flag } from '../../framework/flags.ts';
 import type { Io } from '../../framework/io.ts';
 import { readDataplaneFile } from './config-file.ts';
-import { type DataplaneSettings, dataplaneFlags } from './flags.ts';
+import { dataplaneFlags, type DataplaneFlags } from './flags.ts';
 
 const OLDER_NAMES = [
   ['service-node-name', 'proxy-node-name'],
@@ -19,30 +21,88 @@ export async function readSettings({
   flags,
   given,
   io,
-}: Pick<Invocation<typeof dataplaneFlags>, 'flags' | 'given' | 'io'>): Promise<DataplaneSettings> {
+}: Pick<Invocation<typeof dataplaneFlags>, 'flags' | 'given' | 'io'>): Promise<DataplaneFlags> {
   const sources = [
     flags['config-file'] === '' ? {} : await readDataplaneFile(flags['config-file'], io),
     readVariables(io.env),
     Object.fromEntries(Object.entries(flags).filter(([name]) => given.has(name))),
   ];
-  const settings = sources.reduce<DataplaneSettings>(override, flags);
+  const settings = sources.reduce<DataplaneFlags>(override, flags);
   const problem = findProblem(settings);
   if (problem !== undefined) throw new CommandFailure(problem);
   return settings;
 }
 
-/** The value of a flag, or the content of the file that its twin names. */
-export function valueOrFile(settings: DataplaneSettings, name: 'proxy-id' | 'login-bearer-token'): string {
-  return settings[name] || readFileSync(settings[`${name}-path`], 'utf8').trim();
+/** Takes the result of `readSettings`. @throws CommandFailure for an unknown log level */
+export function toDataplaneSettings(flags: DataplaneFlags): DataplaneSettings {
+  const logLevel = LOG_LEVELS.find((known) => known === flags['log-level'].toLowerCase());
+  if (logLevel === undefined) throw new CommandFailure(`-log-level must be one of ${LOG_LEVELS.join(', ')}`);
+  return {
+    addresses: flags.addresses,
+    grpcPort: flags['grpc-port'],
+    serverWatchDisabled: flags['server-watch-disabled'],
+    mode: flags.mode === 'dns-proxy' ? 'dns-proxy' : 'sidecar',
+    proxyNodeName: flags['proxy-node-name'],
+    proxyNodeId: flags['proxy-node-id'],
+    proxyId: flags['proxy-id'],
+    proxyIdPath: flags['proxy-id-path'],
+    proxyNamespace: flags['proxy-namespace'],
+    proxyPartition: flags['proxy-partition'],
+    credentialType: flags['credential-type'] === 'login' ? 'login' : 'static',
+    staticToken: new Secret(flags['static-token']),
+    loginAuthMethod: flags['login-auth-method'],
+    loginBearerToken: new Secret(flags['login-bearer-token']),
+    loginBearerTokenPath: flags['login-bearer-token-path'],
+    loginDatacenter: flags['login-datacenter'],
+    loginMeta: flags['login-meta'],
+    loginNamespace: flags['login-namespace'],
+    loginPartition: flags['login-partition'],
+    tlsDisabled: flags['tls-disabled'],
+    caCerts: flags['ca-certs'],
+    tlsCert: flags['tls-cert'],
+    tlsKey: flags['tls-key'],
+    tlsServerName: flags['tls-server-name'],
+    tlsInsecureSkipVerify: flags['tls-insecure-skip-verify'],
+    xdsBindAddr: flags['xds-bind-addr'],
+    xdsBindPort: flags['xds-bind-port'],
+    consulDnsBindAddr: flags['consul-dns-bind-addr'],
+    consulDnsBindPort: flags['consul-dns-bind-port'],
+    envoyExecutablePath: flags['envoy-executable-path'],
+    envoyAdminBindAddress: flags['envoy-admin-bind-address'],
+    envoyAdminBindPort: flags['envoy-admin-bind-port'],
+    envoyReadyBindAddress: flags['envoy-ready-bind-address'],
+    envoyReadyBindPort: flags['envoy-ready-bind-port'],
+    envoyConcurrency: flags['envoy-concurrency'],
+    envoyDrainTimeSeconds: flags['envoy-drain-time-seconds'],
+    envoyDrainStrategy: flags['envoy-drain-strategy'],
+    gracefulAddr: flags['graceful-addr'],
+    gracefulPort: flags['graceful-port'],
+    gracefulStartupPath: flags['graceful-startup-path'],
+    gracefulShutdownPath: flags['graceful-shutdown-path'],
+    startupGracePeriodSeconds: flags['startup-grace-period-seconds'],
+    shutdownGracePeriodSeconds: flags['shutdown-grace-period-seconds'],
+    shutdownDrainListeners: flags['shutdown-drain-listeners'],
+    dumpEnvoyConfigOnExit: flags['dump-envoy-config-on-exit'],
+    telemetryUseCentralConfig: flags['telemetry-use-central-config'],
+    telemetryPromMergePort: flags['telemetry-prom-merge-port'],
+    telemetryPromScrapePath: flags['telemetry-prom-scrape-path'],
+    telemetryPromServiceMetricsUrl: flags['telemetry-prom-service-metrics-url'],
+    telemetryPromRetentionMs: flags['telemetry-prom-retention-time'],
+    telemetryPromCaCertsPath: flags['telemetry-prom-ca-certs-path'],
+    telemetryPromCertFile: flags['telemetry-prom-cert-file'],
+    telemetryPromKeyFile: flags['telemetry-prom-key-file'],
+    logLevel,
+    logJson: flags['log-json'],
+  };
 }
 
-function override(former: DataplaneSettings, source: Partial<DataplaneSettings>): DataplaneSettings {
+function override(former: DataplaneFlags, source: Partial<DataplaneFlags>): DataplaneFlags {
   const settings = { ...former, ...source, 'login-meta': { ...former['login-meta'], ...source['login-meta'] } };
   for (const [older, name] of OLDER_NAMES) settings[name] = source[name] || source[older] || former[name];
   return settings;
 }
 
-function readVariables(env: Io['env']): Partial<DataplaneSettings> {
+function readVariables(env: Io['env']): Partial<DataplaneFlags> {
   const values: Record<string, unknown> = {};
   for (const [name, flag] of Object.entries<Flag<unknown>>(dataplaneFlags)) {
     for (const variable of variablesOf(name)) {
@@ -64,14 +124,13 @@ function variablesOf(flag: string): readonly string[] {
   return flag === 'login-meta' ? Array.from({ length: 10 }, (_, at) => `${name}${at || ''}`) : [name];
 }
 
-function findProblem(settings: DataplaneSettings): string | undefined {
+function findProblem(settings: DataplaneFlags): string | undefined {
   const { mode, 'credential-type': credentials, 'xds-bind-addr': xdsAddress } = settings;
-  const lacks = (...names: readonly (keyof DataplaneSettings)[]): string | undefined =>
+  const lacks = (...names: readonly (keyof DataplaneFlags)[]): string | undefined =>
     names.some((name) => settings[name] !== dataplaneFlags[name].initial) ? undefined : `-${names.join(' or -')} is required`;
   if (mode !== 'sidecar' && mode !== 'dns-proxy') return '-mode must be sidecar or dns-proxy';
   if (!['', 'static', 'login'].includes(credentials)) return '-credential-type must be static or login';
-  if (!/^(127(\.\d+){3}|::1|unix:\/\/.+)$/.test(xdsAddress))
-    return '-xds-bind-addr must be a loopback address or unix:///path, because xDS carries private keys';
+  if (!isLocalXdsAddress(xdsAddress)) return '-xds-bind-addr must be a loopback address or unix:///path, because xDS carries private keys';
   return [
     lacks('addresses'),
     mode === 'sidecar' && (lacks('proxy-node-name', 'proxy-node-id') ?? lacks('proxy-id', 'proxy-id-path')),

@@ -1,14 +1,12 @@
 import { status } from '@grpc/grpc-js';
+import { messageOf } from '@lictor/base';
 import { doneWithin, type HostPort, joinHostPort, sleep } from '@lictor/protocol';
 import type { BootstrapOptions } from '@lictor/xds';
-import type { RunningChild } from '../../framework/child-process.ts';
-import { describeError } from '../../framework/command.ts';
-import { type Io, print } from '../../framework/io.ts';
-import type { DataplaneSettings } from './flags.ts';
+import type { DataplaneHost, RunningEnvoy } from './host.ts';
 import { readPage } from './pages.ts';
 import { readCas, statusOf } from './server-client.ts';
 import type { DataplaneDeps, ServerLink } from './server-link.ts';
-import { valueOrFile } from './settings.ts';
+import { type DataplaneSettings, valueOrFile } from './settings.ts';
 
 type ProxyOptions = Omit<BootstrapOptions, 'xdsAddress' | 'environment'>;
 
@@ -24,8 +22,8 @@ const JSON_LOG_FORMAT = '{"@timestamp":"%Y-%m-%dT%T.%f%z","@module":"envoy.%n","
 export async function fetchBootstrapOptions(deps: DataplaneDeps, link: ServerLink, signal: AbortSignal): Promise<ProxyOptions | undefined> {
   const { settings, clock, logger } = deps;
   const local = localOptions(deps);
-  const node = settings['proxy-node-id'] ? { node_id: settings['proxy-node-id'] } : { node_name: settings['proxy-node-name'] };
-  const request = { ...node, proxy_id: local.proxyId, namespace: settings['proxy-namespace'], partition: settings['proxy-partition'] };
+  const node = settings.proxyNodeId ? { node_id: settings.proxyNodeId } : { node_name: settings.proxyNodeName };
+  const request = { ...node, proxy_id: local.proxyId, namespace: settings.proxyNamespace, partition: settings.proxyPartition };
   for (let server = await link.next(signal); server !== undefined; server = await link.next(signal)) {
     try {
       const {
@@ -42,11 +40,11 @@ export async function fetchBootstrapOptions(deps: DataplaneDeps, link: ServerLin
         datacenter,
         nodeName: node_name,
         adminAccessLogs,
-        config: settings['telemetry-use-central-config'] ? config : {},
+        config: settings.telemetryUseCentralConfig ? config : {},
       };
     } catch (error) {
       if (statusOf(error) === status.INVALID_ARGUMENT) throw error;
-      logger.warn("waiting for the proxy's registration", { error: describeError(error) });
+      logger.warn("waiting for the proxy's registration", { error: messageOf(error) });
       await sleep(clock, RETRY_MS, signal).catch(() => undefined);
     }
   }
@@ -56,12 +54,12 @@ export async function fetchBootstrapOptions(deps: DataplaneDeps, link: ServerLin
 /** Envoy refuses an option that is given twice, so the user's own replace those of the flags. */
 export function envoyOptions(settings: DataplaneSettings, own: readonly string[]): readonly string[] {
   const options = [
-    ['--concurrency', String(settings['envoy-concurrency'])],
-    ['--log-level', settings['log-level'].toLowerCase()],
-    ['--drain-time-s', String(settings['envoy-drain-time-seconds'])],
-    ['--drain-strategy', settings['envoy-drain-strategy']],
+    ['--concurrency', String(settings.envoyConcurrency)],
+    ['--log-level', settings.logLevel],
+    ['--drain-time-s', String(settings.envoyDrainTimeSeconds)],
+    ['--drain-strategy', settings.envoyDrainStrategy],
     ['--disable-hot-restart'],
-    settings['log-json'] ? ['--log-format', JSON_LOG_FORMAT] : [],
+    settings.logJson ? ['--log-format', JSON_LOG_FORMAT] : [],
   ];
   const given = own.map((argument) => (argument === '-l' ? '--log-level' : argument));
   return [...options.filter(([name = '']) => !given.includes(name)).flat(), ...own];
@@ -74,7 +72,7 @@ export function askEnvoy(settings: DataplaneSettings, path: string, method?: 'PO
 
 /** Resolves when Envoy has its configuration, or else after the grace period, so that the application starts in any case. */
 export async function awaitStartup({ settings, clock }: DataplaneDeps): Promise<string> {
-  const deadlineMs = clock.monotonic() + settings['startup-grace-period-seconds'] * 1_000;
+  const deadlineMs = clock.monotonic() + settings.startupGracePeriodSeconds * 1_000;
   while ((await askEnvoy(settings, '/ready').catch(() => undefined)) === undefined) {
     if (clock.monotonic() >= deadlineMs) return 'not ready\n';
     await sleep(clock, READY_POLL_MS);
@@ -83,44 +81,48 @@ export async function awaitStartup({ settings, clock }: DataplaneDeps): Promise<
 }
 
 /** Leaves the application its upstreams for the grace period, and then ends Envoy. */
-export async function shutDownEnvoy(envoy: RunningChild, { settings, clock, logger }: DataplaneDeps, io: Io): Promise<void> {
-  if (settings['dump-envoy-config-on-exit']) {
+export async function shutDownEnvoy(
+  envoy: RunningEnvoy,
+  { settings, clock, logger }: DataplaneDeps,
+  { stdout }: DataplaneHost,
+): Promise<void> {
+  if (settings.dumpEnvoyConfigOnExit) {
     // Envoy leaves out private keys, and has never seen the token.
     await askEnvoy(settings, '/config_dump?include_eds').then(
-      (dump) => print(io, dump),
-      (error: unknown) => logger.warn('Envoy does not show its configuration', { error: describeError(error) }),
+      (dump) => stdout.write(`${dump}\n`),
+      (error: unknown) => logger.warn('Envoy does not show its configuration', { error: messageOf(error) }),
     );
   }
-  if (settings['shutdown-drain-listeners']) {
+  if (settings.shutdownDrainListeners) {
     await askEnvoy(settings, '/drain_listeners?inboundonly&graceful&skip_exit', 'POST').catch((error: unknown) =>
-      logger.warn('Envoy does not drain', { error: describeError(error) }),
+      logger.warn('Envoy does not drain', { error: messageOf(error) }),
     );
   }
-  logger.info('shutting down', { grace_period_seconds: settings['shutdown-grace-period-seconds'] });
-  await doneWithin(clock, settings['shutdown-grace-period-seconds'] * 1_000, envoy.status);
+  logger.info('shutting down', { grace_period_seconds: settings.shutdownGracePeriodSeconds });
+  await doneWithin(clock, settings.shutdownGracePeriodSeconds * 1_000, envoy.status);
   envoy.kill('SIGTERM');
   if (!(await doneWithin(clock, EXIT_TIMEOUT_MS, envoy.status))) envoy.kill('SIGKILL');
 }
 
 function localOptions({ settings, clock }: DataplaneDeps): Omit<ProxyOptions, 'service' | 'datacenter' | 'config'> {
   const {
-    'envoy-ready-bind-address': host,
-    'envoy-ready-bind-port': port,
-    'telemetry-prom-cert-file': certFile,
-    'telemetry-prom-key-file': keyFile,
+    envoyReadyBindAddress: host,
+    envoyReadyBindPort: port,
+    telemetryPromCertFile: certFile,
+    telemetryPromKeyFile: keyFile,
   } = settings;
   return {
-    proxyId: valueOrFile(settings, 'proxy-id'),
+    proxyId: valueOrFile(settings.proxyId, settings.proxyIdPath),
     adminAddress: adminAddressOf(settings),
     readyAddress: port > 0 ? { host: host || '127.0.0.1', port } : undefined,
     prometheus: {
-      scrapePath: settings['telemetry-prom-scrape-path'],
-      backendPort: settings['telemetry-prom-merge-port'],
-      tls: certFile === '' ? undefined : { certFile, keyFile, caPem: readCas(settings['telemetry-prom-ca-certs-path'], clock).join('\n') },
+      scrapePath: settings.telemetryPromScrapePath,
+      backendPort: settings.telemetryPromMergePort,
+      tls: certFile === '' ? undefined : { certFile, keyFile, caPem: readCas(settings.telemetryPromCaCertsPath, clock).join('\n') },
     },
   };
 }
 
 function adminAddressOf(settings: DataplaneSettings): HostPort {
-  return { host: settings['envoy-admin-bind-address'], port: settings['envoy-admin-bind-port'] };
+  return { host: settings.envoyAdminBindAddress, port: settings.envoyAdminBindPort };
 }

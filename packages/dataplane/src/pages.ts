@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
+import { messageOf } from '@lictor/base';
 import { tlsOptionsForUrl } from '@lictor/pki/internal';
 import type { HostPort } from '@lictor/protocol';
-import { describeError } from '../../framework/command.ts';
 
 const READ_TIMEOUT_MS = 10_000;
 const MAX_PAGE_BYTES = 64 * 1024 * 1024;
@@ -17,7 +17,7 @@ export async function servePages(address: HostPort, pages: ReadonlyMap<string, (
     if (page === undefined) return answer(404, 'not found\n');
     page().then(
       (text) => answer(200, text),
-      (error: unknown) => answer(500, `${describeError(error)}\n`),
+      (error: unknown) => answer(500, `${messageOf(error)}\n`),
     );
   });
   await once(server.listen(address.port, address.host), 'listening');

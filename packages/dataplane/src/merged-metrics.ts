@@ -1,4 +1,4 @@
-import { describeError } from '../../framework/command.ts';
+import { messageOf } from '@lictor/base';
 import { askEnvoy } from './envoy.ts';
 import { readPage, servePages } from './pages.ts';
 import type { DataplaneDeps } from './server-link.ts';
@@ -8,11 +8,11 @@ import type { DataplaneDeps } from './server-link.ts';
  * @returns the function that stops it
  */
 export function serveMergedMetrics({ settings, logger, metrics }: DataplaneDeps, ownMetrics: () => string): Promise<() => void> {
-  const url = settings['telemetry-prom-service-metrics-url'];
+  const url = settings.telemetryPromServiceMetricsUrl;
   // Envoy's metrics matter most when the application is down.
   const readApplication = async (): Promise<string | undefined> => {
     const text = await readPage(url).catch((error: unknown) => {
-      logger.warn("the application's metrics are missing", { error: describeError(error) });
+      logger.warn("the application's metrics are missing", { error: messageOf(error) });
       return undefined;
     });
     metrics.setGauge('service_metrics_success', Number(text !== undefined));
@@ -23,7 +23,7 @@ export function serveMergedMetrics({ settings, logger, metrics }: DataplaneDeps,
     return [ownMetrics(), ...others].map((text) => (text ? `${text.trimEnd()}\n` : '')).join('');
   };
   return servePages(
-    { host: settings['envoy-admin-bind-address'], port: settings['telemetry-prom-merge-port'] },
+    { host: settings.envoyAdminBindAddress, port: settings.telemetryPromMergePort },
     new Map([['/stats/prometheus', merge]]),
   );
 }

@@ -3,11 +3,10 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { promisify } from 'node:util';
 import { status } from '@grpc/grpc-js';
+import { messageOf } from '@lictor/base';
 import { type Clock, type Logger, type Metrics, type Random, Secret, shuffled, sleep } from '@lictor/protocol';
-import { describeError } from '../../framework/command.ts';
-import type { DataplaneSettings } from './flags.ts';
 import { ServerClient, statusOf } from './server-client.ts';
-import { valueOrFile } from './settings.ts';
+import { type DataplaneSettings, valueOrFile } from './settings.ts';
 
 export interface DataplaneDeps {
   readonly settings: DataplaneSettings;
@@ -76,7 +75,7 @@ export class ServerLink {
       this.#isReady = false;
       if (this.#client !== this.#latest) this.#client?.close();
       if (signal.aborted) return;
-      logger.warn('no connection to a server', { error: describeError(error) });
+      logger.warn('no connection to a server', { error: messageOf(error) });
       metrics.incrCounter('connection_errors', 1, { error: status[statusOf(error)] });
       if (statusOf(error) === status.UNAUTHENTICATED) this.#loginToken = undefined;
       if (clock.monotonic() - startedMs > MAX_PAUSE_MS) pauseMs = FIRST_PAUSE_MS;
@@ -96,9 +95,9 @@ export class ServerLink {
     let own: ServerClient | undefined;
     try {
       own = new ServerClient(client.host, settings, this.#deps.clock);
-      await own.call('hashicorp.consul.acl.Logout', { token: this.#loginToken.reveal(), datacenter: settings['login-datacenter'] });
+      await own.call('hashicorp.consul.acl.Logout', { token: this.#loginToken.reveal(), datacenter: settings.loginDatacenter });
     } catch (error) {
-      logger.warn('the logout has failed, so the token stays valid', { error: describeError(error) });
+      logger.warn('the logout has failed, so the token stays valid', { error: messageOf(error) });
     }
     own?.close();
   }
@@ -108,11 +107,11 @@ export class ServerLink {
     const host = await this.#chooseHost();
     this.#stopped.signal.throwIfAborted();
     const client = (this.#client = new ServerClient(host, settings, clock));
-    if (settings['credential-type'] === 'login') this.#loginToken ??= await this.#timed('login_duration', this.#logIn(client));
-    client.token = this.#loginToken ?? new Secret(settings['static-token']);
+    if (settings.credentialType === 'login') this.#loginToken ??= await this.#timed('login_duration', this.#logIn(client));
+    client.token = this.#loginToken ?? settings.staticToken;
     // The answer shows that the server is up and knows the token.
     await client.call('hashicorp.consul.dataplane.GetSupportedDataplaneFeatures', {});
-    if (!settings['server-watch-disabled']) this.#watchServers(client).catch((error: unknown) => client.abandon(error));
+    if (!settings.serverWatchDisabled) this.#watchServers(client).catch((error: unknown) => client.abandon(error));
     logger.info('connected to a server', { address: host });
     this.#latest?.close();
     this.#latest = client;
@@ -137,12 +136,12 @@ export class ServerLink {
   async #logIn(client: ServerClient): Promise<Secret> {
     const { settings, logger } = this.#deps;
     const { token } = await client.call('hashicorp.consul.acl.Login', {
-      auth_method: settings['login-auth-method'],
-      bearer_token: valueOrFile(settings, 'login-bearer-token'),
-      meta: settings['login-meta'],
-      datacenter: settings['login-datacenter'],
-      namespace: settings['login-namespace'],
-      partition: settings['login-partition'],
+      auth_method: settings.loginAuthMethod,
+      bearer_token: valueOrFile(settings.loginBearerToken.reveal(), settings.loginBearerTokenPath),
+      meta: settings.loginMeta,
+      datacenter: settings.loginDatacenter,
+      namespace: settings.loginNamespace,
+      partition: settings.loginPartition,
     });
     logger.info('logged in', { accessor_id: token?.accessor_id });
     return new Secret(token?.secret_id ?? '');

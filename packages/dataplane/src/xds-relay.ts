@@ -1,10 +1,10 @@
 import type { Writable } from 'node:stream';
 import { promisify } from 'node:util';
 import * as grpc from '@grpc/grpc-js';
+import { messageOf } from '@lictor/base';
 import { joinHostPort } from '@lictor/protocol';
 import { ACCESS_LOG_SERVICE, ADS_SERVICE, type SocketTarget } from '@lictor/xds';
-import { describeError } from '../../framework/command.ts';
-import type { DataplaneSettings } from './flags.ts';
+import type { DataplaneSettings } from './settings.ts';
 import { toBuffer } from './server-client.ts';
 import type { ServerLink } from './server-link.ts';
 
@@ -18,11 +18,11 @@ export interface XdsRelay {
 
 /** Passes Envoy's streams on to the present server with the token. When that server is lost the stream ends, and Envoy resumes at the next. */
 export async function startXdsRelay(settings: DataplaneSettings, link: ServerLink): Promise<XdsRelay> {
-  const { 'xds-bind-addr': host, 'xds-bind-port': wantedPort } = settings;
+  const { xdsBindAddr: host, xdsBindPort: wantedPort } = settings;
   const server = new grpc.Server();
   let streamCount = 0;
   const pass = (envoy: EnvoyStream): void => {
-    relay(envoy, link).catch((error: unknown) => envoy.emit('error', { code: grpc.status.UNAVAILABLE, details: describeError(error) }));
+    relay(envoy, link).catch((error: unknown) => envoy.emit('error', { code: grpc.status.UNAVAILABLE, details: messageOf(error) }));
   };
   const serve = (envoy: EnvoyStream): void => {
     streamCount += 1;

@@ -4,7 +4,7 @@ import { Trust } from '@lictor/pki/internal';
 import { loadCas, loadTlsFiles } from '@lictor/pki/tls';
 import { type Clock, joinHostPort, NO_TOKEN } from '@lictor/protocol';
 import { decodeMessage, encodeMessage, type MessagePair, type ProtoMessage } from '@lictor/xds';
-import type { DataplaneSettings } from './flags.ts';
+import type { DataplaneSettings } from './settings.ts';
 
 /** The methods that a dataplane calls, by their messages, each with its service. */
 const SERVICES = {
@@ -47,7 +47,7 @@ export class ServerClient {
     const { credentials, options } = channelSecurity(host, settings, clock);
     this.host = host;
     this.#clock = clock;
-    this.#client = new grpc.Client(joinHostPort(host, settings['grpc-port']), credentials, { ...CHANNEL_OPTIONS, ...options });
+    this.#client = new grpc.Client(joinHostPort(host, settings.grpcPort), credentials, { ...CHANNEL_OPTIONS, ...options });
   }
 
   /** Resolves with the reason. */
@@ -116,12 +116,12 @@ export function channelSecurity(
   settings: DataplaneSettings,
   clock: Clock,
 ): { readonly credentials: grpc.ChannelCredentials; readonly options?: grpc.ChannelOptions } {
-  if (settings['tls-disabled']) return { credentials: grpc.credentials.createInsecure() };
-  const { addresses, 'ca-certs': cas, 'tls-cert': certFile, 'tls-key': keyFile } = settings;
+  if (settings.tlsDisabled) return { credentials: grpc.credentials.createInsecure() };
+  const { addresses, caCerts: cas, tlsCert: certFile, tlsKey: keyFile } = settings;
   const caPems = cas === '' ? undefined : readCas(cas, clock);
   const { material } = loadTlsFiles({ caFile: '', caPath: '', certFile, keyFile }, clock.now());
-  const trust = new Trust({ ...material, caPems, isVerified: !settings['tls-insecure-skip-verify'], allowsCommonName: false });
-  const host = settings['tls-server-name'] || (addresses.startsWith('exec=') ? dialled : addresses);
+  const trust = new Trust({ ...material, caPems, isVerified: !settings.tlsInsecureSkipVerify, allowsCommonName: false });
+  const host = settings.tlsServerName || (addresses.startsWith('exec=') ? dialled : addresses);
   const { secureContext, servername, ...verification } = trust.optionsFor(host);
   return {
     credentials: grpc.credentials.createFromSecureContext(secureContext, verification),

@@ -1,0 +1,33 @@
+import type { Clock, Random } from '@lictor/protocol';
+
+/** What a dataplane needs of the program in which it runs. */
+export interface DataplaneHost {
+  readonly clock: Clock;
+  readonly random: Random;
+  /** Asks the dataplane to shut down. */
+  readonly signal: AbortSignal;
+  /** The variables to which the proxy's bootstrap settings may refer. */
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** Gets Envoy's configuration when `dumpEnvoyConfigOnExit` is set. */
+  readonly stdout: { write(text: string): unknown };
+  /** Gets the log. */
+  readonly stderr: { write(text: string): unknown };
+  /** The mode `sidecar` needs this, and `dns-proxy` does not. */
+  readonly envoy?: EnvoyLauncher | undefined;
+}
+
+/** Finds and starts Envoy. */
+export interface EnvoyLauncher {
+  /** Further options for Envoy. They replace those that follow from the settings. */
+  readonly args: readonly string[];
+  /** Returns the executable for the setting `envoyExecutablePath`. @throws Error when there is none */
+  find(path: string): string;
+  /** Starts Envoy with `bootstrap`, a text in JSON, as its configuration. */
+  start(launch: { readonly binary: string; readonly args: readonly string[]; readonly bootstrap: string }): Promise<RunningEnvoy>;
+}
+
+export interface RunningEnvoy {
+  /** Resolves with the status that a shell would report: the exit code, or 128 and the number of the signal. */
+  readonly status: Promise<number>;
+  kill(signal: 'SIGTERM' | 'SIGKILL'): void;
+}

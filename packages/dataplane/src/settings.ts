@@ -1,0 +1,187 @@
+import { readFileSync } from 'node:fs';
+import { type LogLevel, NO_TOKEN, type Secret } from '@lictor/protocol';
+
+/** The settings of a dataplane. Each has the name and the meaning of a flag of consul-dataplane. */
+export interface DataplaneSettings {
+  /** Find the servers at this DNS name or IP address, or in the output of `exec=COMMAND`. */
+  readonly addresses: string;
+  /** Connect to this gRPC port of the servers. Default: 8502. */
+  readonly grpcPort: number;
+  /** Use only `addresses`, as for servers behind a load balancer. Default: false. */
+  readonly serverWatchDisabled: boolean;
+  /** Run as sidecar, or as dns-proxy without Envoy. Default: sidecar. */
+  readonly mode: 'sidecar' | 'dns-proxy';
+  /** Name the node on which the proxy is registered. Default: none. */
+  readonly proxyNodeName: string;
+  /** Give the node by its ID instead of its name. Default: none. */
+  readonly proxyNodeId: string;
+  /** Run the proxy or gateway with this ID. Default: none. */
+  readonly proxyId: string;
+  /** Read the ID of the proxy from this file. Default: none. */
+  readonly proxyIdPath: string;
+  /** Only "default" and the empty string are accepted. Default: none. */
+  readonly proxyNamespace: string;
+  /** Only "default" and the empty string are accepted. Default: none. */
+  readonly proxyPartition: string;
+  /** Set the source of the ACL token: static or login. Default: static. */
+  readonly credentialType: 'static' | 'login';
+  /** Use this ACL token. Default: none. */
+  readonly staticToken: Secret;
+  /** Log in with this auth method. Default: none. */
+  readonly loginAuthMethod: string;
+  /** Present this bearer token. Default: none. */
+  readonly loginBearerToken: Secret;
+  /** Read the bearer token from this file at each login. Default: none. */
+  readonly loginBearerTokenPath: string;
+  /** Log in at this datacenter. Default: none. */
+  readonly loginDatacenter: string;
+  /** Attach these pairs to the token. Default: none. */
+  readonly loginMeta: Readonly<Record<string, string>>;
+  /** Only "default" and the empty string are accepted. Default: none. */
+  readonly loginNamespace: string;
+  /** Only "default" and the empty string are accepted. Default: none. */
+  readonly loginPartition: string;
+  /** Connect to the servers without TLS. Default: false. */
+  readonly tlsDisabled: boolean;
+  /** Trust the CAs in this file or directory. Default: the machine's. */
+  readonly caCerts: string;
+  /** Present the client certificate in this file. Default: none. */
+  readonly tlsCert: string;
+  /** Read the private key of the certificate from this file. Default: none. */
+  readonly tlsKey: string;
+  /** Require this name in the servers' certificates. Default: `addresses`. */
+  readonly tlsServerName: string;
+  /** Do not verify the servers' certificates. Default: false. */
+  readonly tlsInsecureSkipVerify: boolean;
+  /** Serve xDS to Envoy at this loopback address or unix:///path. Default: 127.0.0.1. */
+  readonly xdsBindAddr: string;
+  /** Serve xDS on this port. Default: 0, which is a free one. */
+  readonly xdsBindPort: number;
+  /** Serve DNS at this address. Default: 127.0.0.1. */
+  readonly consulDnsBindAddr: string;
+  /** Serve DNS on this port. Default: -1, which is none. */
+  readonly consulDnsBindPort: number;
+  /** Run this Envoy. Default: envoy in PATH. */
+  readonly envoyExecutablePath: string;
+  /** Bind Envoy's admin interface to this address. Default: 127.0.0.1. */
+  readonly envoyAdminBindAddress: string;
+  /** Bind Envoy's admin interface to this port. Default: 19000. */
+  readonly envoyAdminBindPort: number;
+  /** Serve Envoy's /ready at this address. Default: 127.0.0.1. */
+  readonly envoyReadyBindAddress: string;
+  /** Serve Envoy's /ready on this port. Default: 0, which is none. */
+  readonly envoyReadyBindPort: number;
+  /** Set the number of Envoy's worker threads. Default: 2. */
+  readonly envoyConcurrency: number;
+  /** Let Envoy drain connections for this many seconds. Default: 30. */
+  readonly envoyDrainTimeSeconds: number;
+  /** Set Envoy's drain strategy: immediate or gradual. Default: immediate. */
+  readonly envoyDrainStrategy: string;
+  /** Serve the startup and shutdown paths at this address. Default: 127.0.0.1. */
+  readonly gracefulAddr: string;
+  /** Serve the startup and shutdown paths on this port; -1 disables it. Default: 20300. */
+  readonly gracefulPort: number;
+  /** Answer at this path when Envoy is ready. Default: /graceful_startup. */
+  readonly gracefulStartupPath: string;
+  /** Shut down after a request to this path. Default: /graceful_shutdown. */
+  readonly gracefulShutdownPath: string;
+  /** Let the startup path wait at most this many seconds. Default: 0. */
+  readonly startupGracePeriodSeconds: number;
+  /** Keep Envoy running for this many seconds after the request to stop. Default: 0. */
+  readonly shutdownGracePeriodSeconds: number;
+  /** Drain inbound connections during the grace period. Default: false. */
+  readonly shutdownDrainListeners: boolean;
+  /** Print Envoy's configuration when the shutdown begins. Default: false. */
+  readonly dumpEnvoyConfigOnExit: boolean;
+  /** Apply the bootstrap settings in the proxy's config. Default: true. */
+  readonly telemetryUseCentralConfig: boolean;
+  /** Merge metrics on this local port. Default: 20100. */
+  readonly telemetryPromMergePort: number;
+  /** Serve metrics at this path of envoy_prometheus_bind_addr. Default: /metrics. */
+  readonly telemetryPromScrapePath: string;
+  /** Add the application's metrics from this URL. Default: none. */
+  readonly telemetryPromServiceMetricsUrl: string;
+  /** Keep the dataplane's own metrics for this many milliseconds. Default: 60,000. */
+  readonly telemetryPromRetentionMs: number;
+  /** Verify scrapers with the CAs in this file or directory. Default: none. */
+  readonly telemetryPromCaCertsPath: string;
+  /** Serve metrics with the certificate in this file. Default: none. */
+  readonly telemetryPromCertFile: string;
+  /** Read the private key of the certificate from this file. Default: none. */
+  readonly telemetryPromKeyFile: string;
+  /** Set the log level, also for Envoy: trace, debug, info, warn or error. Default: info. */
+  readonly logLevel: LogLevel;
+  /** Log in JSON. Default: false. */
+  readonly logJson: boolean;
+}
+
+const LOOPBACK = '127.0.0.1';
+
+/** The defaults. A caller adds at least `addresses`, and for a sidecar the proxy's node and ID. */
+export const DEFAULT_DATAPLANE_SETTINGS: DataplaneSettings = Object.freeze({
+  addresses: '',
+  grpcPort: 8502,
+  serverWatchDisabled: false,
+  mode: 'sidecar',
+  proxyNodeName: '',
+  proxyNodeId: '',
+  proxyId: '',
+  proxyIdPath: '',
+  proxyNamespace: '',
+  proxyPartition: '',
+  credentialType: 'static',
+  staticToken: NO_TOKEN,
+  loginAuthMethod: '',
+  loginBearerToken: NO_TOKEN,
+  loginBearerTokenPath: '',
+  loginDatacenter: '',
+  loginMeta: {},
+  loginNamespace: '',
+  loginPartition: '',
+  tlsDisabled: false,
+  caCerts: '',
+  tlsCert: '',
+  tlsKey: '',
+  tlsServerName: '',
+  tlsInsecureSkipVerify: false,
+  xdsBindAddr: LOOPBACK,
+  xdsBindPort: 0,
+  consulDnsBindAddr: LOOPBACK,
+  consulDnsBindPort: -1,
+  envoyExecutablePath: '',
+  envoyAdminBindAddress: LOOPBACK,
+  envoyAdminBindPort: 19_000,
+  envoyReadyBindAddress: '',
+  envoyReadyBindPort: 0,
+  envoyConcurrency: 2,
+  envoyDrainTimeSeconds: 30,
+  envoyDrainStrategy: 'immediate',
+  gracefulAddr: LOOPBACK,
+  gracefulPort: 20_300,
+  gracefulStartupPath: '/graceful_startup',
+  gracefulShutdownPath: '/graceful_shutdown',
+  startupGracePeriodSeconds: 0,
+  shutdownGracePeriodSeconds: 0,
+  shutdownDrainListeners: false,
+  dumpEnvoyConfigOnExit: false,
+  telemetryUseCentralConfig: true,
+  telemetryPromMergePort: 20_100,
+  telemetryPromScrapePath: '/metrics',
+  telemetryPromServiceMetricsUrl: '',
+  telemetryPromRetentionMs: 60_000,
+  telemetryPromCaCertsPath: '',
+  telemetryPromCertFile: '',
+  telemetryPromKeyFile: '',
+  logLevel: 'info',
+  logJson: false,
+});
+
+/** True for a loopback address or a Unix socket. xDS is served nowhere else, because it carries private keys. */
+export function isLocalXdsAddress(address: string): boolean {
+  return /^(127(\.\d+){3}|::1|unix:\/\/.+)$/.test(address);
+}
+
+/** The value of a setting, or the content of the file that its twin names. */
+export function valueOrFile(value: string, path: string): string {
+  return value || readFileSync(path, 'utf8').trim();
+}
