@@ -1,4 +1,4 @@
-// This package has released these names, which now belong to `@lictor/api` and `@lictor/config`.
+// This package has released these names, which now belong to other packages.
 export {
   /** @deprecated Use `AgentStats` of `@lictor/api`. */
   type AgentStats,
@@ -88,6 +88,8 @@ export {
   type Option,
   /** @deprecated Only Lictor's own packages need this. */
   OPTIONS_BY_FLAG,
+} from '@lictor/config/internal';
+export {
   /** @deprecated Only Lictor's own packages need this. */
   writeFileAtomic,
-} from '@lictor/config/internal';
+} from '@lictor/base/system';

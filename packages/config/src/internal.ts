@@ -1,5 +1,4 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
-export { writeFileAtomic } from './atomic-file.ts';
 export { enforcedDefaultPolicy } from './build/acl.ts';
 export { checkNodeId } from './node-id.ts';
 export type { OptionSources } from './option-sources.ts';

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeFileAtomic } from '@lictor/base/system';
 import { decodeInputText, type Random, randomUuid } from '@lictor/protocol';
-import { writeFileAtomic } from './atomic-file.ts';
 import { ConfigError } from './config-error.ts';
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;

@@ -2,4 +2,3 @@
 export { RepeatedValues } from './encoding/hcl/document.ts';
 export { parseTolerantInput } from './encoding/input-text.ts';
 export { applyChange, changeBetween } from './api/proxy-snapshot-change.ts';
-export { coalesce } from './coalesce.ts';

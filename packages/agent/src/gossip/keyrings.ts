@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '@lictor/base';
+import { writeFileAtomic } from '@lictor/base/system';
 import type { RuntimeConfig } from '@lictor/config';
-import { writeFileAtomic } from '@lictor/config/internal';
 import type { GossipPool } from '@lictor/gossip';
 import { decodeText, LictorError, type Logger, Secret } from '@lictor/protocol';
 import type { GossipKeyrings, PoolKeyring } from '@lictor/server';

@@ -1,6 +1,6 @@
 import { appendFileSync, closeSync, fstatSync, mkdirSync, openSync, readSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { writeFileAtomic } from '@lictor/config/internal';
+import { writeFileAtomic } from '@lictor/base/system';
 import type { Clock, Logger, Timer } from '@lictor/protocol';
 
 /** The file in which an agent keeps the members of a pool for its next start. */

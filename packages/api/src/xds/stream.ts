@@ -1,3 +1,4 @@
+import { coalesce } from '@lictor/base';
 import { auditWarnings } from '@lictor/mesh';
 import { machineCas } from '@lictor/pki/internal';
 import {
@@ -10,7 +11,6 @@ import {
   type ProxySnapshot,
   type Timer,
 } from '@lictor/protocol';
-import { coalesce } from '@lictor/protocol/internal';
 import {
   type AdsRequest,
   AdsSession,

@@ -10,6 +10,7 @@ import type {
   TokenRights,
   WatchOptions,
 } from '@lictor/api';
+import { coalesce } from '@lictor/base';
 import type { Authorizer } from '@lictor/mesh';
 import {
   type Clock,
@@ -21,7 +22,6 @@ import {
   type ServerRpc,
   type Timer,
 } from '@lictor/protocol';
-import { coalesce } from '@lictor/protocol/internal';
 import { CacheEntry, type EntryEffects, POLL_MS, QUERY_POLL_MS } from './entry.ts';
 import { EntryListeners } from './entry-listeners.ts';
 import { entryKey, isBackgroundType, rightsKey } from './types.ts';

@@ -1,5 +1,5 @@
+import { coalesce } from '@lictor/base';
 import { type Clock, LictorError } from '@lictor/protocol';
-import { coalesce } from '@lictor/protocol/internal';
 
 interface Waiter {
   readonly minIndex: number;

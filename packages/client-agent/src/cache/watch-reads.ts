@@ -1,5 +1,5 @@
 import type { AgentCache, CacheRequest, CacheType, CacheUpdate, WatchOptions } from '@lictor/api';
-import { coalesce } from '@lictor/protocol/internal';
+import { coalesce } from '@lictor/base';
 import { entryKey } from './types.ts';
 
 export interface ReadOptions extends Pick<WatchOptions, 'token' | 'datacenter'> {

@@ -1,4 +1,5 @@
 import type { AgentCache, CacheOptions, CacheResult, CacheUpdate, LeafRequest, WatchOptions } from '@lictor/api';
+import { coalesce } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
 import {
   type Clock,
@@ -13,7 +14,6 @@ import {
   type ServerRpc,
   type Timer,
 } from '@lictor/protocol';
-import { coalesce } from '@lictor/protocol/internal';
 import { IDLE_TTL_MS, type LeafSource } from '../cache/index.ts';
 import { EntryListeners } from '../cache/entry-listeners.ts';
 import { type IssueRequest, issueLeaf } from './issue.ts';
