@@ -1,6 +1,6 @@
-import { LogHub } from '@lictor/client-agent';
+import { joinHostPort } from '@lictor/base';
+import { LogHub } from '@lictor/client-agent/internal';
 import { NOTHING_REQUESTED, type RuntimeConfig, systemLoadEnvironment } from '@lictor/config';
-import { joinHostPort } from '@lictor/protocol';
 import { loadAgentConfig } from './load-config.ts';
 import { startProcessAgent } from './process-agent.ts';
 import { type SystemAdapters, REAL_SYSTEM } from './system-adapters.ts';

@@ -1,9 +1,8 @@
 import '@lictor/protocol/internal/check-node';
 
 export { type EmbeddedAgent, type EmbeddedAgentOptions, startEmbeddedAgent } from './embedded.ts';
-export { isGossipEncrypted } from './gossip/keyrings.ts';
-export { agentEnvironment, loadAgentConfig } from './load-config.ts';
+export { loadAgentConfig } from './load-config.ts';
 export { type ProcessAgent, type ProcessAgentOptions, startProcessAgent } from './process-agent.ts';
 export type { ServerTiming } from './role/role.ts';
-export { createServiceNotifier } from './service-manager/notifier.ts';
 export type { SystemAdapters } from './system-adapters.ts';
+export * from './deprecated.ts';

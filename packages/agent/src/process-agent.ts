@@ -1,16 +1,9 @@
 import { type ApiDeps, createDnsHandler, DnsServer, type HttpApi, startGrpcApi, startHttpApi } from '@lictor/api';
-import { messageOf } from '@lictor/base';
-import {
-  type Agent,
-  type AgentMetrics,
-  createAgent,
-  formatInterval,
-  type LogHub,
-  openAgentTokens,
-  startMetrics,
-} from '@lictor/client-agent';
+import { joinHostPort, messageOf } from '@lictor/base';
+import { type Agent, createAgent } from '@lictor/client-agent';
+import { type AgentMetrics, formatInterval, type LogHub, openAgentTokens, startMetrics } from '@lictor/client-agent/internal';
 import { loadAgentTls, type RuntimeConfig } from '@lictor/config';
-import { API_VERSION, type Clock, joinHostPort, type Logger } from '@lictor/protocol';
+import { API_VERSION, type Clock, type Logger } from '@lictor/protocol';
 import { systemRandom } from '@lictor/protocol/system';
 import type { PoolDeps } from './gossip/create-pool.ts';
 import { type Gossip, startGossip } from './gossip/index.ts';

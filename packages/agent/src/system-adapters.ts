@@ -1,7 +1,8 @@
 import type { Transport as GossipTransport } from '@lictor/gossip';
 import type { Clock } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
-import type { RaftStorage, RouteTo } from '@lictor/server';
+import type { RaftStorage } from '@lictor/server';
+import type { RouteTo } from '@lictor/server/internal';
 
 /** An agent's way to the clock, links and disks of its machine. Tests replace them by ones that misbehave. */
 export interface SystemAdapters {

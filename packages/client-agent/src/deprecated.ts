@@ -93,3 +93,77 @@ export {
   /** @deprecated Only Lictor's own packages need this. */
   writeFileAtomic,
 } from '@lictor/base/system';
+export type {
+  /** @deprecated Use `AgentDeps`. */
+  AgentPorts,
+} from './agent.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  AutoEncrypt,
+  /** @deprecated Only Lictor's own packages need this. */
+  type AutoEncryptDeps,
+  /** @deprecated Only Lictor's own packages need this. */
+  type AutoEncryptOptions,
+  /** @deprecated Use `AutoEncryptDeps`. */
+  type AutoEncryptPorts,
+  /** @deprecated Only Lictor's own packages need this. */
+  enrollAddresses,
+  /** @deprecated Only Lictor's own packages need this. */
+  type EnrollAddressesOptions,
+  /** @deprecated Only Lictor's own packages need this. */
+  type EnrolledIdentity,
+} from './auto-encrypt/index.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  CheckTls,
+} from './checks/index.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  fireInPool,
+} from './events/index.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  openAgentTokens,
+} from './local/index.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  findServers,
+  /** @deprecated Only Lictor's own packages need this. */
+  memberName,
+  /** @deprecated Only Lictor's own packages need this. */
+  memberTags,
+  /** @deprecated Only Lictor's own packages need this. */
+  retryJoin,
+  /** @deprecated Only Lictor's own packages need this. */
+  toApiCoordinate,
+} from './membership/index.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  type KnownServer,
+  /** @deprecated Only Lictor's own packages need this. */
+  ServerList,
+  /** @deprecated Only Lictor's own packages need this. */
+  ServerRouter,
+  /** @deprecated Only Lictor's own packages need this. */
+  type ServerSource,
+} from './servers/index.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  type AgentMetrics,
+  /** @deprecated Only Lictor's own packages need this. */
+  createLogHub,
+  /** @deprecated Only Lictor's own packages need this. */
+  createStreamWriter,
+  /** @deprecated Only Lictor's own packages need this. */
+  formatInterval,
+  /** @deprecated Only Lictor's own packages need this. */
+  LogHub,
+  /** @deprecated Only Lictor's own packages need this. */
+  MetricsRegistry,
+  /** @deprecated Only Lictor's own packages need this. */
+  type MetricsSink,
+  /** @deprecated Only Lictor's own packages need this. */
+  openStatsdSink,
+  /** @deprecated Only Lictor's own packages need this. */
+  startMetrics,
+} from './telemetry/index.ts';

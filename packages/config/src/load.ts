@@ -1,4 +1,5 @@
-import { type InputPlace, joinInputErrors } from '@lictor/protocol';
+import type { InputPlace } from '@lictor/protocol';
+import { joinInputErrors } from '@lictor/protocol/internal';
 import type { RuntimeConfig } from './runtime-config.ts';
 import type { TlsCheckContext } from './tls/load.ts';
 import { settleFederation } from './build/federation.ts';

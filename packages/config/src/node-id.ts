@@ -1,7 +1,8 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeFileAtomic } from '@lictor/base/system';
-import { decodeInputText, type Random, randomUuid } from '@lictor/protocol';
+import { type Random, randomUuid } from '@lictor/protocol';
+import { decodeInputText } from '@lictor/protocol/internal';
 import { ConfigError } from './config-error.ts';
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { decodeInputText } from '@lictor/protocol';
+import { decodeInputText } from '@lictor/protocol/internal';
 import { systemClock } from '@lictor/protocol/system';
 import { checkAgentTls } from './tls/index.ts';
 import { type ConfigFiles, ConfigFileError } from './files.ts';

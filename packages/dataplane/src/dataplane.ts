@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { LogHub, MetricsRegistry } from '@lictor/client-agent';
+import { LogHub, MetricsRegistry } from '@lictor/client-agent/internal';
 import { LictorError } from '@lictor/protocol';
 import { buildBootstrap } from '@lictor/xds';
 import { startDnsProxy } from './dns-proxy.ts';

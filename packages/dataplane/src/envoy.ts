@@ -1,6 +1,6 @@
 import { status } from '@grpc/grpc-js';
-import { messageOf } from '@lictor/base';
-import { doneWithin, type HostPort, joinHostPort, sleep } from '@lictor/protocol';
+import { doneWithin, type HostPort, joinHostPort, messageOf } from '@lictor/base';
+import { sleep } from '@lictor/protocol';
 import type { BootstrapOptions } from '@lictor/xds';
 import type { DataplaneHost, RunningEnvoy } from './host.ts';
 import { readPage } from './pages.ts';

@@ -1,9 +1,8 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import { messageOf } from '@lictor/base';
+import { type HostPort, messageOf } from '@lictor/base';
 import { tlsOptionsForUrl } from '@lictor/pki/internal';
-import type { HostPort } from '@lictor/protocol';
 
 const READ_TIMEOUT_MS = 10_000;
 const MAX_PAGE_BYTES = 64 * 1024 * 1024;

@@ -1,9 +1,11 @@
 import { statSync } from 'node:fs';
 import * as grpc from '@grpc/grpc-js';
+import { joinHostPort } from '@lictor/base';
 import { Trust } from '@lictor/pki/internal';
 import { loadCas, loadTlsFiles } from '@lictor/pki/tls';
-import { type Clock, joinHostPort, NO_TOKEN } from '@lictor/protocol';
-import { decodeMessage, encodeMessage, type MessagePair, type ProtoMessage } from '@lictor/xds';
+import { type Clock, NO_TOKEN } from '@lictor/protocol';
+import { decodeMessage, encodeMessage, type ProtoMessage } from '@lictor/xds';
+import type { MessagePair } from '@lictor/xds/internal';
 import type { DataplaneSettings } from './settings.ts';
 
 /** The methods that a dataplane calls, by their messages, each with its service. */

@@ -3,8 +3,8 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { promisify } from 'node:util';
 import { status } from '@grpc/grpc-js';
-import { messageOf } from '@lictor/base';
-import { type Clock, type Logger, type Metrics, type Random, Secret, shuffled, sleep } from '@lictor/protocol';
+import { messageOf, shuffled } from '@lictor/base';
+import { type Clock, type Logger, type Metrics, type Random, Secret, sleep } from '@lictor/protocol';
 import { ServerClient, statusOf } from './server-client.ts';
 import { type DataplaneSettings, valueOrFile } from './settings.ts';
 

@@ -1,6 +1,7 @@
-import { type MetricsSink, openStatsdSink } from '@lictor/client-agent';
+import { type MetricsSink, openStatsdSink } from '@lictor/client-agent/internal';
 import type { Timer } from '@lictor/protocol';
-import { type BootstrapOptions, statsdServersOf } from '@lictor/xds';
+import type { BootstrapOptions } from '@lictor/xds';
+import { statsdServersOf } from '@lictor/xds/internal';
 import type { DataplaneDeps } from './server-link.ts';
 
 type Measurement = (sink: MetricsSink) => void;

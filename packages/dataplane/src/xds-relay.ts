@@ -1,9 +1,8 @@
 import type { Writable } from 'node:stream';
 import { promisify } from 'node:util';
 import * as grpc from '@grpc/grpc-js';
-import { messageOf } from '@lictor/base';
-import { joinHostPort } from '@lictor/protocol';
-import { ACCESS_LOG_SERVICE, ADS_SERVICE, type SocketTarget } from '@lictor/xds';
+import { joinHostPort, messageOf } from '@lictor/base';
+import { ACCESS_LOG_SERVICE, ADS_SERVICE, type SocketTarget } from '@lictor/xds/internal';
 import type { DataplaneSettings } from './settings.ts';
 import { toBuffer } from './server-client.ts';
 import type { ServerLink } from './server-link.ts';

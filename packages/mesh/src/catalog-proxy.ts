@@ -1,4 +1,5 @@
-import { isSameName, LictorError, type Node, type NodeService, type NodeServices } from '@lictor/protocol';
+import { LictorError, type Node, type NodeService, type NodeServices } from '@lictor/protocol';
+import { isSameName } from '@lictor/protocol/internal';
 
 /** A proxy on a node without an agent. */
 export interface CatalogProxy {

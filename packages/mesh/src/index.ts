@@ -1,15 +1,19 @@
-export * from './acl/index.ts';
-export * from './canonical-request/index.ts';
-export * from './config-entry/index.ts';
-export * from './discovery-chain/index.ts';
-export * from './envoy-extension/index.ts';
-export * from './edge/index.ts';
-export * from './filter/index.ts';
-export * as goHash from './go-hash.ts';
-export * from './intention/index.ts';
-export * from './observed-traffic/index.ts';
-export { joinProblems } from './problems.ts';
-export * from './proxy-settings/index.ts';
-export { compileRegex, MAX_PATTERN_LENGTH, MAX_PATTERN_SIZE, type Regex } from './regex.ts';
-export { regexSize } from './regex-size.ts';
-export * from './service/index.ts';
+export { type Authorizer, parseRules, type PolicyRule } from './acl/index.ts';
+export { type CanonicalisationResult, canonicaliseRequest, type CanonicalRequest, type RawRequest } from './canonical-request/index.ts';
+export { encodeConfigEntry, parseConfigEntry } from './config-entry/index.ts';
+export { ChainError, type ChainInput, compileChain, type ConfigEntryLookup } from './discovery-chain/index.ts';
+export { compileFilter, type Filter, FilterError, type FilterType } from './filter/index.ts';
+export {
+  type CompiledIntentions,
+  compileIntentions,
+  type Decision,
+  type DefaultPolicy,
+  evaluateIntention,
+  type EvaluationInput,
+  intentionsOfEntry,
+  type IntentionSource,
+  type ServiceIntentions,
+  type Verdict,
+} from './intention/index.ts';
+export { type NormalisedService, normaliseService, validateService } from './service/index.ts';
+export * from './deprecated.ts';

@@ -1,12 +1,201 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
-export { escapeFormat, type FormatPart, type FormatVariable, parseFormat } from './proxy-settings/format.ts';
 export { hiddenShare, largestShare } from './acl/hidden.ts';
-export { headerValuesOf, spellRoutePath } from './discovery-chain/match-route.ts';
-export { parsePolicy } from './acl/parse-rules.ts';
+export {
+  type AclAccess,
+  type AclLevel,
+  type AclResource,
+  aclsDisabled,
+  allowAll,
+  atExpiry,
+  Authorizers,
+  createObserver,
+  type Denial,
+  explainAccess,
+  formatRule,
+  globalRules,
+  hasNames,
+  isExpired,
+  isIdentityName,
+  isTokenNotFound,
+  leastPolicy,
+  MAX_OBSERVATIONS,
+  MAX_OBSERVED_NAME,
+  observationKey,
+  parseDenial,
+  permissionDenied,
+  permissionDeniedById,
+  POLICY_TEMPLATES,
+  type PolicyTemplate,
+  RemoteTokens,
+  renderTemplate,
+  requireAccess,
+  requireAccessBelow,
+  type ResolvedAuthorizer,
+  ruleFor,
+  syntheticPolicies,
+  type SyntheticPolicy,
+  TokenCache,
+  type TokenCacheDeps,
+  tokenNotFound,
+  translateLegacyRules,
+  unobserved,
+} from './acl/index.ts';
 export { isAclOutage } from './acl/outage.ts';
-export { type ExposedPath, exposedPathsOf } from './proxy-settings/exposed-paths.ts';
+export { parsePolicy } from './acl/parse-rules.ts';
 export { translateCheckedInstances, translateInstances, translateNodes, translateNodeServices } from './addresses/translate-results.ts';
 export { type Addresses, nodeAddresses, serviceAddresses, servicePort } from './addresses/translate.ts';
+export { canonicalisePath, spellRulePath } from './canonical-request/index.ts';
 export { catalogProxyOf, representedBy } from './catalog-proxy.ts';
 export { emptyCheckRow, LIVENESS_CHECK_ID, NODE_MAINTENANCE_ID, serviceMaintenanceId } from './check-rows.ts';
+export {
+  type AclRequirement,
+  checkConfigEntryKind,
+  configEntryAcl,
+  isAuthorised,
+  isHttpLike,
+  isReadableConfigEntry,
+  type JwtProvider,
+  jwtProviderSchema,
+  mergeServiceConfig,
+  type Mesh,
+  meshSchema,
+  parseWrittenConfigEntry,
+  type RateLimits,
+  rateLimitsSchema,
+  type ResolveInput,
+  resolveServiceConfig,
+  upstreamKey,
+  usesHttp2,
+} from './config-entry/index.ts';
+export { compileRouteMatch, DEFAULT_CONNECT_TIMEOUT_MS, wantsGateway } from './discovery-chain/index.ts';
+export { headerValuesOf, spellRoutePath } from './discovery-chain/match-route.ts';
+export {
+  apiGatewayConfig,
+  chainBehind,
+  createHostTable,
+  EDGE_LIMITS,
+  type EdgeEntries,
+  edgeUpstreamId,
+  type GatewayWrite,
+  HIDDEN_DOT_SEGMENT,
+  ingressDnsNames,
+  ingressGatewayConfig,
+  type IngressPlace,
+  reconcileGateways,
+  withoutPort,
+} from './edge/index.ts';
+export {
+  DEFAULT_BACK_OFF_MS,
+  type EnvoyExtension,
+  type ExtensionArguments,
+  type ExtensionGrpcService,
+  type ExtensionRetries,
+  type ExtensionTarget,
+  hasTarget,
+  parseExtension,
+  parseLocalUri,
+  parseVersionConstraint,
+  readExtensions,
+  validateExtensions,
+  type WrittenExtension,
+} from './envoy-extension/index.ts';
 export { indexOfEvents } from './event-index.ts';
+export {
+  agentCheckFilterType,
+  agentMemberFilterType,
+  agentServiceFilterType,
+  checkServiceNodeFilterType,
+  fields,
+  healthCheckFilterType,
+  intentionFilterType,
+  nodeFilterType,
+  nodeInfoFilterType,
+  nodeServiceFilterType,
+  serviceDefaultsFilterType,
+  serviceInstanceFilterType,
+} from './filter/index.ts';
+export { compileFilter, exportedServiceFilterType } from './filter/index.ts';
+export * as goHash from './go-hash.ts';
+export {
+  AuditLog,
+  auditWarnings,
+  checkLegacyEditAllowed,
+  CLIENT_CERT_HEADER,
+  compareIntentions,
+  createDefaultRule,
+  createIntentionsEntry,
+  decodeIntentionsEntry,
+  deleteSource,
+  deleteSourceById,
+  encodeIntention,
+  encodeIntentionsEntry,
+  exactSource,
+  type ExplainedDecision,
+  hasPathRule,
+  type IntentionWriteMode,
+  isAudited,
+  legacySource,
+  matchIntentions,
+  meshGatewayUri,
+  parseIntentionName,
+  parseRequestSketch,
+  RELAYED_CALLER_PREFIX,
+  type RequestSketch,
+  ruleIdOf,
+  sortIntentions,
+  splitDefaultRule,
+  strongestRules,
+  suggestIntentions,
+  tokenGuardsOf,
+  updateSourceById,
+  upsertSource,
+  usesAudit,
+} from './intention/index.ts';
+export {
+  edgeKey,
+  type EdgeTally,
+  isFailedResponse,
+  LATENCY_BINS,
+  latencyQuantileMs,
+  outcomeOf,
+  type ReportDelivery,
+  TrafficMeter,
+  validateTrafficReport,
+} from './observed-traffic/index.ts';
+export { joinProblems } from './problems.ts';
+export { type ExposedPath, exposedPathsOf } from './proxy-settings/exposed-paths.ts';
+export { escapeFormat, type FormatPart, type FormatVariable, parseFormat } from './proxy-settings/format.ts';
+export {
+  DEFAULT_ACCESS_LOG_FIELDS,
+  DEFAULT_UPSTREAM_LIMIT,
+  type Faults,
+  localityTiers,
+  NS_PER_MS,
+  OpaqueConfig,
+  type OutlierPolicy,
+  readUpstreamSettings,
+  type UpstreamSettings,
+  type Warn,
+} from './proxy-settings/index.ts';
+export { regexSize } from './regex-size.ts';
+export { compileRegex, type Regex } from './regex.ts';
+export {
+  allocateSidecarPort,
+  assignCheckIds,
+  checkTargets,
+  checkType,
+  collectChecks,
+  DEFAULT_OUTBOUND_PORT,
+  destinationOf,
+  destinationServerName,
+  expandSidecar,
+  findServiceProblems,
+  isAnyAddress,
+  isValidCheckStatus,
+  sidecarId,
+  telemetrySocketPath,
+  validateCheck,
+  validateNodeMeta,
+  validateServiceMeta,
+  validateWeights,
+} from './service/index.ts';

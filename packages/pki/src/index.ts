@@ -1,22 +1,47 @@
-export * from './certificate/index.ts';
-export { formatIp, parseIp } from './certificate/ip.ts';
-export * from './csr/index.ts';
-export { PkiError, type PkiErrorCode, SpiffeIdError } from './errors.ts';
-export { colonHex, parseColonHex } from './hex.ts';
 export {
-  DEFAULT_KEY_BITS,
-  DEFAULT_KEY_TYPE,
-  generatePrivateKey,
-  keyId,
-  keyIdOfSpki,
-  type KeyInfo,
-  keyInfo,
-  type KeyType,
-  parsePrivateKey,
-  type PrivateKey,
-  publicKeyOf,
-} from './keys/index.ts';
-export { decodePem, encodePem, type PemBlock, splitPemBundle } from './pem/index.ts';
-export * from './provider/index.ts';
-export * from './spiffe/index.ts';
-export * from './verify/index.ts';
+  buildIntermediate,
+  buildLeaf,
+  buildRoot,
+  type IntermediateOptions,
+  type LeafOptions,
+  parseCertificate,
+  type ParsedCertificate,
+  type RootOptions,
+  type Signer,
+} from './certificate/index.ts';
+export { type CertificateRequest, createCsr, type CsrOptions, parseCsr } from './csr/index.ts';
+export { PkiError, type PkiErrorCode, SpiffeIdError } from './errors.ts';
+export { generatePrivateKey, type KeyType, parsePrivateKey, type PrivateKey } from './keys/index.ts';
+export {
+  type BuiltinCaDependencies,
+  BuiltinCaProvider,
+  type BuiltinCaRecord,
+  type BuiltinCaStore,
+  type CaProvider,
+  type CaProviderFactory,
+  type CaProviderOptions,
+  type CaProviderState,
+  createCaProvider,
+  type LeafSigningRequest,
+  type RawCaConfig,
+} from './provider/index.ts';
+export {
+  type AgentSpiffeId,
+  formatSpiffeId,
+  type MeshGatewaySpiffeId,
+  parseSpiffeId,
+  type ServerSpiffeId,
+  type ServiceSpiffeId,
+  type SigningSpiffeId,
+  type SpiffeId,
+} from './spiffe/index.ts';
+export {
+  type PeerVerification,
+  type RefusedPeer,
+  TrustBundle,
+  type TrustDomainRoots,
+  type VerifiedPeer,
+  verifyPeer,
+  type VerifyPeerOptions,
+} from './verify/index.ts';
+export * from './deprecated.ts';

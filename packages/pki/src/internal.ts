@@ -1,3 +1,19 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
-export { MACHINE_TRUST, machineCas, type OutgoingTlsOptions, tlsOptionsForUrl, Trust } from './tls/trust.ts';
+export {
+  buildAgentCa,
+  buildHostCertificate,
+  certificateFingerprint,
+  type ExtKeyUsage,
+  formatSerial,
+  permitsDnsName,
+  permittedDomainsOf,
+} from './certificate/index.ts';
+export { formatIp, parseIp } from './certificate/ip.ts';
+export { type CsrAllowance, verifyCsr } from './csr/index.ts';
+export { colonHex } from './hex.ts';
+export { keyIdOfSpki, keyInfo, publicKeyOf } from './keys/index.ts';
 export { type JwtKey, readKeySet } from './keys/key-set.ts';
+export { decodePem, encodePem, splitPemBundle } from './pem/index.ts';
+export { BUILTIN_PROVIDER, type CommonCaConfig, parseBuiltinCaConfig, parseCommonCaConfig } from './provider/index.ts';
+export { DEFAULT_PARTITION, maybeParseSpiffeId, sameSpiffeId, trustDomainOf } from './spiffe/index.ts';
+export { MACHINE_TRUST, machineCas, type OutgoingTlsOptions, tlsOptionsForUrl, Trust } from './tls/trust.ts';

@@ -1,5 +1,5 @@
 import { messageOf } from '@lictor/base';
-import { isSameName, type ProxySnapshot, type ProxySnapshotRequest } from '@lictor/protocol';
+import { isSameName, type ProxySnapshot, type ProxySnapshotRequest } from '@lictor/protocol/internal';
 import {
   configFromRegistration,
   configOfGateway,

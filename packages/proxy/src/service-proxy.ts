@@ -1,5 +1,6 @@
 import { toError } from '@lictor/base';
-import type { ProxySnapshot, Timer } from '@lictor/protocol';
+import type { Timer } from '@lictor/protocol';
+import type { ProxySnapshot } from '@lictor/protocol/internal';
 import { diffConfig } from './config/diff.ts';
 import type { ProxyConfig } from './config/types.ts';
 import { watch } from './control-plane/watch.ts';

@@ -1,2 +1,4 @@
-/// <reference types="node" preserve="true" />
+// The other packages of Lictor import these. They are no public API and may change in any release.
+export { decodeMembership, isSoleVoter } from './core/index.ts';
 export { decodeFrame, encodeFrame } from './transport/codec.ts';
+export { GRPC_CHANNEL_OPTIONS, GRPC_SERVER_OPTIONS } from './transport/grpc-transport.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { messageOf } from '@lictor/base';
-import { decodeText, TextEncodingError } from '@lictor/protocol';
+import { decodeText, TextEncodingError } from '@lictor/protocol/internal';
 import { parseAddress } from './address.ts';
 import { type ClientConfig, createClient, type LictorClient } from './client.ts';
 import { ConfigurationError } from './errors.ts';

@@ -1,10 +1,40 @@
 /// <reference types="node" preserve="true" />
+export type { ExportedService, Peering, PeeringState } from '@lictor/protocol';
 export { type Address, parseAddress } from './address.ts';
 export { type ClientConfig, createClient, LictorClient } from './client.ts';
-export type { AclApi } from './endpoints/acl.ts';
 export type { TokenListOptions } from './endpoints/acl-collections.ts';
-export * from './endpoints/acl-types.ts';
-export * from './endpoints/agent-types.ts';
+export type {
+  ApiAuthMethod,
+  ApiBindingRule,
+  ApiGrants,
+  ApiPolicy,
+  ApiPolicyTemplate,
+  ApiRole,
+  ApiToken,
+  AuthMethodInput,
+  AuthMethodSummary,
+  BindingRuleInput,
+  ExpandedToken,
+  LinkInput,
+  NodeIdentity,
+  PolicyInput,
+  PolicySummary,
+  RoleInput,
+  ServiceIdentity,
+  TemplatedPolicy,
+  TemplateVariables,
+  TokenInput,
+} from './endpoints/acl-types.ts';
+export type { AclApi } from './endpoints/acl.ts';
+export type {
+  AgentMember,
+  AgentSelf,
+  AgentService,
+  ApiHealthCheck,
+  Authorization,
+  CheckRegistration,
+  ServiceRegistration,
+} from './endpoints/agent-types.ts';
 export type { AgentTokenKind, MembersOptions } from './endpoints/agent.ts';
 export type { CatalogNode, CatalogService, Registration, RegistrationCheck } from './endpoints/catalog.ts';
 export type { ConfigEntryInput } from './endpoints/config.ts';
@@ -27,15 +57,14 @@ export type {
 export type { ExecuteOptions, PreparedQueryExecution, PreparedQueryFailover, PreparedQueryInput } from './endpoints/prepared-query.ts';
 export type { ApiSession, SessionDefinition } from './endpoints/session.ts';
 export { type TxnOperationRequest, type TxnResponse, txnValue } from './endpoints/txn.ts';
-export { clientFromEnvironment, configFromEnvironment, type Environment, parseBool, readTokenFile } from './environment.ts';
+export { clientFromEnvironment, configFromEnvironment, type Environment } from './environment.ts';
 export { ApiError, ConfigurationError, isRetryable, TransportError } from './errors.ts';
-export { apiPath, type HttpClient } from './http.ts';
-export { parseJson, stringifyJson } from './json.ts';
-export type { Answer, QueryMeta, QueryOptions, TokenSource, WriteOptions } from './query.ts';
-export type { TlsOptions } from './tls.ts';
-export { Lock, type LockOptions } from './locks/lock.ts';
+export type { HttpClient } from './http.ts';
 export { LockError } from './locks/lock-error.ts';
+export { Lock, type LockOptions } from './locks/lock.ts';
 export type { LockingOptions, LostSignal } from './locks/options.ts';
 export { Semaphore, type SemaphoreOptions } from './locks/semaphore.ts';
+export type { Answer, QueryMeta, QueryOptions, TokenSource, WriteOptions } from './query.ts';
+export type { TlsOptions } from './tls.ts';
 export { watch, watchHash, type WatchOptions } from './watch.ts';
-export type { ExportedService, Peering, PeeringState } from '@lictor/protocol';
+export * from './deprecated.ts';

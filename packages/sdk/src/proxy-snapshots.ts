@@ -1,6 +1,11 @@
 import { createInterface } from 'node:readline';
-import { type ProxySnapshot, type ProxySnapshotChange, type ProxySnapshotRequest, SNAPSHOT_HEARTBEAT_MS } from '@lictor/protocol';
-import { applyChange } from '@lictor/protocol/internal';
+import {
+  applyChange,
+  type ProxySnapshot,
+  type ProxySnapshotChange,
+  type ProxySnapshotRequest,
+  SNAPSHOT_HEARTBEAT_MS,
+} from '@lictor/protocol/internal';
 import { TransportError } from './errors.ts';
 import { apiPath, type HttpClient } from './http.ts';
 import type { WriteOptions } from './query.ts';

@@ -1,4 +1,5 @@
-import { allowAll, type Authorizer } from '@lictor/mesh';
+import type { Authorizer } from '@lictor/mesh';
+import { allowAll } from '@lictor/mesh/internal';
 import { type Clock, LictorError, type Logger, type Metrics, NO_TOKEN, type Random, type Secret, type ServerRpc } from '@lictor/protocol';
 import { AclResolver } from './acl/resolver.ts';
 import { Cluster } from './cluster/cluster.ts';

@@ -1,4 +1,5 @@
-import { type Random, randomInteger } from '@lictor/protocol';
+import { randomInteger } from '@lictor/base';
+import type { Random } from '@lictor/protocol';
 import { type Cluster, ELECTION_TIMEOUT_MS } from './cluster/cluster.ts';
 import type { Machine } from './cluster/machine.ts';
 import type { Operator } from './cluster/operator.ts';

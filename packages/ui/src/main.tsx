@@ -1,5 +1,5 @@
 import { messageOf } from '@lictor/base';
-import type { UiSettings } from '@lictor/protocol';
+import type { UiSettings } from '@lictor/protocol/internal';
 import { render } from 'preact';
 import { useErrorBoundary, useLayoutEffect, useRef } from 'preact/hooks';
 import { outage, refresh } from './api/live.ts';

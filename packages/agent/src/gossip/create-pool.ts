@@ -1,8 +1,9 @@
-import { memberName, memberTags } from '@lictor/client-agent';
+import { joinHostPort } from '@lictor/base';
+import { memberName, memberTags } from '@lictor/client-agent/internal';
 import type { GossipPoolConfig, RuntimeConfig } from '@lictor/config';
 import { type Candidate, GossipPool, LAN_PROFILE, NodeTransport, type Transport, WAN_PROFILE } from '@lictor/gossip';
-import { compileRegex } from '@lictor/mesh';
-import { API_VERSION, type Clock, joinHostPort, type Logger, type Metrics, type Random } from '@lictor/protocol';
+import { compileRegex } from '@lictor/mesh/internal';
+import { API_VERSION, type Clock, type Logger, type Metrics, type Random } from '@lictor/protocol';
 import { loadPoolKeys } from './keyrings.ts';
 
 export interface PoolDeps {

@@ -1,7 +1,8 @@
+import { joinHostPort } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
 import type { GossipPool, Transport } from '@lictor/gossip';
-import { type Clock, joinHostPort, LictorError, type Logger, type Member, sleep } from '@lictor/protocol';
-import type { FederatedServer, GatewayFederation, GossipMessage, SendGossip } from '@lictor/server';
+import { type Clock, LictorError, type Logger, type Member, sleep } from '@lictor/protocol';
+import type { FederatedServer, GatewayFederation, GossipMessage, SendGossip } from '@lictor/server/internal';
 import { createPool, type PoolDeps } from './create-pool.ts';
 import { announcedGateways, encodeGatewayTag, GATEWAY_TAG } from './gateway-tag.ts';
 import { GatewayTransport } from './gateway-transport.ts';

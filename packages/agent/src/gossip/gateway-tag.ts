@@ -1,4 +1,5 @@
-import { type Member, parseHostPort } from '@lictor/protocol';
+import { parseHostPort } from '@lictor/base';
+import type { Member } from '@lictor/protocol';
 
 /** Each server lists the mesh gateways of its datacenter in this tag of the WAN pool. */
 export const GATEWAY_TAG = 'gateways';

@@ -1,6 +1,7 @@
+import { parseHostPortOr } from '@lictor/base';
 import { GossipError, type Transport, type TransportHandlers } from '@lictor/gossip';
-import { type Clock, LictorError, parseHostPortOr } from '@lictor/protocol';
-import type { FederatedServer, GossipMessage, SendGossip } from '@lictor/server';
+import { type Clock, LictorError } from '@lictor/protocol';
+import type { FederatedServer, GossipMessage, SendGossip } from '@lictor/server/internal';
 
 export interface GatewayTransportDeps {
   readonly clock: Clock;

@@ -1,7 +1,7 @@
-import { findServers, memberName, retryJoin } from '@lictor/client-agent';
+import { findServers, memberName, retryJoin } from '@lictor/client-agent/internal';
 import type { JoinConfig, RuntimeConfig } from '@lictor/config';
 import type { GossipPool } from '@lictor/gossip';
-import type { DatacenterDirectory, GatewayFederation, GossipKeyrings } from '@lictor/server';
+import type { DatacenterDirectory, GatewayFederation, GossipKeyrings } from '@lictor/server/internal';
 import { createPool, type PoolDeps } from './create-pool.ts';
 import { Federation } from './federation.ts';
 import { keyringsOf } from './keyrings.ts';

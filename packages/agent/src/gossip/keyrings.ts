@@ -4,8 +4,9 @@ import { messageOf } from '@lictor/base';
 import { writeFileAtomic } from '@lictor/base/system';
 import type { RuntimeConfig } from '@lictor/config';
 import type { GossipPool } from '@lictor/gossip';
-import { decodeText, LictorError, type Logger, Secret } from '@lictor/protocol';
-import type { GossipKeyrings, PoolKeyring } from '@lictor/server';
+import { LictorError, type Logger, Secret } from '@lictor/protocol';
+import { decodeText } from '@lictor/protocol/internal';
+import type { GossipKeyrings, PoolKeyring } from '@lictor/server/internal';
 
 /** The encryption keys of the gossip pools: the files that keep them, and their changes by operators. */
 

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
+import { shuffled } from '@lictor/base';
 import type { GossipPool, MembershipEvent } from '@lictor/gossip';
-import { type Clock, type Logger, type Random, shuffled, sleep } from '@lictor/protocol';
+import { type Clock, type Logger, type Random, sleep } from '@lictor/protocol';
 import { type Change, type KnownMembers, MemberSnapshot } from './member-snapshot.ts';
 
 export interface MemberSnapshotStoreDeps {

@@ -1,7 +1,9 @@
-import { type KnownServer, type ServerSource, toApiCoordinate } from '@lictor/client-agent';
+import { joinHostPort } from '@lictor/base';
+import { type KnownServer, type ServerSource, toApiCoordinate } from '@lictor/client-agent/internal';
 import type { GossipPool } from '@lictor/gossip';
-import { hostOfMember, isServerMember, joinHostPort, type Member, portOfMember } from '@lictor/protocol';
-import type { DatacenterDirectory, ServerCandidates, WanServer } from '@lictor/server';
+import type { Member } from '@lictor/protocol';
+import { hostOfMember, isServerMember, portOfMember } from '@lictor/protocol/internal';
+import type { DatacenterDirectory, ServerCandidates, WanServer } from '@lictor/server/internal';
 
 /** The servers that gossip knows, for the parts of an agent that call them. */
 

@@ -1,16 +1,9 @@
-import { memberName } from '@lictor/client-agent';
+import { joinHostPort } from '@lictor/base';
+import { memberName } from '@lictor/client-agent/internal';
 import type { RuntimeConfig } from '@lictor/config';
 import type { GossipPool } from '@lictor/gossip';
-import {
-  type Clock,
-  hostOfMember,
-  isServerMember,
-  joinHostPort,
-  type Logger,
-  type Member,
-  portOfMember,
-  type Timer,
-} from '@lictor/protocol';
+import type { Clock, Logger, Member, Timer } from '@lictor/protocol';
+import { hostOfMember, isServerMember, portOfMember } from '@lictor/protocol/internal';
 
 /** Keeps the servers of this datacenter in the WAN pool. Consul calls this flooding. */
 

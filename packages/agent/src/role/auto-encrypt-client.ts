@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises';
 import type { HttpsIdentity } from '@lictor/api';
-import { AutoEncrypt, enrollAddresses, type EnrolledIdentity } from '@lictor/client-agent';
+import { AutoEncrypt, enrollAddresses, type EnrolledIdentity } from '@lictor/client-agent/internal';
 import type { RuntimeConfig } from '@lictor/config';
 import type { GossipPool } from '@lictor/gossip';
 import { LictorError, type ServerRpc } from '@lictor/protocol';

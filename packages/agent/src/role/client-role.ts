@@ -1,4 +1,4 @@
-import { ServerList, ServerRouter } from '@lictor/client-agent';
+import { ServerList, ServerRouter } from '@lictor/client-agent/internal';
 import type { RuntimeConfig } from '@lictor/config';
 import type { GossipPool } from '@lictor/gossip';
 import { createAgentCalls } from '@lictor/server/agent-rpc';

@@ -1,7 +1,7 @@
 import { createSniService, type GrpcCall, type SniService } from '@lictor/api/internal';
 import type { RuntimeConfig } from '@lictor/config';
 import { silentMetrics } from '@lictor/protocol';
-import { PEERING_GRPC, type PeeringPort } from '@lictor/server';
+import { PEERING_GRPC, type PeeringPort } from '@lictor/server/internal';
 import type { RoleDeps } from './role.ts';
 
 /** Leads the streams of peers from `ports.grpc_tls` to the server. */

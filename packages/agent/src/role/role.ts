@@ -4,14 +4,8 @@ import type { RuntimeConfig } from '@lictor/config';
 import type { GossipPool } from '@lictor/gossip';
 import type { TlsMaterial } from '@lictor/pki/tls';
 import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';
-import type {
-  Consensus,
-  DatacenterDirectory,
-  GatewayFederation,
-  GossipKeyrings,
-  ServerConfig,
-  ServerConfigOverrides,
-} from '@lictor/server';
+import type { ServerConfig, ServerConfigOverrides } from '@lictor/server';
+import type { Consensus, DatacenterDirectory, GatewayFederation, GossipKeyrings } from '@lictor/server/internal';
 import type { SystemAdapters } from '../system-adapters.ts';
 
 /** How fast servers find each other and elect a leader. */

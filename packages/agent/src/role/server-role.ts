@@ -1,6 +1,7 @@
-import { fireInPool } from '@lictor/client-agent';
+import { fireInPool } from '@lictor/client-agent/internal';
 import type { RuntimeConfig } from '@lictor/config';
-import { countProxies, createServer, createServerConfig, type DatacenterDirectory } from '@lictor/server';
+import { createServer, createServerConfig } from '@lictor/server';
+import { countProxies, type DatacenterDirectory } from '@lictor/server/internal';
 import { candidatesOf } from '../gossip/servers.ts';
 import { createPeeringService } from './peering-service.ts';
 import { withLocalWaits } from './local-waits.ts';

@@ -1,4 +1,4 @@
-import type { TrafficMeter } from '@lictor/mesh';
+import type { TrafficMeter } from '@lictor/mesh/internal';
 import type { Secret } from '@lictor/protocol';
 
 /** Takes the counts of calls to the servers. */

@@ -2,7 +2,6 @@ import { createSocket } from 'node:dgram';
 import { connect } from 'node:net';
 import type { RuntimeConfig } from '@lictor/config';
 import {
-  type AddressOwner,
   type CheckServiceNode,
   LictorError,
   NO_TOKEN,
@@ -12,6 +11,7 @@ import {
   silentLogger,
   silentMetrics,
 } from '@lictor/protocol';
+import type { AddressOwner } from '@lictor/protocol/internal';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import { systemClock } from '@lictor/protocol/system';
 import * as dnsPacket from 'dns-packet';

@@ -1,4 +1,4 @@
-import { foldName } from '@lictor/protocol';
+import { foldName } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { cutDomain, parseLookup } from './lookup.ts';
 

@@ -1,4 +1,4 @@
-import { foldName } from '@lictor/protocol';
+import { foldName } from '@lictor/protocol/internal';
 
 /** The meaning of a name in the agent's domain. */
 export type Lookup =

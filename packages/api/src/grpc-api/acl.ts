@@ -1,4 +1,4 @@
-import { isTokenNotFound } from '@lictor/mesh';
+import { isTokenNotFound } from '@lictor/mesh/internal';
 import { LictorError, NO_TOKEN, Secret } from '@lictor/protocol';
 import type { GrpcService } from '../grpc/call.ts';
 import { UnauthenticatedError } from '../grpc/status.ts';

@@ -1,6 +1,6 @@
 import { catalogProxyOf, representedBy } from '@lictor/mesh/internal';
 import { LictorError } from '@lictor/protocol';
-import { accessLogsOf } from '@lictor/xds';
+import { accessLogsOf } from '@lictor/xds/internal';
 import type { GrpcService } from '../grpc/call.ts';
 import type { GrpcApiDeps } from './deps.ts';
 import { refuseTenancy, requireToken, unary } from './methods.ts';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { coalesce } from '@lictor/base';
-import { isServerMember } from '@lictor/protocol';
+import { isServerMember } from '@lictor/protocol/internal';
 import type { GrpcApiDeps } from './deps.ts';
 
 export interface LiveServer {

@@ -1,6 +1,8 @@
 import { once } from 'node:events';
-import { ANONYMOUS_ACCESSOR_ID, LictorError } from '@lictor/protocol';
-import { decodeUntrusted, encodeMessage, type MessagePair, type ProtoMessage } from '@lictor/xds';
+import { LictorError } from '@lictor/protocol';
+import { ANONYMOUS_ACCESSOR_ID } from '@lictor/protocol/internal';
+import { encodeMessage, type ProtoMessage } from '@lictor/xds';
+import { decodeUntrusted, type MessagePair } from '@lictor/xds/internal';
 import type { TokenRights } from '../contracts/index.ts';
 import { forEachMessage, type GrpcCall, type GrpcMethod } from '../grpc/call.ts';
 import { requireDuringCall } from '../grpc/rights.ts';

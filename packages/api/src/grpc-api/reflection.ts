@@ -1,5 +1,5 @@
 import { status } from '@grpc/grpc-js';
-import { describeProtoFile, protoPathOf } from '@lictor/xds';
+import { describeProtoFile, protoPathOf } from '@lictor/xds/internal';
 import type { GrpcService } from '../grpc/call.ts';
 import { conversing } from './methods.ts';
 

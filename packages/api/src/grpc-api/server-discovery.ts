@@ -1,4 +1,4 @@
-import { shuffled } from '@lictor/protocol';
+import { shuffled } from '@lictor/base';
 import type { GrpcService } from '../grpc/call.ts';
 import type { LeaderGuard } from '../grpc/leader-guard.ts';
 import type { TimeSlices } from '../grpc/time-slices.ts';

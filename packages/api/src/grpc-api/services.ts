@@ -1,4 +1,4 @@
-import { ACCESS_LOG_SERVICE, ADS_SERVICE, loadProtoType } from '@lictor/xds';
+import { ACCESS_LOG_SERVICE, ADS_SERVICE, loadProtoType } from '@lictor/xds/internal';
 import type { GrpcServices } from '../grpc/call.ts';
 import { LeaderGuard } from '../grpc/leader-guard.ts';
 import type { ConnectionServer } from '../grpc/ports.ts';

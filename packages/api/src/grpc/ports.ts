@@ -1,6 +1,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
+import { joinHostPort } from '@lictor/base';
 import type { ListenAddress, RuntimeConfig } from '@lictor/config';
-import { joinHostPort, LictorError, type Metrics } from '@lictor/protocol';
+import { LictorError, type Metrics } from '@lictor/protocol';
 import { listenOn } from '../listen/index.ts';
 import { createTlsPort, type TlsPortDeps } from './tls-port.ts';
 

@@ -1,4 +1,5 @@
-import { allowAll, type Authorizer } from '@lictor/mesh';
+import type { Authorizer } from '@lictor/mesh';
+import { allowAll } from '@lictor/mesh/internal';
 import { LictorError } from '@lictor/protocol';
 import type { TokenRights } from '../contracts/index.ts';
 import type { GrpcCall } from './call.ts';

@@ -1,5 +1,5 @@
 import { status } from '@grpc/grpc-js';
-import { isTokenNotFound } from '@lictor/mesh';
+import { isTokenNotFound } from '@lictor/mesh/internal';
 import { type ErrorCode, LictorError } from '@lictor/protocol';
 
 const STATUS: Readonly<Record<ErrorCode, status>> = {

@@ -1,4 +1,5 @@
-import { joinHostPort, type LictorError, type Logger, type LogLevel } from '@lictor/protocol';
+import { joinHostPort } from '@lictor/base';
+import type { LictorError, Logger, LogLevel } from '@lictor/protocol';
 import type { ApiRequest } from './request/api-request.ts';
 
 /** A logger that can say whether a line would be written: formatting a line for each request costs more than answering it. */

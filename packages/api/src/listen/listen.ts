@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { chmodSync, rmSync, statSync } from 'node:fs';
 import type { AddressInfo, Server } from 'node:net';
+import { joinHostPort } from '@lictor/base';
 import type { ListenAddress } from '@lictor/config';
-import { joinHostPort, LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol';
 
 /** @returns the address, with the real port in place of 0. @throws LictorError `unavailable` when it cannot be bound */
 export async function listenOn(server: Server, address: ListenAddress): Promise<ListenAddress> {

@@ -1,4 +1,4 @@
-import type { ProxyReport } from '@lictor/protocol';
+import type { ProxyReport } from '@lictor/protocol/internal';
 
 /** The report of a proxy about which nothing is known yet. */
 export function blankReport(proxy: Pick<ProxyReport, 'ProxyID' | 'Node' | 'Service' | 'Stream'>): ProxyReport {

@@ -1,5 +1,6 @@
+import type { ProxySnapshot } from '@lictor/protocol/internal';
 import { describe, expect, it, vi } from 'vitest';
-import { NO_TOKEN, type ProxySnapshot, Secret } from '@lictor/protocol';
+import { NO_TOKEN, Secret } from '@lictor/protocol';
 import { FakeClock } from '@lictor/protocol/testing';
 import { encodeMessage } from '@lictor/xds';
 import type { GrpcCall } from '../grpc/call.ts';

@@ -1,6 +1,7 @@
 import { createHmac } from 'node:crypto';
-import { type Clock, LictorError, type ProxySnapshot, type Secret } from '@lictor/protocol';
-import { type AdsNode, CallCounter, decodeAccessLogs, type LoggedCall } from '@lictor/xds';
+import { type Clock, LictorError, type Secret } from '@lictor/protocol';
+import type { ProxySnapshot } from '@lictor/protocol/internal';
+import { type AdsNode, CallCounter, decodeAccessLogs, type LoggedCall } from '@lictor/xds/internal';
 import type { TrafficMeters } from '../contracts/index.ts';
 import { forEachMessage, type GrpcCall } from '../grpc/call.ts';
 import type { TimeSlices } from '../grpc/time-slices.ts';

@@ -1,8 +1,8 @@
 import type { RuntimeConfig } from '@lictor/config';
-import { requireAccess } from '@lictor/mesh';
-import { catalogProxyOf, representedBy } from '@lictor/mesh/internal';
-import { envoyVersionWarning, isSameName, LictorError, type ProxyReport, type ServerRpc } from '@lictor/protocol';
-import { type AdsNode, type AdsVariant, decodeAdsNode, ResourceEncoder } from '@lictor/xds';
+import { catalogProxyOf, representedBy, requireAccess } from '@lictor/mesh/internal';
+import { LictorError, type ServerRpc } from '@lictor/protocol';
+import { envoyVersionWarning, isSameName, type ProxyReport } from '@lictor/protocol/internal';
+import { type AdsNode, type AdsVariant, decodeAdsNode, ResourceEncoder } from '@lictor/xds/internal';
 import type { LocalServices, ProxySnapshots, ProxyStreams, TokenRights } from '../contracts/index.ts';
 import { ByteBudget } from '../grpc/byte-budget.ts';
 import type { GrpcCall } from '../grpc/call.ts';

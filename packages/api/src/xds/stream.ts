@@ -1,29 +1,21 @@
 import { coalesce } from '@lictor/base';
-import { auditWarnings } from '@lictor/mesh';
+import { auditWarnings } from '@lictor/mesh/internal';
 import { machineCas } from '@lictor/pki/internal';
-import {
-  type Clock,
-  LictorError,
-  type Logger,
-  type Metrics,
-  type ProxyRejection,
-  type ProxyReport,
-  type ProxySnapshot,
-  type Timer,
-} from '@lictor/protocol';
+import { type Clock, LictorError, type Logger, type Metrics, type Timer } from '@lictor/protocol';
+import type { ProxyRejection, ProxyReport, ProxySnapshot } from '@lictor/protocol/internal';
+import type { ResourceKind } from '@lictor/xds';
 import {
   type AdsRequest,
   AdsSession,
   type AdsVariant,
   buildResourcesInSteps,
   decodeAdsRequest,
-  type EncodedResources,
   encodeAdsResponse,
+  type EncodedResources,
   explainRejection,
   type ResourceEncoder,
-  type ResourceKind,
   type TrafficLog,
-} from '@lictor/xds';
+} from '@lictor/xds/internal';
 import type { ByteBudget } from '../grpc/byte-budget.ts';
 import { forEachMessage, type GrpcCall } from '../grpc/call.ts';
 import type { TimeSlices } from '../grpc/time-slices.ts';

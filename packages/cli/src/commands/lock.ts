@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { doneWithin } from '@lictor/protocol';
+import { doneWithin } from '@lictor/base';
 import { systemClock } from '@lictor/protocol/system';
 import { type LictorClient, Lock, LockError, Semaphore } from '@lictor/sdk';
 import { type ChildOptions, type RunningChild, startChild } from '../framework/child-process.ts';

@@ -1,4 +1,4 @@
-import { joinHostPort } from '@lictor/protocol';
+import { joinHostPort } from '@lictor/base';
 import type { AgentMember } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../framework/command.ts';
 import { EXIT } from '../framework/exit-codes.ts';

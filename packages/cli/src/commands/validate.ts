@@ -1,10 +1,10 @@
+import { agentEnvironment } from '@lictor/agent/internal';
 import { loadConfig, NOTHING_REQUESTED, type RuntimeConfig } from '@lictor/config';
 import type { InputPlace } from '@lictor/protocol';
 import { CommandFailure, defineCommand, describeError } from '../framework/command.ts';
 import { EXIT } from '../framework/exit-codes.ts';
 import { booleanFlag, stringFlag } from '../framework/flag-types.ts';
 import { print, printError } from '../framework/io.ts';
-import { agentEnvironment } from '@lictor/agent';
 import { readWatch } from './agent/watch-definition.ts';
 import { createWatchQuery } from './watch-plan.ts';
 

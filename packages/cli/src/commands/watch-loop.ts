@@ -1,5 +1,6 @@
 import { type Clock, sleep } from '@lictor/protocol';
-import { type Answer, type QueryOptions, stringifyJson } from '@lictor/sdk';
+import type { Answer, QueryOptions } from '@lictor/sdk';
+import { stringifyJson } from '@lictor/sdk/internal';
 import { sortMaps } from '../text/go-maps.ts';
 import type { WatchQuery } from './watch-plan.ts';
 

@@ -1,5 +1,6 @@
-import { type Answer, parseBool, stringifyJson } from '@lictor/sdk';
+import type { Answer } from '@lictor/sdk';
 import { systemClock } from '@lictor/protocol/system';
+import { parseBool, stringifyJson } from '@lictor/sdk/internal';
 import { startChild } from '../framework/child-process.ts';
 import { CommandFailure, defineApiCommand, withErrorPrefix, describeError } from '../framework/command.ts';
 import { EXIT } from '../framework/exit-codes.ts';

@@ -1,4 +1,5 @@
-import { DecodeError, decode, type InputDocument, joinInputErrors, locateFaults, type schema } from '@lictor/protocol';
+import { decode, DecodeError, type schema } from '@lictor/protocol';
+import { type InputDocument, joinInputErrors, locateFaults } from '@lictor/protocol/internal';
 import { type Io, printError } from './io.ts';
 
 /**

@@ -1,7 +1,7 @@
+import { closestTo } from '@lictor/protocol/internal';
 import type { Command } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { type Io, print, printError } from './io.ts';
-import { closestTo } from '@lictor/protocol';
 import { type CommandTable, childrenOf, findCommand } from './table.ts';
 
 const HELP_FLAGS = new Set(['-h', '-help', '--help']);

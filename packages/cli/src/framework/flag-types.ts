@@ -1,5 +1,6 @@
-import { adviseDuration, parseDuration } from '@lictor/protocol';
-import { parseBool } from '@lictor/sdk';
+import { parseDuration } from '@lictor/protocol';
+import { adviseDuration } from '@lictor/protocol/internal';
+import { parseBool } from '@lictor/sdk/internal';
 import { type Flag, FlagError } from './flags.ts';
 
 const MAX_PORT = 65_535;

@@ -1,4 +1,4 @@
-import { closestTo } from '@lictor/protocol';
+import { closestTo } from '@lictor/protocol/internal';
 
 /**
  * A flag in Go's syntax: `-x`, `--x`, `-x=value` or `-x value`. A boolean takes a value only after `=`, and parsing stops at the first

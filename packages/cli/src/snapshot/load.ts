@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { systemClock } from '@lictor/protocol/system';
-import { type CheckedSnapshot, checkSnapshot } from '@lictor/server';
+import { type CheckedSnapshot, checkSnapshot } from '@lictor/server/internal';
 import { withErrorPrefix } from '../framework/command.ts';
 import { goFileError } from '../framework/data-source.ts';
 

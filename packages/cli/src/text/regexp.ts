@@ -6,7 +6,7 @@ import { messageOf } from '@lictor/base';
  * @throws the error that `fail` makes from the reason
  */
 export async function compileRegExp(pattern: string, fail: (reason: string) => Error): Promise<(text: string) => boolean> {
-  const { compileRegex } = await import('@lictor/mesh');
+  const { compileRegex } = await import('@lictor/mesh/internal');
   try {
     const regex = compileRegex(pattern);
     return (text) => regex.matchesPart(text);

@@ -1,6 +1,7 @@
 import type { TokenRights } from '@lictor/api';
 import type { RuntimeConfig } from '@lictor/config';
-import { type Authorizer, Authorizers, formatRule, TokenCache, type TokenCacheDeps } from '@lictor/mesh';
+import type { Authorizer } from '@lictor/mesh';
+import { Authorizers, formatRule, TokenCache, type TokenCacheDeps } from '@lictor/mesh/internal';
 import type { Secret } from '@lictor/protocol';
 import type { AgentTokenStore } from './agent-tokens.ts';
 

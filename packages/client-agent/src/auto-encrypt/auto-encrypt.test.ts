@@ -1,5 +1,6 @@
 import { FakeServerRpc, readReply, writeReply } from '@lictor/api/internal/testing';
-import { parseCsr, verifyCsr } from '@lictor/pki';
+import { parseCsr } from '@lictor/pki';
+import { verifyCsr } from '@lictor/pki/internal';
 import { type CaRoots, type IssuedCert, LictorError, Secret, type SignedAgentCert, silentMetrics } from '@lictor/protocol';
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import { until } from '@lictor/test-kit';

@@ -6,7 +6,6 @@ import {
   type Logger,
   type Metrics,
   NO_TOKEN,
-  pauseBeforeRetry,
   type Random,
   type RpcReply,
   type RpcRequest,
@@ -16,6 +15,7 @@ import {
   sleep,
   type Timer,
 } from '@lictor/protocol';
+import { pauseBeforeRetry } from '@lictor/protocol/internal';
 import { LeafMachine } from '../leaf/machine.ts';
 import { type AgentCsrOptions, createAgentCsr, UNKNOWN_TRUST_DOMAIN } from './request.ts';
 

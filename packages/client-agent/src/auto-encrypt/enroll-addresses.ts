@@ -1,5 +1,5 @@
+import { joinHostPort, parseHostPortOr } from '@lictor/base';
 import { plainAddresses } from '@lictor/config/internal';
-import { joinHostPort, parseHostPortOr } from '@lictor/protocol';
 
 export interface EnrollAddressesOptions {
   /** The addresses of `retry_join`: `host[:port]`, with the port of gossip. */

@@ -1,4 +1,5 @@
-import { createCsr, DEFAULT_PARTITION, generatePrivateKey, PkiError, type PrivateKey } from '@lictor/pki';
+import { createCsr, generatePrivateKey, PkiError, type PrivateKey } from '@lictor/pki';
+import { DEFAULT_PARTITION } from '@lictor/pki/internal';
 import { LictorError } from '@lictor/protocol';
 
 export interface AgentCsrOptions {

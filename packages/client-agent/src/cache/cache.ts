@@ -12,16 +12,8 @@ import type {
 } from '@lictor/api';
 import { coalesce } from '@lictor/base';
 import type { Authorizer } from '@lictor/mesh';
-import {
-  type Clock,
-  LictorError,
-  type Metrics,
-  type ReadMethod,
-  type RpcRequest,
-  type RpcValue,
-  type ServerRpc,
-  type Timer,
-} from '@lictor/protocol';
+import { type Clock, LictorError, type Metrics, type RpcRequest, type RpcValue, type ServerRpc, type Timer } from '@lictor/protocol';
+import type { ReadMethod } from '@lictor/protocol/internal';
 import { CacheEntry, type EntryEffects, POLL_MS, QUERY_POLL_MS } from './entry.ts';
 import { EntryListeners } from './entry-listeners.ts';
 import { entryKey, isBackgroundType, rightsKey } from './types.ts';

@@ -1,6 +1,6 @@
 import type { CacheOptions, CacheType } from '@lictor/api';
 import type { Authorizer } from '@lictor/mesh';
-import type { ReadMethod } from '@lictor/protocol';
+import type { ReadMethod } from '@lictor/protocol/internal';
 
 /**
  * Reads that do not block. They are fetched again when they are older than the caller allows, and never refreshed in the background, as in

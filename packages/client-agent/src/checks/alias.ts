@@ -1,16 +1,7 @@
 import type { CheckUpdateStatus } from '@lictor/api';
 import { messageOf } from '@lictor/base';
-import {
-  type Clock,
-  type HealthCheck,
-  isSameName,
-  type Logger,
-  type Random,
-  type Secret,
-  type ServerRpc,
-  sleep,
-  type Timer,
-} from '@lictor/protocol';
+import { type Clock, type HealthCheck, type Logger, type Random, type Secret, type ServerRpc, sleep, type Timer } from '@lictor/protocol';
+import { isSameName } from '@lictor/protocol/internal';
 import type { CheckRunner, ProbeResult, Publish } from './runner.ts';
 
 /** The status is evaluated again after this time, in case a notification was missed. */

@@ -1,6 +1,6 @@
 import { messageOf } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
-import { checkType } from '@lictor/mesh';
+import { checkType } from '@lictor/mesh/internal';
 import { type CheckDefinition, type Clock, LictorError, type Logger, type Random, type Secret, type ServerRpc } from '@lictor/protocol';
 import type { LocalState } from '../local/state.ts';
 import { type AliasSource, LocalAliasCheck, RemoteAliasCheck } from './alias.ts';

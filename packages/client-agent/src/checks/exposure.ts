@@ -1,4 +1,5 @@
-import { type CheckDefinition, type ExposePath, type HostPort, joinHostPort, type NodeService, parseHostPort } from '@lictor/protocol';
+import { type HostPort, joinHostPort, parseHostPort } from '@lictor/base';
+import type { CheckDefinition, ExposePath, NodeService } from '@lictor/protocol';
 import type { LocalState } from '../local/state.ts';
 import type { Probe } from './runner.ts';
 

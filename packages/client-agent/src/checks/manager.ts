@@ -1,8 +1,8 @@
 import type { CheckUpdateStatus, LocalChecks, RegisterOptions } from '@lictor/api';
-import { isValidCheckStatus, validateCheck } from '@lictor/mesh';
+import { doneWithin } from '@lictor/base';
+import { isValidCheckStatus, validateCheck } from '@lictor/mesh/internal';
 import {
   type CheckDefinition,
-  doneWithin,
   formatDuration,
   type HealthCheck,
   LictorError,

@@ -1,7 +1,6 @@
 import type { AgentPool, PoolEvent, UserEvent, UserEvents } from '@lictor/api';
 import { messageOf } from '@lictor/base';
-import { compileRegex, type Regex } from '@lictor/mesh';
-import { indexOfEvents } from '@lictor/mesh/internal';
+import { compileRegex, indexOfEvents, type Regex } from '@lictor/mesh/internal';
 import {
   type CallOptions,
   type Clock,

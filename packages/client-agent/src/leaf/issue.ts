@@ -1,5 +1,7 @@
-import { createCsr, DEFAULT_PARTITION, generatePrivateKey, type SpiffeId, SpiffeIdError } from '@lictor/pki';
-import { type CaRoots, DEFAULT_NAMESPACE, type IssuedCert, LictorError, type Secret, type ServerRpc } from '@lictor/protocol';
+import { createCsr, generatePrivateKey, type SpiffeId, SpiffeIdError } from '@lictor/pki';
+import { DEFAULT_PARTITION } from '@lictor/pki/internal';
+import { type CaRoots, type IssuedCert, LictorError, type Secret, type ServerRpc } from '@lictor/protocol';
+import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
 
 export interface IssueRequest {
   readonly service: string;

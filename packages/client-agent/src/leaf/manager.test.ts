@@ -1,7 +1,8 @@
 import { FakeServerRpc, readReply, writeReply } from '@lictor/api/internal/testing';
 import { createTestConfig } from '@lictor/config/internal/testing';
 import { parseCsr } from '@lictor/pki';
-import { type CaRoots, isSameName, LictorError, NO_TOKEN, Secret, silentLogger, silentMetrics } from '@lictor/protocol';
+import { type CaRoots, LictorError, NO_TOKEN, Secret, silentLogger, silentMetrics } from '@lictor/protocol';
+import { isSameName } from '@lictor/protocol/internal';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Cache } from '../cache/index.ts';

@@ -3,7 +3,6 @@ import { coalesce } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
 import {
   type Clock,
-  foldName,
   type IssuedCert,
   LictorError,
   type Logger,
@@ -14,6 +13,7 @@ import {
   type ServerRpc,
   type Timer,
 } from '@lictor/protocol';
+import { foldName } from '@lictor/protocol/internal';
 import { IDLE_TTL_MS, type LeafSource } from '../cache/index.ts';
 import { EntryListeners } from '../cache/entry-listeners.ts';
 import { type IssueRequest, issueLeaf } from './issue.ts';

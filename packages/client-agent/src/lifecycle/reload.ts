@@ -1,6 +1,7 @@
 import type { AgentLifecycle } from '@lictor/api';
 import { type AgentTls, ConfigError, type RuntimeConfig } from '@lictor/config';
-import { validateCheck, validateService } from '@lictor/mesh';
+import { validateService } from '@lictor/mesh';
+import { validateCheck } from '@lictor/mesh/internal';
 import { LictorError, type Logger } from '@lictor/protocol';
 import { checkRunnable } from '../checks/index.ts';
 import { findIgnoredKeys, mergeReloaded } from './reloadable.ts';

@@ -1,16 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { CheckUpdateStatus, RegisterOptions } from '@lictor/api';
-import {
-  type CheckDefinition,
-  type Clock,
-  type HealthCheck,
-  type HostPort,
-  isSameName,
-  type NodeService,
-  type Random,
-  type Secret,
-  type Timer,
-} from '@lictor/protocol';
+import type { HostPort } from '@lictor/base';
+import type { CheckDefinition, Clock, HealthCheck, NodeService, Random, Secret, Timer } from '@lictor/protocol';
+import { isSameName } from '@lictor/protocol/internal';
 
 /**
  * A service of this agent and its sync state.

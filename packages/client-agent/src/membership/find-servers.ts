@@ -1,6 +1,8 @@
 import type { AgentPool } from '@lictor/api';
+import { joinHostPort, parseHostPortOr } from '@lictor/base';
 import { plainAddresses } from '@lictor/config/internal';
-import { type Clock, isServerMember, joinHostPort, type Logger, parseHostPortOr, type Timer } from '@lictor/protocol';
+import type { Clock, Logger, Timer } from '@lictor/protocol';
+import { isServerMember } from '@lictor/protocol/internal';
 
 export interface FindServersDeps {
   readonly clock: Clock;

@@ -1,7 +1,8 @@
 import type { AgentPool } from '@lictor/api';
+import { joinHostPort, parseHostPortOr } from '@lictor/base';
 import type { JoinConfig } from '@lictor/config';
 import { plainAddresses } from '@lictor/config/internal';
-import { type Clock, joinHostPort, type Logger, parseHostPortOr, sleep } from '@lictor/protocol';
+import { type Clock, type Logger, sleep } from '@lictor/protocol';
 
 export interface RetryJoinDeps {
   readonly clock: Clock;

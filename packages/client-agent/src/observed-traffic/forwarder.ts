@@ -1,6 +1,7 @@
 import type { TrafficMeters } from '@lictor/api';
-import { type ReportDelivery, TrafficMeter } from '@lictor/mesh';
-import { type Clock, LictorError, type Logger, type Secret, type ServerRpc, type TrafficReport } from '@lictor/protocol';
+import { type ReportDelivery, TrafficMeter } from '@lictor/mesh/internal';
+import { type Clock, LictorError, type Logger, type Secret, type ServerRpc } from '@lictor/protocol';
+import type { TrafficReport } from '@lictor/protocol/internal';
 
 const MAX_TOKENS = 10_000;
 const SWEEP_INTERVAL_MS = 60_000;

@@ -1,4 +1,5 @@
-import type { EdgeKind, EdgeSnapshot, NodeService } from '@lictor/protocol';
+import type { NodeService } from '@lictor/protocol';
+import type { EdgeKind, EdgeSnapshot } from '@lictor/protocol/internal';
 import { needed, type SnapshotReads } from './reads.ts';
 import type { WantedUpstream } from './upstreams.ts';
 import { noteWithheldServices } from './withheld-services.ts';

@@ -1,4 +1,5 @@
-import type { CheckServiceNode, MeshEndpoint, MeshLocality } from '@lictor/protocol';
+import type { CheckServiceNode } from '@lictor/protocol';
+import type { MeshEndpoint, MeshLocality } from '@lictor/protocol/internal';
 
 /** The instances of a target, each list sorted by id. Only the healthy ones may be called. */
 export interface EndpointsByHealth {

@@ -1,4 +1,5 @@
-import type { CheckServiceNode, GatewayTarget, NodeService } from '@lictor/protocol';
+import type { CheckServiceNode, NodeService } from '@lictor/protocol';
+import type { GatewayTarget } from '@lictor/protocol/internal';
 import { endpointsOf } from './endpoints.ts';
 import { gatewayTarget } from './gateway-targets.ts';
 import { needed, type SnapshotReads } from './reads.ts';

@@ -1,4 +1,5 @@
-import { decode, nodeService } from '@lictor/protocol';
+import { decode } from '@lictor/protocol';
+import { nodeService } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { gatewayAddresses } from './gateway-addresses.ts';
 

@@ -1,5 +1,6 @@
-import { OpaqueConfig } from '@lictor/mesh';
-import type { GatewayAddress, NodeService } from '@lictor/protocol';
+import { OpaqueConfig } from '@lictor/mesh/internal';
+import type { NodeService } from '@lictor/protocol';
+import type { GatewayAddress } from '@lictor/protocol/internal';
 
 /** The keys had `mesh_` in them while there was only that kind of gateway. */
 const PREFIXES = ['envoy_gateway', 'envoy_mesh_gateway'];

@@ -1,4 +1,5 @@
-import { type ChainLoadBalancer, type ChainTarget, type ConfigEntry, foldName, type GatewayTarget, parseDuration } from '@lictor/protocol';
+import { type ChainLoadBalancer, type ChainTarget, type ConfigEntry, parseDuration } from '@lictor/protocol';
+import { foldName, type GatewayTarget } from '@lictor/protocol/internal';
 import { type EndpointsByHealth, NO_ENDPOINTS } from './endpoints.ts';
 import { readMeshInstances, readOwnInstances } from './instances.ts';
 import { needed, type Outcome, type SnapshotReads } from './reads.ts';

@@ -1,4 +1,5 @@
-import type { GatewaySnapshot, IssuedCert, NodeService } from '@lictor/protocol';
+import type { IssuedCert, NodeService } from '@lictor/protocol';
+import type { GatewaySnapshot } from '@lictor/protocol/internal';
 import { readEdgeGateway } from './edge-gateway.ts';
 import { readExposedServers } from './exposed-servers.ts';
 import { readPassthroughs } from './mesh-gateway.ts';

@@ -1,5 +1,6 @@
-import { mergeServiceConfig, telemetrySocketPath, upstreamKey } from '@lictor/mesh';
-import { type AllowedUpstream, decode, foldName, type NodeService, type Upstream, upstream, WILDCARD } from '@lictor/protocol';
+import { mergeServiceConfig, telemetrySocketPath, upstreamKey } from '@lictor/mesh/internal';
+import { decode, type NodeService, type Upstream, WILDCARD } from '@lictor/protocol';
+import { type AllowedUpstream, foldName, upstream } from '@lictor/protocol/internal';
 import { centralConfigRequest } from '../services/index.ts';
 import { needed, type SnapshotReads } from './reads.ts';
 

@@ -1,5 +1,6 @@
-import { splitDefaultRule } from '@lictor/mesh';
-import type { ConfigEntry, InboundSnapshot, Intention } from '@lictor/protocol';
+import { splitDefaultRule } from '@lictor/mesh/internal';
+import type { ConfigEntry, Intention } from '@lictor/protocol';
+import type { InboundSnapshot } from '@lictor/protocol/internal';
 import { needed, neededOr, readEntry, type SnapshotReads } from './reads.ts';
 
 /** @param Config the `config` of the service's proxy; undefined while it is not known, so that the other calls can begin */

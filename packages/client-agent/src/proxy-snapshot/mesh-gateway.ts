@@ -1,5 +1,6 @@
 import { translateCheckedInstances } from '@lictor/mesh/internal';
-import type { CheckServiceNode, GatewayTarget } from '@lictor/protocol';
+import type { CheckServiceNode } from '@lictor/protocol';
+import type { GatewayTarget } from '@lictor/protocol/internal';
 import { type EndpointsByHealth, endpointsOf, joinEndpoints, NO_ENDPOINTS } from './endpoints.ts';
 import { pendingTarget, type PendingTarget, prepareTargets, readServiceTargets, settleTargets } from './gateway-targets.ts';
 import { needed, type Outcome, type SnapshotReads } from './reads.ts';

@@ -1,16 +1,7 @@
-import { runToEnd } from '@lictor/base';
-import { isHttpLike, meshGatewayUri } from '@lictor/mesh';
-import {
-  type ExportedService,
-  exportedServiceSni,
-  type GatewayExport,
-  type IssuedCert,
-  parseDuration,
-  parseHostPort,
-  type PeeringRoutes,
-  upstreamId,
-  type UpstreamSnapshot,
-} from '@lictor/protocol';
+import { parseHostPort, runToEnd } from '@lictor/base';
+import { isHttpLike, meshGatewayUri } from '@lictor/mesh/internal';
+import { type ExportedService, type IssuedCert, parseDuration, type PeeringRoutes } from '@lictor/protocol';
+import { exportedServiceSni, type GatewayExport, upstreamId, type UpstreamSnapshot } from '@lictor/protocol/internal';
 import { NO_ENDPOINTS } from './endpoints.ts';
 import { type PendingTarget, pendingTarget } from './gateway-targets.ts';
 import { needed, neededOr, type SnapshotReads } from './reads.ts';

@@ -1,8 +1,8 @@
 import type { SnapshotOptions } from '@lictor/api';
 import type { RuntimeConfig } from '@lictor/config';
-import { isTokenNotFound } from '@lictor/mesh';
-import { isAclOutage } from '@lictor/mesh/internal';
-import type { ConfigEntry, LictorError, ProxySnapshot } from '@lictor/protocol';
+import { isAclOutage, isTokenNotFound } from '@lictor/mesh/internal';
+import type { ConfigEntry, LictorError } from '@lictor/protocol';
+import type { ProxySnapshot } from '@lictor/protocol/internal';
 import type { WatchedRead } from '../cache/index.ts';
 import type { Omissions } from './omissions.ts';
 

@@ -1,14 +1,6 @@
 import { isIP } from 'node:net';
-import {
-  type CheckServiceNode,
-  type DiscoveryChain,
-  type ExposePath,
-  type InterceptedAddresses,
-  isSameName,
-  type ProxySnapshot,
-  type SidecarSnapshot,
-  upstreamId,
-} from '@lictor/protocol';
+import type { CheckServiceNode, DiscoveryChain, ExposePath } from '@lictor/protocol';
+import { type InterceptedAddresses, isSameName, type ProxySnapshot, type SidecarSnapshot, upstreamId } from '@lictor/protocol/internal';
 import { type CompletedProxy, hasVirtualIp } from './implied-upstreams.ts';
 import type { SnapshotReads } from './reads.ts';
 

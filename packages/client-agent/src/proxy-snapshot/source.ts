@@ -1,19 +1,9 @@
 import type { AgentCache, ProxySnapshots, SnapshotOptions } from '@lictor/api';
 import { runToEnd, type Steps } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
-import { mergeServiceConfig } from '@lictor/mesh';
-import { catalogProxyOf, representedBy } from '@lictor/mesh/internal';
-import {
-  decode,
-  type ExposePath,
-  LictorError,
-  type Logger,
-  type NodeService,
-  nodeService,
-  type ProxySnapshot,
-  type ProxySnapshotRequest,
-  WILDCARD,
-} from '@lictor/protocol';
+import { catalogProxyOf, mergeServiceConfig, representedBy } from '@lictor/mesh/internal';
+import { decode, type ExposePath, LictorError, type Logger, type NodeService, WILDCARD } from '@lictor/protocol';
+import { nodeService, type ProxySnapshot, type ProxySnapshotRequest } from '@lictor/protocol/internal';
 import { watchReads } from '../cache/index.ts';
 import { exposedChecksOf } from '../checks/index.ts';
 import type { LocalState } from '../local/index.ts';

@@ -1,5 +1,6 @@
-import { destinationOf, destinationServerName } from '@lictor/mesh';
-import { exportedServiceSni, type ExternalDestination, type GatewayService, type TerminatedService } from '@lictor/protocol';
+import { destinationOf, destinationServerName } from '@lictor/mesh/internal';
+import type { GatewayService } from '@lictor/protocol';
+import { exportedServiceSni, type ExternalDestination, type TerminatedService } from '@lictor/protocol/internal';
 import {
   type PendingTarget,
   pendingTarget,

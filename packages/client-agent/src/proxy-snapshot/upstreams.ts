@@ -1,17 +1,8 @@
 import type { Steps } from '@lictor/base';
-import { CLIENT_CERT_HEADER, compileChain, wantsGateway } from '@lictor/mesh';
-import { translateCheckedInstances } from '@lictor/mesh/internal';
-import {
-  type ChainOverrides,
-  type ChainTarget,
-  type DiscoveryChain,
-  type ImportedService,
-  type MeshEndpoint,
-  type PreparedQueryResult,
-  upstreamId,
-  type UpstreamName,
-  type UpstreamSnapshot,
-} from '@lictor/protocol';
+import { compileChain } from '@lictor/mesh';
+import { CLIENT_CERT_HEADER, translateCheckedInstances, wantsGateway } from '@lictor/mesh/internal';
+import type { ChainOverrides, ChainTarget, DiscoveryChain, ImportedService, PreparedQueryResult } from '@lictor/protocol';
+import { type MeshEndpoint, upstreamId, type UpstreamName, type UpstreamSnapshot } from '@lictor/protocol/internal';
 import { type EndpointsByHealth, endpointsOf, mapEndpoints, NO_ENDPOINTS } from './endpoints.ts';
 import { readImportedChain, readImportedTarget } from './imported-targets.ts';
 import { readMeshInstances } from './instances.ts';

@@ -1,4 +1,4 @@
-import { foldName } from '@lictor/protocol';
+import { foldName } from '@lictor/protocol/internal';
 import type { SnapshotReads } from './reads.ts';
 
 interface GatewayEntry {

@@ -1,4 +1,5 @@
-import { type CallOptions, type Clock, LictorError, type RpcMethod, waitTimeMs, type WaitLimits } from '@lictor/protocol';
+import { type CallOptions, type Clock, LictorError, type RpcMethod } from '@lictor/protocol';
+import { type WaitLimits, waitTimeMs } from '@lictor/protocol/internal';
 
 /** Servers extend the wait of a blocking query by up to this fraction, as in Consul. */
 const JITTER_FRACTION = 16;

@@ -1,4 +1,5 @@
-import { type Clock, type Logger, type Random, randomInteger, shuffle, type Timer } from '@lictor/protocol';
+import { randomInteger, shuffle } from '@lictor/base';
+import type { Clock, Logger, Random, Timer } from '@lictor/protocol';
 
 /** A server of this datacenter that the agent has found. */
 export interface KnownServer {

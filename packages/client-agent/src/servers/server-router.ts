@@ -3,18 +3,14 @@ import {
   type Clock,
   LictorError,
   type Logger,
-  METHODS,
   type Metrics,
-  mayRepeat,
-  RetryBudget,
-  type RetryBudgetOptions,
-  pauseBeforeRetry,
   type Random,
   type RpcMethod,
   type RpcReply,
   type RpcRequest,
   type ServerRpc,
 } from '@lictor/protocol';
+import { mayRepeat, METHODS, pauseBeforeRetry, RetryBudget, type RetryBudgetOptions } from '@lictor/protocol/internal';
 import { answerTimeoutMs, callWithin } from './answer-timeout.ts';
 import { RateLimit, type RateLimitOptions } from './rate-limit.ts';
 import type { ServerList } from './server-list.ts';

@@ -1,7 +1,8 @@
 import type { AgentCache, EffectiveService, TokenRights } from '@lictor/api';
 import type { RuntimeConfig } from '@lictor/config';
-import { mergeServiceConfig, unobserved, upstreamKey } from '@lictor/mesh';
-import type { Clock, NodeService, ResolvedServiceConfig, Secret } from '@lictor/protocol';
+import { mergeServiceConfig, unobserved, upstreamKey } from '@lictor/mesh/internal';
+import type { Clock, NodeService, Secret } from '@lictor/protocol';
+import type { ResolvedServiceConfig } from '@lictor/protocol/internal';
 import type { AgentTokenStore } from '../acl/index.ts';
 import { watchReads } from '../cache/index.ts';
 import { hashService } from './service-hash.ts';

@@ -1,7 +1,8 @@
 import type { AgentCache } from '@lictor/api';
 import type { RuntimeConfig } from '@lictor/config';
-import { mergeServiceConfig } from '@lictor/mesh';
-import { isSameName, type Logger, type NodeService } from '@lictor/protocol';
+import { mergeServiceConfig } from '@lictor/mesh/internal';
+import type { Logger, NodeService } from '@lictor/protocol';
+import { isSameName } from '@lictor/protocol/internal';
 import type { AgentTokenStore } from '../acl/index.ts';
 import { type WatchedRead, watchReads } from '../cache/index.ts';
 import { checkedPathOf } from '../checks/index.ts';

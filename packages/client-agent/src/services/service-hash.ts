@@ -1,5 +1,6 @@
-import { goHash } from '@lictor/mesh';
-import { type NodeService, nodeService } from '@lictor/protocol';
+import { goHash } from '@lictor/mesh/internal';
+import type { NodeService } from '@lictor/protocol';
+import { nodeService } from '@lictor/protocol/internal';
 import { type SchemaField, type SchemaType, typeOf } from '@lictor/protocol/schema';
 
 const { hashBoolean, hashInteger, hashJson, hashList, hashMap, hashNil, hashString, hashStruct } = goHash;

@@ -1,7 +1,7 @@
 import type { EffectiveService, LocalServices, RegisterOptions } from '@lictor/api';
 import type { RuntimeConfig } from '@lictor/config';
-import { assignCheckIds, expandSidecar, type NormalisedService, normaliseService, sidecarId, validateService } from '@lictor/mesh';
-import { NODE_MAINTENANCE_ID, serviceMaintenanceId } from '@lictor/mesh/internal';
+import { type NormalisedService, normaliseService, validateService } from '@lictor/mesh';
+import { assignCheckIds, expandSidecar, NODE_MAINTENANCE_ID, serviceMaintenanceId, sidecarId } from '@lictor/mesh/internal';
 import {
   type CheckDefinition,
   LictorError,

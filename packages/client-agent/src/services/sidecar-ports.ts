@@ -1,4 +1,4 @@
-import { allocateSidecarPort } from '@lictor/mesh';
+import { allocateSidecarPort } from '@lictor/mesh/internal';
 import type { NodeService } from '@lictor/protocol';
 import type { LocalStore } from '../local/persistence.ts';
 

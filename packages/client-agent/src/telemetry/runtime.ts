@@ -1,7 +1,8 @@
 import { availableParallelism, hostname } from 'node:os';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { doneWithin } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
-import { type Clock, doneWithin, type Logger, type Metrics, silentLogger, type Timer } from '@lictor/protocol';
+import { type Clock, type Logger, type Metrics, silentLogger, type Timer } from '@lictor/protocol';
 import { listKnownMetrics } from './catalog.ts';
 import { MetricsRegistry } from './registry.ts';
 import { openSinks } from './sinks/open.ts';

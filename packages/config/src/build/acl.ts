@@ -1,4 +1,5 @@
-import { ACL_DOWN_POLICIES, Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol';
+import { ACL_DOWN_POLICIES } from '@lictor/protocol/internal';
 import type { AclOptions, RuntimeConfig } from '../runtime-config.ts';
 import { ConfigError } from '../config-error.ts';
 import type { RawReader } from '../source/index.ts';

@@ -1,5 +1,7 @@
-import { BUILTIN_PROVIDER, parseBuiltinCaConfig, PkiError } from '@lictor/pki';
-import { caConfigurationRequest, caLifetimes, DecodeError, decode } from '@lictor/protocol';
+import { PkiError } from '@lictor/pki';
+import { BUILTIN_PROVIDER, parseBuiltinCaConfig } from '@lictor/pki/internal';
+import { decode, DecodeError } from '@lictor/protocol';
+import { caConfigurationRequest, caLifetimes } from '@lictor/protocol/internal';
 import type { RuntimeConfig, ServerSettings } from '../runtime-config.ts';
 import { ConfigError } from '../config-error.ts';
 

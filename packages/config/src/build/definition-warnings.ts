@@ -1,4 +1,4 @@
-import { checkTargets, checkType, collectChecks, sidecarId } from '@lictor/mesh';
+import { checkTargets, checkType, collectChecks, sidecarId } from '@lictor/mesh/internal';
 import type { CheckDefinition, ServiceDefinition } from '@lictor/protocol';
 import type { RuntimeConfig } from '../runtime-config.ts';
 import type { Origins } from '../source/index.ts';

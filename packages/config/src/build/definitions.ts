@@ -1,5 +1,7 @@
-import { validateCheck, validateService } from '@lictor/mesh';
-import { joinInputErrors, LictorError } from '@lictor/protocol';
+import { validateService } from '@lictor/mesh';
+import { validateCheck } from '@lictor/mesh/internal';
+import { LictorError } from '@lictor/protocol';
+import { joinInputErrors } from '@lictor/protocol/internal';
 import type { RuntimeConfig } from '../runtime-config.ts';
 import { ConfigError } from '../config-error.ts';
 import type { Origins } from '../source/index.ts';

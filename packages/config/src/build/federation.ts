@@ -1,4 +1,4 @@
-import { parseHostPort } from '@lictor/protocol';
+import { parseHostPort } from '@lictor/base';
 import type { GossipConfig, RuntimeConfig } from '../runtime-config.ts';
 import type { RawReader } from '../source/index.ts';
 import type { AddressExpander } from './expand.ts';

@@ -1,4 +1,5 @@
-import { adviseDuration, parseDuration, Secret } from '@lictor/protocol';
+import { parseDuration, Secret } from '@lictor/protocol';
+import { adviseDuration } from '@lictor/protocol/internal';
 import type { RuntimeConfig } from '../runtime-config.ts';
 import { ConfigError } from '../config-error.ts';
 import type { RawReader } from '../source/index.ts';

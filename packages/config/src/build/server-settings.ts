@@ -1,5 +1,7 @@
-import { parseWrittenConfigEntry } from '@lictor/mesh';
-import { type ConfigEntry, DEFAULT_AUTOPILOT, DEV_RAFT_TIMING, type InputPlace, joinHostPort, raftTiming } from '@lictor/protocol';
+import { joinHostPort } from '@lictor/base';
+import { parseWrittenConfigEntry } from '@lictor/mesh/internal';
+import { type ConfigEntry, DEV_RAFT_TIMING, type InputPlace, raftTiming } from '@lictor/protocol';
+import { DEFAULT_AUTOPILOT } from '@lictor/protocol/internal';
 import type { FirstReleaseSettings, RuntimeConfig, ServerSettings } from '../runtime-config.ts';
 import type { Origins, RawReader } from '../source/index.ts';
 import { buildCaConfig } from './connect-ca.ts';

@@ -1,4 +1,4 @@
-import { joinHostPort } from '@lictor/protocol';
+import { joinHostPort } from '@lictor/base';
 import type { ListenAddress, RuntimeConfig, TlsSettings } from '../runtime-config.ts';
 import { isLoopbackAddress } from '../sockaddr/index.ts';
 import type { RawReader } from '../source/index.ts';

@@ -1,5 +1,6 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
-import { formatDuration, joinHostPort, parseHostPort } from '@lictor/protocol';
+import { joinHostPort, parseHostPort } from '@lictor/base';
+import { formatDuration } from '@lictor/protocol';
 import type { RuntimeConfig } from '../runtime-config.ts';
 import { ConfigError } from '../config-error.ts';
 import { type ConfigFiles, ConfigFileError } from '../files.ts';

@@ -1,4 +1,4 @@
-import { compileRegex } from '@lictor/mesh';
+import { compileRegex } from '@lictor/mesh/internal';
 import type { InterfaceValue } from './interface-value.ts';
 import { containsNetwork, formatNetwork, type IpNetwork, parseNetwork } from './ip-network.ts';
 import { isForwardable, reservedBy } from './rfc-networks.ts';

@@ -1,4 +1,4 @@
-import { formatIp, parseIp } from '@lictor/pki';
+import { formatIp, parseIp } from '@lictor/pki/internal';
 
 /** An address with its network's prefix length. */
 export interface IpNetwork {

@@ -1,4 +1,4 @@
-import { closestTo } from '@lictor/protocol';
+import { closestTo } from '@lictor/protocol/internal';
 import { OPTIONS_BY_FLAG, OPTIONS_BY_KEY } from '../options/index.ts';
 
 /** Keys of Consul's files before 1.0 or 1.9, with their current name; empty for keys that were removed. */

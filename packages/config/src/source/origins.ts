@@ -1,4 +1,5 @@
-import type { InputDocument, InputPlace } from '@lictor/protocol';
+import type { InputPlace } from '@lictor/protocol';
+import type { InputDocument } from '@lictor/protocol/internal';
 
 type Steps = readonly string[];
 

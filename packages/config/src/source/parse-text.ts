@@ -1,13 +1,5 @@
-import {
-  DecodeError,
-  type HclDocument,
-  InputError,
-  type InputFormat,
-  type InputPlace,
-  joinInputErrors,
-  locateFaults,
-  parseInput,
-} from '@lictor/protocol';
+import { DecodeError, type HclDocument, InputError, type InputPlace } from '@lictor/protocol';
+import { type InputFormat, joinInputErrors, locateFaults, parseInput } from '@lictor/protocol/internal';
 import { ALL_OPTIONS, inertWarning, type Option, OPTIONS_BY_KEY } from '../options/index.ts';
 import { decodeOption } from './decode-option.ts';
 import { IMPLIED_OPTIONS } from './deprecated.ts';

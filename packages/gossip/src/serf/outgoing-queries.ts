@@ -1,4 +1,5 @@
-import { type Random, randomInteger } from '@lictor/protocol';
+import { randomInteger } from '@lictor/base';
+import type { Random } from '@lictor/protocol';
 import type { QueryResponse } from '../types.ts';
 import type { SerfEvent } from './effects.ts';
 import type { QueryMessage, QueryResponseMessage } from '../wire/serf-message.ts';

@@ -1,4 +1,5 @@
-import { type Random, randomInteger } from '@lictor/protocol';
+import { randomInteger } from '@lictor/base';
+import type { Random } from '@lictor/protocol';
 import type { NodeView } from '../swim/index.ts';
 import type { Member, MembershipEvent, MemberStatus } from '../types.ts';
 import type { Intent, LeaveIntent } from '../wire/serf-message.ts';

@@ -1,4 +1,5 @@
-import { type Random, randomInteger, shuffle } from '@lictor/protocol';
+import { randomInteger, shuffle } from '@lictor/base';
+import type { Random } from '@lictor/protocol';
 import type { NodeView } from './effects.ts';
 import type { Address, MemberRecord, NodeState, Versions } from './message.ts';
 import type { Suspicion } from './suspicion.ts';

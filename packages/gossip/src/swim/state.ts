@@ -1,4 +1,5 @@
-import { assert, randomInteger } from '@lictor/protocol';
+import { randomInteger } from '@lictor/base';
+import { assert } from '@lictor/protocol/internal';
 import { Awareness } from './awareness.ts';
 import { BroadcastQueue, MAX_PIGGYBACKED } from './broadcast-queue.ts';
 import { ConflictMemory } from './ownership.ts';

@@ -1,4 +1,5 @@
-import { type Random, randomInteger } from '@lictor/protocol';
+import { randomInteger } from '@lictor/base';
+import type { Random } from '@lictor/protocol';
 import { seededRandom } from '@lictor/protocol/testing';
 import type { Serf } from '../serf/index.ts';
 import { SerfCluster } from './serf-cluster.ts';

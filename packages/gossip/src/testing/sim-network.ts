@@ -1,4 +1,5 @@
-import { type Random, randomInteger } from '@lictor/protocol';
+import { randomInteger } from '@lictor/base';
+import type { Random } from '@lictor/protocol';
 import type { Address } from '../swim/index.ts';
 import type { VirtualTime } from '@lictor/protocol/testing';
 

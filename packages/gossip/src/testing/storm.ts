@@ -1,4 +1,5 @@
-import { type Random, randomInteger } from '@lictor/protocol';
+import { randomInteger } from '@lictor/base';
+import type { Random } from '@lictor/protocol';
 import { seededRandom } from '@lictor/protocol/testing';
 import type { NodeView, Swim, SwimEffects } from '../swim/index.ts';
 import { sizeOfPart } from '../wire/index.ts';

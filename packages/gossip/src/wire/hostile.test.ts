@@ -1,4 +1,5 @@
-import { type Random, randomInteger, Secret } from '@lictor/protocol';
+import { randomInteger } from '@lictor/base';
+import { type Random, Secret } from '@lictor/protocol';
 import { seededRandom } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
 import { GossipError } from '../errors.ts';

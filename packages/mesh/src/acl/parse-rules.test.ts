@@ -1,4 +1,4 @@
-import { ACL_RESOURCES } from '@lictor/protocol';
+import { ACL_RESOURCES } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseDenial, permissionDenied, permissionDeniedById } from './denial.ts';

@@ -5,12 +5,12 @@ import {
   type Clock,
   LictorError,
   type Logger,
-  type ReadReply,
   type ResolvedToken,
   type Secret,
   sleep,
   type Timer,
 } from '@lictor/protocol';
+import type { ReadReply } from '@lictor/protocol/internal';
 import { LRUCache } from 'lru-cache';
 import { tokenNotFound } from './denial.ts';
 import { aclOutage } from './outage.ts';

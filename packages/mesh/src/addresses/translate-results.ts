@@ -1,4 +1,5 @@
-import type { CheckServiceNode, Node, NodeService, NodeServices, ServiceInstance } from '@lictor/protocol';
+import type { CheckServiceNode, Node, NodeService, NodeServices } from '@lictor/protocol';
+import type { ServiceInstance } from '@lictor/protocol/internal';
 import { nodeAddresses, serviceAddresses, type TranslationConfig, usesWanAddresses } from './translate.ts';
 
 /**

@@ -1,4 +1,5 @@
-import { foldKey, type schema } from '@lictor/protocol';
+import type { schema } from '@lictor/protocol';
+import { foldKey } from '@lictor/protocol/internal';
 
 /**
  * Programs write an empty block where a person leaves a field out, and their operators cannot change that. So a block that sets nothing

@@ -1,19 +1,16 @@
 import {
-  closestTo,
   CONFIG_ENTRY_KINDS,
   type ConfigEntry,
   type ConfigEntryKind,
+  decode,
   DecodeError,
   type DecodeOptions,
-  decode,
   InputError,
   type InputPlace,
-  joinInputErrors,
   LictorError,
-  locateFaults,
   type schema,
-  withHint,
 } from '@lictor/protocol';
+import { closestTo, joinInputErrors, locateFaults, withHint } from '@lictor/protocol/internal';
 import { contentHash } from '../content-hash.ts';
 import { joinProblems, quote, rejected } from '../problems.ts';
 import { isAbsentMember } from './empty-values.ts';

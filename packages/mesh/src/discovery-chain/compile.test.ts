@@ -1,4 +1,5 @@
-import { chainOverrides, decode, type DiscoveryChain, isSameName } from '@lictor/protocol';
+import { decode, type DiscoveryChain } from '@lictor/protocol';
+import { chainOverrides, isSameName } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { parseConfigEntry } from '../config-entry/index.ts';
 import { compileChain } from './compile.ts';

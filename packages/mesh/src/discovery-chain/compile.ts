@@ -1,11 +1,5 @@
-import {
-  type ChainDestination,
-  type ChainNode,
-  type ChainOverrides,
-  type DiscoveryChain,
-  isSameName,
-  type ServiceRoute,
-} from '@lictor/protocol';
+import type { ChainDestination, ChainNode, ChainOverrides, DiscoveryChain, ServiceRoute } from '@lictor/protocol';
+import { isSameName } from '@lictor/protocol/internal';
 import { isHttpLike } from '../config-entry/kinds/meta.ts';
 import { hashInteger, hashString, hashStruct } from '../go-hash.ts';
 import { quote } from '../problems.ts';

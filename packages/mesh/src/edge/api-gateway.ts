@@ -1,12 +1,6 @@
 import { runToEnd } from '@lictor/base';
-import {
-  type ConfigEntry,
-  type EdgeCertificate,
-  type EdgeConfig,
-  type EdgeListener,
-  type EdgeVirtualHost,
-  isSameName,
-} from '@lictor/protocol';
+import type { ConfigEntry } from '@lictor/protocol';
+import { type EdgeCertificate, type EdgeConfig, type EdgeListener, type EdgeVirtualHost, isSameName } from '@lictor/protocol/internal';
 import type { ApiGateway } from '../config-entry/kinds/api-gateway.ts';
 import { bindRoutes, type BoundGateway, type BoundListener, isConflicted, routesAt } from './binding.ts';
 import { LEAF, listenerCertificates } from './certificates.ts';

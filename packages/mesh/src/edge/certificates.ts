@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
-import type { ConfigEntry, EdgeCertificate } from '@lictor/protocol';
+import type { ConfigEntry } from '@lictor/protocol';
+import type { EdgeCertificate } from '@lictor/protocol/internal';
 import { decodeCertificate, memoised } from './entries.ts';
 import { isServerName } from './hosts.ts';
 

@@ -1,4 +1,5 @@
-import type { EdgeFilters, HeaderModifiers } from '@lictor/protocol';
+import type { HeaderModifiers } from '@lictor/protocol';
+import type { EdgeFilters } from '@lictor/protocol/internal';
 
 /** Lays `upper` over `lower`. Its headers are modified last, and its rewrite, timeouts and retry policy replace those below. */
 export function mergeFilters(lower: EdgeFilters, upper: EdgeFilters): EdgeFilters {

@@ -1,4 +1,4 @@
-import type { EdgeVirtualHost } from '@lictor/protocol';
+import type { EdgeVirtualHost } from '@lictor/protocol/internal';
 
 const PORT = /:\d+$/;
 

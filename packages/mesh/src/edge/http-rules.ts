@@ -1,5 +1,6 @@
 import { messageOf } from '@lictor/base';
-import { type EdgeFilters, type EdgeRule, formatDuration, HTTP_TOKEN, type RouteMatch, type RouteValueMatch } from '@lictor/protocol';
+import { formatDuration, type RouteMatch, type RouteValueMatch } from '@lictor/protocol';
+import { type EdgeFilters, type EdgeRule, HTTP_TOKEN } from '@lictor/protocol/internal';
 import type { HttpRoute } from '../config-entry/kinds/http-route.ts';
 import { compileRouteMatch } from '../discovery-chain/index.ts';
 import { headerFilters, mergeFilters } from './filters.ts';

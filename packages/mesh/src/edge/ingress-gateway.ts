@@ -1,13 +1,5 @@
-import {
-  type ConfigEntry,
-  type EdgeCertificate,
-  type EdgeCertificateSource,
-  type EdgeConfig,
-  type EdgeListener,
-  type EdgeVirtualHost,
-  type GatewayService,
-  WILDCARD,
-} from '@lictor/protocol';
+import { type ConfigEntry, type GatewayService, WILDCARD } from '@lictor/protocol';
+import type { EdgeCertificate, EdgeCertificateSource, EdgeConfig, EdgeListener, EdgeVirtualHost } from '@lictor/protocol/internal';
 import type { IngressGateway } from '../config-entry/kinds/ingress-gateway.ts';
 import { decodeIngressGateway } from './entries.ts';
 import { headerFilters } from './filters.ts';

@@ -1,4 +1,4 @@
-import type { HostPort } from '@lictor/protocol';
+import type { HostPort } from '@lictor/base';
 import { DecodeError, duration, type Infer, integer, list, object, oneOf, type Schema, string } from '@lictor/protocol/schema';
 import { quote } from '../problems.ts';
 

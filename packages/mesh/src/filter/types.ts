@@ -7,7 +7,7 @@ import {
   node,
   nodeService,
   transparentProxyConfig,
-} from '@lictor/protocol';
+} from '@lictor/protocol/internal';
 import { typeOf } from '@lictor/protocol/schema';
 import { at, BOOL, fields, fieldsOf, type FilterType, INT, STRING, STRING_LIST, STRING_MAP } from './field-type.ts';
 

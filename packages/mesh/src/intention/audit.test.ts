@@ -1,4 +1,5 @@
-import { decode, type Intention, intention, type TrafficEdge } from '@lictor/protocol';
+import { decode, type Intention, type TrafficEdge } from '@lictor/protocol';
+import { intention } from '@lictor/protocol/internal';
 import { FakeClock } from '@lictor/protocol/testing';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';

@@ -1,4 +1,5 @@
-import { foldName, type Intention, isSameName, WILDCARD } from '@lictor/protocol';
+import { type Intention, WILDCARD } from '@lictor/protocol';
+import { foldName, isSameName } from '@lictor/protocol/internal';
 import type { CanonicalRequest } from '../canonical-request/index.ts';
 import { tokenGuardsOf } from './audit.ts';
 import type { Decision, IntentionSource } from './decision.ts';

@@ -1,4 +1,5 @@
-import { type Intention, intention, schema } from '@lictor/protocol';
+import { type Intention, schema } from '@lictor/protocol';
+import { intention } from '@lictor/protocol/internal';
 
 /**
  * Converts an intention to Consul's JSON, with its order of fields and without empty ones. Only intentions created through the deprecated API

@@ -1,4 +1,5 @@
-import { intentionJwtRequirement, intentionPermission, schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol';
+import { intentionJwtRequirement, intentionPermission } from '@lictor/protocol/internal';
 import { boolean, commonFields, integer, kept, list, MAX_ITEMS, object, pointer, record, string, toggle } from '../fields.ts';
 
 /** One source of a `service-intentions` entry. */

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { type ConfigEntry, decode, DEFAULT_NAMESPACE, foldName, type Intention, schema } from '@lictor/protocol';
+import { type ConfigEntry, decode, type Intention, schema } from '@lictor/protocol';
+import { DEFAULT_NAMESPACE, foldName } from '@lictor/protocol/internal';
 import { contentHash } from '../content-hash.ts';
 import { rejected } from '../problems.ts';
 import { type IntentionSourceFields, type ServiceIntentions, serviceIntentionsSchema } from './entry-schema.ts';

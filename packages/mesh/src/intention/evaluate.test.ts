@@ -1,5 +1,6 @@
 import type { Intention, IntentionPermission } from '@lictor/protocol';
-import { decode, intentionPermission } from '@lictor/protocol';
+import { decode } from '@lictor/protocol';
+import { intentionPermission } from '@lictor/protocol/internal';
 import { seededRandom } from '@lictor/protocol/testing';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

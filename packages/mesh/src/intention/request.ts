@@ -1,4 +1,5 @@
-import { DEFAULT_NAMESPACE, decode, type IntentionRequest, WILDCARD } from '@lictor/protocol';
+import { decode, type IntentionRequest, WILDCARD } from '@lictor/protocol';
+import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
 import { byteLength, findMetaProblems, joinProblems, META_VALUE_MAX_BYTES, quote, rejected } from '../problems.ts';
 import { type IntentionSourceFields, intentionSourceSchema } from './entry-schema.ts';
 

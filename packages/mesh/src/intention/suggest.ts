@@ -1,5 +1,4 @@
 import {
-  foldName,
   type Intention,
   type IntentionSuggestion,
   type IntentionSuggestions,
@@ -7,6 +6,7 @@ import {
   type UnsettledPair,
   WILDCARD,
 } from '@lictor/protocol';
+import { foldName } from '@lictor/protocol/internal';
 import { compileIntentions } from './compile.ts';
 import type { Decision } from './decision.ts';
 import type { DefaultPolicy } from './evaluate.ts';

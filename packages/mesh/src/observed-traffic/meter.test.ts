@@ -1,5 +1,6 @@
+import { type TrafficReport, trafficReport } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { decode, type TrafficReport, trafficReport } from '@lictor/protocol';
+import { decode } from '@lictor/protocol';
 import { FakeClock } from '@lictor/protocol/testing';
 import type { Decision } from '../intention/index.ts';
 import { latencyBin, latencyQuantileMs } from './latency.ts';

@@ -1,4 +1,6 @@
-import { type Clock, doneWithin, type EdgeReport, type Timer, type TrafficReport } from '@lictor/protocol';
+import { doneWithin } from '@lictor/base';
+import type { Clock, Timer } from '@lictor/protocol';
+import type { EdgeReport, TrafficReport } from '@lictor/protocol/internal';
 import type { Decision, IntentionSource } from '../intention/index.ts';
 import { connectsServices, type EdgeEnds, edgeKey, MAX_REPORT_EDGES } from './report.ts';
 import { EdgeTally } from './tally.ts';

@@ -1,4 +1,5 @@
-import { type EdgeReport, LictorError, type TrafficReport } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol';
+import type { EdgeReport, TrafficReport } from '@lictor/protocol/internal';
 import { LATENCY_BINS } from './latency.ts';
 
 export const MAX_REPORT_EDGES = 128;

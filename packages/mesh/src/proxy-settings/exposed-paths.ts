@@ -1,4 +1,5 @@
-import type { ExposePath, ProxySnapshot } from '@lictor/protocol';
+import type { ExposePath } from '@lictor/protocol';
+import type { ProxySnapshot } from '@lictor/protocol/internal';
 import { OpaqueConfig, type Warn } from './opaque-config.ts';
 
 /** A path that a sidecar serves without TLS and intentions. Its ports are valid, and its protocol is in lower case. */

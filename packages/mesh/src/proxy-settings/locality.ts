@@ -1,4 +1,5 @@
-import type { ChainTarget, MeshEndpoint, MeshLocality } from '@lictor/protocol';
+import type { ChainTarget } from '@lictor/protocol';
+import type { MeshEndpoint, MeshLocality } from '@lictor/protocol/internal';
 
 /** A target's endpoints in the order of preference: by zone, region and the rest where locality counts, else as one group. */
 export function localityTiers<Endpoint extends MeshEndpoint = MeshEndpoint>(

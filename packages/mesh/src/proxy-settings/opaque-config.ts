@@ -1,4 +1,5 @@
-import { foldKey, parseDuration } from '@lictor/protocol';
+import { parseDuration } from '@lictor/protocol';
+import { foldKey } from '@lictor/protocol/internal';
 
 /** Reports a part of the configuration that is ignored. */
 export type Warn = (problem: string) => void;

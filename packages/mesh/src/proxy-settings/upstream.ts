@@ -1,4 +1,4 @@
-import type { UpstreamSnapshot } from '@lictor/protocol';
+import type { UpstreamSnapshot } from '@lictor/protocol/internal';
 import { OpaqueConfig, type Warn } from './opaque-config.ts';
 
 /** An upstream's `passive_health_check`. */

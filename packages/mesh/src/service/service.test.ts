@@ -1,4 +1,5 @@
-import { checkDefinition, connectProxyConfig, decode, LictorError, type ServiceDefinition, serviceDefinition } from '@lictor/protocol';
+import { checkDefinition, decode, LictorError, serviceDefinition, type ServiceDefinition } from '@lictor/protocol';
+import { connectProxyConfig } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { checkType } from './check.ts';
 import { validateNodeMeta } from './metadata.ts';

@@ -1,12 +1,5 @@
-import {
-  type CheckDefinition,
-  checkDefinition,
-  decode,
-  joinHostPort,
-  LictorError,
-  type NodeService,
-  type ServiceDefinition,
-} from '@lictor/protocol';
+import { joinHostPort } from '@lictor/base';
+import { checkDefinition, type CheckDefinition, decode, LictorError, type NodeService, type ServiceDefinition } from '@lictor/protocol';
 import { joinProblems } from '../problems.ts';
 import { validateServiceMeta } from './metadata.ts';
 import { collectChecks, normaliseService, type NormalisedService } from './normalise.ts';

@@ -1,4 +1,5 @@
-import { DEFAULT_NAMESPACE, LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol';
+import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
 
 /**
  * Namespaces and partitions other than `default` belong to Consul Enterprise.

@@ -1,4 +1,5 @@
-import type { ConfigEntry, ExternalDestination } from '@lictor/protocol';
+import type { ConfigEntry } from '@lictor/protocol';
+import type { ExternalDestination } from '@lictor/protocol/internal';
 
 /** Where a transparent proxy accepts its application's connections. */
 export const DEFAULT_OUTBOUND_PORT = 15_001;

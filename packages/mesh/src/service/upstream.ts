@@ -1,4 +1,6 @@
-import { DEFAULT_NAMESPACE, joinHostPort, type Upstream, WILDCARD } from '@lictor/protocol';
+import { joinHostPort } from '@lictor/base';
+import { type Upstream, WILDCARD } from '@lictor/protocol';
+import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
 import { quote } from '../problems.ts';
 
 export const DEFAULT_BIND_ADDRESS = '127.0.0.1';

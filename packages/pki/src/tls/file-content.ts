@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { decodeText } from '@lictor/protocol';
+import { decodeText } from '@lictor/protocol/internal';
 import { findPemSections } from './pem-sections.ts';
 
 const DER_SEQUENCE = 0x30;

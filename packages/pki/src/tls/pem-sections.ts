@@ -1,4 +1,4 @@
-import { decodeText } from '@lictor/protocol';
+import { decodeText } from '@lictor/protocol/internal';
 
 /** One section of a file from `BEGIN` to `END`. It may be damaged. */
 export interface PemSection {

@@ -1,7 +1,6 @@
 import { messageOf } from '@lictor/base';
 import { type CompiledIntentions, compileIntentions } from '@lictor/mesh';
-import type { AuthenticatedPeer } from '@lictor/traffic';
-import type { Admission } from '@lictor/traffic/internal';
+import type { Admission, AuthenticatedPeer } from '@lictor/traffic/internal';
 import type { ControlPlane, IntentionSet } from '../control-plane/control-plane.ts';
 
 /**

@@ -1,4 +1,5 @@
-import { connectProxyConfig, decode } from '@lictor/protocol';
+import { decode } from '@lictor/protocol';
+import { connectProxyConfig } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import type { ProxyRegistration } from '../control-plane/control-plane.ts';
 import { diffConfig } from './diff.ts';

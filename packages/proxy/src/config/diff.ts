@@ -1,4 +1,4 @@
-import { foldName } from '@lictor/protocol';
+import { foldName } from '@lictor/protocol/internal';
 import type { ProxyConfig, PublicListenerConfig, UpstreamConfig } from './types.ts';
 
 /** What must happen to a listener. `update` changes its settings and keeps its socket. */

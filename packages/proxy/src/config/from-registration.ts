@@ -1,5 +1,5 @@
-import { isObject } from '@lictor/base';
-import { DEFAULT_NAMESPACE, joinHostPort } from '@lictor/protocol';
+import { isObject, joinHostPort } from '@lictor/base';
+import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
 import type { ProxyRegistration } from '../control-plane/control-plane.ts';
 import { DEFAULTS, type ProxyConfig, type PublicListenerConfig, type UpstreamConfig } from './types.ts';
 

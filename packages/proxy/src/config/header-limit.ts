@@ -1,5 +1,5 @@
-import { OpaqueConfig } from '@lictor/mesh';
-import type { InboundSnapshot } from '@lictor/protocol';
+import { OpaqueConfig } from '@lictor/mesh/internal';
+import type { InboundSnapshot } from '@lictor/protocol/internal';
 import { MAX_HEADER_BYTES } from '@lictor/traffic/internal';
 
 type Config = InboundSnapshot['Config'];

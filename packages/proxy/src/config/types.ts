@@ -1,4 +1,5 @@
-import { joinHostPort, type UpstreamName } from '@lictor/protocol';
+import { joinHostPort } from '@lictor/base';
+import type { UpstreamName } from '@lictor/protocol/internal';
 
 /** A proxy's complete configuration, with every default filled in. Immutable. */
 export interface ProxyConfig {

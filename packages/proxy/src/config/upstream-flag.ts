@@ -1,4 +1,4 @@
-import { DEFAULT_NAMESPACE } from '@lictor/protocol';
+import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
 import { DEFAULTS, type UpstreamConfig } from './types.ts';
 
 /**

@@ -1,15 +1,6 @@
-import type { ReportDelivery } from '@lictor/mesh';
-import type {
-  AuditScope,
-  CaRoots,
-  CheckServiceNode,
-  ConnectProxyConfig,
-  Intention,
-  IssuedCert,
-  ProxySnapshot,
-  ProxySnapshotRequest,
-  TrafficReport,
-} from '@lictor/protocol';
+import type { ReportDelivery } from '@lictor/mesh/internal';
+import type { AuditScope, CaRoots, CheckServiceNode, ConnectProxyConfig, Intention, IssuedCert } from '@lictor/protocol';
+import type { ProxySnapshot, ProxySnapshotRequest, TrafficReport } from '@lictor/protocol/internal';
 
 /** The result of a read that can block: when its `cursor` is passed back, the next read returns after a change, or after minutes. */
 export interface Reading<T> {

@@ -1,4 +1,4 @@
-import type { ProxySnapshot, ProxySnapshotRequest } from '@lictor/protocol';
+import type { ProxySnapshot, ProxySnapshotRequest } from '@lictor/protocol/internal';
 import { tokenRefusalOf } from '@lictor/sdk/internal';
 import { SnapshotFeed } from '@lictor/traffic/internal';
 import type { ControlPlane } from './control-plane.ts';

@@ -1,17 +1,8 @@
 import { BlockList, isIP, type Socket } from 'node:net';
-import { usesHttp2 } from '@lictor/mesh';
-import type { ExposedPath } from '@lictor/mesh/internal';
+import { type ExposedPath, usesHttp2 } from '@lictor/mesh/internal';
 import type { Clock } from '@lictor/protocol';
-import {
-  type HttpHandler,
-  type HttpLayer,
-  replyLocally,
-  type ServedConnection,
-  serveHttp,
-  stack,
-  stripInternalHeaders,
-} from '@lictor/traffic';
-import { type HeaderLimit, timeoutLayer } from '@lictor/traffic/internal';
+import { type HttpHandler, type HttpLayer, replyLocally, type ServedConnection, serveHttp, stack } from '@lictor/traffic';
+import { type HeaderLimit, stripInternalHeaders, timeoutLayer } from '@lictor/traffic/internal';
 import type { ListenerStats } from '../observe/listener-stats.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import { Application } from '../inbound/application.ts';

@@ -1,6 +1,6 @@
-import { OpaqueConfig, usesHttp2 } from '@lictor/mesh';
-import { type ExposedPath, exposedPathsOf } from '@lictor/mesh/internal';
-import type { Logger, ProxySnapshot } from '@lictor/protocol';
+import { type ExposedPath, exposedPathsOf, OpaqueConfig, usesHttp2 } from '@lictor/mesh/internal';
+import type { Logger } from '@lictor/protocol';
+import type { ProxySnapshot } from '@lictor/protocol/internal';
 import { maxRequestHeaderBytes } from '../config/header-limit.ts';
 import { DEFAULTS } from '../config/types.ts';
 import { ListenerSet } from '../gateway/listener-set.ts';

@@ -1,7 +1,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { messageOf } from '@lictor/base';
-import { type Clock, joinHostPort, type Logger } from '@lictor/protocol';
-import { boundPort, listen } from '@lictor/traffic';
+import { joinHostPort, messageOf } from '@lictor/base';
+import type { Clock, Logger } from '@lictor/protocol';
+import { boundPort, listen } from '@lictor/traffic/internal';
 import { countersOf, type ListenerStats } from '../observe/listener-stats.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ListenerReport } from '../observe/status.ts';

@@ -1,5 +1,6 @@
 import { messageOf } from '@lictor/base';
-import type { Logger, ProxySnapshot } from '@lictor/protocol';
+import type { Logger } from '@lictor/protocol';
+import type { ProxySnapshot } from '@lictor/protocol/internal';
 import type { ProxyOptions } from '../options.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 import type { Gateway, GatewayPlan } from './gateway.ts';

@@ -1,7 +1,6 @@
 import type { Socket } from 'node:net';
-import type { GatewaySnapshot, ProxySnapshot } from '@lictor/protocol';
-import type { ListenAddress } from '@lictor/traffic';
-import type { TlsAcceptorDeps } from '@lictor/traffic/internal';
+import type { GatewaySnapshot, ProxySnapshot } from '@lictor/protocol/internal';
+import type { ListenAddress, TlsAcceptorDeps } from '@lictor/traffic/internal';
 import { handshakeTimeoutMs } from '../config/from-registration.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ProxyOptions } from '../options.ts';

@@ -1,4 +1,5 @@
-import { joinHostPort, type Logger } from '@lictor/protocol';
+import { joinHostPort } from '@lictor/base';
+import type { Logger } from '@lictor/protocol';
 import { maxInboundConnections } from '../config/from-registration.ts';
 import { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ListenerReport } from '../observe/status.ts';

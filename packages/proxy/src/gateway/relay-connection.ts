@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import { joinHostPort } from '@lictor/protocol';
-import { type RelayCounters, relay, SocketEnd } from '@lictor/traffic';
+import { joinHostPort } from '@lictor/base';
+import { relay, type RelayCounters, SocketEnd } from '@lictor/traffic/internal';
 import type { CancelDial, DialDone } from '../inbound/dial-application.ts';
 import { startStopwatch } from '../observe/access-log.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';

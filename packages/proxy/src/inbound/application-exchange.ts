@@ -1,15 +1,13 @@
 import {
   type BodySink,
-  DISCARD,
-  failureReply,
   type HeaderList,
   type HttpFailure,
   type HttpHandler,
   type HttpRequest,
-  isSafeToRetry,
   replyLocally,
   type ResponseSink,
 } from '@lictor/traffic';
+import { DISCARD, failureReply, isSafeToRetry } from '@lictor/traffic/internal';
 
 /** An application that closes one idle connection often closes several. */
 const MAX_ATTEMPTS = 3;

@@ -1,7 +1,7 @@
-import type { AuditLog, TrafficMeter } from '@lictor/mesh';
+import type { AuditLog, TrafficMeter } from '@lictor/mesh/internal';
 import type { Clock, Logger } from '@lictor/protocol';
-import type { AuthenticatedPeer, HttpHandler, StreamRegistry } from '@lictor/traffic';
-import type { Admission, ClusterName } from '@lictor/traffic/internal';
+import type { HttpHandler } from '@lictor/traffic';
+import type { Admission, AuthenticatedPeer, ClusterName, StreamRegistry } from '@lictor/traffic/internal';
 import type { AccessLog } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
 import type { CountedStream } from '../observe/stream-metrics.ts';

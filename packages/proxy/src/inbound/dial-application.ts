@@ -1,6 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
-import { type Clock, joinHostPort } from '@lictor/protocol';
+import { joinHostPort } from '@lictor/base';
+import type { Clock } from '@lictor/protocol';
 
 export interface ApplicationAddress {
   readonly host: string;

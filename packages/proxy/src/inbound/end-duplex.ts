@@ -1,5 +1,5 @@
 import { Duplex } from 'node:stream';
-import { type ByteEnd, REFUSAL } from '@lictor/traffic';
+import { type ByteEnd, REFUSAL } from '@lictor/traffic/internal';
 
 /** A stream of a tunnel in the form of a paused socket, so that HTTP can be served on it. */
 export class EndDuplex extends Duplex {

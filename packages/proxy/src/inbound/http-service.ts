@@ -1,17 +1,9 @@
 import type { Duplex } from 'node:stream';
-import { isHttpLike } from '@lictor/mesh';
-import type { Clock, InboundSnapshot, Logger, ProxySnapshot, Random, Timer } from '@lictor/protocol';
-import {
-  type Caller,
-  type HttpHandler,
-  type HttpLayer,
-  type InboundRules,
-  InboundSettings,
-  type ServedConnection,
-  serveHttp,
-  stack,
-} from '@lictor/traffic';
-import { timeoutLayer } from '@lictor/traffic/internal';
+import { isHttpLike } from '@lictor/mesh/internal';
+import type { Clock, Logger, Random, Timer } from '@lictor/protocol';
+import type { InboundSnapshot, ProxySnapshot } from '@lictor/protocol/internal';
+import { type HttpHandler, type HttpLayer, type ServedConnection, serveHttp, stack } from '@lictor/traffic';
+import { type Caller, type InboundRules, InboundSettings, timeoutLayer } from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../config/header-limit.ts';
 import { Application } from './application.ts';
 import type { InboundContext } from './context.ts';

@@ -1,13 +1,17 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { joinHostPort } from '@lictor/protocol';
-import { type AuthenticatedPeer, boundPort, listen, REFUSAL, SocketEnd } from '@lictor/traffic';
+import { joinHostPort } from '@lictor/base';
 import {
   applicationProtocols,
+  type AuthenticatedPeer,
+  boundPort,
   type HandshakeFailure,
   type IncomingConnection,
+  listen,
   MeshAcceptor,
   type MeshRuntime,
+  REFUSAL,
+  SocketEnd,
   VERDICT_PROTOCOL,
 } from '@lictor/traffic/internal';
 import { RateLimitedLog } from '../observe/rate-limited-log.ts';

@@ -1,5 +1,6 @@
 import type { Clock, Timer } from '@lictor/protocol';
-import { failureReply, GuardedExchange, type HttpLayer } from '@lictor/traffic';
+import type { HttpLayer } from '@lictor/traffic';
+import { failureReply, GuardedExchange } from '@lictor/traffic/internal';
 
 /** Limits the time from the end of a request to the end of its response, as Envoy does. Upgraded connections have no limit. */
 export function requestTimeout(timeoutMs: number, clock: Clock): HttpLayer {

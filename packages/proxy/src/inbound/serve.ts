@@ -1,7 +1,17 @@
 import type { Socket } from 'node:net';
-import type { Decision, EdgeTally } from '@lictor/mesh';
-import { joinHostPort } from '@lictor/protocol';
-import { type AuthenticatedPeer, type ByteEnd, type Caller, type Refusal, REFUSAL, type Relay, relay, SocketEnd } from '@lictor/traffic';
+import { joinHostPort } from '@lictor/base';
+import type { Decision } from '@lictor/mesh';
+import type { EdgeTally } from '@lictor/mesh/internal';
+import {
+  type AuthenticatedPeer,
+  type ByteEnd,
+  type Caller,
+  REFUSAL,
+  type Refusal,
+  relay,
+  type Relay,
+  SocketEnd,
+} from '@lictor/traffic/internal';
 import { type AccessRecord, auditOf, startStopwatch } from '../observe/access-log.ts';
 import { LOCAL_CLUSTER } from '../observe/envoy-labels.ts';
 import type { CountedStream } from '../observe/stream-metrics.ts';

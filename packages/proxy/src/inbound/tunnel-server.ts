@@ -1,6 +1,6 @@
-import { isSameName } from '@lictor/protocol';
 import type { TLSSocket } from 'node:tls';
-import { type AuthenticatedPeer, type Credentials, reauthenticate, REFUSAL } from '@lictor/traffic';
+import { isSameName } from '@lictor/protocol/internal';
+import { type AuthenticatedPeer, type Credentials, reauthenticate, REFUSAL } from '@lictor/traffic/internal';
 import { TunnelConnection } from '../tunnel/connection.ts';
 import { FrameError } from '../tunnel/frame.ts';
 import { EndDuplex } from './end-duplex.ts';

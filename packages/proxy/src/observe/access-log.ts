@@ -1,5 +1,6 @@
+import { joinHostPort } from '@lictor/base';
 import type { Decision } from '@lictor/mesh';
-import { type Clock, joinHostPort } from '@lictor/protocol';
+import type { Clock } from '@lictor/protocol';
 import type { ObservedExchange } from './observed-exchange.ts';
 import { escapeControls } from './text-logger.ts';
 

@@ -1,8 +1,8 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { pipeline } from 'node:stream';
-import { messageOf } from '@lictor/base';
-import { type Clock, joinHostPort, type Logger, splitHostPort } from '@lictor/protocol';
+import { joinHostPort, messageOf, splitHostPort } from '@lictor/base';
+import type { Clock, Logger } from '@lictor/protocol';
 import { parsePort } from '../config/upstream-flag.ts';
 import { prometheusText } from './prometheus-text.ts';
 import { type ObservedService, proxyState, proxyStatus } from './status.ts';

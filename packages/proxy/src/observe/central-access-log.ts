@@ -1,5 +1,5 @@
 import { messageOf } from '@lictor/base';
-import { DEFAULT_ACCESS_LOG_FIELDS } from '@lictor/mesh';
+import { DEFAULT_ACCESS_LOG_FIELDS } from '@lictor/mesh/internal';
 import type { Clock, ConfigEntry, ConnectProxyConfig, Logger } from '@lictor/protocol';
 import type { VariableContext } from '@lictor/traffic/internal';
 import { type AccessFormat, compileJsonFormat, compileTextFormat } from './access-format.ts';

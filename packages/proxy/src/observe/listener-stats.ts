@@ -1,5 +1,5 @@
 import type { MetricLabels, Metrics } from '@lictor/protocol';
-import type { RelayCounters } from '@lictor/traffic';
+import type { RelayCounters } from '@lictor/traffic/internal';
 
 /** Totals since the listener started. `rxBytes` came from the client that connected, `txBytes` went to it. */
 export interface ListenerTotals {

@@ -1,5 +1,5 @@
 import { encodeAttributes, encodeTime } from '@lictor/base/telemetry';
-import { qualifiedNameOf } from '@lictor/traffic';
+import { qualifiedNameOf } from '@lictor/traffic/internal';
 import type { ObservedExchange } from './observed-exchange.ts';
 
 const SPAN_KINDS = { inbound: 2, upstream: 3 } as const;

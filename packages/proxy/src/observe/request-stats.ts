@@ -1,6 +1,6 @@
 import { Histogram } from '@lictor/base/telemetry';
 import type { MetricLabels } from '@lictor/protocol';
-import { qualifiedNameOf } from '@lictor/traffic';
+import { qualifiedNameOf } from '@lictor/traffic/internal';
 import type { Direction, ObservedExchange } from './observed-exchange.ts';
 
 /** The most callers or routes of one listener, and the most clusters, that have series of their own. */

@@ -1,6 +1,6 @@
-import { auditWarnings } from '@lictor/mesh';
-import type { ProxySnapshot } from '@lictor/protocol';
-import type { Credentials, StreamRegistry, Upstreams } from '@lictor/traffic';
+import { auditWarnings } from '@lictor/mesh/internal';
+import type { ProxySnapshot } from '@lictor/protocol/internal';
+import type { Credentials, StreamRegistry, Upstreams } from '@lictor/traffic/internal';
 import type { PlaintextCaller } from './plaintext-callers.ts';
 import type { Telemetry } from './telemetry.ts';
 

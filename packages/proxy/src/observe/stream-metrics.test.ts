@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import type { GatewayService, GatewaySnapshot, ProxySnapshot } from '@lictor/protocol';
+import type { GatewayService } from '@lictor/protocol';
+import type { GatewaySnapshot, ProxySnapshot } from '@lictor/protocol/internal';
 import { freePort } from '@lictor/protocol/testing';
 import { closed } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';

@@ -1,7 +1,6 @@
 import type { Metric } from '@lictor/base/telemetry';
 import type { MetricLabels } from '@lictor/protocol';
-import type { RelayCounters } from '@lictor/traffic';
-import type { ClusterName } from '@lictor/traffic/internal';
+import type { ClusterName, RelayCounters } from '@lictor/traffic/internal';
 import { destinationLabels, serviceLabels } from './envoy-labels.ts';
 import { MAX_TALLIES, OTHER } from './request-stats.ts';
 

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import * as tls from 'node:tls';
 import { until } from '@lictor/test-kit';
-import { readShared } from '@lictor/traffic';
+import { readShared } from '@lictor/traffic/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { createAuthority } from '../testing/authority.ts';
 

@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
+import { connectProxyConfig } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { connectProxyConfig, decode } from '@lictor/protocol';
+import { decode } from '@lictor/protocol';
 import { freePort, freePorts } from '@lictor/protocol/testing';
 import { until } from '@lictor/test-kit';
 import type { ProxyRegistration } from '../control-plane/control-plane.ts';

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
-import type { Clock, ProxySnapshot } from '@lictor/protocol';
+import type { Clock } from '@lictor/protocol';
+import type { ProxySnapshot } from '@lictor/protocol/internal';
 import type { MeshRuntime } from '@lictor/traffic/internal';
 import type { PublicListenerChange } from '../config/diff.ts';
 import { maxInboundConnections } from '../config/from-registration.ts';

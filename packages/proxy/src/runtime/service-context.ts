@@ -1,7 +1,6 @@
-import { TrafficMeter } from '@lictor/mesh';
-import type { ProxySnapshot } from '@lictor/protocol';
-import type { CredentialStore, StreamRegistry, Upstreams } from '@lictor/traffic';
-import { MeshRuntime } from '@lictor/traffic/internal';
+import { TrafficMeter } from '@lictor/mesh/internal';
+import type { ProxySnapshot } from '@lictor/protocol/internal';
+import { type CredentialStore, MeshRuntime, type StreamRegistry, type Upstreams } from '@lictor/traffic/internal';
 import { IntentionAuthorizer } from '../authz/intention-authorizer.ts';
 import { ListenerStats } from '../observe/listener-stats.ts';
 import type { GatewayReport } from '../observe/status.ts';

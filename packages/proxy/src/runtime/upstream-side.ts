@@ -1,6 +1,7 @@
 import { messageOf } from '@lictor/base';
-import { DEFAULT_CONNECT_TIMEOUT_MS, isHttpLike } from '@lictor/mesh';
-import { type CheckServiceNode, type ProxySnapshot, type UpstreamSnapshot, upstreamId } from '@lictor/protocol';
+import { DEFAULT_CONNECT_TIMEOUT_MS, isHttpLike } from '@lictor/mesh/internal';
+import type { CheckServiceNode } from '@lictor/protocol';
+import { type ProxySnapshot, upstreamId, type UpstreamSnapshot } from '@lictor/protocol/internal';
 import type { HttpHandler } from '@lictor/traffic';
 import { type ChainUpstream, upstreamOf } from '@lictor/traffic/internal';
 import { type ConfigDiff, upstreamKey } from '../config/diff.ts';

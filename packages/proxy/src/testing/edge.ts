@@ -1,7 +1,9 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { compileChain, edgeUpstreamId, parseConfigEntry } from '@lictor/mesh';
-import { connectProxyConfig, decode, type EdgeListener, type ProxySnapshot } from '@lictor/protocol';
+import { compileChain, parseConfigEntry } from '@lictor/mesh';
+import { edgeUpstreamId } from '@lictor/mesh/internal';
+import { decode } from '@lictor/protocol';
+import { connectProxyConfig, type EdgeListener, type ProxySnapshot } from '@lictor/protocol/internal';
 import { freePort } from '@lictor/protocol/testing';
 import { onTestFinished } from 'vitest';
 import { ServiceProxy } from '../service-proxy.ts';

@@ -1,6 +1,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { once } from 'node:events';
-import { type CheckServiceNode, connectProxyConfig, decode, silentMetrics } from '@lictor/protocol';
+import { type CheckServiceNode, decode, silentMetrics } from '@lictor/protocol';
+import { connectProxyConfig } from '@lictor/protocol/internal';
 import { freePort, MemoryLogger } from '@lictor/protocol/testing';
 import { systemClock, systemRandom } from '@lictor/protocol/system';
 import { DEFAULTS, type ProxyConfig } from '../config/types.ts';

@@ -1,4 +1,5 @@
-import { buildAgentCa, buildHostCertificate, generatePrivateKey, parseCertificate } from '@lictor/pki';
+import { generatePrivateKey, parseCertificate } from '@lictor/pki';
+import { buildAgentCa, buildHostCertificate } from '@lictor/pki/internal';
 
 const HOUR_MS = 3_600_000;
 

@@ -4,15 +4,8 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { ConfigEntry } from '@lictor/protocol';
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
-import {
-  type AuthenticatedPeer,
-  type BodySink,
-  type Caller,
-  DISCARD,
-  type HttpHandler,
-  type HttpRequest,
-  RequestNotes,
-} from '@lictor/traffic';
+import type { BodySink, HttpHandler, HttpRequest } from '@lictor/traffic';
+import { type AuthenticatedPeer, type Caller, DISCARD, RequestNotes } from '@lictor/traffic/internal';
 import { onTestFinished } from 'vitest';
 import type { AccessRecord } from '../observe/access-log.ts';
 import type { Direction } from '../observe/observed-exchange.ts';

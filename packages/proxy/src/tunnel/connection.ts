@@ -1,6 +1,6 @@
 import type { TLSSocket } from 'node:tls';
 import type { Clock } from '@lictor/protocol';
-import { Outbox, readShared, type Refusal } from '@lictor/traffic';
+import { Outbox, readShared, type Refusal } from '@lictor/traffic/internal';
 import { decodeRefusal, encodeFrame, encodeRefusal, FRAME, FrameDecoder, FrameError, type FrameType } from './frame.ts';
 import { TunnelStream } from './stream.ts';
 

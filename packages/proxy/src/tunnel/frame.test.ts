@@ -1,4 +1,4 @@
-import { REFUSAL } from '@lictor/traffic';
+import { REFUSAL } from '@lictor/traffic/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {

@@ -1,4 +1,4 @@
-import { type Refusal, REFUSAL } from '@lictor/traffic';
+import { REFUSAL, type Refusal } from '@lictor/traffic/internal';
 
 /**
  * Frames of a pooled tunnel (ALPN `lictor-tunnel/1`): an idle mTLS connection between two sidecars carries one application

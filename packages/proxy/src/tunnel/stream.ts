@@ -1,5 +1,5 @@
 import type { TLSSocket } from 'node:tls';
-import { type ByteEnd, type EndHandler, type Outbox, type Refusal, StreamFailure } from '@lictor/traffic';
+import { type ByteEnd, type EndHandler, type Outbox, type Refusal, StreamFailure } from '@lictor/traffic/internal';
 import { encodeFrame, encodeHeader, FRAME, FRAME_HEADER_BYTES, FrameError, MAX_DATA_BYTES } from './frame.ts';
 
 export interface StreamOwner {

@@ -1,6 +1,6 @@
 import type { TLSSocket } from 'node:tls';
 import type { Clock } from '@lictor/protocol';
-import { type AuthenticatedPeer, type Refusal, REFUSAL } from '@lictor/traffic';
+import { type AuthenticatedPeer, REFUSAL, type Refusal } from '@lictor/traffic/internal';
 import { TunnelConnection } from '../tunnel/connection.ts';
 import type { TunnelStream } from '../tunnel/stream.ts';
 

@@ -1,12 +1,16 @@
 import type { Clock } from '@lictor/protocol';
-import { type AuthenticatedPeer, type DialFailure, REFUSAL, type Refusal, SocketEnd } from '@lictor/traffic';
 import {
+  type AuthenticatedPeer,
   type ClusterName,
   type Dialer,
+  type DialFailure,
   type Handshake,
   type Host,
   readVerdict,
+  REFUSAL,
+  type Refusal,
   refusedBy,
+  SocketEnd,
   type TlsTransport,
   unavailable,
 } from '@lictor/traffic/internal';

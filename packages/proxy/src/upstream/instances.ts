@@ -1,4 +1,5 @@
-import type { CheckServiceNode, MeshEndpoint } from '@lictor/protocol';
+import type { CheckServiceNode } from '@lictor/protocol';
+import type { MeshEndpoint } from '@lictor/protocol/internal';
 
 /**
  * Converts the catalog's entries to endpoints, at an agent that sends no snapshots. An entry without an address of its own has its node's.

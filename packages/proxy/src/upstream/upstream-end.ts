@@ -1,4 +1,4 @@
-import { type ByteEnd, type EndHandler, type Refusal, StreamFailure } from '@lictor/traffic';
+import { type ByteEnd, type EndHandler, type Refusal, StreamFailure } from '@lictor/traffic/internal';
 
 /** Bytes buffered until an instance accepts the stream. An application that sends more has to wait. */
 const KEPT_BYTES = 32 * 1024;

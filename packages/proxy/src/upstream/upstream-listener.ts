@@ -1,20 +1,23 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { joinHostPort, type Logger, type Timer } from '@lictor/protocol';
+import { joinHostPort } from '@lictor/base';
+import type { Logger, Timer } from '@lictor/protocol';
+import type { HttpHandler } from '@lictor/traffic';
 import {
   boundPort,
-  type HttpHandler,
+  type ChainUpstream,
+  type Dialed,
   listen,
   type ListenAddress,
   type OpenStream,
   REFUSAL,
   type Refusal,
-  type Relay,
   relay,
+  type Relay,
   SocketEnd,
   StreamFailure,
   type StreamRegistry,
-} from '@lictor/traffic';
-import { type ChainUpstream, type Dialed, unavailable } from '@lictor/traffic/internal';
+  unavailable,
+} from '@lictor/traffic/internal';
 import { type AccessLog, type AccessRecord, startStopwatch } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
 import type { CountedStream } from '../observe/stream-metrics.ts';

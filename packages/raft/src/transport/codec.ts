@@ -1,4 +1,4 @@
-import { MSGPACK_OPTIONS } from '@lictor/protocol';
+import { MSGPACK_OPTIONS } from '@lictor/protocol/internal';
 import { Packr } from 'msgpackr/pack';
 import type { Entry, EntryKind, Membership, SnapshotMeta } from '../core/entry.ts';
 import { RaftError } from '../core/errors.ts';

@@ -1,8 +1,8 @@
 import { toError } from '@lictor/base';
-import { AuditLog, TrafficMeter } from '@lictor/mesh';
-import { type Clock, type Logger, type ProxySnapshot, type Random, silentLogger, upstreamId, type UpstreamName } from '@lictor/protocol';
-import type { InboundRules, Upstream } from '@lictor/traffic';
-import { MeshRuntime, SnapshotFeed } from '@lictor/traffic/internal';
+import { AuditLog, TrafficMeter } from '@lictor/mesh/internal';
+import { type Clock, type Logger, type Random, silentLogger } from '@lictor/protocol';
+import { type ProxySnapshot, upstreamId, type UpstreamName } from '@lictor/protocol/internal';
+import { type InboundRules, MeshRuntime, SnapshotFeed, type Upstream } from '@lictor/traffic/internal';
 import type { LictorClient } from '../client.ts';
 import { ApiError, tokenRefusalOf } from '../errors.ts';
 import { MeshError } from './mesh-error.ts';

@@ -1,4 +1,4 @@
-import type { UpstreamName } from '@lictor/protocol';
+import type { UpstreamName } from '@lictor/protocol/internal';
 import { MeshError } from './mesh-error.ts';
 
 const HOST = /^([\w-]{1,256})\.(service|connect|virtual|query)(?:\.([\w-]{1,64})(\.peer)?)?\.consul\.?$/i;

@@ -1,4 +1,4 @@
-import { upstreamId } from '@lictor/protocol';
+import { upstreamId } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { MAX_UPSTREAMS, WantedUpstreams } from './wanted-upstreams.ts';
 

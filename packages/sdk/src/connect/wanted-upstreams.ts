@@ -1,4 +1,4 @@
-import { upstreamId, type UpstreamName } from '@lictor/protocol';
+import { upstreamId, type UpstreamName } from '@lictor/protocol/internal';
 import { MeshError } from './mesh-error.ts';
 
 /** The agent's limit for one stream. */

@@ -1,5 +1,6 @@
 import type { Readable } from 'node:stream';
-import type { CaRoots, ConnectAuthorizeRequest, IssuedCert, ProxyReport, ProxySnapshot, ProxySnapshotRequest } from '@lictor/protocol';
+import type { CaRoots, ConnectAuthorizeRequest, IssuedCert } from '@lictor/protocol';
+import type { ProxyReport, ProxySnapshot, ProxySnapshotRequest } from '@lictor/protocol/internal';
 import { apiPath, type HttpClient, type Parameters } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
 import type {

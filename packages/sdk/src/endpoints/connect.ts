@@ -1,19 +1,18 @@
-import type { ExplainedDecision, RequestSketch, ReportDelivery } from '@lictor/mesh';
+import type { ExplainedDecision, ReportDelivery, RequestSketch } from '@lictor/mesh/internal';
 import {
   type CaConfiguration,
   type CaConfigurationRequest,
   type CaRoots,
   type ConfigEntry,
-  foldName,
   type Intention,
   type IntentionPermission,
   type IntentionRequest,
   type IntentionSuggestions,
   type ObservedTraffic,
   type schema,
-  type TrafficReport,
   WILDCARD,
 } from '@lictor/protocol';
+import { foldName, type TrafficReport } from '@lictor/protocol/internal';
 import { ApiError } from '../errors.ts';
 import { apiPath, type HttpClient } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';

@@ -3,9 +3,9 @@ import type {
   AutopilotServer as ServerState,
   AutopilotState as GroupState,
   KeyringReport,
-  RaftConfiguration,
   Secret,
 } from '@lictor/protocol';
+import type { RaftConfiguration } from '@lictor/protocol/internal';
 import { apiPath, type HttpClient } from '../http.ts';
 import type { QueryOptions, WriteOptions } from '../query.ts';
 import type { InJson } from './in-json.ts';

@@ -1,5 +1,6 @@
 import { Buffer } from 'node:buffer';
-import type { HealthCheck, KvEntry, Node, NodeService, TXN_CATALOG_VERBS, TXN_KV_VERBS, TxnError } from '@lictor/protocol';
+import type { HealthCheck, KvEntry, Node, NodeService, TxnError } from '@lictor/protocol';
+import type { TXN_CATALOG_VERBS, TXN_KV_VERBS } from '@lictor/protocol/internal';
 import { apiPath, type HttpClient } from '../http.ts';
 import { ApiError } from '../errors.ts';
 import { parseJson, stringifyJson } from '../json.ts';

@@ -1,14 +1,11 @@
-import { globalRules } from '@lictor/mesh';
+import { globalRules } from '@lictor/mesh/internal';
+import type { AclPolicy, AclToken, Logger, Secret } from '@lictor/protocol';
 import {
-  type AclPolicy,
-  type AclToken,
   ANONYMOUS_ACCESSOR_ID,
   ANONYMOUS_SECRET_ID,
   GLOBAL_MANAGEMENT_POLICY_ID,
   GLOBAL_READ_ONLY_POLICY_ID,
-  type Logger,
-  type Secret,
-} from '@lictor/protocol';
+} from '@lictor/protocol/internal';
 import { ACL_BOOTSTRAP, ACL_POLICY_SET, ACL_TOKEN_SET, bootstrapIndexOf, isTokenIdInUse } from '../fsm/commands/acl.ts';
 import { aclPoliciesTable } from '../state/tables/acl.ts';
 import { type AclWriterDeps, toRow } from './rows.ts';

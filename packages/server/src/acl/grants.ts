@@ -1,4 +1,4 @@
-import { isIdentityName, POLICY_TEMPLATES } from '@lictor/mesh';
+import { isIdentityName, POLICY_TEMPLATES } from '@lictor/mesh/internal';
 import type { AclGrants } from '@lictor/protocol';
 import { aclPoliciesTable } from '../state/tables/acl.ts';
 import type { StateReader } from '../state/types.ts';

@@ -1,4 +1,5 @@
-import type { AclReplicationStatus, CallOptions, Random, RpcRequest, RpcValue, WriteMethod, WriteReply } from '@lictor/protocol';
+import type { AclReplicationStatus, CallOptions, Random, RpcRequest, RpcValue } from '@lictor/protocol';
+import type { WriteMethod, WriteReply } from '@lictor/protocol/internal';
 import { type LeaderTask, RetriedTask } from '../consensus/leader-task.ts';
 import { hasFeature } from '../fsm/features.ts';
 import type { StateStore } from '../state/store.ts';

@@ -7,11 +7,9 @@ import {
   RemoteTokens,
   type ResolvedAuthorizer,
   tokenNotFound,
-} from '@lictor/mesh';
+} from '@lictor/mesh/internal';
 import {
   type AclToken,
-  ANONYMOUS_ACCESSOR_ID,
-  ANONYMOUS_SECRET_ID,
   type Clock,
   type Logger,
   NO_TOKEN,
@@ -20,6 +18,7 @@ import {
   type Secret,
   type ServerRpc,
 } from '@lictor/protocol';
+import { ANONYMOUS_ACCESSOR_ID, ANONYMOUS_SECRET_ID } from '@lictor/protocol/internal';
 import { bootstrapIndexOf } from '../fsm/commands/acl.ts';
 import type { StateStore } from '../state/store.ts';
 import { aclPoliciesTable, aclRolesTable, aclTokensTable } from '../state/tables/acl.ts';

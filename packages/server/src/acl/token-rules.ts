@@ -1,4 +1,4 @@
-import { syntheticPolicies } from '@lictor/mesh';
+import { syntheticPolicies } from '@lictor/mesh/internal';
 import type { AclGrants, AclRuleSource, AclToken, ResolvedToken } from '@lictor/protocol';
 import { aclPoliciesTable, aclRolesTable } from '../state/tables/acl.ts';
 import { aclLearningModesTable } from '../state/tables/acl-learning.ts';

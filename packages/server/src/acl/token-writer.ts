@@ -1,12 +1,5 @@
-import {
-  type AclToken,
-  type AclTokenRequest,
-  aclTokenRequest,
-  formatDuration,
-  LictorError,
-  randomUuid,
-  type WriteReply,
-} from '@lictor/protocol';
+import { type AclToken, type AclTokenRequest, formatDuration, LictorError, randomUuid } from '@lictor/protocol';
+import { aclTokenRequest, type WriteReply } from '@lictor/protocol/internal';
 import { ACL_TOKEN_SET, type AclSetBody, hasExpired } from '../fsm/commands/acl.ts';
 import { isUuid } from '../fsm/prepared-query/guards.ts';
 import { aclRolesTable, aclTokensTable } from '../state/tables/acl.ts';

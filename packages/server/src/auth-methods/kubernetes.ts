@@ -1,4 +1,4 @@
-import { fields } from '@lictor/mesh';
+import { fields } from '@lictor/mesh/internal';
 import { schema } from '@lictor/protocol';
 import { fetchJson } from './json.ts';
 import { jwtHeader } from './jwt/signature.ts';

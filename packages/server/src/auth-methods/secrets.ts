@@ -1,4 +1,4 @@
-import { foldKey } from '@lictor/protocol';
+import { foldKey } from '@lictor/protocol/internal';
 import { type MethodConfig, refuse } from './verifier.ts';
 
 const HIDDEN = '<hidden>';

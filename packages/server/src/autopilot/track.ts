@@ -1,4 +1,4 @@
-import type { RaftConfiguration } from '@lictor/protocol';
+import type { RaftConfiguration } from '@lictor/protocol/internal';
 import type { ServerMember } from '../cluster/directory.ts';
 import type { Observation, ServerSample, TrackedServer } from './types.ts';
 

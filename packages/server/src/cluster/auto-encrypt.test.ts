@@ -1,4 +1,5 @@
-import { allowAll } from '@lictor/mesh';
+import { allowAll } from '@lictor/mesh/internal';
+import { DEFAULT_PARTITION } from '@lictor/pki/internal';
 import { LictorError, type RpcRequest, Secret, type ServerRpc, silentMetrics } from '@lictor/protocol';
 import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -9,7 +10,7 @@ import type { WriteContext } from '../rpc/types.ts';
 import { createEnrollment, followMeshRoots } from './auto-encrypt.ts';
 import { createTestCa } from '@lictor/pki/testing';
 import type { MeshTrust } from '../tls/index.ts';
-import { createCsr, DEFAULT_PARTITION, generatePrivateKey } from '@lictor/pki';
+import { createCsr, generatePrivateKey } from '@lictor/pki';
 
 const denyAll = { ...allowAll, allows: () => false };
 const REQUEST = { csr: 'csr', datacenter: 'dc1' };

@@ -1,8 +1,8 @@
+import { trustDomainOf } from '@lictor/pki/internal';
 import { type Clock, LictorError, type Logger, type Metrics, type RpcRequest, type ServerRpc } from '@lictor/protocol';
 import type { AgentAdmission, ServedCall } from './network.ts';
 import { SigningLimiter } from '../connect-ca/signing-limiter.ts';
 import { requireAllowed } from '../rpc/endpoints/auto-encrypt.ts';
-import { trustDomainOf } from '@lictor/pki';
 import { readCaConfig, readCaRoots } from '../connect-ca/roots.ts';
 import type { StateStore } from '../state/store.ts';
 

@@ -1,4 +1,5 @@
-import { joinHostPort, type Member, type MemberStatus, parseHostPortOr } from '@lictor/protocol';
+import { joinHostPort, parseHostPortOr } from '@lictor/base';
+import type { Member, MemberStatus } from '@lictor/protocol';
 
 /** A server of this datacenter, as the servers' heartbeats describe it. */
 export interface ServerMember {

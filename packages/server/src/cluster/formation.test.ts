@@ -1,4 +1,5 @@
-import { LictorError, type Random, randomInteger } from '@lictor/protocol';
+import { randomInteger } from '@lictor/base';
+import { LictorError, type Random } from '@lictor/protocol';
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';

@@ -1,5 +1,6 @@
 import * as grpc from '@grpc/grpc-js';
-import { type Clock, doneWithin, type Logger, type Metrics } from '@lictor/protocol';
+import { doneWithin } from '@lictor/base';
+import type { Clock, Logger, Metrics } from '@lictor/protocol';
 import { GrpcTransport, type Transport } from '@lictor/raft';
 import { createGatewayLinks, type GatewayLinks } from '../federation/links.ts';
 import type { GatewayFederation } from '../federation/types.ts';

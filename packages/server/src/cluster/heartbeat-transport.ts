@@ -1,6 +1,6 @@
 import * as grpc from '@grpc/grpc-js';
 import { type Clock, LictorError } from '@lictor/protocol';
-import { GRPC_CHANNEL_OPTIONS } from '@lictor/raft';
+import { GRPC_CHANNEL_OPTIONS } from '@lictor/raft/internal';
 import type { HeartbeatTransport } from './discovery.ts';
 import { decodeHeartbeat, encodeHeartbeat, MAX_HEARTBEAT_BYTES } from './heartbeat-codec.ts';
 import type { ServerHeartbeat } from './member-table.ts';

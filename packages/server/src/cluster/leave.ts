@@ -1,4 +1,5 @@
-import { type Clock, doneWithin, formatDuration, type Logger, sleep } from '@lictor/protocol';
+import { doneWithin } from '@lictor/base';
+import { type Clock, formatDuration, type Logger, sleep } from '@lictor/protocol';
 import type { Consensus } from '../consensus/types.ts';
 import type { ClusterConfig } from './config.ts';
 import type { ServerDiscovery } from './discovery.ts';

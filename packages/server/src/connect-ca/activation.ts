@@ -1,14 +1,5 @@
-import {
-  type CaProvider,
-  type CaProviderFactory,
-  type CaProviderState,
-  colonHex,
-  type CommonCaConfig,
-  createCaProvider,
-  parseCertificate,
-  parseCommonCaConfig,
-  trustDomainOf,
-} from '@lictor/pki';
+import { type CaProvider, type CaProviderFactory, type CaProviderState, createCaProvider, parseCertificate } from '@lictor/pki';
+import { colonHex, type CommonCaConfig, parseCommonCaConfig, trustDomainOf } from '@lictor/pki/internal';
 import { type CaRoot, LictorError } from '@lictor/protocol';
 import {
   CA_SET_CONFIG,

@@ -1,5 +1,6 @@
-import { BUILTIN_PROVIDER } from '@lictor/pki';
-import { type CaConfigurationRequest, foldKey, LictorError, type Random, randomUuid } from '@lictor/protocol';
+import { BUILTIN_PROVIDER } from '@lictor/pki/internal';
+import { type CaConfigurationRequest, LictorError, type Random, randomUuid } from '@lictor/protocol';
+import { foldKey } from '@lictor/protocol/internal';
 import type { CaConfigFields } from '../fsm/commands/connect-ca.ts';
 
 /** The values of a new Consul cluster. */

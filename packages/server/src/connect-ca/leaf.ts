@@ -1,18 +1,12 @@
-import {
-  type CertificateRequest,
-  type CsrAllowance,
-  formatSerial,
-  parseCertificate,
-  PkiError,
-  type SpiffeId,
-  verifyCsr,
-} from '@lictor/pki';
+import { requireAccess } from '@lictor/mesh/internal';
+import { type CertificateRequest, parseCertificate, PkiError, type SpiffeId } from '@lictor/pki';
+import { type CsrAllowance, formatSerial, verifyCsr } from '@lictor/pki/internal';
 import { type IssuedCert, LictorError } from '@lictor/protocol';
 import { CA_LEAF_ISSUED } from '../fsm/commands/connect-ca.ts';
 import type { ActiveCa } from './activation.ts';
 import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { rfc3339, withNewline } from './roots.ts';
-import { type Authorizer, requireAccess } from '@lictor/mesh';
+import type { Authorizer } from '@lictor/mesh';
 
 /** A signed leaf, and the index of the log entry that recorded it. */
 export interface IssuedLeaf {

@@ -1,5 +1,7 @@
-import { allowAll, type Authorizer } from '@lictor/mesh';
-import { colonHex, createCsr, generatePrivateKey, parseCertificate, splitPemBundle, verifyPeer } from '@lictor/pki';
+import type { Authorizer } from '@lictor/mesh';
+import { allowAll } from '@lictor/mesh/internal';
+import { createCsr, generatePrivateKey, parseCertificate, verifyPeer } from '@lictor/pki';
+import { colonHex, splitPemBundle } from '@lictor/pki/internal';
 import { LictorError } from '@lictor/protocol';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { CA_SET_CONFIG, CA_SET_ROOTS_AND_CONFIG } from '../fsm/commands/connect-ca.ts';

@@ -1,6 +1,9 @@
-import type { Authorizer, IngressPlace } from '@lictor/mesh';
-import { BUILTIN_PROVIDER, BuiltinCaProvider, type CaProvider, type CaProviderFactory, parseCsr, trustDomainOf } from '@lictor/pki';
-import { type CaConfiguration, type CaConfigurationRequest, doneWithin, LictorError, type Random, type Timer } from '@lictor/protocol';
+import { doneWithin } from '@lictor/base';
+import type { Authorizer } from '@lictor/mesh';
+import type { IngressPlace } from '@lictor/mesh/internal';
+import { BuiltinCaProvider, type CaProvider, type CaProviderFactory, parseCsr } from '@lictor/pki';
+import { BUILTIN_PROVIDER, trustDomainOf } from '@lictor/pki/internal';
+import { type CaConfiguration, type CaConfigurationRequest, LictorError, type Random, type Timer } from '@lictor/protocol';
 import { sameContent, sameValue } from '../fsm/catalog/same-content.ts';
 import { CA_SET_CONFIG, type CaConfigFields, type SetConfigBody } from '../fsm/commands/connect-ca.ts';
 import type { LeaderTask, LeaderTaskDeps } from '../consensus/leader-task.ts';

@@ -1,4 +1,5 @@
-import { certificateFingerprint, colonHex, keyInfo, parseCertificate } from '@lictor/pki';
+import { parseCertificate } from '@lictor/pki';
+import { certificateFingerprint, colonHex, keyInfo } from '@lictor/pki/internal';
 import type { CaConfiguration, CaRoot } from '@lictor/protocol';
 import { createPublicKey } from 'node:crypto';
 import { CA_SET_ROOTS, type CaRootFields, caRootsIndex, type SetRootsBody } from '../fsm/commands/connect-ca.ts';

@@ -1,4 +1,5 @@
-import { LictorError, type Random, randomInteger } from '@lictor/protocol';
+import { randomInteger } from '@lictor/base';
+import { LictorError, type Random } from '@lictor/protocol';
 import { seededRandom } from '@lictor/protocol/testing';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
-import { decode, DecodeError, InputError, joinInputErrors, LictorError, locateFaults, parseInputJson, schema } from '@lictor/protocol';
+import { decode, DecodeError, InputError, LictorError, schema } from '@lictor/protocol';
+import { joinInputErrors, locateFaults, parseInputJson } from '@lictor/protocol/internal';
 import { EMPTY_MEMBERSHIP, type Membership, systemFiles } from '@lictor/raft';
 import { join } from 'node:path';
 import { writeSmallFile } from './small-files.ts';

@@ -3,18 +3,17 @@ import {
   LictorError,
   type Logger,
   type Metrics,
-  type RaftConfiguration,
   type RaftStats,
   type RaftTiming,
   type Random,
   randomUuid,
   sleep,
 } from '@lictor/protocol';
+import type { RaftConfiguration } from '@lictor/protocol/internal';
 import {
   DEFAULT_LIMITS,
   DEFAULT_NODE_LIMITS,
   EMPTY_MEMBERSHIP,
-  isSoleVoter,
   type NodeOptions,
   type NodeStatus,
   RaftError,
@@ -22,6 +21,7 @@ import {
   RaftNode,
   type Transport,
 } from '@lictor/raft';
+import { isSoleVoter } from '@lictor/raft/internal';
 import { encodeCommand } from '../fsm/codec.ts';
 import { featureLevelOf } from '../fsm/features.ts';
 import type { Fsm } from '../fsm/fsm.ts';

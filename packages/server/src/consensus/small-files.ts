@@ -1,4 +1,5 @@
-import { decodeText, LictorError, TextEncodingError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol';
+import { decodeText, TextEncodingError } from '@lictor/protocol/internal';
 import type { SnapshotFiles } from '@lictor/raft';
 
 const MAX_BYTES = 1024 * 1024;

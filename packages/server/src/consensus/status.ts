@@ -1,4 +1,5 @@
-import type { RaftConfiguration, RaftStats } from '@lictor/protocol';
+import type { RaftStats } from '@lictor/protocol';
+import type { RaftConfiguration } from '@lictor/protocol/internal';
 import { isVoter, membersOf, type NodeStatus } from '@lictor/raft';
 
 const NO_STATS: Omit<RaftStats, 'id'> = {

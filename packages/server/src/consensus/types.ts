@@ -1,4 +1,5 @@
-import type { RaftConfiguration, RaftStats } from '@lictor/protocol';
+import type { RaftStats } from '@lictor/protocol';
+import type { RaftConfiguration } from '@lictor/protocol/internal';
 import type { Command } from '../fsm/types.ts';
 
 /** The outcome of a proposal: the index at which it was applied, and the handler's result. */

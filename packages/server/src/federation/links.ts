@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
-import { isObject } from '@lictor/base';
-import { LictorError, parseHostPort } from '@lictor/protocol';
+import { isObject, parseHostPort } from '@lictor/base';
+import { LictorError } from '@lictor/protocol';
 import type { RemoteCalls } from '../forward/forwarder.ts';
 import {
   AGENT_CALLS,

@@ -1,4 +1,4 @@
-import { joinHostPort } from '@lictor/protocol';
+import { joinHostPort } from '@lictor/base';
 import { findMeshGateways, wanAddressOf } from '../queries/peering-addresses.ts';
 import type { StateStore } from '../state/store.ts';
 import type { StateReader } from '../state/types.ts';

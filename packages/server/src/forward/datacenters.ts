@@ -1,17 +1,6 @@
-import {
-  type CallOptions,
-  type Clock,
-  type Coordinate,
-  LictorError,
-  mayRepeat,
-  METHODS,
-  RetryBudget,
-  type RetryBudgetOptions,
-  type Random,
-  randomInteger,
-  type RpcMethod,
-  sleep,
-} from '@lictor/protocol';
+import { randomInteger } from '@lictor/base';
+import { type CallOptions, type Clock, type Coordinate, LictorError, type Random, type RpcMethod, sleep } from '@lictor/protocol';
+import { mayRepeat, METHODS, RetryBudget, type RetryBudgetOptions } from '@lictor/protocol/internal';
 
 /** A server of any datacenter, as the WAN gossip pool knows it. */
 export interface WanServer {

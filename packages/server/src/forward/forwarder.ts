@@ -1,22 +1,17 @@
-import { isTokenNotFound } from '@lictor/mesh';
+import { isTokenNotFound } from '@lictor/mesh/internal';
 import {
   type CallOptions,
   type Clock,
   LictorError,
   type Logger,
-  mayRepeat,
-  METHODS,
   type Metrics,
-  RetryBudget,
-  type RetryBudgetOptions,
-  pauseBeforeRetry,
   type Random,
   type RpcMethod,
   type RpcReply,
   type RpcRequest,
-  rulesOf,
   type ServerRpc,
 } from '@lictor/protocol';
+import { mayRepeat, METHODS, pauseBeforeRetry, RetryBudget, type RetryBudgetOptions, rulesOf } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import type { DatacenterCalls } from './datacenters.ts';
 import { noLeader } from '../consensus/errors.ts';

@@ -1,4 +1,5 @@
-import { node, nodeService, schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol';
+import { node, nodeService } from '@lictor/protocol/internal';
 import { expect, it } from 'vitest';
 import { FEATURE_LEVEL } from './features.ts';
 

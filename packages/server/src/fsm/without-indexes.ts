@@ -1,4 +1,4 @@
-import type { raftIndex } from '@lictor/protocol';
+import type { raftIndex } from '@lictor/protocol/internal';
 
 type Indexes = typeof raftIndex;
 

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { runToEnd } from '@lictor/base';
-import { parseConfigEntry, reconcileGateways } from '@lictor/mesh';
+import { parseConfigEntry } from '@lictor/mesh';
+import { reconcileGateways } from '@lictor/mesh/internal';
 import { silentLogger } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
 import { describe, expect, it, onTestFinished } from 'vitest';

@@ -1,4 +1,4 @@
-import { type GatewayWrite, reconcileGateways } from '@lictor/mesh';
+import { type GatewayWrite, reconcileGateways } from '@lictor/mesh/internal';
 import { LictorError, type Timer } from '@lictor/protocol';
 import type { LeaderTask, LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { GATEWAY_STATUS, type GatewayStatusBody } from '../fsm/commands/gateway-status.ts';

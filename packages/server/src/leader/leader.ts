@@ -1,4 +1,4 @@
-import type { IngressPlace } from '@lictor/mesh';
+import type { IngressPlace } from '@lictor/mesh/internal';
 import type {
   AutopilotFields,
   CaConfigurationRequest,

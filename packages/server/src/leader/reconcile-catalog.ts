@@ -1,4 +1,5 @@
-import { hostOfMember, isServerMember, type Member, type Node, type NodeService, portOfMember } from '@lictor/protocol';
+import type { Member, Node, NodeService } from '@lictor/protocol';
+import { hostOfMember, isServerMember, portOfMember } from '@lictor/protocol/internal';
 import type { MemberPool } from '../cluster/directory.ts';
 import { type NodeFields, SERF_HEALTH_CHECK_ID } from '../fsm/catalog/nodes.ts';
 import { sameValue } from '../fsm/catalog/same-content.ts';

@@ -1,4 +1,5 @@
-import { type HealthCheck, type Member, type NodeService, portOfMember } from '@lictor/protocol';
+import type { HealthCheck, Member, NodeService } from '@lictor/protocol';
+import { portOfMember } from '@lictor/protocol/internal';
 import { SERF_HEALTH_CHECK_ID } from '../fsm/catalog/nodes.ts';
 import { NO_PROXY } from '../fsm/catalog/rows.ts';
 

@@ -1,4 +1,4 @@
-import { MSGPACK_OPTIONS } from '@lictor/protocol';
+import { MSGPACK_OPTIONS } from '@lictor/protocol/internal';
 import { Packr } from 'msgpackr/pack';
 
 const packr = new Packr(MSGPACK_OPTIONS);

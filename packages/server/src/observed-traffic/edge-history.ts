@@ -1,5 +1,6 @@
-import { LATENCY_BINS, latencyQuantileMs } from '@lictor/mesh';
-import { type EdgeReport, edgeReport, schema, type TrafficEdge } from '@lictor/protocol';
+import { LATENCY_BINS, latencyQuantileMs } from '@lictor/mesh/internal';
+import { schema, type TrafficEdge } from '@lictor/protocol';
+import { edgeReport, type EdgeReport } from '@lictor/protocol/internal';
 import { Timeline } from './timeline.ts';
 import { HOUR_MS, hourBucket, minuteBucket, RETENTION_MS, type TrafficWindow } from './window.ts';
 

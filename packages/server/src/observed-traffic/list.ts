@@ -1,6 +1,7 @@
 import type { Steps } from '@lictor/base';
 import { hiddenShare } from '@lictor/mesh/internal';
-import { isSameName, type ObservedTraffic, type TrafficEdge, type TrafficQuery } from '@lictor/protocol';
+import type { ObservedTraffic, TrafficEdge } from '@lictor/protocol';
+import { isSameName, type TrafficQuery } from '@lictor/protocol/internal';
 import { isHidden, type ReadContext } from '../queries/acl.ts';
 import type { EdgeFacts } from './edge-history.ts';
 import type { TrafficStore } from './store.ts';

@@ -1,6 +1,7 @@
+import { allowAll } from '@lictor/mesh/internal';
+import { type EdgeReport, type TrafficQuery, trafficReport } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { allowAll } from '@lictor/mesh';
-import { decode, type EdgeReport, silentLogger, type TrafficQuery, trafficReport } from '@lictor/protocol';
+import { decode, silentLogger } from '@lictor/protocol';
 import { FakeClock } from '@lictor/protocol/testing';
 import type { ServerMember } from '../cluster/directory.ts';
 import { createTestServer } from '../testing/server.ts';

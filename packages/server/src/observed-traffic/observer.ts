@@ -1,5 +1,6 @@
 import type { Steps } from '@lictor/base';
-import { LictorError, type ObservedTraffic, type TrafficQuery, type TrafficReport } from '@lictor/protocol';
+import { LictorError, type ObservedTraffic } from '@lictor/protocol';
+import type { TrafficQuery, TrafficReport } from '@lictor/protocol/internal';
 import type { ServerDirectory } from '../cluster/directory.ts';
 import { SliceQueue } from '../slices/steps.ts';
 import type { ReadContext } from '../queries/acl.ts';

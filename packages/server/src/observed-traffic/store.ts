@@ -1,5 +1,6 @@
-import { edgeKey } from '@lictor/mesh';
-import { type Clock, foldName, schema, type TrafficReport } from '@lictor/protocol';
+import { edgeKey } from '@lictor/mesh/internal';
+import { type Clock, schema } from '@lictor/protocol';
+import { foldName, type TrafficReport } from '@lictor/protocol/internal';
 import { OrderedMap } from '../state/ordered-map.ts';
 import { edgeCopy, type EdgeFacts, EdgeHistory, factsOf } from './edge-history.ts';
 import { HOUR_MS, RETENTION_MS } from './window.ts';

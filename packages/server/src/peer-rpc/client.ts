@@ -1,6 +1,6 @@
 import * as grpc from '@grpc/grpc-js';
 import { type CallOptions, LictorError } from '@lictor/protocol';
-import { GRPC_CHANNEL_OPTIONS } from '@lictor/raft';
+import { GRPC_CHANNEL_OPTIONS } from '@lictor/raft/internal';
 import { PartialValueBudget } from './assembler.ts';
 import { PeerConnection } from './connection.ts';
 import { DEFAULT_PEER_RPC_LIMITS, type PeerRpcLimits } from './limits.ts';

@@ -1,6 +1,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { ConnectionInjector } from '@grpc/grpc-js';
-import { joinHostPort, LictorError } from '@lictor/protocol';
+import { joinHostPort } from '@lictor/base';
+import { LictorError } from '@lictor/protocol';
 import { ENROLL_PREFACE } from './protocol.ts';
 import type { PeerRpcDeps } from './types.ts';
 

@@ -1,5 +1,6 @@
 import { Metadata, status } from '@grpc/grpc-js';
-import { LictorError, rulesOf } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol';
+import { rulesOf } from '@lictor/protocol/internal';
 import { Assembler, type PartialValueBudget } from './assembler.ts';
 import type { Body } from './body.ts';
 import { type DecodedRequest, decodeRequest, encodeError, encodeValue, methodOf, toRequest } from './codec.ts';

@@ -1,4 +1,4 @@
-import { trustDomainOf } from '@lictor/pki';
+import { trustDomainOf } from '@lictor/pki/internal';
 import { type Clock, LictorError, type Logger, type Metrics, type Random } from '@lictor/protocol';
 import { readCaConfig, readCaRoots } from '../connect-ca/roots.ts';
 import { applyPeeringCommand, type PeeringBody, type PeeringCommand } from '../fsm/commands/peering.ts';

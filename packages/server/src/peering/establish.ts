@@ -1,13 +1,6 @@
-import { validateNodeMeta } from '@lictor/mesh';
-import {
-  LictorError,
-  type PeeringEstablishRequest,
-  type PeeringTokenRequest,
-  peeringServerName,
-  randomUuid,
-  Secret,
-  sleep,
-} from '@lictor/protocol';
+import { validateNodeMeta } from '@lictor/mesh/internal';
+import { LictorError, type PeeringEstablishRequest, type PeeringTokenRequest, randomUuid, Secret, sleep } from '@lictor/protocol';
+import { peeringServerName } from '@lictor/protocol/internal';
 import { checkTrustDomainIsFree } from '../fsm/commands/peering.ts';
 import { hasFeature } from '../fsm/features.ts';
 import { isUuid } from '../fsm/prepared-query/guards.ts';

@@ -1,7 +1,7 @@
 import { promisify } from 'node:util';
 import { Server, ServerCredentials, type ServerDuplexStream } from '@grpc/grpc-js';
 import { createTestCa, type TestLeaf } from '@lictor/pki/testing';
-import { peeringServerName } from '@lictor/protocol';
+import { peeringServerName } from '@lictor/protocol/internal';
 import { FakeClock } from '@lictor/protocol/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createGrpcDial, PEERING_GRPC } from './grpc.ts';

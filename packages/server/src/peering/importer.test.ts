@@ -1,4 +1,5 @@
-import { assert, decode } from '@lictor/protocol';
+import { decode } from '@lictor/protocol';
+import { assert } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { exportedInstance } from '../fsm/catalog/imported.ts';
 import { applyPeeringCommand } from '../fsm/commands/peering.ts';

@@ -1,4 +1,4 @@
-import { foldName } from '@lictor/protocol';
+import { foldName } from '@lictor/protocol/internal';
 import { importedServicesTable, ofPeer } from '../state/tables/imported.ts';
 import { keyPrefix, rowKey } from '../state/tables/keys.ts';
 import { importedOffersTable, offerKey, type PeeringRow, trustBundlesTable } from '../state/tables/peerings.ts';

@@ -1,5 +1,7 @@
-import { allowAll } from '@lictor/mesh';
-import { decode, preparedQueryDefinition, randomInteger } from '@lictor/protocol';
+import { randomInteger } from '@lictor/base';
+import { allowAll } from '@lictor/mesh/internal';
+import { decode } from '@lictor/protocol';
+import { preparedQueryDefinition } from '@lictor/protocol/internal';
 import { seededRandom } from '@lictor/protocol/testing';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { encodeSnapshot } from '../fsm/snapshot/index.ts';

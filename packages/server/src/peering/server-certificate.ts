@@ -1,7 +1,7 @@
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { allowAll } from '@lictor/mesh';
+import { allowAll } from '@lictor/mesh/internal';
 import { createCsr, generatePrivateKey } from '@lictor/pki';
-import { peeringServerName } from '@lictor/protocol';
+import { peeringServerName } from '@lictor/protocol/internal';
 import type { ConnectCa } from '../connect-ca/manager.ts';
 import { readActiveRoot } from '../connect-ca/roots.ts';
 import { type PeeringContext, readOwnIdentity } from './context.ts';

@@ -1,5 +1,6 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { decode, LictorError, peeringServerName, Secret, schema } from '@lictor/protocol';
+import { decode, LictorError, schema, Secret } from '@lictor/protocol';
+import { peeringServerName } from '@lictor/protocol/internal';
 import { isUuid } from '../fsm/prepared-query/guards.ts';
 import type { Acceptor, ClusterIdentity } from '../state/tables/peerings.ts';
 import { areValidAddresses, parseClusterIdentity, requireValid } from './validate.ts';

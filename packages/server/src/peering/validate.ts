@@ -1,7 +1,9 @@
 import { isIP } from 'node:net';
-import { validateWeights } from '@lictor/mesh';
-import { encodePem, splitPemBundle, TrustBundle } from '@lictor/pki';
-import { LictorError, parseHostPort } from '@lictor/protocol';
+import { parseHostPort } from '@lictor/base';
+import { validateWeights } from '@lictor/mesh/internal';
+import { TrustBundle } from '@lictor/pki';
+import { encodePem, splitPemBundle } from '@lictor/pki/internal';
+import { LictorError } from '@lictor/protocol';
 import { isName } from '../fsm/catalog/guards.ts';
 import type { ExportedInstance } from '../fsm/catalog/imported.ts';
 import { encodeMsgpack } from '../msgpack/codec.ts';

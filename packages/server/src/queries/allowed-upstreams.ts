@@ -1,5 +1,7 @@
-import { destinationOf, isAudited, matchIntentions, type Verdict } from '@lictor/mesh';
-import { type AllowedUpstream, foldName, type Intention, isSameName, WILDCARD } from '@lictor/protocol';
+import type { Verdict } from '@lictor/mesh';
+import { destinationOf, isAudited, matchIntentions } from '@lictor/mesh/internal';
+import { type Intention, WILDCARD } from '@lictor/protocol';
+import { type AllowedUpstream, foldName, isSameName } from '@lictor/protocol/internal';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { importedOffersTable } from '../state/tables/peerings.ts';
 import { virtualIpsTable } from '../state/tables/virtual-ips.ts';

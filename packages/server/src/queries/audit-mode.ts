@@ -1,4 +1,4 @@
-import { usesAudit } from '@lictor/mesh';
+import { usesAudit } from '@lictor/mesh/internal';
 import { type AuditScope, type ConfigEntry, LictorError } from '@lictor/protocol';
 import { readConfigEntries, readConfigEntry } from '../fsm/config-entries/write.ts';
 import { hasFeature } from '../fsm/features.ts';

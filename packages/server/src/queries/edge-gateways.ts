@@ -1,4 +1,4 @@
-import { type EdgeEntries, ingressDnsNames, type IngressPlace } from '@lictor/mesh';
+import { type EdgeEntries, ingressDnsNames, type IngressPlace } from '@lictor/mesh/internal';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { configEntriesTable, configEntryKindPrefix } from '../state/tables/config-entries.ts';
 import type { StateReader } from '../state/types.ts';

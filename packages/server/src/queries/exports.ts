@@ -1,4 +1,5 @@
-import { type ExportedService, foldName, WILDCARD } from '@lictor/protocol';
+import { type ExportedService, WILDCARD } from '@lictor/protocol';
+import { foldName } from '@lictor/protocol/internal';
 import { objectsOf } from '../fsm/config-entries/chain.ts';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { configEntriesTable, configEntryKindPrefix } from '../state/tables/config-entries.ts';

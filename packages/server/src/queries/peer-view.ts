@@ -1,4 +1,5 @@
-import { type Authorizer, unobserved } from '@lictor/mesh';
+import type { Authorizer } from '@lictor/mesh';
+import { unobserved } from '@lictor/mesh/internal';
 import type { RaftIndex } from '@lictor/protocol';
 import { IMPORTED_TABLES, ofPeer } from '../state/tables/imported.ts';
 import type { StateReader, Table } from '../state/types.ts';

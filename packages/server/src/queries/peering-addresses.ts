@@ -1,5 +1,6 @@
-import { isObject } from '@lictor/base';
-import { type CheckServiceNode, type HostPort, isSameName, joinHostPort } from '@lictor/protocol';
+import { type HostPort, isObject, joinHostPort } from '@lictor/base';
+import type { CheckServiceNode } from '@lictor/protocol';
+import { isSameName } from '@lictor/protocol/internal';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { nodeKey, nodesTable } from '../state/tables/nodes.ts';
 import type { Acceptor } from '../state/tables/peerings.ts';

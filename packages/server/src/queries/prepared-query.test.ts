@@ -1,5 +1,6 @@
 import { messageOf } from '@lictor/base';
-import { decode, preparedQueryDefinition } from '@lictor/protocol';
+import { decode } from '@lictor/protocol';
+import { preparedQueryDefinition } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { PREPARED_QUERY_SET } from '../fsm/commands/prepared-query.ts';

@@ -1,5 +1,6 @@
 import { messageOf } from '@lictor/base';
-import { type Authorizer, permissionDeniedById, unobserved } from '@lictor/mesh';
+import type { Authorizer } from '@lictor/mesh';
+import { permissionDeniedById, unobserved } from '@lictor/mesh/internal';
 import { LictorError, type PreparedQuery, type PreparedQueryDefinition } from '@lictor/protocol';
 import { foldName } from '../state/tables/keys.ts';
 import { preparedQueriesTable, preparedQueryKey } from '../state/tables/prepared-queries.ts';

@@ -1,4 +1,4 @@
-import type { Usage } from '@lictor/protocol';
+import type { Usage } from '@lictor/protocol/internal';
 import { foldName } from '../state/tables/keys.ts';
 import { nodesTable } from '../state/tables/nodes.ts';
 import { servicesTable } from '../state/tables/services.ts';

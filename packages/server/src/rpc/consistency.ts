@@ -1,4 +1,5 @@
-import { type Clock, LictorError, type Metrics, type QueryOptions, type Random, type WaitLimits, waitTimeMs } from '@lictor/protocol';
+import { type Clock, LictorError, type Metrics, type QueryOptions, type Random } from '@lictor/protocol';
+import { type WaitLimits, waitTimeMs } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import { noLeader } from '../consensus/errors.ts';
 import type { StateStore } from '../state/store.ts';

@@ -1,4 +1,5 @@
-import { allowAll, type Authorizer } from '@lictor/mesh';
+import type { Authorizer } from '@lictor/mesh';
+import { allowAll } from '@lictor/mesh/internal';
 import { LictorError, type LogFields, Secret, silentLogger, silentMetrics } from '@lictor/protocol';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import { afterEach, describe, expect, it } from 'vitest';

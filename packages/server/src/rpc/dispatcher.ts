@@ -1,6 +1,6 @@
-import { aclsDisabled, allowAll, type Authorizer } from '@lictor/mesh';
+import type { Authorizer } from '@lictor/mesh';
+import { aclsDisabled, allowAll } from '@lictor/mesh/internal';
 import {
-  assert,
   type CallOptions,
   type Clock,
   LictorError,
@@ -9,14 +9,13 @@ import {
   NO_TOKEN,
   type QueryOptions,
   type Random,
-  type ReadReply,
   type RpcMethod,
   type RpcReply,
   type RpcRequest,
   type Secret,
   type ServerRpc,
-  type WaitLimits,
 } from '@lictor/protocol';
+import { assert, type ReadReply, type WaitLimits } from '@lictor/protocol/internal';
 import type { Applied, Consensus } from '../consensus/types.ts';
 import { hasFeature } from '../fsm/features.ts';
 import type { StateReader } from '../state/types.ts';

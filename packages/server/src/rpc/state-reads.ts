@@ -1,13 +1,7 @@
-import { allowAll, type Authorizer } from '@lictor/mesh';
-import {
-  ANONYMOUS_SECRET_ID,
-  type Clock,
-  type LictorError,
-  type Metrics,
-  type QueryOptions,
-  type ReadReply,
-  type Secret,
-} from '@lictor/protocol';
+import type { Authorizer } from '@lictor/mesh';
+import { allowAll } from '@lictor/mesh/internal';
+import type { Clock, LictorError, Metrics, QueryOptions, Secret } from '@lictor/protocol';
+import { ANONYMOUS_SECRET_ID, type ReadReply } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import { sameValue } from '../fsm/catalog/same-content.ts';
 import type { StateStore } from '../state/store.ts';

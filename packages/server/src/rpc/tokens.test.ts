@@ -1,5 +1,6 @@
-import { allowAll } from '@lictor/mesh';
-import { LictorError, type QueryOptions, type ReadReply, Secret } from '@lictor/protocol';
+import { allowAll } from '@lictor/mesh/internal';
+import { LictorError, type QueryOptions, Secret } from '@lictor/protocol';
+import type { ReadReply } from '@lictor/protocol/internal';
 import { seededRandom } from '@lictor/protocol/testing';
 import { afterEach, describe, expect, it } from 'vitest';
 import { kvTable } from '../state/tables/kv.ts';

@@ -1,5 +1,6 @@
-import type { CallOptions, Clock, Logger, Metrics, Random, ReadMethod, RpcRequest, RpcValue, Secret, WriteMethod } from '@lictor/protocol';
+import type { CallOptions, Clock, Logger, Metrics, Random, RpcRequest, RpcValue, Secret } from '@lictor/protocol';
 import type { Authorizer } from '@lictor/mesh';
+import type { ReadMethod, WriteMethod } from '@lictor/protocol/internal';
 import type { Applied } from '../consensus/types.ts';
 import type { ReadContext } from '../queries/acl.ts';
 import type { StateReader } from '../state/types.ts';

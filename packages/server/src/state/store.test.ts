@@ -1,4 +1,5 @@
-import { raftIndex, schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol';
+import { raftIndex } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Item, NaiveStore, type Write } from '../testing/naive-store.ts';

@@ -1,4 +1,5 @@
-import { assert, type RaftIndex } from '@lictor/protocol';
+import type { RaftIndex } from '@lictor/protocol';
+import { assert } from '@lictor/protocol/internal';
 import { Notifier } from './notifier.ts';
 import { ReusableReader, TableReader, type TableSource } from './reader.ts';
 import { cloneTableState, createTableState, type TableState } from './table-state.ts';

@@ -1,4 +1,4 @@
-import type { RaftConfiguration } from '@lictor/protocol';
+import type { RaftConfiguration } from '@lictor/protocol/internal';
 import type { Applied, Consensus } from '../consensus/index.ts';
 import type { Command } from '../fsm/types.ts';
 

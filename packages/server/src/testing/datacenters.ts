@@ -1,4 +1,5 @@
-import { assert, LictorError, type RpcMethod, type RpcRequest, Secret, silentLogger, silentMetrics } from '@lictor/protocol';
+import { LictorError, type RpcMethod, type RpcRequest, Secret, silentLogger, silentMetrics } from '@lictor/protocol';
+import { assert } from '@lictor/protocol/internal';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import type { ServerAclConfig } from '../acl/config.ts';
 import { GrpcNetwork } from '../cluster/grpc-network.ts';

@@ -1,17 +1,15 @@
-import { allowAll, type Authorizer } from '@lictor/mesh';
+import type { Authorizer } from '@lictor/mesh';
+import { allowAll } from '@lictor/mesh/internal';
 import {
-  type DecodeOptions,
   decode,
-  type ReadMethod,
+  type DecodeOptions,
   type RegisterRequest,
-  registerRequest,
   type RpcRequest,
   type RpcValue,
-  rulesOf,
   silentLogger,
   silentMetrics,
-  type WriteMethod,
 } from '@lictor/protocol';
+import { type ReadMethod, registerRequest, rulesOf, type WriteMethod } from '@lictor/protocol/internal';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import { COMMAND_HANDLERS } from '../fsm/commands/index.ts';
 import { enforce } from '../rpc/method.ts';

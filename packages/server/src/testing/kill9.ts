@@ -1,4 +1,5 @@
-import { type Random, randomInteger, silentLogger, silentMetrics } from '@lictor/protocol';
+import { randomInteger } from '@lictor/base';
+import { type Random, silentLogger, silentMetrics } from '@lictor/protocol';
 import { systemClock, systemRandom } from '@lictor/protocol/system';
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

@@ -1,15 +1,13 @@
+import { decode, type RpcMethod, type RpcRequest } from '@lictor/protocol';
 import {
   aclPolicy,
   aclRole,
   aclTokenRequest,
-  decode,
   DEFAULT_AUTOPILOT,
   intentionRequest,
   type Permission,
-  type RpcMethod,
-  type RpcRequest,
   sessionCreateRequest,
-} from '@lictor/protocol';
+} from '@lictor/protocol/internal';
 import { CANARY, CANARY_EXECUTION, CANARY_QUERY } from './canary-state.ts';
 import { registration } from './endpoints.ts';
 import { CANARY_BINDING, CANARY_METHOD, CANARY_TRAFFIC, type GuardedIds } from './guarded-server.ts';

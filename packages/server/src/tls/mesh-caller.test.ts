@@ -1,5 +1,5 @@
+import { decodePem } from '@lictor/pki/internal';
 import { createTestCa, subjectAltNameExtension, type TestCa } from '@lictor/pki/testing';
-import { decodePem } from '@lictor/pki';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { parseMeshTrust, readMeshCaller } from './mesh-caller.ts';
 

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
-import { certificateFingerprint, maybeParseSpiffeId, parseCertificate, PkiError, splitPemBundle } from '@lictor/pki';
+import { parseCertificate, PkiError } from '@lictor/pki';
+import { certificateFingerprint, maybeParseSpiffeId, splitPemBundle } from '@lictor/pki/internal';
 
 /** The mesh's CA of this datacenter, which issues the certificates of agents with `auto_encrypt`. */
 export interface MeshTrust {

@@ -1,4 +1,5 @@
-import { type Random, randomInteger, randomUuid } from '@lictor/protocol';
+import { randomInteger } from '@lictor/base';
+import { type Random, randomUuid } from '@lictor/protocol';
 import type { DiskFault, DiskDeps } from '../disk/disk-deps.ts';
 import { VirtualFiles } from '../disk/virtual-files.ts';
 import { VirtualLogDisk } from '../disk/virtual-log-disk.ts';

@@ -1,4 +1,5 @@
-import { type Random, randomInteger } from '@lictor/protocol';
+import { randomInteger } from '@lictor/base';
+import type { Random } from '@lictor/protocol';
 import type { SnapshotFile, SnapshotFiles } from '@lictor/raft';
 import type { DiskDeps } from './disk-deps.ts';
 

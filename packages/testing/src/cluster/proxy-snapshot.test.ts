@@ -1,4 +1,4 @@
-import type { ProxySnapshot } from '@lictor/protocol';
+import type { ProxySnapshot } from '@lictor/protocol/internal';
 import type { LictorClient } from '@lictor/sdk';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { READ_NODES, serviceRules, startAclCluster } from './acl/testing/harness.ts';

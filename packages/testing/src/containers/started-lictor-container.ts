@@ -1,4 +1,4 @@
-import { joinHostPort } from '@lictor/protocol';
+import { joinHostPort } from '@lictor/base';
 import { createClient, type ClientConfig, type LictorClient } from '@lictor/sdk';
 import type { StartedTestContainer } from 'testcontainers';
 import { AbstractStartedContainer, getContainerRuntimeClient } from './testcontainers.ts';

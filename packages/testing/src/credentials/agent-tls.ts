@@ -1,13 +1,5 @@
-import {
-  buildLeaf,
-  buildRoot,
-  generatePrivateKey,
-  parseCertificate,
-  type PrivateKey,
-  publicKeyOf,
-  type SpiffeId,
-  trustDomainOf,
-} from '@lictor/pki';
+import { buildLeaf, buildRoot, generatePrivateKey, parseCertificate, type PrivateKey, type SpiffeId } from '@lictor/pki';
+import { publicKeyOf, trustDomainOf } from '@lictor/pki/internal';
 import { type Clock, type Random, randomUuid } from '@lictor/protocol';
 
 /** The certificates and key of one agent for `tls.defaults`, in PEM. */

@@ -1,4 +1,5 @@
-import { type Random, randomInteger } from '@lictor/protocol';
+import { randomInteger } from '@lictor/base';
+import type { Random } from '@lictor/protocol';
 import type { Instance, InstanceLoad } from './instance.ts';
 
 /** A failed instance is ejected for this long. The time doubles with each consecutive failure, up to the cap. */

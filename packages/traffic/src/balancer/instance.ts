@@ -1,4 +1,4 @@
-import type { MeshEndpoint } from '@lictor/protocol';
+import type { MeshEndpoint } from '@lictor/protocol/internal';
 
 /** One address at which a service can be reached. */
 export interface Instance {

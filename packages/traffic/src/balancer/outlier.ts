@@ -1,4 +1,4 @@
-import type { OutlierPolicy } from '@lictor/mesh';
+import type { OutlierPolicy } from '@lictor/mesh/internal';
 
 const MAX_EJECTION_MS = 300_000;
 /** An instance that cannot be reached is avoided for this long. The time doubles with each further failure in a row, up to the maximum. */

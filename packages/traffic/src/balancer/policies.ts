@@ -1,4 +1,5 @@
-import { type ChainLoadBalancer, type Random, randomInteger } from '@lictor/protocol';
+import { randomInteger } from '@lictor/base';
+import type { ChainLoadBalancer, Random } from '@lictor/protocol';
 import { HASH_RANGE, hashText, rehash } from './hash.ts';
 
 export interface Candidate {

@@ -1,5 +1,6 @@
-import { chainBehind, createHostTable, edgeUpstreamId, type Warn } from '@lictor/mesh';
-import type { EdgeBackend, EdgeListener, EdgeRule, RouteMatch } from '@lictor/protocol';
+import { chainBehind, createHostTable, edgeUpstreamId, type Warn } from '@lictor/mesh/internal';
+import type { RouteMatch } from '@lictor/protocol';
+import type { EdgeBackend, EdgeListener, EdgeRule } from '@lictor/protocol/internal';
 import { weightedChoice } from '../balancer/policies.ts';
 import type { HttpHandler, HttpLayer } from '../http/exchange.ts';
 import { type LocalReply, replyLocally } from '../http/local-reply.ts';

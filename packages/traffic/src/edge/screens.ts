@@ -1,5 +1,6 @@
-import { EDGE_LIMITS, HIDDEN_DOT_SEGMENT, meshSchema } from '@lictor/mesh';
-import { type ConfigEntry, decode, type EdgeListener, type Random } from '@lictor/protocol';
+import { EDGE_LIMITS, HIDDEN_DOT_SEGMENT, meshSchema } from '@lictor/mesh/internal';
+import { type ConfigEntry, decode, type Random } from '@lictor/protocol';
+import type { EdgeListener } from '@lictor/protocol/internal';
 import { completeHeaders, RequestIds, trustForwardedFor } from '../http/forwarded.ts';
 import { removeHeader, setHeader } from '../http/headers.ts';
 import { headerLines, pathOf } from '../http/read-request.ts';

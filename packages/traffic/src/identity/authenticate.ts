@@ -1,17 +1,9 @@
 import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import { messageOf } from '@lictor/base';
-import {
-  DEFAULT_PARTITION,
-  formatSpiffeId,
-  type MeshGatewaySpiffeId,
-  sameSpiffeId,
-  type ServiceSpiffeId,
-  type SpiffeId,
-  type TrustBundle,
-  verifyPeer,
-} from '@lictor/pki';
-import { DEFAULT_NAMESPACE, isSameName } from '@lictor/protocol';
+import { formatSpiffeId, type MeshGatewaySpiffeId, type ServiceSpiffeId, type SpiffeId, type TrustBundle, verifyPeer } from '@lictor/pki';
+import { DEFAULT_PARTITION, sameSpiffeId } from '@lictor/pki/internal';
+import { DEFAULT_NAMESPACE, isSameName } from '@lictor/protocol/internal';
 import type { Credentials } from './credentials.ts';
 
 /** A peer with a verified certificate. */

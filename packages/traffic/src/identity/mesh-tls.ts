@@ -1,5 +1,5 @@
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
-import { type Mesh, meshSchema } from '@lictor/mesh';
+import { type Mesh, meshSchema } from '@lictor/mesh/internal';
 import { type ConfigEntry, decode, type schema } from '@lictor/protocol';
 
 /** The TLS settings of the mesh entry, in Node's terms. */

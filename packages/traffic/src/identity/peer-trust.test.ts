@@ -1,6 +1,7 @@
 import { createTestCa, type TestCa } from '@lictor/pki/testing';
+import { caRoot } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { caRoot, decode, type IssuedCert } from '@lictor/protocol';
+import { decode, type IssuedCert } from '@lictor/protocol';
 import type { SpiffeId } from '@lictor/pki';
 import { type AuthenticatedPeer, reauthenticate } from './authenticate.ts';
 import { CredentialStore } from './credentials.ts';

@@ -1,5 +1,6 @@
-import { isHttpLike, meshGatewayUri } from '@lictor/mesh';
-import type { PeerTrustBundle, ProxySnapshot } from '@lictor/protocol';
+import { isHttpLike, meshGatewayUri } from '@lictor/mesh/internal';
+import type { PeerTrustBundle } from '@lictor/protocol';
+import type { ProxySnapshot } from '@lictor/protocol/internal';
 
 /** Whom a proxy trusts besides the services of its own cluster. */
 export interface PeerTrust {

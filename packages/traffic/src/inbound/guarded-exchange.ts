@@ -1,4 +1,4 @@
-import { isFailedResponse } from '@lictor/mesh';
+import { isFailedResponse } from '@lictor/mesh/internal';
 import type { BodySink, HttpFailure, HttpHandler, HttpRequest, ResponseSink } from '../http/exchange.ts';
 import { getHeader, type HeaderList } from '../http/headers.ts';
 import { DISCARD, type LocalReply, replyLocally } from '../http/local-reply.ts';

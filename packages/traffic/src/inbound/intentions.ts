@@ -1,14 +1,13 @@
 import {
-  canonicalisePath,
   canonicaliseRequest,
   type CanonicalRequest,
   type CompiledIntentions,
   compileIntentions,
   type Decision,
-  hasPathRule,
   type IntentionSource,
 } from '@lictor/mesh';
-import type { InboundSnapshot } from '@lictor/protocol';
+import { canonicalisePath, hasPathRule } from '@lictor/mesh/internal';
+import type { InboundSnapshot } from '@lictor/protocol/internal';
 import type { HttpRequest } from '../http/exchange.ts';
 import type { LocalReply } from '../http/local-reply.ts';
 import type { AuthenticatedPeer } from '../identity/authenticate.ts';

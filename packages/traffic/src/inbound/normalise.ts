@@ -1,4 +1,4 @@
-import type { Mesh } from '@lictor/mesh';
+import type { Mesh } from '@lictor/mesh/internal';
 import { pathOf } from '../http/read-request.ts';
 import { badRequest, type Screen } from './screen.ts';
 

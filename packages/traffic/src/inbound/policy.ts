@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '@lictor/base';
-import { meshSchema, rateLimitsSchema } from '@lictor/mesh';
-import { decode, type InboundSnapshot, type ProxySnapshot } from '@lictor/protocol';
+import { meshSchema, rateLimitsSchema } from '@lictor/mesh/internal';
+import { decode } from '@lictor/protocol';
+import type { InboundSnapshot, ProxySnapshot } from '@lictor/protocol/internal';
 import { completeHeaders, RequestIds } from '../http/forwarded.ts';
 import { forwardClientCert } from './client-cert.ts';
 import { Intentions } from './intentions.ts';

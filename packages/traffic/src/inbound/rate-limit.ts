@@ -1,5 +1,6 @@
-import { canonicalisePath, compileRegex, type RateLimits, spellRulePath } from '@lictor/mesh';
-import { type Clock, foldName } from '@lictor/protocol';
+import { canonicalisePath, compileRegex, type RateLimits, spellRulePath } from '@lictor/mesh/internal';
+import type { Clock } from '@lictor/protocol';
+import { foldName } from '@lictor/protocol/internal';
 import type { LocalReply } from '../http/local-reply.ts';
 import { qualifiedNameOf } from '../identity/authenticate.ts';
 import { pathOf } from '../http/read-request.ts';

@@ -1,5 +1,7 @@
-import { type AuditLog, type Decision, type EdgeTally, outcomeOf, type TrafficMeter } from '@lictor/mesh';
-import type { Clock, Logger, ProxySnapshot, Random } from '@lictor/protocol';
+import type { Decision } from '@lictor/mesh';
+import { type AuditLog, type EdgeTally, outcomeOf, type TrafficMeter } from '@lictor/mesh/internal';
+import type { Clock, Logger, Random } from '@lictor/protocol';
+import type { ProxySnapshot } from '@lictor/protocol/internal';
 import type { HttpLayer, HttpRequest } from '../http/exchange.ts';
 import type { LocalReply } from '../http/local-reply.ts';
 import type { AuthenticatedPeer } from '../identity/authenticate.ts';

@@ -1,4 +1,5 @@
-import { type InboundSnapshot, type Logger, parseDuration } from '@lictor/protocol';
+import { type Logger, parseDuration } from '@lictor/protocol';
+import type { InboundSnapshot } from '@lictor/protocol/internal';
 
 /** Node's longest timer, 24 days in milliseconds. */
 const MAX_VALUE = 2 ** 31 - 1;

@@ -1,5 +1,6 @@
-import type { OutlierPolicy } from '@lictor/mesh';
-import { type ChainLoadBalancer, type ChainTarget, type Clock, type Logger, type Random, randomInteger } from '@lictor/protocol';
+import { randomInteger } from '@lictor/base';
+import type { OutlierPolicy } from '@lictor/mesh/internal';
+import type { ChainLoadBalancer, ChainTarget, Clock, Logger, Random } from '@lictor/protocol';
 import { createPicker, type Picker } from '../balancer/policies.ts';
 import type { Host } from './host.ts';
 import type { HttpTransport } from './transport.ts';

@@ -1,6 +1,9 @@
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
-import { type Clock, DEFAULT_NAMESPACE, joinHostPort } from '@lictor/protocol';
-import { DEFAULT_PARTITION, type SpiffeId } from '@lictor/pki';
+import { joinHostPort } from '@lictor/base';
+import { DEFAULT_PARTITION } from '@lictor/pki/internal';
+import type { Clock } from '@lictor/protocol';
+import type { SpiffeId } from '@lictor/pki';
+import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
 import type { Instance } from '../balancer/instance.ts';
 import { authenticate, type AuthenticatedPeer } from '../identity/authenticate.ts';
 import type { Credentials } from '../identity/credentials.ts';

@@ -1,5 +1,6 @@
-import { readUpstreamSettings } from '@lictor/mesh';
-import type { ChainLoadBalancer, MeshEndpoint, UpstreamSnapshot } from '@lictor/protocol';
+import { readUpstreamSettings } from '@lictor/mesh/internal';
+import type { ChainLoadBalancer } from '@lictor/protocol';
+import type { MeshEndpoint, UpstreamSnapshot } from '@lictor/protocol/internal';
 import type { HttpHandler } from '../http/exchange.ts';
 import type { Refusal } from '../relay/refusal.ts';
 import type { Cluster, ClusterDeps } from './cluster.ts';

@@ -1,4 +1,4 @@
-import type { Faults } from '@lictor/mesh';
+import type { Faults } from '@lictor/mesh/internal';
 import type { Clock, Random } from '@lictor/protocol';
 import type { BodySink, HttpFailure, HttpLayer, ResponseSink } from '../http/exchange.ts';
 import { replyLocally } from '../http/local-reply.ts';

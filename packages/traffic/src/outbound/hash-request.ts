@@ -1,5 +1,6 @@
-import { NS_PER_MS, type Warn } from '@lictor/mesh';
-import { type ChainLoadBalancer, HTTP_TOKEN, type Random } from '@lictor/protocol';
+import { NS_PER_MS, type Warn } from '@lictor/mesh/internal';
+import type { ChainLoadBalancer, Random } from '@lictor/protocol';
+import { HTTP_TOKEN } from '@lictor/protocol/internal';
 import { hashText } from '../balancer/hash.ts';
 import type { HttpLayer, HttpRequest } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';

@@ -1,4 +1,4 @@
-import { joinHostPort } from '@lictor/protocol';
+import { joinHostPort } from '@lictor/base';
 import type { Instance } from '../balancer/instance.ts';
 import { OutlierState } from '../balancer/outlier.ts';
 import type { Candidate } from '../balancer/policies.ts';

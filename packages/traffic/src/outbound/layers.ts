@@ -1,4 +1,4 @@
-import { type Faults, NS_PER_MS } from '@lictor/mesh';
+import { type Faults, NS_PER_MS } from '@lictor/mesh/internal';
 import { type ChainDestination, type ChainLoadBalancer, type DiscoveryChain, parseDuration, type ServiceRoute } from '@lictor/protocol';
 import { weightedChoice } from '../balancer/policies.ts';
 import type { HttpHandler, HttpLayer } from '../http/exchange.ts';

@@ -1,6 +1,7 @@
-import type { Warn } from '@lictor/mesh';
-import { parseFormat } from '@lictor/mesh/internal';
-import { type ChainDestination, type Clock, type HeaderModifiers, HTTP_TOKEN, joinHostPort } from '@lictor/protocol';
+import { joinHostPort } from '@lictor/base';
+import { parseFormat, type Warn } from '@lictor/mesh/internal';
+import type { ChainDestination, Clock, HeaderModifiers } from '@lictor/protocol';
+import { HTTP_TOKEN } from '@lictor/protocol/internal';
 import type { HttpLayer, HttpRequest } from '../http/exchange.ts';
 import { type HeaderList, removeHeader } from '../http/headers.ts';
 import { compileVariable, truncated, type VariableContext, type VariableSource } from '../http/variables.ts';

@@ -1,6 +1,6 @@
 import { messageOf } from '@lictor/base';
-import { type CanonicalRequest, compileRouteMatch, type Warn } from '@lictor/mesh';
-import { spellRoutePath } from '@lictor/mesh/internal';
+import type { CanonicalRequest } from '@lictor/mesh';
+import { compileRouteMatch, spellRoutePath, type Warn } from '@lictor/mesh/internal';
 import type { ServiceRoute } from '@lictor/protocol';
 import type { HttpHandler, HttpLayer, HttpRequest } from '../http/exchange.ts';
 import { setHeader } from '../http/headers.ts';

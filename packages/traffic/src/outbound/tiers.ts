@@ -1,5 +1,6 @@
-import { localityTiers, wantsGateway } from '@lictor/mesh';
-import type { ChainTarget, MeshEndpoint, ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol';
+import { localityTiers, wantsGateway } from '@lictor/mesh/internal';
+import type { ChainTarget } from '@lictor/protocol';
+import type { MeshEndpoint, ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol/internal';
 
 /** Where the caller runs. */
 export type Origin = Pick<ProxySnapshot, 'Datacenter' | 'Locality'>;

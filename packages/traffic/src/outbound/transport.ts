@@ -1,7 +1,7 @@
 import type { TLSSocket } from 'node:tls';
-import { messageOf } from '@lictor/base';
-import { usesHttp2 } from '@lictor/mesh';
-import { type Clock, joinHostPort, type Logger } from '@lictor/protocol';
+import { joinHostPort, messageOf } from '@lictor/base';
+import { usesHttp2 } from '@lictor/mesh/internal';
+import type { Clock, Logger } from '@lictor/protocol';
 import type { Instance } from '../balancer/instance.ts';
 import type { Dial, HttpFailure, HttpPool } from '../http/exchange.ts';
 import { createHttp1Pool } from '../http1/index.ts';

@@ -1,6 +1,7 @@
 import type { TLSSocket } from 'node:tls';
-import { readUpstreamSettings } from '@lictor/mesh';
-import { type DiscoveryChain, LictorError, type UpstreamSnapshot } from '@lictor/protocol';
+import { readUpstreamSettings } from '@lictor/mesh/internal';
+import { type DiscoveryChain, LictorError } from '@lictor/protocol';
+import type { UpstreamSnapshot } from '@lictor/protocol/internal';
 import type { Instance } from '../balancer/instance.ts';
 import { weightedChoice } from '../balancer/policies.ts';
 import type { HttpHandler, ResponseSink } from '../http/exchange.ts';

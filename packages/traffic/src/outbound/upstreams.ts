@@ -1,4 +1,5 @@
-import type { ProxySnapshot, Random } from '@lictor/protocol';
+import type { Random } from '@lictor/protocol';
+import type { ProxySnapshot } from '@lictor/protocol/internal';
 import type { HttpHandler } from '../http/exchange.ts';
 import { noChain } from './layers.ts';
 import { TlsTransport, type TransportDeps } from './transport.ts';

@@ -1,6 +1,6 @@
 import { EventEmitter, on } from 'node:events';
 import { messageOf } from '@lictor/base';
-import { type ProxySnapshot, upstreamId, type UpstreamName } from '@lictor/protocol';
+import { type ProxySnapshot, upstreamId, type UpstreamName } from '@lictor/protocol/internal';
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { snapshotOf } from '../outbound/testing/snapshot.ts';

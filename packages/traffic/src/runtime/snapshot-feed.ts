@@ -1,14 +1,6 @@
 import { messageOf } from '@lictor/base';
-import {
-  type Clock,
-  type Logger,
-  type ProxySnapshot,
-  type ProxySnapshotRequest,
-  type Random,
-  sleep,
-  upstreamId,
-  type UpstreamSnapshot,
-} from '@lictor/protocol';
+import { type Clock, type Logger, type Random, sleep } from '@lictor/protocol';
+import { type ProxySnapshot, type ProxySnapshotRequest, upstreamId, type UpstreamSnapshot } from '@lictor/protocol/internal';
 
 /** Where snapshots come from: the local agent, a server, or another thread. */
 export interface SnapshotSource {

@@ -1,4 +1,4 @@
-import type { UiEvent } from '@lictor/protocol';
+import type { UiEvent } from '@lictor/protocol/internal';
 
 /** Reads the agent's events, of which each has one line of data. EventSource is of no use, because it cannot send a token. */
 export async function* readEvents(body: ReadableStream<Uint8Array>, onChunk: () => void): AsyncGenerator<UiEvent> {

@@ -1,5 +1,5 @@
 import { messageOf } from '@lictor/base';
-import type { UiEvent } from '@lictor/protocol';
+import type { UiEvent } from '@lictor/protocol/internal';
 import { type Signal, signal } from '@preact/signals';
 import { useLayoutEffect, useMemo } from 'preact/hooks';
 import { readEvents } from './event-stream.ts';

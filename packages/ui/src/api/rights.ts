@@ -1,4 +1,4 @@
-import type { AclResource } from '@lictor/mesh';
+import type { AclResource } from '@lictor/mesh/internal';
 import { useEffect, useState } from 'preact/hooks';
 import { call } from './request.ts';
 import { settings } from './session.ts';

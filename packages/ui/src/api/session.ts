@@ -1,4 +1,4 @@
-import type { UiSettings } from '@lictor/protocol';
+import type { UiSettings } from '@lictor/protocol/internal';
 import { signal } from '@preact/signals';
 
 const TOKEN_KEY = 'lictor.token';

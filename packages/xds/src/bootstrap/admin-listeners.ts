@@ -1,4 +1,4 @@
-import { type HostPort, parseHostPort } from '@lictor/protocol';
+import { type HostPort, parseHostPort } from '@lictor/base';
 import { type Cluster, HTTP_MANAGER, type Listener, namedConfig, type TransportSocket } from '../proto/index.ts';
 import type { BootstrapOptions, BootstrapSettings, PrometheusOptions } from './options.ts';
 import { fixedCluster, targetAddress } from './fixed-cluster.ts';

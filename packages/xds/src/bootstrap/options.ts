@@ -1,5 +1,5 @@
-import { isObject } from '@lictor/base';
-import type { HostPort, Secret } from '@lictor/protocol';
+import { type HostPort, isObject } from '@lictor/base';
+import type { Secret } from '@lictor/protocol';
 import { decode, type Infer, list, object, string } from '@lictor/protocol/schema';
 import type { ProtoMessage } from '../proto/index.ts';
 

@@ -1,5 +1,6 @@
-import { telemetrySocketPath } from '@lictor/mesh';
-import { parseDuration, parseHostPort } from '@lictor/protocol';
+import { parseHostPort } from '@lictor/base';
+import { telemetrySocketPath } from '@lictor/mesh/internal';
+import { parseDuration } from '@lictor/protocol';
 import { type Cluster, namedConfig, type ProtoMessage, protoDuration } from '../proto/index.ts';
 import {
   type Bootstrap,

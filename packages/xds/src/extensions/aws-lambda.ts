@@ -1,5 +1,5 @@
-import { type ExtensionArguments, isHttpLike, readExtensions, type WrittenExtension } from '@lictor/mesh';
-import { isSameName, type ProxySnapshot } from '@lictor/protocol';
+import { type ExtensionArguments, isHttpLike, readExtensions, type WrittenExtension } from '@lictor/mesh/internal';
+import { isSameName, type ProxySnapshot } from '@lictor/protocol/internal';
 import { type Cluster, type HttpManager, namedConfig, type Resources } from '../proto/index.ts';
 import { loadAssignment } from '../resources/clusters.ts';
 import { envoyServerIdentity } from '../resources/server-identity.ts';

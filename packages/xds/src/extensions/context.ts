@@ -1,4 +1,4 @@
-import type { ProxySnapshot } from '@lictor/protocol';
+import type { ProxySnapshot } from '@lictor/protocol/internal';
 import type { Resource, ResourceKind, Resources } from '../proto/index.ts';
 import { ResourceSet } from '../resources/resource-set.ts';
 

@@ -1,5 +1,4 @@
-import { type ExtensionArguments, hasTarget } from '@lictor/mesh';
-import { escapeFormat } from '@lictor/mesh/internal';
+import { escapeFormat, type ExtensionArguments, hasTarget } from '@lictor/mesh/internal';
 import { namedConfig, type ProtoMessage, protoDuration, type Resources, schemaOf } from '../proto/index.ts';
 import type { ExtensionContext } from './context.ts';
 import { editChains, insertFilter, insertHttpFilter, readsHttp } from './filters.ts';

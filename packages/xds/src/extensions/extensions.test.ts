@@ -1,5 +1,6 @@
 import { compileChain, parseConfigEntry } from '@lictor/mesh';
-import { connectProxyConfig, decode, type ProxySnapshot, upstreamId } from '@lictor/protocol';
+import { decode } from '@lictor/protocol';
+import { connectProxyConfig, type ProxySnapshot, upstreamId } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { buildResources } from '../build.ts';
 import type { Resources } from '../proto/index.ts';

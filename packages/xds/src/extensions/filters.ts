@@ -1,4 +1,4 @@
-import type { ExtensionArguments } from '@lictor/mesh';
+import type { ExtensionArguments } from '@lictor/mesh/internal';
 import {
   type FilterChain,
   HTTP_MANAGER,

@@ -1,4 +1,4 @@
-import type { ExtensionArguments } from '@lictor/mesh';
+import type { ExtensionArguments } from '@lictor/mesh/internal';
 import { HTTP_MANAGER, type HttpManager, namedConfig, type ProtoMessage, type Resources, typeUrlOf } from '../proto/index.ts';
 import { maybeDuration } from '../resources/resource-set.ts';
 import type { ExtensionContext } from './context.ts';

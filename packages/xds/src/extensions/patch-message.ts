@@ -1,6 +1,6 @@
 import type { DescField, DescMessage } from '@bufbuild/protobuf';
 import { isWrapperDesc } from '@bufbuild/protobuf/wkt';
-import { closestTo } from '@lictor/protocol';
+import { closestTo } from '@lictor/protocol/internal';
 
 type Fields = Record<string, unknown>;
 

@@ -1,5 +1,5 @@
-import type { ExtensionArguments } from '@lictor/mesh';
-import type { ProxySnapshot } from '@lictor/protocol';
+import type { ExtensionArguments } from '@lictor/mesh/internal';
+import type { ProxySnapshot } from '@lictor/protocol/internal';
 import { type Listener, normalizeMessage, RESOURCE_TYPES, type Resource, type Resources, schemaOf } from '../proto/index.ts';
 import { EXPOSED_CLUSTER } from '../resources/exposed-paths.ts';
 import { upstreamFilter } from '../resources/outbound.ts';

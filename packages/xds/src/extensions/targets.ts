@@ -5,8 +5,8 @@ import {
   type ExtensionTarget,
   parseLocalUri,
   usesHttp2,
-} from '@lictor/mesh';
-import { isSameName } from '@lictor/protocol';
+} from '@lictor/mesh/internal';
+import { isSameName } from '@lictor/protocol/internal';
 import { type ProtoMessage, protoDuration, socketAddress } from '../proto/index.ts';
 import { addFixedCluster, protocolOptions } from '../resources/clusters.ts';
 import { maybeDuration, type ResourceSet } from '../resources/resource-set.ts';

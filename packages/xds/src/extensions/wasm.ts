@@ -1,4 +1,4 @@
-import type { ExtensionArguments } from '@lictor/mesh';
+import type { ExtensionArguments } from '@lictor/mesh/internal';
 import { namedConfig, type ProtoMessage, protoDuration, type Resources, typedText } from '../proto/index.ts';
 import type { ExtensionContext } from './context.ts';
 import { editChains, insertFilter, insertHttpFilter, readsHttp } from './filters.ts';

@@ -1,16 +1,8 @@
-import {
-  type CompiledIntentions,
-  compileIntentions,
-  type Decision,
-  type IntentionSource,
-  isFailedResponse,
-  meshGatewayUri,
-  outcomeOf,
-  RELAYED_CALLER_PREFIX,
-  type TrafficMeter,
-} from '@lictor/mesh';
-import { maybeParseSpiffeId } from '@lictor/pki';
-import type { CallOutcome, ProxySnapshot } from '@lictor/protocol';
+import { type CompiledIntentions, compileIntentions, type Decision, type IntentionSource } from '@lictor/mesh';
+import { isFailedResponse, meshGatewayUri, outcomeOf, RELAYED_CALLER_PREFIX, type TrafficMeter } from '@lictor/mesh/internal';
+import { maybeParseSpiffeId } from '@lictor/pki/internal';
+import type { CallOutcome } from '@lictor/protocol';
+import type { ProxySnapshot } from '@lictor/protocol/internal';
 import type { LoggedCall } from './entries.ts';
 import { PERIOD_MS } from './loggers.ts';
 

@@ -1,5 +1,5 @@
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
-import { CLIENT_CERT_HEADER } from '@lictor/mesh';
+import { CLIENT_CERT_HEADER } from '@lictor/mesh/internal';
 import { LictorError } from '@lictor/protocol';
 import { protoRegistry } from '../proto/registry.ts';
 

@@ -1,4 +1,4 @@
-import { CLIENT_CERT_HEADER } from '@lictor/mesh';
+import { CLIENT_CERT_HEADER } from '@lictor/mesh/internal';
 import {
   type FilterChain,
   HTTP_MANAGER,

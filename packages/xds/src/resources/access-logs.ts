@@ -1,4 +1,4 @@
-import { DEFAULT_ACCESS_LOG_FIELDS } from '@lictor/mesh';
+import { DEFAULT_ACCESS_LOG_FIELDS } from '@lictor/mesh/internal';
 import type { NodeService } from '@lictor/protocol';
 import { namedConfig, type ProtoMessage } from '../proto/index.ts';
 import type { ResourceSet } from './resource-set.ts';

@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
-import { readUpstreamSettings } from '@lictor/mesh';
-import { type ChainTarget, isSameName, type ProxySnapshot, type UpstreamSnapshot } from '@lictor/protocol';
+import { readUpstreamSettings } from '@lictor/mesh/internal';
+import type { ChainTarget } from '@lictor/protocol';
+import { isSameName, type ProxySnapshot, type UpstreamSnapshot } from '@lictor/protocol/internal';
 
 export interface ClusterName {
   readonly name: string;

@@ -1,6 +1,8 @@
 import { isIP } from 'node:net';
-import { usesHttp2 } from '@lictor/mesh';
-import { type ChainLoadBalancer, joinHostPort, type MeshEndpoint } from '@lictor/protocol';
+import { joinHostPort } from '@lictor/base';
+import { usesHttp2 } from '@lictor/mesh/internal';
+import type { ChainLoadBalancer } from '@lictor/protocol';
+import type { MeshEndpoint } from '@lictor/protocol/internal';
 import { type Cluster, type EnvoyAddress, type Resource, socketAddress, typed } from '../proto/index.ts';
 import type { ResourceSet } from './resource-set.ts';
 

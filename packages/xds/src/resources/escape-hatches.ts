@@ -1,5 +1,5 @@
 import { messageOf } from '@lictor/base';
-import type { OpaqueConfig, Warn } from '@lictor/mesh';
+import type { OpaqueConfig, Warn } from '@lictor/mesh/internal';
 import { type MessageName, normalizeMessage, type ProtoMessage, schemaOf } from '../proto/index.ts';
 import { wrapUnknownTypes } from '../proto/unknown-types.ts';
 

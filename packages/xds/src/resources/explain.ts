@@ -1,4 +1,4 @@
-import type { ProxySnapshot } from '@lictor/protocol';
+import type { ProxySnapshot } from '@lictor/protocol/internal';
 
 /** One value that a user has written. */
 interface Setting {

@@ -1,6 +1,5 @@
 import { isIPv6 } from 'node:net';
-import { DEFAULT_CONNECT_TIMEOUT_MS, usesHttp2 } from '@lictor/mesh';
-import { type ExposedPath, exposedPathsOf } from '@lictor/mesh/internal';
+import { DEFAULT_CONNECT_TIMEOUT_MS, type ExposedPath, exposedPathsOf, usesHttp2 } from '@lictor/mesh/internal';
 import { type FilterChain, protoDuration, socketAddress } from '../proto/index.ts';
 import { addFixedCluster, protocolOptions } from './clusters.ts';
 import { addListener, forAllHosts, httpManager } from './listeners.ts';

@@ -1,5 +1,6 @@
-import { hasPathRule, isHttpLike, OpaqueConfig } from '@lictor/mesh';
-import type { InboundSnapshot, IssuedCert } from '@lictor/protocol';
+import { hasPathRule, isHttpLike, OpaqueConfig } from '@lictor/mesh/internal';
+import type { IssuedCert } from '@lictor/protocol';
+import type { InboundSnapshot } from '@lictor/protocol/internal';
 import { type FilterChain, type HttpFilter, type HttpManager, type NetworkFilter, namedConfig } from '../proto/index.ts';
 import { intentionFilters } from './intention-filters.ts';
 import { forAllHosts, httpManager, maxHeadersKb, tcpProxy } from './listeners.ts';

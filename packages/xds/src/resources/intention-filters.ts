@@ -1,4 +1,4 @@
-import type { InboundSnapshot } from '@lictor/protocol';
+import type { InboundSnapshot } from '@lictor/protocol/internal';
 import { type HttpFilter, namedConfig } from '../proto/index.ts';
 import { jwtFilters } from './jwt.ts';
 import { JWT_FILTER } from './rbac/claims.ts';

@@ -1,4 +1,4 @@
-import { DEFAULT_CONNECT_TIMEOUT_MS, type JwtProvider, jwtProviderSchema } from '@lictor/mesh';
+import { DEFAULT_CONNECT_TIMEOUT_MS, type JwtProvider, jwtProviderSchema } from '@lictor/mesh/internal';
 import { readKeySet } from '@lictor/pki/internal';
 import { type ConfigEntry, decode } from '@lictor/protocol';
 import { type HttpFilter, namedConfig, type ProtoMessage, protoDuration, socketAddress, type TransportSocket } from '../proto/index.ts';

@@ -1,5 +1,5 @@
-import type { OpaqueConfig } from '@lictor/mesh';
-import { joinHostPort } from '@lictor/protocol';
+import { joinHostPort } from '@lictor/base';
+import type { OpaqueConfig } from '@lictor/mesh/internal';
 import {
   type EnvoyAddress,
   HTTP_MANAGER,

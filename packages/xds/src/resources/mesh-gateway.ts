@@ -1,6 +1,6 @@
 import { mapInSteps, type Steps } from '@lictor/base';
-import { DEFAULT_UPSTREAM_LIMIT } from '@lictor/mesh';
-import type { GatewayTarget, ProxySnapshot } from '@lictor/protocol';
+import { DEFAULT_UPSTREAM_LIMIT } from '@lictor/mesh/internal';
+import type { GatewayTarget, ProxySnapshot } from '@lictor/protocol/internal';
 import type { Cluster, FilterChain } from '../proto/index.ts';
 import { tcpProxy } from './listeners.ts';
 import { exportChain } from './peering.ts';

@@ -1,6 +1,7 @@
 import type { Steps } from '@lictor/base';
-import { type Faults, isHttpLike } from '@lictor/mesh';
-import { type Upstream, upstreamId } from '@lictor/protocol';
+import { type Faults, isHttpLike } from '@lictor/mesh/internal';
+import type { Upstream } from '@lictor/protocol';
+import { upstreamId } from '@lictor/protocol/internal';
 import {
   type EnvoyAddress,
   type HttpFilter,

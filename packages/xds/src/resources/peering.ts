@@ -1,5 +1,5 @@
-import { CLIENT_CERT_HEADER, meshGatewayUri } from '@lictor/mesh';
-import type { GatewayExport, InboundSnapshot } from '@lictor/protocol';
+import { CLIENT_CERT_HEADER, meshGatewayUri } from '@lictor/mesh/internal';
+import type { GatewayExport, InboundSnapshot } from '@lictor/protocol/internal';
 import { type FilterChain, type HttpManager, namedConfig } from '../proto/index.ts';
 import { addRoutes, forAllHosts, httpManager } from './listeners.ts';
 import type { ResourceSet } from './resource-set.ts';

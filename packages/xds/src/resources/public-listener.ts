@@ -1,4 +1,4 @@
-import { DEFAULT_CONNECT_TIMEOUT_MS, isHttpLike } from '@lictor/mesh';
+import { DEFAULT_CONNECT_TIMEOUT_MS, isHttpLike } from '@lictor/mesh/internal';
 import {
   type FilterChain,
   HTTP_MANAGER,

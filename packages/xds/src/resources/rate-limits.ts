@@ -1,5 +1,6 @@
-import { type RateLimits, rateLimitsSchema } from '@lictor/mesh';
-import { decode, type InboundSnapshot } from '@lictor/protocol';
+import { type RateLimits, rateLimitsSchema } from '@lictor/mesh/internal';
+import { decode } from '@lictor/protocol';
+import type { InboundSnapshot } from '@lictor/protocol/internal';
 import { type HttpFilter, type Route, type TypedMessage, typed } from '../proto/index.ts';
 import { fractionOf, type RouteAction, routeMatch } from './routes.ts';
 

@@ -1,5 +1,6 @@
-import { type Mesh, meshSchema, OpaqueConfig, type Warn } from '@lictor/mesh';
-import { decode, type ProxySnapshot } from '@lictor/protocol';
+import { type Mesh, meshSchema, OpaqueConfig, type Warn } from '@lictor/mesh/internal';
+import { decode } from '@lictor/protocol';
+import type { ProxySnapshot } from '@lictor/protocol/internal';
 import { type ProtoMessage, protoDuration, type Resource, type ResourceKind, type Resources } from '../proto/index.ts';
 import { ClusterNames } from './cluster-names.ts';
 

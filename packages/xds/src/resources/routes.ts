@@ -1,5 +1,4 @@
-import { NS_PER_MS, type Warn } from '@lictor/mesh';
-import { escapeFormat } from '@lictor/mesh/internal';
+import { escapeFormat, NS_PER_MS, type Warn } from '@lictor/mesh/internal';
 import {
   type ChainDestination,
   type ChainLoadBalancer,

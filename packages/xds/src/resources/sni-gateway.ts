@@ -1,6 +1,6 @@
 import type { Steps } from '@lictor/base';
-import { DEFAULT_CONNECT_TIMEOUT_MS } from '@lictor/mesh';
-import type { GatewayTarget } from '@lictor/protocol';
+import { DEFAULT_CONNECT_TIMEOUT_MS } from '@lictor/mesh/internal';
+import type { GatewayTarget } from '@lictor/protocol/internal';
 import { type Cluster, type FilterChain, type Listener, protoDuration, socketAddress } from '../proto/index.ts';
 import { addCluster, balancerOptions, ejectionLimits, membersOf } from './clusters.ts';
 import { addListener, tcpProxy } from './listeners.ts';

@@ -1,6 +1,6 @@
 import { mapInSteps, type Steps } from '@lictor/base';
-import { usesHttp2 } from '@lictor/mesh';
-import type { TerminatedService } from '@lictor/protocol';
+import { usesHttp2 } from '@lictor/mesh/internal';
+import type { TerminatedService } from '@lictor/protocol/internal';
 import { type FilterChain, namedConfig, type TransportSocket } from '../proto/index.ts';
 import { protocolOptions } from './clusters.ts';
 import { inboundChain } from './inbound.ts';

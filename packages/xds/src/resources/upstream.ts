@@ -5,15 +5,9 @@ import {
   readUpstreamSettings,
   type UpstreamSettings,
   type Warn,
-} from '@lictor/mesh';
-import {
-  type ChainTarget,
-  type DiscoveryChain,
-  type MeshEndpoint,
-  parseDuration,
-  type ResolverNode,
-  type UpstreamSnapshot,
-} from '@lictor/protocol';
+} from '@lictor/mesh/internal';
+import { type ChainTarget, type DiscoveryChain, parseDuration, type ResolverNode } from '@lictor/protocol';
+import type { MeshEndpoint, UpstreamSnapshot } from '@lictor/protocol/internal';
 import {
   type Cluster,
   type MessageName,

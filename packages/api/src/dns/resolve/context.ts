@@ -4,12 +4,12 @@ import {
   type Clock,
   LictorError,
   type Random,
-  type ReadMethod,
   type RpcRequest,
   type RpcValue,
   type Secret,
   type ServerRpc,
 } from '@lictor/protocol';
+import type { ReadMethod } from '@lictor/protocol/internal';
 import type { AgentCache } from '../../contracts/index.ts';
 import type { Resolution } from '../record.ts';
 import { RCODE } from '../record.ts';

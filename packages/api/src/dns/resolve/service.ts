@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
+import { shuffled } from '@lictor/base';
 import { type Addresses, nodeAddresses, serviceAddresses, servicePort } from '@lictor/mesh/internal';
-import { type CheckServiceNode, LictorError, shuffled } from '@lictor/protocol';
+import { type CheckServiceNode, LictorError } from '@lictor/protocol';
 import { ipv6Groups } from '../encode.ts';
 import { type Lookup, trimDot } from '../lookup.ts';
 import { type Answer, type DnsRecord, isWritableName, RCODE, type Resolution, TYPE } from '../record.ts';

@@ -1,4 +1,5 @@
-import type { CallOptions, RpcRequest, RpcValue, WriteMethod } from '@lictor/protocol';
+import type { CallOptions, RpcRequest, RpcValue } from '@lictor/protocol';
+import type { WriteMethod } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import type { ApiRequest } from './api-request.ts';
 

@@ -1,4 +1,4 @@
-import type { AclAccess, AclResource } from '@lictor/mesh';
+import type { AclAccess, AclResource } from '@lictor/mesh/internal';
 import type { Reply } from '../reply/reply.ts';
 import type { ApiDeps } from '../deps.ts';
 import type { ApiRequest } from '../request/api-request.ts';

@@ -1,5 +1,5 @@
-import { assert } from '@lictor/protocol';
 import type { MetricLabels } from '@lictor/protocol';
+import { assert } from '@lictor/protocol/internal';
 import type { HttpMethod, Route } from './route.ts';
 
 /** The prefix of keys. Their names may contain anything, so some rules for paths do not apply. */

@@ -1,4 +1,5 @@
-import { type NodeService, nodeService } from '@lictor/protocol';
+import type { NodeService } from '@lictor/protocol';
+import { nodeService } from '@lictor/protocol/internal';
 import { always, encoder, object, string } from '@lictor/protocol/schema';
 
 /** The fields of an instance in agent endpoints, with those that only agents know. */

@@ -1,4 +1,5 @@
-import { autopilotConfiguration, type AutopilotServer, type AutopilotState, formatDuration, schema } from '@lictor/protocol';
+import { type AutopilotServer, type AutopilotState, formatDuration, schema } from '@lictor/protocol';
+import { autopilotConfiguration } from '@lictor/protocol/internal';
 
 export const autopilotConfigurationJson = schema.encoder(autopilotConfiguration);
 

@@ -1,4 +1,5 @@
-import { type CaRoots, caConfiguration, caRoots, type IssuedCert, issuedCert, schema } from '@lictor/protocol';
+import { type CaRoots, type IssuedCert, schema } from '@lictor/protocol';
+import { caConfiguration, caRoots, issuedCert } from '@lictor/protocol/internal';
 import { sharedSerializer, type Serializer } from '../reply/serializer.ts';
 
 export const serializeCaRoots: Serializer<CaRoots> = sharedSerializer(schema.encoder(caRoots));

@@ -1,5 +1,6 @@
+import { joinHostPort } from '@lictor/base';
 import type { ListenAddress, RuntimeConfig } from '@lictor/config';
-import { formatDuration, joinHostPort, Secret } from '@lictor/protocol';
+import { formatDuration, Secret } from '@lictor/protocol';
 import type { BuildInfo } from '../deps.ts';
 
 const HIDDEN = 'hidden';

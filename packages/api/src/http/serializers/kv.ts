@@ -1,4 +1,5 @@
-import { type KvEntry, kvEntry, schema } from '@lictor/protocol';
+import { type KvEntry, schema } from '@lictor/protocol';
+import { kvEntry } from '@lictor/protocol/internal';
 import { escapeHtml, toBody } from '../reply/encode-json.ts';
 import { type SlicedSerializer, sharedTextListSerializer, type Serializer } from '../reply/serializer.ts';
 

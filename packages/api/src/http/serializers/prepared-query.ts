@@ -1,11 +1,5 @@
-import {
-  type CheckServiceNode,
-  type PreparedQuery,
-  preparedQueryDefinition,
-  type PreparedQueryResult,
-  type QueryMeta,
-  schema,
-} from '@lictor/protocol';
+import { type CheckServiceNode, type PreparedQuery, type PreparedQueryResult, type QueryMeta, schema } from '@lictor/protocol';
+import { preparedQueryDefinition } from '@lictor/protocol/internal';
 import { encodeJson, toBody } from '../reply/encode-json.ts';
 import { type Body, encodeList } from '../reply/sliced-json.ts';
 import { type SlicedSerializer, sharedListSerializer } from '../reply/serializer.ts';

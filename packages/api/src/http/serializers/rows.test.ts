@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { flatInstance, healthCheck, node, nodeService } from '@lictor/protocol';
+import { flatInstance, healthCheck, node, nodeService } from '@lictor/protocol/internal';
 import { typeOf } from '@lictor/protocol/schema';
 import { expect, it } from 'vitest';
 import { EncoderSource } from '../../testing/encoder-source.ts';

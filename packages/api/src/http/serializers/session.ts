@@ -1,4 +1,5 @@
-import { schema, type Session, session } from '@lictor/protocol';
+import { schema, type Session } from '@lictor/protocol';
+import { session } from '@lictor/protocol/internal';
 import { type SlicedSerializer, sharedListSerializer } from '../reply/serializer.ts';
 
 export const sessionJson = schema.encoder(session);

@@ -1,6 +1,7 @@
 import { type RequestListener, STATUS_CODES } from 'node:http';
 import helmet from '@fastify/helmet';
-import { LictorError, type UiSettings } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol';
+import type { UiSettings } from '@lictor/protocol/internal';
 import Fastify, { type FastifyError, type FastifyInstance } from 'fastify';
 import type { UiDeps } from './deps.ts';
 import { serveEvents } from './events.ts';

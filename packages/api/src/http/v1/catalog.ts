@@ -1,5 +1,5 @@
 import { translateInstances, translateNodes, translateNodeServices } from '@lictor/mesh/internal';
-import { deregisterRequest, registerRequest } from '@lictor/protocol';
+import { deregisterRequest, registerRequest } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { badRequest } from '../errors.ts';
 import { encodeJson } from '../reply/encode-json.ts';

@@ -1,4 +1,5 @@
-import { parseConfigEntry, validateExtensions } from '@lictor/mesh';
+import { parseConfigEntry } from '@lictor/mesh';
+import { validateExtensions } from '@lictor/mesh/internal';
 import type { ConfigEntry } from '@lictor/protocol';
 
 /**
@@ -14,6 +15,6 @@ export async function refuseUnknownEnvoyFields(input: Readonly<Record<string, un
     // The server reports an entry that is malformed.
     return;
   }
-  const { checkExtensionFields } = await import('@lictor/xds');
+  const { checkExtensionFields } = await import('@lictor/xds/internal');
   validateExtensions(entry, checkExtensionFields);
 }

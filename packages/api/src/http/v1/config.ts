@@ -1,4 +1,5 @@
-import { type ConfigEntry, jsonInteger, LictorError, schema } from '@lictor/protocol';
+import { type ConfigEntry, LictorError, schema } from '@lictor/protocol';
+import { jsonInteger } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { encodeJson } from '../reply/encode-json.ts';
 import { booleanReply, jsonReply, metaHeaders, type Reply } from '../reply/reply.ts';

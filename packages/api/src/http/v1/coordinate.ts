@@ -1,4 +1,5 @@
-import { coordinateUpdateRequest, type NodeCoordinate, nodeCoordinate, schema } from '@lictor/protocol';
+import { type NodeCoordinate, schema } from '@lictor/protocol';
+import { coordinateUpdateRequest, nodeCoordinate } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { encodeJson } from '../reply/encode-json.ts';
 import { absentReply, EMPTY_REPLY, jsonReply, metaHeaders, type Reply } from '../reply/reply.ts';

@@ -1,4 +1,5 @@
-import { type ChainOverrides, chainOverrides, type DiscoveryChain, type LictorError } from '@lictor/protocol';
+import type { ChainOverrides, DiscoveryChain, LictorError } from '@lictor/protocol';
+import { chainOverrides } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { badRequest } from '../errors.ts';
 import type { Reply } from '../reply/reply.ts';

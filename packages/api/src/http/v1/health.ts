@@ -1,5 +1,6 @@
 import { translateCheckedInstances } from '@lictor/mesh/internal';
-import type { CheckStatus, ServiceQuery } from '@lictor/protocol';
+import type { CheckStatus } from '@lictor/protocol';
+import type { ServiceQuery } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { badRequest } from '../errors.ts';
 import { catalogMetaHeaders, jsonReply, type Reply } from '../reply/reply.ts';

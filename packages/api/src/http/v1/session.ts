@@ -1,5 +1,6 @@
 import { isObject } from '@lictor/base';
-import { LictorError, type Session, sessionCreateRequest } from '@lictor/protocol';
+import { LictorError, type Session } from '@lictor/protocol';
+import { sessionCreateRequest } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { encodeJson } from '../reply/encode-json.ts';
 import { jsonReply, metaHeaders, type Reply, TRUE_REPLY } from '../reply/reply.ts';

@@ -1,17 +1,16 @@
 import {
   type CheckDefinition,
-  connectProxyConfig,
   type HealthCheck,
   type HealthCheckDefinition,
   type KvEntry,
   LictorError,
   type NodeService,
-  nodeService,
   type QueryMeta,
   type TxnOperation,
   type TxnReply,
   type TxnResult,
 } from '@lictor/protocol';
+import { connectProxyConfig, nodeService } from '@lictor/protocol/internal';
 import { optionalFields } from '@lictor/protocol/schema';
 import type { ApiDeps } from '../deps.ts';
 import { encodeJson } from '../reply/encode-json.ts';

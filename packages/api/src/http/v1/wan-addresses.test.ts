@@ -1,4 +1,5 @@
-import { connectProxyConfig, decode } from '@lictor/protocol';
+import { decode } from '@lictor/protocol';
+import { connectProxyConfig } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { dnsInstance, dnsNode } from '../../testing/dns.ts';
 import { startTestApi, type TestApi } from '../../testing/http.ts';

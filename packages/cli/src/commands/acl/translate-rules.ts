@@ -1,4 +1,4 @@
-import { translateLegacyRules } from '@lictor/mesh';
+import { translateLegacyRules } from '@lictor/mesh/internal';
 import { Secret } from '@lictor/protocol';
 import { CommandFailure, withErrorPrefix } from '../../framework/command.ts';
 import { loadTextArgument } from '../../framework/data-source.ts';

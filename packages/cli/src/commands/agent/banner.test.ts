@@ -1,11 +1,11 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isGossipEncrypted } from '@lictor/agent/internal';
 import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config';
 import { API_VERSION, LICTOR_VERSION } from '@lictor/protocol';
 import { afterEach, describe, expect, it } from 'vitest';
 import { formatBanner } from './banner.ts';
-import { isGossipEncrypted } from '@lictor/agent';
 
 const folders: string[] = [];
 afterEach(() => {

@@ -1,9 +1,10 @@
 import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { messageOf } from '@lictor/base';
-import { createLogHub, LogHub } from '@lictor/client-agent';
-import { agentEnvironment, createServiceNotifier, isGossipEncrypted, loadAgentConfig, startProcessAgent } from '@lictor/agent';
+import { agentEnvironment, createServiceNotifier, isGossipEncrypted } from '@lictor/agent/internal';
+import { doneWithin, messageOf } from '@lictor/base';
+import { loadAgentConfig, startProcessAgent } from '@lictor/agent';
+import { createLogHub, LogHub } from '@lictor/client-agent/internal';
 import { ConfigError, type LoadRequest, type RuntimeConfig } from '@lictor/config';
-import { doneWithin, LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
 import { type Command, printUsageError } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';

@@ -1,5 +1,6 @@
 import { isObject } from '@lictor/base';
-import { type Consistency, HTTP_TOKEN, parseDuration } from '@lictor/protocol';
+import { type Consistency, parseDuration } from '@lictor/protocol';
+import { HTTP_TOKEN } from '@lictor/protocol/internal';
 import type { WatchParameters } from '../watch-plan.ts';
 
 export interface HttpHandler {

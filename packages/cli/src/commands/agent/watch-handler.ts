@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { requestOutside } from '@lictor/base/system';
-import { CheckTls } from '@lictor/client-agent';
+import { CheckTls } from '@lictor/client-agent/internal';
 import type { Logger } from '@lictor/protocol';
 import { type ChildIo, startChild } from '../../framework/child-process.ts';
 import type { Io } from '../../framework/io.ts';

@@ -1,8 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
+import { joinHostPort } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
-import { joinHostPort, type Logger } from '@lictor/protocol';
+import type { Logger } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
-import { type ClientConfig, createClient, type LictorClient, stringifyJson } from '@lictor/sdk';
+import { type ClientConfig, createClient, type LictorClient } from '@lictor/sdk';
+import { stringifyJson } from '@lictor/sdk/internal';
 import { describeError } from '../../framework/command.ts';
 import type { Io } from '../../framework/io.ts';
 import { watchChanges } from '../watch-loop.ts';

@@ -1,5 +1,6 @@
-import { encodeConfigEntry, parseWrittenConfigEntry } from '@lictor/mesh';
-import { foldKey, parseInput } from '@lictor/protocol';
+import { encodeConfigEntry } from '@lictor/mesh';
+import { parseWrittenConfigEntry } from '@lictor/mesh/internal';
+import { foldKey, parseInput } from '@lictor/protocol/internal';
 import type { ConfigEntryInput } from '@lictor/sdk';
 import type { TextInput } from '../../framework/data-source.ts';
 

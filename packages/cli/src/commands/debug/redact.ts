@@ -1,4 +1,4 @@
-import { jsonInteger } from '@lictor/protocol';
+import { jsonInteger } from '@lictor/protocol/internal';
 
 const HIDDEN = '<hidden>';
 const SECRET_NAME = /(?:token|secret(?:id)?|password|(?:private|api)[_-]?key)$/i;

@@ -1,4 +1,5 @@
-import { isSameName, WILDCARD } from '@lictor/protocol';
+import { WILDCARD } from '@lictor/protocol';
+import { isSameName } from '@lictor/protocol/internal';
 import type { LictorClient, QueryOptions } from '@lictor/sdk';
 import { type Io, printError } from '../../framework/io.ts';
 

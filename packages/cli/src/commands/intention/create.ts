@@ -1,4 +1,5 @@
-import { type InputDocument, InputError, intentionRequest, parseInput, schema } from '@lictor/protocol';
+import { InputError, schema } from '@lictor/protocol';
+import { type InputDocument, intentionRequest, parseInput } from '@lictor/protocol/internal';
 import type { IntentionInput, LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { loadTextFile } from '../../framework/data-source.ts';

@@ -1,13 +1,7 @@
-import {
-  type CanonicalRequest,
-  compareIntentions,
-  type Decision,
-  evaluateIntention,
-  parseRequestSketch,
-  type RequestSketch,
-  ruleIdOf,
-} from '@lictor/mesh';
-import { type Intention, isSameName, WILDCARD } from '@lictor/protocol';
+import { type CanonicalRequest, type Decision, evaluateIntention } from '@lictor/mesh';
+import { compareIntentions, parseRequestSketch, type RequestSketch, ruleIdOf } from '@lictor/mesh/internal';
+import { type Intention, WILDCARD } from '@lictor/protocol';
+import { isSameName } from '@lictor/protocol/internal';
 import { ApiError, type LictorClient, type QueryOptions } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';

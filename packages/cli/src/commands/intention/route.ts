@@ -1,5 +1,7 @@
-import { type CanonicalRequest, compileRouteMatch } from '@lictor/mesh';
-import { type DiscoveryChain, isSameName } from '@lictor/protocol';
+import type { CanonicalRequest } from '@lictor/mesh';
+import { compileRouteMatch } from '@lictor/mesh/internal';
+import type { DiscoveryChain } from '@lictor/protocol';
+import { isSameName } from '@lictor/protocol/internal';
 import { columnize } from '../../text/columns.ts';
 
 /** One way through a discovery chain. */

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { decodeText } from '@lictor/protocol';
+import { decodeText } from '@lictor/protocol/internal';
 import type { LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineCommand, withErrorPrefix } from '../../framework/command.ts';
 import { goFileError } from '../../framework/data-source.ts';

@@ -1,4 +1,4 @@
-import type { RecoveryPlan, Survivor } from '@lictor/server';
+import type { RecoveryPlan, Survivor } from '@lictor/server/internal';
 import { columnize } from '../../text/columns.ts';
 
 const HEADER = ['Data Dir', 'Node ID', 'Term', 'Last Index', 'Last Term', 'Committed', 'Snapshot', 'Voters', 'Use'];

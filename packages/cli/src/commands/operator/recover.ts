@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { silentLogger } from '@lictor/protocol';
-import { inspectDataDir, planRecovery, type RecoveryPlan, type Survivor, writePeers } from '@lictor/server';
+import { inspectDataDir, planRecovery, type RecoveryPlan, type Survivor, writePeers } from '@lictor/server/internal';
 import { CommandFailure, defineCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { booleanFlag, mapFlag } from '../../framework/flag-types.ts';

@@ -1,4 +1,5 @@
-import { type LictorClient, type Peering, stringifyJson } from '@lictor/sdk';
+import type { LictorClient, Peering } from '@lictor/sdk';
+import { stringifyJson } from '@lictor/sdk/internal';
 import { CommandFailure, withErrorPrefix } from '../../framework/command.ts';
 import { mapFlag, stringFlag } from '../../framework/flag-types.ts';
 import { type Io, print } from '../../framework/io.ts';

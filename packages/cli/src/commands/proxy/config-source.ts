@@ -1,6 +1,9 @@
-import { type HostPort, isSameName, joinHostPort, sleep, splitHostPort } from '@lictor/protocol';
+import { type HostPort, joinHostPort, splitHostPort } from '@lictor/base';
+import { sleep } from '@lictor/protocol';
+import { isSameName } from '@lictor/protocol/internal';
 import { systemClock } from '@lictor/protocol/system';
-import { type ConfigSource, DEFAULTS, parsePort, type PublicListenerConfig } from '@lictor/proxy';
+import type { ConfigSource, PublicListenerConfig } from '@lictor/proxy';
+import { DEFAULTS, parsePort } from '@lictor/proxy/internal';
 import { type AgentService, type LictorClient, TransportError } from '@lictor/sdk';
 import { CommandFailure, describeError } from '../../framework/command.ts';
 import { type Io, print } from '../../framework/io.ts';

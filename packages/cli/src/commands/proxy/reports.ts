@@ -1,4 +1,5 @@
-import { formatDuration, type ProxyReport } from '@lictor/protocol';
+import { formatDuration } from '@lictor/protocol';
+import type { ProxyReport } from '@lictor/protocol/internal';
 import { columnize } from '../../text/columns.ts';
 import { printable } from '../../text/printable.ts';
 

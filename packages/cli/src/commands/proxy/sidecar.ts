@@ -1,7 +1,8 @@
-import { createStreamWriter } from '@lictor/client-agent';
+import { createStreamWriter } from '@lictor/client-agent/internal';
 import { LOG_LEVELS, type LogLevel, silentMetrics, sleep } from '@lictor/protocol';
 import { systemClock, systemRandom } from '@lictor/protocol/system';
-import { createAgentControlPlane, createProxy, createTextLogger, jsonAccessLog, LogFile, type Proxy } from '@lictor/proxy';
+import { createAgentControlPlane, createProxy, createTextLogger, jsonAccessLog, type Proxy } from '@lictor/proxy';
+import { LogFile } from '@lictor/proxy/internal';
 import type { LictorClient } from '@lictor/sdk';
 import { CommandFailure, describeError } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';

@@ -1,6 +1,6 @@
 import { get, type IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
-import type { ProxyReport } from '@lictor/protocol';
+import type { ProxyReport } from '@lictor/protocol/internal';
 import { systemClock } from '@lictor/protocol/system';
 import type { ProxyStatus } from '@lictor/proxy';
 import { CommandFailure, defineApiCommand, describeError, withErrorPrefix } from '../../framework/command.ts';

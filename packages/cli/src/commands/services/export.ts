@@ -1,4 +1,4 @@
-import { isSameName } from '@lictor/protocol';
+import { isSameName } from '@lictor/protocol/internal';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { stringFlag } from '../../framework/flag-types.ts';

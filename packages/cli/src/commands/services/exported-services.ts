@@ -27,6 +27,6 @@ Usage: {program} services exported-services [options]
 });
 
 async function filtered(services: readonly ExportedService[], expression: string): Promise<readonly ExportedService[]> {
-  const { compileFilter, exportedServiceFilterType } = await import('@lictor/mesh');
+  const { compileFilter, exportedServiceFilterType } = await import('@lictor/mesh/internal');
   return services.filter(compileFilter(expression, exportedServiceFilterType));
 }

@@ -1,4 +1,5 @@
-import { parseHostPort, type ServiceAddress, type ServiceKind, splitHostPort } from '@lictor/protocol';
+import { parseHostPort, splitHostPort } from '@lictor/base';
+import type { ServiceAddress, ServiceKind } from '@lictor/protocol';
 import type { ServiceRegistration } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';

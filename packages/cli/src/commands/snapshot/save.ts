@@ -4,7 +4,7 @@ import { parse, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { systemClock } from '@lictor/protocol/system';
 import type { LictorClient } from '@lictor/sdk';
-import { checkSnapshot } from '@lictor/server';
+import { checkSnapshot } from '@lictor/server/internal';
 import { defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { stringFlag } from '../../framework/flag-types.ts';

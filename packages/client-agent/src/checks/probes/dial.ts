@@ -1,6 +1,6 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { parseHostPort } from '@lictor/protocol';
+import { parseHostPort } from '@lictor/base';
 import type { ProbeContext } from './context.ts';
 import { probeTlsOptions } from './context.ts';
 import { dialErrorText, timeoutText } from './go-errors.ts';

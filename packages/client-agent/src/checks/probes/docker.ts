@@ -1,7 +1,7 @@
 import { type ClientRequest, type IncomingMessage, type OutgoingHttpHeaders, request as requestHttp } from 'node:http';
-import { messageOf } from '@lictor/base';
+import { joinHostPort, messageOf } from '@lictor/base';
 import { requestOutside } from '@lictor/base/system';
-import { type Clock, formatDuration, joinHostPort, sleep } from '@lictor/protocol';
+import { type Clock, formatDuration, sleep } from '@lictor/protocol';
 import { OutputBuffer } from '../output-buffer.ts';
 import type { Probe } from '../runner.ts';
 import { AttachedOutput } from './attached-output.ts';

@@ -1,6 +1,5 @@
-import { messageOf } from '@lictor/base';
+import { joinHostPort, messageOf, parseHostPort } from '@lictor/base';
 import { describeHandshakeError } from '@lictor/pki/tls';
-import { joinHostPort, parseHostPort } from '@lictor/protocol';
 
 /** Go's texts for connection errors, which operators and scripts know from Consul's check output. */
 const SYSCALL_TEXT: Readonly<Record<string, string>> = {

@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 import { CallCredentials, ChannelCredentials, type ChannelOptions, Client } from '@grpc/grpc-js';
+import { joinHostPort, parseHostPortOr } from '@lictor/base';
 import { proxyAuthorization, webProxyFor } from '@lictor/base/system';
-import { joinHostPort, parseHostPortOr } from '@lictor/protocol';
 import type { ProbeContext } from './context.ts';
 import { probeTlsOptions } from './context.ts';
 

@@ -1,5 +1,5 @@
 import type { Client } from '@grpc/grpc-js';
-import { joinHostPort, parseHostPort } from '@lictor/protocol';
+import { joinHostPort, parseHostPort } from '@lictor/base';
 import type { Probe, ProbeResult } from '../runner.ts';
 import type { ProbeContext } from './context.ts';
 import { timeoutMs } from './context.ts';

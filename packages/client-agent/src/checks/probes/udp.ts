@@ -1,6 +1,6 @@
 import { createSocket } from 'node:dgram';
 import { isIPv6 } from 'node:net';
-import { parseHostPort } from '@lictor/protocol';
+import { parseHostPort } from '@lictor/base';
 import type { Probe } from '../runner.ts';
 import type { ProbeContext } from './context.ts';
 import { timeoutMs } from './context.ts';

@@ -1,5 +1,6 @@
+import { type HostPort, parseHostPort } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
-import { type Clock, type HostPort, type Logger, parseHostPort } from '@lictor/protocol';
+import type { Clock, Logger } from '@lictor/protocol';
 import { Link, openTcp, openUdp } from './links.ts';
 import { OtlpSink } from './otlp.ts';
 import { combineSinks, type MetricsSink } from './sink.ts';

@@ -1,4 +1,4 @@
-import { foldName } from '@lictor/protocol';
+import { foldName } from '@lictor/protocol/internal';
 import { type ServiceIntentions, serviceIntentionsSchema } from '../../intention/entry-schema.ts';
 import { normaliseSources, validateIntentionsEntry } from '../../intention/validate-entry.ts';
 import { defineKind } from '../kind.ts';

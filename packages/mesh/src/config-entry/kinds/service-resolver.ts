@@ -1,4 +1,5 @@
-import { formatDuration, isSameName, type schema } from '@lictor/protocol';
+import { formatDuration, type schema } from '@lictor/protocol';
+import { isSameName } from '@lictor/protocol/internal';
 import { FilterError, parseExpression } from '../../filter/index.ts';
 import { quote, rejected } from '../../problems.ts';
 import { boolean, commonFields, duration, list, object, pointer, record, string, toggle } from '../../fields.ts';

@@ -1,4 +1,5 @@
-import { foldName, type schema } from '@lictor/protocol';
+import type { schema } from '@lictor/protocol';
+import { foldName } from '@lictor/protocol/internal';
 import { quote, rejected } from '../../problems.ts';
 import { commonFields, float, kept, list, object, pointer, string } from '../../fields.ts';
 import { defineKind } from '../kind.ts';

@@ -1,5 +1,5 @@
 import { messageOf } from '@lictor/base';
-import type { EdgeListener, GatewaySnapshot, ProxySnapshot } from '@lictor/protocol';
+import type { EdgeListener, GatewaySnapshot, ProxySnapshot } from '@lictor/protocol/internal';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 import type { Gateway, GatewayPlan, ListenerPlan } from '../gateway.ts';
 import { EdgePort } from './edge-port.ts';

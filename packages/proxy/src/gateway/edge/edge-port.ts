@@ -1,8 +1,9 @@
 import type { Socket } from 'node:net';
-import { EDGE_LIMITS, edgeUpstreamId, OpaqueConfig, type Warn, withoutPort } from '@lictor/mesh';
-import type { EdgeListener, IssuedCert, ProxySnapshot } from '@lictor/protocol';
-import { createEdgeHandler, type HttpHandler, replyLocally, serveHttp } from '@lictor/traffic';
-import { MAX_HEADER_BYTES, TlsAcceptor } from '@lictor/traffic/internal';
+import { EDGE_LIMITS, edgeUpstreamId, OpaqueConfig, type Warn, withoutPort } from '@lictor/mesh/internal';
+import type { IssuedCert } from '@lictor/protocol';
+import type { EdgeListener, ProxySnapshot } from '@lictor/protocol/internal';
+import { type HttpHandler, replyLocally, serveHttp } from '@lictor/traffic';
+import { createEdgeHandler, MAX_HEADER_BYTES, TlsAcceptor } from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../../config/header-limit.ts';
 import type { CancelDial, DialDone } from '../../inbound/dial-application.ts';
 import { RateLimitedLog } from '../../observe/rate-limited-log.ts';

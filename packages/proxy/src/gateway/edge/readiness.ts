@@ -1,4 +1,4 @@
-import type { GatewayAddress } from '@lictor/protocol';
+import type { GatewayAddress } from '@lictor/protocol/internal';
 import { type HttpHandler, replyLocally, serveHttp } from '@lictor/traffic';
 import { proxyState } from '../../observe/status.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';

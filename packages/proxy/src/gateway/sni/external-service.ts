@@ -1,10 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
-import { messageOf } from '@lictor/base';
-import { isHttpLike, usesHttp2 } from '@lictor/mesh';
+import { joinHostPort, messageOf } from '@lictor/base';
+import { isHttpLike, usesHttp2 } from '@lictor/mesh/internal';
 import { Trust } from '@lictor/pki/internal';
-import { joinHostPort, Secret, type TerminatedService } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol';
+import type { TerminatedService } from '@lictor/protocol/internal';
 import type { HttpHandler } from '@lictor/traffic';
 import type { ApplicationTarget } from '../../inbound/context.ts';
 import type { CancelDial, DialDone } from '../../inbound/dial-application.ts';

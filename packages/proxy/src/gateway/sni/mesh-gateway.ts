@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { GatewaySnapshot, ProxySnapshot } from '@lictor/protocol';
+import type { GatewaySnapshot, ProxySnapshot } from '@lictor/protocol/internal';
 import { clusterOfServerName } from '../../observe/envoy-labels.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 import type { Gateway, GatewayPlan } from '../gateway.ts';

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { GatewayAddress } from '@lictor/protocol';
+import type { GatewayAddress } from '@lictor/protocol/internal';
 import { peekClientHello } from '@lictor/traffic/internal';
 import { DEFAULTS } from '../../config/types.ts';
 import { RateLimitedLog } from '../../observe/rate-limited-log.ts';

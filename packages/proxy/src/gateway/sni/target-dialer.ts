@@ -1,9 +1,17 @@
 import type { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
-import { DEFAULT_CONNECT_TIMEOUT_MS, OpaqueConfig, usesHttp2 } from '@lictor/mesh';
-import type { GatewayTarget } from '@lictor/protocol';
-import { createHttp1Pool, createHttp2Pool, type Dial, type HttpHandler, type HttpPool } from '@lictor/traffic';
-import { type Destination, DirectTarget, unavailable } from '@lictor/traffic/internal';
+import { DEFAULT_CONNECT_TIMEOUT_MS, OpaqueConfig, usesHttp2 } from '@lictor/mesh/internal';
+import type { GatewayTarget } from '@lictor/protocol/internal';
+import type { HttpHandler } from '@lictor/traffic';
+import {
+  createHttp1Pool,
+  createHttp2Pool,
+  type Destination,
+  type Dial,
+  DirectTarget,
+  type HttpPool,
+  unavailable,
+} from '@lictor/traffic/internal';
 import { type CancelDial, type DialDone, dialApplication } from '../../inbound/dial-application.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 

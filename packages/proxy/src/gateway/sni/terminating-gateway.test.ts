@@ -1,5 +1,6 @@
 import { createServer } from 'node:http';
-import { connectProxyConfig, decode, type GatewayService, type ProxySnapshot } from '@lictor/protocol';
+import { decode, type GatewayService } from '@lictor/protocol';
+import { connectProxyConfig, type ProxySnapshot } from '@lictor/protocol/internal';
 import { freePort } from '@lictor/protocol/testing';
 import { closed } from '@lictor/test-kit';
 import { describe, expect, it } from 'vitest';

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
-import type { GatewaySnapshot, ProxySnapshot, TerminatedService } from '@lictor/protocol';
+import type { GatewaySnapshot, ProxySnapshot, TerminatedService } from '@lictor/protocol/internal';
 import { MeshRuntime } from '@lictor/traffic/internal';
 import type { ProxyOptions } from '../../options.ts';
 import { PublicSide } from '../../runtime/public-side.ts';

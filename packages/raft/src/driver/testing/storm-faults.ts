@@ -1,4 +1,4 @@
-import { randomInteger } from '@lictor/protocol';
+import { randomInteger } from '@lictor/base';
 import { RaftError } from '../../core/errors.ts';
 import type { Storm, StormMember } from './storm.ts';
 

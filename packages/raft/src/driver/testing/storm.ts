@@ -1,5 +1,5 @@
-import { toError } from '@lictor/base';
-import { type Random, randomInteger, silentMetrics } from '@lictor/protocol';
+import { randomInteger, toError } from '@lictor/base';
+import { type Random, silentMetrics } from '@lictor/protocol';
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import type { NodeId } from '../../core/entry.ts';
 import { RaftError } from '../../core/errors.ts';

@@ -1,6 +1,7 @@
 import type { TLSSocket } from 'node:tls';
 import { toError } from '@lictor/base';
-import { LictorError, type UpstreamName } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol';
+import type { UpstreamName } from '@lictor/protocol/internal';
 import type { Membership } from '../membership.ts';
 import { MeshError } from '../mesh-error.ts';
 

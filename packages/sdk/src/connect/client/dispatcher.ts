@@ -1,5 +1,5 @@
 import { toError } from '@lictor/base';
-import { upstreamId } from '@lictor/protocol';
+import { upstreamId } from '@lictor/protocol/internal';
 import type { Membership } from '../membership.ts';
 import { parseMeshHost } from '../upstream-name.ts';
 import { Call } from './call.ts';

@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
 import { toError } from '@lictor/base';
-import type { UpstreamName } from '@lictor/protocol';
-import { type HttpFailure, type HttpHandler, serveHttp2, type Upstream } from '@lictor/traffic';
-import { HTTP2_ONLY_CALLER } from '@lictor/traffic/internal';
+import type { UpstreamName } from '@lictor/protocol/internal';
+import type { HttpFailure, HttpHandler } from '@lictor/traffic';
+import { HTTP2_ONLY_CALLER, serveHttp2, type Upstream } from '@lictor/traffic/internal';
 import type { Membership } from '../membership.ts';
 import { Mesh } from '../mesh.ts';
 import { MeshError } from '../mesh-error.ts';

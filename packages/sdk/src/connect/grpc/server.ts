@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
-import { isFailedResponse } from '@lictor/mesh';
+import { isFailedResponse } from '@lictor/mesh/internal';
 import { getHeader, type HeaderList } from '@lictor/traffic';
 import { groupHeaders } from '../header-list.ts';
 import { Mesh } from '../mesh.ts';

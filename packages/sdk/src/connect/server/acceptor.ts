@@ -1,6 +1,14 @@
 import type { Server, Socket } from 'node:net';
-import { type AuthenticatedPeer, type OpenStream, REFUSAL, type Refusal } from '@lictor/traffic';
-import { type Admission, type IncomingConnection, MeshAcceptor, VERDICT_PROTOCOL } from '@lictor/traffic/internal';
+import {
+  type Admission,
+  type AuthenticatedPeer,
+  type IncomingConnection,
+  MeshAcceptor,
+  type OpenStream,
+  REFUSAL,
+  type Refusal,
+  VERDICT_PROTOCOL,
+} from '@lictor/traffic/internal';
 import type { Membership } from '../membership.ts';
 import { attachCaller } from './caller.ts';
 import { type Emit, intercept } from './intercept.ts';

@@ -1,12 +1,5 @@
-import {
-  type BodySink,
-  type HeaderList,
-  type HttpRequest,
-  type InboundRules,
-  replyLocally,
-  RequestNotes,
-  type ResponseSink,
-} from '@lictor/traffic';
+import { type BodySink, type HeaderList, type HttpRequest, replyLocally, type ResponseSink } from '@lictor/traffic';
+import { type InboundRules, RequestNotes } from '@lictor/traffic/internal';
 
 export interface Refusal {
   readonly status: number;

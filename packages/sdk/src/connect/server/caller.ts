@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { type AuthenticatedPeer, type Caller, qualifiedNameOf } from '@lictor/traffic';
+import { type AuthenticatedPeer, type Caller, qualifiedNameOf } from '@lictor/traffic/internal';
 import { MeshError } from '../mesh-error.ts';
 
 /** Who calls, as its verified certificate says. */

@@ -1,7 +1,7 @@
 import { type IncomingMessage, ServerResponse, STATUS_CODES } from 'node:http';
 import type { Server, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { isFailedResponse } from '@lictor/mesh';
+import { isFailedResponse } from '@lictor/mesh/internal';
 import type { HeaderList, HttpRequest } from '@lictor/traffic';
 import { applyHeaderChanges, groupHeaders, ruleHeaders } from '../header-list.ts';
 import type { Authorize, Refusal } from './authorize.ts';

@@ -1,6 +1,6 @@
 import type { Http2ServerRequest, IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import type { Server } from 'node:net';
-import { isFailedResponse } from '@lictor/mesh';
+import { isFailedResponse } from '@lictor/mesh/internal';
 import { applyHeaderChanges, headerRecord, ruleHeaders } from '../header-list.ts';
 import { MeshError } from '../mesh-error.ts';
 import type { Authorize, Refusal } from './authorize.ts';

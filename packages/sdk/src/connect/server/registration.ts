@@ -1,6 +1,6 @@
 import type { AddressInfo } from 'node:net';
-import { toError } from '@lictor/base';
-import { doneWithin, sleep } from '@lictor/protocol';
+import { doneWithin, toError } from '@lictor/base';
+import { sleep } from '@lictor/protocol';
 import type { ServiceRegistration } from '../../endpoints/agent-types.ts';
 import { ApiError } from '../../errors.ts';
 import type { Membership } from '../membership.ts';

@@ -1,5 +1,5 @@
 import type { Server } from 'node:net';
-import { doneWithin } from '@lictor/protocol';
+import { doneWithin } from '@lictor/base';
 import type { Membership } from '../membership.ts';
 import { MeshError } from '../mesh-error.ts';
 import { Acceptor, type ServerProtocol } from './acceptor.ts';

@@ -1,4 +1,5 @@
-import { type AclPolicy, aclPolicy, type AclReplicaHashes, type AclRole, aclRole, type AclToken, aclToken, decode } from '@lictor/protocol';
+import { type AclPolicy, type AclReplicaHashes, type AclRole, type AclToken, decode } from '@lictor/protocol';
+import { aclPolicy, aclRole, aclToken } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { changeBatches } from './changes.ts';
 

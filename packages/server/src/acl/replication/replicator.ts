@@ -1,4 +1,5 @@
-import { type AclReplicationStatus, doneWithin, LictorError, type Secret, type ServerRpc, sleep, type Timer } from '@lictor/protocol';
+import { doneWithin } from '@lictor/base';
+import { type AclReplicationStatus, LictorError, type Secret, type ServerRpc, sleep, type Timer } from '@lictor/protocol';
 import type { LeaderTask, LeaderTaskDeps } from '../../consensus/leader-task.ts';
 import { ACL_REPLICATE } from '../../fsm/commands/acl-replication.ts';
 import type { ServerAclConfig } from '../config.ts';

@@ -1,4 +1,4 @@
-import { fields } from '@lictor/mesh';
+import { fields } from '@lictor/mesh/internal';
 import { LictorError, schema, sleep } from '@lictor/protocol';
 import { decodeSettings, parseEndpoint } from '../settings.ts';
 import { type MethodConfig, type OutboundRequest, refuse, type VerifiedIdentity, type Verifier, type VerifierDeps } from '../verifier.ts';

@@ -1,4 +1,4 @@
-import { fields } from '@lictor/mesh';
+import { fields } from '@lictor/mesh/internal';
 import { refuse, type VerifiedIdentity, type Verifier } from '../verifier.ts';
 import type { Claims } from './signature.ts';
 

@@ -1,4 +1,5 @@
-import { DEFAULT_AUTOPILOT, type RaftConfiguration, type RaftStats } from '@lictor/protocol';
+import type { RaftStats } from '@lictor/protocol';
+import { DEFAULT_AUTOPILOT, type RaftConfiguration } from '@lictor/protocol/internal';
 import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
 import type { ServerDirectory, ServerMember } from '../../cluster/directory.ts';
 import type { Consensus } from '../../consensus/types.ts';

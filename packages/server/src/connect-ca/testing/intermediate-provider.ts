@@ -1,14 +1,14 @@
 import {
-  BuiltinCaProvider,
   buildLeaf,
+  BuiltinCaProvider,
   createCsr,
   generatePrivateKey,
-  keyIdOfSpki,
   type LeafSigningRequest,
   parseCertificate,
   parseCsr,
   type PrivateKey,
 } from '@lictor/pki';
+import { keyIdOfSpki } from '@lictor/pki/internal';
 
 const HOUR_MS = 3600_000;
 

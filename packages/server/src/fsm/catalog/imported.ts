@@ -1,4 +1,5 @@
-import { decode, healthCheck, node, type RaftIndex, schema, serviceAddress, weights } from '@lictor/protocol';
+import { decode, type RaftIndex, schema } from '@lictor/protocol';
+import { healthCheck, node, serviceAddress, weights } from '@lictor/protocol/internal';
 import { checkGroupKey, checkKey } from '../../state/tables/checks.ts';
 import {
   type Imported,

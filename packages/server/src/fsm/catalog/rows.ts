@@ -1,5 +1,6 @@
-import { validateWeights } from '@lictor/mesh';
-import { type HealthCheck, type Node, type NodeService, node as nodeSchema, nodeService, schema } from '@lictor/protocol';
+import { validateWeights } from '@lictor/mesh/internal';
+import { type HealthCheck, type Node, type NodeService, schema } from '@lictor/protocol';
+import { node as nodeSchema, nodeService } from '@lictor/protocol/internal';
 import type { CheckGroup } from '../../state/tables/checks.ts';
 import type { ServiceRow } from '../../state/tables/services.ts';
 import { sameValue } from './same-content.ts';

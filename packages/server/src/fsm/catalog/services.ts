@@ -1,4 +1,4 @@
-import { validateServiceMeta } from '@lictor/mesh';
+import { validateServiceMeta } from '@lictor/mesh/internal';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import { meshServiceOf, type ServiceRow, serviceKey, servicesTable } from '../../state/tables/services.ts';
 import type { StateTxn } from '../../state/types.ts';

@@ -1,4 +1,4 @@
-import { aclToken } from '@lictor/protocol';
+import { aclToken } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { aclTokensTable } from '../../state/tables/acl.ts';
 import { createEndpointHarness } from '../../testing/endpoints.ts';

@@ -1,4 +1,5 @@
-import { aclAuthMethod, aclBindingRule, schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol';
+import { aclAuthMethod, aclBindingRule } from '@lictor/protocol/internal';
 import { aclAuthMethodsTable, aclBindingRulesTable, aclTokensTable } from '../../state/tables/acl.ts';
 import { rowKey } from '../../state/tables/keys.ts';
 import { CommandFailure, type CommandHandlers } from '../types.ts';

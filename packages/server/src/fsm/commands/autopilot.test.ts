@@ -1,4 +1,4 @@
-import { DEFAULT_AUTOPILOT } from '@lictor/protocol';
+import { DEFAULT_AUTOPILOT } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { AUTOPILOT_KEY, autopilotTable } from '../../state/tables/autopilot.ts';

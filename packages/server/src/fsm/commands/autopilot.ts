@@ -1,4 +1,5 @@
-import { type AutopilotFields, autopilotConfiguration, schema } from '@lictor/protocol';
+import { type AutopilotFields, schema } from '@lictor/protocol';
+import { autopilotConfiguration } from '@lictor/protocol/internal';
 import { AUTOPILOT_KEY, autopilotTable } from '../../state/tables/autopilot.ts';
 import type { StateTxn } from '../../state/types.ts';
 import { nonThrowingHandler } from './non-throwing-handler.ts';

@@ -1,5 +1,6 @@
 import { isObject } from '@lictor/base';
-import { type CaConfiguration, type CaRoot, caConfiguration, caRoot, schema } from '@lictor/protocol';
+import { type CaConfiguration, type CaRoot, schema } from '@lictor/protocol';
+import { caConfiguration, caRoot } from '@lictor/protocol/internal';
 import {
   CA_CONFIG_KEY,
   caConfigTable,

@@ -1,4 +1,5 @@
-import { type NodeCoordinate, nodeCoordinate, schema } from '@lictor/protocol';
+import { type NodeCoordinate, schema } from '@lictor/protocol';
+import { nodeCoordinate } from '@lictor/protocol/internal';
 import { coordinateKey, coordinatesTable } from '../../state/tables/coordinates.ts';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import type { StateTxn } from '../../state/types.ts';

@@ -1,5 +1,5 @@
 import { isObject } from '@lictor/base';
-import type { GatewayWrite } from '@lictor/mesh';
+import type { GatewayWrite } from '@lictor/mesh/internal';
 import { configEntriesTable, configEntryKey } from '../../state/tables/config-entries.ts';
 import type { StateTxn } from '../../state/types.ts';
 import type { CommandHandlers } from '../types.ts';

@@ -1,6 +1,7 @@
+import { aclPolicy, aclRole, aclToken, intentionRequest, preparedQueryDefinition } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { parseConfigEntry } from '@lictor/mesh';
-import { aclPolicy, aclRole, aclToken, decode, intentionRequest, LictorError, preparedQueryDefinition } from '@lictor/protocol';
+import { decode, LictorError } from '@lictor/protocol';
 import { describe, expect, it } from 'vitest';
 import { resolveQuery } from '../../queries/prepared-query.ts';
 import { catalogReads } from '../../rpc/endpoints/catalog.ts';

@@ -1,5 +1,6 @@
 import { isObject } from '@lictor/base';
-import { intentionRequest, schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol';
+import { intentionRequest } from '@lictor/protocol/internal';
 import type { StateTxn } from '../../state/types.ts';
 import { nonThrowingHandler } from './non-throwing-handler.ts';
 import { editIntentions, type IntentionEdit } from '../config-entries/intentions.ts';

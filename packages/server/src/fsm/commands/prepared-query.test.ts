@@ -1,4 +1,5 @@
-import { decode, preparedQueryDefinition } from '@lictor/protocol';
+import { decode } from '@lictor/protocol';
+import { preparedQueryDefinition } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { MAX_QUERIES } from '../prepared-query/guards.ts';
 import { ALL_TABLES } from '../../state/tables/index.ts';

@@ -1,4 +1,5 @@
-import { type Session, schema, session } from '@lictor/protocol';
+import { schema, type Session } from '@lictor/protocol';
+import { session } from '@lictor/protocol/internal';
 import { checkKey, checksTable } from '../../state/tables/checks.ts';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import { sessionCheckIds, sessionsTable } from '../../state/tables/sessions.ts';

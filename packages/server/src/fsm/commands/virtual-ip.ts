@@ -1,5 +1,5 @@
 import { isObject } from '@lictor/base';
-import type { ManualIpsReply } from '@lictor/protocol';
+import type { ManualIpsReply } from '@lictor/protocol/internal';
 import { virtualIpKey, virtualIpsTable } from '../../state/tables/virtual-ips.ts';
 import type { StateTxn } from '../../state/types.ts';
 import { sameValue } from '../catalog/same-content.ts';

@@ -1,4 +1,5 @@
-import { type ConfigEntry, foldName } from '@lictor/protocol';
+import type { ConfigEntry } from '@lictor/protocol';
+import { foldName } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { parseConfigEntry } from '@lictor/mesh';
 import { createTestStore, type TestStore } from '../../testing/store.ts';

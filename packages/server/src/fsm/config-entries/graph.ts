@@ -1,6 +1,6 @@
 import { isObject } from '@lictor/base';
+import { joinProblems } from '@lictor/mesh/internal';
 import { type ConfigEntry, WILDCARD } from '@lictor/protocol';
-import { joinProblems } from '@lictor/mesh';
 import { configEntriesTable, configEntryKey, configEntryKindPrefix } from '../../state/tables/config-entries.ts';
 import { foldName } from '../../state/tables/keys.ts';
 import type { StateReader } from '../../state/types.ts';

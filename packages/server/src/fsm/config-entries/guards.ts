@@ -1,5 +1,6 @@
-import { isReadableConfigEntry } from '@lictor/mesh';
-import { type ConfigEntry, configEntry, schema } from '@lictor/protocol';
+import { isReadableConfigEntry } from '@lictor/mesh/internal';
+import { type ConfigEntry, schema } from '@lictor/protocol';
+import { configEntry } from '@lictor/protocol/internal';
 
 const hasCommonFields = schema.guard(configEntry);
 

@@ -1,3 +1,4 @@
+import type { ServiceIntentions } from '@lictor/mesh';
 import {
   checkLegacyEditAllowed,
   createIntentionsEntry,
@@ -8,10 +9,9 @@ import {
   exactSource,
   type IntentionWriteMode,
   legacySource,
-  type ServiceIntentions,
   updateSourceById,
   upsertSource,
-} from '@lictor/mesh';
+} from '@lictor/mesh/internal';
 import { type ConfigEntry, type IntentionRequest, LictorError } from '@lictor/protocol';
 import { configEntriesTable } from '../../state/tables/config-entries.ts';
 import { foldName } from '../../state/tables/keys.ts';

@@ -1,4 +1,5 @@
-import { decode, intentionRequest } from '@lictor/protocol';
+import { decode } from '@lictor/protocol';
+import { intentionRequest } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { parseConfigEntry } from '@lictor/mesh';
 import { configEntryReads, configEntryWrites } from '../../rpc/endpoints/config-entry.ts';

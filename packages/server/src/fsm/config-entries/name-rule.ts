@@ -1,4 +1,4 @@
-import { foldName } from '@lictor/protocol';
+import { foldName } from '@lictor/protocol/internal';
 import type { StateReader } from '../../state/types.ts';
 import { hasFeature } from '../features.ts';
 

@@ -1,4 +1,5 @@
-import { type PreparedQueryDefinition, preparedQueryDefinition, schema } from '@lictor/protocol';
+import { type PreparedQueryDefinition, schema } from '@lictor/protocol';
+import { preparedQueryDefinition } from '@lictor/protocol/internal';
 import { withoutIndexes } from '../without-indexes.ts';
 
 /**

@@ -1,4 +1,5 @@
-import { decode, type PreparedQueryDefinition, preparedQueryDefinition } from '@lictor/protocol';
+import { decode, type PreparedQueryDefinition } from '@lictor/protocol';
+import { preparedQueryDefinition } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compileTemplate } from './template.ts';

@@ -1,5 +1,6 @@
 import { messageOf } from '@lictor/base';
-import { type Clock, LictorError, type RaftConfiguration } from '@lictor/protocol';
+import { type Clock, LictorError } from '@lictor/protocol';
+import type { RaftConfiguration } from '@lictor/protocol/internal';
 import { decodeSnapshot, inSlices } from './index.ts';
 import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream/promises';

@@ -1,3 +1,4 @@
+import { raftIndex } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { readdirSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
@@ -7,7 +8,7 @@ import { COMMAND_HANDLERS } from '../commands/index.ts';
 import { ALL_TABLES } from '../../state/tables/index.ts';
 import { kvTable } from '../../state/tables/kv.ts';
 import { createTestStore, type TestStore } from '../../testing/index.ts';
-import { type KvOperation, raftIndex } from '@lictor/protocol';
+import type { KvOperation } from '@lictor/protocol';
 import { encodeMsgpack } from '../../msgpack/codec.ts';
 import { endRecord, RECORD_TYPES, SNAPSHOT_FORMAT, SNAPSHOT_VERSION } from './format.ts';
 import { decodeSnapshotNow, encodeSnapshot, SnapshotDecoder } from './index.ts';

@@ -1,5 +1,6 @@
 import { PassThrough } from 'node:stream';
-import { type Peering, parseHostPort } from '@lictor/protocol';
+import { parseHostPort } from '@lictor/base';
+import type { Peering } from '@lictor/protocol';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import type { ServerConfig } from '../../config.ts';
 import { registration } from '../../testing/endpoints.ts';

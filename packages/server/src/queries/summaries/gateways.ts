@@ -1,6 +1,6 @@
 import type { Steps } from '@lictor/base';
-import { apiGatewayConfig, type IngressPlace } from '@lictor/mesh';
-import { foldName, type ServiceSummary } from '@lictor/protocol';
+import { apiGatewayConfig, type IngressPlace } from '@lictor/mesh/internal';
+import { foldName, type ServiceSummary } from '@lictor/protocol/internal';
 import { readConfigEntry } from '../../fsm/config-entries/write.ts';
 import { servicesTable } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';

@@ -1,5 +1,6 @@
 import type { Steps } from '@lictor/base';
-import { type CheckServiceNode, foldName, type JsonText, type ListedService } from '@lictor/protocol';
+import type { CheckServiceNode } from '@lictor/protocol';
+import { foldName, type JsonText, type ListedService } from '@lictor/protocol/internal';
 import { servicesTable } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';
 import { isHidden, type ReadContext } from '../acl.ts';

@@ -1,5 +1,6 @@
 import type { Steps } from '@lictor/base';
-import { type CheckServiceNode, foldName, type HealthCheck, type ServiceSummary } from '@lictor/protocol';
+import type { CheckServiceNode, HealthCheck } from '@lictor/protocol';
+import { foldName, type ServiceSummary } from '@lictor/protocol/internal';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import type { ServiceRow } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';

@@ -1,5 +1,5 @@
 import type { Steps } from '@lictor/base';
-import { EDGE_KINDS, foldName, type ServiceTopology, type TopologyKind, type TopologyNeighbour } from '@lictor/protocol';
+import { EDGE_KINDS, foldName, type ServiceTopology, type TopologyKind, type TopologyNeighbour } from '@lictor/protocol/internal';
 import { objectsOf, protocolOf } from '../../fsm/config-entries/chain.ts';
 import { readConfigEntry } from '../../fsm/config-entries/write.ts';
 import { configEntriesTable } from '../../state/tables/config-entries.ts';

@@ -1,4 +1,5 @@
-import { maybeParseSpiffeId, parseCsr } from '@lictor/pki';
+import { parseCsr } from '@lictor/pki';
+import { maybeParseSpiffeId } from '@lictor/pki/internal';
 import { LictorError } from '@lictor/protocol';
 import { fromPkiError } from '../../connect-ca/errors.ts';
 import type { WriteEndpoint, WriteEndpoints } from '../types.ts';

@@ -1,4 +1,5 @@
-import { allowAll, type Authorizer } from '@lictor/mesh';
+import type { Authorizer } from '@lictor/mesh';
+import { allowAll } from '@lictor/mesh/internal';
 import { type RegisterRequest } from '@lictor/protocol';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';

@@ -1,5 +1,5 @@
 import type { Authorizer } from '@lictor/mesh';
-import type { AddressOwner } from '@lictor/protocol';
+import type { AddressOwner } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
 import { catalogWrites } from './catalog.ts';

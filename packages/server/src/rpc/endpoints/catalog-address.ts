@@ -1,5 +1,6 @@
-import { LictorError, type ManualIpsReply } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol';
 import { isIPv4 } from 'node:net';
+import type { ManualIpsReply } from '@lictor/protocol/internal';
 import { virtualIpOf } from '../../fsm/catalog/virtual-ips.ts';
 import { type AssignManualIpsBody, VIRTUAL_IP_ASSIGN_MANUAL } from '../../fsm/commands/virtual-ip.ts';
 import { foldAddress } from '../../state/tables/keys.ts';

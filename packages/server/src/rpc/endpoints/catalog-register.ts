@@ -1,17 +1,17 @@
-import { type Authorizer, requireAccess } from '@lictor/mesh';
+import type { Authorizer } from '@lictor/mesh';
+import { requireAccess } from '@lictor/mesh/internal';
 import {
   type HealthCheck,
   LictorError,
   type Node,
   type NodeService,
-  node as nodeSchema,
-  nodeService,
-  type RegisterRequest,
   type RegisterCheck,
+  type RegisterRequest,
   type RegisterService,
   schema,
   type ServiceKind,
 } from '@lictor/protocol';
+import { node as nodeSchema, nodeService } from '@lictor/protocol/internal';
 import { CATALOG_REGISTER, type RegisterBody } from '../../fsm/commands/catalog.ts';
 import type { NodeFields } from '../../fsm/catalog/nodes.ts';
 import { NO_PROXY, type ServiceFields } from '../../fsm/catalog/rows.ts';

@@ -1,5 +1,6 @@
-import { requireAccess, unobserved } from '@lictor/mesh';
-import { LictorError, type Node, type NodeService, type ServiceInstance } from '@lictor/protocol';
+import { requireAccess, unobserved } from '@lictor/mesh/internal';
+import { LictorError, type Node, type NodeService } from '@lictor/protocol';
+import type { ServiceInstance } from '@lictor/protocol/internal';
 import { CATALOG_DEREGISTER, type DeregisterBody } from '../../fsm/commands/catalog.ts';
 import { findNodeById } from '../../fsm/catalog/nodes.ts';
 import { checkKey, checksTable } from '../../state/tables/checks.ts';

@@ -1,15 +1,14 @@
+import { type Authorizer, parseConfigEntry } from '@lictor/mesh';
 import {
   type AclRequirement,
-  type Authorizer,
   checkConfigEntryKind,
   configEntryAcl,
   isAuthorised,
-  parseConfigEntry,
   permissionDenied,
   requireAccess,
   unobserved,
   validateExtensions,
-} from '@lictor/mesh';
+} from '@lictor/mesh/internal';
 import { type ConfigEntry, type ConfigEntryKind, LictorError, WILDCARD } from '@lictor/protocol';
 import {
   CONFIG_ENTRY_APPLY,

@@ -1,5 +1,6 @@
-import { allowAll, type Authorizer } from '@lictor/mesh';
-import { METHODS } from '@lictor/protocol';
+import type { Authorizer } from '@lictor/mesh';
+import { allowAll } from '@lictor/mesh/internal';
+import { METHODS } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createCaHarness, type CaHarness, caRequest } from '../../connect-ca/testing/harness.ts';
 import type { ConnectCa } from '../../connect-ca/manager.ts';

@@ -1,5 +1,5 @@
 import type { Authorizer } from '@lictor/mesh';
-import { trustDomainOf } from '@lictor/pki';
+import { trustDomainOf } from '@lictor/pki/internal';
 import { type CaConfigurationRequest, type CaRoot, type CaRoots, LictorError, type RpcValue } from '@lictor/protocol';
 import { hideKey } from '../../connect-ca/config.ts';
 import { readCaConfig, readCaRoots } from '../../connect-ca/roots.ts';

@@ -1,4 +1,4 @@
-import { apiGatewayConfig, ingressGatewayConfig, type IngressPlace, requireAccess } from '@lictor/mesh';
+import { apiGatewayConfig, ingressGatewayConfig, type IngressPlace, requireAccess } from '@lictor/mesh/internal';
 import { readConfigEntry } from '../../fsm/config-entries/write.ts';
 import { visible } from '../../queries/acl.ts';
 import { edgeEntriesOf } from '../../queries/edge-gateways.ts';

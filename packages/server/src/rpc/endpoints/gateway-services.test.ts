@@ -1,5 +1,6 @@
 import type { Authorizer } from '@lictor/mesh';
-import type { GatewayService, ServiceQuery } from '@lictor/protocol';
+import type { GatewayService } from '@lictor/protocol';
+import type { ServiceQuery } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { type Answer, createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
 import { catalogReads, catalogWrites } from './catalog.ts';

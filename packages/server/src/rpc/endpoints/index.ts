@@ -1,4 +1,4 @@
-import type { IngressPlace } from '@lictor/mesh';
+import type { IngressPlace } from '@lictor/mesh/internal';
 import type { Clock } from '@lictor/protocol';
 import type { SnapshotFiles } from '@lictor/raft';
 import type { ServerAclConfig } from '../../acl/config.ts';

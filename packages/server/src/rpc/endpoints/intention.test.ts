@@ -1,5 +1,6 @@
 import type { Authorizer } from '@lictor/mesh';
-import { decode, intentionRequest, type IntentionRequest, LictorError } from '@lictor/protocol';
+import { decode, type IntentionRequest, LictorError } from '@lictor/protocol';
+import { intentionRequest } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { INTENTION_APPLY } from '../../fsm/commands/intention.ts';
 import { StateStore } from '../../state/store.ts';

@@ -1,16 +1,15 @@
+import { evaluateIntention, intentionsOfEntry, type Verdict } from '@lictor/mesh';
 import {
   createDefaultRule,
-  evaluateIntention,
-  intentionsOfEntry,
   isAuthorised,
   matchIntentions,
   parseIntentionName,
   permissionDeniedById,
   requireAccess,
   sortIntentions,
-  type Verdict,
-} from '@lictor/mesh';
-import { type ConfigEntry, type Intention, isSameName, LictorError, randomUuid, WILDCARD } from '@lictor/protocol';
+} from '@lictor/mesh/internal';
+import { type ConfigEntry, type Intention, LictorError, randomUuid, WILDCARD } from '@lictor/protocol';
+import { isSameName } from '@lictor/protocol/internal';
 import { INTENTION_APPLY } from '../../fsm/commands/intention.ts';
 import { isName } from '../../fsm/catalog/guards.ts';
 import { editIntentions, findIntentionsEntryById, type IntentionChange, type IntentionEdit } from '../../fsm/config-entries/intentions.ts';

@@ -1,4 +1,4 @@
-import { requireAccess } from '@lictor/mesh';
+import { requireAccess } from '@lictor/mesh/internal';
 import type { KvEntry } from '@lictor/protocol';
 import { KV_APPLY } from '../../fsm/commands/kv.ts';
 import { kvTable } from '../../state/tables/kv.ts';

@@ -1,5 +1,6 @@
-import { allowAll, type Authorizer } from '@lictor/mesh';
-import { DEFAULT_AUTOPILOT } from '@lictor/protocol';
+import type { Authorizer } from '@lictor/mesh';
+import { allowAll } from '@lictor/mesh/internal';
+import { DEFAULT_AUTOPILOT } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createEndpointHarness, type EndpointHarness } from '../../testing/endpoints.ts';
 import { operatorAutopilotReads, operatorAutopilotWrites } from './operator-autopilot.ts';

@@ -1,5 +1,7 @@
-import { allowAll, type Authorizer } from '@lictor/mesh';
-import { type AutopilotState, METHODS, type RaftConfiguration, silentLogger, silentMetrics } from '@lictor/protocol';
+import type { Authorizer } from '@lictor/mesh';
+import { allowAll } from '@lictor/mesh/internal';
+import { type AutopilotState, silentLogger, silentMetrics } from '@lictor/protocol';
+import { METHODS, type RaftConfiguration } from '@lictor/protocol/internal';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
 import type { Autopilot } from '../../autopilot/autopilot.ts';

@@ -1,5 +1,6 @@
-import { requireAccess } from '@lictor/mesh';
-import { exportedServiceSni, type ImportedService, type PeeringRoutes, type PeerTrustBundle, peeringServerName } from '@lictor/protocol';
+import { requireAccess } from '@lictor/mesh/internal';
+import type { ImportedService, PeeringRoutes, PeerTrustBundle } from '@lictor/protocol';
+import { exportedServiceSni, peeringServerName } from '@lictor/protocol/internal';
 import { virtualIpOf } from '../../fsm/catalog/virtual-ips.ts';
 import { findConsumers, findExports, isMeshName } from '../../queries/exports.ts';
 import { contextOfPeer, readerOfPeer } from '../../queries/peer-view.ts';

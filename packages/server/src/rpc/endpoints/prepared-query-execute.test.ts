@@ -1,5 +1,7 @@
-import { allowAll, type Authorizer } from '@lictor/mesh';
-import { decode, type PreparedQueryExecuteRequest, preparedQueryDefinition, Secret } from '@lictor/protocol';
+import type { Authorizer } from '@lictor/mesh';
+import { allowAll } from '@lictor/mesh/internal';
+import { decode, type PreparedQueryExecuteRequest, Secret } from '@lictor/protocol';
+import { preparedQueryDefinition } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { registration } from '../../testing/endpoints.ts';
 import { createTestServer, type TestServer } from '../../testing/index.ts';

@@ -1,3 +1,4 @@
+import { shuffled } from '@lictor/base';
 import {
   type CallOptions,
   LictorError,
@@ -6,7 +7,6 @@ import {
   type PreparedQueryResult,
   type RpcReply,
   Secret,
-  shuffled,
 } from '@lictor/protocol';
 import { type DatacenterCalls, type DatacenterDirectory, datacentersByDistance } from '../../forward/datacenters.ts';
 import { hiddenQuery, isVisible, redact, resolveQuery } from '../../queries/prepared-query.ts';

@@ -1,4 +1,5 @@
-import { decode, LictorError, type PreparedQueryResult, preparedQueryDefinition } from '@lictor/protocol';
+import { decode, LictorError, type PreparedQueryResult } from '@lictor/protocol';
+import { preparedQueryDefinition } from '@lictor/protocol/internal';
 import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
 import { failOver } from './prepared-query-failover.ts';

@@ -1,13 +1,13 @@
 import { isObject } from '@lictor/base';
-import { validateNodeMeta } from '@lictor/mesh';
+import { validateNodeMeta } from '@lictor/mesh/internal';
 import {
   LictorError,
-  explainDuration,
   parseDuration,
   type PreparedQueryDefinition,
-  type PreparedQueryService,
   type PreparedQueryRemoteRequest,
+  type PreparedQueryService,
 } from '@lictor/protocol';
+import { explainDuration } from '@lictor/protocol/internal';
 import {
   isPreparedQueryFields,
   MAX_LIST_ITEMS,

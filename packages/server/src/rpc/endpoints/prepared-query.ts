@@ -1,13 +1,6 @@
-import { requireAccess } from '@lictor/mesh';
-import {
-  decode,
-  DecodeError,
-  LictorError,
-  type PreparedQuery,
-  type PreparedQueryDefinition,
-  preparedQueryDefinition,
-  randomUuid,
-} from '@lictor/protocol';
+import { requireAccess } from '@lictor/mesh/internal';
+import { decode, DecodeError, LictorError, type PreparedQuery, type PreparedQueryDefinition, randomUuid } from '@lictor/protocol';
+import { preparedQueryDefinition } from '@lictor/protocol/internal';
 import {
   PREPARED_QUERY_DELETE,
   PREPARED_QUERY_SET,

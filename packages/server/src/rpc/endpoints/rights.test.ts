@@ -1,6 +1,7 @@
-import { isTokenNotFound } from '@lictor/mesh';
+import { isTokenNotFound } from '@lictor/mesh/internal';
 import { createCsr, generatePrivateKey, parseSpiffeId } from '@lictor/pki';
-import { LictorError, METHODS, NO_TOKEN, type RpcMethod, type Secret } from '@lictor/protocol';
+import { LictorError, NO_TOKEN, type RpcMethod, type Secret } from '@lictor/protocol';
+import { METHODS } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { CANARY } from '../../testing/canary-state.ts';
 import { createGuardedServer, type GuardedServer, MANAGER, UNKNOWN_TOKEN } from '../../testing/guarded-server.ts';

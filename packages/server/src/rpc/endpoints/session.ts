@@ -1,13 +1,6 @@
-import { requireAccess } from '@lictor/mesh';
-import {
-  formatDuration,
-  LictorError,
-  explainDuration,
-  parseDuration,
-  randomUuid,
-  type Session,
-  type SessionCreateRequest,
-} from '@lictor/protocol';
+import { requireAccess } from '@lictor/mesh/internal';
+import { formatDuration, LictorError, parseDuration, randomUuid, type Session, type SessionCreateRequest } from '@lictor/protocol';
+import { explainDuration } from '@lictor/protocol/internal';
 import { SESSION_CREATE, SESSION_DESTROY, type SessionFields } from '../../fsm/commands/session.ts';
 import { rowKey } from '../../state/tables/keys.ts';
 import { sessionsTable } from '../../state/tables/sessions.ts';

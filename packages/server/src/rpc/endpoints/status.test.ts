@@ -1,5 +1,6 @@
+import { DEFAULT_AUTOPILOT } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { DEFAULT_AUTOPILOT, LictorError, Secret } from '@lictor/protocol';
+import { LictorError, Secret } from '@lictor/protocol';
 import { createTestServer, type TestServer } from '../../testing/index.ts';
 
 let server: TestServer;

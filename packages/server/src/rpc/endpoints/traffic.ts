@@ -1,5 +1,6 @@
-import { requireAccess, validateTrafficReport } from '@lictor/mesh';
-import type { ObservedTraffic, TrafficQuery, TrafficReport } from '@lictor/protocol';
+import { requireAccess, validateTrafficReport } from '@lictor/mesh/internal';
+import type { ObservedTraffic } from '@lictor/protocol';
+import type { TrafficQuery, TrafficReport } from '@lictor/protocol/internal';
 import type { AsyncReadEndpoint, AsyncReadEndpoints, ReadContext } from '../types.ts';
 
 /** The observed traffic, which servers keep outside of the replicated state. */

@@ -1,13 +1,7 @@
-import {
-  LictorError,
-  TXN_CATALOG_VERBS,
-  TXN_KV_VERBS,
-  type TxnError,
-  type TxnOperation,
-  type TxnReply,
-  type TxnResult,
-} from '@lictor/protocol';
-import { type Authorizer, requireAccess, requireAccessBelow } from '@lictor/mesh';
+import { requireAccess, requireAccessBelow } from '@lictor/mesh/internal';
+import { LictorError, type TxnError, type TxnOperation, type TxnReply, type TxnResult } from '@lictor/protocol';
+import type { Authorizer } from '@lictor/mesh';
+import { TXN_CATALOG_VERBS, TXN_KV_VERBS } from '@lictor/protocol/internal';
 import { MAX_TXN_OPERATIONS, runTxn, TXN_APPLY } from '../../fsm/commands/txn.ts';
 import { checkKey, checksTable } from '../../state/tables/checks.ts';
 import { serviceKey, servicesTable } from '../../state/tables/services.ts';

@@ -1,4 +1,5 @@
-import { aclObservation, raftIndex, schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol';
+import { aclObservation, raftIndex } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 import { rowKey } from './keys.ts';
 

@@ -1,4 +1,5 @@
-import { type AutopilotConfiguration, autopilotConfiguration } from '@lictor/protocol';
+import type { AutopilotConfiguration } from '@lictor/protocol';
+import { autopilotConfiguration } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 
 /** Autopilot's configuration: one row. */

@@ -1,4 +1,5 @@
-import { type HealthCheck, healthCheck, raftIndex, schema } from '@lictor/protocol';
+import { type HealthCheck, schema } from '@lictor/protocol';
+import { healthCheck, raftIndex } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 import { compositeKey, foldName } from './keys.ts';
 

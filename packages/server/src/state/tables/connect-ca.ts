@@ -1,4 +1,5 @@
-import { type CaConfiguration, type CaRoot, caConfiguration, caRoot, raftIndex, schema } from '@lictor/protocol';
+import { type CaConfiguration, type CaRoot, schema } from '@lictor/protocol';
+import { caConfiguration, caRoot, raftIndex } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 
 const { integer, object, string } = schema;

@@ -1,4 +1,5 @@
-import { nodeCoordinate, raftIndex, schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol';
+import { nodeCoordinate, raftIndex } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 import { compositeKey } from './keys.ts';
 

@@ -1,4 +1,4 @@
-import { foldName } from '@lictor/protocol';
+import { foldName } from '@lictor/protocol/internal';
 import { KEY_SEPARATOR } from '../types.ts';
 
 /** Folds service names for secondary indexes: lookups ignore case, and rows keep the spelling. */

@@ -1,4 +1,5 @@
-import { raftIndex, schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol';
+import { raftIndex } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 
 const { float, object, string } = schema;

@@ -1,4 +1,5 @@
-import { type Node, node } from '@lictor/protocol';
+import type { Node } from '@lictor/protocol';
+import { node } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 import { foldAddress, rowKey } from './keys.ts';
 

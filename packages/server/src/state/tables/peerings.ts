@@ -1,4 +1,5 @@
-import { PEERING_STATES, raftIndex, schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol';
+import { PEERING_STATES, raftIndex } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 import { ofPeer } from './imported.ts';
 import { foldName, rowKey } from './keys.ts';

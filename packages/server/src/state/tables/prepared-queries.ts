@@ -1,4 +1,5 @@
-import { type PreparedQuery, preparedQueryDefinition } from '@lictor/protocol';
+import type { PreparedQuery } from '@lictor/protocol';
+import { preparedQueryDefinition } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 import { foldName, rowKey } from './keys.ts';
 

@@ -1,5 +1,6 @@
 import type { SystemAdapters } from '@lictor/agent';
-import { type Clock, joinHostPort, parseHostPortOr } from '@lictor/protocol';
+import { joinHostPort, parseHostPortOr } from '@lictor/base';
+import type { Clock } from '@lictor/protocol';
 import { systemRandom } from '@lictor/protocol/system';
 import type { AgentPorts } from '../agent-config.ts';
 import type { TestAgent } from '../test-agent.ts';

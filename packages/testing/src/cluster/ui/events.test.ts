@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
-import type { UiEvent } from '@lictor/protocol';
+import type { UiEvent } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { ask, READ_NODES, serviceRules, startAclCluster } from '../acl/testing/harness.ts';
 import type { TestAgent } from '../test-agent.ts';

@@ -1,4 +1,4 @@
-import type { JwtProvider } from '@lictor/mesh';
+import type { JwtProvider } from '@lictor/mesh/internal';
 import type { HttpRequest } from '../../http/exchange.ts';
 import { removeHeader } from '../../http/headers.ts';
 import { pathOf } from '../../http/read-request.ts';

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
-import type { JwtProvider } from '@lictor/mesh';
+import type { JwtProvider } from '@lictor/mesh/internal';
 import { type JwtKey, readKeySet, tlsOptionsForUrl } from '@lictor/pki/internal';
 import type { Clock } from '@lictor/protocol';
 

@@ -1,4 +1,4 @@
-import { jwtProviderSchema } from '@lictor/mesh';
+import { jwtProviderSchema } from '@lictor/mesh/internal';
 import { decode } from '@lictor/protocol';
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';

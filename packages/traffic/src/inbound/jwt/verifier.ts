@@ -1,4 +1,4 @@
-import type { JwtProvider } from '@lictor/mesh';
+import type { JwtProvider } from '@lictor/mesh/internal';
 import type { JwtKey } from '@lictor/pki/internal';
 import type { Clock } from '@lictor/protocol';
 import type { JWSHeaderParameters, JWTPayload } from 'jose';

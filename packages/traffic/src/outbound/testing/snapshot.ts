@@ -1,5 +1,5 @@
 import { compileChain, parseConfigEntry } from '@lictor/mesh';
-import type { MeshEndpoint, UpstreamSnapshot } from '@lictor/protocol';
+import type { MeshEndpoint, UpstreamSnapshot } from '@lictor/protocol/internal';
 
 type Fields = Readonly<Record<string, unknown>>;
 

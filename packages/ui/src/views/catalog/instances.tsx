@@ -1,4 +1,5 @@
-import type { CheckServiceNode, NodeInfo, Upstream } from '@lictor/protocol';
+import type { CheckServiceNode, Upstream } from '@lictor/protocol';
+import type { NodeInfo } from '@lictor/protocol/internal';
 import { useLive } from '../../api/live.ts';
 import { link } from '../../api/location.ts';
 import { Loaded } from '../../components/loaded.tsx';

@@ -1,4 +1,4 @@
-import type { NodeInfo } from '@lictor/protocol';
+import type { NodeInfo } from '@lictor/protocol/internal';
 import { useLive } from '../../api/live.ts';
 import { link } from '../../api/location.ts';
 import { Live, Loaded } from '../../components/loaded.tsx';

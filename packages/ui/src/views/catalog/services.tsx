@@ -1,4 +1,4 @@
-import type { ListedService } from '@lictor/protocol';
+import type { ListedService } from '@lictor/protocol/internal';
 import { link } from '../../api/location.ts';
 import { Live } from '../../components/loaded.tsx';
 import { Page } from '../../components/page.tsx';

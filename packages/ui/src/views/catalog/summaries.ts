@@ -1,4 +1,5 @@
-import type { HealthCheck, ServiceSummary } from '@lictor/protocol';
+import type { HealthCheck } from '@lictor/protocol';
+import type { ServiceSummary } from '@lictor/protocol/internal';
 
 export const SERVICES = '/v1/internal/ui/services';
 

@@ -1,4 +1,5 @@
-import type { ListedService, ObservedTraffic, TrafficEdge } from '@lictor/protocol';
+import type { ObservedTraffic, TrafficEdge } from '@lictor/protocol';
+import type { ListedService } from '@lictor/protocol/internal';
 import { foldName } from '@lictor/protocol/service-name';
 import { useMemo, useState } from 'preact/hooks';
 import { useLive } from '../../api/live.ts';

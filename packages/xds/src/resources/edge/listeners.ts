@@ -1,6 +1,6 @@
 import type { Steps } from '@lictor/base';
-import { EDGE_LIMITS, edgeUpstreamId } from '@lictor/mesh';
-import type { EdgeCertificate, EdgeListener, EdgeSnapshot } from '@lictor/protocol';
+import { EDGE_LIMITS, edgeUpstreamId } from '@lictor/mesh/internal';
+import type { EdgeCertificate, EdgeListener, EdgeSnapshot } from '@lictor/protocol/internal';
 import { type FilterChain, type NetworkFilter, namedConfig, protoDuration, socketAddress } from '../../proto/index.ts';
 import { connectionLimit, normalizeRequests } from '../inbound.ts';
 import { addListener, httpManager, maxHeadersKb, tcpProxy } from '../listeners.ts';

@@ -1,6 +1,7 @@
 import { mapInSteps, type Steps } from '@lictor/base';
-import { chainBehind, edgeUpstreamId, HIDDEN_DOT_SEGMENT } from '@lictor/mesh';
-import type { EdgeBackend, EdgeRule, EdgeVirtualHost, RouteMatch } from '@lictor/protocol';
+import { chainBehind, edgeUpstreamId, HIDDEN_DOT_SEGMENT } from '@lictor/mesh/internal';
+import type { RouteMatch } from '@lictor/protocol';
+import type { EdgeBackend, EdgeRule, EdgeVirtualHost } from '@lictor/protocol/internal';
 import type { HttpManager, Route } from '../../proto/index.ts';
 import { addRoutes } from '../listeners.ts';
 import { faultFilters } from '../outbound.ts';

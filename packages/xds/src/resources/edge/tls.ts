@@ -1,4 +1,5 @@
-import type { EdgeCertificate, EdgeListener, IssuedCert } from '@lictor/protocol';
+import type { IssuedCert } from '@lictor/protocol';
+import type { EdgeCertificate, EdgeListener } from '@lictor/protocol/internal';
 import { namedConfig, type TransportSocket } from '../../proto/index.ts';
 import type { ResourceSet } from '../resource-set.ts';
 import { addCertificate, alpnOf, DOWNSTREAM_TLS, tlsParameters } from '../tls.ts';

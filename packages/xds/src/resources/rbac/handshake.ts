@@ -1,5 +1,6 @@
 import { type CompiledIntentions, compileIntentions } from '@lictor/mesh';
-import { foldName, type InboundSnapshot, WILDCARD } from '@lictor/protocol';
+import { WILDCARD } from '@lictor/protocol';
+import { foldName, type InboundSnapshot } from '@lictor/protocol/internal';
 import { escapePattern } from './condition.ts';
 
 /** No certificate has another name. */

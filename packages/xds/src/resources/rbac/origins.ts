@@ -1,5 +1,5 @@
-import { CLIENT_CERT_HEADER, isHttpLike, meshGatewayUri, RELAYED_CALLER_PREFIX } from '@lictor/mesh';
-import type { InboundSnapshot } from '@lictor/protocol';
+import { CLIENT_CERT_HEADER, isHttpLike, meshGatewayUri, RELAYED_CALLER_PREFIX } from '@lictor/mesh/internal';
+import type { InboundSnapshot } from '@lictor/protocol/internal';
 import type { ProtoMessage } from '../../proto/index.ts';
 import { serviceIdPattern } from './handshake.ts';
 

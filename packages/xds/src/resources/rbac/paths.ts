@@ -1,4 +1,4 @@
-import { compileRegex, spellRulePath } from '@lictor/mesh';
+import { compileRegex, spellRulePath } from '@lictor/mesh/internal';
 import type { IntentionHttpPermission } from '@lictor/protocol';
 import { allOf, anyOf, type Condition, escapePattern, not } from './condition.ts';
 

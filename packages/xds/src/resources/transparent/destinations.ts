@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
-import { destinationServerName, isHttpLike } from '@lictor/mesh';
-import { type AllowedUpstream, isSameName, joinHostPort, upstreamId } from '@lictor/protocol';
+import { joinHostPort } from '@lictor/base';
+import { destinationServerName, isHttpLike } from '@lictor/mesh/internal';
+import { type AllowedUpstream, isSameName, upstreamId } from '@lictor/protocol/internal';
 import type { Listener, NetworkFilter } from '../../proto/index.ts';
 import { addRoutes, forAllHosts, httpManager, tcpProxy } from '../listeners.ts';
 import type { ResourceSet } from '../resource-set.ts';

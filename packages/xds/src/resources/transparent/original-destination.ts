@@ -1,4 +1,4 @@
-import { DEFAULT_CONNECT_TIMEOUT_MS } from '@lictor/mesh';
+import { DEFAULT_CONNECT_TIMEOUT_MS } from '@lictor/mesh/internal';
 import { type Cluster, namedConfig, protoDuration } from '../../proto/index.ts';
 import type { ResourceSet } from '../resource-set.ts';
 

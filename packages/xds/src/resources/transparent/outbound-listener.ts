@@ -1,6 +1,6 @@
 import { isIPv6 } from 'node:net';
 import { mapInSteps, type Steps } from '@lictor/base';
-import { DEFAULT_OUTBOUND_PORT } from '@lictor/mesh';
+import { DEFAULT_OUTBOUND_PORT } from '@lictor/mesh/internal';
 import { type NetworkFilter, socketAddress, typed } from '../../proto/index.ts';
 import { addListener, tcpProxy } from '../listeners.ts';
 import { upstreamFilter } from '../outbound.ts';

@@ -1,4 +1,4 @@
-import { ACL_RESOURCES } from '@lictor/protocol';
+import { ACL_RESOURCES } from '@lictor/protocol/internal';
 import { MAX_WATCHED_PATHS } from '../events.ts';
 import { enumOf, integer, type JsonSchema, listOf, text } from './json-schema.ts';
 import type { SCHEMAS } from './schemas.ts';

@@ -1,6 +1,7 @@
-import type { Decision, ExplainedDecision } from '@lictor/mesh';
+import type { Decision } from '@lictor/mesh';
+import type { ExplainedDecision } from '@lictor/mesh/internal';
 import type * as api from '@lictor/protocol';
-import { ACL_ACCESSES, ACL_RESOURCES } from '@lictor/protocol';
+import { ACL_ACCESSES, ACL_RESOURCES } from '@lictor/protocol/internal';
 import { boolean, enumOf, integer, listOf, number, objectOf, orNull, text, time } from './json-schema.ts';
 
 const texts = listOf(text);

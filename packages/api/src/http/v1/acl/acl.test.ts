@@ -1,5 +1,6 @@
-import { Authorizers } from '@lictor/mesh';
-import { aclToken, decode, Secret, silentMetrics } from '@lictor/protocol';
+import { Authorizers } from '@lictor/mesh/internal';
+import { decode, Secret, silentMetrics } from '@lictor/protocol';
+import { aclToken } from '@lictor/protocol/internal';
 import { MemoryLogger } from '@lictor/protocol/testing';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { startTestApi } from '../../../testing/http.ts';

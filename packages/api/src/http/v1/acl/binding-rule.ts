@@ -1,4 +1,4 @@
-import { aclBindingRule } from '@lictor/protocol';
+import { aclBindingRule } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { encodeJson } from '../../reply/encode-json.ts';
 import { jsonReply, metaHeaders, type Reply, TRUE_REPLY } from '../../reply/reply.ts';

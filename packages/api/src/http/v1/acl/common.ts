@@ -1,4 +1,5 @@
-import { LictorError, type ReadMethod, type RpcReply, type RpcRequest, type schema } from '@lictor/protocol';
+import { LictorError, type RpcReply, type RpcRequest, type schema } from '@lictor/protocol';
+import type { ReadMethod } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import type { ApiRequest } from '../../request/api-request.ts';

@@ -1,4 +1,4 @@
-import { aclsDisabled } from '@lictor/mesh';
+import { aclsDisabled } from '@lictor/mesh/internal';
 import type { ApiDeps } from '../../deps.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { refuseNamespace } from '../../request/enterprise.ts';

@@ -1,4 +1,5 @@
-import { aclLoginRequest, type CallOptions, NO_TOKEN, oidcAuthUrlRequest, oidcCallbackRequest } from '@lictor/protocol';
+import { type CallOptions, NO_TOKEN } from '@lictor/protocol';
+import { aclLoginRequest, oidcAuthUrlRequest, oidcCallbackRequest } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { encodeJson } from '../../reply/encode-json.ts';
 import { jsonReply, type Reply, textReply, TRUE_REPLY } from '../../reply/reply.ts';

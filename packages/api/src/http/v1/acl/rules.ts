@@ -1,4 +1,4 @@
-import { translateLegacyRules } from '@lictor/mesh';
+import { translateLegacyRules } from '@lictor/mesh/internal';
 import { InputError } from '@lictor/protocol';
 import { badRequest } from '../../errors.ts';
 import { type Reply, textReply } from '../../reply/reply.ts';

@@ -1,4 +1,4 @@
-import { agentCheckFilterType } from '@lictor/mesh';
+import { agentCheckFilterType } from '@lictor/mesh/internal';
 import { checkDefinition, LictorError, schema } from '@lictor/protocol';
 import type { CheckUpdateStatus } from '../../../contracts/index.ts';
 import type { ApiDeps } from '../../deps.ts';

@@ -1,4 +1,5 @@
-import { type HealthCheck, isSameName, type NodeService } from '@lictor/protocol';
+import type { HealthCheck, NodeService } from '@lictor/protocol';
+import { isSameName } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { encodeJson } from '../../reply/encode-json.ts';
 import { JSON_TYPE, type Reply } from '../../reply/reply.ts';

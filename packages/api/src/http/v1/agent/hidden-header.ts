@@ -1,5 +1,4 @@
-import type { AclAccess, AclResource } from '@lictor/mesh';
-import { hiddenShare } from '@lictor/mesh/internal';
+import { type AclAccess, type AclResource, hiddenShare } from '@lictor/mesh/internal';
 import type { ApiDeps } from '../../deps.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { withRights } from '../../routing/authorize.ts';

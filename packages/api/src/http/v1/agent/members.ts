@@ -1,4 +1,4 @@
-import { agentMemberFilterType } from '@lictor/mesh';
+import { agentMemberFilterType } from '@lictor/mesh/internal';
 import { LictorError } from '@lictor/protocol';
 import type { ApiDeps } from '../../deps.ts';
 import { encodeJson } from '../../reply/encode-json.ts';

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { representedBy } from '@lictor/mesh/internal';
-import type { ProxyReport } from '@lictor/protocol';
+import type { ProxyReport } from '@lictor/protocol/internal';
 import { blankReport } from '../../../proxy-streams/report.ts';
 import type { ApiDeps } from '../../deps.ts';
 import { encodeJson } from '../../reply/encode-json.ts';

@@ -1,16 +1,14 @@
-import { auditWarnings, requireAccess } from '@lictor/mesh';
-import { representedBy } from '@lictor/mesh/internal';
+import { auditWarnings, representedBy, requireAccess } from '@lictor/mesh/internal';
+import { LictorError, sleep } from '@lictor/protocol';
 import {
-  LictorError,
+  changeBetween,
   type ProxyReport,
   type ProxySnapshot,
   type ProxySnapshotRequest,
   proxySnapshotRequest,
   type ProxyStream,
   SNAPSHOT_HEARTBEAT_MS,
-  sleep,
-} from '@lictor/protocol';
-import { changeBetween } from '@lictor/protocol/internal';
+} from '@lictor/protocol/internal';
 import { blankReport, reportTime } from '../../../proxy-streams/report.ts';
 import { StreamRights } from '../../../proxy-streams/stream-rights.ts';
 import type { ApiDeps } from '../../deps.ts';

@@ -1,6 +1,6 @@
-import { assignCheckIds, type Authorizer, type NormalisedService, requireAccess } from '@lictor/mesh';
-import { LIVENESS_CHECK_ID, NODE_MAINTENANCE_ID, serviceMaintenanceId } from '@lictor/mesh/internal';
-import { foldName } from '@lictor/protocol';
+import type { Authorizer, NormalisedService } from '@lictor/mesh';
+import { assignCheckIds, LIVENESS_CHECK_ID, NODE_MAINTENANCE_ID, requireAccess, serviceMaintenanceId } from '@lictor/mesh/internal';
+import { foldName } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 
 type Registrations = Pick<ApiDeps, 'services' | 'checks' | 'config'>;

@@ -1,4 +1,4 @@
-import { ENVOY_VERSIONS } from '@lictor/protocol';
+import { ENVOY_VERSIONS } from '@lictor/protocol/internal';
 import type { ApiDeps, BuildInfo } from '../../deps.ts';
 import { encodeJson } from '../../reply/encode-json.ts';
 import { jsonReply, type Reply } from '../../reply/reply.ts';

@@ -1,4 +1,5 @@
-import { expandSidecar, normaliseService, validateService } from '@lictor/mesh';
+import { normaliseService, validateService } from '@lictor/mesh';
+import { expandSidecar } from '@lictor/mesh/internal';
 import { LictorError, NO_TOKEN, Secret, type ServiceDefinition, serviceDefinition } from '@lictor/protocol';
 import type { RegisterOptions } from '../../../contracts/index.ts';
 import type { ApiDeps } from '../../deps.ts';

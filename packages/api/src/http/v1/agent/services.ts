@@ -1,4 +1,4 @@
-import { agentServiceFilterType } from '@lictor/mesh';
+import { agentServiceFilterType } from '@lictor/mesh/internal';
 import { LictorError } from '@lictor/protocol';
 import type { EffectiveService } from '../../../contracts/index.ts';
 import type { ApiDeps } from '../../deps.ts';

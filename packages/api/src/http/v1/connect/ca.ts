@@ -1,4 +1,4 @@
-import { caConfigurationRequest } from '@lictor/protocol';
+import { caConfigurationRequest } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import { encodeJson } from '../../reply/encode-json.ts';

@@ -1,4 +1,5 @@
-import { evaluateIntention, type ExplainedDecision, parseRequestSketch, splitDefaultRule } from '@lictor/mesh';
+import { evaluateIntention } from '@lictor/mesh';
+import { type ExplainedDecision, parseRequestSketch, splitDefaultRule } from '@lictor/mesh/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import { encodeJson } from '../../reply/encode-json.ts';

@@ -1,4 +1,5 @@
-import { DEFAULT_NAMESPACE, LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol';
+import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { badRequest } from '../../errors.ts';
 

@@ -1,5 +1,6 @@
-import { encodeIntention } from '@lictor/mesh';
-import { type CallOptions, type Intention, type IntentionRequest, intentionRequest, LictorError } from '@lictor/protocol';
+import { encodeIntention } from '@lictor/mesh/internal';
+import { type CallOptions, type Intention, type IntentionRequest, LictorError } from '@lictor/protocol';
+import { intentionRequest } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { encodeJson } from '../../reply/encode-json.ts';
 import { catalogMetaHeaders, jsonReply, metaHeaders, type Reply, TRUE_REPLY } from '../../reply/reply.ts';

@@ -1,16 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { splitDefaultRule, suggestIntentions } from '@lictor/mesh';
-import { hiddenShare, largestShare } from '@lictor/mesh/internal';
-import {
-  type CallOptions,
-  foldName,
-  type IntentionSuggestions,
-  isSameName,
-  type JsonText,
-  LictorError,
-  type ListedService,
-  type TrafficEdge,
-} from '@lictor/protocol';
+import { hiddenShare, largestShare, splitDefaultRule, suggestIntentions } from '@lictor/mesh/internal';
+import { type CallOptions, type IntentionSuggestions, LictorError, type TrafficEdge } from '@lictor/protocol';
+import { foldName, isSameName, type JsonText, type ListedService } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { jsonReply, metaHeaders, type Reply } from '../../reply/reply.ts';
 import { encodeWithLists } from '../../reply/sliced-json.ts';

@@ -1,4 +1,5 @@
-import { adviseDuration, parseDuration, type TrafficQuery } from '@lictor/protocol';
+import { parseDuration } from '@lictor/protocol';
+import { adviseDuration, type TrafficQuery } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import { jsonReply, metaHeaders, type Reply } from '../../reply/reply.ts';

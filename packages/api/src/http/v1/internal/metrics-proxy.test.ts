@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createTestConfig } from '@lictor/config/internal/testing';
-import { allowAll } from '@lictor/mesh';
+import { allowAll } from '@lictor/mesh/internal';
 import { Secret } from '@lictor/protocol';
 import { FakeClock } from '@lictor/protocol/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';

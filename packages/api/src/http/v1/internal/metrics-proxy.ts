@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { requestOutside } from '@lictor/base/system';
 import type { MetricsProxyConfig } from '@lictor/config';
-import { requireAccessBelow } from '@lictor/mesh';
+import { requireAccessBelow } from '@lictor/mesh/internal';
 import { tlsOptionsForUrl } from '@lictor/pki/internal';
 import { LictorError } from '@lictor/protocol';
 import type { ApiDeps } from '../../deps.ts';

@@ -1,4 +1,5 @@
-import { formatDuration, parseInput } from '@lictor/protocol';
+import { formatDuration } from '@lictor/protocol';
+import { parseInput } from '@lictor/protocol/internal';
 import type { AuthMethodInput } from '@lictor/sdk';
 import { CommandFailure, type Invocation } from '../../../framework/command.ts';
 import { loadTextArgument } from '../../../framework/data-source.ts';

@@ -1,4 +1,5 @@
-import { type ApiAuthMethod, type AuthMethodSummary, stringifyJson } from '@lictor/sdk';
+import type { ApiAuthMethod, AuthMethodSummary } from '@lictor/sdk';
+import { stringifyJson } from '@lictor/sdk/internal';
 import { sortMaps } from '../../../text/go-maps.ts';
 import { type Field, fieldLines, metaFields, section } from '../shared/output.ts';
 

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { stringifyJson } from '@lictor/sdk';
+import { stringifyJson } from '@lictor/sdk/internal';
 import { booleanFlag, stringFlag } from '../../../framework/flag-types.ts';
 import { type Flag, FlagError } from '../../../framework/flags.ts';
 import { type Io, print } from '../../../framework/io.ts';

@@ -1,4 +1,4 @@
-import { POLICY_TEMPLATES, renderTemplate } from '@lictor/mesh';
+import { POLICY_TEMPLATES, renderTemplate } from '@lictor/mesh/internal';
 import type { AclLink } from '@lictor/protocol';
 import type { ExpandedToken } from '@lictor/sdk';
 import { indented, section } from '../shared/output.ts';

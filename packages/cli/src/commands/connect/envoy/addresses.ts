@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises';
+import { type HostPort, parseHostPort } from '@lictor/base';
 import { loadCas } from '@lictor/pki/tls';
-import { type HostPort, parseHostPort } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import type { BootstrapOptions } from '@lictor/xds';

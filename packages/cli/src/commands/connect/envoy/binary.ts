@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, isAbsolute, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { envoyVersionWarning } from '@lictor/protocol';
+import { envoyVersionWarning } from '@lictor/protocol/internal';
 import { CommandFailure, withErrorPrefix } from '../../../framework/command.ts';
 import { type Io, printError } from '../../../framework/io.ts';
 

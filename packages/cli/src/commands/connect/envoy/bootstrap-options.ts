@@ -1,6 +1,8 @@
-import { type HostPort, Secret } from '@lictor/protocol';
+import type { HostPort } from '@lictor/base';
+import { Secret } from '@lictor/protocol';
 import type { AgentService, LictorClient } from '@lictor/sdk';
-import { accessLogsOf, type BootstrapOptions, type PrometheusOptions } from '@lictor/xds';
+import type { BootstrapOptions } from '@lictor/xds';
+import { accessLogsOf, type PrometheusOptions } from '@lictor/xds/internal';
 import { CommandFailure } from '../../../framework/command.ts';
 import { clientConfig } from '../../../framework/http-flags.ts';
 import type { Io } from '../../../framework/io.ts';

@@ -1,5 +1,5 @@
-import { DEFAULT_OUTBOUND_PORT, OpaqueConfig } from '@lictor/mesh';
-import { parseHostPort } from '@lictor/protocol';
+import { parseHostPort } from '@lictor/base';
+import { DEFAULT_OUTBOUND_PORT, OpaqueConfig } from '@lictor/mesh/internal';
 import type { LictorClient } from '@lictor/sdk';
 import { startChild } from '../../../framework/child-process.ts';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../../framework/command.ts';

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { joinHostPort } from '@lictor/protocol';
+import { joinHostPort } from '@lictor/base';
 import { CommandFailure } from '../../../framework/command.ts';
 
 const TABLE = 'inet lictor_proxy';

@@ -1,4 +1,5 @@
-import { buildAgentCa, generatePrivateKey, PkiError } from '@lictor/pki';
+import { generatePrivateKey, PkiError } from '@lictor/pki';
+import { buildAgentCa } from '@lictor/pki/internal';
 import { systemClock, systemRandom } from '@lictor/protocol/system';
 import { CommandFailure, defineCommand } from '../../../framework/command.ts';
 import { EXIT } from '../../../framework/exit-codes.ts';

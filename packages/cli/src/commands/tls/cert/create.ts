@@ -1,4 +1,5 @@
-import { buildHostCertificate, generatePrivateKey } from '@lictor/pki';
+import { generatePrivateKey } from '@lictor/pki';
+import { buildHostCertificate } from '@lictor/pki/internal';
 import { systemClock, systemRandom } from '@lictor/protocol/system';
 import { CommandFailure, defineCommand } from '../../../framework/command.ts';
 import { EXIT } from '../../../framework/exit-codes.ts';

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import type { ExtKeyUsage } from '@lictor/pki';
+import type { ExtKeyUsage } from '@lictor/pki/internal';
 import { CommandFailure } from '../../../framework/command.ts';
 
 /** The flags that name the subject of a certificate. */

@@ -1,4 +1,4 @@
-import { requireAccess, unobserved } from '@lictor/mesh';
+import { requireAccess, unobserved } from '@lictor/mesh/internal';
 import { type AclAuthMethod, formatDuration, LictorError } from '@lictor/protocol';
 import type { ServerAclConfig } from '../../../acl/config.ts';
 import { hideSecrets, restoreSecrets } from '../../../auth-methods/secrets.ts';

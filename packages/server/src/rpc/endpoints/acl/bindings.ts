@@ -1,4 +1,5 @@
-import { compileFilter, type Filter, isIdentityName, POLICY_TEMPLATES } from '@lictor/mesh';
+import { compileFilter, type Filter } from '@lictor/mesh';
+import { isIdentityName, POLICY_TEMPLATES } from '@lictor/mesh/internal';
 import type { AclBindingRule, AclGrants, AclLink, AclPolicy, AclRole, AclToken } from '@lictor/protocol';
 import { refuse, refuseWithin, type VerifiedIdentity, type Verifier } from '../../../auth-methods/verifier.ts';
 import { checkNames, evaluateText } from '../../../fsm/prepared-query/evaluate-text.ts';

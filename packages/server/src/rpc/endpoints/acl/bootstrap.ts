@@ -1,4 +1,4 @@
-import { aclsDisabled } from '@lictor/mesh';
+import { aclsDisabled } from '@lictor/mesh/internal';
 import { type AclToken, LictorError } from '@lictor/protocol';
 import type { SnapshotFiles } from '@lictor/raft';
 import { managementTokenRow } from '../../../acl/built-ins.ts';

@@ -1,4 +1,4 @@
-import { tokenNotFound } from '@lictor/mesh';
+import { tokenNotFound } from '@lictor/mesh/internal';
 import { type AclAuthMethod, type AclLoginRequest, type AclTokenRequest, LictorError } from '@lictor/protocol';
 import type { ServerAclConfig } from '../../../acl/config.ts';
 import type { AclLeader } from '../../../acl/leader.ts';

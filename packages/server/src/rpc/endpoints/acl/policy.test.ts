@@ -1,4 +1,4 @@
-import { GLOBAL_MANAGEMENT_POLICY_ID, GLOBAL_READ_ONLY_POLICY_ID } from '@lictor/protocol';
+import { GLOBAL_MANAGEMENT_POLICY_ID, GLOBAL_READ_ONLY_POLICY_ID } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { aclCaller, TEST_ACL_CONFIG } from '../../../testing/acl.ts';
 import { createTestServer, type TestServer } from '../../../testing/server.ts';

@@ -1,8 +1,6 @@
+import { compileFilter, FilterError, type FilterType } from '@lictor/mesh';
 import {
   checkServiceNodeFilterType,
-  compileFilter,
-  FilterError,
-  type FilterType,
   healthCheckFilterType,
   intentionFilterType,
   nodeFilterType,
@@ -10,7 +8,7 @@ import {
   nodeServiceFilterType,
   serviceDefaultsFilterType,
   serviceInstanceFilterType,
-} from '@lictor/mesh';
+} from '@lictor/mesh/internal';
 import {
   type CheckServiceNode,
   type ConfigEntry,
@@ -18,10 +16,9 @@ import {
   type Intention,
   LictorError,
   type Node,
-  type NodeInfo,
   type NodeService,
-  type ServiceInstance,
 } from '@lictor/protocol';
+import type { NodeInfo, ServiceInstance } from '@lictor/protocol/internal';
 
 /** Whether a row matches the filter expression. Without an expression, all rows match. */
 type Predicate<Row> = (row: Row) => boolean;

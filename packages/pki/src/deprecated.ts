@@ -1,0 +1,109 @@
+// A release has exported these names, so they go on working. New code does not use them.
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  type AgentCaOptions,
+  /** @deprecated Only Lictor's own packages need this. */
+  buildAgentCa,
+  /** @deprecated Only Lictor's own packages need this. */
+  buildCrossSigned,
+  /** @deprecated Only Lictor's own packages need this. */
+  buildHostCertificate,
+  /** @deprecated Only Lictor's own packages need this. */
+  caCommonName,
+  /** @deprecated Only Lictor's own packages need this. */
+  certificateFingerprint,
+  /** @deprecated Only Lictor's own packages need this. */
+  type CrossSignedOptions,
+  /** @deprecated Only Lictor's own packages need this. */
+  type ExtKeyUsage,
+  /** @deprecated Only Lictor's own packages need this. */
+  formatSerial,
+  /** @deprecated Only Lictor's own packages need this. */
+  type HostCertificateOptions,
+  /** @deprecated Only Lictor's own packages need this. */
+  type KeyUsage,
+  /** @deprecated Only Lictor's own packages need this. */
+  MAX_CERTIFICATE_BYTES,
+  /** @deprecated Only Lictor's own packages need this. */
+  permitsDnsName,
+  /** @deprecated Only Lictor's own packages need this. */
+  permittedDomainsOf,
+  /** @deprecated Only Lictor's own packages need this. */
+  type SubjectAltNames,
+} from './certificate/index.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  formatIp,
+  /** @deprecated Only Lictor's own packages need this. */
+  parseIp,
+} from './certificate/ip.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  type CsrAllowance,
+  /** @deprecated Only Lictor's own packages need this. */
+  MAX_CSR_BYTES,
+  /** @deprecated Only Lictor's own packages need this. */
+  verifyCsr,
+  /** @deprecated Only Lictor's own packages need this. */
+  verifyIntermediateCsr,
+} from './csr/index.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  colonHex,
+  /** @deprecated Only Lictor's own packages need this. */
+  parseColonHex,
+} from './hex.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  DEFAULT_KEY_BITS,
+  /** @deprecated Only Lictor's own packages need this. */
+  DEFAULT_KEY_TYPE,
+  /** @deprecated Only Lictor's own packages need this. */
+  keyId,
+  /** @deprecated Only Lictor's own packages need this. */
+  keyIdOfSpki,
+  /** @deprecated Only Lictor's own packages need this. */
+  type KeyInfo,
+  /** @deprecated Only Lictor's own packages need this. */
+  keyInfo,
+  /** @deprecated Only Lictor's own packages need this. */
+  publicKeyOf,
+} from './keys/index.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  decodePem,
+  /** @deprecated Only Lictor's own packages need this. */
+  encodePem,
+  /** @deprecated Only Lictor's own packages need this. */
+  type PemBlock,
+  /** @deprecated Only Lictor's own packages need this. */
+  splitPemBundle,
+} from './pem/index.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  BUILTIN_PROVIDER,
+  /** @deprecated Only Lictor's own packages need this. */
+  type BuiltinCaConfig,
+  /** @deprecated Only Lictor's own packages need this. */
+  type CommonCaConfig,
+  /** @deprecated Only Lictor's own packages need this. */
+  parseBuiltinCaConfig,
+  /** @deprecated Only Lictor's own packages need this. */
+  parseCommonCaConfig,
+} from './provider/index.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  DEFAULT_PARTITION,
+  /** @deprecated Only Lictor's own packages need this. */
+  maybeParseSpiffeId,
+  /** @deprecated Only Lictor's own packages need this. */
+  sameSpiffeId,
+  /** @deprecated Only Lictor's own packages need this. */
+  trustDomainOf,
+} from './spiffe/index.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  type Refusal,
+  /** @deprecated Only Lictor's own packages need this. */
+  REFUSALS,
+} from './verify/index.ts';

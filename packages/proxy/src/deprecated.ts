@@ -1,0 +1,19 @@
+// A release has exported these names, so they go on working. New code does not use them.
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  DEFAULTS,
+  /** @deprecated Only Lictor's own packages need this. */
+  describeUpstream,
+} from './config/types.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  parsePort,
+} from './config/upstream-flag.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  LogFile,
+} from './observe/log-file.ts';
+export type {
+  /** @deprecated Use `ProxyDeps`. */
+  ProxyPorts,
+} from './options.ts';

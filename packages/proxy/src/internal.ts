@@ -1,0 +1,4 @@
+// The other packages of Lictor import these. They are no public API and may change in any release.
+export { DEFAULTS } from './config/types.ts';
+export { parsePort } from './config/upstream-flag.ts';
+export { LogFile } from './observe/log-file.ts';

@@ -1,0 +1,189 @@
+// A release has exported these names, so they go on working. New code does not use them.
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  messageOf,
+} from '@lictor/base';
+export {
+  /** @deprecated Lictor does not use it. `Upstreams` balances connections and requests by the resolver's policy and the passive health check. */
+  Balancer,
+} from './balancer/deprecated-balancer.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  type Instance,
+  /** @deprecated Only `Balancer` reports it. */
+  type InstanceLoad,
+  /** @deprecated Only Lictor's own packages need this. */
+  instanceOf,
+} from './balancer/instance.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  createEdgeHandler,
+} from './edge/index.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  type Caller,
+  /** @deprecated Only Lictor's own packages need this. */
+  type Dial,
+  /** @deprecated Only Lictor's own packages need this. */
+  type HttpPool,
+  /** @deprecated Only Lictor's own packages need this. */
+  RequestNotes,
+} from './http/exchange.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  DISCARD,
+  /** @deprecated Only Lictor's own packages need this. */
+  failureReply,
+} from './http/local-reply.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  createHttp1Pool,
+  /** @deprecated Only Lictor's own packages need this. */
+  type Http1PoolOptions,
+  /** @deprecated Only Lictor's own packages need this. */
+  type Http1ServerOptions,
+  /** @deprecated Only Lictor's own packages need this. */
+  serveHttp1,
+} from './http1/index.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  createHttp2Pool,
+  /** @deprecated Only Lictor's own packages need this. */
+  type Http2PoolOptions,
+  /** @deprecated Only Lictor's own packages need this. */
+  type Http2ServerOptions,
+  /** @deprecated Only Lictor's own packages need this. */
+  serveHttp2,
+} from './http2/index.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  authenticate,
+  /** @deprecated Only Lictor's own packages need this. */
+  type AuthenticatedPeer,
+  /** @deprecated Only Lictor's own packages need this. */
+  qualifiedNameOf,
+  /** @deprecated Only Lictor's own packages need this. */
+  reauthenticate,
+  /** @deprecated Only Lictor's own packages need this. */
+  type RefusedPeer,
+} from './identity/authenticate.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  type Credentials,
+  /** @deprecated Only Lictor's own packages need this. */
+  CredentialStore,
+} from './identity/credentials.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  type LeafHealth,
+  /** @deprecated Only Lictor's own packages need this. */
+  leafHealth,
+} from './identity/expiry.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  parseTlsSettings,
+} from './identity/mesh-tls.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  NO_PEER_TRUST,
+  /** @deprecated Only Lictor's own packages need this. */
+  type PeerTrust,
+  /** @deprecated Only Lictor's own packages need this. */
+  peerTrustOf,
+} from './identity/peer-trust.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  forwardClientCert,
+  /** @deprecated Only Lictor's own packages need this. */
+  GuardedExchange,
+  /** @deprecated Only Lictor's own packages need this. */
+  InboundRules,
+  /** @deprecated Only Lictor's own packages need this. */
+  type InboundRulesDeps,
+  /** @deprecated Only Lictor's own packages need this. */
+  InboundSettings,
+  /** @deprecated Only Lictor's own packages need this. */
+  stripInternalHeaders,
+} from './inbound/index.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  type ConnectOptions,
+  /** @deprecated Only Lictor's own packages need this. */
+  type DialedPeer,
+  /** @deprecated Only Lictor's own packages need this. */
+  type DialFailure,
+  /** @deprecated Only Lictor's own packages need this. */
+  dialPeer,
+  /** @deprecated Only Lictor's own packages need this. */
+  type DialRequest,
+  /** @deprecated Only Lictor's own packages need this. */
+  identitiesOf,
+  /** @deprecated Only Lictor's own packages need this. */
+  isSafeToRetry,
+  /** @deprecated Only Lictor's own packages need this. */
+  type TargetStatus,
+  /** @deprecated Only Lictor's own packages need this. */
+  type Upstream,
+  /** @deprecated Only Lictor's own packages need this. */
+  Upstreams,
+  /** @deprecated Only Lictor's own packages need this. */
+  type UpstreamsDeps,
+  /** @deprecated Only Lictor's own packages need this. */
+  type UpstreamStatus,
+} from './outbound/index.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  type ClosedGroup,
+  /** @deprecated Only Lictor's own packages need this. */
+  type OpenStream,
+  /** @deprecated Only Lictor's own packages need this. */
+  type PlaintextStream,
+  /** @deprecated Only Lictor's own packages need this. */
+  StreamRegistry,
+} from './registry/registry.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  type ByteEnd,
+  /** @deprecated Only Lictor's own packages need this. */
+  type EndHandler,
+  /** @deprecated Only Lictor's own packages need this. */
+  StreamFailure,
+} from './relay/end.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  boundPort,
+  /** @deprecated Only Lictor's own packages need this. */
+  listen,
+  /** @deprecated Only Lictor's own packages need this. */
+  type ListenAddress,
+} from './relay/listen.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  Outbox,
+} from './relay/outbox.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  REFUSAL,
+  /** @deprecated Only Lictor's own packages need this. */
+  type Refusal,
+  /** @deprecated Only Lictor's own packages need this. */
+  type RefusalCode,
+} from './relay/refusal.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  type Relay,
+  /** @deprecated Only Lictor's own packages need this. */
+  relay,
+  /** @deprecated Only Lictor's own packages need this. */
+  type RelayCounters,
+  /** @deprecated Only Lictor's own packages need this. */
+  type RelayDone,
+} from './relay/relay.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  readShared,
+} from './relay/shared-read.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  SocketEnd,
+} from './relay/socket-end.ts';
