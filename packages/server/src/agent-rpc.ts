@@ -1,7 +1,7 @@
 import * as grpc from '@grpc/grpc-js';
 import { type Clock, LictorError, type Logger, type Metrics, type RpcReply, type RpcRequest, type Secret } from '@lictor/protocol';
 import type { RemoteCalls } from './forward/forwarder.ts';
-import { AGENT_CALLS, ENROLL_CALLS, ENROLL_LIMITS, PeerRpcClient } from './peer-rpc/index.ts';
+import { AGENT_CALLS, ENROLL_CALLS, ENROLL_LIMITS, ServerRpcClient } from './server-rpc/index.ts';
 import { AgentTls, enrollTls, loadRpcTlsFiles, type RpcTlsConfig, type RpcTlsMaterial } from './tls/index.ts';
 
 export interface AgentCallsDeps {
@@ -52,7 +52,7 @@ export interface EnrolledCalls extends AgentCalls {
 export function createAgentCalls(tls: RpcTlsConfig | null, deps: AgentCallsDeps): AgentCalls {
   const secured = tls === null ? undefined : new AgentTls(tls.options, tls.material ?? loadRpcTlsFiles(tls.files, deps, tls.options));
   const credentials = secured?.channelCredentials ?? grpc.credentials.createInsecure();
-  const client = new PeerRpcClient({ calls: AGENT_CALLS, credentials: () => credentials }, deps);
+  const client = new ServerRpcClient({ calls: AGENT_CALLS, credentials: () => credentials }, deps);
   return {
     call: (address, method, request, options) => client.call(address, method, request, options),
     reloadTls: (material) => {
@@ -73,7 +73,7 @@ export function createEnrolledCalls({ options, files, material: given }: RpcTlsC
   let identity: AgentIdentity | undefined;
   let tls: AgentTls | undefined;
   // Replaced only when the rules of verification change; otherwise open streams are kept.
-  let client: PeerRpcClient | undefined;
+  let client: ServerRpcClient | undefined;
 
   const apply = (next: AgentIdentity, material: RpcTlsMaterial): void => {
     const isSameRule = identity?.verifiesServerHostname === next.verifiesServerHostname;
@@ -84,7 +84,7 @@ export function createEnrolledCalls({ options, files, material: given }: RpcTlsC
       const renewed = new AgentTls({ ...options, verifyOutgoing: true, verifyServerHostname }, material);
       const before = client;
       tls = renewed;
-      client = new PeerRpcClient({ calls: AGENT_CALLS, credentials: () => renewed.channelCredentials }, deps);
+      client = new ServerRpcClient({ calls: AGENT_CALLS, credentials: () => renewed.channelCredentials }, deps);
       before?.close();
     }
     identity = next;
@@ -96,7 +96,7 @@ export function createEnrolledCalls({ options, files, material: given }: RpcTlsC
       return client.call(address, method, request, callOptions);
     },
     enroll: async (address, request, callOptions) => {
-      const enrollClient = new PeerRpcClient({ calls: ENROLL_CALLS, credentials: () => enrollChannel, limits: ENROLL_LIMITS }, deps);
+      const enrollClient = new ServerRpcClient({ calls: ENROLL_CALLS, credentials: () => enrollChannel, limits: ENROLL_LIMITS }, deps);
       try {
         return (await enrollClient.call(address, 'AutoEncrypt.Sign', request, callOptions)) as RpcReply<'AutoEncrypt.Sign'>;
       } finally {

@@ -29,7 +29,7 @@ export type { RemoteCalls } from './forward/forwarder.ts';
 export { COMMAND_HANDLERS } from './fsm/commands/index.ts';
 export { Fsm } from './fsm/fsm.ts';
 export { encodeSnapshot } from './fsm/snapshot/index.ts';
-export { decodeError, decodeRequest, decodeValue, encodeError, encodeRequest, encodeValue } from './peer-rpc/codec.ts';
+export { decodeError, decodeRequest, decodeValue, encodeError, encodeRequest, encodeValue } from './server-rpc/codec.ts';
 export { decodeCommand, encodeCommand } from './fsm/codec.ts';
 export { encodeMsgpack as encodeStateValue } from './msgpack/codec.ts';
 export { StateStore } from './state/store.ts';

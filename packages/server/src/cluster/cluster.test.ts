@@ -3,7 +3,7 @@ import { silentLogger, silentMetrics } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
 import { until } from '@lictor/test-kit';
 import { afterEach, describe, expect, it } from 'vitest';
-import { AGENT_CALLS, PeerRpcClient } from '../peer-rpc/index.ts';
+import { AGENT_CALLS, ServerRpcClient } from '../server-rpc/index.ts';
 import { type Member, put, TestCluster } from '../testing/cluster.ts';
 
 let cluster = new TestCluster();
@@ -166,8 +166,8 @@ describe('client agents', () => {
     await put(leader, 'k');
     const deps = { clock: systemClock, logger: silentLogger, metrics: silentMetrics };
     const credentials = () => grpc.credentials.createInsecure();
-    const agent = new PeerRpcClient({ calls: AGENT_CALLS, credentials }, deps);
-    const peer = new PeerRpcClient({ credentials }, deps);
+    const agent = new ServerRpcClient({ calls: AGENT_CALLS, credentials }, deps);
+    const peer = new ServerRpcClient({ credentials }, deps);
     const { rpcAddress } = follower.config;
     expect(await agent.call(rpcAddress, 'KVS.Get', { key: 'k' }, {})).toMatchObject({
       value: { Key: 'k' },

@@ -7,14 +7,14 @@ import type { GatewayFederation } from '../federation/types.ts';
 import type { RemoteCalls } from '../forward/forwarder.ts';
 import {
   AGENT_CALLS,
-  createPeerRpcService,
+  createServerRpcService,
   ENROLL_CALLS,
   ENROLL_LIMITS,
-  PeerRpcClient,
-  type PeerRpcService,
+  ServerRpcClient,
+  type ServerRpcService,
   RpcListener,
   type RpcListenerOptions,
-} from '../peer-rpc/index.ts';
+} from '../server-rpc/index.ts';
 import { loadRpcTlsFiles, RpcTls, type RpcTlsMaterial } from '../tls/index.ts';
 import type { ClusterConfig, NetworkConfig } from './config.ts';
 import { type HeartbeatTransport, type ServerCandidates, ServerDiscovery } from './discovery.ts';
@@ -48,13 +48,13 @@ export class GrpcNetwork implements ClusterNetwork {
   readonly #routeTo: RouteTo;
   readonly #rpc: RpcListener;
   readonly #heartbeats: GrpcHeartbeatTransport;
-  readonly #client: PeerRpcClient;
+  readonly #client: ServerRpcClient;
   /** Clients for servers of other datacenters, by datacenter. */
-  readonly #datacenterClients = new Map<string, PeerRpcClient>();
+  readonly #datacenterClients = new Map<string, ServerRpcClient>();
   readonly #network: NetworkConfig;
   readonly #tls: RpcTls | undefined;
   readonly #gateways: GatewayLinks | undefined;
-  #services: readonly PeerRpcService[] = [];
+  #services: readonly ServerRpcService[] = [];
 
   constructor(config: ClusterConfig, network: NetworkConfig, deps: NetworkDeps) {
     this.#nodeId = config.nodeId;
@@ -70,7 +70,7 @@ export class GrpcNetwork implements ClusterNetwork {
     const outgoing = this.#tls?.channelCredentials ?? grpc.credentials.createInsecure();
     this.#rpc = new RpcListener({ host: network.rpcHost, port: network.rpcPort, ...incomingOf(this.#tls), ...network.limits }, deps);
     this.#heartbeats = new GrpcHeartbeatTransport(deps.clock, outgoing);
-    this.#client = new PeerRpcClient({ credentials: () => outgoing }, deps);
+    this.#client = new ServerRpcClient({ credentials: () => outgoing }, deps);
     this.remote = this.#routed(this.#client);
     const transport: HeartbeatTransport = {
       exchange: (address, heartbeat) => this.#heartbeats.exchange(this.#routeTo(address), heartbeat),
@@ -84,7 +84,7 @@ export class GrpcNetwork implements ClusterNetwork {
     const known = this.#datacenterClients.get(datacenter);
     if (known !== undefined) return this.#routed(known);
     const credentials = this.#tls?.channelTo(datacenter) ?? grpc.credentials.createInsecure();
-    const client = new PeerRpcClient({ calls: AGENT_CALLS, credentials: () => credentials }, this.#deps);
+    const client = new ServerRpcClient({ calls: AGENT_CALLS, credentials: () => credentials }, this.#deps);
     this.#datacenterClients.set(datacenter, client);
     return this.#routed(client);
   };
@@ -101,12 +101,12 @@ export class GrpcNetwork implements ClusterNetwork {
     const authorize = tls === undefined ? {} : { authorize: tls.refusalOfServer };
     // Any certificate of the agents' CA may call the agents' service: the token decides what the caller may do.
     const services = [
-      createPeerRpcService(authorize, ofServers, this.#deps),
-      createPeerRpcService({ calls: AGENT_CALLS, ...(tls !== undefined && { authorize: tls.refusalOfAgent }) }, ofAgents, this.#deps),
+      createServerRpcService(authorize, ofServers, this.#deps),
+      createServerRpcService({ calls: AGENT_CALLS, ...(tls !== undefined && { authorize: tls.refusalOfAgent }) }, ofAgents, this.#deps),
     ];
     if (this.#gateways !== undefined) services.push(this.#gateways.service);
     for (const { definition, implementation } of services) this.#rpc.server.addService(definition, implementation);
-    const enroll = createPeerRpcService({ calls: ENROLL_CALLS, limits: ENROLL_LIMITS }, ofUnauthenticated, this.#deps);
+    const enroll = createServerRpcService({ calls: ENROLL_CALLS, limits: ENROLL_LIMITS }, ofUnauthenticated, this.#deps);
     this.#rpc.enrollServer.addService(enroll.definition, enroll.implementation);
     this.#services = [...services, enroll];
   }

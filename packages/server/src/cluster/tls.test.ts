@@ -7,7 +7,7 @@ import { silentLogger, silentMetrics } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
 import { until } from '@lictor/test-kit';
 import { type AgentCalls, createAgentCalls } from '../agent-rpc.ts';
-import { PeerRpcClient } from '../peer-rpc/index.ts';
+import { ServerRpcClient } from '../server-rpc/index.ts';
 import { put, TestCluster } from '../testing/cluster.ts';
 import { type AgentCa, createAgentCa, EVERYTHING_VERIFIED } from '../tls/testing/certificates.ts';
 import { AgentTls, type RpcTlsMaterial, type RpcTlsOptions } from '../tls/index.ts';
@@ -79,7 +79,7 @@ describe('a client agent', () => {
     expect(await list(agents[0])).toMatchObject({ value: expect.arrayContaining([config.rpcAddress]) });
     for (const agent of agents.slice(1)) await expect(list(agent)).rejects.toMatchObject({ code: 'unavailable' });
     const tls = new AgentTls(EVERYTHING_VERIFIED, await ca.material('client.dc1.consul'));
-    const impostor = new PeerRpcClient({ credentials: () => tls.channelCredentials }, deps);
+    const impostor = new ServerRpcClient({ credentials: () => tls.channelCredentials }, deps);
     await expect(impostor.call(config.rpcAddress, 'Status.Peers', {}, {})).rejects.toThrow('not valid for server.dc1.consul');
     impostor.close();
     for (const agent of agents) agent.close();

@@ -1,8 +1,8 @@
 import { type CallOptions, LictorError } from '@lictor/protocol';
-import type { PeerRpcClient } from '../peer-rpc/index.ts';
+import type { ServerRpcClient } from '../server-rpc/index.ts';
 import type { FederatedServer } from './types.ts';
 
-type Client = Pick<PeerRpcClient, 'call' | 'close'>;
+type Client = Pick<ServerRpcClient, 'call' | 'close'>;
 
 export interface GatewayClientDeps {
   readonly gatewaysOf: (datacenter: string) => readonly string[];
@@ -29,7 +29,7 @@ export class GatewayClient {
     this.#deps = deps;
   }
 
-  /** @throws LictorError `no-path-to-datacenter` when no gateway is known, or as `PeerRpcClient.call` */
+  /** @throws LictorError `no-path-to-datacenter` when no gateway is known, or as `ServerRpcClient.call` */
   async call(server: FederatedServer, method: string, request: unknown, options: CallOptions): Promise<unknown> {
     const gateways = this.#deps.gatewaysOf(server.datacenter);
     const route = this.#routeTo(server);

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { silentLogger, silentMetrics } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { RpcListener } from '../peer-rpc/index.ts';
+import { RpcListener } from '../server-rpc/index.ts';
 import { RpcTls } from '../tls/index.ts';
 import { createAgentCa, EVERYTHING_VERIFIED } from '../tls/testing/certificates.ts';
 import { createGatewayLinks } from './links.ts';

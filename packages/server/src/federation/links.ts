@@ -4,14 +4,14 @@ import { LictorError } from '@lictor/protocol';
 import type { RemoteCalls } from '../forward/forwarder.ts';
 import {
   AGENT_CALLS,
-  createPeerRpcService,
+  createServerRpcService,
   GOSSIP_CALLS,
   GOSSIP_LIMITS,
-  PeerRpcClient,
-  type PeerRpcClientOptions,
-  type PeerRpcDeps,
-  type PeerRpcService,
-} from '../peer-rpc/index.ts';
+  ServerRpcClient,
+  type ServerRpcClientOptions,
+  type ServerRpcDeps,
+  type ServerRpcService,
+} from '../server-rpc/index.ts';
 import type { RpcTls } from '../tls/index.ts';
 import { GatewayClient } from './gateway-client.ts';
 import type { GatewayFederation, GossipMessage } from './types.ts';
@@ -19,7 +19,7 @@ import type { GatewayFederation, GossipMessage } from './types.ts';
 /** A server's connections to and from other datacenters through mesh gateways. */
 export interface GatewayLinks {
   /** Takes the gossip of other datacenters. */
-  readonly service: PeerRpcService;
+  readonly service: ServerRpcService;
   /** The address of a call is ignored, because the gateway chooses the server. */
   toDatacenter(datacenter: string): RemoteCalls;
   close(): void;
@@ -30,14 +30,14 @@ const GOSSIP = { calls: GOSSIP_CALLS, limits: GOSSIP_LIMITS };
 const MAX_PACKET_BYTES = 65_535;
 
 /** @throws LictorError `invalid-argument` unless callers and their names are verified, which is what keeps other datacenters out of Raft */
-export function createGatewayLinks(federation: GatewayFederation, tls: RpcTls | undefined, deps: PeerRpcDeps): GatewayLinks {
+export function createGatewayLinks(federation: GatewayFederation, tls: RpcTls | undefined, deps: ServerRpcDeps): GatewayLinks {
   if (tls === undefined || tls.acceptsPlain || !tls.verifiesServerHostname) {
     throw new LictorError('invalid-argument', 'WAN federation through mesh gateways requires verify_incoming and verify_server_hostname');
   }
-  const clientFor = (options: Pick<PeerRpcClientOptions, 'calls' | 'limits'>): GatewayClient =>
+  const clientFor = (options: Pick<ServerRpcClientOptions, 'calls' | 'limits'>): GatewayClient =>
     new GatewayClient({
       gatewaysOf: (datacenter) => federation.gatewaysOf(datacenter),
-      createClient: ({ datacenter, node }) => new PeerRpcClient({ ...options, credentials: () => tls.channelTo(datacenter, node) }, deps),
+      createClient: ({ datacenter, node }) => new ServerRpcClient({ ...options, credentials: () => tls.channelTo(datacenter, node) }, deps),
     });
   const calls = clientFor({ calls: AGENT_CALLS });
   const gossip = clientFor(GOSSIP);
@@ -46,7 +46,7 @@ export function createGatewayLinks(federation: GatewayFederation, tls: RpcTls | 
     return answer instanceof Uint8Array ? answer : undefined;
   });
   return {
-    service: createPeerRpcService(
+    service: createServerRpcService(
       { ...GOSSIP, authorize: tls.refusalOfWanServer },
       async ({ request }) => (await federation.receive(parseMessage(request))) ?? null,
       deps,

@@ -3,9 +3,9 @@ import { LictorError, Secret } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
 import { createTestCa, type TestCa } from '@lictor/pki/testing';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { AGENT_CALLS, createPeerRpcService, ENROLL_CALLS, ENROLL_LIMITS, PeerRpcClient, RpcListener } from '../peer-rpc/index.ts';
-import { CALLS } from '../peer-rpc/protocol.ts';
-import { QUIET } from '../peer-rpc/testing/peers.ts';
+import { AGENT_CALLS, createServerRpcService, ENROLL_CALLS, ENROLL_LIMITS, ServerRpcClient, RpcListener } from '../server-rpc/index.ts';
+import { CALLS } from '../server-rpc/protocol.ts';
+import { QUIET } from '../server-rpc/testing/peers.ts';
 import { AgentTls, enrollTls } from './agent-tls.ts';
 import { RpcTls } from './rpc-tls.ts';
 import { type AgentCa, createAgentCa, EVERYTHING_VERIFIED } from './testing/certificates.ts';
@@ -33,8 +33,8 @@ async function listen(options = EVERYTHING_VERIFIED): Promise<{ readonly tls: Rp
   const tls = new RpcTls(options, server);
   const { serverCredentials, enrollCredentials } = tls;
   const listener = new RpcListener({ host: '127.0.0.1', port: 0, credentials: serverCredentials, enrollCredentials }, QUIET);
-  const add = (to: grpc.Server, name: string, more: Parameters<typeof createPeerRpcService>[0]): void => {
-    const { definition, implementation } = createPeerRpcService(more, () => Promise.resolve(name), QUIET);
+  const add = (to: grpc.Server, name: string, more: Parameters<typeof createServerRpcService>[0]): void => {
+    const { definition, implementation } = createServerRpcService(more, () => Promise.resolve(name), QUIET);
     to.addService(definition, implementation);
   };
   add(listener.server, 'servers', { authorize: tls.refusalOfServer });
@@ -46,7 +46,7 @@ async function listen(options = EVERYTHING_VERIFIED): Promise<{ readonly tls: Rp
 
 /** The answer, or the code and message of the error. */
 async function ask(address: string, credentials: grpc.ChannelCredentials, calls = AGENT_CALLS): Promise<string> {
-  const client = new PeerRpcClient({ calls, credentials: () => credentials }, QUIET);
+  const client = new ServerRpcClient({ calls, credentials: () => credentials }, QUIET);
   try {
     return String(await client.call(address, 'AutoEncrypt.Sign', {}, {}));
   } catch (error) {

@@ -1,6 +1,6 @@
 import { type CallCredentials, ChannelCredentials, type ChannelOptions, type VerifyOptions } from '@grpc/grpc-js';
 import { LictorError } from '@lictor/protocol';
-import { ENROLL_PREFACE } from '../peer-rpc/protocol.ts';
+import { ENROLL_PREFACE } from '../server-rpc/protocol.ts';
 import type { PeerCertificate, SecureContext } from 'node:tls';
 import { namesServer, serverNameOf } from './server-name.ts';
 import type { RpcTlsMaterial, RpcTlsOptions } from './material.ts';

@@ -6,8 +6,8 @@ import { Secret } from '@lictor/protocol';
 import { GrpcTransport, type Message } from '@lictor/raft';
 import { closed, until } from '@lictor/test-kit';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { createPeerRpcService, PeerRpcClient, RpcListener } from '../peer-rpc/index.ts';
-import { counters, QUIET } from '../peer-rpc/testing/peers.ts';
+import { createServerRpcService, ServerRpcClient, RpcListener } from '../server-rpc/index.ts';
+import { counters, QUIET } from '../server-rpc/testing/peers.ts';
 import { RpcChannelCredentials } from './outgoing.ts';
 import { RpcTls } from './rpc-tls.ts';
 import { RpcServerCredentials } from './server-credentials.ts';
@@ -193,7 +193,7 @@ async function listen(tls: RpcTls | grpc.ServerCredentials | undefined): Promise
   let count = 0;
   const credentials = tls instanceof RpcTls ? tls.serverCredentials : tls;
   const listener = new RpcListener({ host: '127.0.0.1', port: 0, ...(credentials === undefined ? {} : { credentials }) }, QUIET);
-  const service = createPeerRpcService(
+  const service = createServerRpcService(
     {},
     () => {
       count++;
@@ -207,7 +207,7 @@ async function listen(tls: RpcTls | grpc.ServerCredentials | undefined): Promise
 }
 
 async function call(port: number, credentials: grpc.ChannelCredentials): Promise<unknown> {
-  const caller = new PeerRpcClient({ credentials: () => credentials }, QUIET);
+  const caller = new ServerRpcClient({ credentials: () => credentials }, QUIET);
   try {
     return await caller.call(`127.0.0.1:${port}`, 'KVS.Get', {}, {});
   } finally {

@@ -3,7 +3,7 @@ import type { ConnectionInjector } from '@grpc/grpc-js';
 import { joinHostPort } from '@lictor/base';
 import { LictorError } from '@lictor/protocol';
 import { ENROLL_PREFACE } from './protocol.ts';
-import type { PeerRpcDeps } from './types.ts';
+import type { ServerRpcDeps } from './types.ts';
 
 export interface ConnectionMuxOptions {
   readonly host: string;
@@ -31,13 +31,13 @@ const MAX_UNAUTHENTICATED_AGE_MS = 30_000;
  */
 export class ConnectionMux {
   readonly #options: ConnectionMuxOptions;
-  readonly #deps: PeerRpcDeps;
+  readonly #deps: ServerRpcDeps;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
   readonly #perClient = new Map<string, number>();
   #unauthenticated = 0;
 
-  constructor(options: ConnectionMuxOptions, deps: PeerRpcDeps) {
+  constructor(options: ConnectionMuxOptions, deps: ServerRpcDeps) {
     this.#options = options;
     this.#deps = deps;
     this.#server = createServer({ noDelay: true }, (socket) => this.#accept(socket));

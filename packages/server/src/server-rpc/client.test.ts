@@ -1,7 +1,7 @@
 import * as grpc from '@grpc/grpc-js';
 import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
 import { afterEach, describe, expect, it } from 'vitest';
-import { PeerRpcClient } from './client.ts';
+import { ServerRpcClient } from './client.ts';
 import { CALLS, CLUSTER_METADATA } from './protocol.ts';
 import { counters, type Peers, QUIET, startPeers } from './testing/peers.ts';
 
@@ -58,7 +58,7 @@ describe('a connection to a peer', () => {
     await peers.kill();
     const { counting, dials } = countingCredentials();
     const logger = new MemoryLogger();
-    const client = new PeerRpcClient({ credentials: counting }, { ...QUIET, clock, logger });
+    const client = new ServerRpcClient({ credentials: counting }, { ...QUIET, clock, logger });
     for (const [pauseMs, expected] of [
       [0, 1],
       [49, 1],
@@ -85,7 +85,7 @@ describe('a connection to a peer', () => {
         error === null ? resolve(bound) : reject(error),
       ),
     );
-    const client = new PeerRpcClient({ credentials: () => grpc.credentials.createInsecure() }, { ...QUIET, clock });
+    const client = new ServerRpcClient({ credentials: () => grpc.credentials.createInsecure() }, { ...QUIET, clock });
     const failed = expect(client.call(`127.0.0.1:${port}`, 'KVS.Get', {}, {})).rejects.toMatchObject({
       code: 'unavailable',
       message: expect.stringContaining('i/o timeout'),

@@ -6,9 +6,9 @@ import * as grpc from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
 import { RpcTls } from '../tls/rpc-tls.ts';
 import { createAgentCa, EVERYTHING_VERIFIED } from '../tls/testing/certificates.ts';
-import { PeerRpcClient } from './client.ts';
+import { ServerRpcClient } from './client.ts';
 import { RpcListener, type RpcListenerOptions } from './listener.ts';
-import { createPeerRpcService } from './service.ts';
+import { createServerRpcService } from './service.ts';
 import { counters, QUIET } from './testing/peers.ts';
 
 const cleanups: (() => unknown)[] = [];
@@ -21,7 +21,7 @@ async function listen(
   deps = QUIET,
 ): Promise<{ readonly port: number; readonly listener: RpcListener }> {
   const listener = new RpcListener({ host: '127.0.0.1', port: 0, ...options }, deps);
-  const service = createPeerRpcService({}, () => Promise.resolve('served'), QUIET);
+  const service = createServerRpcService({}, () => Promise.resolve('served'), QUIET);
   listener.server.addService(service.definition, service.implementation);
   const port = await listener.start();
   cleanups.push(() => listener.stop(0));
@@ -38,7 +38,7 @@ function dial(port: number, ...bytes: readonly number[]): Socket {
 }
 
 async function call(port: number, credentials = grpc.credentials.createInsecure()): Promise<unknown> {
-  const client = new PeerRpcClient({ credentials: () => credentials }, QUIET);
+  const client = new ServerRpcClient({ credentials: () => credentials }, QUIET);
   try {
     return await client.call(`127.0.0.1:${port}`, 'KVS.Get', {}, {});
   } finally {

@@ -1,12 +1,12 @@
 import type { CallOptions, Clock, Logger, Metrics } from '@lictor/protocol';
 
-export interface PeerRpcDeps {
+export interface ServerRpcDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
 }
 
-export interface PeerRpcCall {
+export interface ServerRpcCall {
   readonly method: string;
   /** Decoded, but not validated. */
   readonly request: unknown;
@@ -18,4 +18,4 @@ export interface PeerRpcCall {
  * Carries out a call and resolves with the whole reply.
  * @throws LictorError The caller gets it with the same code and message.
  */
-export type PeerRpcHandler = (call: PeerRpcCall) => Promise<unknown>;
+export type ServerRpcHandler = (call: ServerRpcCall) => Promise<unknown>;

@@ -5,16 +5,16 @@ import { Assembler, type PartialValueBudget } from './assembler.ts';
 import type { Body } from './body.ts';
 import { type DecodedRequest, decodeRequest, encodeError, encodeValue, methodOf, toRequest } from './codec.ts';
 import { isHeavy } from './encode-steps.ts';
-import { BULK_METHODS, type PeerRpcLimits, SLICED_BYTES } from './limits.ts';
-import type { PeerRpcHandler, PeerRpcDeps } from './types.ts';
-import { KIND, LAST_CALL_METADATA, type PeerRpcStream } from './protocol.ts';
+import { BULK_METHODS, type ServerRpcLimits, SLICED_BYTES } from './limits.ts';
+import type { ServerRpcHandler, ServerRpcDeps } from './types.ts';
+import { KIND, LAST_CALL_METADATA, type ServerRpcStream } from './protocol.ts';
 import { decodeFrame, type FrameRecord, invalidFrame } from './record.ts';
 import { RecordSender } from './sender.ts';
 import type { SlicedCodec } from './sliced-codec.ts';
 
 /** Limits and codec that the streams of one service share. */
 export interface ServiceResources {
-  readonly limits: PeerRpcLimits;
+  readonly limits: ServerRpcLimits;
   readonly budget: PartialValueBudget;
   readonly codec: SlicedCodec;
 }
@@ -27,11 +27,11 @@ interface ServedCall {
 
 /** The callee's end of a stream, which carries out the calls and sends their replies. */
 export class ServedStream {
-  readonly #call: PeerRpcStream;
-  readonly #handler: PeerRpcHandler;
-  readonly #limits: PeerRpcLimits;
+  readonly #call: ServerRpcStream;
+  readonly #handler: ServerRpcHandler;
+  readonly #limits: ServerRpcLimits;
   readonly #codec: SlicedCodec;
-  readonly #deps: PeerRpcDeps;
+  readonly #deps: ServerRpcDeps;
   readonly #onEnd: () => void;
   readonly #sender: RecordSender;
   readonly #assembler: Assembler;
@@ -41,7 +41,7 @@ export class ServedStream {
   /** Called when no call is in progress any more; undefined unless the stream is draining. */
   #onDrained: (() => void) | undefined;
 
-  constructor(call: PeerRpcStream, handler: PeerRpcHandler, shared: ServiceResources, deps: PeerRpcDeps, onEnd: () => void) {
+  constructor(call: ServerRpcStream, handler: ServerRpcHandler, shared: ServiceResources, deps: ServerRpcDeps, onEnd: () => void) {
     const { limits, budget, codec } = shared;
     this.#call = call;
     this.#handler = handler;
@@ -167,7 +167,7 @@ export class ServedStream {
       .catch((thrown: unknown) => this.#settle(id, served, () => this.#sendError(id, LictorError.from(thrown))));
   }
 
-  async #answer(call: Parameters<PeerRpcHandler>[0]): Promise<unknown> {
+  async #answer(call: Parameters<ServerRpcHandler>[0]): Promise<unknown> {
     return this.#handler(call);
   }
 

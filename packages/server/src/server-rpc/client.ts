@@ -3,19 +3,19 @@ import { type CallOptions, LictorError } from '@lictor/protocol';
 import { GRPC_CHANNEL_OPTIONS } from '@lictor/raft/internal';
 import { PartialValueBudget } from './assembler.ts';
 import { PeerConnection } from './connection.ts';
-import { DEFAULT_PEER_RPC_LIMITS, type PeerRpcLimits } from './limits.ts';
-import type { PeerRpcDeps } from './types.ts';
+import { DEFAULT_SERVER_RPC_LIMITS, type ServerRpcLimits } from './limits.ts';
+import type { ServerRpcDeps } from './types.ts';
 import { CALLS } from './protocol.ts';
 import { SlicedCodec } from './sliced-codec.ts';
 
-export interface PeerRpcClientOptions {
+export interface ServerRpcClientOptions {
   /** The gRPC method to call: `CALLS` when absent. */
   readonly calls?: grpc.MethodDefinition<Buffer, Buffer>;
   readonly credentials: (address: string) => grpc.ChannelCredentials;
   readonly channelOptions?: grpc.ChannelOptions;
   /** Sent with each new stream. */
   readonly metadata?: () => grpc.Metadata;
-  readonly limits?: Partial<PeerRpcLimits>;
+  readonly limits?: Partial<ServerRpcLimits>;
 }
 
 /** The connection to one address, and its recent failures. */
@@ -33,18 +33,18 @@ const MAX_BACKOFF_MS = 1_000;
 const MAX_ROUTES = 1_024;
 
 /** Calls other servers over one stream to each address, which is opened on demand and closed when idle. */
-export class PeerRpcClient {
-  readonly #options: PeerRpcClientOptions;
-  readonly #limits: PeerRpcLimits;
+export class ServerRpcClient {
+  readonly #options: ServerRpcClientOptions;
+  readonly #limits: ServerRpcLimits;
   readonly #budget: PartialValueBudget;
   readonly #codec: SlicedCodec;
-  readonly #deps: PeerRpcDeps;
+  readonly #deps: ServerRpcDeps;
   readonly #routes = new Map<string, Route>();
   #isClosed = false;
 
-  constructor(options: PeerRpcClientOptions, deps: PeerRpcDeps) {
+  constructor(options: ServerRpcClientOptions, deps: ServerRpcDeps) {
     this.#options = options;
-    this.#limits = { ...DEFAULT_PEER_RPC_LIMITS, ...options.limits };
+    this.#limits = { ...DEFAULT_SERVER_RPC_LIMITS, ...options.limits };
     this.#budget = new PartialValueBudget(this.#limits.maxPartialBytes);
     this.#codec = new SlicedCodec(this.#budget, deps.clock);
     this.#deps = deps;

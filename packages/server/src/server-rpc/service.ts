@@ -1,23 +1,23 @@
 import * as grpc from '@grpc/grpc-js';
 import { PartialValueBudget } from './assembler.ts';
-import { DEFAULT_PEER_RPC_LIMITS, type PeerRpcLimits } from './limits.ts';
-import type { PeerRpcHandler, PeerRpcDeps } from './types.ts';
-import { CALLS, CLUSTER_METADATA, type PeerRpcStream } from './protocol.ts';
+import { DEFAULT_SERVER_RPC_LIMITS, type ServerRpcLimits } from './limits.ts';
+import type { ServerRpcHandler, ServerRpcDeps } from './types.ts';
+import { CALLS, CLUSTER_METADATA, type ServerRpcStream } from './protocol.ts';
 import { ServedStream } from './served-stream.ts';
 import { SlicedCodec } from './sliced-codec.ts';
 
-export interface PeerRpcServiceOptions {
+export interface ServerRpcServiceOptions {
   /** The gRPC method to serve: `CALLS` when absent. */
   readonly calls?: grpc.MethodDefinition<Buffer, Buffer>;
   /** The cluster of this server, empty while it belongs to none. Callers that expect another cluster are refused. */
   readonly clusterId?: () => string;
   /** Returns why the caller may not call, or undefined when it may. */
-  readonly authorize?: (call: PeerRpcStream) => string | undefined;
-  readonly limits?: Partial<PeerRpcLimits>;
+  readonly authorize?: (call: ServerRpcStream) => string | undefined;
+  readonly limits?: Partial<ServerRpcLimits>;
 }
 
 /** A service to be added to a gRPC server with `addService`. */
-export interface PeerRpcService {
+export interface ServerRpcService {
   readonly definition: grpc.ServiceDefinition;
   readonly implementation: grpc.UntypedServiceImplementation;
   /** Refuses new streams and calls; resolves when all calls that may change something have been answered. */
@@ -33,14 +33,14 @@ interface Refusal {
 
 const STOPPED: Refusal = { code: grpc.status.UNAVAILABLE, details: 'this server is shutting down' };
 
-export function createPeerRpcService(options: PeerRpcServiceOptions, handler: PeerRpcHandler, deps: PeerRpcDeps): PeerRpcService {
-  const limits = { ...DEFAULT_PEER_RPC_LIMITS, ...options.limits };
+export function createServerRpcService(options: ServerRpcServiceOptions, handler: ServerRpcHandler, deps: ServerRpcDeps): ServerRpcService {
+  const limits = { ...DEFAULT_SERVER_RPC_LIMITS, ...options.limits };
   const budget = new PartialValueBudget(limits.maxPartialBytes);
   const codec = new SlicedCodec(budget, deps.clock);
   const streams = new Set<ServedStream>();
   let isClosed = false;
 
-  const serve = (call: PeerRpcStream): void => {
+  const serve = (call: ServerRpcStream): void => {
     // An error without a listener would end the process.
     call.on('error', () => undefined);
     const refusal = isClosed ? STOPPED : refusalOf(call, options, deps);
@@ -68,7 +68,7 @@ export function createPeerRpcService(options: PeerRpcServiceOptions, handler: Pe
 }
 
 /** Checks the permission first, so that other callers learn nothing about this server. */
-function refusalOf(call: PeerRpcStream, options: PeerRpcServiceOptions, deps: PeerRpcDeps): Refusal | undefined {
+function refusalOf(call: ServerRpcStream, options: ServerRpcServiceOptions, deps: ServerRpcDeps): Refusal | undefined {
   const denied = denialOf(call, options, deps);
   if (denied !== undefined) {
     deps.metrics.incrCounter('rpc.peer.denied');
@@ -82,7 +82,7 @@ function refusalOf(call: PeerRpcStream, options: PeerRpcServiceOptions, deps: Pe
 }
 
 /** Why the caller may not call. An error while checking counts as a denial. */
-function denialOf(call: PeerRpcStream, { authorize }: PeerRpcServiceOptions, { logger }: PeerRpcDeps): string | undefined {
+function denialOf(call: ServerRpcStream, { authorize }: ServerRpcServiceOptions, { logger }: ServerRpcDeps): string | undefined {
   try {
     return authorize?.(call);
   } catch (error) {

@@ -5,8 +5,8 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { Packr } from 'msgpackr/pack';
 import { MAX_FRAME_BYTES, PART_BYTES, SLICED_BYTES } from './limits.ts';
 import { RpcListener } from './listener.ts';
-import { PeerRpcClient } from './client.ts';
-import type { PeerRpcHandler } from './types.ts';
+import { ServerRpcClient } from './client.ts';
+import type { ServerRpcHandler } from './types.ts';
 import { CALLS, KIND, LAST_CALL_METADATA } from './protocol.ts';
 import { encodeFrame, type FrameRecord, type Part } from './record.ts';
 import { counters, type Peers, QUIET, startPeers } from './testing/peers.ts';
@@ -16,7 +16,7 @@ afterEach(async () => {
   await Promise.all(started.splice(0).map(({ stop }) => stop()));
 });
 
-const echo: PeerRpcHandler = ({ request }) => Promise.resolve(request);
+const echo: ServerRpcHandler = ({ request }) => Promise.resolve(request);
 const record = (kind: FrameRecord['kind'], id: number, body: Uint8Array, part: Part = 'whole', valueBytes = body.length): FrameRecord => ({
   kind,
   part,
@@ -192,7 +192,7 @@ describe('a callee that sends invalid data', () => {
   });
 });
 
-async function start(handler: PeerRpcHandler, metrics = QUIET.metrics, limits = {}): Promise<Peers> {
+async function start(handler: ServerRpcHandler, metrics = QUIET.metrics, limits = {}): Promise<Peers> {
   const peers = await startPeers(handler, { deps: { ...QUIET, metrics }, service: { limits } });
   started.push(peers);
   return peers;
@@ -218,7 +218,7 @@ function send(address: string, frames: readonly Buffer[], isEnded = true): Promi
 async function startLiar(
   answer: (id: number) => Buffer | Partial<grpc.StatusObject>,
   metrics = QUIET.metrics,
-): Promise<{ readonly address: string; readonly client: PeerRpcClient }> {
+): Promise<{ readonly address: string; readonly client: ServerRpcClient }> {
   const listener = new RpcListener({ host: '127.0.0.1', port: 0 }, QUIET);
   const calls = (call: grpc.ServerDuplexStream<Buffer, Buffer>): void => {
     call.on('error', () => undefined);
@@ -231,7 +231,7 @@ async function startLiar(
   };
   listener.server.addService({ calls: CALLS }, { calls });
   const port = await listener.start();
-  const client = new PeerRpcClient({ credentials: () => grpc.credentials.createInsecure() }, { ...QUIET, metrics });
+  const client = new ServerRpcClient({ credentials: () => grpc.credentials.createInsecure() }, { ...QUIET, metrics });
   started.push({
     stop: () => {
       client.close();

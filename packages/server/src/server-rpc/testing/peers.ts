@@ -1,17 +1,17 @@
 import * as grpc from '@grpc/grpc-js';
 import { silentLogger, silentMetrics } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
-import { PeerRpcClient, type PeerRpcClientOptions } from '../client.ts';
+import { ServerRpcClient, type ServerRpcClientOptions } from '../client.ts';
 import { RpcListener } from '../listener.ts';
-import type { PeerRpcHandler, PeerRpcDeps } from '../types.ts';
-import { createPeerRpcService, type PeerRpcServiceOptions } from '../service.ts';
+import type { ServerRpcHandler, ServerRpcDeps } from '../types.ts';
+import { createServerRpcService, type ServerRpcServiceOptions } from '../service.ts';
 
-export const QUIET: PeerRpcDeps = { clock: systemClock, logger: silentLogger, metrics: silentMetrics };
+export const QUIET: ServerRpcDeps = { clock: systemClock, logger: silentLogger, metrics: silentMetrics };
 
 /** A server with one service on its own port, and a client. */
 export interface Peers {
   readonly address: string;
-  readonly client: PeerRpcClient;
+  readonly client: ServerRpcClient;
   readonly drain: () => Promise<void>;
   /** Closes all connections at once, without answering calls. */
   readonly kill: () => Promise<void>;
@@ -19,19 +19,22 @@ export interface Peers {
 }
 
 export interface PeersOptions {
-  readonly service?: PeerRpcServiceOptions;
-  readonly client?: Partial<PeerRpcClientOptions>;
-  readonly deps?: PeerRpcDeps;
+  readonly service?: ServerRpcServiceOptions;
+  readonly client?: Partial<ServerRpcClientOptions>;
+  readonly deps?: ServerRpcDeps;
   /** Default: any free port. */
   readonly port?: number;
 }
 
-export async function startPeers(handler: PeerRpcHandler, { service, client, deps = QUIET, port = 0 }: PeersOptions = {}): Promise<Peers> {
+export async function startPeers(
+  handler: ServerRpcHandler,
+  { service, client, deps = QUIET, port = 0 }: PeersOptions = {},
+): Promise<Peers> {
   const listener = new RpcListener({ host: '127.0.0.1', port }, QUIET);
-  const { definition, implementation, drain, close } = createPeerRpcService(service ?? {}, handler, deps);
+  const { definition, implementation, drain, close } = createServerRpcService(service ?? {}, handler, deps);
   listener.server.addService(definition, implementation);
   const bound = await listener.start();
-  const caller = new PeerRpcClient({ credentials: () => grpc.credentials.createInsecure(), ...client }, deps);
+  const caller = new ServerRpcClient({ credentials: () => grpc.credentials.createInsecure(), ...client }, deps);
   return {
     address: `127.0.0.1:${bound}`,
     client: caller,
@@ -46,7 +49,7 @@ export async function startPeers(handler: PeerRpcHandler, { service, client, dep
 }
 
 /** Metrics that store the value of each counter. */
-export function counters(): { readonly metrics: PeerRpcDeps['metrics']; readonly counts: Map<string, number> } {
+export function counters(): { readonly metrics: ServerRpcDeps['metrics']; readonly counts: Map<string, number> } {
   const counts = new Map<string, number>();
   const incrCounter = (name: string, value = 1): void => void counts.set(name, (counts.get(name) ?? 0) + value);
   return { counts, metrics: { ...silentMetrics, incrCounter } };

@@ -4,12 +4,12 @@ import { credentials } from '@grpc/grpc-js';
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import { createPeerRpcService, PeerRpcClient, RpcListener } from '../src/peer-rpc/index.ts';
+import { createServerRpcService, ServerRpcClient, RpcListener } from '../src/server-rpc/index.ts';
 import { RpcTls } from '../src/tls/index.ts';
 import { createAgentCa, EVERYTHING_VERIFIED } from '../src/tls/testing/certificates.ts';
 
 /**
- * `node --conditions=lictor-source packages/server/scripts/peer-rpc-bench.ts [tls]`: calls between two processes, and the processor time of
+ * `node --conditions=lictor-source packages/server/scripts/server-rpc-bench.ts [tls]`: calls between two processes, and the processor time of
  * each side.
  */
 const PORTS = { clock: systemClock, logger: silentLogger, metrics: silentMetrics };
@@ -47,7 +47,7 @@ async function serve(): Promise<void> {
     Watch: () => delay.enable(),
     Stall: () => delay.max / 1e6,
   };
-  const service = createPeerRpcService({}, ({ method }) => Promise.resolve(answers[method]?.()), PORTS);
+  const service = createServerRpcService({}, ({ method }) => Promise.resolve(answers[method]?.()), PORTS);
   listener.server.addService(service.definition, service.implementation);
   process.send?.(await listener.start());
   process.once('disconnect', () => process.exit());
@@ -60,7 +60,7 @@ async function measure(): Promise<void> {
   const [port] = (await once(child, 'message')) as [number];
   const address = `127.0.0.1:${port}`;
   const channel = certificate === null ? credentials.createInsecure() : createTls(certificate).channelCredentials;
-  const client = new PeerRpcClient({ credentials: () => channel }, PORTS);
+  const client = new ServerRpcClient({ credentials: () => channel }, PORTS);
   const put = (): Promise<unknown> => client.call(address, 'KVS.Apply', REQUEST, {});
   await run(20_000, 256, put);
   for (const inFlight of [1, 32, 256]) {
@@ -84,7 +84,7 @@ async function measure(): Promise<void> {
 }
 
 /** An archive, with small calls going on. */
-async function transfer(way: string, client: PeerRpcClient, address: string, call: () => Promise<unknown>): Promise<void> {
+async function transfer(way: string, client: ServerRpcClient, address: string, call: () => Promise<unknown>): Promise<void> {
   const delay = monitorEventLoopDelay({ resolution: 1 });
   await client.call(address, 'Watch', {}, {});
   delay.enable();

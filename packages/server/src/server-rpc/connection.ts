@@ -3,8 +3,8 @@ import { type CallOptions, LictorError, type Timer } from '@lictor/protocol';
 import { Assembler, type PartialValueBudget } from './assembler.ts';
 import type { Body } from './body.ts';
 import { decodeError, decodeValue, encodeRequest } from './codec.ts';
-import { BLOCKING_SHARE, BULK_METHODS, type PeerRpcLimits, SLICED_BYTES } from './limits.ts';
-import type { PeerRpcDeps } from './types.ts';
+import { BLOCKING_SHARE, BULK_METHODS, type ServerRpcLimits, SLICED_BYTES } from './limits.ts';
+import type { ServerRpcDeps } from './types.ts';
 import { KIND, LAST_CALL_METADATA } from './protocol.ts';
 import { decodeFrame, type FrameRecord, invalidFrame, MAX_CALL_ID } from './record.ts';
 import { type Outgoing, RecordSender } from './sender.ts';
@@ -16,7 +16,7 @@ export interface PeerConnectionOptions {
   readonly credentials: grpc.ChannelCredentials;
   readonly channelOptions: grpc.ChannelOptions;
   readonly metadata: grpc.Metadata;
-  readonly limits: PeerRpcLimits;
+  readonly limits: ServerRpcLimits;
   readonly budget: PartialValueBudget;
   readonly codec: SlicedCodec;
   /** Called when the connection ends; `failure` is undefined when it was idle or closed on purpose. */
@@ -42,7 +42,7 @@ const IDLE_MS = 127_000;
 /** The caller's end of one stream. Calls are held back until the peer's first frame, which says that it accepts calls. */
 export class PeerConnection {
   readonly #options: PeerConnectionOptions;
-  readonly #deps: PeerRpcDeps;
+  readonly #deps: ServerRpcDeps;
   readonly #client: grpc.Client;
   readonly #stream: grpc.ClientDuplexStream<Buffer, Buffer>;
   readonly #sender: RecordSender;
@@ -56,7 +56,7 @@ export class PeerConnection {
   #lastUseMs: number;
   #timer: Timer;
 
-  constructor(options: PeerConnectionOptions, deps: PeerRpcDeps) {
+  constructor(options: PeerConnectionOptions, deps: ServerRpcDeps) {
     this.#options = options;
     this.#deps = deps;
     const { address, calls, credentials, channelOptions, metadata, limits, budget } = options;

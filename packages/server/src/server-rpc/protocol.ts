@@ -39,4 +39,4 @@ export const KIND = { request: 1, reply: 2, error: 3, cancel: 4 } as const;
 export type Kind = (typeof KIND)[keyof typeof KIND];
 
 /** The callee's end of a stream. */
-export type PeerRpcStream = ServerDuplexStream<Buffer, Buffer>;
+export type ServerRpcStream = ServerDuplexStream<Buffer, Buffer>;

@@ -1,5 +1,5 @@
 /** Limits of one stream between two servers. */
-export interface PeerRpcLimits {
+export interface ServerRpcLimits {
   /** Calls that were not answered yet. */
   readonly maxInFlight: number;
   readonly maxRequestBytes: number;
@@ -16,7 +16,7 @@ export interface PeerRpcLimits {
 
 const MIB = 1024 * 1024;
 
-export const DEFAULT_PEER_RPC_LIMITS: PeerRpcLimits = {
+export const DEFAULT_SERVER_RPC_LIMITS: ServerRpcLimits = {
   maxInFlight: 10_000,
   maxRequestBytes: 16 * MIB,
   maxBulkRequestBytes: 1024 * MIB,
@@ -30,7 +30,7 @@ export const DEFAULT_PEER_RPC_LIMITS: PeerRpcLimits = {
 export const BLOCKING_SHARE = 0.9;
 
 /** Limits of callers without a client certificate, which send one small request. */
-export const ENROLL_LIMITS: PeerRpcLimits = {
+export const ENROLL_LIMITS: ServerRpcLimits = {
   maxInFlight: 2,
   maxRequestBytes: 64 * 1024,
   maxBulkRequestBytes: 64 * 1024,
@@ -41,7 +41,7 @@ export const ENROLL_LIMITS: PeerRpcLimits = {
 };
 
 /** Limits of WAN gossip, whose largest message is the list of all servers. */
-export const GOSSIP_LIMITS: PeerRpcLimits = {
+export const GOSSIP_LIMITS: ServerRpcLimits = {
   maxInFlight: 128,
   maxRequestBytes: 4 * MIB,
   maxBulkRequestBytes: 4 * MIB,

@@ -14,7 +14,7 @@ export interface Outgoing {
   isDropped: boolean;
 }
 
-/** Limits of what waits to be sent; see `PeerRpcLimits`. */
+/** Limits of what waits to be sent; see `ServerRpcLimits`. */
 export interface SenderLimits {
   readonly maxShortBytes: number;
   readonly maxLongBytes: number;

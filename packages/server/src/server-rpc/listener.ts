@@ -1,7 +1,7 @@
 import * as grpc from '@grpc/grpc-js';
 import { GRPC_SERVER_OPTIONS } from '@lictor/raft/internal';
 import { ConnectionMux } from './connection-mux.ts';
-import type { PeerRpcDeps } from './types.ts';
+import type { ServerRpcDeps } from './types.ts';
 
 export interface RpcListenerOptions {
   readonly host: string;
@@ -32,10 +32,10 @@ export class RpcListener {
   /** Serves callers without a client certificate. It is a server of its own, so that they can reach only services that were added to it. */
   readonly enrollServer: grpc.Server;
   readonly #options: RpcListenerOptions;
-  readonly #deps: PeerRpcDeps;
+  readonly #deps: ServerRpcDeps;
   #mux: ConnectionMux | undefined;
 
-  constructor(options: RpcListenerOptions, deps: PeerRpcDeps) {
+  constructor(options: RpcListenerOptions, deps: ServerRpcDeps) {
     this.#options = options;
     this.#deps = deps;
     this.server = new grpc.Server({ ...GRPC_SERVER_OPTIONS, 'grpc.max_concurrent_streams': MAX_STREAMS });

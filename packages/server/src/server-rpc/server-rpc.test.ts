@@ -1,7 +1,7 @@
 import { createServer } from 'node:net';
 import { LictorError, Secret } from '@lictor/protocol';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { PeerRpcCall, PeerRpcHandler } from './types.ts';
+import type { ServerRpcCall, ServerRpcHandler } from './types.ts';
 import { type Peers, type PeersOptions, startPeers } from './testing/peers.ts';
 
 const started: Peers[] = [];
@@ -10,7 +10,7 @@ afterEach(async () => {
 });
 
 async function start(
-  handler: PeerRpcHandler,
+  handler: ServerRpcHandler,
   options?: PeersOptions,
 ): Promise<Peers & { call: (request: unknown, signal?: AbortSignal) => Promise<unknown> }> {
   const peers = await startPeers(handler, options);
@@ -22,12 +22,12 @@ async function start(
 
 /** Handlers that answer when the test says so. */
 function gate(): {
-  readonly calls: PeerRpcCall[];
-  readonly handler: PeerRpcHandler;
+  readonly calls: ServerRpcCall[];
+  readonly handler: ServerRpcHandler;
   readonly arrived: (count: number) => Promise<void>;
   readonly answer: (at: number, value: unknown) => void;
 } {
-  const calls: PeerRpcCall[] = [];
+  const calls: ServerRpcCall[] = [];
   const answers: ((value: unknown) => void)[] = [];
   let wake = (): void => undefined;
   return {
@@ -44,11 +44,11 @@ function gate(): {
   };
 }
 
-const echo: PeerRpcHandler = ({ request }) => Promise.resolve(request);
+const echo: ServerRpcHandler = ({ request }) => Promise.resolve(request);
 
 describe('a call between servers', () => {
   it('carries method, request, token, datacenter and query, and returns the whole reply', async () => {
-    let seen: PeerRpcCall | undefined;
+    let seen: ServerRpcCall | undefined;
     const { client, address } = await start((call) => {
       seen = call;
       return Promise.resolve({ index: 7, value: { Key: 'a', Value: Buffer.from([1, 2]), list: [1, null, 'x', true, 1.5] } });
