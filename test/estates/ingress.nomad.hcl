@@ -1,5 +1,5 @@
+# A TCP ingress gateway in front of the service `api` of docs/guides/nomad.md.
 variable "envoy" {}
-variable "node" {}
 
 # Envoy runs without Docker. Its bootstrap names the xDS socket by a path relative to the allocation, hence work_dir.
 locals {
@@ -10,7 +10,10 @@ job "ingress" {
   group "gateway" {
     network {
       mode = "bridge"
-      port "inbound" { to = 8080 }
+      port "inbound" {
+        static = 8080
+        to     = 8080
+      }
     }
     service {
       name = "edge"
@@ -34,32 +37,6 @@ job "ingress" {
             work_dir = "${NOMAD_ALLOC_DIR}/.."
           }
         }
-      }
-    }
-  }
-
-  group "api" {
-    network { mode = "bridge" }
-    service {
-      name = "api"
-      port = "9001"
-      connect {
-        sidecar_service {}
-        sidecar_task {
-          driver = "raw_exec"
-          config {
-            command  = var.envoy
-            args     = local.envoy_args
-            work_dir = "${NOMAD_ALLOC_DIR}/.."
-          }
-        }
-      }
-    }
-    task "app" {
-      driver = "raw_exec"
-      config {
-        command = var.node
-        args    = ["-e", "require('http').createServer((_, response) => response.end('hello from api')).listen(9001, '127.0.0.1')"]
       }
     }
   }
