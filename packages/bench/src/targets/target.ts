@@ -122,7 +122,9 @@ export class DevAgent {
   }
 
   async stop(): Promise<void> {
-    for (const program of [...this.#others, this.#agent]) await program.kill();
+    // Node writes its compile cache at a regular exit. Killed sidecars would be measured with whatever cache other runs have left.
+    await Promise.all(this.#others.map((program) => program.kill('SIGTERM')));
+    await this.#agent.kill();
     rmSync(this.#folder, { recursive: true, force: true });
   }
 }
