@@ -26,7 +26,7 @@ const bundle = await rolldown({
   external: ['@fastify/ajv-compiler', '@fastify/fast-json-stringify-compiler', 'light-my-request'],
   checks: { pluginTimings: false },
   resolve: { conditionNames: ['lictor-source', 'node', 'module', 'default'] },
-  plugins: [nativeAddons(), webUi(), ownModulesHaveNoSideEffects(), builtinsWithoutImports()],
+  plugins: [nativeAddons(), regexEngine(), webUi(), ownModulesHaveNoSideEffects(), builtinsWithoutImports()],
   onLog: (level, log, handler) => {
     // A package that is not there must fail the build, not the first command that needs it.
     if (log.code === 'UNRESOLVED_IMPORT') throw new Error(log.message);
@@ -74,6 +74,16 @@ function bundleClassicLevel(code) {
   }
   const here = "require('node:path').dirname(require('node:url').fileURLToPath(import.meta.url))";
   return replaceOnce(code, '(__dirname)', `(require('node:path').join(${here}, 'native', 'classic-level'))`);
+}
+
+/** RE2 is loaded by `require` when it is first needed, so it lies beside the bundle as a file of its own. */
+function regexEngine() {
+  const mesh = join(PACKAGES, 'mesh');
+  return {
+    name: 'regex-engine',
+    buildStart: () => cpSync(createRequire(join(mesh, 'package.json')).resolve('re2js'), join(staging, 're2js.cjs')),
+    transform: (code, id) => (id === join(mesh, 'src', 'regex.ts') ? replaceOnce(code, "('re2js') as", "('./re2js.cjs') as") : null),
+  };
 }
 
 /** The site lies beside the bundle, and the agent looks there instead of in @lictor/ui. */

@@ -1,4 +1,4 @@
-import { RE2JS } from 're2js';
+import { createRequire } from 'node:module';
 import { regexSize } from './regex-size.ts';
 
 /** The longest allowed pattern. RE2 matches in linear time, but its program grows with the pattern. */
@@ -8,6 +8,9 @@ export const MAX_PATTERN_LENGTH = 4096;
  * counted repetitions never exceeds its length.
  */
 export const MAX_PATTERN_SIZE = MAX_PATTERN_LENGTH;
+
+type Re2 = typeof import('re2js');
+let re2: Re2 | undefined;
 
 export interface Regex {
   /** Whether the whole text matches, like Envoy's `safe_regex`. */
@@ -26,7 +29,7 @@ export function compileRegex(pattern: string): Regex {
   if (pattern.length > MAX_PATTERN_LENGTH) throw new Error(`regular expression exceeds ${MAX_PATTERN_LENGTH} characters`);
   if (regexSize(pattern) > MAX_PATTERN_SIZE)
     throw new Error(`regular expression is too large: more than ${MAX_PATTERN_SIZE} parts, repetitions counted`);
-  const compiled = RE2JS.compile(pattern);
+  const compiled = loadEngine().compile(pattern);
   return {
     matchesWhole: (text) => compiled.testExact(text),
     matchesPart: (text) => compiled.test(text),
@@ -36,4 +39,14 @@ export function compileRegex(pattern: string): Regex {
       return Array.from({ length: matcher.groupCount() + 1 }, (_, group) => matcher.group(group) ?? '');
     },
   };
+}
+
+/** Escapes a text so that it matches itself, like Go's `regexp.QuoteMeta`. */
+export function quoteRegex(text: string): string {
+  return loadEngine().quote(text);
+}
+
+/** Loads RE2 when the first pattern comes. It is a quarter of a sidecar's code, and most sidecars have no pattern. */
+function loadEngine(): Re2['RE2JS'] {
+  return (re2 ??= createRequire(import.meta.url)('re2js') as Re2).RE2JS;
 }

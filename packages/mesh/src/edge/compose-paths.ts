@@ -1,6 +1,6 @@
 import type { RouteMatch } from '@lictor/protocol';
-import { RE2JS } from 're2js';
 import { compileRouteMatch } from '../discovery-chain/index.ts';
+import { quoteRegex } from '../regex.ts';
 
 /** A condition for the path, and the text that replaces the part which it has matched. */
 export interface PathStep {
@@ -49,7 +49,7 @@ function afterRegex(PathRegex: string, { match, rewrite }: PathStep): Composed {
   if (match.PathRegex !== undefined || rewrite !== undefined) return 'inexpressible';
   if (match.PathExact === undefined && literalOf(match) === '/') return { match: { PathRegex }, rewrite };
   const rest = match.PathExact === undefined ? '.*' : String.raw`(?:\?.*)?`;
-  const Regex = (match.CaseInsensitive === true ? '(?i)' : '') + RE2JS.quote(literalOf(match)) + rest;
+  const Regex = (match.CaseInsensitive === true ? '(?i)' : '') + quoteRegex(literalOf(match)) + rest;
   return { match: { PathRegex, Header: [{ Name: ':path', Regex }] }, rewrite };
 }
 
