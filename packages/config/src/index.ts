@@ -1,3 +1,4 @@
+/// <reference types="node" preserve="true" />
 import '@lictor/protocol/internal/check-node';
 
 export { ConfigError } from './config-error.ts';
