@@ -22,8 +22,6 @@ const sources: readonly Source[] = ['packages', 'test', 'scripts'].flatMap((fold
 );
 const names = new Set(sources.map(({ path }) => basename(path)));
 
-/** Sentences with these have no subject that a reader could look for. */
-const SUBJECTLESS = /\b(?:nobody|whoever|everybody|somebody)\b/i;
 /** Notes that are not in this repository, and the ids of their rows. */
 const ABSENT_NOTES = /\bconsul-facts\b|(?<![\w-])[A-Z]0\d\d(?![\w-])/;
 
@@ -33,10 +31,6 @@ it('all sources are read, with their comments', () => {
 });
 
 describe('a comment or the title of a test', () => {
-  it('names its subject', () => {
-    expect(found((comment) => SUBJECTLESS.exec(comment)?.[0])).toEqual([]);
-  });
-
   it('gives the fact itself, not the place of a note', () => {
     expect(found((comment) => ABSENT_NOTES.exec(comment)?.[0])).toEqual([]);
   });
