@@ -1,6 +1,7 @@
 import { joinHostPort } from '@lictor/base';
 import { LogHub } from '@lictor/client-agent/internal';
 import { NOTHING_REQUESTED, type RuntimeConfig, systemLoadEnvironment } from '@lictor/config';
+import type { CaProviderFactory } from '@lictor/pki';
 import { loadAgentConfig } from './load-config.ts';
 import { startProcessAgent } from './process-agent.ts';
 import { type SystemAdapters, REAL_SYSTEM } from './system-adapters.ts';
@@ -13,6 +14,11 @@ export interface EmbeddedAgentOptions {
   readonly serverTiming?: ServerTiming;
   /** Replaces parts of this machine: its clock, links or disks. */
   readonly machine?: Partial<SystemAdapters>;
+  /**
+   * Factories of certificate authorities besides the built-in `consul`, by the name that `connect.ca_provider` selects. Every server of the
+   * cluster needs the same ones. Default: none.
+   */
+  readonly caProviders?: ReadonlyMap<string, CaProviderFactory> | undefined;
   /** Gets each line of the log. */
   readonly onLog?: (line: string) => void;
 }
@@ -29,9 +35,11 @@ export interface EmbeddedAgent {
 }
 
 /** Starts an agent in this process. @throws ConfigError, LictorError */
-export async function startEmbeddedAgent({ hcl, serverTiming, machine: given, onLog }: EmbeddedAgentOptions): Promise<EmbeddedAgent> {
+export async function startEmbeddedAgent(options: EmbeddedAgentOptions): Promise<EmbeddedAgent> {
+  const { hcl, serverTiming, machine: given, caProviders, onLog } = options;
+  const environment = { ...systemLoadEnvironment, caProviderNames: [...(caProviders?.keys() ?? [])] };
   const load = (runningNodeId?: string): RuntimeConfig =>
-    loadAgentConfig({ ...NOTHING_REQUESTED, hclFragments: hcl }, systemLoadEnvironment, runningNodeId);
+    loadAgentConfig({ ...NOTHING_REQUESTED, hclFragments: hcl }, environment, runningNodeId);
   const config = load();
   const machine = { ...REAL_SYSTEM, ...given };
   const writers = onLog === undefined ? [] : [{ write: onLog, flush: () => undefined }];
@@ -43,6 +51,7 @@ export async function startEmbeddedAgent({ hcl, serverTiming, machine: given, on
     loadConfig: () => load(config.nodeId),
     onReload: () => undefined,
     machine,
+    caProviders,
     ...(serverTiming !== undefined && { serverTiming }),
   });
   // Joining goes on in the background, because the members to join may start later.

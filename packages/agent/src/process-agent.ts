@@ -3,6 +3,7 @@ import { joinHostPort, messageOf } from '@lictor/base';
 import { type Agent, createAgent } from '@lictor/client-agent';
 import { type AgentMetrics, formatInterval, type LogHub, openAgentTokens, startMetrics } from '@lictor/client-agent/internal';
 import { loadAgentTls, type RuntimeConfig } from '@lictor/config';
+import type { CaProviderFactory } from '@lictor/pki';
 import { API_VERSION, type Clock, type Logger } from '@lictor/protocol';
 import { systemRandom } from '@lictor/protocol/system';
 import type { PoolDeps } from './gossip/create-pool.ts';
@@ -36,6 +37,11 @@ export interface ProcessAgentOptions {
   readonly onReload: (config: RuntimeConfig) => void;
   /** Overrides the timing that the configuration gives a server. */
   readonly serverTiming?: ServerTiming;
+  /**
+   * Factories of certificate authorities besides the built-in `consul`, by the name that `connect.ca_provider` selects. Every server of the
+   * cluster needs the same ones, and `config` must be loaded with their names in `LoadEnvironment.caProviderNames`. Default: none.
+   */
+  readonly caProviders?: ReadonlyMap<string, CaProviderFactory> | undefined;
   /** The service manager that started this process, when it asked for notifications. */
   readonly service?: ServiceNotifier | undefined;
   /** Default: this machine's clock, links and disks. */
@@ -74,6 +80,7 @@ export async function startProcessAgent(options: ProcessAgentOptions): Promise<P
       agentToken: () => tokens.forAgent(),
       replicationToken: () => tokens.get('replication'),
       serverTiming: options.serverTiming,
+      caProviders: options.caProviders,
       machine,
       rpcTls: tls.internalRpc,
     });

@@ -38,6 +38,8 @@ export const NOTHING_REQUESTED: LoadRequest = { isDevMode: false, configPaths: [
 
 export interface LoadEnvironment extends Omit<BuildEnvironment, 'isDevMode'> {
   readonly files: ConfigFiles;
+  /** The names of the CA providers that the program passes to its agent, which `connect.ca_provider` may then select. Default: none. */
+  readonly caProviderNames?: readonly string[];
   /** Checks the configured TLS files; absent when they should not be read. @returns the warnings @throws ConfigError */
   readonly checkTls?: (config: RuntimeConfig, context: TlsCheckContext) => readonly string[];
   /** Looks at parts of the configuration that another package runs. @returns the warnings */
@@ -58,7 +60,7 @@ export function loadConfig(request: LoadRequest, environment: LoadEnvironment): 
   try {
     const built = buildRuntime(raw, origins, { ...environment, isDevMode: request.isDevMode });
     const config = settleFederation(built, raw, (warning) => warnings.push(warning));
-    warnings.push(...config.warnings, ...validateRuntime(config, { raw, origins, files: environment.files }));
+    warnings.push(...config.warnings, ...validateRuntime(config, { ...environment, raw, origins }));
     warnings.push(...(environment.checkTls?.(config, { ...environment, describeOption: (key) => describeTlsOption(key, origins) }) ?? []));
     warnings.push(...(environment.inspect?.(config, (block) => origins.ofBlock(block)?.placeOf([])) ?? []));
     environment.checkStart?.(config);

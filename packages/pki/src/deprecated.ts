@@ -5,31 +5,21 @@ export {
   /** @deprecated Only Lictor's own packages need this. */
   buildAgentCa,
   /** @deprecated Only Lictor's own packages need this. */
-  buildCrossSigned,
-  /** @deprecated Only Lictor's own packages need this. */
   buildHostCertificate,
   /** @deprecated Only Lictor's own packages need this. */
   caCommonName,
   /** @deprecated Only Lictor's own packages need this. */
   certificateFingerprint,
   /** @deprecated Only Lictor's own packages need this. */
-  type CrossSignedOptions,
-  /** @deprecated Only Lictor's own packages need this. */
-  type ExtKeyUsage,
-  /** @deprecated Only Lictor's own packages need this. */
   formatSerial,
   /** @deprecated Only Lictor's own packages need this. */
   type HostCertificateOptions,
-  /** @deprecated Only Lictor's own packages need this. */
-  type KeyUsage,
   /** @deprecated Only Lictor's own packages need this. */
   MAX_CERTIFICATE_BYTES,
   /** @deprecated Only Lictor's own packages need this. */
   permitsDnsName,
   /** @deprecated Only Lictor's own packages need this. */
   permittedDomainsOf,
-  /** @deprecated Only Lictor's own packages need this. */
-  type SubjectAltNames,
 } from './certificate/index.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
@@ -39,18 +29,14 @@ export {
 } from './certificate/ip.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
-  type CsrAllowance,
-  /** @deprecated Only Lictor's own packages need this. */
   MAX_CSR_BYTES,
-  /** @deprecated Only Lictor's own packages need this. */
-  verifyCsr,
   /** @deprecated Only Lictor's own packages need this. */
   verifyIntermediateCsr,
 } from './csr/index.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
   colonHex,
-  /** @deprecated Only Lictor's own packages need this. */
+  /** @deprecated Use `Buffer.from(text.replaceAll(':', ''), 'hex')`. */
   parseColonHex,
 } from './hex.ts';
 export {
@@ -76,8 +62,6 @@ export {
   encodePem,
   /** @deprecated Only Lictor's own packages need this. */
   type PemBlock,
-  /** @deprecated Only Lictor's own packages need this. */
-  splitPemBundle,
 } from './pem/index.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
@@ -85,11 +69,7 @@ export {
   /** @deprecated Only Lictor's own packages need this. */
   type BuiltinCaConfig,
   /** @deprecated Only Lictor's own packages need this. */
-  type CommonCaConfig,
-  /** @deprecated Only Lictor's own packages need this. */
   parseBuiltinCaConfig,
-  /** @deprecated Only Lictor's own packages need this. */
-  parseCommonCaConfig,
 } from './provider/index.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
@@ -98,8 +78,6 @@ export {
   maybeParseSpiffeId,
   /** @deprecated Only Lictor's own packages need this. */
   sameSpiffeId,
-  /** @deprecated Only Lictor's own packages need this. */
-  trustDomainOf,
 } from './spiffe/index.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */

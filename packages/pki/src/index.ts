@@ -1,17 +1,23 @@
 export {
+  buildCrossSigned,
   buildIntermediate,
   buildLeaf,
   buildRoot,
+  type CrossSignedOptions,
+  type ExtKeyUsage,
   type IntermediateOptions,
+  type KeyUsage,
   type LeafOptions,
   parseCertificate,
   type ParsedCertificate,
   type RootOptions,
   type Signer,
+  type SubjectAltNames,
 } from './certificate/index.ts';
-export { type CertificateRequest, createCsr, type CsrOptions, parseCsr } from './csr/index.ts';
+export { type CertificateRequest, createCsr, type CsrAllowance, type CsrOptions, parseCsr, verifyCsr } from './csr/index.ts';
 export { PkiError, type PkiErrorCode, SpiffeIdError } from './errors.ts';
 export { generatePrivateKey, type KeyType, parsePrivateKey, type PrivateKey } from './keys/index.ts';
+export { splitPemBundle } from './pem/index.ts';
 export {
   type BuiltinCaDependencies,
   BuiltinCaProvider,
@@ -21,8 +27,10 @@ export {
   type CaProviderFactory,
   type CaProviderOptions,
   type CaProviderState,
+  type CommonCaConfig,
   createCaProvider,
   type LeafSigningRequest,
+  parseCommonCaConfig,
   type RawCaConfig,
 } from './provider/index.ts';
 export {
@@ -34,6 +42,7 @@ export {
   type ServiceSpiffeId,
   type SigningSpiffeId,
   type SpiffeId,
+  trustDomainOf,
 } from './spiffe/index.ts';
 export {
   type PeerVerification,

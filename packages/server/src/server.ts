@@ -1,5 +1,6 @@
 import type { Authorizer } from '@lictor/mesh';
 import { allowAll } from '@lictor/mesh/internal';
+import type { CaProviderFactory } from '@lictor/pki';
 import { type Clock, LictorError, type Logger, type Metrics, NO_TOKEN, type Random, type Secret, type ServerRpc } from '@lictor/protocol';
 import { AclResolver } from './acl/resolver.ts';
 import { Cluster } from './cluster/cluster.ts';
@@ -31,6 +32,11 @@ export interface ServerDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  /**
+   * Factories of certificate authorities besides the built-in `consul`, by the name that a CA configuration selects. Every server of the
+   * cluster needs the same ones. Default: none.
+   */
+  readonly caProviders?: ReadonlyMap<string, CaProviderFactory> | undefined;
   /** Default: the disk at `dataDir`, or memory without one. */
   readonly storage?: RaftStorage;
   /** Wraps the storage, for tests with failing disks. */
@@ -110,6 +116,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
   const leader = createLeader(config, {
     ...ports,
     caLogger: given.logger.named('connect.ca'),
+    caProviders: given.caProviders,
     store,
     consensus,
     directory: cluster.directory,

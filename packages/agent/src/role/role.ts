@@ -2,6 +2,7 @@ import type { AgentStats, HttpsIdentity } from '@lictor/api';
 import type { SniService } from '@lictor/api/internal';
 import type { RuntimeConfig } from '@lictor/config';
 import type { GossipPool } from '@lictor/gossip';
+import type { CaProviderFactory } from '@lictor/pki';
 import type { TlsMaterial } from '@lictor/pki/tls';
 import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';
 import type { ServerConfig, ServerConfigOverrides } from '@lictor/server';
@@ -29,6 +30,8 @@ export interface RoleDeps {
   readonly replicationToken: () => Secret;
   /** Undefined keeps the timing of the configuration. */
   readonly serverTiming: ServerTiming | undefined;
+  /** A server's CA providers besides the built-in one. */
+  readonly caProviders?: ReadonlyMap<string, CaProviderFactory> | undefined;
   readonly machine: SystemAdapters;
   /** The contents of the TLS files for calls between agents. */
   readonly rpcTls: TlsMaterial;

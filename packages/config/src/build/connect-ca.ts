@@ -9,8 +9,10 @@ const KEY = 'connect.ca_config';
 const PROVIDERS = ['', BUILTIN_PROVIDER, 'vault', 'aws-pca'];
 
 /** Checks the settings with which the leader would configure the mesh's certificate authority. @throws ConfigError @returns the warnings */
-export function validateConnectCa({ connect, server }: RuntimeConfig): readonly string[] {
+export function validateConnectCa({ connect, server }: RuntimeConfig, passedProviders: readonly string[]): readonly string[] {
   const { caProvider, caConfig } = connect;
+  // A provider that the program passes checks its own settings, when the leader configures it.
+  if (passedProviders.includes(caProvider)) return [];
   if (!PROVIDERS.includes(caProvider)) throw new ConfigError(`${caProvider} is not a valid CA provider`, { key: 'connect.ca_provider' });
   if (caProvider !== '' && caProvider !== BUILTIN_PROVIDER) {
     return [

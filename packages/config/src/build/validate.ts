@@ -31,10 +31,11 @@ export interface Validation {
   readonly raw: RawReader;
   readonly origins: Origins;
   readonly files: Pick<ConfigFiles, 'isDirectory'>;
+  readonly caProviderNames?: readonly string[];
 }
 
 /** Checks the rules that span options or need the complete configuration. @throws ConfigError @returns the warnings */
-export function validateRuntime(config: RuntimeConfig, { raw, origins, files }: Validation): string[] {
+export function validateRuntime(config: RuntimeConfig, { raw, origins, files, caProviderNames = [] }: Validation): string[] {
   const warnings: string[] = [];
   checkIdentity(config, raw, warnings);
   checkServers(config, raw, warnings);
@@ -46,7 +47,7 @@ export function validateRuntime(config: RuntimeConfig, { raw, origins, files }: 
     ...warnOfGossip(raw, config.server),
     ...validateTls(config, raw),
     ...validateAutoEncrypt(config, raw),
-    ...validateConnectCa(config),
+    ...validateConnectCa(config, caProviderNames),
     ...validateAcl(config),
   );
   if (config.enableScriptChecks && (!config.aclEnabled || config.aclOptions.isLogOnly) && config.http.allowWriteFrom.length === 0)

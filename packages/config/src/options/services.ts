@@ -51,7 +51,12 @@ export const serviceOptions = [
   }),
   option('config_entries.bootstrap', 'maps', 'Let the leader write these config entries if they do not exist.'),
   option('connect.enabled', 'bool', 'Enable the service mesh.', { default: true }),
-  option('connect.ca_provider', 'string', 'Set the provider of the certificate authority: `consul`.', { default: '' }),
+  option(
+    'connect.ca_provider',
+    'string',
+    'Set the provider of the certificate authority: `consul`, or one that an embedding program passes as `caProviders`.',
+    { default: '' },
+  ),
   option('connect.ca_config', 'map', 'Configure the CA provider. This applies only while the cluster has no CA.'),
   option('connect.enable_mesh_gateway_wan_federation', 'bool', 'Connect datacenters through mesh gateways.', { default: false }),
   option(

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { createTestCa } from '../testing/index.ts';
-import { parseBuiltinCaConfig } from './builtin/index.ts';
+import { parseBuiltinCaConfig } from './builtin/config.ts';
 import { parseCommonCaConfig } from './config.ts';
-import { createCaProvider } from './factory.ts';
+import { createCaProvider } from './provider.ts';
 
 const HOUR_MS = 3600_000;
 

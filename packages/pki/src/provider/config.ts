@@ -7,14 +7,19 @@ export type RawCaConfig = Readonly<Record<string, unknown>>;
 
 /** The settings of all providers. */
 export interface CommonCaConfig {
+  /** The lifetime of leaf certificates in ms (`LeafCertTTL`). Default: 72 hours. */
   readonly leafCertTtlMs: number;
+  /** The lifetime of intermediates in ms (`IntermediateCertTTL`). Default: one year. */
   readonly intermediateCertTtlMs: number;
+  /** The lifetime of a generated root in ms (`RootCertTTL`). Default: ten years. */
   readonly rootCertTtlMs: number;
+  /** The type of the CA's keys (`PrivateKeyType`). Default: `ec`. */
   readonly keyType: KeyType;
+  /** The size of the CA's keys in bits (`PrivateKeyBits`). Default: 256. */
   readonly keyBits: number;
-  /** The limit for leaf signatures per second; 0 for none. */
+  /** The limit for leaf signatures per second (`CSRMaxPerSecond`); 0 for none. Default: 50. */
   readonly csrMaxPerSecond: number;
-  /** The limit for concurrent leaf signatures; 0 for none. It applies only without `csrMaxPerSecond`. */
+  /** The limit for concurrent leaf signatures (`CSRMaxConcurrent`), which applies only without `csrMaxPerSecond`. Default: 0, for none. */
   readonly csrMaxConcurrent: number;
 }
 
@@ -28,7 +33,7 @@ const DEFAULT_INTERMEDIATE_TTL_MS = 365 * 24 * HOUR_MS;
 const DEFAULT_ROOT_TTL_MS = 10 * 365 * 24 * HOUR_MS;
 const DEFAULT_CSR_MAX_PER_SECOND = 50;
 
-const commonFields = schema.object({
+const COMMON_FIELDS = {
   LeafCertTTL: schema.optional(schema.duration()),
   IntermediateCertTTL: schema.optional(schema.duration()),
   RootCertTTL: schema.optional(schema.duration()),
@@ -37,7 +42,11 @@ const commonFields = schema.object({
   CSRMaxPerSecond: schema.optional(schema.float()),
   CSRMaxConcurrent: schema.optional(schema.integer()),
   SkipValidate: schema.boolean(),
-});
+};
+const commonFields = schema.object(COMMON_FIELDS);
+
+/** The keys of the settings that all providers have, as the API writes them. */
+export const COMMON_CA_CONFIG_KEYS: readonly string[] = Object.keys(COMMON_FIELDS);
 
 /**
  * Parses and validates the common settings. Unknown keys are ignored, as in Consul.

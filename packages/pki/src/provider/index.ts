@@ -1,4 +1,12 @@
-export * from './builtin/index.ts';
-export { type CommonCaConfig, parseCommonCaConfig, type RawCaConfig } from './config.ts';
-export { createCaProvider, type CaProviderFactory } from './factory.ts';
-export type { CaProvider, CaProviderOptions, CaProviderState, LeafSigningRequest } from './provider.ts';
+export { type BuiltinCaConfig, parseBuiltinCaConfig } from './builtin/config.ts';
+export { BUILTIN_PROVIDER, type BuiltinCaDependencies, BuiltinCaProvider } from './builtin/provider.ts';
+export type { BuiltinCaRecord, BuiltinCaStore } from './builtin/store.ts';
+export { COMMON_CA_CONFIG_KEYS, type CommonCaConfig, parseCommonCaConfig, type RawCaConfig } from './config.ts';
+export {
+  type CaProvider,
+  type CaProviderFactory,
+  type CaProviderOptions,
+  type CaProviderState,
+  createCaProvider,
+  type LeafSigningRequest,
+} from './provider.ts';

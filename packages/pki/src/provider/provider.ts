@@ -1,5 +1,6 @@
 import type { ParsedCertificate } from '../certificate/index.ts';
 import type { CertificateRequest } from '../csr/index.ts';
+import { PkiError } from '../errors.ts';
 import type { SpiffeId } from '../spiffe/index.ts';
 import type { RawCaConfig } from './config.ts';
 
@@ -9,10 +10,13 @@ import type { RawCaConfig } from './config.ts';
  */
 export type CaProviderState = Readonly<Record<string, string>>;
 
+/** The configuration of one provider instance. */
 export interface CaProviderOptions {
   /** The first label of the trust domain; never changes. */
   readonly clusterId: string;
+  /** The datacenter of the servers. */
   readonly datacenter: string;
+  /** The operator's settings: the provider's own, and those that `parseCommonCaConfig` reads. */
   readonly config: RawCaConfig;
   /** The result of `state` when this configuration was stored; null for a new configuration or after a change of provider. */
   readonly state: CaProviderState | null;
@@ -38,30 +42,44 @@ export interface LeafSigningRequest {
  * 4. Certificates do not outlive the signer's certificate, and nothing is signed after it has expired.
  * 5. Rejections are PkiErrors; after `rate-limited` the caller tries again later. Any other error counts as an outage and is retried.
  * 6. Private keys never appear in results, errors or logs.
+ * 7. A server passes a signal to every asynchronous method. It aborts when the server loses leadership or stops, and after `callTimeoutMs`.
+ *    The server no longer waits for the call from then on, so the provider must end its I/O and must not change anything afterwards.
+ * 8. Calls of `sign` run at the same time as each other and as the other methods, `cleanup` included.
  *
  * `caProviderContract` in `@lictor/pki/testing` tests these rules for every provider.
  */
 export interface CaProvider {
+  /**
+   * The top-level keys of the configuration whose values are secret, in any casing. The API shows their values as `<hidden>`, and servers
+   * remove them from the provider's errors. Default: all keys but those that `parseCommonCaConfig` reads.
+   */
+  readonly secretConfigKeys?: readonly string[];
+  /** The time limit of each asynchronous call in ms, or `Infinity` for none. Default: 30 seconds. */
+  readonly callTimeoutMs?: number;
   /** Validates the configuration and connects to the external CA, if there is one. @throws PkiError invalid-config */
-  configure(options: CaProviderOptions): Promise<void>;
+  configure(options: CaProviderOptions, signal?: AbortSignal): Promise<void>;
   /** Returns the state to store with the configuration. It is called after `configure`. */
   state(): CaProviderState | null;
   /** Returns the root (PEM) and creates it on the first call. */
-  generateRoot(): Promise<string>;
+  generateRoot(signal?: AbortSignal): Promise<string>;
   /**
    * Returns the certificate (PEM) whose key signs leaf certificates: the root, or an intermediate, which must then be part of every leaf's
    * chain.
    */
-  activeLeafSigningCert(): Promise<string>;
+  activeLeafSigningCert(signal?: AbortSignal): Promise<string>;
   /** Returns the leaf certificate (PEM) without its chain. @throws PkiError not-initialized, signer-expired, rate-limited */
-  sign(request: LeafSigningRequest): Promise<string>;
-  /** Signs a CA certificate (PEM) with path length 0 for a request of the same trust domain. @throws PkiError invalid-csr */
+  sign(request: LeafSigningRequest, signal?: AbortSignal): Promise<string>;
+  /**
+   * Signs a CA certificate (PEM) with path length 0 for a request of the same trust domain.
+   * @throws PkiError invalid-csr
+   * @deprecated Servers never call this, because every datacenter has its own root. A new provider may reject every call.
+   */
   signIntermediate(csr: CertificateRequest): Promise<string>;
   /**
    * Signs another CA's root (PEM) with this one, so that peers which know only this root accept certificates of the new one during a
    * rotation.
    */
-  crossSign(root: ParsedCertificate): Promise<string>;
+  crossSign(root: ParsedCertificate, signal?: AbortSignal): Promise<string>;
   /** Whether `crossSign` is supported. It is called after `configure`. */
   supportsCrossSigning(): boolean;
   /**
@@ -70,7 +88,25 @@ export interface CaProvider {
    */
   renewalState(): CaProviderState | null;
   /** Removes everything that was created for this configuration, after it was replaced or did not become active. */
-  cleanup(): Promise<void>;
-  /** Stops background work, such as token renewal. The instance is not used afterwards. */
+  cleanup(signal?: AbortSignal): Promise<void>;
+  /** Stops background work, such as token renewal. It is also called when `configure` has failed. The instance is not used afterwards. */
   stop(): void;
+}
+
+/**
+ * Creates a provider instance for one configuration. It must not do I/O or start timers, which belong in `configure`: every server also
+ * creates an instance only to read `secretConfigKeys`, and does not stop that one.
+ */
+export type CaProviderFactory = () => CaProvider;
+
+/** Consul's other providers, for a specific error message. */
+const OTHER_PROVIDERS: ReadonlySet<string> = new Set(['vault', 'aws-pca']);
+
+/** @throws PkiError invalid-config with Consul's message for a name without a factory */
+export function createCaProvider(factories: ReadonlyMap<string, CaProviderFactory>, name: string): CaProvider {
+  const factory = factories.get(name);
+  if (factory !== undefined) return factory();
+  if (OTHER_PROVIDERS.has(name))
+    throw new PkiError('invalid-config', `CA provider ${JSON.stringify(name)} is not available in this version`);
+  throw new PkiError('invalid-config', `unknown CA provider ${JSON.stringify(name)}`);
 }

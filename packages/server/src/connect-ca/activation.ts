@@ -1,5 +1,5 @@
-import { type CaProvider, type CaProviderFactory, type CaProviderState, createCaProvider, parseCertificate } from '@lictor/pki';
-import { colonHex, type CommonCaConfig, parseCommonCaConfig, trustDomainOf } from '@lictor/pki/internal';
+import { type CommonCaConfig, parseCertificate, parseCommonCaConfig, trustDomainOf } from '@lictor/pki';
+import { colonHex } from '@lictor/pki/internal';
 import { type CaRoot, LictorError } from '@lictor/protocol';
 import {
   CA_SET_CONFIG,
@@ -13,10 +13,12 @@ import {
 import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { createCaRoot, readActiveRoot, readCaConfig, readCaRoots, rotateRoots, withNewline } from './roots.ts';
 import { fromPkiError } from './errors.ts';
+import type { GuardedProvider } from './guarded-provider.ts';
+import type { CaProviders } from './providers.ts';
 
 /** The CA that signs leaves. It is replaced as a whole, so that a leaf never gets the chain of another root. */
 export interface ActiveCa {
-  readonly provider: CaProvider;
+  readonly provider: GuardedProvider;
   readonly root: CaRootFields;
   readonly common: CommonCaConfig;
   readonly trustDomain: string;
@@ -24,7 +26,7 @@ export interface ActiveCa {
 
 /** A configured provider that does not sign yet, and the configuration to store for it. */
 export interface CandidateCa {
-  readonly provider: CaProvider;
+  readonly provider: GuardedProvider;
   readonly config: CaConfigFields;
   readonly common: CommonCaConfig;
 }
@@ -38,7 +40,7 @@ export interface Activation {
 
 export interface ActivationOptions {
   /** The provider of the active root; undefined when there is none yet. */
-  readonly old: CaProvider | undefined;
+  readonly old: GuardedProvider | undefined;
   /** Rotate the root without a cross-signed certificate: services that know only the old root will refuse new leaves. */
   readonly withoutCrossSigning: boolean;
 }
@@ -110,26 +112,26 @@ function withCrossSigned(root: CaRootFields, crossSigned: readonly string[]): Ca
 }
 
 /**
- * Creates a provider and configures it, which validates `config`. `state` is what the provider had stored; null for a new one.
+ * Creates a provider and configures it, which validates `config`. A provider that fails is stopped.
  * @throws LictorError with Consul's message
  */
 export async function createCandidate(
-  factories: ReadonlyMap<string, CaProviderFactory>,
+  providers: CaProviders,
   config: CaConfigFields,
-  state: CaProviderState | null,
   datacenter: string,
+  leadership: AbortSignal,
 ): Promise<CandidateCa> {
-  const provider = await attempt('could not initialize provider: ', () => createCaProvider(factories, config.Provider));
-  return attempt('error configuring provider: ', async () => {
-    await provider.configure({ clusterId: config.ClusterID, datacenter, config: config.Config, state });
-    return { provider, config: { ...config, State: provider.state() }, common: parseCommonCaConfig(config.Config) };
-  });
-}
-
-async function attempt<Value>(prefix: string, action: () => Value | Promise<Value>): Promise<Value> {
+  let provider: GuardedProvider;
   try {
-    return await action();
+    provider = providers.create(config.Provider, leadership);
   } catch (thrown) {
-    throw fromPkiError(thrown, prefix);
+    throw fromPkiError(thrown, 'could not initialize provider: ');
+  }
+  try {
+    await provider.configure({ clusterId: config.ClusterID, datacenter, config: config.Config, state: config.State });
+    return { provider, config: { ...config, State: provider.state() }, common: parseCommonCaConfig(config.Config) };
+  } catch (thrown) {
+    provider.stop();
+    throw fromPkiError(thrown, 'error configuring provider: ');
   }
 }

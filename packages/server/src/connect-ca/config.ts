@@ -1,4 +1,4 @@
-import { BUILTIN_PROVIDER } from '@lictor/pki/internal';
+import { BUILTIN_PROVIDER, COMMON_CA_CONFIG_KEYS } from '@lictor/pki/internal';
 import { type CaConfigurationRequest, LictorError, type Random, randomUuid } from '@lictor/protocol';
 import { foldKey } from '@lictor/protocol/internal';
 import type { CaConfigFields } from '../fsm/commands/connect-ca.ts';
@@ -7,28 +7,11 @@ import type { CaConfigFields } from '../fsm/commands/connect-ca.ts';
 const DEFAULTS: Readonly<Record<string, string>> = { IntermediateCertTTL: '8760h', LeafCertTTL: '72h', RootCertTTL: '87600h' };
 
 /** Configuration files may have these keys in snake case; the API shows them in this form. */
-const KNOWN_KEYS = [
-  'PrivateKey',
-  'RootCert',
-  'IntermediateCertTTL',
-  'LeafCertTTL',
-  'RootCertTTL',
-  'CSRMaxPerSecond',
-  'CSRMaxConcurrent',
-  'PrivateKeyType',
-  'PrivateKeyBits',
-  'DisableCrossSigning',
-  'SkipValidate',
-];
+const KNOWN_KEYS = [...COMMON_CA_CONFIG_KEYS, 'PrivateKey', 'RootCert', 'DisableCrossSigning'];
 
 const NAMES: ReadonlyMap<string, string> = new Map(KNOWN_KEYS.map((key) => [foldKey(key), key]));
 const CLUSTER_ID = foldKey('ClusterID');
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
-
-type CaProviderConfig = Readonly<Record<string, unknown>>;
-
-const HIDDEN = '<hidden>';
-const PRIVATE_KEY = foldKey('PrivateKey');
 
 /**
  * The first CA configuration of a cluster: that of the agent, with Consul's defaults. The cluster id, from which the trust domain is made, is
@@ -54,22 +37,4 @@ export function bootstrapCaConfig(request: CaConfigurationRequest | null, random
 function checkClusterId(value: unknown): string {
   if (typeof value === 'string' && UUID.test(value.toLowerCase())) return value.toLowerCase();
   throw new LictorError('invalid-argument', 'connect.ca_config.cluster_id was supplied but was not a valid UUID');
-}
-
-/** The configuration for API responses, without the operator's private key (CVE-2020-28053). */
-export function hideKey(config: CaProviderConfig): CaProviderConfig {
-  const name = keyName(config);
-  return name === undefined || config[name] === '' ? config : { ...config, [name]: HIDDEN };
-}
-
-/** Puts the stored private key back into a configuration that was read through the API, changed and written back. */
-export function restoreKey(config: CaProviderConfig, stored: CaProviderConfig): CaProviderConfig {
-  const name = keyName(config);
-  const storedName = keyName(stored);
-  if (name === undefined || config[name] !== HIDDEN || storedName === undefined) return config;
-  return { ...config, [name]: stored[storedName] };
-}
-
-function keyName(config: CaProviderConfig): string | undefined {
-  return Object.keys(config).find((key) => foldKey(key) === PRIVATE_KEY);
 }

@@ -1,6 +1,14 @@
 import { requireAccess } from '@lictor/mesh/internal';
-import { type CertificateRequest, parseCertificate, PkiError, type SpiffeId } from '@lictor/pki';
-import { type CsrAllowance, formatSerial, verifyCsr } from '@lictor/pki/internal';
+import {
+  type CertificateRequest,
+  type CsrAllowance,
+  formatSpiffeId,
+  verifyCsr,
+  parseCertificate,
+  PkiError,
+  type SpiffeId,
+} from '@lictor/pki';
+import { formatSerial } from '@lictor/pki/internal';
 import { type IssuedCert, LictorError } from '@lictor/protocol';
 import { CA_LEAF_ISSUED } from '../fsm/commands/connect-ca.ts';
 import type { ActiveCa } from './activation.ts';
@@ -22,19 +30,24 @@ export interface CaPlace {
   readonly ingressNames?: (service: string) => readonly string[];
 }
 
-/** @throws PkiError, or LictorError `rejected` when the root has expired */
+/** @throws PkiError, or LictorError when the root has expired or the provider fails */
 export async function issueLeaf(ca: ActiveCa, csr: CertificateRequest, id: SpiffeId, deps: LeaderTaskDeps): Promise<IssuedLeaf> {
   checkNotExpired('root', ca.root.NotAfter, deps);
   // Neither needs the result of the other, so both take only one round of consensus.
   const [leafPem, { index }] = await Promise.all([ca.provider.sign({ csr, id }), deps.propose(CA_LEAF_ISSUED, {})]);
   const leaf = parseCertificate(leafPem);
+  const uri = formatSpiffeId(id);
+  // An external CA may copy the URI of the request, or issue by a template of its own. The caller was authorised only for `id`.
+  if (leaf.isCa || leaf.uris.length !== 1 || leaf.uris[0] !== uri) {
+    throw new LictorError('rejected', `the CA provider returned a certificate that is not a leaf for ${uri}`);
+  }
   const chain = [leafPem, ...(ca.root.IntermediateCerts ?? [])].map(withNewline).join('');
   return {
     index,
     value: {
       SerialNumber: formatSerial(leaf),
       CertPEM: chain,
-      ...ownerFields(id, leaf.uris[0] ?? ''),
+      ...ownerFields(id, uri),
       ValidAfter: rfc3339(leaf.notBeforeMs),
       ValidBefore: rfc3339(leaf.notAfterMs),
       CreateIndex: index,

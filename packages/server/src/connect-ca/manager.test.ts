@@ -431,7 +431,10 @@ describe('rate limits', () => {
 
 describe('a provider that signs with an intermediate', () => {
   beforeEach(async () => {
-    ca = harness.createCa({}, (dependencies) => new Map([['consul', () => new IntermediateProvider(dependencies)]]));
+    ca = harness.createCa(
+      { caConfig: caRequest({}, { Provider: 'intermediate' }) },
+      (dependencies) => new Map([['intermediate', () => new IntermediateProvider(dependencies)]]),
+    );
     await ca.start();
   });
 
@@ -445,7 +448,7 @@ describe('a provider that signs with an intermediate', () => {
 
   it('keeps the intermediate after the cross-signed root of a rotation', async () => {
     const old = harness.activeRoot();
-    await ca.configure(caRequest({ PrivateKeyBits: 384 }));
+    await ca.configure(caRequest({ PrivateKeyBits: 384 }, { Provider: 'intermediate' }));
     expect(harness.activeRoot().IntermediateCerts?.length).toBe(2);
     const chain = await leafFor('web');
     expect([isTrusted(chain, old.RootCert), isTrusted(chain)]).toEqual([true, true]);

@@ -1,20 +1,22 @@
-import { doneWithin } from '@lictor/base';
+import { type Backoff, backoffMs, doneWithin } from '@lictor/base';
 import type { Authorizer } from '@lictor/mesh';
 import type { IngressPlace } from '@lictor/mesh/internal';
-import { BuiltinCaProvider, type CaProvider, type CaProviderFactory, parseCsr } from '@lictor/pki';
-import { BUILTIN_PROVIDER, trustDomainOf } from '@lictor/pki/internal';
-import { type CaConfiguration, type CaConfigurationRequest, LictorError, type Random, type Timer } from '@lictor/protocol';
+import { parseCsr, type RawCaConfig, trustDomainOf } from '@lictor/pki';
+import { BUILTIN_PROVIDER } from '@lictor/pki/internal';
+import { type CaConfiguration, type CaConfigurationRequest, LictorError, type Timer } from '@lictor/protocol';
 import { sameContent, sameValue } from '../fsm/catalog/same-content.ts';
 import { CA_SET_CONFIG, type CaConfigFields, type SetConfigBody } from '../fsm/commands/connect-ca.ts';
-import type { LeaderTask, LeaderTaskDeps } from '../consensus/leader-task.ts';
+import type { LeaderTask } from '../consensus/leader-task.ts';
 import { noLeader } from '../consensus/errors.ts';
 import { dnsNamesOf } from '../queries/edge-gateways.ts';
 import { activateCa, type Activation, type ActiveCa, type CandidateCa, createCandidate } from './activation.ts';
-import { bootstrapCaConfig, restoreKey } from './config.ts';
+import { bootstrapCaConfig } from './config.ts';
 import { fromPkiError } from './errors.ts';
-import { clearExpiry, isRenewalDue, pruneCaRoots, readActiveRoot, readCaConfig, reportExpiry } from './roots.ts';
+import { clearExpiry, isRenewalDue, isSameCertificate, pruneCaRoots, readActiveRoot, readCaConfig, reportExpiry } from './roots.ts';
 import { authorizeIdentity, type IssuedLeaf, issueLeaf } from './leaf.ts';
-import { createReplicatedCaStore } from './replicated-store.ts';
+import type { GuardedProvider } from './guarded-provider.ts';
+import { CaProviders, type CaProvidersDeps } from './providers.ts';
+import { hideSecrets, restoreSecrets } from './secrets.ts';
 import { SigningLimiter } from './signing-limiter.ts';
 
 export interface ConnectCaConfig extends IngressPlace {
@@ -23,13 +25,10 @@ export interface ConnectCaConfig extends IngressPlace {
   readonly caConfig: CaConfigurationRequest | null;
 }
 
-export interface ConnectCaDeps extends LeaderTaskDeps {
-  readonly random: Random;
-}
-
 const MAINTENANCE_INTERVAL_MS = 3600_000;
-const FIRST_RETRY_MS = 1000;
-const MAX_RETRY_MS = 256_000;
+const INITIALIZE_BACKOFF: Backoff = { firstMs: 1000, maxMs: 256_000 };
+/** How long the leader's later tasks, and the start of a single server, wait for a provider other than the built-in one. */
+const START_WAIT_MS = 2000;
 /** How long a request to sign waits while a new leader initialises the CA. */
 const READY_WAIT_MS = 500;
 
@@ -38,44 +37,51 @@ const READY_WAIT_MS = 500;
  *
  * 1. Changes of roots or configuration run one at a time. Signing runs at the same time, always with one consistent `ActiveCa`.
  * 2. All decisions follow from the replicated state, so that the next leader makes the same ones.
- * 3. After `stop`, work in progress may finish, but no longer changes the active CA.
+ * 3. `stop` aborts the calls of providers, and work that was in progress no longer changes the active CA.
  */
 export class ConnectCa implements LeaderTask {
   readonly #config: ConnectCaConfig;
-  readonly #deps: ConnectCaDeps;
-  readonly #factories: ReadonlyMap<string, CaProviderFactory>;
+  readonly #deps: CaProvidersDeps;
+  readonly #providers: CaProviders;
   readonly #limiter: SigningLimiter;
   readonly #mutex = new Mutex();
   #active: ActiveCa | undefined;
-  /** Counts starts and stops, so that work from an earlier leadership has no effect on this one. */
-  #term = 0;
-  #isRunning = false;
-  #starting: Promise<void> = Promise.resolve();
+  /** Exists from `start` until `stop` aborts it, so that work from an earlier leadership has no effect on this one. */
+  #leadership: AbortController | undefined;
+  #initializing: Promise<void> = Promise.resolve();
   #timer: Timer | undefined;
 
-  constructor(config: ConnectCaConfig, deps: ConnectCaDeps, providers?: ReadonlyMap<string, CaProviderFactory>) {
+  constructor(config: ConnectCaConfig, deps: CaProvidersDeps) {
     this.#config = config;
     this.#deps = deps;
     this.#limiter = new SigningLimiter(deps.clock);
-    const builtin: CaProviderFactory = () => new BuiltinCaProvider({ ...deps, store: createReplicatedCaStore(deps) });
-    this.#factories = providers ?? new Map([[BUILTIN_PROVIDER, builtin]]);
+    this.#providers = new CaProviders(deps);
   }
 
-  start(): Promise<void> {
-    if (this.#isRunning) return this.#starting;
-    this.#isRunning = true;
-    this.#starting = this.#initialize(++this.#term, FIRST_RETRY_MS);
-    return this.#starting;
+  async start(): Promise<void> {
+    if (this.#leadership === undefined) {
+      this.#leadership = new AbortController();
+      this.#initializing = this.#initialize(this.#leadership.signal, 0);
+    }
+    const provider = (readCaConfig(this.#deps.reader()) ?? this.#config.caConfig)?.Provider ?? '';
+    if (provider === '' || provider === BUILTIN_PROVIDER) await this.#initializing;
+    else await doneWithin(this.#deps.clock, START_WAIT_MS, this.#initializing);
   }
 
   stop(): void {
-    if (!this.#isRunning) return;
-    this.#isRunning = false;
-    this.#term++;
+    if (this.#leadership === undefined) return;
+    // After this error the caller's server repeats the call on the next leader.
+    this.#leadership.abort(noLeader());
+    this.#leadership = undefined;
     this.#timer?.cancel();
     this.#active?.provider.stop();
     this.#active = undefined;
     clearExpiry(this.#deps);
+  }
+
+  /** Returns a provider's configuration with its secrets hidden. It also works on a follower. */
+  publicConfig({ Provider, Config }: Pick<CaConfiguration, 'Provider' | 'Config'>): RawCaConfig {
+    return hideSecrets(Config, this.#providers.secretKeysOf(Provider));
   }
 
   /**
@@ -83,13 +89,15 @@ export class ConnectCa implements LeaderTask {
    * @returns The log index of the change.
    * @throws LictorError with Consul's message
    */
-  configure(request: CaConfigurationRequest): Promise<number> {
-    return this.#exclusive((term) => this.#configure(request, term));
+  async configure(request: CaConfigurationRequest): Promise<number> {
+    if (this.#leadership === undefined) throw noLeader();
+    const leadership = this.#leadership.signal;
+    return this.#exclusive(leadership, () => this.#configure(request, leadership));
   }
 
   /**
    * Signs a certificate request in PEM, if the caller's token allows its identity.
-   * @throws LictorError `invalid-argument`, `permission-denied`, `rate-limited`, `unavailable` or `rejected`
+   * @throws LictorError `invalid-argument`, `permission-denied`, `rate-limited`, `unavailable`, `deadline-exceeded` or `rejected`
    */
   async sign(csrPem: string, authorizer: Authorizer): Promise<IssuedLeaf> {
     const { trustDomain, common } = await this.#ready();
@@ -104,38 +112,47 @@ export class ConnectCa implements LeaderTask {
     }
   }
 
-  async #initialize(term: number, retryMs: number): Promise<void> {
+  async #initialize(leadership: AbortSignal, failures: number): Promise<void> {
     try {
-      await this.#mutex.run(() => this.#bootstrap(term));
-      if (term === this.#term) this.#arm(MAINTENANCE_INTERVAL_MS, () => this.#runMaintenance(term));
+      await this.#exclusive(leadership, () => this.#bootstrap(leadership));
+      this.#schedule(leadership, MAINTENANCE_INTERVAL_MS, () => this.#runMaintenance(leadership));
     } catch (error) {
-      if (term !== this.#term) return;
+      if (leadership.aborted) return;
       this.#deps.logger.error('Failed to initialize Connect CA', { error: fromPkiError(error) });
-      this.#arm(retryMs, () => this.#initialize(term, Math.min(retryMs * 2, MAX_RETRY_MS)));
+      const pauseMs = backoffMs(INITIALIZE_BACKOFF, failures + 1, this.#deps.random);
+      this.#schedule(leadership, pauseMs, () => this.#initialize(leadership, failures + 1));
     }
   }
 
-  async #bootstrap(term: number): Promise<void> {
+  async #bootstrap(leadership: AbortSignal): Promise<void> {
     // `configure` may have initialised the CA before this ran.
-    if (this.#active !== undefined || term !== this.#term) return;
+    if (this.#active !== undefined) return;
     const stored = readCaConfig(this.#deps.reader());
     const config = stored ?? bootstrapCaConfig(this.#config.caConfig, this.#deps.random);
-    const candidate = await this.#candidate(config, config.State);
-    const root = stored === undefined ? undefined : readActiveRoot(this.#deps.reader());
-    if (root === undefined) {
-      // The configuration comes first, because the root contains the cluster id.
-      if (stored === undefined) await this.#storeConfig(candidate.config);
-      this.#adopt(term, await this.#activate(candidate, undefined, false));
-    } else {
-      const rootPem = await candidate.provider.generateRoot();
-      if (rootPem.trim() !== root.RootCert.trim()) {
-        throw new LictorError('rejected', `stored CA root ${JSON.stringify(root.ID)} is not the root of its provider`);
-      }
-      if (!sameValue(candidate.config.State, config.State)) await this.#storeConfig(candidate.config);
-      const ca = { provider: candidate.provider, root, common: candidate.common, trustDomain: trustDomainOf(config.ClusterID) };
-      this.#adopt(term, { index: 0, ca, isRotated: false });
+    const candidate = await this.#candidate(config, leadership);
+    try {
+      this.#adopt(leadership, await this.#load(candidate, stored));
+    } catch (thrown) {
+      candidate.provider.stop();
+      throw thrown;
     }
     this.#deps.logger.info('initialized primary datacenter CA with provider', { provider: config.Provider });
+  }
+
+  /** Returns the CA of a new leader: with the stored root, or with the first root of the cluster. */
+  async #load(candidate: CandidateCa, stored: CaConfiguration | undefined): Promise<ActiveCa> {
+    // The configuration comes first, because the root contains the cluster id.
+    if (stored === undefined) await this.#storeConfig(candidate.config);
+    const root = readActiveRoot(this.#deps.reader());
+    if (stored === undefined || root === undefined) {
+      return (await activateCa(candidate, { old: undefined, withoutCrossSigning: false }, this.#deps)).ca;
+    }
+    const rootPem = await candidate.provider.generateRoot();
+    if (!isSameCertificate(rootPem, root.RootCert)) {
+      throw new LictorError('rejected', `stored CA root ${JSON.stringify(root.ID)} is not the root of its provider`);
+    }
+    if (!sameValue(candidate.config.State, stored.State)) await this.#storeConfig(candidate.config);
+    return { provider: candidate.provider, root, common: candidate.common, trustDomain: trustDomainOf(stored.ClusterID) };
   }
 
   async #storeConfig(config: CaConfigFields): Promise<void> {
@@ -143,7 +160,7 @@ export class ConnectCa implements LeaderTask {
     await this.#deps.propose(CA_SET_CONFIG, body);
   }
 
-  async #configure(request: CaConfigurationRequest, term: number): Promise<number> {
+  async #configure(request: CaConfigurationRequest, leadership: AbortSignal): Promise<number> {
     const reader = this.#deps.reader();
     const found = readCaConfig(reader);
     const stored: CaConfigFields = found ?? bootstrapCaConfig(this.#config.caConfig, this.#deps.random);
@@ -153,62 +170,60 @@ export class ConnectCa implements LeaderTask {
     }
     const config: CaConfigFields = {
       Provider: request.Provider,
-      Config: restoreKey(request.Config, stored.Config),
+      // Another provider does not get the stored secrets, because it may show them or send them elsewhere.
+      Config: isSameProvider
+        ? restoreSecrets(request.Config, stored.Config, this.#providers.secretKeysOf(stored.Provider))
+        : request.Config,
       State: isSameProvider ? stored.State : null,
       ForceWithoutCrossSigning: request.ForceWithoutCrossSigning,
       ClusterID: stored.ClusterID,
     };
     if (this.#active !== undefined && isSameProvider && sameValue(config.Config, stored.Config)) return reader.appliedIndex;
-    const candidate = await this.#candidate(config, config.State);
-    if (found === undefined) await this.#storeConfig(candidate.config);
-    const { index, isRotated } = await this.#switch(candidate, request.ForceWithoutCrossSigning, term);
+    const candidate = await this.#candidate(config, leadership);
+    const { index, isRotated } = await this.#switch(candidate, request.ForceWithoutCrossSigning, leadership);
     this.#deps.logger.info(isRotated ? 'CA rotated to new root under provider' : 'CA provider config updated', {
       provider: config.Provider,
     });
     return index;
   }
 
-  /** Activates a candidate, and cleans up the provider that is not active afterwards. */
-  async #switch(candidate: CandidateCa, withoutCrossSigning: boolean, term: number): Promise<Activation> {
+  /** Activates a candidate, and disposes of the provider that is not active afterwards. */
+  async #switch(candidate: CandidateCa, withoutCrossSigning: boolean, leadership: AbortSignal): Promise<Activation> {
     const old = this.#active?.provider;
     let activation: Activation;
     try {
-      activation = await this.#activate(candidate, old, withoutCrossSigning);
+      if (readCaConfig(this.#deps.reader()) === undefined) await this.#storeConfig(candidate.config);
+      activation = await activateCa(candidate, { old, withoutCrossSigning }, this.#deps);
     } catch (thrown) {
-      await this.#cleanupCandidate(candidate.provider);
-      throw fromPkiError(thrown);
+      const error = fromPkiError(thrown);
+      // A command with an unknown outcome may still be committed, and the next leader then needs the candidate's key.
+      if (error.code === 'outcome-unknown') candidate.provider.stop();
+      else await this.#dispose(candidate.provider, leadership);
+      throw error;
     }
-    this.#adopt(term, activation);
-    if (activation.isRotated && old !== undefined) await this.#cleanup(old);
+    this.#adopt(leadership, activation.ca);
+    if (old !== undefined) await this.#dispose(old, leadership);
     return activation;
   }
 
-  #activate(candidate: CandidateCa, old: CaProvider | undefined, withoutCrossSigning: boolean): Promise<Activation> {
-    return activateCa(candidate, { old, withoutCrossSigning }, this.#deps);
+  #candidate(config: CaConfigFields, leadership: AbortSignal): Promise<CandidateCa> {
+    return createCandidate(this.#providers, config, this.#config.datacenter, leadership);
   }
 
-  #candidate(config: CaConfigFields, state: CaConfiguration['State']): Promise<CandidateCa> {
-    return createCandidate(this.#factories, config, state, this.#config.datacenter);
-  }
-
-  /** Cleans up a candidate that was not activated, unless it has the active root: cleaning up would delete the key of that root. */
-  async #cleanupCandidate(provider: CaProvider): Promise<void> {
-    const active = readActiveRoot(this.#deps.reader());
-    const rootPem = await provider.generateRoot().catch(() => undefined);
-    if (rootPem !== undefined && rootPem.trim() !== active?.RootCert.trim()) await this.#cleanup(provider);
-  }
-
-  async #cleanup(provider: CaProvider): Promise<void> {
+  /** Stops a provider. It is cleaned up first when its root is known not to be the active one, because cleaning up deletes the root's key. */
+  async #dispose(provider: GuardedProvider, leadership: AbortSignal): Promise<void> {
+    const activePem = readActiveRoot(this.#deps.reader())?.RootCert;
     try {
-      await provider.cleanup();
+      const hasOtherRoot = provider.rootPem !== undefined && (activePem === undefined || !isSameCertificate(provider.rootPem, activePem));
+      if (hasOtherRoot && !leadership.aborted) await provider.cleanup();
     } catch (error) {
       this.#deps.logger.warn('failed to clean up old provider', { error });
     }
     provider.stop();
   }
 
-  #adopt(term: number, { ca }: Activation): void {
-    if (term !== this.#term) {
+  #adopt(leadership: AbortSignal, ca: ActiveCa): void {
+    if (leadership.aborted) {
       ca.provider.stop();
       return;
     }
@@ -216,44 +231,46 @@ export class ConnectCa implements LeaderTask {
     reportExpiry(ca.root, this.#deps);
   }
 
-  async #runMaintenance(term: number): Promise<void> {
+  async #runMaintenance(leadership: AbortSignal): Promise<void> {
     try {
-      await this.#mutex.run(async () => {
-        if (term === this.#term && this.#active !== undefined) await this.#maintain(this.#active, term);
+      await this.#exclusive(leadership, async () => {
+        if (this.#active !== undefined) await this.#maintain(this.#active, leadership);
       });
     } catch (error) {
-      this.#deps.logger.error('error pruning CA roots', { error });
+      if (!leadership.aborted) this.#deps.logger.error('error pruning CA roots', { error });
     }
-    if (term === this.#term) this.#arm(MAINTENANCE_INTERVAL_MS, () => this.#runMaintenance(term));
+    this.#schedule(leadership, MAINTENANCE_INTERVAL_MS, () => this.#runMaintenance(leadership));
   }
 
-  async #maintain(ca: ActiveCa, term: number): Promise<void> {
+  async #maintain(ca: ActiveCa, leadership: AbortSignal): Promise<void> {
     const root = (await pruneCaRoots(ca.common.leafCertTtlMs, this.#deps)) ?? ca.root;
-    this.#adopt(term, { index: 0, ca: { ...ca, root }, isRotated: false });
+    this.#adopt(leadership, { ...ca, root });
     const notAfterMs = Date.parse(root.NotAfter);
     const lifetimeMs = notAfterMs - Date.parse(root.NotBefore);
-    if (isRenewalDue(lifetimeMs, notAfterMs - this.#deps.clock.now(), ca.common.leafCertTtlMs)) await this.#renew(ca, term);
+    if (isRenewalDue(lifetimeMs, notAfterMs - this.#deps.clock.now(), ca.common.leafCertTtlMs)) await this.#renew(ca, leadership);
   }
 
   /** Rotates to a new root with the same configuration. */
-  async #renew(ca: ActiveCa, term: number): Promise<void> {
+  async #renew(ca: ActiveCa, leadership: AbortSignal): Promise<void> {
     const state = ca.provider.renewalState();
     const config = readCaConfig(this.#deps.reader());
     // Without cross-signing, services with the old and the new root would refuse each other, so an operator has to rotate such a root.
     if (state === null || config === undefined || !ca.provider.supportsCrossSigning()) return;
-    const candidate = await this.#candidate(config, state);
-    await this.#switch(candidate, false, term);
+    const candidate = await this.#candidate({ ...config, State: state }, leadership);
+    await this.#switch(candidate, false, leadership);
     this.#deps.logger.info('root certificate was about to expire and has been renewed', { provider: config.Provider });
   }
 
-  async #exclusive<Value>(task: (term: number) => Promise<Value>): Promise<Value> {
-    const term = this.#term;
-    if (!this.#isRunning) throw noLeader();
-    return this.#mutex.run(() => task(term));
+  /** Runs a change of roots or configuration after the earlier ones, unless the leadership has ended by then. */
+  #exclusive<Value>(leadership: AbortSignal, task: () => Promise<Value>): Promise<Value> {
+    return this.#mutex.run(() => {
+      leadership.throwIfAborted();
+      return task();
+    });
   }
 
   async #ready(): Promise<ActiveCa> {
-    if (this.#active === undefined) await doneWithin(this.#deps.clock, READY_WAIT_MS, this.#starting);
+    if (this.#active === undefined) await doneWithin(this.#deps.clock, READY_WAIT_MS, this.#initializing);
     return this.#requireActive();
   }
 
@@ -262,8 +279,8 @@ export class ConnectCa implements LeaderTask {
     throw new LictorError('unavailable', 'CA is uninitialized and unable to sign certificates yet: provider is nil');
   }
 
-  #arm(delayMs: number, run: () => Promise<void>): void {
-    this.#timer = this.#deps.clock.setTimer(delayMs, () => void run());
+  #schedule(leadership: AbortSignal, delayMs: number, run: () => Promise<void>): void {
+    if (!leadership.aborted) this.#timer = this.#deps.clock.setTimer(delayMs, () => void run());
   }
 }
 

@@ -68,6 +68,11 @@ export function pruneRoots(roots: readonly CaRoot[], leafTtlMs: number, nowMs: n
   return roots.filter(isNeeded).map((root) => (root.Active ? withoutExpired(root, nowMs) : root));
 }
 
+/** Compares the certificates instead of their text, because an external CA may wrap the same PEM differently. @throws PkiError */
+export function isSameCertificate(pem: string, otherPem: string): boolean {
+  return parseCertificate(pem).raw.equals(parseCertificate(otherPem).raw);
+}
+
 export function withNewline(pem: string): string {
   return pem.endsWith('\n') ? pem : `${pem}\n`;
 }

@@ -1,4 +1,5 @@
 import type { IngressPlace } from '@lictor/mesh/internal';
+import type { CaProviderFactory } from '@lictor/pki';
 import type {
   AutopilotFields,
   CaConfigurationRequest,
@@ -63,6 +64,7 @@ export interface LeaderDeps {
   readonly logger: Logger;
   /** The CA logs under a name of its own, as in Consul. */
   readonly caLogger: Logger;
+  readonly caProviders: ReadonlyMap<string, CaProviderFactory> | undefined;
   readonly metrics: Metrics;
   readonly store: StateStore;
   readonly consensus: Consensus;
@@ -90,7 +92,7 @@ export interface Leader extends LeaderTasks {
   readonly peering: PeeringManager | null;
 }
 
-export function createLeader(config: LeaderConfig, { caLogger, remote, ...deps }: LeaderDeps): Leader {
+export function createLeader(config: LeaderConfig, { caLogger, caProviders, remote, ...deps }: LeaderDeps): Leader {
   const { clock, random, metrics, store, consensus, directory, pool } = deps;
   const logger = deps.logger.named('leader');
   const taskDeps: LeaderTaskDeps = {
@@ -119,7 +121,7 @@ export function createLeader(config: LeaderConfig, { caLogger, remote, ...deps }
       fetchStats: (server, signal) => fetchStats(remote, server, signal),
     },
   );
-  const connectCa = config.connectEnabled ? new ConnectCa(config, { ...taskDeps, random, logger: caLogger }) : null;
+  const connectCa = config.connectEnabled ? new ConnectCa(config, { ...taskDeps, random, logger: caLogger, caProviders }) : null;
   const acl = config.acl ? new AclLeader(config.acl, config.datacenter, { ...deps, ...taskDeps }) : undefined;
   const { datacenter, nodeName, peeringEnabled = true } = config;
   const peering = peeringEnabled

@@ -138,7 +138,7 @@ function limits(config: RuntimeConfig): object {
 
 function features(config: RuntimeConfig): object {
   return {
-    ConnectCAConfig: hideSecrets(config.connect.caConfig),
+    ConnectCAConfig: caConfigJson(config.connect),
     ConnectCAProvider: config.connect.caProvider,
     ConnectEnabled: config.connect.enabled,
     DefaultIntentionPolicy: config.defaultIntentionPolicy,
@@ -183,6 +183,11 @@ function tcp(host: string, port: number): string {
 
 function addressText(address: ListenAddress): string {
   return 'socketPath' in address ? `unix://${address.socketPath}` : `tcp://${joinHostPort(address.host, address.port)}`;
+}
+
+/** Hides every value for a provider other than the built-in one, because only that provider knows which of its keys are secret. */
+function caConfigJson({ caProvider, caConfig }: RuntimeConfig['connect']): unknown {
+  return caProvider === 'consul' ? hideSecrets(caConfig) : Object.fromEntries(Object.keys(caConfig).map((key) => [key, HIDDEN]));
 }
 
 function hideSecrets(value: unknown, key = ''): unknown {

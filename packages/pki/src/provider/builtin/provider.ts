@@ -31,8 +31,11 @@ const MIN_CROSS_SIGNED_TTL_MS = 7 * 24 * 3600_000;
 const GENERATION = 'RootGeneration';
 
 export interface BuiltinCaDependencies {
+  /** Keeps keys, roots and the counter of serial numbers. */
   readonly store: BuiltinCaStore;
+  /** Gives certificates their period of validity. */
   readonly clock: Clock;
+  /** Makes the common names of roots unique. Keys do not come from it. */
   readonly random: Random;
 }
 
@@ -45,6 +48,9 @@ interface Configured {
 
 /** The CA whose key is stored in the servers' replicated state (the provider `consul` in Consul). */
 export class BuiltinCaProvider implements CaProvider {
+  readonly secretConfigKeys?: readonly string[] = ['PrivateKey'];
+  /** There is no limit, because the provider waits only for its store and for the generation of a key, which is slow on a busy machine. */
+  readonly callTimeoutMs?: number = Number.POSITIVE_INFINITY;
   readonly #dependencies: BuiltinCaDependencies;
   #configured: Configured | undefined;
   /** The parsed key and certificate of a record. They are cached because parsing a key takes longer than signing with it. */
@@ -70,7 +76,7 @@ export class BuiltinCaProvider implements CaProvider {
     return this.#must().state;
   }
 
-  async generateRoot(): Promise<string> {
+  async generateRoot(signal?: AbortSignal): Promise<string> {
     const { config, clusterId, recordId } = this.#must();
     const existing = this.#dependencies.store.load(recordId);
     if (existing !== undefined) return existing.rootCert;
@@ -88,6 +94,8 @@ export class BuiltinCaProvider implements CaProvider {
         notAfterMs: nowMs + config.rootCertTtlMs,
       });
     }
+    // After an abort, another instance may have stored a root under this id, whose key must not be replaced.
+    signal?.throwIfAborted();
     await this.#dependencies.store.save({ id: recordId, privateKey: key.pem, rootCert });
     return rootCert;
   }
@@ -104,6 +112,7 @@ export class BuiltinCaProvider implements CaProvider {
     return buildLeaf({ signer, serial, id, dnsNames, ips, spki: csr.spki, ...this.#validity(signer, config.leafCertTtlMs) });
   }
 
+  /** @deprecated Servers never call this. Use `buildIntermediate`. */
   async signIntermediate(csr: CertificateRequest): Promise<string> {
     const { config, clusterId } = this.#must();
     verifyIntermediateCsr(csr, trustDomainOf(clusterId));

@@ -11,8 +11,8 @@ import { type CaConfigurationRequest, type CaRoot, silentMetrics } from '@lictor
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import { connectCaCommands } from '../../fsm/commands/connect-ca.ts';
 import { createTestStore, type TestStore } from '../../testing/store.ts';
-import { ConnectCa, type ConnectCaConfig, type ConnectCaDeps } from '../manager.ts';
-import { createReplicatedCaStore } from '../replicated-store.ts';
+import { ConnectCa, type ConnectCaConfig } from '../manager.ts';
+import { type CaProvidersDeps, createReplicatedCaStore } from '../providers.ts';
 import { readActiveRoot, readCaConfig, readCaRoots } from '../roots.ts';
 
 type Providers = ReadonlyMap<string, CaProviderFactory>;
@@ -21,7 +21,7 @@ export interface CaHarness extends TestStore {
   readonly clock: FakeClock;
   readonly logger: MemoryLogger;
   readonly gauges: Map<string, number>;
-  readonly deps: ConnectCaDeps;
+  readonly deps: CaProvidersDeps;
   /** Set to make proposals of a type fail. */
   readonly failing: Set<string>;
   /** Called just before a proposal of the given type. */
@@ -45,7 +45,7 @@ export function createCaHarness(): CaHarness {
   const failing = new Set<string>();
   const before = new Map<string, () => void>();
   const random = seededRandom(1);
-  const deps: ConnectCaDeps = {
+  const deps: CaProvidersDeps = {
     clock,
     logger,
     random,
@@ -74,7 +74,7 @@ export function createCaHarness(): CaHarness {
     before,
     createCa: (config = {}, providers) => {
       const dependencies = { ...deps, store: createReplicatedCaStore(deps) };
-      return new ConnectCa({ datacenter: 'dc1', caConfig: null, ...config }, deps, providers?.(dependencies));
+      return new ConnectCa({ datacenter: 'dc1', caConfig: null, ...config }, { ...deps, caProviders: providers?.(dependencies) });
     },
     roots: () => readCaRoots(testStore.reader()),
     activeRoot,

@@ -8,7 +8,7 @@ import { caProviderTable } from '../../state/tables/connect-ca.ts';
 import { enforce } from '../method.ts';
 import { createConnectCaReads, createConnectCaWrites } from './connect-ca.ts';
 
-const reads = createConnectCaReads(true);
+const reads = createConnectCaReads(createCaHarness().createCa());
 
 let harness: CaHarness;
 let ca: ConnectCa;
@@ -140,6 +140,6 @@ describe('writes of the CA', () => {
     const message = 'Connect must be enabled in order to use this endpoint';
     await expect(off['ConnectCA.Sign']({ csr: '' }, writeContext(allowAll))).rejects.toThrow(message);
     await expect(off['ConnectCA.ConfigurationSet'](caRequest({}), writeContext(allowAll))).rejects.toThrow(message);
-    expect(() => createConnectCaReads(false)['ConnectCA.Roots'](harness.reader(), {}, context())).toThrow(message);
+    expect(() => createConnectCaReads(null)['ConnectCA.Roots'](harness.reader(), {}, context())).toThrow(message);
   });
 });

@@ -1,27 +1,27 @@
 import type { Authorizer } from '@lictor/mesh';
 import { trustDomainOf } from '@lictor/pki/internal';
-import { type CaConfigurationRequest, type CaRoot, type CaRoots, LictorError, type RpcValue } from '@lictor/protocol';
-import { hideKey } from '../../connect-ca/config.ts';
+import { type CaConfiguration, type CaConfigurationRequest, type CaRoot, type CaRoots, LictorError, type RpcValue } from '@lictor/protocol';
 import { readCaConfig, readCaRoots } from '../../connect-ca/roots.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
 
 /** The part of `ConnectCa` that the endpoints use. It is null when `connect.enabled` is false. */
 export interface CaOperations {
+  publicConfig(config: CaConfiguration): CaConfiguration['Config'];
   configure(request: CaConfigurationRequest): Promise<number>;
   sign(csrPem: string, authorizer: Authorizer): Promise<{ readonly index: number; readonly value: RpcValue<'ConnectCA.Sign'> }>;
 }
 
-export function createConnectCaReads(isEnabled: boolean) {
+export function createConnectCaReads(ca: CaOperations | null) {
   const roots: ReadEndpoint<'ConnectCA.Roots'> = (reader) => {
-    requireEnabled(isEnabled);
+    requireEnabled(ca !== null);
     return readPublicRoots(reader);
   };
   const configuration: ReadEndpoint<'ConnectCA.ConfigurationGet'> = (reader) => {
-    requireEnabled(isEnabled);
+    requireEnabled(ca !== null);
     const config = readCaConfig(reader);
     if (config === undefined) throw notInitialized();
-    return { ...config, Config: hideKey(config.Config) };
+    return { ...config, Config: ca.publicConfig(config) };
   };
   return { 'ConnectCA.Roots': roots, 'ConnectCA.ConfigurationGet': configuration } satisfies ReadEndpoints;
 }

@@ -93,7 +93,7 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...healthReads,
       ...coordinateReads,
       ...configEntryReads,
-      ...createConnectCaReads(services.connectCa !== null),
+      ...createConnectCaReads(services.connectCa),
       ...createDiscoveryChainReads(services.connectCa !== null),
       ...createEdgeGatewayReads(services.ingressPlace),
       ...createIntentionReads(services.defaultIntentionPolicy),
