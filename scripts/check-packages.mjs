@@ -1,6 +1,6 @@
 // Shows that Lictor works where only npm and this machine's own Node are. The packed packages are installed into one empty folder, the
 // repository's git URL (its last commit) into another; both run the main job. Each package is imported, and type-checked as a strict
-// project would. Programs that were written for the first release still compile and run.
+// project would. Programs that were written for each release still compile and run.
 import { spawn } from 'node:child_process';
 import {
   cpSync,
@@ -51,7 +51,7 @@ await checkNodeGuide();
 const libraries = names.filter((name) => entriesOf(join(ROOT, 'packages', name)).length > 0);
 for (const name of libraries) await checkEntryPoints(name);
 await checkTypes('all packages, for a bundler', libraries.map(consumerOf), BUNDLER);
-await checkFirstRelease();
+for (const release of ['first-release', 'second-release']) await checkProgramsFor(release);
 await checkExpress();
 await checkWebUi();
 await runMainJob(await cloning);
@@ -148,11 +148,12 @@ async function checkEntryPoints(name) {
   await checkTypes(`@lictor/${name}`, [consumerOf(name)], ['--module', 'nodenext']);
 }
 
-async function checkFirstRelease() {
-  const programs = join(packed, 'first-release');
-  cpSync(join(ROOT, 'test', 'surface', 'first-release'), programs, { recursive: true });
+/** The programs in this folder of test/surface were written for an earlier release, and never change. */
+async function checkProgramsFor(release) {
+  const programs = join(packed, release);
+  cpSync(join(ROOT, 'test', 'surface', release), programs, { recursive: true });
   const files = readdirSync(programs).map((name) => join(programs, name));
-  await checkTypes('programs for the first release', files, ['--module', 'nodenext']);
+  await checkTypes(`programs in ${release}`, files, ['--module', 'nodenext']);
   for (const file of files) {
     const { code, output } = await run(pinnedNode(), [file], packed);
     report(`${file.slice(packed.length + 1)} runs`, code === 0, output);
