@@ -1,29 +1,32 @@
-import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { X509Certificate } from 'node:crypto';
+import { globSync, readFileSync } from 'node:fs';
 import { join, matchesGlob, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { IssuedCert } from '../../packages/protocol/src/index.ts';
 import { until, freePorts, LICTOR, ROOT, run, TestProcess } from '../support/process.ts';
-import { ANY_AGE } from './flags.ts';
+import { RELEASES } from '../surface/lists.ts';
+import { isIssuedBy, Sample, splitChain } from './sample.ts';
 
 type Row = Readonly<Record<string, unknown>>;
 
-interface Expected {
-  /** Expected responses by path, of any server and of the client agent. */
-  readonly servers: Readonly<Record<string, unknown>>;
-  readonly agent: Readonly<Record<string, unknown>>;
-}
+const SERVERS = ['s1', 's2', 's3'];
+const AGENTS = [...SERVERS, 'c1'];
 
 /** An agent that starts with the stored data of an earlier version, at another address. */
 class StoredAgent {
   readonly #process: TestProcess;
+  readonly #token: string | undefined;
   readonly address: string;
 
-  constructor(folder: string, ports: readonly number[], joins: readonly number[], flags: readonly string[]) {
+  constructor(sample: Sample, name: string, ports: readonly number[], joins: readonly number[]) {
     const [http = 0, server = 0, lan = 0, wan = 0] = ports;
     this.address = `127.0.0.1:${http}`;
+    this.#token = sample.expected.token;
     this.#process = new TestProcess(LICTOR, [
       'agent',
-      `-data-dir=${folder}`,
+      `-node=${name}`,
+      ...(SERVERS.includes(name) ? ['-server'] : []),
+      `-data-dir=${join(sample.folder, name)}`,
       '-bind=127.0.0.1',
       `-http-port=${http}`,
       `-server-port=${server}`,
@@ -33,14 +36,17 @@ class StoredAgent {
       '-grpc-port=-1',
       '-grpc-tls-port=-1',
       '-retry-interval=1s',
-      ANY_AGE,
       ...joins.map((port) => `-retry-join=127.0.0.1:${port}`),
-      ...flags,
+      ...sample.flags,
     ]);
   }
 
+  fetch(path: string, token = this.#token, init: RequestInit = {}): Promise<Response> {
+    return fetch(`http://${this.address}${path}`, { ...init, headers: token === undefined ? {} : { 'X-Consul-Token': token } });
+  }
+
   async get(path: string): Promise<unknown> {
-    const response = await fetch(`http://${this.address}${path}`);
+    const response = await this.fetch(path);
     if (!response.ok) throw new Error(`${path}: ${response.status} ${await response.text()}`);
     return response.json();
   }
@@ -58,21 +64,15 @@ class StoredAgent {
   }
 }
 
-describe.each(['e472a30'])('the data that version %s has stored', (version) => {
-  const folder = mkdtempSync(join(tmpdir(), 'lictor-stored-'));
+describe.each(RELEASES)('the data that release %s has stored', (release) => {
   const agents: StoredAgent[] = [];
-  let expected: Expected;
+  let sample: Sample;
 
   beforeAll(async () => {
-    const unpacked = await run('tar', ['-xzf', join(import.meta.dirname, `${version}.tgz`), '-C', folder]);
-    expect(unpacked).toMatchObject({ code: 0, stderr: '' });
-    expected = JSON.parse(readFileSync(join(folder, 'expected.json'), 'utf8')) as Expected;
+    sample = new Sample(release);
     const ports = await freePorts(16);
     const lanPorts = [2, 6, 10].map((index) => ports[index] ?? 0);
-    for (const [index, name] of ['s1', 's2', 's3', 'c1'].entries()) {
-      const flags = name === 'c1' ? [`-node=${name}`] : [`-node=${name}`, '-server'];
-      agents.push(new StoredAgent(join(folder, name), ports.slice(4 * index, 4 * index + 4), lanPorts, flags));
-    }
+    agents.push(...AGENTS.map((name, index) => new StoredAgent(sample, name, ports.slice(4 * index, 4 * index + 4), lanPorts)));
     for (const agent of agents)
       await until(
         () => agent.hasLeader(),
@@ -81,21 +81,24 @@ describe.each(['e472a30'])('the data that version %s has stored', (version) => {
   });
   afterAll(async () => {
     await Promise.all(agents.map((agent) => agent.stop()));
-    rmSync(folder, { recursive: true, force: true });
+    sample?.remove();
   });
 
-  it('is returned by each server unchanged', async () => {
-    for (const server of agents.slice(0, 3)) {
-      for (const [path, answer] of Object.entries(expected.servers)) {
-        const got = await server.get(`${path}${path.includes('?') ? '&' : '?'}stale`);
-        expect(withoutAgents(got), path).toEqual(withoutAgents(answer));
+  async function expectStoredAnswers(): Promise<void> {
+    for (const server of agents.slice(0, SERVERS.length)) {
+      for (const [path, answer] of Object.entries(sample.expected.servers)) {
+        const read = async (): Promise<unknown> => withoutAgents(await server.get(`${path}${path.includes('?') ? '&' : '?'}stale`));
+        // A follower that knows the leader may still be applying its log.
+        await expect.poll(read, { message: path }).toEqual(withoutAgents(answer));
       }
     }
-  });
+  }
+
+  it('is returned by each server unchanged', expectStoredAnswers);
 
   it('is returned by the client agent unchanged', async () => {
     const [client] = agents.slice(3);
-    for (const [path, answer] of Object.entries(expected.agent)) {
+    for (const [path, answer] of Object.entries(sample.expected.agent)) {
       // The output of checks and the addresses of servers are not stored data.
       const got = (await client?.get(path)) as Record<string, Row>;
       const stable = Object.entries(answer as Record<string, Row>).map(([id, row]) => [
@@ -107,14 +110,42 @@ describe.each(['e472a30'])('the data that version %s has stored', (version) => {
     }
   });
 
+  it('has a CA that issues certificates which the stored roots verify', async () => {
+    const issued = (await agents.at(-1)?.get('/v1/agent/connect/ca/leaf/web')) as IssuedCert | undefined;
+    const [leaf = '', crossSigned = ''] = splitChain(issued?.CertPEM ?? '');
+    const rootOf = (isActive: boolean): string => sample.roots.find(({ Active }) => Active === isActive)?.RootCert ?? '';
+    expect(isIssuedBy(leaf, rootOf(true))).toBe(true);
+    // A proxy that knows only the former root verifies the leaf through the cross-signed certificate that follows it.
+    expect([isIssuedBy(leaf, crossSigned), isIssuedBy(crossSigned, rootOf(false))]).toEqual([true, true]);
+    const serialOf = (pem: string): bigint => BigInt(`0x${new X509Certificate(pem).serialNumber}`);
+    expect(serialOf(leaf)).toBeGreaterThan(serialOf(crossSigned));
+  });
+
+  // The first release had no ACLs.
+  if (release !== 'e472a30')
+    it('has tokens that allow what their policies say, and no more', async () => {
+      const tokens = sample.expected.servers['/v1/acl/tokens'] as { Description: string; SecretID: string }[];
+      // This token has the policy `web`, which may read the keys below `app/`.
+      const secret = tokens.find(({ Description }) => Description === 't8')?.SecretID ?? '';
+      for (const agent of agents) {
+        const responses = [
+          await agent.fetch('/v1/kv/app/key1', secret),
+          await agent.fetch('/v1/kv/app/key1', secret, { method: 'DELETE' }),
+          await agent.fetch('/v1/kv/locks/one', secret),
+          await agent.fetch('/v1/kv/app/key1', 'anonymous'),
+        ];
+        expect(responses.map(({ status }) => status)).toEqual([200, 403, 403, 403]);
+      }
+    });
+
   it('is in files that docs/stored-data.md lists, each with a version that it lists', () => {
-    for (const name of ['s1', 's2', 's3', 'c1']) {
-      const files = globSync('**/*', { cwd: join(folder, name), withFileTypes: true }).filter((entry) => entry.isFile());
+    for (const name of AGENTS) {
+      const files = globSync('**/*', { cwd: join(sample.folder, name), withFileTypes: true }).filter((entry) => entry.isFile());
       expect(files.length).toBeGreaterThan(3);
       for (const file of files) {
-        const path = relative(join(folder, name), join(file.parentPath, file.name));
+        const path = relative(join(sample.folder, name), join(file.parentPath, file.name));
         const isBinary = /^raft\/(log|snapshots)\//.test(path);
-        const version = isBinary ? '1' : versionOf(readFileSync(join(folder, name, path), 'utf8'));
+        const version = isBinary ? '1' : versionOf(readFileSync(join(sample.folder, name, path), 'utf8'));
         expect(listedVersions(path), path).toContain(version);
       }
     }
@@ -122,12 +153,10 @@ describe.each(['e472a30'])('the data that version %s has stored', (version) => {
 
   it('can be restored from a snapshot', async () => {
     const [first] = agents;
-    const env = { CONSUL_HTTP_ADDR: first?.address ?? '' };
+    const env = { CONSUL_HTTP_ADDR: first?.address ?? '', CONSUL_HTTP_TOKEN: sample.expected.token ?? '' };
     expect(await run(LICTOR, ['kv', 'delete', '-recurse', 'app/'], { env })).toMatchObject({ code: 0 });
-    expect(await run(LICTOR, ['snapshot', 'restore', join(folder, 'backup.snap')], { env })).toMatchObject({ code: 0, stderr: '' });
-    const path = '/v1/kv/app/?recurse';
-    const values = (answer: unknown): unknown[] => (answer as Row[]).map(({ Key, Value, Flags }) => ({ Key, Value, Flags }));
-    expect(values(await first?.get(path))).toEqual(values(expected.servers[path]));
+    expect(await run(LICTOR, ['snapshot', 'restore', join(sample.folder, 'backup.snap')], { env })).toMatchObject({ code: 0, stderr: '' });
+    await expectStoredAnswers();
   });
 });
 

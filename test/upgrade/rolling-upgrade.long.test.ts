@@ -1,24 +1,55 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { IssuedCert } from '../../packages/protocol/src/index.ts';
 import { TestCluster } from '../cluster/support/cluster.ts';
 import { readKey, writeKey } from '../cluster/support/operator.ts';
 import type { ClusterServer } from '../cluster/support/server.ts';
 import { KEY_WRITES, SteadyLoad, type SteadyRequest } from '../cluster/support/steady-load.ts';
-import { LICTOR, ROOT, run, until } from '../support/process.ts';
-import { ANY_AGE } from '../stored/flags.ts';
+import { Sample } from '../stored/sample.ts';
+import { LICTOR, until } from '../support/process.ts';
+import { RELEASES, type Release } from '../surface/lists.ts';
 import { earlierProgram } from './support/earlier-program.ts';
 import { readEveryKind } from './support/reads.ts';
 import { restoreSnapshot, saveSnapshot, statesAtOneIndex } from './support/replicated-state.ts';
 import { writeEveryKind } from './support/writes.ts';
 
-const COMMIT = 'e472a30';
 /** The build of the earlier program. */
 const BUILD_MS = 600_000;
 /** Agents hold calls during an election, so a request may take this long. */
 const REQUEST_TIMEOUT_MS = 30_000;
 const CLIENT = '-node=c1';
+/** The paths of `expected.json` whose rows no write of this test changes. */
+const UNCHANGED = /^\/v1\/(?:kv|acl|session|query|peerings|config\/(?:service-|api-gateway|http-route|jwt-provider))/;
+
+/** What tells a release from today's version while both run in one cluster. */
+interface Difference {
+  /** Whether the cluster uses a feature that the release does not know. It is asked through an upgraded server. */
+  readonly hasNewFeature: (server: ClusterServer) => Promise<boolean>;
+  /** What the release says when it finds data of a higher feature level. */
+  readonly refusal: string;
+}
+
+const DIFFERENCES: Readonly<Record<Release, Difference>> = {
+  // From feature level 1 on, the two spellings that `writeEveryKind` uses for one intention are one.
+  e472a30: {
+    async hasNewFeature(server) {
+      const intentions = await server.json<{ DestinationName: string }[]>('/v1/connect/intentions');
+      return intentions.filter(({ DestinationName }) => /^billing$/i.test(DestinationName)).length === 1;
+    },
+    refusal: 'the data directory was written by a newer version of Lictor',
+  },
+  // From feature level 4 on, a policy with an unknown key can be stored.
+  '59c8247d': {
+    async hasNewFeature(server) {
+      const body = JSON.stringify({ Name: 'tolerated', Rules: 'service "web" { policy = "read" colour = "blue" }' });
+      const response = await server.fetch('/v1/acl/policy', { method: 'PUT', body });
+      if (!response.ok) return false;
+      return server.json(`/v1/acl/policy/${((await response.json()) as { ID: string }).ID}`, { method: 'DELETE' });
+    },
+    refusal: 'the log has feature level 4, which this version of Lictor does not know',
+  },
+};
 
 const read = (path: string): SteadyRequest => ({
   make: () => [path, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) }],
@@ -39,8 +70,9 @@ describe('the program of an earlier commit', () => {
   });
 });
 
-describe(`a cluster of ${COMMIT} that is upgraded server by server`, () => {
-  const fixture = mkdtempSync(join(tmpdir(), 'lictor-upgrade-'));
+describe.each(RELEASES)('a cluster of release %s that is upgraded server by server', (release) => {
+  const { hasNewFeature, refusal } = DIFFERENCES[release];
+  let sample: Sample;
   let old: string;
   let cluster: TestCluster;
   let client: ClusterServer;
@@ -48,34 +80,50 @@ describe(`a cluster of ${COMMIT} that is upgraded server by server`, () => {
   let restarts = 0;
 
   beforeAll(async () => {
-    old = await earlierProgram(COMMIT);
-    cluster = await TestCluster.create({ clients: 1, args: ['-retry-interval=1s', ANY_AGE] });
-    expect(await run('tar', ['-xzf', join(ROOT, `test/stored/${COMMIT}.tgz`), '-C', fixture])).toMatchObject({ code: 0, stderr: '' });
-    for (const server of cluster.servers) cpSync(join(fixture, server.name), server.dataDir, { recursive: true });
+    old = await earlierProgram(release);
+    sample = new Sample(release);
+    cluster = await TestCluster.create({ clients: 1, args: ['-retry-interval=1s', ...sample.flags, ...tokenFlags('default')] });
+    for (const server of cluster.servers) cpSync(join(sample.folder, server.name), server.dataDir, { recursive: true });
     const [first] = cluster.clients;
     if (first === undefined) throw new Error('one client');
     client = first;
-    cpSync(join(fixture, 'c1'), client.dataDir, { recursive: true });
+    cpSync(join(sample.folder, 'c1'), client.dataDir, { recursive: true });
     await Promise.all([...cluster.servers.map((server) => server.startAs(old)), client.startAs(old, CLIENT)]);
     await cluster.agreed();
     await until(async () => (await client.fetch('/v1/kv/app/?keys')).ok, 'the client reaches a server');
   }, BUILD_MS);
   afterAll(async () => {
     await cluster?.stop();
-    rmSync(fixture, { recursive: true, force: true });
+    sample?.remove();
   });
+
+  /** Makes the sample's management token one of an agent's tokens, if the sample has ACLs. */
+  function tokenFlags(kind: 'default' | 'initial_management'): readonly string[] {
+    const { token } = sample.expected;
+    return token === undefined ? [] : [`-hcl=acl { tokens { ${kind} = "${token}" } }`];
+  }
 
   /** Does something under steady reads and writes, none of which may fail, and compares the servers afterwards. */
   async function underLoad(change: () => Promise<void>): Promise<void> {
     const load = new SteadyLoad(client, REQUESTS);
     await change();
-    await writeEveryKind(await cluster.agreed(), ++step);
+    await writeEveryKind(await cluster.agreed(), ++step, release);
     // The client agent has the earlier version until the end, and the new servers have to understand its calls.
-    await writeEveryKind(client, ++step);
-    await readEveryKind(client, step);
+    await writeEveryKind(client, ++step, release);
+    await readEveryKind(client, step, release);
     const { counts, failures } = await load.stop();
     expect(failures).toEqual([]);
     await expectEqualStates(counts.put);
+    await expectSampleIsIntact();
+  }
+
+  /** The rows of the sample are as they were stored, and its roots verify new certificates, although `writeEveryKind` rotates the CA. */
+  async function expectSampleIsIntact(): Promise<void> {
+    for (const [path, stored] of Object.entries(sample.expected.servers).filter(([path]) => UNCHANGED.test(path)))
+      expect(await client.json(path), path).toEqual(Array.isArray(stored) ? expect.arrayContaining(stored) : stored);
+    // The agent has no certificate for this name in its cache.
+    const { CertPEM } = await client.json<IssuedCert>(`/v1/agent/connect/ca/leaf/new-${step}`);
+    expect(sample.verifies(CertPEM)).toBe(true);
   }
 
   /** All servers have the same rows, and every acknowledged key is among them. */
@@ -84,12 +132,6 @@ describe(`a cluster of ${COMMIT} that is upgraded server by server`, () => {
     for (const other of others) expect(other).toEqual(first);
     const stored = Object.keys(first?.tables['kv']?.rows ?? {});
     expect(stored).toEqual(expect.arrayContaining(Array.from({ length: keys }, (_, count) => `steady/${count}`)));
-    expect(stored.filter((key) => key.startsWith('app/'))).toHaveLength(appKeys().length);
-  }
-
-  function appKeys(): readonly unknown[] {
-    const expected = JSON.parse(readFileSync(join(fixture, 'expected.json'), 'utf8')) as { servers: Record<string, unknown[]> };
-    return expected.servers['/v1/kv/app/?recurse'] ?? [];
   }
 
   async function restartAs(program: string, server: ClusterServer): Promise<void> {
@@ -130,7 +172,7 @@ describe(`a cluster of ${COMMIT} that is upgraded server by server`, () => {
       await lead(leader);
       for (const backup of backups) {
         await restoreSnapshot(leader, backup);
-        await writeEveryKind(leader, ++step);
+        await writeEveryKind(leader, ++step, release);
         await expectEqualStates(0);
       }
     }
@@ -141,18 +183,17 @@ describe(`a cluster of ${COMMIT} that is upgraded server by server`, () => {
     await underLoad(() => restartAs(LICTOR, servers[1]));
   });
 
-  it('ignores the case of service names by itself once the last server is upgraded', async () => {
-    const names = async (): Promise<readonly string[]> => {
-      const intentions = await servers[1].json<{ SourceName: string; DestinationName: string }[]>('/v1/connect/intentions');
-      return intentions.filter(({ DestinationName }) => /^billing$/i.test(DestinationName)).map(({ SourceName }) => SourceName);
-    };
+  it('raises its feature level by itself once the last server is upgraded, and not before', async () => {
     await underLoad(() => restartAs(LICTOR, servers[2]));
-    expect(await names()).toEqual(['Web', 'web']);
+    // Only a leader of today's version could raise the level.
+    await underLoad(() => lead(servers[1]));
+    expect(await hasNewFeature(servers[1])).toBe(false);
+    await lead(servers[0]);
     await underLoad(() => restartAs(LICTOR, servers[0]));
     await until(async () => {
-      await writeEveryKind(await cluster.agreed(), ++step);
-      return (await names()).length === 1;
-    }, 'one intention for both spellings');
+      await writeEveryKind(await cluster.agreed(), ++step, release);
+      return hasNewFeature(servers[1]);
+    }, 'the new feature is switched on');
     await expectEqualStates(0);
   });
 
@@ -175,12 +216,16 @@ describe(`a cluster of ${COMMIT} that is upgraded server by server`, () => {
     const backup = await saveSnapshot(servers[0]);
     const keys = await servers[0].json('/v1/kv/?keys');
     await servers[2].end('SIGTERM');
-    await expect(servers[2].startAs(old)).rejects.toThrow('the data directory was written by a newer version of Lictor');
+    // The first release ends before it has started. Later ones start, and stop taking part when they read the log.
+    await servers[2].startAs(old).catch(() => undefined);
+    await expect.poll(() => servers[2].output).toContain(refusal);
     for (const server of cluster.servers) {
       await server.end('SIGTERM');
       server.forget();
     }
-    await Promise.all(cluster.servers.map((server) => server.startAs(old)));
+    await Promise.all(cluster.servers.map((server) => server.startAs(old, ...tokenFlags('initial_management'))));
+    // A new leader writes the management token shortly after its election.
+    await until(async () => (await servers[0].fetch('/v1/operator/raft/configuration')).ok, 'the empty cluster accepts the token');
     await restoreSnapshot(await cluster.agreed(), backup);
     expect(await servers[0].json('/v1/kv/?keys')).toEqual(keys);
     await expectEqualStates(0);

@@ -1,9 +1,10 @@
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { ROOT, run } from '../../support/process.ts';
 
 /**
- * Builds the program of an earlier commit with that commit's own lockfile and scripts, under `node_modules/.cache`, where the next run finds it.
+ * Builds the program of an earlier commit with that commit's own lockfile and scripts, and keeps it in `node_modules/.cache` for the next run.
  * @returns the path of the program
  */
 export async function earlierProgram(commit: string): Promise<string> {
@@ -14,17 +15,25 @@ export async function earlierProgram(commit: string): Promise<string> {
   const { code } = await run('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT });
   if (code !== 0)
     throw new Error(`this clone does not have commit ${commit}, whose program this test runs: fetch the whole history of the repository`);
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
-  await must('sh', ['-c', `git -C "$1" archive ${commit} | tar -x -C "$2"`, 'sh', ROOT, folder], ROOT);
-  await must(
-    'node',
-    ['--input-type=module', '-e', `(await import(${JSON.stringify(join(folder, 'scripts/lib/runtime.mjs'))})).install()`],
-    folder,
-  );
-  await must(join(folder, 'node_modules/.bin/node'), ['scripts/bundle.mjs'], folder);
+  // The build cannot run in the cache: below a folder named node_modules, Vite ignores the tsconfig.json of the web UI.
+  const workspace = mkdtempSync(join(tmpdir(), 'lictor-release-'));
+  try {
+    await build(commit, workspace);
+    rmSync(folder, { recursive: true, force: true });
+    mkdirSync(dirname(folder), { recursive: true });
+    await must('mv', [workspace, folder], ROOT);
+  } finally {
+    rmSync(workspace, { recursive: true, force: true });
+  }
   writeFileSync(stamp, '');
   return program;
+}
+
+async function build(commit: string, folder: string): Promise<void> {
+  await must('sh', ['-c', `git -C "$1" archive ${commit} | tar -x -C "$2"`, 'sh', ROOT, folder], ROOT);
+  const install = `(await import(${JSON.stringify(join(folder, 'scripts/lib/runtime.mjs'))})).install()`;
+  await must('node', ['--input-type=module', '-e', install], folder);
+  await must(join(folder, 'node_modules/.bin/node'), ['scripts/bundle.mjs'], folder);
 }
 
 async function must(command: string, args: readonly string[], cwd: string): Promise<void> {

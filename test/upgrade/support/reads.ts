@@ -1,4 +1,5 @@
 import type { ClusterServer } from '../../cluster/support/server.ts';
+import type { Release } from '../../surface/lists.ts';
 
 /** Reads that call every read method of the servers, with most of their parameters. They find what `writeEveryKind` wrote in `step`. */
 function readsOf(step: number): readonly string[] {
@@ -47,9 +48,29 @@ function readsOf(step: number): readonly string[] {
   ];
 }
 
-/** Reads of every kind, through one agent. @throws when one is refused */
-export async function readEveryKind(agent: ClusterServer, step: number): Promise<void> {
-  for (const path of readsOf(step)) {
+/** Reads of the kinds that came with 59c8247d. */
+function laterReadsOf(step: number): readonly string[] {
+  return [
+    '/v1/acl/token/self',
+    '/v1/acl/tokens?servicename=db',
+    `/v1/acl/policy/name/step-${step}`,
+    `/v1/acl/role/name/step-${step}`,
+    '/v1/acl/auth-methods',
+    '/v1/acl/binding-rules?authmethod=ci',
+    '/v1/acl/replication',
+    `/v1/discovery-chain/shop-${step}`,
+    `/v1/peering/step-${step}`,
+    '/v1/peerings',
+    '/v1/exported-services',
+    '/v1/connect/traffic',
+    '/v1/internal/ui/services',
+    '/v1/internal/ui/nodes',
+  ];
+}
+
+/** Makes every kind of read that a release knows, through one agent. @throws when one is refused */
+export async function readEveryKind(agent: ClusterServer, step: number, release: Release): Promise<void> {
+  for (const path of [...readsOf(step), ...(release === 'e472a30' ? [] : laterReadsOf(step))]) {
     const response = await agent.fetch(path);
     const body = await response.arrayBuffer();
     if (!response.ok) throw new Error(`${agent.name} GET ${path}: ${response.status} ${Buffer.from(body).toString()}`);

@@ -1,4 +1,5 @@
 import type { ClusterServer } from '../../cluster/support/server.ts';
+import type { Release } from '../../surface/lists.ts';
 
 type Write = readonly [method: 'PUT' | 'POST' | 'DELETE', path: string, body?: unknown];
 
@@ -217,9 +218,36 @@ function operatorWrites(step: number): readonly Write[] {
   ];
 }
 
-/** Makes every kind of write once, through one server. @throws when one is refused */
-export async function writeEveryKind(server: ClusterServer, step: number): Promise<void> {
-  for (const [method, path, body] of writesOf(step)) {
+/** Writes of the kinds that came with 59c8247d: ACLs, API gateways and peerings. */
+function laterWritesOf(step: number): readonly Write[] {
+  const name = `step-${step}`;
+  const accessorOf = (number: number): string => `acce5500-0000-4000-8000-${String(number).padStart(12, '0')}`;
+  const links = { Policies: [{ Name: name }], ServiceIdentities: [{ ServiceName: 'db', Datacenters: ['dc1'] }] };
+  const token = { ...links, Roles: [{ Name: name }], TemplatedPolicies: [{ TemplateName: 'builtin/dns' }], ExpirationTTL: '1h' };
+  const route = {
+    Kind: 'http-route',
+    Name: name,
+    Parents: [{ Kind: 'api-gateway', Name: name }],
+    Rules: [{ Matches: [{ Path: { Match: 'prefix', Value: '/a' } }], Services: [{ Name: `shop-${step}`, Weight: 2 }] }],
+  };
+  return [
+    ['PUT', '/v1/acl/policy', { Name: name, Rules: `key_prefix "${name}/" { policy = "write" }`, Datacenters: ['dc1'] }],
+    ['PUT', '/v1/acl/role', { Name: name, ...links, NodeIdentities: [{ NodeName: 'c1', Datacenter: 'dc1' }] }],
+    ['PUT', '/v1/acl/token', { AccessorID: accessorOf(step), ...token }],
+    ['PUT', `/v1/acl/token/${accessorOf(step)}/clone`, { Description: name }],
+    ['DELETE', `/v1/acl/token/${accessorOf(step)}`],
+    ['PUT', '/v1/acl/binding-rule', { AuthMethod: 'ci', Selector: `value.job == "${name}"`, BindType: 'role', BindName: name }],
+    ['PUT', '/v1/config', { Kind: 'api-gateway', Name: name, Listeners: [{ Name: 'http', Port: 8080, Protocol: 'http' }] }],
+    ['PUT', '/v1/config', route],
+    ['PUT', '/v1/config', { Kind: 'jwt-provider', Name: name, Issuer: name, JSONWebKeySet: { Local: { JWKS: btoa('{"keys":[]}') } } }],
+    ['POST', '/v1/peering/token', { PeerName: name, Meta: { step: String(step) }, ServerExternalAddresses: ['127.0.0.1:1'] }],
+    ['DELETE', `/v1/peering/step-${step - 1}`],
+  ];
+}
+
+/** Makes every kind of write that a release knows once, through one agent. @throws when one is refused */
+export async function writeEveryKind(server: ClusterServer, step: number, release: Release): Promise<void> {
+  for (const [method, path, body] of [...writesOf(step), ...(release === 'e472a30' ? [] : laterWritesOf(step))]) {
     const text = typeof body === 'string' ? body : JSON.stringify(body);
     const response = await server.fetch(path, { method, ...(body === undefined ? {} : { body: text }) });
     if (!response.ok) throw new Error(`${server.name} ${method} ${path} ${text}: ${response.status} ${await response.text()}`);
