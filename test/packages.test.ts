@@ -3,6 +3,7 @@ import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { LICTOR_VERSION } from '../packages/protocol/src/index.ts';
 
 // Installations for other systems cannot run here, so the lockfile and the packages are checked for their native parts.
 // scripts/check-packages.mjs installs and runs the packages on this system.
@@ -94,9 +95,19 @@ describe('the pinned Node', () => {
   });
 });
 
+describe("Lictor's version", () => {
+  it('is the same in every manifest and in LICTOR_VERSION', () => {
+    expect([root, ...packages].filter(({ version }) => version !== LICTOR_VERSION).map(({ name }) => name)).toEqual([]);
+  });
+
+  it('heads the changelog', () => {
+    expect(/^## ([\d.]+)/m.exec(readFileSync(join(ROOT, 'CHANGELOG.md'), 'utf8'))?.[1]).toBe(LICTOR_VERSION);
+  });
+});
+
 describe('the manifest of', () => {
   it.each(packages.filter((manifest) => manifest.private !== true))('$name is fit to publish', (manifest) => {
-    expect([manifest.version, manifest.license]).toEqual([root.version, root.license]);
+    expect(manifest.license).toBe(root.license);
     // The command finds the pinned Node itself. Packages run on the Node of the program that imports them.
     expect(manifest.engines.node).toBe(manifest === cli ? '>=20' : '>=24.17');
     // A pattern stands for files that are no modules.

@@ -24,6 +24,8 @@ const INCOMPARABLE = new Set([
   '@lictor/protocol schema',
   ...['completeObject', 'object', 'optionalFields', 'partial'].map((name) => `@lictor/protocol/schema ${name}`),
 ]);
+/** The releases declared this constant with its value as its type. */
+const VERSION = '@lictor/protocol LICTOR_VERSION';
 
 const [releasedBreaks = '', variantLines = ''] = readFileSync(join(import.meta.dirname, 'types.txt'), 'utf8').split(/\n# New variants.*/);
 const variants = entriesOf(variantLines).map(parseVariant);
@@ -46,7 +48,7 @@ describe('the exported types', () => {
 });
 
 async function breaksSince(release: Release): Promise<string[]> {
-  const names = new SurfaceList('exports').entriesAt(release).filter((name) => !INCOMPARABLE.has(name));
+  const names = new SurfaceList('exports').entriesAt(release).filter((name) => !INCOMPARABLE.has(name) && name !== VERSION);
   const released = readArchivedDeclarations(join(import.meta.dirname, ARCHIVES[release]));
   const breaks = await findTypeBreaks(names, released, variants.reduce(withoutVariant, readBuiltDeclarations(ROOT)));
   return breaks.map(({ subject, reason }) => `${subject}: ${reason}`);
