@@ -5,7 +5,7 @@ import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-/** The texts of declarations and manifests by their paths, such as `@lictor/sdk/dist/index.d.ts`. */
+/** The texts of declarations and manifests by their paths, which begin with the name of the package. */
 export type Declarations = ReadonlyMap<string, string>;
 
 interface Manifest {
