@@ -3,5 +3,5 @@ import { join } from 'node:path';
 import { build, handOver, install, pinnedNode, ROOT } from './lib/runtime.mjs';
 
 install();
-build();
+await build();
 handOver(pinnedNode(), [join(ROOT, 'scripts', 'demo.mjs'), ...process.argv.slice(2)]);

@@ -11,7 +11,7 @@ if (isLong) args.shift();
 const suite = isLong ? 'long' : args.some((argument) => !argument.startsWith('-')) ? 'all' : 'quick';
 
 install();
-build();
+await build();
 step(suite === 'all' ? 'testing' : `running the ${suite} tests`);
 const report = join(ROOT, 'node_modules', '.cache', 'vitest-report.json');
 mkdirSync(join(ROOT, 'node_modules', '.cache'), { recursive: true });

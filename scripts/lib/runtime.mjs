@@ -1,8 +1,10 @@
 // The pinned Node runs everything, whatever Node the machine has (docs/decisions/0001-toolchain.md). This file and its callers
 // must themselves run on Node 20.
 import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { findPinnedNode, isNodeNewEnough, MINIMUM_VERSION } from '../../packages/cli/bin/pinned-node.mjs';
 import { onPackageManagerGone } from './processes.mjs';
@@ -10,6 +12,8 @@ import { onPackageManagerGone } from './processes.mjs';
 export const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const MANIFEST = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
 const STAMP = join(ROOT, 'node_modules', '.lictor-installed');
+/** The verbose compiler prints remarks that begin with the time, a list of its projects, and empty lines. */
+const COMPILER_REMARK = /^\d+:\d+:\d+.* - |^ +\* |^$/;
 
 /** The path of a Node that may run Lictor, or an explanation and exit. */
 export function pinnedNode() {
@@ -32,10 +36,31 @@ export function install() {
   writeFileSync(STAMP, fingerprint);
 }
 
-export function build() {
-  step('building');
-  run(pinnedNode(), [join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc'), '-b', 'tsconfig.json']);
+/** Compiles the packages that have changed, and bundles the command. */
+export async function build() {
+  step('compiling the packages');
+  await compile();
+  step('bundling the command and the web UI');
   run(pinnedNode(), [join(ROOT, 'scripts', 'bundle.mjs')]);
+}
+
+/** Runs the compiler and names each project that it builds, because a first build is otherwise silent for a long time. */
+async function compile() {
+  const args = [join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc'), '-b', 'tsconfig.json', '--verbose', '--pretty', 'false'];
+  const compiler = spawn(pinnedNode(), args, { cwd: ROOT, stdio: ['ignore', 'pipe', 'inherit'], env: environment() });
+  createInterface({ input: compiler.stdout }).on('line', (line) => {
+    const shown = progressOf(line);
+    if (shown !== undefined) process.stdout.write(`${shown}\n`);
+  });
+  const [status] = await once(compiler, 'close');
+  if (status !== 0) process.exit(status ?? 1);
+}
+
+/** @returns what to show for a line of `tsc --build --verbose`: the project that it builds, nothing for its other remarks, and errors unchanged */
+function progressOf(line) {
+  const [, project] = /Building project '(.+)\/tsconfig\.json'/.exec(line) ?? [];
+  if (project !== undefined) return `    ${project}`;
+  return COMPILER_REMARK.test(line) ? undefined : line;
 }
 
 /** pnpm through npx, so that a machine with only Node and npm is enough. */
