@@ -1,6 +1,7 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { startServer } from '../../packages/test-kit/src/index.ts';
@@ -69,6 +70,18 @@ describe.skipIf(ENVOY === undefined)('connect envoy', () => {
     const { code, stdout, stderr } = await mesh.agent.lictor('connect', 'envoy', '-proxy-id=large', `-envoy-binary=${binary}`);
     expect([code, stdout.includes(value)]).toEqual([7, true]);
     expect(stderr).toContain('Warning: Envoy 1.99.0');
+  });
+
+  it('names -admin-bind when the admin port is in use, before Envoy fails on it', async () => {
+    const [taken = 0] = await freePorts(1);
+    const holder = createServer().listen(taken, '127.0.0.1');
+    onTestFinished(() => void holder.close());
+    await once(holder, 'listening');
+    await mesh.put('/v1/agent/service/register', { Kind: 'api-gateway', Name: 'second' });
+    const flags = ['-proxy-id=second', `-envoy-binary=${ENVOY}`, `-admin-bind=localhost:${taken}`];
+    const { code, stderr } = await mesh.agent.lictor('connect', 'envoy', ...flags);
+    expect(code).toBe(1);
+    expect(stderr).toMatch(new RegExp(`^Warning: 127.0.0.1:${taken} is in use.*-admin-bind.*Address already in use`, 's'));
   });
 
   it('case-statsd-udp: sends metrics to statsd', async () => {

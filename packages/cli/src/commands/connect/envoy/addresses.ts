@@ -1,5 +1,7 @@
 import { lookup } from 'node:dns/promises';
-import { type HostPort, parseHostPort } from '@lictor/base';
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import { type HostPort, joinHostPort, parseHostPort } from '@lictor/base';
 import { loadCas } from '@lictor/pki/tls';
 import { systemClock } from '@lictor/protocol/system';
 import { ApiError, type LictorClient } from '@lictor/sdk';
@@ -60,4 +62,25 @@ export async function resolveAddress(flag: string, text: string): Promise<HostPo
 
 export function readCaPem(caFile: string, caPath: string): string {
   return loadCas({ caFile, caPath }, systemClock.now()).pems.join('\n');
+}
+
+/**
+ * Warns when the address of Envoy's admin interface is in use, as it is for the second Envoy of a machine. Envoy's own error does not name
+ * the flag that helps. This is no failure, because a hot restart takes the port over and a custom bootstrap may use another one.
+ */
+export async function warnOfTakenAdminPort(address: HostPort, io: Io): Promise<void> {
+  if (!(await isInUse(address))) return;
+  const taken = joinHostPort(address.host, address.port);
+  printError(io, `Warning: ${taken} is in use, so Envoy cannot open its admin interface there. Give each Envoy its own -admin-bind.`);
+}
+
+async function isInUse({ host, port }: HostPort): Promise<boolean> {
+  const probe = createServer((socket) => socket.destroy()).listen(port, host);
+  try {
+    await once(probe, 'listening');
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
+  }
+  await once(probe.close(), 'close');
+  return false;
 }

@@ -7,6 +7,7 @@ import { CommandFailure, withErrorPrefix } from '../../../framework/command.ts';
 import { type Io, printError } from '../../../framework/io.ts';
 
 const VERSION_TIMEOUT_MS = 30_000;
+const RELEASES_URL = 'https://github.com/envoyproxy/envoy/releases';
 
 /** The absolute path of Envoy. `given` is a path, a name to find in PATH, or empty. @throws CommandFailure */
 export function findEnvoyBinary(given: string, io: Pick<Io, 'env' | 'cwd'>): string {
@@ -14,8 +15,9 @@ export function findEnvoyBinary(given: string, io: Pick<Io, 'env' | 'cwd'>): str
   const folders = name.includes('/') ? [io.cwd] : (io.env.PATH ?? '').split(delimiter).filter((folder) => isAbsolute(folder));
   const path = folders.map((folder) => resolve(folder, name)).find(isProgram);
   if (path !== undefined) return path;
+  const problem = `Couldn't find envoy binary: ${JSON.stringify(name)} is not an executable file`;
   throw new CommandFailure(
-    `Couldn't find envoy binary: ${JSON.stringify(name)} is not an executable file${name.includes('/') ? '' : ' in $PATH'}`,
+    name.includes('/') ? problem : `${problem} in $PATH. Lictor does not contain Envoy: get it from ${RELEASES_URL}`,
   );
 }
 

@@ -108,6 +108,7 @@ describe('connect envoy -bootstrap', () => {
     ['-gateway api -grpc-addr https://localhost:1', 'Envoy needs a CA'],
     ['-gateway api -prometheus-key-file a', 'TLS for Prometheus needs'],
     ['-gateway api -bootstrap=false -envoy-binary ./absent', "Couldn't find envoy binary"],
+    ['-gateway api -bootstrap=false -envoy-binary absent-envoy', 'get it from https://github.com/envoyproxy/envoy/releases'],
   ])('refuses %s', async (flags, message) => {
     expect(await envoy(flags)).toEqual({ exitCode: 1, stdout: '', stderr: expect.stringContaining(message) });
   });

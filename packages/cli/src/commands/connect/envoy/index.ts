@@ -6,6 +6,7 @@ import { type Io, print, printError } from '../../../framework/io.ts';
 import { findSidecar, waitForAgent } from '../../proxy/config-source.ts';
 import { gatewayKindOf, registerOrFindGateway } from '../gateway-registration.ts';
 import { fetchProxy } from '../registered-proxy.ts';
+import { resolveAddress, warnOfTakenAdminPort } from './addresses.ts';
 import { checkEnvoyBinary, findEnvoyBinary } from './binary.ts';
 import { generalOptions, proxyOptions } from './bootstrap-options.ts';
 import { type EnvoyFlagValues, envoyFlags } from './flags.ts';
@@ -36,7 +37,9 @@ Usage: {program} connect envoy [options] [-- ENVOY OPTIONS]
     const binary = findEnvoyBinary(flags['envoy-binary'], io);
     if (!flags['ignore-envoy-compatibility']) await checkEnvoyBinary(binary, io);
     await waitForAgent(client(), io);
-    return execEnvoy({ binary, args, bootstrap: await prepareBootstrap(flags, client(), io) }, io);
+    const bootstrap = await prepareBootstrap(flags, client(), io);
+    await warnOfTakenAdminPort(await resolveAddress('-admin-bind', flags['admin-bind']), io);
+    return execEnvoy({ binary, args, bootstrap }, io);
   },
 });
 
