@@ -14,7 +14,7 @@ export interface Target {
 }
 
 export const LICTOR: Target = { name: 'lictor', command: join(ROOT, 'packages/cli/bin/lictor') };
-/** Consul 1.8.7, whose path is in LICTOR_BENCH_CONSUL. docs/hacking.md explains how to get it. */
+/** Consul 1.8.7, whose path is in LICTOR_BENCH_CONSUL. docs/benchmarks.md explains how to get it. */
 export const CONSUL: Target | undefined =
   process.env['LICTOR_BENCH_CONSUL'] === undefined ? undefined : { name: 'consul', command: process.env['LICTOR_BENCH_CONSUL'] };
 /** Another build of Lictor, whose `bin/lictor` is in LICTOR_BENCH_BASELINE. */
