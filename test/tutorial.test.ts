@@ -6,7 +6,7 @@ import { TestAgent } from './support/agent.ts';
 import { until, freePorts, missingPrograms, run, TestProcess } from './support/process.ts';
 
 /**
- * Runs the steps of the mesh tutorial with `socat` and `nc` and checks details. test/docs pastes all blocks of docs/tutorial.md. The ports are
+ * Runs the steps of Consul's mesh tutorial with `socat` and `nc` and checks details. test/docs runs Lictor's own tutorial. The ports are
  * free ones, so that other tests can run at the same time.
  */
 const skipped = missingPrograms('socat', 'nc').length > 0;

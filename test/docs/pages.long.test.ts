@@ -16,29 +16,23 @@ interface Paste {
   readonly fails?: boolean;
 }
 
-/** These commands build the checkout. They are tested separately and by CI. */
-const WHOLE_CHECKOUT = new Set(['npm start\n', 'npm test\n']);
-
 const CTRL_C = '\x03';
 const REFUSED = /command not found|No such file|^Error|^\w+: .*error|usage:/im;
 
 const PAGES: Readonly<Record<string, readonly Paste[]>> = {
-  'README.md': [
-    { terminal: 'first', shows: [/Consul agent running!/] },
-    {
-      terminal: 'second',
-      shows: [/^hello\r?$/m, /Created: web => echo \(deny\)/, /Verdict:\s+deny/, /Intention deleted\./],
-      hides: /^hello again\r?$/m,
-    },
-    { terminal: 'second', shows: [/^hello, web\r?$/m] },
-  ],
   'docs/tutorial.md': [
     { terminal: 'first', shows: [/Consul agent running!/] },
     { terminal: 'second', shows: [] },
-    { terminal: 'second', shows: [/Configuration reload triggered/, /^hello\r?$/m] },
-    { terminal: 'second', shows: [/Created: web => socat \(deny\)/, /Verdict:\s+deny/, /Matched L4 intention/], hides: /^hello\r?$/m },
-    { terminal: 'second', shows: [/Intention deleted\./, /Allowed/, /^hello again\r?$/m] },
-    { terminal: 'second', shows: [/socat-sidecar-proxy/, /alive/, /"ServiceName": ?"socat"|"Service": ?"socat/] },
+    { terminal: 'second', shows: [/Configuration reload triggered/, /^api answers \/hello\r?$/m] },
+    {
+      terminal: 'second',
+      shows: [/Created: web => api \(deny\)/, /Verdict:\s+deny/, /upstream=api .*Matched L4 intention/],
+      hides: /api answers/,
+    },
+    { terminal: 'second', shows: [/Intention deleted\./, /^api answers \/again\r?$/m] },
+    { terminal: 'second', shows: [/^api answers \/orders\r?$/m, /Matched L7 intention/] },
+    { terminal: 'second', shows: [/passing/] },
+    { terminal: 'second', shows: [/"Output": .*refused/i, /HTTP\/1\.1 503/] },
     { terminal: 'second', shows: [] },
   ],
   'docs/acl.md': [
@@ -58,11 +52,9 @@ const PAGES: Readonly<Record<string, readonly Paste[]>> = {
   ],
 };
 
-describe.skipIf(!canPaste('socat', 'curl'))('every block of a page prints what the page says', () => {
+describe.skipIf(!canPaste('curl'))('every block of a page prints what the page says', () => {
   it.each(Object.keys(PAGES))('%s', { timeout: 600_000 }, async (page) => {
-    const blocks = blocksOf(page)
-      .map(({ commands }) => commands)
-      .filter((block) => !WHOLE_CHECKOUT.has(block));
+    const blocks = blocksOf(page).map(({ commands }) => commands);
     const pastes = PAGES[page] ?? [];
     expect(blocks.length).toBe(pastes.length);
 
@@ -80,7 +72,7 @@ describe.skipIf(!canPaste('socat', 'curl'))('every block of a page prints what t
   it('README.md, `npm start`', { timeout: 300_000 }, async () => {
     const shell = new Shell(ROOT);
     const text = await shell.paste('npm start\n', (shown) => shown.includes('It stays up until you press Ctrl-C'), false);
-    expect(text).toMatch(/mutual TLS.*hello, mesh.*deny.*hello again/s);
+    expect(text).toMatch(/compiling.*bundling.*mutual TLS.*hello, mesh.*deny.*hello again/s);
     shell.type(CTRL_C);
     expect(await shell.paste('pgrep -f scripts/demo.mjs -P $$\n', () => true, true)).not.toMatch(/^\d+\r?$/m);
   });

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { ROOT } from '../support/process.ts';
 
 const pages = globSync('{*.md,{docs,packages,deploy,docker}/**/*.md}', { cwd: ROOT, exclude: ['**/node_modules/**'] });
+const INDEX = 'docs/README.md';
 const textOf = (page: string): string => readFileSync(join(ROOT, page), 'utf8');
 /** Sentences with these words have no subject that a reader could look for. */
 const SUBJECTLESS = /\b(?:nobody|whoever|everybody|somebody)\b/i;
@@ -32,5 +33,14 @@ describe('a page', () => {
         .map(([link]) => `${page}: ${link}`),
     );
     expect(missing).toEqual([]);
+  });
+});
+
+describe('the manual', () => {
+  const manual = pages.filter((page) => page === 'README.md' || page.startsWith('docs/'));
+
+  it('has every page in its index', () => {
+    const listed = [...textOf(INDEX).matchAll(/\]\(([^)#]+)/g)].map(([, target = '']) => join(dirname(INDEX), target));
+    expect(manual.filter((page) => page !== INDEX && !listed.includes(page))).toEqual([]);
   });
 });

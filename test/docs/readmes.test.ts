@@ -123,7 +123,7 @@ describe('a command in the pages', () => {
     const missing: string[] = [];
     for (const page of pages) {
       for (const [, script = ''] of text(page).matchAll(/(?:^|`|npx )(?:npm run|pnpm run|npm) ([a-z:]+)/gm)) {
-        if (!['install', 'and', 'or'].includes(script) && scripts[script] === undefined) missing.push(`${page}: ${script}`);
+        if (!['install', 'pack', 'and', 'or'].includes(script) && scripts[script] === undefined) missing.push(`${page}: ${script}`);
       }
       for (const [, path = ''] of text(page).matchAll(/(?<=[`( ])((?:docs|packages|test|scripts|\.ci)\/[\w./-]*[\w-])(?=[`) :,])/g)) {
         const [top, ...rest] = path.split('/');

@@ -1,0 +1,42 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { startLiveAgent } from '../../packages/cli/src/testing/live-agent.ts';
+import { blocksOf } from '../support/paste.ts';
+import { ROOT, run } from '../support/process.ts';
+
+/** Follows the section "Install" of the README in a clone of the last commit. npm's global folder is a temporary one. */
+it('the README installs a command and packages that work without the clone', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'lictor-install-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const [clone, shop, prefix] = [join(folder, 'lictor'), join(folder, 'shop'), join(folder, 'global')];
+  const env = { npm_config_prefix: prefix, PATH: `${join(prefix, 'bin')}${delimiter}${process.env['PATH']}` };
+  const succeed = async (command: string, args: string[], cwd: string, more: Record<string, string> = {}): Promise<string> => {
+    const { code, stdout, stderr } = await run(command, args, { cwd, env: { ...env, ...more }, timeoutMs: 600_000 });
+    expect(code, `${command} ${args.join(' ')}\n${stdout}${stderr}`).toBe(0);
+    return stdout;
+  };
+  await succeed('git', ['clone', '--quiet', ROOT, clone], folder);
+  mkdirSync(shop);
+  writeFileSync(join(shop, 'package.json'), JSON.stringify({ name: 'shop', private: true }));
+
+  const blocks = blocksOf('README.md').filter(({ commands }) => commands.includes('npm install'));
+  expect(blocks).toHaveLength(2);
+  for (const { commands } of blocks) await succeed('bash', ['-e', '-c', commands], clone);
+  rmSync(clone, { recursive: true });
+
+  const agent = await startLiveAgent();
+  onTestFinished(() => agent.stop());
+  const address = { CONSUL_HTTP_ADDR: agent.address };
+  expect(await succeed(join(prefix, 'bin', 'lictor'), ['members'], shop, address)).toContain('alive');
+
+  writeFileSync(join(shop, 'hello.mts'), firstExampleOf('docs/node.md'));
+  expect(await succeed(process.execPath, ['hello.mts'], shop, address)).toBe('hello, web\n');
+  writeFileSync(join(shop, 'cluster.mts'), firstExampleOf('packages/testing/README.md'));
+  expect(await succeed(process.execPath, ['cluster.mts'], shop)).toContain('hello from echo');
+});
+
+function firstExampleOf(page: string): string {
+  return /^```ts\n(.*?)^```$/ms.exec(readFileSync(join(ROOT, page), 'utf8'))?.[1] ?? '';
+}
