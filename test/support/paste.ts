@@ -81,7 +81,7 @@ export class Shell {
     }).catch((error: unknown) => {
       throw new Error(`${String(error)}\nit shows:\n${shown()}`);
     });
-    return shown();
+    return shown().replace(end, '');
   }
 
   type(text: string): void {
