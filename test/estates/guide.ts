@@ -1,17 +1,14 @@
 /** Follows a guide for another program as its reader does, in a terminal that has the programs of scripts/fetch-programs.sh. */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { stripVTControlCharacters } from 'node:util';
 import { expect } from 'vitest';
-import { type Block, blocksOf, canPaste, type Sandbox, Shell } from '../support/paste.ts';
+import { type Block, blocksOf, canPaste, linesOf, matcherOf, type Sandbox, Shell } from '../support/paste.ts';
 import { ROOT } from '../support/process.ts';
 import { ENVOY } from '../traffic/support/mesh.ts';
 
 const PROGRAMS = process.env['LICTOR_PROGRAMS'] ?? join(ROOT, 'node_modules/.cache/programs');
-/** In a page's output, this stands for any text within the line. */
-const WILDCARD = '…';
-/** The shell's reports about its jobs, and the mark that ends a pasted block. */
-const SHELL_LINE = /^(?:\[\d+\]|pasted-\d+$|\(wd now: )/;
+/** The shell's reports about its jobs. */
+const SHELL_LINE = /^(?:\[\d+\]|\(wd now: )/;
 
 /**
  * No program may take an address or a token from the machine, or call its maker. Terraform installs its provider from the fetched folder,
@@ -73,19 +70,6 @@ export class Guide {
 
   async #paste(commands: string): Promise<string[]> {
     const shown = await this.#shell.paste(commands, () => true, true);
-    return linesOf(stripVTControlCharacters(shown)).filter((line) => !SHELL_LINE.test(line));
+    return linesOf(shown).filter((line) => !SHELL_LINE.test(line));
   }
-}
-
-function linesOf(text: string): string[] {
-  return text
-    .split('\n')
-    .map((line) => line.trim().replaceAll(/\s+/g, ' '))
-    .filter((line) => line !== '');
-}
-
-function matcherOf(line: string): unknown {
-  if (!line.includes(WILDCARD)) return line;
-  const parts = line.split(WILDCARD).map((part) => part.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'));
-  return expect.stringMatching(new RegExp(`^${parts.join('.*')}$`));
 }

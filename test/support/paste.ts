@@ -3,7 +3,8 @@ import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { onTestFinished } from 'vitest';
+import { stripVTControlCharacters } from 'node:util';
+import { expect, onTestFinished } from 'vitest';
 import { missingPrograms, ROOT, TerminalProcess, until } from './process.ts';
 
 export interface Block {
@@ -23,11 +24,28 @@ export interface Sandbox {
 
 const WAIT_MS = 60_000;
 const PROMPTS = /^(?:bash-[\d.]+[#$] |> )+/gm;
+/** In a page's output, this stands for any text within the line. */
+const WILDCARD = '…';
 const BLOCK = /^```sh\n(.*?)^```$(?:\n\n```text\n(.*?)^```$)?/gms;
 
 /** Returns the blocks of a page, whose path is relative to the repository. */
 export function blocksOf(page: string): Block[] {
   return [...readFileSync(join(ROOT, page), 'utf8').matchAll(BLOCK)].map(([, commands = '', output]) => ({ commands, output }));
+}
+
+/** Returns the lines that have text, without colors and with single spaces, since the width of a column depends on its values and on the system's tools. */
+export function linesOf(text: string): string[] {
+  return stripVTControlCharacters(text)
+    .split('\n')
+    .map((line) => line.trim().replaceAll(/\s+/g, ' '))
+    .filter((line) => line !== '');
+}
+
+/** Returns what `toEqual` compares a line of a terminal with, for a line of a page's output. */
+export function matcherOf(line: string): unknown {
+  if (!line.includes(WILDCARD)) return line;
+  const parts = line.split(WILDCARD).map((part) => part.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'));
+  return expect.stringMatching(new RegExp(`^${parts.join('.*')}$`));
 }
 
 /** Whether this machine can make sandboxes and has the programs that a page uses. In CI a missing requirement is an error. */
