@@ -90,6 +90,8 @@ function filesOf(only) {
   );
   const found = only === undefined ? all : Object.hasOwn(PARTS, only) ? PARTS[only] : all.filter((file) => file.includes(only));
   if (found.length === 0) fail(`--only ${only}: no such part and no such file; parts: ${Object.keys(PARTS).join(', ')}`);
+  const stale = found.find((file) => !all.includes(file));
+  if (stale !== undefined) fail(`test/fuzz/parts.json names ${stale}, which has no property test`);
   return found;
 }
 
