@@ -134,10 +134,10 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
       return stopping;
     },
     get publicPort() {
-      return runtime?.publicSide.port;
+      return runtime?.inboundListeners.port;
     },
     get upstreamPorts() {
-      return runtime?.upstreamSide.ports ?? new Map<string, number>();
+      return runtime?.upstreamListeners.ports ?? new Map<string, number>();
     },
     get openStreams() {
       return runtime?.context.registry.size ?? 0;
@@ -170,17 +170,18 @@ async function waitForStreams(
 ): Promise<void> {
   const timeoutMs = options.drainTimeoutMs ?? DEFAULT_DRAIN_TIMEOUT_MS;
   const { registry } = runtime.context;
-  const { upstreamSide, gatewaySide, exposedSide } = runtime;
-  const connections = registry.size + upstreamSide.httpConnections + gatewaySide.listeners.connections + exposedSide.listeners.connections;
+  const { upstreamListeners, gatewayHost, exposedPaths } = runtime;
+  const connections =
+    registry.size + upstreamListeners.httpConnections + gatewayHost.listeners.connections + exposedPaths.listeners.connections;
   if (connections === 0) return;
   deps.logger.info('draining', { connections, timeout: `${timeoutMs / 1000}s` });
   const skipped = Promise.withResolvers<void>();
   onSkip(skipped.resolve);
   const timer = deps.clock.setTimer(timeoutMs, () => skipped.resolve());
   const callersGone = Promise.all([
-    upstreamSide.whenHttpClosed(),
-    gatewaySide.listeners.whenDrained(),
-    exposedSide.listeners.whenDrained(),
+    upstreamListeners.whenHttpClosed(),
+    gatewayHost.listeners.whenDrained(),
+    exposedPaths.listeners.whenDrained(),
   ]);
   await Promise.race([callersGone.then(() => registry.whenEmpty()), skipped.promise]);
   timer.cancel();

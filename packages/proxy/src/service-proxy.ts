@@ -4,12 +4,12 @@ import type { ProxySnapshot } from '@lictor/protocol/internal';
 import { diffConfig } from './config/diff.ts';
 import type { ProxyConfig } from './config/types.ts';
 import { watch } from './control-plane/watch.ts';
-import { GatewaySide } from './gateway/gateway-side.ts';
+import { GatewayHost } from './gateway/gateway-host.ts';
 import type { ProxyDeps, ProxyOptions } from './options.ts';
-import { ExposedSide } from './expose/exposed-side.ts';
-import { PublicSide } from './runtime/public-side.ts';
+import { ExposedPaths } from './expose/exposed-paths.ts';
+import { InboundListeners } from './runtime/inbound-listeners.ts';
 import { allStats, createServiceContext, type ServiceContext } from './runtime/service-context.ts';
-import { UpstreamSide } from './runtime/upstream-side.ts';
+import { UpstreamListeners } from './runtime/upstream-listeners.ts';
 
 /** Interval at which metrics are flushed and idle connections are checked. */
 const TICK_MS = 5000;
@@ -24,10 +24,10 @@ export interface RuntimeEvents {
 /** Runs the listeners of one sidecar or gateway on top of its `MeshRuntime`. */
 export class ServiceProxy {
   readonly context: ServiceContext;
-  readonly publicSide: PublicSide;
-  readonly upstreamSide: UpstreamSide;
-  readonly gatewaySide: GatewaySide;
-  readonly exposedSide: ExposedSide;
+  readonly inboundListeners: InboundListeners;
+  readonly upstreamListeners: UpstreamListeners;
+  readonly gatewayHost: GatewayHost;
+  readonly exposedPaths: ExposedPaths;
   readonly #events: RuntimeEvents;
   readonly #abort = new AbortController();
   #config: ProxyConfig | undefined;
@@ -37,10 +37,10 @@ export class ServiceProxy {
 
   constructor(service: string, options: ProxyOptions, deps: ProxyDeps, events: RuntimeEvents) {
     this.context = createServiceContext(service, options, deps);
-    this.publicSide = new PublicSide(this.context);
-    this.upstreamSide = new UpstreamSide(this.context);
-    this.gatewaySide = new GatewaySide(this.context, options);
-    this.exposedSide = new ExposedSide(this.context, options);
+    this.inboundListeners = new InboundListeners(this.context);
+    this.upstreamListeners = new UpstreamListeners(this.context);
+    this.gatewayHost = new GatewayHost(this.context, options);
+    this.exposedPaths = new ExposedPaths(this.context, options);
     this.context.mesh.observe({ onCredentials: () => this.#serveSoon() });
     this.#events = events;
     this.context.telemetry.start(this.context);
@@ -50,10 +50,10 @@ export class ServiceProxy {
   update(snapshot: ProxySnapshot): void {
     this.context.telemetry.update(snapshot);
     this.context.mesh.update(snapshot);
-    this.publicSide.update(snapshot);
-    this.upstreamSide.update(snapshot);
-    this.gatewaySide.update(snapshot);
-    const hasNewPaths = this.exposedSide.update(snapshot);
+    this.inboundListeners.update(snapshot);
+    this.upstreamListeners.update(snapshot);
+    this.gatewayHost.update(snapshot);
+    const hasNewPaths = this.exposedPaths.update(snapshot);
     if (hasNewPaths || snapshot.Gateway !== undefined) this.#serveSoon();
   }
 
@@ -74,7 +74,7 @@ export class ServiceProxy {
       authorizer.update(set);
       mesh.revokeDenied();
     });
-    this.upstreamSide.watchSeparately();
+    this.upstreamListeners.watchSeparately();
   }
 
   /** Applies what has changed in the configuration. Calls run one after another. */
@@ -82,18 +82,18 @@ export class ServiceProxy {
     this.#applying = this.#applying.then(async () => {
       const diff = diffConfig(this.#config, config);
       this.#config = config;
-      await this.upstreamSide.apply(diff.upstreams);
-      this.publicSide.apply(diff.publicListener, config.publicListener);
+      await this.upstreamListeners.apply(diff.upstreams);
+      this.inboundListeners.apply(diff.publicListener, config.publicListener);
       await this.#serve();
     });
   }
 
   stopAccepting(): void {
     this.context.isDraining = true;
-    this.publicSide.stopAccepting();
-    this.upstreamSide.stopAccepting();
-    this.gatewaySide.listeners.stopAccepting();
-    this.exposedSide.listeners.stopAccepting();
+    this.inboundListeners.stopAccepting();
+    this.upstreamListeners.stopAccepting();
+    this.gatewayHost.listeners.stopAccepting();
+    this.exposedPaths.listeners.stopAccepting();
   }
 
   close(): void {
@@ -102,10 +102,10 @@ export class ServiceProxy {
     this.#tick?.cancel();
     this.#flush();
     this.context.pool.stop();
-    this.publicSide.close();
-    this.upstreamSide.close();
-    this.gatewaySide.close();
-    this.exposedSide.close();
+    this.inboundListeners.close();
+    this.upstreamListeners.close();
+    this.gatewayHost.close();
+    this.exposedPaths.close();
   }
 
   #serveSoon(): void {
@@ -123,9 +123,9 @@ export class ServiceProxy {
       deps.logger.info('Parsed TLS identity', { uri: current.uri, roots: `[${current.rootNames.join(' ')}]` });
     }
     try {
-      await this.publicSide.open();
-      await this.exposedSide.listeners.open();
-      await this.gatewaySide.open();
+      await this.inboundListeners.open();
+      await this.exposedPaths.listeners.open();
+      await this.gatewayHost.open();
     } catch (error) {
       this.#listenFailed(error);
       return;
@@ -144,9 +144,9 @@ export class ServiceProxy {
   #scheduleTick(): void {
     this.#tick = this.context.deps.clock.setTimer(TICK_MS, () => {
       this.#flush();
-      this.publicSide.tick();
-      this.gatewaySide.tick();
-      if (this.context.isReady) void this.exposedSide.listeners.open();
+      this.inboundListeners.tick();
+      this.gatewayHost.tick();
+      if (this.context.isReady) void this.exposedPaths.listeners.open();
       this.#scheduleTick();
     });
   }

@@ -1,7 +1,7 @@
-import { messageOf } from '@lictor/base';
+import { type Backoff, backoffMs, type Cursor, followQuery, messageOf } from '@lictor/base';
 import { type Clock, type Logger, type Random, sleep } from '@lictor/protocol';
 import { tokenRefusalOf } from '@lictor/sdk/internal';
-import type { Read } from './control-plane.ts';
+import type { Read, Reading } from './control-plane.ts';
 
 export interface WatchDeps {
   readonly clock: Clock;
@@ -17,9 +17,9 @@ const MIN_ROUND_MS = 10;
 /** Polling interval for reads that cannot block. A connection that a new intention denies must end within a second. */
 const POLL_MS = 500;
 
-const RETRY_STEP_MS = 5000;
-const MAX_RETRY_MS = 180_000;
-/** The pause after a denial does not grow, so that a right that is granted again takes effect soon. */
+/** The pauses of Consul's watches. */
+const RETRY: Backoff = { firstMs: 5000, maxMs: 180_000, growth: 'square' };
+/** The pause after a denial does not grow, so that a permission that is granted again takes effect soon. */
 const DENIED_RETRY_MS = 2000;
 
 /**
@@ -31,38 +31,37 @@ export function watch<T>(what: string, read: Read<T>, deps: WatchDeps, signal: A
 }
 
 async function run<T>(what: string, read: Read<T>, deps: WatchDeps, signal: AbortSignal, onValue: (value: T) => void): Promise<void> {
-  let cursor: string | undefined;
-  let attempt = 0;
+  const { clock, random, logger } = deps;
+  let outageFailures = 0;
   let denial: string | undefined;
-  while (!signal.aborted) {
-    const startedMs = deps.clock.monotonic();
-    try {
-      const reading = await read(cursor, signal);
-      if (signal.aborted) return;
-      if (attempt > 0) deps.logger.info('agent is back', { watch: what });
-      attempt = 0;
-      denial = undefined;
-      if (reading.cursor !== cursor) {
-        cursor = reading.cursor;
-        onValue(reading.value);
-      } else if (deps.clock.monotonic() - startedMs < MIN_ROUND_MS) {
-        await sleep(deps.clock, MIN_ROUND_MS, signal);
-      }
-      if (reading.isUnindexed === true) await sleep(deps.clock, POLL_MS, signal);
-    } catch (error) {
-      if (signal.aborted) return;
-      const reason = tokenRefusalOf(error);
-      const retryMs = reason === undefined ? retryDelayMs(++attempt, deps) : DENIED_RETRY_MS;
-      if (reason === undefined) report(what, error, retryMs, cursor !== undefined, deps.logger);
-      else if (reason !== denial) {
-        denial = reason;
-        report(what, reason, retryMs, false, deps.logger);
-        deps.onDenied?.(reason);
-      }
-      // Indexes may have been reset during the outage, so the next read must not block.
-      cursor = undefined;
-      await sleep(deps.clock, retryMs, signal).catch(() => undefined);
+  let hasValue = false;
+
+  // A value is passed on within the query, so that one which `onValue` refuses is logged and read again like a failure.
+  const ask = async (cursor: Cursor | undefined): Promise<Reading<T>> => {
+    const reading = await read(cursor?.toString(), signal);
+    signal.throwIfAborted();
+    if (outageFailures > 0) logger.info('agent is back', { watch: what });
+    outageFailures = 0;
+    denial = undefined;
+    hasValue = true;
+    if (reading.cursor !== cursor) onValue(reading.value);
+    return reading;
+  };
+  const onFailure = (error: unknown, failures: number): number => {
+    const reason = tokenRefusalOf(error);
+    const retryMs = reason === undefined ? backoffMs(RETRY, ++outageFailures, random) : DENIED_RETRY_MS;
+    if (reason === undefined) report(what, error, retryMs, hasValue && failures === 1, logger);
+    else if (reason !== denial) {
+      denial = reason;
+      report(what, reason, retryMs, false, logger);
+      deps.onDenied?.(reason);
     }
+    return retryMs;
+  };
+
+  const query = { ask, onFailure, cursorOf: ({ cursor }: Reading<T>) => cursor, idleIntervalMs: MIN_ROUND_MS };
+  for await (const { answer } of followQuery(query, clock, signal)) {
+    if (answer.isUnindexed === true) await sleep(clock, POLL_MS, signal).catch(() => undefined);
   }
 }
 
@@ -70,10 +69,4 @@ function report(what: string, error: unknown, retryMs: number, hasValue: boolean
   const message = messageOf(error);
   const keeping = hasValue ? { note: 'serving with the last good data' } : {};
   logger.error('Watch errored', { type: what, error: message, retry: `${Math.round(retryMs / 1000)}s`, ...keeping });
-}
-
-/** Retries as Consul's watches do, after 5 s times the attempt squared and at most 180 s. Jitter shortens the delay by up to a quarter. */
-function retryDelayMs(attempt: number, { random }: WatchDeps): number {
-  const fullMs = Math.min(RETRY_STEP_MS * attempt * attempt, MAX_RETRY_MS);
-  return fullMs * (1 - random.float() / 4);
 }

@@ -4,6 +4,7 @@ import { connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { decode } from '@lictor/protocol';
 import { connectProxyConfig } from '@lictor/protocol/internal';
+import { systemClock } from '@lictor/protocol/system';
 import { freePort } from '@lictor/protocol/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { prometheusText } from '../observe/prometheus-text.ts';
@@ -17,7 +18,7 @@ async function startExposed(fields: object = {}) {
   const callee = await Callee.start({ DefaultAllow: false });
   const LocalServicePort = await callee.harness.application((socket) => void callee.onConnection(socket));
   const ListenerPort = await freePort();
-  const { listeners } = callee.runtime.exposedSide;
+  const { listeners } = callee.runtime.exposedPaths;
   const expose = async (...paths: readonly object[]): Promise<void> => {
     const Paths = paths.map((path) => ({ Path: '/health', ListenerPort, ...path }));
     const Proxy = decode(connectProxyConfig, { DestinationServiceName: 'api', LocalServicePort, Expose: { Paths } });
@@ -82,7 +83,7 @@ describe('an exposed path', () => {
     const { callee, dial, ListenerPort, LocalServicePort } = await startExposed();
     callee.runtime.tokenRefused('ACL not found');
     expect(await send(dial(), '/health')).toMatchObject({ status: 200 });
-    const metrics = await text(prometheusText(callee.runtime.context.telemetry.metrics()));
+    const metrics = await text(prometheusText(callee.runtime.context.telemetry.metrics(), systemClock));
     expect(metrics).toMatch(new RegExp(`^envoy_http_downstream_rq_total{.*"exposed_path_filter_health_${ListenerPort}".*} 1$`, 'm'));
     expect(metrics).toMatch(new RegExp(`^envoy_cluster_upstream_rq_total{.*"exposed_cluster_${LocalServicePort}"} 1$`, 'm'));
   });

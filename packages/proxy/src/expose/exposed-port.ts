@@ -67,7 +67,7 @@ export class ExposedPort {
 
   #handlerOf({ path, observe }: ExposedRoute): HttpHandler {
     this.#application.update(usesHttp2(path.Protocol) ? 'http2' : 'http');
-    const screen: HttpLayer = (next) => (request, response) => {
+    const filter: HttpLayer = (next) => (request, response) => {
       // The port may have become that of a check since the caller connected.
       if (request.target.split('?', 1)[0] !== path.Path || !mayCall(this.#route, request.caller.host)) return notFound(request, response);
       // An upgraded connection could carry requests for other paths.
@@ -75,7 +75,7 @@ export class ExposedPort {
       stripHeaders(request);
       return next(request, response);
     };
-    return stack([observe, screen, timeoutLayer(DEFAULT_TIMEOUTS, this.#deps.clock)], this.#application.handle);
+    return stack([observe, filter, timeoutLayer(DEFAULT_TIMEOUTS, this.#deps.clock)], this.#application.handle);
   }
 }
 

@@ -6,7 +6,7 @@ import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ProxyOptions } from '../options.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 
-/** What one kind of gateway does with connections. `GatewaySide` opens, limits, counts and drains its listeners. */
+/** What one kind of gateway does with connections. `GatewayHost` opens, limits, counts and drains its listeners. */
 export interface Gateway {
   /** Called for every snapshot, after the context has its credentials and upstreams. When it throws, the former plan stays. */
   update(snapshot: ProxySnapshot, gateway: GatewaySnapshot): GatewayPlan;

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { joinHostPort } from '@lictor/base';
-import { relay, type RelayCounters, SocketEnd } from '@lictor/traffic/internal';
-import type { CancelDial, DialDone } from '../inbound/dial-application.ts';
+import { type CancelDial, relay, type RelayCounters, SocketEnd } from '@lictor/traffic/internal';
+import type { DialDone } from '../inbound/dial-application.ts';
 import { startStopwatch } from '../observe/access-log.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { CountedStream } from '../observe/stream-metrics.ts';

@@ -2,6 +2,7 @@ import { connect, type Socket } from 'node:net';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 import { joinHostPort } from '@lictor/base';
 import type { Clock } from '@lictor/protocol';
+import type { CancelDial } from '@lictor/traffic/internal';
 
 export interface ApplicationAddress {
   readonly host: string;
@@ -13,9 +14,6 @@ export interface ApplicationAddress {
 }
 
 export type DialDone = (error: Error | undefined, socket: Socket | undefined) => void;
-
-/** Cancels a connection attempt whose result is no longer needed. */
-export type CancelDial = () => void;
 
 /**
  * Connects to the local application in clear text, which is why it should listen on loopback. Calls back once, with a paused socket that

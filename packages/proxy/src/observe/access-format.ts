@@ -1,9 +1,9 @@
+import { escapeControls } from '@lictor/base/telemetry';
 import { type FormatVariable, parseFormat } from '@lictor/mesh/internal';
 import { truncated, type VariableContext } from '@lictor/traffic/internal';
 import type { AccessRecord } from './access-log.ts';
 import { findOperator, type LogSource, logSourceOf, type Operator } from './access-operators.ts';
 import type { ObservedExchange } from './observed-exchange.ts';
-import { escapeControls } from './text-logger.ts';
 
 /** Makes the line for a stream or a request, without a line break at its end. */
 export type AccessFormat = (record: AccessRecord, exchange: ObservedExchange | undefined) => string;

@@ -1,8 +1,8 @@
 import { joinHostPort } from '@lictor/base';
+import { escapeControls } from '@lictor/base/telemetry';
 import type { Decision } from '@lictor/mesh';
 import type { Clock } from '@lictor/protocol';
 import type { ObservedExchange } from './observed-exchange.ts';
-import { escapeControls } from './text-logger.ts';
 
 /** Describes one TCP stream or HTTP request. It is logged when it has ended. */
 export interface AccessRecord {

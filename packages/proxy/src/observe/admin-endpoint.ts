@@ -58,7 +58,7 @@ export class AdminEndpoint {
       case '/metrics':
       case '/stats/prometheus':
         response.writeHead(200, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' });
-        return void pipeline(prometheusText(service?.telemetry.metrics() ?? []), response, () => undefined);
+        return void pipeline(prometheusText(service?.telemetry.metrics() ?? [], this.#clock), response, () => undefined);
       case '/ready': {
         const state = proxyState(service, this.#clock.now());
         return reply(state === 'ready' ? 200 : 503, state);

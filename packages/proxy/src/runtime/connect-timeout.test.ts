@@ -23,7 +23,7 @@ describe('a TCP upstream waits for a silent instance', () => {
     const Endpoints = { 'db.default.default.dc1': [{ ID: 'db', Host: '127.0.0.1', Port, Service: 'db', Datacenter: 'dc1', Weight: 1 }] };
     callee.update({ Upstreams: { 'service//db': { Chain, Endpoints, Config, Mirror: '', Error: '' } } });
     const port = await freePort();
-    await runtime.upstreamSide.apply({ open: [upstreamTo('db', port)], update: [], close: [] });
+    await runtime.upstreamListeners.apply({ open: [upstreamTo('db', port)], update: [], close: [] });
     const client = new TestClient(port).send('x');
     await dialled.promise;
 

@@ -134,7 +134,7 @@ describe("a sidecar's TCP upstream", () => {
     const broken = await callee.harness.application((socket) => ++failures && socket.destroy());
     callee.update({ Upstreams: upstreamsTo([endpointAt(callee.port), endpointAt(broken)], { passive_health_check: { max_failures: 2 } }) });
     const port = await freePort();
-    await runtime.upstreamSide.apply({ open: [upstreamTo('api', port)], update: [], close: [] });
+    await runtime.upstreamListeners.apply({ open: [upstreamTo('api', port)], update: [], close: [] });
     for (let second = 0; second < 20; second++) {
       expect(await roundTrip(port)).toBe('hello');
       await clock.advance(1000);
@@ -150,7 +150,7 @@ describe("a sidecar's TCP upstream", () => {
     await once(light.listen(0, '127.0.0.1'), 'listening');
     callee.update({ Upstreams: upstreamsTo([endpointAt(callee.port, 3), endpointAt((light.address() as AddressInfo).port)]) });
     const port = await freePort();
-    await callee.runtime.upstreamSide.apply({ open: [upstreamTo('api', port)], update: [], close: [] });
+    await callee.runtime.upstreamListeners.apply({ open: [upstreamTo('api', port)], update: [], close: [] });
     const answers: string[] = [];
     while (answers.length < 40) answers.push(await roundTrip(port));
     expect(Math.abs(answers.filter((answer) => answer === 'light').length - 10)).toBeLessThanOrEqual(2);
@@ -170,7 +170,7 @@ describe("a sidecar's TCP upstream", () => {
     expect(statSync(socketPath).isSocket()).toBe(true);
     callee.update({ Upstreams: upstreamsTo([endpointAt(callee.port)]) });
     const open = [socketPath, file].map((path) => ({ ...upstreamTo('api', 0), socketPath: path, socketMode: 0o660 }));
-    await callee.runtime.upstreamSide.apply({ open, update: [], close: [] });
+    await callee.runtime.upstreamListeners.apply({ open, update: [], close: [] });
     expect(await text(connect(socketPath).end(' you'))).toBe('hello you');
     expect([statSync(socketPath).mode & 0o777, statSync(file).size]).toEqual([0o660, 4]);
     await logged(callee.log, 'failed to start upstream', 'EADDRINUSE');
@@ -180,10 +180,10 @@ describe("a sidecar's TCP upstream", () => {
     const callee = await startEcho();
     callee.update({ Upstreams: upstreamsTo([endpointAt(callee.port)]) });
     const config = upstreamTo('api', await freePort());
-    await callee.runtime.upstreamSide.apply({ open: [config], update: [], close: [] });
+    await callee.runtime.upstreamListeners.apply({ open: [config], update: [], close: [] });
     const socket = connect(config.port, '127.0.0.1');
     await once(socket, 'data');
-    await callee.runtime.upstreamSide.apply({ open: [], update: [], close: [config] });
+    await callee.runtime.upstreamListeners.apply({ open: [], update: [], close: [config] });
     expect(String(await once(socket.end('late'), 'data'))).toBe('late');
     await closed(socket);
   });

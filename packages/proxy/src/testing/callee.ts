@@ -102,7 +102,7 @@ export class Callee {
   }
 
   get port(): number {
-    return this.runtime.publicSide.port ?? 0;
+    return this.runtime.inboundListeners.port ?? 0;
   }
 
   moveApplication(port: number): void {

@@ -3,6 +3,7 @@ import { createServer, type IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { ConfigEntry } from '@lictor/protocol';
+import { systemClock } from '@lictor/protocol/system';
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import type { BodySink, HttpHandler, HttpRequest } from '@lictor/traffic';
 import { type AuthenticatedPeer, type Caller, DISCARD, RequestNotes } from '@lictor/traffic/internal';
@@ -54,7 +55,7 @@ export class TestTelemetry {
 
   /** The values of the series of a metric that have all these labels. */
   async values(name: string, ...labels: readonly string[]): Promise<number[]> {
-    const lines = (await text(prometheusText(this.telemetry.metrics()))).split('\n');
+    const lines = (await text(prometheusText(this.telemetry.metrics(), systemClock))).split('\n');
     return lines
       .filter((line) => line.split(/[{ ]/, 1)[0] === name && labels.every((label) => line.includes(label)))
       .map((line) => Number(line.slice(line.lastIndexOf(' '))));

@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import type { Socket } from 'node:net';
 import { createServer } from 'node:tls';
 import { freePort } from '@lictor/protocol/testing';
 import { until } from '@lictor/test-kit';
@@ -151,12 +152,19 @@ describe('the connector', () => {
     await once(silent, 'listening');
     const address = silent.address();
     harness.addInstance('socat', typeof address === 'object' && address !== null ? address.port : 0);
-    const upstream = { ...upstreamTo('socat', await freePort()), connectTimeoutMs: 300 };
+    const upstream = { ...upstreamTo('socat', await freePort()), connectTimeoutMs: 3_600_000 };
     const web = await harness.sidecar('web', { upstreams: [upstream] });
+    const accepted = once(silent, 'connection');
     const client = new TestClient(web.upstreamPort).send('x');
-    await until(() => client.socket.bytesWritten === 1);
+    const [attempt] = (await accepted) as [Socket];
+    const abandoned = new Promise((resolve) =>
+      attempt
+        .on('error', () => undefined)
+        .on('close', resolve)
+        .resume(),
+    );
     client.socket.resetAndDestroy();
-    await new Promise((resolve) => silent.getConnections((_error, count) => (count > 0 ? resolve(count) : setTimeout(resolve, 400))));
+    await abandoned;
     expect(web.proxy.openStreams).toBe(0);
     expect(web.log.lines.filter(({ message }) => message === 'failed to dial')).toEqual([]);
     silent.close();

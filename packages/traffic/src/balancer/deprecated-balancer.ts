@@ -1,4 +1,4 @@
-import { randomInteger } from '@lictor/base';
+import { longestBackoffMs, randomInteger } from '@lictor/base';
 import type { Random } from '@lictor/protocol';
 import type { Instance, InstanceLoad } from './instance.ts';
 
@@ -90,7 +90,7 @@ export class Balancer {
     const entry = this.#entries.get(instance.id);
     if (entry === undefined) return;
     entry.failures++;
-    entry.ejectedUntilMs = nowMs + Math.min(EJECTION_BASE_MS * 2 ** (entry.failures - 1), EJECTION_CAP_MS);
+    entry.ejectedUntilMs = nowMs + longestBackoffMs({ firstMs: EJECTION_BASE_MS, maxMs: EJECTION_CAP_MS }, entry.failures);
   }
 
   #choose(entries: readonly Entry[]): Entry | undefined {

@@ -1,9 +1,9 @@
+import { type Backoff, longestBackoffMs } from '@lictor/base';
 import type { OutlierPolicy } from '@lictor/mesh/internal';
 
 const MAX_EJECTION_MS = 300_000;
-/** An instance that cannot be reached is avoided for this long. The time doubles with each further failure in a row, up to the maximum. */
-const FIRST_AVOIDANCE_MS = 1000;
-const MAX_AVOIDANCE_MS = 30_000;
+/** How long an unreachable instance is avoided after failures in a row. */
+const AVOIDANCE: Backoff = { firstMs: 1000, maxMs: 30_000 };
 
 export function isGatewayError(status: number): boolean {
   return status >= 502 && status <= 504;
@@ -17,12 +17,12 @@ export class OutlierState {
   #failures = 0;
   #gatewayFailures = 0;
   #ejections = 0;
-  #avoidanceMs = 0;
+  #failedDials = 0;
 
   succeeded(): void {
     this.#failures = 0;
     this.#gatewayFailures = 0;
-    this.#avoidanceMs = 0;
+    this.#failedDials = 0;
   }
 
   /** Returns the chance in percent with which the instance is to be ejected now. */
@@ -36,8 +36,7 @@ export class OutlierState {
   }
 
   unreachable(nowMs: number): void {
-    this.#avoidanceMs = Math.min(2 * this.#avoidanceMs || FIRST_AVOIDANCE_MS, MAX_AVOIDANCE_MS);
-    this.avoidedUntilMs = nowMs + this.#avoidanceMs;
+    this.avoidedUntilMs = nowMs + longestBackoffMs(AVOIDANCE, ++this.#failedDials);
   }
 
   eject(nowMs: number, { baseEjectionMs, intervalMs }: OutlierPolicy): void {

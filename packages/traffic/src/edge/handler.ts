@@ -7,7 +7,7 @@ import { type LocalReply, replyLocally } from '../http/local-reply.ts';
 import { grpcBridge } from '../outbound/grpc-bridge.ts';
 import { createRouter } from '../outbound/router.ts';
 import type { Upstreams } from '../outbound/upstreams.ts';
-import { type EdgeSettings, edgeScreens } from './screens.ts';
+import { type EdgeSettings, edgeFilters } from './request-filters.ts';
 
 export interface EdgeHandlerDeps extends EdgeSettings {
   readonly upstreams: Upstreams;
@@ -19,9 +19,9 @@ export interface EdgeHandlerDeps extends EdgeSettings {
 const NO_ROUTE: LocalReply = { status: 404, reason: 'no route matches', flags: 'NR' };
 const NO_SERVICE: LocalReply = { status: 500, reason: 'the rule has no service', flags: 'NC' };
 
-/** Serves one listener of an ingress or API gateway: screens, virtual host, rule, backend, and then the backend's own chain. */
+/** Serves one listener of an ingress or API gateway: filters, virtual host, rule, backend, and then the backend's own chain. */
 export function createEdgeHandler(listener: EdgeListener, deps: EdgeHandlerDeps): HttpHandler {
-  const screens = edgeScreens(listener, deps);
+  const filters = edgeFilters(listener, deps);
   const notFound = answer(NO_ROUTE, deps);
   const findHost = createHostTable(
     listener.VirtualHosts.flatMap(({ Domains, Rules }) => {
@@ -36,8 +36,8 @@ export function createEdgeHandler(listener: EdgeListener, deps: EdgeHandlerDeps)
     }),
   );
   const handle: HttpHandler = (request, response) => {
-    for (const screen of screens) {
-      const refusal = screen(request);
+    for (const filter of filters) {
+      const refusal = filter(request);
       if (refusal !== undefined) return answer(refusal, deps)(request, response);
     }
     return (findHost(request.authority) ?? notFound)(request, response);

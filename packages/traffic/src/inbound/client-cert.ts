@@ -1,10 +1,10 @@
 import { hash, X509Certificate } from 'node:crypto';
 import { distinguishedName } from '../http/tls-variables.ts';
 import type { AuthenticatedPeer } from '../identity/authenticate.ts';
-import type { Screen } from './screen.ts';
+import type { RequestFilter } from './request-filter.ts';
 
 /** Tells the application who calls, by `x-forwarded-client-cert` in Envoy's format. */
-export function forwardClientCert(ownUri: string): Screen {
+export function forwardClientCert(ownUri: string): RequestFilter {
   const values = new WeakMap<AuthenticatedPeer, string>();
   return ({ caller: { peer }, headers }) => {
     if (peer === undefined) return undefined;

@@ -11,10 +11,10 @@ import type { InboundSnapshot } from '@lictor/protocol/internal';
 import type { HttpRequest } from '../http/exchange.ts';
 import type { LocalReply } from '../http/local-reply.ts';
 import type { AuthenticatedPeer } from '../identity/authenticate.ts';
-import type { Tokens } from './jwt/providers.ts';
+import type { JwtResult } from './jwt/providers.ts';
 import { pathOf } from '../http/read-request.ts';
 import type { Normalization } from './normalise.ts';
-import { badRequest } from './screen.ts';
+import { badRequest } from './request-filter.ts';
 
 const NO_IDENTITY: LocalReply = { status: 403, reason: 'RBAC: access denied: this service requires mutual TLS' };
 const ESCAPED_SLASH = /%2f/gi;
@@ -55,7 +55,7 @@ export class Intentions {
   }
 
   /** Returns the refusal, if any. The decision holds for every spelling of the path, and empty segments are removed (CVE-2024-10005). */
-  authorize(request: HttpRequest, tokens: Tokens): LocalReply | undefined {
+  authorize(request: HttpRequest, tokens: JwtResult): LocalReply | undefined {
     const { peer } = request.caller;
     if (peer === undefined) return this.#isPermissive ? undefined : NO_IDENTITY;
     const forConnection = this.decide(peer);
@@ -85,7 +85,7 @@ export class Intentions {
   }
 
   /** What no rule reads is not ambiguous, so it is neither refused nor rewritten: the query, and the path unless a rule has one. */
-  #canonicalise(request: HttpRequest, { claims }: Tokens): CanonicalRequest | string {
+  #canonicalise(request: HttpRequest, { claims }: JwtResult): CanonicalRequest | string {
     const path = pathOf(request.target);
     const lines: [string, string][] = [['host', request.authority]];
     if (request.upgrade !== '') lines.push(['upgrade', request.upgrade]);

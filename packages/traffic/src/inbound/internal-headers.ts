@@ -1,5 +1,5 @@
 import { ORIGINAL_PATH } from '../http/read-request.ts';
-import type { Screen } from './screen.ts';
+import type { RequestFilter } from './request-filter.ts';
 
 /** The header in which a gateway names the address of its client. */
 export const EXTERNAL_ADDRESS = 'x-envoy-external-address';
@@ -13,7 +13,7 @@ const SET_BY_FIRST_PROXY = new Set([ORIGINAL_PATH, EXTERNAL_ADDRESS]);
  * hyphens, because CGI and its successors give both spellings the same name. A caller with a certificate of the mesh is the first proxy, and
  * what that has to tell the application stays.
  */
-export function stripInternalHeaders(payloadHeaders: readonly string[]): Screen {
+export function stripInternalHeaders(payloadHeaders: readonly string[]): RequestFilter {
   const reserved = new Set(payloadHeaders.map(hyphenate));
   return ({ headers, caller }) => {
     for (let at = headers.length - 2; at >= 0; at -= 2) {

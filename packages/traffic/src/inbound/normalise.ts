@@ -1,6 +1,6 @@
 import type { Mesh } from '@lictor/mesh/internal';
 import { pathOf } from '../http/read-request.ts';
-import { badRequest, type Screen } from './screen.ts';
+import { badRequest, type RequestFilter } from './request-filter.ts';
 
 export type Normalization = NonNullable<NonNullable<Mesh['HTTP']>['Incoming']>['RequestNormalization'];
 
@@ -13,7 +13,7 @@ const NEEDLESS_ESCAPE = /%(?:2[de]|3\d|[46][1-9a-f]|5[\daf]|7[\dae])/gi;
 const NESTED_ESCAPE = /%(?![\da-f]{2})(?=(?:[\da-f]|%3\d|%[46][1-6]){2})/gi;
 
 /** Applies the mesh entry's settings for paths as Envoy does. By default that decodes needless escapes, resolves dot segments and refuses nothing. */
-export function normalisePath(settings: Normalization): Screen {
+export function normalisePath(settings: Normalization): RequestFilter {
   const action = settings?.PathWithEscapedSlashesAction ?? '';
   return (request) => {
     const given = pathOf(request.target);
@@ -31,7 +31,7 @@ export function normalisePath(settings: Normalization): Screen {
 }
 
 /** Applies `HeadersWithUnderscoresAction`; undefined when such headers are allowed. */
-export function screenUnderscores(settings: Normalization): Screen | undefined {
+export function filterUnderscores(settings: Normalization): RequestFilter | undefined {
   const action = settings?.HeadersWithUnderscoresAction;
   if (action !== 'REJECT_REQUEST' && action !== 'DROP_HEADER') return undefined;
   return ({ headers }) => {

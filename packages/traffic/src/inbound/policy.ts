@@ -9,19 +9,19 @@ import { Intentions } from './intentions.ts';
 import { stripInternalHeaders } from './internal-headers.ts';
 import type { KeyCacheDeps } from './jwt/key-cache.ts';
 import { JwtProviders } from './jwt/providers.ts';
-import { normalisePath, screenUnderscores } from './normalise.ts';
+import { normalisePath, filterUnderscores } from './normalise.ts';
 import { type Limits, limitRate } from './rate-limit.ts';
 import { adoptRelayedCaller } from './relayed-caller.ts';
-import type { Screen } from './screen.ts';
+import type { RequestFilter } from './request-filter.ts';
 import type { InboundSettings } from './settings.ts';
 
 /** The inbound layers of one snapshot, in the order in which a request passes them. */
 export interface Policy {
-  readonly screens: readonly Screen[];
+  readonly filters: readonly RequestFilter[];
   readonly jwt: JwtProviders;
   readonly intentions: Intentions;
   /** It comes last, so that callers who are denied cannot use up the limit. */
-  readonly rate: { readonly limits: Limits; readonly screen: Screen | undefined } | undefined;
+  readonly rate: { readonly limits: Limits; readonly filter: RequestFilter | undefined } | undefined;
 }
 
 export interface PolicyDeps extends KeyCacheDeps {
@@ -33,20 +33,20 @@ export function compilePolicy({ Service, Inbound, Mesh, Leaf }: ProxySnapshot, d
   const { HTTP } = decode(meshSchema, Mesh ?? {});
   const normalization = HTTP?.Incoming?.RequestNormalization;
   const jwt = new JwtProviders(Inbound.JwtProviders, deps, former?.jwt);
-  const screens = [
+  const filters = [
     Inbound.Peers && adoptRelayedCaller(Inbound.Peers),
-    screenUnderscores(normalization),
+    filterUnderscores(normalization),
     stripInternalHeaders(jwt.payloadHeaders),
     completeRequest(new RequestIds(deps.random)),
     HTTP?.SanitizeXForwardedClientCert === true ? undefined : forwardClientCert(Leaf.ServiceURI ?? ''),
     normalisePath(normalization),
-  ].filter((screen) => screen !== undefined);
+  ].filter((filter) => filter !== undefined);
   const intentions = new Intentions(Service, Inbound, normalization);
-  return { screens, jwt, intentions, rate: compileRate(Inbound, deps, former?.rate) };
+  return { filters, jwt, intentions, rate: compileRate(Inbound, deps, former?.rate) };
 }
 
 /** A caller that is no proxy, such as a gRPC channel of the SDK or a client in permissive mode, has not set these headers. */
-function completeRequest(ids: RequestIds): Screen {
+function completeRequest(ids: RequestIds): RequestFilter {
   return (request) => completeHeaders(request, request.caller.peer === undefined ? 'http' : 'https', ids);
 }
 
@@ -59,7 +59,7 @@ function compileRate(inbound: InboundSnapshot, { settings, clock, logger }: Poli
         RequestsMaxBurst: settings.number(inbound, 'source_requests_max_burst'),
       },
     };
-    return isDeepStrictEqual(limits, former?.limits) ? former : { limits, screen: limitRate(limits, clock) };
+    return isDeepStrictEqual(limits, former?.limits) ? former : { limits, filter: limitRate(limits, clock) };
   } catch (error) {
     logger.warn('ignoring unusable rate limits', { error: messageOf(error) });
     return former;

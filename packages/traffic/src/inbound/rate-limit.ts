@@ -1,10 +1,11 @@
+import { TokenBucket } from '@lictor/base';
 import { canonicalisePath, compileRegex, type RateLimits, spellRulePath } from '@lictor/mesh/internal';
 import type { Clock } from '@lictor/protocol';
 import { foldName } from '@lictor/protocol/internal';
 import type { LocalReply } from '../http/local-reply.ts';
 import { qualifiedNameOf } from '../identity/authenticate.ts';
 import { pathOf } from '../http/read-request.ts';
-import type { Screen } from './screen.ts';
+import type { RequestFilter } from './request-filter.ts';
 
 interface Rate {
   /** 0 means no limit. */
@@ -17,39 +18,39 @@ export interface Limits extends RateLimits {
   readonly PerSource: Rate;
 }
 
-/** Beyond this many source services, the bucket of the oldest one is forgotten. */
+/** Beyond this many source services, the limit of the oldest one is forgotten. */
 const MAX_SOURCES = 10_000;
 
 /**
  * Limits the requests of each source service, and those of the first matching route or else of the instance. A refused request uses up
  * neither limit, so a source that exceeds its own takes nothing from the others. Undefined without limits.
  */
-export function limitRate({ InstanceLevel, PerSource }: Limits, clock: Clock): Screen | undefined {
-  const instance = InstanceLevel.RequestsPerSecond > 0 ? new TokenBucket(InstanceLevel, 'this instance') : undefined;
-  const routes = InstanceLevel.Routes.map((route) => ({ matches: compilePath(route), bucket: new TokenBucket(route, 'this route') }));
+export function limitRate({ InstanceLevel, PerSource }: Limits, clock: Clock): RequestFilter | undefined {
+  const instance = InstanceLevel.RequestsPerSecond > 0 ? new RequestLimit(InstanceLevel, 'this instance') : undefined;
+  const routes = InstanceLevel.Routes.map((route) => ({ matches: compilePath(route), limit: new RequestLimit(route, 'this route') }));
   if (instance === undefined && routes.length === 0 && PerSource.RequestsPerSecond === 0) return undefined;
-  const sources = new Map<string, TokenBucket>();
+  const sources = new Map<string, RequestLimit>();
 
-  const bucketOfSource = (name: string): TokenBucket => {
-    let bucket = sources.get(name);
-    if (bucket !== undefined) return bucket;
+  const limitOfSource = (name: string): RequestLimit => {
+    let limit = sources.get(name);
+    if (limit !== undefined) return limit;
     if (sources.size >= MAX_SOURCES) sources.delete(sources.keys().next().value ?? '');
-    bucket = new TokenBucket(PerSource, 'each source');
-    sources.set(name, bucket);
-    return bucket;
+    limit = new RequestLimit(PerSource, 'each source');
+    sources.set(name, limit);
+    return limit;
   };
-  const bucketOfPath = (path: string): TokenBucket | undefined => {
+  const limitOfPath = (path: string): RequestLimit | undefined => {
     const readings = readingsOf(path);
-    return routes.find(({ matches }) => readings.some(matches))?.bucket ?? instance;
+    return routes.find(({ matches }) => readings.some(matches))?.limit ?? instance;
   };
   return ({ caller, target }) => {
     const nowMs = clock.monotonic();
-    const own = PerSource.RequestsPerSecond > 0 ? bucketOfSource(foldName(caller.peer ? qualifiedNameOf(caller.peer) : '')) : undefined;
-    const shared = routes.length > 0 ? bucketOfPath(pathOf(target)) : instance;
+    const own = PerSource.RequestsPerSecond > 0 ? limitOfSource(foldName(caller.peer ? qualifiedNameOf(caller.peer) : '')) : undefined;
+    const shared = routes.length > 0 ? limitOfPath(pathOf(target)) : instance;
     const refusal = own?.refusal(nowMs) ?? shared?.refusal(nowMs);
     if (refusal !== undefined) return refusal;
-    own?.take();
-    shared?.take();
+    own?.take(nowMs);
+    shared?.take(nowMs);
     return undefined;
   };
 }
@@ -68,29 +69,24 @@ function readingsOf(path: string): readonly string[] {
   return 'refused' in canonical ? [path, spellRulePath(path.replace(/(?:\/|%2f|%5c)+/gi, '/'))] : canonical.readings;
 }
 
-class TokenBucket {
-  readonly #perSecond: number;
-  readonly #capacity: number;
+/** One rate, with the answer to requests that exceed it. */
+class RequestLimit {
+  readonly #bucket: TokenBucket;
   readonly #reason: string;
-  #tokens = 0;
-  #filledMs = Number.NEGATIVE_INFINITY;
 
-  constructor({ RequestsPerSecond, RequestsMaxBurst }: Rate, scope: string) {
-    this.#perSecond = RequestsPerSecond;
-    this.#capacity = Math.max(1, RequestsMaxBurst > 0 ? RequestsMaxBurst : RequestsPerSecond);
-    this.#reason = `local_rate_limited: the limit for ${scope} is ${RequestsPerSecond} per second`;
+  constructor({ RequestsPerSecond: perSecond, RequestsMaxBurst }: Rate, scope: string) {
+    this.#bucket = new TokenBucket({ perSecond, burst: Math.max(1, RequestsMaxBurst > 0 ? RequestsMaxBurst : perSecond) });
+    this.#reason = `local_rate_limited: the limit for ${scope} is ${perSecond} per second`;
   }
 
-  /** Refills the bucket, and returns the answer when it has no token. */
+  /** Returns the answer when the limit is reached. It counts no request. */
   refusal(nowMs: number): LocalReply | undefined {
-    this.#tokens = Math.min(this.#capacity, this.#tokens + ((nowMs - this.#filledMs) * this.#perSecond) / 1000);
-    this.#filledMs = nowMs;
-    if (this.#tokens >= 1) return undefined;
-    const waitSeconds = Math.ceil((1 - this.#tokens) / this.#perSecond);
-    return { status: 429, reason: this.#reason, flags: 'RL', headers: ['retry-after', String(waitSeconds)] };
+    const waitMs = this.#bucket.waitMs(nowMs);
+    if (waitMs === 0) return undefined;
+    return { status: 429, reason: this.#reason, flags: 'RL', headers: ['retry-after', String(Math.ceil(waitMs / 1000))] };
   }
 
-  take(): void {
-    this.#tokens--;
+  take(nowMs: number): void {
+    this.#bucket.take(nowMs);
   }
 }

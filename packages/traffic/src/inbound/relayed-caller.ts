@@ -3,12 +3,12 @@ import { DEFAULT_PARTITION, maybeParseSpiffeId } from '@lictor/pki/internal';
 import type { PeerTrustBundle } from '@lictor/protocol';
 import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
 import { headerLines } from '../http/read-request.ts';
-import type { Screen } from './screen.ts';
+import type { RequestFilter } from './request-filter.ts';
 
 const RELAYED_CALLER = new RegExp(`^${RELAYED_CALLER_PREFIX}(.*)$`);
 
 /** Puts the service for which our mesh gateway calls in the gateway's place. A gateway that names no service of these peers stays, and is denied. */
-export function adoptRelayedCaller(peers: readonly PeerTrustBundle[]): Screen {
+export function adoptRelayedCaller(peers: readonly PeerTrustBundle[]): RequestFilter {
   const names = new Map(peers.map(({ TrustDomain, PeerName }) => [TrustDomain, PeerName]));
   return (request) => {
     const { caller, headers } = request;

@@ -6,7 +6,7 @@ import type { HttpLayer, HttpRequest } from '../http/exchange.ts';
 import type { LocalReply } from '../http/local-reply.ts';
 import type { AuthenticatedPeer } from '../identity/authenticate.ts';
 import { GuardedExchange } from './guarded-exchange.ts';
-import type { Tokens } from './jwt/providers.ts';
+import type { JwtResult } from './jwt/providers.ts';
 import { compilePolicy, type Policy, type PolicyDeps } from './policy.ts';
 import { InboundSettings } from './settings.ts';
 
@@ -25,7 +25,7 @@ export interface InboundRulesDeps {
 /** An allowed request as the intentions have seen it. */
 interface Admission {
   readonly request: HttpRequest;
-  readonly tokens: Tokens;
+  readonly tokens: JwtResult;
 }
 
 type Outcome = Admission | LocalReply;
@@ -62,7 +62,7 @@ export class InboundRules {
       this.#inProgress.delete(ended);
       open?.close(notes.hasFailed, request.upgrade === '' ? clock.monotonic() - startedMs : undefined);
     });
-    this.#screen(request, (outcome) => {
+    this.#filter(request, (outcome) => {
       const tally = notes.decision && this.#meter?.count(notes.decision, 'http');
       if ('status' in outcome) exchange.refuse(outcome);
       else if (!exchange.isOver) {
@@ -94,18 +94,18 @@ export class InboundRules {
     this.#abort.abort();
   }
 
-  #screen(request: HttpRequest, conclude: (outcome: Outcome) => void): void {
+  #filter(request: HttpRequest, conclude: (outcome: Outcome) => void): void {
     const policy = this.#policy;
     if (policy === undefined) return conclude(NO_RULES);
-    for (const screen of policy.screens) {
-      const refusal = screen(request);
+    for (const filter of policy.filters) {
+      const refusal = filter(request);
       if (refusal !== undefined) return conclude(refusal);
     }
     const tokens = policy.jwt.verify(request);
     if (!(tokens instanceof Promise)) return conclude(decide(policy, request, tokens));
     // The rules may change while the token is verified, and the newest ones count.
     void tokens.then((verified) =>
-      policy === this.#policy ? conclude(decide(policy, request, verified)) : this.#screen(request, conclude),
+      policy === this.#policy ? conclude(decide(policy, request, verified)) : this.#filter(request, conclude),
     );
   }
 
@@ -113,7 +113,7 @@ export class InboundRules {
   #review(waiting: [GuardedExchange, Admission][], policy: Policy): void {
     if (policy !== this.#policy) return;
     for (const [exchange, { request, tokens }] of waiting.splice(-REVIEW_BATCH)) {
-      const conclude = (verified: Tokens): void => {
+      const conclude = (verified: JwtResult): void => {
         if (policy !== this.#policy || exchange.isOver) return;
         const before = request.notes.decision;
         const refusal = policy.intentions.authorize(request, verified);
@@ -130,8 +130,8 @@ export class InboundRules {
   }
 }
 
-function decide({ intentions, rate, jwt }: Policy, request: HttpRequest, tokens: Tokens): Outcome {
-  const refusal = intentions.authorize(request, tokens) ?? rate?.screen?.(request);
+function decide({ intentions, rate, jwt }: Policy, request: HttpRequest, tokens: JwtResult): Outcome {
+  const refusal = intentions.authorize(request, tokens) ?? rate?.filter?.(request);
   if (refusal !== undefined) return refusal;
   const admission = { request: { ...request }, tokens };
   jwt.forward(request, tokens);

@@ -1,3 +1,4 @@
+import { backoffMs } from '@lictor/base';
 import type { ChainTarget, Timer } from '@lictor/protocol';
 import type { BodySink, HttpFailure, HttpHandler, HttpLayer, HttpRequest, ResponseSink } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';
@@ -6,7 +7,7 @@ import { Attempt, type AttemptOwner } from './attempt.ts';
 import { BodyBuffer } from './body-buffer.ts';
 import { type Choice, type Cluster, EMPTY_WAIT_MS } from './cluster.ts';
 import type { Host } from './host.ts';
-import { backoffMs, isSafeToRetry, MAX_SAFE_RETRIES, retryBudget, type RetryPolicy } from './retry-policy.ts';
+import { isSafeToRetry, MAX_SAFE_RETRIES, RETRY_BACKOFF, retryBudget, type RetryPolicy } from './retry-policy.ts';
 
 /** A request is not repeated once more than this of its body has been sent. */
 const MAX_REPLAY_BYTES = 256 * 1024;
@@ -149,7 +150,7 @@ class Forwarding implements BodySink, AttemptOwner {
     const { clock, random } = this.#cluster.deps;
     this.#attempt = undefined;
     this.#tried = [...(this.#tried ?? []), failed];
-    this.#timer = clock.setTimer(backoffMs(this.#request.notes.retries++, random), () => this.start());
+    this.#timer = clock.setTimer(backoffMs(RETRY_BACKOFF, ++this.#request.notes.retries, random), () => this.start());
   }
 
   #overflow(limit: string): void {

@@ -1,4 +1,5 @@
-import type { Random, ServiceRoute } from '@lictor/protocol';
+import type { Backoff } from '@lictor/base';
+import type { ServiceRoute } from '@lictor/protocol';
 import { isGatewayError } from '../balancer/outlier.ts';
 import type { HttpFailure } from '../http/exchange.ts';
 import { getHeader, type HeaderList } from '../http/headers.ts';
@@ -14,8 +15,7 @@ type ResponseTest = RetryPolicy['coversResponse'];
 
 /** How often a request is repeated without a policy, where that is safe. */
 export const MAX_SAFE_RETRIES = 5;
-const BACKOFF_BASE_MS = 25;
-const BACKOFF_CAP_MS = 250;
+export const RETRY_BACKOFF: Backoff = { firstMs: 25, maxMs: 250, jitter: 1 };
 const BUDGET_SHARE = 0.2;
 const MIN_BUDGET = 32;
 /** RFC 9110 section 9.2.2. */
@@ -56,10 +56,6 @@ export function isSafeToRetry({ kind }: HttpFailure, method: string): boolean {
 /** How many requests of a cluster may be repeated by a policy at one time, so that retries cannot multiply an overload. */
 export function retryBudget(activeRequests: number): number {
   return Math.max(MIN_BUDGET, activeRequests * BUDGET_SHARE);
-}
-
-export function backoffMs(formerRetries: number, random: Random): number {
-  return Math.ceil(random.float() * Math.min(BACKOFF_BASE_MS * 2 ** formerRetries, BACKOFF_CAP_MS));
 }
 
 function hasGrpcStatus(code: string): ResponseTest {

@@ -1,4 +1,4 @@
-import { messageOf } from '@lictor/base';
+import { type Backoff, backoffMs, messageOf } from '@lictor/base';
 import { type Clock, type Logger, type Random, sleep } from '@lictor/protocol';
 import { type ProxySnapshot, type ProxySnapshotRequest, upstreamId, type UpstreamSnapshot } from '@lictor/protocol/internal';
 
@@ -27,9 +27,8 @@ export interface SnapshotFeedDeps {
   readonly logger: Logger;
 }
 
-const FIRST_RETRY_MS = 100;
 /** Revocations wait for the stream, so the pause between two attempts stays short. */
-const MAX_RETRY_MS = 2000;
+const RETRY: Backoff = { firstMs: 100, maxMs: 2000 };
 
 /** Follows the snapshots of one service through outages and restarts of their source. */
 export class SnapshotFeed {
@@ -63,18 +62,17 @@ export class SnapshotFeed {
   async #follow(stream: AbortController): Promise<void> {
     const { source, clock, random } = this.#deps;
     const { signal } = stream;
-    for (let retryMs = FIRST_RETRY_MS; !signal.aborted; retryMs = Math.min(2 * retryMs, MAX_RETRY_MS)) {
+    for (let failures = 1; !signal.aborted; failures++) {
       try {
         for await (const snapshot of source.open(this.#consumer.request(), signal)) {
           signal.throwIfAborted();
           this.#deliver(stream, snapshot);
-          retryMs = FIRST_RETRY_MS;
+          failures = 1;
         }
       } catch (error) {
         if (!stream.signal.aborted) this.#failed(error, stream);
       }
-      // The jitter keeps the proxies of a restarted agent from returning all at once.
-      await sleep(clock, retryMs * (1 - random.float() / 4), signal).catch(() => undefined);
+      await sleep(clock, backoffMs(RETRY, failures, random), signal).catch(() => undefined);
     }
   }
 

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { Duplex } from 'node:stream';
 import { buffer, text } from 'node:stream/consumers';
 import { connect } from 'node:tls';
+import { systemClock } from '@lictor/protocol/system';
 import { closed } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { prometheusText } from '../../observe/prometheus-text.ts';
@@ -29,7 +30,7 @@ describe('an edge gateway', () => {
     expect(await probe(socket)).toContain('200 OK');
     setListeners({ VirtualHosts: [] });
     expect(await probe(socket)).toContain('404');
-    const metrics = await text(prometheusText(runtime.context.telemetry.metrics()));
+    const metrics = await text(prometheusText(runtime.context.telemetry.metrics(), systemClock));
     expect(metrics).toMatch(/^envoy_cluster_upstream_rq_total{.*consul_destination_service="api".*} 1$/m);
     expect(metrics).toMatch(/^envoy_http_downstream_rq_xx{.*envoy_response_code_class="4".*} 1$/m);
   });
@@ -60,9 +61,9 @@ describe('an edge gateway', () => {
     const [silent, stalled, leaving] = [await dial(), await dial(), await dial()];
     for (const socket of [stalled, leaving]) await Promise.all([once(socket, 'data'), Promise.resolve(socket.write(hello))]);
     leaving.end();
-    await expect.poll(() => runtime.gatewaySide.listeners.connections).toBe(2);
+    await expect.poll(() => runtime.gatewayHost.listeners.connections).toBe(2);
     await Promise.all([closed(silent.resume()), closed(stalled), clock.advance(10_000)]);
-    await expect.poll(() => runtime.gatewaySide.listeners.connections).toBe(0);
+    await expect.poll(() => runtime.gatewayHost.listeners.connections).toBe(0);
   });
 
   it('waits for the files of a certificate, and keeps the last pair that fits', async () => {

@@ -3,9 +3,9 @@ import { EDGE_LIMITS, edgeUpstreamId, OpaqueConfig, type Warn, withoutPort } fro
 import type { IssuedCert } from '@lictor/protocol';
 import type { EdgeListener, ProxySnapshot } from '@lictor/protocol/internal';
 import { type HttpHandler, replyLocally, serveHttp } from '@lictor/traffic';
-import { createEdgeHandler, MAX_HEADER_BYTES, TlsAcceptor } from '@lictor/traffic/internal';
+import { type CancelDial, createEdgeHandler, MAX_HEADER_BYTES, TlsAcceptor } from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../../config/header-limit.ts';
-import type { CancelDial, DialDone } from '../../inbound/dial-application.ts';
+import type { DialDone } from '../../inbound/dial-application.ts';
 import { RateLimitedLog } from '../../observe/rate-limited-log.ts';
 import type { CountedStream } from '../../observe/stream-metrics.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';

@@ -55,11 +55,11 @@ export class ExportedServices {
   #serve(socket: TLSSocket, peer: AuthenticatedPeer, upstreamId: string, ownUri: string): Drainable {
     const { deps, upstreams, telemetry, registry } = this.#context;
     const { clock } = deps;
-    const screens = [stripInternalHeaders([]), forwardClientCert(ownUri)];
+    const filters = [stripInternalHeaders([]), forwardClientCert(ownUri)];
     const forward: HttpHandler = (request, response) => {
       const upstream = upstreams.get(upstreamId);
       if (upstream === undefined) return replyLocally(request, response, { status: 503, reason: NOT_EXPORTED });
-      for (const screen of screens) screen(request);
+      for (const filter of filters) filter(request);
       return upstream.handle(request, response);
     };
     const served = serveHttp(socket, { ...callerOf(socket, peer), isExternal: true }, telemetry.layer('upstream', upstreamId)(forward), {

@@ -4,6 +4,7 @@ import { DEFAULT_CONNECT_TIMEOUT_MS, OpaqueConfig, usesHttp2 } from '@lictor/mes
 import type { GatewayTarget } from '@lictor/protocol/internal';
 import type { HttpHandler } from '@lictor/traffic';
 import {
+  type CancelDial,
   createHttp1Pool,
   createHttp2Pool,
   type Destination,
@@ -12,7 +13,7 @@ import {
   type HttpPool,
   unavailable,
 } from '@lictor/traffic/internal';
-import { type CancelDial, type DialDone, dialApplication } from '../../inbound/dial-application.ts';
+import { dialApplication, type DialDone } from '../../inbound/dial-application.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 
 /** Reaches the instances of a gateway's target without the mesh's TLS, by connection or by request. */

@@ -28,7 +28,7 @@ async function start() {
     Registration: { ID: 'exit', Kind: 'terminating-gateway', Address: Host, Port, Proxy: decode(connectProxyConfig, {}) },
     Gateway: { Addresses: [{ Name: 'default', Host, Port }], Terminated, Passthroughs: [] },
   });
-  await callee.runtime.gatewaySide.open();
+  await callee.runtime.gatewayHost.open();
   const leaf = await callee.harness.authority.issue({ service: 'web' });
   return { callee, dial: (ALPNProtocols = ['http/1.1']) => rawClient(Port, leaf, { servername: ServerName, ALPNProtocols }) };
 }

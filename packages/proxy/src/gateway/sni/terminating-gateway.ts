@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { GatewaySnapshot, ProxySnapshot, TerminatedService } from '@lictor/protocol/internal';
 import { MeshRuntime } from '@lictor/traffic/internal';
 import type { ProxyOptions } from '../../options.ts';
-import { PublicSide } from '../../runtime/public-side.ts';
+import { InboundListeners } from '../../runtime/inbound-listeners.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 import type { Drainable, Gateway, GatewayPlan } from '../gateway.ts';
 import { ExternalService } from './external-service.ts';
@@ -44,7 +44,7 @@ export class TerminatingGateway implements Gateway {
 
 /** The inbound half of a sidecar, with the certificate and the intentions of one service. */
 class LinkedService implements SniTarget, Drainable {
-  readonly side: PublicSide;
+  readonly side: InboundListeners;
   problems: string[] = [];
   readonly #mesh: MeshRuntime;
   readonly #external: ExternalService;
@@ -56,7 +56,7 @@ class LinkedService implements SniTarget, Drainable {
     const { clock, random, logger } = deps;
     this.#mesh = new MeshRuntime({ clock, random, logger: logger.with({ service }), revocation, meter, auditLog: telemetry.auditLog });
     this.#external = new ExternalService(gateway);
-    this.side = new PublicSide(gateway, { service, mesh: this.#mesh, application: this.#external });
+    this.side = new InboundListeners(gateway, { service, mesh: this.#mesh, application: this.#external });
   }
 
   update(snapshot: ProxySnapshot, service: TerminatedService): void {

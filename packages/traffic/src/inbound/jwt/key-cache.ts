@@ -1,4 +1,4 @@
-import { messageOf } from '@lictor/base';
+import { backoffMs, messageOf } from '@lictor/base';
 import type { JwtKey } from '@lictor/pki/internal';
 import { type Clock, type Logger, type Random, sleep } from '@lictor/protocol';
 import { type KeySource, readKeys } from './read-keys.ts';
@@ -67,7 +67,7 @@ export class KeyCache {
   async #readWithRetries(): Promise<readonly JwtKey[]> {
     const { clock, random, signal } = this.#deps;
     const { NumRetries = 0, RetryPolicyBackOff: backOff } = this.#source.Remote?.RetryPolicy ?? {};
-    const baseMs = backOff?.BaseInterval || DEFAULT_BACKOFF_MS;
+    const firstMs = backOff?.BaseInterval || DEFAULT_BACKOFF_MS;
     const maxMs = Math.min(backOff?.MaxInterval || MAX_BACKOFF_MS, MAX_BACKOFF_MS);
     for (let retries = 0; ; retries++) {
       try {
@@ -75,7 +75,7 @@ export class KeyCache {
       } catch (error) {
         if (retries >= Math.min(NumRetries, MAX_RETRIES)) throw error;
       }
-      await sleep(clock, random.float() * Math.min(baseMs * 2 ** retries, maxMs), signal);
+      await sleep(clock, backoffMs({ firstMs, maxMs, jitter: 1 }, retries + 1, random), signal);
     }
   }
 }

@@ -10,14 +10,14 @@ import { compileLocations, type Location } from './locations.ts';
 import { JwtVerifier, type Verification } from './verifier.ts';
 
 /** What the tokens of one request have proved. */
-export interface Tokens {
+export interface JwtResult {
   /** By the name of the provider that has verified them. */
   readonly claims: ReadonlyMap<string, unknown>;
   /** Why the request's token is not valid. Empty when it has a valid one, or none. */
   readonly failure: string;
 }
 
-export const NO_TOKENS: Tokens = { claims: new Map(), failure: '' };
+export const NO_TOKENS: JwtResult = { claims: new Map(), failure: '' };
 
 interface Provider {
   readonly entry: JwtProvider;
@@ -51,7 +51,7 @@ export class JwtProviders {
   }
 
   /** Answers at once unless a signature has to be verified. What `earlier` has proved stays so. Never rejects. */
-  verify(request: HttpRequest, earlier = NO_TOKENS): Tokens | Promise<Tokens> {
+  verify(request: HttpRequest, earlier = NO_TOKENS): JwtResult | Promise<JwtResult> {
     if (this.#providers.length === 0) return NO_TOKENS;
     const claims = new Map(earlier.claims);
     const failures = new Set<string>();
@@ -66,12 +66,12 @@ export class JwtProviders {
       if (outcome instanceof Promise) pending.push(outcome.then(record));
       else record(outcome);
     }
-    const conclude = (): Tokens => ({ claims, failure: claims.size > 0 ? '' : [...failures].join('; ') });
+    const conclude = (): JwtResult => ({ claims, failure: claims.size > 0 ? '' : [...failures].join('; ') });
     return pending.length === 0 ? conclude() : Promise.all(pending).then(conclude);
   }
 
   /** Removes verified tokens and adds their payloads, as the providers ask. It leaves the former list of headers as it is. */
-  forward(request: HttpRequest, { claims }: Tokens): void {
+  forward(request: HttpRequest, { claims }: JwtResult): void {
     if (claims.size === 0) return;
     const received = { ...request };
     request.headers = [...request.headers];

@@ -8,7 +8,7 @@ import { GATEWAY_KINDS } from './kinds.ts';
 import { ListenerSet } from './listener-set.ts';
 
 /** Keeps the listeners open that a gateway's plan asks for. In a sidecar it has none. */
-export class GatewaySide {
+export class GatewayHost {
   readonly listeners: ListenerSet;
   readonly #context: ServiceContext;
   readonly #options: ProxyOptions;

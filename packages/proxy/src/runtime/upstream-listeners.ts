@@ -31,7 +31,7 @@ const PREPARED_QUERY = 'prepared_query';
 const RETRY_LISTEN_MS = 5000;
 
 /** Manages the upstream listeners, and gives each the protocol and the instances of its destination. */
-export class UpstreamSide {
+export class UpstreamListeners {
   readonly #context: ServiceContext;
   readonly #running = new Map<string, RunningUpstream>();
   /** Listeners that accept no more, until their last connection has closed. */

@@ -19,7 +19,7 @@ export interface LinkedTarget {
 }
 
 /** Manages the public listener: opens it when there is a certificate and replaces it when its address changes. */
-export class PublicSide {
+export class InboundListeners {
   readonly #context: ServiceContext;
   readonly #mesh: MeshRuntime;
   readonly #inbound: InboundContext;

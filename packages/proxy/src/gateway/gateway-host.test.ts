@@ -39,7 +39,7 @@ describe("a gateway's listeners", () => {
     await expect(dial()).rejects.toThrow('ECONNREFUSED');
     response.end('late');
     expect(await answer).toMatchObject({ body: 'late', headers: { connection: 'close' } });
-    await runtime.gatewaySide.listeners.whenDrained();
+    await runtime.gatewayHost.listeners.whenDrained();
   });
 
   it.each([

@@ -16,7 +16,7 @@ type Registration = NonNullable<ProxySnapshot['Registration']>;
  * Keeps a listener open for each exposed path and check of a sidecar. They need no identity, so they go on while the proxy's token is
  * refused, and a failing liveness probe does not restart a healthy application.
  */
-export class ExposedSide {
+export class ExposedPaths {
   readonly listeners: ListenerSet;
   readonly #context: ServiceContext;
   readonly #logger: Logger;
