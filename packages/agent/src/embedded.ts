@@ -1,25 +1,30 @@
 import { joinHostPort } from '@lictor/base';
-import { LogHub } from '@lictor/client-agent/internal';
-import { NOTHING_REQUESTED, type RuntimeConfig, systemLoadEnvironment } from '@lictor/config';
+import { LogHub } from '@lictor/client-agent';
+import { type FetchedLayer, NOTHING_REQUESTED, type RuntimeConfig, systemLoadEnvironment } from '@lictor/config';
 import type { CaProviderFactory } from '@lictor/pki';
 import { loadAgentConfig } from './load-config.ts';
 import { startProcessAgent } from './process-agent.ts';
+import type { SettingsSource } from './settings/source.ts';
 import { type SystemAdapters, REAL_SYSTEM } from './system-adapters.ts';
 import type { ServerTiming } from './role/role.ts';
 
 export interface EmbeddedAgentOptions {
-  /** Configuration texts in HCL, as in files. */
+  /** Configuration texts in HCL, as in files. Later texts take precedence, and a reload reads the list again. */
   readonly hcl: readonly string[];
-  /** Overrides the timing that the configuration gives a server. */
+  /** Supplies settings, such as the gossip key, before gossip starts. It needs a `data_dir`. Default: `hcl` is all there is. */
+  readonly settingsSource?: SettingsSource;
+  /** Cancels a start that waits for settings or for a first certificate. Default: the start waits without a limit. */
+  readonly signal?: AbortSignal;
+  /** Overrides the timing that the configuration gives a server. Default: that of `performance.raft_multiplier`. */
   readonly serverTiming?: ServerTiming;
-  /** Replaces parts of this machine: its clock, links or disks. */
-  readonly machine?: Partial<SystemAdapters>;
   /**
    * Factories of certificate authorities besides the built-in `consul`, by the name that `connect.ca_provider` selects. Every server of the
    * cluster needs the same ones. Default: none.
    */
   readonly caProviders?: ReadonlyMap<string, CaProviderFactory> | undefined;
-  /** Gets each line of the log. */
+  /** Replaces the clock, the network links or the disks that the agent uses. Default: those of this machine. */
+  readonly machine?: Partial<SystemAdapters>;
+  /** Gets each line of the log, with its line end. Default: the log is discarded. */
   readonly onLog?: (line: string) => void;
 }
 
@@ -35,24 +40,22 @@ export interface EmbeddedAgent {
 }
 
 /** Starts an agent in this process. @throws ConfigError, LictorError */
-export async function startEmbeddedAgent(options: EmbeddedAgentOptions): Promise<EmbeddedAgent> {
-  const { hcl, serverTiming, machine: given, caProviders, onLog } = options;
-  const environment = { ...systemLoadEnvironment, caProviderNames: [...(caProviders?.keys() ?? [])] };
-  const load = (runningNodeId?: string): RuntimeConfig =>
-    loadAgentConfig({ ...NOTHING_REQUESTED, hclFragments: hcl }, environment, runningNodeId);
+export async function startEmbeddedAgent({ hcl, machine: given, onLog, ...options }: EmbeddedAgentOptions): Promise<EmbeddedAgent> {
+  const environment = { ...systemLoadEnvironment, caProviderNames: [...(options.caProviders?.keys() ?? [])] };
+  const load = (runningNodeId?: string, fetched?: FetchedLayer): RuntimeConfig =>
+    loadAgentConfig({ ...NOTHING_REQUESTED, hclFragments: hcl, fetched }, environment, runningNodeId);
   const config = load();
   const machine = { ...REAL_SYSTEM, ...given };
   const writers = onLog === undefined ? [] : [{ write: onLog, flush: () => undefined }];
   const logs = new LogHub({ level: config.log.level, json: config.log.json, writers, clock: machine.clock });
   const running = await startProcessAgent({
+    ...options,
     config,
     logs,
     logger: logs.logger('agent'),
-    loadConfig: () => load(config.nodeId),
+    loadConfig: (fetched) => load(config.nodeId, fetched),
     onReload: () => undefined,
     machine,
-    caProviders,
-    ...(serverTiming !== undefined && { serverTiming }),
   });
   // Joining goes on in the background, because the members to join may start later.
   void running.joined;

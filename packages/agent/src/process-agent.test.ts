@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { LogHub } from '@lictor/client-agent/internal';
+import { LogHub } from '@lictor/client-agent';
 import { NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config';
 import { systemClock } from '@lictor/protocol/system';
 import { freePorts } from '@lictor/protocol/testing';

@@ -1,21 +1,17 @@
-import { type ApiDeps, createDnsHandler, DnsServer, type HttpApi, startGrpcApi, startHttpApi } from '@lictor/api';
-import { joinHostPort, messageOf } from '@lictor/base';
-import { type Agent, createAgent } from '@lictor/client-agent';
-import { type AgentMetrics, formatInterval, type LogHub, openAgentTokens, startMetrics } from '@lictor/client-agent/internal';
-import { loadAgentTls, type RuntimeConfig } from '@lictor/config';
+import { type Logger, messageOf } from '@lictor/base';
+import { systemRandom } from '@lictor/base/system';
+import { type Agent, createAgent, type LogHub } from '@lictor/client-agent';
+import { formatInterval, openAgentTokens, startMetrics } from '@lictor/client-agent/internal';
+import { type AgentTls, type FetchedLayer, loadAgentTls, type RuntimeConfig } from '@lictor/config';
 import type { CaProviderFactory } from '@lictor/pki';
-import { API_VERSION, type Clock, type Logger } from '@lictor/protocol';
-import { systemRandom } from '@lictor/protocol/system';
-import type { PoolDeps } from './gossip/create-pool.ts';
+import { API_VERSION } from '@lictor/protocol';
 import { type Gossip, startGossip } from './gossip/index.ts';
-import { type SystemAdapters, REAL_SYSTEM } from './system-adapters.ts';
+import { type ListenerDeps, startListeners } from './listeners.ts';
 import type { NodeRole, RoleDeps, ServerTiming } from './role/role.ts';
 import type { ServiceNotifier } from './service-manager/notifier.ts';
-import { collectStats } from './role/stats.ts';
-
-const BUILD = { version: API_VERSION, prerelease: '', revision: '', buildDate: '1970-01-01T00:00:01Z' } as const;
-/** How long running requests may take to end once the agent stops. */
-const DRAIN_MS = 1_000;
+import { type ResolvedConfig, resolveConfig } from './settings/resolve-config.ts';
+import type { SettingsSource } from './settings/source.ts';
+import { REAL_SYSTEM, type SystemAdapters } from './system-adapters.ts';
 
 /** An agent that runs in this process. */
 export interface ProcessAgent {
@@ -26,218 +22,178 @@ export interface ProcessAgent {
   readonly joined: Promise<boolean>;
   /** Renders the last complete interval of measurements, one line for each series. */
   describeMetrics(): string;
+  /** Stops all parts in the reverse order of their start. The agent does not leave its cluster by this. */
   stop(): Promise<void>;
 }
 
 export interface ProcessAgentOptions {
+  /** The configuration of the agent's files and flags, from `loadAgentConfig`. */
   readonly config: RuntimeConfig;
+  /** The log that `/v1/agent/monitor` streams. A reload sets its level. */
   readonly logs: LogHub;
+  /** The logger for the agent's own lines, usually `logs.logger('agent')`. */
   readonly logger: Logger;
-  readonly loadConfig: () => RuntimeConfig;
+  /** Loads files and flags again. It must pass its argument on as `fetched` of the `LoadRequest`. @throws ConfigError */
+  readonly loadConfig: (fetched?: FetchedLayer) => RuntimeConfig;
+  /** Is called after each reload with the configuration that is now in force. */
   readonly onReload: (config: RuntimeConfig) => void;
-  /** Overrides the timing that the configuration gives a server. */
+  /** Supplies settings, such as the gossip key, before gossip starts. It needs a `data_dir`. Default: files and flags are all there is. */
+  readonly settingsSource?: SettingsSource | undefined;
+  /** Overrides the timing that the configuration gives a server. Default: that of `performance.raft_multiplier`. */
   readonly serverTiming?: ServerTiming;
   /**
    * Factories of certificate authorities besides the built-in `consul`, by the name that `connect.ca_provider` selects. Every server of the
    * cluster needs the same ones, and `config` must be loaded with their names in `LoadEnvironment.caProviderNames`. Default: none.
    */
   readonly caProviders?: ReadonlyMap<string, CaProviderFactory> | undefined;
-  /** The service manager that started this process, when it asked for notifications. */
+  /** The service manager that is told when the agent is ready, reloads and stops. Default: none. */
   readonly service?: ServiceNotifier | undefined;
-  /** Default: this machine's clock, links and disks. */
+  /** The clock, the network links and the disks that the agent uses. Default: those of this machine. */
   readonly machine?: SystemAdapters;
-  /** Aborted when the process is asked to stop, which ends the wait for a first certificate. */
+  /** Cancels a start that waits for settings or for a first certificate. Default: the start waits without a limit. */
   readonly signal?: AbortSignal;
 }
 
-/** Starts server, agent, gRPC, HTTP and DNS in this process. A failure stops what was started before it. @throws LictorError */
+/** The results of the phases before gossip, on which all later phases build. */
+interface Startup extends ResolvedConfig {
+  readonly options: ProcessAgentOptions;
+  readonly machine: SystemAdapters;
+  readonly tls: AgentTls;
+  readonly tokens: Agent['tokens'];
+  readonly deps: Omit<ListenerDeps, 'onStop'>;
+  readonly onStop: ListenerDeps['onStop'];
+}
+
+/** Starts an agent in this process. After a failure it stops the parts that it has started. @throws LictorError, ConfigError */
 export async function startProcessAgent(options: ProcessAgentOptions): Promise<ProcessAgent> {
-  const { config, logger, machine = REAL_SYSTEM } = options;
-  const { clock } = machine;
-  const stops: (() => Promise<void> | void)[] = [];
+  const steps: (() => Promise<void> | void)[] = [];
   const stop = async (): Promise<void> => {
-    for (const step of stops.splice(0).reverse()) {
-      await Promise.resolve(step()).catch((error: unknown) => logger.error('part of the agent did not stop', { error }));
+    for (const step of steps.splice(0).reverse()) {
+      await Promise.resolve(step()).catch((error: unknown) => options.logger.error('part of the agent did not stop', { error }));
     }
   };
   try {
-    // An unusable file must stop the agent before other agents hear of it, so the files are read first.
-    const tls = loadAgentTls(config, clock.now());
-    const tokens = openAgentTokens(config, logger);
-    const metrics = startMetrics(config, clock, logger.named('telemetry'));
-    stops.push(() => metrics.stop());
-    const deps = { clock, random: systemRandom, logger, metrics: metrics.registry };
-    const gossip = await startPools(config, { ...deps, wrapTransport: machine.wrapGossip });
-    if (gossip !== undefined) stops.push(() => gossip.stop());
-    // The agent needs the addresses of servers, which gossip finds, to get its certificate signed.
-    const joined = config.autoEncrypt.tls ? gossip?.join() : undefined;
-    const role = await createNodeRole(config, {
-      ...deps,
-      lan: gossip?.pools.lan,
-      datacenters: gossip?.datacenters,
-      federation: gossip?.federation,
-      keyrings: gossip?.keyrings,
-      agentToken: () => tokens.forAgent(),
-      replicationToken: () => tokens.get('replication'),
-      serverTiming: options.serverTiming,
-      caProviders: options.caProviders,
-      machine,
-      rpcTls: tls.internalRpc,
-    });
-    stops.push(() => role.stop());
-    await role.start(options.signal);
-    let end = (): void => undefined;
-    const left = new Promise<void>((resolve) => (end = resolve));
-    const agent = createAgent(config, {
-      ...deps,
-      server: role.cacheRpc ?? role.rpc,
-      onServersFound: (listener) => role.onServersFound(listener),
-      version: API_VERSION,
-      loadConfig: options.loadConfig,
-      onReload: (next) => {
-        options.logs.setLevel(next.log.level);
-        metrics.registry.setFilter(next.telemetry.prefixFilter, next.telemetry.filterDefault);
-        role.reload(next, agent.tls.internalRpc);
-        options.onReload(next);
-      },
-      onReloading: (ended) => options.service?.reloading(ended),
-      tls,
-      agentTokens: tokens,
-      ...(role.httpsIdentity !== undefined && { httpsIdentity: role.httpsIdentity }),
-      ...(gossip !== undefined && { pools: gossip.pools }),
-      // Other agents stop sending calls to this server, which still answers those that it has.
-      leaveCluster: async () => {
-        options.service?.stopping();
-        await Promise.all([role.leave(), gossip?.leave()]);
-      },
-      onLeave: end,
-    });
-    stops.push(() => agent.stop());
-    await agent.start();
-    const grpc = await startGrpcApi({
-      ...agent,
-      ...deps,
-      logger: logger.named('grpc'),
-      httpsIdentity: role.httpsIdentity,
-      server: role.rpc,
-      pools: gossip?.pools ?? {},
-      countProxies: () => role.countProxies?.() ?? 0,
-      leader: role.leader,
-      sniService: role.sniService,
-      defaultToken: () => tokens.get('default'),
-    });
-    stops.push(() => grpc.close());
-    const http = await startHttp(options, agent, role, metrics, grpc.ports);
-    stops.push(() => http.close(DRAIN_MS));
-    const nodeNames = (): readonly string[] => gossip?.pools.lan?.members().map(({ name }) => name) ?? [config.nodeName];
-    for (const dns of await startDns(options, agent, role, metrics, nodeNames)) stops.push(() => dns.stop());
-    stops.push(() => options.service?.stopping());
-    void (gossip?.inPool ?? Promise.resolve()).then(() => options.service?.ready());
-    const describeMetrics = (): string => formatInterval(metrics.registry.json());
-    return { agent, left, joined: joined ?? gossip?.join() ?? Promise.resolve(true), describeMetrics, stop };
+    return { ...(await runPhases(options, (step) => void steps.push(step))), stop };
   } catch (error) {
     await stop();
     throw error;
   }
 }
 
-function clockOf({ machine = REAL_SYSTEM }: ProcessAgentOptions): Clock {
-  return machine.clock;
+async function runPhases(options: ProcessAgentOptions, onStop: Startup['onStop']): Promise<Omit<ProcessAgent, 'stop'>> {
+  const { logs, logger, service, machine = REAL_SYSTEM } = options;
+  const { clock } = machine;
+  const random = systemRandom;
+
+  // 1. Settings. A source can add the gossip key, the CA and the tokens, so nothing has read them yet.
+  const { config, loadConfig } = await resolveConfig(options, { clock, random, logger: logger.named('settings') });
+
+  // 2. TLS files and tokens. An unusable file must stop the agent before other agents hear of it.
+  const tls = loadAgentTls(config, clock.now());
+  const tokens = openAgentTokens(config, logger);
+
+  // 3. Metrics.
+  const telemetry = startMetrics(config, clock, logger.named('telemetry'));
+  onStop(() => telemetry.stop());
+  const deps = { clock, random, logger, metrics: telemetry.registry };
+  const startup: Startup = { options, machine, config, loadConfig, tls, tokens, deps, onStop };
+
+  // 4. Gossip. A client with auto_encrypt joins at once, because only the pool knows the ports of the servers that sign its certificate.
+  const gossip = await startPools(startup);
+  const joinedEarly = config.autoEncrypt.tls ? gossip?.join() : undefined;
+
+  // 5. The role: a server opens its Raft log, and a client with auto_encrypt waits for its certificate.
+  const role = await startRole(startup, gossip);
+
+  // 6. The node's services and checks, anti-entropy and the cache.
+  const { agent, left } = await startLocalAgent(startup, gossip, role);
+
+  // 7. gRPC, HTTP and DNS.
+  await startListeners({ agent, role, gossip, logs }, { ...deps, onStop });
+
+  // 8. Joining, which goes on in the background.
+  onStop(() => service?.stopping());
+  void (gossip?.inPool ?? Promise.resolve()).then(() => service?.ready());
+  const joined = joinedEarly ?? gossip?.join() ?? Promise.resolve(true);
+
+  return { agent, left, joined, describeMetrics: () => formatInterval(telemetry.registry.json()) };
 }
 
 /** A development server runs without gossip when the port is disabled or taken by another agent. @throws LictorError, GossipError */
-async function startPools(config: RuntimeConfig, deps: PoolDeps): Promise<Gossip | undefined> {
+async function startPools({ config, machine, deps, onStop }: Startup): Promise<Gossip | undefined> {
   const isDevServer = config.devMode && config.server;
   if (isDevServer && config.ports.serfLan <= 0) return undefined;
   try {
-    return await startGossip(config, deps);
+    const gossip = await startGossip(config, { ...deps, wrapTransport: machine.wrapGossip });
+    onStop(() => gossip.stop());
+    return gossip;
   } catch (error) {
     if (!isDevServer) throw error;
-    deps.logger.warn('gossip cannot start: this development server is by itself', {
-      error: messageOf(error),
-    });
+    deps.logger.warn('gossip cannot start: this development server is by itself', { error: messageOf(error) });
     return undefined;
   }
+}
+
+async function startRole({ options, config, machine, tls, tokens, deps, onStop }: Startup, gossip: Gossip | undefined): Promise<NodeRole> {
+  const role = await createRole(config, {
+    ...deps,
+    lan: gossip?.pools.lan,
+    datacenters: gossip?.datacenters,
+    federation: gossip?.federation,
+    keyrings: gossip?.keyrings,
+    agentToken: () => tokens.forAgent(),
+    replicationToken: () => tokens.get('replication'),
+    serverTiming: options.serverTiming,
+    caProviders: options.caProviders,
+    machine,
+    rpcTls: tls.internalRpc,
+  });
+  onStop(() => role.stop());
+  await role.start(options.signal);
+  return role;
 }
 
 /**
  * Creates the role that the configuration asks for. Only its code is loaded, which keeps a client's memory small.
  * @throws LictorError for TLS files that cannot be used
  */
-async function createNodeRole(config: RuntimeConfig, deps: RoleDeps): Promise<NodeRole> {
+async function createRole(config: RuntimeConfig, deps: RoleDeps): Promise<NodeRole> {
   if (config.server || deps.lan === undefined) return (await import('./role/server-role.ts')).createServerRole(config, deps);
   return (await import('./role/client-role.ts')).createClientRole(config, deps.lan, deps);
 }
 
-async function startHttp(
-  options: ProcessAgentOptions,
-  agent: Agent,
+async function startLocalAgent(
+  startup: Startup,
+  gossip: Gossip | undefined,
   role: NodeRole,
-  metrics: AgentMetrics,
-  grpcPorts: NonNullable<ApiDeps['grpcPorts']>,
-): Promise<HttpApi> {
-  const http = await startHttpApi({
-    config: () => agent.config(),
-    build: BUILD,
-    grpcPorts,
-    server: role.rpc,
-    cache: agent.cache,
-    proxySnapshots: agent.proxySnapshots,
-    proxyStreams: agent.proxyStreams,
-    traffic: agent.traffic,
-    services: agent.services,
-    checks: agent.checks,
-    membership: agent.membership,
-    events: agent.events,
-    lifecycle: agent.lifecycle,
-    tokens: agent.tokens,
-    rights: agent.rights,
-    tls: agent.tls,
-    logs: options.logs,
-    metricsView: metrics.registry,
-    metrics: metrics.registry,
-    logger: options.logger.named('http'),
-    clock: clockOf(options),
-    random: systemRandom,
+): Promise<Pick<ProcessAgent, 'agent' | 'left'>> {
+  const { options, deps } = startup;
+  const left = Promise.withResolvers<void>();
+  const agent = createAgent(startup.config, {
+    ...deps,
+    server: role.cacheRpc ?? role.rpc,
+    onServersFound: (listener) => role.onServersFound(listener),
+    version: API_VERSION,
+    loadConfig: startup.loadConfig,
+    onReload: (next) => {
+      options.logs.setLevel(next.log.level);
+      deps.metrics.setFilter(next.telemetry.prefixFilter, next.telemetry.filterDefault);
+      role.reload(next, agent.tls.internalRpc);
+      options.onReload(next);
+    },
+    onReloading: (ended) => options.service?.reloading(ended),
+    tls: startup.tls,
+    agentTokens: startup.tokens,
     ...(role.httpsIdentity !== undefined && { httpsIdentity: role.httpsIdentity }),
-    stats: () => collectStats(agent, role.stats()),
-    synced: () => agent.synced(),
+    ...(gossip !== undefined && { pools: gossip.pools }),
+    // Leaving the pool stops other agents from sending new calls, while a server still answers the calls that are under way.
+    leaveCluster: async () => {
+      options.service?.stopping();
+      await Promise.all([role.leave(), gossip?.leave()]);
+    },
+    onLeave: left.resolve,
   });
-  for (const { scheme, host, port, socketPath } of http.addresses) {
-    options.logger.info('Starting server', {
-      address: socketPath ?? joinHostPort(host ?? '', port ?? 0),
-      network: socketPath === undefined ? 'tcp' : 'unix',
-      protocol: scheme,
-    });
-  }
-  return http;
-}
-
-async function startDns(
-  options: ProcessAgentOptions,
-  agent: Agent,
-  role: NodeRole,
-  metrics: AgentMetrics,
-  nodeNames: () => readonly string[],
-): Promise<DnsServer[]> {
-  const logger = options.logger.named('dns');
-  const handler = createDnsHandler({
-    config: () => agent.config(),
-    server: role.rpc,
-    cache: agent.cache,
-    clock: clockOf(options),
-    random: systemRandom,
-    logger,
-    metrics: metrics.registry,
-    nodeNames,
-    token: () => agent.tokens.forDns(),
-  });
-  const started: DnsServer[] = [];
-  for (const listen of options.config.dnsListen) {
-    const dns = new DnsServer(listen, { handler, clock: clockOf(options), logger });
-    await dns.start();
-    options.logger.info('Started DNS server', { address: joinHostPort(listen.host, listen.port), network: 'udp+tcp' });
-    started.push(dns);
-  }
-  return started;
+  startup.onStop(() => agent.stop());
+  await agent.start();
+  return { agent, left: left.promise };
 }

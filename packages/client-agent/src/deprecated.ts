@@ -157,8 +157,6 @@ export {
   /** @deprecated Only Lictor's own packages need this. */
   formatInterval,
   /** @deprecated Only Lictor's own packages need this. */
-  LogHub,
-  /** @deprecated Only Lictor's own packages need this. */
   MetricsRegistry,
   /** @deprecated Only Lictor's own packages need this. */
   type MetricsSink,

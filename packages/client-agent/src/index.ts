@@ -36,4 +36,5 @@ export type {
   WatchOptions,
 } from '@lictor/api';
 export { type Agent, type AgentDeps, createAgent } from './agent.ts';
+export { LogHub, type LogHubOptions, type LogWriter } from './telemetry/log-hub.ts';
 export * from './deprecated.ts';

@@ -6,7 +6,6 @@ export { openAgentTokens } from './local/index.ts';
 export { findServers, memberName, memberTags, retryJoin, toApiCoordinate } from './membership/index.ts';
 export { type KnownServer, ServerList, ServerRouter, type ServerSource } from './servers/index.ts';
 export {
-  type AgentMetrics,
   createLogHub,
   createStreamWriter,
   formatInterval,

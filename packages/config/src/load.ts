@@ -1,6 +1,7 @@
 import type { InputPlace } from '@lictor/protocol';
 import { joinInputErrors } from '@lictor/protocol/internal';
 import type { RuntimeConfig } from './runtime-config.ts';
+import { type FetchedLayer, readFetchedLayer, withoutOverrides } from './source/fetched.ts';
 import type { TlsCheckContext } from './tls/load.ts';
 import { settleFederation } from './build/federation.ts';
 import { type BuildEnvironment, buildRuntime, validateRuntime } from './build/index.ts';
@@ -32,6 +33,8 @@ export interface LoadRequest {
   readonly hclFragments: readonly string[];
   /** All other flags by name. */
   readonly flags: FlagValues;
+  /** The settings that the agent has fetched, which all of the above take precedence over. Default: none. */
+  readonly fetched?: FetchedLayer | undefined;
 }
 
 export const NOTHING_REQUESTED: LoadRequest = { isDevMode: false, configPaths: [], configFormat: '', hclFragments: [], flags: new Map() };
@@ -49,7 +52,7 @@ export interface LoadEnvironment extends Omit<BuildEnvironment, 'isDevMode'> {
 }
 
 /**
- * Merges all sources in their order (defaults, -dev overlay, list flags, files, other flags, -hcl), then builds and validates the
+ * Merges all sources in their order (defaults, -dev overlay, fetched settings, list flags, files, other flags, -hcl), then builds and validates the
  * configuration. The node ID is the configured one; `resolveNodeId` replaces an empty one.
  * @throws ConfigError naming file, line and key
  */
@@ -85,6 +88,7 @@ function readSources(
   origins: Origins,
 ): { readonly values: RawConfig; readonly written: RawConfig; readonly warnings: string[] } {
   const format = readFormat(request.configFormat);
+  const fetched: RawConfig = request.fetched === undefined ? new Map() : readFetchedLayer(request.fetched, origins);
   const flags = readFlags(request.flags);
   const found = readConfigFiles(environment.files, request.configPaths, format);
   const warnings = [...flags.warnings, ...found.warnings];
@@ -108,8 +112,12 @@ function readSources(
   const fragments = request.hclFragments.map((text, position) => parse({ name: `flags-${position}.hcl`, format: 'hcl', text }));
   const [first, ...others] = problems;
   if (first !== undefined) throw joinInputErrors([first, ...others]);
-  const sources = [defaultSource(request.isDevMode), flags.lists, ...files, flags.values, ...fragments];
-  return { values: mergeRaw(sources), written: mergeRaw(written), warnings };
+  const own = mergeRaw([flags.lists, ...files, flags.values, ...fragments]);
+  return {
+    values: mergeRaw([defaultSource(request.isDevMode), withoutOverrides(fetched, own), own]),
+    written: mergeRaw(written),
+    warnings,
+  };
 }
 
 function readFormat(written: string): 'hcl' | 'json' | undefined {

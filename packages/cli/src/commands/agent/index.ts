@@ -69,13 +69,12 @@ async function runAgent(request: LoadRequest, io: Io): Promise<number> {
   const forgetHangup = io.onSignal(onHangup, ['SIGHUP']);
   try {
     writePidFile(config.pidFile);
-    const loadConfig = (): RuntimeConfig => loadAgentConfig(request, agentEnvironment, config.nodeId);
     const watches = new ConfiguredWatches({ io, logger });
     const running = await startProcessAgent({
       config,
       logs,
       logger,
-      loadConfig,
+      loadConfig: (fetched) => loadAgentConfig({ ...request, fetched }, agentEnvironment, config.nodeId),
       onReload: (next) => watches.apply(next),
       signal: io.signal,
       service: createServiceNotifier(io.env['NOTIFY_SOCKET'] ?? '', logger),

@@ -1,0 +1,102 @@
+import { type ApiDeps, createDnsHandler, DnsServer, startGrpcApi, startHttpApi } from '@lictor/api';
+import { type Clock, joinHostPort, type Logger, type Random } from '@lictor/base';
+import type { Agent, LogHub } from '@lictor/client-agent';
+import type { MetricsRegistry } from '@lictor/client-agent/internal';
+import { API_VERSION } from '@lictor/protocol';
+import type { Gossip } from './gossip/index.ts';
+import type { NodeRole } from './role/role.ts';
+import { collectStats } from './role/stats.ts';
+
+const BUILD = { version: API_VERSION, prerelease: '', revision: '', buildDate: '1970-01-01T00:00:01Z' } as const;
+/** How long running requests may take to end once the agent stops. */
+const DRAIN_MS = 1_000;
+
+/** The running parts of an agent that its listeners serve. */
+export interface ServedParts {
+  readonly agent: Agent;
+  readonly role: NodeRole;
+  readonly gossip: Gossip | undefined;
+  readonly logs: LogHub;
+}
+
+export interface ListenerDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly metrics: MetricsRegistry;
+  /** Registers the step that stops a part. */
+  readonly onStop: (step: () => Promise<void> | void) => void;
+}
+
+type GrpcPorts = NonNullable<ApiDeps['grpcPorts']>;
+
+/** Opens the ports for gRPC, HTTP and DNS. gRPC is first, because the HTTP API reports its ports. @throws LictorError */
+export async function startListeners(parts: ServedParts, deps: ListenerDeps): Promise<void> {
+  const grpcPorts = await startGrpc(parts, deps);
+  await startHttp(parts, grpcPorts, deps);
+  await startDns(parts, deps);
+}
+
+async function startGrpc({ agent, role, gossip }: ServedParts, { onStop, logger, ...deps }: ListenerDeps): Promise<GrpcPorts> {
+  const grpc = await startGrpcApi({
+    ...agent,
+    ...deps,
+    logger: logger.named('grpc'),
+    httpsIdentity: role.httpsIdentity,
+    server: role.rpc,
+    pools: gossip?.pools ?? {},
+    countProxies: () => role.countProxies?.() ?? 0,
+    leader: role.leader,
+    sniService: role.sniService,
+    defaultToken: () => agent.tokens.get('default'),
+  });
+  onStop(() => grpc.close());
+  return grpc.ports;
+}
+
+async function startHttp(
+  { agent, role, logs }: ServedParts,
+  grpcPorts: GrpcPorts,
+  { onStop, logger, ...deps }: ListenerDeps,
+): Promise<void> {
+  const http = await startHttpApi({
+    ...agent,
+    ...deps,
+    logger: logger.named('http'),
+    build: BUILD,
+    grpcPorts,
+    server: role.rpc,
+    logs,
+    metricsView: deps.metrics,
+    ...(role.httpsIdentity !== undefined && { httpsIdentity: role.httpsIdentity }),
+    stats: () => collectStats(agent, role.stats()),
+  });
+  onStop(() => http.close(DRAIN_MS));
+  for (const { scheme, host, port, socketPath } of http.addresses) {
+    logger.info('Starting server', {
+      address: socketPath ?? joinHostPort(host ?? '', port ?? 0),
+      network: socketPath === undefined ? 'tcp' : 'unix',
+      protocol: scheme,
+    });
+  }
+}
+
+async function startDns({ agent, role, gossip }: ServedParts, { onStop, logger, ...deps }: ListenerDeps): Promise<void> {
+  const { nodeName, dnsListen } = agent.config();
+  const dnsLogger = logger.named('dns');
+  const handler = createDnsHandler({
+    ...deps,
+    logger: dnsLogger,
+    config: () => agent.config(),
+    server: role.rpc,
+    cache: agent.cache,
+    nodeNames: () => gossip?.pools.lan.members().map(({ name }) => name) ?? [nodeName],
+    token: () => agent.tokens.forDns(),
+  });
+  for (const listen of dnsListen) {
+    const dns = new DnsServer(listen, { handler, clock: deps.clock, logger: dnsLogger });
+    await dns.start();
+    onStop(() => dns.stop());
+    logger.info('Started DNS server', { address: joinHostPort(listen.host, listen.port), network: 'udp+tcp' });
+  }
+}

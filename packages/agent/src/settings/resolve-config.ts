@@ -1,0 +1,103 @@
+import { type Backoff, backoffMs, type Clock, type Logger, messageOf, type Random, sleep } from '@lictor/base';
+import { ConfigError, type FetchedLayer, type RuntimeConfig } from '@lictor/config';
+import { formatDuration, LictorError } from '@lictor/protocol';
+import { SettingsFile } from './settings-file.ts';
+import type { FetchedSettings, SettingsSource } from './source.ts';
+
+const RETRY: Backoff = { firstMs: 1_000, maxMs: 60_000 };
+const ATTEMPT_TIMEOUT_MS = 30_000;
+
+export interface ConfigInputs {
+  /** The configuration of the agent's own files and flags. */
+  readonly config: RuntimeConfig;
+  readonly loadConfig: (fetched?: FetchedLayer) => RuntimeConfig;
+  readonly settingsSource?: SettingsSource | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface ResolvedConfig {
+  /** The configuration with which the agent starts. */
+  readonly config: RuntimeConfig;
+  /** Reads files and flags again, and merges them with the same fetched settings. @throws ConfigError */
+  readonly loadConfig: () => RuntimeConfig;
+}
+
+interface ResolveDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/**
+ * Completes the configuration with the settings of a source. The source is asked until it gives usable settings. Those are stored, so
+ * later starts do not depend on the source.
+ * @throws LictorError `cancelled` when the signal aborts first
+ */
+export async function resolveConfig(inputs: ConfigInputs, deps: ResolveDeps): Promise<ResolvedConfig> {
+  const { config: own, loadConfig, settingsSource: source, signal } = inputs;
+  const { logger } = deps;
+  if (source === undefined) return { config: own, loadConfig };
+  if (own.dataDir === null) throw new LictorError('invalid-argument', 'a source of settings needs a data_dir, which -dev does not have');
+
+  const file = new SettingsFile(own.dataDir, logger);
+  const merge = (settings: FetchedSettings): ResolvedConfig => {
+    const layer = file.toLayer(settings);
+    const config = loadConfig(layer);
+    for (const warning of config.warnings) if (!own.warnings.includes(warning)) logger.warn(warning);
+    return { config, loadConfig: () => loadConfig(layer) };
+  };
+
+  const stored = file.read();
+  if (stored !== undefined) return merge(stored);
+
+  const fetchAndMerge = async (): Promise<readonly [FetchedSettings, ResolvedConfig]> => {
+    const settings = await fetchWithinTimeout(source, own, deps.clock, signal);
+    return [settings, merge(settings)];
+  };
+  const [settings, resolved] = await keepProcessAlive(retry(fetchAndMerge, deps, signal));
+  file.write(settings);
+  logger.info('fetched and stored the settings of this agent');
+  return resolved;
+}
+
+async function retry<T>(attempt: () => Promise<T>, { clock, random, logger }: ResolveDeps, signal: AbortSignal | undefined): Promise<T> {
+  const isCancelled = (): boolean => signal?.aborted === true;
+  for (let failures = 1; !isCancelled(); failures++) {
+    try {
+      return await attempt();
+    } catch (thrown) {
+      if (isCancelled()) break;
+      const pauseMs = Math.round(backoffMs(RETRY, failures, random));
+      const error = thrown instanceof ConfigError ? thrown.detail : messageOf(thrown);
+      logger.warn('this agent has no settings from its source yet', { error, retry: formatDuration(pauseMs) });
+      await sleep(clock, pauseMs, signal).catch(() => undefined);
+    }
+  }
+  throw new LictorError('cancelled', 'stopped while waiting for settings');
+}
+
+/** Ends at the timeout or with `cancelled`, even if the source ignores its signal. */
+async function fetchWithinTimeout(
+  source: SettingsSource,
+  config: RuntimeConfig,
+  clock: Clock,
+  cancelled: AbortSignal | undefined,
+): Promise<FetchedSettings> {
+  const late = new AbortController();
+  const timer = clock.setTimer(ATTEMPT_TIMEOUT_MS, () => late.abort(new Error(`no answer within ${formatDuration(ATTEMPT_TIMEOUT_MS)}`)));
+  const signal = cancelled === undefined ? late.signal : AbortSignal.any([late.signal, cancelled]);
+  try {
+    return await new Promise((resolve, reject) => {
+      signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
+      source.fetch(config, signal).then(resolve, reject);
+    });
+  } finally {
+    timer.cancel();
+  }
+}
+
+/** No port is open yet, and the timers of a `Clock` do not hold the event loop, so Node would exit during a pause between two attempts. */
+function keepProcessAlive<T>(work: Promise<T>): Promise<T> {
+  const handle = setInterval(() => undefined, RETRY.maxMs);
+  return work.finally(() => clearInterval(handle));
+}
