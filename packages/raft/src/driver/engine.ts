@@ -303,7 +303,7 @@ export class Engine {
 
   #statusChanged(status: Status): void {
     const { role, term, leader } = status;
-    this.#deps.logger.info('raft status', { role, term, leader });
+    this.#deps.logger.info('raft status', { role, term, ...(leader !== undefined && { leader }) });
     this.#metrics.status(status);
     const ledTerm = role === 'leader' ? term : undefined;
     this.#proposals.leadershipLost(ledTerm, this.raft.committed);
