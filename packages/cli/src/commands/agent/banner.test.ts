@@ -47,6 +47,16 @@ describe('the banner', () => {
     expect(banner.join('\n')).not.toContain('1970');
   });
 
+  it.each([
+    ['', []],
+    ['ui_config { enabled = true }', ['Web UI: http://127.0.0.1:8500/ui/']],
+    ['ui_config { enabled = true content_path = "/mesh" } client_addr = "0.0.0.0"', ['Web UI: http://127.0.0.1:8500/mesh/']],
+    ['ui_config { enabled = true } client_addr = "::" ports { http = -1 https = 8501 }', ['Web UI: https://[::1]:8501/ui/']],
+    ['ui_config { enabled = true } addresses { http = "unix:///run/lictor.sock" }', []],
+  ])('shows the address of the web UI where a browser can open it: %s', (hcl, shown) => {
+    expect(bannerOf(hcl).filter((line) => line.startsWith('Web UI'))).toEqual(shown);
+  });
+
   it('shows no port on which nothing listens', () => {
     const off = 'HTTPS: -1, gRPC: -1, gRPC-TLS: -1';
     expect(bannerOf('')).toContain(`Client Addr: [127.0.0.1] (HTTP: 8500, ${off}, DNS: 8600)`);
