@@ -328,6 +328,12 @@ describe('deprecated, Enterprise and inert options', () => {
     expect(loadTexts({ '/a.hcl': 'disable_remote_exec = false' }).warnings).toHaveLength(1);
   });
 
+  it('get a warning with the reason when they are ignored for good', () => {
+    const warning = '"protocol" is accepted and ignored, because Lictor has a gossip protocol of its own';
+    expect(loadTexts({ '/a.hcl': 'protocol = 3' }).warnings).toEqual([warning]);
+    expect(loadTexts({}, { flags: new Map([['protocol', ['3']]]) }).warnings).toEqual([warning]);
+  });
+
   it('include the old flags, which are translated', () => {
     const config = loadTexts({}, { flags: new Map([['join', ['x']]]) });
     expect(config.gossip.lan.join.addresses).toEqual(['x']);

@@ -1,7 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { ALL_OPTIONS, type Option } from './options/index.ts';
-import { formatReferenceRows } from './reference.ts';
+import { FETCHABLE_KEYS } from './source/fetched.ts';
+import { formatReferenceRows } from './testing/reference.ts';
 
 const PAGE = new URL('../../../docs/reference/config.md', import.meta.url);
 const options: readonly Option[] = ALL_OPTIONS;
@@ -22,6 +23,11 @@ describe('docs/reference/config.md', () => {
   // After a change of the options, LICTOR_REWRITE=1 writes the rows.
   it('has a row for every option, with the text of the option table', () => {
     expect(formatReferenceRows().filter((row) => !rows.includes(row))).toEqual([]);
+  });
+
+  it('lists the keys that a source of settings can set', () => {
+    const table = /^\| group \| keys \|\n(?:\|.*\n)+/m.exec(readFileSync(PAGE, 'utf8'))?.[0] ?? '';
+    expect(Array.from(table.matchAll(/`(.+?)`/g), ([, key]) => key)).toEqual([...FETCHABLE_KEYS]);
   });
 
   it('has no row for anything else', () => {

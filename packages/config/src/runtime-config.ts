@@ -9,7 +9,6 @@ import type {
   Secret,
   ServiceDefinition,
 } from '@lictor/protocol';
-import type { OptionSources } from './option-sources.ts';
 
 /** An address to listen on: a host and port, or a Unix socket. */
 export type ListenAddress = { readonly host: string; readonly port: number } | { readonly socketPath: string; readonly mode?: number };
@@ -316,4 +315,12 @@ export interface MetricsProxyConfig {
   readonly pathAllowlist: readonly string[];
   /** Names are in lower case. */
   readonly headers: readonly { readonly name: string; readonly value: Secret }[];
+}
+
+/** The values from which a configuration was built, by the keys of their options. Both methods return undefined for a missing key. */
+export interface OptionSources {
+  /** The value after all sources were merged and old names were translated, or else the option's default. */
+  get(key: string): unknown;
+  /** The value that files have under exactly this key, which may be an old name. */
+  getWritten(key: string): unknown;
 }

@@ -1,10 +1,10 @@
 import type { AgentLifecycle } from '@lictor/api';
 import { type AgentTls, ConfigError, type RuntimeConfig } from '@lictor/config';
+import { findIgnoredKeys, mergeReloaded } from '@lictor/config/internal';
 import { validateService } from '@lictor/mesh';
 import { validateCheck } from '@lictor/mesh/internal';
 import { LictorError, type Logger } from '@lictor/protocol';
 import { checkRunnable } from '../checks/index.ts';
-import { findIgnoredKeys, mergeReloaded } from './reloadable.ts';
 
 export interface LifecycleDeps {
   readonly logger: Logger;

@@ -74,7 +74,7 @@ describe('a TLS setting that nothing reads gets a warning', () => {
     ['tls { internal_rpc { key_file = "a" } }', 'tls.internal_rpc: key_file is not read without a cert_file'],
     [
       'tls { https { verify_outgoing = true ca_file = "a" } }',
-      '"tls.https.verify_outgoing" is accepted for compatibility and has no effect',
+      '"tls.https.verify_outgoing" is accepted and ignored, because the HTTPS listener opens no connections',
     ],
     ['tls { https { tls_min_version = "TLSv1_1" } }', 'tls.https.tls_min_version: versions before TLSv1_2 are not spoken'],
     ['ports { https = 8501 }', 'the HTTPS port is on and has no certificate'],

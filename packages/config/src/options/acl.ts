@@ -1,4 +1,4 @@
-import { option } from './types.ts';
+import { ignoredBecause, option } from './types.ts';
 
 const secret = { isSecret: true } as const;
 const agentToken = { ...secret, reloads: ['tokens'] } as const;
@@ -24,8 +24,14 @@ export const aclOptions = [
   option('acl.token_ttl', 'duration', 'Trust a cached token for this long after the servers were lost. Then acl.down_policy decides.', {
     default: '30s',
   }),
-  option('acl.policy_ttl', 'duration', 'This option is not needed: changes of policies reach agents at once.', { default: '30s' }),
-  option('acl.role_ttl', 'duration', 'This option is not needed: changes of roles reach agents at once.', { default: '0s' }),
+  option('acl.policy_ttl', 'duration', 'Cache a policy for this long.', {
+    default: '30s',
+    ...ignoredBecause('changes of policies reach agents at once'),
+  }),
+  option('acl.role_ttl', 'duration', 'Cache a role for this long.', {
+    default: '0s',
+    ...ignoredBecause('changes of roles reach agents at once'),
+  }),
   option('acl.enable_token_replication', 'bool', 'Replicate ACL tokens from the primary datacenter.', { default: false }),
   option('acl.enable_token_persistence', 'bool', 'Store tokens that are set through the API in data_dir.', { default: false }),
   option('acl.enable_key_list_policy', 'bool', 'Require a `list` rule to list keys.', { default: false }),
@@ -68,9 +74,12 @@ export const aclOptions = [
     status: 'deprecated',
     replacedBy: 'acl.tokens.agent_recovery',
   }),
-  option('acl_enforce_version_8', 'bool', 'This option selected the second version of ACLs, which is now the only one.', {
-    status: 'inert',
-  }),
+  option(
+    'acl_enforce_version_8',
+    'bool',
+    'Enforce the ACL rules that Consul 0.8 added.',
+    ignoredBecause('those rules are always enforced'),
+  ),
   option('acl_agent_master_token', 'string', 'This is an old name.', {
     ...secret,
     status: 'deprecated',

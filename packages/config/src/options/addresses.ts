@@ -1,4 +1,4 @@
-import { option } from './types.ts';
+import { ignoredBecause, option } from './types.ts';
 
 /** The addresses that the agent listens on and advertises. They may be go-sockaddr templates. */
 export const addressOptions = [
@@ -38,13 +38,13 @@ export const addressOptions = [
   option('ports.serf_lan', 'int', 'Set the port for gossip in the datacenter.', { flag: 'serf-lan-port', default: 8301 }),
   option('ports.serf_wan', 'int', 'Set the port for gossip between datacenters; -1 disables it.', { flag: 'serf-wan-port', default: 8302 }),
   option('ports.server', 'int', 'Set the port for RPC from agents and between servers.', { flag: 'server-port', default: 8300 }),
-  option('ports.proxy_min_port', 'int', 'Set the first port of managed proxies, which no longer exist.', {
+  option('ports.proxy_min_port', 'int', 'Set the first port of managed proxies.', {
     default: 20000,
-    status: 'inert',
+    ...ignoredBecause('the agent starts no proxies'),
   }),
-  option('ports.proxy_max_port', 'int', 'Set the last port of managed proxies, which no longer exist.', {
+  option('ports.proxy_max_port', 'int', 'Set the last port of managed proxies.', {
     default: 20255,
-    status: 'inert',
+    ...ignoredBecause('the agent starts no proxies'),
   }),
   option('ports.sidecar_min_port', 'int', 'Set the first port for sidecars without a configured port.', { default: 21000 }),
   option('ports.sidecar_max_port', 'int', 'Set the last port for sidecars without a configured port.', { default: 21255 }),

@@ -1,4 +1,4 @@
-import { option } from './types.ts';
+import { ignoredBecause, option } from './types.ts';
 
 /** The agent's identity, data folder, logs and shutdown. */
 export const agentOptions = [
@@ -54,18 +54,27 @@ export const agentOptions = [
     default: true,
     status: 'inert',
   }),
-  option('disable_update_check', 'bool', "Disable Consul's check for updates, which this agent does not have.", { status: 'inert' }),
-  option('disable_anonymous_signature', 'bool', "Change Consul's check for updates, which this agent does not have.", {
+  option('disable_update_check', 'bool', 'Disable the check for updates.', ignoredBecause('the agent never checks for updates')),
+  option('disable_anonymous_signature', 'bool', 'Send no signature with the check for updates.', {
     dev: true,
-    status: 'inert',
+    ...ignoredBecause('the agent never checks for updates'),
   }),
-  option('disable_remote_exec', 'bool', 'Refuse `exec` from other nodes, which this agent always does.', {
+  option('disable_remote_exec', 'bool', 'Refuse `exec` from other nodes. This version always refuses it.', {
     default: true,
     status: 'inert',
   }),
-  option('version', 'string', 'Report this version. Test suites of clients set it.', { status: 'inert' }),
-  option('experiments', 'strings', 'Enable these experiments. None exist.', { status: 'inert' }),
-  option('protocol', 'int', 'Set the version of the gossip protocol.', { flag: 'protocol', default: 2, status: 'inert' }),
+  option(
+    'version',
+    'string',
+    'Report this version. Test suites of clients set it.',
+    ignoredBecause("the agent always reports the version of Consul's API that it implements"),
+  ),
+  option('experiments', 'strings', 'Enable these experiments.', ignoredBecause('Lictor has no experiments')),
+  option('protocol', 'int', 'Set the version of the gossip protocol.', {
+    flag: 'protocol',
+    default: 2,
+    ...ignoredBecause('Lictor has a gossip protocol of its own'),
+  }),
   option('default_query_time', 'duration', 'Let a blocking query without `wait` wait for this long.', {
     flag: 'default-query-time',
     default: '300s',

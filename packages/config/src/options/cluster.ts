@@ -1,4 +1,4 @@
-import { option } from './types.ts';
+import { ignoredBecause, option } from './types.ts';
 
 const inert = { status: 'inert' } as const;
 const gossipTiming = [
@@ -72,9 +72,12 @@ export const clusterOptions = [
     default: 10240,
     reloads: ['serverSettings.trailingLogs', 'raftSnapshots'],
   }),
-  option('raft_prevote_disabled', 'bool', 'Disable the pre-vote of Raft.', { default: false, ...inert }),
-  option('raft_logstore', 'map', "Configure Consul's log store.", inert),
-  option('raft_boltdb', 'map', "Configure Consul's older log store.", inert),
+  option('raft_prevote_disabled', 'bool', 'Disable the pre-vote of Raft.', {
+    default: false,
+    ...ignoredBecause('Raft always holds a pre-vote'),
+  }),
+  option('raft_logstore', 'map', "Configure Consul's log store.", ignoredBecause('the Raft log is always kept in LevelDB')),
+  option('raft_boltdb', 'map', "Configure Consul's older log store.", ignoredBecause('the Raft log is always kept in LevelDB')),
   option('performance.leave_drain_time', 'duration', 'Let a server answer requests for this long after it has left.', { default: '5s' }),
   option(
     'performance.raft_multiplier',

@@ -1,4 +1,4 @@
-import { option } from './types.ts';
+import { ignoredBecause, option } from './types.ts';
 
 /** The HTTP API, DNS, the web UI, telemetry and xDS. */
 export const listenerOptions = [
@@ -49,9 +49,24 @@ export const listenerOptions = [
   option('ui_config.enabled', 'bool', 'Serve the web UI.', { flag: 'ui', default: false, dev: true }),
   option('ui_config.dir', 'string', 'Serve the web UI from this directory.', { flag: 'ui-dir' }),
   option('ui_config.content_path', 'string', 'Serve the web UI under this path.', { flag: 'ui-content-path', default: '/ui/' }),
-  option('ui_config.metrics_provider', 'string', 'Set the provider of the metrics in the web UI.', { status: 'inert' }),
-  option('ui_config.metrics_provider_files', 'strings', 'Load these scripts for the metrics provider.', { status: 'inert' }),
-  option('ui_config.metrics_provider_options_json', 'string', 'Set the options of the metrics provider, as JSON.', { status: 'inert' }),
+  option(
+    'ui_config.metrics_provider',
+    'string',
+    'Set the provider of the metrics in the web UI.',
+    ignoredBecause('the web UI draws its charts from the traffic that proxies report'),
+  ),
+  option(
+    'ui_config.metrics_provider_files',
+    'strings',
+    'Load these scripts for the metrics provider.',
+    ignoredBecause('the web UI draws its charts from the traffic that proxies report'),
+  ),
+  option(
+    'ui_config.metrics_provider_options_json',
+    'string',
+    'Set the options of the metrics provider, as JSON.',
+    ignoredBecause('the web UI draws its charts from the traffic that proxies report'),
+  ),
   option('ui_config.metrics_proxy', 'map', 'Configure the proxy for metrics queries of the web UI.', { reloads: ['ui.metricsProxy'] }),
   option('ui_config.dashboard_url_templates', 'stringMap', 'Link the web UI to these dashboards.', {
     reloads: ['ui.dashboardUrlTemplates'],
@@ -88,9 +103,12 @@ export const listenerOptions = [
   option('telemetry.enable_host_metrics', 'bool', 'Report metrics of the host.', { default: false, status: 'inert' }),
   option('telemetry.retry_failed_connection', 'bool', 'Start the agent even if a metrics sink cannot be reached.', {
     default: true,
-    status: 'inert',
+    ...ignoredBecause('the agent always starts, and keeps trying to reach its sinks'),
   }),
-  option('telemetry.disable_per_tenancy_usage_metrics', 'bool', 'Report fewer usage metrics.', { default: false, status: 'inert' }),
+  option('telemetry.disable_per_tenancy_usage_metrics', 'bool', 'Report no usage metrics for each namespace and partition.', {
+    default: false,
+    ...ignoredBecause('there are no namespaces or partitions to report on'),
+  }),
   ...(
     [
       'api_app',
@@ -109,14 +127,24 @@ export const listenerOptions = [
     ] as const
   ).map((name) =>
     option(`telemetry.circonus_${name}`, 'string', 'Configure the Circonus sink for metrics.', {
-      status: 'inert',
       isSecret: name === 'api_token',
+      ...ignoredBecause('Circonus is not supported'),
     }),
   ),
   option('xds.update_max_per_second', 'float', 'Build at most this many proxy configurations per second; 0 means no limit.', {
     default: 250,
     reloads: ['xdsUpdatesPerSecond'],
   }),
-  option('rpc.enable_streaming', 'bool', 'Enable the streaming backend on servers.', { status: 'inert' }),
-  option('use_streaming_backend', 'bool', 'Use the streaming backend on clients.', { status: 'inert' }),
+  option(
+    'rpc.enable_streaming',
+    'bool',
+    'Enable the streaming backend on servers.',
+    ignoredBecause('servers share identical blocking queries instead'),
+  ),
+  option(
+    'use_streaming_backend',
+    'bool',
+    'Use the streaming backend on clients.',
+    ignoredBecause('servers share identical blocking queries instead'),
+  ),
 ] as const;

@@ -1,4 +1,4 @@
-import { option } from './types.ts';
+import { ignoredBecause, option } from './types.ts';
 
 /** Services, checks and watches. */
 export const serviceOptions = [
@@ -66,7 +66,10 @@ export const serviceOptions = [
     { default: '0s' },
   ),
   option('peering.enabled', 'bool', 'Enable cluster peering.', { default: true }),
-  option('peering.test_allow_peer_registrations', 'bool', 'Allow peer registrations in tests.', { default: false, status: 'inert' }),
+  option('peering.test_allow_peer_registrations', 'bool', 'Allow peer registrations in tests.', {
+    default: false,
+    ...ignoredBecause("it serves only Consul's own tests"),
+  }),
   option('cache.entry_fetch_rate', 'float', 'Refresh a cache entry at most this many times per second.', { status: 'inert' }),
   option('cache.entry_fetch_max_burst', 'int', 'Refresh a cache entry this many times without a pause.', { default: 2, status: 'inert' }),
 ] as const;

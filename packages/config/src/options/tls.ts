@@ -1,4 +1,4 @@
-import { type Option, option } from './types.ts';
+import { ignoredBecause, option, type Option } from './types.ts';
 
 const protocols = ['defaults', 'https', 'grpc', 'internal_rpc'] as const;
 type Protocol = (typeof protocols)[number];
@@ -6,8 +6,6 @@ type Extra = Pick<Option, 'default' | 'inherits' | 'reloads'>;
 
 /** The fields of `RuntimeConfig` that have the settings of each listener. */
 const SETTINGS = { https: 'http', grpc: 'grpc.tls', internal_rpc: 'internalRpcTls' } as const;
-
-const inert = { status: 'inert' } as const;
 
 /** A file, which a reload reads again for every listener. */
 function file(protocol: Protocol, name: string, field: 'caFile' | 'caPath' | 'certFile' | 'keyFile'): Extra {
@@ -63,7 +61,7 @@ export const tlsOptions = [
       `tls.${protocol}.verify_outgoing`,
       'bool',
       'Connect to servers with TLS and verify their certificates.',
-      protocol === 'https' ? inert : verification(protocol, 'verify_outgoing'),
+      protocol === 'https' ? ignoredBecause('the HTTPS listener opens no connections') : verification(protocol, 'verify_outgoing'),
     );
   }),
   ...protocols.map((protocol) => {
@@ -92,7 +90,12 @@ export const tlsOptions = [
     status: 'deprecated',
     replacedBy: 'tls.internal_rpc.verify_server_hostname',
   }),
-  option('tls_prefer_server_cipher_suites', 'bool', 'This option has no effect since TLS 1.3.', { status: 'inert' }),
+  option(
+    'tls_prefer_server_cipher_suites',
+    'bool',
+    "Prefer the server's order of cipher suites.",
+    ignoredBecause('Consul has dropped it too'),
+  ),
   option('auto_encrypt.tls', 'bool', 'Get the certificate of this client agent from the servers.', { default: false }),
   option('auto_encrypt.allow_tls', 'bool', 'Issue certificates to client agents. The server needs a certificate itself.', {
     default: false,
@@ -103,5 +106,5 @@ export const tlsOptions = [
     'strings',
     'Add these IP addresses to the certificate of `auto_encrypt.tls`, besides the loopback addresses.',
   ),
-  option('auto_config', 'map', 'Configure clients through a token.', { status: 'inert' }),
+  option('auto_config', 'map', 'Let client agents fetch their settings from the servers with a JWT.', { status: 'inert' }),
 ] as const;

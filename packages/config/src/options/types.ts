@@ -19,7 +19,7 @@ export interface OptionValues {
 export type OptionType = keyof OptionValues;
 
 /**
- * - `inert`: accepted, so that Consul's files load; a warning says that it has no effect yet
+ * - `inert`: accepted with a warning, so that Consul's files load. An effect is planned unless the option has `whyIgnored`
  * - `enterprise`: accepted with Consul's warning, without effect
  * - `deprecated`: an old name; its value moves to `replacedBy`
  */
@@ -44,6 +44,9 @@ export interface Option<K extends string = string, T extends OptionType = Option
   /** The default with -dev, when it differs. */
   readonly dev?: unknown;
   readonly status?: OptionStatus;
+  /** For an inert option that is not meant to get an effect: the reason, as a clause that follows "because". */
+  readonly whyIgnored?: string;
+  /** For an old name: the key that takes its value. */
   readonly replacedBy?: string;
   /** True for values that are never printed. */
   readonly isSecret?: boolean;
@@ -62,7 +65,13 @@ export function option<const K extends string, const T extends OptionType>(
   return { key, type, doc, ...extra };
 }
 
-/** The warning for an option that is set and has no effect yet. */
-export function inertWarning(key: string): string {
+/** Marks an option that Consul's files may contain, and that will never have an effect. */
+export function ignoredBecause(whyIgnored: string): Pick<Option, 'status' | 'whyIgnored'> {
+  return { status: 'inert', whyIgnored };
+}
+
+/** The warning for an inert option that is set. */
+export function inertWarning({ key, whyIgnored }: Option): string {
+  if (whyIgnored !== undefined) return `"${key}" is accepted and ignored, because ${whyIgnored}`;
   return `"${key}" is accepted for compatibility and has no effect in this version of Lictor`;
 }

@@ -30,7 +30,7 @@ export function readFlags(flags: FlagValues): FlagSources {
       continue;
     }
     if (option.replacedBy !== undefined) warnings.push(deprecation(option));
-    if (option.status === 'inert') warnings.push(inertWarning(option.key));
+    if (option.status === 'inert') warnings.push(inertWarning(option));
     const target = option.type === 'strings' ? lists : values;
     const key = option.replacedBy ?? option.key;
     const decoded = decodeFlag(option, texts);

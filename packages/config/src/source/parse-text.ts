@@ -118,7 +118,7 @@ class TextReader {
     }
     this.values.set(key, Array.isArray(earlier) ? [...(earlier as unknown[]), ...(decoded as unknown[])] : decoded);
     this.#noteOrigins(option, decoded, path);
-    if (option.status === 'inert' && !isUnchanged(option, decoded)) this.warnings.push(inertWarning(option.key));
+    if (option.status === 'inert' && !isUnchanged(option, decoded)) this.warnings.push(inertWarning(option));
   }
 
   #noteOrigins(option: Option, decoded: unknown, path: readonly string[]): void {

@@ -1,5 +1,5 @@
-import type { OptionSources } from '../option-sources.ts';
 import type { KeyOf, KnownOption } from '../options/index.ts';
+import type { OptionSources } from '../runtime-config.ts';
 
 /** The decoded values of one source by option key. Unset options are missing. */
 export type RawConfig = ReadonlyMap<string, unknown>;

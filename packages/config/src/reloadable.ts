@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { RuntimeConfig } from '@lictor/config';
-import { ALL_OPTIONS, type ConfigField, IMPLIED_OPTIONS, type Option, type OptionSources } from '@lictor/config/internal';
 import type { TlsFiles } from '@lictor/pki/tls';
+import { ALL_OPTIONS, type ConfigField, type Option } from './options/index.ts';
+import type { OptionSources, RuntimeConfig } from './runtime-config.ts';
+import { IMPLIED_OPTIONS } from './source/index.ts';
 
 const OPTIONS: readonly Option[] = ALL_OPTIONS;
 const RELOADED_FIELDS = new Set(OPTIONS.flatMap(({ reloads = [] }) => reloads));

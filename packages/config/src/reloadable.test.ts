@@ -1,10 +1,11 @@
 import { inspect } from 'node:util';
-import type { RuntimeConfig } from '@lictor/config';
-import { ALL_OPTIONS, formatReferenceRow, type Option } from '@lictor/config/internal';
-import { loadTexts } from '@lictor/config/internal/testing';
 import { Secret } from '@lictor/protocol';
 import { describe, expect, it } from 'vitest';
+import { ALL_OPTIONS, type Option } from './options/index.ts';
 import { findIgnoredKeys, mergeReloaded } from './reloadable.ts';
+import type { RuntimeConfig } from './runtime-config.ts';
+import { loadTexts } from './testing/environment.ts';
+import { formatReferenceRow } from './testing/reference.ts';
 
 const FILES = 'ca_file = "ca" cert_file = "cert" key_file = "key"';
 const SERVER = `data_dir = "/d" server = true acl { enabled = true } ${FILES}`;

@@ -1,5 +1,5 @@
-import { ALL_OPTIONS, type Option, OPTIONS_BY_KEY } from './options/index.ts';
-import { IMPLIED_OPTIONS } from './source/index.ts';
+import { ALL_OPTIONS, type Option, OPTIONS_BY_KEY } from '../options/index.ts';
+import { IMPLIED_OPTIONS } from '../source/index.ts';
 
 /** Formats an option as a row of the table in docs/reference/config.md. */
 export function formatReferenceRow(option: Option): string {
@@ -47,9 +47,9 @@ function formatReload(option: Option): '' | 'partly' | 'yes' {
 function formatStatus(option: Option): string {
   switch (option.status) {
     case 'inert':
-      return ' *No effect yet.*';
+      return option.whyIgnored === undefined ? ' *No effect yet.*' : ` *Accepted and ignored, because ${option.whyIgnored}.*`;
     case 'enterprise':
-      return ' *No effect.*';
+      return ' *Accepted and ignored.*';
     case 'deprecated':
       return ` *Use \`${option.replacedBy ?? ''}\`.*`;
     default:
