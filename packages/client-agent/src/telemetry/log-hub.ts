@@ -1,7 +1,7 @@
 import type { LogStream } from '@lictor/api';
+import { escapeControls, formatLogText, formatLogTime, jsonFields, type LogRecord } from '@lictor/base/telemetry';
 import { type Clock, type LogFields, type Logger, type LogLevel } from '@lictor/protocol';
-import { formatJson, formatText } from './log-format.ts';
-import { type LogRecord, severity } from './log-record.ts';
+import { pino } from 'pino';
 
 /** A destination of formatted lines, such as standard output or a file. */
 export interface LogWriter {
@@ -24,6 +24,7 @@ export interface LogHubOptions {
 
 /** The lines queued for a subscriber, as in Consul's monitor. */
 const QUEUE_LINES = 512;
+const SEVERITY: Readonly<Record<LogLevel, number>> = { trace: 0, debug: 1, info: 2, warn: 3, error: 4 };
 
 /** The agent's log. Its writers share one level, which a reload can change; each live subscriber has its own level and format. */
 export class LogHub implements LogStream {
@@ -40,7 +41,7 @@ export class LogHub implements LogStream {
     this.#writers = options.writers;
     this.#json = options.json;
     this.#level = options.level;
-    this.#lowest = severity(options.level);
+    this.#lowest = SEVERITY[options.level];
   }
 
   get level(): LogLevel {
@@ -57,14 +58,14 @@ export class LogHub implements LogStream {
   }
 
   isEnabled(level: LogLevel): boolean {
-    return severity(level) >= this.#lowest;
+    return SEVERITY[level] >= this.#lowest;
   }
 
   write(level: LogLevel, module: string, message: string, fields: LogFields): void {
     if (!this.isEnabled(level)) return;
     const record: LogRecord = { timeMs: this.#clock.now(), level, module, message, fields };
-    if (severity(level) >= severity(this.#level)) {
-      const line = this.#json ? formatJson(record) : formatText(record);
+    if (SEVERITY[level] >= SEVERITY[this.#level]) {
+      const line = formatLine(record, this.#json);
       for (const writer of this.#writers) writer.write(line);
     }
     for (const subscriber of this.#subscribers) subscriber.offer(record);
@@ -86,7 +87,7 @@ export class LogHub implements LogStream {
   }
 
   #updateLowest(): void {
-    this.#lowest = Math.min(severity(this.#level), ...[...this.#subscribers].map((subscriber) => severity(subscriber.level)));
+    this.#lowest = Math.min(SEVERITY[this.#level], ...[...this.#subscribers].map((subscriber) => SEVERITY[subscriber.level]));
   }
 }
 
@@ -105,7 +106,7 @@ class Subscriber {
   }
 
   offer(record: LogRecord): void {
-    if (severity(record.level) < severity(this.level) || this.#queue.length >= QUEUE_LINES) return;
+    if (SEVERITY[record.level] < SEVERITY[this.level] || this.#queue.length >= QUEUE_LINES) return;
     this.#queue.push(record);
     if (this.#queue.length === 1) queueMicrotask(() => this.#deliver());
   }
@@ -119,7 +120,7 @@ class Subscriber {
     this.#queue = [];
     for (const record of records) {
       if (this.#closed) return;
-      this.#listener(this.#json ? formatJson(record) : formatText(record));
+      this.#listener(formatLine(record, this.#json));
     }
   }
 }
@@ -138,5 +139,35 @@ function createLogger(hub: LogHub, module: string, fields: LogFields): AgentLogg
     named: (name) => createLogger(hub, module === '' ? name : `${module}.${name}`, fields),
     with: (more) => createLogger(hub, module, { ...fields, ...more }),
     isEnabled: (level) => hub.isEnabled(level),
+  };
+}
+
+/** Created on first use, because most agents write text. */
+let formatJson: ((record: LogRecord) => string) | undefined;
+
+function formatLine(record: LogRecord, isJson: boolean): string {
+  return `${isJson ? ((formatJson ??= createJsonFormatter()))(record) : formatLogText(record)}\n`;
+}
+
+/** Has pino write hclog's JSON form. The time comes from the record, and the line is returned, because the hub has several destinations. */
+function createJsonFormatter(): (record: LogRecord) => string {
+  let timeMs = 0;
+  let line = '';
+  const logger = pino(
+    {
+      base: null,
+      level: 'trace',
+      messageKey: '@message',
+      // The fields are plain JSON already. Pino's own serializer would add a type and a stack to a field named `err`.
+      serializers: { err: (value: unknown) => value },
+      formatters: { level: (label) => ({ '@level': label }) },
+      timestamp: () => `,"@timestamp":"${formatLogTime(timeMs, 6)}"`,
+    },
+    { write: (text) => void (line = text) },
+  );
+  return (record) => {
+    timeMs = record.timeMs;
+    logger[record.level]({ '@module': record.module, ...jsonFields(record.fields) }, record.message);
+    return escapeControls(line.trimEnd());
   };
 }

@@ -1,3 +1,4 @@
+import { prometheusHeader, prometheusName, prometheusSample } from '@lictor/base/telemetry';
 import type { MetricLabels } from '@lictor/protocol';
 import type { KnownMetric, MetricKind } from './catalog.ts';
 import { MAX_SERIES, type SeriesId, seriesId, seriesKey } from './series.ts';
@@ -85,9 +86,10 @@ export class PrometheusStore {
       if (group === undefined) byName.set(name, [series]);
       else if (group[0]?.kind === series.kind) group.push(series);
     }
-    const lines: string[] = [];
-    for (const name of [...byName.keys()].sort()) lines.push(...renderFamily(name, byName.get(name) ?? [], nowMs));
-    return lines.length === 0 ? '' : `${lines.join('\n')}\n`;
+    return [...byName.keys()]
+      .sort()
+      .map((name) => renderFamily(name, byName.get(name) ?? [], nowMs))
+      .join('');
   }
 
   #find(kind: Series['kind'], name: string, labels: MetricLabels | undefined, nowMs: number): Series | undefined {
@@ -103,44 +105,27 @@ export class PrometheusStore {
   }
 }
 
-function renderFamily(name: string, group: readonly Series[], nowMs: number): string[] {
-  const kind = group[0]?.kind ?? 'gauge';
-  const lines = [`# HELP ${name} ${name}`, `# TYPE ${name} ${kind}`];
-  for (const series of group) {
-    if (kind !== 'summary') {
-      lines.push(`${name}${labelText(series.labels)} ${number(series.value)}`);
-      continue;
-    }
-    const values = series.recent.filter(({ atMs }) => nowMs - atMs <= WINDOW_MS).map(({ value }) => value);
-    values.sort((a, b) => a - b);
-    for (const quantile of QUANTILES) lines.push(`${name}${labelText(series.labels, quantile)} ${number(quantileOf(values, quantile))}`);
-    lines.push(`${name}_sum${labelText(series.labels)} ${number(series.value)}`);
-    lines.push(`${name}_count${labelText(series.labels)} ${series.count}`);
-  }
-  return lines;
+function renderFamily(name: string, group: readonly Series[], nowMs: number): string {
+  return prometheusHeader(name, group[0]?.kind ?? 'gauge', name) + group.map((series) => renderSeries(name, series, nowMs)).join('');
+}
+
+function renderSeries(name: string, { kind, value, count, recent, labels: given }: Series, nowMs: number): string {
+  const labels = Object.fromEntries(Object.entries(given).map(([label, text]) => [prometheusName(label), text]));
+  if (kind !== 'summary') return prometheusSample(name, { labels, value });
+  const sorted = recent
+    .filter(({ atMs }) => nowMs - atMs <= WINDOW_MS)
+    .map((sample) => sample.value)
+    .sort((a, b) => a - b);
+  return [
+    ...QUANTILES.map((quantile) =>
+      prometheusSample(name, { labels: { ...labels, quantile: String(quantile) }, value: quantileOf(sorted, quantile) }),
+    ),
+    prometheusSample(`${name}_sum`, { labels, value }),
+    prometheusSample(`${name}_count`, { labels, value: count }),
+  ].join('');
 }
 
 /** The quantile by nearest rank; NaN without recent samples. */
 export function quantileOf(sorted: readonly number[], quantile: number): number {
   return sorted[Math.max(0, Math.ceil(quantile * sorted.length) - 1)] ?? Number.NaN;
-}
-
-export function prometheusName(name: string): string {
-  return name.replace(/[^a-zA-Z0-9_]/g, '_').replace(/^(?=\d)/, '_');
-}
-
-function labelText(labels: MetricLabels, quantile?: number): string {
-  const pairs = Object.entries(labels).map(([key, value]) => `${prometheusName(key)}="${escapeLabel(value)}"`);
-  if (quantile !== undefined) pairs.push(`quantile="${quantile}"`);
-  return pairs.length === 0 ? '' : `{${pairs.join(',')}}`;
-}
-
-function escapeLabel(value: string): string {
-  return value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n');
-}
-
-function number(value: number): string {
-  if (Number.isNaN(value)) return 'NaN';
-  if (value === Infinity) return '+Inf';
-  return value === -Infinity ? '-Inf' : String(value);
 }

@@ -1,12 +1,12 @@
+import { LOG_LEVELS } from '@lictor/base';
+import { formatLogJson, formatLogTime, type LogRecord, prometheusName } from '@lictor/base/telemetry';
 import { Secret } from '@lictor/protocol';
 import { FakeClock } from '@lictor/protocol/testing';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { listKnownMetrics } from './catalog.ts';
-import { formatJson, formatText, formatTime } from './log-format.ts';
 import { LogHub } from './log-hub.ts';
-import type { LogRecord } from './log-record.ts';
-import { prometheusName, quantileOf } from './prometheus.ts';
+import { quantileOf } from './prometheus.ts';
 import { createPrefixFilter, MetricsRegistry, type RegistryOptions } from './registry.ts';
 import { Aggregate } from './series.ts';
 
@@ -16,24 +16,50 @@ function record(message: string, fields: Record<string, unknown> = {}): LogRecor
   return { timeMs: START_MS, level: 'info', module: 'agent.http', message, fields };
 }
 
+function logThroughHub({ timeMs, level, module, message, fields }: LogRecord, json: boolean): string {
+  let written = '';
+  const writers = [{ write: (line: string) => void (written += line), flush: () => undefined }];
+  new LogHub({ level: 'trace', json, writers, clock: { now: () => timeMs } }).write(level, module, message, fields);
+  return written;
+}
+
+const formatText = (logged: LogRecord): string => logThroughHub(logged, false);
+const formatJson = (logged: LogRecord): string => logThroughHub(logged, true);
+
+describe("pino's JSON lines", () => {
+  it("equal those of base's formatter when they are parsed, and are one line each", () => {
+    const text = fc.oneof(fc.string({ unit: 'binary' }), fc.constantFrom('%s %d %%', 'err', 'error', 'msg', 'level', 'time'));
+    const special = fc.constantFrom(new Error('no route'), new Secret('canary'), { message: 'like an error' }, undefined, 2n, Number.NaN);
+    const fields = fc.dictionary(text, fc.oneof(fc.jsonValue({ maxDepth: 2 }), special), { maxKeys: 4 });
+    fc.assert(
+      fc.property(fc.constantFrom(...LOG_LEVELS), text, fields, (level, message, given) => {
+        const logged = { ...record(message, given), level };
+        const line = formatJson(logged);
+        expect(JSON.parse(line)).toEqual(JSON.parse(formatLogJson(logged)));
+        expect(line).toMatch(/^[^\p{Cc}\u2028\u2029]+\n$/u);
+      }),
+    );
+  });
+});
+
 describe("hclog's text form", () => {
   it('is time, padded level, module, message, fields', () => {
     expect(formatText(record('Request finished', { method: 'GET', latency: '1.2ms' }))).toBe(
-      `${formatTime(START_MS)} [INFO]  agent.http: Request finished: method=GET latency=1.2ms\n`,
+      `${formatLogTime(START_MS)} [INFO]  agent.http: Request finished: method=GET latency=1.2ms\n`,
     );
     expect(formatText({ ...record('m'), level: 'error', module: '' })).toMatch(/ \[ERROR\] m\n$/);
   });
 
   it('has RFC 3339 times with milliseconds', () => {
-    expect(formatTime(START_MS)).toMatch(/^2026-11-\d\dT\d\d:\d\d:10\.123(Z|[+-]\d\d:\d\d)$/);
-    expect(Date.parse(formatTime(START_MS))).toBe(START_MS);
+    expect(formatLogTime(START_MS)).toMatch(/^2026-11-\d\dT\d\d:\d\d:10\.123(Z|[+-]\d\d:\d\d)$/);
+    expect(Date.parse(formatLogTime(START_MS))).toBe(START_MS);
   });
 
   it('quotes values with spaces, hides secrets and shows the message of an error', () => {
     const line = formatText(
       record('m', { listener: 'public listener', token: new Secret('canary'), error: new Error('no route'), list: ['a', 1], n: 3 }),
     );
-    expect(line).toContain('m: listener="public listener" token=<hidden> error="no route" list="[a, 1]" n=3\n');
+    expect(line).toContain('m: listener="public listener" token=<hidden> error="no route" list=[a, 1] n=3\n');
     expect(formatText(record('m', { nested: { token: new Secret('canary') } }))).not.toContain('canary');
   });
 
