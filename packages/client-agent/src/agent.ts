@@ -107,7 +107,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
   const rights = initial.aclEnabled ? new AgentRights(initial, tokens, deps) : undefined;
   const tls = new AgentTlsStore(deps.tls ?? loadAgentTls(initial, clock.now()));
   const checkTls = new CheckTls(() => (running.enableAgentTlsForChecks ? checkTlsMaterialOf(running, tls, deps.httpsIdentity) : undefined));
-  const cache = new Cache({ server, clock, metrics, acl: rights && { rights, datacenter: initial.datacenter } });
+  const cache = new Cache({ server, clock, random, metrics, acl: rights && { rights, datacenter: initial.datacenter } });
   const endTls = deps.httpsIdentity?.onChange(() => checkTls.reset());
   const unsubscribe = deps.onServersFound?.(() => cache.serversFound());
   if (initial.connect.enabled) {

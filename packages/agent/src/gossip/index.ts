@@ -75,14 +75,14 @@ export async function startGossip(config: RuntimeConfig, { logger, ...deps }: Po
         for (const { memory } of joinings) void memory?.rejoin(config.gossip.rejoinsAfterLeave, stopping.signal);
         void federation?.followPrimary(stopping.signal);
         const joined = joinings.map(async ({ pool, join, port }) => {
-          const hasJoined = await retryJoin(join, { clock: deps.clock, logger, pool, defaultPort: port }, stopping.signal);
+          const hasJoined = await retryJoin(join, { ...deps, logger, pool, defaultPort: port }, stopping.signal);
           if (hasJoined && pool === lanPool) inPool.resolve();
           return hasJoined;
         });
         const hasJoined = (await Promise.all(joined)).every(Boolean);
         if (hasJoined && !config.server && !stopping.signal.aborted) {
           const { addresses, intervalMs } = lan.join;
-          const end = findServers({ clock: deps.clock, logger, pool: lanPool, addresses, defaultPort: lan.port, intervalMs });
+          const end = findServers({ ...deps, logger, pool: lanPool, addresses, defaultPort: lan.port, intervalMs });
           stopping.signal.addEventListener('abort', end, { once: true });
         }
         return hasJoined;

@@ -19,9 +19,11 @@ function setUp(known: number, answers: (address: string) => boolean) {
   };
   const members = new Map(Array.from({ length: known }, (_, number) => [`n${number}`, `10.0.0.${number}:8301`]));
   let isOver = false;
-  const run = rejoin({ members, hasLeft: false }, { clock, random: seededRandom(3), logger, pool }, aborter.signal).then(
-    () => (isOver = true),
-  );
+  const run = rejoin(
+    { members, hasLeft: false },
+    { clock, random: { ...seededRandom(3), float: () => 0 }, logger, pool },
+    aborter.signal,
+  ).then(() => (isOver = true));
   return { asked, clock, aborter, run, isOver: () => isOver, join: () => (company = 1) };
 }
 

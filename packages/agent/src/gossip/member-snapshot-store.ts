@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { shuffled } from '@lictor/base';
+import { type Backoff, backoffMs, shuffled } from '@lictor/base';
 import type { GossipPool, MembershipEvent } from '@lictor/gossip';
 import { type Clock, type Logger, type Random, sleep } from '@lictor/protocol';
 import { type Change, type KnownMembers, MemberSnapshot } from './member-snapshot.ts';
@@ -57,8 +57,7 @@ function toChange(event: MembershipEvent, { self }: GossipPool): Change | undefi
 /** How many members are asked at the same time. One that answers is enough. */
 const AT_ONCE = 8;
 /** The first pause is that of `retry_join`. It doubles each time, because those members may be gone for good. */
-const RETRY_MS = 30_000;
-const LONGEST_RETRY_MS = 300_000;
+const RETRY: Backoff = { firstMs: 30_000, maxMs: 300_000 };
 
 export interface RejoinDeps {
   readonly clock: Clock;
@@ -71,8 +70,7 @@ export interface RejoinDeps {
 export async function rejoin({ members }: KnownMembers, deps: RejoinDeps, signal: AbortSignal): Promise<void> {
   const { clock, random, logger, pool } = deps;
   const addresses = [...members.values()];
-  let retryMs = RETRY_MS;
-  while (addresses.length > 0 && !signal.aborted && isAlone(pool)) {
+  for (let failures = 1; addresses.length > 0 && !signal.aborted && isAlone(pool); failures++) {
     const order = shuffled(addresses, random);
     for (let start = 0; start < order.length && !signal.aborted && isAlone(pool); start += AT_ONCE) {
       const some = order.slice(start, start + AT_ONCE);
@@ -81,9 +79,9 @@ export async function rejoin({ members }: KnownMembers, deps: RejoinDeps, signal
       if (joined > 0) return logger.info('Re-joined to previously known nodes', { num_agents: joined });
     }
     if (!isAlone(pool)) return;
+    const retryMs = Math.round(backoffMs(RETRY, failures, random));
     logger.warn('Failed to re-join any previously known node', { retry_interval: `${retryMs / 1000}s` });
     await sleep(clock, retryMs, signal).catch(() => undefined);
-    retryMs = Math.min(2 * retryMs, LONGEST_RETRY_MS);
   }
 }
 

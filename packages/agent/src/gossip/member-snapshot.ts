@@ -1,5 +1,6 @@
 import { appendFileSync, closeSync, fstatSync, mkdirSync, openSync, readSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { isObject } from '@lictor/base';
 import { writeFileAtomic } from '@lictor/base/system';
 import type { Clock, Logger, Timer } from '@lictor/protocol';
 
@@ -167,8 +168,8 @@ function parseChange(line: string): Change | undefined {
   } catch {
     return undefined;
   }
-  if (typeof value !== 'object' || value === null) return undefined;
-  const { type, name, address } = value as { readonly type?: unknown; readonly name?: unknown; readonly address?: unknown };
+  if (!isObject(value)) return undefined;
+  const { type, name, address } = value;
   if (type === 'left') return { type };
   if (typeof name !== 'string' || name === '') return undefined;
   if (type === 'alive' && typeof address === 'string') return { type, name, address };

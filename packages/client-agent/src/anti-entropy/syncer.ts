@@ -1,10 +1,11 @@
-import { messageOf } from '@lictor/base';
+import { type Backoff, backoffMs, messageOf } from '@lictor/base';
 import type { Clock, Random, Timer } from '@lictor/protocol';
 import { type SyncEffects, SyncSchedule } from './schedule.ts';
 import { isDenied, syncChanges, syncFull, type SyncDeps } from './sync.ts';
 
 /** The pauses after denials, whose cause is often a token or policy that is about to be written. The regular full syncs follow them. */
-const DENIAL_PAUSES_MS = [1_000, 2_000, 4_000, 8_000, 16_000, 32_000];
+const DENIAL_RETRY: Backoff = { firstMs: 1_000, maxMs: 32_000 };
+const MAX_DENIAL_RETRIES = 6;
 
 export interface SyncerDeps extends SyncDeps {
   readonly clock: Clock;
@@ -96,9 +97,9 @@ export class Syncer {
   }
 
   #retryDenied(): void {
-    const pauseMs = DENIAL_PAUSES_MS[this.#denialRetries];
-    if (pauseMs === undefined || this.#stopped.signal.aborted) return;
-    this.#denialTimer ??= this.#deps.clock.setTimer(pauseMs, () => {
+    if (this.#denialRetries >= MAX_DENIAL_RETRIES || this.#stopped.signal.aborted) return;
+    const { clock, random } = this.#deps;
+    this.#denialTimer ??= clock.setTimer(backoffMs(DENIAL_RETRY, this.#denialRetries + 1, random), () => {
       this.#denialTimer = undefined;
       this.#denialRetries++;
       this.#apply(this.#schedule.compareNow());

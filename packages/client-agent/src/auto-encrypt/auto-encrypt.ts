@@ -1,3 +1,4 @@
+import { type Backoff, backoffMs, type BlockingQuery, followQuery, longestBackoffMs } from '@lictor/base';
 import {
   type CaRoots,
   type Clock,
@@ -12,7 +13,6 @@ import {
   type Secret,
   type ServerRpc,
   type SignedAgentCert,
-  sleep,
   type Timer,
 } from '@lictor/protocol';
 import { pauseBeforeRetry } from '@lictor/protocol/internal';
@@ -62,9 +62,11 @@ export type AutoEncryptPorts = AutoEncryptDeps;
 
 /** The interval at which wall-clock times are compared. A timer for days would not advance while a laptop sleeps. */
 const TICK_MS = 5_000;
-const FIRST_RETRY_MS = 1_000;
-const MAX_RETRY_MS = 60_000;
-const ROOTS_RETRY_MS = 5_000;
+/** The mean pauses between requests for the first certificate. `pauseBeforeRetry` adds the jitter. */
+const ENROLL_RETRY: Backoff = { firstMs: 1_000, maxMs: 60_000 };
+const ROOTS_RETRY: Backoff = { firstMs: 5_000, maxMs: 5_000 };
+/** The shortest time between two queries for the roots that bring no change. */
+const ROOTS_IDLE_INTERVAL_MS = 1_000;
 /** After this time without a successful call the agent enrols again: the servers may have been set up anew with another CA. */
 const REENROLL_AFTER_MS = 60_000;
 /** Limits the time for one server, so that an unreachable one does not delay the next. */
@@ -88,6 +90,8 @@ export class AutoEncrypt {
   #trustDomain = UNKNOWN_TRUST_DOMAIN;
   #rootId = '';
   #validUntilMs = 0;
+  /** The monotonic time since which all queries for the roots have failed. */
+  #failingSinceMs: number | undefined;
   #timer: Timer | undefined;
 
   constructor(options: AutoEncryptOptions, deps: AutoEncryptDeps) {
@@ -100,7 +104,8 @@ export class AutoEncrypt {
   async start(): Promise<void> {
     const { clock, random, logger, onServersFound } = this.#deps;
     const { signal } = this.#stopped;
-    for (let retryMs = FIRST_RETRY_MS; ; retryMs = Math.min(2 * retryMs, MAX_RETRY_MS)) {
+    for (let attempt = 1; ; attempt++) {
+      const retryMs = longestBackoffMs(ENROLL_RETRY, attempt);
       this.#machine.request();
       try {
         await this.#enroll();
@@ -202,26 +207,30 @@ export class AutoEncrypt {
   }
 
   async #watchRoots(): Promise<void> {
+    const { clock, random } = this.#deps;
+    const query: BlockingQuery<RpcReply<'ConnectCA.Roots'>> = {
+      ask: (cursor) => this.#readRoots(Number(cursor ?? 0)),
+      cursorOf: ({ meta }) => meta.index,
+      onFailure: (_error, failures) => backoffMs(ROOTS_RETRY, failures, random),
+      idleIntervalMs: ROOTS_IDLE_INTERVAL_MS,
+    };
+    for await (const { answer } of followQuery(query, clock, this.#stopped.signal)) this.#followRoots(answer.value);
+  }
+
+  /** This query runs all the time, so its failures show when no server accepts the certificate any more. The agent then enrols again. */
+  async #readRoots(minIndex: number): Promise<RpcReply<'ConnectCA.Roots'>> {
     const { server, clock } = this.#deps;
-    const { signal } = this.#stopped;
-    let minIndex = 0;
-    let failingSinceMs: number | undefined;
-    while (!signal.aborted) {
-      try {
-        const { value, meta } = await server.call('ConnectCA.Roots', {}, { token: NO_TOKEN, query: { minIndex }, signal });
-        // An index that went back means another history, so the next read does not block.
-        minIndex = meta.index < minIndex ? 0 : meta.index;
-        failingSinceMs = undefined;
-        this.#followRoots(value);
-      } catch {
-        failingSinceMs ??= clock.monotonic();
-        if (clock.monotonic() - failingSinceMs >= REENROLL_AFTER_MS) {
-          failingSinceMs = undefined;
-          minIndex = 0;
-          await this.#reenroll();
-        }
-        if (!signal.aborted) await sleep(clock, ROOTS_RETRY_MS, signal).catch(() => undefined);
+    try {
+      const reply = await server.call('ConnectCA.Roots', {}, { token: NO_TOKEN, query: { minIndex }, signal: this.#stopped.signal });
+      this.#failingSinceMs = undefined;
+      return reply;
+    } catch (thrown) {
+      this.#failingSinceMs ??= clock.monotonic();
+      if (clock.monotonic() - this.#failingSinceMs >= REENROLL_AFTER_MS) {
+        this.#failingSinceMs = undefined;
+        await this.#reenroll();
       }
+      throw thrown;
     }
   }
 

@@ -2,6 +2,7 @@ import { type FakeHandlers, FakeServerRpc, readReply } from '@lictor/api/interna
 import { LictorError, NO_TOKEN, Secret, silentMetrics } from '@lictor/protocol';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
+import { NO_JITTER } from '../testing/random.ts';
 import { Cache, IDLE_TTL_MS } from './cache.ts';
 
 /** Never answers, like a blocking query without a change. */
@@ -11,7 +12,7 @@ const silence = <T>(signal: AbortSignal | undefined): Promise<T> =>
 function setUp(handlers: FakeHandlers, maxEntries?: number) {
   const clock = new FakeClock();
   const server = new FakeServerRpc(handlers);
-  const cache = new Cache({ server, clock, metrics: silentMetrics, ...(maxEntries !== undefined && { maxEntries }) });
+  const cache = new Cache({ server, clock, random: NO_JITTER, metrics: silentMetrics, ...(maxEntries !== undefined && { maxEntries }) });
   return { clock, server, cache };
 }
 

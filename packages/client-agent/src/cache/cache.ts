@@ -10,7 +10,7 @@ import type {
   TokenRights,
   WatchOptions,
 } from '@lictor/api';
-import { coalesce } from '@lictor/base';
+import { coalesce, type Random } from '@lictor/base';
 import type { Authorizer } from '@lictor/mesh';
 import { type Clock, LictorError, type Metrics, type RpcRequest, type RpcValue, type ServerRpc, type Timer } from '@lictor/protocol';
 import type { ReadMethod } from '@lictor/protocol/internal';
@@ -48,6 +48,7 @@ export interface LeafSource {
 export interface CacheDeps {
   readonly server: ServerRpc;
   readonly clock: Clock;
+  readonly random: Random;
   readonly metrics: Metrics;
   /** What tokens allow in the agent's own datacenter. Undefined while ACLs are disabled. */
   readonly acl?: { readonly rights: TokenRights; readonly datacenter: string } | undefined;
@@ -195,7 +196,7 @@ export class Cache implements AgentCache {
         type,
         request,
         options: { token: options.token, ...(Boolean(options.datacenter) && { datacenter: options.datacenter }) },
-        machine: new CacheEntry(isBackgroundType(type), type === 'PreparedQuery.Execute' ? QUERY_POLL_MS : POLL_MS),
+        machine: new CacheEntry(isBackgroundType(type), this.#deps.random, type === 'PreparedQuery.Execute' ? QUERY_POLL_MS : POLL_MS),
         listeners: new EntryListeners(),
         cancelled: new AbortController(),
         timer: undefined,

@@ -1,6 +1,7 @@
 import { TEST_META } from '@lictor/api/internal/testing';
 import { LictorError, type QueryMeta } from '@lictor/protocol';
 import { describe, expect, it } from 'vitest';
+import { NO_JITTER } from '../testing/random.ts';
 import { CacheEntry, POLL_MS } from './entry.ts';
 
 const meta = (index: number): QueryMeta => ({ ...TEST_META, index });
@@ -8,7 +9,7 @@ const away = new LictorError('unavailable', 'away');
 const denied = new LictorError('permission-denied', 'Permission denied');
 
 function filled(index = 5): CacheEntry {
-  const entry = new CacheEntry(true);
+  const entry = new CacheEntry(true, NO_JITTER);
   entry.request(0, false);
   entry.reply(0, 'v', meta(index));
   return entry;
@@ -16,13 +17,13 @@ function filled(index = 5): CacheEntry {
 
 describe('a cache entry', () => {
   it('fetches on the first request only', () => {
-    const entry = new CacheEntry(true);
+    const entry = new CacheEntry(true, NO_JITTER);
     expect(entry.request(0, false)).toEqual({ fetchMinIndex: 0 });
     expect(entry.request(1, false)).toEqual({});
   });
 
   it('stays current by a blocking query', () => {
-    const entry = new CacheEntry(true);
+    const entry = new CacheEntry(true, NO_JITTER);
     entry.request(0, false);
     expect(entry.reply(0, 'a', meta(5))).toEqual({ fetchMinIndex: 5, hasChanged: true });
     expect(entry.reply(2_000, 'b', meta(6))).toEqual({ fetchMinIndex: 6, hasChanged: true });
@@ -30,7 +31,7 @@ describe('a cache entry', () => {
   });
 
   it('keeps the same object while the index is unchanged', () => {
-    const entry = new CacheEntry(true);
+    const entry = new CacheEntry(true, NO_JITTER);
     const first = { a: 1 };
     entry.request(0, false);
     entry.reply(0, first, meta(5));
@@ -92,14 +93,14 @@ describe('a cache entry', () => {
   });
 
   it('reports the error of a first fetch and tries again for the next caller', () => {
-    const entry = new CacheEntry(true);
+    const entry = new CacheEntry(true, NO_JITTER);
     entry.request(0, false);
     expect(entry.error(1, away)).toEqual({ failure: away });
     expect(entry.request(2, false)).toEqual({ fetchMinIndex: 0 });
   });
 
   it('fetches a simple type again only when it is too old for the caller', () => {
-    const entry = new CacheEntry(false);
+    const entry = new CacheEntry(false, NO_JITTER);
     entry.request(0, false);
     expect(entry.reply(0, 'a', meta(1))).toEqual({ hasChanged: true });
     expect(entry.request(5_000, false)).toEqual({});
@@ -108,7 +109,7 @@ describe('a cache entry', () => {
   });
 
   it('is fetched again after growing pauses for a watch, also without a value, and never for nothing', () => {
-    const watched = new CacheEntry(true);
+    const watched = new CacheEntry(true, NO_JITTER);
     expect(watched.watch(0)).toEqual({ fetchMinIndex: 0 });
     const waits: number[] = [];
     for (let round = 0, nowMs = 0; round < 10; round++) {
@@ -125,7 +126,7 @@ describe('a cache entry', () => {
   });
 
   it('of a simple type is fetched every 30 seconds for a watch, and keeps an equal value', () => {
-    const entry = new CacheEntry(false);
+    const entry = new CacheEntry(false, NO_JITTER);
     const first = ['dc1'];
     entry.watch(0);
     expect(entry.reply(0, first, meta(1))).toEqual({ hasChanged: true, wakeAtMs: POLL_MS });
@@ -147,7 +148,7 @@ describe('a cache entry', () => {
 
 describe('a watched entry of a simple type that is declared out of date', () => {
   it('is fetched at once, and once more when a fetch was already running', () => {
-    const entry = new CacheEntry(false);
+    const entry = new CacheEntry(false, NO_JITTER);
     entry.watch(0);
     entry.reply(0, 'a', meta(1));
     expect(entry.revalidate(10)).toEqual({ fetchMinIndex: 0 });

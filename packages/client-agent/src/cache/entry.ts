@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
+import { type Backoff, backoffMs, type Random } from '@lictor/base';
 import type { LictorError, QueryMeta } from '@lictor/protocol';
 
 /** A refresh that answers sooner than this without a change is followed by a pause, because some reads do not block. */
 export const UNCHANGED_PAUSE_MS = 1_000;
-/** The number of failures after which the pauses begin to double, and the longest pause, as in Consul. */
-const FAILURES_BEFORE_BACKOFF = 3;
-const MAX_BACKOFF_MS = 60_000;
+/** The pauses after failures, as in Consul. They begin to double with the third failure. */
+const RETRY: Backoff = { firstMs: 1_000, maxMs: 60_000 };
 /** A blocking query without an answer for this long has reached the servers, as in Consul. */
 const CONNECTED_AFTER_MS = 31_000;
 /** The interval at which a watched entry of a simple type is fetched again, as in Consul. */
@@ -68,11 +68,13 @@ export class CacheEntry {
   #isWatched = false;
   /** The running fetch began before the value was declared out of date, so another one has to follow it. */
   #isOutdated = false;
+  readonly #random: Random;
   readonly #pollMs: number;
 
   /** @param pollMs the interval at which a simple type is fetched again while it is watched */
-  constructor(isBackground: boolean, pollMs = POLL_MS) {
+  constructor(isBackground: boolean, random: Random, pollMs = POLL_MS) {
     this.isBackground = isBackground;
+    this.#random = random;
     this.#pollMs = pollMs;
   }
 
@@ -170,7 +172,8 @@ export class CacheEntry {
     this.#failures += 1;
     // That something does not exist is an answer, and no sign that the servers need a rest.
     const isAnswer = !this.isBackground && error.code === 'not-found';
-    const retryAtMs = nowMs + Math.min(backoffMs(this.#failures), isAnswer ? this.#pollMs : Number.POSITIVE_INFINITY);
+    const retryAtMs =
+      nowMs + Math.min(backoffMs(RETRY, this.#failures - 1, this.#random), isAnswer ? this.#pollMs : Number.POSITIVE_INFINITY);
     // The value is dropped after a denial: a token that lost its rights must not read it any longer.
     const isDenied = error.code === 'permission-denied';
     if (isDenied || state.kind === 'fetching') {
@@ -228,9 +231,4 @@ export class CacheEntry {
     const wentBack = previous !== undefined && known.meta.index < previous.meta.index;
     return { fetchMinIndex: wentBack ? 0 : known.meta.index };
   }
-}
-
-function backoffMs(failures: number): number {
-  if (failures < FAILURES_BEFORE_BACKOFF) return UNCHANGED_PAUSE_MS;
-  return Math.min(MAX_BACKOFF_MS, UNCHANGED_PAUSE_MS * 2 ** (failures - FAILURES_BEFORE_BACKOFF + 1));
 }

@@ -3,6 +3,7 @@ import { type FakeHandlers, FakeServerRpc, readReply } from '@lictor/api/interna
 import { type Clock, LictorError, NO_TOKEN, Secret, silentMetrics } from '@lictor/protocol';
 import { FakeClock } from '@lictor/protocol/testing';
 import { afterEach, describe, expect, it } from 'vitest';
+import { NO_JITTER } from '../testing/random.ts';
 import { Cache, IDLE_TTL_MS } from './cache.ts';
 import { watchReads } from './watch-reads.ts';
 
@@ -59,7 +60,7 @@ function setUp(maxEntries?: number) {
   const clock = new FakeClock();
   const store = new FakeStore(clock);
   const server = new FakeServerRpc(store.handlers);
-  const cache = new Cache({ server, clock, metrics: silentMetrics, ...(maxEntries !== undefined && { maxEntries }) });
+  const cache = new Cache({ server, clock, random: NO_JITTER, metrics: silentMetrics, ...(maxEntries !== undefined && { maxEntries }) });
   running.push(cache);
   const ended = new AbortController();
   const seen: string[] = [];

@@ -1,15 +1,17 @@
 import type { CheckUpdateStatus } from '@lictor/api';
-import { messageOf } from '@lictor/base';
-import { type Clock, type HealthCheck, type Logger, type Random, type Secret, type ServerRpc, sleep, type Timer } from '@lictor/protocol';
+import { type Backoff, backoffMs, type BlockingQuery, followQuery, messageOf } from '@lictor/base';
+import { type Clock, type HealthCheck, type Logger, type Random, type Secret, type ServerRpc, type Timer } from '@lictor/protocol';
 import { isSameName } from '@lictor/protocol/internal';
 import type { CheckRunner, ProbeResult, Publish } from './runner.ts';
 
 /** The status is evaluated again after this time, in case a notification was missed. */
 const REFRESH_MS = 60_000;
 const MAX_STALE_MS = 15_000;
-const MAX_BACKOFF_MS = 60_000;
-/** The number of failures after which the pauses begin to double. */
+const RETRY: Backoff = { firstMs: 1_000, maxMs: 60_000 };
+/** The number of failures that only get the first pause, before the pauses begin to double, as in Consul. */
 const FAILURES_BEFORE_BACKOFF = 3;
+/** The shortest time between two queries that bring no change. */
+const IDLE_INTERVAL_MS = 1_000;
 
 export interface AliasTarget {
   readonly checkId: string;
@@ -110,6 +112,11 @@ export interface RemoteAliasDeps {
   readonly token: () => Secret;
 }
 
+interface RemoteStatus extends ProbeResult {
+  /** The index of the target's checks, past which the next query blocks. */
+  readonly index: number;
+}
+
 /** An alias for another node or a service on it, which it reads by blocking queries. */
 export class RemoteAliasCheck implements CheckRunner {
   readonly #target: AliasTarget;
@@ -132,40 +139,31 @@ export class RemoteAliasCheck implements CheckRunner {
   }
 
   async #follow(): Promise<void> {
+    const { clock, random } = this.#deps;
     const { signal } = this.#stopped;
-    let index = 0;
-    let failures = 0;
-    while (!signal.aborted) {
-      try {
-        index = await this.#readChecks(index, signal);
-        failures = 0;
-      } catch (error) {
-        if (signal.aborted) return;
-        failures += 1;
-        if (failures > 1) {
-          this.#publish('critical', `Failure checking aliased node or service: ${messageOf(error)}`);
-        }
-        const backoffMs = Math.min(MAX_BACKOFF_MS, 1000 * 2 ** Math.max(0, failures - FAILURES_BEFORE_BACKOFF));
-        await sleep(this.#deps.clock, backoffMs, signal);
-      }
-    }
+    const query: BlockingQuery<RemoteStatus> = {
+      ask: (cursor) => this.#read(Number(cursor ?? 0), signal),
+      cursorOf: ({ index }) => Math.max(1, index),
+      onFailure: (error, failures) => {
+        if (failures > 1) this.#publish('critical', `Failure checking aliased node or service: ${messageOf(error)}`);
+        return backoffMs(RETRY, failures - FAILURES_BEFORE_BACKOFF + 1, random);
+      },
+      idleIntervalMs: IDLE_INTERVAL_MS,
+    };
+    for await (const { answer } of followQuery(query, clock, signal)) this.#publish(answer.status, answer.output);
   }
 
-  async #readChecks(index: number, signal: AbortSignal): Promise<number> {
+  async #read(minIndex: number, signal: AbortSignal): Promise<RemoteStatus> {
     const { server, token } = this.#deps;
     const { node, serviceId } = this.#target;
     const stale = { consistency: 'stale', maxStaleMs: MAX_STALE_MS } as const;
-    const query = { ...stale, maxWaitMs: REFRESH_MS, ...(index > 0 && { minIndex: index }) };
+    const query = { ...stale, maxWaitMs: REFRESH_MS, ...(minIndex > 0 && { minIndex }) };
     const { value: checks, meta } = await server.call('Health.NodeChecks', { node }, { token: token(), query, signal });
     const found = await server
       .call('Catalog.NodeServices', { node }, { token: token(), query: stale, signal })
       .then(({ value }) => value !== null && includesName(Object.keys(value.Services), serviceId))
-      // Not knowing is no reason to call it gone.
+      // A failed read does not show that the service is gone, so it must not turn the check critical.
       .catch(() => true);
-    if (!signal.aborted) {
-      const { status, output } = aliasStatus(this.#target, checks, found);
-      this.#publish(status, output);
-    }
-    return Math.max(1, meta.index);
+    return { ...aliasStatus(this.#target, checks, found), index: meta.index };
   }
 }

@@ -1,3 +1,4 @@
+import { type Backoff, backoffMs } from '@lictor/base';
 import type { Random } from '@lictor/protocol';
 
 /** A leaf is renewed at a random point in this part of its life, as in Consul. */
@@ -5,8 +6,7 @@ const RENEW_FROM = 0.6;
 const RENEW_TO = 0.9;
 /** After a rate limit a renewal follows at a random time within this window. A first leaf only backs off, since a proxy waits for it. */
 const RATE_LIMIT_WINDOW_MS = 30_000;
-const MIN_BACKOFF_MS = 1_000;
-const MAX_BACKOFF_MS = 60_000;
+const RETRY: Backoff = { firstMs: 1_000, maxMs: 60_000, jitter: 0.5 };
 
 export interface LeafLife {
   /** The start of validity in wall-clock time, ms. */
@@ -55,7 +55,7 @@ export class LeafMachine {
     const state = this.#state;
     if (state.kind === 'none') {
       // A time beyond the longest pause means that the clock was set back.
-      const isDue = nowMs >= state.retryAtMs || state.retryAtMs - nowMs > MAX_BACKOFF_MS;
+      const isDue = nowMs >= state.retryAtMs || state.retryAtMs - nowMs > RETRY.maxMs;
       return isWatched && isDue && this.request();
     }
     if (state.kind !== 'valid' || nowMs < state.renewAtMs) return false;
@@ -72,9 +72,8 @@ export class LeafMachine {
   failed(nowMs: number, isRateLimited: boolean): void {
     const life = this.#state.kind === 'signing' ? this.#state.life : undefined;
     this.#failures += 1;
-    const backoffMs = Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS * 2 ** (this.#failures - 1));
     const delayMs =
-      isRateLimited && life !== undefined ? this.#random.float() * RATE_LIMIT_WINDOW_MS : backoffMs * (0.5 + this.#random.float() / 2);
+      isRateLimited && life !== undefined ? this.#random.float() * RATE_LIMIT_WINDOW_MS : backoffMs(RETRY, this.#failures, this.#random);
     const retryAtMs = nowMs + delayMs;
     this.#state = life === undefined ? { kind: 'none', retryAtMs } : { kind: 'valid', life, renewAtMs: retryAtMs };
   }

@@ -6,6 +6,7 @@ import { isSameName } from '@lictor/protocol/internal';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Cache } from '../cache/index.ts';
+import { NO_JITTER } from '../testing/random.ts';
 import { LeafManager } from './manager.ts';
 
 const HOUR_MS = 3_600_000;
@@ -66,7 +67,7 @@ afterEach(() => {
 function setUp(lifeMs = 72 * HOUR_MS, registered: string[] = []) {
   const clock = new FakeClock();
   const ca = new FakeCa(clock, lifeMs);
-  const cache = new Cache({ server: ca.server, clock, metrics: silentMetrics });
+  const cache = new Cache({ server: ca.server, clock, random: NO_JITTER, metrics: silentMetrics });
   const registeredName = (name: string): string | undefined =>
     registered.find((own) => own === name) ?? registered.find((own) => isSameName(own, name));
   const deps = { server: ca.server, cache, clock, random: seededRandom(3), logger: silentLogger, metrics: silentMetrics };

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CheckUpdateStatus } from '@lictor/api';
-import { messageOf } from '@lictor/base';
+import { isObject, messageOf } from '@lictor/base';
 import { type CheckDefinition, type HealthCheck, LictorError, type Logger, type NodeService } from '@lictor/protocol';
 import { DurableFiles } from './durable-files.ts';
 
@@ -146,31 +146,35 @@ function readRow<T>(file: string, isValid: (value: unknown) => value is T, logge
   }
 }
 
-function isRecord(value: unknown): value is Record<string, unknown> {
+function hasCurrentVersion(value: unknown): value is Record<string, unknown> {
   return versionOf(value) === VERSION;
 }
 
 function versionOf(value: unknown): number | undefined {
-  const isVersioned = typeof value === 'object' && value !== null && 'version' in value && typeof value.version === 'number';
-  return isVersioned ? (value.version as number) : undefined;
+  return isObject(value) && typeof value.version === 'number' ? value.version : undefined;
 }
 
 function isStoredService(value: unknown): value is StoredService {
-  return isRecord(value) && typeof value.token === 'string' && hasText(value.service, 'ID') && hasText(value.service, 'Service');
+  return hasCurrentVersion(value) && typeof value.token === 'string' && hasText(value.service, 'ID') && hasText(value.service, 'Service');
 }
 
 function isStoredCheck(value: unknown): value is StoredCheck {
-  return isRecord(value) && typeof value.token === 'string' && hasText(value.check, 'CheckID');
+  return hasCurrentVersion(value) && typeof value.token === 'string' && hasText(value.check, 'CheckID');
 }
 
 function isStoredCheckState(value: unknown): value is StoredCheckState {
-  return isRecord(value) && typeof value.checkId === 'string' && typeof value.output === 'string' && typeof value.expiresAtMs === 'number';
+  return (
+    hasCurrentVersion(value) &&
+    typeof value.checkId === 'string' &&
+    typeof value.output === 'string' &&
+    typeof value.expiresAtMs === 'number'
+  );
 }
 
 function isPorts(value: unknown): value is { readonly ports: Record<string, number> } {
-  return isRecord(value) && typeof value.ports === 'object' && value.ports !== null && Object.values(value.ports).every(Number.isInteger);
+  return hasCurrentVersion(value) && isObject(value.ports) && Object.values(value.ports).every(Number.isInteger);
 }
 
 function hasText(value: unknown, key: string): boolean {
-  return typeof value === 'object' && value !== null && typeof (value as Record<string, unknown>)[key] === 'string';
+  return isObject(value) && typeof value[key] === 'string';
 }

@@ -3,6 +3,7 @@ import { type Member, type MemberStatus, silentLogger } from '@lictor/protocol';
 import { FakeClock } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
 import { testMember } from '../testing/pool.ts';
+import { NO_JITTER } from '../testing/random.ts';
 import { findServers } from './find-servers.ts';
 
 class World {
@@ -28,7 +29,15 @@ class World {
       },
     };
     const { clock } = this;
-    this.end = findServers({ clock, logger: silentLogger, pool, addresses: ['seed'], defaultPort: 8301, intervalMs: 30_000 });
+    this.end = findServers({
+      clock,
+      random: NO_JITTER,
+      logger: silentLogger,
+      pool,
+      addresses: ['seed'],
+      defaultPort: 8301,
+      intervalMs: 30_000,
+    });
   }
 
   become(...statuses: readonly MemberStatus[]): void {

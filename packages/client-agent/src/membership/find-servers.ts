@@ -1,11 +1,14 @@
 import type { AgentPool } from '@lictor/api';
-import { joinHostPort, parseHostPortOr } from '@lictor/base';
+import { backoffMs, joinHostPort, parseHostPortOr, type Random } from '@lictor/base';
+import { systemRandom } from '@lictor/base/system';
 import { plainAddresses } from '@lictor/config/internal';
 import type { Clock, Logger, Timer } from '@lictor/protocol';
 import { isServerMember } from '@lictor/protocol/internal';
 
 export interface FindServersDeps {
   readonly clock: Clock;
+  /** The source of the jitter of pauses. Default: that of the operating system. */
+  readonly random?: Random;
   readonly logger: Logger;
   readonly pool: Pick<AgentPool, 'members' | 'onChange' | 'join'>;
   /** The configured members' addresses, `host[:port]`. */
@@ -22,14 +25,16 @@ const FIRST_RETRY_MS = 1000;
  * Gossip itself rarely tries failed members.
  * @returns a function that stops the search
  */
-export function findServers({ clock, logger, pool, addresses, defaultPort, intervalMs }: FindServersDeps): () => void {
+export function findServers(deps: FindServersDeps): () => void {
+  const { clock, random = systemRandom, logger, pool, addresses, defaultPort, intervalMs } = deps;
+  const backoff = { firstMs: FIRST_RETRY_MS, maxMs: intervalMs };
   const named = plainAddresses(addresses)
     .map((address) => parseHostPortOr(address, defaultPort))
     .map(({ host, port }) => joinHostPort(host, port));
   let timer: Timer | undefined;
   let attempts = 0;
   let isStopped = false;
-  const look = async (): Promise<void> => {
+  const search = async (): Promise<void> => {
     attempts += 1;
     const targets = new Set([
       ...named,
@@ -41,18 +46,18 @@ export function findServers({ clock, logger, pool, addresses, defaultPort, inter
     logger.info('no server is alive; looking for one', { attempt: attempts });
     if (targets.size > 0) await pool.join([...targets]).catch((error: unknown) => logger.warn('no server was found', { error }));
     timer = undefined;
-    follow();
+    scheduleSearch();
   };
-  const follow = (): void => {
+  const scheduleSearch = (): void => {
     if (isStopped) return;
     if (pool.members().some((member) => isServerMember(member) && member.status === 'alive')) {
       timer?.cancel();
       timer = undefined;
       attempts = 0;
-    } else timer ??= clock.setTimer(Math.min(intervalMs, FIRST_RETRY_MS * 2 ** attempts), () => void look());
+    } else timer ??= clock.setTimer(backoffMs(backoff, attempts + 1, random), () => void search());
   };
-  const unsubscribe = pool.onChange(follow);
-  follow();
+  const unsubscribe = pool.onChange(scheduleSearch);
+  scheduleSearch();
   return () => {
     isStopped = true;
     timer?.cancel();

@@ -1,6 +1,7 @@
 import type { PoolJoin } from '@lictor/api';
 import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
+import { NO_JITTER } from '../testing/random.ts';
 import { retryJoin } from './retry-join.ts';
 
 function setUp(answers: readonly PoolJoin[]) {
@@ -13,7 +14,7 @@ function setUp(answers: readonly PoolJoin[]) {
   };
   const [clock, logger, aborter] = [new FakeClock(), new MemoryLogger(), new AbortController()];
   const run = (addresses: readonly string[], max = 0): Promise<boolean> =>
-    retryJoin({ addresses, intervalMs: 30_000, max }, { clock, logger, pool, defaultPort: 8301 }, aborter.signal);
+    retryJoin({ addresses, intervalMs: 30_000, max }, { clock, random: NO_JITTER, logger, pool, defaultPort: 8301 }, aborter.signal);
   return { run, asked, clock, logger, aborter };
 }
 

@@ -1,11 +1,14 @@
 import type { AgentPool } from '@lictor/api';
-import { joinHostPort, parseHostPortOr } from '@lictor/base';
+import { backoffMs, joinHostPort, parseHostPortOr, type Random } from '@lictor/base';
+import { systemRandom } from '@lictor/base/system';
 import type { JoinConfig } from '@lictor/config';
 import { plainAddresses } from '@lictor/config/internal';
 import { type Clock, type Logger, sleep } from '@lictor/protocol';
 
 export interface RetryJoinDeps {
   readonly clock: Clock;
+  /** The source of the jitter of pauses. Default: that of the operating system. */
+  readonly random?: Random;
   readonly logger: Logger;
   readonly pool: Pick<AgentPool, 'join'>;
   /** The port of addresses without one. */
@@ -20,7 +23,7 @@ const FIRST_RETRY_MS = 1000;
  * @returns false after the last attempt
  */
 export async function retryJoin({ addresses, intervalMs, max }: JoinConfig, deps: RetryJoinDeps, signal: AbortSignal): Promise<boolean> {
-  const { clock, logger, pool, defaultPort } = deps;
+  const { clock, random = systemRandom, logger, pool, defaultPort } = deps;
   const plain = plainAddresses(addresses);
   if (plain.length < addresses.length)
     logger.error('addresses with a cloud provider are not supported and are ignored', { count: addresses.length - plain.length });
@@ -39,7 +42,8 @@ export async function retryJoin({ addresses, intervalMs, max }: JoinConfig, deps
       logger.error('max join retry exhausted, exiting', { error: reasons });
       return false;
     }
-    const delayMs = max > 0 ? intervalMs : Math.min(intervalMs, FIRST_RETRY_MS * 2 ** (attempt - 1));
+    // With `retry_max` the pauses are exact, because operators multiply the two settings to get the time until the agent gives up.
+    const delayMs = max > 0 ? intervalMs : Math.round(backoffMs({ firstMs: FIRST_RETRY_MS, maxMs: intervalMs }, attempt, random));
     logger.warn('Join cluster failed, will retry', { retry_interval: `${delayMs / 1000}s`, error: reasons });
     await sleep(clock, delayMs, signal).catch(() => undefined);
   }

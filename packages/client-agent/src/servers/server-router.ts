@@ -1,3 +1,4 @@
+import { TokenBucket } from '@lictor/base';
 import {
   type CallOptions,
   type Clock,
@@ -12,7 +13,6 @@ import {
 } from '@lictor/protocol';
 import { mayRepeat, METHODS, pauseBeforeRetry, RetryBudget, type RetryBudgetOptions } from '@lictor/protocol/internal';
 import { answerTimeoutMs, callWithin } from './answer-timeout.ts';
-import { RateLimit, type RateLimitOptions } from './rate-limit.ts';
 import type { ServerList } from './server-list.ts';
 
 /** Calls a server over the network. */
@@ -22,6 +22,14 @@ export interface RemoteCalls {
    * before the answer
    */
   call(address: string, method: string, request: unknown, options: CallOptions): Promise<unknown>;
+}
+
+/** The limit of a client agent's calls. It is read at each call, so that a reload can change it. */
+export interface RateLimitOptions {
+  /** The calls in a second; below 0 there is no limit. */
+  readonly rate: number;
+  /** The calls that may follow each other at once after a pause. */
+  readonly burst: number;
 }
 
 export interface ServerRouterOptions extends RetryBudgetOptions {
@@ -49,12 +57,19 @@ const NO_OPTIONS: CallOptions = {};
  */
 export class ServerRouter implements ServerRpc {
   readonly #options: ServerRouterOptions;
-  readonly #limit: RateLimit;
+  readonly #bucket: TokenBucket;
   readonly #deps: ServerRouterDeps;
 
   constructor(options: ServerRouterOptions, deps: ServerRouterDeps) {
     this.#options = options;
-    this.#limit = new RateLimit(deps.clock, options.limit);
+    this.#bucket = new TokenBucket({
+      get perSecond() {
+        return options.limit.rate;
+      },
+      get burst() {
+        return options.limit.burst;
+      },
+    });
     this.#deps = deps;
   }
 
@@ -62,7 +77,7 @@ export class ServerRouter implements ServerRpc {
     const { clock, random, metrics, servers, remote } = this.#deps;
     const budget = new RetryBudget(clock, this.#options, options.query);
     metrics.incrCounter('client.rpc');
-    if (!this.#limit.take()) {
+    if (this.#options.limit.rate >= 0 && !this.#bucket.take(clock.monotonic())) {
       metrics.incrCounter('client.rpc.exceeded');
       throw new LictorError('rate-limited', 'RPC rate limit exceeded');
     }

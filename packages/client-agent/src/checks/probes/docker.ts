@@ -1,5 +1,5 @@
 import { type ClientRequest, type IncomingMessage, type OutgoingHttpHeaders, request as requestHttp } from 'node:http';
-import { joinHostPort, messageOf } from '@lictor/base';
+import { type Backoff, isObject, joinHostPort, longestBackoffMs, messageOf } from '@lictor/base';
 import { requestOutside } from '@lictor/base/system';
 import { type Clock, formatDuration, sleep } from '@lictor/protocol';
 import { OutputBuffer } from '../output-buffer.ts';
@@ -12,9 +12,8 @@ import { byExitCode } from './exit-code.ts';
 
 /** The longest answer of the engine that is not the check's output. */
 const MAX_ANSWER_BYTES = 64 * 1024;
-/** The first and the longest pause between two requests for a process's exit code. */
-const FIRST_PAUSE_MS = 20;
-const LONGEST_PAUSE_MS = 1_000;
+/** The pauses between two requests for a process's exit code. */
+const EXIT_CODE_POLL: Backoff = { firstMs: 20, maxMs: 1_000 };
 
 interface Engine {
   readonly address: EngineAddress;
@@ -82,7 +81,7 @@ async function startExec(engine: Engine, id: string, output: OutputBuffer): Prom
  * means nothing.
  */
 async function exitCodeOf(engine: Engine, id: string): Promise<number> {
-  for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS)) {
+  for (let attempt = 1; ; attempt++) {
     const response = await send(engine, 'inspect exec', 'GET', `/exec/${encodeURIComponent(id)}/json`);
     const text = await readShort(response);
     if (response.statusCode !== 200) {
@@ -92,7 +91,7 @@ async function exitCodeOf(engine: Engine, id: string): Promise<number> {
     if (typeof exitCode === 'number' && isRunning !== true) return exitCode;
     const mayStillRun = isRunning === true || (exitCode === null && isRunning === undefined);
     if (!mayStillRun) fail(`inspect exec response for container ${engine.container} cannot be parsed`);
-    await sleep(engine.clock, pauseMs, engine.signal);
+    await sleep(engine.clock, longestBackoffMs(EXIT_CODE_POLL, attempt), engine.signal);
   }
 }
 
@@ -141,7 +140,7 @@ function stringIn(json: string, name: string): string | undefined {
 function objectIn(json: string): Readonly<Record<string, unknown>> {
   try {
     const value: unknown = JSON.parse(json);
-    return typeof value === 'object' && value !== null ? { ...value } : {};
+    return isObject(value) ? value : {};
   } catch {
     return {};
   }
