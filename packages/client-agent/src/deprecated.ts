@@ -112,7 +112,7 @@ export {
   type EnrollAddressesOptions,
   /** @deprecated Only Lictor's own packages need this. */
   type EnrolledIdentity,
-} from './auto-encrypt/index.ts';
+} from './auto-encrypt/auto-encrypt.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
   CheckTls,
@@ -120,7 +120,7 @@ export {
 export {
   /** @deprecated Only Lictor's own packages need this. */
   fireInPool,
-} from './events/index.ts';
+} from './events/events.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
   openAgentTokens,

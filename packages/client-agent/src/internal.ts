@@ -1,7 +1,7 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
-export { AutoEncrypt, enrollAddresses, type EnrolledIdentity } from './auto-encrypt/index.ts';
+export { AutoEncrypt, enrollAddresses, type EnrolledIdentity } from './auto-encrypt/auto-encrypt.ts';
 export { CheckTls } from './checks/index.ts';
-export { fireInPool } from './events/index.ts';
+export { fireInPool } from './events/events.ts';
 export { openAgentTokens } from './local/index.ts';
 export { findServers, memberName, memberTags, retryJoin, toApiCoordinate } from './membership/index.ts';
 export { type KnownServer, ServerList, ServerRouter, type ServerSource } from './servers/index.ts';

@@ -1,10 +1,11 @@
 import type { InputPlace } from '@lictor/protocol';
 import { joinInputErrors } from '@lictor/protocol/internal';
+import { type BuildEnvironment, buildRuntime } from './build/runtime.ts';
+import { validateRuntime } from './build/validate.ts';
 import type { RuntimeConfig } from './runtime-config.ts';
 import { type FetchedLayer, readFetchedLayer, withoutOverrides } from './source/fetched.ts';
 import type { TlsCheckContext } from './tls/load.ts';
 import { settleFederation } from './build/federation.ts';
-import { type BuildEnvironment, buildRuntime, validateRuntime } from './build/index.ts';
 import { ConfigError } from './config-error.ts';
 import { type ConfigFiles, readConfigFiles } from './files.ts';
 import {

@@ -1,7 +1,6 @@
 import { networkInterfaces } from 'node:os';
 import { describe, expect, it } from 'vitest';
-import { idleAddresses } from './idle-interfaces.ts';
-import { listSystemInterfaces, parseLinuxRoutes } from './system-interfaces.ts';
+import { idleAddresses, listSystemInterfaces, parseLinuxRoutes } from './system-interfaces.ts';
 
 const IPV4 = `Iface	Destination	Gateway 	Flags	RefCnt	Use	Metric	Mask		MTU	Window	IRTT
 wlan0	00000000	0102A8C0	0003	0	0	600	00000000	0	0	0

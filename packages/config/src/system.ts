@@ -2,10 +2,10 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { decodeInputText } from '@lictor/protocol/internal';
 import { systemClock } from '@lictor/protocol/system';
-import { checkAgentTls } from './tls/index.ts';
 import { type ConfigFiles, ConfigFileError } from './files.ts';
 import type { LoadEnvironment } from './load.ts';
 import { listSystemInterfaces } from './system-interfaces.ts';
+import { checkAgentTls } from './tls/load.ts';
 
 const GO_TEXT: Readonly<Record<string, string>> = {
   ENOENT: 'no such file or directory',

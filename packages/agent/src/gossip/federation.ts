@@ -1,10 +1,9 @@
-import { joinHostPort } from '@lictor/base';
+import { joinHostPort, parseHostPort } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
 import type { GossipPool, Transport } from '@lictor/gossip';
 import { type Clock, LictorError, type Logger, type Member, sleep } from '@lictor/protocol';
 import type { FederatedServer, GatewayFederation, GossipMessage, SendGossip } from '@lictor/server/internal';
 import { createPool, type PoolDeps } from './create-pool.ts';
-import { announcedGateways, encodeGatewayTag, GATEWAY_TAG } from './gateway-tag.ts';
 import { GatewayTransport } from './gateway-transport.ts';
 import { nodeOf } from './servers.ts';
 import { wanAddressOf } from './wan-flood.ts';
@@ -111,4 +110,30 @@ export class Federation implements GatewayFederation {
 
 function datacenterOf({ tags }: Member): string {
   return tags['dc'] ?? '';
+}
+
+/** Each server lists the mesh gateways of its datacenter in this tag of the WAN pool. */
+const GATEWAY_TAG = 'gateways';
+
+/** The share of the 512 bytes of a member's tags that the other tags leave. */
+const MAX_TAG_BYTES = 240;
+const MAX_GATEWAYS = 16;
+
+/** Lists as many of the gateways as fit. */
+export function encodeGatewayTag(gateways: readonly string[]): string {
+  return gateways.reduce((tag, gateway) => {
+    const longer = tag === '' ? gateway : `${tag},${gateway}`;
+    return Buffer.byteLength(longer) > MAX_TAG_BYTES ? tag : longer;
+  }, '');
+}
+
+/** The tags of failed servers may be old, so they count only when no living one lists a gateway. */
+export function announcedGateways(members: readonly Pick<Member, 'status' | 'tags'>[], datacenter: string): readonly string[] {
+  const listedBy = (wanted: Member['status']): readonly string[] =>
+    members
+      .filter(({ status, tags }) => status === wanted && tags['dc'] === datacenter)
+      .flatMap(({ tags }) => tags[GATEWAY_TAG]?.split(',') ?? [])
+      .filter((gateway) => parseHostPort(gateway) !== undefined);
+  const current = listedBy('alive');
+  return [...new Set(current.length > 0 ? current : listedBy('failed'))].slice(0, MAX_GATEWAYS);
 }

@@ -1,13 +1,16 @@
+import { createSniService, type GrpcCall, type SniService } from '@lictor/api/internal';
 import { fireInPool } from '@lictor/client-agent/internal';
 import type { RuntimeConfig } from '@lictor/config';
+import { type CallOptions, type RpcMethod, type RpcReply, type RpcRequest, type ServerRpc, silentMetrics } from '@lictor/protocol';
 import { createServer, createServerConfig } from '@lictor/server';
-import { countProxies, type DatacenterDirectory } from '@lictor/server/internal';
+import { countProxies, type DatacenterDirectory, PEERING_GRPC, type PeeringPort } from '@lictor/server/internal';
 import { candidatesOf } from '../gossip/servers.ts';
-import { createPeeringService } from './peering-service.ts';
-import { withLocalWaits } from './local-waits.ts';
 import type { NodeRole, RoleDeps } from './role.ts';
 import { rpcTlsIfUsed } from './rpc-tls.ts';
 import { serverStats } from './stats.ts';
+
+/** A follower's stream to the leader takes 10,000 calls at a time, for its own agent and for all its clients. */
+const MAX_FORWARDED_WAITS = 4_000;
 
 /** Creates the role of a server, which keeps the replicated state and votes in Raft. @throws LictorError for TLS files that cannot be used */
 export function createServerRole(
@@ -49,4 +52,54 @@ export function createServerRole(
 /** Returns at least 1, because the directory is empty without a WAN pool. */
 function countDatacenters(directory: DatacenterDirectory | undefined): number {
   return Math.max(1, new Set(directory?.servers().map(({ datacenter }) => datacenter)).size);
+}
+
+/**
+ * The calls of a server's own cache, which has a dozen blocking queries for each proxy. A follower forwards only so many of them. Further ones
+ * wait for a change of its own state, and then ask the leader without blocking, so an answer can be late but never stale.
+ */
+export function withLocalWaits(
+  server: ServerRpc,
+  datacenter: string,
+  isLeader: () => boolean,
+  maxForwarded = MAX_FORWARDED_WAITS,
+): ServerRpc {
+  let waiting = 0;
+  return {
+    async call<M extends RpcMethod>(method: M, request: RpcRequest<M>, options: CallOptions = {}): Promise<RpcReply<M>> {
+      const { query = {} } = options;
+      if (!query.minIndex || (options.datacenter || datacenter) !== datacenter) return server.call(method, request, options);
+      if (waiting >= maxForwarded && !isLeader()) {
+        // A follower that lags may not know the token yet, so only the leader's errors count.
+        const local = await server.call(method, request, { ...options, query: { ...query, consistency: 'stale' } }).catch(() => undefined);
+        if (local !== undefined) return server.call(method, request, { ...options, query: { ...query, minIndex: 0 } });
+      }
+      waiting += 1;
+      return server.call(method, request, options).finally(() => (waiting -= 1));
+    },
+  };
+}
+
+/** Leads the streams of peers from `ports.grpc_tls` to the server. */
+function createPeeringService(port: PeeringPort, config: RuntimeConfig, { clock, logger }: Pick<RoleDeps, 'clock' | 'logger'>): SniService {
+  const { service, method, maxMessageBytes } = PEERING_GRPC;
+  const serve = (call: GrpcCall): Promise<void> => {
+    // The server ends the stream unless its first message has a secret.
+    call.markAuthorized();
+    return new Promise((close) => port.accept({ incoming: messagesOf(call), send: (message) => call.send(message), close }));
+  };
+  return createSniService(
+    {
+      secureContextFor: (name) => port.secureContextFor(name),
+      services: { [service]: { [method]: serve } },
+      settings: config.grpc,
+      maxMessageBytes,
+    },
+    // The gauge of gRPC streams belongs to the agent's other services.
+    { clock, logger: logger.named('grpc'), metrics: silentMetrics },
+  );
+}
+
+async function* messagesOf(call: GrpcCall): AsyncGenerator<Uint8Array> {
+  for (let message = await call.read(); message !== undefined; message = await call.read()) yield message;
 }

@@ -5,7 +5,7 @@ import { type CaRoots, type IssuedCert, LictorError, Secret, type SignedAgentCer
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import { until } from '@lictor/test-kit';
 import { afterEach, describe, expect, it } from 'vitest';
-import { AutoEncrypt, type EnrolledIdentity } from './auto-encrypt.ts';
+import { AutoEncrypt, enrollAddresses, type EnrolledIdentity } from './auto-encrypt.ts';
 
 const HOUR_MS = 3_600_000;
 const TRUST_DOMAIN = '11111111-2222-3333-4444-555555555555.consul';
@@ -300,3 +300,17 @@ it('the certificate’s remaining time is a metric', async () => {
 function setTimeoutless(clock: FakeClock, delayMs: number, reject: (error: Error) => void): void {
   clock.setTimer(delayMs, () => reject(new LictorError('cancelled', 'request cancelled')));
 }
+
+it('enrollAddresses returns all addresses of retry_join with the servers’ port', async () => {
+  const names: Readonly<Record<string, readonly string[]>> = {
+    'servers.example': ['192.0.2.1', '192.0.2.2'],
+    '192.0.2.2': ['192.0.2.2'],
+    '::1': ['::1'],
+  };
+  const resolve = (host: string): Promise<readonly string[]> => {
+    const found = names[host];
+    return found === undefined ? Promise.reject(new Error('ENOTFOUND')) : Promise.resolve(found);
+  };
+  const join = ['servers.example:8301', '192.0.2.2', 'gone.example', '[::1]:8301', 'servers.example', 'provider=aws secret_access_key=x'];
+  expect(await enrollAddresses({ join, serverPort: 8300, resolve })).toEqual(['192.0.2.1:8300', '192.0.2.2:8300', '[::1]:8300']);
+});

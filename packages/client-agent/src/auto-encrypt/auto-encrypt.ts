@@ -1,4 +1,7 @@
-import { type Backoff, backoffMs, type BlockingQuery, followQuery, longestBackoffMs } from '@lictor/base';
+import { type Backoff, backoffMs, type BlockingQuery, followQuery, joinHostPort, longestBackoffMs, parseHostPortOr } from '@lictor/base';
+import { plainAddresses } from '@lictor/config/internal';
+import { createCsr, generatePrivateKey, PkiError, type PrivateKey } from '@lictor/pki';
+import { DEFAULT_PARTITION } from '@lictor/pki/internal';
 import {
   type CaRoots,
   type Clock,
@@ -17,7 +20,6 @@ import {
 } from '@lictor/protocol';
 import { pauseBeforeRetry } from '@lictor/protocol/internal';
 import { LeafMachine } from '../leaf/machine.ts';
-import { type AgentCsrOptions, createAgentCsr, UNKNOWN_TRUST_DOMAIN } from './request.ts';
 
 export interface AutoEncryptOptions extends AgentCsrOptions {
   /** The time over which agents spread their renewals after a change of the root, ms. */
@@ -262,4 +264,59 @@ export class AutoEncrypt {
       logger.error('failed to update Connect CA certificates', { error: LictorError.from(thrown).message });
     }
   }
+}
+
+export interface AgentCsrOptions {
+  readonly datacenter: string;
+  readonly nodeName: string;
+  /** DNS names in addition to `localhost`; the loopback addresses are always included. */
+  readonly dnsSans: readonly string[];
+  readonly ipSans: readonly string[];
+}
+
+/** The trust domain before the servers have reported theirs, which they write into the certificate. */
+const UNKNOWN_TRUST_DOMAIN = 'unknown';
+const DNS_SANS = ['localhost'];
+const IP_SANS = ['127.0.0.1', '::1'];
+
+/**
+ * Creates a key, which stays in this process, and a certificate request for it. @throws LictorError `invalid-argument` for a name that no
+ * certificate can contain
+ */
+async function createAgentCsr(
+  { datacenter, nodeName, dnsSans, ipSans }: AgentCsrOptions,
+  trustDomain: string,
+): Promise<{ readonly csr: string; readonly key: PrivateKey }> {
+  const key = await generatePrivateKey('ec', 256);
+  const id = { kind: 'agent', trustDomain, partition: DEFAULT_PARTITION, datacenter, node: nodeName } as const;
+  try {
+    return {
+      key,
+      csr: createCsr({ id, key, dnsNames: [...new Set([...DNS_SANS, ...dnsSans])], ips: [...new Set([...IP_SANS, ...ipSans])] }),
+    };
+  } catch (error) {
+    if (error instanceof PkiError) throw new LictorError('invalid-argument', `Cannot generate CSR: ${error.message}`, { cause: error });
+    throw error;
+  }
+}
+
+export interface EnrollAddressesOptions {
+  /** The addresses of `retry_join`: `host[:port]`, with the port of gossip. */
+  readonly join: readonly string[];
+  /** This agent's `ports.server`; the servers should have the same. */
+  readonly serverPort: number;
+  /** Resolves a name to all of its addresses. */
+  readonly resolve: (host: string) => Promise<readonly string[]>;
+}
+
+const MAX_ADDRESSES = 64;
+
+/**
+ * The servers from which a certificate is requested while gossip knows none: those of `retry_join`, as in Consul. Names that do not resolve
+ * are left out.
+ */
+export async function enrollAddresses({ join, serverPort, resolve }: EnrollAddressesOptions): Promise<readonly string[]> {
+  const hosts = [...new Set(plainAddresses(join).map((address) => parseHostPortOr(address, 0).host))].slice(0, MAX_ADDRESSES);
+  const resolved = await Promise.all(hosts.map((host) => resolve(host).catch(() => [])));
+  return [...new Set(resolved.flat())].slice(0, MAX_ADDRESSES).map((host) => joinHostPort(host, serverPort));
 }

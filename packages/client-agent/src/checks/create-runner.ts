@@ -7,17 +7,15 @@ import { type AliasSource, LocalAliasCheck, RemoteAliasCheck } from './alias.ts'
 import type { CheckTls } from './check-tls.ts';
 import { createExposableProbe } from './exposure.ts';
 import { PeriodicCheck } from './periodic.ts';
-import {
-  createDockerProbe,
-  createGrpcProbe,
-  createH2PingProbe,
-  createHttpProbe,
-  createOsServiceProbe,
-  createScriptProbe,
-  createTcpProbe,
-  createUdpProbe,
-  parseEngineAddress,
-} from './probes/index.ts';
+import { createDockerProbe } from './probes/docker.ts';
+import { parseEngineAddress } from './probes/engine-address.ts';
+import { createGrpcProbe } from './probes/grpc.ts';
+import { createH2PingProbe } from './probes/h2ping.ts';
+import { createHttpProbe } from './probes/http.ts';
+import { createOsServiceProbe } from './probes/os-service.ts';
+import { createScriptProbe } from './probes/script.ts';
+import { createTcpProbe } from './probes/tcp.ts';
+import { createUdpProbe } from './probes/udp.ts';
 import type { CheckRunner, Probe, Publish } from './runner.ts';
 import { TtlCheck } from './ttl.ts';
 

@@ -2,7 +2,7 @@ import { FakeServerRpc, startTestApi } from '@lictor/api/internal/testing';
 import { silentLogger } from '@lictor/protocol';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { AgentUserEvents } from './index.ts';
+import { AgentUserEvents } from './events.ts';
 
 describe('a blocking query for events', () => {
   it.each(['/v1/event/list?', '/v1/event/list?name=deploy&'])('%s waits for the first event', async (path) => {

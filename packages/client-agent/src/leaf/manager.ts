@@ -16,9 +16,8 @@ import {
 import { foldName } from '@lictor/protocol/internal';
 import { IDLE_TTL_MS, type LeafSource } from '../cache/index.ts';
 import { EntryListeners } from '../cache/entry-listeners.ts';
-import { type IssueRequest, issueLeaf } from './issue.ts';
+import { issueLeaf, type IssueRequest, SigningQueue } from './signing.ts';
 import { LeafMachine } from './machine.ts';
-import { SigningQueue } from './signing-queue.ts';
 
 /** The interval at which wall-clock times are compared. A timer for three days would not advance while a laptop sleeps. */
 const TICK_MS = 5_000;

@@ -1,11 +1,10 @@
 import { validateService } from '@lictor/mesh';
-import { validateCheck } from '@lictor/mesh/internal';
-import { LictorError } from '@lictor/protocol';
+import { checkTargets, checkType, collectChecks, sidecarId, validateCheck } from '@lictor/mesh/internal';
+import { type CheckDefinition, LictorError, type ServiceDefinition } from '@lictor/protocol';
 import { joinInputErrors } from '@lictor/protocol/internal';
 import type { RuntimeConfig } from '../runtime-config.ts';
 import { ConfigError } from '../config-error.ts';
 import type { Origins } from '../source/index.ts';
-import { warnOfDefinitions } from './definition-warnings.ts';
 
 /** Refuses definitions that the registration would refuse, before the agent starts. @throws ConfigError @returns the warnings */
 export function validateDefinitions(config: RuntimeConfig, origins: Origins): readonly string[] {
@@ -32,4 +31,93 @@ function checkDefinitions(config: RuntimeConfig, origins: Origins): void {
   }
   const [first, ...others] = problems;
   if (first !== undefined) throw joinInputErrors([first, ...others]);
+}
+
+interface PlacedCheck {
+  readonly check: CheckDefinition;
+  /** Empty when the agent will choose the ID. */
+  readonly id: string;
+  /** The place of the check's definition, such as `service "web" of web.hcl:3`. */
+  readonly place: string;
+}
+
+/** Finds services and checks that are valid each by itself, but that will not do what their text says. */
+function warnOfDefinitions(config: RuntimeConfig, origins: Origins): readonly string[] {
+  const checks = placeChecks(config, origins);
+  return [
+    ...findReplacedServices(config.services, origins),
+    ...findReplacedChecks(checks),
+    ...checks.flatMap(({ check, place }) => explainCheck(check, config).map((problem) => `${place}: ${problem}`)),
+  ];
+}
+
+/** Finds services that another one with the same ID replaces. The agent keeps the last one, as Consul does, but it is usually a mistake. */
+function findReplacedServices(services: readonly ServiceDefinition[], origins: Origins): string[] {
+  const byId = new Map<string, ServiceDefinition>();
+  const warnings: string[] = [];
+  for (const service of services) {
+    const id = idOf(service);
+    const earlier = byId.get(id);
+    byId.set(id, service);
+    if (earlier === undefined) continue;
+    const [first, second] = [earlier, service].map((definition) => lineOf(definition, origins));
+    warnings.push(`service ${JSON.stringify(id)} of ${first} is replaced by that of ${second}: give each an id of its own to run both`);
+  }
+  return warnings;
+}
+
+/** Finds checks that another one with the same ID replaces. The IDs of checks are unique on a node, not within a service. */
+function findReplacedChecks(checks: readonly PlacedCheck[]): string[] {
+  const byId = new Map<string, PlacedCheck>();
+  const warnings: string[] = [];
+  for (const found of checks) {
+    const { id, place } = found;
+    if (id === '') continue;
+    const earlier = byId.get(id);
+    byId.set(id, found);
+    if (earlier === undefined) continue;
+    const name = JSON.stringify(id);
+    warnings.push(`check ${name} of ${earlier.place} is replaced by that of ${place}: give each an id of its own to run both`);
+  }
+  return warnings;
+}
+
+function placeChecks({ services, checks }: RuntimeConfig, origins: Origins): readonly PlacedCheck[] {
+  const place = (kind: string, name: string, definition: object): string =>
+    `${kind} ${JSON.stringify(name)} of ${lineOf(definition, origins)}`;
+  return [
+    ...services.flatMap((service) =>
+      collectChecks(service).map((check) => ({ check, id: check.CheckID || check.ID, place: place('service', service.Name, service) })),
+    ),
+    ...checks.map((check) => ({ check, id: check.CheckID || check.ID || check.Name, place: place('check', check.Name, check) })),
+  ];
+}
+
+function explainCheck(check: CheckDefinition, { services, enableLocalScriptChecks }: RuntimeConfig): readonly string[] {
+  const problems: string[] = [];
+  const type = checkType(check);
+  const [first, ...others] = checkTargets(check);
+  if (others.length > 0) problems.push(`a check has one target: ${first} is probed, ${others.join(' and ')} is not`);
+  if (type === 'http' && !/^https?:\/\//i.test(check.HTTP)) {
+    problems.push(`the check will fail, because ${JSON.stringify(check.HTTP)} does not begin with http:// or https://`);
+  }
+  if ((type === 'script' || type === 'docker') && !enableLocalScriptChecks) {
+    problems.push(
+      'the agent does not start with a check that runs a program, unless enable_local_script_checks or enable_script_checks is true',
+    );
+  }
+  const serviceIds = services.flatMap((service) => [idOf(service), service.Connect?.SidecarService?.ID || sidecarId(idOf(service))]);
+  if (check.ServiceID !== '' && !serviceIds.includes(check.ServiceID)) {
+    problems.push(`the agent does not start unless a service with the id ${JSON.stringify(check.ServiceID)} is registered already`);
+  }
+  return problems;
+}
+
+function idOf(service: ServiceDefinition): string {
+  return service.ID || service.Name;
+}
+
+function lineOf(definition: object, origins: Origins): string {
+  const { file, line } = origins.ofBlock(definition)?.placeOf([]) ?? {};
+  return `${file ?? ''}:${line ?? ''}`;
 }

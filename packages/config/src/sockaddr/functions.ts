@@ -1,7 +1,7 @@
 import { filterInterfaces } from './filters.ts';
 import { isList, printValue, type TemplateFunction, type TemplateFunctions, type Value } from '@lictor/mesh/go-template';
 import { InterfaceValue } from './interface-value.ts';
-import { calculate } from './math.ts';
+import { firstAddress, hostMask, type IpNetwork, lastAddress, networkMask } from './ip-network.ts';
 import { sortInterfaces } from './sort.ts';
 
 type Interfaces = readonly InterfaceValue[];
@@ -22,12 +22,12 @@ export function sockaddrFunctions(all: Interfaces): TemplateFunctions {
     define('GetDefaultInterfaces', 0, () => defaultInterfaces(all)),
     define('GetPrivateInterfaces', 0, () => include('rfc', '6890', reachable(all))),
     define('GetPublicInterfaces', 0, () => exclude('rfc', '6890', reachable(all))),
-    define('GetPrivateIP', 0, () => firstAddress(include('rfc', '6890', reachable(all)))),
+    define('GetPrivateIP', 0, () => firstAddressText(include('rfc', '6890', reachable(all)))),
     define('GetPrivateIPs', 0, () => joined(include('flag', 'forwardable', include('rfc', '6890', sortInterfaces('type,size', all))))),
-    define('GetPublicIP', 0, () => firstAddress(exclude('rfc', '6890', reachable(all)))),
+    define('GetPublicIP', 0, () => firstAddressText(exclude('rfc', '6890', reachable(all)))),
     define('GetPublicIPs', 0, () => joined(exclude('rfc', '6890', sortInterfaces('type,size', all)))),
     define('GetInterfaceIP', 1, (name) =>
-      firstAddress(sortInterfaces('type,size', include('flag', 'forwardable', include('name', toText(name), all)))),
+      firstAddressText(sortInterfaces('type,size', include('flag', 'forwardable', include('name', toText(name), all)))),
     ),
     define('GetInterfaceIPs', 1, (name) => joined(sortInterfaces('type,size', include('name', toText(name), all)))),
     define('include', 3, (selector, argument, list) => include(toText(selector), toText(argument), toInterfaces(list))),
@@ -80,7 +80,7 @@ function skip(count: number, list: Interfaces): Interfaces {
   );
 }
 
-function firstAddress(list: Interfaces): string {
+function firstAddressText(list: Interfaces): string {
   return list[0]?.attribute('address') ?? '';
 }
 
@@ -103,4 +103,41 @@ function toInteger(value: Value, min: number): number {
 function toInterfaces(value: Value): Interfaces {
   if (isList(value) && value.every((entry) => entry instanceof InterfaceValue)) return value;
   throw new Error(`expected a list of interfaces; found ${printValue(value)}`);
+}
+
+/** Returns the interface with a calculated address. @throws Error for an unknown operation or value */
+function calculate(operation: string, value: string, entry: InterfaceValue): InterfaceValue {
+  return new InterfaceValue(entry.source, changed(operation.toLowerCase(), value, entry.network));
+}
+
+function changed(operation: string, value: string, network: IpNetwork): IpNetwork {
+  switch (operation) {
+    case 'address':
+      return { ...network, address: BigInt.asUintN(network.bits, network.address + signedInteger(value, operation)) };
+    case 'network':
+      return { ...network, address: inNetwork(signedInteger(value, operation), network) };
+    case 'mask':
+      return masked(value, network);
+    default:
+      throw new Error(`unsupported math operation: ${JSON.stringify(operation)}`);
+  }
+}
+
+/** The address at an offset from the network's first address, or back from its last one. Offsets beyond the network wrap around. */
+function inNetwork(offset: bigint, network: IpNetwork): bigint {
+  const host = hostMask(network);
+  return offset >= 0n ? firstAddress(network) + (offset & host) : lastAddress(network) - ((-offset - 1n) & host);
+}
+
+function masked(value: string, network: IpNetwork): IpNetwork {
+  const { bits, prefix, address } = network;
+  const wanted = Number(value);
+  if (!/^\d+$/.test(value) || wanted > bits) throw new Error(`the mask must be between 0 and ${bits}, not ${JSON.stringify(value)}`);
+  return { bits, address: address & networkMask({ bits, prefix: wanted }), prefix: Math.min(prefix, wanted) };
+}
+
+function signedInteger(text: string, operation: string): bigint {
+  if (!/^[+-]\d{1,19}$/.test(text))
+    throw new Error(`a whole number with its sign is needed for ${JSON.stringify(operation)}, not ${JSON.stringify(text)}`);
+  return BigInt(text.replace('+', ''));
 }

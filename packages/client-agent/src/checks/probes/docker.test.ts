@@ -7,8 +7,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { NEVER, probeContext } from '../testing/definitions.ts';
-import { AttachedOutput } from './attached-output.ts';
-import { createDockerProbe } from './docker.ts';
+import { AttachedOutput, createDockerProbe } from './docker.ts';
 import { parseEngineAddress } from './engine-address.ts';
 
 type Answers = Partial<Record<'create' | 'start' | 'inspect', (response: ServerResponse) => void>>;

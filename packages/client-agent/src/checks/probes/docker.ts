@@ -4,11 +4,14 @@ import { requestOutside } from '@lictor/base/system';
 import { type Clock, formatDuration, sleep } from '@lictor/protocol';
 import { OutputBuffer } from '../output-buffer.ts';
 import type { Probe } from '../runner.ts';
-import { AttachedOutput } from './attached-output.ts';
 import { DEFAULT_TIMEOUT_MS, type ProbeContext, timeoutMs } from './context.ts';
 import { startDeadline } from './deadline.ts';
 import { type EngineAddress, parseEngineAddress } from './engine-address.ts';
 import { byExitCode } from './exit-code.ts';
+
+/** One byte for the stream, three unused ones and four for the length (Docker Engine API, "Attach to a container": stream format). */
+const HEADER_BYTES = 8;
+const LENGTH_OFFSET = 4;
 
 /** The longest answer of the engine that is not the check's output. */
 const MAX_ANSWER_BYTES = 64 * 1024;
@@ -148,4 +151,35 @@ function objectIn(json: string): Readonly<Record<string, unknown>> {
 
 function fail(message: string): never {
   throw new Error(message);
+}
+
+/** Decodes the frames of an attached connection, in which a process without a terminal writes its standard output and error. */
+export class AttachedOutput {
+  readonly #write: (chunk: Uint8Array) => void;
+  #header = Buffer.alloc(0);
+  /** The remaining bytes of the current frame. */
+  #restBytes = 0;
+
+  constructor(write: (chunk: Uint8Array) => void) {
+    this.#write = write;
+  }
+
+  push(chunk: Buffer): void {
+    let rest = chunk;
+    while (rest.length > 0) {
+      if (this.#restBytes > 0) {
+        const content = rest.subarray(0, this.#restBytes);
+        this.#write(content);
+        this.#restBytes -= content.length;
+        rest = rest.subarray(content.length);
+        continue;
+      }
+      const taken = rest.subarray(0, HEADER_BYTES - this.#header.length);
+      this.#header = Buffer.concat([this.#header, taken]);
+      rest = rest.subarray(taken.length);
+      if (this.#header.length < HEADER_BYTES) return;
+      this.#restBytes = this.#header.readUInt32BE(LENGTH_OFFSET);
+      this.#header = Buffer.alloc(0);
+    }
+  }
 }

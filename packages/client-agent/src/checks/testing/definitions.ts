@@ -1,6 +1,6 @@
 import { type CheckDefinition, checkDefinition, decode, silentLogger } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
-import type { ProbeContext } from '../probes/index.ts';
+import type { ProbeContext } from '../probes/context.ts';
 
 /** Decodes a check as a configuration file defines it. */
 export function checkOf(fields: Readonly<Record<string, unknown>>): CheckDefinition {

@@ -1,6 +1,6 @@
 import type { Member } from '@lictor/protocol';
 import { describe, expect, it } from 'vitest';
-import { announcedGateways, encodeGatewayTag } from './gateway-tag.ts';
+import { announcedGateways, encodeGatewayTag } from './federation.ts';
 
 const server = (status: Member['status'], gateways: string, dc = 'dc2') => ({ status, tags: { dc, gateways } });
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { SigningQueue } from './signing-queue.ts';
+import { SigningQueue } from './signing.ts';
 
 it('starts eight requests at a time, in order, and goes on after failures', async () => {
   const queue = new SigningQueue();

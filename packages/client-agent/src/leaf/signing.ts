@@ -3,6 +3,9 @@ import { DEFAULT_PARTITION } from '@lictor/pki/internal';
 import { type CaRoots, type IssuedCert, LictorError, type Secret, type ServerRpc } from '@lictor/protocol';
 import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
 
+/** At its default rate the leader lets 25 requests wait, and refuses further ones. That is room for three servers with many dataplanes. */
+const MAX_RUNNING = 8;
+
 export interface IssueRequest {
   readonly service: string;
   readonly isMeshGateway?: boolean;
@@ -33,5 +36,23 @@ function makeCsr(build: () => string): string {
   } catch (error) {
     if (error instanceof SpiffeIdError) throw new LictorError('invalid-argument', error.message, { cause: error });
     throw error;
+  }
+}
+
+/** Lets an agent that needs many leaves ask for a few at a time. A refused request would cost another key, and a pause of up to a minute. */
+export class SigningQueue {
+  readonly #waiting: (() => void)[] = [];
+  #running = 0;
+
+  async run<T>(issue: () => Promise<T>): Promise<T> {
+    if (this.#running < MAX_RUNNING) this.#running += 1;
+    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    try {
+      return await issue();
+    } finally {
+      const next = this.#waiting.shift();
+      if (next === undefined) this.#running -= 1;
+      else next();
+    }
   }
 }

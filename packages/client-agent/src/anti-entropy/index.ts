@@ -1,2 +1,0 @@
-export type { NodeInfo } from './compare.ts';
-export { Syncer, type SyncerDeps } from './syncer.ts';

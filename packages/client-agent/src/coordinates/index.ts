@@ -1,1 +1,0 @@
-export { CoordinateSender, type CoordinateSenderDeps, sendIntervalMs } from './coordinate-sender.ts';

@@ -1,1 +1,0 @@
-export { type EventDeps, AgentUserEvents, fireInPool } from './events.ts';

@@ -1,1 +1,0 @@
-export { LeafManager, type LeafDeps } from './manager.ts';

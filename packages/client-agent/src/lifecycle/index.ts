@@ -1,1 +1,0 @@
-export { checkDefinitions, Lifecycle, type LifecycleDeps } from './reload.ts';

@@ -1,1 +1,0 @@
-export { TrafficForwarder } from './forwarder.ts';
