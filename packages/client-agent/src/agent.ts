@@ -15,7 +15,7 @@ import type {
 } from '@lictor/api';
 import { type AgentTls, AgentTlsStore, loadAgentTls, type RuntimeConfig } from '@lictor/config';
 import type { Clock, Logger, Metrics, Random, ServerRpc } from '@lictor/protocol';
-import { AgentRights, type AgentTokenStore } from './acl/index.ts';
+import { AgentPermissions, type AgentTokenStore } from './acl/index.ts';
 import type { NodeInfo } from './anti-entropy/compare.ts';
 import { Syncer } from './anti-entropy/syncer.ts';
 import { Cache } from './cache/index.ts';
@@ -105,10 +105,10 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     discardCheckOutput: () => running.discardCheckOutput,
   });
   const tokens = deps.agentTokens ?? openAgentTokens(initial, logger);
-  const rights = initial.aclEnabled ? new AgentRights(initial, tokens, deps) : undefined;
+  const permissions = initial.aclEnabled ? new AgentPermissions(initial, tokens, deps) : undefined;
   const tls = new AgentTlsStore(deps.tls ?? loadAgentTls(initial, clock.now()));
   const checkTls = new CheckTls(() => (running.enableAgentTlsForChecks ? checkTlsMaterialOf(running, tls, deps.httpsIdentity) : undefined));
-  const cache = new Cache({ server, clock, random, metrics, acl: rights && { rights, datacenter: initial.datacenter } });
+  const cache = new Cache({ server, clock, random, metrics, acl: permissions && { permissions, datacenter: initial.datacenter } });
   const endTls = deps.httpsIdentity?.onChange(() => checkTls.reset());
   const unsubscribe = deps.onServersFound?.(() => cache.serversFound());
   if (initial.connect.enabled) {
@@ -118,7 +118,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     );
   }
   const checks = new CheckManager({ state, store, config, clock, random, logger, server, local: state, tls: checkTls, tokens });
-  const effective = new EffectiveServices({ state, cache, clock, config, rights, tokens });
+  const effective = new EffectiveServices({ state, cache, clock, config, permissions, tokens });
   const services = new ServiceRegistry({ state, store, checks, effective, logger, config });
   const exposedChecks = new ExposedChecks({ state, store, cache, tokens, logger, config });
   const membership = new AgentMembership({
@@ -197,7 +197,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     membership,
     lifecycle,
     tokens,
-    rights,
+    rights: permissions,
     tls,
     config,
     synced: () => syncer.settled(),
@@ -231,7 +231,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
       unsubscribe?.();
       endTls?.();
       cache.stop();
-      rights?.stop();
+      permissions?.stop();
       await Promise.all([traffic.stop(), store.settled()]);
     },
   };

@@ -5,13 +5,13 @@ import { validateRuntime } from './build/validate.ts';
 import type { RuntimeConfig } from './runtime-config.ts';
 import { type FetchedLayer, readFetchedLayer, withoutOverrides } from './source/fetched.ts';
 import type { TlsCheckContext } from './tls/load.ts';
-import { settleFederation } from './build/federation.ts';
+import { disableInvalidFederation } from './build/federation.ts';
 import { ConfigError } from './config-error.ts';
 import { type ConfigFiles, readConfigFiles } from './files.ts';
 import {
   type ConfigText,
   defaultSource,
-  deprecated,
+  translateOldNames,
   type FlagValues,
   MergedSources,
   mergeRaw,
@@ -63,7 +63,7 @@ export function loadConfig(request: LoadRequest, environment: LoadEnvironment): 
   const raw = new RawReader(values);
   try {
     const built = buildRuntime(raw, origins, { ...environment, isDevMode: request.isDevMode });
-    const config = settleFederation(built, raw, (warning) => warnings.push(warning));
+    const config = disableInvalidFederation(built, raw, (warning) => warnings.push(warning));
     warnings.push(...config.warnings, ...validateRuntime(config, { ...environment, raw, origins }));
     warnings.push(...(environment.checkTls?.(config, { ...environment, describeOption: (key) => describeTlsOption(key, origins) }) ?? []));
     warnings.push(...(environment.inspect?.(config, (block) => origins.ofBlock(block)?.placeOf([])) ?? []));
@@ -99,7 +99,7 @@ function readSources(
     try {
       const parsed = parseConfigText(text, origins);
       written.push(parsed.values);
-      const current = deprecated(parsed.values);
+      const current = translateOldNames(parsed.values);
       warnings.push(...parsed.warnings, ...current.warnings);
       return current.values;
     } catch (error) {

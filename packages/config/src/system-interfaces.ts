@@ -79,9 +79,9 @@ function defaultInterface(): string {
   }
   if (process.platform === 'win32') {
     const command = "(Get-NetRoute -DestinationPrefix '0.0.0.0/0' | Sort-Object RouteMetric | Select-Object -First 1).InterfaceAlias";
-    return ask('powershell', '-NoProfile', '-Command', command).trim();
+    return runProgram('powershell', '-NoProfile', '-Command', command).trim();
   }
-  return /^\s*interface: *(\S+)/m.exec(ask('route', '-n', 'get', 'default'))?.[1] ?? '';
+  return /^\s*interface: *(\S+)/m.exec(runProgram('route', '-n', 'get', 'default'))?.[1] ?? '';
 }
 
 /**
@@ -109,7 +109,7 @@ function readLinux(path: string): string | undefined {
   }
 }
 
-function ask(program: string, ...args: readonly string[]): string {
+function runProgram(program: string, ...args: readonly string[]): string {
   try {
     return execFileSync(program, args, { encoding: 'utf8', timeout: TIMEOUT_MS, stdio: ['ignore', 'pipe', 'ignore'] });
   } catch {

@@ -38,17 +38,17 @@ export function createPool(config: RuntimeConfig, pool: GossipPoolConfig, wan: b
       ignoresOldEvents: true,
       matchesPattern: (pattern, value) => compileRegex(pattern).matchesPart(value),
       metricLabels: { network: wan ? 'wan' : 'lan' },
-      admits: (candidate) => (wan ? refusalOfWan(candidate) : refusalOfLan(candidate, config.datacenter)),
+      admits: (candidate) => (wan ? checkWanCandidate(candidate) : checkLanCandidate(candidate, config.datacenter)),
     },
     { ...deps, transport: wrapTransport(new NodeTransport({ host, port, streamTimeoutMs: profile.streamTimeoutMs })) },
   );
 }
 
-function refusalOfLan({ name, tags }: Candidate, datacenter: string): string | undefined {
+function checkLanCandidate({ name, tags }: Candidate, datacenter: string): string | undefined {
   const theirs = tags['dc'] ?? '';
   return theirs === datacenter ? undefined : `Member '${name}' part of wrong datacenter '${theirs}', not '${datacenter}'`;
 }
 
-function refusalOfWan({ name, tags }: Candidate): string | undefined {
+function checkWanCandidate({ name, tags }: Candidate): string | undefined {
   return tags['role'] === 'consul' ? undefined : `Member '${name}' is not a server`;
 }

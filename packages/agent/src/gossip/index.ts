@@ -26,30 +26,30 @@ export interface Gossip {
   stop(): Promise<void>;
 }
 
-interface Joining {
+interface StartedPool {
   readonly pool: GossipPool;
   readonly join: JoinConfig;
   readonly port: number;
   /** Undefined when nothing is kept on disk. */
-  readonly memory: MemberSnapshotStore | undefined;
+  readonly snapshotStore: MemberSnapshotStore | undefined;
 }
 
 /** Starts the pools, each with this agent as its only member. @throws LictorError, GossipError when a port is taken or a key cannot be used */
 export async function startGossip(config: RuntimeConfig, { logger, ...deps }: PoolDeps): Promise<Gossip> {
   const { lan, wan, federation: gateways } = config.gossip;
-  const joinings: Joining[] = [];
+  const started: StartedPool[] = [];
   const stopping = new AbortController();
   const stop = async (): Promise<void> => {
     stopping.abort();
-    for (const { memory } of joinings) memory?.stop();
-    await Promise.all(joinings.map(({ pool }) => pool.stop()));
+    for (const { snapshotStore } of started) snapshotStore?.stop();
+    await Promise.all(started.map(({ pool }) => pool.stop()));
   };
   const depsOf = (isWan: boolean): PoolDeps => ({ ...deps, logger: logger.named(isWan ? 'serf.wan' : 'serf.lan') });
   const start = async (isWan: boolean, given?: GossipPool): Promise<GossipPool> => {
     const poolConfig = isWan && wan !== null ? wan : lan;
     const pool = given ?? createPool(config, poolConfig, isWan, depsOf(isWan));
-    const memory = config.dataDir === null ? undefined : new MemberSnapshotStore(pool, config.dataDir, isWan, { ...deps, logger });
-    joinings.push({ pool, join: poolConfig.join, port: poolConfig.port, memory });
+    const snapshotStore = config.dataDir === null ? undefined : new MemberSnapshotStore(pool, config.dataDir, isWan, { ...deps, logger });
+    started.push({ pool, join: poolConfig.join, port: poolConfig.port, snapshotStore });
     await pool.start();
     return pool;
   };
@@ -72,9 +72,9 @@ export async function startGossip(config: RuntimeConfig, { logger, ...deps }: Po
       federation,
       keyrings: keyringsOf(lanPool, wanPool),
       join: async () => {
-        for (const { memory } of joinings) void memory?.rejoin(config.gossip.rejoinsAfterLeave, stopping.signal);
+        for (const { snapshotStore } of started) void snapshotStore?.rejoin(config.gossip.rejoinsAfterLeave, stopping.signal);
         void federation?.followPrimary(stopping.signal);
-        const joined = joinings.map(async ({ pool, join, port }) => {
+        const joined = started.map(async ({ pool, join, port }) => {
           const hasJoined = await retryJoin(join, { ...deps, logger, pool, defaultPort: port }, stopping.signal);
           if (hasJoined && pool === lanPool) inPool.resolve();
           return hasJoined;
@@ -89,8 +89,8 @@ export async function startGossip(config: RuntimeConfig, { logger, ...deps }: Po
       },
       leave: async () => {
         stopping.abort();
-        for (const { memory } of joinings) memory?.noteLeave();
-        await Promise.all(joinings.map(({ pool }) => pool.leave()));
+        for (const { snapshotStore } of started) snapshotStore?.noteLeave();
+        await Promise.all(started.map(({ pool }) => pool.leave()));
       },
       stop,
     };

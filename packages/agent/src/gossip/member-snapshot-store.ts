@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { type Backoff, backoffMs, shuffled } from '@lictor/base';
 import type { GossipPool, MembershipEvent } from '@lictor/gossip';
 import { type Clock, type Logger, type Random, sleep } from '@lictor/protocol';
-import { type Change, type KnownMembers, MemberSnapshot } from './member-snapshot.ts';
+import { type MemberChange, type KnownMembers, MemberSnapshot } from './member-snapshot.ts';
 
 export interface MemberSnapshotStoreDeps {
   readonly clock: Clock;
@@ -47,7 +47,7 @@ export class MemberSnapshotStore {
   }
 }
 
-function toChange(event: MembershipEvent, { self }: GossipPool): Change | undefined {
+function toChange(event: MembershipEvent, { self }: GossipPool): MemberChange | undefined {
   if (event.type === 'conflict' || event.member.name === self.name) return undefined;
   const { name, address } = event.member;
   if (event.type === 'join' || event.type === 'update') return { type: 'alive', name, address };

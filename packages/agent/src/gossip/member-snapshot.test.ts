@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type Change, encodeChange, foldChanges, MemberSnapshot } from './member-snapshot.ts';
+import { type MemberChange, encodeChange, foldChanges, MemberSnapshot } from './member-snapshot.ts';
 
 let folder: string;
 let file: string;
@@ -20,7 +20,7 @@ function open(path = file) {
   return { snapshot: new MemberSnapshot(path, { clock, logger }), clock, logger };
 }
 
-const alive = (name: string, address = `${name}:8301`): Change => ({ type: 'alive', name, address });
+const alive = (name: string, address = `${name}:8301`): MemberChange => ({ type: 'alive', name, address });
 const namesIn = ({ known }: MemberSnapshot): string[] => [...known.members.keys()];
 
 describe('the members that an agent knew', () => {
@@ -118,10 +118,10 @@ describe('the members that an agent knew', () => {
 
 describe('lines of a snapshot', () => {
   const name = fc.string({ minLength: 1, maxLength: 8 });
-  const change: fc.Arbitrary<Change> = fc.oneof(
+  const change: fc.Arbitrary<MemberChange> = fc.oneof(
     fc.record({ type: fc.constant('alive' as const), name, address: fc.string() }),
     fc.record({ type: fc.constantFrom('gone' as const, 'failed' as const), name }),
-    fc.constant<Change>({ type: 'left' }),
+    fc.constant<MemberChange>({ type: 'left' }),
   );
 
   it('hold what was noted, and when cut anywhere, all that was noted before', () => {

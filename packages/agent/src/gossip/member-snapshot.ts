@@ -26,7 +26,7 @@ export class MemberSnapshot {
   readonly #path: string;
   readonly #deps: MemberSnapshotDeps;
   #known: KnownMembers;
-  #pending: Change[] = [];
+  #pending: MemberChange[] = [];
   #lines = 0;
   #timer: Timer | undefined;
   #isClosed = false;
@@ -44,14 +44,14 @@ export class MemberSnapshot {
     return this.#known;
   }
 
-  note(change: Change): void {
+  note(change: MemberChange): void {
     if (this.#isClosed || this.#isKnown(change)) return;
     this.#pending.push(change);
     this.#known = foldChanges([change], this.#known);
     this.#timer ??= this.#deps.clock.setTimer(FLUSH_MS, () => this.flush());
   }
 
-  #isKnown(change: Change): boolean {
+  #isKnown(change: MemberChange): boolean {
     return change.type === 'alive' && !this.#known.hasLeft && this.#known.members.get(change.name) === change.address;
   }
 
@@ -81,13 +81,13 @@ export class MemberSnapshot {
 
   #compact(): void {
     const { members, hasLeft } = this.#known;
-    const changes: Change[] = [...members].map(([name, address]) => ({ type: 'alive', name, address }));
+    const changes: MemberChange[] = [...members].map(([name, address]) => ({ type: 'alive', name, address }));
     if (hasLeft) changes.push({ type: 'left' });
     writeFileAtomic(this.#path, changes.map(encodeChange).join(''));
     this.#lines = changes.length;
   }
 
-  #append(changes: readonly Change[]): void {
+  #append(changes: readonly MemberChange[]): void {
     mkdirSync(dirname(this.#path), { recursive: true, mode: 0o700 });
     appendFileSync(this.#path, changes.map(encodeChange).join(''), { mode: 0o600 });
   }
@@ -117,7 +117,7 @@ function readEnd(path: string, limitBytes: number): string {
 }
 
 /** One line of a snapshot of members. */
-export type Change =
+export type MemberChange =
   | { readonly type: 'alive'; readonly name: string; readonly address: string }
   | { readonly type: 'failed' | 'gone'; readonly name: string }
   /** This agent has left the pool on purpose. */
@@ -134,7 +134,7 @@ export interface KnownMembers {
 const MAX_MEMBERS = 10_000;
 const NO_MEMBERS: KnownMembers = { members: new Map(), hasLeft: false };
 
-export function encodeChange(change: Change): string {
+export function encodeChange(change: MemberChange): string {
   return `${JSON.stringify(change)}\n`;
 }
 
@@ -142,7 +142,7 @@ export function encodeChange(change: Change): string {
  * Applies changes, from a text or one by one, to the known members. Lines that are no changes are skipped. A failure never removes the last
  * member, because this agent itself may have been cut off.
  */
-export function foldChanges(changes: string | readonly Change[], before: KnownMembers = NO_MEMBERS): KnownMembers {
+export function foldChanges(changes: string | readonly MemberChange[], before: KnownMembers = NO_MEMBERS): KnownMembers {
   const list = typeof changes === 'string' ? parseChanges(changes) : changes;
   const members = new Map(before.members);
   let { hasLeft } = before;
@@ -157,11 +157,11 @@ export function foldChanges(changes: string | readonly Change[], before: KnownMe
   return { members, hasLeft };
 }
 
-function parseChanges(text: string): Change[] {
+function parseChanges(text: string): MemberChange[] {
   return text.split('\n').flatMap((line) => parseChange(line) ?? []);
 }
 
-function parseChange(line: string): Change | undefined {
+function parseChange(line: string): MemberChange | undefined {
   let value: unknown;
   try {
     value = JSON.parse(line);

@@ -5,12 +5,12 @@ import { messageOf } from '@lictor/base';
 
 /** The datagram socket that a service manager names in NOTIFY_SOCKET. */
 export interface NotifySocket {
-  /** Messages arrive in the order in which they are sent. @throws Error when none of the ways works */
+  /** Messages arrive in the order in which they are sent. @throws Error when none of the senders works */
   send(message: string): Promise<void>;
 }
 
 /** One way to send a datagram to a Unix socket, of which Node has none of its own. */
-export interface DatagramWay {
+export interface DatagramSender {
   readonly send: (socketName: string, message: string) => Promise<void> | void;
   /** Logged when this way is used: what the operator has to set for it. */
   readonly note?: string;
@@ -20,7 +20,7 @@ export interface DatagramWay {
  * A call of `sendto` in this very process comes first: with `Type=notify` alone, systemd heeds no other process than the main one. Node has
  * `node:ffi` from 26.1 on.
  */
-export const DATAGRAM_WAYS: readonly DatagramWay[] = [
+export const DATAGRAM_SENDERS: readonly DatagramSender[] = [
   { send: sendByFfi },
   { send: sendBySystemdNotify, note: 'systemd-notify sends for the agent, which needs NotifyAccess=all in the unit, or Node.js 26.1' },
 ];
@@ -32,10 +32,10 @@ const MAX_NAME_BYTES = 107;
 export function createNotifySocket(
   name: string,
   onNote: (note: string) => void,
-  ways: readonly DatagramWay[] = DATAGRAM_WAYS,
+  senders: readonly DatagramSender[] = DATAGRAM_SENDERS,
 ): NotifySocket | undefined {
   if (name === '') return undefined;
-  let left = [...ways];
+  let candidates = [...senders];
   let last: Promise<void> = Promise.resolve();
   const send = async (message: string): Promise<void> => {
     if (!/^[/@]./.test(name) || Buffer.byteLength(name) > MAX_NAME_BYTES) {
@@ -44,11 +44,11 @@ export function createNotifySocket(
       );
     }
     const reasons: string[] = [];
-    for (const way of left) {
+    for (const sender of candidates) {
       try {
-        await way.send(name, message);
-        if (left.length > 1 && way.note !== undefined) onNote(way.note);
-        left = [way];
+        await sender.send(name, message);
+        if (candidates.length > 1 && sender.note !== undefined) onNote(sender.note);
+        candidates = [sender];
         return;
       } catch (error) {
         reasons.push(messageOf(error));

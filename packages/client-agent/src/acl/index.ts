@@ -1,2 +1,2 @@
 export { AgentTokenStore, type StoredTokens, type TokenFile } from './agent-tokens.ts';
-export { AgentRights } from './rights.ts';
+export { AgentPermissions } from './permissions.ts';

@@ -16,7 +16,7 @@ import { type Clock, LictorError, type Metrics, type RpcRequest, type RpcValue, 
 import type { ReadMethod } from '@lictor/protocol/internal';
 import { CacheEntry, type EntryEffects, POLL_MS, QUERY_POLL_MS } from './entry.ts';
 import { EntryListeners } from './entry-listeners.ts';
-import { entryKey, isBackgroundType, rightsKey } from './types.ts';
+import { entryKey, isBackgroundType, permissionsKey } from './types.ts';
 
 /** How long a background query blocks, and how long an entry is kept after its last use, as in Consul. */
 const REFRESH_WAIT_MS = 600_000;
@@ -32,7 +32,7 @@ const SWEEP_INTERVAL_MS = 60_000;
  */
 const MAX_ENTRIES = 8_000;
 const DEFAULT_WAIT_MS = 300_000;
-/** The agent does not hear of changed rights in other datacenters, so with ACLs their simple types are fetched again at this age. */
+/** The agent does not hear of changed permissions in other datacenters, so with ACLs their simple types are fetched again at this age. */
 const REMOTE_MAX_AGE_MS = 1_000;
 
 type OnUpdate<T extends CacheType> = (update: CacheUpdate<T>) => void | Promise<void>;
@@ -51,7 +51,7 @@ export interface CacheDeps {
   readonly random: Random;
   readonly metrics: Metrics;
   /** What tokens allow in the agent's own datacenter. Undefined while ACLs are disabled. */
-  readonly acl?: { readonly rights: TokenRights; readonly datacenter: string } | undefined;
+  readonly acl?: { readonly permissions: TokenRights; readonly datacenter: string } | undefined;
   readonly maxEntries?: number;
 }
 
@@ -146,13 +146,13 @@ export class Cache implements AgentCache {
   async #get(method: ReadMethod, request: RpcRequest<ReadMethod>, options: CacheOptions): Promise<CacheResult<ReadMethod>> {
     const { clock, metrics, acl } = this.#deps;
     // Roots are public.
-    const rights = method === 'ConnectCA.Roots' ? undefined : acl?.rights;
+    const permissions = method === 'ConnectCA.Roots' ? undefined : acl?.permissions;
     const deadlineMs = clock.monotonic() + (options.maxWaitMs ?? DEFAULT_WAIT_MS);
     const minIndex = options.minIndex ?? 0;
     let hasWaited = false;
     for (;;) {
       // The token is looked at for every answer, because it also ends while the servers cannot say so.
-      const authorizer = rights && (rights.peek(options.token) ?? (await rights.resolve(options.token)));
+      const authorizer = permissions && (permissions.peek(options.token) ?? (await permissions.resolve(options.token)));
       if (this.#isStopped) throw new LictorError('unavailable', 'agent is shutting down');
       const slot = this.#slot(method, request, options, authorizer);
       const nowMs = clock.monotonic();
@@ -187,7 +187,7 @@ export class Cache implements AgentCache {
   }
 
   #slot(type: ReadMethod, request: unknown, options: EntryOptions, authorizer?: Authorizer): Slot {
-    const key = rightsKey(type, authorizer) + entryKey(type, request, options);
+    const key = permissionsKey(type, authorizer) + entryKey(type, request, options);
     const nowMs = this.#deps.clock.monotonic();
     let slot = this.#slots.get(key);
     if (slot === undefined) {
@@ -287,8 +287,8 @@ function isTooOld(machine: CacheEntry, options: CacheOptions, nowMs: number, acl
   const known = machine.known;
   if (machine.isBackground || known === undefined) return false;
   if (options.mustRevalidate === true) return true;
-  const hasRemoteRights = acl !== undefined && (options.datacenter || acl.datacenter) !== acl.datacenter;
-  if (hasRemoteRights && nowMs - known.receivedAtMs > REMOTE_MAX_AGE_MS) return true;
+  const hasRemotePermissions = acl !== undefined && (options.datacenter || acl.datacenter) !== acl.datacenter;
+  if (hasRemotePermissions && nowMs - known.receivedAtMs > REMOTE_MAX_AGE_MS) return true;
   return options.maxAgeMs !== undefined && nowMs - known.receivedAtMs > options.maxAgeMs;
 }
 

@@ -34,14 +34,14 @@ export function entryKey(type: CacheType, request: unknown, options: Pick<CacheO
   return `${type}|${datacenter.length}|${datacenter}|${token.length}|${token}|${requestKey(request)}`;
 }
 
-const rightsKeys = new WeakMap<Authorizer, string>();
-let rightsCount = 0;
+const permissionsKeys = new WeakMap<Authorizer, string>();
+let permissionsCount = 0;
 
-/** The servers do not tell a simple type when its token's rights change, so each version of the rights has an entry of its own. */
-export function rightsKey(type: ReadMethod, authorizer: Authorizer | undefined): string {
+/** The servers do not tell a simple type when its token's permissions change, so each version of the permissions has an entry of its own. */
+export function permissionsKey(type: ReadMethod, authorizer: Authorizer | undefined): string {
   if (authorizer === undefined || isBackgroundType(type)) return '';
-  let key = rightsKeys.get(authorizer);
-  if (key === undefined) rightsKeys.set(authorizer, (key = `${++rightsCount}|`));
+  let key = permissionsKeys.get(authorizer);
+  if (key === undefined) permissionsKeys.set(authorizer, (key = `${++permissionsCount}|`));
   return key;
 }
 

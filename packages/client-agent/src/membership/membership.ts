@@ -81,7 +81,7 @@ export class AgentMembership implements Membership {
     const own = [config.advertiseAddress, config.bindAddress, 'localhost'];
     if (target.port === port && own.includes(target.host)) return;
     const where = joinHostPort(target.host, target.port);
-    const reason = await this.#reasonAgainst(where, target, this.#pool(wan));
+    const reason = await this.#tryJoin(where, target, this.#pool(wan));
     if (reason !== undefined) throw new LictorError('rejected', `1 error occurred:\n\t* Failed to join ${where}: ${reason}\n\n`);
   }
 
@@ -112,7 +112,7 @@ export class AgentMembership implements Membership {
   }
 
   /** Joins a member. @returns the reason for a failure */
-  async #reasonAgainst(where: string, target: Target, pool: AgentPool | undefined): Promise<string | undefined> {
+  async #tryJoin(where: string, target: Target, pool: AgentPool | undefined): Promise<string | undefined> {
     if (pool === undefined) return (await this.#dial(target)) ?? 'it answers, but this agent runs by itself and cannot join others';
     const { joined, failures } = await pool.join([where]);
     if (joined > 0) return undefined;

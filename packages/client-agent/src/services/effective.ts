@@ -11,7 +11,7 @@ import type { LocalState } from '../local/state.ts';
 export interface EffectiveDeps {
   readonly state: LocalState;
   readonly cache: AgentCache;
-  readonly rights: TokenRights | undefined;
+  readonly permissions: TokenRights | undefined;
   readonly tokens: Pick<AgentTokenStore, 'forAgent'>;
   readonly clock: Clock;
   readonly config: () => RuntimeConfig;
@@ -86,8 +86,8 @@ export class EffectiveServices {
    * when it suffices, so that a proxy keeps its configuration after the token that registered it has expired.
    */
   #tokenFor(service: NodeService, caller: Secret): Secret {
-    const { rights, state, tokens } = this.#deps;
-    const authorizer = rights?.peek(caller);
+    const { permissions, state, tokens } = this.#deps;
+    const authorizer = permissions?.peek(caller);
     if (authorizer === undefined || unobserved(authorizer).allows('service', centralConfigRequest(service).service, 'read')) return caller;
     const registered = state.services.get(service.ID)?.token;
     return registered === undefined || registered.isEmpty ? tokens.forAgent() : registered;

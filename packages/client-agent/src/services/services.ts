@@ -58,7 +58,7 @@ export class ServiceRegistry implements LocalServices {
   async register(definition: ServiceDefinition, options: RegisterOptions): Promise<void> {
     validateService(definition);
     const config = this.#deps.config();
-    const main = complete(normaliseService(definition));
+    const main = withCheckIds(normaliseService(definition));
     const sidecar = this.#placeSidecar(definition, config);
     const sidecarToken = definition.Connect?.SidecarService?.Token ?? '';
     const ownToken = definition.Token === '' ? options.token : new Secret(definition.Token);
@@ -127,10 +127,10 @@ export class ServiceRegistry implements LocalServices {
     const draft = expandSidecar(definition, 'auto');
     if (draft === undefined) return undefined;
     const { service } = draft;
-    if (service.Port !== 0 || service.SocketPath !== '') return complete(draft);
+    if (service.Port !== 0 || service.SocketPath !== '') return withCheckIds(draft);
     const port = this.#sidecarPorts.allocate(service.ID, this.list().values(), config.sidecarPorts);
     const placed = expandSidecar(definition, port);
-    return placed === undefined ? undefined : complete(placed);
+    return placed === undefined ? undefined : withCheckIds(placed);
   }
 
   #remove(id: string): void {
@@ -172,7 +172,10 @@ export class ServiceRegistry implements LocalServices {
   }
 }
 
-function complete({ service, checks }: NormalisedService): { readonly service: NodeService; readonly checks: readonly CheckDefinition[] } {
+function withCheckIds({ service, checks }: NormalisedService): {
+  readonly service: NodeService;
+  readonly checks: readonly CheckDefinition[];
+} {
   return { service, checks: assignCheckIds(service, checks) };
 }
 

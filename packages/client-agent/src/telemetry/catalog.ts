@@ -22,7 +22,7 @@ export interface KnownMetric {
 }
 
 /** The metrics of every agent. */
-const OF_AGENTS = [
+const AGENT_METRICS = [
   ...metrics('counter', [
     'acl.blocked.registration',
     'cache.evict_expired',
@@ -58,7 +58,7 @@ const OF_AGENTS = [
 ];
 
 /** The metrics of servers, with those of Raft. */
-const OF_SERVERS = [
+const SERVER_METRICS = [
   ...metrics('counter', [
     'fsm.apply_fault',
     'raft.apply',
@@ -184,7 +184,7 @@ const OF_SERVERS = [
 ];
 
 /** The metrics of each gossip pool, without the label `network`. */
-const OF_GOSSIP = [
+const GOSSIP_METRICS = [
   ...metrics('counter', [
     'memberlist.degraded.probe',
     'memberlist.degraded.timeout',
@@ -230,11 +230,11 @@ const OF_GOSSIP = [
 
 /** The metrics of an agent with this role and these gossip pools. */
 export function listKnownMetrics(isServer: boolean, networks: readonly ('lan' | 'wan')[]): KnownMetric[] {
-  const ofPools = OF_GOSSIP.map((metric) => ({
+  const ofPools = GOSSIP_METRICS.map((metric) => ({
     ...metric,
     series: metric.series.length === 0 ? [] : networks.map((network) => ({ network })),
   }));
-  return [...OF_AGENTS, ...(isServer ? OF_SERVERS : []), ...ofPools];
+  return [...AGENT_METRICS, ...(isServer ? SERVER_METRICS : []), ...ofPools];
 }
 
 function metrics(kind: MetricKind, names: readonly string[], series: KnownMetric['series'] = [{}]): KnownMetric[] {

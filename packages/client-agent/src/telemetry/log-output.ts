@@ -86,17 +86,17 @@ export function createLogHub(config: Pick<RuntimeConfig, 'log'>, clock: Clock): 
   const writers: LogWriter[] = [];
   const hub = new LogHub({ level: log.level, json: log.json, writers, clock });
   const logger = hub.logger('agent');
-  const tell = (destination: string): LossListener => ({
+  const reportLosses = (destination: string): LossListener => ({
     onFailed: (error) =>
       logger.warn(`${destination} cannot be written; log lines are lost until it works again`, { error: messageOf(error) }),
     onRecovered: (lines) => logger.warn(`${destination} can be written again; log lines were lost`, { lines }),
   });
-  writers.push(createStreamWriter(1, tell('standard output')));
+  writers.push(createStreamWriter(1, reportLosses('standard output')));
   if (log.file !== '') {
     const { file: path, rotateBytes, rotateDurationMs, rotateMaxFiles: maxFiles } = log;
     const onRotationFailed = (error: unknown): void =>
       logger.warn('the log file cannot be renamed and continues to grow', { file: path, error: messageOf(error) });
-    const listener = tell('the log file');
+    const listener = reportLosses('the log file');
     writers.push(new RotatingLogFile({ path, rotateBytes, rotateDurationMs, maxFiles, clock, listener, onRotationFailed }));
   }
   return hub;

@@ -19,7 +19,7 @@ const WINDOW_MS = 10_000;
 const RESERVOIR = 1_024;
 
 /** The type and the first value of a known series. */
-const BEGINNINGS: Readonly<Record<MetricKind, readonly [Series['kind'], number]>> = {
+const INITIAL_SERIES: Readonly<Record<MetricKind, readonly [Series['kind'], number]>> = {
   counter: ['counter', 0],
   sample: ['summary', 0],
   level: ['gauge', 0],
@@ -39,7 +39,7 @@ export class PrometheusStore {
   declare({ name, kind, series }: KnownMetric, nowMs: number): void {
     if (series === 'per-peer' || this.#declared.has(name)) return;
     this.#declared.set(name, kind);
-    const [type, value] = BEGINNINGS[kind];
+    const [type, value] = INITIAL_SERIES[kind];
     for (const labels of series) {
       const created = this.#find(type, name, labels, nowMs);
       if (created !== undefined) created.value = value;

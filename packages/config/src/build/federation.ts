@@ -15,7 +15,7 @@ export function buildFederation(raw: RawReader, expander: AddressExpander): Pick
 }
 
 /** Version 0.1.0 accepted these options without effect. So where they cannot work, federation stays off with a warning, and the agent starts. */
-export function settleFederation(config: RuntimeConfig, raw: RawReader, warn: (warning: string) => void): RuntimeConfig {
+export function disableInvalidFederation(config: RuntimeConfig, raw: RawReader, warn: (warning: string) => void): RuntimeConfig {
   const { federation, ...gossip } = config.gossip;
   const hasGateways = raw.strings(GATEWAYS).length > 0;
   const isPrimary = config.primaryDatacenter === config.datacenter;

@@ -13,7 +13,7 @@ export const IMPLIED_OPTIONS: ReadonlyMap<string, string> = new Map([
  * Moves the values of old names to new ones. This happens for each source, as in Consul, so that a new name in the same source takes
  * precedence.
  */
-export function deprecated(source: RawConfig): { readonly values: RawConfig; readonly warnings: readonly string[] } {
+export function translateOldNames(source: RawConfig): { readonly values: RawConfig; readonly warnings: readonly string[] } {
   const values = new Map(source);
   const warnings: string[] = [];
   for (const entry of ALL_OPTIONS as readonly Option[]) {

@@ -4,7 +4,7 @@ import { parseHostPort } from '@lictor/base';
 import type { ProbeContext } from './context.ts';
 import { probeTlsOptions } from './context.ts';
 import { dialErrorText, timeoutText } from './go-errors.ts';
-import { refusalFor, refusingLookup } from './lookup.ts';
+import { explainLinkLocal, refusingLookup } from './lookup.ts';
 import { startDeadline } from './deadline.ts';
 
 /** A failed connection, with Go's text. */
@@ -23,7 +23,7 @@ export async function dial(context: ProbeContext, target: string, options: DialO
   const address = parseHostPort(target);
   if (address === undefined) throw new DialError(`dial tcp: address ${target}: missing port in address`);
   const host = address.host === '' ? '127.0.0.1' : address.host;
-  const refusal = context.refuseLinkLocal ? refusalFor(host) : undefined;
+  const refusal = context.refuseLinkLocal ? explainLinkLocal(host) : undefined;
   if (refusal !== undefined) throw new DialError(refusal);
   const tls = options.useTls ? await probeTlsOptions(context, host) : undefined;
   const deadline = startDeadline(context.clock, options.timeoutMs, signal);

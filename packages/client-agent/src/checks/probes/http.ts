@@ -8,7 +8,7 @@ import type { ProbeContext } from './context.ts';
 import { timeoutMs, probeTlsOptions } from './context.ts';
 import { type Deadline, startDeadline } from './deadline.ts';
 import { dialErrorText, isSystemError } from './go-errors.ts';
-import { refusalFor, refusingLookup, resolveAllowed } from './lookup.ts';
+import { explainLinkLocal, refusingLookup, resolveAllowed } from './lookup.ts';
 
 const USER_AGENT = 'Consul Health Check';
 const ACCEPT = 'text/plain, text/*, */*';
@@ -81,7 +81,7 @@ async function send(context: ProbeContext, hop: Hop, signal: AbortSignal): Promi
   const scheme = hop.url.protocol.slice(0, -1);
   if (scheme !== 'http' && scheme !== 'https') throw new Error(`unsupported protocol scheme "${scheme}"`);
   const host = hop.url.hostname.replace(/^\[|\]$/g, '');
-  const refusal = context.refuseLinkLocal ? refusalFor(host) : undefined;
+  const refusal = context.refuseLinkLocal ? explainLinkLocal(host) : undefined;
   if (refusal !== undefined) throw new Error(refusal);
   if (context.refuseLinkLocal && webProxyFor(hop.url) !== undefined) await refuseForProxy(host);
   const isTls = hop.url.protocol === 'https:';

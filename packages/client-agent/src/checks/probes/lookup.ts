@@ -45,7 +45,7 @@ export function createRefusingLookup(resolveAll: ResolveAll): LookupFunction {
 export const refusingLookup: LookupFunction = createRefusingLookup(systemResolve);
 
 /** Why an IP address is refused. Node calls no lookup for targets that are IP addresses. */
-export function refusalFor(host: string): string | undefined {
+export function explainLinkLocal(host: string): string | undefined {
   return isLinkLocal(host) ? `dial tcp: ${host} is a link-local address, refused by check_refuse_link_local` : undefined;
 }
 
@@ -55,7 +55,7 @@ export function refusalFor(host: string): string | undefined {
  * @throws Error when the host has link-local addresses only
  */
 export function resolveAllowed(host: string): Promise<string> {
-  const refusal = refusalFor(host);
+  const refusal = explainLinkLocal(host);
   if (refusal !== undefined) return Promise.reject(new Error(refusal));
   if (isIP(host) !== 0) return Promise.resolve(host);
   return new Promise((resolve, reject) => {

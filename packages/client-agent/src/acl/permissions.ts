@@ -6,7 +6,7 @@ import type { Secret } from '@lictor/protocol';
 import type { AgentTokenStore } from './agent-tokens.ts';
 
 /** What tokens allow on this agent: the recovery token, which only the agent knows, and the tokens of the servers. */
-export class AgentRights implements TokenRights {
+export class AgentPermissions implements TokenRights {
   readonly #own: AgentTokenStore;
   readonly #cache: TokenCache;
   readonly #recovery: Authorizer;
