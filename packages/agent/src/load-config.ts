@@ -25,7 +25,9 @@ export function loadAgentConfig(request: LoadRequest, environment: LoadEnvironme
   return Object.freeze({ ...config, nodeId: runningNodeId ?? resolveNodeId(config.nodeId, config.dataDir, systemRandom) });
 }
 
-/** Refuses what would end the agent right after its start, while the place in the configuration is still known. @throws ConfigError */
+/**
+ * Refuses an unusable PID file, node ID or keyring during the load, when the error can still name the file and line. @throws ConfigError
+ */
 function checkStart(config: RuntimeConfig): void {
   if (config.pidFile !== '' && statSync(config.pidFile, { throwIfNoEntry: false })?.isDirectory() === true) {
     throw new ConfigError(`pid_file ${JSON.stringify(config.pidFile)} is a directory`, { key: 'pid_file' });

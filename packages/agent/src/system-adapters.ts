@@ -4,11 +4,13 @@ import { systemClock } from '@lictor/protocol/system';
 import type { RaftStorage } from '@lictor/server';
 import type { RouteTo } from '@lictor/server/internal';
 
-/** An agent's way to the clock, links and disks of its machine. Tests replace them by ones that misbehave. */
+/** The clock, the network links and the disks that an agent uses. Tests replace them to inject faults. */
 export interface SystemAdapters {
+  /** The source of time and timers for all parts of the agent. */
   readonly clock: Clock;
   /** Maps a server's address, as the cluster knows it, to the address to connect to. Used for RPC, Raft and heartbeats. */
   readonly routeTo: RouteTo;
+  /** Wraps the transport of each gossip pool. */
   readonly wrapGossip: (transport: GossipTransport) => GossipTransport;
   /** Wraps the storage of the Raft log. Only servers have one. */
   readonly wrapStorage: (storage: RaftStorage) => RaftStorage;

@@ -93,7 +93,7 @@ const invalidCallers = (): ConnectionOptions[] => [
 const PAIR = (): string => `cert_file = ${at('cert.pem')} key_file = ${at('key.pem')}`;
 const SUITE = 'TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384';
 
-/** By the way of writing them: what can stand in one file. */
+/** The TLS settings of one configuration file, by the form in which they are written. */
 const FORMS: readonly (readonly [string, (settings: string) => string])[] = [
   ['tls.defaults', (settings) => `tls { defaults { ${settings} verify_incoming = true } }`],
   [
@@ -154,7 +154,7 @@ describe('a reload', () => {
 });
 
 describe('calls to servers', () => {
-  /** What a client agent with these settings does at a server that shows `leaf`, which names localhost. */
+  /** Returns the outcome of a call by a client agent with these settings to a server that presents `leaf`, which names localhost. */
   async function callFrom(settings: string, leaf: TestLeaf): Promise<'plain text' | 'refused' | 'called'> {
     const sockets: Socket[] = [];
     let seen: (what: 'plain text' | 'refused' | 'called') => void = () => undefined;

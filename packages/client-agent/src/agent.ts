@@ -31,32 +31,37 @@ import { ConfigRegistrations, EffectiveServices, ExposedChecks, ServiceRegistry 
 import { AgentMembership } from './membership/index.ts';
 
 export interface AgentDeps {
+  /** Carries calls to the servers: to one in the same process, or over the network. */
   readonly server: ServerRpc;
+  /** The source of time and timers, usually `systemClock`. */
   readonly clock: Clock;
+  /** The source of jitter and IDs, usually `systemRandom`. */
   readonly random: Random;
+  /** Gets the agent's log lines. */
   readonly logger: Logger;
+  /** Gets the agent's measurements. */
   readonly metrics: Metrics;
   /** The version in node metadata and member tags, such as `1.21.0`. */
   readonly version: string;
   /** Loads the configuration from flags and files again. @throws ConfigError */
   readonly loadConfig: () => RuntimeConfig;
-  /** Called when a reload begins; `ended` settles with it. */
+  /** Is called when a reload begins, with a promise that settles when it ends. Default: none. */
   readonly onReloading?: (ended: Promise<void>) => void;
-  /** Called after a reload, so that log level, listeners and others follow. */
+  /** Is called after a reload with the configuration in force, so that the caller can apply its own parts of it. Default: none. */
   readonly onReload?: (config: RuntimeConfig) => void | Promise<void>;
   /** The contents of the TLS files. When absent, they are read from the files of the configuration. */
   readonly tls?: AgentTls;
   /** The agent's own tokens, for a caller that needs them before the agent exists. Default: those of `openAgentTokens`. */
   readonly agentTokens?: AgentTokenStore;
-  /** The certificate from the servers, when auto_encrypt is on. */
+  /** The certificate that auto_encrypt got from the servers, for checks over TLS. Default: that of the TLS files. */
   readonly httpsIdentity?: HttpsIdentity;
-  /** Calls `listener` when new servers are found; returns the unsubscriber. */
+  /** Subscribes to the arrival of servers, which ends the backoff of failed reads. It returns the unsubscriber. Default: none. */
   readonly onServersFound?: (listener: () => void) => () => void;
-  /** The gossip pools; absent for an agent without gossip. */
+  /** The gossip pools. Default: none, and the agent is its only member. */
   readonly pools?: AgentPools;
-  /** Makes the server in this process leave the cluster. */
+  /** Makes the node leave gossip and, on a server, Raft. It is called by `lifecycle.leave`. Default: none. */
   readonly leaveCluster?: () => Promise<void>;
-  /** Called when the agent has left, so that the process ends. */
+  /** Is called when the agent has left, so that the caller can end the process. Default: none. */
   readonly onLeave?: () => void;
 }
 
@@ -75,7 +80,7 @@ export interface Agent {
   readonly membership: Membership;
   readonly lifecycle: AgentLifecycle;
   readonly tokens: AgentTokenStore;
-  /** Undefined while ACLs are disabled. */
+  /** Resolves the tokens of callers to their permissions. Undefined while ACLs are disabled. */
   readonly rights?: TokenRights | undefined;
   /** The certificates and CAs in force; a reload can change them. */
   readonly tls: AgentTlsStore;
@@ -86,8 +91,8 @@ export interface Agent {
   /** Counters for /v1/agent/self and `info`. */
   stats(): { readonly check_monitors: string; readonly check_ttls: string; readonly checks: string; readonly services: string };
   /**
-   * Registers the services and checks of the configuration files and of the last run, then starts checks and anti-entropy. @throws
-   * LictorError for a definition that is refused
+   * Registers the services and checks of the configuration files and of the last run, then starts checks and anti-entropy.
+   * @throws LictorError for a definition that is refused
    */
   start(): Promise<void>;
   stop(): Promise<void>;

@@ -9,7 +9,6 @@ export {
   createLogHub,
   createStreamWriter,
   formatInterval,
-  LogHub,
   MetricsRegistry,
   type MetricsSink,
   openStatsdSink,

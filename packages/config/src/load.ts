@@ -25,6 +25,7 @@ import {
 
 /** The configuration flags of the command line. */
 export interface LoadRequest {
+  /** Whether the defaults of `-dev` apply. */
   readonly isDevMode: boolean;
   /** The paths of -config-file and -config-dir in their order. */
   readonly configPaths: readonly string[];
@@ -41,12 +42,13 @@ export interface LoadRequest {
 export const NOTHING_REQUESTED: LoadRequest = { isDevMode: false, configPaths: [], configFormat: '', hclFragments: [], flags: new Map() };
 
 export interface LoadEnvironment extends Omit<BuildEnvironment, 'isDevMode'> {
+  /** Reads the configuration files. */
   readonly files: ConfigFiles;
   /** The names of the CA providers that the program passes to its agent, which `connect.ca_provider` may then select. Default: none. */
   readonly caProviderNames?: readonly string[];
   /** Checks the configured TLS files; absent when they should not be read. @returns the warnings @throws ConfigError */
   readonly checkTls?: (config: RuntimeConfig, context: TlsCheckContext) => readonly string[];
-  /** Looks at parts of the configuration that another package runs. @returns the warnings */
+  /** Checks parts of the configuration that another package interprets, such as watches. Default: no check. @returns the warnings */
   readonly inspect?: (config: RuntimeConfig, placeOf: (block: object) => InputPlace | undefined) => readonly string[];
   /** Checks what an agent needs to start in addition to a valid configuration. @throws ConfigError */
   readonly checkStart?: (config: RuntimeConfig) => void;

@@ -7,7 +7,10 @@ import { IMPLIED_OPTIONS } from './source/index.ts';
 const OPTIONS: readonly Option[] = ALL_OPTIONS;
 const RELOADED_FIELDS = new Set(OPTIONS.flatMap(({ reloads = [] }) => reloads));
 const INHERITED_KEYS = new Set(OPTIONS.map(({ inherits }) => inherits));
-/** The options that act by themselves. An old name acts through its new one, and `tls.defaults` through the options that inherit from it. */
+/**
+ * The options whose own value has an effect. An old name acts through its new one, and `tls.defaults` through the options that inherit from
+ * it.
+ */
 const EFFECTIVE_OPTIONS = OPTIONS.filter(({ key, status = 'active' }) => status === 'active' && !INHERITED_KEYS.has(key));
 
 /** The running configuration with those fields of the loaded one that options declare in `reloads`. */

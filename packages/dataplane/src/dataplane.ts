@@ -1,5 +1,6 @@
 import { once } from 'node:events';
-import { LogHub, MetricsRegistry } from '@lictor/client-agent/internal';
+import { LogHub } from '@lictor/client-agent';
+import { MetricsRegistry } from '@lictor/client-agent/internal';
 import { LictorError } from '@lictor/protocol';
 import { buildBootstrap } from '@lictor/xds';
 import { startDnsProxy } from './dns-proxy.ts';

@@ -28,7 +28,7 @@ export function createPool(config: RuntimeConfig, pool: GossipPoolConfig, wan: b
       tags: memberTags(config, wan, `${API_VERSION}:`),
       advertise: joinHostPort(advertiseAddress, port),
       defaultPort: port,
-      // Both pools have the same key. The label keeps messages of one from counting in the other.
+      // Both pools share the encryption key. The label makes each pool reject the messages of the other.
       label: wan ? 'wan' : 'lan',
       keys,
       onKeysChanged,

@@ -11,15 +11,15 @@ import { wanAddressOf } from './wan-flood.ts';
 type WanConfig = NonNullable<RuntimeConfig['gossip']['wan']>;
 type FederationConfig = NonNullable<RuntimeConfig['gossip']['federation']>;
 
-/** The address that the pool makes of the host `server.DATACENTER`, which stands for any server there. */
+/** Matches `server.DATACENTER:PORT`, the join address that stands for any server of that datacenter. */
 const ANY_SERVER = /^server\.(.+):\d+$/;
 
 /**
  * The WAN pool of a server that federates through mesh gateways.
  *
- * 1. Gossip itself spreads the gateways, as a tag, so federation needs neither a leader nor a token.
- * 2. A server's way out does not depend on its own gateways, so it can always tell the others that they have moved.
- * 3. A secondary keeps joining the primary, which therefore learns of all datacenters again after it has forgotten them.
+ * 1. Gossip itself spreads the gateways' addresses, as a tag, so federation needs neither a leader nor a token.
+ * 2. A server dials the remote gateways directly, so it can announce new addresses even while its own gateways are down.
+ * 3. A secondary keeps joining the primary, so the primary finds all datacenters again after it has reaped their servers.
  */
 export class Federation implements GatewayFederation {
   readonly pool: GossipPool;
@@ -61,7 +61,7 @@ export class Federation implements GatewayFederation {
     } catch (error) {
       return this.#deps.logger.error('cannot announce the mesh gateways of this datacenter', { error });
     }
-    // Gossip passes over members that count as failed, which all may while no gateway works.
+    // Gossip skips failed members, and all remote members may have failed while no gateway worked. A join delivers the new tag anyway.
     for (const datacenter of new Set(this.#remoteMembers().map(datacenterOf))) void this.#join(datacenter);
   }
 
@@ -97,7 +97,7 @@ export class Federation implements GatewayFederation {
   #locate(address: string): 'local' | FederatedServer | undefined {
     const named = ANY_SERVER.exec(address)?.[1];
     if (named !== undefined) return { datacenter: named };
-    // A server that is gone may have left its address to another.
+    // Several members can have this address, because a new server may reuse that of a failed one. The living member takes precedence.
     const owners = this.pool.members().filter((member) => member.address === address);
     const alive = owners.find(({ status }) => status === 'alive');
     if (alive === undefined && this.#lan.members().some((member) => wanAddressOf(member) === address)) return 'local';
@@ -115,7 +115,7 @@ function datacenterOf({ tags }: Member): string {
 /** Each server lists the mesh gateways of its datacenter in this tag of the WAN pool. */
 const GATEWAY_TAG = 'gateways';
 
-/** The share of the 512 bytes of a member's tags that the other tags leave. */
+/** A member's tags have 512 bytes in all, and the other tags need the rest. */
 const MAX_TAG_BYTES = 240;
 const MAX_GATEWAYS = 16;
 
@@ -127,7 +127,9 @@ export function encodeGatewayTag(gateways: readonly string[]): string {
   }, '');
 }
 
-/** The tags of failed servers may be old, so they count only when no living one lists a gateway. */
+/**
+ * Returns the gateways that the servers of a datacenter announce. Tags of failed servers count only when no living server lists a gateway.
+ */
 export function announcedGateways(members: readonly Pick<Member, 'status' | 'tags'>[], datacenter: string): readonly string[] {
   const listedBy = (wanted: Member['status']): readonly string[] =>
     members

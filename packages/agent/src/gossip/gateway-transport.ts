@@ -11,7 +11,7 @@ export interface GatewayTransportDeps {
   readonly locate: (address: string) => 'local' | FederatedServer | undefined;
 }
 
-/** Longer than an attempt to connect, so that a packet moves on from a gateway that is silent. */
+/** The time for relaying one packet. It exceeds the connect timeout, so that the next gateway is tried when one does not answer. */
 const PACKET_TIMEOUT_MS = 10_000;
 
 /** Carries WAN gossip directly to the servers of this datacenter, through mesh gateways to the others, and never to an unknown address. */
@@ -44,7 +44,7 @@ export class GatewayTransport implements Transport {
     return answer;
   }
 
-  /** The only names in use stand for datacenters, and `locate` reads them. */
+  /** Returns the name unresolved, because the only host names in this pool are `server.DATACENTER`, which `locate` understands. */
   resolve(host: string): Promise<readonly string[]> {
     return Promise.resolve([host]);
   }
@@ -54,7 +54,7 @@ export class GatewayTransport implements Transport {
     return this.#deps.direct.stop();
   }
 
-  /** Takes a message that came through a gateway. */
+  /** Passes a message that came through a gateway to the pool. @returns the answer to a stream's request */
   async receive({ kind, from, bytes }: GossipMessage): Promise<Uint8Array | undefined> {
     const { host } = parseHostPortOr(from, 0);
     if (this.#handlers?.isAllowed(host) !== true) this.#handlers?.onTrouble('not-allowed', host);

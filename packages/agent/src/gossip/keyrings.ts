@@ -8,7 +8,7 @@ import { LictorError, type Logger, Secret } from '@lictor/protocol';
 import { decodeText } from '@lictor/protocol/internal';
 import type { GossipKeyrings, PoolKeyring } from '@lictor/server/internal';
 
-/** The encryption keys of the gossip pools: the files that keep them, and their changes by operators. */
+// This file loads and stores the encryption keys of the gossip pools, and lets operators change them.
 
 export interface PoolKeys {
   /** The first key encrypts. Without keys gossip is plain text. */
@@ -17,14 +17,16 @@ export interface PoolKeys {
   readonly onKeysChanged: (keys: readonly Secret[]) => void;
 }
 
-/** Whether gossip goes out encrypted: the keyring file decides where there is one. A file that cannot be read is reported when the pool starts. */
+/**
+ * Whether gossip is encrypted, by `encrypt` or by a keyring file. The file is not read here: the pool reports an unusable one at its start.
+ */
 export function isGossipEncrypted({ dataDir, gossip }: RuntimeConfig): boolean {
   if (!gossip.encryptKey.isEmpty) return true;
   return !gossip.keepsKeysInMemory && dataDir !== null && existsSync(keyringPath(dataDir, 'local'));
 }
 
 /**
- * The keys of a pool: those of the keyring file, which members change together, or the configuration's when there is no file yet.
+ * Loads the keys of a pool from its keyring file, which follows key rotations. Without a file, `encrypt` gives the first key.
  * @throws LictorError
  */
 export function loadPoolKeys({ dataDir, gossip }: RuntimeConfig, pool: 'local' | 'remote', logger: Logger): PoolKeys {
@@ -56,7 +58,7 @@ function keyringPath(dataDir: string, pool: 'local' | 'remote'): string {
   return join(dataDir, 'serf', `${pool}.keyring`);
 }
 
-/** `serf/local.keyring`, in Consul's format: a list of keys in base64, the one that is used to send first. */
+/** A keyring file, such as `serf/local.keyring`, in Consul's format: a JSON list of base64 keys that begins with the primary key. */
 export class KeyringFile {
   readonly #path: string;
 

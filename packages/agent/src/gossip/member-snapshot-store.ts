@@ -35,7 +35,7 @@ export class MemberSnapshotStore {
     await rejoin(this.#before, { ...this.#deps, pool: this.#pool }, signal);
   }
 
-  /** Notes that this agent has left, and ignores later changes: the other members are still in the pool. */
+  /** Records that this agent has left. Later events are ignored, so that the file keeps the members for `rejoin_after_leave`. */
   noteLeave(): void {
     this.#snapshot.note({ type: 'left' });
     this.stop();
@@ -54,9 +54,9 @@ function toChange(event: MembershipEvent, { self }: GossipPool): MemberChange | 
   return { type: event.type === 'failed' ? 'failed' : 'gone', name };
 }
 
-/** How many members are asked at the same time. One that answers is enough. */
+/** The number of previous members that are contacted at the same time. One answer is enough to rejoin. */
 const AT_ONCE = 8;
-/** The first pause is that of `retry_join`. It doubles each time, because those members may be gone for good. */
+/** The first pause equals the default `retry_interval`. Pauses then double, because the previous members may be gone for good. */
 const RETRY: Backoff = { firstMs: 30_000, maxMs: 300_000 };
 
 export interface RejoinDeps {
@@ -85,7 +85,7 @@ export async function rejoin({ members }: KnownMembers, deps: RejoinDeps, signal
   }
 }
 
-/** False once another member is known, which another way of joining may have found first. */
+/** Whether this agent is the only living member. `retry_join` or another agent's join may have ended that meanwhile. */
 function isAlone(pool: Pick<GossipPool, 'members'>): boolean {
   return pool.members().filter(({ status }) => status === 'alive').length <= 1;
 }

@@ -132,7 +132,7 @@ describe('lines of a snapshot', () => {
         const cut = lines.join('').slice(0, at % (lines.join('').length + 1));
         const whole = cut.split('\n').length - 1;
         const kept = foldChanges(cut);
-        // A line without its end may be whole already.
+        // A line that lacks only its line end is still valid JSON.
         expect([foldChanges(changes.slice(0, whole)), foldChanges(changes.slice(0, whole + 1))]).toContainEqual(kept);
       }),
     );

@@ -4,13 +4,13 @@ import { isObject } from '@lictor/base';
 import { writeFileAtomic } from '@lictor/base/system';
 import type { Clock, Logger, Timer } from '@lictor/protocol';
 
-/** The file in which an agent keeps the members of a pool for its next start. */
+// This file stores the members of a gossip pool for the agent's next start.
 
 /** Changes are collected for this long and written together, as in Serf's snapshot. */
 const FLUSH_MS = 500;
-/** Only the end of a larger file is read. This code never writes one. */
+/** Of a larger file only this many bytes at the end are read. Compaction keeps the agent's own files smaller. */
 const MAX_READ_BYTES = 4 * 1024 * 1024;
-/** The file is rewritten when it has this many lines more than twice its members. */
+/** The file is compacted when its lines exceed twice the number of members by this many. */
 const SPARE_LINES = 128;
 
 export interface MemberSnapshotDeps {
@@ -19,8 +19,8 @@ export interface MemberSnapshotDeps {
 }
 
 /**
- * `serf/local.snapshot`: who is in the pool, for the next start of this agent. Changes are appended, a JSON object a line; a line that a crash cut off
- * is skipped, and removed at the next start. Disk errors are logged and never stop gossip.
+ * The members of a pool in a file, such as `serf/local.snapshot`. Changes are appended as one JSON object per line. A line that a crash cut
+ * off is skipped, and removed at the next start. Disk errors are logged and never stop gossip.
  */
 export class MemberSnapshot {
   readonly #path: string;
@@ -65,7 +65,7 @@ export class MemberSnapshot {
     this.#guarded(() => (isLong ? this.#compact() : this.#append(changes)));
   }
 
-  /** Stops noting changes. */
+  /** Writes the pending changes, and ignores later ones. */
   close(): void {
     this.flush();
     this.#isClosed = true;
@@ -124,9 +124,9 @@ export type MemberChange =
   | { readonly type: 'left' };
 
 export interface KnownMembers {
-  /** Address by name. */
+  /** The gossip address of each member, by the member's name. */
   readonly members: ReadonlyMap<string, string>;
-  /** Whether this agent left after it knew them. */
+  /** Whether this agent has left the pool since it recorded these members. */
   readonly hasLeft: boolean;
 }
 

@@ -5,7 +5,7 @@ import type { Member } from '@lictor/protocol';
 import { hostOfMember, isServerMember, portOfMember } from '@lictor/protocol/internal';
 import type { DatacenterDirectory, ServerCandidates, WanServer } from '@lictor/server/internal';
 
-/** The servers that gossip knows, for the parts of an agent that call them. */
+// These functions present the servers among a pool's members to the parts of an agent that call them.
 
 /** The other servers of this datacenter, for a server that forms or joins a cluster. */
 export function candidatesOf(pool: GossipPool): ServerCandidates {

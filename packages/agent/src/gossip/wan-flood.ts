@@ -5,7 +5,7 @@ import type { GossipPool } from '@lictor/gossip';
 import type { Clock, Logger, Member, Timer } from '@lictor/protocol';
 import { hostOfMember, isServerMember, portOfMember } from '@lictor/protocol/internal';
 
-/** Keeps the servers of this datacenter in the WAN pool. Consul calls this flooding. */
+// These functions mirror the servers of the LAN pool into the WAN pool, which Consul calls flooding.
 
 /** How often the WAN pool is compared with the LAN pool, as in Consul. */
 const FLOOD_EVERY_MS = 60_000;
@@ -20,7 +20,7 @@ export interface FloodDeps {
 
 /**
  * Joins the servers of the LAN pool in the WAN pool, so that only one of them has to join another datacenter.
- * @returns a function that stops it
+ * @returns a function that stops the flooding
  */
 export function floodJoin({ clock, logger, lan, wan, config }: FloodDeps): () => void {
   let timer: Timer | undefined;
@@ -54,15 +54,16 @@ export function floodJoin({ clock, logger, lan, wan, config }: FloodDeps): () =>
   };
 }
 
-/** Where a living server of the LAN pool takes WAN gossip. */
+/** Returns the WAN gossip address of a LAN member, or undefined unless the member is a living server with a WAN pool. */
 export function wanAddressOf(member: Member): string | undefined {
   const port = portOfMember(member, 'wan_join_port');
   return member.status === 'alive' && isServerMember(member) && port > 0 ? joinHostPort(hostOfMember(member), port) : undefined;
 }
 
 /**
- * Removes a server from the WAN pool when an operator has removed it from the LAN pool, through any agent. A server that is alive refutes that and stays.
- * @returns a function that stops it
+ * Removes a server from the WAN pool when it leaves or is reaped from the LAN pool, as after `force-leave`. A living server refutes this
+ * and stays.
+ * @returns a function that ends the subscription
  */
 export function floodLeave(
   lan: Pick<GossipPool, 'onEvent'>,

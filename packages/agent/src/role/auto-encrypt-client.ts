@@ -14,8 +14,8 @@ export interface AutoEncryptClient {
   readonly calls: EnrolledCalls;
   readonly httpsIdentity: HttpsIdentity;
   /**
-   * Resolves when the first certificate is there. `server` carries the calls that renew it.
-   * @throws LictorError `cancelled` when it is stopped, or `signal` aborts, before
+   * Resolves when the first certificate is in use. Renewals are requested through `server`.
+   * @throws LictorError `cancelled` when `stop` is called or `signal` aborts first
    */
   start(server: ServerRpc, signal?: AbortSignal): Promise<void>;
   stop(): void;
@@ -70,7 +70,7 @@ export function createAutoEncryptClient(config: RuntimeConfig, lan: GossipPool, 
       const onAbort = (): void => autoEncrypt?.stop();
       signal?.addEventListener('abort', onAbort, { once: true });
       const started = autoEncrypt.start();
-      // The process may have been asked to stop before this.
+      // A signal that has already aborted fires no event.
       if (signal?.aborted) onAbort();
       await started.finally(() => signal?.removeEventListener('abort', onAbort));
     },

@@ -41,17 +41,17 @@ export interface RoleDeps {
 export interface NodeRole {
   /** Carries the agent's calls to the servers. */
   readonly rpc: ServerRpc;
-  /** Carries the calls of the agent's cache instead. */
+  /** Carries the calls of the agent's cache, when they need another path than `rpc`. */
   readonly cacheRpc?: ServerRpc;
   /** The number of sidecars and gateways in a server's catalog. */
   readonly countProxies?: () => number;
-  /** What a server knows of the leader. */
+  /** The current leader and its changes. Only servers have this member. */
   readonly leader?: Pick<Consensus, 'leaderAddress' | 'onLeaderChange'>;
   /** The certificate for HTTPS, when a client gets it from the servers. */
   readonly httpsIdentity?: HttpsIdentity;
   /** A service of the role that shares `ports.grpc_tls`. */
   readonly sniService?: SniService;
-  /** `signal` ends the wait for what the role needs from the servers. @throws LictorError `cancelled` then */
+  /** Starts the role. @throws LictorError `cancelled` when `signal` aborts while a client waits for its first certificate */
   start(signal?: AbortSignal): Promise<void>;
   /** Leaves the cluster for good. */
   leave(): Promise<void>;
@@ -60,6 +60,6 @@ export interface NodeRole {
   reload(config: RuntimeConfig, rpcTls: TlsMaterial): void;
   /** Calls `listener` when new servers are found. Returns the function that unsubscribes it. */
   onServersFound(listener: () => void): () => void;
-  /** The role's groups of `info`. */
+  /** Returns the role's sections of the output of `lictor info`. */
   stats(): AgentStats;
 }

@@ -13,7 +13,10 @@ export function rpcTlsOf({ internalRpcTls, datacenter, domain, limits }: Runtime
   };
 }
 
-/** Returns null without a certificate when neither side is to be verified. A certificate alone allows both TLS and plain text. */
+/**
+ * Returns the TLS settings for calls between agents, or null when there is no certificate and neither side is verified. With a certificate
+ * but no verification, the RPC port accepts both TLS and plain text.
+ */
 export function rpcTlsIfUsed(config: RuntimeConfig, material?: TlsMaterial): RpcTls | null {
   const { certFile, keyFile, verifyIncoming, verifyOutgoing } = config.internalRpcTls;
   return verifyIncoming || verifyOutgoing || (certFile !== '' && keyFile !== '') ? rpcTlsOf(config, material) : null;

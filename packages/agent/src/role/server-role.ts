@@ -9,7 +9,7 @@ import type { NodeRole, RoleDeps } from './role.ts';
 import { rpcTlsIfUsed } from './rpc-tls.ts';
 import { serverStats } from './stats.ts';
 
-/** A follower's stream to the leader takes 10,000 calls at a time, for its own agent and for all its clients. */
+/** The cache's share of the 10,000 concurrent calls of a follower's stream to the leader, which also carries the calls of its clients. */
 const MAX_FORWARDED_WAITS = 4_000;
 
 /** Creates the role of a server, which keeps the replicated state and votes in Raft. @throws LictorError for TLS files that cannot be used */
@@ -55,8 +55,9 @@ function countDatacenters(directory: DatacenterDirectory | undefined): number {
 }
 
 /**
- * The calls of a server's own cache, which has a dozen blocking queries for each proxy. A follower forwards only so many of them. Further ones
- * wait for a change of its own state, and then ask the leader without blocking, so an answer can be late but never stale.
+ * Wraps the calls of a server's own cache, which runs about a dozen blocking queries for each proxy. A follower forwards at most
+ * `maxForwarded` of them to the leader. Further queries block on the follower's own state and then read from the leader without blocking,
+ * so an answer can be late but never stale.
  */
 export function withLocalWaits(
   server: ServerRpc,
@@ -80,11 +81,11 @@ export function withLocalWaits(
   };
 }
 
-/** Leads the streams of peers from `ports.grpc_tls` to the server. */
+/** Creates the gRPC service on `ports.grpc_tls` that hands the streams of peered clusters to the server. */
 function createPeeringService(port: PeeringPort, config: RuntimeConfig, { clock, logger }: Pick<RoleDeps, 'clock' | 'logger'>): SniService {
   const { service, method, maxMessageBytes } = PEERING_GRPC;
   const serve = (call: GrpcCall): Promise<void> => {
-    // The server ends the stream unless its first message has a secret.
+    // The server authenticates the stream itself: it closes a stream whose first message has no valid peering secret.
     call.markAuthorized();
     return new Promise((close) => port.accept({ incoming: messagesOf(call), send: (message) => call.send(message), close }));
   };
@@ -95,7 +96,7 @@ function createPeeringService(port: PeeringPort, config: RuntimeConfig, { clock,
       settings: config.grpc,
       maxMessageBytes,
     },
-    // The gauge of gRPC streams belongs to the agent's other services.
+    // Metrics are off, because this service would overwrite the gauge of gRPC streams that the agent's other services set.
     { clock, logger: logger.named('grpc'), metrics: silentMetrics },
   );
 }

@@ -5,12 +5,12 @@ import type { RuntimeConfig } from '@lictor/config';
 import { formatDuration, type RaftStats } from '@lictor/protocol';
 import type { Server } from '@lictor/server';
 
-/** The texts of the `info` command that need the whole process. */
+// These functions collect the output of `lictor info` from all parts of the process.
 
-/** Go's names for platforms and processors that Node names differently. */
+/** Go's names for the processor architectures that Node names differently. */
 const ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'amd64', ia32: '386' };
 
-/** Collects all groups of `info`. `role` has those of the server or the client. */
+/** Collects all sections of `lictor info`. `role` has the sections that differ between a server and a client. */
 export function collectStats(agent: Agent, role: AgentStats): AgentStats {
   return {
     agent: agent.stats(),

@@ -4,7 +4,7 @@ import { createNotifySocket, type NotifySocket } from './socket.ts';
 
 /** Tells the service manager that started this process how it is doing, as sd_notify(3) describes. */
 export interface ServiceNotifier {
-  /** The agent answers and is in its cluster. */
+  /** Reports that the agent answers requests and has joined its cluster. */
   ready(): void;
   /** Reports a reload that has begun, and its end once the promise settles. */
   reloading(ended: Promise<void>): void;
@@ -13,7 +13,7 @@ export interface ServiceNotifier {
 
 export interface ServiceNotifierDeps {
   readonly logger: Logger;
-  /** Microseconds of CLOCK_MONOTONIC: systemd orders a reload by them. */
+  /** Reads CLOCK_MONOTONIC in microseconds. systemd uses the value to match `RELOADING=1` with its own request for a reload. */
   readonly monotonicMicros: () => bigint;
 }
 
@@ -43,7 +43,7 @@ export function notifyThrough(
       send('READY=1');
     },
     reloading: (ended) => {
-      // A manager that still waits for READY=1 must not take the end of a reload for it.
+      // A reload during the start is not reported, because the READY=1 at its end would declare the agent ready too early.
       if (state !== 'running') return;
       send(`RELOADING=1\nMONOTONIC_USEC=${monotonicMicros()}`);
       const finish = (): void => {

@@ -5,20 +5,20 @@ import { messageOf } from '@lictor/base';
 
 /** The datagram socket that a service manager names in NOTIFY_SOCKET. */
 export interface NotifySocket {
-  /** Messages arrive in the order in which they are sent. @throws Error when none of the senders works */
+  /** Sends a message after all earlier ones. @throws Error when no sender works */
   send(message: string): Promise<void>;
 }
 
-/** One way to send a datagram to a Unix socket, of which Node has none of its own. */
+/** One means of sending a datagram to a Unix socket, for which Node has no API. */
 export interface DatagramSender {
   readonly send: (socketName: string, message: string) => Promise<void> | void;
-  /** Logged when this way is used: what the operator has to set for it. */
+  /** A hint for operators about the setting that this sender needs. It is logged when the sender is first used. */
   readonly note?: string;
 }
 
 /**
- * A call of `sendto` in this very process comes first: with `Type=notify` alone, systemd heeds no other process than the main one. Node has
- * `node:ffi` from 26.1 on.
+ * The senders in the order of preference. Calling `sendto` in this process is best, because by default systemd accepts notifications only
+ * from a unit's main process. That needs `node:ffi`, which Node has from 26.1 on.
  */
 export const DATAGRAM_SENDERS: readonly DatagramSender[] = [
   { send: sendByFfi },
@@ -28,7 +28,7 @@ export const DATAGRAM_SENDERS: readonly DatagramSender[] = [
 /** The length of `sun_path`, less the byte that ends a path. */
 const MAX_NAME_BYTES = 107;
 
-/** Returns undefined when `name` is empty. The first way that works is kept, and its note is logged once. */
+/** Returns undefined when `name` is empty. The first sender that works is used from then on, and its note is logged once. */
 export function createNotifySocket(
   name: string,
   onNote: (note: string) => void,
@@ -64,7 +64,7 @@ export function createNotifySocket(
   };
 }
 
-/** Linux's values on all processors that Node is built for. */
+/** The socket constants of Linux, which are the same on all processors that Node is built for. */
 const AF_UNIX = 1;
 const SOCK_DGRAM_CLOEXEC = 0o2000002;
 const DONTWAIT_NOSIGNAL = 0x4040;

@@ -30,14 +30,20 @@ export class AgentTokenStore {
     return this.#overrides.get(kind) ?? this.#configured[kind];
   }
 
-  /** @throws LictorError when the token cannot be stored. It is in use all the same, so that a full disk does not keep a lost token in force */
+  /**
+   * Puts a token into use and stores it.
+   * @throws LictorError when storing fails. The new token is in use anyway, so that a full disk cannot keep a leaked token in force
+   */
   async set(kind: TokenKind, token: Secret): Promise<void> {
     this.#overrides.set(kind, token);
     this.#notify();
     await this.#file?.save(this.#overrides);
   }
 
-  /** A token that was changed in the configuration replaces one from the API, unless that is stored and would return at the next start. */
+  /**
+   * Takes the configured tokens after a reload. A changed one replaces the token that was set through the API, unless tokens are persisted:
+   * the persisted token would be back at the next start.
+   */
   reload(configured: ConfiguredTokens): void {
     const changed = (Object.keys(configured) as TokenKind[]).filter(
       (kind) => configured[kind].reveal() !== this.#configured[kind].reveal(),

@@ -5,7 +5,7 @@ import { Authorizers, formatRule, TokenCache, type TokenCacheDeps } from '@licto
 import type { Secret } from '@lictor/protocol';
 import type { AgentTokenStore } from './agent-tokens.ts';
 
-/** What tokens allow on this agent: the recovery token, which only the agent knows, and the tokens of the servers. */
+/** Resolves tokens to permissions: the recovery token locally, because only this agent knows it, and all others through the servers. */
 export class AgentPermissions implements TokenRights {
   readonly #own: AgentTokenStore;
   readonly #cache: TokenCache;
@@ -37,7 +37,7 @@ export class AgentPermissions implements TokenRights {
     this.#cache.stop();
   }
 
-  /** Takes the same time wherever the tokens differ. `timingSafeEqual` would need a new buffer for every request. */
+  /** Compares in constant time, so that timing does not reveal the token. `timingSafeEqual` would need a new buffer for every request. */
   #isRecovery(token: Secret): boolean {
     const expected = this.#own.get('agentRecovery').reveal();
     const given = token.reveal();

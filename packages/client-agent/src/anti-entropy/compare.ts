@@ -84,7 +84,7 @@ function compareChecks(state: LocalState, remote: readonly HealthCheck[]): void 
     const known = byId.get(id);
     if (known === undefined) record.isInSync = false;
     else if (!record.isDeleted) {
-      // Deferred output does not count as a difference yet.
+      // A change of the output whose sync is deferred must not mark the check as out of sync before its timer fires.
       const local = record.deferred === undefined ? record.check : { ...record.check, Output: known.Output };
       record.isInSync = isSameCheck(local, known);
     }

@@ -63,7 +63,7 @@ export class SyncSchedule {
     return this.#state.kind === 'idle' ? this.#run('partial') : NOTHING;
   }
 
-  /** Asks for a full sync: at once, or after the one that is running. */
+  /** Requests a full sync, which starts at once or after the running sync. */
   compareNow(): SyncEffects {
     if (this.#state.kind === 'idle' || this.#state.kind === 'retrying') return this.#run('full');
     this.#isFullWanted = true;

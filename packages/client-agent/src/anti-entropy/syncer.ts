@@ -3,7 +3,10 @@ import type { Clock, Random, Timer } from '@lictor/protocol';
 import { type SyncEffects, SyncSchedule } from './schedule.ts';
 import { isDenied, syncChanges, syncFull, type SyncDeps } from './sync.ts';
 
-/** The pauses after denials, whose cause is often a token or policy that is about to be written. The regular full syncs follow them. */
+/**
+ * The pauses after denied writes, whose cause is often a token or policy that is about to be created. After the last of these retries, only
+ * the regular full syncs repeat the writes.
+ */
 const DENIAL_RETRY: Backoff = { firstMs: 1_000, maxMs: 32_000 };
 const MAX_DENIAL_RETRIES = 6;
 
@@ -25,7 +28,7 @@ export class Syncer {
   /** The callers that wait for the running sync, and those that wait for the next one. */
   #waitingForCurrent: (() => void)[] = [];
   #waitingForNext: (() => void)[] = [];
-  /** Marks the rows whose writes were denied since the last full sync. */
+  /** One function for each write that was denied since the last full sync, which marks its row as out of sync again. */
   readonly #denied: (() => void)[] = [];
   #denialRetries = 0;
   #denialTimer: Timer | undefined;
@@ -49,7 +52,7 @@ export class Syncer {
     this.#release();
   }
 
-  /** Compares everything at once, because a new token may read and write what the former could not. */
+  /** Starts a full sync, because the new token may have permissions that the previous one lacked. */
   tokensChanged(): void {
     this.#denialRetries = 0;
     this.#apply(this.#schedule.compareNow());

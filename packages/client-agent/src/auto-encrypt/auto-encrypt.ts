@@ -237,7 +237,7 @@ export class AutoEncrypt {
   }
 
   async #reenroll(): Promise<void> {
-    // A request for a certificate that is under way may finish.
+    // A renewal that is under way is left to finish, so that two requests do not race.
     if (this.#machine.state.kind !== 'valid' || this.#stopped.signal.aborted) return;
     const { logger } = this.#deps;
     try {
@@ -274,14 +274,14 @@ export interface AgentCsrOptions {
   readonly ipSans: readonly string[];
 }
 
-/** The trust domain before the servers have reported theirs, which they write into the certificate. */
+/** The placeholder in the first certificate request. The servers replace it by the real trust domain. */
 const UNKNOWN_TRUST_DOMAIN = 'unknown';
 const DNS_SANS = ['localhost'];
 const IP_SANS = ['127.0.0.1', '::1'];
 
 /**
- * Creates a key, which stays in this process, and a certificate request for it. @throws LictorError `invalid-argument` for a name that no
- * certificate can contain
+ * Creates a key, which stays in this process, and a certificate request for it.
+ * @throws LictorError `invalid-argument` for a name that no certificate can contain
  */
 async function createAgentCsr(
   { datacenter, nodeName, dnsSans, ipSans }: AgentCsrOptions,

@@ -32,7 +32,10 @@ const SWEEP_INTERVAL_MS = 60_000;
  */
 const MAX_ENTRIES = 8_000;
 const DEFAULT_WAIT_MS = 300_000;
-/** The agent does not hear of changed permissions in other datacenters, so with ACLs their simple types are fetched again at this age. */
+/**
+ * The agent is not notified when a token's permissions change in another datacenter. With ACLs, results of non-blocking reads from there
+ * are therefore fetched again at this age.
+ */
 const REMOTE_MAX_AGE_MS = 1_000;
 
 type OnUpdate<T extends CacheType> = (update: CacheUpdate<T>) => void | Promise<void>;
@@ -50,7 +53,7 @@ export interface CacheDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly metrics: Metrics;
-  /** What tokens allow in the agent's own datacenter. Undefined while ACLs are disabled. */
+  /** Resolves tokens in the agent's own datacenter. Undefined while ACLs are disabled. */
   readonly acl?: { readonly permissions: TokenRights; readonly datacenter: string } | undefined;
   readonly maxEntries?: number;
 }
@@ -124,7 +127,7 @@ export class Cache implements AgentCache {
     if (options.mustRevalidate === true) this.#apply(slot, machine.revalidate(clock.monotonic()));
   }
 
-  /** Starts the fetches that wait because of a failure, because new servers were found. */
+  /** Retries the failed fetches without waiting for their backoff, because new servers were found. */
   serversFound(): void {
     const { clock } = this.#deps;
     let delayMs = 0;
@@ -145,13 +148,13 @@ export class Cache implements AgentCache {
 
   async #get(method: ReadMethod, request: RpcRequest<ReadMethod>, options: CacheOptions): Promise<CacheResult<ReadMethod>> {
     const { clock, metrics, acl } = this.#deps;
-    // Roots are public.
+    // The CA roots are public, so reading them needs no token.
     const permissions = method === 'ConnectCA.Roots' ? undefined : acl?.permissions;
     const deadlineMs = clock.monotonic() + (options.maxWaitMs ?? DEFAULT_WAIT_MS);
     const minIndex = options.minIndex ?? 0;
     let hasWaited = false;
     for (;;) {
-      // The token is looked at for every answer, because it also ends while the servers cannot say so.
+      // The token is checked before every answer, because it can expire while the servers are unreachable.
       const authorizer = permissions && (permissions.peek(options.token) ?? (await permissions.resolve(options.token)));
       if (this.#isStopped) throw new LictorError('unavailable', 'agent is shutting down');
       const slot = this.#slot(method, request, options, authorizer);
@@ -168,7 +171,7 @@ export class Cache implements AgentCache {
       if (known === undefined && nowMs >= deadlineMs) throw new LictorError('deadline-exceeded', 'timed out waiting for the servers');
       hasWaited = true;
       await this.#wait(slot, isStale ? 0 : minIndex, known !== undefined, deadlineMs - nowMs, options).catch((error: unknown) => {
-        // A fetch that began before this request may have been denied a right that the token has by now.
+        // A fetch that began before this request may have been denied a permission that the token has by now, so it is repeated.
         if (!joinsFetch || LictorError.from(error).code !== 'permission-denied') throw error;
       });
     }
@@ -241,7 +244,7 @@ export class Cache implements AgentCache {
     );
   }
 
-  /** Handles the end of a fetch, and tells the watches when the value or the error is another one. */
+  /** Handles the end of a fetch, and notifies the watches when the value or the error has changed. */
   #finish(slot: Slot, step: () => EntryEffects): void {
     const { machine, listeners } = slot;
     const { known, lastError } = machine;

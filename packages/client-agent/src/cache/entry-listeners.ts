@@ -8,7 +8,7 @@ interface Waiter {
 }
 
 interface Watch {
-  /** Changes when another entry takes the watch over. */
+  /** The listeners that the watch belongs to. `replace` moves it to those of another entry. */
   owner: EntryListeners;
   wake(): void;
 }

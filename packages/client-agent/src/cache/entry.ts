@@ -10,7 +10,9 @@ const RETRY: Backoff = { firstMs: 1_000, maxMs: 60_000 };
 const CONNECTED_AFTER_MS = 31_000;
 /** The interval at which a watched entry of a simple type is fetched again, as in Consul. */
 export const POLL_MS = 30_000;
-/** The same for a prepared query. Proxies follow its result, and a change of its definition cannot be watched with their permissions. */
+/**
+ * The polling interval for a prepared query. It is short, because proxies follow the result and have no permission to watch the definition.
+ */
 export const QUERY_POLL_MS = 5_000;
 
 export interface EntryValue {
@@ -25,7 +27,7 @@ export interface EntryValue {
  *
  * - `empty`: no value and no fetch
  * - `fetching`: the first fetch is running
- * - `denied`: the servers refused this token. The next caller asks them again, because the right may have been granted since
+ * - `denied`: the servers refused this token. The next caller asks them again, because the permission may have been granted since
  * - `fresh`: there is a value and no running query (simple types, or between two refreshes, the next of which is due at `retryAtMs`)
  * - `refreshing`: there is a value, and a blocking query waits for the next one
  * - `backoff`: there is a value, the last refresh failed, and the next one is due at `retryAtMs`
@@ -44,7 +46,7 @@ export type EntryState =
 export interface EntryEffects {
   /** Start a fetch; above 0 it blocks until the index exceeds this one. */
   readonly fetchMinIndex?: number;
-  /** The fetch should block briefly only: contact was lost, and only an answer shows that it is back. */
+  /** The fetch should block only briefly, because only an answer shows that the servers can be reached again. */
   readonly isProbe?: boolean;
   /** The monotonic time at which the driver calls `retryDue`. */
   readonly wakeAtMs?: number;
@@ -170,11 +172,11 @@ export class CacheEntry {
     if (state.kind !== 'fetching' && state.kind !== 'refreshing') return NOTHING;
     this.#lastError = error;
     this.#failures += 1;
-    // That something does not exist is an answer, and no sign that the servers need a rest.
+    // `not-found` comes from a healthy server, so it must not slow the polling down.
     const isAnswer = !this.isBackground && error.code === 'not-found';
     const retryAtMs =
       nowMs + Math.min(backoffMs(RETRY, this.#failures - 1, this.#random), isAnswer ? this.#pollMs : Number.POSITIVE_INFINITY);
-    // The value is dropped after a denial: a token that lost its rights must not read it any longer.
+    // The value is dropped after a denial, because a token that has lost the permission must not read it any longer.
     const isDenied = error.code === 'permission-denied';
     if (isDenied || state.kind === 'fetching') {
       this.#state = { kind: isDenied ? 'denied' : 'empty' };

@@ -3,8 +3,8 @@ import type { Authorizer } from '@lictor/mesh';
 import type { ReadMethod } from '@lictor/protocol/internal';
 
 /**
- * Reads that do not block. They are fetched again when they are older than the caller allows, and never refreshed in the background, as in
- * Consul.
+ * The simple types: reads that cannot block. They are fetched again when they are older than the caller allows, and never refreshed in the
+ * background, as in Consul.
  */
 const SIMPLE_TYPES: ReadonlySet<ReadMethod> = new Set<ReadMethod>([
   'Catalog.ListDatacenters',
@@ -37,7 +37,10 @@ export function entryKey(type: CacheType, request: unknown, options: Pick<CacheO
 const permissionsKeys = new WeakMap<Authorizer, string>();
 let permissionsCount = 0;
 
-/** The servers do not tell a simple type when its token's permissions change, so each version of the permissions has an entry of its own. */
+/**
+ * Returns the part of an entry's key that identifies the token's permissions. A simple type has no blocking query that would notice when
+ * they change, so each version of the permissions gets its own entry.
+ */
 export function permissionsKey(type: ReadMethod, authorizer: Authorizer | undefined): string {
   if (authorizer === undefined || isBackgroundType(type)) return '';
   let key = permissionsKeys.get(authorizer);
@@ -48,8 +51,8 @@ export function permissionsKey(type: ReadMethod, authorizer: Authorizer | undefi
 const known = new WeakMap<object, string>();
 
 /**
- * The same text for equal requests in any order of keys. Missing and undefined members are equal. Requests are never changed after their
- * creation.
+ * Returns the same text for equal requests, whatever the order of their keys. Missing and undefined members are equal. The text is cached,
+ * because requests are never changed after their creation.
  */
 function requestKey(request: unknown): string {
   if (typeof request !== 'object' || request === null) return textOf(request);

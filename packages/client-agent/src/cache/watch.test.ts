@@ -47,7 +47,7 @@ class FakeStore {
     this.wake();
   }
 
-  /** Makes the blocked queries look again. */
+  /** Wakes the blocked queries, which then compare their index again. */
   wake(): void {
     for (const resolve of this.#blocked) resolve();
     this.#blocked.clear();
@@ -141,7 +141,7 @@ describe('a watch on a cache entry', () => {
     expect(seen.at(-1)).toBe('none');
   });
 
-  it('loses its value by a denial, and gets it back with the right', async () => {
+  it('loses its value by a denial, and gets it back with the permission', async () => {
     const { clock, store, seen, watch } = setUp();
     watch('a');
     await clock.advance(0);

@@ -11,7 +11,7 @@ export class CheckTls {
   readonly #trusts = new Map<boolean, Trust>();
 
   /**
-   * @param agentSide the TLS material for `enable_agent_tls_for_checks`; when it is undefined, checks have no client certificate and trust
+   * @param agentSide returns the TLS material for `enable_agent_tls_for_checks`. Without it, checks have no client certificate and trust
    * the machine's CAs
    */
   constructor(agentSide: () => CheckTlsMaterial | undefined = () => undefined) {

@@ -3,7 +3,10 @@ import type { CheckDefinition, ExposePath, NodeService } from '@lictor/protocol'
 import type { LocalState } from '../local/state.ts';
 import type { Probe } from './runner.ts';
 
-/** What a sidecar has to forward for a check. Undefined unless it uses HTTP or gRPC without TLS, which is all that such a listener reads. */
+/**
+ * Returns the path that a sidecar must expose for a check. Undefined unless the check uses HTTP or gRPC without TLS, because the listeners
+ * of exposed paths speak nothing else.
+ */
 export function checkedPathOf({
   HTTP,
   GRPC,
@@ -19,7 +22,7 @@ export function exposedChecksOf(
   { checks, liveServices }: Pick<LocalState, 'checks' | 'liveServices'>,
   proxy: NodeService,
 ): readonly ExposePath[] {
-  // A proxy from the catalog may have the ID of a local one.
+  // The objects are compared, because a proxy on another node may have the same ID as a local one.
   if (liveServices.get(proxy.ID) !== proxy) return [];
   return [...checks.values()].flatMap(({ exposure, definition }) => {
     if (exposure?.proxyId !== proxy.ID) return [];
@@ -29,8 +32,8 @@ export function exposedChecksOf(
 }
 
 /**
- * A probe that goes through the sidecar while the check is exposed and the sidecar listens for it. Otherwise it goes to the check's own address:
- * an older built-in proxy has no such listeners, and a sidecar that is down fails a check of its own.
+ * Creates a probe that goes through the sidecar while the check is exposed and the sidecar's listener accepts connections. Otherwise it
+ * probes the check's own address: older built-in proxies have no such listeners, and a sidecar that is down is reported by its own check.
  */
 export function createExposableProbe(
   definition: CheckDefinition,

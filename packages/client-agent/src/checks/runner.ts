@@ -14,7 +14,7 @@ export interface CheckRunner {
   start(): void;
   /** Stops the runner, which then publishes nothing more. It may be called again. */
   stop(): void;
-  /** Runs the check at once. Runners without a probe lack it. */
+  /** Runs the check at once. TTL and alias checks have no probe, and do not have this method. */
   runNow?(): void;
 }
 

@@ -81,7 +81,7 @@ export class AgentUserEvents implements UserEvents {
   }
 
   #deliver(event: UserEvent, filters: Filters): void {
-    // A repeated call sends the same event twice.
+    // Events are deduplicated by ID, because a retried RPC fires the same event twice.
     if (!this.#concerns(filters) || this.#ring.some(({ ID }) => ID === event.ID)) return;
     this.#ring = [...this.#ring.slice(-(RING_SIZE - 1)), event];
     for (const wake of this.#waiting) wake();

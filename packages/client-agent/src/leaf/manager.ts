@@ -168,7 +168,7 @@ export class LeafManager implements LeafSource {
     const { cert, listeners, machine } = leaf;
     leaf.lastError = error;
     machine.failed(clock.now(), error.code === 'rate-limited');
-    // The leaf of a token that has lost its right would otherwise be requested again for days.
+    // After a denial the leaf is given up, because its renewal would otherwise be retried for days.
     const isUseless = cert === undefined || error.code === 'permission-denied';
     if (isUseless) listeners.failAll(error);
     else {
@@ -232,7 +232,7 @@ export class LeafManager implements LeafSource {
     });
   }
 
-  /** Has the leaf renewed when another root signed it than the active one. */
+  /** Schedules a renewal when the leaf was not signed under the active root. */
   #followRoot(leaf: Leaf): void {
     const { clock } = this.#deps;
     const { machine } = leaf;
@@ -240,7 +240,7 @@ export class LeafManager implements LeafSource {
     if (this.#activeRootId === undefined) return;
     machine.rootChanged(nowMs, this.#activeRootId);
     if (machine.state.kind !== 'valid' || machine.state.life.rootId === this.#activeRootId) return;
-    // The renewals are spread more finely than the interval of ticks.
+    // The leaf gets its own timer, because ticks would bunch the renewals into steps of five seconds.
     clock.setTimer(Math.max(0, machine.state.renewAtMs - nowMs), () => {
       if (this.#leaves.get(leaf.key) === leaf && machine.tick(clock.now())) this.#sign(leaf);
     });
@@ -251,7 +251,7 @@ export class LeafManager implements LeafSource {
     for (const leaf of idle.slice(0, MAX_LEAVES / 20)) this.#drop(leaf);
   }
 
-  /** Requests to other datacenters skip the queue, so that one which does not answer holds up no leaf of this one. */
+  /** Requests to other datacenters bypass the queue, so that an unreachable datacenter cannot delay local leaves. */
   #request(request: IssueRequest): Promise<IssuedCert> {
     const { server, config } = this.#deps;
     const issue = (): Promise<IssuedCert> => issueLeaf(server, request, this.#stopped.signal);

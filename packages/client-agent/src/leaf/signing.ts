@@ -3,7 +3,10 @@ import { DEFAULT_PARTITION } from '@lictor/pki/internal';
 import { type CaRoots, type IssuedCert, LictorError, type Secret, type ServerRpc } from '@lictor/protocol';
 import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
 
-/** At its default rate the leader lets 25 requests wait, and refuses further ones. That is room for three servers with many dataplanes. */
+/**
+ * The signing requests that one agent runs at a time. At its default rate the leader queues 25 requests and refuses further ones, so this
+ * leaves room for three servers that each request leaves for many dataplanes.
+ */
 const MAX_RUNNING = 8;
 
 export interface IssueRequest {
@@ -39,7 +42,7 @@ function makeCsr(build: () => string): string {
   }
 }
 
-/** Lets an agent that needs many leaves ask for a few at a time. A refused request would cost another key, and a pause of up to a minute. */
+/** Limits the concurrent signing requests, because one that the leader refuses costs a new key and a pause of up to a minute. */
 export class SigningQueue {
   readonly #waiting: (() => void)[] = [];
   #running = 0;

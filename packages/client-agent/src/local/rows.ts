@@ -14,8 +14,8 @@ export function withFamilyAddresses(service: NodeService): NodeService {
 }
 
 /**
- * The source of a check's row. Consul writes durations of a check's own registration always, but leaves zero ones of a service's
- * registration empty.
+ * How a check was registered: by itself or inside a service. Consul shows zero durations as `0s` in the first case, and as empty in the
+ * second.
  */
 export type RowOrigin = 'check' | 'service';
 

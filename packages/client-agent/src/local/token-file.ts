@@ -6,7 +6,7 @@ import { LictorError, type Logger, Secret } from '@lictor/protocol';
 import { AgentTokenStore, type StoredTokens } from '../acl/index.ts';
 import { DurableFiles } from './durable-files.ts';
 
-/** The keys of Consul's file. */
+/** The key of each kind of token in `acl-tokens.json`, as in Consul. */
 const KEYS = {
   replication: 'replication',
   agentRecovery: 'agent_recovery',
@@ -16,7 +16,7 @@ const KEYS = {
   dns: 'dns',
 } as const satisfies Record<keyof RuntimeConfig['tokens'], string>;
 
-/** The agent's own tokens, with `acl-tokens.json` behind them when `acl.enable_token_persistence` is set. */
+/** Creates the store of the agent's own tokens. With `acl.enable_token_persistence` it keeps them in `acl-tokens.json`. */
 export function openAgentTokens({ tokens, aclOptions, dataDir }: RuntimeConfig, logger: Logger): AgentTokenStore {
   if (!aclOptions.persistsTokens || dataDir === null) return new AgentTokenStore(tokens);
   const file = join(dataDir, 'acl-tokens.json');

@@ -12,7 +12,10 @@ export interface TrafficForwarderDeps {
   readonly logger: Logger;
 }
 
-/** Merges the counts of this agent's reporters by their tokens. The servers check those again, so an agent cannot forge edges either. */
+/**
+ * Merges the traffic counts of this agent's proxies, separately for each token, and forwards them with that token. The servers check the
+ * token again, so an agent cannot report traffic in the name of other services.
+ */
 export class TrafficForwarder implements TrafficMeters {
   readonly #deps: TrafficForwarderDeps;
   readonly #meters = new Map<string, TrafficMeter>();

@@ -13,7 +13,7 @@ export interface ServerSource {
   servers(): readonly KnownServer[];
   /** Calls `listener` after each change; returns the unsubscriber. */
   onChange(listener: () => void): () => void;
-  /** The number of all agents, including servers. They may change their server at the same time. */
+  /** The number of all agents, including servers. Larger clusters rebalance less often, to limit the rate of new connections. */
   clusterSize(): number;
 }
 

@@ -82,8 +82,8 @@ export class EffectiveServices {
   }
 
   /**
-   * The token that reads the central configuration. Consul takes that of the registration, or else the agent's. The caller's comes first here
-   * when it suffices, so that a proxy keeps its configuration after the token that registered it has expired.
+   * Chooses the token that reads the central configuration. Consul uses the registration's token, or else the agent's. Here the caller's
+   * token is preferred when it has the permission, so that a proxy keeps its configuration after the token that registered it has expired.
    */
   #tokenFor(service: NodeService, caller: Secret): Secret {
     const { permissions, state, tokens } = this.#deps;

@@ -33,7 +33,7 @@ export class ExposedChecks {
     this.#deps = deps;
   }
 
-  /** It is called when all checks have been restored. */
+  /** Starts assigning ports. All checks must have been restored before, or their stored ports would be released. */
   start(): void {
     const { state, store, cache } = this.#deps;
     const { signal } = this.#stopped;
@@ -72,14 +72,15 @@ export class ExposedChecks {
     read: WatchedRead,
   ): NodeService | undefined {
     const { tokens, config } = this.#deps;
-    // The right to register a sidecar is checked for the service's name, so its ID alone must not attract the checks of another service.
+    // ACLs authorise a sidecar by the name of its destination, so the name must match too. Otherwise a sidecar could name another service's
+    // ID and receive its checks.
     const own = candidates.find(({ service }) => isSameName(service.Proxy.DestinationServiceName, check.ServiceName));
     if (own === undefined || isDeleted || definition === undefined || checkedPathOf(definition) === undefined) return undefined;
     const { service } = own;
     if (!config().enableCentralServiceConfig) return service.Proxy.Expose.Checks ? service : undefined;
     const token = own.token.isEmpty ? tokens.forRegistration(own.source) : own.token;
     const central = read('ConfigEntry.ResolveServiceConfig', centralConfigRequest(service), { token }).value;
-    // While the servers do not answer, a check that was exposed stays so.
+    // Without an answer from the servers, a check that is exposed keeps its port.
     if (central === undefined) return service.Proxy.Expose.Checks || this.#ports.has(check.CheckID) ? service : undefined;
     return service.Proxy.Expose.Checks || central.expose.Checks ? mergeServiceConfig(service, central) : undefined;
   }

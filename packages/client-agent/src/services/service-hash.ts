@@ -5,7 +5,7 @@ import { type SchemaField, type SchemaType, typeOf } from '@lictor/protocol/sche
 
 const { hashBoolean, hashInteger, hashJson, hashList, hashMap, hashNil, hashString, hashStruct } = goHash;
 
-/** Fields of Consul's types that Lictor does not have. They count all the same. */
+/** Fields of Consul's Go types that Lictor does not have. Their zero values are part of Consul's hash. */
 const OTHER_FIELDS: Readonly<Record<string, Readonly<Record<string, bigint>>>> = {
   AgentService: { ContentHash: hashString('') },
   AgentServiceConnect: { SidecarService: hashNil() },
@@ -70,7 +70,10 @@ function structHasher({ fields, json }: SchemaType & { readonly kind: 'object' }
   };
 }
 
-/** Objects that JSON omits when they are empty are pointers in Go, and nil then. So is an optional map that the client's types describe as an object. */
+/**
+ * Creates the hasher of a field. Two kinds of field are pointers in Go and hash as nil when they are empty: objects that JSON omits when
+ * empty, and optional maps.
+ */
 function fieldHasher({ type, isOptional, json }: SchemaField): Hasher {
   const hashValue = hasher(type);
   const isPointer = json === 'nonempty' || (typeof json === 'object' && json.agent === 'nonempty');

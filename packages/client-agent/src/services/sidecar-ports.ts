@@ -21,7 +21,7 @@ export class SidecarPorts {
     let kept = this.#ports.get(sidecarId);
     for (const { ID, Port } of services) {
       if (ID !== sidecarId) used.set(Port, ID);
-      // A port of the range that its owner chose stays, too, when the owner no longer names one.
+      // A sidecar that was registered with an explicit port within the range keeps it when it is registered again without one.
       else if (Port >= range.min && Port <= range.max) kept = Port;
     }
     const previous = kept !== undefined && !used.has(kept) ? kept : undefined;

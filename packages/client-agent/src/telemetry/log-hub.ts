@@ -16,13 +16,17 @@ export interface AgentLogger extends Logger {
 }
 
 export interface LogHubOptions {
+  /** The least severe level that the writers get. */
   readonly level: LogLevel;
+  /** Whether the writers get JSON lines instead of text. */
   readonly json: boolean;
+  /** The destinations of the log. With none, only subscribers get lines. */
   readonly writers: readonly LogWriter[];
+  /** The source of the lines' timestamps. */
   readonly clock: Pick<Clock, 'now'>;
 }
 
-/** The lines queued for a subscriber, as in Consul's monitor. */
+/** The most lines that are queued for a subscriber, as in Consul's monitor. Further lines are dropped. */
 const QUEUE_LINES = 512;
 const SEVERITY: Readonly<Record<LogLevel, number>> = { trace: 0, debug: 1, info: 2, warn: 3, error: 4 };
 

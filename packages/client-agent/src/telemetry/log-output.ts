@@ -27,7 +27,7 @@ export interface OutputStream {
   on(event: 'error', listener: () => void): unknown;
 }
 
-/** Lets the stream queue lines up to a limit. */
+/** Creates a writer that drops lines while the stream has `MAX_WAITING_BYTES` of unwritten text. */
 export function createBoundedWriter(stream: OutputStream, { onRecovered }: LossListener): LogWriter {
   let isOpen = true;
   let lostLines = 0;

@@ -18,7 +18,7 @@ const QUANTILES = [0.5, 0.9, 0.99] as const;
 const WINDOW_MS = 10_000;
 const RESERVOIR = 1_024;
 
-/** The type and the first value of a known series. */
+/** The Prometheus type and the initial value of a declared series, by the kind of its metric. */
 const INITIAL_SERIES: Readonly<Record<MetricKind, readonly [Series['kind'], number]>> = {
   counter: ['counter', 0],
   sample: ['summary', 0],

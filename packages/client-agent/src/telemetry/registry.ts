@@ -49,7 +49,7 @@ export class MetricsRegistry implements Metrics, MetricsView {
     this.#declareKnown();
   }
 
-  /** Takes other rules of `telemetry.prefix_filter`. */
+  /** Replaces the rules of `telemetry.prefix_filter` after a reload, and drops the series that the new rules exclude. */
   setFilter(prefixFilter: readonly string[], filterDefault: boolean): void {
     this.#filter = createPrefixFilter(prefixFilter, filterDefault);
     this.#names.clear();

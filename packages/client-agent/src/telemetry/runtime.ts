@@ -57,7 +57,7 @@ export class RuntimeMetrics {
 
 export interface AgentMetrics {
   readonly registry: MetricsRegistry;
-  /** Sends what waits for the sinks, for at most 2 s. */
+  /** Stops measuring, and flushes the sinks for at most 2 s. */
   stop(): Promise<void>;
 }
 

@@ -41,7 +41,7 @@ interface PlacedCheck {
   readonly place: string;
 }
 
-/** Finds services and checks that are valid each by itself, but that will not do what their text says. */
+/** Warns of definitions that are valid but will not work as intended, such as two services with the same ID. */
 function warnOfDefinitions(config: RuntimeConfig, origins: Origins): readonly string[] {
   const checks = placeChecks(config, origins);
   return [

@@ -14,7 +14,10 @@ export function buildFederation(raw: RawReader, expander: AddressExpander): Pick
   return { federation: { primaryGateways, intervalMs: raw.durationMs(INTERVAL) } };
 }
 
-/** Version 0.1.0 accepted these options without effect. So where they cannot work, federation stays off with a warning, and the agent starts. */
+/**
+ * Turns federation through mesh gateways off, with a warning, when its requirements are not met. This is no error, because version 0.1.0
+ * ignored these options, and a configuration that it accepted must still start.
+ */
 export function disableInvalidFederation(config: RuntimeConfig, raw: RawReader, warn: (warning: string) => void): RuntimeConfig {
   const { federation, ...gossip } = config.gossip;
   const hasGateways = raw.strings(GATEWAYS).length > 0;

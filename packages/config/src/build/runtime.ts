@@ -15,7 +15,9 @@ import { buildInternalRpcTls } from './tls.ts';
 
 export interface BuildEnvironment {
   readonly isDevMode: boolean;
+  /** The machine's host name, which is the default of `node_name`. */
   readonly hostname: string;
+  /** Lists the machine's network addresses, for templates and for the default of `advertise_addr`. */
   readonly listInterfaces: ListInterfaces;
   /** Receives problems that concern only this machine's network, when the configuration may be for another machine. */
   readonly onMachineProblem?: (problem: string) => void;

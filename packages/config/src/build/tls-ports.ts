@@ -15,7 +15,7 @@ interface Api {
 const GRPC_IS_PLAIN =
   'ports.grpc is plain text, although gRPC has a certificate: TLS is served only on ports.grpc_tls. Set that port, or set it to -1 if plain text is intended';
 
-/** Warns where the TLS settings of HTTP or gRPC promise more than their ports do. */
+/** Warns when HTTP or gRPC has TLS settings that its ports do not use, so that an operator does not mistake plain text for TLS. */
 export function warnOfTlsPorts(config: RuntimeConfig, raw: RawReader): readonly string[] {
   const http: Api = {
     stanza: 'https',
@@ -51,7 +51,7 @@ function hasKeyPair({ certFile, keyFile }: TlsSettings): boolean {
   return certFile !== '' && keyFile !== '';
 }
 
-/** Looks only at the API's own stanza, because `tls.defaults` also serves the calls between agents. */
+/** Warns of TLS settings whose port is off. `tls.defaults` is left out, because it also applies to the calls between agents. */
 function warnOfUnusedSettings({ stanza, plain, secure }: Api, raw: RawReader): readonly string[] {
   if (secure.addresses.length > 0) return [];
   const texts = [`tls.${stanza}.cert_file`, `tls.${stanza}.ca_file`, `tls.${stanza}.ca_path`, `addresses.${secure.name}`] as const;
@@ -62,7 +62,9 @@ function warnOfUnusedSettings({ stanza, plain, secure }: Api, raw: RawReader): r
   return [`${unused.join(', ')}: no effect, because ports.${secure.name} is off${consequence}`];
 }
 
-/** A port without TLS for the programs of this machine is common beside a verified one, so only other addresses get the warning. */
+/**
+ * Warns of a plain port that bypasses `verify_incoming`. Loopback addresses are exempt, because a plain port for local programs is common.
+ */
 function warnOfUnverifiedCallers({ settings, plain, secure }: Api): readonly string[] {
   if (!settings.verifyIncoming) return [];
   const exposed = plain.addresses.flatMap((address) =>

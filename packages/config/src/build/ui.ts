@@ -11,7 +11,10 @@ const metricsProxy = object({
 });
 const PROMETHEUS_QUERIES = ['/api/v1/query', '/api/v1/query_range'];
 
-/** Version 0.1.0 started with any dashboards and any metrics proxy, so those that cannot be used are left out with a warning. */
+/**
+ * Builds the settings of the web UI. An invalid dashboard or metrics proxy is dropped with a warning, because version 0.1.0 started with
+ * any.
+ */
 export function buildUi(raw: RawReader): Pick<RuntimeConfig, 'ui' | 'warnings'> {
   const warnings: string[] = [];
   const dir = raw.string('ui_config.dir');
@@ -39,7 +42,7 @@ function buildDashboards(written: Readonly<Record<string, string>>, warnings: st
   return templates;
 }
 
-/** The warnings quote nothing, because the URL and the headers may have credentials. */
+/** Reads `ui_config.metrics_proxy`. Its warnings quote no values, because the URL and the headers may contain credentials. */
 function buildMetricsProxy(written: Readonly<Record<string, unknown>>, warnings: string[]): MetricsProxyConfig | null {
   const ignore = (reason: string): null => {
     warnings.push(`ui_config.metrics_proxy is ignored: ${reason}`);

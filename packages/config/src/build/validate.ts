@@ -252,8 +252,8 @@ function checkDataDir({ dataDir }: RuntimeConfig, files: Pick<ConfigFiles, 'isDi
 }
 
 /**
- * Says what a secondary datacenter takes from its primary. Consul's secondaries inherit the CA, the intentions and the config entries, so
- * an operator who expects the same would believe that services are protected which are not.
+ * Warns of the data that a secondary datacenter does not share with its primary. Consul's secondaries inherit the CA, the intentions and
+ * the config entries, so an operator who expects the same would wrongly believe that services are protected.
  */
 function warnOfSecondary(config: RuntimeConfig): readonly string[] {
   const { datacenter, primaryDatacenter: primary } = config;

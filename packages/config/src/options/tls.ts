@@ -7,18 +7,18 @@ type Extra = Pick<Option, 'default' | 'inherits' | 'reloads'>;
 /** The fields of `RuntimeConfig` that have the settings of each listener. */
 const SETTINGS = { https: 'http', grpc: 'grpc.tls', internal_rpc: 'internalRpcTls' } as const;
 
-/** A file, which a reload reads again for every listener. */
+/** The attributes of an option that names a TLS file. A reload reads these files again for every listener. */
 function file(protocol: Protocol, name: string, field: 'caFile' | 'caPath' | 'certFile' | 'keyFile'): Extra {
   return protocol === 'defaults' ? {} : { inherits: `tls.defaults.${name}`, reloads: [`${SETTINGS[protocol]}.${field}`] };
 }
 
-/** A parameter of the handshake, which a reload changes for HTTPS and gRPC. */
+/** The attributes of a handshake option. A reload changes it for HTTPS and gRPC, but not for calls between agents. */
 function parameter(protocol: Protocol, name: string, field: 'minVersion' | 'ciphers'): Extra {
   if (protocol === 'defaults') return {};
   return { inherits: `tls.defaults.${name}`, ...(protocol !== 'internal_rpc' && { reloads: [`${SETTINGS[protocol]}.${field}`] }) };
 }
 
-/** A kind of verification, whose change needs a restart. */
+/** The attributes of a `verify_*` option, whose change needs a restart. */
 function verification(protocol: Protocol, name: string): Extra {
   return protocol === 'defaults' ? { default: false } : { inherits: `tls.defaults.${name}` };
 }

@@ -35,7 +35,9 @@ export function explainUnknownKey(key: string, prefix: string): string | undefin
   return meant === undefined ? undefined : `did you mean ${meant}?`;
 }
 
-/** Recognises other texts than a configuration by their top-level keys; undefined for a configuration. */
+/**
+ * Recognises a config entry, a service definition or an ACL policy by its top-level keys, and returns a hint. Undefined for any other text.
+ */
 export function explainForeignText(top: object): string | undefined {
   const keys = new Set(Object.keys(top).map((key) => key.toLowerCase()));
   if (keys.has('kind')) return 'this is a config entry, which the command config write takes';

@@ -27,7 +27,9 @@ describe('fetched settings', () => {
     ['tls { defaults { ca_path = "/own" } }', { caFile: '', caPath: '/own' }],
     ['tls { internal_rpc { ca_path = "/own" } }', { caFile: '', caPath: '/own' }],
   ])("yield to the user's TLS settings in any stanza: %s", (hcl, expected) => {
-    expect(load({ tls: { internal_rpc: { verify_outgoing: false, verify_server_hostname: false } } }, hcl).internalRpcTls).toMatchObject(expected);
+    expect(load({ tls: { internal_rpc: { verify_outgoing: false, verify_server_hostname: false } } }, hcl).internalRpcTls).toMatchObject(
+      expected,
+    );
   });
 
   it.each([

@@ -85,7 +85,7 @@ class TextReader {
       const option = OPTIONS_BY_KEY.get(key);
       if (option !== undefined) this.#readOption(option, value, here);
       else if (GROUPS.has(key)) this.readGroup(value, here, `${key}.`);
-      // JSON has no comments, so people write keys that start with an underscore or slashes; Consul refuses them, and so do we.
+      // Keys that imitate comments in JSON, such as `_note`, are unknown keys too, as in Consul.
       else this.#reportUnknown(here, prefix);
     }
   }
@@ -167,7 +167,7 @@ function isEmpty(value: unknown): boolean {
   return typeof value === 'object' && Object.keys(value as object).length === 0;
 }
 
-/** Whether a value asks for nothing but what an agent without it does: `enable_syslog = false`. */
+/** Whether a value is empty or equals the default, as `enable_syslog = false` does. Such a value needs no warning. */
 function isUnchanged({ default: standard }: Option, value: unknown): boolean {
   return isEmpty(value) || (standard !== undefined && value === standard);
 }

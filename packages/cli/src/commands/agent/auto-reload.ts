@@ -8,9 +8,9 @@ import { type Clock, LictorError, type Logger, type Timer } from '@lictor/protoc
 const INTERVAL_MS = 1_000;
 
 /**
- * Reloads the agent when one of its files changes (`auto_reload_config`): its configuration, and as in Consul its certificates and keys, which
- * other programs renew.
- * @returns a function that stops it
+ * Implements `auto_reload_config`: reloads the agent when a configuration file changes, or a certificate or key that another program
+ * renews.
+ * @returns a function that stops watching the files
  */
 export function autoReload({ configPaths }: LoadRequest, agent: Agent, clock: Clock, logger: Logger): () => void {
   const paths = (): readonly string[] => {

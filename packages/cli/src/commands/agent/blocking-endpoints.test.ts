@@ -3,7 +3,7 @@ import { type LiveAgent, startLiveAgent } from '../../testing/live-agent.ts';
 
 const WAIT_MS = 300;
 const ID = '8f246b77-f3e1-ff88-5b48-8ec93abf3e05';
-/** Every endpoint that takes `index`, asked for what is there and for what is not. */
+/** Every endpoint that takes `index`, with requests for existing and for missing data. */
 const PATHS = [
   'agent/connect/ca/leaf/none',
   'agent/connect/ca/roots',

@@ -2,7 +2,8 @@ import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { agentEnvironment, createServiceNotifier, isGossipEncrypted } from '@lictor/agent/internal';
 import { doneWithin, messageOf } from '@lictor/base';
 import { loadAgentConfig, startProcessAgent } from '@lictor/agent';
-import { createLogHub, LogHub } from '@lictor/client-agent/internal';
+import { LogHub } from '@lictor/client-agent';
+import { createLogHub } from '@lictor/client-agent/internal';
 import { ConfigError, type LoadRequest, type RuntimeConfig } from '@lictor/config';
 import { LictorError } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
@@ -145,6 +146,6 @@ function removePidFile(path: string): void {
   try {
     if (readFileSync(path, 'utf8').trim() === String(process.pid)) rmSync(path, { force: true });
   } catch {
-    // The file does not exist.
+    // The file is gone or cannot be read, and the agent is exiting either way.
   }
 }

@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 
-/** What the agent needs of the Node that runs it. */
+// These functions check and tune the Node process that runs an agent.
 
 /** Older releases have known vulnerabilities in the checks of TLS host names and client certificates. */
 const MIN_VERSION = [24, 17, 0] as const;

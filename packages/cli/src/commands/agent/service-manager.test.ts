@@ -52,7 +52,7 @@ describe.skipIf(cannot)('the service manager', () => {
   });
 });
 
-/** In this process, with signals as the process would get them. */
+/** Runs an agent in this process, with signals as the process would get them. */
 function startAgent(flags: readonly string[], env: Readonly<Record<string, string>> = {}) {
   const listeners = new Set<(signal: NodeJS.Signals) => void>();
   let output = '';

@@ -11,9 +11,9 @@ export interface Change {
   readonly index: string;
 }
 
-/** How much of a program's output is logged: its end, as in Consul. */
+/** The number of characters at the end of a program's output that are logged, as in Consul. */
 const MAX_OUTPUT_CHARACTERS = 4096;
-/** The signals that are passed on to running programs. SIGHUP is not: it reloads the agent. */
+/** The signals that are passed on to running handlers. SIGHUP is left out, because it only reloads the agent. */
 const ENDING_SIGNALS: ReadonlySet<NodeJS.Signals> = new Set(['SIGINT', 'SIGTERM', 'SIGQUIT']);
 const machineTls = new CheckTls();
 

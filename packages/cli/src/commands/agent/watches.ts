@@ -67,7 +67,7 @@ export class ConfiguredWatches {
     const onError = (error: unknown, retryMs: number): void => {
       logger.error('Watch errored', { type, error: describeError(error), retry: `${retryMs / 1000}s` });
       try {
-        // The API may ask the client for the agent's certificate, and that may have been renewed.
+        // With `verify_incoming` the watch presents the agent's certificate. A new client reads it again, in case it was renewed.
         const renewed = connect();
         void client.close();
         client = renewed;

@@ -8,8 +8,8 @@ export interface EngineAddress {
 }
 
 /**
- * Parses a value of `DOCKER_HOST`: `unix://PATH`, `npipe://PATH` or `tcp://HOST:PORT[/PATH]`; empty for the default. @throws Error for
- * anything else
+ * Parses a value of `DOCKER_HOST`: `unix://PATH`, `npipe://PATH` or `tcp://HOST:PORT[/PATH]`, or empty for the default.
+ * @throws Error for anything else
  */
 export function parseEngineAddress(text: string): EngineAddress {
   const host = text === '' ? DEFAULT_HOST : text;

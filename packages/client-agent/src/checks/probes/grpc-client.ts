@@ -6,7 +6,7 @@ import { proxyAuthorization, webProxyFor } from '@lictor/base/system';
 import type { ProbeContext } from './context.ts';
 import { probeTlsOptions } from './context.ts';
 
-/** A health reply has two bytes. */
+/** The limit of a reply. A regular health reply has two bytes. */
 const MAX_REPLY_BYTES = 4096;
 const HTTPS_PORT = 443;
 
@@ -25,7 +25,7 @@ export async function createProbeClient(context: ProbeContext, address: string, 
   const { target, options } = channelTarget(address, dialled);
   return new Client(target, credentials, {
     ...options,
-    // The code above selects the proxy by Go's rules.
+    // `channelTarget` has selected the web proxy by Go's rules, so grpc-js must not apply its own.
     'grpc.enable_http_proxy': 0,
     'grpc.default_authority': address,
     'grpc.use_local_subchannel_pool': 1,

@@ -62,7 +62,7 @@ describe('HTTP checks', () => {
     const url = await serve((_request, response) => {
       const pump = (): void => {
         while (!response.destroyed && response.write('x'.repeat(65_536))) {
-          // Until the probe has had enough.
+          // The server writes until its buffer is full or the probe has closed the connection.
         }
       };
       response.on('drain', pump);

@@ -57,7 +57,7 @@ async function follow(context: ProbeContext, first: Hop, deadline: Deadline): Pr
   let hop = first;
   for (let redirects = 0; ; redirects++) {
     const response = await send(context, hop, deadline.signal);
-    // A redirect without a location is an answer like others.
+    // A redirect status without a Location header is treated as the final response.
     const location = utf8(response.headers.location ?? '');
     if (context.definition.DisableRedirects || location === '' || !REDIRECTS.has(response.statusCode ?? 0)) return response;
     response.destroy();
@@ -116,7 +116,8 @@ async function send(context: ProbeContext, hop: Hop, signal: AbortSignal): Promi
 }
 
 /**
- * Refuses a name of link-local addresses alone. Names that only the proxy can resolve are allowed, and the proxy resolves all names again.
+ * Refuses a host name that resolves only to link-local addresses, before a web proxy is asked to connect to it. This is best effort: names
+ * that only the proxy can resolve are allowed, and the proxy resolves all names again.
  * @throws Error
  */
 async function refuseForProxy(host: string): Promise<void> {

@@ -44,7 +44,7 @@ export function createRefusingLookup(resolveAll: ResolveAll): LookupFunction {
 
 export const refusingLookup: LookupFunction = createRefusingLookup(systemResolve);
 
-/** Why an IP address is refused. Node calls no lookup for targets that are IP addresses. */
+/** Returns the error text for a link-local IP address, or undefined. Node calls no lookup function for a target that is an IP address. */
 export function explainLinkLocal(host: string): string | undefined {
   return isLinkLocal(host) ? `dial tcp: ${host} is a link-local address, refused by check_refuse_link_local` : undefined;
 }

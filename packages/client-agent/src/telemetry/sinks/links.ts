@@ -68,11 +68,13 @@ export class Link {
 }
 
 export function openTcp({ host, port }: Target): Writable {
-  // Only a socket that reads notices that the server has closed it.
+  // The socket is resumed, because a paused one would not notice that the server has closed the connection.
   return connect({ host: host || '127.0.0.1', port }).resume();
 }
 
-/** Sends each write as a datagram. The name is not resolved for each of them, because lookups share their threads with the disk. */
+/**
+ * Opens a stream that sends each write as a datagram. The host's address is cached, because DNS lookups share a thread pool with disk I/O.
+ */
 export function openUdp({ host, port }: Target, clock: Clock): Writable {
   const sockets = [createSocket('udp4'), createSocket('udp6')] as const;
   let found = { address: '', family: 4, atMs: -Infinity };

@@ -33,7 +33,7 @@ export function openSinks(config: RuntimeConfig, hostname: string, clock: Clock,
   return sinks.length === 0 ? undefined : combineSinks(sinks);
 }
 
-/** Opens one sink by UDP, for a process that is no agent. With `tags` it speaks DogStatsD. */
+/** Opens a statsd sink over UDP without an agent's configuration, for the dataplane. With `tags` it speaks DogStatsD. */
 export function openStatsdSink(address: HostPort, tags: readonly string[] | undefined, clock: Clock, logger: Logger): MetricsSink {
   return new StatsdSink(new Link(() => openUdp(address, clock), clock, logger), tags ? dogstatsdDialect(tags) : PLAIN_DIALECT, clock);
 }

@@ -2,7 +2,7 @@ import type { MetricsForward } from '../registry.ts';
 
 /** Pushes measurements to a server. A slow or absent server never delays the agent. */
 export interface MetricsSink extends MetricsForward {
-  /** Sends what is waiting. Never rejects. */
+  /** Sends the buffered measurements. It never rejects. */
   flush(): Promise<void>;
   close(): void;
 }

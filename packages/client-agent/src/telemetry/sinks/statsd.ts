@@ -6,7 +6,7 @@ const FLUSH_MS = 100;
 /** A packet that fits into one Ethernet frame. */
 const MAX_PACKET_BYTES = 1_400;
 
-/** How a server wants its lines. Both dialects name metrics as Consul's go-metrics does. */
+/** The line format of a kind of statsd server. Both dialects name metrics as Consul's go-metrics does. */
 export interface Dialect {
   readonly hasHostInGauges: boolean;
   line(name: string, value: number, type: 'g' | 'c' | 'ms', labels: MetricLabels): string;
