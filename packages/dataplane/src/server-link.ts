@@ -3,7 +3,7 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { promisify } from 'node:util';
 import { status } from '@grpc/grpc-js';
-import { messageOf, shuffled } from '@lictor/base';
+import { type Backoff, backoffMs, messageOf, shuffled } from '@lictor/base';
 import { type Clock, type Logger, type Metrics, type Random, Secret, sleep } from '@lictor/protocol';
 import { ServerClient, statusOf } from './server-client.ts';
 import { type DataplaneSettings, valueOrFile } from './settings.ts';
@@ -16,8 +16,7 @@ export interface DataplaneDeps {
   readonly metrics: Metrics;
 }
 
-const FIRST_PAUSE_MS = 100;
-const MAX_PAUSE_MS = 10_000;
+const RECONNECT_BACKOFF: Backoff = { firstMs: 100, maxMs: 10_000, jitter: 0.5 };
 const EXEC_TIMEOUT_MS = 30_000;
 
 /** Keeps the dataplane connected to one server, with a token. After a failure it tries each other server before the same one again. */
@@ -66,7 +65,7 @@ export class ServerLink {
   async run(): Promise<void> {
     const { clock, random, logger, metrics } = this.#deps;
     const { signal } = this.#stopped;
-    for (let pauseMs = FIRST_PAUSE_MS; !signal.aborted; pauseMs = Math.min(MAX_PAUSE_MS, 2 * pauseMs)) {
+    for (let failures = 1; !signal.aborted; failures++) {
       const startedMs = clock.monotonic();
       const error = await this.#timed('connect_duration', this.#connect()).then(
         (client) => client.abandoned,
@@ -78,8 +77,9 @@ export class ServerLink {
       logger.warn('no connection to a server', { error: messageOf(error) });
       metrics.incrCounter('connection_errors', 1, { error: status[statusOf(error)] });
       if (statusOf(error) === status.UNAUTHENTICATED) this.#loginToken = undefined;
-      if (clock.monotonic() - startedMs > MAX_PAUSE_MS) pauseMs = FIRST_PAUSE_MS;
-      await sleep(clock, pauseMs * (0.5 + random.float() / 2), signal).catch(() => undefined);
+      // A connection that has lasted longer than the longest pause starts the backoff again.
+      if (clock.monotonic() - startedMs > RECONNECT_BACKOFF.maxMs) failures = 1;
+      await sleep(clock, backoffMs(RECONNECT_BACKOFF, failures, random), signal).catch(() => undefined);
     }
   }
 

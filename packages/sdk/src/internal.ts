@@ -4,3 +4,4 @@ export { parseBool, readTokenFile } from './environment.ts';
 export { tokenRefusalOf } from './errors.ts';
 export { apiPath } from './http.ts';
 export { stringifyJson } from './json.ts';
+export { indexCursorOf } from './watch.ts';

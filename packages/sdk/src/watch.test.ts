@@ -1,6 +1,6 @@
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
-import { ApiError } from './errors.ts';
+import { ApiError, TransportError } from './errors.ts';
 import { type Answer, parseQueryMeta, type QueryOptions } from './query.ts';
 import { watch, watchHash } from './watch.ts';
 
@@ -81,6 +81,17 @@ describe('a watch', () => {
     expect(pauses[4]).toBeGreaterThan(pauses[0] ?? 0);
     expect(Math.max(...pauses)).toBeLessThanOrEqual(180_000);
     expect(asked[2]?.index).toBeUndefined();
+  });
+
+  it('keeps its index when only the connection has failed', async () => {
+    const { values, asked } = await collect([{ index: 5, value: 'a' }, new TransportError('broken', 'EOF'), { index: 5, value: 'a' }]);
+    expect(values).toEqual(['a']);
+    expect(asked.map(({ index }) => index)).toEqual([undefined, 5, 5, 5]);
+  });
+
+  it('does not round an index just above 2^53', async () => {
+    const { asked } = await collect([{ index: '9007199254740993', value: 'a' }]);
+    expect(asked[1]?.index).toBe('9007199254740993');
   });
 
   it('blocks by the indexes of events, which have 64 bits and no order', async () => {

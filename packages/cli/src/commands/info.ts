@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../framework/command.ts';
 import { EXIT } from '../framework/exit-codes.ts';
 import { print } from '../framework/io.ts';
@@ -12,7 +13,7 @@ Usage: {program} info [options]
   flags: {},
   run: async ({ io, client }) => {
     const { Stats } = await withErrorPrefix('Error querying agent', () => client().agent.self());
-    if (typeof Stats !== 'object' || Stats === null) throw new CommandFailure("Agent response did not contain 'Stats' key");
+    if (!isObject(Stats)) throw new CommandFailure("Agent response did not contain 'Stats' key");
     for (const group of Object.keys(Stats).sort()) {
       print(io, `${group}:`);
       const figures = Stats[group] ?? {};

@@ -1,3 +1,5 @@
+import { isObject } from '@lictor/base';
+
 /** The fields of API objects that are maps in Go. Go sorts the keys of maps in JSON. */
 const MAP_FIELDS: ReadonlySet<string> = new Set([
   'Config',
@@ -14,8 +16,7 @@ const MAP_FIELDS: ReadonlySet<string> = new Set([
 /** Returns a copy with the keys of its maps sorted, as Go prints them. `isMap` means that the value itself is a map. */
 export function sortMaps(value: unknown, isMap = false): unknown {
   if (Array.isArray(value)) return value.map((item) => sortMaps(item));
-  if (typeof value !== 'object' || value === null) return value;
+  if (!isObject(value)) return value;
   const keys = isMap ? Object.keys(value).sort() : Object.keys(value);
-  const members = value as Readonly<Record<string, unknown>>;
-  return Object.fromEntries(keys.map((key) => [key, sortMaps(members[key], MAP_FIELDS.has(key))]));
+  return Object.fromEntries(keys.map((key) => [key, sortMaps(value[key], MAP_FIELDS.has(key))]));
 }

@@ -1,3 +1,5 @@
+import { isObject } from '@lictor/base';
+
 /** Formats JSON data as the attributes of an HCL file. */
 export function formatHcl(fields: object, indent = ''): string {
   return Object.entries(fields)
@@ -9,7 +11,7 @@ export function formatHcl(fields: object, indent = ''): string {
 function formatValue(value: unknown, indent: string): string {
   const inner = `${indent}  `;
   if (Array.isArray(value)) return `[\n${value.map((item) => `${inner}${formatValue(item, inner)},\n`).join('')}${indent}]`;
-  if (typeof value === 'object' && value !== null) return `{\n${formatHcl(value, inner)}\n${indent}}`;
+  if (isObject(value)) return `{\n${formatHcl(value, inner)}\n${indent}}`;
   return typeof value === 'string' ? quote(value) : JSON.stringify(value);
 }
 

@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { encodeConfigEntry } from '@lictor/mesh';
 import { parseWrittenConfigEntry } from '@lictor/mesh/internal';
 import { foldKey, parseInput } from '@lictor/protocol/internal';
@@ -57,8 +58,4 @@ function pairItems(values: readonly unknown[], written: readonly unknown[]): (re
     const position = nameOf(value) === undefined ? 0 : left.findIndex((item) => nameOf(item) === nameOf(value));
     return [value, left.splice(Math.max(0, position), 1)[0]];
   });
-}
-
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null;
 }

@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { type CheckDefinition, formatDuration, type ServiceDefinition } from '@lictor/protocol';
 import type { ServiceRegistration } from '@lictor/sdk';
 
@@ -13,17 +14,17 @@ export function toRegistration(definition: ServiceDefinition): ServiceRegistrati
 
 function prune(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(prune);
-  if (typeof value !== 'object' || value === null) return value;
+  if (!isObject(value)) return value;
   const kept: Record<string, unknown> = {};
   for (const [key, member] of Object.entries(value)) {
-    const converted = convert(key, member as unknown);
+    const converted = convert(key, member);
     if (!isZero(key, converted)) kept[key] = converted;
   }
   return kept;
 }
 
 function convert(key: string, member: unknown): unknown {
-  if (key === 'Check' && typeof member === 'object' && member !== null) return prune(toServiceCheck(member));
+  if (key === 'Check' && isObject(member)) return prune(toServiceCheck(member));
   if (key === 'Checks' && Array.isArray(member)) return member.map((check: object) => prune(toServiceCheck(check)));
   if (DURATIONS.has(key) && typeof member === 'number') return member === 0 ? '' : formatDuration(member);
   return OPAQUE.has(key) ? member : prune(member);

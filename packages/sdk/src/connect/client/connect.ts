@@ -1,5 +1,5 @@
 import type { TLSSocket } from 'node:tls';
-import { toError } from '@lictor/base';
+import { messageOf } from '@lictor/base';
 import { LictorError } from '@lictor/protocol';
 import type { UpstreamName } from '@lictor/protocol/internal';
 import type { Membership } from '../membership.ts';
@@ -24,6 +24,6 @@ export async function connectTo(membership: Membership, name: UpstreamName, opti
   } catch (cause) {
     options.signal?.throwIfAborted();
     const kind = LictorError.from(cause).code === 'permission-denied' ? 'denied' : 'unavailable';
-    throw new MeshError(kind, `cannot connect to ${name.Name}: ${toError(cause).message}`, { cause });
+    throw new MeshError(kind, `cannot connect to ${name.Name}: ${messageOf(cause)}`, { cause });
   }
 }

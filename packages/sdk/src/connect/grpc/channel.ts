@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
-import { toError } from '@lictor/base';
+import { messageOf } from '@lictor/base';
 import type { UpstreamName } from '@lictor/protocol/internal';
 import type { HttpFailure, HttpHandler } from '@lictor/traffic';
 import { HTTP2_ONLY_CALLER, serveHttp2, type Upstream } from '@lictor/traffic/internal';
@@ -112,7 +112,7 @@ class MeshResolver implements grpc.experimental.Resolver {
       this.#update();
     } catch (error) {
       this.#isResolving = false;
-      if (this.#unwatch !== undefined) this.#reportFailure(toError(error).message);
+      if (this.#unwatch !== undefined) this.#reportFailure(messageOf(error));
     }
   }
 

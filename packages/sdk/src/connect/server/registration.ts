@@ -1,5 +1,5 @@
 import type { AddressInfo } from 'node:net';
-import { doneWithin, toError } from '@lictor/base';
+import { doneWithin, messageOf } from '@lictor/base';
 import { sleep } from '@lictor/protocol';
 import type { ServiceRegistration } from '../../endpoints/agent-types.ts';
 import { ApiError } from '../../errors.ts';
@@ -46,7 +46,7 @@ export async function keepRegistered(
       return true;
     } catch (error) {
       timeout.abort();
-      const { message } = toError(error);
+      const message = messageOf(error);
       const isUnknown = error instanceof ApiError && error.status === 404;
       if (!isUnknown && message !== lastProblem) membership.warn(`failed to ${what} ${ID}`, message);
       lastProblem = message;

@@ -1,4 +1,5 @@
 import { Buffer } from 'node:buffer';
+import { isObject } from '@lictor/base';
 import { stringifyJson } from '@lictor/sdk/internal';
 import { booleanFlag, stringFlag } from '../../../framework/flag-types.ts';
 import { type Flag, FlagError } from '../../../framework/flags.ts';
@@ -60,7 +61,7 @@ export function section(title: string, lines: readonly string[], indent?: string
 /** Consul's command prints the types of its Go client, which spell the variable of a template `Name` where the API has `name`. */
 function asGoClient(value: unknown, key = ''): unknown {
   if (Array.isArray(value)) return value.map((item) => asGoClient(item));
-  if (typeof value !== 'object' || value === null || key === 'Config') return value;
+  if (!isObject(value) || key === 'Config') return value;
   if (key === 'TemplateVariables' || key === 'BindVars') return { Name: 'name' in value ? value.name : '' };
   return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, asGoClient(member, name)]));
 }
