@@ -3,16 +3,14 @@ import { LogHub } from '@lictor/client-agent';
 import { MetricsRegistry } from '@lictor/client-agent/internal';
 import { LictorError } from '@lictor/protocol';
 import { buildBootstrap } from '@lictor/xds';
-import { startDnsProxy } from './dns-proxy.ts';
 import { awaitStartup, envoyOptions, fetchBootstrapOptions, shutDownEnvoy } from './envoy.ts';
 import type { DataplaneHost, EnvoyLauncher } from './host.ts';
-import { serveMergedMetrics } from './merged-metrics.ts';
+import { serveMergedMetrics, StatsdForward } from './metrics.ts';
 import { servePages } from './pages.ts';
+import { startDnsProxy, startXdsRelay } from './relays.ts';
 import { channelSecurity } from './server-client.ts';
 import { type DataplaneDeps, ServerLink } from './server-link.ts';
 import { type DataplaneSettings, isLocalXdsAddress } from './settings.ts';
-import { StatsdForward } from './statsd.ts';
-import { startXdsRelay } from './xds-relay.ts';
 
 interface Dataplane extends DataplaneDeps {
   readonly metrics: MetricsRegistry;

@@ -4,9 +4,9 @@ import type { Clock, Secret } from '@lictor/protocol';
 import type { Address } from './address.ts';
 import { ApiError, TransportError } from './errors.ts';
 import { parseJson, stringifyJson } from './json.ts';
-import { AppliedIndexes } from './applied-indexes.ts';
 import {
   type Answer,
+  APPLIED_INDEX_HEADER,
   applyQueryOptions,
   applyWriteOptions,
   parseQueryMeta,
@@ -171,6 +171,24 @@ export class HttpClient {
       deadline.abort(new TransportError('deadline', 'context deadline exceeded'));
     });
     return options.signal === undefined ? deadline.signal : AbortSignal.any([options.signal, deadline.signal]);
+  }
+}
+
+/** Keeps the highest log index that one client has written, by datacenter, because each datacenter has its own log. */
+class AppliedIndexes {
+  readonly #highest = new Map<string, number>();
+
+  /** Options with the index that a read must wait for. The request's own options take precedence, and writes ignore it. */
+  optionsFor(datacenter = ''): Pick<QueryOptions, 'appliedIndex'> {
+    const appliedIndex = this.#highest.get(datacenter);
+    return appliedIndex === undefined ? {} : { appliedIndex };
+  }
+
+  note(response: HttpResponse, datacenter = ''): void {
+    const text = response.header(APPLIED_INDEX_HEADER);
+    const index = Number(text);
+    if (!/^\d{1,16}$/.test(text) || index <= (this.#highest.get(datacenter) ?? 0)) return;
+    this.#highest.set(datacenter, index);
   }
 }
 

@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeBase64 } from './base64.ts';
-import { formatBytes } from './bytes.ts';
 import { columnize, tabulate } from './columns.ts';
 import { formatRfc850 } from './dates.ts';
 import { sortMaps } from './go-maps.ts';
@@ -66,10 +65,6 @@ describe('base 64', () => {
 });
 
 describe('a formatter', () => {
-  it('shows sizes as Consul does', () => {
-    expect([0, 12, 848, 1024, 2236, 7081, 5 * 1024 ** 3].map(formatBytes)).toEqual(['0', '12B', '848B', '1KB', '2.2KB', '6.9KB', '5GB']);
-  });
-
   it('shows times as RFC 850', () => {
     expect(formatRfc850('2026-11-21T05:49:39Z')).toMatch(/^[A-Z][a-z]+day, 2[012]-Nov-26 \d\d:\d\d:\d\d \S+$/);
     expect(formatRfc850(undefined)).toBe('Monday, 01-Jan-01 00:00:00 UTC');

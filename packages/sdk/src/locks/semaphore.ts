@@ -1,13 +1,14 @@
+import { Buffer } from 'node:buffer';
 import { posix } from 'node:path';
+import { messageOf } from '@lictor/base';
 import type { KvEntry } from '@lictor/protocol';
 import type { LictorClient } from '../client.ts';
 import { MONITOR_RETRY_MS, SEMAPHORE_FLAG, SEMAPHORE_KEY, SESSION_TTL_MS } from './constants.ts';
 import { acquireWithSession, contend } from './contend.ts';
 import type { HeldSession } from './held-session.ts';
-import { withErrorPrefix, LockError } from './lock-error.ts';
+import { LockError, withErrorPrefix } from './lock-error.ts';
 import { monitor } from './monitor.ts';
 import type { LockingOptions, LostSignal } from './options.ts';
-import { decodeSlots, encodeSlots, type Slots, withoutDeadHolders } from './slots.ts';
 
 export interface SemaphoreOptions extends LockingOptions {
   /** Key prefix for the coordinating entry and for one entry per contender. */
@@ -15,6 +16,13 @@ export interface SemaphoreOptions extends LockingOptions {
   /** The number of slots, which must be the same for every contender. */
   readonly limit: number;
   readonly value?: string | Uint8Array;
+}
+
+/** The content of a semaphore's coordinating entry. */
+interface Slots {
+  readonly limit: number;
+  /** Session ids. */
+  readonly holders: Set<string>;
 }
 
 interface Holding {
@@ -128,4 +136,28 @@ export class Semaphore {
     }).then(() => lost.abort(new LockError('not-held', 'Semaphore slot lost')));
     return lost.signal;
   }
+}
+
+/** Decodes an entry; one that does not exist has only free slots. @throws LockError */
+function decodeSlots(entry: KvEntry | undefined, limit: number): Slots {
+  if (entry === undefined || entry.Value.length === 0) return { limit, holders: new Set() };
+  try {
+    const { Limit, Holders } = JSON.parse(Buffer.from(entry.Value).toString('utf8')) as {
+      readonly Limit?: number;
+      readonly Holders?: Readonly<Record<string, boolean>> | null;
+    };
+    return { limit: Number(Limit ?? 0), holders: new Set(Object.keys(Holders ?? {})) };
+  } catch (error) {
+    throw new LockError('failed', `lock decoding failed: ${messageOf(error)}`, error);
+  }
+}
+
+function encodeSlots({ limit, holders }: Slots): string {
+  return JSON.stringify({ Limit: limit, Holders: Object.fromEntries([...holders].map((id) => [id, true])) });
+}
+
+/** Removes the holders whose session does not hold their contender entry any more. */
+function withoutDeadHolders(slots: Slots, entries: readonly KvEntry[]): Slots {
+  const alive = new Set(entries.map(({ Session }) => Session).filter((session) => session !== ''));
+  return { limit: slots.limit, holders: new Set([...slots.holders].filter((id) => alive.has(id))) };
 }

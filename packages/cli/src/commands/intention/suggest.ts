@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import {
   formatDuration,
   type IntentionSuggestion,
@@ -14,7 +15,6 @@ import { hiddenOf } from '../../framework/hidden.ts';
 import { consistencyOf, serverFlags } from '../../framework/http-flags.ts';
 import { type Io, print, printError } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
-import { formatHcl } from '../../text/hcl.ts';
 import { escapeUnprintable, printable } from '../../text/printable.ts';
 import { addIntention } from './add.ts';
 import { callerName } from './names.ts';
@@ -140,4 +140,24 @@ async function apply(client: LictorClient, suggestion: IntentionSuggestion, io: 
 
 function ruleFor({ FirstSeen, LastSeen }: IntentionSuggestion): { readonly Action: 'allow'; readonly Description: string } {
   return { Action: 'allow', Description: `Calls were observed from ${FirstSeen} to ${LastSeen}` };
+}
+
+/** Formats JSON data as the attributes of an HCL file. */
+function formatHcl(fields: object, indent = ''): string {
+  return Object.entries(fields)
+    .filter(([, value]) => value !== undefined && value !== null)
+    .map(([key, value]) => `${indent}${/^[A-Z]\w*$/.test(key) ? key : quoteHcl(key)} = ${formatHclValue(value, indent)}`)
+    .join('\n');
+}
+
+function formatHclValue(value: unknown, indent: string): string {
+  const inner = `${indent}  `;
+  if (Array.isArray(value)) return `[\n${value.map((item) => `${inner}${formatHclValue(item, inner)},\n`).join('')}${indent}]`;
+  if (isObject(value)) return `{\n${formatHcl(value, inner)}\n${indent}}`;
+  return typeof value === 'string' ? quoteHcl(value) : JSON.stringify(value);
+}
+
+/** HCL reads quotes and escapes in another way after `${`. */
+function quoteHcl(text: string): string {
+  return JSON.stringify(text).replaceAll('${', '\\u0024{');
 }

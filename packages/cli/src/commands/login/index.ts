@@ -1,6 +1,8 @@
-import { readFile } from 'node:fs/promises';
-import { resolve } from 'node:path';
+import { access, constants, lstat, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
+import { randomUuid } from '@lictor/protocol';
 import { decodeText } from '@lictor/protocol/internal';
+import { systemRandom } from '@lictor/protocol/system';
 import type { LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineCommand, withErrorPrefix } from '../../framework/command.ts';
 import { goFileError } from '../../framework/data-source.ts';
@@ -11,7 +13,6 @@ import { clientFlags, createHttpClient, serverFlags, tenancyFlags } from '../../
 import type { Io } from '../../framework/io.ts';
 import { awsFlags, validateAwsFlags } from './aws-flags.ts';
 import { loginInBrowser } from './oidc.ts';
-import { prepareSink, writeSink } from './sink.ts';
 
 const SINK_ERROR = 'Error writing token to file sink';
 
@@ -99,4 +100,23 @@ async function loadBearerToken(flags: LoginFlags, io: Io): Promise<string> {
 function connectWithoutToken(flags: LoginFlags, io: Io): LictorClient {
   const env = Object.fromEntries(Object.entries(io.env).filter(([name]) => !/_HTTP_TOKEN(?:_FILE)?$/.test(name)));
   return createHttpClient({ ...flags, token: '', 'token-file': '' }, { ...io, env });
+}
+
+/** Creates the sink's directory. It runs before the login, so that no token is created which cannot be saved. */
+async function prepareSink(path: string): Promise<void> {
+  const existing = await lstat(path).catch(() => undefined);
+  if (existing !== undefined && !existing.isFile() && !existing.isSymbolicLink()) throw new Error(`${path} is not a regular file`);
+  await mkdir(dirname(path), { recursive: true, mode: 0o755 });
+  await access(dirname(path), constants.W_OK);
+}
+
+/** Replaces the file in one step, so that its readers never see a part of a token. It follows no link. */
+async function writeSink(path: string, secret: string): Promise<void> {
+  const temporary = `${path}.${randomUuid(systemRandom)}.tmp`;
+  try {
+    await writeFile(temporary, secret, { flag: 'wx', mode: 0o600, flush: true });
+    await rename(temporary, path);
+  } finally {
+    await rm(temporary, { force: true });
+  }
 }

@@ -50,8 +50,7 @@ Usage: {program} services register [options] [FILE...]
 
 /** The configuration loader is large, so it is loaded only when files are given. */
 async function fromFiles(paths: readonly string[], io: Parameters<typeof print>[0]): Promise<readonly ServiceRegistration[]> {
-  const { servicesFromFiles } = await import('./definitions.ts');
-  const { toRegistration } = await import('./registration.ts');
+  const { servicesFromFiles, toRegistration } = await import('./definitions.ts');
   return servicesFromFiles(paths, io).map(toRegistration);
 }
 

@@ -7,7 +7,6 @@ import { booleanFlag, integerFlag, stringFlag } from '../../framework/flag-types
 import { type Io, print, printError } from '../../framework/io.ts';
 import { loadSnapshot } from '../../snapshot/load.ts';
 import { type KeyBreakdown, readStatistics, type SnapshotStatistics, type TypeStatistics } from '../../snapshot/statistics.ts';
-import { formatBytes } from '../../text/bytes.ts';
 import { tabulate } from '../../text/columns.ts';
 import { fileArgument } from './file-argument.ts';
 
@@ -22,6 +21,7 @@ interface Inspection {
 const SLICE_BYTES = 64 * 1024;
 const COLUMN_GAP = 6;
 const COLUMN_MINIMUM = 8;
+const UNITS = ['B', 'KB', 'MB', 'GB', 'TB'] as const;
 
 export const command = defineCommand({
   synopsis: 'Show what a backup contains',
@@ -110,4 +110,11 @@ function formatJson({ meta, statistics }: Inspection): string {
     TotalSizeKV: statistics.totalKeyBytes,
   };
   return JSON.stringify(view, undefined, '   ');
+}
+
+/** Formats a size as Consul does (`6.9KB`, `848B`, `0`): in steps of 1024, with one digit after the point unless it is 0. */
+export function formatBytes(bytes: number): string {
+  if (bytes === 0) return '0';
+  const step = Math.min(UNITS.length - 1, Math.floor(Math.log2(bytes) / 10));
+  return `${(bytes / 1024 ** step).toFixed(1).replace(/\.0$/, '')}${UNITS[step]}`;
 }

@@ -1,9 +1,13 @@
+import { Agent, type ClientRequestArgs } from 'node:http';
+import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
+import { callbackify } from 'node:util';
 import { messageOf } from '@lictor/base';
 import { LictorError } from '@lictor/protocol';
 import type { UpstreamName } from '@lictor/protocol/internal';
 import type { Membership } from '../membership.ts';
 import { MeshError } from '../mesh-error.ts';
+import { parseMeshHost } from '../upstream-name.ts';
 
 export interface ConnectOptions {
   /** The application protocols to offer, such as `h2`. */
@@ -25,5 +29,21 @@ export async function connectTo(membership: Membership, name: UpstreamName, opti
     options.signal?.throwIfAborted();
     const kind = LictorError.from(cause).code === 'permission-denied' ? 'denied' : 'unavailable';
     throw new MeshError(kind, `cannot connect to ${name.Name}: ${messageOf(cause)}`, { cause });
+  }
+}
+
+/** Opens the connections of `node:http` through the mesh. */
+export class MeshAgent extends Agent {
+  readonly #membership: Membership;
+
+  constructor(membership: Membership) {
+    // These are the settings of Node's global agent.
+    super({ keepAlive: true, timeout: 5000 });
+    this.#membership = membership;
+  }
+
+  override createConnection({ host }: ClientRequestArgs, callback?: (error: Error | null, socket: Duplex) => void): undefined {
+    const connect = callbackify(async () => connectTo(this.#membership, parseMeshHost(host ?? ''), { alpn: ['http/1.1'] }));
+    connect((error, socket) => callback?.(error, socket));
   }
 }
