@@ -65,7 +65,7 @@ export function envoyOptions(settings: DataplaneSettings, own: readonly string[]
   return [...options.filter(([name = '']) => !given.includes(name)).flat(), ...own];
 }
 
-export function askEnvoy(settings: DataplaneSettings, path: string, method?: 'POST'): Promise<string> {
+export function callEnvoyAdmin(settings: DataplaneSettings, path: string, method?: 'POST'): Promise<string> {
   const { host, port } = adminAddressOf(settings);
   return readPage(`http://${joinHostPort(host, port)}${path}`, method);
 }
@@ -73,7 +73,7 @@ export function askEnvoy(settings: DataplaneSettings, path: string, method?: 'PO
 /** Resolves when Envoy has its configuration, or else after the grace period, so that the application starts in any case. */
 export async function awaitStartup({ settings, clock }: DataplaneDeps): Promise<string> {
   const deadlineMs = clock.monotonic() + settings.startupGracePeriodSeconds * 1_000;
-  while ((await askEnvoy(settings, '/ready').catch(() => undefined)) === undefined) {
+  while ((await callEnvoyAdmin(settings, '/ready').catch(() => undefined)) === undefined) {
     if (clock.monotonic() >= deadlineMs) return 'not ready\n';
     await sleep(clock, READY_POLL_MS);
   }
@@ -88,13 +88,13 @@ export async function shutDownEnvoy(
 ): Promise<void> {
   if (settings.dumpEnvoyConfigOnExit) {
     // Envoy leaves out private keys, and has never seen the token.
-    await askEnvoy(settings, '/config_dump?include_eds').then(
+    await callEnvoyAdmin(settings, '/config_dump?include_eds').then(
       (dump) => stdout.write(`${dump}\n`),
       (error: unknown) => logger.warn('Envoy does not show its configuration', { error: messageOf(error) }),
     );
   }
   if (settings.shutdownDrainListeners) {
-    await askEnvoy(settings, '/drain_listeners?inboundonly&graceful&skip_exit', 'POST').catch((error: unknown) =>
+    await callEnvoyAdmin(settings, '/drain_listeners?inboundonly&graceful&skip_exit', 'POST').catch((error: unknown) =>
       logger.warn('Envoy does not drain', { error: messageOf(error) }),
     );
   }

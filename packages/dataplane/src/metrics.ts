@@ -3,7 +3,7 @@ import { type MetricsSink, openStatsdSink } from '@lictor/client-agent/internal'
 import type { Timer } from '@lictor/protocol';
 import type { BootstrapOptions } from '@lictor/xds';
 import { statsdServersOf } from '@lictor/xds/internal';
-import { askEnvoy } from './envoy.ts';
+import { callEnvoyAdmin } from './envoy.ts';
 import { readPage, servePages } from './pages.ts';
 import type { DataplaneDeps } from './server-link.ts';
 
@@ -63,7 +63,7 @@ export function serveMergedMetrics({ settings, logger, metrics }: DataplaneDeps,
     return text;
   };
   const merge = async (): Promise<string> => {
-    const others = await Promise.all([askEnvoy(settings, '/stats/prometheus'), url === '' ? undefined : readApplication()]);
+    const others = await Promise.all([callEnvoyAdmin(settings, '/stats/prometheus'), url === '' ? undefined : readApplication()]);
     return [ownMetrics(), ...others].map((text) => (text ? `${text.trimEnd()}\n` : '')).join('');
   };
   return servePages(

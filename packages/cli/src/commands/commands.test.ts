@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
-import { type Answer, type FakeAgent, startFakeAgent } from '../testing/fake-agent.ts';
+import { type FakeAgent, type RecordedResponse, startFakeAgent } from '../testing/fake-agent.ts';
 import { run } from '../testing/run.ts';
 
 // The answers are recorded: these tests cover arguments and rendering. The replay in the conformance package runs every command against a
@@ -13,7 +13,7 @@ afterEach(() => agent.close());
 afterAll(() => rmSync(folder, { recursive: true }));
 
 async function against(
-  answers: Readonly<Record<string, Answer>>,
+  answers: Readonly<Record<string, RecordedResponse>>,
   commandLine: string | readonly string[],
   stdin?: string,
 ): ReturnType<typeof run> {
@@ -174,7 +174,7 @@ describe('intention', () => {
       { Action: 'allow', HTTP: { PathPrefix: '/' } },
     ],
   };
-  const matching = (...intentions: unknown[]): Record<string, Answer> => ({
+  const matching = (...intentions: unknown[]): Record<string, RecordedResponse> => ({
     'GET /v1/connect/intentions/match': { body: { db: intentions } },
     'GET /v1/connect/intentions/check': { body: { Allowed: false } },
   });

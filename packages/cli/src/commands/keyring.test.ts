@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { type Answer, type FakeAgent, startFakeAgent } from '../testing/fake-agent.ts';
+import { type FakeAgent, type RecordedResponse, startFakeAgent } from '../testing/fake-agent.ts';
 import { run } from '../testing/run.ts';
 
 // The answers are recorded: these tests cover arguments and rendering. The tests under test/gossip use real agents.
@@ -10,7 +10,7 @@ const ONE = 'AQEBAQEBAQEBAQEBAQEBAQ==';
 const TWO = 'AgICAgICAgICAgICAgICAg==';
 const PATH = '/v1/operator/keyring';
 
-async function against(answers: Readonly<Record<string, Answer>>, commandLine: string): ReturnType<typeof run> {
+async function against(answers: Readonly<Record<string, RecordedResponse>>, commandLine: string): ReturnType<typeof run> {
   agent = await startFakeAgent(answers);
   return run(commandLine, { agent: agent.address });
 }

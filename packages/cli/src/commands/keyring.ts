@@ -7,7 +7,7 @@ import { booleanFlag, integerFlag, stringFlag } from '../framework/flag-types.ts
 import { type Io, print } from '../framework/io.ts';
 
 const MAX_RELAYS = 5;
-const DOING = {
+const PROGRESS_TEXTS = {
   list: 'Gathering installed encryption keys...',
   'list-primary': 'Gathering installed primary encryption keys...',
   install: 'Installing new gossip encryption key...',
@@ -52,7 +52,7 @@ Usage: {program} keyring [options]
     if (flags['local-only'] && action !== 'list')
       throw new CommandFailure('Error validating local-only: local-only can only be set for list requests');
     const { operator } = client();
-    print(io, `==> ${DOING[action]}`);
+    print(io, `==> ${PROGRESS_TEXTS[action]}`);
     const options = { relayFactor };
     await withErrorPrefix('error', async () => {
       if (action === 'install') return operator.installKey(await readKey(flags.install, io), options);

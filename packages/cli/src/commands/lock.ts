@@ -64,17 +64,19 @@ Usage: {program} lock [options] PREFIX PROGRAM...
     const locking = await withErrorPrefix('Lock setup failed', async () =>
       setUp(connected, prefix, program, { ...flags, timeout: timeoutMs }, io),
     );
-    const say = (text: string): void => (flags.verbose ? print(io, text) : undefined);
-    say('Attempting lock acquisition');
+    const logStep = (text: string): void => (flags.verbose ? print(io, text) : undefined);
+    logStep('Attempting lock acquisition');
     // The program gets hangups once it runs. Until then one stops this command, which still has a lock to release.
     const hangup = new AbortController();
-    const forgetHangups = io.onSignal(() => hangup.abort(), ['SIGHUP']);
+    const stopHandlingHangups = io.onSignal(() => hangup.abort(), ['SIGHUP']);
     const stopped = AbortSignal.any([io.signal, hangup.signal]);
     const lost = await withErrorPrefix('Lock acquisition failed', () => locking.acquire(stopped));
     if (lost === undefined) throw new CommandFailure('Shutdown triggered or timeout during lock acquisition');
-    const childFailed = stopped.aborted ? shutDownEarly(io) : await runHolding(program, { lost, stopped, forgetHangups }, flags, io, say);
+    const childFailed = stopped.aborted
+      ? shutDownEarly(io)
+      : await runWhileHeld(program, { lost, stopped, stopHandlingHangups }, flags, io, logStep);
     await withErrorPrefix('Lock release failed', () => locking.release());
-    await cleanUp(locking, say);
+    await cleanUp(locking, logStep);
     return flags['child-exit-code'] && childFailed ? EXIT.other : EXIT.ok;
   },
 });
@@ -100,31 +102,31 @@ function shutDownEarly(io: Io): boolean {
   return false;
 }
 
-interface Ends {
+interface StopSignals {
   readonly lost: AbortSignal;
   readonly stopped: AbortSignal;
   /** To be called when the program gets them itself. */
-  readonly forgetHangups: () => void;
+  readonly stopHandlingHangups: () => void;
 }
 
 /** Runs the program while the lock is held. @returns true when it failed */
-async function runHolding(
+async function runWhileHeld(
   program: readonly string[],
-  { lost, stopped, forgetHangups }: Ends,
+  { lost, stopped, stopHandlingHangups }: StopSignals,
   flags: LockFlagValues,
   io: Io,
-  say: (text: string) => void,
+  logStep: (text: string) => void,
 ): Promise<boolean> {
-  say('Starting handler');
+  logStep('Starting handler');
   const options: ChildOptions = { shell: flags.shell, env: { CONSUL_LOCK_HELD: 'true' }, passStdin: flags['pass-stdin'] };
-  if (options.passStdin) say('Stdin passed to handler process');
+  if (options.passStdin) logStep('Stdin passed to handler process');
   let child: RunningChild;
   try {
     child = await startChild(program, io, options);
-    forgetHangups();
+    stopHandlingHangups();
   } catch (error) {
     printError(io, `Error starting handler: ${describeError(error)}`);
-    say('Child terminated, releasing lock');
+    logStep('Child terminated, releasing lock');
     return true;
   }
   const reported = child.ended.then((failure) => {
@@ -134,32 +136,32 @@ async function runHolding(
   const stop = AbortSignal.any([stopped, lost]);
   const outcome = await Promise.race([reported, aborted(stop)]);
   if (outcome !== 'stopped') {
-    say('Child terminated, releasing lock');
+    logStep('Child terminated, releasing lock');
     return outcome;
   }
-  say(stopped.aborted ? 'Shutdown triggered, killing child' : 'Lock lost, killing child');
-  await killChild(child, say);
+  logStep(stopped.aborted ? 'Shutdown triggered, killing child' : 'Lock lost, killing child');
+  await killChild(child, logStep);
   return false;
 }
 
-async function killChild(child: RunningChild, say: (text: string) => void): Promise<void> {
-  say(`Terminating child pid ${child.pid}`);
+async function killChild(child: RunningChild, logStep: (text: string) => void): Promise<void> {
+  logStep(`Terminating child pid ${child.pid}`);
   child.kill('SIGTERM');
   if (await doneWithin(systemClock, KILL_GRACE_MS, child.ended)) {
-    say('Child terminated');
+    logStep('Child terminated');
     return;
   }
-  say(`Child did not exit after grace period of ${KILL_GRACE_MS / 1000}s`);
-  say(`Killing child pid ${child.pid}`);
+  logStep(`Child did not exit after grace period of ${KILL_GRACE_MS / 1000}s`);
+  logStep(`Killing child pid ${child.pid}`);
   child.kill('SIGKILL');
 }
 
-async function cleanUp(locking: Locking, say: (text: string) => void): Promise<void> {
+async function cleanUp(locking: Locking, logStep: (text: string) => void): Promise<void> {
   try {
     await locking.destroy();
-    say('Cleanup succeeded');
+    logStep('Cleanup succeeded');
   } catch (error) {
-    if (error instanceof LockError && error.code === 'in-use') say('Cleanup aborted, lock in use');
+    if (error instanceof LockError && error.code === 'in-use') logStep('Cleanup aborted, lock in use');
     else throw new CommandFailure(`Lock cleanup failed: ${describeError(error)}`);
   }
 }

@@ -2,11 +2,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
-import { type Answer, type FakeAgent, startFakeAgent } from '../testing/fake-agent.ts';
+import { type FakeAgent, type RecordedResponse, startFakeAgent } from '../testing/fake-agent.ts';
 import { run } from '../testing/run.ts';
 
 // Answers of Consul 1.8.7, which lacks some endpoints and fields.
-const NO_EXACT: Answer = { status: 500, text: 'Intention lookup failed: failed intention lookup: index error: UUID must be 36 characters' };
+const NO_EXACT: RecordedResponse = {
+  status: 500,
+  text: 'Intention lookup failed: failed intention lookup: index error: UUID must be 36 characters',
+};
 const ID = '90aa1e7a-7e8a-d765-233b-f9d5b050b3b8';
 const INTENTION = {
   ID,
@@ -25,13 +28,13 @@ const folder = mkdtempSync(join(tmpdir(), 'lictor-older-'));
 afterEach(() => agent.close());
 afterAll(() => rmSync(folder, { recursive: true }));
 
-async function against(answers: Readonly<Record<string, Answer>>, commandLine: string): ReturnType<typeof run> {
+async function against(answers: Readonly<Record<string, RecordedResponse>>, commandLine: string): ReturnType<typeof run> {
   agent = await startFakeAgent(answers);
   return run(commandLine, { agent: agent.address, cwd: folder });
 }
 
 describe('an older Consul', () => {
-  const intentions: Readonly<Record<string, Answer>> = {
+  const intentions: Readonly<Record<string, RecordedResponse>> = {
     'GET /v1/connect/intentions/exact': { ...NO_EXACT, status: 400 },
     'DELETE /v1/connect/intentions/exact': NO_EXACT,
     'GET /v1/connect/intentions': { body: [OTHER, INTENTION] },

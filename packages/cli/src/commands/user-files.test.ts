@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
-import { type Answer, type FakeAgent, startFakeAgent } from '../testing/fake-agent.ts';
+import { type FakeAgent, type RecordedResponse, startFakeAgent } from '../testing/fake-agent.ts';
 import { run } from '../testing/run.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'lictor-files-'));
@@ -62,7 +62,7 @@ describe('every command reports the same error for the same mistake in a file', 
 
 describe('files are read in common encodings', () => {
   const INTENTION = '{"sourcename": "web", "DESTINATIONNAME": "db", "Action": "deny", "Description": "Renée"}';
-  const answers: Record<string, Answer> = {
+  const answers: Record<string, RecordedResponse> = {
     'POST /v1/connect/intentions': { body: { ID: 'x' } },
     'PUT /v1/connect/ca/configuration': {},
     'PUT /v1/config': { text: 'true' },

@@ -1,6 +1,6 @@
 import { startServer } from '@lictor/test-kit';
 
-export interface Answer {
+export interface RecordedResponse {
   readonly status?: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: unknown;
@@ -20,7 +20,7 @@ export interface FakeAgent {
  * Serves recorded answers by method and path, and records the requests. It suits tests of arguments and rendering; the replay in the
  * conformance package tests commands against a real agent.
  */
-export async function startFakeAgent(answers: Readonly<Record<string, Answer>>): Promise<FakeAgent> {
+export async function startFakeAgent(answers: Readonly<Record<string, RecordedResponse>>): Promise<FakeAgent> {
   const requests: string[] = [];
   const server = await startServer(({ method, url, body }, response) => {
     const target = `${method} ${url}`;

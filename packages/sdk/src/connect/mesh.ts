@@ -6,9 +6,9 @@ import type { Logger } from '@lictor/protocol';
 import { systemRandom } from '@lictor/protocol/system';
 import type { LictorClient } from '../client.ts';
 import { clientFromEnvironment } from '../environment.ts';
+import { AgentLink } from './agent-link.ts';
 import { type ConnectOptions, connectTo, MeshAgent } from './client/connect.ts';
 import { createMeshDispatcher, type MeshDispatcher } from './client/dispatcher.ts';
-import { Membership } from './membership.ts';
 import { MeshError } from './mesh-error.ts';
 import type { WithCaller } from './server/caller.ts';
 import { type MeshServerOptions, Servers } from './server/servers.ts';
@@ -37,10 +37,10 @@ export async function join(service: string, options: JoinOptions = {}): Promise<
   if (typeof service !== 'string' || service === '') throw new MeshError('invalid', 'joining needs the name of a service');
   const upstreams = (options.upstreams ?? []).map(parseUpstreamName);
   const client = options.client ?? clientFromEnvironment();
-  const membership = new Membership(service, { client, random: systemRandom, logger: options.logger });
-  const mesh = new Mesh(membership, options.client === undefined);
+  const link = new AgentLink(service, { client, random: systemRandom, logger: options.logger });
+  const mesh = new Mesh(link, options.client === undefined);
   try {
-    await membership.start(upstreams, options.signal);
+    await link.start(upstreams, options.signal);
   } catch (error) {
     await mesh.close();
     throw error;
@@ -55,23 +55,23 @@ export class Mesh {
   readonly dispatcher: MeshDispatcher;
   /** For `node:http` and the libraries on top of it. It balances connections, so routes and retries do not apply. */
   readonly httpAgent: http.Agent;
-  readonly #membership: Membership;
+  readonly #link: AgentLink;
   readonly #servers: Servers;
   readonly #ownsClient: boolean;
   #closing: Promise<void> | undefined;
 
-  constructor(membership: Membership, ownsClient: boolean) {
-    this.service = membership.service;
-    this.dispatcher = createMeshDispatcher(membership);
-    this.httpAgent = new MeshAgent(membership);
-    this.#membership = membership;
-    this.#servers = new Servers(membership);
+  constructor(link: AgentLink, ownsClient: boolean) {
+    this.service = link.service;
+    this.dispatcher = createMeshDispatcher(link);
+    this.httpAgent = new MeshAgent(link);
+    this.#link = link;
+    this.#servers = new Servers(link);
     this.#ownsClient = ownsClient;
   }
 
   /** For the entry points of fastify and gRPC. Users get only the type of this class. */
-  static partsOf(mesh: Mesh): { readonly membership: Membership; readonly servers: Servers } {
-    return { membership: mesh.#membership, servers: mesh.#servers };
+  static partsOf(mesh: Mesh): { readonly link: AgentLink; readonly servers: Servers } {
+    return { link: mesh.#link, servers: mesh.#servers };
   }
 
   /** The standard `fetch` for hosts such as `api.service.consul`, with routes, splits and retries. Other hosts are refused, also after a redirect. */
@@ -82,13 +82,13 @@ export class Mesh {
 
   /** Opens a connection to a healthy instance of a service, whose identity is verified. @throws MeshError */
   async connect(upstream: string, options: ConnectOptions = {}): Promise<TLSSocket> {
-    return connectTo(this.#membership, parseUpstreamName(upstream), options);
+    return connectTo(this.#link, parseUpstreamName(upstream), options);
   }
 
   /** Resolves when a service has a healthy instance. @throws MeshError, or the signal's reason */
   async waitFor(upstream: string, { signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
-    const resolved = await this.#membership.resolve(parseUpstreamName(upstream), signal);
-    await this.#membership.until(() => resolved.instances()[0], signal);
+    const resolved = await this.#link.resolve(parseUpstreamName(upstream), signal);
+    await this.#link.until(() => resolved.instances()[0], signal);
   }
 
   /** Node's HTTP/1.1 server over mutual TLS, for the handlers of `node:http`, `node:https` and Express. */
@@ -130,8 +130,8 @@ export class Mesh {
   async #close(drainMs: number): Promise<void> {
     await this.#servers.close(drainMs);
     this.httpAgent.destroy();
-    this.#membership.close();
-    await this.#membership.meter.stop();
-    if (this.#ownsClient) await this.#membership.client.close();
+    this.#link.close();
+    await this.#link.meter.stop();
+    if (this.#ownsClient) await this.#link.client.close();
   }
 }

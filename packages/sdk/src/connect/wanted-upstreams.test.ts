@@ -7,10 +7,10 @@ const named = (Name: string) => ({ Name, Datacenter: '', IsQuery: false });
 describe('the upstreams of a program', () => {
   it('make room by the name that was used longest ago, and never by one that is kept or busy', () => {
     const wanted = new WantedUpstreams((id) => id === upstreamId(named('busy')));
-    wanted.add(named('kept'), { isKept: true });
-    for (const name of ['busy', 'used']) wanted.add(named(name), { isKept: false });
+    wanted.add(named('kept'), { isPinned: true });
+    for (const name of ['busy', 'used']) wanted.add(named(name), { isPinned: false });
     for (let typo = 0; typo < 2 * MAX_UPSTREAMS; typo++) {
-      wanted.add(named(`typo-${typo}`), { isKept: false });
+      wanted.add(named(`typo-${typo}`), { isPinned: false });
       wanted.touch(upstreamId(named('used')));
     }
     const names = wanted.names().map(({ Name }) => Name);
@@ -21,8 +21,8 @@ describe('the upstreams of a program', () => {
 
   it('refuse a further name while all are in use', () => {
     const wanted = new WantedUpstreams(() => true);
-    for (let at = 0; at < MAX_UPSTREAMS; at++) wanted.add(named(`service-${at}`), { isKept: false });
-    expect(wanted.add(named('service-0'), { isKept: false })).toBe(false);
-    expect(() => wanted.add(named('further'), { isKept: false })).toThrow('at most 1024 upstreams at a time');
+    for (let at = 0; at < MAX_UPSTREAMS; at++) wanted.add(named(`service-${at}`), { isPinned: false });
+    expect(wanted.add(named('service-0'), { isPinned: false })).toBe(false);
+    expect(() => wanted.add(named('further'), { isPinned: false })).toThrow('at most 1024 upstreams at a time');
   });
 });

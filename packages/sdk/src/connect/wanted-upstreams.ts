@@ -6,7 +6,7 @@ export const MAX_UPSTREAMS = 1024;
 
 interface Wanted {
   readonly name: UpstreamName;
-  isKept: boolean;
+  isPinned: boolean;
   lastUse: number;
 }
 
@@ -32,18 +32,18 @@ export class WantedUpstreams {
     return wanted !== undefined;
   }
 
-  /** Returns whether the name is new. One that `isKept` never gives way. @throws MeshError when all names are kept or busy */
-  add(name: UpstreamName, { isKept }: { readonly isKept: boolean }): boolean {
+  /** Returns whether the name is new. One that `isPinned` never gives way. @throws MeshError when all names are kept or busy */
+  add(name: UpstreamName, { isPinned }: { readonly isPinned: boolean }): boolean {
     const id = upstreamId(name);
     const known = this.#byId.get(id);
     if (known === undefined && this.#byId.size >= MAX_UPSTREAMS) this.#makeRoom();
-    this.#byId.set(id, { name, isKept: isKept || known?.isKept === true, lastUse: ++this.#uses });
+    this.#byId.set(id, { name, isPinned: isPinned || known?.isPinned === true, lastUse: ++this.#uses });
     return known === undefined;
   }
 
   #makeRoom(): void {
     const oldestFirst = [...this.#byId].sort(([, a], [, b]) => a.lastUse - b.lastUse);
-    const unused = oldestFirst.find(([id, { isKept }]) => !isKept && !this.#isBusy(id));
+    const unused = oldestFirst.find(([id, { isPinned }]) => !isPinned && !this.#isBusy(id));
     if (unused === undefined) throw new MeshError('invalid', `a program can call at most ${MAX_UPSTREAMS} upstreams at a time`);
     this.#byId.delete(unused[0]);
   }

@@ -10,7 +10,7 @@ import { consistencyOf, serverFlags, tenancyFlags } from '../../framework/http-f
 import { print } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
 import { formatIntention } from './names.ts';
-import { asSent, formatWays, type Way, waysThrough } from './route.ts';
+import { withSentPath, formatChainPaths, type ChainPath, pathsThrough } from './route.ts';
 
 interface Explanation {
   readonly decision: Decision;
@@ -58,17 +58,18 @@ Usage: {program} intention explain [options] SRC DST
       () => connected.connect.matchIntentions('destination', destination, consistencyOf(flags)),
       EXIT.other,
     );
-    const told = await withErrorPrefix(
+    const agentDecision = await withErrorPrefix(
       'Error explaining the connection',
       () => askAgent(connected, source, destination, { ...consistencyOf(flags), ...sketch }),
       EXIT.other,
     );
-    const explanation = await explain(connected, source, destination, intentions, request, told);
+    const explanation = await explain(connected, source, destination, intentions, request, agentDecision);
     // The chain needs a permission of its own, and the verdict stands without it.
     const chain = (await connected.config.discoveryChain(destination, consistencyOf(flags)).catch(() => undefined))?.value;
-    const ways = chain === undefined || chain.Default === true ? [] : waysThrough(chain, request && asSent(request, flags.path));
-    print(io, flags.format === 'json' ? formatJson(explanation, ways) : formatPretty(explanation));
-    if (flags.format === 'pretty' && ways.length > 0) print(io, `\n${formatWays(ways, destination)}`);
+    const chainPaths =
+      chain === undefined || chain.Default === true ? [] : pathsThrough(chain, request && withSentPath(request, flags.path));
+    print(io, flags.format === 'json' ? formatJson(explanation, chainPaths) : formatPretty(explanation));
+    if (flags.format === 'pretty' && chainPaths.length > 0) print(io, `\n${formatChainPaths(chainPaths, destination)}`);
     return explanation.decision.verdict === 'allow' ? EXIT.ok : EXIT.failure;
   },
 });
@@ -95,7 +96,7 @@ async function explain(
   destination: string,
   found: readonly Intention[],
   request: CanonicalRequest | undefined,
-  told: Decision | undefined,
+  agentDecision: Decision | undefined,
 ): Promise<Explanation> {
   const intentions = found.map((intention) => ({ ...intention, ID: intention.ID ?? '' }));
   const candidates = intentions
@@ -105,10 +106,10 @@ async function explain(
   // The agent's answer shows the default policy when no rule decides. When a rule decides, the default only matters if none of its
   // permissions match.
   const defaultAllows =
-    told === undefined && candidates.length === 0
+    agentDecision === undefined && candidates.length === 0
       ? await withErrorPrefix('Error checking the connection', () => connect.checkIntention(source, destination), EXIT.other)
       : false;
-  const decision = told ?? evaluateIntention({ ...question, defaultVerdict: defaultAllows ? 'allow' : 'deny' });
+  const decision = agentDecision ?? evaluateIntention({ ...question, defaultVerdict: defaultAllows ? 'allow' : 'deny' });
   // Rules that differ only in the case of the names can each decide.
   const isDecisive = (intention: Intention): number => Number(ruleIdOf(intention) === decision.ruleId);
   candidates.sort((a, b) => isDecisive(b) - isDecisive(a));
@@ -149,7 +150,7 @@ function indent(table: string): string {
   return table.replaceAll(/^/gm, '  ');
 }
 
-function formatJson({ decision, candidates, dependsOnRequest }: Explanation, ways: readonly Way[]): string {
+function formatJson({ decision, candidates, dependsOnRequest }: Explanation, chainPaths: readonly ChainPath[]): string {
   const view = {
     Source: decision.source.name,
     Destination: decision.destination,
@@ -166,7 +167,7 @@ function formatJson({ decision, candidates, dependsOnRequest }: Explanation, way
       Precedence: intention.Precedence,
       Intention: formatIntention(intention),
     })),
-    ...(ways.length > 0 && { Chain: ways }),
+    ...(chainPaths.length > 0 && { Chain: chainPaths }),
   };
   return JSON.stringify(view, undefined, '    ');
 }

@@ -5,7 +5,7 @@ import { isSameName } from '@lictor/protocol/internal';
 import { columnize } from '../../text/columns.ts';
 
 /** One way through a discovery chain. */
-export interface Way {
+export interface ChainPath {
   /** The position of the route in the router, `default` for the one behind them, or empty without a router. */
   readonly Route: string;
   readonly Percent: number;
@@ -15,14 +15,14 @@ export interface Way {
 }
 
 /** Intentions read a path in its canonical form, but a router compares it as it was sent. */
-export function asSent(request: CanonicalRequest, target: string | undefined): CanonicalRequest {
+export function withSentPath(request: CanonicalRequest, target: string | undefined): CanonicalRequest {
   const [path = ''] = target?.startsWith('/') === true ? target.split('?', 1) : [request.path];
   return { ...request, path, pathReadings: [path] };
 }
 
-/** The ways that a request takes, or without one the ways of all routes. */
-export function waysThrough(chain: DiscoveryChain, request: CanonicalRequest | undefined): readonly Way[] {
-  const follow = (key: string, Route: string, Percent: number): Way[] => {
+/** The chainPaths that a request takes, or without one the chainPaths of all routes. */
+export function pathsThrough(chain: DiscoveryChain, request: CanonicalRequest | undefined): readonly ChainPath[] {
+  const follow = (key: string, Route: string, Percent: number): ChainPath[] => {
     const node = chain.Nodes[key];
     if (node === undefined) return [];
     if (node.Type === 'splitter') return node.Splits.flatMap(({ NextNode, Weight = 0 }) => follow(NextNode, Route, Weight));
@@ -40,13 +40,13 @@ export function waysThrough(chain: DiscoveryChain, request: CanonicalRequest | u
   return follow(chain.StartNode, '', 100);
 }
 
-export function formatWays(ways: readonly Way[], destination: string): string {
-  const rows = ways.map(({ Route, Percent, Target, Failover }) => [
+export function formatChainPaths(chainPaths: readonly ChainPath[], destination: string): string {
+  const rows = chainPaths.map(({ Route, Percent, Target, Failover }) => [
     ...(Route === '' ? [] : [`route ${Route}`]),
     `${Percent}%`,
     [Target, ...Failover].join(', or else '),
   ]);
-  const others = [...new Set(ways.map(({ Service }) => Service))].filter((service) => !isSameName(service, destination));
+  const others = [...new Set(chainPaths.map(({ Service }) => Service))].filter((service) => !isSameName(service, destination));
   const note = others.length === 0 ? '' : `\nWhat goes to ${others.join(' or ')} is decided by the intentions of that service instead.`;
   return `The discovery chain of ${destination} leads to:\n${columnize(rows).replaceAll(/^/gm, '  ')}${note}`;
 }

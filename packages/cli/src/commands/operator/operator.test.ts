@@ -1,12 +1,12 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { type Answer, type FakeAgent, startFakeAgent } from '../../testing/fake-agent.ts';
+import { type FakeAgent, type RecordedResponse, startFakeAgent } from '../../testing/fake-agent.ts';
 import { run } from '../../testing/run.ts';
 
 // The answers are recorded: these tests cover arguments and rendering.
 let agent: FakeAgent;
 afterEach(() => agent.close());
 
-async function against(answers: Readonly<Record<string, Answer>>, commandLine: string): ReturnType<typeof run> {
+async function against(answers: Readonly<Record<string, RecordedResponse>>, commandLine: string): ReturnType<typeof run> {
   agent = await startFakeAgent(answers);
   return run(commandLine, { agent: agent.address });
 }

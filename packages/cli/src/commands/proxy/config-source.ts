@@ -62,7 +62,7 @@ export async function findSidecar(client: LictorClient, sidecarFor: string): Pro
 
 /** Waits until the agent's address answers or a signal arrives, because a machine may start its sidecars before its agent. */
 export async function waitForAgent(client: LictorClient, io: Io): Promise<void> {
-  let hasTold = false;
+  let hasAnnounced = false;
   while (!io.signal.aborted) {
     try {
       // This request needs no token.
@@ -70,8 +70,8 @@ export async function waitForAgent(client: LictorClient, io: Io): Promise<void> 
       return;
     } catch (error) {
       if (!isAgentMissing(error)) return;
-      if (!hasTold) heading(io, `Waiting for the agent to start: ${describeError(error)}`);
-      hasTold = true;
+      if (!hasAnnounced) heading(io, `Waiting for the agent to start: ${describeError(error)}`);
+      hasAnnounced = true;
       await sleep(systemClock, AGENT_RETRY_MS, io.signal).catch(() => undefined);
     }
   }

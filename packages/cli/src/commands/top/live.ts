@@ -24,14 +24,14 @@ interface Screen {
   close(): void;
 }
 
-export interface Source {
+export interface ObservationSource {
   readonly clock: Clock;
   readonly first: Observation;
   readonly next: (signal: AbortSignal) => Promise<Observation>;
 }
 
 /** Shows frames until the user quits. While the agent fails, the last observation stays, marked as out of date. */
-export async function showLive({ clock, first, next }: Source, terminal: Terminal, io: Io): Promise<void> {
+export async function showLive({ clock, first, next }: ObservationSource, terminal: Terminal, io: Io): Promise<void> {
   const quit = new AbortController();
   const signal = AbortSignal.any([io.signal, quit.signal]);
   // A serial line or a container's terminal may report no size.

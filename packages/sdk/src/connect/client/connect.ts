@@ -5,7 +5,7 @@ import { callbackify } from 'node:util';
 import { messageOf } from '@lictor/base';
 import { LictorError } from '@lictor/protocol';
 import type { UpstreamName } from '@lictor/protocol/internal';
-import type { Membership } from '../membership.ts';
+import type { AgentLink } from '../agent-link.ts';
 import { MeshError } from '../mesh-error.ts';
 import { parseMeshHost } from '../upstream-name.ts';
 
@@ -19,8 +19,8 @@ export interface ConnectOptions {
 }
 
 /** @throws MeshError, or the signal's reason */
-export async function connectTo(membership: Membership, name: UpstreamName, options: ConnectOptions): Promise<TLSSocket> {
-  const upstream = await membership.resolve(name, options.signal);
+export async function connectTo(link: AgentLink, name: UpstreamName, options: ConnectOptions): Promise<TLSSocket> {
+  const upstream = await link.resolve(name, options.signal);
   try {
     const socket = await upstream.connect(options);
     socket.allowHalfOpen = options.allowHalfOpen ?? false;
@@ -34,16 +34,16 @@ export async function connectTo(membership: Membership, name: UpstreamName, opti
 
 /** Opens the connections of `node:http` through the mesh. */
 export class MeshAgent extends Agent {
-  readonly #membership: Membership;
+  readonly #link: AgentLink;
 
-  constructor(membership: Membership) {
+  constructor(link: AgentLink) {
     // These are the settings of Node's global agent.
     super({ keepAlive: true, timeout: 5000 });
-    this.#membership = membership;
+    this.#link = link;
   }
 
   override createConnection({ host }: ClientRequestArgs, callback?: (error: Error | null, socket: Duplex) => void): undefined {
-    const connect = callbackify(async () => connectTo(this.#membership, parseMeshHost(host ?? ''), { alpn: ['http/1.1'] }));
+    const connect = callbackify(async () => connectTo(this.#link, parseMeshHost(host ?? ''), { alpn: ['http/1.1'] }));
     connect((error, socket) => callback?.(error, socket));
   }
 }

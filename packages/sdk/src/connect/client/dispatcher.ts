@@ -1,6 +1,6 @@
 import { toError } from '@lictor/base';
 import { upstreamId } from '@lictor/protocol/internal';
-import type { Membership } from '../membership.ts';
+import type { AgentLink } from '../agent-link.ts';
 import { parseMeshHost } from '../upstream-name.ts';
 import { Call } from './call.ts';
 import { type DispatchHandler, type LegacyDispatchHandler, modernHandler } from './handler.ts';
@@ -14,14 +14,14 @@ export interface MeshDispatcher {
 /** Many origins can name one upstream, so the limit of upstreams does not bound them. */
 const MAX_CACHED_ORIGINS = 4096;
 
-export function createMeshDispatcher(membership: Membership): MeshDispatcher {
+export function createMeshDispatcher(link: AgentLink): MeshDispatcher {
   const origins = new Map<string, { readonly host: string; readonly id: string }>();
 
   async function resolveAndSend(call: Call, origin: string, options: DispatchOptions): Promise<void> {
     const { host, hostname } = new URL(origin);
     const request = parseRequest(options, host);
     const name = parseMeshHost(hostname);
-    const upstream = await membership.resolve(name);
+    const upstream = await link.resolve(name);
     if (origins.size < MAX_CACHED_ORIGINS) origins.set(origin, { host, id: upstreamId(name) });
     call.send(upstream.handle, request);
   }
@@ -31,8 +31,8 @@ export function createMeshDispatcher(membership: Membership): MeshDispatcher {
       const handler = modernHandler(given);
       const call = new Call(handler, options.body);
       const origin = String(options.origin);
-      const known = membership.isClosed ? undefined : origins.get(origin);
-      const upstream = known && membership.resolved(known.id);
+      const known = link.isClosed ? undefined : origins.get(origin);
+      const upstream = known && link.resolved(known.id);
       try {
         handler.onRequestStart?.(call, null);
         if (known === undefined || upstream === undefined)

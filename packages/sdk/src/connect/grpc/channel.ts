@@ -4,7 +4,7 @@ import { messageOf } from '@lictor/base';
 import type { UpstreamName } from '@lictor/protocol/internal';
 import type { HttpFailure, HttpHandler } from '@lictor/traffic';
 import { HTTP2_ONLY_CALLER, serveHttp2, type Upstream } from '@lictor/traffic/internal';
-import type { Membership } from '../membership.ts';
+import type { AgentLink } from '../agent-link.ts';
 import { Mesh } from '../mesh.ts';
 import { MeshError } from '../mesh-error.ts';
 import { parseUpstreamName } from '../upstream-name.ts';
@@ -17,12 +17,12 @@ const DESTINATION = `${grpc.experimental.SUBCHANNEL_ARGS_EXCLUDE_KEY_PREFIX}.lic
 const ROUND_ROBIN = JSON.stringify({ loadBalancingConfig: [{ round_robin: {} }], methodConfig: [] });
 
 interface Destination {
-  readonly membership: Membership;
+  readonly link: AgentLink;
   readonly name: UpstreamName;
   readonly loopback: Loopback;
 }
 
-const loopbacks = new WeakMap<Membership, Loopback>();
+const loopbacks = new WeakMap<AgentLink, Loopback>();
 
 /**
  * The address, the credentials and the options for a client of a service: `new Greeter(...grpcChannel(mesh, 'greeter'))`.
@@ -35,8 +35,8 @@ export function grpcChannel(
   upstream: string,
   options: grpc.ClientOptions = {},
 ): [address: string, credentials: grpc.ChannelCredentials, options: grpc.ClientOptions] {
-  const { membership } = Mesh.partsOf(mesh);
-  const destination = { membership, name: parseUpstreamName(upstream), loopback: loopbackOf(membership) };
+  const { link } = Mesh.partsOf(mesh);
+  const destination = { link, name: parseUpstreamName(upstream), loopback: loopbackOf(link) };
   grpc.experimental.registerResolver(SCHEME, MeshResolver);
   return [
     `${SCHEME}:${upstream}`,
@@ -46,12 +46,12 @@ export function grpcChannel(
 }
 
 /** All channels of a mesh share one port, which closes with the mesh. */
-function loopbackOf(membership: Membership): Loopback {
-  const known = loopbacks.get(membership);
+function loopbackOf(link: AgentLink): Loopback {
+  const known = loopbacks.get(link);
   if (known !== undefined) return known;
-  const loopback = new Loopback(membership.clock);
-  loopbacks.set(membership, loopback);
-  membership.watch(() => membership.isClosed && loopback.close());
+  const loopback = new Loopback(link.clock);
+  loopbacks.set(link, loopback);
+  link.watch(() => link.isClosed && loopback.close());
   return loopback;
 }
 
@@ -81,7 +81,7 @@ class MeshResolver implements grpc.experimental.Resolver {
   /** The agent sends changes by itself, so only the first call has work to do. */
   updateResolution(): void {
     if (this.#unwatch !== undefined) return;
-    this.#unwatch = this.#destination.membership.watch(() => this.#update());
+    this.#unwatch = this.#destination.link.watch(() => this.#update());
     this.#update();
   }
 
@@ -94,18 +94,18 @@ class MeshResolver implements grpc.experimental.Resolver {
   }
 
   #update(): void {
-    const { membership, name } = this.#destination;
-    if (this.#resolved === undefined || membership.isClosed) void this.#resolve();
+    const { link, name } = this.#destination;
+    if (this.#resolved === undefined || link.isClosed) void this.#resolve();
     else if (this.#resolved.upstream.status().targets.some(({ endpoints }) => endpoints > 0)) this.#reportAddress(this.#resolved.address);
     else this.#reportFailure(`${name.Name} has no healthy instance`);
   }
 
   async #resolve(): Promise<void> {
     if (this.#isResolving) return;
-    const { membership, name, loopback } = this.#destination;
+    const { link, name, loopback } = this.#destination;
     this.#isResolving = true;
     try {
-      const resolved = { upstream: await membership.resolve(name, undefined, true), address: await loopback.open() };
+      const resolved = { upstream: await link.resolve(name, undefined, true), address: await loopback.open() };
       this.#isResolving = false;
       if (this.#unwatch === undefined) return;
       this.#resolved = resolved;
@@ -162,9 +162,9 @@ class MeshCredentials extends grpc.ChannelCredentials {
   }
 
   async #connect(socket: Socket): Promise<grpc.experimental.SecureConnectResult> {
-    const { membership, name, loopback } = this.#destination;
-    const handler = withFailureStatus((await membership.resolve(name, undefined, true)).handle);
-    const options = { clock: membership.clock, idleTimeoutMs: 0, maxStreams: Infinity };
+    const { link, name, loopback } = this.#destination;
+    const handler = withFailureStatus((await link.resolve(name, undefined, true)).handle);
+    const options = { clock: link.clock, idleTimeoutMs: 0, maxStreams: Infinity };
     loopback.claim(socket, (accepted) => serveHttp2(accepted, HTTP2_ONLY_CALLER, handler, options));
     return { socket, secure: true };
   }

@@ -9,7 +9,7 @@ import {
   type Refusal,
   VERDICT_PROTOCOL,
 } from '@lictor/traffic/internal';
-import type { Membership } from '../membership.ts';
+import type { AgentLink } from '../agent-link.ts';
 import { attachCaller } from './caller.ts';
 import { type Emit, intercept } from './intercept.ts';
 
@@ -20,15 +20,15 @@ const HANDSHAKE_TIMEOUT_MS = 10_000;
 
 /** Puts mutual TLS in front of a plain server, whose listeners for `connection` then get only the TLS sockets of admitted callers. */
 export class Acceptor {
-  readonly #membership: Membership;
+  readonly #link: AgentLink;
   readonly #protocol: ServerProtocol;
   readonly #isHttp2: boolean;
   readonly #emit: Emit;
   readonly #tls: MeshAcceptor;
 
-  constructor(server: Server, protocol: ServerProtocol, membership: Membership) {
-    const { clock, runtime } = membership;
-    this.#membership = membership;
+  constructor(server: Server, protocol: ServerProtocol, link: AgentLink) {
+    const { clock, runtime } = link;
+    this.#link = link;
     this.#protocol = protocol;
     this.#isHttp2 = protocol === 'http2' || protocol === 'grpc';
     this.#emit = intercept(server, ['connection'], (_, [socket]) => this.#onConnection(socket as Socket));
@@ -47,7 +47,7 @@ export class Acceptor {
 
   /** When both the service and the server speak HTTP, the rules decide about each request instead of the connection. */
   get #decidesByRequest(): boolean {
-    return this.#protocol !== 'tcp' && this.#membership.protocol !== 'tcp';
+    return this.#protocol !== 'tcp' && this.#link.protocol !== 'tcp';
   }
 
   #chooseProtocol(offer: readonly string[]): string | undefined {
@@ -67,7 +67,7 @@ export class Acceptor {
 
   #admit(connection: IncomingConnection, peer: AuthenticatedPeer): void {
     const { socket } = connection;
-    const { runtime, clock } = this.#membership;
+    const { runtime, clock } = this.#link;
     const isHttp = this.#decidesByRequest;
     if (!isHttp) {
       const admission = runtime.rules.admit(peer);
@@ -92,8 +92,8 @@ export class Acceptor {
   #count(socket: Socket, { allowed, decision }: Admission): void {
     const isTcp = this.#protocol === 'tcp';
     if (decision === undefined || (allowed && !isTcp)) return;
-    this.#membership.auditLog.record(decision);
-    const tally = this.#membership.meter.count(decision, isTcp ? 'tcp' : 'http');
+    this.#link.auditLog.record(decision);
+    const tally = this.#link.meter.count(decision, isTcp ? 'tcp' : 'http');
     if (tally === undefined || !allowed) return;
     tally.open();
     socket.once('close', () => tally.close(false));

@@ -1,17 +1,17 @@
 import { type BodySink, type HeaderList, type HttpRequest, replyLocally, type ResponseSink } from '@lictor/traffic';
 import { type InboundRules, RequestNotes } from '@lictor/traffic/internal';
 
-export interface Refusal {
+export interface RefusalResponse {
   readonly status: number;
   readonly headers: HeaderList;
   readonly body: Buffer;
 }
 
 /** What a server does with the decision on a request. It gets `allow` or `refuse`, and `revoke` when the request has to end at once. */
-export interface Outcomes {
+export interface DecisionCallbacks {
   /** The request has its canonical target now, and the headers that the rules have set. */
   allow(request: HttpRequest): void;
-  refuse(refusal: Refusal): void;
+  refuse(refusal: RefusalResponse): void;
   revoke(reason: string): void;
   /** Asked at the end: whether the program has answered with an error of its own. */
   hasFailed(): boolean;
@@ -20,9 +20,9 @@ export interface Outcomes {
 export type IncomingRequest = Omit<HttpRequest, 'notes' | 'hasBody'>;
 
 /** Applies the rules to a request, and again when they change, until the returned function says that the request has ended. */
-export type Authorize = (request: IncomingRequest, outcomes: Outcomes) => () => void;
+export type Authorize = (request: IncomingRequest, callbacks: DecisionCallbacks) => () => void;
 
-type PendingRequest = HttpRequest & { readonly decision: Decision };
+type PendingRequest = HttpRequest & { readonly decision: DecisionSink };
 
 /** The rules expect a path. Node also passes on whole URLs and fragments, which a framework would read in its own way. */
 const PATH = /^(?:\/[^#]*|\*)$/;
@@ -32,8 +32,8 @@ const ENDED = { kind: 'cancelled', reason: 'the request has ended' } as const;
 /** Only a request's head passes the proxy's layers. Its body and its response stay with Node's server. */
 export function createAuthorize(rules: InboundRules): Authorize {
   const handle = rules.layer((request) => (request as PendingRequest).decision.allow(request));
-  return ({ method, target, authority, headers, upgrade, version, caller }, outcomes) => {
-    const decision = new Decision(outcomes);
+  return ({ method, target, authority, headers, upgrade, version, caller }, callbacks) => {
+    const decision = new DecisionSink(callbacks);
     const notes = new RequestNotes();
     const request: PendingRequest = {
       method,
@@ -50,25 +50,25 @@ export function createAuthorize(rules: InboundRules): Authorize {
     const sink = PATH.test(target) ? handle(request, decision) : replyLocally(request, decision, NO_PATH);
     return () => {
       decision.state = 'over';
-      notes.hasFailed = outcomes.hasFailed();
+      notes.hasFailed = callbacks.hasFailed();
       sink.abort(ENDED);
     };
   };
 }
 
 /** Stands on both sides of the layers: it takes their refusal, or the request that they pass on. */
-class Decision implements ResponseSink {
+class DecisionSink implements ResponseSink {
   state: 'pending' | 'allowed' | 'over' = 'pending';
-  readonly #outcomes: Outcomes;
-  #refusal: Refusal | undefined;
+  readonly #callbacks: DecisionCallbacks;
+  #refusal: RefusalResponse | undefined;
 
-  constructor(outcomes: Outcomes) {
-    this.#outcomes = outcomes;
+  constructor(callbacks: DecisionCallbacks) {
+    this.#callbacks = callbacks;
   }
 
   allow(request: HttpRequest): BodySink {
     this.state = 'allowed';
-    this.#outcomes.allow(request);
+    this.#callbacks.allow(request);
     return this;
   }
 
@@ -86,7 +86,7 @@ class Decision implements ResponseSink {
     // Once the program has the request, it may have begun its own response.
     if (this.state !== 'pending' || this.#refusal === undefined) return this.abort({ reason: 'the request is no longer allowed' });
     this.state = 'over';
-    this.#outcomes.refuse(this.#refusal);
+    this.#callbacks.refuse(this.#refusal);
   }
 
   resume(): void {}
@@ -94,6 +94,6 @@ class Decision implements ResponseSink {
   abort({ reason }: { readonly reason: string }): void {
     if (this.state === 'over') return;
     this.state = 'over';
-    this.#outcomes.revoke(reason);
+    this.#callbacks.revoke(reason);
   }
 }

@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import { isFailedResponse } from '@lictor/mesh/internal';
 import type { HeaderList, HttpRequest } from '@lictor/traffic';
 import { applyHeaderChanges, groupHeaders, ruleHeaders } from '../header-list.ts';
-import type { Authorize, Refusal } from './authorize.ts';
+import type { Authorize, RefusalResponse } from './authorize.ts';
 import { identityOfRequest, maybeCaller, type MeshCaller } from './caller.ts';
 import { intercept } from './intercept.ts';
 
@@ -59,7 +59,7 @@ function rewrite(message: IncomingMessage, sent: HeaderList, { target, authority
   message.headersDistinct = groupHeaders(message.rawHeaders);
 }
 
-function refuse(message: IncomingMessage, reply: ServerResponse | Duplex, { status, headers, body }: Refusal): void {
+function refuse(message: IncomingMessage, reply: ServerResponse | Duplex, { status, headers, body }: RefusalResponse): void {
   if (reply instanceof ServerResponse) return void reply.writeHead(status, headers).end(body);
   const { socket } = message;
   // The response to an earlier, pipelined request may still own the socket, so `assignSocket` cannot be used.

@@ -3,7 +3,7 @@ import type { Server } from 'node:net';
 import { isFailedResponse } from '@lictor/mesh/internal';
 import { applyHeaderChanges, headerRecord, ruleHeaders } from '../header-list.ts';
 import { MeshError } from '../mesh-error.ts';
-import type { Authorize, Refusal } from './authorize.ts';
+import type { Authorize, RefusalResponse } from './authorize.ts';
 import { callerOf, identityOfRequest, maybeCaller, type VerifiedCaller } from './caller.ts';
 import { type Emit, intercept } from './intercept.ts';
 
@@ -58,7 +58,7 @@ function grpcStatusOf({ sentHeaders, sentTrailers = sentHeaders }: ServerHttp2St
   return sentTrailers['grpc-status']?.toString();
 }
 
-function refuse(stream: ServerHttp2Stream, { status, headers, body }: Refusal): void {
+function refuse(stream: ServerHttp2Stream, { status, headers, body }: RefusalResponse): void {
   if (stream.closed || stream.destroyed) return;
   stream.respond({ ...headerRecord(headers), ':status': status }, { endStream: body.length === 0 });
   if (body.length > 0) stream.end(body);

@@ -1,9 +1,9 @@
 import type { AddressInfo } from 'node:net';
 import { doneWithin, messageOf } from '@lictor/base';
 import { sleep } from '@lictor/protocol';
+import type { AgentLink } from '../agent-link.ts';
 import type { ServiceRegistration } from '../../endpoints/agent-types.ts';
 import { ApiError } from '../../errors.ts';
-import type { Membership } from '../membership.ts';
 import { hasListener } from './shared-port.ts';
 
 /** Fields that replace those of a server's registration, such as `Address`, `Tags` and `Meta`. `Checks` are added to its own check. */
@@ -25,13 +25,8 @@ const CHECK = { Name: 'Program is serving', TTL: '15s', Status: 'passing', Dereg
  * Processes that share a port are one instance, since callers cannot choose among them. Each of them keeps the one registration alive,
  * and the last one to close removes it.
  */
-export async function keepRegistered(
-  membership: Membership,
-  bound: Binding,
-  options: RegistrationOptions,
-  signal: AbortSignal,
-): Promise<void> {
-  const { client, clock, service } = membership;
+export async function keepRegistered(link: AgentLink, bound: Binding, options: RegistrationOptions, signal: AbortSignal): Promise<void> {
+  const { client, clock, service } = link;
   const { Address = ['0.0.0.0', '::'].includes(bound.address) ? '' : bound.address, Port = bound.port } = options;
   const { ID = [service, Address, Port].filter((part) => part !== '').join('-') } = options;
   const CheckID = `service:${ID}:serving`;
@@ -48,7 +43,7 @@ export async function keepRegistered(
       timeout.abort();
       const message = messageOf(error);
       const isUnknown = error instanceof ApiError && error.status === 404;
-      if (!isUnknown && message !== lastProblem) membership.warn(`failed to ${what} ${ID}`, message);
+      if (!isUnknown && message !== lastProblem) link.warn(`failed to ${what} ${ID}`, message);
       lastProblem = message;
       return false;
     }

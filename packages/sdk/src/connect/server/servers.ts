@@ -1,6 +1,6 @@
 import type { Server } from 'node:net';
 import { doneWithin } from '@lictor/base';
-import type { Membership } from '../membership.ts';
+import type { AgentLink } from '../agent-link.ts';
 import { MeshError } from '../mesh-error.ts';
 import { Acceptor, type ServerProtocol } from './acceptor.ts';
 import { type Authorize, createAuthorize } from './authorize.ts';
@@ -17,19 +17,19 @@ export interface MeshServerOptions {
 /** The servers of one service in this program. */
 export class Servers {
   readonly authorize: Authorize;
-  readonly #membership: Membership;
+  readonly #link: AgentLink;
   /** From `listening` until the last connection has ended. */
   readonly #open = new Set<Server>();
   readonly #registrations = new Set<Promise<void>>();
 
-  constructor(membership: Membership) {
-    this.#membership = membership;
-    this.authorize = createAuthorize(membership.rules);
+  constructor(link: AgentLink) {
+    this.#link = link;
+    this.authorize = createAuthorize(link.rules);
   }
 
   /** Makes a plain server serve only what the rules allow. The calls of a gRPC server are checked by its interceptor. */
   add(server: Server, protocol: ServerProtocol, { register = true }: MeshServerOptions): void {
-    const acceptor = new Acceptor(server, protocol, this.#membership);
+    const acceptor = new Acceptor(server, protocol, this.#link);
     if (protocol === 'http') guardHttp1(server, this.authorize);
     if (protocol === 'http2') guardHttp2(server, this.authorize);
     const isShared = trackSharing(server);
@@ -38,12 +38,12 @@ export class Servers {
       const bound = server.address();
       if (bound === null || typeof bound === 'string')
         return fail(server, new MeshError('unsupported', 'a server of the mesh needs a TCP port'));
-      if (this.#membership.isClosed) return fail(server, new MeshError('closed', 'the program has left the mesh'));
+      if (this.#link.isClosed) return fail(server, new MeshError('closed', 'the program has left the mesh'));
       this.#open.add(server);
       if (register === false) return;
       listening = new AbortController();
       const binding = { ...bound, isShared: isShared() };
-      const registration = keepRegistered(this.#membership, binding, register === true ? {} : register, listening.signal);
+      const registration = keepRegistered(this.#link, binding, register === true ? {} : register, listening.signal);
       this.#registrations.add(registration);
       void registration.then(() => this.#registrations.delete(registration));
     });
@@ -60,7 +60,7 @@ export class Servers {
   /** Closes and deregisters all servers, and waits up to `drainMs` for their connections to end. */
   async close(drainMs: number): Promise<void> {
     const closed = [...this.#open].map((server) => new Promise((resolve) => server.close(resolve)));
-    if (drainMs > 0) await doneWithin(this.#membership.clock, drainMs, Promise.all(closed));
+    if (drainMs > 0) await doneWithin(this.#link.clock, drainMs, Promise.all(closed));
     await Promise.all(this.#registrations);
   }
 }

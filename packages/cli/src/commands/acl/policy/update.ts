@@ -1,6 +1,6 @@
 import { withErrorPrefix } from '../../../framework/command.ts';
 import { stringFlag } from '../../../framework/flag-types.ts';
-import { defineAclCommand, noMergeFlag, sets } from '../shared/command.ts';
+import { defineAclCommand, noMergeFlag, setsField } from '../shared/command.ts';
 import { idFlag, selectedId } from '../shared/ids.ts';
 import { outputFlags } from '../shared/output.ts';
 import { loadRules, policyFlags } from './input.ts';
@@ -30,9 +30,9 @@ Usage: {program} acl policy update [options]
     const input = {
       ...current,
       Name: flags.name || current.Name,
-      ...(sets(call, 'description') && { Description: flags.description }),
-      ...(sets(call, 'rules') && { Rules: await loadRules(flags.rules, io) }),
-      ...(sets(call, 'valid-datacenter') && { Datacenters: flags['valid-datacenter'] }),
+      ...(setsField(call, 'description') && { Description: flags.description }),
+      ...(setsField(call, 'rules') && { Rules: await loadRules(flags.rules, io) }),
+      ...(setsField(call, 'valid-datacenter') && { Datacenters: flags['valid-datacenter'] }),
     };
     const updated = await withErrorPrefix(`Error updating policy "${id}"`, () => client().acl.policies.update(id, input));
     showPolicy(call, updated);

@@ -1,7 +1,7 @@
 import type { ApiGrants } from '@lictor/sdk';
 import { withErrorPrefix } from '../../../framework/command.ts';
 import { stringFlag } from '../../../framework/flag-types.ts';
-import { defineAclCommand, noMergeFlag, sets } from '../shared/command.ts';
+import { defineAclCommand, noMergeFlag, setsField } from '../shared/command.ts';
 import { addLinks, addNodeIdentities, addServiceIdentities, grantFlags } from '../shared/grants.ts';
 import { idFlag, selectedId } from '../shared/ids.ts';
 import { outputFlags, show } from '../shared/output.ts';
@@ -34,7 +34,7 @@ Usage: {program} acl role update [options]
     const kept: ApiGrants = flags['no-merge'] ? {} : current;
     const input = {
       Name: flags.name || current.Name,
-      Description: sets(call, 'description') ? flags.description : current.Description,
+      Description: setsField(call, 'description') ? flags.description : current.Description,
       Policies: await addLinks(call, 'policy', { names: flags['policy-name'], ids: flags['policy-id'] }, kept.Policies),
       ServiceIdentities: addServiceIdentities(flags['service-identity'], kept.ServiceIdentities),
       NodeIdentities: addNodeIdentities(flags['node-identity'], kept.NodeIdentities),

@@ -55,7 +55,7 @@ export function requireFlags<Name extends string>(flags: Readonly<Record<NoInfer
 export const noMergeFlag = { 'no-merge': booleanFlag('Empty all fields that no flag sets, instead of keeping them.') };
 
 /** Whether an update sets the field of a flag. */
-export function sets({ flags, given }: Invocation<typeof noMergeFlag>, name: string): boolean {
+export function setsField({ flags, given }: Invocation<typeof noMergeFlag>, name: string): boolean {
   return flags['no-merge'] || given.has(name);
 }
 

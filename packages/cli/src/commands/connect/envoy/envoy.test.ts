@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { createClient, type LictorClient } from '@lictor/sdk';
 import type { ProtoMessage } from '@lictor/xds';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { type Answer, startFakeAgent } from '../../../testing/fake-agent.ts';
+import { type RecordedResponse, startFakeAgent } from '../../../testing/fake-agent.ts';
 import { type LiveAgent, startLiveAgent } from '../../../testing/live-agent.ts';
 import { type RunOptions, run } from '../../../testing/run.ts';
 
@@ -73,7 +73,7 @@ describe('connect envoy -bootstrap', () => {
   });
 
   const BOTH = { body: { xDS: { Ports: { Plaintext: 11, TLS: 12 } } } };
-  it.each<[string, Answer, string, RegExp]>([
+  it.each<[string, RecordedResponse, string, RegExp]>([
     ['the plain port without a CA', BOTH, '', /"port_value":11(?!.*tls)/],
     ['the TLS port with a CA', BOTH, ` -grpc-ca-file ${CA}`, /"port_value":12.*BEGIN CERT/],
     ['the CA and the name of the HTTP API', BOTH, ` -ca-file ${CA} -tls-server-name agent.test`, /BEGIN CERT.*"exact":"agent.test"/],

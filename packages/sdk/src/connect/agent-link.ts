@@ -11,14 +11,14 @@ import { WantedUpstreams } from './wanted-upstreams.ts';
 const RESOLVE_TIMEOUT_MS = 15_000;
 const LEFT = 'the program has left the mesh';
 
-export interface MembershipDeps {
+export interface AgentLinkDeps {
   readonly client: LictorClient;
   readonly random: Random;
   readonly logger: Logger | undefined;
 }
 
 /** Connects a service's runtime to the local agent, and asks the agent for upstreams as the program comes to use them. */
-export class Membership {
+export class AgentLink {
   readonly service: string;
   readonly client: LictorClient;
   readonly clock: Clock;
@@ -33,7 +33,7 @@ export class Membership {
   /** Why the stream has failed since the last snapshot. */
   #failure: Error | undefined;
 
-  constructor(service: string, { client, random, logger: given }: MembershipDeps) {
+  constructor(service: string, { client, random, logger: given }: AgentLinkDeps) {
     const { clock } = client;
     this.service = service;
     this.client = client;
@@ -65,12 +65,12 @@ export class Membership {
 
   /** Resolves with the first snapshot. @throws the error of the stream */
   async start(upstreams: readonly UpstreamName[], signal: AbortSignal | undefined): Promise<void> {
-    for (const name of upstreams) this.#wanted.add(name, { isKept: true });
+    for (const name of upstreams) this.#wanted.add(name, { isPinned: true });
     this.#feed.open();
     // A cluster that starts together with the program has no leader and no CA for a moment.
-    const patientUntilMs = this.clock.monotonic() + RESOLVE_TIMEOUT_MS;
+    const retryUntilMs = this.clock.monotonic() + RESOLVE_TIMEOUT_MS;
     const isTransient = (): boolean =>
-      this.#failure instanceof ApiError && this.#failure.status >= 500 && this.clock.monotonic() < patientUntilMs;
+      this.#failure instanceof ApiError && this.#failure.status >= 500 && this.clock.monotonic() < retryUntilMs;
     const outcome = await this.until(() => (isTransient() ? undefined : (this.#failure ?? this.runtime.snapshot)), signal);
     if (outcome instanceof ApiError && outcome.status === 404)
       throw new MeshError('unsupported', 'the agent sends no proxy snapshots: joining needs a current Lictor agent', { cause: outcome });
@@ -93,12 +93,12 @@ export class Membership {
 
   /**
    * Returns an upstream, and asks the agent for it at its first use.
-   * @param isKept The caller holds on to the upstream, so it never gives way to other names
+   * @param isPinned The caller holds on to the upstream, so it never gives way to other names
    * @throws MeshError, or the signal's reason
    */
-  async resolve(name: UpstreamName, signal?: AbortSignal, isKept = false): Promise<Upstream> {
+  async resolve(name: UpstreamName, signal?: AbortSignal, isPinned = false): Promise<Upstream> {
     const id = upstreamId(name);
-    if (!this.isClosed && this.#wanted.add(name, { isKept })) this.#feed.open();
+    if (!this.isClosed && this.#wanted.add(name, { isPinned })) this.#feed.open();
     const timeout = new AbortController();
     const timer = this.clock.setTimer(RESOLVE_TIMEOUT_MS, () => {
       const reason = this.#failure?.message ?? `no answer within ${RESOLVE_TIMEOUT_MS} ms`;
