@@ -1,12 +1,12 @@
-// The last step of the shell wrapper beside it, and the whole way where there is no POSIX shell: `node bin/lictor.mjs agent -dev`.
-// Runs the bundle, or the sources in a clone without one, under a Node that can.
+// Runs the bundle, or the sources in a clone without one, under a Node that is new enough. The shell wrapper `bin/lictor` ends by running this
+// file. Where there is no POSIX shell, users run it themselves: `node bin/lictor.mjs agent -dev`.
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findPinnedNode, isNodeNewEnough, MINIMUM_VERSION } from './pinned-node.mjs';
 
-const LOOK_MS = 250;
+const PARENT_POLL_MS = 250;
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR2'];
 const SOURCE_FLAGS = ['--conditions=lictor-source', '--disable-warning=ExperimentalWarning'];
 const self = fileURLToPath(import.meta.url);
@@ -46,16 +46,16 @@ function runUnder(node) {
   });
 }
 
-/** npx passes signals to the shell between it and this process, which ends without passing them on. */
+/** Stops this process when its parent ends. npx sends signals only to an intermediate shell, which ends without passing them on. */
 function endWithParent() {
-  // What this process starts may outlive it.
+  // The variable is removed, so that commands which this process starts do not also end with their parent.
   delete process.env.npm_lifecycle_event;
   const parent = process.ppid;
   const timer = setInterval(() => {
     if (process.ppid === parent) return;
     clearInterval(timer);
     process.kill(process.pid, 'SIGTERM');
-  }, LOOK_MS);
+  }, PARENT_POLL_MS);
   timer.unref();
 }
 

@@ -1,4 +1,4 @@
-// Which Node may run Lictor. This file itself must run on Node 20, with nothing installed.
+// Decides which Node may run Lictor. This file itself must run on Node 20, with nothing installed.
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 

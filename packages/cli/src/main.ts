@@ -8,7 +8,7 @@ try {
   const caches = process.env.XDG_CACHE_HOME || join(homedir(), '.cache');
   enableCompileCache(process.env.NODE_COMPILE_CACHE || join(caches, 'lictor', 'compile'));
 } catch {
-  // A user without a home, as containers have them: slower, and no matter.
+  // A user in a container may have no home folder. The command then runs without the cache, and only starts more slowly.
 }
 
 const { main } = await import('./process.ts');

@@ -71,7 +71,12 @@ function outlives({ outlives: kept }: Command, code: string | undefined): boolea
   return kept === 'any reader' || (kept === 'its terminal' && code === 'EIO');
 }
 
-/** Runs a command line in this process. Unexpected errors are printed. */
+/**
+ * Runs a command line in this process, and prints its errors instead of throwing them.
+ * @param argv The arguments after the program's name, such as `['kv', 'get', 'color']`
+ * @param beforeRun Is called with the command that was found, before it runs. Default: nothing is called
+ * @returns the exit code
+ */
 export async function runCommandLine(
   argv: readonly string[],
   io: Io,

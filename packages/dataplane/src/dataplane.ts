@@ -15,7 +15,7 @@ import { type DataplaneSettings, isLocalXdsAddress } from './settings.ts';
 interface Dataplane extends DataplaneDeps {
   readonly metrics: MetricsRegistry;
   readonly statsd: StatsdForward;
-  /** What has to be stopped at the end, last first. */
+  /** The functions that stop the parts. They are called in reverse order. */
   readonly stops: (() => void | Promise<void>)[];
 }
 
@@ -70,7 +70,7 @@ function createDataplane(settings: DataplaneSettings, { clock, random, stderr }:
 
 async function run(dataplane: Dataplane, host: DataplaneHost): Promise<number> {
   const { settings, clock, stops } = dataplane;
-  // Files that cannot be used end the command now. Later they would only make it try again.
+  // Reading the TLS files here makes an unusable one end the dataplane. Later such a file would only cause endless retries.
   channelSecurity('', settings, clock);
   const program = settings.mode === 'sidecar' ? findEnvoy(settings, host) : undefined;
   const link = new ServerLink(dataplane);
@@ -123,7 +123,10 @@ async function runEnvoy({ launcher, binary }: EnvoyProgram, dataplane: Dataplane
   return status ?? 0;
 }
 
-/** Serves the paths for a container's hooks. @returns a signal for the request to stop, by that path or by a signal of the process */
+/**
+ * Serves the startup and shutdown paths for a container's lifecycle hooks.
+ * @returns a signal that aborts when the shutdown path is requested or the host's signal aborts
+ */
 async function serveLifecycle(dataplane: Dataplane, host: DataplaneHost): Promise<AbortSignal> {
   const { settings, stops } = dataplane;
   const requested = new AbortController();

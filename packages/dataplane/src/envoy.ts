@@ -16,7 +16,8 @@ const EXIT_TIMEOUT_MS = 10_000;
 const JSON_LOG_FORMAT = '{"@timestamp":"%Y-%m-%dT%T.%f%z","@module":"envoy.%n","@level":"%l","@message":"%j"}';
 
 /**
- * Asks the servers until they know the proxy, which a controller may register after its container has started.
+ * Fetches the proxy's bootstrap parameters. It retries until the proxy is in the catalog, because a controller may register it only after
+ * its container has started.
  * @returns undefined when the signal aborts first
  */
 export async function fetchBootstrapOptions(deps: DataplaneDeps, link: ServerLink, signal: AbortSignal): Promise<ProxyOptions | undefined> {
@@ -51,7 +52,7 @@ export async function fetchBootstrapOptions(deps: DataplaneDeps, link: ServerLin
   return undefined;
 }
 
-/** Envoy refuses an option that is given twice, so the user's own replace those of the flags. */
+/** Returns Envoy's arguments. The user's own replace those that follow from the settings, because Envoy refuses a repeated option. */
 export function envoyOptions(settings: DataplaneSettings, own: readonly string[]): readonly string[] {
   const options = [
     ['--concurrency', String(settings.envoyConcurrency)],
@@ -80,14 +81,14 @@ export async function awaitStartup({ settings, clock }: DataplaneDeps): Promise<
   return 'ready\n';
 }
 
-/** Leaves the application its upstreams for the grace period, and then ends Envoy. */
+/** Keeps Envoy running for the grace period, so that the application can still call its upstreams, and then ends Envoy. */
 export async function shutDownEnvoy(
   envoy: RunningEnvoy,
   { settings, clock, logger }: DataplaneDeps,
   { stdout }: DataplaneHost,
 ): Promise<void> {
   if (settings.dumpEnvoyConfigOnExit) {
-    // Envoy leaves out private keys, and has never seen the token.
+    // The dump is safe to print: Envoy redacts private keys, and has never seen the ACL token.
     await callEnvoyAdmin(settings, '/config_dump?include_eds').then(
       (dump) => stdout.write(`${dump}\n`),
       (error: unknown) => logger.warn('Envoy does not show its configuration', { error: messageOf(error) }),

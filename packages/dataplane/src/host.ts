@@ -1,18 +1,20 @@
 import type { Clock, Random } from '@lictor/protocol';
 
-/** What a dataplane needs of the program in which it runs. */
+/** The environment that the embedding program gives a dataplane. */
 export interface DataplaneHost {
+  /** The clock for timeouts and pauses, usually `systemClock`. */
   readonly clock: Clock;
+  /** The source for the order of the servers and for jitter, usually `systemRandom`. */
   readonly random: Random;
   /** Asks the dataplane to shut down. */
   readonly signal: AbortSignal;
-  /** The variables to which the proxy's bootstrap settings may refer. */
+  /** The environment variables to which the proxy's bootstrap settings may refer. */
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Gets Envoy's configuration when `dumpEnvoyConfigOnExit` is set. */
+  /** The output for Envoy's configuration, when `dumpEnvoyConfigOnExit` is set. */
   readonly stdout: { write(text: string): unknown };
-  /** Gets the log. */
+  /** The output for the dataplane's log. */
   readonly stderr: { write(text: string): unknown };
-  /** The mode `sidecar` needs this, and `dns-proxy` does not. */
+  /** Finds and starts Envoy. The mode `sidecar` fails without it, and `dns-proxy` does not use it. Default: none. */
   readonly envoy?: EnvoyLauncher | undefined;
 }
 

@@ -12,7 +12,10 @@ type Measurement = (sink: MetricsSink) => void;
 const MAX_WAITING = 100;
 const GAUGES_EVERY_MS = 10_000;
 
-/** Sends the dataplane's metrics where Envoy sends its own. A server has to say where that is, so those of the first connection wait. */
+/**
+ * Sends the dataplane's metrics to the same StatsD servers as Envoy's. Their addresses come with the bootstrap parameters, so earlier
+ * measurements are buffered until `open`.
+ */
 export class StatsdForward {
   readonly #waiting: Measurement[] = [];
   #sinks: readonly MetricsSink[] | undefined;
@@ -53,7 +56,7 @@ export class StatsdForward {
  */
 export function serveMergedMetrics({ settings, logger, metrics }: DataplaneDeps, ownMetrics: () => string): Promise<() => void> {
   const url = settings.telemetryPromServiceMetricsUrl;
-  // Envoy's metrics matter most when the application is down.
+  // A failure of the application does not fail the page, because Envoy's metrics matter most when the application is down.
   const readApplication = async (): Promise<string | undefined> => {
     const text = await readPage(url).catch((error: unknown) => {
       logger.warn("the application's metrics are missing", { error: messageOf(error) });

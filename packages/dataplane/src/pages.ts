@@ -7,7 +7,7 @@ import { tlsOptionsForUrl } from '@lictor/pki/internal';
 const READ_TIMEOUT_MS = 10_000;
 const MAX_PAGE_BYTES = 64 * 1024 * 1024;
 
-/** Serves texts by their path. @returns the function that stops it */
+/** Starts an HTTP server that answers each path with the text of its function. @returns the function that stops the server */
 export async function servePages(address: HostPort, pages: ReadonlyMap<string, () => Promise<string>>): Promise<() => void> {
   const server = createServer(({ url = '' }, response) => {
     const answer = (status: number, text: string): void =>
@@ -23,7 +23,7 @@ export async function servePages(address: HostPort, pages: ReadonlyMap<string, (
   return () => server.close().closeAllConnections();
 }
 
-/** Follows no redirect and uses no web proxy. @throws Error unless the answer is a success */
+/** Fetches a text by HTTP or HTTPS, without following redirects or using a web proxy. @throws Error for a status other than 2xx */
 export async function readPage(address: string, method: 'GET' | 'POST' = 'GET'): Promise<string> {
   const url = new URL(address);
   const options = { ...(await tlsOptionsForUrl(url)), method, agent: false, signal: AbortSignal.timeout(READ_TIMEOUT_MS) };

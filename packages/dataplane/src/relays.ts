@@ -16,7 +16,10 @@ export interface XdsRelay {
   stop(): void;
 }
 
-/** Passes Envoy's streams on to the present server with the token. When that server is lost the stream ends, and Envoy resumes at the next. */
+/**
+ * Relays Envoy's streams to the current server, and adds the ACL token. When that server is lost the streams end, and Envoy's new streams
+ * go to the next server.
+ */
 export async function startXdsRelay(settings: DataplaneSettings, link: ServerLink): Promise<XdsRelay> {
   const { xdsBindAddr: host, xdsBindPort: wantedPort } = settings;
   const server = new grpc.Server();
@@ -47,7 +50,7 @@ export async function startXdsRelay(settings: DataplaneSettings, link: ServerLin
 async function relay(envoy: EnvoyStream, link: ServerLink): Promise<void> {
   const ended = new AbortController();
   envoy.once('cancelled', () => ended.abort());
-  // Envoy pauses for up to 30 s after failures, so a stream waits here for the next server.
+  // The stream waits here for the next server instead of failing, because Envoy backs off for up to 30 s after failures.
   const server = (await link.next(ended.signal))?.open(envoy.getPath());
   if (server === undefined) return;
   envoy.once('cancelled', () => server.cancel());
@@ -56,7 +59,7 @@ async function relay(envoy: EnvoyStream, link: ServerLink): Promise<void> {
   server.pipe<Writable>(envoy);
 }
 
-/** Passes DNS queries on to the latest server. When that fails a query gets no answer, and its sender repeats it. */
+/** Relays DNS queries to the latest server. A query that fails there gets no answer, so its sender repeats it. */
 export async function startDnsProxy({ settings, clock, logger }: DataplaneDeps, link: ServerLink): Promise<DnsServer> {
   const handler = async (query: Buffer, transport: 'udp' | 'tcp'): Promise<Buffer | undefined> => {
     const protocol = transport === 'tcp' ? 'PROTOCOL_TCP' : 'PROTOCOL_UDP';

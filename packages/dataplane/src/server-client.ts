@@ -8,7 +8,7 @@ import { decodeMessage, encodeMessage, type ProtoMessage } from '@lictor/xds';
 import type { MessagePair } from '@lictor/xds/internal';
 import type { DataplaneSettings } from './settings.ts';
 
-/** The methods that a dataplane calls, by their messages, each with its service. */
+/** The gRPC service of each method that a dataplane calls. A key is the name of the method's messages without `Request` or `Response`. */
 const SERVICES = {
   'hashicorp.consul.acl.Login': 'ACLService',
   'hashicorp.consul.acl.Logout': 'ACLService',
@@ -21,7 +21,7 @@ type Method = keyof typeof SERVICES;
 
 export type ByteStream = grpc.ClientDuplexStream<Uint8Array, Uint8Array>;
 
-/** Longer than a server holds a call during an election. */
+/** The deadline of a call. It exceeds the time for which a server holds a call during an election. */
 const CALL_TIMEOUT_MS = 10_000;
 const CHANNEL_OPTIONS: grpc.ChannelOptions = {
   'grpc.keepalive_time_ms': 30_000,
@@ -29,10 +29,10 @@ const CHANNEL_OPTIONS: grpc.ChannelOptions = {
   'grpc.max_receive_message_length': 64 * 1024 * 1024,
   'grpc.enable_retries': 0,
   'grpc.enable_http_proxy': 0,
-  // A shared connection would remember its failures, and pause on top of the dataplane's own pauses.
+  // A subchannel from the global pool would keep its own backoff, which would add to the dataplane's.
   'grpc.use_local_subchannel_pool': 1,
 };
-/** The errors after which another server, or another token, may do better. */
+/** The gRPC statuses after which the dataplane tries another server or another token. */
 const REASONS_TO_LEAVE: readonly unknown[] = [grpc.status.UNAVAILABLE, grpc.status.RESOURCE_EXHAUSTED, grpc.status.UNAUTHENTICATED];
 
 /** The connection to one server. It is abandoned when a call fails for a reason that concerns all calls. */
@@ -44,7 +44,7 @@ export class ServerClient {
   readonly #streams = new Set<ByteStream>();
   readonly #abandoned = Promise.withResolvers<unknown>();
 
-  /** Reads the TLS files, so a new connection has renewed certificates. @throws TlsFileError */
+  /** Reads the TLS files again, so that each new connection uses renewed certificates. @throws TlsFileError */
   constructor(host: string, settings: DataplaneSettings, clock: Clock) {
     const { credentials, options } = channelSecurity(host, settings, clock);
     this.host = host;
@@ -52,7 +52,7 @@ export class ServerClient {
     this.#client = new grpc.Client(joinHostPort(host, settings.grpcPort), credentials, { ...CHANNEL_OPTIONS, ...options });
   }
 
-  /** Resolves with the reason. */
+  /** Resolves with the reason when the connection is abandoned. */
   get abandoned(): Promise<unknown> {
     return this.#abandoned.promise;
   }
@@ -74,7 +74,7 @@ export class ServerClient {
     for await (const bytes of stream) yield decodeMessage(`${method}Response`, bytes as Uint8Array);
   }
 
-  /** Opens a call with the token, whose messages stay encoded. */
+  /** Opens a call that carries the ACL token. Its messages are neither decoded nor encoded. */
   open(path: string, options: grpc.CallOptions = {}): ByteStream {
     const metadata = new grpc.Metadata();
     metadata.set('x-consul-token', this.token.reveal());
@@ -107,12 +107,12 @@ export function toBuffer(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes);
 }
 
-/** The certificates in a file or a directory. */
+/** Returns the CA certificates in a file or a directory as PEM texts. */
 export function readCas(path: string, clock: Clock): readonly string[] {
   return loadCas(statSync(path).isDirectory() ? { caFile: '', caPath: path } : { caFile: path, caPath: '' }, clock.now()).pems;
 }
 
-/** @throws TlsFileError */
+/** Returns the credentials for a channel to the server at the address `dialled`. @throws TlsFileError */
 export function channelSecurity(
   dialled: string,
   settings: DataplaneSettings,

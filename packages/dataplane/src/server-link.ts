@@ -26,7 +26,7 @@ export class ServerLink {
   readonly #waiting = new Set<(client: ServerClient) => void>();
   readonly #tried = new Set<string>();
   #hosts: readonly string[] = [];
-  /** The last list from a server. */
+  /** The addresses of the servers, as a server has last announced them. */
   #announced: readonly string[] = [];
   #client: ServerClient | undefined;
   #latest: ServerClient | undefined;
@@ -37,17 +37,17 @@ export class ServerLink {
     this.#deps = deps;
   }
 
-  /** Undefined between two servers. */
+  /** The connection to the current server; undefined while the dataplane is connecting. */
   get current(): ServerClient | undefined {
     return this.#isReady ? this.#client : undefined;
   }
 
-  /** The present server, or else the one before. It may have turned the dataplane away, and still answer stale reads. */
+  /** The current connection, or else the previous one. A server that was abandoned may still answer stale reads, such as DNS queries. */
   get latest(): ServerClient | undefined {
     return this.#latest;
   }
 
-  /** Waits for a server. Undefined when the signal aborts first. */
+  /** Returns the current connection, and waits while there is none. Returns undefined when the signal aborts first. */
   async next(signal: AbortSignal): Promise<ServerClient | undefined> {
     if (signal.aborted) return undefined;
     if (this.#isReady) return this.#client;
@@ -91,7 +91,8 @@ export class ServerLink {
     client?.close();
     this.#latest?.close();
     if (client === undefined || this.#loginToken === undefined) return;
-    // The logout ends the other calls with UNAUTHENTICATED, which would close a shared connection before its answer.
+    // The logout has a connection of its own. It makes the other calls fail with UNAUTHENTICATED, which would abandon a shared connection
+    // before the answer arrives.
     let own: ServerClient | undefined;
     try {
       own = new ServerClient(client.host, settings, this.#deps.clock);
@@ -123,7 +124,7 @@ export class ServerLink {
   async #chooseHost(): Promise<string> {
     const { settings, random } = this.#deps;
     if (this.#hosts.every((host) => this.#tried.has(host))) {
-      // The known servers get their next turn also when the search fails.
+      // The list is cleared before the search, so that the known servers are tried again even when the search fails.
       this.#tried.clear();
       const found = await this.#timed('discover_servers_duration', findHosts(settings.addresses, this.#stopped.signal));
       this.#hosts = [...shuffled(found, random), ...this.#announced];
@@ -147,7 +148,7 @@ export class ServerLink {
     return new Secret(token?.secret_id ?? '');
   }
 
-  /** @throws why the dataplane should leave this server */
+  /** Follows the list of servers. @throws Error when this server leaves the list or the stream ends */
   async #watchServers(client: ServerClient): Promise<never> {
     let wasListed = false;
     for await (const { servers = [] } of client.watch('hashicorp.consul.serverdiscovery.WatchServers', {})) {
@@ -168,11 +169,11 @@ export class ServerLink {
   }
 }
 
-/** At least one IP address. A command runs without a shell. */
+/** Returns the servers' IP addresses from DNS, or from the output of `exec=COMMAND`. The command runs without a shell. */
 async function findHosts(addresses: string, signal: AbortSignal): Promise<readonly string[]> {
   if (!addresses.startsWith('exec=')) return (await lookup(addresses, { all: true })).map(({ address }) => address);
   const [program = '', ...args] = addresses.slice('exec='.length).trim().split(/\s+/);
-  // Node's error quotes the arguments, which may be the credentials of a cloud.
+  // Node's own error is dropped, because it quotes the arguments, which may contain cloud credentials.
   const { stdout } = await promisify(execFile)(program, args, { signal, timeout: EXEC_TIMEOUT_MS }).catch(
     ({ code }: NodeJS.ErrnoException) => {
       throw new Error(`${program} has failed: ${code ?? 'killed'}`);

@@ -3,7 +3,7 @@ import { type LogLevel, NO_TOKEN, type Secret } from '@lictor/protocol';
 
 /** The settings of a dataplane. Each has the name and the meaning of a flag of consul-dataplane. */
 export interface DataplaneSettings {
-  /** Find the servers at this DNS name or IP address, or in the output of `exec=COMMAND`. */
+  /** Find the servers at this DNS name or IP address, or in the output of `exec=COMMAND`. Required. */
   readonly addresses: string;
   /** Connect to this gRPC port of the servers. Default: 8502. */
   readonly grpcPort: number;
@@ -19,9 +19,9 @@ export interface DataplaneSettings {
   readonly proxyId: string;
   /** Read the ID of the proxy from this file. Default: none. */
   readonly proxyIdPath: string;
-  /** Only "default" and the empty string are accepted. Default: none. */
+  /** The proxy's namespace in Consul Enterprise. Lictor's servers accept only `default`. Default: none. */
   readonly proxyNamespace: string;
-  /** Only "default" and the empty string are accepted. Default: none. */
+  /** The proxy's admin partition in Consul Enterprise. Lictor's servers accept only `default`. Default: none. */
   readonly proxyPartition: string;
   /** Set the source of the ACL token: static or login. Default: static. */
   readonly credentialType: 'static' | 'login';
@@ -29,17 +29,17 @@ export interface DataplaneSettings {
   readonly staticToken: Secret;
   /** Log in with this auth method. Default: none. */
   readonly loginAuthMethod: string;
-  /** Present this bearer token. Default: none. */
+  /** Present this bearer token to the auth method. It takes precedence over `loginBearerTokenPath`. Default: none. */
   readonly loginBearerToken: Secret;
   /** Read the bearer token from this file at each login. Default: none. */
   readonly loginBearerTokenPath: string;
   /** Log in at this datacenter. Default: none. */
   readonly loginDatacenter: string;
-  /** Attach these pairs to the token. Default: none. */
+  /** Add these pairs to the description of the token that the login creates. Default: none. */
   readonly loginMeta: Readonly<Record<string, string>>;
-  /** Only "default" and the empty string are accepted. Default: none. */
+  /** The auth method's namespace in Consul Enterprise. Lictor's servers accept only `default`. Default: none. */
   readonly loginNamespace: string;
-  /** Only "default" and the empty string are accepted. Default: none. */
+  /** The auth method's admin partition in Consul Enterprise. Lictor's servers accept only `default`. Default: none. */
   readonly loginPartition: string;
   /** Connect to the servers without TLS. Default: false. */
   readonly tlsDisabled: boolean;
@@ -47,7 +47,7 @@ export interface DataplaneSettings {
   readonly caCerts: string;
   /** Present the client certificate in this file. Default: none. */
   readonly tlsCert: string;
-  /** Read the private key of the certificate from this file. Default: none. */
+  /** Read the private key of `tlsCert` from this file. Default: none. */
   readonly tlsKey: string;
   /** Require this name in the servers' certificates. Default: `addresses`. */
   readonly tlsServerName: string;
@@ -95,7 +95,7 @@ export interface DataplaneSettings {
   readonly dumpEnvoyConfigOnExit: boolean;
   /** Apply the bootstrap settings in the proxy's config. Default: true. */
   readonly telemetryUseCentralConfig: boolean;
-  /** Merge metrics on this local port. Default: 20100. */
+  /** Serve the merged metrics of Envoy, the application and the dataplane on this local port. Default: 20100. */
   readonly telemetryPromMergePort: number;
   /** Serve metrics at this path of envoy_prometheus_bind_addr. Default: /metrics. */
   readonly telemetryPromScrapePath: string;
@@ -107,7 +107,7 @@ export interface DataplaneSettings {
   readonly telemetryPromCaCertsPath: string;
   /** Serve metrics with the certificate in this file. Default: none. */
   readonly telemetryPromCertFile: string;
-  /** Read the private key of the certificate from this file. Default: none. */
+  /** Read the private key of `telemetryPromCertFile` from this file. Default: none. */
   readonly telemetryPromKeyFile: string;
   /** Set the log level, also for Envoy: trace, debug, info, warn or error. Default: info. */
   readonly logLevel: LogLevel;
@@ -181,7 +181,7 @@ export function isLocalXdsAddress(address: string): boolean {
   return /^(127(\.\d+){3}|::1|unix:\/\/.+)$/.test(address);
 }
 
-/** The value of a setting, or the content of the file that its twin names. */
+/** Returns the value of a setting, or when it is empty the content of the file at `path`. */
 export function valueOrFile(value: string, path: string): string {
   return value || readFileSync(path, 'utf8').trim();
 }

@@ -2,7 +2,7 @@ import { ConfigurationError } from './errors.ts';
 
 /** The address of an agent's HTTP API. */
 export interface Address {
-  /** Such as `http://127.0.0.1:8500`. With a socket, the host is a placeholder. */
+  /** The scheme, host and port, such as `http://127.0.0.1:8500`. With a Unix socket, the host is a placeholder. */
   readonly origin: string;
   /** Path prefix of a reverse proxy in front of the agent, without the trailing slash; usually empty. */
   readonly pathPrefix: string;

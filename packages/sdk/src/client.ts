@@ -22,31 +22,39 @@ import type { TokenSource } from './query.ts';
 import { loadTls, type TlsOptions } from './tls.ts';
 import { createTransport, type Transport } from './transport.ts';
 
+/** The settings of a client. `configFromEnvironment` reads them from Consul's environment variables. */
 export interface ClientConfig {
-  /** `host:port`, `http(s)://host:port[/prefix]` or `unix:///path`. Default `127.0.0.1:8500`. */
+  /** The agent's HTTP API: `host:port`, `http(s)://host:port[/prefix]` or `unix:///path`. Default: `127.0.0.1:8500`. */
   readonly address?: string;
-  /** Uses HTTPS even when the address does not say so. */
+  /** Uses HTTPS even when the address has no scheme or `http://`. Default: false. */
   readonly ssl?: boolean;
+  /** The CAs and the client certificate for HTTPS. Plain HTTP ignores them. Default: this machine's CAs, and no certificate. */
   readonly tls?: TlsOptions;
-  /** Whether HTTP_PROXY, HTTPS_PROXY and NO_PROXY apply, by the rules of Go programs. Default true. */
+  /** Whether HTTP_PROXY, HTTPS_PROXY and NO_PROXY apply, by the rules of Go programs. Default: true. */
   readonly webProxy?: boolean;
-  /** The ACL token for requests that have none of their own. */
+  /** The ACL token for requests that have none of their own. Default: none, so the agent uses its default token. */
   readonly token?: Secret | string;
-  /** Where `token` came from, for the text of a refusal. */
+  /** Where `token` came from. A Lictor agent names this source when it refuses the token. Default: none. */
   readonly tokenSource?: TokenSource | undefined;
+  /** The datacenter for requests that name none of their own. Default: the agent's. */
   readonly datacenter?: string;
-  /** A feature of Consul Enterprise. It is sent with every request; Lictor and Consul CE refuse it. */
+  /** The namespace of Consul Enterprise for all requests. Lictor and Consul CE refuse it. Default: none. */
   readonly namespace?: string;
+  /** The admin partition of Consul Enterprise for all requests. Lictor and Consul CE refuse it. Default: none. */
   readonly partition?: string;
-  /** `user:password` for a reverse proxy in front of the agent. */
+  /** `user:password` for a reverse proxy in front of the agent. Default: none. */
   readonly basicAuth?: Secret | string;
   /**
-   * Makes reads return at least what this client has written, whichever server answers them. With `consistency: 'stale'` this costs little.
-   * Works with Lictor only; Consul ignores it.
+   * Makes each read wait until the server that answers has applied this client's earlier writes, so that `consistency: 'stale'` still shows
+   * them. Consul ignores it. Default: false.
    */
   readonly readYourWrites?: boolean;
-  /** Longer responses are refused. Default 256 MiB. */
+  /**
+   * The largest body that is read into memory, in bytes. A longer one fails with a `TransportError`. Streams, such as snapshots, have no
+   * limit. Default: 256 MiB.
+   */
   readonly maxResponseBytes?: number;
+  /** The clock for the deadlines of blocking queries and for the timers of locks. Default: the system's. */
   readonly clock?: Clock;
 }
 

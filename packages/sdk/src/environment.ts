@@ -10,7 +10,11 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 const TRUE = new Set(['1', 't', 'T', 'TRUE', 'true', 'True']);
 const FALSE = new Set(['0', 'f', 'F', 'FALSE', 'false', 'False']);
 
-/** Creates a client that is configured by Consul's CONSUL_HTTP_* variables. @throws ConfigurationError */
+/**
+ * Creates a client from Consul's environment variables, which `configFromEnvironment` lists.
+ * @param overrides Settings that replace those of the variables
+ * @throws ConfigurationError
+ */
 export function clientFromEnvironment(environment: Environment = process.env, overrides: ClientConfig = {}): LictorClient {
   return createClient({
     ...configFromEnvironment(environment),
@@ -21,8 +25,8 @@ export function clientFromEnvironment(environment: Environment = process.env, ov
 
 /**
  * Reads CONSUL_HTTP_ADDR, _TOKEN, _TOKEN_FILE (which takes precedence over _TOKEN), _AUTH, _SSL, _SSL_VERIFY, CONSUL_CACERT, CONSUL_CAPATH,
- * CONSUL_CLIENT_CERT, CONSUL_CLIENT_KEY, CONSUL_TLS_SERVER_NAME, CONSUL_NAMESPACE, CONSUL_PARTITION.
- * @throws ConfigurationError that names an invalid variable. A guess could send a token in clear text
+ * CONSUL_CLIENT_CERT, CONSUL_CLIENT_KEY, CONSUL_TLS_SERVER_NAME, CONSUL_NAMESPACE and CONSUL_PARTITION.
+ * @throws ConfigurationError that names an invalid variable, because guessing its meaning could send a token in clear text
  */
 export function configFromEnvironment(environment: Environment): ClientConfig {
   const text = (name: string): string => environment[name] ?? '';

@@ -1,7 +1,7 @@
 /** The agent answered with an error status. The message has Consul's wording, which scripts match. */
 export class ApiError extends Error {
   override readonly name = 'ApiError';
-  /** HTTP status. */
+  /** The HTTP status of the response. */
   readonly status: number;
   /** The response's text, trimmed. */
   readonly body: string;
@@ -24,6 +24,13 @@ export class ApiError extends Error {
 /** There was no complete response: the connection failed or the caller cancelled the request. The message has the wording of Go's client. */
 export class TransportError extends Error {
   override readonly name = 'TransportError';
+  /**
+   * - `connect`: no connection could be opened, so nothing was sent
+   * - `broken`: the handshake or the connection has failed, or the response was malformed
+   * - `deadline`: a blocking query has overrun its wait time
+   * - `cancelled`: the caller's signal was aborted
+   * - `too-large`: the response is longer than `maxResponseBytes`
+   */
   readonly kind: 'connect' | 'broken' | 'deadline' | 'cancelled' | 'too-large';
 
   constructor(kind: TransportError['kind'], message: string, cause?: unknown) {
@@ -37,16 +44,16 @@ export class ConfigurationError extends Error {
   override readonly name = 'ConfigurationError';
 }
 
-/** Whether a failed read may succeed later: after a status of 500 and after every failed connection. */
+/** Whether a failed read may succeed when it is repeated: after a status of 500 or more, a failed connection or an overrun deadline. */
 export function isRetryable(error: unknown): boolean {
   if (error instanceof ApiError) return error.status >= 500;
   return error instanceof TransportError && (error.kind === 'connect' || error.kind === 'broken' || error.kind === 'deadline');
 }
 
-/** Consul and earlier agents send no code. These are their answers about a token itself. */
+/** Matches the answers that refuse the token itself. Consul and earlier Lictor agents send no error code, so only their text shows this. */
 const REFUSAL_TEXT = /ACL not found|lacks permission|Permission denied$/;
 
-/** Returns the reason when the agent refuses the token itself. The 403 of `acl.down_policy` is an outage, and no such refusal. */
+/** Returns the reason when the agent refuses the token itself. A 403 that `acl.down_policy` causes is an outage, and gives undefined. */
 export function tokenRefusalOf(error: unknown): string | undefined {
   if (!(error instanceof ApiError) || error.status !== 403) return undefined;
   const [reason = ''] = error.body.split('\n', 1);

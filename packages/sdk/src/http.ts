@@ -22,6 +22,7 @@ import { asTransportError, type HttpRequest, type HttpResponse, type Method, typ
 export type Parameters = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
 export type RequestBody = string | Uint8Array | Readable;
 
+/** The validated form of `ClientConfig`, which describes the members. */
 export interface HttpClientConfig {
   readonly address: Address;
   readonly transport: Transport;
@@ -29,30 +30,34 @@ export interface HttpClientConfig {
   readonly token?: Secret;
   readonly tokenSource?: TokenSource | undefined;
   readonly datacenter?: string;
-  /** `namespace` and `partition` are features of Consul Enterprise. They are sent with every request; Lictor and Consul CE refuse them. */
   readonly namespace?: string;
   readonly partition?: string;
-  /** `user:password` for a reverse proxy in front of the agent. */
   readonly basicAuth?: Secret;
-  /** Makes every read wait for the writes of this client, whichever server answers. */
   readonly readYourWrites?: boolean;
-  /** Longer responses are refused. */
   readonly maxResponseBytes: number;
 }
 
+/** The options of a request through `client.http`. */
 export interface RequestOptions extends QueryOptions {
+  /** Further query parameters. Undefined values are omitted, and a list repeats its parameter. Default: none. */
   readonly parameters?: Parameters;
+  /** The body of the request. Default: none. */
   readonly body?: RequestBody;
+  /** The media type of `body`. Default: `application/json`. */
   readonly contentType?: string;
 }
 
+/** The body of a response as text, with its metadata. */
 export interface TextAnswer {
   readonly text: string;
   readonly meta: QueryMeta;
 }
 
 const MAX_ERROR_BYTES = 1024 * 1024;
-/** Allowance for the network and a busy server. The server also adds up to a sixteenth of the wait time as jitter (Consul's documentation of blocking queries). */
+/**
+ * The time that a blocking query may take beyond its wait time, for the network and a busy server. The server also adds up to a sixteenth
+ * of the wait time as jitter (Consul's documentation of blocking queries).
+ */
 const DEADLINE_SLACK_MS = 15_000;
 const DEFAULT_WAIT_MS = 300_000;
 
@@ -90,7 +95,7 @@ export class HttpClient {
     return { value: response.status === 404 ? undefined : (parseAnswer(text) as T), meta: metaOf(response) };
   }
 
-  /** Writes, and returns the response's JSON; undefined when it is empty. */
+  /** Sends `body` as JSON, and returns the response's JSON, or undefined for an empty response. */
   async write<T>(
     method: Method,
     path: string,
@@ -162,7 +167,7 @@ export class HttpClient {
     };
   }
 
-  /** Aborts a blocking query that exceeds its wait time, because its connection must be dead. */
+  /** Returns the signal of a request. It also aborts a blocking query that overruns its wait time, whose connection must be dead. */
   #deadline(options: QueryOptions): AbortSignal | undefined {
     if (!options.index && !options.hash) return options.signal;
     const waitMs = options.waitMs || DEFAULT_WAIT_MS;
@@ -178,7 +183,7 @@ export class HttpClient {
 class AppliedIndexes {
   readonly #highest = new Map<string, number>();
 
-  /** Options with the index that a read must wait for. The request's own options take precedence, and writes ignore it. */
+  /** Returns the options that make a read wait for the client's writes. A request's own options take precedence over them. */
   optionsFor(datacenter = ''): Pick<QueryOptions, 'appliedIndex'> {
     const appliedIndex = this.#highest.get(datacenter);
     return appliedIndex === undefined ? {} : { appliedIndex };
@@ -234,7 +239,7 @@ async function readText(body: Readable, limitBytes: number): Promise<string> {
   return Buffer.concat(chunks, lengthBytes).toString('utf8');
 }
 
-/** @throws SyntaxError that shows what answers there: often another server, or a gateway's page */
+/** @throws SyntaxError with the beginning of the text, which often shows that another server or a gateway has answered */
 function parseAnswer(text: string): unknown {
   try {
     return parseJson(text);

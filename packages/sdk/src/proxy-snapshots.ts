@@ -13,7 +13,8 @@ import type { WriteOptions } from './query.ts';
 const MAX_SILENCE_MS = 3 * SNAPSHOT_HEARTBEAT_MS;
 
 /**
- * Yields a proxy's snapshot, and again after each change. When the agent ends a stream, the next one goes on or fails with the reason.
+ * Yields a proxy's snapshot at the start and after each change. When the agent ends the stream, a new one is opened. If the agent ended it
+ * because of an error, that request fails with the error.
  * @throws ApiError | TransportError
  */
 export async function* followProxySnapshots(
@@ -51,7 +52,7 @@ async function* streamLines(http: HttpClient, request: ProxySnapshotRequest, opt
   }
 }
 
-/** The parser's own error would quote the line, which can have a private key. */
+/** Parses one line of the stream. The error of `JSON.parse` is dropped, because it quotes the line, which can contain a private key. */
 function parseChange(line: string): ProxySnapshotChange {
   try {
     return JSON.parse(line) as ProxySnapshotChange;

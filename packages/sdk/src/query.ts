@@ -1,36 +1,66 @@
 import type { Consistency, Secret } from '@lictor/protocol';
 
-/** Options of every read. */
+/** The options of every read. An endpoint ignores those that it does not support. */
 export interface QueryOptions {
-  /** Blocks until the response's index exceeds this one. A string for indexes that may exceed 2^53, as those of /v1/event/list. */
+  /**
+   * Blocks until the response's index exceeds this one, which is usually `meta.index` of the previous answer. An index that may exceed
+   * 2^53, as those of /v1/event/list do, is given as a string. Default: the read does not block.
+   */
   readonly index?: number | string;
-  /** Blocks until the response's content hash differs. Only GET /v1/agent/service/:id supports it. */
+  /**
+   * Blocks until the response's content hash differs from this one. Only GET /v1/agent/service/:id supports it. Default: the read does not
+   * block.
+   */
   readonly hash?: string;
-  /** The longest time to block. The server's default is 300 s, its limit 600 s. */
+  /** The longest time that `index` or `hash` blocks, in ms. The server allows at most 600,000. Default: 300,000. */
   readonly waitMs?: number;
+  /**
+   * With `stale` any server answers, also without a leader, and its data may be out of date. With `consistent` the leader first confirms
+   * its leadership with a quorum. Default: the leader answers without that confirmation.
+   */
   readonly consistency?: Consistency;
-  /** Allows the agent to answer from its cache. */
+  /** Allows the agent to answer from its cache. It has no effect with `consistency: 'consistent'`. Default: false. */
   readonly cached?: boolean;
+  /**
+   * With `cached`, the age in ms after which the agent fetches an answer again. It is rounded to seconds, and does not apply to answers
+   * that the agent refreshes in the background. Default: no limit.
+   */
   readonly maxAgeMs?: number;
+  /**
+   * With `cached`, the age in ms up to which the agent returns its old answer when fetching a new one fails. It is rounded to seconds.
+   * Default: the read fails.
+   */
   readonly staleIfErrorMs?: number;
-  /** A go-bexpr expression. */
+  /** Returns only the items that match this filter expression, such as `Service.Port == 8080`. Default: all items. */
   readonly filter?: string;
-  /** Sorts by round-trip time from this node; `_agent` means the agent's own node. */
+  /** Sorts by round-trip time from this node; `_agent` means the agent's own node. Default: the endpoint's own order. */
   readonly near?: string;
+  /** Returns only the items of nodes that have all these pairs in their metadata. Default: those of all nodes. */
   readonly nodeMeta?: Readonly<Record<string, string>>;
+  /** The datacenter to read from. Default: the client's, or else the agent's. */
   readonly datacenter?: string;
+  /** Reads what was imported from the peered cluster of this name. Default: the cluster's own data. */
   readonly peer?: string;
-  /** Makes the server wait until it has applied this log index, which a write returned as `X-Lictor-Applied-Index`. */
+  /**
+   * Makes the server wait until it has applied this log index, which a write returned as `X-Lictor-Applied-Index`. Default: with
+   * `readYourWrites` the index of the client's latest write, and otherwise none.
+   */
   readonly appliedIndex?: number;
+  /** Merges `proxy-defaults` and `service-defaults` into the proxies and gateways of the answer. Default: false. */
   readonly mergeCentralConfig?: boolean;
+  /** The ACL token of this request. Default: the client's. */
   readonly token?: Secret;
+  /** Cancels the request, which then fails with a `TransportError`. Default: none. */
   readonly signal?: AbortSignal;
 }
 
-/** Options of every write. */
+/** The options of every write. */
 export interface WriteOptions {
+  /** The datacenter to write to. Default: the client's, or else the agent's. */
   readonly datacenter?: string;
+  /** The ACL token of this request. Default: the client's. */
   readonly token?: Secret;
+  /** Cancels the request, which then fails with a `TransportError`. The write may still take effect. Default: none. */
   readonly signal?: AbortSignal;
 }
 
@@ -40,20 +70,25 @@ export interface QueryMeta {
   readonly index: number;
   /** X-Consul-Index as text, because the indexes of /v1/event/list have 64 bits. */
   readonly indexText: string;
-  /** X-Consul-ContentHash, or empty. */
+  /** X-Consul-ContentHash, which the next blocking query passes as `hash`; empty when the endpoint has none. */
   readonly contentHash: string;
+  /** The time in ms since the server that answered has last heard from the leader; 0 when the leader answered. */
   readonly lastContactMs: number;
+  /** Whether the server that answered knows a leader. */
   readonly knownLeader: boolean;
+  /** Whether the answer came from the agent's cache. */
   readonly cacheHit: boolean;
+  /** The age of a cached answer in ms. The agent reports whole seconds. */
   readonly cacheAgeMs: number;
+  /** Whether items were left out because the token may not read them. */
   readonly resultsFilteredByAcls: boolean;
   /** How many of an agent's members or proxies the token's rules hide. Absent when they hide none, and for other endpoints. */
   readonly hiddenByAcls?: 'some' | 'all';
-  /** `allow` or `deny`; empty when ACLs are disabled. */
+  /** The agent's default ACL policy, `allow` or `deny`; empty when ACLs are disabled. */
   readonly defaultAclPolicy: string;
-  /** The decision without a matching intention. A Lictor agent with ACLs sends it with the matches of intentions. */
+  /** The decision for a call that no intention matches. A Lictor agent with ACLs sends it in answer to `matchIntentions`. */
   readonly defaultIntentionPolicy?: string | undefined;
-  /** `streaming`, `blocking-query` or empty. */
+  /** How the agent got the answer: `streaming`, `blocking-query`, or empty when the agent does not say. */
   readonly queryBackend: string;
 }
 
@@ -66,7 +101,7 @@ export interface Answer<T> {
 /** Lictor's own header: see "Read your writes" in docs/reference/http.md. */
 export const APPLIED_INDEX_HEADER = 'x-lictor-applied-index';
 
-/** Where a program took its token from. Lictor's agents name it when they refuse a request. */
+/** Where a program took its token from. Lictor's agents name this source when they refuse a request. */
 export type TokenSource = 'flag' | 'flag-file' | 'environment' | 'environment-file';
 export const TOKEN_SOURCE_HEADER = 'x-lictor-token-source';
 

@@ -4,19 +4,28 @@ import { encodeCertificates, loadCas, type Pair, readCertificates, readPair, rea
 import { systemClock } from '@lictor/protocol/system';
 import { ConfigurationError } from './errors.ts';
 
-/** Options for HTTPS. PEM strings take precedence over files. Without a CA, the ones that this machine trusts are used. */
+/** The options for HTTPS. A PEM string takes precedence over a file, and a file over a directory. */
 export interface TlsOptions {
+  /** The path of a PEM file with the CAs that verify the agent. Default: the CAs that this machine trusts. */
   readonly caFile?: string;
-  /** A directory with PEM files of CAs. */
+  /** The path of a directory with such files. Default: none. */
   readonly caPath?: string;
+  /** The CAs as PEM text. Default: none. */
   readonly caPem?: string;
+  /** The path of a PEM file with the client certificate, which also needs a key. Default: no certificate is presented. */
   readonly certFile?: string;
+  /** The client certificate as PEM text. Default: none. */
   readonly certPem?: string;
+  /** The path of a PEM file with the private key of the client certificate. Default: none. */
   readonly keyFile?: string;
+  /** The private key as PEM text. Default: none. */
   readonly keyPem?: string;
-  /** The name or IP address that the agent's certificate must have. A name is sent as SNI too. A port is ignored. */
+  /**
+   * The name or IP address that the agent's certificate must have. A name is also sent as SNI, and a port is ignored. Default: the host of
+   * the client's address.
+   */
   readonly serverName?: string;
-  /** False disables verification and accepts any certificate. Default true. */
+  /** Whether the agent's certificate is verified. With false, any certificate is accepted. Default: true. */
   readonly verify?: boolean;
 }
 
@@ -47,7 +56,7 @@ function loadPair({ certFile = '', keyFile = '', ...texts }: TlsOptions): Pair |
   return readPair(certPem ?? readTlsFile(certFile), keyPem ?? readTlsFile(keyFile), files);
 }
 
-/** A file takes precedence over a directory, as in Consul. */
+/** Returns the configured CAs, or undefined without any. A file takes precedence over a directory, as in Consul. */
 function loadAuthorities({ caPem, caFile = '', caPath = '' }: TlsOptions): string[] | undefined {
   if (caPem) return [encodeCertificates(readCertificates(Buffer.from(caPem), 'caPem'))];
   return caFile === '' && caPath === '' ? undefined : [...loadCas({ caFile, caPath }, systemClock.now()).pems];

@@ -141,8 +141,8 @@ describe('a response', () => {
   });
 });
 
-describe('what is no agent', () => {
-  it('is shown by what it says', async () => {
+describe('a server that is no agent', () => {
+  it('is reported with the beginning of its answer', async () => {
     const call = async (bytes: string): Promise<unknown> => {
       const client = createClient({ address: await serveRaw(bytes) });
       open.push(client);

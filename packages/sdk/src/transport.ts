@@ -128,7 +128,7 @@ function response(sent: ClientRequest, body: HttpRequest['body']): Promise<Incom
       socket.destroy();
       reject(new Error('the answer switches protocols'));
     });
-    // This event always comes last. It settles the promise when no other event has.
+    // `close` is always the last event, so it settles the promise when no other event has.
     sent.once('close', () => reject(new Error('closed without an answer')));
     sent.once('socket', (socket) => limitConnecting(sent, socket));
     if (body instanceof Readable) pipeline(body, sent, (error) => error && reject(error));

@@ -4,13 +4,18 @@ import { TransportError } from './errors.ts';
 import type { Answer, QueryMeta, QueryOptions } from './query.ts';
 
 export interface WatchOptions {
-  /** Ends the iteration. */
+  /** Ends the iteration, and cancels the query in progress. Default: the watch runs until the caller leaves its loop. */
   readonly signal?: AbortSignal;
-  /** The longest time that one query blocks. Default: the server's 300 s. */
+  /** The longest time that one query blocks, in ms. Default: the server's 300,000. */
   readonly waitMs?: number;
+  /** The clock for the pauses between queries. Default: the system's. */
   readonly clock?: Clock;
+  /** The source of the jitter in the pauses after failures. Default: the system's. */
   readonly random?: Random;
-  /** Called after every failed query. The watch continues after `retryInMs`. */
+  /**
+   * Is called after every failed query, with the pause before the next one. The pause grows from at most 1 s to at most 3 minutes. Default:
+   * failures are not reported.
+   */
   readonly onError?: (error: unknown, retryInMs: number) => void;
 }
 

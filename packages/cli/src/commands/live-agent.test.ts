@@ -101,7 +101,7 @@ describe('lock', () => {
 
     const starting = lictor(['lock', '-verbose', 'jobs/h', 'exec sleep 600'], {
       onSignal,
-      // Told in the moment in which the program is started and does not get signals yet.
+      // The hangup arrives while the program is starting, before signals are forwarded to it.
       onStdout: (text) => {
         if (text.endsWith('Starting handler\n')) for (const hangUp of hangups) hangUp('SIGHUP');
       },

@@ -66,7 +66,7 @@ Usage: {program} lock [options] PREFIX PROGRAM...
     );
     const logStep = (text: string): void => (flags.verbose ? print(io, text) : undefined);
     logStep('Attempting lock acquisition');
-    // The program gets hangups once it runs. Until then one stops this command, which still has a lock to release.
+    // SIGHUP is forwarded to the program once it runs. Until then SIGHUP stops this command gracefully, so that the lock is released.
     const hangup = new AbortController();
     const stopHandlingHangups = io.onSignal(() => hangup.abort(), ['SIGHUP']);
     const stopped = AbortSignal.any([io.signal, hangup.signal]);
@@ -105,7 +105,7 @@ function shutDownEarly(io: Io): boolean {
 interface StopSignals {
   readonly lost: AbortSignal;
   readonly stopped: AbortSignal;
-  /** To be called when the program gets them itself. */
+  /** Removes the command's own listener for SIGHUP. It is called once signals are forwarded to the program. */
   readonly stopHandlingHangups: () => void;
 }
 

@@ -2,7 +2,7 @@ import { defineGroup } from '../framework/command.ts';
 import type { CommandTable, TableEntry } from '../framework/table.ts';
 import type { GroupName } from './group-help.ts';
 
-/** Every subcommand. A file has the name of its command. Commands are loaded on demand, so that `kv put` does not load the agent. */
+/** Every subcommand. A file has the name of its command, and is loaded on demand, so that `kv put` does not load the agent. */
 export const commandTable: CommandTable = {
   acl: group('acl', 'Manage tokens and their permissions'),
   'acl auth-method': group('acl auth-method', 'Manage auth methods'),

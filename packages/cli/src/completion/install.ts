@@ -17,8 +17,9 @@ export interface InstallTarget {
 }
 
 /**
- * Adds the completion to the start file of every shell that has one. @returns the changed files @throws Error without a start file, or when
- * the completion is installed already
+ * Adds the completion to the start file of every shell that has one.
+ * @returns the changed files
+ * @throws Error without a start file, or when the completion is installed already
  */
 export async function installCompletion(target: InstallTarget): Promise<readonly string[]> {
   return forEachShell(target, async (shell, file) => {

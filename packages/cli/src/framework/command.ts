@@ -15,7 +15,10 @@ export interface Command {
   readonly handlesSignals?: boolean;
   /** When true, SIGHUP does not abort `io.signal`, because the command or its child process handles it. */
   readonly handlesHangup?: boolean;
-  /** The reader of the output after whose end the command continues. When absent, the command stops when its output is closed. */
+  /**
+   * Keeps the command running when its output is closed: by a closed terminal only (`its terminal`), or also by the end of a pipe (`any
+   * reader`). When absent, the command stops in both cases.
+   */
   readonly outlives?: 'its terminal' | 'any reader';
   /** True for a command that only has subcommands: it prints its help and fails. */
   readonly isGroup?: boolean;

@@ -1,6 +1,6 @@
 import type { Clock } from '@lictor/protocol';
 
-/** Gives `action` a signal that aborts with `parent` or after `limitMs`. @throws Error that names the limit, when that has ended it */
+/** Gives `action` a signal that aborts with `parent` or after `limitMs`. @throws Error that names the limit when the time has run out */
 export async function withDeadline<T>(
   clock: Clock,
   limitMs: number,

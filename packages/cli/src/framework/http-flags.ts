@@ -5,7 +5,7 @@ import { booleanFlag, stringFlag } from './flag-types.ts';
 import type { FlagValues } from './flags.ts';
 import { type Io, printError } from './io.ts';
 
-/** The flags for the connection to the agent, which all commands have that call it. */
+/** The flags for the connection to the agent. Every command that calls an agent has them. */
 export const clientFlags = {
   'http-addr': stringFlag(
     "Where the agent's HTTP API is: host:port, http://host:port, https://host:port or unix:///path. Also CONSUL_HTTP_ADDR. Default 127.0.0.1:8500.",
@@ -39,8 +39,8 @@ export const partitionFlag = { partition: tenancyFlags.partition } as const;
 export type ClientFlagValues = FlagValues<typeof clientFlags> & Partial<FlagValues<typeof serverFlags> & FlagValues<typeof tenancyFlags>>;
 
 /**
- * The configuration of the client. The token comes from -token-file, -token, or the environment's file or token, in this order. @throws
- * ConfigurationError
+ * Returns the configuration of the client. The token comes from -token-file, -token, or the environment's file or token, in this order.
+ * @throws ConfigurationError
  */
 export function clientConfig(values: ClientFlagValues, io: Io): ClientConfig {
   const fileToken = values['token-file'] === '' ? '' : readTokenFile(values['token-file']);

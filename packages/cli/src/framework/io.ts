@@ -3,10 +3,14 @@ import type { ReadStream, WriteStream } from 'node:tty';
 /** An output of a command. */
 export interface Output {
   write(chunk: string | Uint8Array): void;
-  /** Resolves when the reader has read the queued data; undefined when there is none. */
+  /**
+   * Returns a promise that resolves when the reader has taken the queued data, or undefined when nothing is queued. Default: commands do
+   * not wait for the reader.
+   */
   drained?(): Promise<void> | undefined;
 }
 
+/** The terminal of an interactive command, such as `top`. */
 export interface Terminal {
   readonly input: ReadStream;
   readonly output: WriteStream;
@@ -14,12 +18,17 @@ export interface Terminal {
 
 /** A command's connection to its process. Tests run commands in their own process with another Io. */
 export interface Io {
+  /** The output for results. */
   readonly stdout: Output;
+  /** The output for errors and warnings. */
   readonly stderr: Output;
+  /** The input, which a command reads for the argument `-` and for confirmations. */
   readonly stdin: AsyncIterable<Uint8Array>;
-  /** Present when both standard input and standard output are a terminal. */
+  /** The terminal, when both standard input and standard output are one. Default: none, so commands print plain text. */
   readonly terminal?: Terminal | undefined;
+  /** The environment variables, such as CONSUL_HTTP_ADDR. */
   readonly env: Readonly<Record<string, string | undefined>>;
+  /** The folder against which relative paths are resolved. */
   readonly cwd: string;
   /** Aborts when the process is asked to stop (SIGINT, SIGTERM, SIGHUP), for commands with `handlesSignals`. */
   readonly signal: AbortSignal;
@@ -28,11 +37,14 @@ export interface Io {
    * without a listener ends the process. @returns a function that removes the listener
    */
   readonly onSignal: (listener: (signal: NodeJS.Signals) => void, signals?: readonly NodeJS.Signals[]) => () => void;
-  /** True in a real process, where child processes inherit standard output and error. */
+  /**
+   * Whether child processes inherit the standard output and error of this process. Default: false, which copies their output to `stdout`
+   * and `stderr`.
+   */
   readonly inheritsProcess?: boolean;
   /** The name by which the program was called, for usage texts. */
   readonly program: string;
-  /** The program's path, which shells call for completion; when absent, they call it by its name. */
+  /** The program's path, which shells call for completion. Default: `program`. */
   readonly executable?: string;
 }
 

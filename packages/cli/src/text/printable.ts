@@ -1,4 +1,4 @@
-/** Removes what could control a terminal or reorder its text, from a text that others have written. */
+/** Replaces the characters that could control a terminal or reorder its text with a space. It is for text from untrusted sources. */
 export function printable(text: string): string {
   return text.replace(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]+/gu, ' ');
 }

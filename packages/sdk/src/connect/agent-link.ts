@@ -30,7 +30,7 @@ export class AgentLink {
   readonly #wanted = new WantedUpstreams((id) => this.#isBusy(id));
   readonly #watchers = new Set<() => void>();
   readonly #feed: SnapshotFeed;
-  /** Why the stream has failed since the last snapshot. */
+  /** The latest error of the snapshot stream. The next snapshot clears it. */
   #failure: Error | undefined;
 
   constructor(service: string, { client, random, logger: given }: AgentLinkDeps) {
@@ -40,7 +40,7 @@ export class AgentLink {
     this.clock = clock;
     this.#logger = given;
     const asProcessWarning: Logger['warn'] = (message, fields) => this.warn(message, JSON.stringify(fields));
-    // Until the first snapshot, `join` throws the errors. Later ones that no call can throw must not be lost for want of a logger.
+    // Until the first snapshot, `join` throws the errors. Later errors have no caller, so without a logger they become process warnings.
     const error: Logger['error'] = (message, fields) => this.runtime.snapshot && asProcessWarning(message, fields);
     const logger = given ?? { ...silentLogger, error };
     this.meter = new TrafficMeter(clock, (report, signal) => client.connect.reportTraffic(report, { signal }));
@@ -67,7 +67,7 @@ export class AgentLink {
   async start(upstreams: readonly UpstreamName[], signal: AbortSignal | undefined): Promise<void> {
     for (const name of upstreams) this.#wanted.add(name, { isPinned: true });
     this.#feed.open();
-    // A cluster that starts together with the program has no leader and no CA for a moment.
+    // A cluster that starts together with the program has no leader and no CA for a moment, so the agent's 5xx answers are retried.
     const retryUntilMs = this.clock.monotonic() + RESOLVE_TIMEOUT_MS;
     const isTransient = (): boolean =>
       this.#failure instanceof ApiError && this.#failure.status >= 500 && this.clock.monotonic() < retryUntilMs;
@@ -77,7 +77,7 @@ export class AgentLink {
     if (outcome instanceof Error) throw outcome;
   }
 
-  /** The service's own protocol. */
+  /** The protocol that the config entries give this service, such as `tcp` or `http`. */
   get protocol(): string {
     return this.runtime.snapshot?.Inbound.Protocol ?? 'tcp';
   }
@@ -86,14 +86,14 @@ export class AgentLink {
     return this.runtime.isClosed;
   }
 
-  /** Returns an upstream that is resolved already, and notes its use. */
+  /** Returns an upstream that the agent has resolved already, and marks it as recently used. */
   resolved(id: string): Upstream | undefined {
     return this.#wanted.touch(id) ? this.runtime.upstreams.get(id) : undefined;
   }
 
   /**
    * Returns an upstream, and asks the agent for it at its first use.
-   * @param isPinned The caller holds on to the upstream, so it never gives way to other names
+   * @param isPinned Whether the caller keeps the result, so that the upstream must never be evicted for another name
    * @throws MeshError, or the signal's reason
    */
   async resolve(name: UpstreamName, signal?: AbortSignal, isPinned = false): Promise<Upstream> {
@@ -132,7 +132,7 @@ export class AgentLink {
     });
   }
 
-  /** Reports a problem that no call can throw. Without a logger it becomes a warning of the process, so that it is not lost. */
+  /** Reports a problem of background work, which has no caller to throw to. Without a logger it becomes a warning of the process. */
   warn(message: string, reason: string): void {
     if (this.#logger === undefined) process.emitWarning(`${this.service}: ${message}: ${reason}`, 'LictorWarning');
     else this.#logger.warn(message, { service: this.service, reason });

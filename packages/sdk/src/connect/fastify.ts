@@ -11,20 +11,21 @@ import type { MeshServerOptions } from './server/servers.ts';
 
 declare module 'fastify' {
   interface FastifyInstance {
-    /** For calls to other services. It closes with the instance. */
+    /** The mesh, for calls to other services. It is closed together with the fastify instance. */
     readonly mesh: Mesh;
   }
   interface FastifyRequest {
-    /** @throws MeshError for a request of `inject`, which has no caller */
+    /** The service that has sent the request. @throws MeshError for a request of `inject`, which has no caller */
     readonly caller: MeshCaller;
   }
 }
 
 export interface ConnectPluginOptions extends JoinOptions, MeshServerOptions {
+  /** The name of the service of which this program is an instance. */
   readonly service: string;
 }
 
-/** Makes `fastify.listen` serve over the mesh only. The symbols are those that the package fastify-plugin would set. */
+/** The plugin that makes `fastify.listen` serve over the mesh only. Its symbols are those that the package fastify-plugin would set. */
 export const connect: FastifyPluginAsync<ConnectPluginOptions, RawServerBase> = Object.assign(plugin, {
   [Symbol.for('skip-override')]: true,
   [Symbol.for('plugin-meta')]: { name: '@lictor/sdk/connect', fastify: '5.x' },
@@ -44,14 +45,18 @@ async function plugin(fastify: FastifyInstance<RawServerBase>, options: ConnectP
   });
   Mesh.partsOf(mesh).servers.add(server, server instanceof HttpServer ? 'http' : 'http2', options);
   preventSecondServer(server);
-  // Any other server that leads to these routes has not applied the rules. The requests of `inject` have no real socket.
+  // A request from any other server with these routes has bypassed the intentions. Those of `inject` pass, because they have no real
+  // socket.
   fastify.addHook('onRequest', ({ raw }, reply, done) => {
     if ('caller' in raw || !(raw.socket instanceof Socket)) done();
     else void reply.code(403).send('the request has not come over the mesh\n');
   });
 }
 
-/** For `localhost`, fastify opens a second, plain server on the other loopback address. It reads the host from these options again to find it. */
+/**
+ * Replaces the host `localhost`, for which fastify would open a second server without TLS on the other loopback address. The options are
+ * changed in place, because fastify reads the host from them again after `listen`.
+ */
 function preventSecondServer(server: Server): void {
   const listen = server.listen.bind(server) as (...args: unknown[]) => Server;
   server.listen = (...args: unknown[]) => {

@@ -1,13 +1,13 @@
 import type { HeaderList } from '@lictor/traffic';
 
-/** The values of each header. */
+/** Returns the list of values for each header name. */
 export function groupHeaders(list: HeaderList): Record<string, string[]> {
   const groups = Object.create(null) as Record<string, string[]>;
   for (let at = 0; at < list.length; at += 2) (groups[list[at] ?? ''] ??= []).push(list[at + 1] ?? '');
   return groups;
 }
 
-/** The value of each header, or its values when it is repeated. */
+/** Returns the value for each header name, or a list of values when the header is repeated. */
 export function headerRecord(list: HeaderList): Record<string, string | string[]> {
   const record = Object.create(null) as Record<string, string | string[]>;
   for (let at = 0; at < list.length; at += 2) {
@@ -20,7 +20,7 @@ export function headerRecord(list: HeaderList): Record<string, string | string[]
   return record;
 }
 
-/** Turns Node's raw headers into those that the rules take. */
+/** Converts Node's raw headers to the form of the inbound layers: names in lower case, without `host` and pseudo-headers. */
 export function ruleHeaders(raw: readonly string[]): HeaderList {
   const headers: HeaderList = [];
   for (let at = 0; at < raw.length; at += 2) {
@@ -30,7 +30,7 @@ export function ruleHeaders(raw: readonly string[]): HeaderList {
   return headers;
 }
 
-/** Makes Node's parsed headers follow the changes from `before` to `after`, and returns whether there are any. */
+/** Applies the differences between `before` and `after` to Node's parsed headers. Returns whether there were any. */
 export function applyHeaderChanges(parsed: Record<string, unknown>, before: HeaderList, after: HeaderList): boolean {
   let first = 0;
   while (first < before.length && before[first] === after[first] && before[first + 1] === after[first + 1]) first += 2;

@@ -17,20 +17,26 @@ import { parseUpstreamName } from './upstream-name.ts';
 export interface JoinOptions {
   /** The client of the local agent, whose token needs `service:write`. Default: one from `CONSUL_HTTP_ADDR`, `CONSUL_HTTP_TOKEN` and the like. */
   readonly client?: LictorClient;
-  /** Services to follow from the start. Others are followed from their first use, which needs the agent. */
+  /**
+   * The services to follow from the start, by their names or their hosts in the mesh. Any other service is followed from its first call,
+   * which fails while the agent is down. Default: none.
+   */
   readonly upstreams?: readonly string[];
-  /** Without one, problems with the agent become warnings of the process. */
+  /** The logger for problems with the agent and for audited calls. Default: they become warnings of the process. */
   readonly logger?: Logger;
-  /** Ends the wait for the certificate and the rules. */
+  /** Cancels the wait for the certificate and the intentions. It has no effect after `join` has resolved. Default: none. */
   readonly signal?: AbortSignal;
 }
 
 const DRAIN_MS = 5000;
-/** Longer than the hour for which Envoy keeps an idle connection, so that the caller closes it and no request meets a closing one. */
+/**
+ * The time for which a server keeps an idle connection. It exceeds Envoy's hour, so that the caller closes the connection first and never
+ * sends a request on one that the server is closing.
+ */
 const KEEP_ALIVE_MS = 65 * 60_000;
 
 /**
- * Makes this program an instance of a service, without a sidecar. Resolves when it has its certificate and its rules.
+ * Makes this program an instance of a service, without a sidecar. Resolves when the program has its certificate and its intentions.
  * @throws ApiError when the token is refused, TransportError without an agent, MeshError
  */
 export async function join(service: string, options: JoinOptions = {}): Promise<Mesh> {
@@ -48,12 +54,14 @@ export async function join(service: string, options: JoinOptions = {}): Promise<
   return mesh;
 }
 
-/** One service's part in the mesh: its servers, and its calls to other services. */
+/** The result of `join`: it creates the servers of one service, and calls other services in its name. */
 export class Mesh {
   readonly service: string;
-  /** Sends the requests of undici as `fetch` does. */
+  /** The value for the option `dispatcher` of undici and `WebSocket`, which sends their requests through the mesh like `mesh.fetch`. */
   readonly dispatcher: MeshDispatcher;
-  /** For `node:http` and the libraries on top of it. It balances connections, so routes and retries do not apply. */
+  /**
+   * The agent for `node:http` and the libraries on top of it. It balances connections and not requests, so routes and retries do not apply.
+   */
   readonly httpAgent: http.Agent;
   readonly #link: AgentLink;
   readonly #servers: Servers;
@@ -69,7 +77,10 @@ export class Mesh {
     this.#ownsClient = ownsClient;
   }
 
-  /** For the entry points of fastify and gRPC. Users get only the type of this class. */
+  /**
+   * Gives the entry points for fastify and gRPC the private parts of a mesh. Users cannot call it, because only the type of this class is
+   * exported.
+   */
   static partsOf(mesh: Mesh): { readonly link: AgentLink; readonly servers: Servers } {
     return { link: mesh.#link, servers: mesh.#servers };
   }
@@ -91,7 +102,7 @@ export class Mesh {
     await this.#link.until(() => resolved.instances()[0], signal);
   }
 
-  /** Node's HTTP/1.1 server over mutual TLS, for the handlers of `node:http`, `node:https` and Express. */
+  /** Creates Node's HTTP/1.1 server behind mutual TLS and the intentions, for the handlers of `node:http`, `node:https` and Express. */
   createServer(
     handler?: (request: WithCaller<http.IncomingMessage>, response: http.ServerResponse) => void,
     options: MeshServerOptions & http.ServerOptions = {},
@@ -101,7 +112,7 @@ export class Mesh {
     return server;
   }
 
-  /** Node's HTTP/2 server over mutual TLS. */
+  /** Creates Node's HTTP/2 server behind mutual TLS and the intentions. */
   createHttp2Server(
     handler?: (request: WithCaller<http2.Http2ServerRequest>, response: http2.Http2ServerResponse) => void,
     options: MeshServerOptions & http2.ServerOptions = {},
@@ -111,14 +122,14 @@ export class Mesh {
     return server;
   }
 
-  /** A server for any other protocol. It hands out the connections of callers that an intention allows. */
+  /** Creates a server for any other protocol. The handler gets only the connections of callers that the intentions allow. */
   createTlsServer(handler?: (socket: WithCaller<TLSSocket>) => void, options: MeshServerOptions & net.ServerOpts = {}): net.Server {
     const server = net.createServer(options, handler as ((socket: net.Socket) => void) | undefined);
     this.#servers.add(server, 'tcp', options);
     return server;
   }
 
-  /** Deregisters and closes the servers, gives their requests `drainMs` (default 5 s) to end, and then closes all connections. */
+  /** Deregisters and closes the servers, gives their requests `drainMs` (default: 5,000) to end, and then closes all connections. */
   close({ drainMs = DRAIN_MS }: { readonly drainMs?: number } = {}): Promise<void> {
     return (this.#closing ??= this.#close(drainMs));
   }

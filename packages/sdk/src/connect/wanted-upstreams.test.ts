@@ -5,7 +5,7 @@ import { MAX_UPSTREAMS, WantedUpstreams } from './wanted-upstreams.ts';
 const named = (Name: string) => ({ Name, Datacenter: '', IsQuery: false });
 
 describe('the upstreams of a program', () => {
-  it('make room by the name that was used longest ago, and never by one that is kept or busy', () => {
+  it('evict the least recently used name, and never one that is pinned or busy', () => {
     const wanted = new WantedUpstreams((id) => id === upstreamId(named('busy')));
     wanted.add(named('kept'), { isPinned: true });
     for (const name of ['busy', 'used']) wanted.add(named(name), { isPinned: false });

@@ -1,7 +1,7 @@
 import { upstreamId, type UpstreamName } from '@lictor/protocol/internal';
 import { MeshError } from './mesh-error.ts';
 
-/** The agent's limit for one stream. */
+/** The largest number of upstreams that the agent accepts in one snapshot stream. */
 export const MAX_UPSTREAMS = 1024;
 
 interface Wanted {
@@ -10,7 +10,10 @@ interface Wanted {
   lastUse: number;
 }
 
-/** The upstreams that a program follows. At the agent's limit the one that was used longest ago gives way, so typos use up no room. */
+/**
+ * The upstreams that a program follows. At the agent's limit the least recently used one is evicted, so that mistyped names cannot fill the
+ * list for good. Pinned upstreams and those with calls in progress are never evicted.
+ */
 export class WantedUpstreams {
   readonly #byId = new Map<string, Wanted>();
   readonly #isBusy: (id: string) => boolean;
@@ -25,14 +28,14 @@ export class WantedUpstreams {
     return Array.from(this.#byId.values(), ({ name }) => name);
   }
 
-  /** Notes a use. Returns false for an upstream that is not followed. */
+  /** Marks an upstream as recently used. Returns false for an upstream that is not followed. */
   touch(id: string): boolean {
     const wanted = this.#byId.get(id);
     if (wanted !== undefined) wanted.lastUse = ++this.#uses;
     return wanted !== undefined;
   }
 
-  /** Returns whether the name is new. One that `isPinned` never gives way. @throws MeshError when all names are kept or busy */
+  /** Follows an upstream, and returns whether it is new. @throws MeshError when the list is full of pinned or busy upstreams */
   add(name: UpstreamName, { isPinned }: { readonly isPinned: boolean }): boolean {
     const id = upstreamId(name);
     const known = this.#byId.get(id);

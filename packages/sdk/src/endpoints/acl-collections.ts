@@ -50,9 +50,13 @@ export class NamedAclCollection<Item, Input, Summary = Item> extends AclCollecti
 }
 
 export interface TokenListOptions extends QueryOptions {
+  /** Lists only the tokens that link to the policy with this ID. Default: all tokens. */
   readonly policyId?: string;
+  /** Lists only the tokens that link to the role with this ID. Default: all tokens. */
   readonly roleId?: string;
+  /** Lists only the tokens that logins to this auth method have created. Default: all tokens. */
   readonly authMethod?: string;
+  /** Lists only the tokens that have the identity of this service. Default: all tokens. */
   readonly serviceName?: string;
 }
 
@@ -68,7 +72,7 @@ export class TokenCollection extends AclCollection<ApiToken, TokenInput> {
     return this.http.query(apiPath('acl', 'token', accessorId), { ...options, parameters: { expanded: true } });
   }
 
-  /** Creates a token with the same permissions. Without a description it has that of the original. */
+  /** Creates a token with the same permissions and a new secret. An empty `description` keeps that of the original. */
   clone(accessorId: string, description = '', options: WriteOptions = {}): Promise<ApiToken> {
     return this.http.write('PUT', apiPath('acl', 'token', accessorId, 'clone'), { Description: description }, options);
   }

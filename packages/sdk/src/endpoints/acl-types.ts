@@ -1,12 +1,14 @@
 import type { AclAuthMethod, AclBindingRule, AclLink, AclPolicy, AclRole, AclToken, AclTokenExpansion } from '@lictor/protocol';
 import type { InJson, Sparse } from './in-json.ts';
 
+/** Grants the permissions that a service and its sidecar need. */
 export interface ServiceIdentity {
   readonly ServiceName: string;
-  /** Absent or empty for all datacenters. */
+  /** The datacenters in which the identity is valid. Absent or empty means all. */
   readonly Datacenters?: readonly string[];
 }
 
+/** Grants the permissions that the agent of a node needs. */
 export interface NodeIdentity {
   readonly NodeName: string;
   readonly Datacenter: string;
@@ -16,14 +18,15 @@ export interface TemplateVariables {
   readonly name?: string;
 }
 
+/** Grants the rules of a built-in template, such as `builtin/service`. */
 export interface TemplatedPolicy {
   readonly TemplateName: string;
   readonly TemplateVariables?: TemplateVariables;
-  /** Absent or empty for all datacenters. */
+  /** The datacenters in which the policy is valid. Absent or empty means all. */
   readonly Datacenters?: readonly string[];
 }
 
-/** What a token or a role grants. */
+/** The policies and identities from which a token or a role has its permissions. */
 export interface ApiGrants<Link = AclLink> {
   readonly Policies?: readonly Link[];
   readonly ServiceIdentities?: readonly ServiceIdentity[];
@@ -41,7 +44,7 @@ export interface TokenInput
   extends ApiGrants<LinkInput>,
     Partial<Pick<AclToken, 'AccessorID' | 'SecretID' | 'Description' | 'Local' | 'ExpirationTime'>> {
   readonly Roles?: readonly LinkInput[];
-  /** A Go duration. */
+  /** The lifetime of a new token as a Go duration, such as `1h`. Default: the token expires at `ExpirationTime`, or never. */
   readonly ExpirationTTL?: string;
 }
 
@@ -58,7 +61,7 @@ export interface RoleInput extends ApiGrants<LinkInput> {
   readonly Description?: string;
 }
 
-/** `MaxTokenTTL` is a Go duration. */
+/** An auth method as the API returns it. `MaxTokenTTL` is a Go duration, such as `1h`. */
 export type ApiAuthMethod = InJson<
   Sparse<AclAuthMethod, 'DisplayName' | 'Description' | 'TokenLocality'>,
   { readonly MaxTokenTTL?: string }

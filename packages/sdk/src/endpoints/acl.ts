@@ -30,7 +30,7 @@ export class AclApi {
   readonly tokens: TokenCollection;
   readonly policies: NamedAclCollection<ApiPolicy, PolicyInput, PolicySummary>;
   readonly roles: NamedAclCollection<ApiRole, RoleInput>;
-  /** The name of an auth method is its ID. */
+  /** The auth methods, which have no ID and are selected by their name. */
   readonly authMethods: AclCollection<ApiAuthMethod, AuthMethodInput, AuthMethodSummary>;
   readonly bindingRules: BindingRuleCollection;
   readonly learn: AclLearningApi;
@@ -100,7 +100,10 @@ export class AclApi {
     return (await this.#http.text('GET', apiPath('acl', 'rules', 'translate', accessorId), options)).text;
   }
 
-  /** Tells which rule decides about an object, for the token of the request unless `accessorId` names another. Only Lictor has it. */
+  /**
+   * Returns the rule that decides the access to an object, for the request's token or the one that `accessorId` names. Only Lictor has this
+   * endpoint.
+   */
   explain(
     resource: AclResource,
     name = '',
@@ -110,7 +113,10 @@ export class AclApi {
   }
 }
 
-/** /v1/acl/learn: the permissions that tokens were asked for, in learning mode or log-only mode. Only Lictor has it. */
+/**
+ * /v1/acl/learn: the permissions that the requests of tokens have needed in learning mode or log-only mode. Only Lictor has these
+ * endpoints.
+ */
 export class AclLearningApi {
   readonly #http: HttpClient;
 
@@ -118,7 +124,7 @@ export class AclLearningApi {
     this.#http = http;
   }
 
-  /** Starts recording what a token uses and what it is refused. The token gains no permission. */
+  /** Starts recording the permissions that a token uses and those that it is denied. The token gains no permission. */
   async start(accessorId: string, options: WriteOptions = {}): Promise<void> {
     await this.#http.text('PUT', apiPath('acl', 'learn', accessorId, 'start'), options);
   }

@@ -66,6 +66,7 @@ export interface AgentSelf {
   readonly Meta: Readonly<Record<string, string>> | null;
 }
 
+/** The answer of POST /v1/agent/connect/authorize. */
 export interface Authorization {
   readonly Authorized: boolean;
   readonly Reason: string;

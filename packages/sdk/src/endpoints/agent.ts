@@ -15,7 +15,9 @@ import type {
 import { followProxySnapshots } from '../proxy-snapshots.ts';
 
 export interface MembersOptions extends QueryOptions {
+  /** Lists the WAN pool, which only a server can answer. Default: false, which lists the LAN pool. */
   readonly wan?: boolean;
+  /** The network segment of Consul Enterprise to list, or `_all`. Default: the agent's own. */
   readonly segment?: string;
 }
 
@@ -137,7 +139,11 @@ export class AgentApi {
     return this.#http.query(apiPath('agent', 'connect', 'ca', 'leaf', service), options);
   }
 
-  /** Follows all that a proxy or a native program needs, over one stream. Only Lictor's agents have it. @throws ApiError | TransportError */
+  /**
+   * Yields the certificates, intentions and upstreams of a proxy or a native program, at the start and after each change. Only Lictor's
+   * agents have this endpoint.
+   * @throws ApiError | TransportError
+   */
   proxySnapshots(request: ProxySnapshotRequest, options: WriteOptions = {}): AsyncIterable<ProxySnapshot> {
     return followProxySnapshots(this.#http, request, options);
   }

@@ -88,7 +88,7 @@ export class CatalogApi {
     return this.#http.query(apiPath('catalog', 'node', name), options);
   }
 
-  /** Like `node`, with the services in a list. Only this call heeds `mergeCentralConfig`. */
+  /** Like `node`, but returns the services as a list, and supports `mergeCentralConfig`. */
   nodeServices(
     name: string,
     options: QueryOptions = {},

@@ -25,7 +25,7 @@ export class ConfigApi {
     return this.#http.write('PUT', apiPath('config'), entry, { ...options, parameters: { cas: options.cas } });
   }
 
-  /** Writes all entries or none, and returns what has changed. With `plan` it only checks them. Consul does not have this. */
+  /** Writes all entries or none, and returns the changes. With `plan` the entries are only checked. Only Lictor has this endpoint. */
   apply(
     entries: readonly ConfigEntryInput[],
     options: WriteOptions & { readonly plan?: boolean } = {},
@@ -36,7 +36,10 @@ export class ConfigApi {
     });
   }
 
-  /** Returns what the router, splitters and resolvers of a service compile to, for proxies in `compileDatacenter`. Blocks with `index`. */
+  /**
+   * Returns the discovery chain to which the router, splitters and resolvers of a service compile, as proxies in `compileDatacenter` get
+   * it. Blocks with `index`.
+   */
   async discoveryChain(
     service: string,
     options: QueryOptions & { readonly compileDatacenter?: string } = {},

@@ -32,25 +32,28 @@ export type IntentionInput = InJson<
 export type CaConfigurationInput = schema.Immutable<Partial<CaConfigurationRequest>>;
 
 export interface TrafficOptions extends QueryOptions {
-  /** A duration such as `5m`, at most `168h`. The default is an hour. */
+  /** The period before now whose calls are counted, as a Go duration of at most `168h`. Default: `1h`. */
   readonly window?: string;
-  /** Matches either end of an edge. */
+  /** Returns only the calls from or to this service. Default: all calls. */
   readonly service?: string;
+  /** Returns only the calls from this service. Default: all calls. */
   readonly source?: string;
+  /** Returns only the calls to this service. Default: all calls. */
   readonly destination?: string;
-  /** Adds the counts of each minute. */
+  /** Adds the counts of each minute. Default: false. */
   readonly series?: boolean;
 }
 
 export interface IntentionCheck {
   readonly Allowed: boolean;
-  /** Only audit mode lets the connection pass. */
+  /** True when the intentions deny the connection, and only audit mode lets it pass. */
   readonly Audited?: boolean;
 }
 
 export interface SuggestOptions extends QueryOptions {
+  /** Considers only the calls to this service. Default: all calls. */
   readonly destination?: string;
-  /** A duration such as `24h`. The default is all that the servers have kept. */
+  /** The period before now whose calls are considered, as a Go duration such as `24h`. Default: all that the servers have kept. */
   readonly window?: string;
 }
 
@@ -83,7 +86,8 @@ export class ConnectApi {
   }
 
   /**
-   * Tells the agent who has called a service, as proxies do. Consul and Lictor 0.1.0 give `unsupported`.
+   * Reports the calls that a service has received to the agent, as proxies do. With Consul and Lictor 0.1.0, which lack the endpoint, the
+   * result is `unsupported`.
    * @throws ApiError | TransportError when the same report may succeed later
    */
   async reportTraffic(report: TrafficReport, options: WriteOptions = {}): Promise<ReportDelivery> {
@@ -170,7 +174,7 @@ export class ConnectApi {
     return (await this.intentionCheck(source, destination, options)).Allowed;
   }
 
-  /** Like `checkIntention`, with the whole answer. */
+  /** Like `checkIntention`, but also tells whether only audit mode allows the connection. */
   async intentionCheck(source: string, destination: string, options: QueryOptions = {}): Promise<IntentionCheck> {
     const parameters = { source, destination, 'source-type': 'consul' };
     const path = apiPath(...INTENTIONS, 'check');

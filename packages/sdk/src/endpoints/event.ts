@@ -8,10 +8,13 @@ import type { InJson } from './in-json.ts';
 export type UserEvent = InJson<FiredEvent, { readonly Payload: string | null; readonly LTime: number }>;
 
 export interface FireOptions extends WriteOptions {
+  /** The data that the handlers of the event get. Default: none. */
   readonly payload?: string | Uint8Array;
-  /** `node`, `service` and `tag` are regular expressions that select the agents. */
+  /** Delivers the event only to nodes whose name matches this regular expression. Default: to all nodes. */
   readonly node?: string;
+  /** Delivers the event only to nodes with a service whose name matches this regular expression. Default: to all nodes. */
   readonly service?: string;
+  /** With `service`, also requires a tag of that service which matches this regular expression. Default: any tags. */
   readonly tag?: string;
 }
 

@@ -4,8 +4,9 @@ import type { Answer, QueryOptions } from '../query.ts';
 import type { ApiHealthCheck } from './agent-types.ts';
 
 export interface HealthServiceOptions extends QueryOptions {
-  /** Only instances with all of these tags. */
+  /** Returns only the instances that have all of these tags. Default: instances with any tags. */
   readonly tags?: readonly string[];
+  /** Returns only the instances whose checks all pass. Default: false. */
   readonly passingOnly?: boolean;
 }
 

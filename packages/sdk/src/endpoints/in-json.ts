@@ -1,4 +1,4 @@
-/** A type of the protocol as the API's JSON has it, where some of its fields have another type, and some are added. */
+/** The form that a protocol type has in the API's JSON: `Fields` replace the members of the same name, or are added. */
 export type InJson<T, Fields> = Omit<T, keyof Fields> & Fields;
 
 /** A type whose fields `Names` are omitted from JSON when they are empty. */

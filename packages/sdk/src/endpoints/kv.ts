@@ -5,19 +5,20 @@ import { type HttpClient, keyPath, type Parameters } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
 
 export interface KvPutOptions extends WriteOptions {
-  /** An unsigned 64-bit integer that has no meaning for the store. */
+  /** An unsigned 64-bit integer that is stored with the value, and has no meaning for the store. Default: 0. */
   readonly flags?: number | bigint;
-  /** Writes only if the key's ModifyIndex is equal; 0 means only if the key does not exist. */
+  /** Writes only if the key's ModifyIndex equals this number, or with 0 only if the key does not exist. Default: no condition. */
   readonly cas?: number;
-  /** Acquires the key's lock for this session. */
+  /** Writes only if the session with this ID can acquire the key's lock, and acquires it. Default: the lock stays as it is. */
   readonly acquire?: string;
-  /** Releases the key's lock of this session. */
+  /** Writes only if the session with this ID holds the key's lock, and releases it. Default: the lock stays as it is. */
   readonly release?: string;
 }
 
 export interface KvDeleteOptions extends WriteOptions {
-  /** Deletes every key that starts with the given one. */
+  /** Deletes every key that starts with the given one. Default: false. */
   readonly recurse?: boolean;
+  /** Deletes only if the key's ModifyIndex equals this number. Default: no condition. */
   readonly cas?: number;
 }
 

@@ -21,13 +21,13 @@ export interface ServerHealth {
   readonly SerfStatus: string;
   readonly Version: string;
   readonly Leader: boolean;
-  /** A Go duration. */
+  /** The time since the server's last contact with the leader, as a Go duration. */
   readonly LastContact: string;
   readonly LastTerm: number;
   readonly LastIndex: number;
   readonly Healthy: boolean;
   readonly Voter: boolean;
-  /** RFC 3339. */
+  /** The time at which `Healthy` has last changed, in the format of RFC 3339. */
   readonly StableSince: string;
 }
 
@@ -37,7 +37,7 @@ export interface AutopilotHealth {
   readonly Servers: readonly ServerHealth[];
 }
 
-/** Durations are in Go's format, such as `10s`. */
+/** The settings of autopilot. Durations are in Go's format, such as `10s`. */
 export type AutopilotConfiguration = InJson<
   StoredConfiguration,
   { readonly LastContactThreshold: string; readonly ServerStabilizationTime: string }
@@ -47,9 +47,9 @@ export type AutopilotServer = InJson<
   ServerState,
   {
     readonly NodeStatus: string;
-    /** A Go duration. */
+    /** The time since the server's last contact with the leader, as a Go duration. */
     readonly LastContact: string;
-    /** RFC 3339. */
+    /** The time at which `Healthy` has last changed, in the format of RFC 3339. */
     readonly StableSince: string;
     /** A feature of Consul Enterprise, as is `UpgradeVersion`. */
     readonly RedundancyZone?: string;
@@ -64,7 +64,7 @@ export type AutopilotServer = InJson<
 export type AutopilotState = InJson<
   GroupState<AutopilotServer>,
   {
-    /** Null when there is none. */
+    /** The IDs of the voters; null when there are none. */
     readonly Voters: readonly string[] | null;
   }
 >;
@@ -81,7 +81,7 @@ export type KeyringPool = InJson<
 >;
 
 export interface KeyringOptions extends WriteOptions {
-  /** The number of other members, 0 to 5, that relay each answer as well. Useful on networks that lose many packets. */
+  /** The number of other members, 0 to 5, that relay each answer as well, which helps on networks that lose packets. Default: 0. */
   readonly relayFactor?: number;
 }
 

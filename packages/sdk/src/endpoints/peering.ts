@@ -10,7 +10,7 @@ export class PeeringApi {
     this.#http = http;
   }
 
-  /** Returns the secret token with which another cluster can become the peer `PeerName`, once. */
+  /** Returns a secret peering token, which another cluster can use once to become the peer `PeerName`. */
   async generateToken(
     request: Partial<PeeringTokenRequest> & Pick<PeeringTokenRequest, 'PeerName'>,
     options: WriteOptions = {},
@@ -35,7 +35,9 @@ export class PeeringApi {
     return this.#http.list(apiPath('peerings'), options);
   }
 
-  /** Ends the trust in the peer. The peering is `DELETING` until its imported services are removed. */
+  /**
+   * Ends a peering, so that the peer's certificates are no longer trusted. Its state is `DELETING` until its imported services are removed.
+   */
   async delete(name: string, options: WriteOptions = {}): Promise<void> {
     await this.#http.text('DELETE', apiPath('peering', name), options);
   }

@@ -3,23 +3,29 @@ import { apiPath, type HttpClient } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
 import type { ApiCheckServiceNode } from './health.ts';
 
-/** Fields that are left out have their zero value. A `Token` lends its rights to the query, which otherwise has the caller's. */
+/**
+ * The definition of a prepared query. Fields that are left out have their zero value. With a `Token` the query runs with the permissions of
+ * that token, and otherwise with the caller's.
+ */
 export type PreparedQueryInput = Partial<Pick<PreparedQuery, 'Name' | 'Session' | 'Token' | 'DNS'>> & {
   readonly Template?: Partial<PreparedQuery['Template']>;
   readonly Service: Partial<Omit<PreparedQuery['Service'], 'Failover'>> & { readonly Failover?: PreparedQueryFailover };
 };
 
-/** Either NearestN and Datacenters, or Targets. */
+/** Where a query looks when it finds no healthy instance: either `NearestN` and `Datacenters`, or `Targets`. */
 export interface PreparedQueryFailover {
+  /** The number of other datacenters to try, the nearest first. Default: 0. */
   readonly NearestN?: number;
+  /** The datacenters to try after the nearest ones, in this order. Default: none. */
   readonly Datacenters?: readonly string[];
+  /** The datacenters and peered clusters to try, in this order. Default: none. */
   readonly Targets?: readonly Partial<PreparedQueryTarget>[];
 }
 
 export interface ExecuteOptions extends QueryOptions {
-  /** The highest number of instances to return. */
+  /** The highest number of instances to return. Default: all. */
   readonly limit?: number;
-  /** Returns only instances that accept mesh connections, whatever the query says. */
+  /** Returns only instances that accept mesh connections, whatever the query says. Default: false. */
   readonly connect?: boolean;
 }
 
@@ -78,6 +84,6 @@ export class PreparedQueryApi {
 /** Consul returns empty lists as null. */
 type Execution = Omit<PreparedQueryExecution, 'Nodes' | 'PeerName'> & {
   readonly Nodes: readonly (Omit<ApiCheckServiceNode, 'Checks'> & { readonly Checks: ApiCheckServiceNode['Checks'] | null })[] | null;
-  /** Exists since Consul 1.13. */
+  /** Consul before 1.13 does not send this field. */
   readonly PeerName?: string;
 };

@@ -10,7 +10,7 @@ export type ApiSession = InJson<
 >;
 
 export type SessionDefinition = Partial<Pick<Session, 'Name' | 'Node' | 'Behavior' | 'TTL' | 'NodeChecks' | 'ServiceChecks'>> & {
-  /** A Go duration. */
+  /** How long the session's locks cannot be acquired after it is invalidated, as a Go duration. Default: `15s`. */
   readonly LockDelay?: string;
 };
 

@@ -10,7 +10,7 @@ import type { LockingOptions } from './options.ts';
 /** Reads the holder and tries to acquire a free lock. Returns true when acquired, else the index to block on, or 0 for none. */
 export type Attempt = (query: QueryOptions) => Promise<true | number>;
 
-/** Acquires with a new session, and destroys the session when that fails. @throws LockError */
+/** Calls `acquires` with a new session. Returns the session when it holds the lock, and otherwise destroys it. @throws LockError */
 export async function acquireWithSession(
   client: LictorClient,
   definition: SessionDefinition,

@@ -3,6 +3,14 @@ import { messageOf } from '@lictor/base';
 /** The reason why an operation on a lock or semaphore failed. The messages have the wording of Consul's Go client. */
 export class LockError extends Error {
   override readonly name = 'LockError';
+  /**
+   * - `held`: this object holds the lock already
+   * - `not-held`: this object does not hold the lock, or has lost it
+   * - `in-use`: the lock cannot be destroyed, because another session holds it
+   * - `conflict`: the key exists, and belongs to something other than this kind of lock
+   * - `limit-conflict`: the semaphore exists with another limit
+   * - `failed`: the options are invalid, or a request has failed
+   */
   readonly code: 'held' | 'not-held' | 'in-use' | 'conflict' | 'limit-conflict' | 'failed';
 
   constructor(code: LockError['code'], message: string, cause?: unknown) {

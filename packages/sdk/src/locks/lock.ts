@@ -8,7 +8,9 @@ import { monitor } from './monitor.ts';
 import type { LockingOptions, LostSignal } from './options.ts';
 
 export interface LockOptions extends LockingOptions {
+  /** The KV key of the lock, which must be the same for every contender. */
   readonly key: string;
+  /** The value that the holder stores under the key. Default: empty. */
   readonly value?: string | Uint8Array;
 }
 
@@ -77,7 +79,10 @@ export class Lock {
     });
   }
 
-  /** Returns the index to block on when another client holds the lock. Otherwise a lock-delay is in force, and it waits a moment. */
+  /**
+   * Returns the index to block on when another client holds the lock. A refusal without a holder means that a lock-delay is in force, whose
+   * end changes no index, so this method then sleeps and returns 0.
+   */
   async #afterRefusal(signal: AbortSignal | undefined): Promise<number> {
     const { value, meta } = await this.#client.kv.get(this.#options.key, signal === undefined ? {} : { signal });
     if (value !== undefined && value.Session !== '') return meta.index;

@@ -1,14 +1,16 @@
-/** Options of locks and semaphores. */
+/** The options that locks and semaphores share. */
 export interface LockingOptions {
+  /** The name of the session that holds the lock. Default: `Consul API Lock` or `Consul API Semaphore`. */
   readonly sessionName?: string;
-  /** Default 15 s. */
+  /** The TTL of the session in ms. The holder renews the session after half of this time. Default: 15,000. */
   readonly sessionTtlMs?: number;
-  /** How long one read blocks, and with `tryOnce` the total time. Default 15 s. */
+  /** The time in ms for which one read blocks, and with `tryOnce` the total time to wait. Default: 15,000. */
   readonly waitMs?: number;
-  /** Gives up after `waitMs` instead of waiting without a limit. */
+  /** Makes `acquire` give up after `waitMs`. Default: false, which waits without a limit. */
   readonly tryOnce?: boolean;
-  /** Consecutive failed reads that are retried while the lock is held. Default 0. */
+  /** The number of failed reads in a row that a holder repeats before it treats the lock as lost. Default: 0. */
   readonly monitorRetries?: number;
+  /** The pause in ms before such a read is repeated. Default: 2,000. */
   readonly monitorRetryMs?: number;
 }
 

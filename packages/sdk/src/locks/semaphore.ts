@@ -11,17 +11,18 @@ import { monitor } from './monitor.ts';
 import type { LockingOptions, LostSignal } from './options.ts';
 
 export interface SemaphoreOptions extends LockingOptions {
-  /** Key prefix for the coordinating entry and for one entry per contender. */
+  /** The KV prefix under which the coordinating entry and one entry for each contender are stored. */
   readonly prefix: string;
   /** The number of slots, which must be the same for every contender. */
   readonly limit: number;
+  /** The value of this contender's own entry. Default: empty. */
   readonly value?: string | Uint8Array;
 }
 
 /** The content of a semaphore's coordinating entry. */
 interface Slots {
   readonly limit: number;
-  /** Session ids. */
+  /** The IDs of the sessions that hold a slot. */
   readonly holders: Set<string>;
 }
 

@@ -3,7 +3,7 @@ import { CommandFailure, withErrorPrefix } from '../../framework/command.ts';
 import { print } from '../../framework/io.ts';
 import { defineAclCommand, loadSecret } from './shared/command.ts';
 
-/** `master` is the old name of `recovery`. */
+/** The agent's tokens by their TYPE argument. `master` is the old name of `recovery`. */
 const KINDS = new Map<string, AgentTokenKind>([
   ['agent', 'agent'],
   ['default', 'default'],
@@ -35,7 +35,7 @@ Usage: {program} acl set-agent-token [options] TYPE TOKEN
     const [type, token] = args;
     if (type === undefined) throw new CommandFailure('Error! Missing TYPE and TOKEN arguments');
     const kind = KINDS.get(type);
-    // The word is not repeated, because it is the secret when the arguments were swapped.
+    // The error does not quote TYPE, because it is the secret when the user has swapped the arguments.
     if (kind === undefined) throw new CommandFailure(`Unknown token type: expected one of ${[...KINDS.keys()].join(', ')}`);
     if (token === undefined) throw new CommandFailure('Error! Missing TOKEN argument');
     const secret = await loadSecret(token, io);

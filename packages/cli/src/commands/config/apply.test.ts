@@ -6,7 +6,7 @@ import { startLiveAgent } from '../../testing/live-agent.ts';
 import { run } from '../../testing/run.ts';
 
 const defaults = (name: string, protocol: string): string => `kind = "service-defaults"\nname = "${name}"\nprotocol = "${protocol}"\n`;
-/** In the order of their names, each file needs later ones. */
+/** Each file depends on files whose names sort later, so writing them one by one in that order would fail. */
 const MESH = {
   'a.hcl': 'kind = "service-router" name = "web" routes = [{ match { http { path_prefix = "/api" } } destination { service = "api" } }]',
   'b.hcl': 'kind = "service-splitter" name = "api" splits = [{ weight = 90, service_subset = "v1" }, { weight = 10 }]',

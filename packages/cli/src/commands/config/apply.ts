@@ -61,9 +61,12 @@ async function loadEntries(paths: readonly string[], io: Io): Promise<readonly C
   return [...entries.values()].map(({ input }) => input);
 }
 
-/** Hidden names are skipped: editors keep their copies there, and Kubernetes the targets of a ConfigMap's links. */
+/**
+ * Lists the entry files at a path. Hidden names are skipped, because editors use them for copies, and Kubernetes for the targets of a
+ * ConfigMap's links.
+ */
 async function filesAt(path: string, io: Io): Promise<readonly string[]> {
-  // What cannot be listed is read as a file, whose error names the cause.
+  // A path that cannot be listed is treated as a file, so that reading it reports the cause.
   const names = await readdir(resolve(io.cwd, path), { recursive: true }).catch(() => undefined);
   if (names === undefined) return [path];
   const files = names.filter((name) => /\.(?:hcl|json)$/i.test(name) && !/(?:^|[/\\])\./.test(name));
@@ -82,13 +85,13 @@ function formatChange({ Before, After }: ConfigEntryChange): string {
   return [`${Before === null ? '+' : '~'} ${After.Kind}/${After.Name}`, ...lines].join('\n');
 }
 
-/** The values of an entry as JSON, by their path. */
+/** Flattens an entry to the JSON text of each value, keyed by the value's path. */
 function fieldsOf(entry: object): ReadonlyMap<string, string> {
   const flatten = (path: string, value: unknown): (readonly [string, string])[] => {
     if (Array.isArray(value)) return value.flatMap((item, position) => flatten(`${path}[${position}]`, item));
     if (typeof value !== 'object') return value === '' ? [] : [[path, JSON.stringify(value)]];
     const members = Object.entries(value ?? {});
-    // A subset without a filter is an empty object.
+    // A subset without a filter is an empty object, but its existence is a change that must be shown.
     if (members.length === 0 && path.startsWith('Subsets.')) return [[path, '{}']];
     return members.flatMap(([key, member]) => flatten(/^[\w-]+$/.test(key) ? `${path}.${key}` : `${path}[${JSON.stringify(key)}]`, member));
   };

@@ -16,13 +16,13 @@ export interface WrittenEntry {
 export function parseEntryText({ text, name: file }: TextInput): WrittenEntry {
   const document = parseInput(text, file, 'hcl');
   const entry = parseWrittenConfigEntry(document.plain, document);
-  // The servers add the defaults, because older ones refuse fields that they do not know.
+  // Only the fields that the user has written are sent, because older servers refuse fields that they do not know.
   const { Kind: kind, Name: name } = entry;
   const written = onlyWritten(encodeConfigEntry(entry), { ...document.plain, Kind: kind, Name: name }) as Record<string, unknown>;
   return { kind, name, input: { ...written, Kind: kind } };
 }
 
-/** The warning for an entry that makes the mesh accept unencrypted connections, as in Consul, or calls that intentions deny. */
+/** Returns a warning for an entry that lets unencrypted connections in, as Consul does, or that lets denied calls pass. */
 export function permissiveWarning(entry: ConfigEntryInput): string | undefined {
   if ((entry.Kind === 'service-defaults' || entry.Kind === 'proxy-defaults') && entry.MutualTLSMode === 'permissive') {
     return `MutualTLSMode=permissive lets connections in that are neither encrypted nor authenticated (${entry.Kind}). Go back to strict as soon as every client is in the mesh.`;
@@ -36,7 +36,10 @@ export function permissiveWarning(entry: ConfigEntryInput): string | undefined {
   return undefined;
 }
 
-/** The members of `value` that `written` also has. One block can mean a list with one item, and several blocks can form one map. */
+/**
+ * Keeps only the members of `value` that `written` also has. The shapes may differ: in HCL one block can mean a list with one item, and
+ * several blocks can form one map.
+ */
 function onlyWritten(value: unknown, written: unknown): unknown {
   if (Array.isArray(value)) {
     const items: readonly unknown[] = Array.isArray(written) ? written : [written];
@@ -49,7 +52,7 @@ function onlyWritten(value: unknown, written: unknown): unknown {
   return Object.fromEntries(kept.map(([name, member]) => [name, onlyWritten(member, byName.get(foldKey(name)))]));
 }
 
-/** The sources of intentions are sorted by precedence, so an item is looked for by its name before its position. */
+/** Pairs each item with its written form, by name where it has one, because parsing sorts the sources of intentions by precedence. */
 function pairItems(values: readonly unknown[], written: readonly unknown[]): (readonly [unknown, unknown])[] {
   const nameOf = (item: unknown): unknown =>
     isObject(item) ? Object.entries(item).find(([key]) => foldKey(key) === 'name')?.[1] : undefined;

@@ -7,7 +7,7 @@ import { integerFlag, listFlag, stringFlag } from '../../framework/flag-types.ts
 import { serverFlags } from '../../framework/http-flags.ts';
 import { type Io, print } from '../../framework/io.ts';
 
-/** The fields that the command reads. All others stay as they are. */
+/** The fields of an ingress listener that the command reads. All other fields are written back unchanged. */
 interface Listener {
   readonly Port: number;
   readonly Protocol: string;
@@ -90,7 +90,10 @@ async function readGateway(client: LictorClient, name: string): Promise<ConfigEn
   }
 }
 
-/** An intention with HTTP permissions stays, because replacing it would open the paths that it protects. */
+/**
+ * Allows the gateway to call the service. An intention with HTTP permissions is kept, because replacing it would open the paths that it
+ * protects.
+ */
 async function allowCalls({ connect }: LictorClient, { gateway, service }: Exposure, io: Io): Promise<void> {
   const pair = `"${gateway}" -> "${service}"`;
   const { value: existing } = await withErrorPrefix('Error looking up existing intention', () => connect.intentionExact(gateway, service));

@@ -85,7 +85,7 @@ function gatewayRegistration(kind: GatewayKind, flags: GatewayFlagValues): Servi
     TaggedAddresses: { ...(lan.Address !== '' && { lan }), ...(wan.Address !== '' && { wan }) },
     Proxy: { Config: bindConfig(flags) },
     ...(flags['expose-servers'] && { Meta: { 'consul-wan-federation': '1' } }),
-    // An API gateway listens only at the ports of its config entry.
+    // An API gateway gets no TCP check, because it listens only at the ports of its config entry.
     ...(kind !== 'api-gateway' && { Check: check }),
   };
 }

@@ -38,7 +38,7 @@ Usage: {program} dataplane [options] [-- ENVOY_OPTIONS]
 });
 
 function envoyLauncher(args: readonly string[], io: Io): EnvoyLauncher {
-  // Envoy gets no signals, because it has to outlast the grace period, and no credentials.
+  // Signals are not forwarded, because Envoy has to keep running for the grace period. The variables with credentials are removed too.
   const env = Object.fromEntries(Object.entries(io.env).filter(([name]) => !name.startsWith('DP_CREDENTIAL_')));
   return {
     args,

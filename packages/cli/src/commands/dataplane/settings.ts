@@ -16,7 +16,7 @@ const OLDER_NAMES = [
   ['service-partition', 'proxy-partition'],
 ] as const;
 
-/** Flags take precedence over variables, and those over the file. @throws CommandFailure, InputError */
+/** Merges flags, `DP_` variables and the file, in this order of precedence, and validates the result. @throws CommandFailure, InputError */
 export async function readSettings({
   flags,
   given,
@@ -33,7 +33,7 @@ export async function readSettings({
   return settings;
 }
 
-/** Takes the result of `readSettings`. @throws CommandFailure for an unknown log level */
+/** Converts the result of `readSettings` to the settings of `runDataplane`. @throws CommandFailure for an unknown log level */
 export function toDataplaneSettings(flags: DataplaneFlags): DataplaneSettings {
   const logLevel = LOG_LEVELS.find((known) => known === flags['log-level'].toLowerCase());
   if (logLevel === undefined) throw new CommandFailure(`-log-level must be one of ${LOG_LEVELS.join(', ')}`);

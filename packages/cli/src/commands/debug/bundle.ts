@@ -18,7 +18,7 @@ export class Bundle {
     this.#folder = folder;
   }
 
-  /** @throws Error when the folder exists, because archiving removes it */
+  /** Creates the folder. @throws Error when the folder or its archive exists, because archiving would delete the folder's earlier files */
   static async create(folder: string, willArchive: boolean): Promise<Bundle> {
     if (existsSync(folder)) throw new Error(`output directory already exists: ${folder}`);
     if (willArchive && existsSync(folder + ARCHIVE_EXTENSION)) throw new Error(`archive already exists: ${folder}${ARCHIVE_EXTENSION}`);

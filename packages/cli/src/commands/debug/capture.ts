@@ -10,7 +10,7 @@ import { READ_EACH_INTERVAL, READ_ONCE, type Reading, type Target } from './targ
 export const ANSWER_TIMEOUT_MS = 15_000;
 const REOPEN_MS = 1_000;
 const MAX_LINE_LENGTH = 2 ** 20;
-/** The longest profile that an agent takes. */
+/** The longest duration of a profile that an agent accepts. */
 const MAX_PROFILE_MS = 300_000;
 const HEAP_SHARE = 0.2;
 
@@ -69,8 +69,8 @@ async function saveReadings(capture: Capture, readings: readonly Reading[], fold
 }
 
 /**
- * The agent takes one profile at a time, so the two share the interval. One profile for the whole duration, as Consul takes it, would be
- * lost by an interrupt. Both name functions and contain no data of the process.
+ * Saves a heap profile and then a CPU profile within one interval, because the agent takes one profile at a time. Consul takes one profile
+ * for the whole duration, which an interrupt would lose. Both profiles name functions, and contain no data of the process.
  */
 function saveProfiles(capture: Capture, folder: string, lengthMs: number): Promise<void> {
   const { client, bundle } = capture;
@@ -87,7 +87,7 @@ function saveProfiles(capture: Capture, folder: string, lengthMs: number): Promi
   });
 }
 
-/** Follows a stream, also through a restart of the agent. A refusal or a full file ends it. */
+/** Appends a stream to a file, and opens it again after a restart of the agent. It stops when the agent refuses or the file is full. */
 function saveStream(capture: Capture, target: Target, file: string, open: () => Promise<Readable>): Promise<void> {
   return attempt(capture, target, async () => {
     while (!capture.signal.aborted) {
@@ -98,7 +98,10 @@ function saveStream(capture: Capture, target: Target, file: string, open: () => 
   });
 }
 
-/** Yields whole lines until the stream ends or breaks. A secret in two chunks would not be recognised. @throws ApiError for a refusal */
+/**
+ * Yields whole lines until the stream ends or breaks, because `redact` would miss a secret that is split between two chunks.
+ * @throws ApiError when the agent refuses the stream
+ */
 async function* wholeLines(open: () => Promise<Readable>): AsyncGenerator<string> {
   let rest = '';
   try {

@@ -82,7 +82,7 @@ function validateTimes(durationMs: number, intervalMs: number, since: string): v
     throw new Error(`duration (${formatDuration(durationMs)}) must be longer than interval (${formatDuration(intervalMs)})`);
 }
 
-/** A token that lacks the right to read the version may still have the rights for other targets. */
+/** Returns the agent's version. A denied read is no error, because the token may still have the permissions for other targets. */
 async function readVersion(client: LictorClient, io: Io): Promise<string> {
   try {
     return (

@@ -4,18 +4,21 @@ const HIDDEN = '<hidden>';
 const SECRET_NAME = /(?:token|secret(?:id)?|password|(?:private|api)[_-]?key)$/i;
 /** The first group of each pattern stays, and the rest is hidden. */
 const SECRET_PATTERNS = [
-  // A script can print anything, such as the values that its watch has given it.
+  // The output of a check or watch script is hidden whole, because it can contain anything, such as the KV values that the script was
+  // given.
   /( (?:output|handler)=).*/g,
   /(:\/\/)[^\s/"]+(?=@)/g,
   /((?:token|secret(?:id)?|password|api[_-]?key)=)(?:"[^"]*"|[^\s&"]+)/gi,
   /(PRIVATE KEY-----)[^-]+/g,
 ];
-/** A token such as `root` is also a word, and hiding that word everywhere would give the token away. */
+/**
+ * Shorter tokens are not searched for. A token such as `root` is also a word, and hiding that word everywhere would give the token away.
+ */
 const MIN_TOKEN_LENGTH = 8;
 
 /**
- * The agent hides its own secrets. This hides those that users have put where the agent does not expect any, because a bundle is made to
- * be given to others.
+ * Hides secrets that users have put where the agent expects none, such as in a URL. The agent hides only its own secrets, and a bundle is
+ * made to be given to others.
  */
 export function redact(text: string, ownToken: string): string {
   const withoutToken = ownToken.length < MIN_TOKEN_LENGTH ? text : text.replaceAll(ownToken, HIDDEN);

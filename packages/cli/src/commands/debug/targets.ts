@@ -18,7 +18,7 @@ export const READ_ONCE: readonly Reading[] = [
   // Consul's file of this name has the WAN pool.
   { target: 'members', file: 'members.json', read: list('/v1/agent/members', 'node:read', { wan: '1' }) },
   { target: 'members', file: 'members-lan.json', read: list('/v1/agent/members', 'node:read') },
-  // The stream of metrics begins only when the agent's current interval ends.
+  // The metrics are also read once, because their stream sends nothing until the agent's current interval ends.
   { target: 'metrics', file: 'metrics.json', read: get('/v1/agent/metrics') },
 ];
 
@@ -39,7 +39,10 @@ export function parseTargets(names: readonly string[]): readonly Target[] {
   return targets.length === 0 ? TARGETS : [...new Set(targets)];
 }
 
-/** The agent filters these lists instead of refusing them. A file that is empty for that reason would mislead its reader. */
+/**
+ * Reads a list that the agent filters by ACLs instead of refusing it. The filtering is reported, because a short list would mislead its
+ * reader.
+ */
 function list(path: string, permission: string, parameters: Record<string, string> = {}): Reading['read'] {
   return async (client, signal, warn) => {
     const { value, meta } = await client.http.query(path, { signal, parameters });

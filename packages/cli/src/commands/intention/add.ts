@@ -2,8 +2,8 @@ import { ApiError, type IntentionInput, type LictorClient } from '@lictor/sdk';
 import { destinationOf, sourceOf } from './names.ts';
 
 /**
- * Creates an intention through the API by id, which keeps the ids of the destination's other intentions. That API refuses destinations
- * that were written as a config entry, as those in audit mode are. These get the intention by its names.
+ * Creates an intention through the legacy API, which keeps the IDs of the destination's other intentions. That API refuses a destination
+ * that was written as a config entry, as every destination in audit mode is. The intention is then written by its source and destination.
  */
 export async function addIntention({ connect }: LictorClient, intention: IntentionInput): Promise<void> {
   try {

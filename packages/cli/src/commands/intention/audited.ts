@@ -10,9 +10,9 @@ export async function auditedDestinations({ config }: LictorClient, options: Que
   return mesh.value.some(({ AuditIntentions }) => AuditIntentions === true) ? [WILDCARD, ...services] : services;
 }
 
-/** Tells on stderr that the intentions which a command shows are not enforced. */
+/** Warns on standard error when audit mode keeps the intentions of a destination from being enforced. */
 export async function warnOfAudit(client: LictorClient, io: Io, destination: string, options?: QueryOptions): Promise<void> {
-  // Consul before 1.10 lacks these kinds, and the command's own answer stands without them.
+  // Errors are ignored, because Consul before 1.10 lacks these kinds of config entries, and the command's own output does not need them.
   const audited = await auditedDestinations(client, options).catch(() => []);
   const concerned = audited.filter((name) => name === WILDCARD || destination === WILDCARD || isSameName(name, destination));
   if (concerned.length > 0) printError(io, `WARNING: Audit mode is on for ${concerned.map(scopeName).join(', ')}: denied calls pass.`);

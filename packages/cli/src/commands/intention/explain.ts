@@ -64,7 +64,7 @@ Usage: {program} intention explain [options] SRC DST
       EXIT.other,
     );
     const explanation = await explain(connected, source, destination, intentions, request, agentDecision);
-    // The chain needs a permission of its own, and the verdict stands without it.
+    // Errors are ignored, because reading the discovery chain needs another permission, and the verdict does not depend on the chain.
     const chain = (await connected.config.discoveryChain(destination, consistencyOf(flags)).catch(() => undefined))?.value;
     const chainPaths =
       chain === undefined || chain.Default === true ? [] : pathsThrough(chain, request && withSentPath(request, flags.path));
@@ -74,7 +74,10 @@ Usage: {program} intention explain [options] SRC DST
   },
 });
 
-/** Undefined from Consul, which reads `explain` as an id, and from agents that know neither requests nor audit mode. */
+/**
+ * Returns the agent's own decision. The result is undefined with Consul, which reads `explain` as an intention's ID, and with older Lictor
+ * agents, which explain neither requests nor audit mode.
+ */
 async function askAgent(
   { connect }: LictorClient,
   source: string,
@@ -110,7 +113,7 @@ async function explain(
       ? await withErrorPrefix('Error checking the connection', () => connect.checkIntention(source, destination), EXIT.other)
       : false;
   const decision = agentDecision ?? evaluateIntention({ ...question, defaultVerdict: defaultAllows ? 'allow' : 'deny' });
-  // Rules that differ only in the case of the names can each decide.
+  // Intentions whose names differ only in case have equal precedence, so the one that has decided is moved to the front.
   const isDecisive = (intention: Intention): number => Number(ruleIdOf(intention) === decision.ruleId);
   candidates.sort((a, b) => isDecisive(b) - isDecisive(a));
   return { decision, candidates, dependsOnRequest: decision.layer === 'L7' && request === undefined };

@@ -4,9 +4,9 @@ import type { DiscoveryChain } from '@lictor/protocol';
 import { isSameName } from '@lictor/protocol/internal';
 import { columnize } from '../../text/columns.ts';
 
-/** One way through a discovery chain. */
+/** One path through a discovery chain, from its start to a target. */
 export interface ChainPath {
-  /** The position of the route in the router, `default` for the one behind them, or empty without a router. */
+  /** The position of the route in the router, `default` for the catch-all route, or empty without a router. */
   readonly Route: string;
   readonly Percent: number;
   readonly Target: string;
@@ -14,13 +14,13 @@ export interface ChainPath {
   readonly Failover: readonly string[];
 }
 
-/** Intentions read a path in its canonical form, but a router compares it as it was sent. */
+/** Restores the path as the caller sends it. Intentions match its canonical form, but a router matches the original. */
 export function withSentPath(request: CanonicalRequest, target: string | undefined): CanonicalRequest {
   const [path = ''] = target?.startsWith('/') === true ? target.split('?', 1) : [request.path];
   return { ...request, path, pathReadings: [path] };
 }
 
-/** The chainPaths that a request takes, or without one the chainPaths of all routes. */
+/** Returns the paths that a request can take through the chain, or without a request the paths of all routes. */
 export function pathsThrough(chain: DiscoveryChain, request: CanonicalRequest | undefined): readonly ChainPath[] {
   const follow = (key: string, Route: string, Percent: number): ChainPath[] => {
     const node = chain.Nodes[key];

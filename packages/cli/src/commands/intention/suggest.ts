@@ -113,7 +113,10 @@ function describePeriod({ Since, Until }: ObservationPeriod): string {
   return `Observed for ${formatDuration(seconds * 1000)}, from ${Since} to ${Until}.`;
 }
 
-/** Writing an entry replaces it, so the text has the present sources, too. */
+/**
+ * Formats the destination's config entry with the suggestions. It includes the existing sources, because writing an entry replaces them
+ * all.
+ */
 async function formatEntry({ config }: LictorClient, destination: string, found: IntentionSuggestions): Promise<string> {
   const Kind = 'service-intentions';
   const entry = (await config.list(Kind)).value.find(({ Name }) => isSameName(Name, destination));
@@ -157,7 +160,7 @@ function formatHclValue(value: unknown, indent: string): string {
   return typeof value === 'string' ? quoteHcl(value) : JSON.stringify(value);
 }
 
-/** HCL reads quotes and escapes in another way after `${`. */
+/** Quotes a string, and escapes the `$` of `${`, which would begin an interpolation in HCL. */
 function quoteHcl(text: string): string {
   return JSON.stringify(text).replaceAll('${', '\\u0024{');
 }

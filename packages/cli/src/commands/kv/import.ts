@@ -14,7 +14,7 @@ const exportedEntries = schema.list(
     Key: schema.string(),
     Flags: schema.uint64(),
     Value: schema.string(),
-    // A field of Consul Enterprise. It is ignored, because the command's flags name the target.
+    // These two fields of Consul Enterprise are ignored, because the command's flags name the namespace and the partition.
     Namespace: schema.string(),
     Partition: schema.string(),
   }),

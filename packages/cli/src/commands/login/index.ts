@@ -96,13 +96,18 @@ async function loadBearerToken(flags: LoginFlags, io: Io): Promise<string> {
   return text.trim();
 }
 
-/** The environment often names the sink as the token file, which is missing or holds an expired token before a login. */
+/**
+ * Creates a client without any token. The environment often names the sink as the token file, which before a login is missing or holds an
+ * expired token.
+ */
 function connectWithoutToken(flags: LoginFlags, io: Io): LictorClient {
   const env = Object.fromEntries(Object.entries(io.env).filter(([name]) => !/_HTTP_TOKEN(?:_FILE)?$/.test(name)));
   return createHttpClient({ ...flags, token: '', 'token-file': '' }, { ...io, env });
 }
 
-/** Creates the sink's directory. It runs before the login, so that no token is created which cannot be saved. */
+/**
+ * Creates the sink's directory and checks that it is writable. This precedes the login, so that no token is created which cannot be saved.
+ */
 async function prepareSink(path: string): Promise<void> {
   const existing = await lstat(path).catch(() => undefined);
   if (existing !== undefined && !existing.isFile() && !existing.isSymbolicLink()) throw new Error(`${path} is not a regular file`);

@@ -10,7 +10,7 @@ import type { LictorClient } from '@lictor/sdk';
 import { type Io, print } from '../../framework/io.ts';
 
 const CALLBACK_PATH = '/oidc/callback';
-/** Servers forget a login after the same time. */
+/** The time that the user has to complete the login. The servers forget a pending login after the same time. */
 const LOGIN_TIMEOUT_MS = 10 * 60_000;
 
 type Login = ReturnType<LictorClient['acl']['oidcCallback']>;
@@ -33,7 +33,7 @@ export async function loginInBrowser(
     const ClientNonce = randomUuid(systemRandom);
     const url = URL.parse(await acl.oidcAuthUrl({ AuthMethod, Meta, RedirectURI, ClientNonce }));
     const State = url?.searchParams.get('state');
-    // The program that opens URLs also opens files and applications.
+    // Only HTTP and HTTPS are accepted, because the program that opens URLs also opens files and applications.
     if (url === null || !/^https?:$/.test(url.protocol) || !State) throw new Error("the agent's answer is not the URL of a provider");
     print(io, `Complete the login in your browser:\n\n    ${url.href}\n`);
     if (opensBrowser) openBrowser(url, io);
@@ -87,7 +87,7 @@ async function complete({ query, response }: Callback, redeem: (code: string) =>
     response.writeHead(403).end('The login failed. Your terminal shows the reason.\n');
     throw error;
   } finally {
-    // The result stands when the browser has gone away.
+    // The outcome of the login does not depend on whether the browser still receives the page.
     await finished(response).catch(() => undefined);
   }
 }

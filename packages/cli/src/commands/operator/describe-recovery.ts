@@ -3,7 +3,7 @@ import { columnize } from '../../text/columns.ts';
 
 const HEADER = ['Data Dir', 'Node ID', 'Term', 'Last Index', 'Last Term', 'Committed', 'Snapshot', 'Voters', 'Use'];
 
-/** One line for each survivor, with the best log first. */
+/** Formats a table with one line for each surviving server, with the most advanced log first. */
 export function describeSurvivors(plan: RecoveryPlan, survivors: readonly Survivor[]): string {
   const inOrder = survivors.toSorted((left, right) => right.last.term - left.last.term || right.last.index - left.last.index);
   const rows = inOrder.map((survivor) => [

@@ -27,7 +27,7 @@ export function metaPairs({ Meta = {} }: Peering): string[] {
   return Object.entries(Meta).map(([key, value]) => `${key}=${value}`);
 }
 
-/** The JSON of these commands is one line, as in Consul. */
+/** Prints a result in the chosen format. The JSON is one line, as in Consul's peering commands. */
 export function printAs(io: Io, format: string, value: unknown, pretty: string): void {
   print(io, format === 'json' ? stringifyJson(value) : pretty);
 }

@@ -13,7 +13,7 @@ const AGENT_RETRY_MS = 250;
 /** The error codes of an agent that has not started: nothing listens at the address, or its name or socket does not exist. */
 const MISSING_AGENT_CODES = new Set(['ECONNREFUSED', 'ENOENT', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH']);
 
-/** Finds out what the proxy is to run, prints it as the banner, and waits for the agent. */
+/** Chooses the source of the proxy's configuration, prints it in the banner, and waits for the agent. */
 export async function configSource(values: ProxyFlagValues, client: LictorClient, io: Io): Promise<ConfigSource> {
   const proxyId = values['proxy-id'] || (io.env.CONNECT_PROXY_ID ?? '');
   const sidecarFor = values['sidecar-for'] || (io.env.CONNECT_SIDECAR_FOR ?? '');

@@ -3,7 +3,7 @@ import type { ProxyReport } from '@lictor/protocol/internal';
 import { columnize } from '../../text/columns.ts';
 import { printable } from '../../text/printable.ts';
 
-/** One line for each proxy, and below them what is wrong. */
+/** Formats a table with one line for each proxy, followed by their errors, rejections and warnings. */
 export function formatReports(reports: readonly ProxyReport[], nowMs: number): string {
   if (reports.length === 0) return 'This agent has no proxies for which the token has service:write.';
   const sorted = reports.toSorted((a, b) => nameOf(a).localeCompare(nameOf(b), 'en'));
@@ -20,7 +20,7 @@ export function formatReports(reports: readonly ProxyReport[], nowMs: number): s
   return [table, ...problems.map((lines) => lines.map(printable).join('\n  '))].join('\n\n');
 }
 
-/** All that is known about one proxy. */
+/** Formats the whole report of one proxy: its stream, its resources and its problems. */
 export function formatReport(report: ProxyReport, nowMs: number): string {
   const { Stream, Resources } = report;
   const summary = [

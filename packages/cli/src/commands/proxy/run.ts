@@ -29,7 +29,7 @@ Usage: {program} proxy run [options] -- PROGRAM [args]
   run: async ({ flags, args, io, client }) => {
     if (args.length === 0)
       throw new CommandFailure(`A program is required, as in: ${io.program} proxy run -sidecar-for web -- node app.js`);
-    // A program that has never run must not look like one that has succeeded.
+    // A signal before the sidecar is ready gives a failure, because a program that has never run must not seem to have succeeded.
     return (await runSidecar({ flags, io, client, logTo: 'stderr' }, () => runProgram(args, io))) ?? EXIT.failure;
   },
 });

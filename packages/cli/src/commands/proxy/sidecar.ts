@@ -38,7 +38,7 @@ export async function runSidecar(invocation: SidecarInvocation, whileReady: () =
   const skipDrain = (): void => {
     if (isDraining) void proxy.stop();
   };
-  // The listener is there from the start, so that it knows a repeated first signal from a second one.
+  // The listener is added before the first signal, so that it can tell a duplicate of that signal from a second one.
   const forget = io.onSignal(skipDrain, ['SIGINT', 'SIGTERM']);
   proxy.start();
   try {
@@ -97,7 +97,9 @@ async function prepareProxy(
   return { proxy, accessLogFile };
 }
 
-/** The writer is made for the first line, because it changes the mode of a terminal. */
+/**
+ * Returns a function that writes a line. The stream's writer is created at the first line, because creating it changes a terminal's mode.
+ */
 function lineWriter(io: Io, name: StreamName): (line: string) => void {
   let writer: { write(text: string): void } | undefined;
   return (line) => {

@@ -14,7 +14,10 @@ const WEIGHTS: Readonly<Record<Order, (edge: TrafficEdge) => number>> = {
   name: () => 0,
 };
 
-/** Filters and sorts. Equal edges go by name, so that they keep their places from frame to frame. */
+/**
+ * Filters and sorts the edges, which are the pairs of caller and destination. Ties are sorted by name, so that rows keep their places from
+ * frame to frame.
+ */
 export function selectEdges(edges: readonly TrafficEdge[], { order, search }: View): TrafficEdge[] {
   return edges
     .map((edge) => ({ edge, weight: WEIGHTS[order](edge), name: `${sourceOf(edge)} ${edge.Destination}`.toLowerCase() }))

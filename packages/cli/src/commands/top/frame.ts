@@ -5,7 +5,7 @@ import { formatEdges, selectEdges, shorten } from './edges.ts';
 import type { Observation } from './observation.ts';
 import { FIRST_VIEW, ORDERS, type View } from './view.ts';
 
-/** The two lines of the header, the titles and the keys. */
+/** The rows that show no edge: two of the header, one of column titles and one of keys. */
 const FIXED_ROWS = 4;
 
 export interface Frame {

@@ -8,7 +8,7 @@ import { applyKey, FIRST_VIEW } from './view.ts';
 
 const REFRESH_MS = 2_000;
 
-/** The alternate screen, without a cursor. Lines do not wrap, because some characters are wider than one column. */
+/** Switches to the alternate screen and hides the cursor. It also turns wrapping off, because some characters are wider than one column. */
 const ENTER = '\x1b[?1049h\x1b[?25l\x1b[?7l';
 const LEAVE = '\x1b[?7h\x1b[?25h\x1b[?1049l';
 

@@ -8,12 +8,12 @@ const TIMEOUT_MS = 10_000;
 
 export interface Observation {
   readonly traffic: ObservedTraffic;
-  /** A name or an address; empty without a leader. */
+  /** The leader's name, or its address when the name cannot be read; empty without a leader. */
   readonly leader: string;
-  /** Absent when the token lacks operator:read. */
+  /** The health of the servers; undefined when it cannot be read, as when the token lacks operator:read. */
   readonly servers: { readonly healthy: number; readonly total: number } | undefined;
   readonly criticalChecks: number | undefined;
-  /** The token may not read all nodes and services, so more checks may be critical. */
+  /** True when the token may not read all nodes and services, so that more checks may be critical. */
   readonly hidesChecks?: boolean;
 }
 
@@ -23,7 +23,7 @@ export interface Scope {
   readonly hidesNodes: boolean;
 }
 
-/** Whether the token's rules hide nodes, and with them their checks. It is assumed when the agent does not answer. */
+/** Whether the token's rules hide nodes, and with them their checks. The result is true when the agent does not answer. */
 export function hidesNodes(client: LictorClient, stopped: AbortSignal): Promise<boolean> {
   return withDeadline(client.clock, TIMEOUT_MS, stopped, (signal) => client.http.query('/v1/agent/members', { signal })).then(
     ({ meta }) => hiddenOf(meta) !== undefined,
@@ -31,7 +31,7 @@ export function hidesNodes(client: LictorClient, stopped: AbortSignal): Promise<
   );
 }
 
-/** Reads what one frame shows. Health is left out when it cannot be read. @throws Error when the token may see no call */
+/** Reads the data of one frame. Health is left out when it cannot be read. @throws Error when the token may see no call */
 export function observe(client: LictorClient, scope: Scope, stopped: AbortSignal): Promise<Observation> {
   const { service, windowMs } = scope;
   return withDeadline(client.clock, TIMEOUT_MS, stopped, async (signal) => {

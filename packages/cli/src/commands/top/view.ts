@@ -1,11 +1,11 @@
 import type { Key } from 'node:readline';
 import { printable } from '../../text/printable.ts';
 
-/** Each order is chosen by its first letter. */
+/** The sort orders. The user chooses one by pressing its first letter. */
 export const ORDERS = ['rate', 'errors', 'latency', 'denied', 'name'] as const;
 export type Order = (typeof ORDERS)[number];
 
-/** What the user has chosen with keys. */
+/** The order, filter and scroll position that the user has chosen with keys. */
 export interface View {
   readonly order: Order;
   readonly search: string;

@@ -11,7 +11,9 @@ import { type Chunks, type OutgoingRequest, toBuffer } from './request.ts';
 const CANCELLED = { kind: 'cancelled', reason: 'the program has cancelled the request' } as const;
 const ANSWERED = { kind: 'cancelled', reason: 'the response has ended before the request' } as const;
 
-/** One request of undici on its way through an upstream. The handler gets exactly one of the response's end, an upgrade or an error. */
+/**
+ * Passes one request of undici to an upstream. The handler's last callback is exactly one of the response's end, an upgrade and an error.
+ */
 export class Call implements DispatchController {
   paused = false;
   reason: Error | null = null;
@@ -157,7 +159,7 @@ export class Call implements DispatchController {
       },
     });
     this.#socket.on('error', () => undefined).once('close', () => this.#upstream.abort(CANCELLED));
-    // The pools leave out the headers of the connection, and a WebSocket client checks these two.
+    // The connection pools remove hop-by-hop headers, but a WebSocket client checks `connection` and `upgrade`.
     this.#headers = [...this.#headers, 'connection', 'upgrade', 'upgrade', this.#upgrade];
     this.#handler.onRequestUpgrade?.(this, 101, headerRecord(this.#headers), this.#socket);
   }

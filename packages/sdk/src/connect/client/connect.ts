@@ -10,15 +10,15 @@ import { MeshError } from '../mesh-error.ts';
 import { parseMeshHost } from '../upstream-name.ts';
 
 export interface ConnectOptions {
-  /** The application protocols to offer, such as `h2`. */
+  /** The application protocols to offer in the TLS handshake, such as `h2`. Default: none. */
   readonly alpn?: readonly string[];
-  /** As in `net.connect`: the socket stays writable when the peer has ended its half. Default false. */
+  /** Keeps the socket writable after the other side has ended its half, as in `net.connect`. Default: false. */
   readonly allowHalfOpen?: boolean;
-  /** Ends the wait for the connection. */
+  /** Cancels the wait for the connection. Default: none. */
   readonly signal?: AbortSignal;
 }
 
-/** @throws MeshError, or the signal's reason */
+/** Opens a TLS connection to an instance of an upstream. @throws MeshError, or the signal's reason */
 export async function connectTo(link: AgentLink, name: UpstreamName, options: ConnectOptions): Promise<TLSSocket> {
   const upstream = await link.resolve(name, options.signal);
   try {

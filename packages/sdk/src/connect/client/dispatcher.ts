@@ -6,12 +6,12 @@ import { Call } from './call.ts';
 import { type DispatchHandler, type LegacyDispatchHandler, modernHandler } from './handler.ts';
 import { type DispatchOptions, parseRequest } from './request.ts';
 
-/** What `fetch`, `WebSocket` and the functions of undici need as their option `dispatcher`. */
+/** The part of undici's `Dispatcher` that `fetch`, `WebSocket` and the functions of undici need in their option `dispatcher`. */
 export interface MeshDispatcher {
   dispatch(options: DispatchOptions, handler: DispatchHandler & LegacyDispatchHandler): boolean;
 }
 
-/** Many origins can name one upstream, so the limit of upstreams does not bound them. */
+/** Limits the cache of parsed origins. Many origins can name one upstream, so the limit of upstreams does not bound it. */
 const MAX_CACHED_ORIGINS = 4096;
 
 export function createMeshDispatcher(link: AgentLink): MeshDispatcher {

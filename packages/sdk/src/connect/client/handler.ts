@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 
 type Headers = Record<string, string | string[]>;
 
-/** What a handler of undici steers its request with. */
+/** The object with which a handler of undici pauses, resumes or aborts its request. */
 export interface DispatchController {
   readonly aborted: boolean;
   readonly paused: boolean;
@@ -34,6 +34,7 @@ export interface LegacyDispatchHandler {
   onError?(error: Error): void;
 }
 
+/** Adapts a handler with the callbacks of undici 7 to those of undici 8. Other handlers are returned unchanged. */
 export function modernHandler(handler: DispatchHandler & LegacyDispatchHandler): DispatchHandler {
   if (handler.onRequestStart !== undefined || handler.onError === undefined) return handler;
   return {

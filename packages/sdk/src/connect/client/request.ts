@@ -27,10 +27,13 @@ export interface OutgoingRequest {
 
 const THIS_PROGRAM: Caller = { host: '127.0.0.1', port: 0, peer: undefined };
 const TARGET = /^(?:\/[!-~\u0080-\u00ff]*|\*)$/;
-/** The pools own the connections, and set such headers themselves. */
+/** The hop-by-hop headers that are removed from a request, because the connection pools set them themselves. */
 const CONNECTION_HEADERS = new Set(['connection', 'expect', 'keep-alive', 'proxy-connection', 'transfer-encoding', 'upgrade']);
 
-/** Validates a request in undici's form, because the pools write what they are given. @throws MeshError | TypeError */
+/**
+ * Converts a request from undici's form and validates it, because the connection pools write it without further checks.
+ * @throws MeshError | TypeError
+ */
 export function parseRequest(options: DispatchOptions, host: string): OutgoingRequest {
   const { method, path, query } = options;
   const search = query === undefined ? '' : stringify(query as ParsedUrlQueryInput);

@@ -13,7 +13,7 @@ import { Loopback, type LoopbackAddress } from './loopback.ts';
 const SCHEME = 'lictor';
 /** The channel option by which the resolver finds its mesh. It is a function, because grpc-js prints the options as JSON. */
 const DESTINATION = `${grpc.experimental.SUBCHANNEL_ARGS_EXCLUDE_KEY_PREFIX}.lictor`;
-/** A channel has one address at most. This policy lets go of it when the resolver withdraws it, which the default policy does not. */
+/** A channel has at most one address. Round robin drops that address when the resolver withdraws it, which the default policy does not. */
 const ROUND_ROBIN = JSON.stringify({ loadBalancingConfig: [{ round_robin: {} }], methodConfig: [] });
 
 interface Destination {
@@ -25,10 +25,11 @@ interface Destination {
 const loopbacks = new WeakMap<AgentLink, Loopback>();
 
 /**
- * The address, the credentials and the options for a client of a service: `new Greeter(...grpcChannel(mesh, 'greeter'))`.
+ * Returns the address, the credentials and the options for a client of a service: `new Greeter(...grpcChannel(mesh, 'greeter'))`.
  *
- * The channel's only connection leads back into this process, where each call takes the way of a request of `mesh.fetch`. Routes, splits,
- * weights, retries, timeouts, passive health checks and failover therefore apply to it. @throws MeshError
+ * The channel's only connection leads back into this process, where each call passes the same layers as a request of `mesh.fetch`. Routes,
+ * splits, weights, retries, timeouts, passive health checks and failover therefore apply to each call.
+ * @throws MeshError
  */
 export function grpcChannel(
   mesh: Mesh,
@@ -45,7 +46,7 @@ export function grpcChannel(
   ];
 }
 
-/** All channels of a mesh share one port, which closes with the mesh. */
+/** Returns the loopback port that all channels of a mesh share. The port closes with the mesh. */
 function loopbackOf(link: AgentLink): Loopback {
   const known = loopbacks.get(link);
   if (known !== undefined) return known;
@@ -78,7 +79,7 @@ class MeshResolver implements grpc.experimental.Resolver {
     return target.path;
   }
 
-  /** The agent sends changes by itself, so only the first call has work to do. */
+  /** Starts following the upstream. Later calls do nothing, because the agent pushes every change. */
   updateResolution(): void {
     if (this.#unwatch !== undefined) return;
     this.#unwatch = this.#destination.link.watch(() => this.#update());
@@ -122,7 +123,7 @@ class MeshResolver implements grpc.experimental.Resolver {
     this.#listener(grpc.experimental.statusOrFromValue([{ addresses: [address] }]), {}, null, '');
   }
 
-  /** grpc-js ignores a failure while it has an address. Calls in progress go on without one. */
+  /** Withdraws the address before it reports the failure, which grpc-js would otherwise ignore. Calls in progress continue. */
   #reportFailure(details: string): void {
     if (this.#hasReportedAddress) this.#listener(grpc.experimental.statusOrFromValue([]), {}, null, '');
     this.#hasReportedAddress = false;

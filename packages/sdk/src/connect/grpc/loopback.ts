@@ -22,7 +22,10 @@ const MAX_UNCLAIMED = 1024;
 export class Loopback {
   readonly #clock: Clock;
   readonly #server = createServer({ pauseOnConnect: true, noDelay: true }, (socket) => this.#accept(socket)).unref();
-  /** Both maps have the address of the connecting end as their key. Either end may be the first to learn of the connection. */
+  /**
+   * `#unclaimed` and `#claims` are keyed by the client's address and port. Both are needed, because `accept` and `claim` come in either
+   * order.
+   */
   readonly #unclaimed = new Map<string, () => Socket>();
   readonly #claims = new Map<string, (socket: Socket) => void>();
   readonly #accepted = new Set<Socket>();
@@ -35,7 +38,7 @@ export class Loopback {
     this.#server.on('error', () => undefined);
   }
 
-  /** Listens from the first call on. @throws the error of `listen`, after which the next call tries again */
+  /** Opens the port at the first call, and returns its address. @throws the error of `listen`, after which the next call tries again */
   open(): Promise<LoopbackAddress> {
     return (this.#address ??= this.#listen().catch((error: unknown) => {
       this.#address = undefined;
@@ -77,7 +80,10 @@ export class Loopback {
     onAccepted(socket);
   }
 
-  /** This process claims a connection within a turn of the event loop, so the oldest one makes room when too many wait. */
+  /**
+   * Keeps an accepted connection until it is claimed. When too many wait, the oldest one is closed: it most likely belongs to another
+   * program, because this process claims its own within a turn of the event loop.
+   */
   #hold(key: string, socket: Socket): void {
     const [oldest] = this.#unclaimed.values();
     if (this.#unclaimed.size >= MAX_UNCLAIMED) oldest?.().destroy();

@@ -12,15 +12,15 @@ import type { MeshServerOptions } from '../server/servers.ts';
 const CALLER = 'lictor.caller';
 
 /**
- * Serves a gRPC server over the mesh: `listen` of the result takes the place of `bindAsync`. Credentials for `bindAsync` would learn
- * neither the port to register nor the connections to verify and to close.
+ * Serves a gRPC server over the mesh. Call `listen` on the result instead of `bindAsync`. Server credentials for `bindAsync` could not do
+ * this job, because they see neither the port to register nor the connections to verify and to close.
  */
 export function createGrpcServer(mesh: Mesh, grpcServer: grpc.Server, options: MeshServerOptions = {}): Server {
   const { servers } = Mesh.partsOf(mesh);
   const callers = new Map<string, VerifiedCaller | undefined>();
   const interceptor: grpc.ServerInterceptor = ({ path }, call) =>
     guardCall(call, path, callers.get(connectionKey(call.getConnectionInfo())), servers.authorize);
-  // The injected connections have finished their handshake already.
+  // The credentials need no TLS, because the injected connections have finished their handshake already.
   const credentials = grpc.experimental.createServerCredentialsWithInterceptors(grpc.ServerCredentials.createInsecure(), [interceptor]);
   let injector: grpc.ConnectionInjector | undefined;
   const server = createServer((socket) => {
@@ -40,7 +40,7 @@ export function createGrpcServer(mesh: Mesh, grpcServer: grpc.Server, options: M
   return server;
 }
 
-/** Who has made a call. @throws MeshError when the call has not come over the mesh */
+/** Returns the service that has made a call. @throws MeshError when the call has not come over the mesh */
 export function grpcCallerOf(call: { readonly metadata: grpc.Metadata }): MeshCaller {
   return callerOf({ caller: call.metadata.getOpaque(CALLER) });
 }
@@ -85,7 +85,7 @@ function guardCall(
   });
 }
 
-/** grpc-js leaves the content type out of the metadata, and by it the rules know to refuse with a gRPC status. */
+/** Adds the content type, which grpc-js leaves out of the metadata. The inbound layers need it to refuse a call with a gRPC status. */
 function headersOf(metadata: grpc.Metadata): HeaderList {
   const headers = ['content-type', 'application/grpc'];
   for (const [name, values] of Object.entries(metadata.toHttp2Headers()))

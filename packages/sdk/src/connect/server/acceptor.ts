@@ -13,7 +13,7 @@ import type { AgentLink } from '../agent-link.ts';
 import { attachCaller } from './caller.ts';
 import { type Emit, intercept } from './intercept.ts';
 
-/** What a server speaks inside of TLS. */
+/** The protocol that a server speaks inside of TLS. */
 export type ServerProtocol = 'tcp' | 'http' | 'http2' | 'grpc';
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
@@ -45,7 +45,10 @@ export class Acceptor {
     this.#tls.abortHandshakes();
   }
 
-  /** When both the service and the server speak HTTP, the rules decide about each request instead of the connection. */
+  /**
+   * Whether the intentions are checked for each request instead of the connection. This needs both the service and the server to speak
+   * HTTP.
+   */
   get #decidesByRequest(): boolean {
     return this.#protocol !== 'tcp' && this.#link.protocol !== 'tcp';
   }
@@ -83,12 +86,12 @@ export class Acceptor {
     runtime.registry.add(stream);
     socket.once('close', () => runtime.registry.remove(stream));
     attachCaller(socket, peer);
-    // A TCP proxy does not know what it carries, and Node refuses HTTP/2 on a connection that has not negotiated it.
+    // A caller's TCP proxy offers no `h2` in ALPN, and Node refuses HTTP/2 on a connection that has not negotiated it.
     if (this.#isHttp2) socket.alpnProtocol = 'h2';
     connection.accept(() => socket.destroyed || this.#emit('connection', socket));
   }
 
-  /** An admitted connection to a server of HTTP is no call, because each of its requests is one. */
+  /** Counts a connection as observed traffic. One that is admitted to an HTTP server is left out, because its requests are counted. */
   #count(socket: Socket, { allowed, decision }: Admission): void {
     const isTcp = this.#protocol === 'tcp';
     if (decision === undefined || (allowed && !isTcp)) return;

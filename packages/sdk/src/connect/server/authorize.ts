@@ -1,35 +1,38 @@
 import { type BodySink, type HeaderList, type HttpRequest, replyLocally, type ResponseSink } from '@lictor/traffic';
 import { type InboundRules, RequestNotes } from '@lictor/traffic/internal';
 
+/** The response with which the inbound layers refuse a request. */
 export interface RefusalResponse {
   readonly status: number;
   readonly headers: HeaderList;
   readonly body: Buffer;
 }
 
-/** What a server does with the decision on a request. It gets `allow` or `refuse`, and `revoke` when the request has to end at once. */
+/** A server's callbacks for one request. Either `allow` or `refuse` is called, and `revoke` when the request has to end at once. */
 export interface DecisionCallbacks {
-  /** The request has its canonical target now, and the headers that the rules have set. */
+  /** Gets the request with its canonical target, and with the headers that the inbound layers have set. */
   allow(request: HttpRequest): void;
   refuse(refusal: RefusalResponse): void;
   revoke(reason: string): void;
-  /** Asked at the end: whether the program has answered with an error of its own. */
+  /** Is called when the request ends, and returns whether the program has answered with an error of its own. */
   hasFailed(): boolean;
 }
 
 export type IncomingRequest = Omit<HttpRequest, 'notes' | 'hasBody'>;
 
-/** Applies the rules to a request, and again when they change, until the returned function says that the request has ended. */
+/**
+ * Checks a request against the intentions, and again whenever they change. The caller calls the returned function when the request ends.
+ */
 export type Authorize = (request: IncomingRequest, callbacks: DecisionCallbacks) => () => void;
 
 type PendingRequest = HttpRequest & { readonly decision: DecisionSink };
 
-/** The rules expect a path. Node also passes on whole URLs and fragments, which a framework would read in its own way. */
+/** The inbound layers match only a path. Node also accepts whole URLs and fragments, from which a framework could read another path. */
 const PATH = /^(?:\/[^#]*|\*)$/;
 const NO_PATH = { status: 400, reason: 'the target of a request must be a path without a fragment' };
 const ENDED = { kind: 'cancelled', reason: 'the request has ended' } as const;
 
-/** Only a request's head passes the proxy's layers. Its body and its response stay with Node's server. */
+/** Passes only a request's head through the inbound layers of a sidecar. Its body and its response stay with Node's server. */
 export function createAuthorize(rules: InboundRules): Authorize {
   const handle = rules.layer((request) => (request as PendingRequest).decision.allow(request));
   return ({ method, target, authority, headers, upgrade, version, caller }, callbacks) => {
@@ -56,7 +59,7 @@ export function createAuthorize(rules: InboundRules): Authorize {
   };
 }
 
-/** Stands on both sides of the layers: it takes their refusal, or the request that they pass on. */
+/** Receives the result of the inbound layers: as their response sink it gets a refusal, and as their last handler the allowed request. */
 class DecisionSink implements ResponseSink {
   state: 'pending' | 'allowed' | 'over' = 'pending';
   readonly #callbacks: DecisionCallbacks;
@@ -83,7 +86,7 @@ class DecisionSink implements ResponseSink {
   }
 
   end(): void {
-    // Once the program has the request, it may have begun its own response.
+    // An allowed request can only be aborted and not refused, because the program may have begun its own response.
     if (this.state !== 'pending' || this.#refusal === undefined) return this.abort({ reason: 'the request is no longer allowed' });
     this.state = 'over';
     this.#callbacks.refuse(this.#refusal);

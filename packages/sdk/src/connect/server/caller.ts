@@ -2,25 +2,26 @@ import type { Socket } from 'node:net';
 import { type AuthenticatedPeer, type Caller, qualifiedNameOf } from '@lictor/traffic/internal';
 import { MeshError } from '../mesh-error.ts';
 
-/** Who calls, as its verified certificate says. */
+/** The identity of a caller, from its verified certificate. */
 export interface MeshCaller {
-  /** For a service of a peered cluster it is `PEER/NAME`, so that it never equals the name of one of ours. */
+  /** The name of the calling service. That of a peered cluster is `PEER/NAME`, so that it never equals the name of a local service. */
   readonly service: string;
+  /** The datacenter that the caller's SPIFFE ID names. */
   readonly datacenter: string;
-  /** The SPIFFE ID. */
+  /** The caller's SPIFFE ID. */
   readonly uri: string;
 }
 
 /** A request or a socket that a server of the mesh has accepted. */
 export type WithCaller<T> = T & { readonly caller: MeshCaller };
 
-/** The other end of an accepted connection, as the rules and as the program see it. */
+/** The client of an accepted connection: `peer` is its identity for the intentions, and `identity` the form that the program gets. */
 export interface VerifiedCaller extends Caller {
   readonly peer: AuthenticatedPeer;
   readonly identity: MeshCaller;
 }
 
-/** A property serves where a WeakMap would not, because HTTP/2 shows only a proxy of its socket. */
+/** The key of the caller on a socket. A WeakMap would not work, because an HTTP/2 session exposes only a proxy of its socket. */
 const VERIFIED = Symbol('lictor.caller');
 
 export function attachCaller(socket: Socket, peer: AuthenticatedPeer): void {
@@ -29,7 +30,9 @@ export function attachCaller(socket: Socket, peer: AuthenticatedPeer): void {
   Object.assign(socket, { [VERIFIED]: verified, caller: identity });
 }
 
-/** The caller of an allowed request. It differs from that of its connection when a mesh gateway calls for a peer. */
+/**
+ * Returns the caller of an allowed request. It differs from that of the connection when a mesh gateway relays a peered cluster's request.
+ */
 export function identityOfRequest({ caller: { peer } }: { readonly caller: Caller }, connection: VerifiedCaller): MeshCaller {
   return peer === undefined || peer === connection.peer ? connection.identity : identityOf(peer);
 }

@@ -26,7 +26,7 @@ export function guardHttp1(server: Server, authorize: Authorize): void {
     const { socket, method = '', url: target = '' } = message;
     const caller = maybeCaller(socket);
     if (caller === undefined) return void socket.destroy();
-    // The header `upgrade` stays among these, so the rules see it without the field of that name.
+    // The header `upgrade` stays in this list, so the inbound layers see it although the request's field `upgrade` is empty.
     const sent = ruleHeaders(message.rawHeaders);
     const version = message.httpVersionMinor === 0 ? 'HTTP/1.0' : 'HTTP/1.1';
     const end = authorize(

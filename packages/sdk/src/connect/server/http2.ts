@@ -45,7 +45,7 @@ function guardSession(session: ServerHttp2Session, caller: VerifiedCaller, autho
           ]);
         },
         refuse: (refusal) => refuse(stream, refusal),
-        // `close` would first end the response as if it were complete.
+        // The stream is destroyed, because `close` would first end the response as if it were complete.
         revoke: (reason) => stream.destroy(new MeshError('broken', reason)),
         hasFailed: () => stream.headersSent && isFailedResponse(Number(stream.sentHeaders[':status']), grpcStatusOf(stream)),
       },

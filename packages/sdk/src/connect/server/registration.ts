@@ -19,10 +19,11 @@ const HEARTBEAT_MS = 5000;
 const CHECK = { Name: 'Program is serving', TTL: '15s', Status: 'passing', DeregisterCriticalServiceAfter: '10m' } as const;
 
 /**
- * Keeps a listening server registered until `signal` is aborted, and resolves when it is deregistered. A TTL check also notices a blocked
- * event loop, for which the kernel would still accept connections, and its heartbeat notices an agent that has lost the registration.
+ * Keeps a listening server registered until `signal` is aborted, and resolves when it is deregistered. The check is a TTL check for two
+ * reasons: it fails when the event loop is blocked, although the kernel still accepts connections, and its heartbeat finds out when the
+ * agent has lost the registration.
  *
- * Processes that share a port are one instance, since callers cannot choose among them. Each of them keeps the one registration alive,
+ * Processes that share a port are one instance, because callers cannot choose among them. Each of them keeps the one registration alive,
  * and the last one to close removes it.
  */
 export async function keepRegistered(link: AgentLink, bound: Binding, options: RegistrationOptions, signal: AbortSignal): Promise<void> {
@@ -58,7 +59,7 @@ export async function keepRegistered(link: AgentLink, bound: Binding, options: R
   const isStillNeeded = async (): Promise<boolean> => {
     if (!bound.isShared || !(await hasListener(bound, clock))) return false;
     if (options.ID === undefined) return true;
-    // A program may give each worker an ID of its own. The others then have their own registrations for the port.
+    // A program may give each worker an ID of its own. This registration is then needed only while the port has no other.
     let isOnlyOne = true;
     await attempt('list the instances beside', async (limit) => {
       const all = Object.values(await client.agent.services(limit));
@@ -68,6 +69,6 @@ export async function keepRegistered(link: AgentLink, bound: Binding, options: R
   };
   if (await isStillNeeded()) return;
   await attempt('deregister', (limit) => client.agent.deregisterService(ID, limit));
-  // A worker that has started meanwhile may have registered just before that.
+  // A worker that has started meanwhile may have registered just before the deregistration, and would be left without an entry.
   if (options.ID === undefined && (await isStillNeeded())) await register();
 }

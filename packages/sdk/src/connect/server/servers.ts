@@ -10,7 +10,10 @@ import { keepRegistered, type RegistrationOptions } from './registration.ts';
 import { trackSharing } from './shared-port.ts';
 
 export interface MeshServerOptions {
-  /** By default a server is registered as a Connect-native instance while it listens. False leaves that to you. */
+  /**
+   * Whether the server is registered at the agent as a Connect-native instance while it listens. An object sets fields of the registration,
+   * and with false you register the instance yourself. Default: true.
+   */
   readonly register?: boolean | RegistrationOptions;
 }
 
@@ -18,7 +21,7 @@ export interface MeshServerOptions {
 export class Servers {
   readonly authorize: Authorize;
   readonly #link: AgentLink;
-  /** From `listening` until the last connection has ended. */
+  /** The servers that listen, or that are closing and still have connections. */
   readonly #open = new Set<Server>();
   readonly #registrations = new Set<Promise<void>>();
 
@@ -27,7 +30,7 @@ export class Servers {
     this.authorize = createAuthorize(link.rules);
   }
 
-  /** Makes a plain server serve only what the rules allow. The calls of a gRPC server are checked by its interceptor. */
+  /** Puts mutual TLS and the intentions in front of a plain server. The calls of a gRPC server are checked by its interceptor. */
   add(server: Server, protocol: ServerProtocol, { register = true }: MeshServerOptions): void {
     const acceptor = new Acceptor(server, protocol, this.#link);
     if (protocol === 'http') guardHttp1(server, this.authorize);
@@ -48,7 +51,7 @@ export class Servers {
       void registration.then(() => this.#registrations.delete(registration));
     });
     server.on('close', () => server.listening || this.#open.delete(server));
-    // The event `close` waits for the last connection, but callers have to turn to other instances at once.
+    // Deregistration begins with the call of `close`, because the event of that name waits for the last connection to end.
     const close = server.close.bind(server);
     server.close = (callback) => {
       listening?.abort();

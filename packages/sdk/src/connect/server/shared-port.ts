@@ -17,10 +17,11 @@ export function trackSharing(server: Server): () => boolean {
 }
 
 /**
- * Whether another process still listens on a port that this one has closed. The port is the one witness that also knows of crashed workers.
+ * Whether another process still listens on a port that this one has closed. Probing the port also gives the right answer after workers have
+ * crashed.
  *
- * It takes two connections. The primary of a cluster may accept the first one before it has read that its last worker has closed, but it
- * has closed the port by the time that this connection ends.
+ * The probe connects twice. The primary of `node:cluster` may accept the first connection before it has learnt that its last worker has
+ * closed, but it has closed the port by the time that this connection ends.
  */
 export async function hasListener(bound: AddressInfo, clock: Clock): Promise<boolean> {
   return (await accepts(bound, clock)) && accepts(bound, clock);

@@ -28,7 +28,7 @@ const KUBERNETES_KEYS = [
 type Call = Invocation<typeof authMethodFlags>;
 type Base = Pick<AuthMethodInput, 'Name' | 'Type'> & Partial<AuthMethodInput>;
 
-/** `base` with the fields that flags set. */
+/** Returns `base` with the fields that the given flags set. */
 export async function loadAuthMethod(call: Call, base: Base): Promise<AuthMethodInput> {
   const { flags, given } = call;
   return {

@@ -15,7 +15,7 @@ export const bindingRuleFlags = {
   'bind-vars': mapFlag('Use with -bind-type=templated-policy: set a variable of the template, such as name=web.'),
 };
 
-/** `base` with the fields that flags set. */
+/** Returns `base` with the fields that the given flags set. */
 export function readBindingRule(
   { flags, given }: Invocation<typeof bindingRuleFlags>,
   base: Pick<BindingRuleInput, 'AuthMethod'> & Partial<BindingRuleInput>,

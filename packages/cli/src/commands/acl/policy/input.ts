@@ -14,7 +14,7 @@ export const policyFlags = {
 export async function loadRules(argument: string, io: Io): Promise<string> {
   if (/^[^\s@={#]+\.(?:hcl|json)$/.test(argument)) throw new CommandFailure(`To read the rules from a file, write -rules @${argument}`);
   const { text, name } = await loadTextArgument(argument, io);
-  // The output of a command that failed must not empty a policy.
+  // Empty input is refused, because it is usually the output of a command that failed, and would remove all rules of the policy.
   if (argument !== '' && text === '') throw new CommandFailure(`${name} is empty. For a policy without rules, write -rules ""`);
   parseRules(text, name);
   return text;

@@ -15,7 +15,7 @@ import type { Flags } from '../../../framework/flags.ts';
 import { consistencyOf, serverFlags, tenancyFlags } from '../../../framework/http-flags.ts';
 import type { Io } from '../../../framework/io.ts';
 
-/** What the parts of an ACL command need to call the agent. */
+/** The context with which the helpers of an ACL command call the agent. */
 export interface AclCall {
   readonly io: Io;
   readonly client: () => LictorClient;
@@ -24,7 +24,7 @@ export interface AclCall {
 }
 
 interface AclCommandDefinition<F extends Flags> extends Pick<CommandDefinition<F>, 'synopsis' | 'usage' | 'flags'> {
-  /** None by default. */
+  /** The number of arguments that the command accepts after its flags. Default: 0. */
   readonly maxArguments?: number;
   readonly run: (call: Invocation<F> & AclCall) => Promise<void>;
 }
@@ -38,7 +38,8 @@ export function defineAclCommand<const F extends Flags>({ maxArguments = 0, ...d
     flags: { ...sharedFlags, ...definition.flags },
     run: async (invocation) => {
       const { args, flags } = invocation;
-      // A stray word ends the flags, so a token could silently lose its -expires-ttl. It is not printed, because it may be a secret.
+      // A stray argument ends the parsing of flags, so a token could silently lose its -expires-ttl. The error does not quote the argument,
+      // because it may be a secret.
       if (args.length > maxArguments) throw new CommandFailure(`Too many arguments: expected ${maxArguments} got ${args.length}`);
       await definition.run({ ...(invocation as ApiInvocation<F>), query: consistencyOf(flags) });
       return EXIT.ok;
@@ -54,7 +55,7 @@ export function requireFlags<Name extends string>(flags: Readonly<Record<NoInfer
 
 export const noMergeFlag = { 'no-merge': booleanFlag('Empty all fields that no flag sets, instead of keeping them.') };
 
-/** Whether an update sets the field of a flag. */
+/** Whether an update sets the field of a flag: when the flag is given, and with -no-merge always. */
 export function setsField({ flags, given }: Invocation<typeof noMergeFlag>, name: string): boolean {
   return flags['no-merge'] || given.has(name);
 }

@@ -20,7 +20,7 @@ export const roleLinkFlags = {
   'role-name': listFlag('Grant the role with this name. May be given more than once.'),
 };
 
-/** The grants of a new token or role. */
+/** Returns the policies and identities that the flags give a new token or role. */
 export async function loadGrants(
   call: AclCall & Invocation<typeof grantFlags & typeof templateFlags>,
 ): Promise<Required<ApiGrants<LinkInput>>> {
@@ -33,7 +33,9 @@ export async function loadGrants(
   };
 }
 
-/** The servers resolve names and drop repeated links. */
+/**
+ * Appends links to policies or roles. Only prefixes of IDs are resolved here, because the servers resolve names and drop repeated links.
+ */
 export async function addLinks(
   call: AclCall,
   kind: 'policy' | 'role',
@@ -44,7 +46,7 @@ export async function addLinks(
   return [...current, ...names.map((Name) => ({ Name })), ...byId];
 }
 
-/** An added identity replaces the current one of the same service. */
+/** Adds the values of -service-identity. An added identity replaces the current one of the same service. */
 export function addServiceIdentities(texts: readonly string[], current: readonly ServiceIdentity[] = []): ServiceIdentity[] {
   const added = texts.map((text) => {
     const [ServiceName = '', datacenters, ...rest] = text.split(':');

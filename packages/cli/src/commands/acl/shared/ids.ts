@@ -25,7 +25,7 @@ export const accessorFlags = {
   id: stringFlag('Use -accessor-id instead. This is its old name.'),
 };
 
-/** Completes the prefix of an ID. */
+/** Returns the whole ID for an ID, a unique prefix of one, or the name of a built-in object. */
 export async function resolveId(call: AclCall, kind: Kind, prefix: string): Promise<string> {
   if (prefix === '') throw new CommandFailure('Must specify the -id parameter');
   const known = prefix.length === UUID_LENGTH ? prefix : BUILT_IN.get(`${kind} ${prefix}`);

@@ -6,7 +6,10 @@ import { type Flag, FlagError } from '../../../framework/flags.ts';
 import { type Io, print } from '../../../framework/io.ts';
 import { sortMaps } from '../../../text/go-maps.ts';
 
-/** It is checked with the other flags, so that a misspelled format cannot lose the secret of a new token. */
+/**
+ * The format is validated while the flags are parsed. A misspelling that was noticed after the request would lose the secret of a new
+ * token.
+ */
 const format: Flag<string> = {
   ...stringFlag('Set the output format: pretty or json. Default: pretty.', 'pretty'),
   parse: (text) => {
@@ -20,7 +23,7 @@ export const outputFlags = { format, meta: booleanFlag('Also show the Raft index
 /** A label with its value. It is not printed when the value is undefined. */
 export type Field = readonly [label: string, value: string | number | boolean | undefined];
 
-/** The column of values in most outputs. */
+/** The width of the labels in most outputs, in characters. */
 const LABEL_WIDTH = 14;
 
 /** Prints a result in the format that the flags select. */
@@ -53,7 +56,7 @@ export function indented(lines: readonly string[], indent = '   '): string[] {
   return lines.map((line) => (line === '' ? line : indent + line));
 }
 
-/** A title above indented lines; nothing without lines. */
+/** Returns a title above the indented lines, or nothing when there are no lines. */
 export function section(title: string, lines: readonly string[], indent?: string): string[] {
   return lines.length === 0 ? [] : [`${title}:`, ...indented(lines, indent)];
 }

@@ -4,7 +4,7 @@ import { indented, section } from './output.ts';
 
 export type Grants = ApiGrants & Pick<ApiToken, 'Roles'>;
 
-/** The lists of a token or a role. */
+/** Formats the policies, roles and identities of a token or a role. */
 export function grantLines({
   Policies = [],
   Roles = [],

@@ -26,7 +26,7 @@ export const templateUpdateFlags = {
   'replace-templated-policy-file': stringFlag('Replace all templated policies with those of this HCL or JSON file.'),
 };
 
-/** The templated policies that a name with -var, and a file, describe. Either may be empty. */
+/** Returns the templated policy `name` with the variables of -var, and those in `file`. Both `name` and `file` may be empty. */
 export async function loadTemplates(
   { flags, io }: Invocation<typeof variableFlags>,
   name: string,
@@ -40,7 +40,7 @@ export async function loadTemplates(
   ];
 }
 
-/** The templated policies of a token or role after `templateUpdateFlags`. */
+/** Returns the templated policies that a token or role has after the flags of `templateUpdateFlags` are applied. */
 export async function updatedTemplates(
   call: Invocation<typeof templateUpdateFlags>,
   current: readonly TemplatedPolicy[] = [],
@@ -53,7 +53,7 @@ export async function updatedTemplates(
   return mode === 'replace' ? loaded : [...current, ...loaded];
 }
 
-/** Undefined without any variable. */
+/** Returns the variables of a template, or undefined when none is given. @throws CommandFailure for an unknown variable */
 export function readVariables(pairs: readonly (readonly [string, string])[]): TemplateVariables | undefined {
   const unknown = pairs.find(([key]) => key.toLowerCase() !== 'name');
   if (unknown !== undefined)

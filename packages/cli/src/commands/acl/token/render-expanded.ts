@@ -7,7 +7,7 @@ import { tokenFields } from './render.ts';
 
 const TAB = '\t';
 
-/** A token with the rules of all its grants, and the agent's settings that decide the rest. */
+/** Formats a token with the rules of all its policies, roles and identities, and the agent's default policy and down policy. */
 export function renderExpandedToken(token: ExpandedToken, showsMeta: boolean): string[] {
   return [
     ...tokenFields(token, showsMeta),

@@ -9,8 +9,8 @@ import { serverFlags } from '../../../framework/http-flags.ts';
 import { type Io, print } from '../../../framework/io.ts';
 
 /**
- * The provider's configuration is passed on unchanged, because it has more fields than lifetimes. Durations must be text: the provider
- * would read numbers as nanoseconds.
+ * Validates the lifetimes in the provider's configuration, and passes all its fields on unchanged. Durations must be text, because the
+ * provider would read numbers as nanoseconds.
  */
 const providerConfig: schema.Schema<Record<string, unknown>> = {
   ...schema.record(schema.unknown()),

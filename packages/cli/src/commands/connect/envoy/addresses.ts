@@ -13,7 +13,7 @@ import type { EnvoyFlagValues } from './flags.ts';
 
 const DEFAULT_GRPC_ADDRESS = 'localhost:8502';
 
-/** Finds out where Envoy gets its configuration, and how it verifies that server. */
+/** Returns the address of the xDS server, and the CA with which Envoy verifies that server. */
 export async function findXdsServer(
   flags: EnvoyFlagValues,
   client: LictorClient,
@@ -52,7 +52,10 @@ async function askForGrpcUrl(client: LictorClient, hasCa: boolean, io: Io): Prom
   throw new CommandFailure('Error looking up xDS port: agent has grpc disabled. Set ports.grpc or ports.grpc_tls in its configuration.');
 }
 
-/** Envoy's static addresses cannot be names. IPv4 is preferred, because an agent listens at 127.0.0.1 by default. */
+/**
+ * Resolves `host:port`, because Envoy's static addresses cannot be names. IPv4 is preferred, since an agent listens at 127.0.0.1 by
+ * default.
+ */
 export async function resolveAddress(flag: string, text: string): Promise<HostPort> {
   const parsed = parseHostPort(text);
   if (!parsed?.host) throw new CommandFailure(`${flag} must have a host and a port, not ${JSON.stringify(text)}`);

@@ -44,7 +44,7 @@ export function proxyOptions(flags: EnvoyFlagValues, proxy: AgentService): Proxy
 function readyAddress(flags: EnvoyFlagValues, { Kind }: AgentService): HostPort | undefined {
   const { 'envoy-ready-bind-address': host, 'envoy-ready-bind-port': port, address } = flags;
   if (host !== '' && port !== 0) return { host, port };
-  // An ingress gateway has no other listener at the address that its check connects to.
+  // An ingress gateway's health check connects to its registered address, where only this readiness listener can answer.
   const isIngress = flags['node-name'] === '' ? flags.gateway === 'ingress' : Kind === 'ingress-gateway';
   return isIngress ? { host: address.Address || '127.0.0.1', port: address.Port } : undefined;
 }

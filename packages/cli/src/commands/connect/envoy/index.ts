@@ -43,7 +43,7 @@ Usage: {program} connect envoy [options] [-- ENVOY OPTIONS]
   },
 });
 
-/** Adds the environment's values. @throws CommandFailure when the flags do not name a proxy */
+/** Fills empty flags from the environment, and validates them. @throws CommandFailure when the flags do not name a proxy */
 function completeFlags(given: EnvoyFlagValues, { env }: Io): EnvoyFlagValues {
   if (given['mesh-gateway'] && given.gateway !== '') {
     throw new CommandFailure('The mesh-gateway flag is deprecated and cannot be used alongside the gateway flag');
@@ -68,7 +68,7 @@ async function prepareBootstrap(flags: EnvoyFlagValues, client: LictorClient, io
   const logStep = (text: string): void => {
     if (flags['enable-config-gen-logging']) printError(io, `[DEBUG] ${text}`);
   };
-  // These come first, so that a mistake in the flags leaves no gateway registered.
+  // The general options are validated first, so that a mistake in the flags leaves no gateway registered.
   const general = await generalOptions(flags, client, io);
   logStep(`The gRPC address is ${JSON.stringify(general.xdsAddress)}, ${general.xdsTls === undefined ? 'without' : 'with'} TLS`);
   const kind = gatewayKindOf(flags);

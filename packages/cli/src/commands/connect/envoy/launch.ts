@@ -41,13 +41,14 @@ async function prepareCommandLine({ binary, bootstrap, args }: EnvoyLaunch): Pro
 }
 
 /**
- * A named pipe keeps the token off disks and command lines. Its writer is a process of its own, because this one is about to be replaced.
- * A shell starts the writer and ends, because Envoy would never reap a child.
+ * Offers the bootstrap in a named pipe, which keeps its token off disks and command lines. The writer is a process of its own, because
+ * Envoy is about to replace this one. A shell starts the writer and exits, so that the writer is no child of Envoy, which would never reap
+ * it.
  */
 async function offerInPipe(path: string, text: string): Promise<void> {
   const writer = [process.execPath, ...process.execArgv, process.argv[1] ?? '', 'connect', 'envoy', 'pipe-bootstrap', path];
   const shell = spawn('/bin/sh', ['-c', 'command -p mkfifo -m 600 "$0" && { "$@" <&3 >/dev/null 2>&1 & }', path, ...writer], {
-    // Inheriting also returns both outputs to blocking mode, which Node has left and Envoy expects.
+    // Node has made both outputs non-blocking. Passing them to a child restores the blocking mode that Envoy expects.
     stdio: ['ignore', 'inherit', 'inherit', 'pipe'],
   });
   const input = shell.stdio[3] as Duplex;

@@ -35,7 +35,10 @@ Usage: {program} connect envoy pipe-bootstrap PIPE
   },
 });
 
-/** It polls, because a blocking `open` cannot be cancelled and would keep the process from ending. */
+/**
+ * Opens the pipe once it has a reader. A blocking `open` cannot be cancelled and would keep the process from ending, so this function
+ * polls.
+ */
 async function openWhenRead(path: string, signal: AbortSignal): Promise<number> {
   for (;;) {
     try {

@@ -46,7 +46,7 @@ Usage: {program} connect redirect-traffic [options]
   run: async ({ flags, args, io, client }) => {
     const { 'proxy-id': proxyId, 'proxy-inbound-port': inboundPort } = flags;
     const outboundPort = flags['proxy-outbound-port'] || DEFAULT_OUTBOUND_PORT;
-    // Flags behind an argument are not parsed, and a lost exclusion can lock the operator out.
+    // Flags after an argument are not parsed, and an exclusion that is lost in this way can lock the operator out of the machine.
     if (args.length > 0) throw new CommandFailure('Should have no non-flag arguments.');
     if (flags['proxy-uid'] === '') throw new CommandFailure('-proxy-uid is required');
     if (proxyId === '' && inboundPort === 0) throw new CommandFailure('either -proxy-id or -proxy-inbound-port are required');
@@ -70,7 +70,10 @@ Usage: {program} connect redirect-traffic [options]
   },
 });
 
-/** The listeners for metrics, exposed paths and exposed checks have to stay reachable without TLS. */
+/**
+ * Reads the ports of a registered proxy. Those for metrics, exposed paths and exposed checks are excluded from the redirection, because
+ * they must stay reachable without TLS.
+ */
 async function fetchPorts(client: LictorClient, proxyId: string, nodeName: string): Promise<ProxyPorts> {
   const { Port, Proxy: proxy } = await fetchProxy(client, proxyId, nodeName);
   const config = new OpaqueConfig(proxy?.Config, (problem) => {

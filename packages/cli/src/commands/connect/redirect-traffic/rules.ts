@@ -14,16 +14,16 @@ export interface Redirection {
   readonly excludedOutboundPorts: readonly string[];
   /** IP addresses or CIDRs. */
   readonly excludedNetworks: readonly string[];
-  /** Numeric IDs, among them the proxy's. */
+  /** The numeric IDs of the users whose outbound connections are not redirected, including the proxy's user. */
   readonly excludedUsers: readonly string[];
-  /** Empty and zero leave DNS as it is. */
+  /** The destination of DNS queries. With an empty address and a `dnsPort` of 0, they are not redirected. */
   readonly dnsAddress: string;
   readonly dnsPort: number;
 }
 
 /**
- * A script for `nft`, which replaces the rules of an earlier run in one transaction, for IPv4 and IPv6. Every value is checked here, because
- * some come from a registration and the script runs with the right to change the whole firewall.
+ * Returns a script for `nft` that replaces the rules of an earlier run in one transaction, for IPv4 and IPv6. Every value is validated
+ * here, because some come from a registration and the script has the privilege to change the whole firewall.
  * @throws CommandFailure
  */
 export function redirectionScript(redirection: Redirection): string {
@@ -48,7 +48,10 @@ function chain(name: string, hook: string, rules: readonly string[]): readonly s
   return [`  chain ${name} {`, `    type nat hook ${hook} priority -100;`, ...rules.map((rule) => `    ${rule}`), '  }'];
 }
 
-/** With a port, only queries to that address are redirected, so that a resolver there can still ask others. */
+/**
+ * Returns the rules for DNS. With a port, only queries to `dnsAddress` are redirected, so that the resolver there can still ask other
+ * resolvers.
+ */
 function dnsRules({ dnsAddress, dnsPort }: Redirection): readonly string[] {
   if (dnsAddress === '' && dnsPort === 0) return [];
   const address = dnsAddress || '127.0.0.1';

@@ -14,7 +14,7 @@ export interface SignerFiles {
   readonly key: Uint8Array;
 }
 
-/** Checks the arguments. @throws CommandFailure with Consul's text */
+/** Reads the CA's certificate and key. @throws CommandFailure with Consul's text */
 export async function readSignerFiles(io: Io, caFile: string, keyFile: string): Promise<SignerFiles> {
   const ca = await readFile(resolve(io.cwd, caFile)).catch((error: unknown) => {
     throw new CommandFailure(`Error reading CA: ${describeError(error)}`, undefined, { cause: error });

@@ -24,7 +24,7 @@ export interface Subject {
   readonly prefix: string;
 }
 
-/** Checks the arguments. @throws CommandFailure with Consul's text */
+/** Validates the flags, and returns the names and key usages of the certificate. @throws CommandFailure with Consul's text */
 export function subjectOf(flags: SubjectFlags): Subject {
   const { server, client, cli, dc, domain, node } = flags;
   if ([server, client, cli].filter(Boolean).length !== 1) throw new CommandFailure('Please provide either -server, -client, or -cli');
