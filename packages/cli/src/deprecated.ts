@@ -1,23 +1,21 @@
 // A release has exported these names, so they go on working. New code does not use them.
 export {
-  /** @deprecated take it from `@lictor/agent` */
+  /** @deprecated Import it from `@lictor/agent`. */
   type EmbeddedAgent,
-  /** @deprecated take it from `@lictor/agent` */
+  /** @deprecated Import it from `@lictor/agent`. */
   type EmbeddedAgentOptions,
-  /** @deprecated take it from `@lictor/agent` */
+  /** @deprecated Import it from `@lictor/agent`. */
   type ServerTiming,
-  /** @deprecated take it from `@lictor/agent` */
+  /** @deprecated Import it from `@lictor/agent`. */
   startEmbeddedAgent,
-  /** @deprecated `SystemAdapters` of `@lictor/agent` */
+  /** @deprecated Use `SystemAdapters` of `@lictor/agent`. */
   type SystemAdapters as Machine,
 } from '@lictor/agent';
 export {
-  /** @deprecated Only Lictor's own packages need this. */
+  /** @deprecated Use `runCommandLine` to run a command. */
   commandTable,
 } from './commands/table.ts';
 export {
-  /** @deprecated Only Lictor's own packages need this. */
-  type Command,
   /** @deprecated Only Lictor's own packages need this. */
   CommandFailure,
   /** @deprecated Only Lictor's own packages need this. */
@@ -26,8 +24,8 @@ export {
   defineCommand,
   /** @deprecated Only Lictor's own packages need this. */
   defineGroup,
-  /** @deprecated Use `withErrorPrefix`. */
-  failing,
+  /** @deprecated This is the former name of `withErrorPrefix`. */
+  withErrorPrefix as failing,
   /** @deprecated Only Lictor's own packages need this. */
   withErrorPrefix,
 } from './framework/command.ts';

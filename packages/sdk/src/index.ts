@@ -1,5 +1,5 @@
 /// <reference types="node" preserve="true" />
-export type { ExportedService, Peering, PeeringState } from '@lictor/protocol';
+export { type ExportedService, type Peering, type PeeringState, Secret } from '@lictor/protocol';
 export { type Address, parseAddress } from './address.ts';
 export { type ClientConfig, createClient, LictorClient } from './client.ts';
 export type { TokenListOptions } from './endpoints/acl-collections.ts';
@@ -56,15 +56,16 @@ export type {
 } from './endpoints/operator.ts';
 export type { ExecuteOptions, PreparedQueryExecution, PreparedQueryFailover, PreparedQueryInput } from './endpoints/prepared-query.ts';
 export type { ApiSession, SessionDefinition } from './endpoints/session.ts';
-export { type TxnOperationRequest, type TxnResponse, txnValue } from './endpoints/txn.ts';
+export { type TxnKvOperation, type TxnOperationRequest, type TxnResponse, txnValue } from './endpoints/txn.ts';
 export { clientFromEnvironment, configFromEnvironment, type Environment } from './environment.ts';
 export { ApiError, ConfigurationError, isRetryable, TransportError } from './errors.ts';
-export type { HttpClient } from './http.ts';
+export type { HttpClient, RequestOptions, TextAnswer } from './http.ts';
 export { LockError } from './locks/lock-error.ts';
 export { Lock, type LockOptions } from './locks/lock.ts';
 export type { LockingOptions, LostSignal } from './locks/options.ts';
 export { Semaphore, type SemaphoreOptions } from './locks/semaphore.ts';
 export type { Answer, QueryMeta, QueryOptions, TokenSource, WriteOptions } from './query.ts';
 export type { TlsOptions } from './tls.ts';
+export type { HttpResponse } from './transport.ts';
 export { watch, watchHash, type WatchOptions } from './watch.ts';
 export * from './deprecated.ts';

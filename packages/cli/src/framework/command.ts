@@ -152,9 +152,6 @@ export async function withErrorPrefix<T>(context: string, action: () => Promise<
   }
 }
 
-/** @deprecated Use `withErrorPrefix`. */
-export const failing: typeof withErrorPrefix = withErrorPrefix;
-
 function setUpClient(values: ClientFlagValues, io: Io): LictorClient {
   try {
     return createHttpClient(values, io);
