@@ -89,11 +89,6 @@ describe('kv', () => {
     }
     expect(agent.requests).toEqual([]);
   });
-
-  it('snapshot save names a file that cannot be written, as other tools do', async () => {
-    const { stderr } = await against({ 'GET /v1/snapshot': { text: 'x' } }, `snapshot save ${folder}/none/a.snap`);
-    expect(stderr).toBe(`Error writing unverified snapshot file: open ${folder}/none/a.snap.unverified: no such file or directory\n`);
-  });
 });
 
 describe('global flags', () => {

@@ -6,6 +6,7 @@ import { until } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type LiveAgent, startLiveAgent } from '../testing/live-agent.ts';
 import { type RunOptions, type RunResult, run } from '../testing/run.ts';
+import { formatBytes } from './snapshot/inspect.ts';
 
 let agent: LiveAgent;
 const folder = mkdtempSync(join(tmpdir(), 'lictor-live-'));
@@ -162,6 +163,15 @@ describe('snapshot', () => {
     await lictor('kv put kept/a after');
     expect((await lictor('snapshot restore s.snap')).stdout).toBe('Restored snapshot\n');
     await until(() => keyIs('kept/a', 'before'));
+  });
+
+  it('save names a file that cannot be written, as other tools do', async () => {
+    const { stderr } = await lictor(`snapshot save ${folder}/none/a.snap`);
+    expect(stderr).toBe(`Error writing unverified snapshot file: open ${folder}/none/a.snap.unverified: no such file or directory\n`);
+  });
+
+  it('inspect shows sizes as Consul does', () => {
+    expect([0, 12, 848, 1024, 2236, 7081, 5 * 1024 ** 3].map(formatBytes)).toEqual(['0', '12B', '848B', '1KB', '2.2KB', '6.9KB', '5GB']);
   });
 
   it('inspect names the error in a file', async () => {
