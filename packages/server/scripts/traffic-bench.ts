@@ -3,6 +3,7 @@
 //   npx node --expose-gc --conditions=lictor-source packages/server/scripts/traffic-bench.ts
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as pause } from 'node:timers/promises';
+import { SliceQueue } from '@lictor/base/system';
 import { allowAll } from '@lictor/mesh/internal';
 import { decode } from '@lictor/protocol';
 import { type TrafficQuery, trafficReport } from '@lictor/protocol/internal';
@@ -10,7 +11,6 @@ import { systemClock } from '@lictor/protocol/system';
 import { listTraffic } from '../src/observed-traffic/list.ts';
 import { TrafficStore } from '../src/observed-traffic/store.ts';
 import { HOUR_MS, MINUTE_MS, RETENTION_MS } from '../src/observed-traffic/window.ts';
-import { SliceQueue } from '../src/slices/steps.ts';
 
 const EDGES = 10_000;
 const counts = { Allowed: 100, Errors: 1, Latency: [0, 0, 0, 0, 1, 9, 30, 30, 20, 7, 2, 1] };

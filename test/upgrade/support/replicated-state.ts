@@ -1,7 +1,6 @@
 import { systemClock } from '../../../packages/base/src/system/index.ts';
 import { readArchive } from '../../../packages/server/src/fsm/snapshot/archive.ts';
-import { decodeSnapshotNow } from '../../../packages/server/src/fsm/snapshot/index.ts';
-import { ALL_TABLES } from '../../../packages/server/src/state/tables/index.ts';
+import { decodeSnapshotNow } from '../../../packages/server/src/testing/store.ts';
 import type { ClusterServer } from '../../cluster/support/server.ts';
 import { until } from '../../support/process.ts';
 
@@ -44,7 +43,7 @@ export function statesAtOneIndex(servers: readonly ClusterServer[]): Promise<rea
 
 async function contentOf(archive: Uint8Array): Promise<ReplicatedState> {
   const { state } = await readArchive(archive, systemClock);
-  const { lastIndex, tables } = decodeSnapshotNow(state, ALL_TABLES);
+  const { lastIndex, tables } = decodeSnapshotNow(state);
   const content = [...tables].map(([name, { index, rows, tombstones }]) => {
     const table: TableContent = { index, rows: Object.fromEntries(rows.entries()), tombstones: Object.fromEntries(tombstones.entries()) };
     return [name, table] as const;

@@ -1,5 +1,5 @@
-import { setImmediate } from 'node:timers/promises';
 import { messageOf } from '@lictor/base';
+import { SliceQueue } from '@lictor/base/system';
 import { type Entry, entryBytes, type SnapshotMeta } from '../core/entry.ts';
 import type { NodeOptions, NodeDeps } from './options.ts';
 
@@ -104,7 +104,7 @@ export class Snapshotter {
       const recordedMs = clock.monotonic();
       metrics.addSample('raft.fsm.snapshot', recordedMs - startMs);
       metrics.addSample('raft.snapshot.create', recordedMs - startMs);
-      const { sizeBytes } = await snapshots.save(meta, inSlices(slices));
+      const { sizeBytes } = await snapshots.save(meta, paced(slices, new SliceQueue(clock)));
       const previous = this.latest.index;
       if (index <= previous) return;
       this.latest = meta;
@@ -132,9 +132,10 @@ export class Snapshotter {
   }
 }
 
-async function* inSlices(slices: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+/** Asks the state machine for each further slice in a turn of the queue, so that encoding counts towards the process's time slice. */
+async function* paced(slices: AsyncIterable<Uint8Array>, queue: SliceQueue): AsyncGenerator<Uint8Array> {
   for await (const slice of slices) {
     yield slice;
-    await setImmediate();
+    await queue.turn();
   }
 }

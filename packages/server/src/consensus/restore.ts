@@ -1,7 +1,8 @@
 import { crc32 } from 'node:zlib';
+import { SliceQueue } from '@lictor/base/system';
 import { type Clock, type Random, randomUuid } from '@lictor/protocol';
 import { RESTORE_BEGIN, RESTORE_CHUNK, RESTORE_COMMIT } from '../fsm/commands/restore.ts';
-import { decodeSnapshot, inSlices } from '../fsm/snapshot/index.ts';
+import { decodeSnapshot } from '../fsm/snapshot/index.ts';
 import type { Command } from '../fsm/types.ts';
 import { ALL_TABLES } from '../state/tables/index.ts';
 import type { Applied } from './types.ts';
@@ -23,7 +24,7 @@ const IN_FLIGHT = 8;
  * @throws LictorError `rejected` when this version cannot read the state
  */
 export async function restoreThroughLog(state: Uint8Array, { clock, random, propose }: RestoreDeps): Promise<number> {
-  await inSlices(clock, decodeSnapshot(state, ALL_TABLES));
+  await new SliceQueue(clock).runNow(decodeSnapshot(state, ALL_TABLES));
   const id = randomUuid(random);
   const send = (type: string, body: unknown): Promise<Applied<unknown>> => propose({ type, version: 1, timeMs: clock.now(), body });
   await send(RESTORE_BEGIN, { id });

@@ -1,10 +1,11 @@
+import { SliceQueue } from '@lictor/base/system';
 import { type Clock, LictorError } from '@lictor/protocol';
 import type { Entry, StateMachine } from '@lictor/raft';
 import { decodeCommand, encodeCommand } from '../fsm/codec.ts';
 import { collectChunks, RESTORE_ABANDON, RESTORE_COMMIT, type RestoreCommitBody } from '../fsm/commands/restore.ts';
 import type { Fsm, Outcome } from '../fsm/fsm.ts';
 import { FEATURE_LEVEL, featureLevelOf, hasFeature } from '../fsm/features.ts';
-import { type DecodedSnapshot, decodeSnapshot, encodeSnapshot, inSlices, SnapshotDecoder } from '../fsm/snapshot/index.ts';
+import { type DecodedSnapshot, decodeSnapshot, encodeSnapshot, SnapshotDecoder } from '../fsm/snapshot/index.ts';
 import { UnknownToThisVersion } from '../fsm/types.ts';
 import type { StateStore } from '../state/store.ts';
 import { cloneTableState, type TableState } from '../state/table-state.ts';
@@ -18,8 +19,6 @@ export interface AppliedCommand {
 }
 
 const OFFSET_BYTES = 8;
-/** Snapshots are decoded in pieces of this size, each in about a millisecond. */
-const PIECE_BYTES = 64 * 1024;
 /** The first bytes of every encoded restore.commit, whose first field is `type`. */
 const RESTORE_PREFIX = commandPrefix(RESTORE_COMMIT);
 const LAST = RESTORE_PREFIX.length - 1;
@@ -32,12 +31,12 @@ const LAST = RESTORE_PREFIX.length - 1;
  */
 export class RaftStateMachine implements StateMachine {
   readonly #fsm: Fsm;
-  readonly #clock: Clock;
+  readonly #slices: SliceQueue;
   #offset = 0;
 
   constructor(fsm: Fsm, clock: Clock) {
     this.#fsm = fsm;
-    this.#clock = clock;
+    this.#slices = new SliceQueue(clock);
   }
 
   apply(entries: readonly Entry[]): readonly AppliedCommand[] | Promise<readonly AppliedCommand[]> {
@@ -56,12 +55,7 @@ export class RaftStateMachine implements StateMachine {
     const decoder = new SnapshotDecoder(ALL_TABLES);
     let head: Buffer = Buffer.alloc(0);
     let offset: number | undefined;
-    const feed = async (bytes: Uint8Array): Promise<void> => {
-      await inSlices(
-        this.#clock,
-        inPieces(bytes, (piece) => decoder.push(piece)),
-      );
-    };
+    const feed = (bytes: Uint8Array): Promise<void> => this.#slices.runNow(decoder.pushInSteps(bytes));
     for await (const part of state) {
       if (offset !== undefined) {
         await feed(part);
@@ -119,7 +113,7 @@ export class RaftStateMachine implements StateMachine {
 
   async #decode(state: Uint8Array): Promise<DecodedSnapshot> {
     try {
-      return await inSlices(this.#clock, decodeSnapshot(state, ALL_TABLES));
+      return await this.#slices.runNow(decodeSnapshot(state, ALL_TABLES));
     } catch (thrown) {
       if (!hasFeature(this.#fsm.store.reader(), 'restores-are-checked')) throw thrown;
       throw new UnknownToThisVersion(`a restored backup (${LictorError.from(thrown).message})`);
@@ -142,14 +136,6 @@ function isRestore({ data }: Entry): boolean {
 function commandPrefix(type: string): Buffer {
   const bytes = Buffer.from(encodeCommand({ type, version: 1, timeMs: 0, body: 0 }));
   return bytes.subarray(0, bytes.indexOf(type) + type.length);
-}
-
-/** Takes the bytes piece by piece, and yields after each so that the event loop can run. */
-function* inPieces(bytes: Uint8Array, take: (piece: Uint8Array) => void): Generator<undefined, void, undefined> {
-  for (let start = 0; start < bytes.length; start += PIECE_BYTES) {
-    take(bytes.subarray(start, start + PIECE_BYTES));
-    yield;
-  }
 }
 
 async function* joined(first: Uint8Array, rest: Generator<Uint8Array, void, undefined>): AsyncGenerator<Uint8Array> {

@@ -1,9 +1,9 @@
+import { SliceQueue } from '@lictor/base/system';
 import { type GatewayWrite, reconcileGateways } from '@lictor/mesh/internal';
 import { LictorError, type Timer } from '@lictor/protocol';
 import type { LeaderTask, LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { GATEWAY_STATUS, type GatewayStatusBody } from '../fsm/commands/gateway-status.ts';
 import { hasFeature } from '../fsm/features.ts';
-import { SliceQueue } from '../slices/steps.ts';
 import { edgeEntriesOf } from '../queries/edge-gateways.ts';
 import type { Waiter } from '../state/notifier.ts';
 import type { StateStore } from '../state/store.ts';

@@ -1,8 +1,8 @@
 import type { Steps } from '@lictor/base';
+import { SliceQueue } from '@lictor/base/system';
 import { LictorError, type ObservedTraffic } from '@lictor/protocol';
 import type { TrafficQuery, TrafficReport } from '@lictor/protocol/internal';
 import type { ServerDirectory } from '../cluster/directory.ts';
-import { SliceQueue } from '../slices/steps.ts';
 import type { ReadContext } from '../queries/acl.ts';
 import type { TrafficOperations } from '../rpc/endpoints/traffic.ts';
 import { COPY_METHOD, isCopyRequest, isRelayRequest, RELAY_METHOD, TrafficLink, type TrafficLinkDeps } from './link.ts';

@@ -1,7 +1,7 @@
 import type { Steps } from '@lictor/base';
+import { SliceQueue } from '@lictor/base/system';
 import { type Clock, LictorError } from '@lictor/protocol';
 import type { ReadContext } from '../queries/acl.ts';
-import { SliceQueue } from '../slices/steps.ts';
 import { TableReader } from '../state/reader.ts';
 import type { StateStore } from '../state/store.ts';
 import type { StateReader, Table } from '../state/types.ts';

@@ -1,9 +1,9 @@
+import { SliceQueue } from '@lictor/base/system';
 import type { Clock } from '@lictor/protocol';
 import type { PartialValueBudget } from './assembler.ts';
 import { Body } from './body.ts';
 import { decodeSteps } from './decode-steps.ts';
 import { encodeSteps } from './encode-steps.ts';
-import { SliceQueue } from '../slices/steps.ts';
 
 /** Encodes and decodes long values in slices, one in each turn of the event loop, so that they do not block it. */
 export class SlicedCodec {

@@ -1,10 +1,13 @@
+import { runToEnd } from '@lictor/base';
 import { silentLogger, silentMetrics } from '@lictor/protocol';
 import { FakeClock } from '@lictor/protocol/testing';
 import { COMMAND_HANDLERS } from '../fsm/commands/index.ts';
 import { encodeCommand } from '../fsm/codec.ts';
 import { Fsm } from '../fsm/fsm.ts';
+import { type DecodedSnapshot, decodeSnapshot } from '../fsm/snapshot/index.ts';
 import type { CommandHandlers } from '../fsm/types.ts';
 import { StateStore } from '../state/store.ts';
+import { ALL_TABLES } from '../state/tables/index.ts';
 import type { StateReader, StateTxn } from '../state/types.ts';
 
 const TEST_TIME_MS = Date.UTC(2026, 0, 1);
@@ -42,4 +45,9 @@ export function createTestStore(handlers: CommandHandlers = COMMAND_HANDLERS, st
     },
     reader: () => store.reader(),
   };
+}
+
+/** Decodes a whole snapshot without letting the event loop turn. */
+export function decodeSnapshotNow(bytes: Uint8Array): DecodedSnapshot {
+  return runToEnd(decodeSnapshot(bytes, ALL_TABLES));
 }

@@ -78,7 +78,7 @@ export const PLANTED_DRIVER_BUGS: readonly PlantedBug[] = [
     name: 'takes a snapshot of a state that still changes',
     file: 'driver/snapshotter.ts',
     find: 'const slices = machine.snapshot();',
-    replace: 'await setImmediate();\n      const slices = machine.snapshot();',
+    replace: 'await new SliceQueue(clock).turn();\n      const slices = machine.snapshot();',
   },
   {
     name: 'keeps its old log when it installs a snapshot',

@@ -1,3 +1,4 @@
+import type { Steps } from '@lictor/base';
 import { isOneBitOff, maskedCrc32c } from './crc32c.ts';
 
 /**
@@ -46,11 +47,7 @@ const STEP_BYTES = 1024 * 1024;
  * @param isBatches whether the writes are batches with increasing sequence numbers, unlike those of a manifest
  * @yields after each part of the work
  */
-export function* examineLogFile(
-  bytes: Buffer,
-  isBatches: boolean,
-  onWrite: (write: LogWrite) => void = () => undefined,
-): Generator<void, LogEnd> {
+export function* examineLogFile(bytes: Buffer, isBatches: boolean, onWrite: (write: LogWrite) => void = () => undefined): Steps<LogEnd> {
   let nextSequence = 0n;
   let pauseAt = STEP_BYTES;
   const reader = readWrites(bytes);

@@ -1,3 +1,4 @@
+import type { Steps } from '@lictor/base';
 import { examineLogFile, type LogEnd } from './log-file.ts';
 
 /** The information about log files in a manifest. */
@@ -12,7 +13,7 @@ const FIELDS: Readonly<Record<string, string>> = { 1: 't', 2: 'n', 3: 'n', 4: 'n
 const LOG_NUMBER = 2n;
 
 /** Reads a manifest, which is a log file whose writes are changes to the set of tables. */
-export function* readManifest(bytes: Buffer): Generator<void, Manifest> {
+export function* readManifest(bytes: Buffer): Steps<Manifest> {
   let logNumber: bigint | undefined;
   const end = yield* examineLogFile(bytes, false, ({ data }) => {
     logNumber = logNumberOf(data) ?? logNumber;

@@ -1,6 +1,6 @@
 import { open, readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setImmediate as turn } from 'node:timers/promises';
+import { SliceQueue, systemClock } from '@lictor/base/system';
 import { RaftError } from '../../core/errors.ts';
 import { syncFolder } from '../system-files.ts';
 import { examineLogFile, type LogEnd } from './log-file.ts';
@@ -30,7 +30,7 @@ export async function repairFiles(folder: string, onTornWrite: (torn: TornWrite)
   for (const name of needed) {
     const path = join(folder, name);
     const bytes = await readFile(path);
-    const end = await finish(examineLogFile(bytes, true));
+    const end = await new SliceQueue(systemClock).runNow(examineLogFile(bytes, true));
     // LevelDB starts a new file only after a synced write, so an older file cannot be cut off.
     if (end.state === 'torn' && name !== needed.at(-1)) throw damaged(path, end.offset, 'no end');
     await repair(path, bytes, end, onTornWrite);
@@ -45,7 +45,7 @@ async function repairManifest(folder: string, names: readonly string[], onTornWr
   for (const name of isUsable ? [current.trimEnd()] : manifests.toReversed()) {
     const path = join(folder, name);
     const bytes = await readFile(path);
-    const { end, logNumber } = await finish(readManifest(bytes));
+    const { end, logNumber } = await new SliceQueue(systemClock).runNow(readManifest(bytes));
     if (logNumber === undefined && !isUsable) continue;
     await repair(path, bytes, end, onTornWrite);
     if (!isUsable) await writeCurrent(folder, name);
@@ -79,15 +79,6 @@ async function writeCurrent(folder: string, manifest: string): Promise<void> {
   await writeFile(`${path}.dbtmp`, `${manifest}\n`, { mode: 0o600, flush: true });
   await rename(`${path}.dbtmp`, path);
   await syncFolder(folder);
-}
-
-/** Runs the work in parts, so that other tasks get their turn. */
-async function finish<Result>(work: Generator<void, Result>): Promise<Result> {
-  for (;;) {
-    const { done, value } = work.next();
-    if (done === true) return value;
-    await turn();
-  }
 }
 
 async function textOf(path: string): Promise<string> {

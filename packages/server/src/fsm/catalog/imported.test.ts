@@ -6,7 +6,8 @@ import { StateStore } from '../../state/store.ts';
 import { ALL_TABLES } from '../../state/tables/index.ts';
 import { serviceKey } from '../../state/tables/services.ts';
 import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
-import { decodeSnapshotNow, encodeSnapshot } from '../snapshot/index.ts';
+import { decodeSnapshotNow } from '../../testing/store.ts';
+import { encodeSnapshot } from '../snapshot/index.ts';
 import { type ExportedInstance, exportedInstance, ImportedCatalog } from './imported.ts';
 
 let server: EndpointHarness;
@@ -85,7 +86,7 @@ describe('rows that were imported from a peer', () => {
   it('are in snapshots', () => {
     importFrom('east', exported(2));
     const store = new StateStore();
-    const { tables, lastIndex } = decodeSnapshotNow(Buffer.concat([...encodeSnapshot(server.store.snapshot())]), ALL_TABLES);
+    const { tables, lastIndex } = decodeSnapshotNow(Buffer.concat([...encodeSnapshot(server.store.snapshot())]));
     store.replace(tables, lastIndex);
     const restored = createEndpointHarness(store);
     expect(health({ peer: 'east' }, restored).value).toEqual(health({ peer: 'east' }).value);

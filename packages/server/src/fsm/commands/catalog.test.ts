@@ -5,11 +5,11 @@ import { catalogReads } from '../../rpc/endpoints/catalog.ts';
 import { healthReads } from '../../rpc/endpoints/health.ts';
 import { toHealthChecks, toNodeService } from '../../rpc/endpoints/catalog-register.ts';
 import { StateStore } from '../../state/store.ts';
-import { ALL_TABLES } from '../../state/tables/index.ts';
 import { virtualIpsTable } from '../../state/tables/virtual-ips.ts';
 import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
 import { NaiveCatalog, type Operation } from '../../testing/naive-catalog.ts';
-import { decodeSnapshotNow, encodeSnapshot } from '../snapshot/index.ts';
+import { decodeSnapshotNow } from '../../testing/store.ts';
+import { encodeSnapshot } from '../snapshot/index.ts';
 import { CATALOG_DEREGISTER, CATALOG_REGISTER, type RegisterBody } from './catalog.ts';
 
 const NODES = ['n1', 'n2', 'N3'] as const;
@@ -192,7 +192,7 @@ describe('the catalog', () => {
       fc.property(operations, operations, (steps, more) => {
         const server = createEndpointHarness();
         applyAll(server, steps, () => undefined);
-        const { tables, lastIndex } = decodeSnapshotNow(Buffer.concat([...encodeSnapshot(server.store.snapshot())]), ALL_TABLES);
+        const { tables, lastIndex } = decodeSnapshotNow(Buffer.concat([...encodeSnapshot(server.store.snapshot())]));
         const store = new StateStore();
         store.replace(tables, lastIndex);
         const restarted = createEndpointHarness(store);

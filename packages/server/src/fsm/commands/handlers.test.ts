@@ -11,8 +11,8 @@ import { healthReads } from '../../rpc/endpoints/health.ts';
 import { createIntentionReads } from '../../rpc/endpoints/intention.ts';
 import { preparedQueryReads } from '../../rpc/endpoints/prepared-query.ts';
 import { toHealthChecks, toNodeService } from '../../rpc/endpoints/catalog-register.ts';
-import { ALL_TABLES } from '../../state/tables/index.ts';
-import { decodeSnapshotNow, encodeSnapshot } from '../snapshot/index.ts';
+import { decodeSnapshotNow } from '../../testing/store.ts';
+import { encodeSnapshot } from '../snapshot/index.ts';
 import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
 import { encodeCommand } from '../codec.ts';
 import { checkMsgpack } from '../../msgpack/measure.ts';
@@ -208,7 +208,7 @@ describe('command handlers', () => {
       fc.property(fc.array(command, { maxLength: 25 }), (commands) => {
         const server = createEndpointHarness();
         for (const { type, body } of commands) if (isLoggable(type, body)) run(server, type, body);
-        decodeSnapshotNow(Buffer.concat([...encodeSnapshot(server.store.snapshot())]), ALL_TABLES);
+        decodeSnapshotNow(Buffer.concat([...encodeSnapshot(server.store.snapshot())]));
       }),
       { numRuns: 200 },
     );

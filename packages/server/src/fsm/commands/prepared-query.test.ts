@@ -2,11 +2,10 @@ import { decode } from '@lictor/protocol';
 import { preparedQueryDefinition } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { MAX_QUERIES } from '../prepared-query/guards.ts';
-import { ALL_TABLES } from '../../state/tables/index.ts';
 import { preparedQueriesTable } from '../../state/tables/prepared-queries.ts';
 import { StateStore } from '../../state/store.ts';
-import { createTestStore, type TestStore } from '../../testing/store.ts';
-import { decodeSnapshotNow, encodeSnapshot } from '../snapshot/index.ts';
+import { createTestStore, decodeSnapshotNow, type TestStore } from '../../testing/store.ts';
+import { encodeSnapshot } from '../snapshot/index.ts';
 import { PREPARED_QUERY_DELETE, PREPARED_QUERY_SET } from './prepared-query.ts';
 
 const ID = '00000000-0000-0000-0000-00000000000a';
@@ -82,7 +81,7 @@ describe('prepared query commands', () => {
 
 function restored(state: TestStore) {
   const store = new StateStore();
-  const { tables, lastIndex } = decodeSnapshotNow(Buffer.concat([...encodeSnapshot(state.store.snapshot())]), ALL_TABLES);
+  const { tables, lastIndex } = decodeSnapshotNow(Buffer.concat([...encodeSnapshot(state.store.snapshot())]));
   store.replace(tables, lastIndex);
   return rows({ store });
 }

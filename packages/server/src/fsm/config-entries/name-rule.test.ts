@@ -5,11 +5,11 @@ import { parseConfigEntry } from '@lictor/mesh';
 import { configEntryReads, configEntryWrites } from '../../rpc/endpoints/config-entry.ts';
 import { createIntentionReads, intentionWrites } from '../../rpc/endpoints/intention.ts';
 import { StateStore } from '../../state/store.ts';
-import { ALL_TABLES } from '../../state/tables/index.ts';
 import { createEndpointHarness, type EndpointHarness } from '../../testing/endpoints.ts';
+import { decodeSnapshotNow } from '../../testing/store.ts';
 import { CONFIG_ENTRY_APPLY } from '../commands/config-entry.ts';
 import { INTENTION_APPLY } from '../commands/intention.ts';
-import { decodeSnapshotNow, encodeSnapshot } from '../snapshot/index.ts';
+import { encodeSnapshot } from '../snapshot/index.ts';
 
 const reads = createIntentionReads('allow');
 let server: EndpointHarness;
@@ -47,7 +47,7 @@ describe('a log of a version that compared names by case', () => {
     expect(listed()).toEqual(['Web=>billing deny', 'web=>billing allow']);
     const bytes = Buffer.concat([...encodeSnapshot(server.store.snapshot())]);
     const restored = new StateStore();
-    const { tables, lastIndex } = decodeSnapshotNow(bytes, ALL_TABLES);
+    const { tables, lastIndex } = decodeSnapshotNow(bytes);
     restored.replace(tables, lastIndex);
     expect(Buffer.concat([...encodeSnapshot(restored.snapshot())]).equals(bytes)).toBe(true);
   });

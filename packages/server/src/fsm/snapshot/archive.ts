@@ -1,7 +1,8 @@
-import { messageOf } from '@lictor/base';
+import { messageOf, type Steps } from '@lictor/base';
+import { SliceQueue } from '@lictor/base/system';
 import { type Clock, LictorError } from '@lictor/protocol';
 import type { RaftConfiguration } from '@lictor/protocol/internal';
-import { decodeSnapshot, inSlices } from './index.ts';
+import { decodeSnapshot } from './decode.ts';
 import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
@@ -42,7 +43,7 @@ const UNCHECKED_STATE_BYTES = 32 * 1024 ** 2;
 const MAX_INFLATION = 100;
 const MAX_SMALL_BYTES = 1024 ** 2;
 const GZIP_HEADER_BYTES = 10;
-const HASH_SLICE_BYTES = 512 * 1024;
+const HASH_STEP_BYTES = 512 * 1024;
 
 export interface CheckedSnapshot extends SnapshotContent {
   /** The archive is valid, but its state is in Consul's format, which cannot be restored. */
@@ -170,13 +171,13 @@ function readMeta(text: string): SnapshotMeta {
 }
 
 function sha256(bytes: Uint8Array, clock: Clock): Promise<string> {
-  return inSlices(clock, hashSlices(bytes));
+  return new SliceQueue(clock).runNow(hashInSteps(bytes));
 }
 
-function* hashSlices(bytes: Uint8Array): Generator<undefined, string, undefined> {
+function* hashInSteps(bytes: Uint8Array): Steps<string> {
   const hash = createHash('sha256');
-  for (let start = 0; start < bytes.length; start += HASH_SLICE_BYTES) {
-    hash.update(bytes.subarray(start, start + HASH_SLICE_BYTES));
+  for (let start = 0; start < bytes.length; start += HASH_STEP_BYTES) {
+    hash.update(bytes.subarray(start, start + HASH_STEP_BYTES));
     yield;
   }
   return hash.digest('hex');
@@ -197,7 +198,7 @@ function rejected(message: string, cause?: unknown): LictorError {
 export async function checkSnapshot(archive: Uint8Array, clock: Clock): Promise<CheckedSnapshot> {
   const content = await readArchive(archive, clock);
   const isConsul = isConsulState(content.state);
-  if (!isConsul) await inSlices(clock, decodeSnapshot(content.state, ALL_TABLES));
+  if (!isConsul) await new SliceQueue(clock).runNow(decodeSnapshot(content.state, ALL_TABLES));
   return { ...content, isConsul };
 }
 

@@ -1,4 +1,4 @@
-import { isObject } from '@lictor/base';
+import { isObject, type Steps } from '@lictor/base';
 import { LictorError, type RaftIndex } from '@lictor/protocol';
 import { crc32 } from 'node:zlib';
 import { createTableState, entryKey, type IndexState, type TableState } from '../../state/table-state.ts';
@@ -13,7 +13,8 @@ export interface DecodedSnapshot {
   readonly tables: ReadonlyMap<string, TableState>;
 }
 
-const SLICE_BYTES = 64 * 1024;
+/** The number of bytes that one step decodes, which takes about a millisecond. */
+const STEP_BYTES = 64 * 1024;
 const END_BYTES = encodeEnd(0).length;
 /** Larger than any valid row. Without this limit, a forged length could make the decoder buffer the whole input. */
 const MAX_RECORD_BYTES = 8 * 1024 * 1024;
@@ -47,6 +48,14 @@ export class SnapshotDecoder {
     // Copy the rest, so that the whole piece can be freed.
     this.#partial = Buffer.from(reader.rest);
     if (this.#partial.length > MAX_RECORD_BYTES) throw damaged('a record is too large');
+  }
+
+  /** Like `push`, for input of any length. */
+  *pushInSteps(bytes: Uint8Array): Steps {
+    for (let start = 0; start < bytes.length; start += STEP_BYTES) {
+      this.push(bytes.subarray(start, start + STEP_BYTES));
+      yield;
+    }
   }
 
   /** @throws LictorError `rejected` */
@@ -84,23 +93,14 @@ export class SnapshotDecoder {
  * Decodes a complete snapshot. It yields regularly, so that the caller can let the event loop run.
  * @throws LictorError `rejected` when the bytes are damaged or not a Lictor snapshot
  */
-export function* decodeSnapshot(bytes: Uint8Array, known: readonly Table<never>[]): Generator<undefined, DecodedSnapshot, undefined> {
+export function* decodeSnapshot(bytes: Uint8Array, known: readonly Table<never>[]): Steps<DecodedSnapshot> {
   const decoder = new SnapshotDecoder(known);
-  for (let start = 0; start < bytes.length; start += SLICE_BYTES) {
-    decoder.push(bytes.subarray(start, start + SLICE_BYTES));
-    yield;
-  }
+  yield* decoder.pushInSteps(bytes);
   return decoder.finish();
 }
 
 function encodeEnd(checksum: number): Buffer {
   return Buffer.concat([Uint8Array.of(RECORD_TYPES.index), encodeMsgpack(endRecord(checksum))]);
-}
-
-/** Decodes a complete snapshot without a pause, for small states. */
-export function decodeSnapshotNow(bytes: Uint8Array, known: readonly Table<never>[]): DecodedSnapshot {
-  const decoder = decodeSnapshot(bytes, known);
-  for (let step = decoder.next(); ; step = decoder.next()) if (step.done) return step.value;
 }
 
 function readHeader(header: Readonly<Record<string, unknown>>): number {

@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { systemClock } from '@lictor/protocol/system';
 import { ALL_TABLES } from '../../state/tables/index.ts';
+import { decodeSnapshotNow } from '../../testing/store.ts';
 import { readArchive } from './archive.ts';
-import { decodeSnapshotNow } from './decode.ts';
 import { guardRowsOf } from './guards.ts';
 
 type Row = Readonly<Record<string, unknown>>;
@@ -20,7 +20,7 @@ describe('the rows that the first release stored', () => {
 
   beforeAll(async () => {
     const archive = execFileSync('tar', ['-xzOf', STORED.pathname, './backup.snap'], { maxBuffer: 2 ** 24 });
-    const { tables } = decodeSnapshotNow((await readArchive(archive, systemClock)).state, ALL_TABLES);
+    const { tables } = decodeSnapshotNow((await readArchive(archive, systemClock)).state);
     for (const [name, { rows: stored }] of tables)
       rows.set(
         name,

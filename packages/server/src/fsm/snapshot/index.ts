@@ -1,3 +1,2 @@
-export { type DecodedSnapshot, decodeSnapshot, decodeSnapshotNow, SnapshotDecoder } from './decode.ts';
+export { type DecodedSnapshot, decodeSnapshot, SnapshotDecoder } from './decode.ts';
 export { encodeSnapshot } from './encode.ts';
-export { inSlices } from './slices.ts';

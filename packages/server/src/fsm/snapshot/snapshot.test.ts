@@ -4,6 +4,7 @@ import { readdirSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { StateStore } from '../../state/store.ts';
+import { decodeSnapshotNow } from '../../testing/store.ts';
 import { COMMAND_HANDLERS } from '../commands/index.ts';
 import { ALL_TABLES } from '../../state/tables/index.ts';
 import { kvTable } from '../../state/tables/kv.ts';
@@ -11,7 +12,7 @@ import { createTestStore, type TestStore } from '../../testing/index.ts';
 import type { KvOperation } from '@lictor/protocol';
 import { encodeMsgpack } from '../../msgpack/codec.ts';
 import { endRecord, RECORD_TYPES, SNAPSHOT_FORMAT, SNAPSHOT_VERSION } from './format.ts';
-import { decodeSnapshotNow, encodeSnapshot, SnapshotDecoder } from './index.ts';
+import { encodeSnapshot, SnapshotDecoder } from './index.ts';
 
 const kvWrite = fc.record({
   operation: fc.constantFrom<KvOperation>('set', 'delete', 'delete-tree', 'cas'),
@@ -27,7 +28,7 @@ function encode(store: StateStore): Buffer {
 
 function restored(bytes: Uint8Array): StateStore {
   const store = new StateStore();
-  const { tables, lastIndex } = decodeSnapshotNow(bytes, ALL_TABLES);
+  const { tables, lastIndex } = decodeSnapshotNow(bytes);
   store.replace(tables, lastIndex);
   return store;
 }
@@ -77,8 +78,8 @@ describe('FSM snapshot', () => {
     for (let at = 0; at < bytes.length; at++) {
       const flipped = Buffer.from(bytes);
       flipped[at] = (flipped[at] ?? 0) ^ 0x01;
-      expect(() => decodeSnapshotNow(flipped, ALL_TABLES), `byte ${at}`).toThrow(/^failed to restore snapshot/);
-      expect(() => decodeSnapshotNow(bytes.subarray(0, at), ALL_TABLES), `cut at ${at}`).toThrow(/^failed to restore snapshot/);
+      expect(() => decodeSnapshotNow(flipped), `byte ${at}`).toThrow(/^failed to restore snapshot/);
+      expect(() => decodeSnapshotNow(bytes.subarray(0, at)), `cut at ${at}`).toThrow(/^failed to restore snapshot/);
     }
   });
 

@@ -1,4 +1,4 @@
-import type { Steps } from '@lictor/base';
+import { flatMapInSteps, type Steps } from '@lictor/base';
 import { type Node, schema } from '@lictor/protocol';
 import { healthCheck, type JsonText, type NodeInfo, nodeService } from '@lictor/protocol/internal';
 import { checksTable } from '../../state/tables/checks.ts';
@@ -7,7 +7,6 @@ import { nodesTable } from '../../state/tables/nodes.ts';
 import { servicesTable } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';
 import { isHidden, mayReadCheck, type ReadContext, visible } from '../acl.ts';
-import { flatMapInSteps } from '../../slices/steps.ts';
 
 const serviceJson = schema.encoder(nodeService, 'catalog');
 const checkJson = schema.encoder(healthCheck, 'catalog');

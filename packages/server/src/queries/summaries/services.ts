@@ -1,10 +1,9 @@
-import type { Steps } from '@lictor/base';
+import { flatMapInSteps, type Steps } from '@lictor/base';
 import type { CheckServiceNode } from '@lictor/protocol';
 import { foldName, type JsonText, type ListedService } from '@lictor/protocol/internal';
 import { servicesTable } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';
 import { isHidden, type ReadContext } from '../acl.ts';
-import { flatMapInSteps } from '../../slices/steps.ts';
 import { findServicesBehind } from './gateways.ts';
 import { summarize, tallyServices } from './tally.ts';
 

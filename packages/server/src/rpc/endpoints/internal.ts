@@ -1,4 +1,4 @@
-import type { Steps } from '@lictor/base';
+import { flatMapInSteps, type Steps } from '@lictor/base';
 import { evaluateIntention, type Verdict } from '@lictor/mesh';
 import { type IngressPlace, matchIntentions, requireAccess, ruleIdOf, unobserved } from '@lictor/mesh/internal';
 import { type Intention, LictorError, type RpcRequest, WILDCARD } from '@lictor/protocol';
@@ -7,7 +7,6 @@ import { isHidden } from '../../queries/acl.ts';
 import { auditScopeOf } from '../../queries/audit-mode.ts';
 import { exportedTo, findExports } from '../../queries/exports.ts';
 import { contextOfPeer, readerOfPeer, withPeer } from '../../queries/peer-view.ts';
-import { flatMapInSteps } from '../../slices/steps.ts';
 import { findServicesBehind, summarizeGateway } from '../../queries/summaries/gateways.ts';
 import { describeNode, encodeNodeInfo, listNodes } from '../../queries/summaries/nodes.ts';
 import { countHealth } from '../../queries/summaries/overview.ts';

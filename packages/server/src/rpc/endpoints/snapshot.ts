@@ -1,5 +1,7 @@
+import { mapInSteps } from '@lictor/base';
+import { SliceQueue } from '@lictor/base/system';
 import type { Consensus } from '../../consensus/types.ts';
-import { encodeSnapshot, inSlices } from '../../fsm/snapshot/index.ts';
+import { encodeSnapshot } from '../../fsm/snapshot/index.ts';
 import { createMeta, readArchive, writeArchive } from '../../fsm/snapshot/archive.ts';
 import type { StateSnapshot, StateStore } from '../../state/store.ts';
 import { systemMetadataTable } from '../../state/tables/system.ts';
@@ -15,9 +17,8 @@ export interface SnapshotServices {
 export function createSnapshotAsyncReads({ store, consensus }: SnapshotServices) {
   const save: AsyncReadEndpoint<'Snapshot.Save'> = async (_request, { clock }) => {
     const snapshot = store.snapshot();
-    const slices: Uint8Array[] = [];
-    await inSlices(clock, encodeSnapshot(withoutMetadata(snapshot)), (slice) => slices.push(slice));
-    const state = Buffer.concat(slices);
+    const encoding = mapInSteps(encodeSnapshot(withoutMetadata(snapshot)), (slice) => slice);
+    const state = Buffer.concat(await new SliceQueue(clock).runNow(encoding));
     const index = snapshot.appliedIndex;
     const meta = createMeta(index, consensus.term, clock.now(), state.length, consensus.configuration());
     return { index, value: await writeArchive({ meta, state }, clock) };
