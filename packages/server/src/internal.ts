@@ -32,6 +32,7 @@ export { encodeSnapshot } from './fsm/snapshot/index.ts';
 export { decodeError, decodeRequest, decodeValue, encodeError, encodeRequest, encodeValue } from './server-rpc/codec.ts';
 export { decodeCommand, encodeCommand } from './fsm/codec.ts';
 export { encodeMsgpack as encodeStateValue } from './msgpack/codec.ts';
+export { readMsgpackText, skipMsgpack } from './msgpack/walk.ts';
 export { StateStore } from './state/store.ts';
 export { kvTable } from './state/tables/kv.ts';
 export { sessionsTable } from './state/tables/sessions.ts';

@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { INCOMPLETE, readStringMember, skipValue } from './msgpack.ts';
 import { readStatistics } from './statistics.ts';
 
 /** Encodes msgpack in the simplest form of each type. */
@@ -45,50 +44,6 @@ const STATE = Buffer.concat([
   record(0, { Node: 'n' }),
   record(2, { Key: 'z' }),
 ]);
-describe('msgpack values', () => {
-  const value = fc.letrec((tie) => ({
-    any: fc.oneof(
-      { depthSize: 'small' },
-      fc.constant(null),
-      fc.boolean(),
-      fc.double(),
-      fc.string(),
-      fc.uint8Array(),
-      fc.array(tie('any')),
-      fc.dictionary(fc.string(), tie('any'), { noNullPrototype: true }),
-    ),
-  })).any;
-
-  it('end after their last byte, and are incomplete without it', () => {
-    fc.assert(
-      fc.property(value, (original) => {
-        const bytes = encode(original);
-        expect(skipValue(Buffer.concat([bytes, Buffer.from([0xff])]), 0)).toBe(bytes.length);
-        expect(skipValue(bytes.subarray(0, -1), 0)).toBe(INCOMPLETE);
-      }),
-    );
-  });
-
-  it('are never read beyond their end, for any bytes', () => {
-    fc.assert(
-      fc.property(fc.uint8Array(), (bytes) => {
-        let end = INCOMPLETE;
-        try {
-          end = skipValue(bytes, 0);
-        } catch (error) {
-          expect(String(error)).toContain('invalid msgpack byte');
-        }
-        expect(end).toBeLessThanOrEqual(bytes.length);
-      }),
-    );
-  });
-
-  it('contain the text members of maps', () => {
-    expect(readStringMember(encode({ a: [1, { Key: 'no' }], Key: 'yes' }), 0, 'Key')).toBe('yes');
-    expect(readStringMember(encode({ Key: 7 }), 0, 'Key')).toBeUndefined();
-    expect(readStringMember(encode('Key'), 0, 'Key')).toBeUndefined();
-  });
-});
 
 describe('statistics of a state', () => {
   it('are the same for every division into chunks', async () => {

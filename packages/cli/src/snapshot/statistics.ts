@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { INCOMPLETE, readStringMember, skipValue } from './msgpack.ts';
+import { readMsgpackText, skipMsgpack } from '@lictor/server/internal';
 
 export interface TypeStatistics {
   readonly Name: string;
@@ -70,7 +70,7 @@ export async function readStatistics(chunks: AsyncIterable<Uint8Array>, breakdow
     const type = record[0] ?? 0;
     add(types, TYPE_NAMES[type] ?? `Unknown(${type})`, record.length);
     if (breakdown === undefined || type !== KV_RECORD) continue;
-    const key = readStringMember(record, 1, 'Key');
+    const key = readMsgpackText(record, 1, 'Key');
     if (key === undefined || !key.startsWith(breakdown.prefix)) continue;
     add(keys, key.split('/').slice(0, breakdown.depth).join('/'), record.length);
     totalKeyBytes += record.length;
@@ -86,8 +86,8 @@ async function* readRecords(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<U
     pending = pending.length === 0 ? chunk : Buffer.concat([pending, chunk]);
     let position = 0;
     while (position < pending.length) {
-      const end = skipValue(pending, isPastHeader ? position + 1 : position);
-      if (end === INCOMPLETE) break;
+      const end = skipMsgpack(pending, isPastHeader ? position + 1 : position);
+      if (end === undefined) break;
       if (isPastHeader) yield pending.subarray(position, end);
       isPastHeader = true;
       position = end;

@@ -1,5 +1,6 @@
 import type { Steps } from '@lictor/base';
-import { measureMsgpack, MAX_ENTRY_DEPTH, type MsgpackHead, readHead, type ValueCount } from '../msgpack/measure.ts';
+import { measureMsgpack, MAX_ENTRY_DEPTH, readAllowedHead, type ValueCount } from '../msgpack/measure.ts';
+import type { MsgpackHead } from '../msgpack/walk.ts';
 import { MAX_VALUES, VIEWED_BYTES } from './limits.ts';
 import { packr, viewingPackr } from './msgpack.ts';
 import { invalidFrame } from './record.ts';
@@ -23,7 +24,6 @@ class StepDecoder {
   position = 0;
   readonly #bytes: Uint8Array;
   readonly #stepBytes: number;
-  readonly #view: DataView;
   readonly #packr: typeof packr;
   readonly #count: ValueCount = { values: 0 };
   /** The bytes in which the ends of short values are searched. It is moved only when a value does not end in it. */
@@ -33,7 +33,6 @@ class StepDecoder {
   constructor(bytes: Uint8Array, stepBytes: number) {
     this.#bytes = bytes;
     this.#stepBytes = stepBytes;
-    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     this.#packr = bytes.length < VIEWED_BYTES ? packr : viewingPackr;
     this.#window = bytes.subarray(0, stepBytes);
   }
@@ -50,7 +49,7 @@ class StepDecoder {
     if (depth >= MAX_ENTRY_DEPTH) throw invalidFrame('nested too deeply');
     this.position = head.end;
     yield;
-    return head.isMap ? yield* this.#map(head.children, depth) : yield* this.#list(head.children, depth);
+    return head.kind === 'map' ? yield* this.#map(head.children, depth) : yield* this.#list(head.children, depth);
   }
 
   *#list(length: number, depth: number): Steps<unknown[]> {
@@ -119,7 +118,7 @@ class StepDecoder {
 
   /** Reads the head of the value at the current position. */
   #head(): MsgpackHead {
-    const head = readHead(this.#view, this.#bytes, this.position);
+    const head = readAllowedHead(this.#bytes, this.position);
     if (typeof head === 'string') throw invalidFrame(head);
     const isCut = head.end > this.#bytes.length || head.children > this.#bytes.length - head.end;
     if (isCut) throw invalidFrame('truncated');
