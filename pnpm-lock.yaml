@@ -485,6 +485,9 @@ importers:
       jose:
         specifier: 6.3.1
         version: 6.3.1
+      lru-cache:
+        specifier: 11.6.6
+        version: 11.6.6
       msgpackr:
         specifier: 2.1.3
         version: 2.1.3

@@ -1,5 +1,14 @@
 import * as grpc from '@grpc/grpc-js';
-import { type Clock, LictorError, type Logger, type Metrics, type RpcReply, type RpcRequest, type Secret } from '@lictor/protocol';
+import {
+  type Clock,
+  LictorError,
+  type Logger,
+  type Metrics,
+  type Random,
+  type RpcReply,
+  type RpcRequest,
+  type Secret,
+} from '@lictor/protocol';
 import type { RemoteCalls } from './forward/forwarder.ts';
 import { AGENT_CALLS, ENROLL_CALLS, ENROLL_LIMITS, ServerRpcClient } from './server-rpc/index.ts';
 import { AgentTls, enrollTls, loadRpcTlsFiles, type RpcTlsConfig, type RpcTlsMaterial } from './tls/index.ts';
@@ -8,6 +17,8 @@ export interface AgentCallsDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  /** The source of jitter for the pauses before a reconnect. Default: the operating system's. */
+  readonly random?: Random;
 }
 
 /** @deprecated Use `AgentCallsDeps`. */

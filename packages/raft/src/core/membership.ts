@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { RaftError } from './errors.ts';
 import type { Membership, NodeId } from './entry.ts';
 
@@ -101,9 +102,8 @@ export function decodeMembership(bytes: Uint8Array): Membership {
 }
 
 function isMembership(value: unknown): value is Membership {
-  if (typeof value !== 'object' || value === null) return false;
-  const fields = value as Record<string, unknown>;
-  return ['voters', 'outgoing', 'learners', 'demoted'].every((name) => isIdList(fields[name])) && isAddressMap(fields['addresses']);
+  if (!isObject(value)) return false;
+  return ['voters', 'outgoing', 'learners', 'demoted'].every((name) => isIdList(value[name])) && isAddressMap(value['addresses']);
 }
 
 function isAddressMap(value: unknown): boolean {

@@ -1,4 +1,4 @@
-import { toError } from '@lictor/base';
+import { messageOf, toError } from '@lictor/base';
 import type { Timer } from '@lictor/protocol';
 import type { Effects, PersistBatch, Status } from '../core/effects.ts';
 import type { Entry, Membership, SnapshotMeta } from '../core/entry.ts';
@@ -332,7 +332,7 @@ export class Engine {
     this.#deps.logger.error('raft stopped after a fatal error', { error: cause.message });
     this.end('the server has failed');
     void this.#deps.transport.stop().catch((thrown: unknown) => {
-      this.#deps.logger.warn('the transport could not be stopped', { error: String(thrown) });
+      this.#deps.logger.warn('the transport could not be stopped', { error: messageOf(thrown) });
     });
     this.#deps.onFailure(cause);
   }

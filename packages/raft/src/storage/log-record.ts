@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib';
+import { isObject } from '@lictor/base';
 import type { Entry, EntryKind, HardState } from '../core/entry.ts';
 import { newerFormat } from './newer-format.ts';
 
@@ -83,7 +84,7 @@ export function decodeLogState(bytes: Uint8Array): LogState | undefined {
 function parseFields(json: string): Readonly<Record<string, unknown>> {
   try {
     const value: unknown = JSON.parse(json);
-    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};
+    return isObject(value) ? value : {};
   } catch {
     return {};
   }

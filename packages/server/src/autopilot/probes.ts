@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { type Clock, LictorError, type Logger, type RaftStats, type Timer } from '@lictor/protocol';
 import type { LogEnd, ServerSample } from './types.ts';
 
@@ -115,7 +116,7 @@ function deadline(clock: Clock, signal: AbortSignal): { readonly expired: AbortS
 
 /** Checks the status that another server has sent. @throws LictorError `invalid-argument` */
 export function parseRaftStats(value: unknown): RaftStats {
-  const fields = (typeof value === 'object' && value !== null ? value : {}) as Readonly<Record<string, unknown>>;
+  const fields = isObject(value) ? value : {};
   const { id, state, lastContactMs } = fields;
   if (typeof id !== 'string') throw unreadable('id');
   if (!isState(state)) throw unreadable('state');

@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { trustDomainOf } from '@lictor/pki/internal';
 import { type Clock, LictorError, type Logger, type Metrics, type RpcRequest, type ServerRpc } from '@lictor/protocol';
 import type { AgentAdmission, ServedCall } from './network.ts';
@@ -49,7 +50,7 @@ export function createEnrollment({ datacenter, isAllowed }: EnrollmentOptions, {
 
 /** @throws LictorError `invalid-argument` */
 function parseSignRequest(request: unknown): RpcRequest<'AutoEncrypt.Sign'> {
-  if (typeof request === 'object' && request !== null && 'csr' in request && 'datacenter' in request) {
+  if (isObject(request)) {
     const { csr, datacenter } = request;
     if (typeof csr === 'string' && typeof datacenter === 'string') return { csr, datacenter };
   }

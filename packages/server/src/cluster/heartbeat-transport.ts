@@ -1,6 +1,7 @@
 import * as grpc from '@grpc/grpc-js';
 import { type Clock, LictorError } from '@lictor/protocol';
 import { GRPC_CHANNEL_OPTIONS } from '@lictor/raft/internal';
+import { LRUCache } from 'lru-cache';
 import type { HeartbeatTransport } from './discovery.ts';
 import { decodeHeartbeat, encodeHeartbeat, MAX_HEARTBEAT_BYTES } from './heartbeat-codec.ts';
 import type { ServerHeartbeat } from './member-table.ts';
@@ -58,7 +59,7 @@ export function addHeartbeatService(
 export class GrpcHeartbeatTransport implements HeartbeatTransport {
   readonly #clock: Clock;
   readonly #credentials: grpc.ChannelCredentials;
-  readonly #clients = new Map<string, grpc.Client>();
+  readonly #clients = new LRUCache<string, grpc.Client>({ max: MAX_CLIENTS, dispose: (client) => client.close() });
 
   constructor(clock: Clock, credentials: grpc.ChannelCredentials) {
     this.#clock = clock;
@@ -81,18 +82,12 @@ export class GrpcHeartbeatTransport implements HeartbeatTransport {
   }
 
   close(): void {
-    for (const client of this.#clients.values()) client.close();
     this.#clients.clear();
   }
 
   #client(address: string): grpc.Client {
     const known = this.#clients.get(address);
     if (known !== undefined) return known;
-    const [oldest] = this.#clients;
-    if (oldest !== undefined && this.#clients.size >= MAX_CLIENTS) {
-      oldest[1].close();
-      this.#clients.delete(oldest[0]);
-    }
     const client = new grpc.Client(address, this.#credentials, CHANNEL_OPTIONS);
     this.#clients.set(address, client);
     return client;

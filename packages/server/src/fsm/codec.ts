@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { LictorError } from '@lictor/protocol';
 import { decodeMsgpack, encodeMsgpack } from '../msgpack/codec.ts';
 import { checkMsgpack, MAX_ENTRY_BYTES } from '../msgpack/measure.ts';
@@ -27,8 +28,8 @@ export function decodeCommand(bytes: Uint8Array): Command {
 }
 
 function isCommand(value: unknown): value is Command {
-  if (typeof value !== 'object' || value === null) return false;
-  const { type, version, timeMs, body } = value as Record<string, unknown>;
+  if (!isObject(value)) return false;
+  const { type, version, timeMs, body } = value;
   return typeof type === 'string' && Number.isSafeInteger(version) && typeof timeMs === 'number' && body !== undefined;
 }
 

@@ -1,3 +1,4 @@
+import { type Backoff, longestBackoffMs } from '@lictor/base';
 import type { Clock, Logger, Member, Timer } from '@lictor/protocol';
 import type { MemberPool } from '../cluster/directory.ts';
 import type { StateReader } from '../state/types.ts';
@@ -8,9 +9,8 @@ import { corrections, memberNodes } from './reconcile-catalog.ts';
 
 /** Consul's reconcile interval. */
 const PERIOD_MS = 60_000;
-/** Wait after a failure, which doubles after each further one. */
-const RETRY_MS = 1000;
-const MAX_DOUBLINGS = 6;
+/** Only the leader retries, so the pauses need no jitter. */
+const RETRY: Backoff = { firstMs: 1000, maxMs: PERIOD_MS };
 /** A new leader waits this long before it removes nodes without a member, because it may not know all members yet. */
 const MISSING_AFTER_MS = 300_000;
 
@@ -83,9 +83,8 @@ export class MemberReconciler implements LeaderTask {
     }
     if (!this.#isRunning) return;
     this.#failures = isComplete ? 0 : this.#failures + 1;
-    const retryMs = RETRY_MS * 2 ** Math.min(this.#failures - 1, MAX_DOUBLINGS);
     this.#timer?.cancel();
-    this.#timer = this.#deps.clock.setTimer(isComplete ? PERIOD_MS : Math.min(retryMs, PERIOD_MS), () => void this.#run());
+    this.#timer = this.#deps.clock.setTimer(isComplete ? PERIOD_MS : longestBackoffMs(RETRY, this.#failures), () => void this.#run());
   }
 
   /** False when something failed and has to be retried soon. */

@@ -1,3 +1,4 @@
+import { type Backoff, longestBackoffMs } from '@lictor/base';
 import { type Clock, type Logger, type Metrics, parseDuration, type Timer } from '@lictor/protocol';
 import type { Consensus } from '../consensus/types.ts';
 import { SESSION_DESTROY } from '../fsm/commands/session.ts';
@@ -14,7 +15,8 @@ export interface SessionTtlDeps {
 
 /** A session ends this many TTLs after its last renewal. Consul promises at least one and takes two. */
 const TTL_MULTIPLIER = 2;
-const RETRY_BASE_MS = 10_000;
+/** Only the leader retries, so the pauses need no jitter. */
+const RETRY: Backoff = { firstMs: 10_000, maxMs: 160_000 };
 const MAX_ATTEMPTS = 6;
 
 /**
@@ -82,7 +84,7 @@ export class SessionTtl {
     } catch (thrown) {
       logger.error('invalidating an expired session failed', { session: id, attempt, error: thrown });
       const mustRetry = this.#isRunning && attempt + 1 < MAX_ATTEMPTS && !this.#timers.has(id);
-      if (mustRetry) this.#arm(id, RETRY_BASE_MS * 2 ** attempt, attempt + 1);
+      if (mustRetry) this.#arm(id, longestBackoffMs(RETRY, attempt + 1), attempt + 1);
     }
     this.#expiring.delete(id);
     metrics.addSample('session_ttl.invalidate', clock.monotonic() - startMs);

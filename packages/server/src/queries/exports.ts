@@ -1,13 +1,11 @@
 import { type ExportedService, WILDCARD } from '@lictor/protocol';
 import { foldName } from '@lictor/protocol/internal';
-import { objectsOf } from '../fsm/config-entries/chain.ts';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
-import { configEntriesTable, configEntryKindPrefix } from '../state/tables/config-entries.ts';
+import { CHAIN_KINDS, configEntriesTable, configEntryKindPrefix, objectsOf } from '../state/tables/config-entries.ts';
 import { rowKey } from '../state/tables/keys.ts';
 import { meshServiceOf, servicesTable } from '../state/tables/services.ts';
 import type { StateReader } from '../state/types.ts';
 
-const CHAIN_KINDS = ['service-router', 'service-splitter', 'service-resolver'];
 /** The service of the servers is never exported. */
 const SERVERS = 'consul';
 

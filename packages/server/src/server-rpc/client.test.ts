@@ -1,4 +1,6 @@
 import * as grpc from '@grpc/grpc-js';
+import { systemRandom } from '@lictor/base/system';
+import type { Random } from '@lictor/protocol';
 import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
 import { afterEach, describe, expect, it } from 'vitest';
 import { ServerRpcClient } from './client.ts';
@@ -25,6 +27,8 @@ async function start(): Promise<{ clock: FakeClock; peers: Peers; get: () => Pro
   started.push(peers);
   return { clock, peers, get: () => peers.client.call(peers.address, 'KVS.Get', {}, {}), streams: () => count };
 }
+
+const NO_JITTER: Random = { ...systemRandom, float: () => 0 };
 
 describe('a connection to a peer', () => {
   it('is kept between calls, and closed after 127 s without one', async () => {
@@ -58,7 +62,7 @@ describe('a connection to a peer', () => {
     await peers.kill();
     const { counting, dials } = countingCredentials();
     const logger = new MemoryLogger();
-    const client = new ServerRpcClient({ credentials: counting }, { ...QUIET, clock, logger });
+    const client = new ServerRpcClient({ credentials: counting }, { ...QUIET, clock, logger, random: NO_JITTER });
     for (const [pauseMs, expected] of [
       [0, 1],
       [49, 1],

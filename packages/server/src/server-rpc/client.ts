@@ -1,4 +1,6 @@
 import * as grpc from '@grpc/grpc-js';
+import { type Backoff, backoffMs } from '@lictor/base';
+import { systemRandom } from '@lictor/base/system';
 import { type CallOptions, LictorError } from '@lictor/protocol';
 import { GRPC_CHANNEL_OPTIONS } from '@lictor/raft/internal';
 import { PartialValueBudget } from './assembler.ts';
@@ -27,8 +29,7 @@ interface Route {
   lastFailure: string;
 }
 
-const FIRST_BACKOFF_MS = 50;
-const MAX_BACKOFF_MS = 1_000;
+const RECONNECT: Backoff = { firstMs: 50, maxMs: 1_000 };
 /** Bounds what is kept about addresses, which may not be servers any more. */
 const MAX_ROUTES = 1_024;
 
@@ -113,8 +114,8 @@ export class ServerRpcClient {
     if (failure === undefined) return;
     // A connection that was open before is retried at once; only failed attempts to connect lead to a pause.
     if (failure.code === 'unavailable') {
-      route.retryAtMs = this.#deps.clock.monotonic() + Math.min(MAX_BACKOFF_MS, FIRST_BACKOFF_MS * 2 ** route.failures);
-      route.failures++;
+      const { clock, random = systemRandom } = this.#deps;
+      route.retryAtMs = clock.monotonic() + backoffMs(RECONNECT, ++route.failures, random);
     }
     route.lastFailure = failure.message;
     const { logger } = this.#deps;

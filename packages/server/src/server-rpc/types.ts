@@ -1,9 +1,11 @@
-import type { CallOptions, Clock, Logger, Metrics } from '@lictor/protocol';
+import type { CallOptions, Clock, Logger, Metrics, Random } from '@lictor/protocol';
 
 export interface ServerRpcDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  /** The source of jitter for the pauses before a reconnect. Default: the operating system's. */
+  readonly random?: Random;
 }
 
 export interface ServerRpcCall {

@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { KV_OPERATIONS, type KvEntry, type KvOperation, type KvWrite } from '@lictor/protocol';
 import { kvTable } from '../../state/tables/kv.ts';
 import { lockDelaysTable, MAX_LOCK_DELAY_MS } from '../../state/tables/lock-delays.ts';
@@ -130,8 +131,8 @@ function isSame(left: KvEntry, right: KvEntry): boolean {
  * It is written by hand because KV writes are the most frequent commands: `schema.guard(kvWrite)`, its simple form, takes several times as long.
  */
 export function isKvWrite(value: unknown): value is KvWrite {
-  if (typeof value !== 'object' || value === null) return false;
-  const { Key, Value, Flags, Session, ModifyIndex } = value as Record<string, unknown>;
+  if (!isObject(value)) return false;
+  const { Key, Value, Flags, Session, ModifyIndex } = value;
   return (
     typeof Key === 'string' &&
     Value instanceof Uint8Array &&

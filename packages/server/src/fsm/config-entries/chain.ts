@@ -1,5 +1,6 @@
 import { isObject } from '@lictor/base';
 import type { ConfigEntry } from '@lictor/protocol';
+import { objectsOf, textOf } from '../../state/tables/config-entries.ts';
 import type { NameKey } from './name-rule.ts';
 
 /** Looks up config entries as they would be after the proposed change. */
@@ -175,14 +176,6 @@ function localTarget(service: string, subset: string): Target {
 function targetId({ service, subset, datacenter, peer }: Target): string {
   const place = peer === '' ? datacenter : `external.${peer}`;
   return [subset, service, 'default', 'default', place].filter((part) => part !== '').join('.');
-}
-
-export function objectsOf(value: unknown): readonly Readonly<Record<string, unknown>>[] {
-  return Array.isArray(value) ? value.filter(isObject) : [];
-}
-
-function textOf(value: unknown): string {
-  return typeof value === 'string' ? value : '';
 }
 
 function quote(text: string): string {

@@ -1,6 +1,7 @@
 import { isObject } from '@lictor/base';
 import { type ConfigEntry, WILDCARD } from '@lictor/protocol';
-import { type EntryLookup, objectsOf } from './chain.ts';
+import { objectsOf } from '../../state/tables/config-entries.ts';
+import type { EntryLookup } from './chain.ts';
 import type { NameKey } from './name-rule.ts';
 
 /** The services that an `exported-services` entry exports to peers; the wildcard stands for all services. */

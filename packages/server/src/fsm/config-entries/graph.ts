@@ -1,10 +1,10 @@
 import { isObject } from '@lictor/base';
 import { joinProblems } from '@lictor/mesh/internal';
 import { type ConfigEntry, WILDCARD } from '@lictor/protocol';
-import { configEntriesTable, configEntryKey, configEntryKindPrefix } from '../../state/tables/config-entries.ts';
+import { CHAIN_KINDS, configEntriesTable, configEntryKey, configEntryKindPrefix, objectsOf } from '../../state/tables/config-entries.ts';
 import { foldName } from '../../state/tables/keys.ts';
 import type { StateReader } from '../../state/types.ts';
-import { type EntryLookup, findChainProblem, isHttpLike, objectsOf, protocolOf } from './chain.ts';
+import { type EntryLookup, findChainProblem, isHttpLike, protocolOf } from './chain.ts';
 import { findExportProblem, isExported, peerExportsOf } from './exports.ts';
 import type { NameKey } from './name-rule.ts';
 
@@ -17,7 +17,6 @@ export interface ProposedChange {
 }
 
 const PERMISSIVE = 'permissive';
-const CHAIN_KINDS = ['service-router', 'service-splitter', 'service-resolver'] as const;
 
 /**
  * Returns how config entries would conflict after the change, with Consul's message, or undefined when they would not.

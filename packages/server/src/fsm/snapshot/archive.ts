@@ -1,4 +1,4 @@
-import { messageOf, type Steps } from '@lictor/base';
+import { isObject, messageOf, type Steps } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import { type Clock, LictorError } from '@lictor/protocol';
 import type { RaftConfiguration } from '@lictor/protocol/internal';
@@ -207,5 +207,5 @@ function isConsulState(state: Uint8Array): boolean {
   const end = measureMsgpack(state, 0);
   if (typeof end === 'string') return false;
   const header = decodeMsgpack(state.subarray(0, end));
-  return typeof header === 'object' && header !== null && 'LastIndex' in header && !('Format' in header);
+  return isObject(header) && 'LastIndex' in header && !('Format' in header);
 }

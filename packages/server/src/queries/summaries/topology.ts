@@ -1,15 +1,13 @@
 import type { Steps } from '@lictor/base';
 import { EDGE_KINDS, foldName, type ServiceTopology, type TopologyKind, type TopologyNeighbour } from '@lictor/protocol/internal';
-import { objectsOf, protocolOf } from '../../fsm/config-entries/chain.ts';
+import { protocolOf } from '../../fsm/config-entries/chain.ts';
 import { readConfigEntry } from '../../fsm/config-entries/write.ts';
-import { configEntriesTable } from '../../state/tables/config-entries.ts';
+import { CHAIN_KINDS, configEntriesTable, objectsOf } from '../../state/tables/config-entries.ts';
 import { meshServiceOf, type ServiceRow, servicesTable } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';
 import { isHidden, type ReadContext } from '../acl.ts';
 import { findServicesBehind } from './gateways.ts';
 import { emptyTally, summarize, tallyServices } from './tally.ts';
-
-const CHAIN_KINDS = ['service-router', 'service-splitter', 'service-resolver'] as const;
 
 type Verdict = TopologyNeighbour['Intention'];
 

@@ -73,6 +73,9 @@ function sourcesOf(entry: ConfigEntry): readonly { readonly Name: string; readon
   return objectsOf(entry.Sources).map((source) => ({ Name: textOf(source.Name), LegacyID: textOf(source.LegacyID) }));
 }
 
+/** The kinds of entries that make up a discovery chain. */
+export const CHAIN_KINDS = ['service-router', 'service-splitter', 'service-resolver'] as const;
+
 /** The services that a router, splitter or resolver forwards to. */
 export function chainLinksOf(entry: ConfigEntry): readonly string[] {
   switch (entry.Kind) {
@@ -94,10 +97,12 @@ function namesOf(places: readonly unknown[]): readonly string[] {
   return [...new Set(names.filter((name) => name !== ''))];
 }
 
-function objectsOf(value: unknown): readonly Readonly<Record<string, unknown>>[] {
+/** Returns the objects in a list field of an entry, or none when the field is not a list. */
+export function objectsOf(value: unknown): readonly Readonly<Record<string, unknown>>[] {
   return Array.isArray(value) ? value.filter(isObject) : [];
 }
 
-function textOf(value: unknown): string {
+/** Returns a text field of an entry, or the empty string when the field is not a text. */
+export function textOf(value: unknown): string {
   return typeof value === 'string' ? value : '';
 }
