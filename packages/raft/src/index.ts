@@ -54,21 +54,14 @@ export {
   type Transport,
   type TransportHandler,
 } from './driver/index.ts';
-export {
-  DEFAULT_SNAPSHOT_OPTIONS,
-  DiskLogStore,
-  FileSnapshotStore,
-  levelDisk,
-  type LogDisk,
-  MemoryLogStore,
-  MemorySnapshotStore,
-  type RecordBatch,
-  type SnapshotFile,
-  type SnapshotFiles,
-  type SnapshotStoreOptions,
-  type StoredRecord,
-  systemFiles,
-  type TornWrite,
-} from './storage/index.ts';
+export { levelDisk } from './storage/level-disk.ts';
+export type { TornWrite } from './storage/leveldb/repair.ts';
+export type { LogDisk, RecordBatch, StoredRecord } from './storage/log-disk.ts';
+export { DiskLogStore } from './storage/log-store.ts';
+export { MemoryLogStore } from './storage/memory-log-store.ts';
+export { MemorySnapshotStore } from './storage/memory-snapshot-store.ts';
+export type { SnapshotFile, SnapshotFiles } from './storage/snapshot-files.ts';
+export { DEFAULT_SNAPSHOT_OPTIONS, FileSnapshotStore, type SnapshotStoreOptions } from './storage/snapshot-store.ts';
+export { systemFiles } from './storage/system-files.ts';
 export { GrpcTransport, type GrpcTransportDeps, type GrpcTransportOptions, type RaftCall } from './transport/grpc-transport.ts';
 export * from './deprecated.ts';

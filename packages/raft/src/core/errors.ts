@@ -48,3 +48,10 @@ export class RaftError extends Error {
 export function assertInvariant(condition: boolean, message: string): asserts condition {
   if (!condition) throw new Error(`raft invariant broken: ${message}`);
 }
+
+export function newerFormat(what: string, version: number, known: number): RaftError {
+  return new RaftError(
+    'newer-format',
+    `${what} was written by a newer version (format ${version}, this one knows ${known}): upgrade, or start with an empty data directory`,
+  );
+}

@@ -4,9 +4,7 @@ import type { Entry } from '../core/entry.ts';
 import type { Message } from '../core/message.ts';
 import { quorumValue } from '../core/quorum.ts';
 import type { Raft } from '../core/raft.ts';
-import { LogAge } from './log-age.ts';
 import { ReplicationMetrics } from './replication-metrics.ts';
-import { Saturation } from './saturation.ts';
 
 /** A batch of proposals that is not committed yet. */
 interface Proposed {
@@ -132,5 +130,68 @@ export class NodeMetrics {
     const { membership, progress } = raft;
     const heardMs = quorumValue(membership, (voter) => (voter === id ? nowMs : (progress.get(voter)?.heardMs ?? nowMs)));
     this.#metrics.addSample('raft.leader.lastContact', nowMs - heardMs);
+  }
+}
+
+/** Entries from `index` on were written after `atMs`. */
+interface Mark {
+  readonly index: number;
+  readonly atMs: number;
+}
+
+const MARK_EVERY_MS = 1000;
+const MAX_MARKS = 2048;
+
+/**
+ * Estimates the age of the log's first entry to about a second, since entries carry no time. Entries found at a restart count from the
+ * restart.
+ */
+class LogAge {
+  #marks: Mark[] = [];
+
+  /** Call this regularly with the bounds of the log. Returns the age in milliseconds; 0 for an empty log. */
+  at(firstIndex: number, lastIndex: number, nowMs: number): number {
+    const latest = this.#marks.at(-1);
+    if (latest === undefined) this.#marks.push({ index: firstIndex, atMs: nowMs });
+    else if (lastIndex < latest.index) this.#marks[this.#marks.length - 1] = { index: latest.index, atMs: nowMs };
+    else if (nowMs - latest.atMs >= MARK_EVERY_MS) this.#marks.push({ index: lastIndex + 1, atMs: nowMs });
+    // The last mark before the start of the log gives its age, so older marks can go.
+    const before = this.#marks.findLastIndex(({ index }) => index <= firstIndex);
+    if (before > 0) this.#marks.splice(0, before);
+    if (this.#marks.length > MAX_MARKS) this.#marks = this.#marks.filter((_, position) => position % 2 === 0);
+    if (lastIndex < firstIndex) return 0;
+    return nowMs - (this.#marks[0]?.atMs ?? nowMs);
+  }
+}
+
+const REPORT_MS = 1000;
+
+/** Reports the share of time, from 0 to 1, that a task was busy, about once a second. */
+class Saturation {
+  readonly #name: string;
+  readonly #clock: Clock;
+  readonly #metrics: Metrics;
+  #busyMs = 0;
+  #sinceMs: number;
+
+  constructor(name: string, clock: Clock, metrics: Metrics) {
+    this.#name = name;
+    this.#clock = clock;
+    this.#metrics = metrics;
+    this.#sinceMs = clock.monotonic();
+  }
+
+  add(busyMs: number): void {
+    this.#busyMs += busyMs;
+  }
+
+  /** Call this at every tick. */
+  report(): void {
+    const nowMs = this.#clock.monotonic();
+    const elapsedMs = nowMs - this.#sinceMs;
+    if (elapsedMs < REPORT_MS) return;
+    this.#metrics.addSample(this.#name, Math.min(1, this.#busyMs / elapsedMs));
+    this.#busyMs = 0;
+    this.#sinceMs = nowMs;
   }
 }

@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { isObject } from '@lictor/base';
 import type { Entry, EntryKind, HardState } from '../core/entry.ts';
-import { newerFormat } from './newer-format.ts';
+import { newerFormat } from '../core/errors.ts';
 
 /**
  * The format of an entry on disk, big-endian: checksum u32, version u8, kind u8, previous u32, index u64, term u64, data.

@@ -1,7 +1,6 @@
 import { crc32 } from 'node:zlib';
 import type { SnapshotMeta } from '../core/entry.ts';
-import { RaftError } from '../core/errors.ts';
-import { newerFormat } from './newer-format.ts';
+import { newerFormat, RaftError } from '../core/errors.ts';
 import { decodeMembership, encodeMembership } from '../core/membership.ts';
 
 /**

@@ -6,7 +6,6 @@ import type { Consensus } from '../consensus/types.ts';
 import { sameValue } from '../fsm/catalog/same-content.ts';
 import type { StateStore } from '../state/store.ts';
 import type { StateReader } from '../state/types.ts';
-import { canonicalJson } from './canonical.ts';
 import type { ConsistencyGate } from './consistency.ts';
 import { enforce, type Method, type Read } from './method.ts';
 import { type Evaluate, type Evaluation, SharedQueries } from './shared-queries.ts';
@@ -216,4 +215,14 @@ class QueryContext implements ReadContext {
   noteFiltered(): void {
     this.isFiltered = true;
   }
+}
+
+/** Serialises a request so that equal requests give equal text, independent of the order of keys. Undefined fields are omitted. */
+function canonicalJson(value: unknown): string {
+  if (typeof value === 'bigint') return `${value}n`;
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'null';
+  if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`;
+  const fields = Object.entries(value).filter(([, field]) => field !== undefined);
+  fields.sort(([left], [right]) => (left < right ? -1 : 1));
+  return `{${fields.map(([key, field]) => `${JSON.stringify(key)}:${canonicalJson(field)}`).join(',')}}`;
 }

@@ -1,12 +1,11 @@
 import { messageOf } from '@lictor/base';
-import type { Logger } from '@lictor/protocol';
+import type { LogFields, Logger, LogLevel } from '@lictor/protocol';
 import type { StateStore } from '@lictor/server/internal';
 import type { ServerProcess } from '../cluster/process.ts';
 import type { Host } from '../network/virtual-network.ts';
 import type { Scheduler } from '../time/scheduler.ts';
 import { AnswerChecker } from './answer-checker.ts';
 import { LogObserver } from './log-mirror.ts';
-import { ObservedLogger } from './observed-logger.ts';
 import { RaftObserver } from './message-observer.ts';
 import { Reference } from './reference.ts';
 import { describeState, stateHash } from './state-hash.ts';
@@ -84,4 +83,40 @@ function describe(fields: object = {}): string {
   return Object.entries(fields)
     .map(([key, value]) => `${key}=${messageOf(value)}`)
     .join(' ');
+}
+
+type OnLogLine = (machine: string, level: LogLevel, message: string, fields: LogFields | undefined) => void;
+
+/** Passes on what servers log, with the name of their machine, which is the first name that a logger gets. */
+class ObservedLogger implements Logger {
+  readonly #machine: string;
+  readonly #onLine: OnLogLine;
+
+  constructor(machine: string, take: OnLogLine) {
+    this.#machine = machine;
+    this.#onLine = take;
+  }
+
+  trace(): void {}
+  debug(): void {}
+
+  info(message: string, fields?: LogFields): void {
+    this.#onLine(this.#machine, 'info', message, fields);
+  }
+
+  warn(message: string, fields?: LogFields): void {
+    this.#onLine(this.#machine, 'warn', message, fields);
+  }
+
+  error(message: string, fields?: LogFields): void {
+    this.#onLine(this.#machine, 'error', message, fields);
+  }
+
+  named(name: string): ObservedLogger {
+    return this.#machine === '' ? new ObservedLogger(name, this.#onLine) : this;
+  }
+
+  with(): ObservedLogger {
+    return this;
+  }
 }

@@ -5,7 +5,6 @@ import { CHAIN_KINDS, configEntriesTable, configEntryKey, configEntryKindPrefix,
 import { foldName } from '../../state/tables/keys.ts';
 import type { StateReader } from '../../state/types.ts';
 import { type EntryLookup, findChainProblem, isHttpLike, protocolOf } from './chain.ts';
-import { findExportProblem, isExported, peerExportsOf } from './exports.ts';
 import type { NameKey } from './name-rule.ts';
 
 /** A proposed write or removal of one entry. `next` is the new entry, undefined for a removal. */
@@ -153,4 +152,38 @@ function allIntentions(reader: StateReader): Iterable<ConfigEntry> {
 
 function read(reader: StateReader, kind: string, name: string): ConfigEntry | undefined {
   return reader.get(configEntriesTable, configEntryKey(kind, name));
+}
+
+/** The services that an `exported-services` entry exports to peers; the wildcard stands for all services. */
+function peerExportsOf(entry: ConfigEntry | undefined): ReadonlySet<string> {
+  const shared = objectsOf(entry?.Services).filter((service) => objectsOf(service.Consumers).some(({ Peer: peer }) => isText(peer)));
+  return new Set(shared.map((service) => String(service.Name)));
+}
+
+function isExported(exports: ReadonlySet<string>, service: string, keyOf: NameKey): boolean {
+  const key = keyOf(service);
+  return exports.has(WILDCARD) || [...exports].some((name) => keyOf(name) === key);
+}
+
+/**
+ * Returns why a service cannot be exported to peers, with Consul's message. Peers reach only this datacenter, so its resolver must not lead
+ * to another one.
+ */
+function findExportProblem(lookUp: EntryLookup, service: string): string | undefined {
+  const resolver = lookUp('service-resolver', service);
+  const contains = `peer exported service ${JSON.stringify(service)} contains`;
+  if (isObject(resolver?.Redirect)) {
+    if (isText(resolver.Redirect.Datacenter)) return `${contains} cross-datacenter resolver redirect`;
+    if (isText(resolver.Redirect.Peer)) return `${contains} cross-peer resolver redirect`;
+  }
+  const failovers = isObject(resolver?.Failover) ? Object.values(resolver.Failover).filter(isObject) : [];
+  const leaves = failovers.some(({ Datacenters: datacenters, Targets: targets }) => {
+    const hasDatacenters = Array.isArray(datacenters) && datacenters.length > 0;
+    return hasDatacenters || objectsOf(targets).some(({ Datacenter: datacenter }) => isText(datacenter));
+  });
+  return leaves ? `${contains} cross-datacenter failover` : undefined;
+}
+
+function isText(value: unknown): boolean {
+  return typeof value === 'string' && value !== '';
 }

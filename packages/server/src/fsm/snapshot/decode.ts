@@ -1,12 +1,21 @@
 import { isObject, type Steps } from '@lictor/base';
-import { LictorError, type RaftIndex } from '@lictor/protocol';
+import { LictorError, type RaftIndex, schema } from '@lictor/protocol';
 import { crc32 } from 'node:zlib';
 import { createTableState, entryKey, type IndexState, type TableState } from '../../state/table-state.ts';
+import { configEntriesTable } from '../../state/tables/config-entries.ts';
 import type { Table } from '../../state/types.ts';
 import { decodeMsgpack, encodeMsgpack } from '../../msgpack/codec.ts';
 import { measureMsgpack } from '../../msgpack/measure.ts';
-import { type BucketsRecord, endRecord, RECORD_TYPES, SNAPSHOT_FORMAT, SNAPSHOT_VERSION, type TableRecord } from './format.ts';
-import { guardRowsOf, isBucketsRecord, isTableRecord, isTombstoneRecord } from './guards.ts';
+import { isConfigEntry } from '../config-entries/guards.ts';
+import {
+  type BucketsRecord,
+  endRecord,
+  RECORD_TYPES,
+  SNAPSHOT_FORMAT,
+  SNAPSHOT_VERSION,
+  type TableRecord,
+  type TombstoneRecord,
+} from './format.ts';
 
 export interface DecodedSnapshot {
   readonly lastIndex: number;
@@ -203,4 +212,29 @@ class RecordReader {
 
 function damaged(why: string): LictorError {
   return new LictorError('rejected', `failed to restore snapshot: ${why}`);
+}
+
+const { guard, integer, list, object, record: recordOf, string, unknown } = schema;
+
+/**
+ * Checks the types of a snapshot's rows before they become state. Readers and leader tasks rely on these types, and a state that makes them
+ * throw would survive every restart. The checksum of an archive proves that it is complete, not that its rows are valid.
+ *
+ * Only types are checked, never content: a stricter content rule in a new version must not prevent a server from starting with the data that
+ * it stored before.
+ */
+export function guardRowsOf(table: Table<never>): (row: unknown) => boolean {
+  return table.name === configEntriesTable.name ? isConfigEntry : guard(table.schema);
+}
+
+const isTableRecord: (value: unknown) => value is Omit<TableRecord, 'Record'> = guard(
+  object({ Table: string(), Index: integer(), Extinctions: recordOf(integer()) }),
+);
+
+const isTombstoneRecord: (value: unknown) => value is TombstoneRecord = guard(object({ Tombstone: string(), Index: integer() }));
+
+const hasBuckets = guard(object({ Name: string(), Buckets: list(unknown()) }));
+
+function isBucketsRecord(value: unknown): value is Omit<BucketsRecord, 'Record'> {
+  return hasBuckets(value) && value.Buckets.every((pair) => Array.isArray(pair) && typeof pair[0] === 'string' && Number.isFinite(pair[1]));
 }

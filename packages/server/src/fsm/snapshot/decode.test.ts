@@ -4,7 +4,7 @@ import { systemClock } from '@lictor/protocol/system';
 import { ALL_TABLES } from '../../state/tables/index.ts';
 import { decodeSnapshotNow } from '../../testing/store.ts';
 import { readArchive } from './archive.ts';
-import { guardRowsOf } from './guards.ts';
+import { guardRowsOf } from './decode.ts';
 
 type Row = Readonly<Record<string, unknown>>;
 
