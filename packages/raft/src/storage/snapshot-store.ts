@@ -71,7 +71,7 @@ export class FileSnapshotStore implements SnapshotStore {
       throw thrown;
     }
     await file.close();
-    return await this.#become(WRITING, meta);
+    return await this.#publish(WRITING, meta);
   }
 
   /** Runs one call at a time: two simultaneous downloads would write to the same file. */
@@ -93,10 +93,10 @@ export class FileSnapshotStore implements SnapshotStore {
   }
 
   async install(meta: SnapshotMeta): Promise<StoredSnapshot> {
-    return await this.#become(receivedName(meta), meta);
+    return await this.#publish(receivedName(meta), meta);
   }
 
-  async #become(name: string, meta: SnapshotMeta): Promise<StoredSnapshot> {
+  async #publish(name: string, meta: SnapshotMeta): Promise<StoredSnapshot> {
     const final = `snapshot-${digits(meta.index)}-${digits(meta.term)}`;
     await this.#files.rename(name, final);
     for (const old of (await this.#names()).slice(0, -KEPT)) await this.#files.remove(old);

@@ -179,7 +179,7 @@ export class GrpcTransport implements Transport {
   }
 
   /** Checks authorisation first, so that other callers learn nothing about this server. */
-  #refusal(call: RaftCall): Refusal | undefined {
+  #refusal(call: RaftCall): CallStatus | undefined {
     const denied = this.#authorize(call);
     if (denied !== undefined) {
       this.#count('denied');
@@ -209,9 +209,9 @@ export class GrpcTransport implements Transport {
   }
 }
 
-interface Refusal {
+interface CallStatus {
   readonly code: grpc.status;
   readonly details: string;
 }
 
-const STOPPED: Refusal = { code: grpc.status.UNAVAILABLE, details: 'raft is not running on this server' };
+const STOPPED: CallStatus = { code: grpc.status.UNAVAILABLE, details: 'raft is not running on this server' };

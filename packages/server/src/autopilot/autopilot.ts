@@ -9,7 +9,7 @@ import type { StateReader } from '../state/types.ts';
 import { decideChanges, REMOVED_HOLD_MS } from './changes.ts';
 import { Probes, type ProbeTarget } from './probes.ts';
 import { toState } from './state.ts';
-import { track } from './track.ts';
+import { trackServers } from './track.ts';
 import type { Change, Assessment, LogEnd, Observation, TrackedServer } from './types.ts';
 
 /** Consul's default. */
@@ -138,12 +138,12 @@ class RaftAutopilot implements Autopilot {
   }
 
   #afterProbes(): void {
-    const decision = this.#assess();
-    const state = toState(decision.tracked);
+    const assessment = this.#assess();
+    const state = toState(assessment.tracked);
     this.#deps.metrics.setGauge('autopilot.healthy', state.Healthy ? 1 : 0);
     this.#deps.metrics.setGauge('autopilot.failure_tolerance', state.FailureTolerance);
     // A stable server gets its vote at once, because until then the cluster tolerates one failure less.
-    if (this.#isLeading && decideChanges(decision).some(({ kind }) => kind === 'promote')) void this.#reconcile();
+    if (this.#isLeading && decideChanges(assessment).some(({ kind }) => kind === 'promote')) void this.#reconcile();
   }
 
   async #reconcile(): Promise<void> {
@@ -180,7 +180,7 @@ class RaftAutopilot implements Autopilot {
 
   #assess(): Assessment {
     const observation = this.#observe();
-    this.#tracked = track(this.#tracked, observation);
+    this.#tracked = trackServers(this.#tracked, observation);
     for (const [id, atMs] of this.#removedAtMs) if (observation.nowMs - atMs >= REMOVED_HOLD_MS) this.#removedAtMs.delete(id);
     return {
       ...observation,

@@ -35,8 +35,8 @@ describe('new servers', () => {
 
   it('replace a dead server at their address regardless of min_quorum and cleanup_dead_servers', () => {
     const servers: Servers = { a: LEADER, b: { status: 'failed' }, c: {}, z: { role: 'none', address: 'b:1' } };
-    const decision = assessmentAfter([observe(servers, 0, { MinQuorum: 3, CleanupDeadServers: false })]);
-    expect(decideChanges(decision).map(({ kind }) => kind)).toEqual(['remove', 'add']);
+    const assessment = assessmentAfter([observe(servers, 0, { MinQuorum: 3, CleanupDeadServers: false })]);
+    expect(decideChanges(assessment).map(({ kind }) => kind)).toEqual(['remove', 'add']);
   });
 
   it('are not added for a minute after an operator has removed them', () => {
@@ -90,7 +90,7 @@ describe('a server that returns at another address', () => {
   });
 
   it('keeps its address in Raft while it is not alive', () => {
-    const decision = assessmentAfter([observe({ a: LEADER, b: { address: 'b:2', raftAddress: 'b:1', status: 'failed' } })]);
-    expect(decideChanges(decision)).toEqual([]);
+    const assessment = assessmentAfter([observe({ a: LEADER, b: { address: 'b:2', raftAddress: 'b:1', status: 'failed' } })]);
+    expect(decideChanges(assessment)).toEqual([]);
   });
 });

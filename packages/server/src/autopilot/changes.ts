@@ -1,5 +1,5 @@
 import type { ServerMember } from '../cluster/directory.ts';
-import { removals } from './removals.ts';
+import { decideRemovals } from './removals.ts';
 import { isOfAnotherCluster } from './track.ts';
 import type { Change, Assessment } from './types.ts';
 
@@ -12,10 +12,10 @@ export const REMOVED_HOLD_MS = 60_000;
  * 1. Removals come before additions, because an address belongs to one server at a time.
  * 2. New servers are added without a vote, and promoted once they have been healthy for `ServerStabilizationTime`.
  */
-export function decideChanges(decision: Assessment): readonly Change[] {
-  const gone = removals(decision);
+export function decideChanges(assessment: Assessment): readonly Change[] {
+  const gone = decideRemovals(assessment);
   const goneIds = new Set(gone.map(({ id }) => id));
-  return [...gone, ...moves(decision, goneIds), ...additions(decision, goneIds), ...promotions(decision)];
+  return [...gone, ...moves(assessment, goneIds), ...additions(assessment, goneIds), ...promotions(assessment)];
 }
 
 /** Updates the addresses of servers that have returned at another one. */
@@ -28,13 +28,13 @@ function moves({ raft, members }: Assessment, gone: ReadonlySet<string>): readon
   });
 }
 
-function additions(decision: Assessment, gone: ReadonlySet<string>): readonly Change[] {
-  const { members, raft } = decision;
+function additions(assessment: Assessment, gone: ReadonlySet<string>): readonly Change[] {
+  const { members, raft } = assessment;
   const isWanted = (member: ServerMember): boolean => {
     if (member.status !== 'alive' || raft.some(({ ID }) => ID === member.id)) return false;
     // A server with the log of another cluster cannot join; an operator has to empty its data directory.
-    if (isOfAnotherCluster(member, decision)) return false;
-    return !raft.some(({ ID, Address }) => Address === member.rpcAddress && !gone.has(ID)) && !isHeld(member.id, decision);
+    if (isOfAnotherCluster(member, assessment)) return false;
+    return !raft.some(({ ID, Address }) => Address === member.rpcAddress && !gone.has(ID)) && !isHeld(member.id, assessment);
   };
   return members.filter(isWanted).map(({ id, name, rpcAddress }) => ({ kind: 'add', id, name, address: rpcAddress }));
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { removals, UNKNOWN_GRACE_MS } from './removals.ts';
+import { decideRemovals, UNKNOWN_GRACE_MS } from './removals.ts';
 import { assessmentAfter, observe, type ServerScenario } from './testing/observation.ts';
 
 const LEADER: ServerScenario = { role: 'leader' };
@@ -8,7 +8,7 @@ const DEAD: ServerScenario = { status: 'failed' };
 type Servers = Readonly<Record<string, ServerScenario>>;
 
 const removed = (servers: Servers, config: Parameters<typeof observe>[2] = {}): string[] =>
-  removals(assessmentAfter([observe(servers, 0, config)])).map(({ id, reason }) => `${id} ${reason}`);
+  decideRemovals(assessmentAfter([observe(servers, 0, config)])).map(({ id, reason }) => `${id} ${reason}`);
 
 describe('dead servers', () => {
   it('are removed while they are fewer than half of the voters', () => {
@@ -59,14 +59,14 @@ describe('servers that left', () => {
 describe('servers that the directory does not have', () => {
   it('are removed after a grace period, which the directory needs to fill after a start', () => {
     const servers: Servers = { a: LEADER, b: {}, c: { status: null } };
-    const after = (...times: number[]) => removals(assessmentAfter(times.map((nowMs) => observe(servers, nowMs))));
+    const after = (...times: number[]) => decideRemovals(assessmentAfter(times.map((nowMs) => observe(servers, nowMs))));
     expect(after(0, UNKNOWN_GRACE_MS - 1)).toEqual([]);
     expect(after(0, UNKNOWN_GRACE_MS)).toMatchObject([{ id: 'c', reason: 'unknown' }]);
   });
 
   it('are kept while they answer', () => {
     const servers: Servers = { a: LEADER, b: {}, c: { status: null, stats: {} } };
-    expect(removals(assessmentAfter([observe(servers, 0), observe(servers, 2 * UNKNOWN_GRACE_MS)]))).toEqual([]);
+    expect(decideRemovals(assessmentAfter([observe(servers, 0), observe(servers, 2 * UNKNOWN_GRACE_MS)]))).toEqual([]);
   });
 });
 
@@ -93,7 +93,7 @@ describe('any set of servers', () => {
       fc.property(fc.array(server, { maxLength: 9 }), fc.nat(5), (others, minQuorum) => {
         const servers: Servers = { a: LEADER, ...Object.fromEntries(others.map((each, at) => [`s${at}`, each])) };
         const observations = [0, UNKNOWN_GRACE_MS].map((nowMs) => observe(servers, nowMs, { MinQuorum: minQuorum }));
-        const gone = removals(assessmentAfter(observations));
+        const gone = decideRemovals(assessmentAfter(observations));
         const voters = ['a', ...others.flatMap(({ role, status }, at) => (role === 'voter' && status !== 'left' ? [`s${at}`] : []))];
         const dead = gone.filter(({ id, reason }) => reason !== 'left' && voters.includes(id));
         expect(dead.length * 2).toBeLessThan(voters.length);

@@ -19,19 +19,19 @@ interface Candidate {
  *    Consul has the same rules.
  * 3. A server that answers is not dead, even when the directory lists it as failed, unless it answers as a member of another cluster.
  */
-export function removals(decision: Assessment): readonly Removal[] {
-  const { tracked, config, selfId } = decision;
+export function decideRemovals(assessment: Assessment): readonly Removal[] {
+  const { tracked, config, selfId } = assessment;
   const others = tracked.filter(({ id, role }) => role !== 'none' && id !== selfId);
   const left = others.filter(({ nodeStatus }) => nodeStatus === 'left').map((server) => ({ server, reason: 'left' as const }));
   const voters = tracked.filter(isVoter).length - left.filter(({ server }) => isVoter(server)).length;
   const dead = others.flatMap((server): Candidate[] => {
-    const reason = whyDead(server, decision);
+    const reason = whyDead(server, assessment);
     return reason === undefined || (reason !== 'replaced' && !config.CleanupDeadServers) ? [] : [{ server, reason }];
   });
   const budget = { removable: Math.floor((voters - 1) / 2), voters };
   // Removing a server without a vote does not change the quorum, so these come first.
   const inOrder = [...dead.filter(({ server }) => !isVoter(server)), ...dead.filter(({ server }) => isVoter(server))];
-  return [...left, ...inOrder.filter((candidate) => fits(candidate, budget, config.MinQuorum))].map(toRemoval);
+  return [...left, ...inOrder.filter((candidate) => takeFromBudget(candidate, budget, config.MinQuorum))].map(toRemoval);
 }
 
 function whyDead(server: TrackedServer, { nowMs, members }: Assessment): RemovalReason | undefined {
@@ -45,7 +45,7 @@ function whyDead(server: TrackedServer, { nowMs, members }: Assessment): Removal
 }
 
 /** Whether the budget allows this removal; if so, the removal is taken from it. */
-function fits({ server, reason }: Candidate, budget: { removable: number; voters: number }, minQuorum: number): boolean {
+function takeFromBudget({ server, reason }: Candidate, budget: { removable: number; voters: number }, minQuorum: number): boolean {
   if (!isVoter(server)) return true;
   // The successor at its address can only be added after the removal.
   const least = reason === 'replaced' ? 0 : minQuorum;

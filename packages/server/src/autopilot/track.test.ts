@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { toState } from './state.ts';
 import { END, observe, type ServerScenario } from './testing/observation.ts';
-import { SAMPLE_MAX_AGE_MS, track } from './track.ts';
+import { SAMPLE_MAX_AGE_MS, trackServers } from './track.ts';
 
 const LEADER: ServerScenario = { role: 'leader' };
 const healthOf = (server: ServerScenario, nowMs = 0): boolean | undefined =>
-  track([], observe({ a: LEADER, b: server }, nowMs, { MaxTrailingLogs: 100 })).find(({ id }) => id === 'b')?.isHealthy;
+  trackServers([], observe({ a: LEADER, b: server }, nowMs, { MaxTrailingLogs: 100 })).find(({ id }) => id === 'b')?.isHealthy;
 
 describe('the health of a server', () => {
   it.each<[string, ServerScenario, boolean]>([
@@ -32,42 +32,42 @@ describe('the health of a server', () => {
 
   it('allows two heartbeats without contact, even with a lower threshold', () => {
     const observation = observe({ a: LEADER, b: { stats: { lastContactMs: 1000 } }, c: { stats: { lastContactMs: 1001 } } });
-    expect(track([], { ...observation, heartbeatMs: 500 }).map(({ isHealthy }) => isHealthy)).toEqual([true, true, false]);
+    expect(trackServers([], { ...observation, heartbeatMs: 500 }).map(({ isHealthy }) => isHealthy)).toEqual([true, true, false]);
   });
 
   it('is always good for the leader', () => {
-    const [leader] = track([], observe({ a: { role: 'leader', status: 'failed', stats: null } }));
+    const [leader] = trackServers([], observe({ a: { role: 'leader', status: 'failed', stats: null } }));
     expect(leader?.isHealthy).toBe(true);
   });
 
   it('is bad while the end of the leader’s log is unknown', () => {
     const observation = observe({ a: LEADER, b: {} });
     const samples = new Map([...observation.samples].map(([id, sample]) => [id, { ...sample, leaderEnd: undefined }]));
-    expect(track([], { ...observation, samples }).map(({ isHealthy }) => isHealthy)).toEqual([true, false]);
+    expect(trackServers([], { ...observation, samples }).map(({ isHealthy }) => isHealthy)).toEqual([true, false]);
   });
 });
 
 describe('the stable time', () => {
   it('starts with the last change of health', () => {
-    let tracked = track([], observe({ a: LEADER, b: {} }, 0));
-    tracked = track(tracked, observe({ a: LEADER, b: {} }, 1000));
+    let tracked = trackServers([], observe({ a: LEADER, b: {} }, 0));
+    tracked = trackServers(tracked, observe({ a: LEADER, b: {} }, 1000));
     expect(tracked[1]).toMatchObject({ isHealthy: true, stableSinceMs: 0, stableSinceWallMs: 1_000_000 });
-    tracked = track(tracked, observe({ a: LEADER, b: { stats: { lastContactMs: 900 } } }, 2000));
+    tracked = trackServers(tracked, observe({ a: LEADER, b: { stats: { lastContactMs: 900 } } }, 2000));
     expect(tracked[1]).toMatchObject({ isHealthy: false, stableSinceMs: 2000, stableSinceWallMs: 1_002_000 });
-    tracked = track(tracked, observe({ a: LEADER, b: {} }, 3000));
+    tracked = trackServers(tracked, observe({ a: LEADER, b: {} }, 3000));
     expect(tracked[1]).toMatchObject({ isHealthy: true, stableSinceMs: 3000 });
   });
 
   it('starts again when the server was gone', () => {
-    let tracked = track([], observe({ a: LEADER, b: {} }, 0));
-    tracked = track(tracked, observe({ a: LEADER }, 1000));
-    tracked = track(tracked, observe({ a: LEADER, b: {} }, 2000));
+    let tracked = trackServers([], observe({ a: LEADER, b: {} }, 0));
+    tracked = trackServers(tracked, observe({ a: LEADER }, 1000));
+    tracked = trackServers(tracked, observe({ a: LEADER, b: {} }, 2000));
     expect(tracked[1]?.stableSinceMs).toBe(2000);
   });
 });
 
 describe('the state in the API', () => {
-  const stateOf = (servers: Readonly<Record<string, ServerScenario>>) => toState(track([], observe(servers)));
+  const stateOf = (servers: Readonly<Record<string, ServerScenario>>) => toState(trackServers([], observe(servers)));
 
   it('has a failure tolerance of the healthy voters beyond a quorum', () => {
     const silent: ServerScenario = { stats: null };

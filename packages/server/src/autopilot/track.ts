@@ -6,7 +6,7 @@ import type { Observation, ServerSample, TrackedServer } from './types.ts';
 export const SAMPLE_MAX_AGE_MS = 6000;
 
 /** Updates the tracked servers: those in Raft, and living ones that are to be added. Others are forgotten. */
-export function track(previous: readonly TrackedServer[], observation: Observation): readonly TrackedServer[] {
+export function trackServers(previous: readonly TrackedServer[], observation: Observation): readonly TrackedServer[] {
   const before = new Map(previous.map((server) => [server.id, server]));
   const members = new Map(observation.members.map((member) => [member.id, member]));
   const raft = new Map(observation.raft.map((server) => [server.ID, server]));

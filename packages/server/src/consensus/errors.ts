@@ -18,7 +18,7 @@ const CODES: Readonly<Record<RaftErrorCode, ConstructorParameters<typeof LictorE
 };
 
 /** Waits for a call to Raft and translates its error with `fromRaft`. */
-export async function translated<Result>(call: Promise<Result>): Promise<Result> {
+export async function translateErrors<Result>(call: Promise<Result>): Promise<Result> {
   try {
     return await call;
   } catch (thrown) {

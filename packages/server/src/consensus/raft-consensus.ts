@@ -27,7 +27,7 @@ import { featureLevelOf } from '../fsm/features.ts';
 import type { Fsm } from '../fsm/fsm.ts';
 import type { Command } from '../fsm/types.ts';
 import type { Applied, Consensus } from './types.ts';
-import { fromRaft, noLeader, translated } from './errors.ts';
+import { fromRaft, noLeader, translateErrors } from './errors.ts';
 import { RaftDirectory } from './raft-directory.ts';
 import { Leadership } from './leadership.ts';
 import { type AppliedCommand, RaftStateMachine } from './state-machine.ts';
@@ -182,14 +182,14 @@ export class RaftConsensus implements Consensus {
   }
 
   async propose<Result>(command: Command): Promise<Applied<Result>> {
-    const { result } = await translated(this.#running().propose(encodeCommand(command)));
+    const { result } = await translateErrors(this.#running().propose(encodeCommand(command)));
     const { index, outcome } = result as AppliedCommand;
     if (!outcome.ok) throw outcome.error;
     return { index, result: outcome.result as Result };
   }
 
   async barrier(): Promise<void> {
-    await translated(this.#running().read('quorum'));
+    await translateErrors(this.#running().read('quorum'));
   }
 
   get mayAnswerReads(): boolean {
@@ -197,7 +197,7 @@ export class RaftConsensus implements Consensus {
   }
 
   async leaseBarrier(): Promise<void> {
-    await translated(this.#running().read('lease'));
+    await translateErrors(this.#running().read('lease'));
   }
 
   get isLeader(): boolean {
@@ -254,7 +254,7 @@ export class RaftConsensus implements Consensus {
   }
 
   async transferLeadership(id?: string): Promise<void> {
-    await translated(this.#running().transferLeadership(id));
+    await translateErrors(this.#running().transferLeadership(id));
   }
 
   /** Raft makes one membership change at a time, so this one waits for an earlier one to end. */

@@ -17,7 +17,7 @@ export type Correction =
 /**
  * The changes that make the catalog match one member, in order. They keep the node's other fields, such as its metadata, which others write.
  */
-export function corrections(reader: StateReader, member: Member, pool: MemberPool, selfId: string): readonly Correction[] {
+export function correctionsFor(reader: StateReader, member: Member, pool: MemberPool, selfId: string): readonly Correction[] {
   const node = reader.get(nodesTable, nodeKey(member.name));
   if (member.status === 'alive') return whenAlive(reader, node, member, pool);
   // Another living member has the same name: the catalog's node belongs to that one.

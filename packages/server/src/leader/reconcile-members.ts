@@ -5,7 +5,7 @@ import type { StateReader } from '../state/types.ts';
 import type { LeaderTask } from '../consensus/leader-task.ts';
 import { CATALOG_DEREGISTER, type DeregisterBody } from '../fsm/commands/catalog.ts';
 import { nodeKey } from '../state/tables/nodes.ts';
-import { corrections, memberNodes } from './reconcile-catalog.ts';
+import { correctionsFor, memberNodes } from './reconcile-catalog.ts';
 
 /** Consul's reconcile interval. */
 const PERIOD_MS = 60_000;
@@ -121,7 +121,7 @@ export class MemberReconciler implements LeaderTask {
 
   async #reconcile(member: Member): Promise<void> {
     const { pool, reader, propose, logger } = this.#deps;
-    for (const { type, body } of corrections(reader(), member, pool, this.#selfId)) {
+    for (const { type, body } of correctionsFor(reader(), member, pool, this.#selfId)) {
       await propose(type, body);
       logger.info('updated the catalog for a member', { member: member.name, status: member.status });
     }

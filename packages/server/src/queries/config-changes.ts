@@ -44,9 +44,9 @@ export function findChainConflict(reader: StateReader, changes: readonly EntryCh
   );
   const [first] = broken;
   if (first === undefined) return undefined;
-  const misfits = findMisfits(inDependencyOrder(broken, after), after, datacenter);
-  const isOwnFault = misfits.some(({ Kind, Name }) => changed.has(configEntryName(Kind, Name)));
-  return { problem: problemOf(first, after, datacenter) ?? '', blockers: isOwnFault ? [] : misfits.toReversed() };
+  const incompatible = findIncompatible(inDependencyOrder(broken, after), after, datacenter);
+  const isOwnFault = incompatible.some(({ Kind, Name }) => changed.has(configEntryName(Kind, Name)));
+  return { problem: problemOf(first, after, datacenter) ?? '', blockers: isOwnFault ? [] : incompatible.toReversed() };
 }
 
 function problemOf(service: string, lookUp: ConfigEntryLookup, datacenter: string): string | undefined {
@@ -92,7 +92,7 @@ function inDependencyOrder(services: readonly string[], lookUp: ConfigEntryLooku
 }
 
 /** Takes all entries away, puts them back one by one, and returns those that do not fit. */
-function findMisfits(entries: readonly ConfigEntry[], lookUp: ConfigEntryLookup, datacenter: string): readonly ConfigEntry[] {
+function findIncompatible(entries: readonly ConfigEntry[], lookUp: ConfigEntryLookup, datacenter: string): readonly ConfigEntry[] {
   const absent = new Set(entries);
   const present: ConfigEntryLookup = (kind, name) => {
     const entry = lookUp(kind, name);

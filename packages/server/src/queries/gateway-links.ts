@@ -48,7 +48,7 @@ function linksOf(reader: StateReader, entry: GatewayEntry): readonly GatewayServ
     if (item.Name !== WILDCARD) return [toLink(reader, entry, item, item.Name)];
     const covered = candidates(reader, entry.Kind).filter((name) => !named.has(linkKey(name, item)) && isCovered(reader, entry.Kind, name));
     return covered
-      .filter((name) => speaks(reader, item, name))
+      .filter((name) => hasListenerProtocol(reader, item, name))
       .map((name) => ({ ...toLink(reader, entry, item, name), FromWildcard: true as const }));
   });
 }
@@ -81,7 +81,7 @@ function isCovered(reader: StateReader, kind: GatewayKind, service: string): boo
 }
 
 /** The wildcard of a listener covers only services with the listener's protocol. */
-function speaks(reader: StateReader, { listener }: ConfiguredGatewayService, service: string): boolean {
+function hasListenerProtocol(reader: StateReader, { listener }: ConfiguredGatewayService, service: string): boolean {
   return listener === undefined || listener.Protocol === protocolOf((kind, name) => read(reader, kind, name), service);
 }
 

@@ -21,9 +21,9 @@ import { hasFeature } from '../fsm/features.ts';
 import type { StateReader } from '../state/types.ts';
 import type { StateStore } from '../state/store.ts';
 import { ConsistencyGate } from './consistency.ts';
-import { type AsyncRead, checkForm, collectMethods, enforce, type Method, type Write } from './method.ts';
+import { type AsyncRead, requireWellFormed, collectMethods, enforceAclRule, type Method, type Write } from './method.ts';
 import { type ReadCall, replyOf, StateReads } from './state-reads.ts';
-import { rightsOf, type TokenResolver } from './tokens.ts';
+import { resolveAuthorizer, type TokenResolver } from './tokens.ts';
 import type { AsyncReadContext, EndpointTable } from './types.ts';
 
 export interface DispatcherConfig extends WaitLimits {
@@ -82,7 +82,7 @@ export class Dispatcher implements ServerRpc {
     if (this.#config.hasAcls !== true && needsAcls(name)) throw aclsDisabled();
     const method = this.#methods.get(name);
     if (method === undefined) throw new LictorError('invalid-argument', `unknown RPC method: ${name}`);
-    checkForm(method, request);
+    requireWellFormed(method, request);
     // Methods that are open to every caller do not look at the token, which need not exist.
     const caller = method.rules.acl.kind === 'open' ? undefined : token;
     const { endpoint } = method;
@@ -164,7 +164,7 @@ export class Dispatcher implements ServerRpc {
   /** Asks the method's rule, and returns the context for its endpoint. @throws LictorError `permission-denied` */
   #authorize(method: Method, request: unknown, token: Secret | undefined, options: CallOptions): CallContext {
     const context = new CallContext(this.#config.datacenter, token, options, this.#deps);
-    enforce(method.rules.acl, request, context);
+    enforceAclRule(method.rules.acl, request, context);
     return context;
   }
 
@@ -232,6 +232,6 @@ class CallContext implements AsyncReadContext {
 
   #resolve(token: Secret): Authorizer {
     const { tokens, store } = this.#deps;
-    return rightsOf(token, tokens, store).authorizer;
+    return resolveAuthorizer(token, tokens, store).authorizer;
   }
 }

@@ -6,10 +6,10 @@ import type { ReadContext } from '../queries/acl.ts';
 import type { StateReader } from '../state/types.ts';
 import type { AsyncReadContext, EndpointTable, WriteContext } from './types.ts';
 
-type Answer = Promise<{ readonly index: number; readonly value: unknown }>;
+type EndpointResult = Promise<{ readonly index: number; readonly value: unknown }>;
 export type Read = (reader: StateReader, request: unknown, context: ReadContext) => unknown;
-export type AsyncRead = (request: unknown, context: AsyncReadContext) => Answer;
-export type Write = (request: unknown, context: WriteContext) => Answer;
+export type AsyncRead = (request: unknown, context: AsyncReadContext) => EndpointResult;
+export type Write = (request: unknown, context: WriteContext) => EndpointResult;
 
 type Endpoint =
   | { readonly kind: 'read'; readonly run: Read }
@@ -37,12 +37,12 @@ export function collectMethods({ reads, asyncReads, writes }: EndpointTable): Re
 }
 
 /** Refuses what is not a request of the method, before a rule or an endpoint reads it. @throws LictorError `invalid-argument` */
-export function checkForm({ name, rules }: Method, request: unknown): void {
+export function requireWellFormed({ name, rules }: Method, request: unknown): void {
   if (!rules.isRequest(request)) throw new LictorError('invalid-argument', `malformed request: ${name}`);
 }
 
 /** Asks for the permission that the rule requires of every caller. @throws LictorError `permission-denied` */
-export function enforce<Request>(rule: AclRule<Request>, request: Request, caller: { readonly authorizer: Authorizer }): void {
+export function enforceAclRule<Request>(rule: AclRule<Request>, request: Request, caller: { readonly authorizer: Authorizer }): void {
   if (rule.kind !== 'required') return;
   const { authorizer } = caller;
   const { resource, segment, access, isPrefix } = rule.accessFor(request);

@@ -7,10 +7,10 @@ import { sameValue } from '../fsm/catalog/same-content.ts';
 import type { StateStore } from '../state/store.ts';
 import type { StateReader } from '../state/types.ts';
 import type { ConsistencyGate } from './consistency.ts';
-import { enforce, type Method, type Read } from './method.ts';
+import { enforceAclRule, type Method, type Read } from './method.ts';
 import { type Evaluate, type Evaluation, SharedQueries } from './shared-queries.ts';
 import { DeferredAnswer } from './sliced-reads.ts';
-import { type Rights, rightsOf, type TokenResolver, TokenWatches } from './tokens.ts';
+import { type IndexedAuthorizer, resolveAuthorizer, type TokenResolver, TokenWatches } from './tokens.ts';
 import type { ReadContext } from './types.ts';
 
 export interface StateReadsDeps {
@@ -34,9 +34,9 @@ export interface ReadCall {
 }
 
 /** Only the replies of sliced reads are promises. */
-type Answer = ReadReply<unknown> | Promise<ReadReply<unknown>>;
+type PendingReply = ReadReply<unknown> | Promise<ReadReply<unknown>>;
 
-const OPEN: Rights = { authorizer: allowAll, index: 0 };
+const OPEN: IndexedAuthorizer = { authorizer: allowAll, index: 0 };
 
 /**
  * Answers the reads that are pure functions of the state, blocking or not.
@@ -64,14 +64,14 @@ export class StateReads {
   }
 
   /** Answers without a look into the cache of shared queries, for reads that are cheaper to evaluate. */
-  answerUncached(call: ReadCall): Answer {
-    const { authorizer, index } = this.#rightsOf(call);
+  answerUncached(call: ReadCall): PendingReply {
+    const { authorizer, index } = this.#resolve(call);
     return this.#reply(call, evaluate(call, this.#deps.store.plainReader(), authorizer, this.#datacenter), index);
   }
 
-  answer(call: ReadCall): Answer {
-    const rights = this.#rightsOf(call);
-    return this.#reply(call, this.#evaluate(call, rights), rights.index);
+  answer(call: ReadCall): PendingReply {
+    const resolved = this.#resolve(call);
+    return this.#reply(call, this.#evaluate(call, resolved), resolved.index);
   }
 
   /** Answers when the index exceeds `minIndex`, when changed permissions change the answer, or at the end of the wait time. */
@@ -82,18 +82,18 @@ export class StateReads {
     // The answer that the caller has, as far as that is known.
     let known: Evaluation | undefined;
     for (;;) {
-      const rights = this.#rightsOf(call);
+      const resolved = this.#resolve(call);
       if (known !== undefined) {
-        const now = this.#evaluate(call, rights);
+        const now = this.#evaluate(call, resolved);
         if (!this.#isSame(known, now)) return this.#reply(call, now, store.appliedIndex);
-      } else if (rights.index > minIndex) {
-        return this.#reply(call, this.#evaluate(call, rights), rights.index);
+      } else if (resolved.index > minIndex) {
+        return this.#reply(call, this.#evaluate(call, resolved), resolved.index);
       }
       const watch = token === undefined ? undefined : this.#watches.join(token);
-      const options = { minIndex, waitMs: endMs - clock.monotonic(), signal, watch, lowestIndex: rights.index };
+      const options = { minIndex, waitMs: endMs - clock.monotonic(), signal, watch, lowestIndex: resolved.index };
       let evaluation: Evaluation;
       try {
-        const waiting = this.#queries.block(this.#keyOf(call, rights), this.#evaluation(call, rights), options);
+        const waiting = this.#queries.block(this.#keyOf(call, resolved), this.#evaluation(call, resolved), options);
         this.#measure();
         evaluation = await waiting;
       } finally {
@@ -105,7 +105,7 @@ export class StateReads {
       const preparing = token === undefined ? undefined : tokens.prepare?.(token, signal);
       if (preparing !== undefined) await preparing;
       if (watch?.hasChanged !== true || evaluation.index > minIndex || clock.monotonic() >= endMs) {
-        return this.#replyWithCurrentRights(call, evaluation, rights);
+        return this.#replyWithCurrentPermissions(call, evaluation, resolved);
       }
       known = evaluation;
     }
@@ -117,36 +117,36 @@ export class StateReads {
   }
 
   /** Uses the evaluation only when the permissions are still those that it was filtered for. */
-  #replyWithCurrentRights(call: ReadCall, evaluation: Evaluation, rights: Rights): Answer {
-    const current = this.#rightsOf(call);
-    if (permissionsOf(call, current) === permissionsOf(call, rights)) return this.#reply(call, evaluation, rights.index);
+  #replyWithCurrentPermissions(call: ReadCall, evaluation: Evaluation, resolved: IndexedAuthorizer): PendingReply {
+    const current = this.#resolve(call);
+    if (permissionsOf(call, current) === permissionsOf(call, resolved)) return this.#reply(call, evaluation, resolved.index);
     // The answer shows the present state, so its index cannot be lower than one that the caller knows.
     return this.#reply(call, this.#evaluate(call, current), call.method.rules.hasRowIndex === true ? 0 : this.#deps.store.appliedIndex);
   }
 
-  #rightsOf({ method, token }: ReadCall): Rights {
+  #resolve({ method, token }: ReadCall): IndexedAuthorizer {
     const { store, tokens } = this.#deps;
-    const rights = token === undefined ? OPEN : rightsOf(token, tokens, store);
-    return method.rules.hasRowIndex === true ? { authorizer: rights.authorizer, index: 0 } : rights;
+    const resolved = token === undefined ? OPEN : resolveAuthorizer(token, tokens, store);
+    return method.rules.hasRowIndex === true ? { authorizer: resolved.authorizer, index: 0 } : resolved;
   }
 
-  #evaluate(call: ReadCall, rights: Rights): Evaluation {
-    return this.#queries.read(this.#keyOf(call, rights), this.#evaluation(call, rights));
+  #evaluate(call: ReadCall, resolved: IndexedAuthorizer): Evaluation {
+    return this.#queries.read(this.#keyOf(call, resolved), this.#evaluation(call, resolved));
   }
 
   /** The function does not refer to the call, so a cached answer keeps neither the caller's signal nor its token. */
-  #evaluation({ method, read, request }: ReadCall, { authorizer }: Rights): Evaluate {
+  #evaluation({ method, read, request }: ReadCall, { authorizer }: IndexedAuthorizer): Evaluate {
     return (reader) => evaluate({ method, read, request }, reader, authorizer, this.#datacenter);
   }
 
-  #keyOf(call: ReadCall, rights: Rights): string {
-    const permissions = permissionsOf(call, rights);
+  #keyOf(call: ReadCall, resolved: IndexedAuthorizer): string {
+    const permissions = permissionsOf(call, resolved);
     let id = this.#permissionIds.get(permissions);
     if (id === undefined) this.#permissionIds.set(permissions, (id = this.#nextPermissionId++));
     return `${call.method.name} ${id} ${canonicalJson(call.request)}`;
   }
 
-  #reply(call: ReadCall, evaluation: Evaluation, lowestIndex: number): Answer {
+  #reply(call: ReadCall, evaluation: Evaluation, lowestIndex: number): PendingReply {
     const { index, value } = evaluation;
     if (value instanceof DeferredAnswer)
       return value.get(call.signal).then((computed) => this.#reply(call, { index, ...computed }, lowestIndex));
@@ -186,7 +186,7 @@ export function replyOf(
 }
 
 /** Calls with the same object and request may share an answer. */
-function permissionsOf({ method }: ReadCall, { authorizer }: Rights): object {
+function permissionsOf({ method }: ReadCall, { authorizer }: IndexedAuthorizer): object {
   return method.rules.isPerToken === true ? authorizer : (authorizer.permissions ?? authorizer);
 }
 
@@ -197,7 +197,7 @@ function evaluate(
   datacenter: string,
 ): Evaluation {
   const context = new QueryContext(authorizer, datacenter);
-  enforce(method.rules.acl, request, context);
+  enforceAclRule(method.rules.acl, request, context);
   const value = read(reader, request, context);
   return { index: reader.resultIndex(), value, resultsFilteredByAcls: context.isFiltered };
 }

@@ -10,7 +10,7 @@ export interface TokenAuthorizer extends Authorizer {
 }
 
 /** What a token allows, with the highest index of what that was read from. */
-export interface Rights {
+export interface IndexedAuthorizer {
   readonly authorizer: TokenAuthorizer;
   readonly index: number;
 }
@@ -31,7 +31,7 @@ export interface TokenResolver {
   /** It runs for every call, so it has to be quick. @throws LictorError for a token that does not exist */
   resolve(token: Secret, reader: StateReader): TokenAuthorizer;
   /** What `resolve` would give with the present state, from a resolver that can tell that without reading it again. */
-  rightsOf?(token: Secret): Rights;
+  rightsOf?(token: Secret): IndexedAuthorizer;
   /**
    * Calls `listener` later, when something has changed that `prepare` had fetched for the token. Such a change has no index, so only queries
    * that are blocked at that time learn of it at once.
@@ -41,7 +41,7 @@ export interface TokenResolver {
 }
 
 /** @throws LictorError for a token that does not exist */
-export function rightsOf(token: Secret, resolver: TokenResolver, store: StateStore): Rights {
+export function resolveAuthorizer(token: Secret, resolver: TokenResolver, store: StateStore): IndexedAuthorizer {
   if (resolver.rightsOf !== undefined) return resolver.rightsOf(token);
   const reader = store.plainReader();
   return { authorizer: resolver.resolve(token, reader), index: reader.resultIndex() };

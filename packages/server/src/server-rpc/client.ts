@@ -4,7 +4,7 @@ import { systemRandom } from '@lictor/base/system';
 import { type CallOptions, LictorError } from '@lictor/protocol';
 import { GRPC_CHANNEL_OPTIONS } from '@lictor/raft/internal';
 import { PartialValueBudget } from './assembler.ts';
-import { PeerConnection } from './connection.ts';
+import { ServerConnection } from './connection.ts';
 import { DEFAULT_SERVER_RPC_LIMITS, type ServerRpcLimits } from './limits.ts';
 import type { ServerRpcDeps } from './types.ts';
 import { CALLS } from './protocol.ts';
@@ -22,7 +22,7 @@ export interface ServerRpcClientOptions {
 
 /** The connection to one address, and its recent failures. */
 interface Route {
-  connection: PeerConnection | undefined;
+  connection: ServerConnection | undefined;
   failures: number;
   /** Monotonic time before which no new connection is tried. */
   retryAtMs: number;
@@ -71,13 +71,13 @@ export class ServerRpcClient {
     this.#routes.clear();
   }
 
-  #connection(address: string): PeerConnection {
+  #connection(address: string): ServerConnection {
     if (this.#isClosed) throw new LictorError('unavailable', 'rpc error getting client: the client is closed');
     const route = this.#route(address);
     if (route.connection !== undefined) return route.connection;
     if (this.#deps.clock.monotonic() < route.retryAtMs) throw new LictorError('unavailable', route.lastFailure);
     const { calls = CALLS, credentials, channelOptions, metadata } = this.#options;
-    const connection = new PeerConnection(
+    const connection = new ServerConnection(
       {
         address,
         calls,

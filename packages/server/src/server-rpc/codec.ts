@@ -2,7 +2,7 @@ import { runToEnd } from '@lictor/base';
 import { type CallOptions, ERROR_CODES, type ErrorCode, LictorError, type QueryOptions, Secret } from '@lictor/protocol';
 import { checkMsgpack } from '../msgpack/measure.ts';
 import { Body } from './body.ts';
-import { encodeSteps, isHeavy } from './encode-steps.ts';
+import { encodeSteps, needsSteps } from './encode-steps.ts';
 import { MAX_VALUES, VIEWED_BYTES } from './limits.ts';
 import { packr, viewingPackr } from './msgpack.ts';
 import { invalidFrame } from './record.ts';
@@ -28,7 +28,7 @@ const CODES: ReadonlySet<string> = new Set(ERROR_CODES);
 export function encodeRequest(method: string, request: unknown, { token, datacenter, query }: CallOptions): Uint8Array | Body {
   if (method.length > MAX_METHOD_LENGTH) throw new LictorError('invalid-argument', `unknown RPC method: ${method}`);
   const rest = [token === undefined ? null : token.reveal(), datacenter ?? '', query ?? null];
-  if (!isHeavy(request)) return packr.pack([method, request, ...rest]);
+  if (!needsSteps(request)) return packr.pack([method, request, ...rest]);
   const pieces = runToEnd(encodeSteps(request, Infinity));
   return new Body([Buffer.of(REQUEST_HEAD), packr.pack(method), ...pieces, ...rest.map((each) => packr.pack(each))]);
 }
@@ -56,7 +56,7 @@ export function toRequest(decoded: unknown): DecodedRequest {
   return { method, request, options: { datacenter, ...withToken(token), ...decodeQuery(query) } };
 }
 
-/** Encodes a value in one step. `isHeavy` tells which ones take too long for that. */
+/** Encodes a value in one step. `needsSteps` tells which ones take too long for that. */
 export function encodeValue(value: unknown): Uint8Array {
   return packr.pack(value);
 }

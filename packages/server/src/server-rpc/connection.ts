@@ -10,7 +10,7 @@ import { decodeFrame, type FrameRecord, invalidFrame, MAX_CALL_ID } from './reco
 import { type Outgoing, RecordSender } from './sender.ts';
 import type { SlicedCodec } from './sliced-codec.ts';
 
-export interface PeerConnectionOptions {
+export interface ServerConnectionOptions {
   readonly address: string;
   readonly calls: grpc.MethodDefinition<Buffer, Buffer>;
   readonly credentials: grpc.ChannelCredentials;
@@ -40,8 +40,8 @@ const DIAL_TIMEOUT_MS = 5_000;
 const IDLE_MS = 127_000;
 
 /** The caller's end of one stream. Calls are held back until the peer's first frame, which says that it accepts calls. */
-export class PeerConnection {
-  readonly #options: PeerConnectionOptions;
+export class ServerConnection {
+  readonly #options: ServerConnectionOptions;
   readonly #deps: ServerRpcDeps;
   readonly #client: grpc.Client;
   readonly #stream: grpc.ClientDuplexStream<Buffer, Buffer>;
@@ -56,7 +56,7 @@ export class PeerConnection {
   #lastUseMs: number;
   #timer: Timer;
 
-  constructor(options: PeerConnectionOptions, deps: ServerRpcDeps) {
+  constructor(options: ServerConnectionOptions, deps: ServerRpcDeps) {
     this.#options = options;
     this.#deps = deps;
     const { address, calls, credentials, channelOptions, metadata, limits, budget } = options;

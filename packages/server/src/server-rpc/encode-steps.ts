@@ -16,8 +16,8 @@ const MAP_16 = 0xde;
 const MAP_32 = 0xdf;
 
 /** Whether encoding the value takes more than one step. It stops reading the value as soon as that is known. */
-export function isHeavy(value: unknown, stepBytes = STEP_BYTES): boolean {
-  return weigh(value, stepBytes, 0) > stepBytes;
+export function needsSteps(value: unknown, stepBytes = STEP_BYTES): boolean {
+  return estimateBytes(value, stepBytes, 0) > stepBytes;
 }
 
 /**
@@ -65,7 +65,7 @@ function* encodeList(pieces: Pieces, list: readonly unknown[], stepBytes: number
   // An index loop also visits holes, which are encoded as values.
   for (let position = 0; position < list.length; position++) {
     const item = list[position];
-    const bytes = weigh(item, stepBytes, depth);
+    const bytes = estimateBytes(item, stepBytes, depth);
     if (runBytes + bytes > stepBytes && run.length > 0) {
       pieces.add(withoutHead(packr.pack(run)));
       run = [];
@@ -93,7 +93,7 @@ function* encodeMap(pieces: Pieces, map: Readonly<Record<string, unknown>>, step
   };
   for (const key of keys) {
     const value = map[key];
-    const bytes = VALUE_BYTES + key.length + weigh(value, stepBytes, depth);
+    const bytes = VALUE_BYTES + key.length + estimateBytes(value, stepBytes, depth);
     if (runBytes + bytes > stepBytes) {
       flush();
       yield;
@@ -112,7 +112,7 @@ function* encodeMap(pieces: Pieces, map: Readonly<Record<string, unknown>>, step
 }
 
 /** Estimates the cost of a value; it stops as soon as the cost is more than `enough`. */
-function weigh(value: unknown, enough: number, depth: number): number {
+function estimateBytes(value: unknown, enough: number, depth: number): number {
   if (typeof value === 'string') return VALUE_BYTES + value.length;
   if (typeof value !== 'object' || value === null) return VALUE_BYTES;
   if (value instanceof Uint8Array) return VALUE_BYTES + value.length;
@@ -120,10 +120,10 @@ function weigh(value: unknown, enough: number, depth: number): number {
   if (depth > MAX_ENTRY_DEPTH) return bytes;
   if (Array.isArray(value)) {
     for (let position = 0; position < value.length && bytes <= enough; position++)
-      bytes += weigh(value[position], enough - bytes, depth + 1);
+      bytes += estimateBytes(value[position], enough - bytes, depth + 1);
   } else if (isPlainObject(value)) {
     for (const key in value) {
-      bytes += key.length + weigh(value[key], enough - bytes, depth + 1);
+      bytes += key.length + estimateBytes(value[key], enough - bytes, depth + 1);
       if (bytes > enough) return bytes;
     }
   }

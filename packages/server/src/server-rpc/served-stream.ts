@@ -4,7 +4,7 @@ import { rulesOf } from '@lictor/protocol/internal';
 import { Assembler, type PartialValueBudget } from './assembler.ts';
 import type { Body } from './body.ts';
 import { type DecodedRequest, decodeRequest, encodeError, encodeValue, methodOf, toRequest } from './codec.ts';
-import { isHeavy } from './encode-steps.ts';
+import { needsSteps } from './encode-steps.ts';
 import { BULK_METHODS, type ServerRpcLimits, SLICED_BYTES } from './limits.ts';
 import type { ServerRpcHandler, ServerRpcDeps } from './types.ts';
 import { KIND, LAST_CALL_METADATA, type ServerRpcStream } from './protocol.ts';
@@ -174,7 +174,7 @@ export class ServedStream {
   /** Sends the reply. A long one is encoded in slices, during which the call can still be cancelled. */
   #reply(id: number, served: ServedCall, value: unknown): void | Promise<void> {
     if (this.#inFlight.get(id) !== served) return;
-    if (!isHeavy(value)) {
+    if (!needsSteps(value)) {
       const body = encodeValue(value);
       this.#settle(id, served, () => this.#sendReply(id, body));
       return;

@@ -26,12 +26,12 @@ export interface ServerRpcService {
   readonly close: () => void;
 }
 
-interface Refusal {
+interface CallStatus {
   readonly code: grpc.status;
   readonly details: string;
 }
 
-const STOPPED: Refusal = { code: grpc.status.UNAVAILABLE, details: 'this server is shutting down' };
+const STOPPED: CallStatus = { code: grpc.status.UNAVAILABLE, details: 'this server is shutting down' };
 
 export function createServerRpcService(options: ServerRpcServiceOptions, handler: ServerRpcHandler, deps: ServerRpcDeps): ServerRpcService {
   const limits = { ...DEFAULT_SERVER_RPC_LIMITS, ...options.limits };
@@ -68,7 +68,7 @@ export function createServerRpcService(options: ServerRpcServiceOptions, handler
 }
 
 /** Checks the permission first, so that other callers learn nothing about this server. */
-function refusalOf(call: ServerRpcStream, options: ServerRpcServiceOptions, deps: ServerRpcDeps): Refusal | undefined {
+function refusalOf(call: ServerRpcStream, options: ServerRpcServiceOptions, deps: ServerRpcDeps): CallStatus | undefined {
   const denied = denialOf(call, options, deps);
   if (denied !== undefined) {
     deps.metrics.incrCounter('rpc.peer.denied');

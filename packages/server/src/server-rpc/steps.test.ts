@@ -7,7 +7,7 @@ import { MAX_ENTRY_DEPTH } from '../msgpack/measure.ts';
 import { Body } from './body.ts';
 import { decodeValue, encodeValue } from './codec.ts';
 import { decodeSteps } from './decode-steps.ts';
-import { encodeSteps, isHeavy, STEP_BYTES } from './encode-steps.ts';
+import { encodeSteps, needsSteps, STEP_BYTES } from './encode-steps.ts';
 
 /** So short that nearly every value takes several steps. */
 const stepBytes = fc.integer({ min: 16, max: 200 });
@@ -72,14 +72,14 @@ describe('encoding in steps', () => {
   it('refuses circular values', () => {
     const endless: unknown[] = ['x'.repeat(100)];
     endless.push(endless);
-    expect(isHeavy(endless, 50)).toBe(true);
+    expect(needsSteps(endless, 50)).toBe(true);
     expect(() => encode(endless, 50)).toThrow(/nested too deeply/);
   });
 
   it('tells heavy values without reading all of them', () => {
-    expect(isHeavy({ Key: 'a', Value: Buffer.alloc(1000) })).toBe(false);
-    expect(isHeavy(Array.from({ length: STEP_BYTES }, () => 1))).toBe(true);
-    expect(isHeavy({ deep: [{ bytes: Buffer.alloc(2 * STEP_BYTES) }] })).toBe(true);
+    expect(needsSteps({ Key: 'a', Value: Buffer.alloc(1000) })).toBe(false);
+    expect(needsSteps(Array.from({ length: STEP_BYTES }, () => 1))).toBe(true);
+    expect(needsSteps({ deep: [{ bytes: Buffer.alloc(2 * STEP_BYTES) }] })).toBe(true);
     let looks = 0;
     const watched = new Proxy([] as string[], {
       get: (_, key) => {
@@ -87,7 +87,7 @@ describe('encoding in steps', () => {
         return key === 'length' ? 1_000_000 : 'x'.repeat(1000);
       },
     });
-    expect(isHeavy(watched)).toBe(true);
+    expect(needsSteps(watched)).toBe(true);
     expect(looks).toBeLessThan(200);
   });
 });

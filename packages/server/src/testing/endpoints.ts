@@ -12,7 +12,7 @@ import {
 import { type ReadMethod, registerRequest, rulesOf, type WriteMethod } from '@lictor/protocol/internal';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import { COMMAND_HANDLERS } from '../fsm/commands/index.ts';
-import { enforce } from '../rpc/method.ts';
+import { enforceAclRule } from '../rpc/method.ts';
 import type { ReadEndpoint, WriteContext, WriteEndpoint } from '../rpc/types.ts';
 import { FEATURE_LEVEL, featureLevelRow } from '../fsm/features.ts';
 import { StateStore } from '../state/store.ts';
@@ -60,7 +60,7 @@ export function createEndpointHarness(store = storeOfNewCluster()): EndpointHarn
   return {
     ...testStore,
     read: (method, endpoint, request, authorizer = allowAll) => {
-      enforce(rulesOf(method)?.acl ?? fail(method), request, { authorizer });
+      enforceAclRule(rulesOf(method)?.acl ?? fail(method), request, { authorizer });
       const reader = testStore.reader();
       let isFiltered = false;
       const noteFiltered = (): void => {
@@ -70,7 +70,7 @@ export function createEndpointHarness(store = storeOfNewCluster()): EndpointHarn
       return { value, index: reader.resultIndex(), isFiltered, dependencies: reader.dependencies() };
     },
     call: async (method, endpoint, request, authorizer = allowAll) => {
-      enforce(rulesOf(method)?.acl ?? fail(method), request, { authorizer });
+      enforceAclRule(rulesOf(method)?.acl ?? fail(method), request, { authorizer });
       return (await endpoint(request, context(authorizer))).value;
     },
   };

@@ -1,7 +1,7 @@
 import type { AutopilotFields, RaftStats } from '@lictor/protocol';
 import { DEFAULT_AUTOPILOT } from '@lictor/protocol/internal';
 import type { ServerStatus, ServerMember } from '../../cluster/directory.ts';
-import { track } from '../track.ts';
+import { trackServers } from '../track.ts';
 import type { Assessment, Observation, ServerSample, TrackedServer } from '../types.ts';
 
 /** One server in a test. Fields that are left out are those of a healthy voter. */
@@ -90,7 +90,7 @@ function toMember(id: string, { address = `${id}:1`, clusterId = CLUSTER, status
 /** Tracks the observations in order, and returns the assessment at the last one. */
 export function assessmentAfter(observations: readonly Observation[], more: Partial<Assessment> = {}): Assessment {
   let tracked: readonly TrackedServer[] = [];
-  for (const observation of observations) tracked = track(tracked, observation);
+  for (const observation of observations) tracked = trackServers(tracked, observation);
   const last = observations.at(-1);
   if (last === undefined) throw new Error('nothing observed');
   return { ...last, tracked, watchingSinceMs: -1_000_000, removedAtMs: new Map(), ...more };

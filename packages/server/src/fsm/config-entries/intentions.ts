@@ -49,13 +49,13 @@ export function editIntentions(reader: StateReader, edit: IntentionEdit, timeMs:
   const keyOf = nameKeyOf(edit);
   switch (edit.operation) {
     case 'create':
-      return createLegacy(reader, edit.id, knownToAll(reader, edit.intention), timeMs, keyOf);
+      return createLegacy(reader, edit.id, withoutUnsupportedAudit(reader, edit.intention), timeMs, keyOf);
     case 'update':
-      return updateLegacy(reader, edit.id, knownToAll(reader, edit.intention), timeMs, keyOf);
+      return updateLegacy(reader, edit.id, withoutUnsupportedAudit(reader, edit.intention), timeMs, keyOf);
     case 'delete':
       return deleteLegacy(reader, edit.id);
     case 'upsert':
-      return upsertExact(reader, knownToAll(reader, edit.intention), keyOf);
+      return upsertExact(reader, withoutUnsupportedAudit(reader, edit.intention), keyOf);
     case 'delete-exact':
       return deleteExact(reader, edit, keyOf);
     default:
@@ -72,7 +72,7 @@ export function findIntentionsEntryById(reader: StateReader, id: string): Config
 }
 
 /** A leader of an earlier version proposes `Audit` without knowing it. All servers must then ignore it as that leader does. */
-function knownToAll(reader: StateReader, intention: IntentionRequest): IntentionRequest {
+function withoutUnsupportedAudit(reader: StateReader, intention: IntentionRequest): IntentionRequest {
   return intention.Audit && !hasFeature(reader, 'audit-mode') ? { ...intention, Audit: false } : intention;
 }
 

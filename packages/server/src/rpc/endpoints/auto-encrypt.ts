@@ -3,7 +3,7 @@ import { maybeParseSpiffeId } from '@lictor/pki/internal';
 import { LictorError } from '@lictor/protocol';
 import { fromPkiError } from '../../connect-ca/errors.ts';
 import type { WriteEndpoint, WriteEndpoints } from '../types.ts';
-import { askedAtEachCheck, type CaOperations, readPublicRoots, requireEnabled } from './connect-ca.ts';
+import { liveAuthorizerOf, type CaOperations, readPublicRoots, requireEnabled } from './connect-ca.ts';
 
 /** The server's settings for agents that request their first certificate. */
 export interface AutoEncryptServices {
@@ -20,7 +20,7 @@ export function createAutoEncryptWrites(ca: CaOperations | null, services: AutoE
     requireEnabled(ca !== null);
     requireAllowed(services.isAllowed, datacenter, context.datacenter);
     requireAgent(csr);
-    const { index, value } = await ca.sign(csr, askedAtEachCheck(context));
+    const { index, value } = await ca.sign(csr, liveAuthorizerOf(context));
     return {
       index,
       value: {

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createCaHarness, type CaHarness, caRequest } from '../../connect-ca/testing/harness.ts';
 import type { ConnectCa } from '../../connect-ca/manager.ts';
 import { caProviderTable } from '../../state/tables/connect-ca.ts';
-import { enforce } from '../method.ts';
+import { enforceAclRule } from '../method.ts';
 import { createConnectCaReads, createConnectCaWrites } from './connect-ca.ts';
 
 const reads = createConnectCaReads(createCaHarness().createCa());
@@ -101,7 +101,7 @@ describe('ConnectCA.ConfigurationGet', () => {
     expect(shown).toContain('"private_key":"<hidden>"');
     expect(shown).not.toContain('PRIVATE KEY');
     const { acl } = METHODS['ConnectCA.ConfigurationGet'];
-    expect(() => enforce(acl, {}, context(operator('read')))).toThrow('operator:write');
+    expect(() => enforceAclRule(acl, {}, context(operator('read')))).toThrow('operator:write');
   });
 });
 
@@ -115,7 +115,7 @@ describe('writes of the CA', () => {
     await ca.start();
     const write = createConnectCaWrites(ca)['ConnectCA.ConfigurationSet'];
     const { acl } = METHODS['ConnectCA.ConfigurationSet'];
-    expect(() => enforce(acl, caRequest({}), writeContext(operator('read')))).toThrow('operator:write');
+    expect(() => enforceAclRule(acl, caRequest({}), writeContext(operator('read')))).toThrow('operator:write');
     const { index } = await write(caRequest({ LeafCertTTL: '24h' }), writeContext(operator('write')));
     expect(index).toBe(harness.store.appliedIndex);
   });

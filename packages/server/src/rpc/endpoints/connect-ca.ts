@@ -33,13 +33,13 @@ export function createConnectCaWrites(ca: CaOperations | null) {
   };
   const sign: WriteEndpoint<'ConnectCA.Sign'> = async ({ csr }, context) => {
     requireEnabled(ca !== null);
-    return ca.sign(csr, askedAtEachCheck(context));
+    return ca.sign(csr, liveAuthorizerOf(context));
   };
   return { 'ConnectCA.ConfigurationSet': configure, 'ConnectCA.Sign': sign } satisfies WriteEndpoints;
 }
 
 /** The caller's permissions at the time of each check, because signing first waits until the CA is ready. */
-export function askedAtEachCheck(caller: Pick<WriteContext, 'authorizer'>): Authorizer {
+export function liveAuthorizerOf(caller: Pick<WriteContext, 'authorizer'>): Authorizer {
   return {
     get accessorId() {
       return caller.authorizer.accessorId;

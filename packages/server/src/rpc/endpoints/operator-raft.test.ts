@@ -9,7 +9,7 @@ import { assessmentAfter, observe } from '../../autopilot/testing/observation.ts
 import { toState } from '../../autopilot/state.ts';
 import type { Consensus } from '../../consensus/types.ts';
 import { createScriptedConsensus } from '../../testing/consensus.ts';
-import { enforce } from '../method.ts';
+import { enforceAclRule } from '../method.ts';
 import type { AsyncReadContext } from '../types.ts';
 import { createOperatorRaftAsyncReads, createOperatorRaftWrites } from './operator-raft.ts';
 
@@ -56,11 +56,11 @@ function setUp(configuration: RaftConfiguration['Servers'] = observe({ a: { role
     calls,
     removed,
     remove: async (request: { id?: string; address?: string }, authorizer = allowAll) => {
-      enforce(METHODS['Operator.RaftRemovePeer'].acl, request, { authorizer });
+      enforceAclRule(METHODS['Operator.RaftRemovePeer'].acl, request, { authorizer });
       return writes['Operator.RaftRemovePeer'](request, context(authorizer));
     },
     transfer: async (id: string, authorizer = allowAll) => {
-      enforce(METHODS['Operator.RaftTransferLeader'].acl, { id }, { authorizer });
+      enforceAclRule(METHODS['Operator.RaftTransferLeader'].acl, { id }, { authorizer });
       return writes['Operator.RaftTransferLeader']({ id }, context(authorizer));
     },
     configuration: async () => (await asyncReads['Operator.RaftGetConfiguration']({}, context(allowAll))).value.Servers,

@@ -17,7 +17,7 @@ export const txnReads = {
     const refused = checkOperations(operations, context.authorizer, reader);
     if (refused.length > 0) return { Results: [], Errors: refused };
     if (operations.some(isWrite)) throw new LictorError('invalid-argument', 'a read transaction must not write');
-    const reply = runTxn(readOnly(reader, context), withoutProbes(operations, context.authorizer));
+    const reply = runTxn(readOnly(reader, context), hideKeyExistence(operations, context.authorizer));
     const results = reply.Results.filter((result) => mayRead(context.authorizer, result));
     if (results.length < reply.Results.length) context.noteFiltered();
     return { Results: results, Errors: reply.Errors };
@@ -33,7 +33,7 @@ export const txnWrites = {
       const refused = checkOperations(request.operations, authorizer, reader);
       if (refused.length > 0) return { index: reader.appliedIndex, value: { Results: [], Errors: refused } };
       const { index, result } = await context
-        .propose<TxnReply>(TXN_APPLY, { operations: withoutProbes(request.operations, authorizer) })
+        .propose<TxnReply>(TXN_APPLY, { operations: hideKeyExistence(request.operations, authorizer) })
         .catch(applyFailure('raft apply failed'));
       const results = result.Results.filter((each) => mayRead(authorizer, each));
       return { index, value: { Results: results, Errors: result.Errors } };
@@ -132,7 +132,7 @@ function mayRead(authorizer: Authorizer, result: TxnResult): boolean {
 }
 
 /** A `get` fails for a missing key. For a key that the caller may not read, that would tell whether it exists. */
-function withoutProbes(operations: readonly TxnOperation[], authorizer: Authorizer): readonly TxnOperation[] {
+function hideKeyExistence(operations: readonly TxnOperation[], authorizer: Authorizer): readonly TxnOperation[] {
   return operations.map((operation) => {
     const isProbe = 'KV' in operation && operation.KV.Verb === 'get' && !authorizer.allows('key', operation.KV.Key, 'read');
     return isProbe ? { KV: { ...operation.KV, Verb: 'get-or-empty' } } : operation;
