@@ -64,14 +64,20 @@ async function stop(): Promise<void> {
   server = undefined;
 }
 
-/** Moves the fake clock while real files are written, which takes real time. */
-async function until(running: TestServer, condition: () => boolean): Promise<void> {
-  const deadlineMs = performance.now() + 20_000;
-  while (!condition()) {
-    if (performance.now() > deadlineMs) throw new Error(`not in time: ${condition.toString()}`);
-    await running.clock.advance(250);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
+/**
+ * Fires the timer that starts the bootstrap, and waits for its outcome. The clock then stands still, so no timeout can overtake the writes to the
+ * real files. Both a failed log and a new leader notify the listeners of leader changes.
+ */
+async function bootstrapUntil({ clock, consensus }: TestServer, isDone: () => boolean): Promise<void> {
+  const { promise: done, resolve } = Promise.withResolvers<void>();
+  const check = (): void => {
+    if (isDone()) resolve();
+  };
+  const unsubscribe = consensus.onLeaderChange(check);
+  await clock.advance(0);
+  check();
+  await done;
+  unsubscribe();
 }
 
 function failures({ logger }: TestServer): number {
@@ -90,7 +96,7 @@ describe('a server whose disk fails during bootstrap', () => {
     ['the file that names the cluster', { file: noSpace() }],
   ])('logs it once, refuses heartbeats, and bootstraps after a restart: failure of %s', async (_what, faults) => {
     const failed = await start(faults);
-    await until(failed, () => failures(failed) > 0);
+    await bootstrapUntil(failed, () => failures(failed) > 0);
     delete faults.write;
     delete faults.file;
     await failed.clock.advance(60_000);
@@ -101,7 +107,7 @@ describe('a server whose disk fails during bootstrap', () => {
     expect(() => discovery.answer(heartbeatOfOther())).toThrow('the log of this server has failed: it takes no part until it is restarted');
     await stop();
     const again = await start({});
-    await until(again, () => again.consensus.isLeader);
+    await bootstrapUntil(again, () => again.consensus.isLeader);
     expect(() => discovery.answer(heartbeatOfOther())).not.toThrow();
   });
 });
