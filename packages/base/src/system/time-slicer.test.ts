@@ -38,6 +38,13 @@ class Process {
 }
 
 describe('SliceQueue', () => {
+  it('takes one step in each turn when a whole slice passes between two readings of the clock', async () => {
+    const process = new Process();
+    let nowMs = 0;
+    void new SliceQueue({ monotonic: () => (nowMs += 1000) }).run(process.job('a', 2));
+    expect(await process.turns(2)).toEqual(['a1', 'a2']);
+  });
+
   it('runs one slice in each turn, and one job after the other', async () => {
     const host = new Process();
     const queue = new SliceQueue(host);

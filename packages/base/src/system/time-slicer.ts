@@ -100,16 +100,18 @@ class TimeSlicer {
   #serveNextTurn(): void {
     setImmediate(() => {
       this.#usedNowMs = 0;
-      this.#serveUntil(this.#clock.monotonic() + SLICE_MS);
+      this.#serveUntil(this.#clock.monotonic() + SLICE_MS, false);
     });
   }
 
-  #serveUntil(endMs: number): void {
+  /** Every turn takes at least one step, so that jobs advance even when the slice is over before it has begun. */
+  #serveUntil(endMs: number, hasStepped: boolean): void {
     // A set's iterator also visits a queue that `#step` has moved to the end, so this loop rotates.
     for (const queue of this.#rotation) {
-      if (this.#clock.monotonic() >= endMs) return this.#serveNextTurn();
+      if (hasStepped && this.#clock.monotonic() >= endMs) return this.#serveNextTurn();
+      hasStepped = true;
       // A tick that a microtask requests runs after all microtasks, so the work of the awaiting code is done and counted by then.
-      if (this.#step(queue) === 'handed-over') return queueMicrotask(() => process.nextTick(() => this.#serveUntil(endMs)));
+      if (this.#step(queue) === 'handed-over') return queueMicrotask(() => process.nextTick(() => this.#serveUntil(endMs, true)));
     }
     this.#isServing = false;
   }
