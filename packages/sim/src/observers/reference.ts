@@ -14,14 +14,19 @@ interface AppliedEntry {
 }
 
 const RESTORE_TYPE = 'restore.commit';
-/** Commands need no time on this clock, so a restore also completes within one event. */
-const STANDING_CLOCK: Clock = {
-  now: () => 0,
-  monotonic: () => 0,
-  setTimer: () => {
-    throw new Error('the reference has no timers');
-  },
-};
+/**
+ * Returns a clock on which commands take no time, so that a restore also completes within one event. Each reference needs its own: the time
+ * slicer keeps its state by clock, and one simulation must not affect the next.
+ */
+function standingClock(): Clock {
+  return {
+    now: () => 0,
+    monotonic: () => 0,
+    setTimer: () => {
+      throw new Error('the reference has no timers');
+    },
+  };
+}
 
 /**
  * The correct state after each index. Every entry that any server applies is applied here one by one, without batches, snapshots or
@@ -52,8 +57,8 @@ export class Reference implements CommittedEntries {
     this.#nowMs = nowMs;
     this.#report = report;
     this.history = new KvHistory(report);
-    const fsm = new Fsm(this.store, COMMAND_HANDLERS, { clock: STANDING_CLOCK, logger: silentLogger, metrics: silentMetrics });
-    this.#machine = new RaftStateMachine(fsm, STANDING_CLOCK);
+    const fsm = new Fsm(this.store, COMMAND_HANDLERS, { clock: standingClock(), logger: silentLogger, metrics: silentMetrics });
+    this.#machine = new RaftStateMachine(fsm, standingClock());
   }
 
   /** The index of the last command that any server has applied. */
@@ -65,7 +70,9 @@ export class Reference implements CommittedEntries {
     return this.#logIndex;
   }
 
-  /** Resolves when the reference has caught up with all servers. Undefined when it has: only a restore takes it some turns. */
+  /**
+   * Resolves when the reference has caught up with all servers. Returns undefined when it already has; only a restore takes several turns.
+   */
   caughtUp(): Promise<void> | undefined {
     if (!this.#isBusy) return undefined;
     return new Promise((resolve) => this.#queue.push(resolve));
