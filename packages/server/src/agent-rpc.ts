@@ -27,8 +27,8 @@ export type AgentCallsPorts = AgentCallsDeps;
 /** A client agent's streams to servers, one for each server that it calls. */
 export interface AgentCalls extends RemoteCalls {
   /**
-   * Uses other certificates and CAs for new streams; without `material` the files are read again.
-   * @throws LictorError and keeps the old ones
+   * Uses other certificates and CAs for new streams. Without `material` the files are read again.
+   * @throws LictorError when the new certificates cannot be used; the old ones then stay in use
    */
   reloadTls(material?: RpcTlsMaterial): void;
   close(): void;
@@ -55,7 +55,7 @@ export interface EnrolledCalls extends AgentCalls {
     request: RpcRequest<'AutoEncrypt.Sign'>,
     options: { readonly token: Secret; readonly signal: AbortSignal },
   ): Promise<RpcReply<'AutoEncrypt.Sign'>>;
-  /** Uses the identity for new streams. @throws LictorError `invalid-argument` and keeps the old one */
+  /** Uses the identity for new streams. @throws LictorError `invalid-argument`; the previous identity then stays in use */
   use(identity: AgentIdentity): void;
 }
 
@@ -83,7 +83,7 @@ export function createEnrolledCalls({ options, files, material: given }: RpcTlsC
   let enrollChannel = enrollTls(options, own);
   let identity: AgentIdentity | undefined;
   let tls: AgentTls | undefined;
-  // Replaced only when the rules of verification change; otherwise open streams are kept.
+  // The client is replaced only when the rules of verification change, so that a renewed certificate does not close open streams.
   let client: ServerRpcClient | undefined;
 
   const apply = (next: AgentIdentity, material: RpcTlsMaterial): void => {

@@ -16,7 +16,7 @@ export interface FaultPlan {
   readonly operatorEveryMs: number;
   /** The maximum time that a crashed server stays down. */
   readonly downMs: number;
-  /** How often a new leader soon crashes or is cut off. */
+  /** The probability that a new leader soon crashes or is cut off. */
   readonly leaderFaultRate: number;
   readonly snapshotEntries: number;
   readonly snapshotIntervalMs: number;

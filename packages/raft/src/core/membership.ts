@@ -2,11 +2,11 @@ import { isObject } from '@lictor/base';
 import { RaftError } from './errors.ts';
 import type { Membership, NodeId } from './entry.ts';
 
-/** `voter` also promotes a learner; `learner` also demotes a voter. */
+/** The change of one server's role. `voter` also promotes a learner, `learner` also demotes a voter, and `none` removes the server. */
 export interface MembershipChange {
   readonly id: NodeId;
   readonly to: 'voter' | 'learner' | 'none';
-  /** `ip:port`. The known address stays when this is missing. */
+  /** The server's `ip:port`. Default: the address that the membership already has. */
   readonly address?: string;
 }
 

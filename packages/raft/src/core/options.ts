@@ -2,21 +2,24 @@ import type { Random } from '@lictor/protocol';
 import type { HardState, NodeId, SnapshotMeta, Entry } from './entry.ts';
 
 export interface RaftOptions {
+  /** This server's id, which is unique in the cluster and never changes. */
   readonly id: NodeId;
+  /** The time in ms between the leader's heartbeats. It must be below `electionTimeoutMs`, usually by a factor of ten. */
   readonly heartbeatMs: number;
-  /** A follower that hears from no leader for one to two times this long starts an election. */
+  /** The election timeout in ms. A follower that hears from no leader for one to two times this long starts an election. */
   readonly electionTimeoutMs: number;
   /**
-   * How long heartbeat replies from a quorum allow the leader to serve reads alone. Must be below `electionTimeoutMs` by more than clocks
-   * can drift.
+   * The time in ms for which heartbeat replies from a quorum allow the leader to serve reads alone. It must be below `electionTimeoutMs` by
+   * more than clocks can drift.
    */
   readonly leaseMs: number;
-  /** The maximum size of the entries in one append. A single larger entry is sent alone. */
+  /** The maximum size in bytes of the entries in one append. A single larger entry is sent alone. `DEFAULT_LIMITS` has 1 MiB. */
   readonly maxAppendBytes: number;
-  /** The maximum number of unacknowledged appends per follower. */
+  /** The maximum number of unacknowledged appends per follower. `DEFAULT_LIMITS` has 256. */
   readonly maxInflight: number;
+  /** The size in bytes of unacknowledged appends per follower from which no further one is sent. `DEFAULT_LIMITS` has 16 MiB. */
   readonly maxInflightBytes: number;
-  /** Proposals are refused while more bytes than this are uncommitted. */
+  /** The size in bytes of uncommitted entries above which proposals are refused. `DEFAULT_LIMITS` has 64 MiB. */
   readonly maxUncommittedBytes: number;
 }
 
@@ -31,6 +34,7 @@ export interface Recovered {
 }
 
 export interface RaftDeps {
+  /** The source of the random part of election timeouts. */
   readonly random: Random;
 }
 

@@ -157,7 +157,7 @@ export class Raft {
     return true;
   }
 
-  /** The sender is in an older term. Leaders and candidates must learn the current one, or they would go on sending in vain. */
+  /** Answers a message from an older term. Leaders and candidates must learn the current term, or they would go on sending in vain. */
   #rejectOlderTerm(message: Message): void {
     const state = this.#state;
     const common = { from: state.id, to: message.from, term: state.term };

@@ -30,8 +30,8 @@ export function hasLease(state: RaftState): boolean {
 }
 
 /**
- * The lease starts when the last heartbeat round was sent that a quorum has answered. Call this after each reply and each membership
- * change.
+ * Recomputes the lease, which counts from the send time of the latest heartbeat round that a quorum has answered. Call this after each
+ * reply and each membership change.
  */
 export function renewLease(state: RaftState): void {
   const leadership = mustLead(state);
@@ -41,7 +41,7 @@ export function renewLease(state: RaftState): void {
   leadership.leaseUntilMs = since + state.options.leaseMs;
 }
 
-/** Call this after each heartbeat reply and each commit. */
+/** Answers the reads whose round a quorum has confirmed. Call this after each heartbeat reply and each commit. */
 export function answerReads(state: RaftState): void {
   const leadership = state.leadership;
   if (leadership === undefined || leadership.reads.length === 0) return;
@@ -66,7 +66,7 @@ function answerConfirmed(state: RaftState, leadership: Leadership): void {
   });
 }
 
-/** This server no longer leads, so the reads have to be sent to another server. */
+/** Fails the pending reads when this server no longer leads, so that they can be sent to another server. */
 export function failReads(state: RaftState): void {
   for (const { id } of state.leadership?.reads ?? []) state.answerRead({ id, index: undefined });
   if (state.leadership !== undefined) state.leadership.reads = [];

@@ -109,7 +109,7 @@ function accept(state: RaftState, request: AppendRequest, entries: readonly Entr
 }
 
 export function handleHeartbeat(state: RaftState, request: Heartbeat): void {
-  // The leader sends no more than it knows to match here.
+  // The leader's commit index in a heartbeat never exceeds this follower's match index, so it is safe to commit.
   state.log.commitTo(Math.min(request.commit, state.log.lastIndex));
   // This reply only confirms the leader and promises nothing that a crash could break, so it need not wait for the disk: see
   // `noVotesUntilMs`.

@@ -12,7 +12,7 @@ export interface Leadership {
   readonly progress: Map<NodeId, Progress>;
   /** The index of this term's no-op. Until it is committed, the leader does not know the commit index (Raft 8). */
   readonly firstIndex: number;
-  /** Until then, heartbeat replies allow reads without another round: see `hasLease`. Infinity for a sole voter. */
+  /** The end of the lease, until which reads need no further heartbeat round: see `hasLease`. Infinity for a sole voter. */
   leaseUntilMs: number;
   /**
    * A leadership transfer timed out after its target was told to campaign. The message may still arrive, and voters accept such an election
@@ -23,7 +23,7 @@ export interface Leadership {
   round: number;
   readonly rounds: { readonly round: number; readonly sentMs: number }[];
   reads: PendingRead[];
-  /** `called`: the target has been told to campaign. */
+  /** The leadership transfer in progress. `called` is true once the target has been told to campaign. */
   transfer: { readonly to: NodeId; readonly deadlineMs: number; called: boolean } | undefined;
   uncommittedBytes: number;
   nextHeartbeatMs: number;
@@ -85,19 +85,19 @@ export class RaftState {
   }
 
   /**
-   * Whether this server can campaign. It can if only an uncommitted entry removes it: other servers may still need its vote, and it refuses
-   * them when that entry makes its own log longer. Then only this server can be elected (thesis 4.2.2).
+   * Whether this server can campaign. A server that an uncommitted entry removes still can: other candidates may need its vote, which it
+   * refuses when that entry makes its own log longer. Then only this server can be elected (thesis 4.2.2).
    */
   get canCampaign(): boolean {
     return this.log.possibleMemberships.some((membership) => isVoter(membership, this.id));
   }
 
-  /** For messages that promise nothing which must be durable first: a leader's appends and heartbeats, and pre-votes. */
+  /** Queues a message that promises nothing which must be durable first: a leader's appends and heartbeats, and pre-votes. */
   sendNow(message: Message): void {
     this.#messages.push(message);
   }
 
-  /** For votes and acknowledgements, which are valid only once the state they promise is durable. */
+  /** Queues a vote or an acknowledgement, which is valid only once the state that it promises is durable. */
   sendWhenDurable(message: Message): void {
     this.#afterPersist.push(message);
   }

@@ -5,7 +5,7 @@ import type { Entry } from '../core/entry.ts';
 import type { NodeMetrics } from './node-metrics.ts';
 import type { StateMachine } from './ports.ts';
 
-/** The number of entries that are applied between two looks at the clock. */
+/** The number of entries that are applied between two readings of the clock. */
 const SLICE = 128;
 /** Applied entries are removed from the queue in groups of this size, since removing from the front is slow. */
 const DROP_APPLIED = 4096;
@@ -21,7 +21,10 @@ interface ApplierDeps {
   readonly metrics: NodeMetrics;
 }
 
-/** Applies committed entries in order, and yields to the event loop in between. */
+/**
+ * Applies committed entries in order, and yields to the event loop in between. It does not use a `SliceQueue`, whose `turn` always waits
+ * for the event loop: every commit would be answered one turn later.
+ */
 export class Applier {
   readonly #machine: StateMachine;
   readonly #clock: Clock;
@@ -31,9 +34,9 @@ export class Applier {
   #queue: Entry[] = [];
   #running: Promise<void> | undefined;
   #stopped = false;
-  /** Undefined once the event loop has run since the last slice. */
+  /** When applying began in this turn of the event loop; undefined once the loop has turned. */
   #turnStartMs: number | undefined;
-  /** When the current queue was started. */
+  /** When entries were pushed to the idle applier, for the metric `raft.fsm.enqueue`. */
   #pushedMs = 0;
   /** Pending while an asynchronous command runs: the state machine is then between two indexes. */
   #applying: Promise<unknown> | undefined;

@@ -102,7 +102,7 @@ export class Engine {
     await this.#deps.log.close();
   }
 
-  // Requests of callers.
+  // The methods below serve the callers of `RaftNode`.
 
   propose(data: Uint8Array): Promise<Applied> {
     return new Promise((resolve, reject) => this.#queue.add(data, { resolve, reject }, this.#writer.isWriting));

@@ -7,7 +7,9 @@ import type { LogStore } from './ports.ts';
 export interface Written {
   readonly batches: readonly PersistBatch[];
   readonly entries: number;
-  /** `waitedMs` counts from the arrival of the oldest batch, `tookMs` only the write itself. */
+  /**
+   * The durations of the write in ms. `waitedMs` counts from the arrival of the oldest batch, and `tookMs` covers only the write itself.
+   */
   readonly waitedMs: number;
   readonly tookMs: number;
 }
@@ -32,7 +34,7 @@ export class LogWriter {
   #running: Promise<void> | undefined;
   #stopped = false;
   #writing = false;
-  /** When the oldest batch arrived that is not durable yet; undefined when everything is. */
+  /** When the oldest batch that is not durable yet arrived; undefined when all are durable. */
   sinceMs: number | undefined;
 
   constructor(log: LogStore, clock: Clock, events: LogWriterEvents) {

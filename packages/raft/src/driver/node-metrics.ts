@@ -65,7 +65,7 @@ export class NodeMetrics {
     this.#proposed.splice(0, done);
   }
 
-  /** `waitedMs` counts from the arrival of the oldest batch, `tookMs` only the write itself. */
+  /** Reports a write of the log. `waitedMs` counts from the arrival of the oldest batch, and `tookMs` covers only the write itself. */
   written(entries: number, tookMs: number, waitedMs: number, hasAcknowledgement: boolean): void {
     if (this.#role === 'leader') {
       this.#metrics.addSample('raft.leader.dispatchLog', tookMs);

@@ -4,21 +4,26 @@ import type { Membership, NodeId } from '../core/entry.ts';
 import type { RaftOptions } from '../core/options.ts';
 import type { LogStore, SnapshotStore, StateMachine, Transport } from './ports.ts';
 
-/** The limits of snapshots are read at each use, so that they can be changed while the node runs. */
+/** The options of a `RaftNode`. The limits of snapshots are read at each use, so that they can be changed while the node runs. */
 export interface NodeOptions extends RaftOptions {
-  /** The minimum number of applied entries between two snapshots. */
+  /** The minimum number of applied entries between two snapshots. `DEFAULT_NODE_LIMITS` has 16,384. */
   readonly snapshotEntries: number;
-  /** The minimum time between two snapshots, so that a busy server does not write its state all the time. */
+  /**
+   * The minimum time in ms between two snapshots, so that a busy server does not write its state all the time. `DEFAULT_NODE_LIMITS` has 30
+   * s.
+   */
   readonly snapshotIntervalMs: number;
-  /** After this many bytes of entries a snapshot is taken in any case. */
+  /**
+   * The size in bytes of applied entries after which a snapshot is taken regardless of the two minimums. `DEFAULT_NODE_LIMITS` has 256 MiB.
+   */
   readonly snapshotBytes: number;
-  /** The number of entries kept before a snapshot, for followers that are slightly behind. */
+  /** The number of entries kept before a snapshot, for followers that are slightly behind. `DEFAULT_NODE_LIMITS` has 10,240. */
   readonly trailingEntries: number;
-  /** The maximum size of the entries kept before a snapshot. */
+  /** The maximum size in bytes of the entries kept before a snapshot. `DEFAULT_NODE_LIMITS` has 64 MiB. */
   readonly trailingBytes: number;
-  /** How long entries are applied before the event loop gets a turn. */
+  /** The time in ms for which entries are applied before the event loop gets a turn. `DEFAULT_NODE_LIMITS` has 5. */
   readonly applyTurnMs: number;
-  /** The maximum size of one command. */
+  /** The maximum size in bytes of one command. `DEFAULT_NODE_LIMITS` has 8 MiB. */
   readonly maxCommandBytes: number;
 }
 
@@ -33,15 +38,19 @@ export const DEFAULT_NODE_LIMITS = {
 } as const;
 
 export interface NodeDeps {
+  /** Stores entries, term and vote. The node closes it when it stops. */
   readonly log: LogStore;
+  /** Stores the snapshots of the state machine. */
   readonly snapshots: SnapshotStore;
+  /** Carries messages to the other servers. The node starts and stops it. */
   readonly transport: Transport;
+  /** The state to which committed commands are applied. */
   readonly machine: StateMachine;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  /** The server has stopped for good because its disk or an invariant has failed. Called once. */
+  /** Is called once, when the server has stopped for good because its disk or an invariant has failed. */
   onFailure(error: Error): void;
 }
 

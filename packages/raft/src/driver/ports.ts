@@ -66,7 +66,7 @@ export interface Transport {
   start(handler: TransportHandler): Promise<void>;
   /** Sets the address of each peer, and disconnects from those that are not listed. */
   setPeers(addresses: ReadonlyMap<NodeId, string>): void;
-  /** Drops a message instead of waiting; the core repeats what matters. */
+  /** Sends a message, or drops it instead of waiting. The core sends again whatever a follower still needs. */
   send(message: Message): void;
   /** Sends the missing part of the snapshot, then the message. Resolves with false if it was not delivered. */
   sendSnapshot(message: SnapshotRequest, snapshot: StoredSnapshot): Promise<boolean>;

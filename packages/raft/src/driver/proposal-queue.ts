@@ -11,8 +11,9 @@ export interface QueuedProposal extends Waiter<Applied> {
 const BATCH_COMMANDS = 1024;
 
 /**
- * Joins commands into one batch that arrive during a write or in one turn of the event loop. Every batch costs messages and syncs on all
- * peers, so the queue also waits for commands that this turn still reads from its sockets (8 to 19 % more writes a second with 32 clients).
+ * Joins the commands that arrive during a write, or in one turn of the event loop, into one batch. Every batch costs messages and syncs on
+ * all peers, so the queue also waits for commands that this turn still reads from its sockets (8 to 19 % more writes a second with 32
+ * clients).
  */
 export class ProposalQueue {
   readonly #options: NodeOptions;
@@ -28,7 +29,7 @@ export class ProposalQueue {
     this.#isAlone = isAlone;
   }
 
-  /** `later`: a write is under way, and its end will flush the queue. */
+  /** Queues a command. With `later` no flush is scheduled, because a write is under way and its end will flush the queue. */
   add(data: Uint8Array, { resolve, reject }: Waiter<Applied>, later: boolean): void {
     const { maxCommandBytes, maxUncommittedBytes } = this.#options;
     if (data.length > maxCommandBytes) {

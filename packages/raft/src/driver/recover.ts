@@ -41,7 +41,8 @@ export async function recover({ log, snapshots, machine, clock }: NodeDeps, metr
 }
 
 /**
- * After the same crash, the term of the leader that sent the snapshot may not be stored yet. This server cannot have voted in that term.
+ * Raises the stored term to the snapshot's. After a crash during an install, the term of the leader that sent the snapshot may not be
+ * stored yet. This server cannot have voted in that term.
  */
 function withTermAtLeast(hardState: HardState, term: number): HardState {
   return hardState.term >= term ? hardState : { ...hardState, term, vote: undefined };

@@ -2,7 +2,10 @@ import type { Clock, Metrics } from '@lictor/protocol';
 import type { NodeId } from '../core/entry.ts';
 import type { Message } from '../core/message.ts';
 
-/** A request whose reply is timed: a reply that reaches `mark` answers it. Later requests are not timed until then. */
+/**
+ * The request to a follower that is being timed. A reply whose index or round reaches `mark` answers it, and later requests are not timed
+ * until then.
+ */
 interface Timed {
   readonly mark: number;
   readonly sentMs: number;

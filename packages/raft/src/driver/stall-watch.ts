@@ -5,7 +5,7 @@ export type StallVerdict = 'lead' | 'hand-over' | 'step-down';
 
 export interface StallSample {
   readonly nowMs: number;
-  /** When the current write began; undefined when there is none. */
+  /** When the oldest batch that is not durable yet arrived; undefined when there is none. */
   readonly writingSinceMs: number | undefined;
   readonly isLeader: boolean;
 }
@@ -23,7 +23,9 @@ export interface StallSample {
 export class StallWatch {
   readonly #options: NodeOptions;
   #expectedMs: number | undefined;
-  /** After a stall of the event loop, waiting messages must be read before the best follower is known. */
+  /**
+   * When to hand over leadership after a stall of the event loop. The delay lets waiting messages be read, which show the best follower.
+   */
   #handOverAtMs: number | undefined;
   #handedOverMs = -Infinity;
   /** The length of the last stall, for the log. */

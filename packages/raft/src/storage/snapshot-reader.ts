@@ -15,7 +15,10 @@ export async function openSnapshot(files: SnapshotFiles, name: string, onDamage:
   return { meta: decoder.meta, sizeBytes: decoder.verifiedBytes, ...readersOf(files, name, onDamage) };
 }
 
-/** A read from the beginning verifies the checksums. A read from another offset leaves this to the receiver. */
+/**
+ * Returns the readers of a snapshot file. A read from the beginning verifies the checksums; a read from another offset leaves that to the
+ * receiver.
+ */
 export function readersOf(files: SnapshotFiles, name: string, onDamage: OnDamage): Pick<StoredSnapshot, 'read' | 'state'> {
   return {
     read: (offset = 0) => (offset === 0 ? bytesOf(files, name, onDamage) : files.read(name, offset)),

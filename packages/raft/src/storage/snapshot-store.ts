@@ -12,7 +12,7 @@ const WRITING = 'writing.tmp';
 const KEPT = 2;
 
 export interface SnapshotStoreOptions {
-  /** The maximum size of a snapshot from a peer. */
+  /** The maximum size in bytes of a snapshot that another server sends. Default: 16 GiB. */
   readonly maxBytes: number;
 }
 
@@ -105,7 +105,7 @@ export class FileSnapshotStore implements SnapshotStore {
     return snapshot;
   }
 
-  /** The next call of `latest` then looks for another snapshot. */
+  /** Forgets a snapshot that has turned out to be damaged, so that the next call of `latest` looks for another one. */
   readonly #onDamage = (name: string): void => {
     if (this.#known?.name === name) this.#known = undefined;
   };

@@ -10,9 +10,9 @@ export interface FaultPlan {
   /** The maximum time that a crashed server stays down. */
   readonly downMs: number;
   readonly faultEveryMs: number;
-  /** How often a new leader, or one that changes the membership, crashes soon after. */
+  /** The probability that a new leader, or one that changes the membership, crashes soon after. */
   readonly leaderCrashRate: number;
-  /** A small limit sends missing entries one by one, so that the states in between can show. */
+  /** The size limit of an append. A small one sends missing entries one by one, which exposes the intermediate states of a log. */
   readonly maxAppendBytes: number;
   /** Ends the faults in the middle of a leadership transfer. */
   readonly endsInTransfer: boolean;

@@ -129,7 +129,7 @@ export class SimFaults {
     node.paused = true;
     this.#world.time.at(100 + this.#world.random.float() * 1000, () => {
       node.paused = false;
-      // Requests have waited in the socket meanwhile and are read before the clock is.
+      // Requests have piled up in the socket during the pause, and the server reads them before its next tick.
       if (this.#world.hasFaults && node.raft?.role === 'leader') this.#world.read(node);
     });
   }
@@ -181,7 +181,7 @@ export class SimFaults {
     return waitMs;
   }
 
-  /** Cuts the leader off from the news of its successor, while it goes on answering reads as long as it may. */
+  /** Drops all messages to the leader, so that it does not learn of its successor, and sends it reads for as long as it answers them. */
   #serveReadsCutOff(leader: SimNode): void {
     this.#cutIncoming(leader.id);
     for (let afterMs = 20; afterMs < SIM_OPTIONS.leaseMs; afterMs += 20) {

@@ -11,17 +11,18 @@ import { receiveSnapshot } from './snapshot-stream.ts';
 export type RaftCall = grpc.ServerReadableStream<Buffer, Buffer> | grpc.ServerDuplexStream<Buffer, Buffer>;
 
 export interface GrpcTransportOptions {
+  /** This server's id, as in `RaftOptions`. */
   readonly id: NodeId;
-  /** Calls from servers of another cluster are refused, whatever address they used. */
+  /** The id of this server's cluster. Calls from servers of another cluster are refused, whatever address they used. */
   readonly clusterId: string;
   /**
    * The Raft service is added to this server, which its creator binds and stops. Create it with `GRPC_SERVER_OPTIONS`, or large frames are
    * refused.
    */
   readonly server: grpc.Server;
-  /** Returns the reason why this caller must not use the service, which is sent to the caller, or undefined if it may. */
+  /** Returns why a caller must not use the service, or undefined if it may. The reason is sent to the caller. Default: every caller may. */
   readonly authorize?: (call: RaftCall) => string | undefined;
-  /** Returns the credentials for a peer. Connections are in plain text without it. */
+  /** Returns the credentials for the connection to another server. Default: plain text. */
   readonly clientCredentials?: (address: string, id: NodeId) => grpc.ChannelCredentials;
 }
 
@@ -60,7 +61,7 @@ const CHANNEL_OPTIONS: grpc.ChannelOptions = {
   'grpc.initial_reconnect_backoff_ms': 50,
   'grpc.max_reconnect_backoff_ms': 1_000,
   // A stream gets its reply only at the end, so grpc-js would keep up to a megabyte of sent messages for a retry: many minutes of
-  // heartbeats, each holding a shared 64 KiB slab. The core repeats what matters.
+  // heartbeats, each holding a shared 64 KiB slab. The core itself sends again whatever was lost.
   'grpc.enable_retries': 0,
 };
 

@@ -13,7 +13,10 @@ interface PeerOptions {
   readonly channel: grpc.ChannelOptions;
 }
 
-/** The maximum size of messages that wait for a slow peer. Further ones are dropped, and the core repeats what matters. */
+/**
+ * The maximum size of the messages that wait for a slow peer. Further ones are dropped, and the core sends again whatever the peer still
+ * needs.
+ */
 const MAX_QUEUED_BYTES = 32 * 1024 * 1024;
 /** Messages of one turn of the event loop are sent as one frame of up to this size. */
 const FRAME_BYTES = 2 * 1024 * 1024;

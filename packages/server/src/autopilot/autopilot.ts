@@ -12,9 +12,9 @@ import { toState } from './state.ts';
 import { trackServers } from './track.ts';
 import type { Change, Assessment, LogEnd, Observation, TrackedServer } from './types.ts';
 
-/** Consul's default. */
+/** The time between two checks of the membership, as in Consul. */
 const RECONCILE_INTERVAL_MS = 10_000;
-/** Heartbeats are 100 ms apart, times Consul's default `raft_multiplier` of 5. */
+/** Raft's heartbeat interval of 100 ms, times Consul's default `raft_multiplier` of 5. */
 const DEFAULT_HEARTBEAT_MS = 500;
 
 export interface AutopilotConfig {
@@ -106,7 +106,8 @@ class RaftAutopilot implements Autopilot {
     this.#unsubscribe();
     this.#timer?.cancel();
     this.#firstConfig.stop();
-    // The next leader may add such a server again before its minute has passed. That is safe, because it comes back without a vote.
+    // The next leader may add a server that an operator removed before `REMOVED_HOLD_MS` has passed. That is safe, because the server comes
+    // back without a vote.
     this.#removedAtMs.clear();
     if (!this.#isWatching) this.#probes.stop();
   }
@@ -234,7 +235,7 @@ class RaftAutopilot implements Autopilot {
   }
 }
 
-/** @throws LictorError the error of Raft */
+/** @throws LictorError when Raft refuses the change */
 async function makeChange(
   change: Change,
   { consensus, logger }: { readonly consensus: Consensus; readonly logger: Logger },

@@ -3,7 +3,7 @@ import { decideRemovals } from './removals.ts';
 import { isOfAnotherCluster } from './track.ts';
 import type { Change, Assessment } from './types.ts';
 
-/** A running server that an operator has removed is added again after this time, after which Consul's leader would add it, too. */
+/** The time after which a running server that an operator has removed is added again. Consul's leader adds it after the same time. */
 export const REMOVED_HOLD_MS = 60_000;
 
 /**

@@ -4,7 +4,7 @@ import type { LogEnd, ServerSample } from './types.ts';
 
 /** How often servers are asked for their status, as in Consul. */
 export const PROBE_INTERVAL_MS = 2000;
-/** Later answers are ignored, because they no longer tell the current status. */
+/** The time limit of a probe. A later answer is ignored, because it no longer shows the current status. */
 const PROBE_TIMEOUT_MS = 2000;
 
 /** A server to ask for its Raft status. */

@@ -44,10 +44,10 @@ function whyDead(server: TrackedServer, { nowMs, members }: Assessment): Removal
   return isLongUnknown ? 'unknown' : undefined;
 }
 
-/** Whether the budget allows this removal; if so, the removal is taken from it. */
+/** Whether the budget of removable voters allows this removal. If it does, the budget is reduced by it. */
 function takeFromBudget({ server, reason }: Candidate, budget: { removable: number; voters: number }, minQuorum: number): boolean {
   if (!isVoter(server)) return true;
-  // The successor at its address can only be added after the removal.
+  // `MinQuorum` does not protect a replaced server, because the new server at its address can only be added after the removal.
   const least = reason === 'replaced' ? 0 : minQuorum;
   if (budget.removable < 1 || budget.voters - 1 < least) return false;
   budget.removable--;

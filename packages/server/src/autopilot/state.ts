@@ -1,7 +1,7 @@
 import type { AutopilotServer, AutopilotState } from '@lictor/protocol';
 import type { TrackedServer } from './types.ts';
 
-/** The state in the API's format. */
+/** Converts the tracked servers to the answer of /v1/operator/autopilot/state. */
 export function toState(tracked: readonly TrackedServer[]): AutopilotState {
   const voters = tracked.filter(isVoter);
   const tolerance = Math.max(0, voters.filter(({ isHealthy }) => isHealthy).length - quorumOf(voters.length));

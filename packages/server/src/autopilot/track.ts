@@ -27,7 +27,7 @@ function trackOne(
   const nodeStatus = member?.status ?? 'unknown';
   const sample = freshSample(observation.samples.get(id), nowMs);
   const isForeign = member !== undefined && isOfAnotherCluster(member, observation);
-  // A majority hears the leader, so it is healthy even when the directory lists it as failed.
+  // The leader counts as healthy even when the directory lists it as failed, because a majority of the voters follows it.
   const isHealthy = role === 'leader' || (nodeStatus === 'alive' && !isForeign && meetsThresholds(sample, observation));
   const isUnchanged = before !== undefined && before.isHealthy === isHealthy;
   return {
@@ -47,7 +47,7 @@ function trackOne(
   };
 }
 
-/** False for a server that belongs to no cluster yet: it can join this one. */
+/** Whether the server holds the log of another cluster. A server without a log does not, and can join this cluster. */
 export function isOfAnotherCluster({ clusterId }: ServerMember, { members, selfId }: Observation): boolean {
   const own = members.find(({ id }) => id === selfId)?.clusterId ?? '';
   return clusterId !== '' && clusterId !== own;

@@ -37,20 +37,20 @@ export interface Observation {
 export interface TrackedServer {
   readonly id: string;
   readonly name: string;
-  /** Its address in the directory, or in Raft when the directory does not have it. */
+  /** The server's address in the directory, or in Raft when the directory does not list the server. */
   readonly address: string;
   readonly version: string;
   readonly nodeStatus: AutopilotServer['NodeStatus'];
   readonly role: AutopilotServer['Status'];
-  /** Its latest Raft status, if that is recent. */
+  /** The server's latest Raft status; undefined when there is no recent one. */
   readonly stats: RaftStats | undefined;
   readonly isHealthy: boolean;
   /** When `isHealthy` changed last. */
   readonly stableSinceMs: number;
   readonly stableSinceWallMs: number;
-  /** Since when it is in Raft but not in the directory; undefined when the directory has it. */
+  /** Since when the server has been in Raft but not in the directory; undefined while the directory lists it. */
   readonly unknownSinceMs: number | undefined;
-  /** It has the log of another cluster, and refuses Raft messages of this one. */
+  /** Whether the server has the log of another cluster, and therefore refuses the Raft messages of this one. */
   readonly isForeign: boolean;
   readonly meta: Readonly<Record<string, string>> | null;
 }
@@ -71,7 +71,12 @@ export type Change =
   | { readonly kind: 'remove'; readonly id: string; readonly name: string; readonly reason: RemovalReason };
 
 /**
- * `replaced`: another living server has its address. `foreign`: it returned with the log of another cluster. `unknown`: the directory has not had
- * it for `UNKNOWN_GRACE_MS`.
+ * Why a server is removed.
+ *
+ * - `left`: the server has left, or an operator has forced it to.
+ * - `replaced`: another live server has its address.
+ * - `foreign`: the server has returned with the log of another cluster.
+ * - `failed`: its heartbeats have stopped.
+ * - `unknown`: the directory has not listed it for `UNKNOWN_GRACE_MS`.
  */
 export type RemovalReason = 'left' | 'replaced' | 'foreign' | 'failed' | 'unknown';

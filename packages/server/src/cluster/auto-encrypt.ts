@@ -9,18 +9,21 @@ import type { StateStore } from '../state/store.ts';
 
 export interface EnrollmentOptions {
   readonly datacenter: string;
-  /** `auto_encrypt.allow_tls`. */
+  /** Whether agents may request certificates (`auto_encrypt.allow_tls`). */
   readonly isAllowed: boolean;
 }
 
 export interface EnrollmentDeps {
   readonly clock: Clock;
   readonly metrics: Metrics;
-  /** Answers the call itself, or forwards it to the leader. */
+  /** Signs the request on this server, or forwards it to the leader. */
   readonly server: ServerRpc;
 }
 
-/** Limits all callers of this server together, so that they cannot use up the leader's limit of signatures, which services share. */
+/**
+ * The rate limit for all unauthenticated callers of this server together, so that they cannot use up the leader's signing limit, which
+ * services share.
+ */
 const ENROLL_LIMITS = { csrMaxPerSecond: 50, csrMaxConcurrent: 0 };
 
 export interface FollowRootsDeps {
@@ -57,7 +60,10 @@ function parseSignRequest(request: unknown): RpcRequest<'AutoEncrypt.Sign'> {
   throw new LictorError('invalid-argument', 'AutoEncrypt.Sign takes a CSR and a datacenter');
 }
 
-/** Keeps the mesh's roots trusted on the RPC port, so that agents can call with certificates of the mesh's CA. @returns A function that ends it. */
+/**
+ * Keeps the mesh's roots trusted on the RPC port, so that agents can call with certificates of the mesh's CA.
+ * @returns A function that stops following the roots.
+ */
 export function followMeshRoots(datacenter: string, { store, admission, logger }: FollowRootsDeps): () => void {
   const trust = (): ReturnType<typeof readTrust> => {
     const found = readTrust(store);

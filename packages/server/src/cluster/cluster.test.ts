@@ -34,7 +34,7 @@ describe('three servers', () => {
       const contact = async (): Promise<number> => (await stale()).lastContactMs;
       // On a busy machine another server may lead by now.
       if (member === (await cluster.leader())) await expect.poll(async () => (member === (await cluster.leader()) ? contact() : 0)).toBe(0);
-      // It counts whole milliseconds, so it is 0 right after a heartbeat.
+      // The last contact counts whole milliseconds, so it is 0 right after a heartbeat.
       else await expect.poll(contact, { interval: 1 }).toBeGreaterThan(0);
     }
     const shown = async (): Promise<unknown> => {

@@ -32,7 +32,7 @@ export interface ClusterDeps {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly store: StateStore;
-  /** Default: gRPC on the configured port; none without one. */
+  /** The connections to the other servers. Default: gRPC on the configured port, or no network when no port is configured. */
   readonly network?: ClusterNetwork | undefined;
   /** Maps the address of another server to the one to connect to. Default: the address itself. */
   readonly routeTo?: RouteTo | undefined;
@@ -45,12 +45,15 @@ export interface ClusterDeps {
 const NO_CANDIDATES: ServerCandidates = { addresses: () => [], onChange: () => () => undefined };
 const NO_REMOTE_CALLS: RemoteCalls = { call: () => Promise.reject(noLeader()) };
 
-/** This server's place among the others: who they are, how it reaches them, and what it answers them. A server without a network is alone. */
+/**
+ * Connects this server to the other servers of its datacenter: it keeps the member directory, carries calls and Raft messages, and joins or
+ * leaves the cluster. A server without a network is the only member.
+ */
 export class Cluster {
   readonly directory: ServerDirectory;
   /** Calls to servers of this datacenter. */
   readonly remote: RemoteCalls;
-  /** Undefined without TLS. */
+  /** The TLS settings for agents with certificates from `auto_encrypt`; undefined without TLS. */
   readonly admission: AgentAdmission | undefined;
   readonly #config: ClusterConfig;
   readonly #deps: ClusterDeps;
@@ -86,7 +89,8 @@ export class Cluster {
   }
 
   /**
-   * Sets what answers the calls of other servers and of agents; has to be called before `join`. Agents without a certificate can only request one.
+   * Sets the handlers for the calls of other servers and of agents. Call it before `join`. An agent without a certificate can only request
+   * one.
    */
   serve({ servers, agents, serversOnly }: ClusterHandlers): void {
     const ofServers = servedBy(servers);
@@ -99,8 +103,8 @@ export class Cluster {
   }
 
   /**
-   * Begins to listen and to exchange heartbeats, and gives the log its cluster when it has none. Servers below the required feature level are
-   * refused.
+   * Starts to listen and to exchange heartbeats. A server whose log belongs to no cluster then joins or bootstraps one. Servers below the
+   * required feature level are refused.
    * @throws LictorError when a port is taken
    */
   async join(log: RaftConsensus, requiredFeatureLevel: () => number): Promise<void> {
@@ -121,7 +125,10 @@ export class Cluster {
     this.#formation.start();
   }
 
-  /** Uses other certificates for new connections; without `material` the files are read again. @throws LictorError and keeps the old ones */
+  /**
+   * Uses other certificates for new connections. Without `material` the files are read again.
+   * @throws LictorError when the new certificates cannot be used; the old ones then stay in use
+   */
   reloadTls(material?: RpcTlsMaterial): void {
     this.#network?.reloadTls(material);
   }
@@ -132,7 +139,9 @@ export class Cluster {
     await leaveCluster(this.#config, { ...this.#deps, consensus: log, discovery: this.#network.discovery });
   }
 
-  /** Prepares a stop: refuses new calls, waits for those in progress, and transfers leadership. The log can still reach its peers. */
+  /**
+   * Prepares a stop: refuses new calls, waits for those in progress, and transfers leadership. Raft's transport stays open until `stop`.
+   */
   async drain(log: RaftConsensus): Promise<void> {
     await this.#network?.drain();
     await transferLeadershipBeforeStop({ ...this.#deps, consensus: log });
@@ -146,7 +155,7 @@ export class Cluster {
   }
 }
 
-/** Passes calls from the network on. Their requests were not validated: the endpoints do that. */
+/** Passes calls from the network to `server`. The requests are not validated yet: the dispatcher does that. */
 function servedBy(server: ServerRpc): ServedCall {
   return ({ method, request, options }: { method: string; request: unknown; options: CallOptions }) =>
     server.call(method as never, request as never, options);

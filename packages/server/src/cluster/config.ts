@@ -2,39 +2,58 @@ import type { RpcTlsConfig } from '../tls/index.ts';
 
 /** How a server describes itself to the others, and how it reaches them. Durations are in ms. */
 export interface ClusterConfig {
+  /** The name of this server's datacenter. Default: `dc1`. */
   readonly datacenter: string;
+  /** The name of this server's node, unique in its datacenter. Default: `server`. */
   readonly nodeName: string;
+  /** The UUID by which Raft identifies this server. It must be set, and stay the same as long as the data directory does. */
   readonly nodeId: string;
-  /** `ip:port` of this server's RPC port, as `/v1/status/leader` shows it. */
+  /** The `ip:port` at which others reach this server's RPC port, as `/v1/status/leader` shows it. Default: `127.0.0.1:8300`. */
   readonly rpcAddress: string;
-  /** The API level that this node reports. */
+  /** The version of Consul's API that this server reports. Default: `API_VERSION` of `@lictor/protocol`. */
   readonly version: string;
-  /** The highest level of replicated features that this server announces. Default: 0. Tests lower it to play an earlier version. */
+  /**
+   * The highest feature level that this server announces. Default: the highest that this version supports. Tests lower it to act as an
+   * earlier version.
+   */
   readonly featureLevel?: number;
-  /** xDS ports, as the catalog's `consul` service shows them; 0 when off. */
+  /** The plain gRPC port of the agent, which the catalog's `consul` service shows. Default: 0, for none. */
   readonly grpcPort: number;
+  /** The agent's gRPC port with TLS, which the catalog shows and peers dial. Default: 0, for none. */
   readonly grpcTlsPort: number;
-  /** Null for a single server that no other can join. */
+  /** The RPC port and the settings for finding a cluster. Default: null, a single server that no other can join. */
   readonly network: NetworkConfig | null;
-  /** Bootstraps a cluster with itself as the only server when it belongs to none. */
+  /** Whether a server that belongs to no cluster bootstraps one with itself as the only voter (`-bootstrap`). Default: true. */
   readonly isBootstrap: boolean;
-  /** How often servers exchange heartbeats, which tell the members of a cluster and whether they are alive. Raft has heartbeats of its own. */
+  /**
+   * The time in ms between two heartbeats, by which servers learn the members of the cluster and whether they are alive. Raft has separate
+   * heartbeats. Default: 1,000.
+   */
   readonly serverHeartbeatIntervalMs: number;
-  /** Client agents can request certificates of the mesh's CA and call servers with them (`auto_encrypt.allow_tls`). */
+  /**
+   * Whether client agents can request certificates of the mesh's CA and call servers with them (`auto_encrypt.allow_tls`). Default: false.
+   */
   readonly autoEncryptAllowTls: boolean;
-  /** How long a leaving server still answers calls. */
+  /** The time in ms for which a leaving server still answers calls, so that clients can move to another one. Default: 5,000. */
   readonly leaveDrainMs: number;
 }
 
 /** The network of a server: its RPC port, and how it finds its cluster. */
 export interface NetworkConfig {
-  /** The address of the RPC port, for Raft, heartbeats and calls. */
+  /** The IP address to which the RPC port is bound. The port carries Raft, heartbeats and calls. */
   readonly rpcHost: string;
+  /** The TCP port to bind. */
   readonly rpcPort: number;
-  /** How many servers to wait for before a cluster is bootstrapped; 0: the server only joins an existing one. */
+  /**
+   * The number of servers that must be alive before they bootstrap a cluster (`bootstrap_expect`). With 0 the server only joins an existing
+   * cluster.
+   */
   readonly bootstrapExpect: number;
-  /** Limits of the RPC port; 0: no limit. Default: Consul's. */
+  /**
+   * The limits of the RPC port, where 0 means no limit: the time in ms until a new connection must send its first byte (default: 5,000),
+   * and the number of connections from one address (default: 100).
+   */
   readonly limits?: { readonly handshakeTimeoutMs: number; readonly maxConnectionsPerClient: number };
-  /** Null for plain text. */
+  /** The certificates and the rules of verification for the RPC port; null for plain text. */
   readonly tls: RpcTlsConfig | null;
 }

@@ -7,32 +7,34 @@ export interface ServerMember {
   readonly id: string;
   readonly name: string;
   readonly datacenter: string;
-  /** `ip:port` of its RPC port, for Raft and forwarded calls. */
+  /** The `ip:port` of the server's RPC port, for Raft and forwarded calls. */
   readonly rpcAddress: string;
-  /** How many servers it waits for before it bootstraps a cluster; 0: it never does. */
+  /** The number of servers that this server waits for before it bootstraps a cluster; 0 when it only joins an existing one. */
   readonly bootstrapExpect: number;
-  /** Started with `-bootstrap`. */
+  /** Whether the server was started with `-bootstrap`. */
   readonly isBootstrap: boolean;
-  /** The API level that it reports: `1.21.0`. */
+  /** The version of Consul's API that the server reports, for example `1.21.0`. */
   readonly version: string;
   /** xDS ports, as the catalog shows them; 0 when off. */
   readonly grpcPort: number;
   readonly grpcTlsPort: number;
-  /** The highest level of replicated features that it knows (`fsm/features.ts`). The first release does not send it, which means 0. */
+  /**
+   * The highest feature level that the server supports (`fsm/features.ts`). The first release does not send the field, which means level 0.
+   */
   readonly featureLevel?: number;
-  /** The cluster whose Raft log it holds; empty while it has no log. */
+  /** The id of the cluster whose Raft log the server holds; empty while it has no log. */
   readonly clusterId: string;
   readonly status: ServerStatus;
 }
 
-/** A server that leaves has left as soon as its heartbeats say so. */
+/** The status of a server. There is no `leaving`: a server counts as `left` as soon as its heartbeats announce that it leaves. */
 export type ServerStatus = Exclude<MemberStatus, 'leaving'>;
 
 /** The servers of this datacenter. */
 export interface ServerDirectory {
   /** All servers, including this one, sorted by id. */
   members(): readonly ServerMember[];
-  /** Called after each change; returns the unsubscriber. */
+  /** Calls the listener after each change of the members. Returns a function that unsubscribes. */
   onChange(listener: () => void): () => void;
   /** Marks a failed server as left, for an operator's `force-leave`. False when no server has the name. */
   forceLeave(name: string): boolean;
@@ -42,7 +44,7 @@ export interface ServerDirectory {
 export interface MemberPool {
   /** All members, including this one. */
   members(): readonly Member[];
-  /** Called after each change, with the name of a member that was pruned or reaped; returns the unsubscriber. */
+  /** Calls the listener after each change, with the member's name when one was pruned or reaped. Returns a function that unsubscribes. */
   onChange(listener: (removed?: string) => void): () => void;
 }
 
@@ -83,6 +85,6 @@ export function poolOfNodes(nodes: NodeDirectory): MemberPool {
 function createMember({ id, name, datacenter, address, version, status, server }: NodeMember): Member {
   const ports = server && { port: `${server.rpcPort}`, grpc_port: `${server.grpcPort}`, grpc_tls_port: `${server.grpcTlsPort}` };
   const tags = { role: server === null ? 'node' : 'consul', dc: datacenter, build: `${version}:`, ...ports };
-  // Without gossip there is neither a port nor a protocol version of it.
+  // A member that does not gossip has no gossip port and no gossip protocol version, so both are 0.
   return { id, name, address: joinHostPort(address, 0), tags, status, protocolVersion: 0 };
 }

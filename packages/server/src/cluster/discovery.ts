@@ -14,7 +14,7 @@ export interface HeartbeatTransport {
 export interface ServerCandidates {
   /** `ip:port` of their RPC ports. This server's own address may be among them. */
   addresses(): readonly string[];
-  /** Called after each change; returns the unsubscriber. */
+  /** Calls the listener after each change of the addresses. Returns a function that unsubscribes. */
   onChange(listener: () => void): () => void;
 }
 
@@ -28,25 +28,26 @@ export interface DiscoveryDeps {
 export const HEARTBEAT_INTERVAL_MS = 1000;
 
 /**
- * Finds the other servers and follows whether they are alive. It exchanges heartbeats with every candidate address and every known server,
- * once a second by default. Gossip tells only where servers are; heartbeats also tell which cluster each belongs to and which servers it hears.
+ * Finds the other servers and tracks whether they are alive. It exchanges heartbeats with every candidate address and every known server,
+ * once a second by default. Gossip provides only the addresses; heartbeats also carry each server's cluster and the servers that it
+ * considers alive.
  */
 export class ServerDiscovery implements ServerDirectory {
   readonly #deps: DiscoveryDeps;
   readonly #intervalMs: number;
   readonly #table: MemberTable;
   readonly #listeners = new Set<() => void>();
-  /** Why this server refused another one last, by node id. */
+  /** The latest reason for refusing each server's heartbeat, by node id, so that a reason is logged once. */
   readonly #refusals = new Map<string, string>();
-  /** Why heartbeats failed last, by address. */
+  /** The latest error of a heartbeat to each address, so that an error is logged once. */
   readonly #failures = new Map<string, string>();
-  /** Clusters that have a server which answered a heartbeat of this one. */
+  /** The ids of the clusters in which a server has answered a heartbeat of this server. */
   readonly #accepting = new Set<string>();
   #members: readonly ServerMember[];
   #timer: Timer | undefined;
   #isRunning = false;
   #unsubscribe = (): void => undefined;
-  /** Why this server takes no part any more; undefined while it does. */
+  /** The reason that was given to `stopHeartbeats`; undefined while this server exchanges heartbeats. */
   #stopReason: string | undefined;
 
   constructor(self: MemberRecord, deps: DiscoveryDeps, intervalMs = HEARTBEAT_INTERVAL_MS) {
@@ -104,14 +105,14 @@ export class ServerDiscovery implements ServerDirectory {
   }
 
   /**
-   * Whether a server of that cluster has accepted this one. Only an answer to a heartbeat shows it: a server that sends one does not know yet
-   * which server will receive it.
+   * Whether a server of that cluster has accepted this server. Only an answer to our heartbeat proves that, because an incoming heartbeat
+   * is sent to an address without knowing which server listens there.
    */
   isAcceptedBy(clusterId: string): boolean {
     return this.#accepting.has(clusterId);
   }
 
-  /** Whether all servers that are alive hear exactly the same servers. */
+  /** Whether all live servers report exactly the same set of live servers. */
   get agreesOnAlive(): boolean {
     return this.#table.agreesOnAlive();
   }

@@ -230,7 +230,7 @@ describe('servers that know each other', () => {
     network.servers.clear();
     const restart = (id: string, held: string): TestServer =>
       network.add(id, 3, ['a', 'b'], { clusterId: held, incarnation: network.clock.now() });
-    // The server without a log is heard first.
+    // The heartbeat of the server without a log arrives first.
     restart('a', clusterId);
     const emptied = restart('c', '');
     await network.run(3000);

@@ -6,7 +6,7 @@ import { HEARTBEAT_INTERVAL_MS, type ServerDiscovery } from './discovery.ts';
 export interface UninitializedLog {
   /** Empty while the log belongs to no cluster. */
   readonly clusterId: string;
-  /** The log cannot be used until the server restarts. */
+  /** Whether a disk error has made the log unusable until the server restarts. */
   readonly hasFailed: boolean;
   bootstrap(clusterId: string, servers: readonly { readonly id: string; readonly address: string }[]): Promise<void>;
   join(clusterId: string): Promise<void>;
@@ -20,15 +20,16 @@ export interface FormationDeps {
   readonly log: UninitializedLog;
 }
 
-/** Twice between two heartbeats. */
+/** The formation is checked twice in each heartbeat interval. */
 const CHECK_INTERVAL_MS = HEARTBEAT_INTERVAL_MS / 2;
 
 /**
- * Gives a server without a log its cluster: it joins the cluster of the other servers, or bootstraps one with them when there is none.
+ * Makes a server without a log a member of a cluster: it joins the cluster of the other servers, or bootstraps one with them when there is
+ * none.
  *
- * Only one cluster is ever bootstrapped: only the server with the lowest id does it, and only while all servers that are alive hear exactly
- * the same servers. If two different sets of servers were about to bootstrap and had a server in common, that server would hear both sets,
- * its heartbeats would tell so, and neither set would agree.
+ * At most one cluster is bootstrapped. Only the server with the lowest id bootstraps, and only while all live servers report the same set
+ * of live servers. If two different sets had a server in common, that server would report the members of both, and neither set would reach
+ * agreement.
  */
 export class ClusterFormation {
   readonly #selfId: string;
@@ -89,7 +90,7 @@ export class ClusterFormation {
       logger.info('existing Raft peers reported, joining their cluster', { cluster: clusterId });
       await log.join(clusterId);
     } else if (this.#mayBootstrap()) {
-      // The last heartbeats may be a second old: exchange new ones, which have to show the same.
+      // The last heartbeats may be a second old, so the conditions are checked again after a fresh exchange.
       await discovery.exchangeHeartbeats();
       if (!this.#mayBootstrap() || clustersOf(discovery.members()).length > 0) return;
       const servers = bootstrapServers(discovery.members()).map(({ id, rpcAddress }) => ({ id, address: rpcAddress }));

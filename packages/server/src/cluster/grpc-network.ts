@@ -28,7 +28,7 @@ export interface NetworkDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  /** Default: the address itself. */
+  /** Maps the address of another server to the one to connect to. Default: the address itself. */
   readonly routeTo?: RouteTo | undefined;
   /** Present when other datacenters are reached through their mesh gateways. */
   readonly federation?: GatewayFederation | undefined;

@@ -18,10 +18,10 @@ const EXCHANGE: grpc.MethodDefinition<Buffer, Buffer> = {
   responseDeserialize: same,
 };
 
-/** No server answered. Any other status is a server's refusal. */
+/** The statuses which mean that no server answered. Any other status is a refusal by a server. */
 const NO_ANSWER: ReadonlySet<grpc.status> = new Set([grpc.status.UNAVAILABLE, grpc.status.DEADLINE_EXCEEDED, grpc.status.CANCELLED]);
 const DEADLINE_MS = 2000;
-/** Bounds the channels that are kept to addresses which may not be servers any more. */
+/** The number of channels that are kept. Without a limit, channels to former servers would pile up. */
 const MAX_CLIENTS = 128;
 const CHANNEL_OPTIONS: grpc.ChannelOptions = {
   ...GRPC_CHANNEL_OPTIONS,
@@ -55,7 +55,7 @@ export function addHeartbeatService(
   server.addService({ exchange: EXCHANGE }, { exchange });
 }
 
-/** Keeps one channel to each address. */
+/** Sends heartbeats over gRPC, with one channel to each address. */
 export class GrpcHeartbeatTransport implements HeartbeatTransport {
   readonly #clock: Clock;
   readonly #credentials: grpc.ChannelCredentials;

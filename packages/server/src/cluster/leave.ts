@@ -14,7 +14,7 @@ export interface LeaveDeps {
 /** How long a leaving server waits until the leader has removed it from Raft; Consul waits as long. */
 const REMOVAL_GRACE_MS = 5000;
 const CHECK_INTERVAL_MS = 100;
-/** A live follower takes over within milliseconds; a longer wait means that there is none. */
+/** The time limit for a leadership transfer. A live follower takes over within milliseconds, so a longer wait means that there is none. */
 const TRANSFER_TIMEOUT_MS = 1000;
 
 /** Leaves the cluster: transfers leadership if this server leads, and waits until the other servers have removed it. */
@@ -32,7 +32,7 @@ export async function transferLeadershipBeforeStop(deps: Pick<LeaveDeps, 'consen
   await doneWithin(deps.clock, TRANSFER_TIMEOUT_MS, transferLeadership(deps));
 }
 
-/** Spares the cluster an election timeout without a leader. Never rejects. */
+/** Transfers leadership, which saves the cluster an election timeout without a leader. Never rejects. */
 async function transferLeadership({ consensus, logger }: Pick<LeaveDeps, 'consensus' | 'logger'>): Promise<void> {
   const isOnlyVoter = consensus.configuration().Servers.filter((server) => server.Voter).length < 2;
   if (!consensus.isLeader || isOnlyVoter) return;
@@ -43,7 +43,7 @@ async function transferLeadership({ consensus, logger }: Pick<LeaveDeps, 'consen
   }
 }
 
-/** Serves on for `leaveDrainMs`, in which clients move to another server; returns at once when there is no other. */
+/** Keeps serving for `leaveDrainMs`, so that clients can move to another server. Returns at once when no other server is alive. */
 async function drain(
   { nodeId, leaveDrainMs }: Pick<ClusterConfig, 'nodeId' | 'leaveDrainMs'>,
   { clock, logger, discovery }: LeaveDeps,

@@ -75,7 +75,7 @@ describe('the environment of the process', () => {
   it('changes neither certificate verification nor TLS versions and cipher suites between nodes', async () => {
     stubProxy();
     vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0');
-    // What --tls-max-v1.2 and --tls-cipher-list in NODE_OPTIONS do.
+    // This has the effect of --tls-max-v1.2 and --tls-cipher-list in NODE_OPTIONS.
     Object.assign(tls, { DEFAULT_MAX_VERSION: 'TLSv1.2', DEFAULT_CIPHERS: 'AES128-SHA' });
     const ca = await createAgentCa();
     const newest = { ...EVERYTHING_VERIFIED, minVersion: 'TLSv1.3' as const };

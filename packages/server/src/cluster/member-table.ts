@@ -8,12 +8,12 @@ export interface MemberRecord extends Omit<ServerMember, 'status'> {
   readonly hasLeft: boolean;
 }
 
-/** What two servers tell each other: itself, the servers that it knows, and which of them it hears. */
+/** The message that two servers exchange: the sender's own record, the servers that it knows, and which of them are alive. */
 export interface ServerHeartbeat {
   readonly from: MemberRecord;
   /** All servers that the sender knows, without itself. */
   readonly known: readonly MemberRecord[];
-  /** Sorted ids of the servers that the sender hears now, including itself. */
+  /** The sorted ids of the servers that the sender considers alive, including its own. */
   readonly alive: readonly string[];
 }
 
@@ -32,15 +32,15 @@ const NO_LOG: ClusterLog = { isPeer: () => false, hasHeldLog: () => false, noteL
 
 interface Row {
   record: MemberRecord;
-  /** Monotonic time of its last heartbeat; undefined while only other servers have told of it. */
+  /** The monotonic time of the server's last heartbeat; undefined while it is known only from the heartbeats of other servers. */
   heardMs: number | undefined;
   addedMs: number;
   status: ServerStatus;
-  /** `alive` of its last heartbeat. */
+  /** The ids that the server reported as alive in its last heartbeat. */
   alive: readonly string[];
 }
 
-/** A server without a heartbeat for this long has failed; five heartbeats are due in it by default. */
+/** A server counts as failed after this time without a heartbeat, which is five heartbeat intervals by default. */
 const FAILED_AFTER_MS = 5000;
 /** A server that was not heard for this long is forgotten, as after Consul's default `reconnect_timeout`. */
 const REAP_AFTER_MS = 72 * 3_600_000;
@@ -122,13 +122,16 @@ export class MemberTable {
     return [this.#self.id, ...ids].sort();
   }
 
-  /** Whether all servers that are alive hear exactly the same servers. */
+  /** Whether all live servers report exactly the same set of live servers. */
   agreesOnAlive(): boolean {
     const alive = this.aliveIds();
     return [...this.#rows.values()].every((row) => row.status !== 'alive' || sameIds(row.alive, alive));
   }
 
-  /** Leaves out servers that only others have told of, until they were heard themselves or could have been. */
+  /**
+   * Returns all members. A server that is known only from the heartbeats of others is left out until its own heartbeat arrives or
+   * `FAILED_AFTER_MS` has passed, so that it does not first appear as failed.
+   */
   members(nowMs: number): readonly ServerMember[] {
     const settled = [...this.#rows.values()].filter(({ heardMs, addedMs }) => heardMs !== undefined || nowMs - addedMs >= FAILED_AFTER_MS);
     const others = settled.map(({ record, status }) => memberOf(record, status));
@@ -137,8 +140,8 @@ export class MemberTable {
   }
 
   /**
-   * Other servers may know an earlier run of this one with a higher incarnation, when its clock has gone back since. They would ignore this
-   * run's heartbeats, so it takes a higher one.
+   * Raises this server's incarnation above the one that another server has recorded for it. An earlier run has the higher number when the
+   * clock has gone back since, and the other servers would then ignore the heartbeats of this run.
    */
   #raiseIncarnation({ incarnation }: MemberRecord): void {
     if (incarnation > this.#self.incarnation && incarnation < Number.MAX_SAFE_INTEGER) {
@@ -157,10 +160,11 @@ export class MemberTable {
     }
     const isNewer = record.incarnation > row.record.incarnation;
     const isLater = record.incarnation === row.record.incarnation && (record.hasLeft || !row.record.hasLeft);
-    // While it runs, a server can get a cluster but never lose it.
+    // A running server can join a cluster but never leave it, so a record of the same run without a cluster id is outdated.
     const isOld = !isNewer && row.record.clusterId !== '' && record.clusterId === '';
     if (isNewer || (isLater && !isOld)) {
-      // Servers of the first release pass records on without the level, which cannot fall while a server runs.
+      // Servers of the first release relay records without the feature level. The level cannot fall while a server runs, so the known one
+      // is kept.
       const featureLevel = Math.max(record.featureLevel ?? 0, isNewer ? 0 : (row.record.featureLevel ?? 0));
       row.record = { ...record, featureLevel };
       this.#noteLogHolder(record);
@@ -168,7 +172,10 @@ export class MemberTable {
     return row;
   }
 
-  /** A server that has held the log must not come back without one, unless it was removed from the Raft configuration. */
+  /**
+   * Records which members hold the log. Such a member is refused when it returns without its log, until it is removed from the Raft
+   * configuration.
+   */
   #noteLogHolder({ id, clusterId }: MemberRecord): void {
     const { log } = this;
     if (this.#self.clusterId === '') return;
@@ -185,7 +192,8 @@ export class MemberTable {
     if (featureLevel < required) {
       return `server ${name} runs a version that is too old for this cluster: it knows feature level ${featureLevel}, and the cluster uses ${required}`;
     }
-    // It has lost its votes and the entries that it acknowledged: Raft is no longer safe if it goes on as the same member.
+    // A server without its log has lost its votes and the entries that it acknowledged. Raft would be unsafe if it went on as the same
+    // member.
     const heldLog = this.#rows.get(id)?.record.clusterId === self.clusterId || this.log.hasHeldLog(id);
     if (clusterId === '' && self.clusterId !== '' && heldLog && this.log.isPeer(id)) {
       return `server ${name} has lost its log: it can join again after its removal from the Raft configuration (operator raft remove-peer -id=${id})`;

@@ -43,8 +43,8 @@ export interface ClusterNetwork {
   /** @throws LictorError when a port is taken */
   listen(): Promise<void>;
   /**
-   * Uses other certificates and CAs for new connections; without `material` the files are read again.
-   * @throws LictorError and keeps the old ones
+   * Uses other certificates and CAs for new connections. Without `material` the files are read again.
+   * @throws LictorError when the new certificates cannot be used; the old ones then stay in use
    */
   reloadTls(material?: RpcTlsMaterial): void;
   /** Refuses new calls; resolves when the calls in progress have ended, or after a time limit. */

@@ -15,7 +15,7 @@ export interface UsageDeps {
   readonly consensus: Consensus;
 }
 
-/** The metrics are aggregated over the same interval. */
+/** The time between two reports, which equals the interval over which metrics are aggregated. */
 const PERIOD_MS = 10_000;
 
 /** Sets the gauges `state.*` and `members.servers` on every server. */
@@ -56,7 +56,7 @@ export class UsageReporter {
     metrics.setGauge('members.servers', consensus.configuration().Servers.length);
   }
 
-  /** Counts the instances only after one has changed. */
+  /** Counting scans all instances, so the last count is reused until the table of services changes. */
   #countUsage(): ReturnType<typeof countUsage> {
     const { store } = this.#deps;
     const { index } = store.table(servicesTable);

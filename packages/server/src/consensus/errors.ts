@@ -33,7 +33,7 @@ export function fromRaft(thrown: unknown): LictorError {
   return code === 'no-leader' ? noLeader(thrown) : new LictorError(code, thrown.message, { cause: thrown });
 }
 
-/** The error with Consul's message, which clients match on. `cause` is the error that showed it. */
+/** The error with Consul's message, which clients match on. `cause` is the underlying error of Raft. */
 export function noLeader(cause?: Error): LictorError {
   return new LictorError('no-leader', 'No cluster leader', cause === undefined ? undefined : { cause });
 }

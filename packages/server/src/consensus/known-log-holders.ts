@@ -7,7 +7,7 @@ const FORMAT = 1;
 
 /**
  * The members of the cluster that are known to have held its log. Raft relies on what a member has acknowledged and voted for, so a member
- * that returns without its log must be told from a new one. The set is kept on disk for the case that all servers restart.
+ * that returns without its log must be distinguished from a new member. The set is kept on disk for the case that all servers restart.
  */
 export class KnownLogHolders {
   readonly #files: SnapshotFiles | null;
@@ -59,7 +59,7 @@ export class KnownLogHolders {
   #parse(text: string): readonly string[] {
     try {
       const { Format, ClusterID, NodeIDs } = (JSON.parse(text) ?? {}) as Readonly<Record<string, unknown>>;
-      // The file is from before peers.json has made this a new cluster.
+      // A file with another cluster id was written before a recovery with peers.json gave the cluster a new id.
       if (Format === FORMAT && ClusterID !== this.#clusterId) return [];
       if (Format === FORMAT && Array.isArray(NodeIDs)) return NodeIDs.filter((id) => typeof id === 'string');
     } catch (thrown) {

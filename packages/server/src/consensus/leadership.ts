@@ -1,8 +1,8 @@
 import type { NodeStatus } from '@lictor/raft';
 
 /**
- * The leader as the rest of the server sees it. It follows Raft, except that this server counts as leader only once it has applied all entries
- * that earlier leaders committed.
+ * Tracks the leader for the rest of the server. It follows Raft's status, except that this server counts as leader only once it has applied
+ * all entries that earlier leaders committed.
  */
 export class Leadership {
   readonly #confirm: () => Promise<void>;
@@ -79,7 +79,7 @@ export class Leadership {
     try {
       await this.#confirm();
     } catch {
-      // Leadership was lost; the next status tells so.
+      // Leadership was lost meanwhile, which the next status from Raft reports.
       return;
     }
     if (this.#status?.role === 'leader' && this.#status.term === term) this.#setLeader(true);

@@ -28,7 +28,7 @@ export function encodePeers(peers: readonly Peer[]): string {
   )}\n`;
 }
 
-/** @throws LictorError `invalid-argument` that names the line */
+/** @throws LictorError `invalid-argument`, whose message names the line of a syntax or type error */
 export function parsePeers(text: string): Membership {
   const addresses: Record<string, string> = {};
   const voters: string[] = [];

@@ -38,23 +38,32 @@ import { restoreThroughLog } from './restore.ts';
 import { configurationOf, statsOf } from './status.ts';
 import { discardIncompleteBootstrap, type RaftStorage } from './storage.ts';
 
-/** When the log is cut back. */
+/** The settings that decide when a snapshot is taken and how much of the log is kept. */
 export interface SnapshotLimits {
-  /** A snapshot is taken when this many entries were applied since the last one. This is checked once in `snapshotIntervalMs`. */
+  /** The number of applied entries after which the next snapshot is taken (`raft_snapshot_threshold`). Default: 16,384. */
   readonly snapshotThreshold: number;
+  /** The minimum time in ms between two snapshots (`raft_snapshot_interval`). Default: 30,000. */
   readonly snapshotIntervalMs: number;
-  /** How many entries before a snapshot are kept in the log, for followers that are slightly behind. */
+  /**
+   * The number of entries before a snapshot that stay in the log, for followers that are slightly behind (`raft_trailing_logs`). Default:
+   * 10,240.
+   */
   readonly trailingLogs: number;
 }
 
 export interface RaftConsensusConfig extends SnapshotLimits {
+  /** The UUID by which Raft identifies this server. It must be set, and stay the same as long as the data directory does. */
   readonly nodeId: string;
-  /** `ip:port` where other servers reach this one. */
+  /** The `ip:port` at which other servers reach this one. Default: `127.0.0.1:8300`. */
   readonly rpcAddress: string;
-  /** Bootstraps a cluster with itself as the only server when it belongs to none. */
+  /** Whether a server that belongs to no cluster bootstraps one with itself as the only voter. Default: true. */
   readonly isBootstrap: boolean;
+  /**
+   * Raft's heartbeat interval, election timeout and lease, in ms. Default: `raftTiming(5)` of `@lictor/protocol`, for Consul's
+   * `raft_multiplier`.
+   */
   readonly raftTiming: RaftTiming;
-  /** A server that was stopped for longer than this does not start. */
+  /** The longest downtime in ms after which a server still starts (`server_rejoin_age_max`). Default: 7 days. */
   readonly rejoinAgeMaxMs: number;
 }
 
@@ -77,14 +86,14 @@ export interface Voter {
 }
 
 /**
- * `lastContactMs` of a server that has never heard from a leader, so that it answers no stale read with a limit. Consul reports the longest
- * duration of Go, too.
+ * `lastContactMs` of a server that has never heard from a leader, so that it answers no stale read with a limit. The value is Go's longest
+ * duration, which Consul reports in this case.
  */
 const NEVER_MS = 9_223_372_036_854;
 /** How long a membership change is retried while an earlier one is in progress; with a quorum, that takes milliseconds. */
 const CHANGE_WAIT_MS = 5000;
 const CHANGE_RETRY_MS = 20;
-/** Errors that pass: an earlier change is in progress, or voters have not answered a new leader yet. */
+/** The transient errors of a membership change: an earlier change is in progress, or the voters have not answered a new leader yet. */
 const RETRYABLE: ReadonlySet<RaftErrorCode> = new Set(['membership-pending', 'quorum-silent']);
 
 /**
@@ -105,7 +114,10 @@ export class RaftConsensus implements Consensus {
   #hasStarted = false;
   #clusterId = '';
   #hasFailed = false;
-  /** Resolves when the log is protected from the first release, or could not be; undefined while it need not be. */
+  /**
+   * The write that marks the log as unreadable for the first release. It never rejects, and is undefined until the cluster uses a newer
+   * feature.
+   */
   #protected: Promise<void> | undefined;
 
   constructor(config: RaftConsensusConfig, fsm: Fsm, deps: RaftConsensusDeps) {
@@ -167,7 +179,7 @@ export class RaftConsensus implements Consensus {
     await this.#markFailure(this.#adopt(clusterId));
   }
 
-  /** A disk write has failed, so this server takes no part in Raft until it restarts. */
+  /** Whether a disk write has failed. This server then takes no part in Raft until it restarts. */
   get hasFailed(): boolean {
     return this.#hasFailed;
   }
@@ -312,7 +324,7 @@ export class RaftConsensus implements Consensus {
     );
   }
 
-  /** From the next snapshot on. */
+  /** Changes the limits of a running server. They apply from the next snapshot on. */
   setSnapshotLimits(limits: SnapshotLimits): void {
     Object.assign(this.#nodeOptions, toNodeLimits(limits));
   }
@@ -339,7 +351,7 @@ export class RaftConsensus implements Consensus {
     if (isSoleVoter(status.membership, this.#config.nodeId)) await this.#leadership.untilLeading(() => this.#hasFailed);
   }
 
-  /** Undefined while the log is still being read: other servers and autopilot may ask before that has ended. */
+  /** Returns Raft's status, or undefined while the log is still being read. Other servers and autopilot may ask that early. */
   #nodeStatus(): NodeStatus | undefined {
     return this.#hasStarted ? this.#node?.status() : undefined;
   }

@@ -12,8 +12,11 @@ export interface Identity {
 }
 
 /**
- * 1. The first release's format.
- * 2. The same fields. The log or the snapshots use replicated features that the first release would apply in another way; it refuses this number.
+ * The format number in `cluster.json`.
+ *
+ * 1. The format of the first release.
+ * 2. The same fields, but the log or the snapshots use replicated features that the first release would apply differently. The first
+ *    release refuses to start with this number.
  */
 export type Format = 1 | 2;
 
@@ -36,7 +39,7 @@ export class RaftDirectory {
     this.#nodeId = nodeId;
   }
 
-  /** Undefined when this server has never belonged to a cluster. */
+  /** Reads the identity of the log. Returns undefined when this server has never belonged to a cluster. */
   async identity(): Promise<Identity | undefined> {
     const identity = await readIdentity(this.#files);
     // Raft counts votes by node id: the votes in this log must not be cast again under another id.
@@ -55,7 +58,7 @@ export class RaftDirectory {
     if (identity?.format === 1) await this.adopt(identity.clusterId, identity.recovery, NEWEST_FORMAT);
   }
 
-  /** Undefined when there is no such file. */
+  /** Reads a file of the folder. Returns undefined when there is no such file. */
   read(name: string): Promise<string | undefined> {
     return readSmallFile(this.#files, name);
   }

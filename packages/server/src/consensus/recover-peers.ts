@@ -11,7 +11,7 @@ export interface RecoverDeps {
   readonly directory: RaftDirectory;
   readonly log: LogStore;
   readonly snapshots: SnapshotStore;
-  /** Contains the recovered state afterwards. */
+  /** The state machine into which the snapshot and the log are replayed. */
   readonly machine: RaftStateMachine;
   readonly logger: Logger;
 }

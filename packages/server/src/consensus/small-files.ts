@@ -4,7 +4,10 @@ import type { SnapshotFiles } from '@lictor/raft';
 
 const MAX_BYTES = 1024 * 1024;
 
-/** Undefined when the file does not exist. @throws LictorError when it is too large, or in an unsupported text encoding */
+/**
+ * Reads a text file. Returns undefined when it does not exist.
+ * @throws LictorError when it is too large, or in an unsupported text encoding
+ */
 export async function readSmallFile(files: SnapshotFiles, name: string): Promise<string | undefined> {
   if (!(await files.list()).includes(name)) return undefined;
   if ((await files.sizeOf(name)) > MAX_BYTES) throw new LictorError('internal', `${name} is too large`);

@@ -101,7 +101,7 @@ describe('the feature level', () => {
     expect([current.keys(), levelOf(current)]).toEqual([['a'], 1]);
   });
 
-  it('tells why a restored backup cannot be read: the leader could read it since level 1', async () => {
+  it('reports why a restored backup cannot be read, which from level 1 on the leader has checked', async () => {
     const [old, current] = [new Server(), new Server()];
     await old.apply([put(1, 'a'), put(2, 'b')]);
     await current.apply([put(1, 'a'), raise(2, 1)]);

@@ -12,7 +12,7 @@ import { cloneTableState, type TableState } from '../state/table-state.ts';
 import { ALL_TABLES } from '../state/tables/index.ts';
 import { systemMetadataTable } from '../state/tables/system.ts';
 
-/** The outcome of one command. `index` is that of the state: see `RaftStateMachine`. */
+/** The outcome of one command. `index` is an index of the state, which may differ from the log's: see `RaftStateMachine`. */
 export interface AppliedCommand {
   readonly index: number;
   readonly outcome: Outcome;
@@ -91,8 +91,8 @@ export class RaftStateMachine implements StateMachine {
   }
 
   /**
-   * A snapshot that cannot be decoded changes nothing.
-   * @throws UnknownToThisVersion when the leader could decode it
+   * Replaces the state by the chunks that precede this commit entry. A restore whose chunks are incomplete or invalid changes nothing.
+   * @throws UnknownToThisVersion when the leader could decode the snapshot and this version cannot
    */
   async #restoreFromLog(entry: Entry): Promise<AppliedCommand> {
     const { store } = this.#fsm;
@@ -121,7 +121,10 @@ export class RaftStateMachine implements StateMachine {
   }
 }
 
-/** The restored tables, but with the metadata of this cluster: a backup of another one says nothing about the servers of this one. */
+/**
+ * Returns the restored tables with this cluster's own system metadata. The feature level of the cluster that made the backup does not apply
+ * to these servers.
+ */
 function withOwnMetadata(restored: ReadonlyMap<string, TableState>, store: StateStore): ReadonlyMap<string, TableState> {
   const tables = new Map(restored);
   tables.set(systemMetadataTable.name, cloneTableState(store.table(systemMetadataTable)));

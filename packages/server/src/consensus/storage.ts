@@ -13,11 +13,13 @@ import {
   type TornWrite,
 } from '@lictor/raft';
 
-/** Where a server stores its log, snapshots and small files. Tests replace it by one that fails. */
+/** Where a server stores its log, snapshots and small files. Tests pass a storage with faults. */
 export interface RaftStorage {
+  /** Raft's entries, term and vote. */
   readonly log: LogStore;
+  /** The snapshots that replace the beginning of the log. */
   readonly snapshots: SnapshotStore;
-  /** Small files beside them; null when everything is in memory. */
+  /** The folder for small files such as `cluster.json` and `peers.json`; null when everything is in memory. */
   readonly files: SnapshotFiles | null;
   /** The files of the data directory itself; absent when everything is in memory. */
   readonly dataDir?: SnapshotFiles;

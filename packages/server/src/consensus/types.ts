@@ -28,29 +28,29 @@ export interface Consensus {
   readonly mayAnswerReads: boolean;
   /** Resolves when a default read may be answered. @throws LictorError `no-leader` */
   leaseBarrier(): Promise<void>;
-  /** This server leads, and has applied all entries that earlier leaders committed. */
+  /** Whether this server leads and has applied all entries that earlier leaders committed. */
   readonly isLeader: boolean;
-  /** Empty without a leader. */
+  /** The node id of the leader; empty without a leader. */
   readonly leaderId: string;
   /** `ip:port` of the leader's RPC port; empty without a leader. */
   readonly leaderAddress: string;
-  /** ms since this node heard from the leader; 0 on the leader. */
+  /** The time in ms since this server last heard from the leader; 0 on the leader. */
   readonly lastContactMs: number;
   readonly appliedIndex: number;
   /** The current Raft term. */
   readonly term: number;
-  /** The membership as this server knows it; `LastIndex` only on the leader. */
+  /** The membership as this server knows it. Only the leader knows the `LastIndex` of other servers. */
   configuration(): RaftConfiguration;
   stats(): RaftStats;
-  /** Called when leadership is gained or lost; returns the unsubscriber. */
+  /** Calls the listener when this server gains or loses leadership. Returns a function that unsubscribes. */
   onLeadershipChange(listener: (isLeader: boolean) => void): () => void;
-  /** Called when the leader has changed or was lost; returns the unsubscriber. */
+  /** Calls the listener when the leader has changed or was lost. Returns a function that unsubscribes. */
   onLeaderChange(listener: () => void): () => void;
   /** Replaces the whole state through the log. `state` has the FSM's snapshot encoding. @returns The index of the restored state. */
   restore(state: Uint8Array): Promise<number>;
   /** Adds a server, or changes its address or whether it votes. @throws LictorError */
   setServer(id: string, address: string, isVoter: boolean): Promise<void>;
-  /** @throws LictorError `rejected` when no server could lead without it */
+  /** Removes a server from the membership. @throws LictorError `rejected` when the remaining servers could not elect a leader */
   removeServer(id: string): Promise<void>;
   /** Resolves when another server leads: the one with `id`, or the one with the longest log when it is undefined. @throws LictorError */
   transferLeadership(id?: string): Promise<void>;

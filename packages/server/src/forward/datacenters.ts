@@ -10,7 +10,7 @@ export interface WanServer {
   /** `ip:port` of its RPC port. */
   readonly address: string;
   readonly isAlive: boolean;
-  /** Undefined when it is not known yet. */
+  /** The server's network coordinate; undefined while it is not known. */
   readonly coordinate: Coordinate | undefined;
   /** Estimated round-trip time from this server, in seconds; undefined when it is not known yet. */
   readonly rttSeconds: number | undefined;
@@ -22,7 +22,7 @@ export interface DatacenterDirectory {
   servers(): readonly WanServer[];
 }
 
-/** The first network coordinate of a node, with Serf's default settings. */
+/** The initial network coordinate of a node, with Serf's default settings. */
 const ORIGIN: Coordinate = { Vec: [0, 0, 0, 0, 0, 0, 0, 0], Error: 1.5, Adjustment: 0, Height: 1e-5 };
 
 export interface DatacenterCallsDeps {
@@ -52,7 +52,7 @@ export function datacentersByDistance(directory: DatacenterDirectory, own: strin
   return medians.sort((left, right) => compare(left.median, right.median) || (left.name < right.name ? -1 : 1)).map(({ name }) => name);
 }
 
-/** Unknown distances are infinite, and subtracting them would give NaN. */
+/** Compares without subtracting, because unknown distances are infinite and their difference would be NaN. */
 function compare(left: number, right: number): number {
   return left === right ? 0 : left < right ? -1 : 1;
 }
@@ -67,7 +67,7 @@ export class DatacenterCalls {
     this.#deps = deps;
   }
 
-  /** @throws LictorError `no-path-to-datacenter` when it has no living server, or the error of its server */
+  /** @throws LictorError `no-path-to-datacenter` when the datacenter has no live server, or the error that its server answers with */
   async call(datacenter: string, method: RpcMethod, request: unknown, options: CallOptions): Promise<unknown> {
     const { clock, random } = this.#deps;
     const budget = new RetryBudget(clock, this.#options, options.query);

@@ -46,8 +46,8 @@ const RETRY_MS = 50;
 const NO_OPTIONS: CallOptions = {};
 
 /**
- * Answers the calls of agents: here when this server may, otherwise by asking the leader. During an election a call waits for the next
- * leader for up to `rpc_hold_timeout`.
+ * Routes the calls of agents: to this server when it may answer, otherwise to the leader or to another datacenter. During an election a
+ * call waits for the next leader for up to `rpc_hold_timeout`.
  */
 export class Forwarder implements ServerRpc {
   readonly #config: ForwarderConfig;
@@ -97,8 +97,8 @@ export class Forwarder implements ServerRpc {
   }
 
   /**
-   * Whether a refusal may come from a token or a policy that this follower has not applied yet. Only the leader can say that a token does not
-   * exist. A missing permission is also final while there is no leader, because stale reads have to work then.
+   * Whether a denial may be caused by a token or policy that this follower has not applied yet, so that the leader should be asked. Without
+   * a leader a missing permission is final, because stale reads have to work then. A missing token is never final on a follower.
    */
   #mayBeOutdated(thrown: unknown): boolean {
     const { consensus } = this.#deps;
@@ -137,7 +137,7 @@ export class Forwarder implements ServerRpc {
   }
 }
 
-/** The leader answers a stale read as a default one. */
+/** Removes `stale` from a read that is forwarded, because the leader answers it with the default consistency. */
 function withoutStale(options: CallOptions): CallOptions {
   if (options.query?.consistency !== 'stale') return options;
   const { consistency: _consistency, maxStaleMs: _maxStaleMs, ...query } = options.query;

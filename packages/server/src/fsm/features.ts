@@ -16,7 +16,7 @@ const FEATURES = {
   'names-ignore-case': 1,
   /** Leaders restore only backups that they can read themselves. */
   'restores-are-checked': 1,
-  /** Nodes of the catalog have a locality. Its description says the level, too (`since`). */
+  /** Nodes of the catalog have a locality. The field's schema repeats the level in `since`. */
   'nodes-have-locality': 1,
   /** The tables and commands of the ACL system. */
   acls: 2,
@@ -42,7 +42,7 @@ export function featureLevelOf(reader: StateReader): number {
   return Number(reader.peek(systemMetadataTable, LEVEL_KEY)?.Value ?? 0);
 }
 
-/** Whether commands that are proposed now may use the feature. */
+/** Whether the cluster's feature level allows new commands to use the feature. */
 export function hasFeature(reader: StateReader, feature: keyof typeof FEATURES): boolean {
   return featureLevelOf(reader) >= FEATURES[feature];
 }

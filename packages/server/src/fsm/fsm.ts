@@ -14,7 +14,7 @@ export interface LogEntry {
 export type Outcome = { readonly ok: true; readonly result: unknown } | { readonly ok: false; readonly error: LictorError };
 
 export interface FsmDeps {
-  /** For metrics only. The result of a command never depends on the clock. */
+  /** The clock is used for metrics only. The result of a command never depends on it. */
   readonly clock: Pick<Clock, 'monotonic'>;
   readonly logger: Logger;
   readonly metrics: Metrics;

@@ -36,7 +36,7 @@ export class CommandFailure {
 
 /**
  * A committed entry needs a newer version than this one. It is the only error that ends the application of the log: a server that went on
- * without the entry would have another state than the rest.
+ * without the entry would diverge from the other servers.
  */
 export class UnknownToThisVersion extends LictorError {
   constructor(what: string) {

@@ -31,7 +31,7 @@ export class CoordinateBatch implements CoordinateSink {
 
   add(update: NodeCoordinate): void {
     const key = coordinateKey(update.Node, update.Segment);
-    // The limit, which is what two periods can write, keeps updates of nodes that do not exist from filling memory.
+    // The limit, which is the number of updates that two periods can write, keeps updates for unknown nodes from filling memory.
     if (this.#pending.size >= 2 * BATCH_SIZE * MAX_BATCHES && !this.#pending.has(key)) return;
     this.#pending.set(key, update);
   }

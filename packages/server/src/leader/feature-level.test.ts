@@ -66,7 +66,7 @@ describe('a replicated feature', () => {
     await until(async () => (await formats()).every((format) => format === 2));
 
     const old = await cluster.add('old', { featureLevel: 0 });
-    // It hears the others, and none of them accepts it.
+    // The older server receives the heartbeats of the others, but they all refuse its own.
     await until(() => old.server.directory.members().length === 4);
     for (const name of NAMES) expect(cluster.members.get(name)?.server.directory.members()).toHaveLength(3);
     expect(old.server.consensus.leaderId).toBe('');

@@ -6,7 +6,7 @@ import { featureLevelOf } from '../fsm/features.ts';
 import type { StateReader } from '../state/types.ts';
 import type { LeaderTask } from '../consensus/leader-task.ts';
 
-/** How often the servers are looked at besides each change of the directory, which does not tell when Raft's membership changes. */
+/** The time between two checks. They are needed besides the directory's notifications, which do not cover changes of Raft's membership. */
 const CHECK_INTERVAL_MS = 10_000;
 
 export interface FeatureLevelDeps {

@@ -11,18 +11,24 @@ import { configEntriesTable } from '../state/tables/config-entries.ts';
 import { systemMetadataTable } from '../state/tables/system.ts';
 
 const RETRY_MS = 5000;
-/** A command is closed when it has this much JSON, so that applying it stays short. */
+/** The size of a command's JSON from which further writes go into the next command, so that applying each stays short. */
 const COMMAND_BYTES = 64 * 1024;
 
 export interface GatewayControllerDeps extends Pick<LeaderTaskDeps, 'clock' | 'logger' | 'propose'> {
   readonly store: Pick<StateStore, 'snapshot' | 'table' | 'notifier'>;
 }
 
-/** Keeps the statuses of API gateways and routes, and the bound-api-gateway entries. It sleeps until an entry that it has read changes. */
+/**
+ * Maintains the statuses of API gateways and routes, and the bound-api-gateway entries. It runs again whenever an entry that it has read
+ * changes.
+ */
 export class GatewayController implements LeaderTask {
   readonly #deps: GatewayControllerDeps;
   readonly #slices: SliceQueue;
-  /** A new object for each term, so that a pass of an earlier one ends. */
+  /**
+   * The state of the current leadership. Each `start` creates a new object, by which a pass from an earlier leadership sees that it must
+   * end.
+   */
   #run: { timer?: Timer; waiter?: Waiter } | undefined;
 
   constructor(deps: GatewayControllerDeps) {
@@ -53,14 +59,15 @@ export class GatewayController implements LeaderTask {
       const snapshot = store.snapshot();
       const reader = snapshot.reader();
       const isEnabled = hasFeature(reader, 'gateway-statuses');
-      // The level is a row of this table, so the wait ends when it rises.
+      // The feature level is a row of this table. Reading the table makes the wait below end when the level rises.
       if (!isEnabled) reader.count(systemMetadataTable);
       const writes = isEnabled ? await this.#slices.runNow(reconcileGateways(edgeEntriesOf(reader), clock.now())) : [];
       if (this.#run !== run) return;
       if (writes.length === 0) {
-        // The wait would not learn of an entry that was written between two slices.
+        // An entry may have been written while the pass ran in slices. A wait that begins now would miss it, so the pass is repeated.
         if (store.table(configEntriesTable).index !== snapshot.table(configEntriesTable).index) return again(0);
-        // A timer would more often let the status fall between a client's read and its compare-and-set.
+        // The pass starts in a microtask, not by a timer. A later status write would more often fall between a client's read of an entry
+        // and its compare-and-set, and make that fail.
         const wake = (): void => {
           if (this.#run === run) void this.#reconcile();
         };
@@ -75,7 +82,7 @@ export class GatewayController implements LeaderTask {
     }
   }
 
-  /** An entry that the log refuses holds up no other. @throws the first failure */
+  /** Proposes all writes, also after one command has failed, so that one bad entry does not block the others. @throws the first failure */
   async #write(writes: readonly GatewayWrite[], isCurrent: () => boolean): Promise<void> {
     const failures: unknown[] = [];
     for (const body of commandsOf(writes)) {

@@ -35,26 +35,39 @@ import { SessionTtl } from './session-ttl.ts';
 import { TombstoneGc } from './tombstone-gc.ts';
 
 export interface LeaderConfig extends IngressPlace {
+  /** The name of this server's datacenter. Default: `dc1`. */
   readonly datacenter: string;
+  /** The UUID by which Raft identifies this server. It must be set, and stay the same as long as the data directory does. */
   readonly nodeId: string;
+  /** The name of this server's node, unique in its datacenter. Default: `server`. */
   readonly nodeName: string;
-  /** The highest level of replicated features that this server announces. Default: 0. */
+  /** The highest feature level that this server announces. Default: the highest that this version supports. */
   readonly featureLevel?: number;
+  /**
+   * Raft's heartbeat interval, election timeout and lease, in ms. Default: `raftTiming(5)` of `@lictor/protocol`, for Consul's
+   * `raft_multiplier`.
+   */
   readonly raftTiming: RaftTiming;
-  /** The first autopilot configuration of a new cluster. */
+  /** The first autopilot configuration of a new cluster. Default: Consul's. */
   readonly autopilot: AutopilotFields;
-  /** Null or absent while ACLs are disabled. */
+  /** The settings of the ACL system. Default: null, which disables ACLs. */
   readonly acl?: ServerAclConfig | null;
+  /** Whether the service mesh and its CA are available (`connect.enabled`). Default: true. */
   readonly connectEnabled: boolean;
-  /** Default: true. */
+  /** Whether cluster peering is available (`peering.enabled`). Default: true. */
   readonly peeringEnabled?: boolean;
-  /** The first CA configuration of a new cluster; null for the built-in CA with defaults. */
+  /** The first CA configuration of a new cluster. Default: null, for the built-in CA with its defaults. */
   readonly caConfig: CaConfigurationRequest | null;
-  /** Config entries that the leader writes when they do not exist (`config_entries.bootstrap`), as decoded from the agent's configuration. */
+  /**
+   * Config entries that the leader writes when they do not exist (`config_entries.bootstrap`), as decoded from the agent's configuration.
+   * Default: none.
+   */
   readonly bootstrapConfigEntries: readonly Readonly<Record<string, unknown>>[];
-  /** How long the leader collects updates of network coordinates before it writes them. */
+  /** The time in ms for which the leader collects updates of network coordinates before it writes them. Default: 5,000. */
   readonly coordinatePeriodMs: number;
+  /** The time in ms for which a removed row leaves a tombstone, by which blocking queries see the removal. Default: 15 minutes. */
   readonly tombstoneTtlMs: number;
+  /** The time in ms between two checks for tombstones that are old enough to be reaped. Default: 30,000. */
   readonly tombstoneGranularityMs: number;
 }
 
@@ -72,7 +85,7 @@ export interface LeaderDeps {
   readonly pool: MemberPool;
   /** Calls to the other servers, whose health autopilot watches. */
   readonly remote: RemoteCalls;
-  /** Reaches the primary datacenter. */
+  /** Carries calls to the primary datacenter. */
   readonly server: ServerRpc;
   readonly replicationToken: () => Secret;
   readonly dial: DialPeer;
@@ -128,7 +141,7 @@ export function createLeader(config: LeaderConfig, { caLogger, caProviders, remo
     ? new PeeringManager({ ...deps, ...taskDeps, logger: deps.logger.named('peering'), datacenter, nodeName, connectCa })
     : null;
   const tasks = [
-    // The first one, because commands of the others depend on the level.
+    // The feature level comes first, because the commands of the other tasks depend on it.
     featureLevel,
     ...(acl === undefined ? [] : [acl]),
     sessionTimers,
@@ -159,7 +172,7 @@ async function fetchStats(
   signal: AbortSignal,
 ): Promise<RpcReply<'Status.RaftStats'>['value']> {
   const { value } = (await remote.call(rpcAddress, 'Status.RaftStats', {}, { signal })) as RpcReply<'Status.RaftStats'>;
-  // Another server may have the address now, whose status must not count for this one.
+  // Another server may listen at this address by now, and its status must not count for the server that was asked.
   if (value.term === 0 || value.id !== id) {
     throw new LictorError('unavailable', 'another server has this address, or the server has no log');
   }

@@ -34,7 +34,7 @@ export function correctionsFor(reader: StateReader, member: Member, pool: Member
 function whenAlive(reader: StateReader, node: Node | undefined, member: Member, pool: MemberPool): readonly Correction[] {
   const known = reader.get(servicesTable, serviceKey(member.name, CONSUL_SERVICE));
   const body = missingRegistration(reader, node, member, known);
-  // Its agent was a server before, and is a client agent now.
+  // The agent of this node was a server before and is a client now, so its `consul` service has to go.
   const wasServer = known !== undefined && !hasServer(member) && node?.ID === member.id;
   const retired: Correction = { type: CATALOG_DEREGISTER, body: { node: member.name, serviceId: CONSUL_SERVICE, checkId: '' } };
   if (body === undefined) return wasServer ? [retired] : [];

@@ -78,7 +78,8 @@ export class MemberReconciler implements LeaderTask {
         isComplete = await this.#reconcileAll();
       } while (this.#mustRunAgain && this.#isRunning);
     } finally {
-      // With any delay after the last look at `#mustRunAgain`, a change in between would wait for the next period.
+      // The round is cleared in the same tick as the last check of `#mustRunAgain`. Otherwise a change in between would wait for the next
+      // period.
       this.#round = undefined;
     }
     if (!this.#isRunning) return;
@@ -87,7 +88,7 @@ export class MemberReconciler implements LeaderTask {
     this.#timer = this.#deps.clock.setTimer(isComplete ? PERIOD_MS : longestBackoffMs(RETRY, this.#failures), () => void this.#run());
   }
 
-  /** False when something failed and has to be retried soon. */
+  /** Reconciles every member. Returns false when a change has failed and has to be retried soon. */
   async #reconcileAll(): Promise<boolean> {
     let isComplete = true;
     for (const member of this.#deps.pool.members()) {
@@ -146,7 +147,7 @@ class MissingNodeTracker {
     this.#sinceMs.set(key, -Infinity);
   }
 
-  /** Names of the `expected` nodes (key to name) whose keys have not been in `present` for the whole time. */
+  /** Returns the names of the `expected` nodes (by key) that have been absent from `present` for at least `afterMs` without a break. */
   missing(expected: ReadonlyMap<string, string>, present: ReadonlySet<string>, nowMs: number): readonly string[] {
     for (const key of this.#sinceMs.keys()) if (!expected.has(key) || present.has(key)) this.#sinceMs.delete(key);
     const missing: string[] = [];

@@ -65,7 +65,7 @@ export function consulService(member: Member): NodeService {
   };
 }
 
-/** The API level of a member's agent. Its build tag is `1.21.0:` or `1.21.0:revision`. */
+/** The version of Consul's API that a member reports. Its build tag is `1.21.0:` or `1.21.0:revision`. */
 export function versionOf({ tags }: Member): string {
   return tags['build']?.split(':', 1)[0] ?? '';
 }

@@ -13,7 +13,7 @@ export interface SessionTtlDeps {
   readonly consensus: Consensus;
 }
 
-/** A session ends this many TTLs after its last renewal. Consul promises at least one and takes two. */
+/** A session ends this many TTLs after its last renewal. Consul guarantees one TTL, and also waits for two. */
 const TTL_MULTIPLIER = 2;
 /** Only the leader retries, so the pauses need no jitter. */
 const RETRY: Backoff = { firstMs: 10_000, maxMs: 160_000 };

@@ -4,9 +4,9 @@ import { TOMBSTONE_REAP } from '../fsm/commands/tombstone.ts';
 import type { StateStore } from '../state/store.ts';
 
 export interface TombstoneGcConfig {
-  /** How long tombstones are kept at least, ms. */
+  /** The time in ms for which tombstones are kept at least. */
   readonly ttlMs: number;
-  /** How often the age of tombstones is checked, ms. */
+  /** The time in ms between two checks of the tombstones' age. */
   readonly granularityMs: number;
 }
 

@@ -22,7 +22,7 @@ export function checkMsgpack(bytes: Uint8Array, maxValues = MAX_ENTRY_VALUES): s
   return end === bytes.length ? undefined : 'bytes after the value';
 }
 
-/** Adds up the values in what was measured. */
+/** A running total of the values that `measureMsgpack` has passed. */
 export interface ValueCount {
   values: number;
 }

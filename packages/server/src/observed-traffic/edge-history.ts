@@ -4,7 +4,10 @@ import { edgeReport, type EdgeReport } from '@lictor/protocol/internal';
 import { Timeline } from './timeline.ts';
 import { HOUR_MS, hourBucket, minuteBucket, RETENTION_MS, type TrafficWindow } from './window.ts';
 
-/** The columns of a timeline. The two for open calls count reports that had no new call. Only minutes have the bins of latency. */
+/**
+ * The columns of a timeline. `openAllowed` and `openAudited` count reports in which calls were open but none began. Only the timeline of
+ * minutes has the latency bins, which begin at `latency`.
+ */
 const COLUMN = { allowed: 0, audited: 1, denied: 2, errors: 3, openAllowed: 4, openAudited: 5, latency: 6 } as const;
 
 const { bytes, float, object, optional, string } = schema;
@@ -20,7 +23,7 @@ const edgeFacts = object({
 });
 export type EdgeFacts = schema.Infer<typeof edgeFacts>;
 
-/** An edge as one server gives it to another. */
+/** The form in which one server copies an edge to another. */
 export const edgeCopy = object({ facts: edgeFacts, minutes: bytes(), hours: bytes() });
 export type EdgeCopy = schema.Infer<typeof edgeCopy>;
 
@@ -29,7 +32,7 @@ export function factsOf({ Source, SourcePeer, Destination, Protocol, LastOutcome
   return { Source, SourcePeer, Destination, Protocol, LastOutcome, firstSeenMs: atMs, lastSeenMs: atMs, ...(denial && { denial }) };
 }
 
-/** What is known about the calls from one service to another: by minutes for an hour, and by hours for a week. */
+/** The history of an edge, that is of the calls from one service to another: counts by minute for an hour, and by hour for a week. */
 export class EdgeHistory {
   facts: EdgeFacts;
   readonly #minutes = new Timeline();
@@ -39,7 +42,10 @@ export class EdgeHistory {
     this.facts = facts;
   }
 
-  /** Facts may arrive in any order, because each server passes on the reports that it gets. */
+  /**
+   * Merges the facts of a report or a copy, and drops expired counts. Facts may arrive in any order, because each server relays the reports
+   * that it receives.
+   */
   learn(other: EdgeFacts): void {
     const own = this.facts;
     const denial = (other.denial?.atMs ?? -1) >= (own.denial?.atMs ?? -1) ? other.denial : own.denial;

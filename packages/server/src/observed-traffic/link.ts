@@ -3,12 +3,18 @@ import { type TrafficReport, trafficReport } from '@lictor/protocol/internal';
 import type { RemoteCalls } from '../forward/forwarder.ts';
 import { trafficPage, type TrafficStore } from './store.ts';
 
-/** These two are not in the contract of agents, because they carry no token. Only who may speak Raft can call them. */
+/**
+ * The methods by which servers share traffic. They carry no token, so they are not part of the agents' contract: only callers that may use
+ * Raft reach them.
+ */
 export const RELAY_METHOD = 'Traffic.Relay';
 export const COPY_METHOD = 'Traffic.Copy';
 
 const { boolean, float, guard, list, object, string } = schema;
-/** `hasGap` tells the receiver that it may have missed reports, and should copy from the server with the id `from`. */
+/**
+ * Checks a relay request. With `hasGap` the sender says that reports were lost, so the receiver should copy all edges from the server with
+ * the id `from`.
+ */
 export const isRelayRequest = guard(
   object({ from: string(), hasGap: boolean(), reports: list(object({ atMs: float(), report: trafficReport })) }),
 );
@@ -18,7 +24,7 @@ const isPageReply = guard(object({ value: trafficPage }));
 const GATHER_MS = 100;
 const RETRY_MS = 2000;
 const CALL_TIMEOUT_MS = 10_000;
-/** Even edges of the largest size then fit into one request. */
+/** The number of edges in one relay request. That many fit within the request limit even when each has the largest size. */
 const MAX_RELAYED_EDGES = 1024;
 const MAX_WAITING_EDGES = 20_000;
 
@@ -30,7 +36,10 @@ export interface TrafficLinkDeps {
   readonly store: TrafficStore;
 }
 
-/** Keeps one other server and this one in step. A report is passed on at most once, and what gets lost is made up for by a copy. */
+/**
+ * Shares observed traffic with one other server. Each report is relayed at most once. When reports are lost, the other server copies all
+ * edges instead.
+ */
 export class TrafficLink {
   readonly address: string;
   readonly #deps: TrafficLinkDeps;
@@ -38,7 +47,10 @@ export class TrafficLink {
   #waitingEdges = 0;
   #hasGap: boolean;
   #needsCopy = true;
-  /** The copy in progress. The other server may copy or restart meanwhile, so the shortest period of all pages counts. */
+  /**
+   * The copy in progress: the key of its next page, and the latest `sinceMs` of its pages. The other server may restart between pages, so
+   * the copy covers only the shortest of their periods.
+   */
   #copy: { readonly next: string; readonly sinceMs: number } | undefined;
   #timer: Timer | undefined;
   #abort: AbortController | undefined;
@@ -52,7 +64,7 @@ export class TrafficLink {
   }
 
   relay(report: TrafficReport, atMs: number): void {
-    // The copy that follows a gap has this report.
+    // After a gap the report need not be queued, because the other server will copy all edges, which include it.
     this.#hasGap ||= this.#waitingEdges >= MAX_WAITING_EDGES;
     if (this.#hasGap) return;
     this.#waiting.push({ atMs, report });

@@ -7,7 +7,7 @@ import type { EdgeFacts } from './edge-history.ts';
 import type { TrafficStore } from './store.ts';
 import { windowUntil } from './window.ts';
 
-/** The edges that a query selects and its caller may see, one in each step. @throws LictorError `invalid-argument` */
+/** Lists the edges that a query selects and its caller may see, with one step for each edge. @throws LictorError `invalid-argument` */
 export function* listTraffic(store: TrafficStore, query: TrafficQuery, context: ReadContext, nowMs: number): Steps<ObservedTraffic> {
   const { authorizer } = context;
   const window = windowUntil(nowMs, query.windowMs);
@@ -36,7 +36,7 @@ export function* listTraffic(store: TrafficStore, query: TrafficQuery, context: 
   return { ...period, ...(Hidden && { Hidden }), Edges };
 }
 
-/** A peer's service is not ours of the same name. */
+/** Whether the query selects the edge. A source in a peered cluster never matches a name, because names in queries mean local services. */
 function selects({ service, source, destination }: TrafficQuery, { Source, SourcePeer, Destination }: EdgeFacts): boolean {
   const isFrom = (name: string | undefined): boolean => !name || (SourcePeer === '' && isSameName(name, Source));
   const isTo = (name: string | undefined): boolean => !name || isSameName(name, Destination);

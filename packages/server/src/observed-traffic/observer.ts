@@ -9,7 +9,7 @@ import { COPY_METHOD, isCopyRequest, isRelayRequest, RELAY_METHOD, TrafficLink, 
 import { listTraffic } from './list.ts';
 import { TrafficStore } from './store.ts';
 
-/** Servers below this feature level know nothing of observed traffic. */
+/** The lowest feature level of servers that accept relayed traffic. */
 const FIRST_LEVEL = 3;
 const MAX_WAITING_QUERIES = 256;
 
@@ -20,7 +20,7 @@ export interface TrafficObserverDeps extends Omit<TrafficLinkDeps, 'store'> {
 /** Keeps the reports of traffic, and shares them with the other servers, so that each of them can answer for the whole datacenter. */
 export class TrafficObserver implements TrafficOperations {
   readonly #deps: TrafficObserverDeps & TrafficLinkDeps;
-  /** By the id of each other server that is alive. */
+  /** The links to the other live servers, by node id. */
   readonly #links = new Map<string, TrafficLink>();
   /** Reports have their own queue, so that they do not wait for long queries. */
   readonly #relays: SliceQueue;
@@ -44,7 +44,7 @@ export class TrafficObserver implements TrafficOperations {
     for (const link of this.#links.values()) link.close();
   }
 
-  /** The server's clock dates a report, so a reporter cannot write into the past. */
+  /** Records a report and relays it. The server's clock dates the report, so that a reporter cannot change past counts. */
   report(report: TrafficReport): void {
     const atMs = this.#deps.clock.now();
     this.#deps.store.add(report, atMs);
@@ -58,7 +58,7 @@ export class TrafficObserver implements TrafficOperations {
     return this.#queries.run(listTraffic(store, query, context, clock.now()), signal).finally(() => this.#waitingQueries--);
   }
 
-  /** Answers the link of another server. Undefined for any other call. */
+  /** Answers a relay or copy request from another server. Returns undefined for any other call. */
   answer(method: string, request: unknown): Promise<unknown> | undefined {
     if (method === COPY_METHOD && isCopyRequest(request))
       return Promise.resolve({ index: 0, value: this.#deps.store.page(request.firstKey) });

@@ -9,20 +9,23 @@ const LIMITS = { edges: 20_000, edgesPerDestination: 2000 };
 const PAGE_EDGES = 32;
 
 const { float, list, object, optional, string } = schema;
-/** A part of one server's edges. `next` is the key at which the next part begins. */
+/** One page of a copy of a server's edges. `next` is the key at which the next page begins. */
 export const trafficPage = object({ edges: list(edgeCopy), next: optional(string()), sinceMs: float(), lostAtMs: optional(float()) });
 export type TrafficPage = schema.Infer<typeof trafficPage>;
 
 /** The edges of this datacenter, in the memory of one server. */
 export class TrafficStore {
-  /** When this server began to observe, or the one from which it has a whole copy. */
+  /**
+   * The time from which the counts are complete: when this server began to observe, or the earlier start of a server whose edges it has
+   * copied.
+   */
   sinceMs: number;
   /** The latest time for which counts are known to be missing. */
   lostAtMs: number | undefined;
   readonly #clock: Clock;
   readonly #limits: typeof LIMITS;
   readonly #edges = new OrderedMap<EdgeHistory>();
-  /** These sets begin with the edge that was written longest ago. */
+  /** All edges, and the edges of each destination. Each set is ordered by the last write, oldest first, for eviction. */
   readonly #all = new Set<EdgeHistory>();
   readonly #byDestination = new Map<string, Set<EdgeHistory>>();
 
@@ -82,7 +85,10 @@ export class TrafficStore {
     return edge;
   }
 
-  /** A new edge replaces one that has expired, or at the limit one that has been quiet for an hour. So a flood of names cannot hide live edges. */
+  /**
+   * Evicts the oldest edge if it has expired, or if the set is full and the edge has been quiet for an hour. Active edges are never
+   * evicted, so a flood of new names cannot hide them. Returns whether there is room for a new edge.
+   */
   #makeRoom(order: ReadonlySet<EdgeHistory>, limit: number): boolean {
     const [oldest] = order;
     if (oldest === undefined) return true;
@@ -101,7 +107,7 @@ export class TrafficStore {
     this.#noteLoss(edge.facts.lastSeenMs);
   }
 
-  /** The longest window begins with a whole hour. */
+  /** An edge is kept for an hour beyond the retention time, because the longest window is extended to the start of its first hour. */
   #hasExpired({ lastSeenMs }: EdgeFacts): boolean {
     return this.#clock.now() - lastSeenMs > RETENTION_MS + HOUR_MS;
   }

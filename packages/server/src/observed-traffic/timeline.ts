@@ -19,7 +19,7 @@ export class Timeline {
     this.#words[at + 1] = Math.min(MAX_COUNT, this.#words[at + 1]! + count);
   }
 
-  /** Adds each counter from the bucket `first` on to the item of `totals` for its column. */
+  /** Adds the counters of the bucket `first` and all later ones to `totals`, which is indexed by column. */
   sumInto(totals: number[], first: number): void {
     const words = this.#words;
     for (let at = this.#find(first * COLUMNS); at < this.#length; at += 2) totals[words[at]! % COLUMNS]! += words[at + 1]!;
@@ -49,7 +49,10 @@ export class Timeline {
     return new Uint8Array(view.buffer);
   }
 
-  /** Takes the higher of each two counters, because both timelines have counted the same calls, except for those that one has missed. */
+  /**
+   * Merges another server's timeline by taking the higher of each two counters. Adding would be wrong: both servers have counted the same
+   * calls, except for those that one has missed.
+   */
   merge(encoded: Uint8Array): void {
     const view = new DataView(encoded.buffer, encoded.byteOffset, encoded.length);
     for (let offset = 0; offset + 2 * WORD_BYTES <= encoded.length; offset += 2 * WORD_BYTES) {
@@ -58,7 +61,7 @@ export class Timeline {
     }
   }
 
-  /** The position of the first key that is not below this one. */
+  /** Returns the position of the first stored key that is at least `key`, by binary search. */
   #find(key: number): number {
     let low = 0;
     let high = this.#length / 2;

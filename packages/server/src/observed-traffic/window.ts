@@ -4,12 +4,12 @@ export const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;
 export const RETENTION_MS = 168 * HOUR_MS;
 
-/** The buckets that a query reads. They cover at least the time that it asks for, because the first one is taken whole. */
+/** The buckets that a query reads. They cover at least the requested time, because the first bucket is included whole. */
 export interface TrafficWindow {
   readonly startMs: number;
-  /** Undefined for up to an hour, which is counted by minutes. */
+  /** The first hour bucket; undefined for a window of up to an hour, which is counted by minutes. */
   readonly firstHour: number | undefined;
-  /** The minutes of the window, or of its last hour. */
+  /** The first minute bucket of the window, or of its last hour when the window is longer. */
   readonly firstMinute: number;
   readonly minuteCount: number;
 }

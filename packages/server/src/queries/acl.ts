@@ -31,8 +31,8 @@ export function isHidden(context: ReadContext, resource: 'node' | 'service' | 's
 }
 
 /**
- * The filter for a scan of keys; undefined when the caller may read all below the prefix. That the results count as filtered follows from the
- * rules and not from the keys, because hidden keys could otherwise be guessed letter by letter.
+ * Returns the filter for a scan of keys, or undefined when the caller may read everything below the prefix. The results are marked as
+ * filtered whenever the rules could hide a key. If the mark depended on the keys that exist, hidden keys could be guessed letter by letter.
  */
 export function keyFilter(context: ReadContext, prefix: string): ((key: string) => boolean) | undefined {
   if (context.authorizer.allowsPrefix('key', prefix, 'read')) return undefined;
@@ -52,7 +52,11 @@ export function mayReadCheck(authorizer: Authorizer, check: { readonly Node: str
   return check.ServiceName === '' || authorizer.allows('service', check.ServiceName, 'read');
 }
 
-/** Requires the permission to write the service or node `owner`, to which an id of the request belongs. @throws LictorError `permission-denied` */
+/**
+ * Requires write permission for `owner`, the service or node to which an id in the request belongs. The error names the owner only when the
+ * caller may read it.
+ * @throws LictorError `permission-denied`
+ */
 export function requireOwner(authorizer: Authorizer, resource: 'node' | 'service', owner: string, id: string): void {
   if (authorizer.allows(resource, owner, 'write')) return;
   if (unobserved(authorizer).allows(resource, owner, 'read'))

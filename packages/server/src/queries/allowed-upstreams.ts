@@ -34,7 +34,7 @@ export function findAllowedUpstreams(
     });
 }
 
-/** The services in the meshes of peers. */
+/** Lists the imported services that are part of their peer's mesh, and so can be called through a sidecar. */
 export function findImportedUpstreams(reader: StateReader): readonly AllowedUpstream[] {
   return [...reader.scan(importedOffersTable)].flatMap(({ Service, PeerName, Identities }) =>
     Identities.length === 0 ? [] : { Name: Service, Peer: PeerName },

@@ -4,7 +4,7 @@ import { readConfigEntries, readConfigEntry } from '../fsm/config-entries/write.
 import { hasFeature } from '../fsm/features.ts';
 import type { StateReader } from '../state/types.ts';
 
-/** Undefined while the intentions of the destination are enforced. */
+/** Returns which entry puts the destination into audit mode, or undefined when its intentions are enforced. */
 export function auditScopeOf(reader: StateReader, destination: string): AuditScope | undefined {
   if (readConfigEntry(reader, 'mesh', 'mesh')?.AuditIntentions === true) return 'mesh';
   return readConfigEntries(reader, 'service-intentions', destination).some(({ Audit }) => Audit === true) ? 'destination' : undefined;

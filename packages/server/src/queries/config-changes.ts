@@ -6,7 +6,7 @@ import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { chainLinksOf, configEntriesTable, configEntryKindPrefix, configEntryName } from '../state/tables/config-entries.ts';
 import type { StateReader } from '../state/types.ts';
 
-/** The write of an entry, or without `next` its removal. */
+/** The write of a config entry, or its removal when `next` is undefined. */
 export interface EntryChange {
   readonly kind: ConfigEntryKind;
   readonly name: string;
@@ -14,13 +14,19 @@ export interface EntryChange {
 }
 
 export interface ChainConflict {
-  /** Consul's message. */
+  /** Why a chain does not compile, in Consul's words. */
   readonly problem: string;
-  /** The stored entries that stand in the way, in an order in which they can be deleted. Empty when the changed entries are at fault themselves. */
+  /**
+   * The stored entries that conflict with the change, in an order in which they can be deleted. Empty when the changed entries are at fault
+   * themselves.
+   */
   readonly blockers: readonly ConfigEntry[];
 }
 
-/** An entry can depend on those of the kinds before its own, and on those of its own kind that it leads to. */
+/**
+ * The kinds in the order of their dependencies. An entry can depend on entries of earlier kinds, and on entries of its own kind that it
+ * refers to.
+ */
 const DEPENDENT_KINDS = ['service-resolver', 'service-splitter', 'service-router', 'service-intentions'] as const;
 const CHAIN_KINDS: readonly ConfigEntryKind[] = [
   'proxy-defaults',
@@ -31,8 +37,8 @@ const CHAIN_KINDS: readonly ConfigEntryKind[] = [
 ];
 
 /**
- * Compiles every chain that the changes concern, as it would be after all of them. A chain that does not compile now is left out, because earlier
- * versions have accepted some, and they have to be repaired step by step.
+ * Compiles every chain that the changes affect, as it would be after all of them. A chain that does not compile now is left out, because
+ * earlier versions have accepted some, and they have to be repaired step by step.
  */
 export function findChainConflict(reader: StateReader, changes: readonly EntryChange[], datacenter: string): ChainConflict | undefined {
   const changed = new Map(changes.map(({ kind, name, next }) => [configEntryName(kind, name), next]));
@@ -60,13 +66,13 @@ function problemOf(service: string, lookUp: ConfigEntryLookup, datacenter: strin
   return intentions && protocolProblem(lookUp, intentions);
 }
 
-/** The changed services, and all that lead to one of them over any number of steps. */
+/** Returns the changed services, and all services whose chains lead to one of them directly or indirectly. */
 function servicesAround(reader: StateReader, changes: readonly EntryChange[]): readonly string[] {
   const names = changes
     .filter(({ kind }) => CHAIN_KINDS.includes(kind))
     .flatMap(({ kind, name }) => (kind === 'proxy-defaults' ? allServices(reader) : [name]));
   const services = new Map(names.map((name) => [foldName(name), name]));
-  // The loop also visits what it adds.
+  // A map's iterator also visits the keys that are added during the loop, so this follows links transitively.
   for (const key of services.keys())
     for (const { Name } of reader.find(configEntriesTable, 'chain-link', key)) services.set(foldName(Name), Name);
   return [...services.values()];
@@ -91,7 +97,10 @@ function inDependencyOrder(services: readonly string[], lookUp: ConfigEntryLooku
   });
 }
 
-/** Takes all entries away, puts them back one by one, and returns those that do not fit. */
+/**
+ * Finds the entries that break a chain. It starts without any of them, adds them one by one, and returns those with which the chain does
+ * not compile.
+ */
 function findIncompatible(entries: readonly ConfigEntry[], lookUp: ConfigEntryLookup, datacenter: string): readonly ConfigEntry[] {
   const absent = new Set(entries);
   const present: ConfigEntryLookup = (kind, name) => {

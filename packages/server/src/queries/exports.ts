@@ -34,7 +34,10 @@ export function exportedTo(exports: readonly ExportedService[], peer: string): r
   return exports.filter(({ Consumers }) => Consumers.Peers.includes(peer)).map(({ Service }) => Service);
 }
 
-/** The peers to which the service is exported, or another one whose router, splitter or resolver leads to it. */
+/**
+ * Returns the peers that can reach the service: it is exported to them, or an exported service leads to it by a router, splitter or
+ * resolver.
+ */
 export function findConsumers(reader: StateReader, service: string): readonly string[] {
   const rules = readRules(reader);
   if (rules.length === 0) return [];

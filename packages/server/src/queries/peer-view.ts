@@ -5,7 +5,7 @@ import { IMPORTED_TABLES, ofPeer } from '../state/tables/imported.ts';
 import type { StateReader, Table } from '../state/types.ts';
 import type { ReadContext } from './acl.ts';
 
-/** The state with a peer's imported rows in place of the local catalog, so that every query of the catalog also works for a peer. */
+/** Returns a reader that shows a peer's imported rows in place of the local catalog, so that every catalog query also works for a peer. */
 export function readerOfPeer(reader: StateReader, peer = ''): StateReader {
   if (peer === '') return reader;
   const imported = <Row extends RaftIndex>(table: Table<Row>) => IMPORTED_TABLES.get(table.name) as Table<Row> | undefined;
@@ -24,8 +24,8 @@ export function readerOfPeer(reader: StateReader, peer = ''): StateReader {
 }
 
 /**
- * Rules name local nodes and services, and say nothing about a peer's with the same names. As in Consul, imported rows are shown to callers that
- * may write any service, which every proxy may, or that may read all names.
+ * Returns the context for reading a peer's rows. ACL rules name local nodes and services, and do not apply to a peer's with the same names.
+ * As in Consul, imported rows are shown to callers that may write some service, as every proxy may, or that may read all names.
  */
 export function contextOfPeer(context: ReadContext, peer = ''): ReadContext {
   if (peer === '') return context;

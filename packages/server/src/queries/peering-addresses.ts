@@ -13,7 +13,7 @@ export function peersThroughGateways(reader: StateReader): boolean {
   return isObject(settings) && settings.PeerThroughMeshGateways === true;
 }
 
-/** Adds their nodes and checks to instances. */
+/** Joins each instance with its node and its checks. */
 export function withHealth(reader: StateReader, rows: Iterable<ServiceRow>): readonly CheckServiceNode[] {
   const checksOf = createCheckLookup(reader);
   return [...rows].flatMap((Service) => {
@@ -43,7 +43,7 @@ export function findServerAddresses(reader: StateReader, node?: string): readonl
   });
 }
 
-/** Where peers reach the leader of this cluster. */
+/** Returns the addresses at which peers dial this cluster: its mesh gateways when peering goes through them, otherwise its servers. */
 export function findAnnouncedAddresses(reader: StateReader): readonly string[] {
   if (!peersThroughGateways(reader)) return findServerAddresses(reader);
   return findMeshGateways(reader)

@@ -75,7 +75,7 @@ export function isVisible(authorizer: Authorizer, query: PreparedQuery): boolean
   return name !== undefined && authorizer.allows('query', name, 'read');
 }
 
-/** The refusal for a query that is not visible. */
+/** The error for a caller that may not see the query. */
 export function hiddenQuery(authorizer: Authorizer, query: PreparedQuery): LictorError {
   return permissionDeniedById(authorizer, aclName(query) === undefined ? 'acl:write' : 'query:read', 'this query');
 }

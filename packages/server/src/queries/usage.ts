@@ -5,7 +5,7 @@ import { servicesTable } from '../state/tables/services.ts';
 import type { StateReader } from '../state/types.ts';
 
 const NATIVE = 'connect-native';
-/** Sorted, as Consul's JSON has them. */
+/** The kinds of instances in the mesh, in the alphabetical order of Consul's JSON. */
 const MESH_KINDS = ['api-gateway', NATIVE, 'connect-proxy', 'ingress-gateway', 'mesh-gateway', 'terminating-gateway'] as const;
 const CONSUL_SERVICE = 'consul';
 

@@ -9,20 +9,29 @@ import { createEndpoints, type EndpointServices } from './endpoints/index.ts';
 import type { TokenResolver } from './tokens.ts';
 
 export interface CallsConfig {
+  /** The name of this server's datacenter. Default: `dc1`. */
   readonly datacenter: string;
+  /** The UUID by which Raft identifies this server. It must be set, and stay the same as long as the data directory does. */
   readonly nodeId: string;
-  /** How long a call waits for a leader (`rpc_hold_timeout`). */
+  /** The time in ms for which a call waits for a leader (`rpc_hold_timeout`). Default: 7,000. */
   readonly rpcHoldMs: number;
+  /** The time in ms for which a blocking query waits when it names no time (`default_query_time`). Default: 300,000. */
   readonly defaultQueryTimeMs: number;
+  /** The longest time in ms for which a blocking query waits, before jitter (`max_query_time`). Default: 600,000. */
   readonly maxQueryTimeMs: number;
+  /** The shortest TTL in ms that a session may have (`session_ttl_min`). Default: 10,000. */
   readonly sessionTtlMinMs: number;
+  /** The DNS domain, from which the default host names of ingress gateways are formed. Default: `consul.`. */
   readonly domain?: string;
+  /** A second DNS domain for the same purpose. Default: empty, for none. */
   readonly altDomain?: string;
-  /** Whether connections without a matching intention are allowed. */
+  /** The verdict for connections without a matching intention. Default: `allow`. */
   readonly defaultIntentionPolicy: 'allow' | 'deny';
-  /** Client agents can request certificates of the mesh's CA and call servers with them (`auto_encrypt.allow_tls`). */
+  /**
+   * Whether client agents can request certificates of the mesh's CA and call servers with them (`auto_encrypt.allow_tls`). Default: false.
+   */
   readonly autoEncryptAllowTls: boolean;
-  /** Null or absent while ACLs are disabled. */
+  /** The settings of the ACL system. Default: null, which disables ACLs. */
   readonly acl?: ServerAclConfig | null;
 }
 
@@ -49,13 +58,13 @@ export interface CallsDeps extends Omit<EndpointServices, FromConfig> {
 }
 
 export interface Calls {
-  /** Answers calls itself or refuses them. */
+  /** Answers calls on this server, and never forwards them. */
   readonly dispatcher: Dispatcher;
   /** Answers calls itself, or forwards them to the leader or to another datacenter. */
   readonly forwarder: ServerRpc;
 }
 
-/** Creates what answers the calls of servers and agents. */
+/** Creates the dispatcher and the forwarder, which answer the calls of servers and agents. */
 export function createCalls(config: CallsConfig, deps: CallsDeps): Calls {
   const { datacenter, nodeId, rpcHoldMs: holdMs, defaultQueryTimeMs: defaultWaitMs, maxQueryTimeMs: maxWaitMs } = config;
   const { remote, toDatacenter, admission } = deps;

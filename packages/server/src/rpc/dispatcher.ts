@@ -100,12 +100,14 @@ export class Dispatcher implements ServerRpc {
     this.#deps.metrics.incrCounter('rpc.query');
     const preparing = this.#admit(call.query, call.token, call.signal);
     const answer = preparing === undefined ? this.#answer(call) : preparing.then(() => this.#answer(call));
-    // Only a read that waits can reject: any other has thrown by now.
+    // Only a read that waits can reject. Any other has already thrown, so it needs no handler.
     const isWaiting = preparing !== undefined || (call.query.minIndex ?? 0) > 0;
     return isWaiting ? answer.catch((thrown: unknown) => Promise.reject(this.#fault(call.method.name, thrown))) : answer;
   }
 
-  /** Waits until this server may answer the read and knows the caller's token. Undefined when both hold already. */
+  /**
+   * Waits until this server may answer the read and can resolve the caller's token. Returns undefined when there is nothing to wait for.
+   */
   #admit(query: QueryOptions, token: Secret | undefined, signal: AbortSignal | undefined): Promise<void> | undefined {
     if (!this.#gate.isOpen(query)) return this.#gate.wait(query, signal).then(() => this.#prepare(query, token, signal));
     return this.#prepare(query, token, signal);
@@ -161,7 +163,7 @@ export class Dispatcher implements ServerRpc {
     }
   }
 
-  /** Asks the method's rule, and returns the context for its endpoint. @throws LictorError `permission-denied` */
+  /** Enforces the method's ACL rule, and returns the context for its endpoint. @throws LictorError `permission-denied` */
   #authorize(method: Method, request: unknown, token: Secret | undefined, options: CallOptions): CallContext {
     const context = new CallContext(this.#config.datacenter, token, options, this.#deps);
     enforceAclRule(method.rules.acl, request, context);
@@ -176,7 +178,9 @@ export class Dispatcher implements ServerRpc {
   }
 }
 
-/** `ACL.ResolveToken` is how agents find out that ACLs are disabled. */
+/**
+ * Whether the method is refused while ACLs are disabled. `ACL.ResolveToken` is exempt, because agents learn from its answer that they are.
+ */
 function needsAcls(method: string): boolean {
   return method.startsWith('ACL.') && method !== 'ACL.ResolveToken';
 }

@@ -36,12 +36,15 @@ export function collectMethods({ reads, asyncReads, writes }: EndpointTable): Re
   return methods;
 }
 
-/** Refuses what is not a request of the method, before a rule or an endpoint reads it. @throws LictorError `invalid-argument` */
+/**
+ * Refuses a request that does not have the method's shape, before a rule or an endpoint reads it.
+ * @throws LictorError `invalid-argument`
+ */
 export function requireWellFormed({ name, rules }: Method, request: unknown): void {
   if (!rules.isRequest(request)) throw new LictorError('invalid-argument', `malformed request: ${name}`);
 }
 
-/** Asks for the permission that the rule requires of every caller. @throws LictorError `permission-denied` */
+/** Requires the permission that the rule demands of every caller. @throws LictorError `permission-denied` */
 export function enforceAclRule<Request>(rule: AclRule<Request>, request: Request, caller: { readonly authorizer: Authorizer }): void {
   if (rule.kind !== 'required') return;
   const { authorizer } = caller;

@@ -18,9 +18,9 @@ export interface BlockOptions {
   readonly minIndex: number;
   readonly waitMs: number;
   readonly signal?: AbortSignal | undefined;
-  /** Ends the wait early, with the answer that the query had so far, when `endWaitsOf` is called for it. */
+  /** The watch of the caller's token. `endWaitsOf` with this watch ends the wait early, with the query's last answer. */
   readonly watch?: TokenWatch | undefined;
-  /** The lowest index that the caller would show for an answer. */
+  /** The index below which the caller's replies never go, which is the index of its permissions. */
   readonly lowestIndex?: number;
 }
 
@@ -37,7 +37,7 @@ interface Caller {
   minIndex: number;
   readonly lowestIndex: number;
   readonly watch: TokenWatch | undefined;
-  /** Its errors name the caller's own token. */
+  /** The caller's own evaluation. It is used after a shared one has failed, because an error names the caller's token. */
   readonly evaluate: Evaluate;
   readonly resolve: (evaluation: Evaluation) => void;
   readonly reject: (error: LictorError) => void;
@@ -48,7 +48,7 @@ interface Caller {
 /** A query with its last answer. The answer is current as long as `waiter` is armed. */
 interface SharedQuery {
   readonly key: string;
-  /** The function of the caller that needed the last evaluation. Those of all callers give equal answers. */
+  /** The evaluation function of one of the callers. The functions of all callers give equal answers. */
   evaluate: Evaluate;
   readonly callers: Set<Caller>;
   evaluation: Evaluation;
@@ -75,7 +75,7 @@ export class SharedQueries {
   /** Queries with blocked callers whose data changed, in the order of change. */
   readonly #dirty = new Set<SharedQuery>();
   #answers: (() => void)[] = [];
-  /** The blocked callers of each token, so that the change of one token does not look at the others. */
+  /** The blocked callers by the watch of their token, so that a change of one token does not scan the callers of the others. */
   readonly #watched = new WeakMap<TokenWatch, Map<Caller, SharedQuery>>();
   readonly #changedWatches: TokenWatch[] = [];
   #isScheduled = false;
@@ -138,7 +138,7 @@ export class SharedQueries {
     });
   }
 
-  /** Ends the waits whose watch has changed. Their callers get answers with those of other callers, a limited number in each turn. */
+  /** Ends the waits of all callers with this watch. Their answers join the common queue, of which each turn delivers a limited number. */
   endWaitsOf(watch: TokenWatch): void {
     this.#changedWatches.push(watch);
     this.#schedule();

@@ -7,7 +7,7 @@ import type { StateStore } from '../state/store.ts';
 import type { StateReader, Table } from '../state/types.ts';
 import { cancelled } from './shared-queries.ts';
 
-/** Each of them keeps a snapshot of the state alive. */
+/** The number of queries that may wait. Each of them keeps a snapshot of the state in memory. */
 const MAX_WAITING_QUERIES = 256;
 
 interface Computed<Value> {
@@ -22,17 +22,17 @@ interface Job<Value> {
 }
 
 /**
- * The answer of a sliced read. It is computed when the first caller needs it, and once for all that share it.
+ * The answer of a sliced read. It is computed when the first caller needs it, and once for all callers that share it.
  *
- * 1. The computation ends when its last caller has gone.
- * 2. Neither that nor a refusal is kept, because the answer may be cached: the next caller starts again.
+ * 1. The computation is aborted when its last caller has cancelled.
+ * 2. An aborted or refused computation is not remembered, because this object may be cached. The next caller starts it again.
  */
 export class DeferredAnswer<Value> {
-  /** The function refers to a snapshot, so it is replaced by its outcome. */
+  /** The function that starts the computation, and later its outcome. Replacing the function frees the snapshot that it refers to. */
   #answer: Promise<Computed<Value>> | ((signal: AbortSignal) => Promise<Computed<Value>>);
   #job: Job<Value> | undefined;
 
-  /** @param start throws when it refuses to begin */
+  /** @param start begins the computation, or throws when too many are waiting */
   constructor(start: (signal: AbortSignal) => Promise<Computed<Value>>) {
     this.#answer = start;
   }
@@ -65,11 +65,12 @@ export class DeferredAnswer<Value> {
 }
 
 /**
- * Makes endpoints of queries that are too long for one turn of the event loop. They block and are shared like other reads.
+ * Creates endpoints for queries that are too long for one turn of the event loop. They block and are shared like other reads.
  *
- * 1. Index and dependencies are those of whole tables, so they are known before the query runs. It must depend on no other table.
- * 2. The query reads a snapshot of the moment of that index.
- * 3. One query runs at a time, so a turn has one slice however many callers there are. A limited number of them wait.
+ * 1. The index and the dependencies are those of the listed tables as a whole, so they are known before the query runs. The query must read
+ *    no other table.
+ * 2. The query reads a snapshot that was taken at that index.
+ * 3. One query runs at a time, however many callers there are, and at most `MAX_WAITING_QUERIES` wait.
  */
 export class SlicedReads {
   readonly #store: StateStore;

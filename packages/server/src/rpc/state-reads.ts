@@ -33,7 +33,7 @@ export interface ReadCall {
   readonly signal: AbortSignal | undefined;
 }
 
-/** Only the replies of sliced reads are promises. */
+/** The reply to a read. It is a promise only for sliced reads. */
 type PendingReply = ReadReply<unknown> | Promise<ReadReply<unknown>>;
 
 const OPEN: IndexedAuthorizer = { authorizer: allowAll, index: 0 };
@@ -43,7 +43,7 @@ const OPEN: IndexedAuthorizer = { authorizer: allowAll, index: 0 };
  *
  * 1. The caller's token is resolved with the state that the answer shows, also at the end of a long wait.
  * 2. Callers with equal permissions share the answer to the same request. No caller gets an answer that was filtered for other permissions.
- * 3. The index of an answer covers the caller's permissions, too: a client that asks again learns of rights that changed in between.
+ * 3. The index of an answer covers the caller's permissions, too: a client that asks again learns of permissions that changed in between.
  *    Methods with `hasRowIndex` are the exception.
  * 4. A blocked caller is woken by a change of its permissions only when that changes its answer, or when the read is a sliced one.
  */
@@ -63,7 +63,7 @@ export class StateReads {
     this.#watches = new TokenWatches(deps.store, deps.tokens, (watch) => this.#queries.endWaitsOf(watch));
   }
 
-  /** Answers without a look into the cache of shared queries, for reads that are cheaper to evaluate. */
+  /** Answers without the cache of shared queries, for reads that cost less to evaluate than to look up there. */
   answerUncached(call: ReadCall): PendingReply {
     const { authorizer, index } = this.#resolve(call);
     return this.#reply(call, evaluate(call, this.#deps.store.plainReader(), authorizer, this.#datacenter), index);
@@ -79,7 +79,7 @@ export class StateReads {
     const { clock, gate, store, tokens } = this.#deps;
     const { token, query, signal } = call;
     const endMs = clock.monotonic() + gate.waitMs(query.maxWaitMs);
-    // The answer that the caller has, as far as that is known.
+    // The last answer of this wait, after a change of the token has interrupted it. The caller is woken only if the new answer differs.
     let known: Evaluation | undefined;
     for (;;) {
       const resolved = this.#resolve(call);
@@ -116,7 +116,7 @@ export class StateReads {
     this.#queries.close(error);
   }
 
-  /** Uses the evaluation only when the permissions are still those that it was filtered for. */
+  /** Replies with the evaluation if the caller's permissions are still those that it was filtered for, and otherwise evaluates again. */
   #replyWithCurrentPermissions(call: ReadCall, evaluation: Evaluation, resolved: IndexedAuthorizer): PendingReply {
     const current = this.#resolve(call);
     if (permissionsOf(call, current) === permissionsOf(call, resolved)) return this.#reply(call, evaluation, resolved.index);
@@ -134,7 +134,10 @@ export class StateReads {
     return this.#queries.read(this.#keyOf(call, resolved), this.#evaluation(call, resolved));
   }
 
-  /** The function does not refer to the call, so a cached answer keeps neither the caller's signal nor its token. */
+  /**
+   * Returns the evaluation function of a call. It does not refer to the call itself, so a cached answer retains neither the caller's signal
+   * nor its token.
+   */
   #evaluation({ method, read, request }: ReadCall, { authorizer }: IndexedAuthorizer): Evaluate {
     return (reader) => evaluate({ method, read, request }, reader, authorizer, this.#datacenter);
   }
@@ -153,7 +156,7 @@ export class StateReads {
     return replyOf(index >= lowestIndex ? evaluation : { ...evaluation, index: lowestIndex }, call, this.#deps.consensus);
   }
 
-  /** Many callers compare the same two answers, so the last result is kept. */
+  /** Whether two evaluations give the same answer. Many callers compare the same pair, so the last result is remembered. */
   #isSame(before: Evaluation, now: Evaluation): boolean {
     if (now.value instanceof DeferredAnswer) return before.value === now.value;
     if (this.#compared?.before !== before || this.#compared.now !== now) {
@@ -179,13 +182,13 @@ export function replyOf(
     knownLeader: consensus.leaderAddress !== '',
     lastContactMs: consensus.lastContactMs,
     consistency: query.consistency ?? 'default',
-    // A caller without a token is not told that there is more to see.
+    // A caller without a token is not told that results were filtered.
     resultsFilteredByAcls: evaluation.resultsFilteredByAcls && token?.isEmpty === false && token.reveal() !== ANONYMOUS_SECRET_ID,
   };
   return { meta, value: evaluation.value };
 }
 
-/** Calls with the same object and request may share an answer. */
+/** Returns the object that identifies the caller's permissions. Calls with the same object and the same request may share an answer. */
 function permissionsOf({ method }: ReadCall, { authorizer }: IndexedAuthorizer): object {
   return method.rules.isPerToken === true ? authorizer : (authorizer.permissions ?? authorizer);
 }

@@ -9,33 +9,36 @@ export interface TokenAuthorizer extends Authorizer {
   readonly permissions?: object;
 }
 
-/** What a token allows, with the highest index of what that was read from. */
+/** A token's authorizer, with the highest index of the rows from which it was resolved. */
 export interface IndexedAuthorizer {
   readonly authorizer: TokenAuthorizer;
   readonly index: number;
 }
 
 /**
- * Finds out what tokens allow.
+ * Resolves tokens to their permissions.
  *
  * 1. A token is resolved again for every answer. A blocked query never answers with permissions that the token has lost meanwhile.
- * 2. What `resolve` reads through the reader counts for the query: its index is part of the answer's, and its change wakes blocked queries.
- * 3. The same permissions should give the same object each time, because queries share answers by it.
+ * 2. The rows that `resolve` reads count for the query: their index is part of the answer's, and a change of them wakes blocked queries.
+ * 3. Equal permissions should give the same object each time, because queries share answers by that object.
  */
 export interface TokenResolver {
   /**
-   * Fetches what `resolve` needs and the state does not have, for example from a datacenter whose tokens do not replicate. It returns
-   * undefined when everything is at hand, so that the call goes on at once.
+   * Fetches the data that `resolve` needs and the state lacks, for example from the primary datacenter when tokens are not replicated.
+   * Returns undefined when there is nothing to fetch, so that the call goes on at once.
    */
   prepare?(token: Secret, signal: AbortSignal | undefined): Promise<void> | undefined;
-  /** It runs for every call, so it has to be quick. @throws LictorError for a token that does not exist */
+  /** Returns the token's permissions. It runs for every call, so it has to be quick. @throws LictorError for a token that does not exist */
   resolve(token: Secret, reader: StateReader): TokenAuthorizer;
-  /** What `resolve` would give with the present state, from a resolver that can tell that without reading it again. */
+  /**
+   * Returns the result of `resolve` for the current state, with its index. A resolver with a cache offers this to spare reading the state
+   * again.
+   */
   rightsOf?(token: Secret): IndexedAuthorizer;
   /**
-   * Calls `listener` later, when something has changed that `prepare` had fetched for the token. Such a change has no index, so only queries
-   * that are blocked at that time learn of it at once.
-   * @returns the unsubscriber
+   * Calls `listener` when the data that `prepare` has fetched for the token changes. Such a change has no index, so only queries that are
+   * blocked at that time learn of it at once.
+   * @returns a function that unsubscribes
    */
   watch?(token: Secret, listener: () => void): () => void;
 }

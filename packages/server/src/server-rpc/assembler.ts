@@ -30,7 +30,7 @@ interface Unfinished {
   filledBytes: number;
 }
 
-/** A whole value; or `partial` while parts are missing, or `too-large` when it is refused. */
+/** The result of adding a record: the whole value, `partial` while parts are missing, or `too-large` when the value is refused. */
 export type Assembly = Uint8Array | 'partial' | 'too-large';
 
 /** Assembles long values from their parts. */

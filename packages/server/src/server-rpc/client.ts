@@ -15,7 +15,7 @@ export interface ServerRpcClientOptions {
   readonly calls?: grpc.MethodDefinition<Buffer, Buffer>;
   readonly credentials: (address: string) => grpc.ChannelCredentials;
   readonly channelOptions?: grpc.ChannelOptions;
-  /** Sent with each new stream. */
+  /** Returns the gRPC metadata that is sent with each new stream. */
   readonly metadata?: () => grpc.Metadata;
   readonly limits?: Partial<ServerRpcLimits>;
 }
@@ -30,7 +30,7 @@ interface Route {
 }
 
 const RECONNECT: Backoff = { firstMs: 50, maxMs: 1_000 };
-/** Bounds what is kept about addresses, which may not be servers any more. */
+/** The number of addresses from which those without a connection are forgotten, so that former servers do not pile up. */
 const MAX_ROUTES = 1_024;
 
 /** Calls other servers over one stream to each address, which is opened on demand and closed when idle. */

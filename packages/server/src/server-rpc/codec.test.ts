@@ -38,7 +38,7 @@ describe('the codec of calls', () => {
     expect([decodeRequest(body).method, methodOf(body)]).toEqual([method, method]);
   });
 
-  it('drops undefined fields, and tells an absent token from an empty one', () => {
+  it('drops undefined fields, and distinguishes an absent token from an empty one', () => {
     const { request, options } = decodeRequest(
       bytesOf(encodeRequest('KVS.Get', { key: 'a', near: undefined }, { query: { minIndex: 1 } })),
     );

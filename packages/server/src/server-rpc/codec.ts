@@ -10,15 +10,17 @@ import { invalidFrame } from './record.ts';
 export interface DecodedRequest {
   readonly method: string;
   readonly request: unknown;
-  /** Without a signal, which the stream adds. */
+  /** The options of the call without a signal, which the stream adds. */
   readonly options: CallOptions;
 }
 
-/** Method names are shorter; the limit bounds what `methodOf` reads. */
+/** The limit for the length of a method's name. It bounds the bytes that `methodOf` reads. */
 const MAX_METHOD_LENGTH = 63;
-/** msgpack: a list of five elements. */
+/** The msgpack type byte of a list with five elements. */
 const REQUEST_HEAD = 0x95;
-/** msgpack: a string of up to 31 bytes, whose length is added to this byte. The length of a longer one follows `TEXT_8`. */
+/**
+ * The msgpack type byte of a string of up to 31 bytes, to which the length is added. A longer string begins with `TEXT_8` and its length.
+ */
 const SHORT_TEXT = 0xa0;
 const MAX_SHORT_TEXT = 31;
 const TEXT_8 = 0xd9;

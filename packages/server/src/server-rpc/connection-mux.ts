@@ -8,14 +8,16 @@ import type { ServerRpcDeps } from './types.ts';
 export interface ConnectionMuxOptions {
   readonly host: string;
   readonly port: number;
-  /** How long a new connection may take to send its first byte; 0: no limit. */
+  /** The time in ms within which a new connection must send its first byte; 0 for no limit. */
   readonly handshakeTimeoutMs: number;
-  /** 0: no limit. */
+  /** The number of connections from one address; 0 for no limit. */
   readonly maxConnectionsPerClient: number;
-  /** Take connections that begin with a TLS handshake, and those that begin with plain text; undefined refuses them. */
+  /** The receivers of connections that begin with a TLS handshake and with plain text. Without a receiver such connections are refused. */
   readonly tls: ConnectionInjector | undefined;
   readonly plain: ConnectionInjector | undefined;
-  /** Takes connections that begin with `ENROLL_PREFACE`, which it does not see; undefined refuses them. */
+  /**
+   * The receiver of connections that begin with `ENROLL_PREFACE`, which gets them without that byte. Without a receiver they are refused.
+   */
   readonly enroll?: ConnectionInjector | undefined;
 }
 
@@ -103,7 +105,7 @@ export class ConnectionMux {
       socket.destroy();
       return;
     }
-    // The gRPC server has to see the bytes that were read to find it.
+    // The bytes that were read to choose the gRPC server are put back, because that server has to read them too.
     socket.pause();
     const unread = isEnrolling ? beginning.subarray(1) : beginning;
     if (unread.length > 0) socket.unshift(unread);

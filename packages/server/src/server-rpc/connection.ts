@@ -29,7 +29,7 @@ interface PendingCall {
   readonly reject: (error: LictorError) => void;
   readonly outgoing: Outgoing;
   readonly signal: AbortSignal | undefined;
-  /** The whole reply has arrived, and is being decoded. */
+  /** Whether the whole reply has arrived and is being decoded. */
   isAnswered: boolean;
   readonly unlisten: () => void;
 }
@@ -51,7 +51,7 @@ export class ServerConnection {
   #nextId = 1;
   #isOpen = false;
   #isEnded = false;
-  /** Id of the last call that the callee has begun, when it has told so at the end of the stream. */
+  /** The id of the last call that the callee has begun, which it reports when it ends the stream. Later calls can safely be repeated. */
   #lastCall = Infinity;
   #lastUseMs: number;
   #timer: Timer;

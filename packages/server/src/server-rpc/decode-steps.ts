@@ -26,7 +26,7 @@ class StepDecoder {
   readonly #stepBytes: number;
   readonly #packr: typeof packr;
   readonly #count: ValueCount = { values: 0 };
-  /** The bytes in which the ends of short values are searched. It is moved only when a value does not end in it. */
+  /** The part of the input in which the ends of short values are searched. The window moves only when a value does not end within it. */
   #window: Uint8Array;
   #windowStart = 0;
 

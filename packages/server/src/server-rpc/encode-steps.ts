@@ -5,7 +5,7 @@ import { packr } from './msgpack.ts';
 
 /** About how many bytes are encoded in one step. Longer byte strings are not copied. */
 export const STEP_BYTES = 32 * 1024;
-/** The estimated cost of a value in addition to its text or bytes. It stands for time as well as for bytes. */
+/** The estimated cost of a value in addition to its text or bytes. It accounts for the time to encode the value as well as for its head. */
 const VALUE_BYTES = 8;
 const FIXMAP = 0x80;
 const FIXARRAY = 0x90;

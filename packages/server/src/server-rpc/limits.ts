@@ -1,6 +1,6 @@
 /** Limits of one stream between two servers. */
 export interface ServerRpcLimits {
-  /** Calls that were not answered yet. */
+  /** The number of calls that may wait for their answers. */
   readonly maxInFlight: number;
   readonly maxRequestBytes: number;
   /** Limit for requests of `BULK_METHODS`. */
@@ -8,9 +8,12 @@ export interface ServerRpcLimits {
   readonly maxReplyBytes: number;
   /** Total size of values that have arrived in part, over all streams. */
   readonly maxPartialBytes: number;
-  /** Short values that wait to be sent. Both limits are checked before a value is added, so one value may go beyond them. */
+  /**
+   * The bytes of short values that may wait to be sent. This limit and the next are checked before a value is added, so one value may
+   * exceed them.
+   */
   readonly maxShortBytes: number;
-  /** Long values that wait to be sent. */
+  /** The bytes of long values, which are sent in parts, that may wait to be sent. */
   readonly maxLongBytes: number;
 }
 
@@ -54,7 +57,7 @@ export const GOSSIP_LIMITS: ServerRpcLimits = {
 /** Methods whose requests are whole archives. */
 export const BULK_METHODS: ReadonlySet<string> = new Set(['Snapshot.Restore']);
 
-/** Larger frames are refused. Senders stay far below. */
+/** The size above which a frame is refused. Senders stay far below it. */
 export const MAX_FRAME_BYTES = MIB;
 /** Longer values are sent in parts of this size, with other calls between them. */
 export const PART_BYTES = 256 * 1024;
@@ -62,11 +65,11 @@ export const PART_BYTES = 256 * 1024;
 export const BATCH_BYTES = 128 * 1024;
 /** Bytes buffered for each connection. It bounds how long a small call waits behind a large one. */
 export const WINDOW_BYTES = 512 * 1024;
-/** Smaller parts are refused, except for the last one: storing them would cost more memory than they contain. */
+/** The size below which a part is refused unless it is the last one. Storing smaller parts would cost more memory than they contain. */
 export const MIN_PART_BYTES = 16 * 1024;
 /** Longer values are decoded in slices, because decoding them at once would take more than a millisecond. */
 export const SLICED_BYTES = 64 * 1024;
 /** From this size on, byte strings are not copied out of the frame: they are most of such a value, as in an archive. */
 export const VIEWED_BYTES = 8 * MIB;
-/** Limit of nested values, which bounds the work of decoding better than bytes do. */
+/** The number of values in one request or reply, elements included. It bounds the work of decoding better than bytes do. */
 export const MAX_VALUES = 50_000_000;

@@ -5,24 +5,27 @@ import type { ServerRpcDeps } from './types.ts';
 
 export interface RpcListenerOptions {
   readonly host: string;
-  /** 0: any free port. */
+  /** The TCP port; 0 for any free one. */
   readonly port: number;
-  /** When absent, the port takes plain text only. */
+  /** The TLS credentials. Without them the port accepts only plain text. */
   readonly credentials?: grpc.ServerCredentials;
-  /** For callers without a client certificate, which reach only the services of `enrollServer`; when absent they are refused. */
+  /**
+   * The TLS credentials for callers without a client certificate, which reach only the services of `enrollServer`. Without them such
+   * callers are refused.
+   */
   readonly enrollCredentials?: grpc.ServerCredentials;
-  /** Takes plain text as well as TLS. */
+  /** Whether the port accepts plain text as well as TLS. Default: false. */
   readonly acceptsPlain?: boolean;
   /** How long a new connection may take to send its first byte; default 5 s, 0: no limit. */
   readonly handshakeTimeoutMs?: number;
-  /** Default 100, 0: no limit. */
+  /** The number of connections from one address; 0 for no limit. Default: 100. */
   readonly maxConnectionsPerClient?: number;
 }
 
 /** The defaults of Consul's `limits.rpc_handshake_timeout` and `limits.rpc_max_conns_per_client`. */
 const HANDSHAKE_TIMEOUT_MS = 5_000;
 const MAX_CONNECTIONS_PER_CLIENT = 100;
-/** Streams on one connection. A peer uses a handful: Raft, heartbeats and calls. */
+/** The number of streams on one connection. Another server uses a handful, for Raft, heartbeats and calls. */
 export const MAX_STREAMS = 128;
 const MAX_ENROLL_STREAMS = 2;
 

@@ -8,13 +8,13 @@ export interface Outgoing {
   readonly kind: Kind;
   readonly id: number;
   readonly body: Uint8Array | Body;
-  /** The whole value was written to the connection, so the peer may have it. */
+  /** Whether the whole value was written to the connection, so that the other side may have received it. */
   isSent: boolean;
-  /** Its call was cancelled: it is not sent. */
+  /** Whether the value's call was cancelled, so that it must not be sent. */
   isDropped: boolean;
 }
 
-/** Limits of what waits to be sent; see `ServerRpcLimits`. */
+/** The limits for values that wait to be sent; see `ServerRpcLimits`. */
 export interface SenderLimits {
   readonly maxShortBytes: number;
   readonly maxLongBytes: number;

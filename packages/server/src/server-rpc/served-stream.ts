@@ -100,7 +100,7 @@ export class ServedStream {
     } catch (thrown) {
       this.#refuse(thrown);
     }
-    // A caller that does not read its replies can send no further calls.
+    // The stream is paused while the caller does not read its replies, so that it cannot queue up further calls.
     if (this.#isBacklogged) this.#call.pause();
   }
 

@@ -67,7 +67,10 @@ export function createServerRpcService(options: ServerRpcServiceOptions, handler
   };
 }
 
-/** Checks the permission first, so that other callers learn nothing about this server. */
+/**
+ * Returns the status with which the stream is refused, if any. Authorisation is checked first, so that unauthorised callers do not learn
+ * the cluster's id.
+ */
 function refusalOf(call: ServerRpcStream, options: ServerRpcServiceOptions, deps: ServerRpcDeps): CallStatus | undefined {
   const denied = denialOf(call, options, deps);
   if (denied !== undefined) {

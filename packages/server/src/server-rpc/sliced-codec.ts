@@ -5,7 +5,7 @@ import { Body } from './body.ts';
 import { decodeSteps } from './decode-steps.ts';
 import { encodeSteps } from './encode-steps.ts';
 
-/** Encodes and decodes long values in slices, one in each turn of the event loop, so that they do not block it. */
+/** Encodes and decodes long values in time slices, so that they do not block the event loop. */
 export class SlicedCodec {
   readonly #budget: PartialValueBudget;
   readonly #queue: SliceQueue;

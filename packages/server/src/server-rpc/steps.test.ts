@@ -9,7 +9,7 @@ import { decodeValue, encodeValue } from './codec.ts';
 import { decodeSteps } from './decode-steps.ts';
 import { encodeSteps, needsSteps, STEP_BYTES } from './encode-steps.ts';
 
-/** So short that nearly every value takes several steps. */
+/** A step size so small that nearly every value takes several steps. */
 const stepBytes = fc.integer({ min: 16, max: 200 });
 function encode(each: unknown, bytes = STEP_BYTES): Buffer {
   const body = new Body(runToEnd(encodeSteps(each, Infinity, bytes)));
@@ -76,7 +76,7 @@ describe('encoding in steps', () => {
     expect(() => encode(endless, 50)).toThrow(/nested too deeply/);
   });
 
-  it('tells heavy values without reading all of them', () => {
+  it('recognises a value that needs steps without reading all of it', () => {
     expect(needsSteps({ Key: 'a', Value: Buffer.alloc(1000) })).toBe(false);
     expect(needsSteps(Array.from({ length: STEP_BYTES }, () => 1))).toBe(true);
     expect(needsSteps({ deep: [{ bytes: Buffer.alloc(2 * STEP_BYTES) }] })).toBe(true);

@@ -10,7 +10,7 @@ export interface ServerRpcDeps {
 
 export interface ServerRpcCall {
   readonly method: string;
-  /** Decoded, but not validated. */
+  /** The request, decoded but not validated. */
   readonly request: unknown;
   /** The signal aborts when the caller cancels the call or disconnects. */
   readonly options: CallOptions;

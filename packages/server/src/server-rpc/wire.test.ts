@@ -9,7 +9,7 @@ import { CALLS, KIND } from './protocol.ts';
 import { encodeFrame } from './record.ts';
 import { type Peers, startPeers } from './testing/peers.ts';
 
-/** Made before there is a connection: it keeps this process, and so the server, busy for a while. */
+/** This is built before there is a connection, because building it keeps this process, and so the server, busy for a while. */
 const INFLATES_TO_64_MIB = gzipSync(Buffer.alloc(64 * 1024 * 1024));
 
 let peers: Peers;

@@ -1,7 +1,7 @@
 import BTreeModule from 'sorted-btree';
 
 type BTreeOf<V> = InstanceType<typeof BTreeModule.default<string, V>>;
-/** The package is CommonJS: Node exposes its class as `default` of the default import, bundlers and vitest as the import itself. */
+/** `sorted-btree` is CommonJS: Node exposes its class as `default` of the default import, bundlers and vitest as the import itself. */
 const BTree = (typeof (BTreeModule as unknown) === 'function' ? BTreeModule : BTreeModule.default) as typeof BTreeModule.default;
 
 /** Entries per tree node: larger nodes scan faster, smaller ones copy faster after a clone. */

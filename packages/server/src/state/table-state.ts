@@ -18,7 +18,7 @@ export interface IndexState {
   readonly values: (row: RaftIndex) => readonly string[];
   /** Rows by `entryKey(value, primary key)`. */
   readonly entries: OrderedMap<RaftIndex>;
-  /** Buckets by value. An empty bucket is dropped; `extinction` then labels queries for its value. */
+  /** The buckets by value. An empty bucket is dropped, and queries for its value then carry the index `extinction`. */
   readonly buckets: OrderedMap<Bucket>;
   /** The last log index at which any bucket became empty; 0 for never. */
   extinction: number;

@@ -45,7 +45,7 @@ export class TableTxn extends TableReader implements StateTxn {
     return true;
   }
 
-  /** Wakes no wait: it changes no row, and prefix reads may show a lower index afterwards. */
+  /** Reaping wakes no blocking query, because it changes no row. Prefix reads may show a lower index afterwards. */
   reapTombstones(throughIndex: number): number {
     let count = 0;
     for (const { tombstones } of this.#tables.tablesWithTombstones()) {

@@ -48,7 +48,7 @@ export interface StateReader {
   count(table: Table<never>): number;
   /** Reads without recording a dependency, for data that must not wake a query (the sort order, for example). */
   peek<Row extends RaftIndex>(table: Table<Row>, key: string): Row | undefined;
-  /** At least 1. */
+  /** The index of the answer, which is at least 1. */
   resultIndex(): number;
   dependencies(): Dependencies;
 }
@@ -77,7 +77,7 @@ export interface StateTxn extends StateReader {
    * Inserts or replaces a row. CreateIndex is kept from the replaced row and ModifyIndex becomes `index`; the values in `row` are ignored.
    */
   put<Row extends RaftIndex>(table: Table<Row>, row: Row): Row;
-  /** False when there was no such row. */
+  /** Removes a row. Returns false when there was none. */
   remove<Row extends RaftIndex>(table: Table<Row>, key: string): boolean;
   /** Removes the tombstones of all tables up to and including that log index; returns their number. */
   reapTombstones(throughIndex: number): number;

@@ -6,7 +6,7 @@ import type { Command } from '../fsm/types.ts';
 export interface ScriptedConsensus extends Consensus {
   /** Every proposal, in order. */
   readonly proposals: Command[];
-  /** Set to make proposals fail. */
+  /** The error with which proposals fail; undefined lets them succeed. */
   failWith: Error | undefined;
   lead(isLeader: boolean): void;
 }

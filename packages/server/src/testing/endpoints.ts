@@ -28,8 +28,8 @@ export interface Answer<Value> {
 }
 
 /**
- * Calls endpoints with a store, but without consensus or dispatcher. A read is one evaluation, and a write one log entry. The rule of the
- * method is asked first.
+ * Calls endpoints with a store, but without consensus or dispatcher. A read is one evaluation, and a write one log entry. The method's ACL
+ * rule is enforced first.
  */
 export interface EndpointHarness extends TestStore {
   read<M extends ReadMethod>(method: M, endpoint: ReadEndpoint<M>, request: RpcRequest<M>, authorizer?: Authorizer): Answer<RpcValue<M>>;

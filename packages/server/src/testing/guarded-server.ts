@@ -55,7 +55,7 @@ export async function createGuardedServer(): Promise<GuardedServer> {
   };
 }
 
-/** A peer that exports a service, and gets one. */
+/** Adds a peer from which a canary service is imported, and to which one is exported. */
 async function addCanaryPeer({ consensus }: TestServer, port: ServerRpc): Promise<void> {
   const propose = <Type extends PeeringCommand>(type: Type, body: PeeringBody<Type>) =>
     consensus.propose({ type, version: 1, timeMs: 0, body });

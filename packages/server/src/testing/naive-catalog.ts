@@ -18,7 +18,7 @@ interface Instance {
   readonly id: string;
   readonly name: string;
   readonly tags: readonly string[];
-  /** The service that it represents in the mesh, or empty. */
+  /** The service that the instance represents in the mesh; empty for none. */
   readonly mesh: string;
 }
 

@@ -11,7 +11,7 @@ export function rulesWith(needs: readonly Need[]): string {
   return leastPolicy(needs.map(parseNeed));
 }
 
-/** The policy that grants everything else. Without `write`, `read` remains. */
+/** The policy that grants everything except these permissions. Where `write` is taken away, `read` remains. */
 export function rulesWithout(needs: readonly Need[]): string {
   let rules = parseRules(globalRules('write'));
   for (const { resource, access, segment: name, isPrefix } of needs.map(parseNeed)) {

@@ -166,5 +166,5 @@ export class KvClient {
   }
 }
 
-/** Allows for the time between the creation of the answer and its arrival. */
+/** The allowance for the time between the creation of an answer and its arrival. */
 const CONTACT_SLACK_MS = 50;

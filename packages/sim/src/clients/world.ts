@@ -32,7 +32,7 @@ export interface ClientWorld {
   /** The values of refused writes, which must never appear. */
   readonly refusedValues: Set<string>;
   readonly thinkMs: number;
-  /** Clients start no new operations. */
+  /** Whether clients must start no further operations. */
   isOver: boolean;
   /** Returns a new value, so that each value is written only once. */
   readonly nextValue: () => string;

@@ -64,7 +64,7 @@ export class Cluster {
     return this.running.filter(({ isUp }) => isUp);
   }
 
-  /** If several servers believe to lead, this is the one with the latest term. */
+  /** The leader. When several servers consider themselves leader, it is the one with the latest term. */
   get leader(): ServerProcess | undefined {
     const leaders = this.up.filter(({ server, isPaused }) => server.consensus.isLeader && !isPaused);
     return leaders.sort((left, right) => right.server.consensus.term - left.server.consensus.term)[0];

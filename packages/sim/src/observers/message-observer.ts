@@ -45,7 +45,9 @@ export class RaftObserver implements MessageObserver {
     if (clusterId !== this.#clusterId) this.#report(`one cluster: ${host.nodeId} belongs to ${clusterId}, others to ${this.#clusterId}`);
   }
 
-  /** Others ignore what a server says about itself while they know a higher incarnation of it. */
+  /**
+   * Checks that a server never answers with a lower incarnation than the sender knows for it, because the sender would ignore that answer.
+   */
   answered({ known }: ServerHeartbeat, { from }: ServerHeartbeat): void {
     const higher = known.find(({ id, incarnation }) => id === from.id && incarnation > from.incarnation);
     if (higher !== undefined)

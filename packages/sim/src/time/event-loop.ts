@@ -19,7 +19,7 @@ export function virtualTurns(nextTurn: NextTurn | undefined): void {
 promises.setImmediate = ((value?: unknown, options?: Parameters<typeof realTurnOf>[1]) =>
   virtual === undefined ? realTurnOf(value, options) : virtual().then(() => value)) as typeof realTurnOf;
 
-/** The result cannot be cancelled, which production code never does. */
+/** This replacement returns no handle, because production code never cancels an immediate. */
 callbacks.setImmediate = ((callback: (...values: readonly unknown[]) => void, ...values: readonly unknown[]) => {
   if (virtual === undefined) return realImmediate(callback, ...values);
   const run = (): void => callback(...values);

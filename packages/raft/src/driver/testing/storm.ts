@@ -35,7 +35,7 @@ export interface StormMember {
   readonly clock: StallableClock;
   machine: StormMachine;
   node: RaftNode | undefined;
-  /** Its disk has refused a write, so the server may stop for good. */
+  /** Whether the server's disk has refused a write, so that the server may stop for good. */
   mayFail: boolean;
 }
 

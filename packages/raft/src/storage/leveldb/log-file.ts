@@ -14,7 +14,7 @@ const LAST = 4;
 const BATCH_HEADER_BYTES = 12;
 /** A disk writes each sector completely or not at all. */
 const SECTOR_BYTES = 512;
-/** A file system may fill the end of a file with zeros. This many in a row are not data. */
+/** The number of zero bytes at the end of a file that count as filler from the file system, not as data. */
 const FILLER_BYTES = 8;
 
 /** One write, whose fragments are joined. */

@@ -24,7 +24,7 @@ export interface AutopilotHarness {
   setDirectory(servers: Readonly<Record<string, ServerScenario>>): void;
   /** The servers' answers by id; a server without one does not answer. */
   answers: Record<string, Partial<RaftStats>>;
-  /** Set to make changes of the membership fail. */
+  /** The error with which changes of the membership fail; undefined lets them succeed. */
   refusal: Error | undefined;
   lead(isLeader: boolean): void;
   readonly propose: { failWith: Error | undefined };

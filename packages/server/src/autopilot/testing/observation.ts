@@ -6,15 +6,15 @@ import type { Assessment, Observation, ServerSample, TrackedServer } from '../ty
 
 /** One server in a test. Fields that are left out are those of a healthy voter. */
 export interface ServerScenario {
-  /** `none` leaves it out of Raft. */
+  /** The server's role in Raft; `none` leaves it out of Raft. */
   readonly role?: 'leader' | 'voter' | 'non-voter' | 'none';
-  /** Null leaves it out of the directory. */
+  /** The server's status in the directory; null leaves it out of the directory. */
   readonly status?: ServerStatus | null;
   readonly address?: string;
   /** Its address in Raft, when that differs. */
   readonly raftAddress?: string;
   readonly clusterId?: string;
-  /** Null when it does not answer. */
+  /** The server's answer to a probe; null when it does not answer. */
   readonly stats?: Partial<RaftStats> | null;
   /** Time of its answer. */
   readonly takenMs?: number;

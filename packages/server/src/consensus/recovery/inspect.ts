@@ -51,7 +51,10 @@ export async function inspectDataDir(dataDir: string, logger: Logger): Promise<S
   };
 }
 
-/** LevelDB writes new files when it opens. If root owned them, the server could no longer open its log. */
+/**
+ * Refuses a folder that belongs to another user. LevelDB writes new files when it opens, and if root owned them, the server could no longer
+ * open its log.
+ */
 async function refuseOtherUsers(folder: string, dataDir: string): Promise<void> {
   const ownId = process.getuid?.();
   const { uid } = await stat(folder);
@@ -84,7 +87,7 @@ async function readLog(folder: string, dataDir: string, logger: Logger): Promise
   }
 }
 
-/** The error of the `level` package is nested in the causes. */
+/** Whether another process has the log open. The error code of the `level` package is nested in the chain of causes. */
 function isLocked(thrown: unknown): boolean {
   for (let error = thrown; error instanceof Error; error = error.cause) {
     if ('code' in error && error.code === 'LEVEL_LOCKED') return true;

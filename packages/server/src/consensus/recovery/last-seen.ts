@@ -12,7 +12,7 @@ export interface LastSeenDeps {
 /** The same name as in Consul, whose documentation tells operators to delete this file. */
 const FILE = 'server_metadata.json';
 const SAVE_EVERY_MS = 3_600_000;
-/** Ten years. */
+/** A value of `server_rejoin_age_max` that lets any server start: ten years. */
 const ANY_AGE = '87600h';
 
 /**
@@ -30,7 +30,7 @@ export class LastSeen {
     this.#deps = deps;
   }
 
-  /** Has to be called before the server starts. @throws LictorError `rejected` when it was stopped for too long */
+  /** Checks the downtime, before the server starts. @throws LictorError `rejected` when the server was stopped for too long */
   async check(): Promise<void> {
     const { clock, files } = this.#deps;
     const text = await readSmallFile(files, FILE);

@@ -13,11 +13,14 @@ export interface RecoveryPlan {
   readonly peers: readonly Peer[];
   /** Ids of the voters before the failure. */
   readonly voters: readonly string[];
-  /** Those voters that are not among the survivors. */
+  /** The ids of the former voters that are not among the survivors. */
   readonly missing: readonly string[];
-  /** The survivors are a majority, so that they would elect a leader without a recovery. */
+  /** Whether the survivors are a majority of the voters, and so would elect a leader without a recovery. */
   readonly hasQuorum: boolean;
-  /** Acknowledged writes may be lost, because a majority may have had them without any survivor. */
+  /**
+   * Whether acknowledged writes may be lost. That is possible when the missing voters are a majority, which could commit without any
+   * survivor.
+   */
   readonly mayLoseAcknowledged: boolean;
   /** Entries of the best log that no survivor knows to be committed. The recovery commits them. */
   readonly uncertain: { readonly from: number; readonly through: number } | undefined;

@@ -19,7 +19,7 @@ const portsOf = (request = {}, from = server): number[] => health(request, from)
 const exported = (Port: number, Status = 'passing'): ExportedInstance =>
   decode(exportedInstance, { Node: { Node: 'n' }, ID: 'web', Port, Status });
 
-/** Without an instance it removes the one that is there. */
+/** Imports the instance or, without one, removes the instance that was imported before. */
 const importFrom = (peer: string, instance?: ExportedInstance): void =>
   server.write((txn) => {
     const catalog = new ImportedCatalog(txn, peer);

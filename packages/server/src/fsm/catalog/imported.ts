@@ -20,11 +20,11 @@ import { assignVirtualIp, releaseVirtualIp } from './virtual-ips.ts';
 
 const { boolean, integer, list, nullable, object, oneOf, record, string } = schema;
 
-/** All that a peer learns of an instance: no proxy settings, and of its checks only the worst status. */
+/** The fields of an instance that a peer receives. Proxy settings are left out, and the checks are reduced to their worst status. */
 export const exportedInstance = object({
   Node: object(withoutIndexes(node)),
   ID: string(),
-  /** A mesh gateway, which stands in for the sidecars of the service. */
+  /** Whether the instance is a mesh gateway, which stands in for the sidecars of the service. */
   IsGateway: boolean(),
   Address: string(),
   Port: integer(0, 65_535),
@@ -58,7 +58,7 @@ export class ImportedCatalog {
     assignVirtualIp(this.#txn, offerKey(this.#peer, offer.Service));
   }
 
-  /** The instances have to be removed first. */
+  /** Removes an imported service and releases its virtual IP. Its instances have to be removed first. */
   removeOffer(service: string): void {
     const key = offerKey(this.#peer, service);
     this.#remove(importedOffersTable, key);
@@ -80,7 +80,7 @@ export class ImportedCatalog {
     this.#put(importedCheckGroupsTable, makeCheckGroup(host.Node, row.ID, [CheckID]));
   }
 
-  /** A node goes with its last instance. @param key the instance's `serviceKey` */
+  /** Removes an imported instance, and its node if no other instance is left on it. @param key the instance's `serviceKey` */
   removeInstance(key: string): void {
     const peer = this.#peer;
     const row = this.#remove(importedServicesTable, ofPeer(peer, key));

@@ -34,7 +34,7 @@ export const NO_PROXY: NodeService['Proxy'] = Object.freeze({
 const optionalNodeFields = schema.optionalFields(nodeSchema);
 const optionalServiceFields = schema.optionalFields(nodeService);
 
-/** `featureLevel` is the cluster's, which decides about fields that earlier versions do not store. */
+/** Builds the row of a node. Fields that earlier versions do not store are kept only when the cluster's `featureLevel` includes them. */
 export function makeNodeRow(node: Omit<Node, 'CreateIndex' | 'ModifyIndex'>, featureLevel?: number): Node {
   const row: Node = {
     ID: node.ID,
@@ -52,7 +52,7 @@ export function makeNodeRow(node: Omit<Node, 'CreateIndex' | 'ModifyIndex'>, fea
 /** A service instance as commands carry it. Without `Proxy` it is not a proxy. */
 export type ServiceFields = Omit<NodeService, 'Proxy' | 'CreateIndex' | 'ModifyIndex'> & { readonly Proxy?: NodeService['Proxy'] };
 
-/** `nodeName` must be the string object of the node's row, so that all instances of the node share it. */
+/** Builds the row of an instance. `nodeName` should be the string from the node's row, so that all instances of the node share one copy. */
 export function makeServiceRow(nodeName: string, service: ServiceFields, featureLevel?: number): ServiceRow {
   const { Proxy: proxy } = service;
   const isDefaultProxy = proxy === undefined || (service.Kind === '' && sameValue(proxy, NO_PROXY));
@@ -111,7 +111,7 @@ function shared<Word extends string>(word: Word): Word {
   return (SHARED_WORDS.get(word) as Word | undefined) ?? word;
 }
 
-/** `service` is the instance that the check belongs to; undefined for a node check. */
+/** Builds the row of a check. `service` is the instance that the check belongs to; undefined for a node check. */
 export function makeCheckRow(nodeName: string, check: HealthCheck, service: ServiceRow | undefined): HealthCheck {
   return {
     Node: nodeName,

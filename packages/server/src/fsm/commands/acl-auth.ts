@@ -15,7 +15,7 @@ export const IMMUTABLE_METHOD_TYPE = 'the Type field of an Auth Method is immuta
 
 const { boolean, guard, object, string } = schema;
 const deleteBody = object({ name: string(), isPrimary: boolean() });
-/** `methodType` is the type for which the rule was validated. */
+/** The body of `acl.binding-rule.set`. `methodType` is the type of auth method for which the rule was validated. */
 const ruleBody = object({ rule: aclBindingRule, isCreate: boolean(), methodType: string() });
 
 export const aclAuthCommands = {

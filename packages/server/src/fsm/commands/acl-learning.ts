@@ -10,7 +10,7 @@ import { nonThrowingHandler } from './non-throwing-handler.ts';
 export const ACL_LEARNING_SET = 'acl.learning.set';
 export const ACL_OBSERVE = 'acl.observe';
 
-/** The length of all names of one resource in a record. */
+/** The limit for the total length of the names that a record holds for one kind of resource. */
 const MAX_NAMES_LENGTH = 128 * 1024;
 
 const { guard, list, object, oneOf, string } = schema;
@@ -30,11 +30,11 @@ export const aclLearningCommands = {
   }),
 } satisfies CommandHandlers;
 
-/** The token's record with the observations that fit into it; undefined when they change nothing. */
+/** Returns the token's record with the new observations that fit within its limits, or undefined when the record would not change. */
 export function extendedRecord(reader: StateReader, { id, observations }: ObserveBody): ObservationRecord | undefined {
   const known = reader.peek(aclObservationsTable, rowKey(id)) ?? emptyRecord(id);
   const distinct = new Map([...known.Observations, ...observations].map((each) => [observationKey(each), each]));
-  // Each resource has its own limits, so that a list of all nodes leaves room for a key.
+  // Each kind of resource has its own limits, so that listing all nodes, for example, does not crowd out the keys that the token reads.
   const used = new Map<AclResource, { readonly count: number; readonly length: number }>();
   const kept = [...distinct.values()].filter(({ Resource, Segment }) => {
     const { count, length } = used.get(Resource) ?? { count: 0, length: 0 };
@@ -48,7 +48,7 @@ export function extendedRecord(reader: StateReader, { id, observations }: Observ
     : { ...known, Observations: kept, IsTruncated };
 }
 
-/** Removes what was recorded of a token that is being deleted. */
+/** Removes the learning mode and the recorded observations of a token that is being deleted. */
 export function removeLearning(txn: StateTxn, accessorId: string): void {
   txn.remove(aclLearningModesTable, rowKey(accessorId));
   txn.remove(aclObservationsTable, rowKey(accessorId));

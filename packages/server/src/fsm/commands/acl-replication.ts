@@ -24,7 +24,10 @@ export const aclReplicationCommands = {
   [ACL_REPLICATE]: nonThrowingHandler(ACL_REPLICATE, guard(object({ changes: list(replicatedChange) })), replicate),
 } satisfies CommandHandlers;
 
-/** Names are not checked: the primary keeps them unique, and two rows that swap theirs share one until both have arrived. */
+/**
+ * Applies changes from the primary datacenter. Names are not checked for uniqueness: the primary does that, and two rows that swap their
+ * names share one until both changes have arrived.
+ */
 function replicate(txn: StateTxn, { changes }: { readonly changes: readonly ReplicatedChange[] }): null | CommandFailure {
   for (const { deleted, policy, role, token } of changes) {
     if (deleted?.kind === 'token') removeToken(txn, deleted.id);
@@ -35,7 +38,7 @@ function replicate(txn: StateTxn, { changes }: { readonly changes: readonly Repl
     if (!token) continue;
     if (token.Local) return new CommandFailure('rejected', 'Cannot replicate local tokens');
     if (!hasUsableSecret(token)) return new CommandFailure('rejected', 'Cannot replicate a token whose secret is hidden');
-    // A secret identifies one token, and the primary decides which.
+    // A secret must identify one token, so a token that still has this secret gives way to the primary's.
     for (const { AccessorID } of txn.find(aclTokensTable, 'secret', token.SecretID)) {
       if (AccessorID !== token.AccessorID) removeToken(txn, AccessorID);
     }

@@ -29,7 +29,7 @@ export interface AclSetBody<Row> {
 
 export interface AclBootstrapBody {
   readonly row: AclToken;
-  /** What `bootstrapIndexOf` has to be. */
+  /** The value of `bootstrapIndexOf` that the proposer read. The command fails when another bootstrap has changed it. */
   readonly resetIndex: number;
 }
 
@@ -37,7 +37,10 @@ const isSetBody = <Row>(row: schema.Schema<Row>) =>
   guard(object({ row, isUpdate: boolean() })) as (value: unknown) => value is AclSetBody<Row>;
 const isById = guard(object({ id: string() }));
 
-/** The proposer validates a row. The handlers check what concurrent proposals can change: what exists, and what is unique. */
+/**
+ * The commands for tokens, policies and roles. The proposer validates a row; the handlers check only existence and uniqueness, which
+ * concurrent proposals can change.
+ */
 export const aclCommands = {
   [ACL_BOOTSTRAP]: nonThrowingHandler(ACL_BOOTSTRAP, guard(object({ row: aclToken, resetIndex: integer() })), bootstrap),
   [ACL_TOKEN_SET]: nonThrowingHandler(ACL_TOKEN_SET, isSetBody(aclToken), setToken),
@@ -54,7 +57,7 @@ export function bootstrapIndexOf(reader: StateReader): number {
   return reader.peek(systemMetadataTable, BOOTSTRAP_KEY)?.ModifyIndex ?? 0;
 }
 
-/** Accessors are public, so no secret may equal one. */
+/** Whether a token has this id as its AccessorID or SecretID. Both count, because accessors are public and so no secret may equal one. */
 export function isTokenIdInUse(reader: StateReader, id: string): boolean {
   return reader.peek(aclTokensTable, rowKey(id)) !== undefined || [...reader.find(aclTokensTable, 'secret', id)].length > 0;
 }
@@ -63,12 +66,12 @@ export function hasExpired({ ExpirationTime }: AclToken, nowMs: number): boolean
   return ExpirationTime !== '' && Date.parse(ExpirationTime) <= nowMs;
 }
 
-/** The text that stands for a hidden secret is public, so it must never become one (CVE-2019-8336). */
+/** Whether the secret may be stored. The placeholder for a hidden secret is public, so it must never become a real one (CVE-2019-8336). */
 export function hasUsableSecret({ SecretID }: AclToken): boolean {
   return SecretID !== '' && SecretID !== HIDDEN_SECRET;
 }
 
-/** Removes a token with what was recorded of it. False when there was none. */
+/** Removes a token with its recorded observations. Returns false when there was no such token. */
 export function removeToken(txn: StateTxn, accessorId: string): boolean {
   removeLearning(txn, accessorId);
   return txn.remove(aclTokensTable, rowKey(accessorId));
@@ -98,7 +101,9 @@ function newTokenProblem(txn: StateTxn, token: AclToken): string | undefined {
   return hasLostMethod ? `No such auth method with Name: ${AuthMethod}` : undefined;
 }
 
-/** The accessor may have gone to a new token since the update was validated. */
+/**
+ * Checks that the stored token is still the one that was validated. It may have been deleted since, and its accessor given to a new token.
+ */
 function tokenUpdateProblem(txn: StateTxn, { AccessorID, SecretID, CreateTime }: AclToken): string | undefined {
   const stored = txn.peek(aclTokensTable, rowKey(AccessorID));
   return stored?.SecretID === SecretID && stored.CreateTime === CreateTime ? undefined : `Cannot find token "${AccessorID}"`;
@@ -122,7 +127,9 @@ function setRole(txn: StateTxn, body: AclSetBody<AclRole>): AclRole | CommandFai
   return problem === undefined ? txn.put(aclRolesTable, body.row) : new CommandFailure('rejected', problem);
 }
 
-/** The texts differ in case between a creation and an update, as Consul's do. */
+/**
+ * Checks that an updated row exists and that its name is unique. The messages for a creation and an update differ in case, as Consul's do.
+ */
 function namedRowProblem<Row extends AclPolicy | AclRole>(
   txn: StateTxn,
   table: Table<Row>,

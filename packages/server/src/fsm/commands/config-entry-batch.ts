@@ -19,10 +19,14 @@ export const configEntryBatchCommands = {
   [CONFIG_ENTRY_BATCH]: nonThrowingHandler(CONFIG_ENTRY_BATCH, isBatchBody, applyBatch),
 } satisfies CommandHandlers;
 
-/** Writes all entries or none. They have to fit together only at the end, so that two services can change their protocol in one step. */
+/**
+ * Writes all entries or none. The entries are checked against each other only at the end, so that two services can change their protocol in
+ * one step.
+ */
 export function applyBatch(txn: StateTxn, { writes }: ConfigEntryBatchBody): CommandFailure | undefined {
   const changeOf = (entry: ConfigEntry): ProposedChange => ({ kind: entry.Kind, name: entry.Name, next: entry, keyOf: foldName });
-  // The mesh entry says whether others may turn permissive, which can only be seen before they are written.
+  // The mesh entry is written first, because it decides whether the others may enable permissive mTLS, and that is checked before each
+  // write.
   for (const { entry, cas } of writes.toSorted((a, b) => Number(b.entry.Kind === 'mesh') - Number(a.entry.Kind === 'mesh'))) {
     const existing = readConfigEntry(txn, entry.Kind, entry.Name);
     if ((existing?.ModifyIndex ?? 0) !== cas) return new CommandFailure('conflict', `${entry.Kind}/${entry.Name} has changed meanwhile`);

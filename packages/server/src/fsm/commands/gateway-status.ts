@@ -18,7 +18,7 @@ export const gatewayStatusCommands = {
   [GATEWAY_STATUS]: nonThrowingHandler(GATEWAY_STATUS, isBody, applyWrites),
 } satisfies CommandHandlers;
 
-/** An entry that a user has changed or deleted since the controller read it stays as it is. */
+/** Writes the controller's statuses. An entry that a user has changed or deleted since the controller read it is skipped. */
 function applyWrites(txn: StateTxn, { writes }: GatewayStatusBody): void {
   for (const { entry, isRemoval } of writes) {
     const key = configEntryKey(entry.Kind, entry.Name);

@@ -24,7 +24,10 @@ import { nonThrowingHandler } from './non-throwing-handler.ts';
 const { guard, integer, list, object, oneOf, optional, string } = schema;
 const NEW = { CreateIndex: 0, ModifyIndex: 0 };
 
-/** Commands name a peering by its id, so that a late one cannot change a newer peering with the same name. */
+/**
+ * The bodies of the peering commands. A command names its peering by id, so that a delayed command cannot change a newer peering with the
+ * same name.
+ */
 const BODIES = {
   /** Creates a peering or changes its settings. In the accepting cluster `establishment` replaces the secret of the last token. */
   'peering.write': object({ settings: peeringSettings, establishment: string() }),
@@ -42,7 +45,7 @@ const BODIES = {
   }),
   /** Removes imported instances by their key, and services that have none left. */
   'peering.withdraw': object({ id: string(), instances: list(string()), services: list(string()) }),
-  /** Removes a deleted peering whose imports are gone. */
+  /** Removes a peering that was marked for deletion, once its imported rows have been withdrawn. */
   'peering.remove': object({ id: string() }),
   'peering.leader': object({ node: string() }),
 };
@@ -70,7 +73,7 @@ const APPLY: { readonly [Type in PeeringCommand]: (txn: StateTxn, body: PeeringB
     const row = requireLive(txn, id);
     const bundle = txn.get(trustBundlesTable, rowKey(row.Name));
     if (bundle !== undefined && !sameValue(bundle.RootPEMs, roots)) txn.put(trustBundlesTable, { ...bundle, RootPEMs: roots });
-    // The last known addresses stay while the peer has none, or it could never be reached again.
+    // An empty list of addresses is ignored, because without the last known ones the peer could never be dialled again.
     if (row.Acceptor === null || addresses.length === 0 || sameValue(row.Acceptor.Addresses, addresses)) return;
     txn.put(peeringsTable, { ...row, Acceptor: { ...row.Acceptor, Addresses: addresses } });
   },
@@ -124,7 +127,10 @@ export function findPeering(reader: StateReader, id: string): PeeringRow | undef
   return row;
 }
 
-/** Proxies choose roots by trust domain, so a peer with the domain of another one could issue that one's identities. */
+/**
+ * Rejects a trust domain that another peering has. Proxies choose roots by trust domain, so either peer could then issue the other's
+ * identities.
+ */
 export function checkTrustDomainIsFree(reader: StateReader, name: string, { TrustDomain }: ClusterIdentity): void {
   const [holder] = reader.find(trustBundlesTable, 'domain', TrustDomain);
   if (holder !== undefined && holder.PeerName !== name) throw rejected(`another peering has the trust domain ${TrustDomain}`);

@@ -25,8 +25,8 @@ class ChainProblem extends Error {}
  * Returns why the discovery chain of a service cannot be compiled, with Consul's message, or undefined when it can. All services in a chain
  * must have one protocol, routers and splitters require an L7 protocol, referenced subsets must exist, and references must not be circular.
  *
- * The leader has compiled the chains before it proposed the change. This check stands against concurrent changes, and cannot be replaced by the
- * compiler: it decides how entries of old logs are applied, so it must never change.
+ * The leader has compiled the chains before it proposed the change. This check guards against concurrent changes, and cannot be replaced by
+ * the compiler: it decides how entries of old logs are applied, so it must never change.
  */
 export function findChainProblem(lookUp: EntryLookup, service: string, keyOf: NameKey): string | undefined {
   try {

@@ -6,7 +6,7 @@ const hasCommonFields = schema.guard(configEntry);
 
 /**
  * Whether an entry of a log or a snapshot has a known kind and fields of the right types. Rules about their content may change between
- * versions, and what an earlier version stored must stay readable.
+ * versions, and entries that an earlier version stored must stay readable.
  */
 export function isConfigEntry(value: unknown): value is ConfigEntry {
   return hasCommonFields(value) && isReadableConfigEntry(value);

@@ -71,7 +71,10 @@ export function findIntentionsEntryById(reader: StateReader, id: string): Config
   return undefined;
 }
 
-/** A leader of an earlier version proposes `Audit` without knowing it. All servers must then ignore it as that leader does. */
+/**
+ * Clears `Audit` until the cluster has that feature. A leader of an earlier version proposes the field without acting on it, so all servers
+ * must ignore it.
+ */
 function withoutUnsupportedAudit(reader: StateReader, intention: IntentionRequest): IntentionRequest {
   return intention.Audit && !hasFeature(reader, 'audit-mode') ? { ...intention, Audit: false } : intention;
 }
@@ -145,7 +148,7 @@ function deleteExact(
 
 function finish(previous: ConfigEntry | undefined, edited: ServiceIntentions, mode: IntentionWriteMode): EditOutcome {
   const isEmpty = edited.Sources.length === 0;
-  // The JWT requirement ends with the last source, also when the entry stays.
+  // The entry's JWT requirement is removed with its last source, even when audit mode keeps the entry.
   if (isEmpty) delete edited.JWT;
   return { destination: edited.Name, previous, next: isEmpty && !edited.Audit ? undefined : encodeIntentionsEntry(edited, mode) };
 }

@@ -7,8 +7,8 @@ export type NameKey = (name: string) => string;
 
 /**
  * Says how a command compares service names. The first release compared them by case and does not know the mark `ignoresCase`, so commands
- * have it only since all servers of the cluster know it. Older commands in the log still apply with exact names, because a server that replays
- * the log must reach the same state as one that restored a snapshot.
+ * carry the mark only once all servers of the cluster support it. Older commands in the log still apply with exact names, because a server
+ * that replays the log must reach the same state as one that restored a snapshot.
  */
 export interface NameRule {
   readonly ignoresCase?: true;

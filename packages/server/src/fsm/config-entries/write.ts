@@ -33,7 +33,7 @@ export function putConfigEntry(txn: StateTxn, entry: ConfigEntry, keyOf: NameKey
   return problem === undefined ? storeConfigEntry(txn, entry, existing) : new CommandFailure('rejected', problem);
 }
 
-/** Writes an entry in the place of `existing`, without a look at other entries. */
+/** Writes an entry in place of `existing`, without checking it against other entries. */
 export function storeConfigEntry(txn: StateTxn, entry: ConfigEntry, existing: ConfigEntry | undefined): CommandFailure | undefined {
   if (holdsVirtualIp(entry.Kind, entry.Name)) {
     const address = assignVirtualIp(txn, entry.Name);
@@ -60,7 +60,10 @@ function removeRow(txn: StateTxn, entry: ConfigEntry): void {
   if (holdsVirtualIp(entry.Kind, entry.Name)) releaseVirtualIp(txn, entry.Name);
 }
 
-/** Compares the hashes first, which is cheap and usually tells two entries apart. `Status` is the leader's, and does not count. */
+/**
+ * Whether two entries are equal apart from `Status`, which the leader maintains. The hashes are compared first, which is cheap and usually
+ * decides.
+ */
 export function isSameEntry(left: ConfigEntry, right: ConfigEntry): boolean {
   return left.Hash === right.Hash && sameContent({ ...left, Status: null }, { ...right, Status: null });
 }

@@ -33,7 +33,7 @@ export interface SnapshotContent {
 const META = 'meta.json';
 const STATE = 'state.bin';
 const SUMS = 'SHA256SUMS';
-/** Limit of the decompressed state, which no server could keep in memory beyond that. */
+/** The limit of the decompressed state. A server could not keep a larger one in memory. */
 const MAX_STATE_BYTES = 1024 ** 3;
 /**
  * A state above this size may be at most `MAX_INFLATION` times as long as its archive. Real archives inflate about fivefold, a decompression bomb
@@ -136,7 +136,7 @@ async function unpack(archive: Uint8Array): Promise<Map<string, Buffer>> {
   return files;
 }
 
-/** The message of Go for an error of zlib or tar-stream. */
+/** Translates an error of zlib or tar-stream to the message that Go, and so Consul, has for it. */
 function reasonOf(error: unknown): string {
   const message = messageOf(error);
   if (/^unexpected end of (file|data)$/i.test(message)) return 'unexpected EOF';
@@ -202,7 +202,7 @@ export async function checkSnapshot(archive: Uint8Array, clock: Clock): Promise<
   return { ...content, isConsul };
 }
 
-/** Both formats begin with a map that has `LastIndex`; only Lictor's also has `Format`. */
+/** Whether Consul wrote the state. Both formats begin with a map that has `LastIndex`, and only Lictor's also has `Format`. */
 function isConsulState(state: Uint8Array): boolean {
   const end = measureMsgpack(state, 0);
   if (typeof end === 'string') return false;

@@ -99,7 +99,7 @@ export class SnapshotDecoder {
 }
 
 /**
- * Decodes a complete snapshot. It yields regularly, so that the caller can let the event loop run.
+ * Decodes a complete snapshot in steps.
  * @throws LictorError `rejected` when the bytes are damaged or not a Lictor snapshot
  */
 export function* decodeSnapshot(bytes: Uint8Array, known: readonly Table<never>[]): Steps<DecodedSnapshot> {

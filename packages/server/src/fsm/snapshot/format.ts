@@ -9,7 +9,7 @@ export const SNAPSHOT_FORMAT = 'lictor';
 export const SNAPSHOT_VERSION = 1;
 
 export interface SnapshotHeader {
-  /** Consul's name for the field. */
+  /** The applied index of the state, under Consul's name for the field. */
   readonly LastIndex: number;
   readonly Format: string;
   readonly Version: number;
@@ -46,7 +46,7 @@ export interface TableRecord {
   readonly Record: 'table';
   readonly Table: string;
   readonly Index: number;
-  /** Extinction indexes by index name. */
+  /** For each secondary index, by name, the last log index at which one of its buckets became empty. */
   readonly Extinctions: Readonly<Record<string, number>>;
 }
 

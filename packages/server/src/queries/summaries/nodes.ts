@@ -46,7 +46,7 @@ export function encodeNodeInfo(node: NodeInfo): JsonText<NodeInfo> {
   const Checks = node.Checks.map((check) => {
     const json = checkJson(check) as { ServiceTags: unknown; Definition: { H2PingUseTLS: unknown } };
     if (check.ServiceTags.length === 0) json.ServiceTags = null;
-    // By its default, this setting is on in checks of other types, too.
+    // `H2PingUseTLS` defaults to true in checks of every type, so it is shown only for H2PING checks.
     if (!check.Definition.H2PING) json.Definition.H2PingUseTLS = undefined;
     return json;
   });

@@ -8,7 +8,7 @@ import type { StateReader } from '../../state/types.ts';
 
 type Status = HealthCheck['Status'];
 
-/** An instance counts by its own checks, without those of its node, as in Consul. */
+/** Counts nodes, instances and checks by their health. An instance is judged by its own checks, without those of its node, as in Consul. */
 export function* countHealth(reader: StateReader): Steps<CatalogOverview> {
   const worst = new Map<string, Status>();
   for (const { Node, ServiceID, Status } of reader.scan(checksTable)) {

@@ -9,7 +9,7 @@ import { createCheckLookup } from '../instances.ts';
 
 export const EXTERNAL_SOURCE = 'external-source';
 
-/** What is registered for one service. */
+/** The instances and sidecars that are registered for one service. */
 export interface Tally {
   readonly name: string;
   readonly instances: CheckServiceNode[];

@@ -21,7 +21,7 @@ export interface TopologyQuery {
 interface Caller {
   /** The upstreams of its sidecars, or the services behind it as a gateway. */
   readonly upstreams: Set<string>;
-  /** It has a transparent proxy or is native, so it can call whatever intentions allow. */
+  /** Whether the service has a transparent proxy or is Connect-native, and so can call every service that intentions allow. */
   dialsAny: boolean;
   isGateway: boolean;
 }
@@ -32,7 +32,7 @@ export function* findTopology(reader: StateReader, query: TopologyQuery, context
   const callers = yield* findCallers(reader, context.datacenter);
   const own = callers.get(service);
   const declared = query.kind === '' ? (own?.upstreams ?? new Set<string>()) : new Set(findServicesBehind(reader, service).map(foldName));
-  // An upstream also leads here through routers, splitters and resolvers.
+  // A caller is also a downstream when its upstream leads to this service through a router, splitter or resolver.
   const aliases = new Set([service]);
   for (const name of aliases) for (const entry of reader.find(configEntriesTable, 'chain-link', name)) aliases.add(foldName(entry.Name));
 
@@ -78,7 +78,10 @@ function localUpstreams({ Proxy }: ServiceRow, datacenter: string): readonly str
   );
 }
 
-/** The neighbour, or nothing when it cannot be called, is hidden, or has neither instances nor routing. */
+/**
+ * Describes a neighbour. The list is empty when the neighbour cannot be called, is hidden by ACLs, or has neither instances nor routing
+ * entries.
+ */
 function* describe(
   reader: StateReader,
   name: string,
@@ -100,7 +103,9 @@ function sourceOf({ HasExact, DefaultAllow }: Verdict): TopologyNeighbour['Sourc
   return DefaultAllow ? 'default-allow' : 'wildcard-intention';
 }
 
-/** A gateway whose listeners differ has only connections in common. */
+/**
+ * Returns the protocol of a service, or the one that all listeners of a gateway share. A gateway with mixed protocols is shown as `tcp`.
+ */
 function protocolFor(reader: StateReader, { service, kind }: TopologyQuery): string {
   if (kind === '') return protocolOf((entryKind, name) => readConfigEntry(reader, entryKind, name), service);
   const [first = '', ...others] = new Set(

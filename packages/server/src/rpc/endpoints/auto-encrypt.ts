@@ -7,7 +7,7 @@ import { liveAuthorizerOf, type CaOperations, readPublicRoots, requireEnabled } 
 
 /** The server's settings for agents that request their first certificate. */
 export interface AutoEncryptServices {
-  /** `auto_encrypt.allow_tls`. */
+  /** Whether agents may request certificates (`auto_encrypt.allow_tls`). */
   readonly isAllowed: boolean;
   /** The CA certificates (PEM) that issued this server's own certificate; empty without TLS. */
   readonly manualCaPems: () => readonly string[];

@@ -101,14 +101,17 @@ function authorize(body: RegisterBody, skipNodeUpdate: boolean, context: WriteCo
   for (const check of body.checks) authorizeCheck(check, body, context);
 }
 
-/** A token in learning mode does not take this shortcut, which would hide what the registration needs. */
+/**
+ * Whether the caller may write all nodes and services, so that single rows need no check. A token in learning mode never takes this
+ * shortcut, because the permissions that the registration needs would then not be recorded.
+ */
 function mayWriteAll(authorizer: Authorizer): boolean {
   return (
     authorizer.unobserved === undefined && authorizer.allowsPrefix('node', '', 'write') && authorizer.allowsPrefix('service', '', 'write')
   );
 }
 
-/** Asks for the permissions of the rows that the registration would replace. */
+/** Requires write permission for the existing rows that the registration would replace. */
 function authorizeChanges({ node, service, checks }: RegisterBody, skipNodeUpdate: boolean, context: WriteContext): void {
   const { authorizer } = context;
   const reader = context.reader();

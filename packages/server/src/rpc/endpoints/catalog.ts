@@ -76,7 +76,7 @@ function mergeAll(reader: StateReader, instances: readonly ServiceInstance[]): r
 const nodeServices: ReadEndpoint<'Catalog.NodeServices'> = (reader, request, context) => {
   if (request.node === '') throw new LictorError('rejected', 'Must provide node');
   const matches = nodeServiceFilter(request.filter);
-  // Only the row tells whose id it is.
+  // A name can be authorised before the lookup. An id cannot, because only the node's row has the name that the rules refer to.
   if (!isUuid(request.node) && isHidden(context, 'node', request.node)) return null;
   const node = findNode(reader, request.node);
   if (node === undefined || isHidden(context, 'node', node.Node)) return null;

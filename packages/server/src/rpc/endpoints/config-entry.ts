@@ -37,7 +37,8 @@ const apply: WriteEndpoint<'ConfigEntry.Apply'> = async (request, context) => {
   const reader = context.reader();
   requireFeaturesOf(entry, reader);
   const existing = readConfigEntry(reader, entry.Kind, entry.Name);
-  // The write replaces an entry with the name in another case, which the authorizer of an embedding program may distinguish.
+  // The write may replace an entry whose name differs in case. A custom authorizer may distinguish the two names, so the stored one is
+  // checked too.
   if (existing !== undefined) authorizeAny(context.authorizer, configEntryAcl(existing.Kind, existing.Name).write);
   if (existing !== undefined && isSameEntry(existing, entry)) return { index: reader.appliedIndex, value: true };
   if (matchesCas(existing, request.cas)) refuseBrokenChains([{ kind: entry.Kind, name: entry.Name, next: entry }], context);
@@ -96,16 +97,16 @@ export const configEntryWrites = {
   'ConfigEntry.Delete': (request, context) => measure(context, 'config_entry.delete', () => remove(request, context)),
 } satisfies WriteEndpoints;
 
-/** Parses an entry that the caller wants to write. @throws LictorError when it is invalid, or the caller may not */
+/** Parses an entry that the caller wants to write. @throws LictorError when it is invalid, or the caller may not write it */
 export function parseAuthorizedEntry(input: Readonly<Record<string, unknown>>, authorizer: Authorizer): ConfigEntry {
   const entry = parseConfigEntry(input);
   if (!isName(entry.Name))
     throw new LictorError('invalid-argument', `Invalid name ${JSON.stringify(entry.Name)}: control characters are not allowed`);
   authorizeAny(authorizer, configEntryAcl(entry.Kind, entry.Name).write);
-  // This switch lets pass what the intentions of any service deny.
+  // Mesh-wide audit mode suspends the denials of every service's intentions, so it needs write permission for all of them.
   if (entry.AuditIntentions === true) requireAccess(authorizer, 'intention', WILDCARD, 'write');
   validateExtensions(entry);
-  // The entry's chain shows the entries of these services.
+  // The compiled chain reveals the config entries of the linked services, so the caller must be allowed to read those.
   for (const service of chainLinksOf(entry)) requireAccess(authorizer, 'service', service, 'read');
   return entry;
 }
@@ -114,7 +115,10 @@ export function authorizeEntryRead(authorizer: Authorizer, { Kind, Name }: Pick<
   authorizeAny(authorizer, configEntryAcl(Kind, Name).read);
 }
 
-/** @throws LictorError with Consul's message, and a second line with the entries that stand in the way */
+/**
+ * Rejects changes after which a discovery chain would not compile.
+ * @throws LictorError with Consul's message, and a second line that lists the conflicting entries
+ */
 export function refuseBrokenChains(changes: readonly EntryChange[], context: WriteContext): void {
   const conflict = findChainConflict(context.reader(), changes, context.datacenter);
   if (conflict === undefined) return;
@@ -126,7 +130,7 @@ export function refuseBrokenChains(changes: readonly EntryChange[], context: Wri
   throw new LictorError('rejected', conflict.problem + advice);
 }
 
-/** A compare-and-set that does not match answers false, whatever else is wrong with it. */
+/** Whether the compare-and-set would apply. If not, the chains are not checked, because the answer must be `false` and not an error. */
 function matchesCas(existing: ConfigEntry | undefined, cas: number | undefined): boolean {
   return cas === undefined || cas === (existing?.ModifyIndex ?? 0);
 }

@@ -38,7 +38,10 @@ export function createConnectCaWrites(ca: CaOperations | null) {
   return { 'ConnectCA.ConfigurationSet': configure, 'ConnectCA.Sign': sign } satisfies WriteEndpoints;
 }
 
-/** The caller's permissions at the time of each check, because signing first waits until the CA is ready. */
+/**
+ * Returns an authorizer that resolves the caller's token anew for each check. Signing may wait for the CA, and the permissions can change
+ * meanwhile.
+ */
 export function liveAuthorizerOf(caller: Pick<WriteContext, 'authorizer'>): Authorizer {
   return {
     get accessorId() {

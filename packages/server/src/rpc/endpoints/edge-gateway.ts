@@ -10,7 +10,7 @@ export function createEdgeGatewayReads(place: IngressPlace) {
     'ConfigEntry.ResolveEdgeGateway': (reader, { kind, name }, context) => {
       const { authorizer } = context;
       requireAccess(authorizer, 'service', name, 'write');
-      // The answer shows routes and private keys, whose own entries need this right.
+      // The answer contains routes and private keys, whose own config entries need this permission.
       if (kind === 'api-gateway') requireAccess(authorizer, 'mesh', '', 'read');
       const entry = readConfigEntry(reader, kind, name);
       if (entry === undefined)

@@ -265,7 +265,7 @@ describe('the upstreams that intentions imply', () => {
     ]);
   });
 
-  it('include what passes by audit mode', async () => {
+  it('include the services that audit mode lets a caller reach', async () => {
     await upsert('web', 'api', { Action: 'deny', Audit: true });
     await write({ Kind: 'service-intentions', Name: 'db', Audit: true });
     expect(upstreams('deny')).toEqual([{ Name: 'db' }]);

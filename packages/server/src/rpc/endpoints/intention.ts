@@ -58,7 +58,7 @@ const upsertExact: WriteEndpoint<'Intention.UpsertExact'> = async (request, cont
   return { index, value: undefined };
 };
 
-/** Idempotent. */
+/** Deletes the intention for a source and a destination. It succeeds when there is none. */
 const deleteExact: WriteEndpoint<'Intention.DeleteExact'> = async (request, context) => {
   const source = parseIntentionName(request.source, 'Source');
   const destination = parseIntentionName(request.destination, 'Destination');

@@ -54,7 +54,7 @@ describe('the lists of services and nodes', () => {
     expect(value.Nodes).toMatchObject([{ Warning: 0, Critical: 0 }]);
   });
 
-  it('let neither counts nor filters tell of hidden rows', async () => {
+  it('reveal hidden rows neither by counts nor by filters', async () => {
     await Promise.all([register('web'), register('web', {}, 'n2'), register('db')]);
     const caller = await readerOf('web');
     expect(await services('', caller)).toMatchObject([{ Name: 'web', Nodes: ['n1'], InstanceCount: 1, ChecksPassing: 2 }]);

@@ -26,7 +26,9 @@ import type { ReadContext, ReadEndpoint, ReadEndpoints } from '../types.ts';
 import { candidates, readable } from './intention.ts';
 import { checkServiceNodeFilter, nodeInfoFilter } from './shared/filter.ts';
 
-/** The groups of checks change only together with these. */
+/**
+ * The tables on which catalog queries depend. The table of check groups is left out, because it changes only together with one of these.
+ */
 const CATALOG = [nodesTable, servicesTable, checksTable];
 const IMPORTS = [peeringsTable, ...IMPORTED_TABLES.values()];
 const MESH = [...CATALOG, configEntriesTable];

@@ -26,7 +26,7 @@ import type { StateReader } from '../../state/types.ts';
 import type { ReadEndpoints } from '../types.ts';
 import { readTrustDomain } from './connect-ca.ts';
 
-/** What proxies and mesh gateways read about peers. */
+/** The reads by which proxies and mesh gateways learn about peers. */
 export const peeringMeshReads = {
   'Peering.ImportedService': (reader, { peer, service }, context) => {
     requireAccess(contextOfPeer(context, peer).authorizer, 'service', service, 'read');
@@ -54,7 +54,9 @@ function readImportedService(reader: StateReader, peer: string, service: string)
   return { Service, TrustBundle, Protocol, SNI, Identities, VirtualIP: virtualIpOf(reader, offerKey(peer, service)) ?? '' };
 }
 
-/** Proxies never get the roots of a peer that has our trust domain, because these would vouch for our identities. */
+/**
+ * Returns a peer's trust bundle. A peer that claims our own trust domain has none, because its roots could then vouch for our identities.
+ */
 function readTrustBundle(reader: StateReader, peer: string): PeerTrustBundle | undefined {
   const row = reader.get(trustBundlesTable, rowKey(peer));
   if (row === undefined || row.TrustDomain === readTrustDomain(reader)) return undefined;

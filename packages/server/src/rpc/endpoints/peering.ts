@@ -13,7 +13,7 @@ import { importedOffersTable, type PeeringRow, peeringsTable, trustBundlesTable 
 import type { StateReader } from '../../state/types.ts';
 import type { AsyncReadEndpoints, ReadEndpoints, WriteEndpoints } from '../types.ts';
 
-/** What the leader does for the endpoints. It is null when `peering.enabled` is false. */
+/** The part of the peering manager that the endpoints use. It is null when `peering.enabled` is false. */
 export interface PeeringOperations {
   generateToken(request: PeeringTokenRequest): Promise<string>;
   establish(request: PeeringEstablishRequest): Promise<void>;

@@ -44,7 +44,7 @@ const open = methods.filter((method) => METHODS[method].acl.kind === 'open');
 const ownToken: readonly RpcMethod[] = ['ACL.TokenSelf', 'ACL.Logout', 'ACL.ResolveToken', 'ACL.Observe'];
 const guarded = methods.filter((method) => !open.includes(method) && !ownToken.includes(method));
 
-describe('the rights of RPC methods (CVE-2020-7955, CVE-2021-38698, CVE-2022-3920)', () => {
+describe('the permissions of RPC methods (CVE-2020-7955, CVE-2021-38698, CVE-2022-3920)', () => {
   it.each(guarded)('%s needs exactly its permissions (etcd CVE-2026-33413)', async (method) => {
     const { server, samples } = await start();
     const { request, needs, or } = samples[method];

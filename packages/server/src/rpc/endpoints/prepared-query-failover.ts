@@ -21,7 +21,7 @@ export interface FailoverDeps {
   /** All known datacenters except this one, nearest first. */
   readonly otherDatacenters: () => readonly string[];
   readonly execute: (datacenter: string, request: PreparedQueryRemoteRequest, signal: AbortSignal) => Promise<PreparedQueryResult>;
-  /** Executes the query here, over what its peer has exported. */
+  /** Executes the query on this server, over the services that were imported from the query's peer. */
   readonly executeImported: (request: PreparedQueryRemoteRequest) => Promise<PreparedQueryResult>;
 }
 

@@ -26,7 +26,7 @@ export function createSnapshotAsyncReads({ store, consensus }: SnapshotServices)
   return { 'Snapshot.Save': save } satisfies AsyncReadEndpoints;
 }
 
-/** Leaves out what is true of this cluster only, because a backup may be restored into another one, whose servers are older. */
+/** Leaves out the system metadata, such as the feature level. A backup may be restored into another cluster, whose servers are older. */
 function withoutMetadata(snapshot: StateSnapshot): StateSnapshot {
   return { ...snapshot, tables: new Map([...snapshot.tables].filter(([name]) => name !== systemMetadataTable.name)) };
 }

@@ -131,7 +131,10 @@ function mayRead(authorizer: Authorizer, result: TxnResult): boolean {
   return ServiceName === '' ? authorizer.allows('node', Node, 'read') : authorizer.allows('service', ServiceName, 'read');
 }
 
-/** A `get` fails for a missing key. For a key that the caller may not read, that would tell whether it exists. */
+/**
+ * Turns each `get` of a key that the caller may not read into `get-or-empty`. A `get` fails for a missing key, which would reveal whether
+ * the key exists.
+ */
 function hideKeyExistence(operations: readonly TxnOperation[], authorizer: Authorizer): readonly TxnOperation[] {
   return operations.map((operation) => {
     const isProbe = 'KV' in operation && operation.KV.Verb === 'get' && !authorizer.allows('key', operation.KV.Key, 'read');
@@ -139,7 +142,7 @@ function hideKeyExistence(operations: readonly TxnOperation[], authorizer: Autho
   });
 }
 
-/** Wraps a reader as a transaction for operations that only read. It does not have the keys that the caller may not read. */
+/** Wraps a reader as a transaction for operations that only read. Keys that the caller may not read appear not to exist. */
 function readOnly(reader: StateReader, context: ReadContext): StateTxn {
   const refuse = (): never => {
     throw new LictorError('internal', 'a read transaction wrote');

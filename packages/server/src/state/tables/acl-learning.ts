@@ -8,7 +8,10 @@ const { boolean, list, object, string } = schema;
 const learningMode = object({ AccessorID: string(), IsLearning: boolean(), ...raftIndex });
 export type LearningMode = schema.Immutable<schema.Infer<typeof learningMode>>;
 
-/** Tokens are resolved with this row, so a write of it makes every agent and every blocked query report its permissions again. */
+/**
+ * The learning mode of each token. Resolving a token reads this row, so a write makes every agent and every blocked query resolve the token
+ * again and report the permissions that it uses.
+ */
 export const aclLearningModesTable: Table<LearningMode> = {
   name: 'acl-learning-modes',
   schema: learningMode,
@@ -19,7 +22,7 @@ export const aclLearningModesTable: Table<LearningMode> = {
 const observationRecord = object({ AccessorID: string(), Observations: list(aclObservation), IsTruncated: boolean(), ...raftIndex });
 export type ObservationRecord = schema.Immutable<schema.Infer<typeof observationRecord>>;
 
-/** What each token was asked for in this datacenter, in learning mode or in log-only mode. */
+/** The accesses that were recorded for each token in this datacenter, in learning mode or in log-only mode. */
 export const aclObservationsTable: Table<ObservationRecord> = {
   name: 'acl-observations',
   schema: observationRecord,

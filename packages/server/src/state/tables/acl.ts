@@ -3,7 +3,7 @@ import { aclAuthMethod, aclBindingRule, aclPolicy, aclRole, aclToken } from '@li
 import type { Table } from '../types.ts';
 import { rowKey } from './keys.ts';
 
-/** Stands for the secret of a token in answers to callers without acl:write. */
+/** The placeholder for a token's secret in answers to callers without acl:write. */
 export const HIDDEN_SECRET = '<hidden>';
 
 /** The index `expiry` finds tokens by the minute since the epoch in which they expire. */

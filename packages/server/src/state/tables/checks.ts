@@ -39,7 +39,7 @@ export function checkKey(node: string, checkId: string): string {
 const checkGroup = object({
   Node: string(),
   ServiceID: string(),
-  /** In key order. */
+  /** The ids of the checks, in key order. */
   CheckIDs: list(string()),
   ...raftIndex,
 });

@@ -17,8 +17,8 @@ export const caConfigTable: Table<CaConfiguration> = {
 export const CA_CONFIG_KEY = 'config';
 
 /**
- * What the built-in provider stores, by digest of its configuration. It holds the CA's private key, as Consul's state does: no endpoint
- * reads this table, but snapshots contain it and must be kept secret.
+ * The key and root certificate of the built-in provider, by the digest of its configuration. It holds the CA's private key, as Consul's
+ * state does: no endpoint reads this table, but snapshots contain it and must be kept secret.
  */
 const caProviderRecord = object({ ID: string(), PrivateKey: string(), RootCert: string(), ...raftIndex });
 export type CaProviderRecord = schema.Immutable<schema.Infer<typeof caProviderRecord>>;

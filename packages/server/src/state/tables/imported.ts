@@ -9,8 +9,9 @@ import { servicesTable } from './services.ts';
 export type Imported<Row> = Row & { readonly PeerName: string };
 
 /**
- * The table for the imported rows of a catalog table. Its keys and index values begin with the name of the peer, so rows of several peers and
- * local rows can have one name. As local rows are in `table`, no peer can change them, wake a query over them or move its index.
+ * The table for the imported rows of a catalog table. Its keys and index values begin with the name of the peer, so rows of several peers
+ * and local rows can have one name. Local rows stay in `table`, so no peer can change them, wake a query over them or raise that query's
+ * index.
  */
 function importedTable<Row extends RaftIndex>(table: Table<Row>): Table<Imported<Row>> {
   const indexes = Object.entries(table.indexes).map(
@@ -25,7 +26,7 @@ function importedTable<Row extends RaftIndex>(table: Table<Row>): Table<Imported
   };
 }
 
-/** A key, key prefix or index value of a catalog table, as the imported table has it. */
+/** Converts a key, key prefix or index value of a catalog table to the one that the imported table has for this peer. */
 export function ofPeer(peer: string, local: string): string {
   return rowKey(peer) + KEY_SEPARATOR + local;
 }

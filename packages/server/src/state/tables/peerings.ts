@@ -7,11 +7,14 @@ import { foldName, rowKey } from './keys.ts';
 const { integer, list, nullable, object, oneOf, record, string } = schema;
 type RowOf<S extends schema.Schema<unknown>> = schema.Immutable<schema.Infer<S>>;
 
-/** Where the dialling cluster finds the accepting one. `ManualAddresses` come from the operator and beat those that the peer announces. */
+/**
+ * The addresses and server name by which the dialling cluster reaches the accepting one. `ManualAddresses` come from the operator and take
+ * precedence over those that the peer announces.
+ */
 const acceptor = object({ PeerID: string(), ServerName: string(), Addresses: list(string()), ManualAddresses: list(string()) });
 export type Acceptor = RowOf<typeof acceptor>;
 
-/** `Acceptor` is null in the accepting cluster. */
+/** The settings of a peering. `Acceptor` is null in the accepting cluster. */
 export const peeringSettings = object({ ID: string(), Name: string(), Meta: record(string()), Acceptor: nullable(acceptor) });
 export type PeeringSettings = RowOf<typeof peeringSettings>;
 
@@ -29,7 +32,10 @@ export function isLivePeering({ State }: PeeringRow): boolean {
   return State !== 'DELETING' && State !== 'TERMINATED';
 }
 
-/** By the id of the peering. The accepting cluster has SHA-256 hashes, and the dialling one the stream secret itself. No endpoint shows them. */
+/**
+ * The secrets of a peering, by its id. The accepting cluster stores SHA-256 hashes, and the dialling one the stream secret itself. No
+ * endpoint shows them.
+ */
 const secrets = object({ ID: string(), Establishment: string(), Stream: string(), ...raftIndex });
 export const peeringSecretsTable: Table<RowOf<typeof secrets>> = {
   name: 'peering-secrets',
@@ -38,11 +44,14 @@ export const peeringSecretsTable: Table<RowOf<typeof secrets>> = {
   indexes: {},
 };
 
-/** What a cluster says about itself. */
+/** The trust domain, datacenter and roots that a cluster announces to its peers. */
 export const clusterIdentity = object({ TrustDomain: string(), Datacenter: string(), RootPEMs: list(string()) });
 export type ClusterIdentity = RowOf<typeof clusterIdentity>;
 
-/** Only live peerings have a bundle. It has a table of its own, so that a lost stream wakes no proxy. */
+/**
+ * The trust bundle of a live peering. Bundles have their own table, so that a change of a peering's state, such as a lost stream, wakes no
+ * proxy.
+ */
 const trustBundle = object({ PeerName: string(), ...clusterIdentity.fields, ...raftIndex });
 export const trustBundlesTable: Table<RowOf<typeof trustBundle>> = {
   name: 'peering-trust-bundles',
@@ -51,7 +60,10 @@ export const trustBundlesTable: Table<RowOf<typeof trustBundle>> = {
   indexes: { domain: (row) => [row.TrustDomain] },
 };
 
-/** An exported service without its instances. `Consumer` is the exporter's name for the importer. Without `Identities` it is outside the mesh. */
+/**
+ * An exported service without its instances. `Consumer` is the name that the exporting cluster has for the importing one. A service without
+ * `Identities` is outside the mesh.
+ */
 export const serviceOffer = object({ Service: string(), Consumer: string(), Protocol: string(), Identities: list(string()) });
 export type ServiceOffer = RowOf<typeof serviceOffer>;
 
@@ -63,7 +75,7 @@ export const importedOffersTable: Table<RowOf<typeof importedOffer>> = {
   indexes: {},
 };
 
-/** It is also the name under which the service has its virtual IP. */
+/** The key of an imported service, under which it also holds its virtual IP. */
 export function offerKey(peer: string, service: string): string {
   return ofPeer(peer, foldName(service));
 }
@@ -77,5 +89,5 @@ export const importedUsageTable: Table<RowOf<typeof usage>> = {
   indexes: {},
 };
 
-/** The key in the system metadata of the node to which mesh gateways send the streams of peers. */
+/** The key of the system metadata row that names the leader's node, to which mesh gateways route the streams of peers. */
 export const PEERING_LEADER_KEY = 'peering-leader';

@@ -12,7 +12,9 @@ import { rowKey } from '../../../state/tables/keys.ts';
 import type { StateReader } from '../../../state/types.ts';
 import type { ReadEndpoint, ReadEndpoints, WriteEndpoints } from '../../types.ts';
 
-/** Answers agents and secondary datacenters. A local token does not exist for another datacenter (CVE-2020-13170). */
+/**
+ * Resolves the caller's token for an agent or a secondary datacenter. For another datacenter a local token does not exist (CVE-2020-13170).
+ */
 export const resolveToken: ReadEndpoint<'ACL.ResolveToken'> = (reader, { datacenter }, context) => {
   if (!isResolved(context.authorizer)) return null;
   const { token } = context.authorizer;
@@ -22,7 +24,7 @@ export const resolveToken: ReadEndpoint<'ACL.ResolveToken'> = (reader, { datacen
   return row === undefined ? { ...token, sources: [] } : resolveStoredToken(reader, row, datacenter);
 };
 
-/** The reads that tell what tokens may do, and what they were asked for. */
+/** Creates the reads that explain a token's permissions, and that list the accesses which were recorded for it. */
 export function createAclAccessReads(config: ServerAclConfig) {
   const authorizers = new Authorizers(config);
   return {
@@ -69,7 +71,10 @@ export function createAclAccessWrites(config: ServerAclConfig) {
   } satisfies WriteEndpoints;
 }
 
-/** Decides the observations again, so that what was granted meanwhile is no longer missing. That needs the token's row. */
+/**
+ * Describes a token's record. The observations are evaluated again with the token's current permissions, so that permissions granted since
+ * are no longer listed as missing. Without the token's row they keep their recorded outcome.
+ */
 function describeRecord(reader: StateReader, record: ObservationRecord, datacenter: string, authorizers: Authorizers): AclLearning {
   const row = reader.get(aclTokensTable, rowKey(record.AccessorID));
   const now = row === undefined ? undefined : authorizers.create(resolveStoredToken(reader, row, datacenter));
@@ -103,7 +108,7 @@ function hasTokens(config: ServerAclConfig, datacenter: string): boolean {
   return config.replicatesTokens || config.primaryDatacenter === datacenter;
 }
 
-/** The id is not repeated, because users mistake secrets for accessors. */
+/** The error does not repeat the id, because users sometimes pass a secret in place of an accessor. */
 function unknownAccessor(): LictorError {
   return new LictorError('not-found', 'No token has this AccessorID');
 }

@@ -54,7 +54,10 @@ export function createAuthMethodWrites(config: ServerAclConfig, verifierOf: Veri
   };
 }
 
-/** A secondary datacenter has tokens of its own only when it replicates those of the primary. */
+/**
+ * Refuses auth methods in a secondary datacenter without token replication, because such a datacenter cannot store the local tokens that
+ * logins create.
+ */
 export function requireAuthMethods(config: ServerAclConfig, { datacenter }: { readonly datacenter: string }): void {
   if (datacenter !== config.primaryDatacenter && !config.replicatesTokens)
     refuse('Token replication is required for auth methods to function');

@@ -10,7 +10,7 @@ import type { StateReader, Table } from '../../../state/types.ts';
 
 type Variables = VerifiedIdentity['variables'];
 
-/** What the binding rules of a method give to one identity. */
+/** The policies, roles and identities that the binding rules of a method grant to one login. */
 export type Bindings = AclGrants & Pick<AclToken, 'Roles'>;
 
 /** The valid names of each bind type but `templated-policy`. */
@@ -21,7 +21,10 @@ const NAME_RULES = new Map<string, (name: string) => boolean>([
   ['policy', (name) => name.length <= 128 && /^[\w-]+(?:\/[\w-]*)?$/.test(name)],
 ]);
 
-/** Rows are immutable, and the type of a method, which gives the selectors, never changes. */
+/**
+ * The compiled selector of each rule. It stays valid, because rows are immutable and the method's type, which defines the selectable
+ * fields, never changes.
+ */
 const compiledSelectors = new WeakMap<AclBindingRule, Filter>();
 
 /** @throws LictorError with Consul's text */

@@ -19,7 +19,8 @@ export function createAclBootstrapWrites(acl: AclLeader, dataDir: SnapshotFiles 
     'ACL.Bootstrap': async ({ secret }, context) => {
       const { logger } = context;
       if (!acl.isPrimary) throw aclsDisabled();
-      // A caller must not get in before a new cluster has written `initial_management`, which counts as its bootstrap.
+      // A new cluster first writes `initial_management`, which counts as its bootstrap. Otherwise an early caller could bootstrap before
+      // it.
       if (bootstrapIndexOf(context.reader()) === 0) await acl.initialize();
       const resetIndex = bootstrapIndexOf(context.reader());
       if (resetIndex > 0) await checkResetFile(dataDir, resetIndex);
@@ -29,7 +30,7 @@ export function createAclBootstrapWrites(acl: AclLeader, dataDir: SnapshotFiles 
       const body: AclBootstrapBody = { row: managementTokenRow('Bootstrap Token (Global Management)', secret, context), resetIndex };
       const { index, result } = await context.propose<AclToken | null>(ACL_BOOTSTRAP, body);
       if (result === null) throw noLongerAllowed(bootstrapIndexOf(context.reader()));
-      // A file that stays is harmless, because its index is outdated now.
+      // A failed removal is harmless, because the index in the file is outdated now.
       if (resetIndex > 0)
         await dataDir?.remove(RESET_FILE).catch((error: unknown) => logger.warn(`could not remove ${RESET_FILE}`, { error }));
       logger.info('ACL bootstrap completed', { accessorID: result.AccessorID });
@@ -41,7 +42,7 @@ export function createAclBootstrapWrites(acl: AclLeader, dataDir: SnapshotFiles 
 async function checkResetFile(dataDir: SnapshotFiles | undefined, resetIndex: number): Promise<void> {
   const text = dataDir && (await readSmallFile(dataDir, RESET_FILE))?.trim();
   if (text === undefined) throw noLongerAllowed(resetIndex);
-  // Other content is not repeated, because the caller has no token.
+  // The error does not quote the file's content, because the caller is unauthenticated.
   if (!/^\d{1,16}$/.test(text))
     throw rejected(`Invalid bootstrap reset index (${RESET_FILE} must contain one number, reset index: ${resetIndex})`);
   if (Number(text) !== resetIndex) throw rejected(`Invalid bootstrap reset index (specified ${text}, reset index: ${resetIndex})`);

@@ -93,7 +93,7 @@ function tokenFor(
   };
 }
 
-/** Consul's controllers for Kubernetes find the tokens of a pod by this text. */
+/** Builds the description of a login's token in Consul's format, because Consul's Kubernetes controllers find the tokens of a pod by it. */
 function describeLogin(kind: string, meta: AclLoginRequest['Meta']): string {
   const keys = Object.keys(meta).sort();
   return `token created via ${kind}${keys.length === 0 ? '' : `: ${JSON.stringify(meta, keys)}`}`;

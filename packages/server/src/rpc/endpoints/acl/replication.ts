@@ -3,7 +3,7 @@ import { listReplicas, readReplicas } from '../../../acl/replication/changes.ts'
 import { rejected } from '../../../acl/rows.ts';
 import type { AsyncReadEndpoints, ReadEndpoints } from '../../types.ts';
 
-/** What secondary datacenters read from the primary. */
+/** The reads by which secondary datacenters replicate ACLs from the primary. */
 export const aclReplicationReads = {
   'ACL.ReplicaList': (reader, { hasTokens, knownIndex }) => {
     // The query would otherwise wait for an index that a rebuilt primary may not reach for a long time.

@@ -12,7 +12,7 @@ beforeEach(async () => {
 afterEach(() => server.stop());
 
 describe('roles', () => {
-  it('give their rights to tokens until they are deleted', async () => {
+  it('give their permissions to tokens until they are deleted', async () => {
     const role = await admin.setRole({ Name: 'auditor', Policies: [{ Name: 'builtin/global-read-only' }] });
     const auditor = aclCaller(server, (await admin.createToken({ Roles: [{ Name: 'auditor' }] })).SecretID);
     expect(await auditor.call('ACL.RoleRead', { id: '', name: 'auditor' })).toEqual(role);

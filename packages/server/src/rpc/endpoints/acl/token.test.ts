@@ -76,7 +76,7 @@ describe('creating a token', () => {
     await expect(Promise.all(both)).rejects.toThrow(`No such policy with ID: ${policy.ID}`);
   });
 
-  it('by cloning keeps rights and expiry, under new ids', async () => {
+  it('by cloning keeps permissions and expiry, under new ids', async () => {
     const { AccessorID, SecretID, ExpirationTime, Policies } = await admin.createToken({
       ExpirationTTL: '1h',
       Policies: [{ Name: 'global-management' }],

@@ -16,7 +16,10 @@ import type { StateReader } from '../../../state/types.ts';
 import type { ReadEndpoints, WriteContext, WriteEndpoints } from '../../types.ts';
 import { timed } from '../shared/wrappers.ts';
 
-/** The clock hides expired tokens until the leader has deleted them, which also renews the lists that callers share. */
+/**
+ * Creates the reads of tokens. They hide expired tokens by the clock until the leader deletes them. That deletion also invalidates cached
+ * lists.
+ */
 export function createAclTokenReads(config: ServerAclConfig, nodeName: string, clock: Clock) {
   const resolver = { AgentACLDefaultPolicy: config.defaultPolicy, AgentACLDownPolicy: config.downPolicy, ResolvedByAgent: nodeName };
   return {
