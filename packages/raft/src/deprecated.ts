@@ -3,8 +3,6 @@ export {
   /** @deprecated Only Lictor's own packages need this. */
   assertInvariant,
   /** @deprecated Only Lictor's own packages need this. */
-  decodeMembership,
-  /** @deprecated Only Lictor's own packages need this. */
   entryBytes,
   /** @deprecated Only Lictor's own packages need this. */
   isJoint,
@@ -22,8 +20,6 @@ export type {
 export {
   /** @deprecated Only Lictor's own packages need this. */
   GRPC_CHANNEL_OPTIONS,
-  /** @deprecated Only Lictor's own packages need this. */
-  GRPC_SERVER_OPTIONS,
   /** @deprecated Renamed to `GrpcTransportDeps`. */
   type GrpcTransportPorts,
 } from './transport/grpc-transport.ts';

@@ -2,6 +2,7 @@ export {
   type AppendReply,
   type AppendRequest,
   changeMembership,
+  decodeMembership,
   DEFAULT_LIMITS,
   type Effects,
   EMPTY_MEMBERSHIP,
@@ -63,5 +64,11 @@ export { MemorySnapshotStore } from './storage/memory-snapshot-store.ts';
 export type { SnapshotFile, SnapshotFiles } from './storage/snapshot-files.ts';
 export { DEFAULT_SNAPSHOT_OPTIONS, FileSnapshotStore, type SnapshotStoreOptions } from './storage/snapshot-store.ts';
 export { systemFiles } from './storage/system-files.ts';
-export { GrpcTransport, type GrpcTransportDeps, type GrpcTransportOptions, type RaftCall } from './transport/grpc-transport.ts';
+export {
+  GRPC_SERVER_OPTIONS,
+  GrpcTransport,
+  type GrpcTransportDeps,
+  type GrpcTransportOptions,
+  type RaftCall,
+} from './transport/grpc-transport.ts';
 export * from './deprecated.ts';

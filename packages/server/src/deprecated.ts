@@ -8,33 +8,13 @@ export {
   raftTiming,
 } from '@lictor/protocol';
 export type {
-  /** @deprecated Only Lictor's own packages need this. */
-  MemberPool,
   /** @deprecated Use `MemberPool`. */
   NodeDirectory,
   /** @deprecated Use `Member` of `@lictor/protocol`. */
   NodeMember,
-  /** @deprecated Only Lictor's own packages need this. */
-  ServerDirectory,
   /** @deprecated Use `ServerStatus`. */
   ServerStatus as MemberStatus,
 } from './cluster/directory.ts';
-export type {
-  /** @deprecated Only Lictor's own packages need this. */
-  ServerCandidates,
-} from './cluster/discovery.ts';
-export type {
-  /** @deprecated Only Lictor's own packages need this. */
-  RouteTo,
-} from './cluster/network.ts';
-export type {
-  /** @deprecated Only Lictor's own packages need this. */
-  Applied,
-  /** @deprecated Only Lictor's own packages need this. */
-  Consensus,
-  /** @deprecated Only Lictor's own packages need this. */
-  SnapshotLimits,
-} from './consensus/index.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
   type Peer,
@@ -63,12 +43,6 @@ export type {
   /** @deprecated Only Lictor's own packages need this. */
   SendGossip,
 } from './federation/types.ts';
-export type {
-  /** @deprecated Only Lictor's own packages need this. */
-  DatacenterDirectory,
-  /** @deprecated Only Lictor's own packages need this. */
-  WanServer,
-} from './forward/datacenters.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
   type CheckedSnapshot,
@@ -97,12 +71,6 @@ export type {
   /** @deprecated Only Lictor's own packages need this. */
   PoolKeyring,
 } from './rpc/endpoints/operator-keyring.ts';
-export type {
-  /** @deprecated Only Lictor's own packages need this. */
-  TokenAuthorizer,
-  /** @deprecated Only Lictor's own packages need this. */
-  TokenResolver,
-} from './rpc/tokens.ts';
 export type {
   /** @deprecated Use `ServerDeps`. */
   ServerDeps as ServerPorts,

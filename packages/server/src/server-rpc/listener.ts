@@ -1,5 +1,5 @@
 import * as grpc from '@grpc/grpc-js';
-import { GRPC_SERVER_OPTIONS } from '@lictor/raft/internal';
+import { GRPC_SERVER_OPTIONS } from '@lictor/raft';
 import { ConnectionMux } from './connection-mux.ts';
 import type { ServerRpcDeps } from './types.ts';
 

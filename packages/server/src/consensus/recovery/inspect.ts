@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { messageOf } from '@lictor/base';
 import { LictorError, type Logger } from '@lictor/protocol';
 import {
+  decodeMembership,
   DiskLogStore,
   EMPTY_MEMBERSHIP,
   type Entry,
@@ -14,7 +15,6 @@ import {
   type StoredSnapshot,
   systemFiles,
 } from '@lictor/raft';
-import { decodeMembership } from '@lictor/raft/internal';
 import { type Identity, readIdentity } from '../raft-directory.ts';
 import { PEERS_FILE } from '../peers-file.ts';
 import { warnOfTornWrite } from '../storage.ts';
