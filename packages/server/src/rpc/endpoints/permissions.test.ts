@@ -91,16 +91,18 @@ describe('the permissions of RPC methods (CVE-2020-7955, CVE-2021-38698, CVE-202
 });
 
 describe('a request in a wrong form', () => {
-  it.each(methods)('is refused by %s before any rule or endpoint reads it', async (method) => {
+  it('is refused by every method before any rule or endpoint reads it', async () => {
     const { server, samples } = await start();
-    const { request } = samples[method];
-    const wrong: unknown[] = [undefined, null, 7, 'x', []];
-    for (const field of Object.keys(request)) wrong.push({ ...request, [field]: Symbol.for('of no type') });
-    for (const each of wrong) {
-      await expect(server.direct.call(method, each as never, { token: UNKNOWN_TOKEN })).rejects.toMatchObject({
-        code: 'invalid-argument',
-        message: `malformed request: ${method}`,
-      });
+    for (const method of methods) {
+      const { request } = samples[method];
+      const wrong: unknown[] = [undefined, null, 7, 'x', []];
+      for (const field of Object.keys(request)) wrong.push({ ...request, [field]: Symbol.for('of no type') });
+      for (const each of wrong) {
+        await expect(server.direct.call(method, each as never, { token: UNKNOWN_TOKEN }), method).rejects.toMatchObject({
+          code: 'invalid-argument',
+          message: `malformed request: ${method}`,
+        });
+      }
     }
   });
 });

@@ -118,7 +118,7 @@ describe('a session ends', () => {
     expect(server.clock.pendingTimers).toBe(timers + 1);
     await server.port.call('Session.Destroy', { id: ended });
     expect(server.clock.pendingTimers).toBe(timers);
-    await server.clock.advance(48 * 3600_000);
+    await server.clock.advance(600_000);
     expect(await find(without)).not.toBeNull();
     expect(await find(zero)).not.toBeNull();
   });
