@@ -17,7 +17,7 @@ export {
   /** @deprecated Only Lictor's own packages need this. */
   Authorizers,
   /** @deprecated Only Lictor's own packages need this. */
-  createObserver,
+  createPermissionRecorder as createObserver,
   /** @deprecated Only Lictor's own packages need this. */
   type Denial,
   /** @deprecated Only Lictor's own packages need this. */

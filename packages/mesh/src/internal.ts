@@ -8,7 +8,7 @@ export {
   allowAll,
   atExpiry,
   Authorizers,
-  createObserver,
+  createPermissionRecorder,
   type Denial,
   explainAccess,
   formatRule,

@@ -26,6 +26,6 @@ export {
 } from './templates.ts';
 export { translateLegacyRules } from './translate-rules.ts';
 export { explainAccess } from './explain.ts';
-export { createObserver, MAX_OBSERVATIONS, MAX_OBSERVED_NAME, observationKey } from './observer.ts';
+export { createPermissionRecorder, MAX_OBSERVATIONS, MAX_OBSERVED_NAME, observationKey } from './permission-recorder.ts';
 export { atExpiry, isExpired, RemoteTokens } from './remote-tokens.ts';
 export { TokenCache, type TokenCacheDeps } from './token-cache.ts';

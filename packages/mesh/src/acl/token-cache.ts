@@ -1,10 +1,10 @@
 import type { AclSettings, Metrics, ResolvedToken, Secret } from '@lictor/protocol';
 import { allowAll, type Authorizer } from './authorizer.ts';
 import { Authorizers } from './authorizers.ts';
-import { createObserver, type ObserverDeps } from './observer.ts';
+import { createPermissionRecorder, type PermissionRecorderDeps } from './permission-recorder.ts';
 import { RemoteTokens } from './remote-tokens.ts';
 
-export interface TokenCacheDeps extends ObserverDeps {
+export interface TokenCacheDeps extends PermissionRecorderDeps {
   readonly metrics: Metrics;
 }
 
@@ -60,7 +60,7 @@ export class TokenCache {
     if (resolved === null) return allowAll;
     let authorizer = this.#known.get(resolved);
     if (authorizer === undefined) {
-      authorizer = this.#authorizers.create(resolved, createObserver(token, resolved, this.#deps, this.#stopped.signal));
+      authorizer = this.#authorizers.create(resolved, createPermissionRecorder(token, resolved, this.#deps, this.#stopped.signal));
       this.#known.set(resolved, authorizer);
     }
     return authorizer;

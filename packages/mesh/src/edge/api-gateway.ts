@@ -4,7 +4,7 @@ import { type EdgeCertificate, type EdgeConfig, type EdgeListener, type EdgeVirt
 import type { ApiGateway } from '../config-entry/kinds/api-gateway.ts';
 import { bindRoutes, type BoundGateway, type BoundListener, isConflicted, routesAt } from './binding.ts';
 import { LEAF, listenerCertificates } from './certificates.ts';
-import { type Condition, isTrouble } from './conditions.ts';
+import { type Condition, isFailure } from './conditions.ts';
 import { decodeApiGateway, type EdgeEntries } from './entries.ts';
 import { admittedHostnames, completeDomains, createClaims, isServerName, withoutPort } from './hosts.ts';
 import { inOrderOfRank } from './http-rules.ts';
@@ -25,7 +25,7 @@ export function apiGatewayConfig(entry: ConfigEntry, entries: EdgeEntries): Edge
   const { gateways, conditions } = runToEnd(bindRoutes([entry], routes, entries.lookUp));
   const ports = gateways.flatMap(openPortsOf);
   const services = ports.flatMap((port) => port.routes).flatMap((route) => route.services);
-  const concerns = (condition: Condition): boolean => isTrouble(condition) && (condition.Type !== 'Bound' || isOwn(condition.Resource));
+  const concerns = (condition: Condition): boolean => isFailure(condition) && (condition.Type !== 'Bound' || isOwn(condition.Resource));
   return {
     Listeners: ports.map((port) => listenerOf(port, gateway)),
     Upstreams: upstreamsOf(services, gateway.Defaults),

@@ -5,7 +5,7 @@ import type { ApiGateway } from '../config-entry/kinds/api-gateway.ts';
 import type { ResourceReference } from '../config-entry/kinds/resource-reference.ts';
 import type { ConfigEntryLookup } from '../discovery-chain/index.ts';
 import { quote } from '../problems.ts';
-import { type Condition, fails, holds, isTrouble } from './conditions.ts';
+import { type Condition, falseCondition, isFailure, trueCondition } from './conditions.ts';
 import { decodeApiGateway } from './entries.ts';
 import { admittedHostnames } from './hosts.ts';
 import { acceptanceOf, findSkippedRouting, fitsProtocol, type GatewayRoute } from './routes.ts';
@@ -60,10 +60,10 @@ export function isConflicted({ config }: BoundListener, gateway: BoundGateway): 
 function resolveGateway(entry: ConfigEntry, lookUp: ConfigEntryLookup): BoundGateway {
   const { Listeners, ExtAuthz } = decodeApiGateway(entry);
   const listeners = Listeners.map((config) => resolveListener(config, entry, lookUp));
-  if (ExtAuthz?.Enabled) return { entry, listeners, acceptance: fails('Accepted', 'UnsupportedValue', 'ExtAuthz is not supported') };
-  const acceptance = listeners.some(({ resolvedRefs }) => isTrouble(resolvedRefs))
-    ? fails('Accepted', 'InvalidCertificates', 'gateway references invalid certificates')
-    : holds('Accepted', 'Accepted', 'gateway is valid');
+  if (ExtAuthz?.Enabled) return { entry, listeners, acceptance: falseCondition('Accepted', 'UnsupportedValue', 'ExtAuthz is not supported') };
+  const acceptance = listeners.some(({ resolvedRefs }) => isFailure(resolvedRefs))
+    ? falseCondition('Accepted', 'InvalidCertificates', 'gateway references invalid certificates')
+    : trueCondition('Accepted', 'Accepted', 'gateway is valid');
   return { entry, listeners, acceptance };
 }
 
@@ -75,18 +75,18 @@ function resolveListener(config: BoundListener['config'], gateway: ConfigEntry, 
   const reference = { Kind: gateway.Kind, Name: gateway.Name, SectionName: config.Name };
   const resolvedRefs =
     missing === undefined
-      ? holds('ResolvedRefs', 'ResolvedRefs', 'resolved refs', reference)
-      : fails('ResolvedRefs', 'InvalidCertificateRef', `certificate ${quote(missing.Name)} not found`, reference);
+      ? trueCondition('ResolvedRefs', 'ResolvedRefs', 'resolved refs', reference)
+      : falseCondition('ResolvedRefs', 'InvalidCertificateRef', `certificate ${quote(missing.Name)} not found`, reference);
   return { config, certificates: found.filter((entry) => entry !== undefined), resolvedRefs, routes: new Set() };
 }
 
 /** Adds the route to the listeners that `parent` names and that fit it. */
 function bind(route: GatewayRoute, acceptance: Condition, parent: ResourceReference, gateway: BoundGateway | undefined): Condition {
-  if (gateway === undefined) return fails('Bound', 'GatewayNotFound', 'gateway was not found', parent);
+  if (gateway === undefined) return falseCondition('Bound', 'GatewayNotFound', 'gateway was not found', parent);
   const { Name: name, SectionName: section } = parent;
-  const refuse = (why: string): Condition => fails('Bound', 'FailedToBind', `failed to bind route ${why}`, parent);
-  if (isTrouble(gateway.acceptance)) return refuse(`to gateway ${name}: gateway has not been accepted`);
-  if (isTrouble(acceptance)) return refuse(`to gateway ${name}: route has not been accepted`);
+  const refuse = (why: string): Condition => falseCondition('Bound', 'FailedToBind', `failed to bind route ${why}`, parent);
+  if (isFailure(gateway.acceptance)) return refuse(`to gateway ${name}: gateway has not been accepted`);
+  if (isFailure(acceptance)) return refuse(`to gateway ${name}: route has not been accepted`);
   const named = gateway.listeners.filter(({ config }) => section === '' || section === config.Name);
   const fitting = named.filter(({ config }) => fitsProtocol(route, config.Protocol));
   if (fitting[0] === undefined) {
@@ -98,12 +98,12 @@ function bind(route: GatewayRoute, acceptance: Condition, parent: ResourceRefere
   for (const listener of admitting) listener.routes.add(route);
   return admitting.length === 0
     ? refuse(`to gateway ${name}: listener ${fitting[0].config.Name} does not have any hostnames that match the route`)
-    : holds('Bound', 'Bound', 'successfully bound route', parent);
+    : trueCondition('Bound', 'Bound', 'successfully bound route', parent);
 }
 
 function conflictOf(listener: BoundListener, gateway: BoundGateway): Condition {
   const { Resource } = listener.resolvedRefs;
   return isConflicted(listener, gateway)
-    ? holds('Conflicted', 'RouteConflict', 'TCP-based listeners currently only support binding a single route', Resource)
-    : fails('Conflicted', 'NoConflict', 'listener has no route conflicts', Resource);
+    ? trueCondition('Conflicted', 'RouteConflict', 'TCP-based listeners currently only support binding a single route', Resource)
+    : falseCondition('Conflicted', 'NoConflict', 'listener has no route conflicts', Resource);
 }

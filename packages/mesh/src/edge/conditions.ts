@@ -12,14 +12,15 @@ export interface Condition {
 
 const ITSELF: ResourceReference = { Kind: '', Name: '', SectionName: '' };
 
-export function holds(Type: Condition['Type'], Reason: string, Message: string, Resource = ITSELF): Condition {
+export function trueCondition(Type: Condition['Type'], Reason: string, Message: string, Resource = ITSELF): Condition {
   return { Type, Status: 'True', Reason, Message, Resource };
 }
 
-export function fails(Type: Condition['Type'], Reason: string, Message: string, Resource = ITSELF): Condition {
+export function falseCondition(Type: Condition['Type'], Reason: string, Message: string, Resource = ITSELF): Condition {
   return { Type, Status: 'False', Reason, Message, Resource };
 }
 
-export function isTrouble({ Type, Status }: Condition): boolean {
+/** Whether a condition reports a problem. `Conflicted` and `PartiallyInvalid` do so when they are true, all other types when they are false. */
+export function isFailure({ Type, Status }: Condition): boolean {
   return (Status === 'True') === (Type === 'Conflicted' || Type === 'PartiallyInvalid');
 }

@@ -5,7 +5,7 @@ import type { ResourceReference } from '../config-entry/kinds/resource-reference
 import type { TcpRoute } from '../config-entry/kinds/tcp-route.ts';
 import { type ConfigEntryLookup, protocolOf, readEntry } from '../discovery-chain/entries.ts';
 import { composeRoute } from './compose.ts';
-import { type Condition, fails, holds } from './conditions.ts';
+import { type Condition, falseCondition, trueCondition } from './conditions.ts';
 import { decodeHttpRoute, decodeTcpRoute, type EdgeEntries, memoised } from './entries.ts';
 import { findUnsupported, type RankedRule, rankedRulesOf } from './http-rules.ts';
 
@@ -49,12 +49,12 @@ export function fitsProtocol(route: GatewayRoute, protocol: string): boolean {
 /** Servers refuse entries that would break a chain, so only its protocol is left to check. */
 export function acceptanceOf(route: GatewayRoute, lookUp: ConfigEntryLookup): Condition {
   if (route.services.length === 0)
-    return fails('Accepted', 'NoUpstreamServicesTargeted', 'route must target at least one upstream service');
-  if (route.unsupported !== undefined) return fails('Accepted', 'UnsupportedValue', route.unsupported);
-  if (route.services.some(({ Name }) => Name === '')) return fails('Accepted', 'InvalidDiscoveryChain', 'serviceName is required');
+    return falseCondition('Accepted', 'NoUpstreamServicesTargeted', 'route must target at least one upstream service');
+  if (route.unsupported !== undefined) return falseCondition('Accepted', 'UnsupportedValue', route.unsupported);
+  if (route.services.some(({ Name }) => Name === '')) return falseCondition('Accepted', 'InvalidDiscoveryChain', 'serviceName is required');
   return route.services.every(({ Name }) => fitsProtocol(route, protocolOf(lookUp, Name)))
-    ? holds('Accepted', 'Accepted', 'route is valid')
-    : fails('Accepted', 'InvalidDiscoveryChain', 'route protocol does not match targeted service protocol');
+    ? trueCondition('Accepted', 'Accepted', 'route is valid')
+    : falseCondition('Accepted', 'InvalidDiscoveryChain', 'route protocol does not match targeted service protocol');
 }
 
 /** Tells of a route of a service-router that requests from this route skip. */
@@ -65,7 +65,7 @@ export function findSkippedRouting({ rules }: GatewayRoute, lookUp: ConfigEntryL
       const position = routes.findIndex((route) => composeRoute(rule.Match, Filters, route) === 'inexpressible');
       if (position === -1) continue;
       const message = `Routes[${position}] of service-router ${Service} is skipped: its path cannot be combined with that of a rule`;
-      return holds('PartiallyInvalid', 'UnsupportedValue', message);
+      return trueCondition('PartiallyInvalid', 'UnsupportedValue', message);
     }
   }
   return undefined;

@@ -1,7 +1,7 @@
 import {
   atExpiry,
   Authorizers,
-  createObserver,
+  createPermissionRecorder,
   isExpired,
   isTokenNotFound,
   RemoteTokens,
@@ -182,7 +182,7 @@ export class AclResolver {
     const resolved = isStored
       ? resolveStoredToken(noting, found, this.#datacenter)
       : { ...found, ...learningModeOf(noting, found.accessorId) };
-    const authorizer = this.#authorizers.create(resolved, createObserver(token, resolved, this.#deps, this.#stopped.signal));
+    const authorizer = this.#authorizers.create(resolved, createPermissionRecorder(token, resolved, this.#deps, this.#stopped.signal));
     this.#compiled.set(found, { authorizer, reads });
     return authorizer;
   }

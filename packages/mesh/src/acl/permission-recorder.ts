@@ -11,7 +11,7 @@ import {
 } from '@lictor/protocol';
 import type { AclObserver } from './authorizers.ts';
 
-export interface ObserverDeps {
+export interface PermissionRecorderDeps {
   readonly server: ServerRpc;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -29,7 +29,7 @@ export function observationKey({ Resource, Access, Prefix, Segment }: AclObserva
 }
 
 /** Sends each permission that a token is asked for to the leader, once. The call carries the token, so no caller can write another's record. */
-export function createObserver(token: Secret, { accessorId }: ResolvedToken, deps: ObserverDeps, stopped: AbortSignal): AclObserver {
+export function createPermissionRecorder(token: Secret, { accessorId }: ResolvedToken, deps: PermissionRecorderDeps, stopped: AbortSignal): AclObserver {
   const seen = new Map<AclResource, Set<string>>();
   const unsent: AclObservation[] = [];
 
