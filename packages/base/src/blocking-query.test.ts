@@ -48,6 +48,10 @@ describe('followQuery', () => {
     ]);
   });
 
+  it('blocks from the first query on when it has an initial cursor', async () => {
+    expect(await follow([7, 9], { initialCursor: 7 })).toEqual(['at 0 past 7: 7 again', 'at 1000 past 7: 9']);
+  });
+
   it('takes hashes to have no order', async () => {
     expect(await follow(['9', '3', 'a'])).toEqual(['at 0 past nothing: 9', 'at 10 past 9: 3', 'at 20 past 3: a']);
   });

@@ -4,6 +4,8 @@ import { type Clock, sleep } from './ports/clock.ts';
 export type Cursor = number | string;
 
 export interface BlockingQuery<Answer> {
+  /** The cursor of an answer that the caller already has, so that even the first query blocks. Default: none. */
+  readonly initialCursor?: Cursor | undefined;
   /** Makes one query. Without a cursor it must not block. */
   ask(cursor: Cursor | undefined): Promise<Answer>;
   /** Returns the cursor of an answer. 0 and the empty string mean that the next query cannot block. */
@@ -37,7 +39,7 @@ export async function* followQuery<Answer>(
   signal: AbortSignal | undefined,
 ): AsyncGenerator<QueryRound<Answer>, void, void> {
   const isAborted = (): boolean => signal?.aborted === true;
-  let cursor: Cursor | undefined;
+  let cursor = query.initialCursor;
   let failures = 0;
   while (!isAborted()) {
     const startedMs = clock.monotonic();

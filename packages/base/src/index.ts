@@ -1,4 +1,5 @@
 export { type Backoff, backoffMs, longestBackoffMs } from './backoff.ts';
+export { type BatchDelivery, BatchSender, type BatchSenderOptions, type BatchSource } from './batch-sender.ts';
 export { type BlockingQuery, type Cursor, followQuery, type QueryRound } from './blocking-query.ts';
 export { coalesce } from './coalesce.ts';
 export { type HostPort, joinHostPort, parseHostPort, parseHostPortOr, splitHostPort } from './host-port.ts';

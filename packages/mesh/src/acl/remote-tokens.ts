@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { type BlockingQuery, followQuery } from '@lictor/base';
 import {
   type AclSettings,
   type CallOptions,
@@ -57,7 +58,9 @@ class Entry {
   isStale = true;
   /** The last call failed. */
   isDown = false;
+  /** Lookups set this flag instead of reading the clock. The end of each query turns it into `usedAtMs`. */
   wasUsed = true;
+  usedAtMs = 0;
   timers: Timer[] = [];
 
   constructor(token: Secret) {
@@ -113,7 +116,7 @@ export class RemoteTokens {
   async refresh(token: Secret): Promise<ResolvedToken | null> {
     const known = this.#entries.get(token.reveal());
     if (known?.isDown === true) return this.#valueOf(known);
-    const outcome = await this.#call(token);
+    const outcome = await this.#call(token).catch((thrown: unknown) => LictorError.from(thrown));
     if (this.#isStopped) throw new LictorError('unavailable', 'agent is shutting down');
     const existing = this.#entries.get(token.reveal());
     // An outage must not look like a refusal, after which callers give up what they have.
@@ -172,27 +175,32 @@ export class RemoteTokens {
     return entry;
   }
 
-  /** Keeps the entry current until it is dropped. Each query ends well before `token_ttl`, so that a silent server is noticed. */
+  /** Keeps the entry current until it is dropped. */
   async #follow(entry: Entry): Promise<void> {
     const { clock } = this.#deps;
     const { signal } = entry.dropped;
-    let usedAtMs = clock.monotonic();
-    let hasFailed = entry.isDown;
-    while (!signal.aborted) {
-      if (hasFailed) await sleep(clock, RETRY_MS, signal).catch(() => undefined);
+    const query: BlockingQuery<Reply> = {
+      initialCursor: entry.index,
+      ask: (cursor) => this.#call(entry.token, Number(cursor ?? 0), signal),
+      cursorOf: ({ meta }) => meta.index,
+      onFailure: (error) => {
+        this.#fail(entry, LictorError.from(error));
+        this.#dropIfIdle(entry);
+        return RETRY_MS;
+      },
+      // A pause between two queries would delay the revocation of a token.
+      idleIntervalMs: 0,
+    };
+    if (entry.isDown) await sleep(clock, RETRY_MS, signal).catch(() => undefined);
+    for await (const { answer } of followQuery(query, clock, signal)) {
       if (signal.aborted) return;
-      const outcome = await this.#call(entry.token, hasFailed ? 0 : entry.index, signal);
-      if (signal.aborted) return;
-      hasFailed = outcome instanceof LictorError;
-      if (outcome instanceof LictorError) this.#fail(entry, outcome);
-      else this.#accept(entry, outcome);
-      if (entry.wasUsed || entry.listeners.size > 0) usedAtMs = clock.monotonic();
-      entry.wasUsed = false;
-      if (clock.monotonic() - usedAtMs >= IDLE_MS) this.#drop(entry);
+      this.#accept(entry, answer);
+      this.#dropIfIdle(entry);
     }
   }
 
-  async #call(token: Secret, minIndex = 0, dropped?: AbortSignal): Promise<Reply | LictorError> {
+  /** Asks the servers once. A blocking query ends well before `token_ttl`, so that a silent server is noticed in time. */
+  async #call(token: Secret, minIndex = 0, dropped?: AbortSignal): Promise<Reply> {
     const maxWaitMs = minIndex === 0 ? 0 : this.#ttlMs / 2;
     const ended = new AbortController();
     const end = (): void => ended.abort();
@@ -201,7 +209,7 @@ export class RemoteTokens {
     try {
       return await this.#deps.resolve({ token, query: { minIndex, maxWaitMs }, signal: ended.signal });
     } catch (thrown) {
-      return ended.signal.aborted ? new LictorError('deadline-exceeded', 'timed out resolving the ACL token') : LictorError.from(thrown);
+      throw ended.signal.aborted ? new LictorError('deadline-exceeded', 'timed out resolving the ACL token') : thrown;
     } finally {
       timer.cancel();
       dropped?.removeEventListener('abort', end);
@@ -233,6 +241,13 @@ export class RemoteTokens {
     entry.isDown = true;
     this.#deps.logger.debug('ACL token cannot be refreshed', { accessorID: entry.value?.accessorId, error: error.message });
     if (entry.isStale) notify(entry);
+  }
+
+  #dropIfIdle(entry: Entry): void {
+    const nowMs = this.#deps.clock.monotonic();
+    if (entry.wasUsed || entry.listeners.size > 0) entry.usedAtMs = nowMs;
+    entry.wasUsed = false;
+    if (nowMs - entry.usedAtMs >= IDLE_MS) this.#drop(entry);
   }
 
   #drop(entry: Entry): void {

@@ -1,63 +1,66 @@
-import { doneWithin } from '@lictor/base';
-import type { Clock, Timer } from '@lictor/protocol';
+import { BatchSender, type BatchSenderOptions, type BatchSource } from '@lictor/base';
+import type { Clock } from '@lictor/protocol';
 import type { EdgeReport, TrafficReport } from '@lictor/protocol/internal';
 import type { Decision, IntentionSource } from '../intention/index.ts';
 import { connectsServices, type EdgeEnds, edgeKey, MAX_REPORT_EDGES } from './report.ts';
 import { EdgeTally } from './tally.ts';
 
-/** A report that is `refused` would be so again. `unsupported` means that the receiver takes no reports at all. */
+/** The receiver's answer to a report. A `refused` report would be refused again. `unsupported` means that the receiver takes no reports at all. */
 export type ReportDelivery = 'taken' | 'refused' | 'unsupported';
 
-/** Rejects when the same report may succeed later. */
+/** Sends one report. It rejects when the same report may succeed later. */
 type Send = (report: TrafficReport, signal: AbortSignal) => Promise<ReportDelivery>;
 
 const MAX_EDGES = 4096;
-/** Calls that begin together go into one report, which then also has the ends of the short ones. */
-const GATHER_MS = 100;
-/** The least time between two reports: for a new edge or another outcome, and for all other counts. */
-const URGENT_INTERVAL_MS = 500;
-const STEADY_INTERVAL_MS = 5000;
-const SEND_TIMEOUT_MS = 15_000;
-const STOP_TIMEOUT_MS = 500;
-const UNSUPPORTED_PAUSE_MS = 300_000;
-/** With pauses that grow to the steady interval, these last ten minutes. */
-const MAX_ATTEMPTS = 125;
 const FORGET_AFTER_MS = 60_000;
 
+const REPORTING: BatchSenderOptions = {
+  maxItems: MAX_REPORT_EDGES,
+  // Calls that begin together go into one report, which then also has the results of the short ones.
+  gatherMs: 100,
+  // A new edge or a changed outcome is urgent, and all other counts are not.
+  urgentIntervalMs: 500,
+  steadyIntervalMs: 5000,
+  sendTimeoutMs: 15_000,
+  // With pauses that grow to the steady interval, these attempts last ten minutes.
+  maxAttempts: 125,
+  unsupportedPauseMs: 300_000,
+  stopTimeoutMs: 500,
+};
+
 /**
- * Counts calls by their source and destination, and reports what is new.
+ * Counts calls by their source and destination. A `BatchSender` reports the new counts.
  *
  * 1. Counting never throws and never waits.
- * 2. There is no timer while nothing is unreported and no call is open.
- * 3. One report is on its way at a time. It is repeated after a failure, so it counts twice if only its answer was lost.
+ * 2. There is no timer while everything is reported and no call is open.
+ * 3. A report is repeated after a failure, so it counts twice if only its answer was lost.
  * 4. When counts are dropped, the next report says so.
  */
 export class TrafficMeter {
-  readonly #clock: Clock;
   readonly #send: Send;
+  readonly #sender: BatchSender<EdgeReport>;
   readonly #edges = new Map<string, EdgeTally>();
-  #unsent: EdgeReport[] = [];
-  #timer: Timer | undefined;
-  #sending: Promise<void> | undefined;
-  #abort: AbortController | undefined;
-  /** How long after the last report the next one is wanted. */
-  #intervalMs = Number.POSITIVE_INFINITY;
-  #sentMs = Number.NEGATIVE_INFINITY;
-  #pauseMs = 0;
-  #failures = 0;
   #isTruncated = false;
-  #isStopped = false;
 
   constructor(clock: Clock, send: Send) {
-    this.#clock = clock;
     this.#send = send;
+    const source: BatchSource<EdgeReport> = {
+      takeDue: (nowMs) => this.#takeDue(nowMs),
+      needsRound: (roundMs) => this.#edges.values().some((tally) => tally.openCalls > 0 || tally.isDue(roundMs)),
+      send: (edges, signal) => this.#report(edges, signal),
+      onLoss: () => this.noteLoss(),
+    };
+    this.#sender = new BatchSender(source, REPORTING, clock);
   }
 
   get isIdle(): boolean {
-    return this.#timer === undefined && this.#sending === undefined;
+    return this.#sender.isIdle;
   }
 
-  /** Returns undefined for a caller that is no service, and at the limit. With no `calls`, it only notes that the edge is in use. */
+  /**
+   * Counts calls with one decision. When `calls` is 0, it only notes that the edge is in use.
+   * @returns the edge's tally, or undefined when the caller is not a service or the limit of edges is reached
+   */
   count(decision: Decision, protocol: EdgeReport['Protocol'], calls = 1): EdgeTally | undefined {
     const { source, destination } = decision;
     const tally = this.#tallyOf({ Source: source.name, SourcePeer: source.peer ?? '', Destination: destination }, protocol);
@@ -65,14 +68,14 @@ export class TrafficMeter {
     return tally;
   }
 
-  /** Passes on the counts of another meter, which have waited there already. */
+  /** Adds the counts of another meter. They are reported urgently, because they have already waited in that meter. */
   add({ Edges, Truncated }: TrafficReport): void {
     for (const edge of Edges) {
       const { Source, SourcePeer, Destination, Protocol } = edge;
       this.#tallyOf({ Source, SourcePeer, Destination }, Protocol)?.add(edge);
     }
     if (Truncated) this.noteLoss();
-    this.#onChange(true);
+    this.#sender.request(true);
   }
 
   /** Counts open connections again when a change of the intentions gives them another outcome. */
@@ -89,14 +92,8 @@ export class TrafficMeter {
   }
 
   /** Tries for a moment to report what is left, unless the last attempt has failed. */
-  async stop(): Promise<void> {
-    if (this.#isStopped) return;
-    this.#isStopped = true;
-    if (this.isIdle) return;
-    this.#timer?.cancel();
-    const last = Promise.resolve(this.#sending).then(() => (this.#pauseMs === 0 ? this.#report() : undefined));
-    await doneWithin(this.#clock, STOP_TIMEOUT_MS, last);
-    this.#abort?.abort();
+  stop(): Promise<void> {
+    return this.#sender.stop();
   }
 
   #tallyOf(ends: EdgeEnds, protocol: EdgeReport['Protocol']): EdgeTally | undefined {
@@ -107,66 +104,31 @@ export class TrafficMeter {
       if (this.#edges.size >= MAX_EDGES) {
         this.noteLoss();
         // The next report makes room by forgetting quiet edges.
-        this.#onChange(false);
+        this.#sender.request(false);
         return undefined;
       }
-      this.#edges.set(key, (tally = new EdgeTally(ends, this.#onChange)));
+      this.#edges.set(key, (tally = new EdgeTally(ends, (isUrgent) => this.#sender.request(isUrgent))));
     }
     tally.protocol = protocol;
     return tally;
   }
 
-  readonly #onChange = (isUrgent: boolean): void => {
-    const intervalMs = isUrgent ? URGENT_INTERVAL_MS : STEADY_INTERVAL_MS;
-    if (intervalMs >= this.#intervalMs) return;
-    this.#intervalMs = intervalMs;
-    this.#schedule();
-  };
-
-  #schedule(): void {
-    if (this.#isStopped || this.#sending !== undefined || !Number.isFinite(this.#intervalMs)) return;
-    const dueMs = this.#sentMs + Math.max(this.#intervalMs, this.#pauseMs);
-    this.#timer?.cancel();
-    this.#timer = this.#clock.setTimer(Math.max(GATHER_MS, dueMs - this.#clock.monotonic()), () => {
-      this.#timer = undefined;
-      this.#intervalMs = Number.POSITIVE_INFINITY;
-      this.#sending = this.#report().finally(() => {
-        if (this.#unsent.length > 0) this.#onChange(true);
-        else if (this.#edges.values().some((tally) => tally.openCalls > 0 || tally.isDue(this.#sentMs))) this.#onChange(false);
-        this.#sending = undefined;
-        this.#schedule();
-      });
-    });
-  }
-
-  async #report(): Promise<void> {
-    const nowMs = (this.#sentMs = this.#clock.monotonic());
-    if (this.#unsent.length > 0 && !(await this.#deliver())) return;
+  /** Hands out the counts that are due, and forgets the edges that have been quiet for long. */
+  *#takeDue(nowMs: number): Generator<EdgeReport> {
     for (const [key, tally] of this.#edges) {
-      if (tally.isDue(nowMs)) this.#unsent.push(tally.take(nowMs));
+      if (tally.isDue(nowMs)) yield tally.take(nowMs);
       else if (nowMs - tally.reportedMs > FORGET_AFTER_MS) this.#edges.delete(key);
-      if (this.#unsent.length === MAX_REPORT_EDGES && !(await this.#deliver())) return;
     }
-    if (this.#unsent.length > 0) await this.#deliver();
   }
 
-  /** Returns whether the next report may follow at once. */
-  async #deliver(): Promise<boolean> {
-    const report = { Edges: this.#unsent, Truncated: this.#isTruncated };
+  async #report(Edges: EdgeReport[], signal: AbortSignal): Promise<ReportDelivery> {
+    const Truncated = this.#isTruncated;
     this.#isTruncated = false;
-    const abort = (this.#abort = new AbortController());
-    const timeout = this.#clock.setTimer(SEND_TIMEOUT_MS, () => abort.abort());
-    const delivery = await this.#send(report, abort.signal).catch(() => undefined);
-    timeout.cancel();
-    if (delivery === undefined && ++this.#failures < MAX_ATTEMPTS) {
-      this.#isTruncated ||= report.Truncated;
-      this.#pauseMs = Math.min(STEADY_INTERVAL_MS, this.#failures * URGENT_INTERVAL_MS);
-      return false;
+    try {
+      return await this.#send({ Edges, Truncated }, signal);
+    } catch (error) {
+      this.#isTruncated ||= Truncated;
+      throw error;
     }
-    if (delivery !== 'taken') this.noteLoss();
-    this.#unsent = [];
-    this.#failures = 0;
-    this.#pauseMs = delivery === 'unsupported' ? UNSUPPORTED_PAUSE_MS : 0;
-    return this.#pauseMs === 0;
   }
 }
