@@ -28,7 +28,7 @@ export class TokenCache {
     );
   }
 
-  /** Undefined when the servers have to be asked. The same rights give the same object. @throws LictorError `permission-denied` */
+  /** Undefined when the servers have to be asked. The same permissions give the same object. @throws LictorError `permission-denied` */
   peek(token: Secret): Authorizer | undefined {
     const resolved = this.#tokens.peek(token);
     return resolved === undefined ? undefined : this.#authorizerOf(token, resolved);
@@ -39,13 +39,13 @@ export class TokenCache {
     return this.peek(token) ?? this.confirm(token);
   }
 
-  /** Like `resolve`, but it asks the leader also for a cached token: rights that were granted a moment ago may still be on their way. */
+  /** Like `resolve`, but it asks the leader also for a cached token: permissions that were granted a moment ago may still be on their way. */
   async confirm(token: Secret): Promise<Authorizer> {
     this.#deps.metrics.incrCounter('acl.token.cache_miss');
     return this.#authorizerOf(token, await this.#tokens.refresh(token));
   }
 
-  /** Calls `listener` whenever the rights of a token that was just resolved may have changed, until it is gone. @returns the unsubscriber */
+  /** Calls `listener` whenever the permissions of a token that was just resolved may have changed, until it is gone. @returns the unsubscriber */
   watch(token: Secret, listener: () => void): () => void {
     return this.#tokens.watch(token, listener);
   }

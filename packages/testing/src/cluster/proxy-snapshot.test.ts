@@ -164,7 +164,7 @@ describe("a gateway's snapshot", () => {
     await expect.poll(edge.ports).toEqual([]);
   });
 
-  it('of a mesh gateway has all services, and needs the right to write the gateway', async () => {
+  it('of a mesh gateway has all services, and needs the permission to write the gateway', async () => {
     const { agent, createToken } = await startGateway('mesh-gateway');
     const { all } = follow(agent.client, 'edge');
     await expect

@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { refresh } from '../api/live.ts';
 import type { Operation } from '../api/request.ts';
-import { type Right, useMissingRight } from '../api/rights.ts';
+import { type WritePermission, useMissingPermission } from '../api/permissions.ts';
 import { CopyButton } from './copy.tsx';
 import { Dialog } from './dialog.tsx';
 import { TextField } from './fields.tsx';
@@ -53,15 +53,15 @@ function ProposalDialog(proposal: Proposal) {
 }
 
 interface ButtonProps {
-  readonly needs: Right;
+  readonly needs: WritePermission;
   /** Without it, the button submits its form. */
   readonly onClick?: () => void;
   readonly children: ComponentChildren;
 }
 
-/** A button that is off, and says why, when the token lacks the right. It stays focusable, so that screen readers tell the reason. */
+/** A button that is off, and says why, when the token lacks the permission. It stays focusable, so that screen readers tell the reason. */
 export function WriteButton({ needs, onClick, children }: ButtonProps) {
-  const missing = useMissingRight(needs);
+  const missing = useMissingPermission(needs);
   return (
     <button
       type={onClick ? 'button' : 'submit'}
@@ -76,7 +76,7 @@ export function WriteButton({ needs, onClick, children }: ButtonProps) {
 }
 
 /** A button that proposes a change. */
-export function Action({ needs, label, ...proposal }: Proposal & { needs: Right; label?: string }) {
+export function Action({ needs, label, ...proposal }: Proposal & { needs: WritePermission; label?: string }) {
   return (
     <WriteButton needs={needs} onClick={() => propose(proposal)}>
       {label ?? proposal.verb}

@@ -8,7 +8,7 @@ interface Props<Value> {
   readonly children: (value: NonNullable<Value>) => ComponentChildren;
 }
 
-/** Shows an answer or why there is none, and says when the token's rights hide all or part of it. */
+/** Shows an answer or why there is none, and says when the token's permissions hide all or part of it. */
 export function Loaded<Value>({ answer, what, children }: Props<Value> & { answer: Answer<Value> }) {
   const { status, value, error, isFiltered } = answer;
   if (status === 0)

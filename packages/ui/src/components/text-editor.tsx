@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { useDraftGuard } from '../api/draft.ts';
 import type { Operation } from '../api/request.ts';
-import type { Right } from '../api/rights.ts';
+import type { WritePermission } from '../api/permissions.ts';
 import { keepLineEndings } from '../text/bytes.ts';
 import { propose, WriteButton } from './confirm.tsx';
 import { Conflict } from './conflict.tsx';
@@ -14,7 +14,7 @@ import { Notice } from './values.tsx';
 interface Props {
   readonly label: string;
   readonly title: string;
-  readonly needs: Right;
+  readonly needs: WritePermission;
   /** What the servers have now. The index is 0 when they have nothing. */
   readonly stored: { readonly text: string; readonly index: number };
   /** The text to begin with, when nothing is stored. */

@@ -5,7 +5,7 @@ import { ask, READ_NODES, serviceRules, startAclCluster } from './testing/harnes
 const NAMES = ['a', 'b', 'c'];
 
 describe("the agent's cache", () => {
-  it('shows each token its own services, however reads, writes and changes of rights interleave', async () => {
+  it('shows each token its own services, however reads, writes and changes of permissions interleave', async () => {
     const { agent, manage, createToken } = await startAclCluster();
     const random = seededRandom(1);
     const pick = (): string => NAMES[Math.floor(random.float() * NAMES.length)] ?? '';

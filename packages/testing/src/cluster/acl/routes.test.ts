@@ -5,7 +5,7 @@ const FILTERED = 'X-Consul-Results-Filtered-By-ACLs';
 const SOURCE = 'X-Lictor-Token-Source';
 
 describe("the agent's own routes", () => {
-  it('need the right to everything that a registration creates or replaces', async () => {
+  it('need the permission to everything that a registration creates or replaces', async () => {
     const { agent, manage, createToken } = await startAclCluster();
     await manage('PUT agent/service/register', { Name: 'db', Check: { CheckID: 'db-up', TTL: '1h' } }, agent);
     await manage('PUT agent/check/register', { Name: 'disk', TTL: '1h' }, agent);
@@ -78,7 +78,7 @@ describe("the agent's own routes", () => {
     expect(JSON.parse((await waiting).text)).toMatchObject([{ Name: 'deploy' }]);
   });
 
-  it('accept a right at once that they have just refused', async () => {
+  it('accept a permission at once that they have just refused', async () => {
     const { agent, createToken } = await startAclCluster();
     const token = await createToken(READ_NODES);
     for (const [at, path] of ['agent/connect/ca/leaf/', 'connect/intentions/match?cached&by=destination&name='].entries()) {

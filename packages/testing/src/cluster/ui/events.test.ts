@@ -24,7 +24,7 @@ async function watch(agent: TestAgent, token: string, paths: readonly string[]) 
 }
 
 describe('the event stream of the web UI', () => {
-  it('follows the data and the rights of its token, until the agent stops', async () => {
+  it('follows the data and the permissions of its token, until the agent stops', async () => {
     const { agent, manage, createToken } = await startAclCluster({ hcl });
     const token = await createToken(`${READ_NODES} ${serviceRules('read', 'web')} key "a" { policy = "read" }`);
     const paths = [SERVICES, '/v1/kv/a?pretty', '/v1/kv/b', '/v1/event/list'];

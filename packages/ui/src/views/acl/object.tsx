@@ -58,7 +58,7 @@ function StoredObject({ tab, id, parents }: { tab: Tab; id: string; parents: rea
         title={`Delete the ${noun} ${title}`}
         isDangerous
         effect={
-          secret === token.value ? 'You are signed in with this token.' : 'Every program that relies on it loses these rights at once.'
+          secret === token.value ? 'You are signed in with this token.' : 'Every program that relies on it loses these permissions at once.'
         }
         {...operation('DELETE', target, { command: lictor(`acl ${noun} delete`, { [tab === 'tokens' ? 'accessor-id' : 'id']: id }) })}
         onDone={() => navigate(link('acls', tab))}

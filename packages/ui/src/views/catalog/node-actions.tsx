@@ -2,7 +2,7 @@ import type { HealthCheck, NodeService } from '@lictor/protocol';
 import { useLive } from '../../api/live.ts';
 import { remoteDatacenter } from '../../api/location.ts';
 import { lictor, type Operation, operation } from '../../api/request.ts';
-import type { Right } from '../../api/rights.ts';
+import type { WritePermission } from '../../api/permissions.ts';
 import { Action } from '../../components/confirm.tsx';
 import { Notice } from '../../components/values.tsx';
 import { path } from '../../text/path.ts';
@@ -21,7 +21,7 @@ export function NodeActions({ node, service, checks }: Props) {
   if (self.status === 0) return null;
   const isLocal = self.value?.Config.NodeName === node && remoteDatacenter.value === undefined;
   const subject = service === undefined ? node : `${service.ID} on ${node}`;
-  const needs: Right = service === undefined ? ['node', node] : ['service', service.Service];
+  const needs: WritePermission = service === undefined ? ['node', node] : ['service', service.Service];
   const enable = !checks.some(
     ({ CheckID }) => CheckID === (service === undefined ? '_node_maintenance' : `_service_maintenance:${service.ID}`),
   );

@@ -13,7 +13,7 @@ import { TextEditor } from '../../components/text-editor.tsx';
 import { Code, Notice } from '../../components/values.tsx';
 import { formatJson } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
-import { deleteEntry, emptyEntry, type EntryFields, isKind, KINDS, putEntry, rightFor, writableFields } from './entry.ts';
+import { deleteEntry, emptyEntry, type EntryFields, isKind, KINDS, putEntry, permissionFor, writableFields } from './entry.ts';
 
 /** The only name that an entry of these kinds can have. */
 const FIXED_NAMES: Partial<Record<ConfigEntryKind, string>> = { mesh: 'mesh', 'proxy-defaults': 'global', 'exported-services': 'default' };
@@ -71,7 +71,7 @@ export function EntryPage({ kind, name }: { kind: ConfigEntryKind; name: string 
   const index = entry?.ModifyIndex ?? 0;
   const text =
     entry === undefined ? '' : formatJson({ ...writableFields(entry), ...('PrivateKey' in entry && { PrivateKey: '<hidden>' }) });
-  const needs = rightFor(kind, name);
+  const needs = permissionFor(kind, name);
   const write = (edited: string, from: number): Operation => {
     const fields = JSON.parse(edited) as EntryFields | null;
     if (fields?.Kind !== kind || (fields.Name ?? kind) !== (entry?.Name ?? name))

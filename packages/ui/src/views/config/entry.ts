@@ -1,6 +1,6 @@
 import type { ConfigEntry, ConfigEntryKind } from '@lictor/protocol';
 import { compareAndSet, lictor, type Operation } from '../../api/request.ts';
-import type { Right } from '../../api/rights.ts';
+import type { WritePermission } from '../../api/permissions.ts';
 import { path } from '../../text/path.ts';
 import { withInput } from '../../text/shell.ts';
 
@@ -31,7 +31,7 @@ export function isKind(kind: string): kind is ConfigEntryKind {
   return Object.hasOwn(KINDS, kind);
 }
 
-export function rightFor(kind: ConfigEntryKind, name: string): Right {
+export function permissionFor(kind: ConfigEntryKind, name: string): WritePermission {
   return KINDS[kind] === 'mesh' ? ['mesh'] : [KINDS[kind], name];
 }
 

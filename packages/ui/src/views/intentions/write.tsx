@@ -2,7 +2,7 @@ import type { ConfigEntry } from '@lictor/protocol';
 import { isSameName } from '@lictor/protocol/service-name';
 import { type Answer, orElse, useLive } from '../../api/live.ts';
 import type { Operation } from '../../api/request.ts';
-import type { Right } from '../../api/rights.ts';
+import type { WritePermission } from '../../api/permissions.ts';
 import { Action, type Proposal } from '../../components/confirm.tsx';
 import { Diff } from '../../components/diff.tsx';
 import { formatJson } from '../../text/format.ts';
@@ -60,7 +60,7 @@ export function changeEntry(before: IntentionsEntry, after: IntentionsEntry, not
 export function VerdictActions({ pair }: { pair: Pair }) {
   const { value: entry } = useIntentionsEntry(pair.Destination);
   if (entry === undefined) return null;
-  const needs: Right = ['intention', pair.Destination];
+  const needs: WritePermission = ['intention', pair.Destination];
   const change = (verdict: 'allow' | 'deny', note: string) =>
     changeEntry(entry, withRule(entry, pair, { Action: verdict, Description: ruleIn(entry, pair)?.Description }), note);
   return (

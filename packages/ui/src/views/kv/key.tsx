@@ -2,7 +2,7 @@ import { useMemo, useState } from 'preact/hooks';
 import { useLive } from '../../api/live.ts';
 import { link, navigate } from '../../api/location.ts';
 import { saveFile } from '../../api/request.ts';
-import type { Right } from '../../api/rights.ts';
+import type { WritePermission } from '../../api/permissions.ts';
 import { Action, WriteButton } from '../../components/confirm.tsx';
 import { CopyButton } from '../../components/copy.tsx';
 import { Loaded } from '../../components/loaded.tsx';
@@ -22,7 +22,7 @@ export function KeyPage({ name }: { name: string }) {
   const index = entry?.ModifyIndex ?? 0;
   const bytes = useMemo(() => decodeBase64(entry?.Value ?? null), [entry?.Value]);
   const text = maybeText(bytes);
-  const needs: Right = ['key', name];
+  const needs: WritePermission = ['key', name];
   const actions = entry && !isEditing && (
     <>
       {text !== undefined && (

@@ -4,23 +4,23 @@ import { call } from './request.ts';
 import { settings } from './session.ts';
 
 /** A resource to write, with its name where rules have names. */
-export type Right = readonly [resource: AclResource, name?: string];
+export type WritePermission = readonly [resource: AclResource, name?: string];
 
 /** The most that /v1/internal/acl/authorize takes in one request. */
 const MAX_QUESTIONS = 64;
 
-const waiting: { readonly right: Right; readonly answer: (isAllowed: boolean) => void }[] = [];
+const waiting: { readonly permission: WritePermission; readonly answer: (isAllowed: boolean) => void }[] = [];
 
 /** Says which rule the token lacks, if any. This only disables buttons; the servers decide about every write. */
-export function useMissingRight(right: Right): string | undefined {
-  const [resource, name] = right;
+export function useMissingPermission(permission: WritePermission): string | undefined {
+  const [resource, name] = permission;
   const rule = `${resource}:write${name === undefined ? '' : ` on "${name}"`}`;
   const [refused, setRefused] = useState<string>();
   useEffect(() => {
     if (!settings.value.ACLsEnabled) return;
     // The buttons of one page ask together.
     if (waiting.length === 0) setTimeout(() => void ask());
-    waiting.push({ right, answer: (isAllowed) => setRefused(isAllowed ? undefined : rule) });
+    waiting.push({ permission, answer: (isAllowed) => setRefused(isAllowed ? undefined : rule) });
   }, [rule]);
   return refused === rule ? `Your token lacks ${rule}.` : undefined;
 }
@@ -28,7 +28,7 @@ export function useMissingRight(right: Right): string | undefined {
 async function ask(): Promise<void> {
   while (waiting.length > 0) {
     const batch = waiting.splice(0, MAX_QUESTIONS);
-    const questions = batch.map(({ right: [Resource, Segment] }) => ({ Resource, Segment, Access: 'write' }));
+    const questions = batch.map(({ permission: [Resource, Segment] }) => ({ Resource, Segment, Access: 'write' }));
     const answers = await call<readonly { Allow: boolean }[]>('POST', '/v1/internal/acl/authorize', questions).catch(() => []);
     for (const [position, { Allow }] of answers.entries()) batch[position]?.answer(Allow);
   }
