@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type AgentPair, findConsul, startPair } from './agents.ts';
-import { generateSteps } from './generate/index.ts';
+import { generateSteps } from './generate/generate-steps.ts';
 import { recordedSteps } from './recorded-steps.ts';
 import { judgeDifferential, readDifferentialDeviations } from './rules.ts';
 import { runDifferential, type StepResult } from './run.ts';

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import { findConsul, startPair } from './agents.ts';
-import { generateSteps } from './generate/index.ts';
+import { generateSteps } from './generate/generate-steps.ts';
 import { recordedSteps } from './recorded-steps.ts';
 import { judgeDifferential, readDifferentialDeviations } from './rules.ts';
 import { runDifferential } from './run.ts';

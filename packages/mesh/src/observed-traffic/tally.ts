@@ -7,6 +7,14 @@ import { type EdgeEnds, MAX_DENIAL_LENGTH } from './report.ts';
 /** An edge that has only open calls is reported this often, so that it appears in each minute. */
 const REMINDER_MS = 20_000;
 
+/** The gRPC codes that stand for HTTP statuses from 500 on: UNKNOWN, DEADLINE_EXCEEDED, UNIMPLEMENTED, INTERNAL, UNAVAILABLE and DATA_LOSS. */
+const GRPC_FAILURES: ReadonlySet<string> = new Set(['2', '4', '12', '13', '14', '15']);
+
+/** Whether a response counts as an error of the service, and not of its caller. */
+export function isFailedResponse(status: number, grpcStatus?: string): boolean {
+  return status >= 500 || (grpcStatus !== undefined && GRPC_FAILURES.has(grpcStatus));
+}
+
 export function outcomeOf({ verdict, shadowVerdict }: Decision): CallOutcome {
   if (verdict === 'deny') return 'denied';
   return shadowVerdict === 'deny' ? 'audited' : 'allowed';

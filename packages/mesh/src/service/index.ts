@@ -1,7 +1,7 @@
 export { type CheckType, checkTargets, checkType, isEmptyCheck, isValidCheckStatus, validateCheck } from './check.ts';
 export { validateNodeMeta, validateServiceMeta, validateWeights } from './metadata.ts';
 export { assignCheckIds, collectChecks, type NormalisedService, normaliseProxy, normaliseService } from './normalise.ts';
-export { allocateSidecarPort, expandSidecar, SIDECAR_MAX_PORT, SIDECAR_MIN_PORT, SIDECAR_SUFFIX, sidecarId } from './sidecar.ts';
+export { allocateSidecarPort, expandSidecar, SIDECAR_MAX_PORT, SIDECAR_MIN_PORT, SIDECAR_SUFFIX, sidecarId, telemetrySocketPath } from './sidecar.ts';
 export { checkTenancy } from './tenancy.ts';
 export {
   DEFAULT_BIND_ADDRESS,
@@ -12,5 +12,4 @@ export {
 } from './upstream.ts';
 export { findAgentServiceProblems, findPortProblems, findServiceProblems, type NestedSidecar } from './validate.ts';
 export { isAnyAddress, validateCheckDefinition, validateService, validateTaggedAddresses } from './validate-definition.ts';
-export { telemetrySocketPath } from './telemetry-socket.ts';
 export * from './transparent.ts';

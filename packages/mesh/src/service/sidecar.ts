@@ -1,3 +1,5 @@
+import { createHash } from 'node:crypto';
+import { posix } from 'node:path';
 import { joinHostPort } from '@lictor/base';
 import { checkDefinition, type CheckDefinition, decode, LictorError, type NodeService, type ServiceDefinition } from '@lictor/protocol';
 import { joinProblems } from '../problems.ts';
@@ -52,6 +54,11 @@ export function allocateSidecarPort(
   const taken = new Set(used);
   for (let port = minPort; port <= maxPort; port += 1) if (!taken.has(port)) return port;
   throw new LictorError('rejected', `no port provided for sidecar_service and none left in the configured range [${minPort}, ${maxPort}]`);
+}
+
+/** The socket by which a proxy reaches the telemetry collector. Its name is a hash, as in Consul, because such a path has at most 107 bytes. */
+export function telemetrySocketPath(folder: string, proxyId: string): string {
+  return posix.join(folder, `${createHash('sha1').update(`default_${proxyId}`).digest('base64url')}.sock`);
 }
 
 /** Fills unset fields of the sidecar from its parent service, as Consul does. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type ClusterOptions, completeOptions } from './cluster-options.ts';
-import { defaultImage } from './image.ts';
+import { defaultImage } from './lictor-container.ts';
 
 describe('the options of a cluster in containers', () => {
   it('are three servers, no client agent and TLS by default', () => {

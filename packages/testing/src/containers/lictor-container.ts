@@ -1,6 +1,8 @@
-import { defaultImage } from './image.ts';
 import { StartedLictorContainer } from './started-lictor-container.ts';
 import { GenericContainer, Wait } from './testcontainers.ts';
+
+/** The name that docker/build.sh gives to the image by default. */
+const DEFAULT_IMAGE = 'lictor:dev';
 
 export const HTTP_PORT = 8500;
 const CONFIG_DIR = '/lictor/config';
@@ -49,4 +51,9 @@ export class LictorContainer extends GenericContainer {
     this.withCommand(['agent', '-client=0.0.0.0', ...this.#flags]);
     return new StartedLictorContainer(await super.start(), HTTP_PORT);
   }
+}
+
+/** Returns the image in `LICTOR_IMAGE`, or the one that docker/build.sh builds. */
+export function defaultImage(env: Readonly<Record<string, string | undefined>> = process.env): string {
+  return env['LICTOR_IMAGE'] || DEFAULT_IMAGE;
 }

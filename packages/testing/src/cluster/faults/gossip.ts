@@ -4,7 +4,7 @@ import type { Link } from './links.ts';
 
 type GossipTransport = Parameters<SystemAdapters['wrapGossip']>[0];
 
-export interface GossipWays {
+export interface FaultyGossipDeps {
   readonly clock: Clock;
   readonly random: Random;
   /** Returns the link to an address; undefined when it belongs to no agent of this cluster. */
@@ -14,7 +14,7 @@ export interface GossipWays {
 }
 
 /** Wraps a gossip transport: datagrams are dropped and delayed at the sender, and streams go through relays. */
-export function faultyGossip(inner: GossipTransport, { clock, random, linkTo, routeTo }: GossipWays): GossipTransport {
+export function faultyGossip(inner: GossipTransport, { clock, random, linkTo, routeTo }: FaultyGossipDeps): GossipTransport {
   return {
     start: (handlers) => inner.start(handlers),
     send: (to, packet) => {

@@ -1,1 +1,0 @@
-export { generateSteps } from './generate-steps.ts';
