@@ -26,8 +26,8 @@ const LISTS = join(import.meta.dirname, '..', 'go-api');
 const CACHE = join(ROOT, 'node_modules', '.cache', 'go-api');
 const TIMEOUT = '20m';
 /**
- * Each test starts an agent, waits for exactly 2 s, and starts another one if the first does not answer by then. With more tests than
- * this, the agents take the cores from each other, all miss that time, and every test has to be repeated alone.
+ * The number of parallel tests. Each test starts an agent, waits for exactly 2 s, and starts another one if the first has not answered.
+ * With more tests, the agents compete for the cores, all miss that time, and every test has to be repeated alone.
  */
 const PARALLEL = Math.min(6, availableParallelism() + 1);
 

@@ -17,7 +17,7 @@ export function catalogProxyOf(answer: NodeServices | null, id: string): Catalog
   return { node: answer.Node, proxy };
 }
 
-/** The service whose certificate a proxy or gateway shows. */
+/** Returns the name of the service whose certificate a proxy or gateway presents. */
 export function representedBy({ Kind, Service, Proxy }: NodeService): string {
   return Kind === 'connect-proxy' ? Proxy.DestinationServiceName : Service;
 }

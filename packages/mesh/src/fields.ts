@@ -18,7 +18,7 @@ import {
   unknown,
 } from '@lictor/protocol/schema';
 
-/** The parts of which the schemas of config entries are made, and what is special in the JSON of these. */
+/** The building blocks of the schemas of config entries. The helpers below describe how a field appears in an entry's JSON. */
 export { always as kept, boolean, duration, float, integer, nanoseconds, object, port, string };
 
 export const MAX_ITEMS = 10_000;

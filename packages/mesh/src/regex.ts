@@ -46,7 +46,7 @@ export function quoteRegex(text: string): string {
   return loadEngine().quote(text);
 }
 
-/** Loads RE2 when the first pattern comes. It is a quarter of a sidecar's code, and most sidecars have no pattern. */
+/** Loads RE2 on first use, because it is a quarter of a sidecar's code and most sidecars have no pattern. */
 function loadEngine(): Re2['RE2JS'] {
   return (re2 ??= createRequire(import.meta.url)('re2js') as Re2).RE2JS;
 }

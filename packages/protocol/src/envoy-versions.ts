@@ -1,7 +1,10 @@
 /** The releases of Envoy that Lictor supports, newest first. Any patch of these releases works. */
 export const ENVOY_VERSIONS: readonly string[] = ['1.40.0', '1.39.0', '1.38.0', '1.37.0', '1.36.4'];
 
-/** Undefined for a supported version. No version is refused, because Envoy itself rejects what it does not understand. */
+/**
+ * Returns a warning for an unsupported version of Envoy, or undefined. No version is refused, because Envoy itself rejects what it does not
+ * understand.
+ */
 export function envoyVersionWarning(version: string): string | undefined {
   const releases = ENVOY_VERSIONS.map(releaseOf);
   if (releases.includes(releaseOf(version))) return undefined;

@@ -4,24 +4,24 @@ import { parseHostPortOr } from '@lictor/base';
 export type MemberStatus = 'alive' | 'leaving' | 'left' | 'failed';
 
 /**
- * A member of a gossip pool. Gossip hands out these objects, and all parts of an agent read them as they are. An object never changes: a member
- * that has changed is another object.
+ * A member of a gossip pool. Gossip creates these objects, and all parts of an agent share them. They are immutable: a change of a member
+ * gives a new object.
  */
 export interface Member {
-  /** Unique in the pool. */
+  /** The member's name, which is unique in the pool. */
   readonly name: string;
   /** A UUID that stays the same for the node's life, even if its name or address changes. Empty if the member has none. */
   readonly id: string;
   /** The `ip:port` at which others reach the member, by datagrams and streams. */
   readonly address: string;
-  /** What the member tells of itself. Agents use the names of Consul's tags, such as `role`, `dc` and `port`. */
+  /** The metadata that the member advertises. Agents use the names of Consul's tags, such as `role`, `dc` and `port`. */
   readonly tags: Readonly<Record<string, string>>;
   readonly status: MemberStatus;
   /** The version of the gossip protocol that the member uses. */
   readonly protocolVersion: number;
 }
 
-/** The tags in which a server tells its ports. */
+/** The tags in which a server advertises its ports. */
 export type PortTag = 'port' | 'grpc_port' | 'grpc_tls_port' | 'wan_join_port';
 
 export function isServerMember({ tags }: Pick<Member, 'tags'>): boolean {

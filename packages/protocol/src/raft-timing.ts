@@ -1,7 +1,10 @@
-/** How fast a server notices that a leader is gone. */
+/** Raft's timeouts, which determine how fast a server notices that the leader is gone. */
 export interface RaftTiming {
+  /** The time between the leader's heartbeats, in ms. */
   readonly heartbeatMs: number;
+  /** The shortest time without contact to a leader after which a server starts an election, in ms. */
   readonly electionTimeoutMs: number;
+  /** The duration of the leader's lease, in ms. While it lasts, the leader answers default reads without asking a quorum. */
   readonly leaseMs: number;
 }
 

@@ -1,4 +1,4 @@
-// The implementations of the ports that a test controls, and ports of the network that no other test uses.
+// The implementations of the ports that a test controls, and TCP ports that no other test uses.
 export {
   FakeClock,
   freePort,

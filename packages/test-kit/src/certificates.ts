@@ -13,8 +13,8 @@ export interface CertificateChain {
 }
 
 /**
- * Has the command `openssl` make a root, an issuing CA, and a server's certificate with the common name `localhost`.
- * @param names its subject alternative names, such as `IP:127.0.0.1`
+ * Creates a root, an issuing CA, and a server's certificate with the common name `localhost`, using the command `openssl`.
+ * @param names the subject alternative names of the server's certificate, such as `IP:127.0.0.1`
  */
 export function createCertificateChain(...names: readonly string[]): CertificateChain {
   const cwd = mkdtempSync(join(tmpdir(), 'lictor-chain-'));

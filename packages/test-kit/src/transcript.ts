@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 
 const DIVIDER = '----';
 
-/** What a transcript can do. */
+/** The commands that a transcript can run, and the source of their output. */
 export interface TranscriptCommands {
   /** The commands by name, with the words that follow the name. */
   readonly commands: Readonly<Record<string, (words: readonly string[]) => void>>;

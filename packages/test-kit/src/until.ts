@@ -3,7 +3,7 @@ const POLL_MS = 10;
 const TIMEOUT_MS = 60_000;
 
 export interface UntilOptions {
-  /** Default 60 s. */
+  /** How long to poll, in ms. Default: 60 s. */
   readonly timeoutMs?: number;
   /** Treats an error of the condition as "not yet", for example while a server is starting. */
   readonly retryErrors?: boolean;

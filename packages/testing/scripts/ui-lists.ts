@@ -18,7 +18,7 @@ async function register(number: number, Output = ''): Promise<void> {
   if (answer !== 'true') throw new Error(answer);
 }
 
-/** Other work on the machine changes the processor time of this thread much less than the time on the clock. */
+/** Returns this thread's CPU time, which other work on the machine affects much less than elapsed time. */
 function busyMs(): number {
   const { user, system } = process.threadCpuUsage();
   return (user + system) / 1_000;

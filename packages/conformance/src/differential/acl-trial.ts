@@ -4,7 +4,9 @@ import { ACL_KEYS, ACL_NAMES, ACL_QUESTIONS } from './generate/acl.ts';
 
 const DESTINATIONS = [...ACL_NAMES, '*'];
 const PREFIXES = ['', 'a', 'a/', 'a/b', 'b'];
-/** Without /v1/catalog/services, which needs node:read in Consul 1.21 and in Lictor, but not in 1.8.7. */
+/**
+ * The reads that are compared. /v1/catalog/services is left out, because it needs node:read in Consul 1.21 and in Lictor, but not in 1.8.7.
+ */
 const READS = [
   ...PREFIXES.flatMap((prefix) => ['recurse', 'keys', 'keys&separator=/'].map((form) => `/v1/kv/${prefix}?${form}`)),
   ...ACL_KEYS.map((key) => `/v1/kv/${key}`),
@@ -88,7 +90,7 @@ function withToken({ baseUrl }: RunningAgent, token: string): Ask {
   };
 }
 
-/** Its requests throw when they fail. */
+/** Returns a function that sends requests with the management token, and throws when one fails. */
 function asManager(agent: RunningAgent): Ask {
   const ask = withToken(agent, MANAGEMENT_TOKEN);
   return async (method, path, body) => {

@@ -2,7 +2,7 @@ import type { HttpAnswer } from '../replay/exchange.ts';
 import { Variables } from '../replay/variables.ts';
 import type { Step } from './step.ts';
 
-/** Shorter values could occur in other texts by chance. */
+/** The shortest saved value that `unbind` replaces. Shorter ones could occur in other texts by chance. */
 const MIN_NAMED_LENGTH = 16;
 
 /** Values from one agent's responses that later requests use. */

@@ -14,7 +14,7 @@ export interface Exclusion {
 /** Groups that read the catalog. */
 const SETTLED = new Set(['catalog', 'health']);
 
-/** Lists in the order of a Go map or of random ids. */
+/** Matches the paths whose lists have the order of a Go map or of random ids. */
 const UNORDERED = /^\/v1\/(agent\/health|catalog\/services|session\/(list|node))/;
 
 /** Returns the requests that were recorded with Consul 1.21, without those that 1.8.7 does not support. */

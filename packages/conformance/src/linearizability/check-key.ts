@@ -13,7 +13,7 @@ export interface Failure {
   readonly states: readonly RegisterState[];
 }
 
-/** Above this number the checker would need minutes and gigabytes. Histories of the tests stay far below it. */
+/** With more configurations the checker would need minutes and gigabytes. The histories of the tests stay far below this limit. */
 const CONFIGURATIONS_MAX = 200_000;
 
 /**

@@ -38,7 +38,10 @@ export function compareRow(row: RecordedRow, answer: HttpAnswer): string[] {
   return differences;
 }
 
-/** After Consul's sentence, a 403 of Lictor has lines that say how to grant the permission, and a broken chain one with what blocks it. */
+/**
+ * Returns a body without the advice that Lictor appends to Consul's message: how to grant a missing permission, or which entries block a
+ * change of a discovery chain.
+ */
 function comparedText({ status, body }: HttpAnswer): string {
   return status === 403 ? body.toString().replace(/\n.*/s, '') : body.toString().replace(/\nChange or delete .*/, '');
 }

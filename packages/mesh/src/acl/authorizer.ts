@@ -15,13 +15,14 @@ export interface Authorizer {
   allowsPrefix(resource: AclResource, prefix: string, access: AclAccess): boolean;
   /** Whether at least one name of the resource may be accessed. */
   allowsAny(resource: AclResource, access: AclAccess): boolean;
-  /** Present while decisions are recorded: see the function `unobserved`. */
+  /** The same authorizer without recording. It is present only while decisions are recorded (see the function `unobserved`). */
   readonly unobserved?: Authorizer;
 }
 
 /**
- * The token's rules alone, for a question whose answer does not refuse or hide anything: a shortcut, or the first of two permissions that both
- * suffice. Learning mode would otherwise record the permission as needed, and log-only mode would grant it.
+ * Returns an authorizer that applies only the token's rules. Use it for a check whose result neither refuses nor hides anything, such as a
+ * shortcut, or the first of two permissions of which either suffices. Otherwise learning mode would record the permission as needed, and
+ * log-only mode would grant it.
  */
 export function unobserved(authorizer: Authorizer): Authorizer {
   return authorizer.unobserved ?? authorizer;

@@ -12,16 +12,16 @@ import { parseRules } from './parse-rules.ts';
 import { Permissions } from './permissions.ts';
 import type { PolicyRule } from './rule.ts';
 
-/** Takes note of one decision of a token's rules. */
+/** Records one decision of a token's rules. */
 export type AclObserver = (observation: AclObservation) => void;
 
 export interface ResolvedAuthorizer extends Authorizer {
   readonly token: ResolvedToken;
-  /** The same object for tokens that may share answers. */
+  /** A key for sharing answers: it is the same object for all tokens that may get the same answer. */
   readonly permissions: object;
 }
 
-/** The number of parsed policies, and of combinations of them, that are kept for further tokens. */
+/** How many parsed policies, and how many combinations of policies, are cached for other tokens. */
 const MAX_POLICIES = 8192;
 const MAX_COMBINATIONS = 4096;
 
@@ -94,7 +94,7 @@ class PlainAuthorizer implements ResolvedAuthorizer {
 class ObservedAuthorizer implements ResolvedAuthorizer {
   readonly accessorId: string;
   readonly token: ResolvedToken;
-  /** An answer that was made for another token would not be observed. */
+  /** This authorizer shares no answers, because the checks behind an answer for another token would not be recorded for this one. */
   readonly permissions = this;
   readonly unobserved: Authorizer;
   readonly #isLogOnly: boolean;
@@ -116,7 +116,7 @@ class ObservedAuthorizer implements ResolvedAuthorizer {
     return this.#decide({ Resource, Segment, Access, Prefix: true, Allowed: this.unobserved.allowsPrefix(Resource, Segment, Access) });
   }
 
-  /** This question has no name that a rule could be made for, so it is not recorded. */
+  /** This check names no object for which a rule could be suggested, so it is not recorded. */
   allowsAny(resource: AclResource, access: AclAccess): boolean {
     return this.unobserved.allowsAny(resource, access) || this.#letsPass(resource);
   }

@@ -48,7 +48,7 @@ export function permissionDenied(
   return refusal(accessorId, `lacks permission '${resource}:${access}'${on}`);
 }
 
-/** The refusal for an object that the request names by its id. `what` describes it, because its name is not the caller's to know. */
+/** The denial for an object that the request names by its id. `what` describes the object, because the caller must not learn its name. */
 export function permissionDeniedById({ accessorId }: Pick<Authorizer, 'accessorId'>, permission: Permission, what: string): LictorError {
   return refusal(accessorId, `lacks permission '${permission}' on ${what}`);
 }
@@ -59,7 +59,10 @@ function refusal(accessorId: string, lacks: string): LictorError {
   return new LictorError('permission-denied', `Permission denied: ${text}`);
 }
 
-/** The reverse of `permissionDenied`, because only the code and the message of an error travel between agents. Undefined for other texts. */
+/**
+ * Reads a denial back from the message of `permissionDenied`, because only an error's code and message travel between agents.
+ * @returns undefined for any other message
+ */
 export function parseDenial(message: string): Denial | undefined {
   const [, accessorId = ANONYMOUS_ACCESSOR_ID, resourceText, accessText, quoted, below] = DENIAL.exec(message) ?? [];
   const resource = ACL_RESOURCES.find((each) => each === resourceText);

@@ -5,7 +5,7 @@ import { parseRules } from './parse-rules.ts';
 import { followsOperator, Permissions, ruleResourceOf } from './permissions.ts';
 import { comparableName, formatRule, hasNames, type PolicyRule } from './rule.ts';
 
-/** Says what a token may do with one object, and which rule decides that. The decisions are those of `Permissions` itself. */
+/** Explains what a token may do with one object, and which rule decides. It asks `Permissions`, so it cannot disagree with enforcement. */
 export function explainAccess(token: ResolvedToken, defaultPolicy: 'allow' | 'deny', resource: AclResource, name: string): AclExplanation {
   const segment = hasNames(resource) ? name : '';
   const rules = token.sources.flatMap(({ origin, rules: text }) => parseRules(text).map((rule) => ({ ...rule, origin })));

@@ -2,8 +2,8 @@ import type { HiddenShare } from '@lictor/protocol';
 import { type AclAccess, type AclResource, type Authorizer, unobserved } from './authorizer.ts';
 
 /**
- * How much of a list a token's rules hide, when each item needs this permission. Undefined when they hide nothing. The answer follows
- * from the rules and never from the items, so even a caller without a token learns nothing about what exists.
+ * Returns how much of a list a token's rules hide when each item needs this permission, or undefined when they hide nothing. The result
+ * depends only on the rules and never on the items, so even a caller without a token learns nothing about what exists.
  * @param name the one name to which the list is limited, or empty
  */
 export function hiddenShare(authorizer: Authorizer, resource: AclResource, access: AclAccess, name = ''): HiddenShare | undefined {

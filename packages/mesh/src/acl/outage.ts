@@ -2,12 +2,15 @@ import { LictorError } from '@lictor/protocol';
 
 const MESSAGE = 'Permission denied: the servers that know the token cannot be reached, and acl.down_policy is "deny"';
 
-/** The denial of `acl.down_policy`. It has the code of every other denial, so that each check refuses, but says nothing about the token. */
+/**
+ * The denial that `acl.down_policy` gives during an outage. It has the code of every other denial, so that all checks refuse, but it does
+ * not mean that the token is invalid.
+ */
 export function aclOutage(): LictorError {
   return new LictorError('permission-denied', MESSAGE);
 }
 
-/** The error may have crossed an RPC from a server of any release, which carries only its code and its message. */
+/** Recognises `aclOutage` by its message, because an RPC from a server of any release carries only an error's code and message. */
 export function isAclOutage(error: unknown): boolean {
   return error instanceof LictorError && error.code === 'permission-denied' && error.message === MESSAGE;
 }

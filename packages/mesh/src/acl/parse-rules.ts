@@ -117,7 +117,7 @@ class PolicyReader {
     this.#warn(() => `${this.#fault(path, reason()).detail} (skipped)`);
   }
 
-  /** The text is made on demand, because a policy may have thousands of skipped parts. */
+  /** Takes the warning as a function, because a policy may have thousands of skipped parts and only the first warnings are kept. */
   #warn(text: () => string): void {
     if (this.#warnings.length < MAX_WARNINGS) this.#warnings.push(text());
   }

@@ -17,19 +17,27 @@ export interface PermissionRecorderDeps {
   readonly logger: Logger;
 }
 
-/** The number of observations that a token's record has for each resource, and the length of a name in it. */
+/** The limits of a token's record: the number of observations for each resource, and the length of a name. */
 export const MAX_OBSERVATIONS = 1000;
 export const MAX_OBSERVED_NAME = 1024;
 const BATCH_SIZE = 200;
 const RETRY_MS = 5000;
 
-/** Equal for observations of the same permission. */
+/** Returns a key that is equal for observations of the same permission. */
 export function observationKey({ Resource, Access, Prefix, Segment }: AclObservation): string {
   return `${Resource} ${Access} ${Prefix} ${Segment}`;
 }
 
-/** Sends each permission that a token is asked for to the leader, once. The call carries the token, so no caller can write another's record. */
-export function createPermissionRecorder(token: Secret, { accessorId }: ResolvedToken, deps: PermissionRecorderDeps, stopped: AbortSignal): AclObserver {
+/**
+ * Creates an observer that reports to the leader, once each, the permissions for which a token is checked. The RPC carries the token
+ * itself, so no caller can write to another token's record.
+ */
+export function createPermissionRecorder(
+  token: Secret,
+  { accessorId }: ResolvedToken,
+  deps: PermissionRecorderDeps,
+  stopped: AbortSignal,
+): AclObserver {
   const seen = new Map<AclResource, Set<string>>();
   const unsent: AclObservation[] = [];
 
@@ -57,7 +65,7 @@ export function createPermissionRecorder(token: Secret, { accessorId }: Resolved
     seen.set(Resource, keys.add(key));
     if (!Allowed)
       deps.logger.warn('ACL token lacks a permission', { accessorID: accessorId, permission: `${Resource}:${Access}`, on: Segment });
-    // The call waits for the end of the query that is being evaluated, and takes all of its observations along.
+    // Sending waits until the current query has been evaluated, so that one RPC carries all of its observations.
     if (unsent.push(observation) === 1) queueMicrotask(() => void send());
   };
 }

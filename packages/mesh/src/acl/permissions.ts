@@ -42,7 +42,7 @@ export class Permissions {
     return this.#decide(resource, index.longestPrefix(''), access) || index.some((_name, rule) => this.#decide(resource, rule, access));
   }
 
-  /** Undefined when the default policy decides. */
+  /** Returns the rule that decides about an object, or undefined when the default policy does. */
   decidingRule(resource: AclResource, segment: string): PolicyRule | undefined {
     const rule = this.#indexOf(resource).match(hasNames(resource) ? comparableName(resource, segment) : '');
     return rule === undefined && followsOperator(resource) ? this.decidingRule('operator', '') : rule;
@@ -74,11 +74,11 @@ function levelOf(rule: PolicyRule, resource: AclResource): AclLevel {
   return rule.intentions ?? (rule.level === 'deny' ? 'deny' : 'read');
 }
 
-/** The winning rule for each name and prefix of one resource. A match costs one lookup for each length that prefixes have. */
+/** The winning rule for each name and prefix of one resource. A match costs one lookup for each distinct prefix length. */
 class RuleIndex {
   readonly #exact = new Map<string, PolicyRule>();
   readonly #prefixes = new Map<string, PolicyRule>();
-  /** Longest first. */
+  /** The distinct lengths of the prefixes, longest first. */
   readonly #prefixLengths: readonly number[];
 
   constructor(resource: AclResource, policies: readonly (readonly PolicyRule[])[]) {

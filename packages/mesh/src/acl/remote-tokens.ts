@@ -18,7 +18,7 @@ import { aclOutage } from './outage.ts';
 import { globalRules } from './templates.ts';
 
 export interface RemoteTokensConfig extends Pick<AclSettings, 'downPolicy' | 'tokenTtlMs'> {
-  /** The number of tokens that are kept beside those with a listener. Each one has a blocking query. */
+  /** How many tokens are cached in addition to those that have a listener. Each cached token has a blocking query. */
   readonly maxTokens: number;
 }
 
@@ -29,7 +29,7 @@ export interface RemoteTokensDeps {
   resolve(options: CallOptions): Promise<Reply>;
 }
 
-/** Null while those servers have ACLs disabled. */
+/** The reply to `ACL.ResolveToken`. Its value is null while the servers have ACLs disabled. */
 type Reply = ReadReply<ResolvedToken | null>;
 
 const MIN_TTL_MS = 2000;
@@ -38,7 +38,7 @@ const RETRY_MS = 1000;
 /** A token is dropped this long after its last use, like the entries of the agent's cache. */
 const IDLE_MS = 72 * 3_600_000;
 
-/** What `down_policy = "allow"` makes of every token. Like a default policy, it never allows `acl`. */
+/** The token that `down_policy = "allow"` substitutes for every token. Like a default policy, it never allows `acl`. */
 const ALLOWED_WHILE_DOWN: ResolvedToken = {
   accessorId: 'acl-down-policy',
   expiresAtMs: 0,
@@ -69,12 +69,12 @@ class Entry {
 }
 
 /**
- * The tokens that other servers know: for an agent those of its servers, for a secondary datacenter those of the primary.
+ * A cache of tokens that other servers store: an agent caches those of its servers, and a secondary datacenter those of the primary.
  *
  * 1. A blocking query keeps each token current, so a change or a deletion arrives at once and not after a TTL.
- * 2. That a token does not exist is never cached, so a new token works at once.
- * 3. When the servers cannot be reached, a token counts until `token_ttl` after their last answer. Then `down_policy` decides.
- * 4. A token ends at its expiration time, also without servers.
+ * 2. The absence of a token is never cached, so a new token works at once.
+ * 3. When the servers cannot be reached, a token stays valid until `token_ttl` after their last answer. Then `down_policy` decides.
+ * 4. A token ends at its expiration time, even while the servers cannot be reached.
  */
 export class RemoteTokens {
   readonly #downPolicy: AclSettings['downPolicy'];
@@ -95,7 +95,7 @@ export class RemoteTokens {
     });
   }
 
-  /** The token as it counts now, or undefined when `refresh` has to be called first. @throws LictorError `permission-denied` */
+  /** Returns the cached token, or undefined when `refresh` has to be called first. @throws LictorError `permission-denied` */
   peek(token: Secret): ResolvedToken | null | undefined {
     const secret = token.reveal();
     const entry = this.#evictable.get(secret) ?? this.#entries.get(secret);
@@ -103,7 +103,10 @@ export class RemoteTokens {
     return this.#valueOf(entry);
   }
 
-  /** The token as it was last known, for callers that cannot wait. Undefined for an unknown one. @throws LictorError `permission-denied` */
+  /**
+   * Returns the token even if it is stale, for callers that cannot wait, or undefined when it is not cached.
+   * @throws LictorError `permission-denied`
+   */
   last(token: Secret): ResolvedToken | null | undefined {
     const entry = this.#entries.get(token.reveal());
     return entry === undefined ? undefined : this.#valueOf(entry);
@@ -119,7 +122,7 @@ export class RemoteTokens {
     const outcome = await this.#call(token).catch((thrown: unknown) => LictorError.from(thrown));
     if (this.#isStopped) throw new LictorError('unavailable', 'agent is shutting down');
     const existing = this.#entries.get(token.reveal());
-    // An outage must not look like a refusal, after which callers give up what they have.
+    // An outage must not look like a denial, because callers discard their cached data after a denial.
     if (outcome instanceof LictorError && existing === undefined && (this.#extendsCache || !isOutage(outcome))) throw outcome;
     const entry = existing ?? this.#add(token);
     if (outcome instanceof LictorError) this.#fail(entry, outcome);
@@ -129,7 +132,10 @@ export class RemoteTokens {
     return this.#valueOf(entry);
   }
 
-  /** Calls `listener` whenever a known token may count differently, the last time when it is gone. @returns the unsubscriber */
+  /**
+   * Calls `listener` whenever the permissions of a cached token may have changed, and a last time when the token is dropped.
+   * @returns a function that removes the listener
+   */
   watch(token: Secret, listener: () => void): () => void {
     const secret = token.reveal();
     const entry = this.#entries.get(secret);
@@ -220,7 +226,7 @@ export class RemoteTokens {
     const { clock } = this.#deps;
     const isSame = isDeepStrictEqual(entry.value, value);
     const wasStale = entry.isStale;
-    // An unchanged token stays the same object, by which callers cache its authorizer.
+    // An unchanged token stays the same object, because callers cache its authorizer by identity.
     if (!isSame) entry.value = value;
     entry.index = meta.index;
     entry.isStale = false;
@@ -264,7 +270,7 @@ export function isExpired({ expiresAtMs }: ResolvedToken, clock: Clock): boolean
   return expiresAtMs > 0 && clock.now() >= expiresAtMs;
 }
 
-/** Calls back when the token has expired. Timers follow another clock than the expiration time does, so the time is compared again. */
+/** Calls back when the token has expired. Timers use the monotonic clock and expiry uses the wall clock, so each timer checks again. */
 export function atExpiry(token: ResolvedToken, clock: Clock, callback: () => void): Timer {
   const start = (): Timer =>
     clock.setTimer(Math.max(0, token.expiresAtMs - clock.now()), () => {

@@ -5,7 +5,7 @@ import { ACL_ACCESSES, foldName } from '@lictor/protocol/internal';
 export const ACL_LEVELS = [...ACL_ACCESSES, 'deny'] as const;
 export type AclLevel = (typeof ACL_LEVELS)[number];
 
-/** One rule of a policy. Intentions have no rules of their own: a service rule has their level. */
+/** One rule of a policy. Intentions have no rules of their own: their level is a field of the service rule. */
 export interface PolicyRule {
   readonly resource: Exclude<AclResource, 'intention'>;
   /** Empty for resources without names. */
@@ -44,7 +44,10 @@ export function formatRule({ resource, name, isPrefix, level, intentions }: Poli
   return `${resource}${isPrefix ? '_prefix' : ''} ${quote(name)} { policy = "${level}"${more} }`;
 }
 
-/** Inside of `${`, HCL reads quotation marks and escapes differently, so that its dollar sign is escaped. Control characters are, too. */
+/**
+ * Quotes a name for HCL. Control characters are escaped, and so is the dollar sign of `${`, after which HCL would read quotation marks and
+ * escapes differently.
+ */
 function quote(name: string): string {
   return JSON.stringify(name).replace(/\$(?=\{)|\p{Cc}/gu, (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }

@@ -40,7 +40,7 @@ const SERVICE = template('service', 3, 'Lets a service and its sidecar register 
 ]);
 const NODE = template('node', 4, 'Lets an agent keep its node in the catalog.', [own('node'), all('service')]);
 
-/** By name, in alphabetical order. */
+/** The built-in templates by name, in alphabetical order. */
 export const POLICY_TEMPLATES: ReadonlyMap<string, PolicyTemplate> = new Map(
   [
     template('api-gateway', 8, 'Lets an API gateway register itself and read its routes and their services.', [
@@ -72,7 +72,7 @@ export function isIdentityName(name: string): boolean {
   return name.length <= 256 && /^[a-z0-9](?:[a-z0-9_-]*[a-z0-9])?$/.test(name);
 }
 
-/** The rules of a template. A name that `isIdentityName` refuses could change their meaning, and gives none. */
+/** Returns the rules of a template. They are empty for a name that `isIdentityName` refuses, because it could change their meaning. */
 export function renderTemplate({ Template: text, Schema }: PolicyTemplate, name: string): string {
   return Schema === '' || isIdentityName(name) ? text.replaceAll(NAME, name) : '';
 }
@@ -80,7 +80,7 @@ export function renderTemplate({ Template: text, Schema }: PolicyTemplate, name:
 /** The rules that an identity or a templated policy stands for. */
 export interface SyntheticPolicy extends AclRuleSource {
   readonly templateName: string;
-  /** Empty for all. */
+  /** The datacenters in which the rules apply; empty for all. */
   readonly datacenters: readonly string[];
 }
 

@@ -8,10 +8,10 @@ export interface TokenCacheDeps extends PermissionRecorderDeps {
   readonly metrics: Metrics;
 }
 
-/** A stream to a server takes 10,000 calls at a time, of which the agent's cache may use 8,000. */
+/** Each token holds a blocking query. A stream to a server carries 10,000 calls at a time, of which the agent's cache may use 8,000. */
 const MAX_TOKENS = 1024;
 
-/** What tokens allow, for the decisions that an agent makes itself. `RemoteTokens` says how current that is. */
+/** Caches the authorizers of tokens, for the decisions that an agent makes itself. `RemoteTokens` describes how current they are. */
 export class TokenCache {
   readonly #deps: TokenCacheDeps;
   readonly #tokens: RemoteTokens;
@@ -28,7 +28,11 @@ export class TokenCache {
     );
   }
 
-  /** Undefined when the servers have to be asked. The same permissions give the same object. @throws LictorError `permission-denied` */
+  /**
+   * Returns the cached authorizer, which stays the same object while the token is unchanged, or undefined when the servers have to be
+   * asked.
+   * @throws LictorError `permission-denied`
+   */
   peek(token: Secret): Authorizer | undefined {
     const resolved = this.#tokens.peek(token);
     return resolved === undefined ? undefined : this.#authorizerOf(token, resolved);
@@ -39,13 +43,16 @@ export class TokenCache {
     return this.peek(token) ?? this.confirm(token);
   }
 
-  /** Like `resolve`, but it asks the leader also for a cached token: permissions that were granted a moment ago may still be on their way. */
+  /** Like `resolve`, but asks the leader even for a cached token, because a permission granted a moment ago may not have arrived yet. */
   async confirm(token: Secret): Promise<Authorizer> {
     this.#deps.metrics.incrCounter('acl.token.cache_miss');
     return this.#authorizerOf(token, await this.#tokens.refresh(token));
   }
 
-  /** Calls `listener` whenever the permissions of a token that was just resolved may have changed, until it is gone. @returns the unsubscriber */
+  /**
+   * Calls `listener` whenever the permissions of a token that was just resolved may have changed, until the token is dropped.
+   * @returns a function that removes the listener
+   */
   watch(token: Secret, listener: () => void): () => void {
     return this.#tokens.watch(token, listener);
   }
@@ -56,7 +63,7 @@ export class TokenCache {
   }
 
   #authorizerOf(token: Secret, resolved: ResolvedToken | null): Authorizer {
-    // Agents follow their servers, as in Consul, so that they can have ACLs enabled first.
+    // As in Consul, an agent allows everything while its servers have ACLs disabled, so that ACLs can be enabled on agents first.
     if (resolved === null) return allowAll;
     let authorizer = this.#known.get(resolved);
     if (authorizer === undefined) {

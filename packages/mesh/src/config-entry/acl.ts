@@ -53,7 +53,7 @@ export function configEntryAcl(kind: ConfigEntryKind, name: string): ConfigEntry
 
 /** Whether `authorizer` satisfies at least one of the requirements. */
 export function isAuthorised(authorizer: Authorizer, requirements: readonly AclRequirement[]): boolean {
-  // Only the requirement that decides is observed: the one that holds, or else the first.
+  // Only the deciding requirement is recorded: the one that is satisfied, or else the first.
   const deciding = requirements.find((each) => satisfies(unobserved(authorizer), each)) ?? requirements[0];
   return deciding === undefined || satisfies(authorizer, deciding);
 }

@@ -49,7 +49,7 @@ export function compileChain(input: ChainInput): DiscoveryChain {
 
 /** Connects the router with the splitters and resolvers behind it. */
 class Graph {
-  /** The splitters at which a request can arrive, by service. Those behind them are merged into these. */
+  /** The splitters that a request reaches first, by service. Nested splitters are merged into these nodes. */
   readonly splitterNodes = new Map<string, ChainNode>();
   readonly #input: ChainInput;
   readonly #resolvers: Resolvers;
@@ -87,7 +87,7 @@ class Graph {
   }
 }
 
-/** The hash is part of the names of Envoy's clusters and with them of metrics, so it is Consul's. */
+/** Computes the same hash as Consul, because it is part of the names of Envoy's clusters, and so of their metrics. */
 function hashOverrides(overrides: ChainOverrides, used: ReadonlySet<keyof ChainOverrides>): string {
   const hash = hashStruct('', {
     OverrideMeshGateway: hashStruct('MeshGatewayConfig', {

@@ -17,7 +17,7 @@ export interface ResolverEntry extends Pick<ChainTarget, 'PrioritizeByLocality'>
   readonly DefaultSubset?: string;
   readonly Subsets?: Readonly<Record<string, ChainTarget['Subset']>>;
   readonly Redirect?: TargetChange;
-  /** By subset, or `*` for all others. */
+  /** The failover policies by subset, or by `*` for all other subsets. */
   readonly Failover?: Readonly<
     Record<string, TargetChange & { readonly Datacenters?: readonly string[]; readonly Targets?: readonly TargetChange[] }>
   >;
@@ -30,7 +30,7 @@ interface Defaults extends Partial<Pick<ChainTarget, 'MeshGateway' | 'Transparen
   readonly EnvoyExtensions?: readonly unknown[];
 }
 
-/** What a chain reads of each kind, in the stored form: that is the entry's JSON, in which empty fields are absent. */
+/** The fields that a chain reads of each kind of entry. Entries are stored as their JSON, in which empty fields are absent. */
 interface EntryFields {
   'service-router': { readonly Routes: readonly ServiceRoute[] | null };
   'service-splitter': { readonly Splits: readonly ServiceSplit[] };

@@ -28,7 +28,7 @@ export function headerValuesOf(name: string, lines: readonly string[]): readonly
   return lines.length > 1 && JOINED_HEADERS.has(name) ? [lines.join(',')] : lines;
 }
 
-/** The path of a route as a request has to spell it. Only the characters that no request may contain are escaped. */
+/** Returns a route's path as it appears in a request. Only the characters that no request may contain are escaped. */
 export function spellRoutePath(path: string): string {
   return path.toWellFormed().replace(/[^!-~]+/g, encodeURIComponent);
 }
@@ -64,7 +64,7 @@ function headerValues({ method, path, query, headers }: CanonicalRequest, name: 
   return headerValuesOf(name, headers.get(name === ':authority' ? 'host' : name) ?? []);
 }
 
-/** The first parameter of the name counts, and it is not decoded. */
+/** Only the first query parameter with the name is compared, and its value is not percent-decoded. */
 function queryCondition(match: RouteValueMatch): Condition {
   const prefix = `${match.Name}=`;
   const test = valueTest(match);

@@ -5,15 +5,18 @@ import { ChainError, type ConfigEntryLookup, protocolOf, readEntry, type Resolve
 import { DEFAULT_CONNECT_TIMEOUT_MS } from './targets.ts';
 
 export interface ChainInput {
+  /** The service that callers name. */
   readonly service: string;
   /** The datacenter of the proxies that use the chain. */
   readonly datacenter: string;
+  /** The mesh's trust domain, which ends the TLS server names of the targets. */
   readonly trustDomain: string;
+  /** The settings of one upstream, which take precedence over config entries. Default: none. */
   readonly overrides?: ChainOverrides | undefined;
   readonly lookUp: ConfigEntryLookup;
 }
 
-/** The name of a target. It has a datacenter or a peer, and the other one is empty. */
+/** Identifies a target. It has either a datacenter or a peer, and the other field is empty. */
 type Place = Required<TargetChange>;
 
 const NS_PER_MS = 1e6;
@@ -72,7 +75,7 @@ export class Resolvers {
     return node;
   }
 
-  /** @throws ChainError when the service has another protocol than those before it */
+  /** Records the protocol of a service in the chain. @throws ChainError when it differs from that of the earlier services */
   noteProtocol(service: string): void {
     const protocol = protocolOf(this.#input.lookUp, service);
     this.protocol ||= protocol;
@@ -81,7 +84,7 @@ export class Resolvers {
     throw new ChainError(`discovery chain ${quote(this.#input.service)} uses inconsistent protocols; ${differs}`);
   }
 
-  /** Follows redirects and default subsets to their end. A peer applies its own entries, so the way ends there. */
+  /** Follows redirects and default subsets to their end. It stops at a peer, because the peer applies its own entries. */
   #follow(start: Place): { readonly place: Place; readonly entry: ResolverEntry } {
     const visited = new Map<string, string>();
     for (let place = start; ; ) {

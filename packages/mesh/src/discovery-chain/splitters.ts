@@ -4,7 +4,7 @@ import { quote } from '../problems.ts';
 import { ChainError, type ConfigEntryLookup, readEntry } from './entries.ts';
 import type { Resolvers } from './resolvers.ts';
 
-/** Splitters behind splitters multiply, so both their depth and the number of resulting splits are limited. */
+/** Nested splitters multiply their splits, so both their depth and the number of resulting splits are limited. */
 const MAX_DEPTH = 64;
 const MAX_SPLITS = 10_000;
 
@@ -15,7 +15,7 @@ interface Share {
   readonly resolver: ResolverNode;
 }
 
-/** The middle step of a chain: it merges a splitter with those behind it into one list of shares. */
+/** The middle step of a chain: it flattens a splitter and its nested splitters into one list of shares. */
 export class Splitters {
   readonly #lookUp: ConfigEntryLookup;
   readonly #resolvers: Resolvers;
@@ -43,7 +43,7 @@ export class Splitters {
     };
   }
 
-  /** Undefined for a service without a splitter. */
+  /** Returns the flattened shares of a service, or undefined when it has no splitter. */
   #sharesOf(service: string, path: readonly string[]): readonly Share[] | undefined {
     const entry = readEntry(this.#lookUp, 'service-splitter', service);
     if (entry === undefined) return undefined;
@@ -75,9 +75,9 @@ export function nodeKey({ Type, Name }: { readonly Type: string; readonly Name: 
   return `${Type}:${Name}`;
 }
 
-/** Weights have a precision of 0.01. */
+/** Scales the share of a nested splitter by the outer split that leads to it. Weights have a precision of 0.01. */
 function nest({ definition, weight, resolver }: Share, outer: ServiceSplit): Share {
-  // A response passes the splitters in reverse, so the outer one has the last word on it.
+  // A response passes the splitters in reverse order, so the outer split modifies its headers last.
   const RequestHeaders = mergeHeaders(outer.RequestHeaders, definition.RequestHeaders);
   const ResponseHeaders = mergeHeaders(definition.ResponseHeaders, outer.ResponseHeaders);
   return {

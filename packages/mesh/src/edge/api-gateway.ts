@@ -17,7 +17,10 @@ interface OpenPort extends Pick<BoundListener['config'], 'Port' | 'Protocol' | '
   readonly routes: readonly GatewayRoute[];
 }
 
-/** It binds the routes anew and reads no status, so a gateway never sees a route without its listener, and waits for no leader task. */
+/**
+ * Computes what an API gateway serves. It binds the routes itself instead of reading their stored status, so a gateway never sees a route
+ * without its listener, and does not wait for the leader's reconciliation.
+ */
 export function apiGatewayConfig(entry: ConfigEntry, entries: EdgeEntries): EdgeConfig {
   const gateway = decodeApiGateway(entry);
   const isOwn = ({ Name }: { readonly Name: string }): boolean => isSameName(Name, entry.Name);
@@ -61,7 +64,10 @@ function listenerOf(port: OpenPort, gateway: ApiGateway): EdgeListener {
   };
 }
 
-/** For each name, the secret of a route's service beats the listener's certificates, and those beat the secret of listener or gateway. */
+/**
+ * Chooses the certificates of a port. For each server name, the order of precedence is: the SDS secret of a route's service, the listener's
+ * certificate entries, and the SDS secret of the listener or gateway.
+ */
 function certificatesOf({ Hostname, listeners, routes }: OpenPort, gateway: ApiGateway): readonly EdgeCertificate[] {
   const levels = [...listeners.map(({ config }) => config.TLS.SDS), gateway.TLS?.SDS];
   const ofRoutes = routes.flatMap(({ entry: { Name }, services, hostnames }) => {

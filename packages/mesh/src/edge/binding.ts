@@ -12,7 +12,7 @@ import { acceptanceOf, findSkippedRouting, fitsProtocol, type GatewayRoute } fro
 
 export interface BoundListener {
   readonly config: ApiGateway['Listeners'][number];
-  /** The entries of those certificates that exist. */
+  /** The entries of the referenced certificates, without those that do not exist. */
   readonly certificates: readonly ConfigEntry[];
   readonly resolvedRefs: Condition;
   readonly routes: Set<GatewayRoute>;
@@ -48,7 +48,7 @@ export function* bindRoutes(entries: readonly ConfigEntry[], routes: readonly Ga
   return { gateways, conditions };
 }
 
-/** Listeners may share a port, and then act as one. */
+/** Returns the routes of all listeners on a port. Listeners that share a port act as one. */
 export function routesAt(port: number, { listeners }: BoundGateway): readonly GatewayRoute[] {
   return [...new Set(listeners.flatMap(({ config, routes }) => (config.Port === port ? [...routes] : [])))];
 }
@@ -60,7 +60,8 @@ export function isConflicted({ config }: BoundListener, gateway: BoundGateway): 
 function resolveGateway(entry: ConfigEntry, lookUp: ConfigEntryLookup): BoundGateway {
   const { Listeners, ExtAuthz } = decodeApiGateway(entry);
   const listeners = Listeners.map((config) => resolveListener(config, entry, lookUp));
-  if (ExtAuthz?.Enabled) return { entry, listeners, acceptance: falseCondition('Accepted', 'UnsupportedValue', 'ExtAuthz is not supported') };
+  if (ExtAuthz?.Enabled)
+    return { entry, listeners, acceptance: falseCondition('Accepted', 'UnsupportedValue', 'ExtAuthz is not supported') };
   const acceptance = listeners.some(({ resolvedRefs }) => isFailure(resolvedRefs))
     ? falseCondition('Accepted', 'InvalidCertificates', 'gateway references invalid certificates')
     : trueCondition('Accepted', 'Accepted', 'gateway is valid');

@@ -6,14 +6,17 @@ import { isServerName } from './hosts.ts';
 
 export const LEAF: EdgeCertificate = { Name: '', ServerNames: [], Source: { Kind: 'leaf' } };
 
-/** Only the gateway can read the names in a file, so it chooses among those certificates itself. */
+/** A certificate in a file gets no server names here: only the gateway can read the file, so it selects among such certificates itself. */
 const certificateOf = memoised((entry: ConfigEntry): EdgeCertificate => {
   const { Name, Certificate, PrivateKey } = decodeCertificate(entry);
   const Kind = entry.Kind === 'inline-certificate' ? 'inline' : 'file';
   return { Name, ServerNames: Kind === 'inline' ? serverNamesIn(Certificate) : [], Source: { Kind, Certificate, PrivateKey } };
 });
 
-/** As in Consul, a single certificate serves every client. Of several, each serves the names that only it has, and the leaf all others. */
+/**
+ * Assigns server names to a listener's certificates. As in Consul, a single certificate serves every client. With several, each serves the
+ * names that no other has, and the files or else the gateway's leaf serve the rest.
+ */
 export function listenerCertificates(entries: readonly ConfigEntry[]): readonly EdgeCertificate[] {
   const all = [...new Set(entries)].map(certificateOf);
   if (all.length <= 1) return all.map((certificate) => ({ ...certificate, ServerNames: [] }));

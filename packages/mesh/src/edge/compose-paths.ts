@@ -2,16 +2,21 @@ import type { RouteMatch } from '@lictor/protocol';
 import { compileRouteMatch } from '../discovery-chain/index.ts';
 import { quoteRegex } from '../regex.ts';
 
-/** A condition for the path, and the text that replaces the part which it has matched. */
+/** A path condition, and the text that replaces the matched part of the path. */
 export interface PathStep {
   readonly match: RouteMatch;
   readonly rewrite: string | undefined;
 }
 
-/** `disjoint`: no path passes both steps. `inexpressible`: some may, but no single route of Envoy does what both steps do. */
+/**
+ * `disjoint` means that no path passes both steps. `inexpressible` means that some may, but no single Envoy route has the effect of both.
+ */
 type Composed = PathStep | 'disjoint' | 'inexpressible';
 
-/** One step with the effect of `outer` and then `inner`. Only their paths count. The result may have a condition for the header `:path`. */
+/**
+ * Returns one step with the effect of `outer` followed by `inner`. Only their path conditions are considered. The result may have a
+ * condition on the header `:path`.
+ */
 export function composePaths(outer: PathStep, inner: PathStep): Composed {
   const { PathExact, PathRegex } = outer.match;
   if (PathExact !== undefined) return afterKnownPath(outer, outer.rewrite ?? PathExact, inner);
@@ -24,7 +29,7 @@ function afterKnownPath(outer: PathStep, path: string, inner: PathStep): Compose
     const matches = compileRouteMatch(pathOnly(inner.match));
     if (!matches({ method: 'GET', path, pathReadings: [path], query: '', headers: new Map() })) return 'disjoint';
   } catch {
-    // Servers store a router without compiling its regular expressions.
+    // A stored router may have an invalid regular expression, because servers do not compile it.
     return 'inexpressible';
   }
   return { match: pathOnly(outer.match), rewrite: rewritten(path, inner) ?? outer.rewrite };
@@ -44,7 +49,10 @@ function afterPrefix(outer: PathStep, inner: PathStep): Composed {
   return { match: isExact ? { PathExact: sent } : { PathPrefix: sent }, rewrite: inner.rewrite ?? (outer.rewrite && wanted) };
 }
 
-/** The rule's expression stays on the path itself. On `:path` it could match the query, and expose what the rule does not. */
+/**
+ * Keeps the rule's regular expression as the path condition. On the header `:path` it could match the query, and so expose paths that the
+ * rule does not.
+ */
 function afterRegex(PathRegex: string, { match, rewrite }: PathStep): Composed {
   if (match.PathRegex !== undefined || rewrite !== undefined) return 'inexpressible';
   if (match.PathExact === undefined && literalOf(match) === '/') return { match: { PathRegex }, rewrite };

@@ -7,8 +7,8 @@ import { mergeFilters } from './filters.ts';
 const GATEWAY_NODE = 'router:gateway';
 
 /**
- * A service's chain as it works behind a gateway's rule. Envoy routes a request only once, so the rule and the service's own router become one
- * router. That takes exactly the requests that the rule matches.
+ * Returns a service's chain as it works behind a gateway's rule. Envoy routes a request only once, so the rule and the service's own router
+ * are merged into one router, which matches exactly the requests that the rule matches.
  */
 export function chainBehind(match: RouteMatch, filters: EdgeFilters, chain: DiscoveryChain): DiscoveryChain {
   const Routes = routesOf(chain).flatMap(({ Definition, NextNode }) => {
@@ -38,7 +38,7 @@ export function composeRoute(match: RouteMatch, filters: EdgeFilters, route: Ser
 function routesOf({ Nodes, StartNode }: DiscoveryChain): RouterNode['Routes'] {
   const start = Nodes[StartNode];
   if (start?.Type === 'router') return start.Routes;
-  // A resolver's timeout would not count behind the new router.
+  // The resolver's timeout is copied to the route, because it is ignored once the chain starts with a router.
   const timeoutNs = start?.Type === 'resolver' ? start.Resolver.RequestTimeout : undefined;
   return [{ Definition: timeoutNs ? { Destination: { RequestTimeout: formatDuration(timeoutNs / NS_PER_MS) } } : {}, NextNode: StartNode }];
 }

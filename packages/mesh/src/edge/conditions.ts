@@ -6,7 +6,7 @@ export interface Condition {
   readonly Status: 'True' | 'False';
   readonly Reason: string;
   readonly Message: string;
-  /** The listener or parent that it is about; empty for the entry itself. */
+  /** The listener or parent that the condition describes; empty for the entry itself. */
   readonly Resource: ResourceReference;
 }
 

@@ -10,7 +10,7 @@ import type { ConfigEntryLookup } from '../discovery-chain/index.ts';
 /** One consistent view of the stored config entries. */
 export interface EdgeEntries {
   readonly lookUp: ConfigEntryLookup;
-  /** Ordered by name. */
+  /** Returns all entries of a kind, ordered by name. */
   list(kind: ConfigEntryKind): readonly ConfigEntry[];
 }
 
@@ -25,7 +25,10 @@ export function edgeUpstreamId(service: string): string {
   return upstreamId({ Name: service, Datacenter: '', IsQuery: false });
 }
 
-/** Stored entries never change, so a write of one route does not repeat the work for all others. */
+/**
+ * Caches a function's results by the identity of its argument. Stored entries are immutable, so a write of one route does not repeat the
+ * work for all others.
+ */
 export function memoised<Key extends object, Value extends object>(compute: (key: Key) => Value): (key: Key) => Value {
   const known = new WeakMap<Key, Value>();
   return (key) => {

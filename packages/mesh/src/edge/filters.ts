@@ -1,7 +1,10 @@
 import type { HeaderModifiers } from '@lictor/protocol';
 import type { EdgeFilters } from '@lictor/protocol/internal';
 
-/** Lays `upper` over `lower`. Its headers are modified last, and its rewrite, timeouts and retry policy replace those below. */
+/**
+ * Applies `upper` on top of `lower`. The header modifiers of `upper` run last, and its rewrite, timeouts and retry policy replace those of
+ * `lower`.
+ */
 export function mergeFilters(lower: EdgeFilters, upper: EdgeFilters): EdgeFilters {
   const { NumRetries: _count, RetryOn: _on, RetryOnConnectFailure: _connect, RetryOnStatusCodes: _codes, ...withoutRetries } = lower;
   return {
@@ -21,7 +24,7 @@ export function headerFilters(request: Steps, response: Steps): EdgeFilters {
   };
 }
 
-/** No name is both set and added in the result, so it does not matter which of the two a proxy does first. */
+/** Merges successive modifiers into one. No header is both set and added in the result, so it does not matter which a proxy does first. */
 function mergeModifiers(steps: Steps): HeaderModifiers {
   const [added, set, removed] = [new Map<string, string>(), new Map<string, string>(), new Set<string>()];
   for (const step of steps) {
@@ -42,7 +45,7 @@ function mergeModifiers(steps: Steps): HeaderModifiers {
   return { Add: Object.fromEntries(added), Set: Object.fromEntries(set), Remove: [...removed] };
 }
 
-/** Calls between processes refuse the key `__proto__`. */
+/** Returns headers with lower-case names. A header named `__proto__` is dropped, because RPCs refuse that key. */
 function inLowerCase(values: HeaderModifiers['Add'] = {}): (readonly [string, string])[] {
   return Object.entries(values)
     .map(([name, value]) => [name.toLowerCase(), value] as const)

@@ -28,7 +28,10 @@ export function admittedHostnames(listenerHostname: string, hostnames: readonly 
   return [...new Set(hostnames.map((host) => host.toLowerCase()))].filter(admits);
 }
 
-/** Adds each domain with the listener's port, as clients send it. A domain goes to the first host that has it, since Envoy refuses repetitions. */
+/**
+ * Adds a variant of each domain with the listener's port, as clients send it. A domain stays only with the first virtual host that has it,
+ * because Envoy refuses duplicates.
+ */
 export function completeDomains(hosts: readonly EdgeVirtualHost[], port: number): readonly EdgeVirtualHost[] {
   const claim = createClaims();
   const withPort = (domain: string): string => (PORT.test(domain) || domain.endsWith('*') ? domain : `${domain}:${port}`);
@@ -38,7 +41,7 @@ export function completeDomains(hosts: readonly EdgeVirtualHost[], port: number)
     .filter(({ Domains }) => Domains.length > 0);
 }
 
-/** The function returns, in lower case, those names that it has not returned before. */
+/** Creates a function that lower-cases names and returns only those that it has not returned before. */
 export function createClaims(): (names: readonly string[]) => string[] {
   const taken = new Set<string>();
   return (names) => names.map((name) => name.toLowerCase()).filter((name) => !taken.has(name) && taken.add(name));
@@ -48,7 +51,7 @@ export function withoutPort(host: string): string {
   return host.replace(PORT, '');
 }
 
-/** Whether a certificate or a client's hello can carry the name, which may begin with `*.`. */
+/** Whether a name is valid in a certificate or as a TLS server name. It may begin with `*.`. */
 export function isServerName(name: string): boolean {
   return name.length <= 253 && /^(?:\*\.)?(?:[\w-]{1,63}\.)*[\w-]{1,63}$/.test(name);
 }

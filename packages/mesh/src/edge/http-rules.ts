@@ -11,7 +11,7 @@ type Filtered = Pick<Rule, 'Filters' | 'ResponseFilters'>;
 
 export interface RankedRule {
   readonly rule: EdgeRule;
-  /** Compared from the left. The rule with the higher number is tried first. */
+  /** The rule's priority, compared item by item. The rule with the higher number is tried first. */
   readonly rank: readonly number[];
 }
 
@@ -38,7 +38,10 @@ export function inOrderOfRank(rules: readonly RankedRule[]): readonly EdgeRule[]
   return rules.toSorted(compare).map(({ rule }) => rule);
 }
 
-/** Finds what no proxy can carry out. Envoy would refuse all routes of the listener for it, or a request would pass a check that is not made. */
+/**
+ * Finds a setting that no proxy can apply. With such a setting, Envoy would refuse all routes of the listener, or a request would skip a
+ * check that the route asks for.
+ */
 export function findUnsupported({ Rules }: HttpRoute): string | undefined {
   for (const [position, rule] of Rules.entries()) {
     const problem = [...rule.Matches.map(findMatchProblem), ...[rule, ...rule.Services].map(findFilterProblem)].find(Boolean);
@@ -47,12 +50,15 @@ export function findUnsupported({ Rules }: HttpRoute): string | undefined {
   return undefined;
 }
 
-/** The first three are Consul's. The others only decide where Consul's order would hide a rule behind a wider one. */
+/** The first three criteria are Consul's. The others break ties in which Consul's order would hide a rule behind a wider one. */
 function rankOf({ Path, Headers, Query, Method }: Match): readonly number[] {
   return [Path.Value.length, Headers.length, Query.length, Number(Path.Match === 'exact'), Number(Method !== '')];
 }
 
-/** A plain rewrite of `/a` to `/b/` would turn `/a/x` into `/b//x`, and `/a../x` into `/b/../x`, which leaves what the rule exposes. */
+/**
+ * Makes a prefix rewrite respect segment boundaries. A plain rewrite of `/a` to `/b/` would turn `/a/x` into `/b//x`, and `/a../x` into
+ * `/b/../x`, which escapes from the path that the rule exposes.
+ */
 function atSegmentEnd(rule: EdgeRule): readonly EdgeRule[] {
   const { PathPrefix: prefix = '/', ...conditions } = rule.Match;
   if (prefix.endsWith('/') || !rule.Backends.some(({ Filters }) => Filters.PrefixRewrite?.endsWith('/'))) return [rule];

@@ -8,8 +8,9 @@ import { sdsSourceOf, tlsParametersOf, upstreamsOf } from './settings.ts';
 
 export interface IngressPlace {
   readonly datacenter: string;
-  /** The domains that the agents' DNS answers for; `consul` by default. */
+  /** The domain of the agents' DNS interface. Default: `consul`. */
   readonly domain?: string;
+  /** A second such domain. Default: none. */
   readonly altDomain?: string;
 }
 
@@ -32,7 +33,7 @@ export function ingressGatewayConfig(entry: ConfigEntry, links: readonly Link[],
   };
 }
 
-/** The DNS names that the gateway's leaf has, and the only ones that the CA signs for it. */
+/** Returns the DNS names in the gateway's leaf. The CA signs no others for the gateway. */
 export function ingressDnsNames(
   entry: ConfigEntry,
   { datacenter, domain: main = 'consul', altDomain = '' }: IngressPlace,
@@ -45,7 +46,10 @@ export function ingressDnsNames(
   return [...new Set([...defaults, ...hosts.sort()])].filter(isServerName);
 }
 
-/** Agents and peers trust this CA for `server.<dc>.<domain>`, and for such a name in the trust domain, which ends in `.consul` (CVE-2021-37219). */
+/**
+ * Whether a host name could impersonate a server. Agents and peers trust this CA for `server.<dc>.<domain>`, and for such a name in the
+ * trust domain, which ends in `.consul` (CVE-2021-37219).
+ */
 function mayNameServer(host: string, domains: readonly string[]): boolean {
   return [...domains, 'consul'].some((domain) => host.endsWith(`.${domain}`)) && /(?:^|\.)(?:server|\*)\./.test(host);
 }

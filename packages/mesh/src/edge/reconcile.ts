@@ -7,14 +7,14 @@ import type { EdgeEntries } from './entries.ts';
 import { listRoutes } from './routes.ts';
 
 export interface GatewayWrite {
-  /** Its `ModifyIndex` is that of the stored entry, or 0 without one. The write is void when that has changed meanwhile. */
+  /** The entry to write. Its `ModifyIndex` is that of the stored entry, or 0 without one, and the write is skipped if that has changed. */
   readonly entry: ConfigEntry;
   readonly isRemoval: boolean;
 }
 
 type StoredCondition = Condition & { readonly LastTransitionTime: string };
 
-/** The writes that bring statuses and bound-api-gateway entries up to date. After them it returns none. */
+/** Computes the writes that bring statuses and bound-api-gateway entries up to date. Once they are applied, it returns none. */
 export function* reconcileGateways(entries: EdgeEntries, nowMs: number): Steps<readonly GatewayWrite[]> {
   const { gateways, conditions } = yield* bindRoutes(entries.list('api-gateway'), yield* listRoutes(entries), entries.lookUp);
   const stored = new Map(entries.list('bound-api-gateway').map((entry) => [entry.Name, entry]));
@@ -27,7 +27,7 @@ export function* reconcileGateways(entries: EdgeEntries, nowMs: number): Steps<r
   return [...orphans.map((entry) => ({ entry, isRemoval: true })), ...changed.map((entry) => ({ entry, isRemoval: false }))];
 }
 
-/** A condition keeps its time for as long as it says the same. */
+/** Returns the entry with its new status, or undefined when the status is unchanged. An unchanged condition keeps its timestamp. */
 function changedStatus(entry: ConfigEntry, wanted: readonly Condition[], now: string): ConfigEntry | undefined {
   const former = (entry.Status as { readonly Conditions: readonly StoredCondition[] | null } | undefined)?.Conditions ?? [];
   // Every write of the entry empties its status, so listeners and parents are still at their positions.
@@ -45,7 +45,7 @@ function changedBoundEntry({ entry, listeners }: BoundGateway, stored: ConfigEnt
     Certificates: referencesTo(certificates),
   }));
   const uses = listeners.flatMap(({ routes }) => [...routes]).flatMap((route) => route.services.map(({ Name }) => ({ Name, route })));
-  // The log refuses the key `__proto__`.
+  // The Raft log's encoding refuses the key `__proto__`.
   const byService = [...Map.groupBy(uses, ({ Name }) => Name)].filter(([name]) => name !== '__proto__');
   const Services = Object.fromEntries(byService.map(([name, own]) => [name, referencesTo(own.map(({ route }) => route.entry))]));
   const { CreateIndex = 0, ModifyIndex = 0 } = stored ?? {};

@@ -46,7 +46,10 @@ export function fitsProtocol(route: GatewayRoute, protocol: string): boolean {
   return isHttpLike(protocol) === (route.protocol === 'http');
 }
 
-/** Servers refuse entries that would break a chain, so only its protocol is left to check. */
+/**
+ * Returns a route's `Accepted` condition. Servers refuse entries that would break a discovery chain, so of each chain only the protocol is
+ * checked.
+ */
 export function acceptanceOf(route: GatewayRoute, lookUp: ConfigEntryLookup): Condition {
   if (route.services.length === 0)
     return falseCondition('Accepted', 'NoUpstreamServicesTargeted', 'route must target at least one upstream service');
@@ -57,7 +60,7 @@ export function acceptanceOf(route: GatewayRoute, lookUp: ConfigEntryLookup): Co
     : falseCondition('Accepted', 'InvalidDiscoveryChain', 'route protocol does not match targeted service protocol');
 }
 
-/** Tells of a route of a service-router that requests from this route skip. */
+/** Returns a condition when a service-router has a route that cannot be merged with this gateway route, so that its requests skip it. */
 export function findSkippedRouting({ rules }: GatewayRoute, lookUp: ConfigEntryLookup): Condition | undefined {
   for (const { rule } of rules) {
     for (const { Service, Filters } of rule.Backends) {

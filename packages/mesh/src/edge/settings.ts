@@ -23,7 +23,9 @@ export function sdsSourceOf(levels: Levels<SdsReference>): EdgeCertificateSource
   return CertResource === undefined ? undefined : { Kind: 'sds', ClusterName: firstSet(levels, 'ClusterName') ?? '', CertResource };
 }
 
-/** A service has one set of connections for all listeners, so for each of its limits the first place that sets it counts. */
+/**
+ * Returns a gateway's upstreams. All listeners share the connections to a service, so each limit comes from the first place that sets it.
+ */
 export function upstreamsOf(
   uses: readonly { readonly Name: string; readonly Limits?: GatewayLimits | undefined }[],
   defaults: GatewayLimits | undefined,
@@ -43,7 +45,7 @@ function upstreamConfigOf(levels: Levels<GatewayLimits>): EdgeUpstream['Config']
     max_concurrent_requests: firstSet(levels, 'MaxConcurrentRequests'),
   };
   const health = {
-    // In the other fields of a check, zero is a value.
+    // In the other fields of a passive health check, zero is a valid setting and does not mean "unset".
     ...Object.fromEntries(checks.toReversed().flatMap((check) => Object.entries(definedOf(check ?? {}) ?? {}))),
     Interval: duration(firstSet(checks, 'Interval')),
     BaseEjectionTime: duration(firstSet(checks, 'BaseEjectionTime')),

@@ -14,7 +14,7 @@ import {
   withRules,
 } from './parts.ts';
 
-/** The region becomes part of a host name. */
+/** The pattern is strict because the ARN's region becomes part of a host name. */
 const LAMBDA_ARN = /^arn:aws[a-z-]*:lambda:[a-z]+(?:-[a-z]+){1,3}-\d+:\d+:function:[\w.:$-]{1,256}$/;
 
 const lua = withRules(object({ ProxyType: proxyType, Listener: trafficDirection, Script: string() }), ({ Listener, Script }) => [

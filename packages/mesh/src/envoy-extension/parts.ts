@@ -30,7 +30,7 @@ export const headerValues = shortList(
   withRules(object({ Key: string(), Value: string() }), ({ Key }) => [[Key !== '', 'Key is required']]),
 );
 
-/** A server that an extension calls. It is an upstream, or else on the proxy's own host, because that connection has no TLS. */
+/** A server that an extension calls. It is either an upstream or on the proxy's own host, because a connection to a URI has no TLS. */
 export const extensionTarget = withRules(
   object({ Service: serviceReference, URI: string(), Timeout: shortDuration }),
   ({ Service, URI }) => [

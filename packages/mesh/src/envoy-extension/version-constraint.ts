@@ -3,8 +3,8 @@ import { quote } from '../problems.ts';
 const TERM = /^(=|!=|>=|<=|>|<|~>)?\s*v?(\d{1,9}(?:\.\d{1,9}){0,3})(-[\w.-]+)?(?:\+[\w.-]+)?$/;
 
 /**
- * Parses conditions with commas between them, such as `>= 1.36, != 1.37.1` or `~> 1.36.0`. A version that is tested counts as its release,
- * whatever follows its numbers.
+ * Parses comma-separated conditions, such as `>= 1.36, != 1.37.1` or `~> 1.36.0`. A suffix of the tested version, such as `-dev`, is
+ * ignored.
  * @throws Error for malformed text
  */
 export function parseVersionConstraint(text: string): (version: string) => boolean {

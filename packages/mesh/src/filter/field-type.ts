@@ -51,7 +51,10 @@ export function at(type: FieldType, ...path: readonly string[]): FilterField {
   };
 }
 
-/** The selectors of a type of the API: all fields but those that are opaque or tagged. `special` has the types of fields that it describes better. */
+/**
+ * Derives the selectors of an API type from its schema: all fields except those that are opaque or tagged as not selectable.
+ * @param special field types that replace the derived ones
+ */
 export function fieldsOf(
   schema: Schema<unknown>,
   special: ReadonlyMap<SchemaType, FieldType> = new Map(),

@@ -133,5 +133,5 @@ export const agentMemberFilterType: FilterType = fields({
   DelegateCur: INT,
 });
 
-/** `services exported-services`. */
+/** ExportedService: the command `services exported-services`. */
 export const exportedServiceFilterType: FilterType = fields({ Service: STRING, Consumers: fields({ Peers: STRING_LIST }) });

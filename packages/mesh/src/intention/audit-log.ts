@@ -21,7 +21,7 @@ export class AuditLog {
     return this.#total;
   }
 
-  /** Ignores a decision in which audit mode had no part. */
+  /** Records a call that only audit mode has let pass, and ignores all other decisions. */
   record(decision: Decision | undefined): void {
     if (decision?.shadowVerdict !== 'deny') return;
     this.#total++;

@@ -5,9 +5,9 @@ import type { Decision } from './decision.ts';
 import { intentionsOfEntry } from './entry.ts';
 import { permissionMatcher, satisfiesJwt } from './permission.ts';
 
-/** Requests that audit mode passes only with a token. */
+/** Describes requests that need a valid JWT even in audit mode. */
 export interface TokenGuard {
-  /** It has the form of a denial, so that it matches every spelling of these requests. */
+  /** The guarded requests. The permission has the form of a denial, so that it matches every spelling of them. */
   readonly requests: IntentionPermission;
   readonly token: IntentionJwtRequirement;
 }
@@ -23,7 +23,7 @@ export function usesAudit(entry: ConfigEntry): boolean {
   return entry.Kind === 'service-intentions' && (entry.Audit === true || intentionsOfEntry(entry).some(isAudited));
 }
 
-/** Says for each service that a proxy accepts calls for how audit mode weakens its intentions. */
+/** Returns a warning for each service behind a proxy whose intentions are weakened by audit mode. */
 export function auditWarnings(snapshot: ProxySnapshot): readonly string[] {
   const warnings = (snapshot.Gateway?.Terminated ?? [snapshot]).flatMap(({ Service, Inbound: { Audit, Intentions } }) => {
     if (Audit !== undefined) return `the ${Audit} is in audit mode: calls to ${Service} pass although intentions deny them`;
@@ -34,8 +34,8 @@ export function auditWarnings(snapshot: ProxySnapshot): readonly string[] {
 }
 
 /**
- * The JWT requirements in the intentions of one destination. They hold for every caller that passes by audit mode, because a stranger would
- * otherwise need less than the sources that they were written for.
+ * Returns the JWT requirements in the intentions of one destination. They apply to every caller that audit mode lets pass, because an
+ * unknown caller would otherwise need less than the sources for which they were written.
  */
 export function tokenGuardsOf(intentions: readonly Intention[]): readonly TokenGuard[] {
   const guards = intentions
@@ -47,7 +47,7 @@ export function tokenGuardsOf(intentions: readonly Intention[]): readonly TokenG
   }));
 }
 
-/** What becomes of a denial when its destination is in audit mode. */
+/** Turns a denial into an audited call for a destination in audit mode, unless it is an error or the request lacks a required JWT. */
 export function waiveDenial(denial: Decision, guards: readonly TokenGuard[], request: CanonicalRequest | undefined): Decision {
   if (denial.layer === 'error') return denial;
   if (guards.every((guard) => request !== undefined && passes(guard, request))) return asAudited(denial);

@@ -5,7 +5,7 @@ import type { Verdict } from './decision.ts';
 // The audit mode of a destination travels in one answer with its intentions. With two answers, a proxy could learn of a new denial before the
 // audit mode that was written with it, and close connections.
 
-/** What the servers know about the calls to one destination. Those of earlier versions tell only the intentions. */
+/** The rules for calls to one destination. Servers of earlier versions send only the intentions. */
 export interface MatchedRules {
   readonly intentions: readonly Intention[];
   readonly defaultVerdict?: Verdict | undefined;
@@ -14,7 +14,7 @@ export interface MatchedRules {
 
 const DEFAULT_RULE = decode(intention, { SourceName: WILDCARD, DestinationName: WILDCARD, SourceType: 'default' });
 
-/** The rule with which `Intention.Match` ends a list for `withDefault`. */
+/** Creates the rule that `Intention.Match` appends to a list when the request has `withDefault`. */
 export function createDefaultRule(Action: Verdict, audit: AuditScope | undefined): MatchedIntention {
   return { ...DEFAULT_RULE, Action, ...(audit !== undefined && { AuditScope: audit }) };
 }

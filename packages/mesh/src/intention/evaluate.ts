@@ -17,10 +17,11 @@ export const DEFAULT_REASONS = {
 } as const;
 
 export interface DefaultPolicy {
+  /** The verdict when no intention matches. */
   readonly defaultVerdict: Verdict;
-  /** The origin of the default, which only affects the reason. */
+  /** The setting from which the default verdict comes. It affects only the reason. Default: `intention-policy`. */
   readonly defaultOrigin?: keyof typeof DEFAULT_REASONS;
-  /** Set while the destination is in audit mode. */
+  /** The config entry that has put the destination into audit mode. Default: none, so denials are enforced. */
   readonly audit?: AuditScope | undefined;
 }
 
@@ -51,8 +52,8 @@ function covers(ruleName: string, foldedName: string): boolean {
 }
 
 /**
- * Decides by all rules that apply to one pair. The verdict is found without the audited ones, so adding one never changes what passes.
- * @param guards those of the destination; they are needed only while it is in audit mode
+ * Decides by all rules that apply to one pair of services. The verdict ignores audited rules, so adding one never changes what passes.
+ * @param guards the destination's JWT requirements, which are needed only while it is in audit mode
  */
 export function decideForPair(rules: readonly Intention[], guards: readonly TokenGuard[], context: DecisionContext): Decision {
   const enforced = rules.filter((rule) => !isAudited(rule));

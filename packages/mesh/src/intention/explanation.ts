@@ -4,7 +4,7 @@ import type { Decision, Verdict } from './decision.ts';
 
 /** The answer of GET /v1/connect/intentions/explain. */
 export interface ExplainedDecision extends Decision {
-  /** Agents of the first release leave it out, and ignore the request in the question. */
+  /** The default policy. Agents of the first release omit it, and also ignore the HTTP request that the query describes. */
   readonly defaultVerdict?: Verdict;
   readonly audit?: AuditScope;
 }

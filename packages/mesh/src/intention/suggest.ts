@@ -21,10 +21,10 @@ const REASONS = {
 } as const;
 
 /**
- * Proposes exact intentions that allow the observed callers of one destination. Writing them opens nothing that is closed now, and closes nothing
- * that is open. Where that cannot be promised, a pair that default deny may break is listed as unsettled.
- * @param edges those to the destination
- * @param intentions those that match the destination
+ * Proposes exact intentions that allow the observed callers of one destination. Writing them neither allows a call that is denied now, nor
+ * denies one that is allowed. Where that cannot be promised, a pair that default deny may break is listed as unsettled.
+ * @param edges the observed traffic to the destination
+ * @param intentions the intentions that match the destination
  */
 export function suggestIntentions(
   destination: string,
@@ -42,7 +42,7 @@ export function suggestIntentions(
     const source = { name: pair.Source, peer: pair.SourcePeer ?? '' };
     const [now, later] = [present.decide(source), strict.decide(source)];
     const breaks = later.verdict === 'deny';
-    // The pair has been denied since its calls passed.
+    // The pair's calls passed earlier, but it has been denied since.
     if (now.verdict === 'deny' && now.layer !== 'L7') continue;
     if (later.layer === 'L7') {
       const mayBreak =
@@ -57,21 +57,24 @@ export function suggestIntentions(
   return { Suggestions, Unsettled };
 }
 
-/** All are enforced, and the one from `*` to `*` gives way to the default. */
+/** Returns the intentions as they would act under default deny: none is audited, and the one from `*` to `*` is removed. */
 function underDefaultDeny(intentions: readonly Intention[]): readonly Intention[] {
   return intentions
     .filter(({ SourceName, DestinationName }) => SourceName !== WILDCARD || DestinationName !== WILDCARD)
     .map((intention) => ({ ...intention, Audit: false }));
 }
 
-/** A pair has an edge for each protocol. Proxies report the names, and a wildcard among them must never become an intention. */
+/**
+ * Groups the edges with passing calls by caller, who has one edge for each protocol. Wildcards are dropped, because proxies report these
+ * names and a wildcard must never become an intention.
+ */
 function passingByCaller(edges: readonly TrafficEdge[]): readonly (readonly TrafficEdge[])[] {
   const passing = edges.filter((edge) => hasPassed(edge) && [edge.Source, edge.Destination].every((name) => /^[^*/]+$/.test(name)));
   const byCaller = Map.groupBy(passing, ({ Source, SourcePeer = '' }) => foldName(`${SourcePeer}\0${Source}`));
   return [...byCaller].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, ofPair]) => ofPair);
 }
 
-/** A connection that was opened before the period and is still open counts no call in it. */
+/** Whether calls have passed. The last outcome counts too, because a connection that was opened before the period adds no call to it. */
 function hasPassed({ Allowed, Audited, LastOutcome }: TrafficEdge): boolean {
   return Allowed + Audited > 0 || LastOutcome !== 'denied';
 }

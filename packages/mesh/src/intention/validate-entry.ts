@@ -105,7 +105,7 @@ function findRuleProblem(source: IntentionSourceFields, isWildDestination: boole
     return ".Action must be set to 'allow' or 'deny'";
   if (hasPermissions && source.Action !== '') return '.Action must be omitted if Permissions are specified';
   if (hasPermissions && isWildDestination) return '.Permissions cannot be specified on intentions with wildcarded destinations';
-  // A proxy that does not know audit mode enforces the source, which must not let anything pass.
+  // A proxy of a version without audit mode enforces an audited source, so such a source must not allow anything.
   if (source.Audit && source.Action !== 'deny') return ".Audit requires the Action 'deny': to try out Permissions, set Audit on the entry";
   return source.Type === 'consul' ? undefined : ".Type must be set to 'consul'";
 }

@@ -1,4 +1,7 @@
-/** All reporters have the same bins, so histograms merge by addition. The last one takes everything from 66 s on. */
+/**
+ * The number of bins in a latency histogram. All reporters use the same bins, so histograms merge by addition. The last bin takes
+ * everything from 66 s on.
+ */
 export const LATENCY_BINS = 40;
 const FIRST_BOUND_MS = 0.125;
 const BINS_PER_DOUBLING = 2;
@@ -8,7 +11,7 @@ export function latencyBin(durationMs: number): number {
   return Math.min(LATENCY_BINS - 1, Math.ceil(BINS_PER_DOUBLING * Math.log2(durationMs / FIRST_BOUND_MS)));
 }
 
-/** The middle of the bin that has the quantile, which is at most 19% off. Undefined for an empty histogram. */
+/** Estimates a quantile as the middle of its bin, which is at most 19% off. It is undefined for an empty histogram. */
 export function latencyQuantileMs(histogram: readonly number[], quantile: number): number | undefined {
   let remaining = quantile * histogram.reduce((sum, count) => sum + count, 0);
   if (remaining === 0) return undefined;

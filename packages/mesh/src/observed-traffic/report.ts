@@ -5,7 +5,7 @@ import { LATENCY_BINS } from './latency.ts';
 export const MAX_REPORT_EDGES = 128;
 export const MAX_DENIAL_LENGTH = 1024;
 const MAX_REPORTED_COUNT = 2 ** 32 - 1;
-/** A wildcard is no name: an intention that is suggested for it would allow every service. */
+/** A valid service name. It excludes wildcards, because an intention that is suggested for one would allow every service. */
 const NAME = /^[^*/\p{Cc}]{1,256}$/u;
 
 export type EdgeEnds = Pick<EdgeReport, 'Source' | 'SourcePeer' | 'Destination'>;

@@ -25,7 +25,7 @@ export class EdgeTally {
   readonly ends: EdgeEnds;
   protocol: EdgeReport['Protocol'] = 'tcp';
   openCalls = 0;
-  /** Monotonic time. */
+  /** The monotonic time of the edge's last report. */
   reportedMs = Number.NEGATIVE_INFINITY;
   readonly #onChange: (isUrgent: boolean) => void;
   readonly #latency = Array<number>(LATENCY_BINS).fill(0);
@@ -48,7 +48,7 @@ export class EdgeTally {
     this.#changed(outcome);
   }
 
-  /** Keeps the edge visible until `close`. */
+  /** Notes an open call, which keeps the edge in the reports until `close`. */
   open(): this {
     this.openCalls++;
     return this;
@@ -59,7 +59,7 @@ export class EdgeTally {
     this.conclude(hasFailed, durationMs);
   }
 
-  /** Notes how a call that has passed has ended. */
+  /** Records the result and duration of a call that the intentions have let pass. */
   conclude(hasFailed: boolean, durationMs?: number): void {
     if (hasFailed) this.#counts.errors++;
     if (durationMs !== undefined) this.#latency[latencyBin(durationMs)]!++;

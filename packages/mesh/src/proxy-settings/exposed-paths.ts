@@ -8,7 +8,7 @@ export interface ExposedPath extends ExposePath {
   readonly statPrefix: string;
 }
 
-/** The checks that the agent sends through a sidecar, and the paths of its registration. No two have the same listener port. */
+/** Returns the paths that a sidecar exposes: the agent's checks and those of its registration. No two have the same listener port. */
 export function exposedPathsOf({ Registration, Sidecar }: Pick<ProxySnapshot, 'Registration' | 'Sidecar'>, warn: Warn): ExposedPath[] {
   if (Registration?.Kind !== 'connect-proxy') return [];
   const { Config, Expose, LocalServicePort } = Registration.Proxy;
@@ -16,7 +16,7 @@ export function exposedPathsOf({ Registration, Sidecar }: Pick<ProxySnapshot, 'R
   return [...(Sidecar?.ExposedChecks ?? []), ...Expose.Paths].flatMap((path) => {
     const { Path, ListenerPort } = path;
     const LocalPathPort = path.LocalPathPort || LocalServicePort;
-    // The paths of config entries are not validated.
+    // Paths from config entries have not been validated, so they are checked here.
     if (!isPort(ListenerPort) || !isPort(LocalPathPort) || taken.has(ListenerPort)) {
       warn(`the path ${Path} is not exposed, because it needs a ListenerPort of its own and a LocalPathPort`);
       return [];

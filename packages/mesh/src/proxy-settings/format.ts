@@ -58,7 +58,7 @@ const WITH_ARGUMENT: readonly { readonly name: RegExp; readonly argument: RegExp
   },
 ];
 
-/** Divides a format into text and variables. A percent sign that begins nothing which `accepts` takes for a variable is text. */
+/** Splits a format into text and variables. A percent sign is text unless it begins a variable that `accepts` approves. */
 export function parseFormat(format: string, accepts: (variable: FormatVariable) => boolean = isEnvoyVariable): FormatPart[] {
   const parts: FormatPart[] = [];
   let literal = '';
@@ -76,7 +76,7 @@ export function parseFormat(format: string, accepts: (variable: FormatVariable) 
   return [...parts, literal].filter((part) => part !== '');
 }
 
-/** Doubles the percent signs that are text. Envoy would refuse all routes of a listener for a single one. */
+/** Doubles the percent signs that are text, because a single stray one makes Envoy refuse all routes of a listener. */
 export function escapeFormat(format: string): string {
   return parseFormat(format)
     .map((part) => (typeof part === 'string' ? part.replaceAll('%', '%%') : part.text))

@@ -1,7 +1,9 @@
 import type { ChainTarget } from '@lictor/protocol';
 import type { MeshEndpoint, MeshLocality } from '@lictor/protocol/internal';
 
-/** A target's endpoints in the order of preference: by zone, region and the rest where locality counts, else as one group. */
+/**
+ * Groups a target's endpoints by preference: the same zone, the same region, and the rest. Without locality routing they form one group.
+ */
 export function localityTiers<Endpoint extends MeshEndpoint = MeshEndpoint>(
   target: ChainTarget,
   endpoints: readonly Endpoint[],

@@ -21,7 +21,7 @@ export class OpaqueConfig {
     return new OpaqueConfig(this.#values.get(foldKey(key)), this.#warn);
   }
 
-  /** The blocks in a block whose keys are names that the user has chosen. */
+  /** Returns the blocks inside a block whose keys are names that the user has chosen. */
   namedBlocks(key: string): readonly (readonly [string, OpaqueConfig])[] {
     return fieldsOf(this.#values.get(foldKey(key))).map(([name, block]) => [name, new OpaqueConfig(block, this.#warn)]);
   }
@@ -50,7 +50,7 @@ export class OpaqueConfig {
     });
   }
 
-  /** A number counts nanoseconds, as in Go. */
+  /** Reads a duration. A plain number means nanoseconds, as in Go. */
   durationMs(key: string): number | undefined {
     return this.#read(key, 'a duration such as "5s"', (value) => {
       if (typeof value !== 'number' && typeof value !== 'string') return undefined;

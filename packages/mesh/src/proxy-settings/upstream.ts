@@ -4,14 +4,14 @@ import { OpaqueConfig, type Warn } from './opaque-config.ts';
 /** An upstream's `passive_health_check`. */
 export interface OutlierPolicy {
   readonly maxFailures: number;
-  /** The chance that `maxFailures` lead to an ejection. */
+  /** The probability in percent that an endpoint is ejected after `maxFailures` failures in a row. */
   readonly enforcingPercent: number;
   /** The same two settings for the statuses 502, 503 and 504 alone. */
   readonly maxGatewayFailures: number;
   readonly enforcingGatewayPercent: number;
   readonly maxEjectionPercent: number;
   readonly baseEjectionMs: number;
-  /** Each interval in service makes up for one former ejection. */
+  /** For each such interval without an ejection, one of an endpoint's earlier ejections is forgotten. */
   readonly intervalMs: number;
 }
 
@@ -35,7 +35,7 @@ export interface UpstreamSettings {
   readonly mirrorPercent: number;
 }
 
-/** As many as a listener accepts connections. Envoy's 1,024 are soon used up by WebSockets. */
+/** The default limit equals the number of connections that a listener accepts. WebSockets soon use up Envoy's default of 1,024. */
 export const DEFAULT_UPSTREAM_LIMIT = 16_384;
 
 type Read = (config: OpaqueConfig, key: string) => number | undefined;
@@ -44,7 +44,7 @@ const PERCENT: Read = (config, key) => config.percent(key);
 const STATUS: Read = (config, key) =>
   config.number(key, 'a status from 400 to 599', (value) => Number.isInteger(value) && value >= 400 && value <= 599);
 
-/** The defaults are Envoy's. Where `||` stands, zero means that a field is not set. */
+/** Reads an upstream's settings, with Envoy's defaults. For fields that are read with `||`, zero means "unset". */
 export function readUpstreamSettings({ Config, Chain }: UpstreamSnapshot, warn: Warn): UpstreamSettings {
   const local = new OpaqueConfig(Config, warn);
   const central = new OpaqueConfig(Chain.ServiceMeta, warn);

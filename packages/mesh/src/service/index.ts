@@ -1,7 +1,15 @@
 export { type CheckType, checkTargets, checkType, isEmptyCheck, isValidCheckStatus, validateCheck } from './check.ts';
 export { validateNodeMeta, validateServiceMeta, validateWeights } from './metadata.ts';
 export { assignCheckIds, collectChecks, type NormalisedService, normaliseProxy, normaliseService } from './normalise.ts';
-export { allocateSidecarPort, expandSidecar, SIDECAR_MAX_PORT, SIDECAR_MIN_PORT, SIDECAR_SUFFIX, sidecarId, telemetrySocketPath } from './sidecar.ts';
+export {
+  allocateSidecarPort,
+  expandSidecar,
+  SIDECAR_MAX_PORT,
+  SIDECAR_MIN_PORT,
+  SIDECAR_SUFFIX,
+  sidecarId,
+  telemetrySocketPath,
+} from './sidecar.ts';
 export { checkTenancy } from './tenancy.ts';
 export {
   DEFAULT_BIND_ADDRESS,

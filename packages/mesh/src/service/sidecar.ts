@@ -56,7 +56,10 @@ export function allocateSidecarPort(
   throw new LictorError('rejected', `no port provided for sidecar_service and none left in the configured range [${minPort}, ${maxPort}]`);
 }
 
-/** The socket by which a proxy reaches the telemetry collector. Its name is a hash, as in Consul, because such a path has at most 107 bytes. */
+/**
+ * Returns the socket by which a proxy reaches the telemetry collector. Its name is a hash, as in Consul, because the path of a Unix socket
+ * has at most 107 bytes.
+ */
 export function telemetrySocketPath(folder: string, proxyId: string): string {
   return posix.join(folder, `${createHash('sha1').update(`default_${proxyId}`).digest('base64url')}.sock`);
 }

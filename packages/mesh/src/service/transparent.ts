@@ -1,7 +1,7 @@
 import type { ConfigEntry } from '@lictor/protocol';
 import type { ExternalDestination } from '@lictor/protocol/internal';
 
-/** Where a transparent proxy accepts its application's connections. */
+/** The default port on which a transparent proxy accepts its application's connections. */
 export const DEFAULT_OUTBOUND_PORT = 15_001;
 
 export function destinationOf(serviceDefaults: ConfigEntry | null | undefined): ExternalDestination | undefined {

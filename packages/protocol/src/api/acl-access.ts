@@ -18,17 +18,19 @@ export const ACL_RESOURCES = [
 ] as const;
 export type AclResource = (typeof ACL_RESOURCES)[number];
 
-/** Each one includes those before it. `list` exists only for keys and allows listing the keys under a prefix. */
+/** The levels of access, each of which includes those before it. `list` exists only for keys, and allows listing those under a prefix. */
 export const ACL_ACCESSES = ['read', 'list', 'write'] as const;
 export type AclAccess = (typeof ACL_ACCESSES)[number];
 
 export const ACL_DOWN_POLICIES = ['extend-cache', 'async-cache', 'allow', 'deny'] as const;
 
-/** The `acl` block of an agent's configuration, as far as servers and client agents both decide by it. */
+/** The settings of an agent's `acl` block that both servers and client agents use. */
 export interface AclSettings {
+  /** The decision when no rule matches (`acl.default_policy`). */
   readonly defaultPolicy: 'allow' | 'deny';
-  /** What counts when the servers that know a token have not answered for `tokenTtlMs`. */
+  /** How a token is treated when the servers that store it have not answered for `tokenTtlMs` (`acl.down_policy`). */
   readonly downPolicy: (typeof ACL_DOWN_POLICIES)[number];
+  /** How long a cached token stays valid without an answer from the servers, in ms (`acl.token_ttl`). */
   readonly tokenTtlMs: number;
   /** Requests that would be refused are recorded and carried out. The resource `acl` is enforced all the same. */
   readonly isLogOnly: boolean;
@@ -36,7 +38,7 @@ export interface AclSettings {
 
 /** The rules of one policy, identity or templated policy of a token. */
 export interface AclRuleSource {
-  /** Names it for people: `policy "web" of role "frontend"`. */
+  /** A description of the source for users, such as `policy "web" of role "frontend"`. */
   readonly origin: string;
   readonly rules: string;
 }
@@ -52,12 +54,12 @@ export interface ResolvedToken {
   readonly recordedSince: number;
 }
 
-/** One permission that a token was asked for. */
+/** One permission for which a token was checked. */
 export const aclObservation = object({
   Resource: oneOf(...ACL_RESOURCES),
   Access: oneOf(...ACL_ACCESSES),
   Segment: string(),
-  /** True when it was asked for every name that begins with `Segment`. */
+  /** True when the check was for every name that begins with `Segment`. */
   Prefix: boolean(),
   Allowed: boolean(),
 });
@@ -71,11 +73,11 @@ export interface AclLearning {
   readonly Learning: boolean;
   /** True when a limit was reached and observations were dropped. */
   readonly Truncated: boolean;
-  /** `Allowed` says what the token's rules decide now. */
+  /** The recorded checks. `Allowed` is what the token's rules decide now, not what they decided then. */
   readonly Observations: readonly AclObservation[];
-  /** The least policy that allows all observations, in HCL. */
+  /** The smallest policy that allows all observations, in HCL. */
   readonly Rules: string;
-  /** The least policy that allows those which the token is refused. */
+  /** The smallest policy that allows the observations which the token is denied, in HCL. */
   readonly MissingRules: string;
 }
 
@@ -84,9 +86,12 @@ export interface AclExplanation {
   readonly AccessorID: string;
   readonly Resource: AclResource;
   readonly Segment: string;
-  /** One for each access that the resource has. `Grant` is a rule that allows a refused access, or empty when a `deny` would beat it. */
+  /**
+   * One decision for each level of access that the resource has. `Grant` is a rule that would allow a denied access, or empty when a `deny`
+   * rule would override it.
+   */
   readonly Decisions: readonly { readonly Access: AclAccess; readonly Allow: boolean; readonly Grant: string }[];
-  /** A sentence that says what decides. */
+  /** A sentence that names the deciding rule or default. */
   readonly Reason: string;
   /** The rules that match, the deciding one first. Without any, the default policy decides. */
   readonly Rules: readonly { readonly Rule: string; readonly Origin: string; readonly Decides: boolean }[];

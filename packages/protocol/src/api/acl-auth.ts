@@ -7,11 +7,11 @@ export const aclAuthMethod = object({
   Type: always(string()),
   DisplayName: string(),
   Description: string(),
-  /** The life of the tokens that logins create; 0 for no limit. */
+  /** The lifetime of the tokens that logins create; 0 for no limit. */
   MaxTokenTTL: duration(),
-  /** `global`, or `local`, which is also what empty means. */
+  /** `global` or `local`. Empty means `local`. */
   TokenLocality: string(),
-  /** The settings of the type, as they were written. */
+  /** The settings for the method's type, as they were written. */
   Config: always(record(unknown())),
   ...raftIndex,
 });

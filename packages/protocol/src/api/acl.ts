@@ -7,7 +7,7 @@ export const ANONYMOUS_SECRET_ID = 'anonymous';
 export const GLOBAL_MANAGEMENT_POLICY_ID = '00000000-0000-0000-0000-000000000001';
 export const GLOBAL_READ_ONLY_POLICY_ID = '00000000-0000-0000-0000-000000000002';
 
-/** The policy or role of a token. Only `ID` counts once it is stored: answers show the name that the target has now. */
+/** A reference to a policy or role. Only `ID` identifies it once it is stored, and answers show its current name. */
 const aclLink = object({ ID: always(string()), Name: always(string()) });
 export type AclLink = Immutable<Infer<typeof aclLink>>;
 
@@ -104,5 +104,5 @@ export interface AclReplicationStatus {
 
 export type AclReplicaKind = 'policy' | 'role' | 'token';
 
-/** The rows that secondary datacenters copy from the primary. */
+/** The ids and hashes of the rows that secondary datacenters replicate from the primary. */
 export type AclReplicaHashes = Readonly<Record<AclReplicaKind, readonly (readonly [id: string, hash: string])[]>>;

@@ -62,7 +62,7 @@ export const healthCheck = object({
 type StoredCheck = Infer<typeof healthCheck>;
 export type HealthCheck = Immutable<Omit<StoredCheck, 'Definition'>> & Readonly<Pick<StoredCheck, 'Definition'>>;
 
-/** How /v1/catalog/service/:name names the fields of an instance and its node, which it has in one object. */
+/** The field names of /v1/catalog/service/:name, which flattens an instance and its node into one object. */
 export const flatInstance = {
   node: {
     schema: node,

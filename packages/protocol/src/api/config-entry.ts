@@ -36,7 +36,7 @@ export const configEntry = object({
 });
 export type ConfigEntry = Immutable<Infer<typeof configEntry>> & { readonly [field: string]: unknown };
 
-/** What a batch does to one entry. */
+/** The effect of a batch on one config entry. */
 export interface ConfigEntryChange {
   readonly Action: 'create' | 'update' | 'none';
   readonly Before: ConfigEntry | null;

@@ -9,9 +9,9 @@ export interface DiscoveryChain {
   readonly Namespace: string;
   readonly Partition: string;
   readonly Datacenter: string;
-  /** Tells chains of one service apart that overrides have changed. */
+  /** A hash of the overrides that have changed the chain. It distinguishes several chains of one service. */
   readonly CustomizationHash?: string;
-  /** True when no config entry changes the way. */
+  /** True when no config entry changes how the service is resolved. */
   readonly Default?: boolean;
   readonly Protocol: string;
   readonly ServiceMeta?: Readonly<Record<string, string>>;
@@ -38,7 +38,7 @@ export interface SplitterNode {
   readonly Name: string;
   /** Splitters behind this one are merged into it, so `Weight` is the percentage of all requests and `NextNode` is a resolver. */
   readonly Splits: readonly { readonly Definition: ServiceSplit; readonly Weight?: number; readonly NextNode: string }[];
-  /** The first balancer of its resolvers that hashes requests. */
+  /** The load balancer of the first of the splitter's resolvers that hashes requests. */
   readonly LoadBalancer?: ChainLoadBalancer;
 }
 
@@ -84,7 +84,7 @@ export interface HeaderModifiers {
   readonly Remove?: readonly string[];
 }
 
-/** Where a route or a split leads. Without `Service` that is the entry's own. */
+/** The destination of a route or a split. Without `Service`, it is the service of the config entry itself. */
 export interface ChainDestination {
   readonly Service?: string;
   readonly ServiceSubset?: string;
@@ -146,7 +146,7 @@ export interface ChainLoadBalancer {
   }[];
 }
 
-/** Body of POST /v1/discovery-chain/:service: the settings of one upstream, which beat those of config entries. */
+/** Body of POST /v1/discovery-chain/:service: the settings of one upstream, which take precedence over config entries. */
 export const chainOverrides = object({
   OverrideMeshGateway: object({ Mode: string() }),
   OverrideProtocol: string(),

@@ -3,13 +3,13 @@ import type { RouteMatch, ServiceRoute } from './discovery-chain.ts';
 export const EDGE_KINDS = ['ingress-gateway', 'api-gateway'] as const;
 export type EdgeKind = (typeof EDGE_KINDS)[number];
 
-/** What an ingress or API gateway does, in one form for both kinds and for every proxy. It contains private keys. */
+/** The configuration of an ingress or API gateway, in one form for both kinds and for every proxy. It contains private keys. */
 export interface EdgeConfig {
   /** One for each port that has something to serve. */
   readonly Listeners: readonly EdgeListener[];
   /** The services behind the listeners, each with `limits` and `passive_health_check` as an upstream's `config` has them. */
   readonly Upstreams: readonly EdgeUpstream[];
-  /** The names in the leaf that the listeners show. */
+  /** The DNS names in the leaf that the listeners present. */
   readonly DnsNames: readonly string[];
   /** Why parts of the config entries have no effect. */
   readonly Problems: readonly string[];
@@ -25,11 +25,11 @@ export interface EdgeListener {
   /** `tcp`, `http`, `http2` or `grpc`. */
   readonly Protocol: string;
   readonly TLS: EdgeTlsParameters;
-  /** Empty for a listener without TLS. No server name is in two of them. */
+  /** The listener's certificates, of which no two share a server name; empty for a listener without TLS. */
   readonly Certificates: readonly EdgeCertificate[];
-  /** Where the connections of a TCP listener go; empty for the other protocols. */
+  /** The service to which a TCP listener forwards its connections; empty for the other protocols. */
   readonly Service: string;
-  /** No domain is in two of them. */
+  /** The virtual hosts, of which no two share a domain. */
   readonly VirtualHosts: readonly EdgeVirtualHost[];
   readonly MaxRequestHeadersKB?: number;
 }
@@ -41,9 +41,12 @@ export interface EdgeTlsParameters {
 }
 
 export interface EdgeCertificate {
-  /** The config entry or service that it belongs to. */
+  /** The config entry or service to which the certificate belongs. */
   readonly Name: string;
-  /** The names by which a client asks for it. Certificates without any serve all other clients; without those, such clients use no TLS. */
+  /**
+   * The TLS server names that select this certificate. Certificates without names serve all other clients. If the listener has no such
+   * certificate, those clients use no TLS.
+   */
   readonly ServerNames: readonly string[];
   readonly Source: EdgeCertificateSource;
 }
@@ -56,23 +59,23 @@ export type EdgeCertificateSource =
 
 export interface EdgeVirtualHost {
   readonly Name: string;
-  /** In lower case. An exact name beats the longest `*suffix`, that the longest `prefix*`, and that `*`. */
+  /** The host's domains in lower case. The order of matching is: an exact name, the longest `*suffix`, the longest `prefix*`, and `*`. */
   readonly Domains: readonly string[];
-  /** The name of a certificate whose connections serve this host and no other. Other connections do not serve it. */
+  /** The name of a certificate to which this host is bound: its connections serve only this host, and no other connections do. */
   readonly Certificate?: string;
-  /** The first one that matches counts. */
+  /** The host's rules. The first one that matches applies. */
   readonly Rules: readonly EdgeRule[];
 }
 
 export interface EdgeRule {
   readonly Match: RouteMatch;
-  /** Without any, the rule answers 500. */
+  /** The services among which requests are split. Without any, the rule answers with status 500. */
   readonly Backends: readonly EdgeBackend[];
 }
 
 export interface EdgeBackend {
   readonly Service: string;
-  /** At least 1. */
+  /** The backend's relative share of the requests, at least 1. */
   readonly Weight: number;
   readonly Filters: EdgeFilters;
 }

@@ -89,10 +89,10 @@ export const intention = object({
 });
 export type Intention = Readonly<Omit<Infer<typeof intention>, 'Permissions'>> & { readonly Permissions?: readonly IntentionPermission[] };
 
-/** The switch that has put all calls to a destination into audit mode: that of its `service-intentions` entry, or of the `mesh` entry. */
+/** The config entry that has put all calls to a destination into audit mode: its `service-intentions` entry, or the `mesh` entry. */
 export type AuditScope = 'destination' | 'mesh';
 
-/** Only the rule that `Intention.Match` adds for `withDefault` has a scope. */
+/** An intention in an answer of `Intention.Match`. Only the default rule, which `withDefault` adds, has an `AuditScope`. */
 export type MatchedIntention = Intention & { readonly AuditScope?: AuditScope };
 
 /** Body of POST/PUT /v1/connect/intentions[/:id] and PUT /v1/connect/intentions/exact. */

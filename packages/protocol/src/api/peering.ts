@@ -16,7 +16,7 @@ export interface Peering extends RaftIndex {
   readonly DeletedAt?: string;
   readonly Meta?: Readonly<Record<string, string>>;
   readonly State: PeeringState;
-  /** The id of the peering in the accepting cluster. Only the dialling one has it, like the server's name and addresses. */
+  /** The id of the peering in the accepting cluster. Only the dialling cluster has this field, and the server's name and addresses. */
   readonly PeerID?: string;
   readonly PeerCAPems?: readonly string[];
   readonly PeerServerName?: string;
@@ -28,7 +28,7 @@ export interface Peering extends RaftIndex {
   readonly Remote: { readonly Partition: string; readonly Datacenter: string };
 }
 
-/** Times in RFC 3339 that only the leader knows. */
+/** The last activity on a peering's stream, in RFC 3339. Only the leader knows these times. */
 export interface PeeringActivity {
   readonly LastHeartbeat: string | null;
   readonly LastReceive: string | null;
@@ -66,7 +66,7 @@ export interface ImportedService {
   readonly Protocol: string;
   /** The server name by which mesh gateways route the connection. */
   readonly SNI: string;
-  /** The services that may answer. The peer's mesh gateway may, too. */
+  /** The services whose certificates the caller accepts. It also accepts that of the peer's mesh gateway. */
   readonly Identities: readonly string[];
   readonly VirtualIP: string;
 }
@@ -76,16 +76,19 @@ export function exportedServiceSni(service: string, consumer: string, trustDomai
   return `${service}.default.default.${consumer}.external.${trustDomain}`.toLowerCase();
 }
 
-/** The name in the certificate that a leader shows to the leaders of its peers. */
+/** The name in the certificate that a leader presents to the leaders of its peers. */
 export function peeringServerName(datacenter: string, trustDomain: string): string {
   return `server.${datacenter}.peering.${trustDomain}`;
 }
 
-/** What the mesh gateways of a datacenter do for its peers. */
+/** The routes that the mesh gateways of a datacenter need for its peerings. */
 export interface PeeringRoutes {
   readonly TrustBundles: readonly PeerTrustBundle[];
-  /** Each consumer has a trust bundle. */
+  /** The exported services. Each of their consumers has an item in `TrustBundles`. */
   readonly Exports: readonly ExportedService[];
-  /** Server names whose connections are passed on unopened: imported services, and with `PeerThroughMeshGateways` the servers of both sides. */
+  /**
+   * The server names whose connections are forwarded without decryption: imported services, and with `PeerThroughMeshGateways` the servers
+   * of both clusters.
+   */
   readonly Passthroughs: readonly { readonly SNI: string; readonly Addresses: readonly string[] }[];
 }

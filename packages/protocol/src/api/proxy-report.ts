@@ -14,7 +14,9 @@ export interface ProxyReport {
    */
   readonly State: 'current' | 'pending' | 'rejected' | 'failed' | 'disconnected';
   readonly Stream: ProxyStream | null;
-  /** When the agent last had a change for it, and when it last caught up (RFC 3339). Empty before the first time. */
+  /**
+   * When the proxy's configuration last changed, and when the proxy last caught up with it (RFC 3339). Each is empty before the first time.
+   */
   readonly ChangedAt: string;
   readonly SyncedAt: string;
   readonly Resources: readonly ProxyResources[];
@@ -27,13 +29,13 @@ export interface ProxyReport {
 export interface ProxyStream {
   /** The two variants of ADS, or the stream of snapshots that the built-in proxy and the SDK use. */
   readonly Protocol: 'delta' | 'sotw' | 'snapshot';
-  /** The name and version that the proxy gives. */
+  /** The name and version that the proxy reports. */
   readonly Software: string;
   readonly Address: string;
   readonly ConnectedAt: string;
 }
 
-/** What an Envoy has accepted of one kind of resources, such as `clusters`. */
+/** The resources of one kind, such as `clusters`, that an Envoy has accepted. */
 export interface ProxyResources {
   readonly Kind: string;
   readonly Count: number;
@@ -47,8 +49,8 @@ export interface ProxyResources {
 export interface ProxyRejection {
   readonly Kind: string;
   readonly Names: readonly string[];
-  /** Envoy's own words. */
+  /** Envoy's error message. */
   readonly Detail: string;
-  /** The config entries and fields that these words point to. */
+  /** The config entries and fields to which the message points. */
   readonly Causes: readonly string[];
 }

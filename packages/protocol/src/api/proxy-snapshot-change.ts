@@ -1,9 +1,9 @@
 import type { ProxySnapshot, ProxySnapshotChange } from './proxy-snapshot.ts';
 
-// A snapshot leaves its thread or process as a series of changes, which are plain JSON. Applying them restores what a copy would lose:
-// that unchanged parts stay the same objects, by which every reader skips them.
+// A snapshot crosses to another thread or process as a series of changes in plain JSON. Unlike a copy, applying a change keeps the identity
+// of unchanged parts, which readers compare in order to skip them.
 
-/** What a reader that has `before` needs in order to have `next`. */
+/** Returns the change that turns `before` into `next`. */
 export function changeBetween(before: ProxySnapshot | undefined, next: ProxySnapshot): ProxySnapshotChange {
   if (before === undefined) return next;
   const removed = Object.keys(before.Upstreams).filter((id) => next.Upstreams[id] === undefined);

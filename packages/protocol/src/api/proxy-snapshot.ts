@@ -32,7 +32,7 @@ export type ProxySnapshotRequest = Immutable<Infer<typeof proxySnapshotRequest>>
 export interface ProxySnapshot {
   readonly Service: string;
   readonly Datacenter: string;
-  /** Where the proxy runs; null when neither its registration nor its node says so. */
+  /** The proxy's region and zone; null when neither its registration nor its node has them. */
   readonly Locality: MeshLocality | null;
   /** The proxy's registration, merged with central configuration. Null when the request has named a service. */
   readonly Registration: Pick<NodeService, 'ID' | 'Kind' | 'Address' | 'Port' | 'Proxy'> | null;
@@ -42,29 +42,34 @@ export interface ProxySnapshot {
   /** The config entry `mesh`. Config entries have the form of their JSON. */
   readonly Mesh: ConfigEntry | null;
   readonly ProxyDefaults: ConfigEntry | null;
-  /** By `upstreamId`. For an ingress or API gateway they are the services that it exposes. */
+  /** The upstreams by `upstreamId`. For an ingress or API gateway they are the services that it exposes. */
   readonly Upstreams: Readonly<Record<string, UpstreamSnapshot>>;
   readonly Gateway?: GatewaySnapshot;
   readonly Sidecar?: SidecarSnapshot;
 }
 
-/** What only gateways need. Fields that do not concern a gateway's kind are empty. */
+/** The part of a snapshot that only gateways need. Fields that do not concern a gateway's kind are empty. */
 export interface GatewaySnapshot {
   /** Where the gateway listens. Ingress and API gateways use the hosts, with the ports of their own listeners. */
   readonly Addresses: readonly GatewayAddress[];
-  /** Only an ingress or API gateway has it. */
+  /** The listeners and leaf of an ingress or API gateway; absent for the other kinds. */
   readonly Edge?: EdgeSnapshot;
   /** The linked services of a terminating gateway for which its token has `service:write`. */
   readonly Terminated: readonly TerminatedService[];
-  /** Where a mesh gateway passes connections without decrypting them. */
+  /** The targets to which a mesh gateway forwards connections without decrypting them. */
   readonly Passthroughs: readonly GatewayTarget[];
-  /** Only a mesh gateway has these. While there are some, the snapshot's leaf has the identity of mesh gateways. */
+  /**
+   * The exported services for which a mesh gateway terminates TLS. While there are any, the snapshot's leaf has the identity of mesh
+   * gateways.
+   */
   readonly Exports?: readonly GatewayExport[];
-  /** What the gateway leaves out, mostly for a permission that its token lacks. No text names a service that the token cannot know of. */
+  /**
+   * Messages about what the gateway omits, mostly because its token lacks a permission. None names a service that the token may not see.
+   */
   readonly Problems?: readonly string[];
 }
 
-/** A service of HTTP for which a mesh gateway ends the TLS of peers. */
+/** An exported HTTP service for which a mesh gateway terminates the TLS connections of peers. */
 export interface GatewayExport {
   readonly Service: string;
   /** The `upstreamId` of its chain. */
@@ -74,7 +79,7 @@ export interface GatewayExport {
   readonly Peers: readonly PeerTrustBundle[];
 }
 
-/** The snapshot's upstreams contain every service of these listeners. */
+/** The configuration of an ingress or API gateway. Every service of its listeners is among the snapshot's upstreams. */
 export interface EdgeSnapshot extends Pick<EdgeConfig, 'Listeners' | 'Problems'> {
   /** The leaf for clients outside the mesh, with the gateway's hosts. */
   readonly Leaf: IssuedCert;
@@ -89,16 +94,16 @@ export interface GatewayAddress {
 
 /** The instances to which a mesh or terminating gateway leads the connections for one TLS server name. */
 export interface GatewayTarget {
-  /** In lower case. A name that begins with `*.` stands for all names below it. */
+  /** The TLS server name in lower case. A name that begins with `*.` stands for all names below it. */
   readonly ServerName: string;
   readonly Endpoints: readonly MeshEndpoint[];
-  /** The instances that must not be called. Only the snapshots for Envoy have them, which counts them in its statistics. */
+  /** The instances that must not be called. Only snapshots for Envoy have them, because Envoy counts them in its statistics. */
   readonly Unhealthy?: readonly MeshEndpoint[];
   /** The name in Envoy's statistics, where it is not the server name. */
   readonly Name?: string;
   /** The endpoints are in another datacenter, or serve a peering. */
   readonly IsRemote?: boolean;
-  /** These are from the service's resolver. */
+  /** This setting and the following ones come from the service's resolver. */
   readonly LoadBalancer?: ChainLoadBalancer | undefined;
   readonly ConnectTimeoutMs?: number | undefined;
   readonly RequestTimeoutMs?: number | undefined;
@@ -135,9 +140,9 @@ export interface UpstreamSnapshot {
   readonly Chain: DiscoveryChain;
   /** The instances that may be called, by the id of their target: those of its subset without a critical check, or with `OnlyPassing` a warning. */
   readonly Endpoints: Readonly<Record<string, readonly MeshEndpoint[]>>;
-  /** The other instances of these targets. Only the snapshots for Envoy have them, which counts them in its statistics. */
+  /** The unhealthy instances of these targets. Only snapshots for Envoy have them, because Envoy counts them in its statistics. */
   readonly Unhealthy?: Readonly<Record<string, readonly MeshEndpoint[]>>;
-  /** The targets in peers, by their id. One that its peer does not export is absent, and has no endpoints. */
+  /** The imported services by the id of their target. A target that its peer does not export is absent here, and has no endpoints. */
   readonly Imports?: Readonly<Record<string, ImportedService>>;
   /** The upstream's `config`, merged with central configuration: `limits`, `passive_health_check` and others. */
   readonly Config: Readonly<Record<string, unknown>>;
@@ -153,15 +158,15 @@ export interface MeshEndpoint {
   readonly ID: string;
   readonly Host: string;
   readonly Port: number;
-  /** The service and the datacenter that its certificate has to name. */
+  /** The service and the datacenter that the endpoint's certificate has to name. */
   readonly Service: string;
   readonly Datacenter: string;
-  /** Its share of the traffic, at least 1. */
+  /** The endpoint's relative share of the traffic, at least 1. */
   readonly Weight: number;
   readonly Locality?: MeshLocality;
   /** Set when the address is a gateway's, which finds the service by this TLS server name. */
   readonly ServerName?: string;
-  /** Set on the way to a peer. The certificate has to name one of these services, or a mesh gateway, in this trust domain. */
+  /** Set for an endpoint in a peer. Its certificate has to name one of these services, or a mesh gateway, in this trust domain. */
   readonly Import?: { readonly TrustDomain: string; readonly Identities: readonly string[] };
 }
 

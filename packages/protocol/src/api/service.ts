@@ -29,7 +29,7 @@ const MAX_PORT = 65_535;
 export const SERVICE_KINDS = ['', 'connect-proxy', 'mesh-gateway', 'terminating-gateway', 'ingress-gateway', 'api-gateway'] as const;
 export type ServiceKind = (typeof SERVICE_KINDS)[number];
 
-/** Answers of agents differ a little from those of the catalog, and /v1/catalog/service/:name has all fields of an instance in one object. */
+/** The three JSON forms of a service. An agent's differs a little from the catalog's, and `flat` is that of /v1/catalog/service/:name. */
 export type ServiceForm = 'catalog' | 'agent' | 'flat';
 type Rules = Readonly<Partial<Record<ServiceForm, JsonRule>>>;
 const written = <S extends Schema<unknown>>(rules: Rules, field: S): S => tag({ json: rules }, field);
@@ -242,7 +242,7 @@ const serviceFields = {
   Proxy: connectProxyConfig,
 };
 
-/** Users call the service's name `Name`. */
+/** A definition has the service's name in `Name`, where the catalog has it in `Service`. */
 const { Service: serviceName, ...fieldsBesideName } = serviceFields;
 const definitionFields = {
   ...fieldsBesideName,

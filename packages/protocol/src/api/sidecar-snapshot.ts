@@ -1,6 +1,6 @@
 import type { ExposePath } from './service.ts';
 
-/** What only a registered sidecar needs. The built-in proxy gets the exposed checks, and the other lists are empty for it. */
+/** The part of a snapshot that only a registered sidecar needs. For the built-in proxy, all lists but the exposed checks are empty. */
 export interface SidecarSnapshot {
   /** The checks that the agent sends through the sidecar, from `AgentAddress` or from loopback. */
   readonly ExposedChecks: readonly ExposePath[];
@@ -9,7 +9,7 @@ export interface SidecarSnapshot {
   readonly Intercepted: readonly InterceptedAddresses[];
   /** In transparent mode, the upstreams that have a `Destination`. */
   readonly Destinations: readonly AllowedUpstream[];
-  /** The `upstreamId` of each upstream with Envoy extensions that a terminating gateway stands for. */
+  /** The `upstreamId` of each upstream that has Envoy extensions and is behind a terminating gateway. */
   readonly TerminatedUpstreams: readonly string[];
 }
 
@@ -21,10 +21,10 @@ export interface InterceptedAddresses {
   readonly Addresses: readonly string[];
 }
 
-/** A service to which the intentions let some calls of another service pass. */
+/** A service that the intentions allow the proxy's own service to call, at least with some requests. */
 export interface AllowedUpstream {
   readonly Name: string;
-  /** Set for an imported service. Only the peer knows its intentions, so all are listed. */
+  /** The peer of an imported service. All imported services are listed, because only the peer knows their intentions. */
   readonly Peer?: string;
   readonly Destination?: ExternalDestination;
 }

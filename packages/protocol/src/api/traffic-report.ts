@@ -1,6 +1,6 @@
 import { boolean, type Immutable, type Infer, integer, list, object, oneOf, optional, string } from '../schema/index.ts';
 
-/** What one reporter has counted since its last report. Without any count, it says that an earlier call is still open. */
+/** The counts of one edge since its reporter's last report. When all counts are zero, it means that an earlier call is still open. */
 export const edgeReport = object({
   Source: string(),
   SourcePeer: string(),

@@ -8,13 +8,16 @@ export interface TrafficEdge {
   readonly Destination: string;
   /** A call is a connection with `tcp`, and a request with `http`, which includes gRPC. */
   readonly Protocol: 'tcp' | 'http';
-  /** Calls that began before the window and were open in it count as one, unless there are newer ones. The same holds for `Audited`. */
+  /**
+   * The allowed calls. Calls that began before the window and were still open in it count as one, unless there are newer calls. The same
+   * holds for `Audited`.
+   */
   readonly Allowed: number;
   readonly Denied: number;
   readonly Audited: number;
   /** Calls that passed the intentions and then failed: a status from 500 on, or an application that could not be reached. */
   readonly Errors: number;
-  /** The time until a response has ended. Connections have none. */
+  /** The median and the 99th percentile of the time until a response ended. It is absent for TCP connections. */
   readonly LatencyMs?: { readonly P50: number; readonly P99: number };
   /** RFC 3339. */
   readonly FirstSeen: string;
@@ -35,7 +38,7 @@ export interface ObservationPeriod {
   readonly Until: string;
   /** A limit was reached in this period, so edges may be missing. */
   readonly Truncated: boolean;
-  /** Absent when the token may see all calls that were asked for. An empty answer means that there were none only then. */
+  /** How much the token's rules hide; absent when they hide nothing. Only then does an empty answer prove that there were no calls. */
   readonly Hidden?: HiddenShare;
 }
 
@@ -47,9 +50,11 @@ export interface ObservedTraffic extends ObservationPeriod {
 /** A pair of services whose calls have passed, and that has no intention of its own. */
 export interface IntentionSuggestion extends Pick<TrafficEdge, 'Source' | 'SourcePeer' | 'Destination' | 'FirstSeen' | 'LastSeen'> {
   readonly Calls: number;
-  /** Why its calls pass today. */
+  /** The reason why the pair's calls pass today. */
   readonly PassesBy: 'default' | 'wildcard' | 'audit';
-  /** Its calls would be refused if the default policy, and an intention from `*` to `*`, were deny and audit mode were off. */
+  /**
+   * Whether the calls would be denied under default deny: without audit mode, and without an intention from `*` to `*` that allows them.
+   */
   readonly BreaksUnderDefaultDeny: boolean;
 }
 

@@ -5,7 +5,7 @@ export interface UiSettings {
   readonly DashboardURLTemplates: Readonly<Record<string, string>>;
 }
 
-/** One event of `api/events?watch=PATH` below the path of the web UI: what a GET of the path answers now. */
+/** One event of `api/events?watch=PATH` below the path of the web UI. It has the current answer to a GET of that path. */
 export interface UiEvent {
   /** The path with its query, as the `watch` parameter had it. */
   readonly Path: string;

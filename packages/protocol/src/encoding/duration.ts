@@ -48,7 +48,7 @@ export function explainDuration(text: string): string {
   return unit === '' ? `missing unit in duration ${quoted}` : `unknown unit ${JSON.stringify(unit)} in duration ${quoted}`;
 }
 
-/** Explains the same to a person, who can change the text. */
+/** Like `explainDuration`, with examples for a user who can correct the text. */
 export function adviseDuration(text: string): string {
   return `${explainDuration(text)}: write it like "90s", "5m" or "24h"`;
 }

@@ -23,7 +23,7 @@ import type { Read, Write } from './reply.ts';
 type ById = { readonly id: string };
 type ByName = { readonly name: string };
 
-/** Empty members select all tokens. */
+/** Selects tokens. An empty member does not restrict the selection. */
 export interface AclTokenFilter {
   readonly policy: string;
   readonly role: string;
@@ -52,7 +52,7 @@ export interface AclContract {
   /** An empty `ID` creates a policy. The same holds for roles and binding rules. */
   'ACL.PolicySet': Write<AclPolicy, AclPolicy>;
   'ACL.PolicyDelete': Write<ById, void>;
-  /** By `id`, or by `name` when that is empty. */
+  /** Reads a policy by `id`, or by `name` when `id` is empty. */
   'ACL.PolicyRead': Read<ById & ByName, AclPolicy | null>;
   'ACL.PolicyList': Read<object, readonly Omit<AclPolicy, 'Rules'>[]>;
 
@@ -71,7 +71,7 @@ export interface AclContract {
   >;
 
   'ACL.AuthMethodSet': Write<AclAuthMethod, AclAuthMethod>;
-  /** It also deletes the method's binding rules and tokens. */
+  /** Deletes an auth method with its binding rules and tokens. */
   'ACL.AuthMethodDelete': Write<ByName, void>;
   'ACL.AuthMethodRead': Read<ByName, AclAuthMethod | null>;
   'ACL.AuthMethodList': Read<object, readonly Omit<AclAuthMethod, 'Config'>[]>;
@@ -90,7 +90,7 @@ export interface AclContract {
   'ACL.ResolveToken': Read<{ readonly datacenter: string }, ResolvedToken | null>;
   /** `id` is an AccessorID, or empty for the caller's own token. */
   'ACL.Explain': Read<ById & { readonly resource: AclResource; readonly segment: string }, AclExplanation>;
-  /** Records what the caller's token was asked for. */
+  /** Records the permissions for which the caller's token was checked. */
   'ACL.Observe': Write<{ readonly observations: readonly AclObservation[] }, void>;
   /** `start` begins a token's learning mode with an empty record, `stop` ends it and keeps the record, `clear` ends it and drops the record. */
   'ACL.LearnSet': Write<ById & { readonly operation: 'start' | 'stop' | 'clear' }, void>;

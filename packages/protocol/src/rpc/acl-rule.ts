@@ -17,7 +17,7 @@ export interface RequiredAccess {
 export type AclRule<Request> =
   /** Every caller, also one whose token does not exist. */
   | { readonly kind: 'open' }
-  /** Callers with access to the object that the request names. It is asked before the endpoint runs. */
+  /** Callers with access to the object that the request names. The access is checked before the endpoint runs. */
   | { readonly kind: 'required'; readonly accessFor: (request: Request) => RequiredAccess }
   /** Every caller; rows for which it lacks one of the permissions are left out of the answer. */
   | { readonly kind: 'filtered'; readonly permissions: readonly Permission[] }
@@ -46,7 +46,7 @@ export function accessBelow(resource: AclResource, access: AclAccess, prefix: st
   return { resource, access, segment: prefix, isPrefix: true };
 }
 
-/** Refuses a request without the name that its rule is about. @throws LictorError `rejected` with `refusal` */
+/** Returns the name that a rule is about, and refuses a request without one. @throws LictorError `rejected` with the message `refusal` */
 export function named(name: string, refusal: string): string {
   if (name === '') throw new LictorError('rejected', refusal);
   return name;

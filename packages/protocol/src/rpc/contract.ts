@@ -114,7 +114,7 @@ export interface ResolvedServiceConfig {
 
 export interface IntentionCheckReply {
   readonly allowed: boolean;
-  /** Only audit mode lets the connection pass. */
+  /** True when the connection passes only because of audit mode. */
   readonly audited?: true;
 }
 
@@ -189,7 +189,7 @@ export interface RpcContract extends AclContract, InternalContract, PeeringContr
   // config entries and intentions
   /** `entry` is the decoded JSON or HCL; the server normalises and validates it. Returns false when a compare-and-set did not apply. */
   'ConfigEntry.Apply': Write<{ readonly entry: Readonly<Record<string, unknown>>; readonly cas?: number }, boolean>;
-  /** Writes all entries or none. With `isPlan` it only finds out what that would do. */
+  /** Writes all entries or none. With `isPlan` it only returns the changes that it would make. */
   'ConfigEntry.ApplyBatch': Write<
     { readonly entries: readonly Readonly<Record<string, unknown>>[]; readonly isPlan: boolean },
     readonly ConfigEntryChange[]
@@ -202,7 +202,7 @@ export interface RpcContract extends AclContract, InternalContract, PeeringContr
     ResolvedServiceConfig
   >;
   'ConfigEntry.ResolveEdgeGateway': Read<{ readonly kind: EdgeKind; readonly name: string }, EdgeConfig>;
-  /** `compileDatacenter` is that of the proxies which use the chain; empty for the one that answers. */
+  /** `compileDatacenter` is the datacenter of the proxies that use the chain; empty for the datacenter that answers. */
   'DiscoveryChain.Get': Read<
     { readonly service: string; readonly compileDatacenter: string; readonly overrides?: ChainOverrides },
     DiscoveryChain
@@ -259,7 +259,7 @@ export interface RpcContract extends AclContract, InternalContract, PeeringContr
   // observed traffic
   /** A report that is repeated counts twice, which does less harm than a missing edge. */
   'Traffic.Report': Idempotent<TrafficReport, null>;
-  /** It does not block. */
+  /** Returns the observed traffic. This read does not block. */
   'Traffic.List': Read<TrafficQuery, ObservedTraffic>;
 
   // status, operator, snapshot

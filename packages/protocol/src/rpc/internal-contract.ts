@@ -1,7 +1,10 @@
 import type { CatalogOverview, Intention, ListedService, NodeInfo, ServiceSummary, ServiceTopology, TopologyKind } from '../api/index.ts';
 import type { Read } from './reply.ts';
 
-/** A value as the HTTP API shows it. Agents only pass such values on, and long lists of texts travel several times faster than objects. */
+/**
+ * A value that is already serialised as the HTTP API returns it. Agents only forward such values, and long lists of strings cross an RPC
+ * several times faster than objects.
+ */
 export type JsonText<Value> = string & { readonly jsonOf?: Value };
 
 /** Without a peer, the local rows and those of all peers are listed. */
@@ -14,9 +17,9 @@ interface Listing {
 export interface InternalContract {
   'Internal.NodeDump': Read<Listing, readonly JsonText<NodeInfo>[]>;
   'Internal.NodeInfo': Read<{ readonly node: string; readonly peer: string }, JsonText<NodeInfo> | null>;
-  /** The filter chooses instances, before they are added up. */
+  /** The filter selects instances before they are summarised. */
   'Internal.ServiceSummaries': Read<Listing, readonly JsonText<ListedService>[]>;
-  /** Only the names are filled in. */
+  /** Lists the services that are exported to a peer. Only their names are filled in. */
   'Internal.ExportedServices': Read<{ readonly peer: string }, readonly ListedService[]>;
   'Internal.CatalogOverview': Read<object, CatalogOverview>;
   'Internal.GatewayServices': Read<{ readonly gateway: string }, readonly ServiceSummary[]>;

@@ -8,7 +8,10 @@ const listing = guard(object({ filter: string(), peer: string() }));
 const instances = filtered('node:read', 'service:read');
 const byGateway = guard(object({ gateway: string() }));
 
-/** The methods that require the permission for one service also filter the others in their answer. */
+/**
+ * The rules of the methods behind /v1/internal/ui. Those that require a permission for one service also filter the other services in their
+ * answer.
+ */
 export const INTERNAL_METHODS: Pick<MethodTable, keyof InternalContract> = {
   'Internal.NodeDump': { ...READ, isRequest: listing, acl: instances },
   'Internal.NodeInfo': { ...READ, isRequest: guard(object({ node: string(), peer: string() })), acl: instances },

@@ -55,7 +55,9 @@ const executeRequest = guard(
     agent: object({ node: string(), datacenter: string(), segment: string() }),
   }),
 );
-/** An operation without any of these members and one with an unknown verb have refusals of their own. */
+/**
+ * This guard admits an operation without any of these members or with an unknown verb, because the endpoint has specific errors for them.
+ */
 const hasOperations = guard(
   object({
     operations: list(
@@ -161,7 +163,7 @@ export const METHODS: MethodTable = {
   'Session.List': { ...READ, isRequest: nothing, acl: filtered('session:read') },
   'Session.NodeSessions': { ...READ, isRequest: guard(object({ node: string() })), acl: filtered('session:read') },
   'Txn.Apply': { ...WRITE, isRequest: isTxnRequest, acl: checked('for each operation what its own method asks for; results are filtered') },
-  // Its answer can contain refusals, which name the token.
+  // The answer can contain denials, which name the caller's token.
   'Txn.Read': {
     ...LOOKUP,
     isPerToken: true,

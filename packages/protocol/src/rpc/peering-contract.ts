@@ -18,7 +18,7 @@ export interface PeeringContract {
   /** The times of the stream are null here and in the list, because they are not replicated. */
   'Peering.Read': Read<{ readonly name: string }, Peering | null>;
   'Peering.List': Read<object, readonly Peering[]>;
-  /** By the id of the peering. */
+  /** Returns the activity of all streams, by the id of their peering. */
   'Peering.Activity': Read<object, Readonly<Record<string, PeeringActivity>>>;
   /** The `exported-services` entry with its wildcard expanded. */
   'Peering.ExportedServices': Read<object, readonly ExportedService[]>;

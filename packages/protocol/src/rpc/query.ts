@@ -8,14 +8,15 @@ export type Consistency = 'default' | 'consistent' | 'stale';
 
 /** Options of every read. */
 export interface QueryOptions {
+  /** Which servers may answer. Default: `default`. */
   readonly consistency?: Consistency;
-  /** The greatest allowed age of a stale answer, in ms. */
+  /** The greatest allowed age of a stale answer, in ms. Default: no limit. */
   readonly maxStaleMs?: number;
-  /** Blocks until the answer's index is higher than this one. */
+  /** Blocks until the answer's index is higher than this one. Default: 0, which does not block. */
   readonly minIndex?: number;
   /** The longest time to block in ms, without jitter; 0 for the server's default (300 s). */
   readonly maxWaitMs?: number;
-  /** Waits until the server has applied this index, so that clients can read their own writes on any server. */
+  /** Waits until the server has applied this index, so that clients can read their own writes on any server. Default: 0. */
   readonly appliedIndex?: number;
 }
 

@@ -8,7 +8,7 @@ export interface Read<Request, Value> {
 
 /** A method that changes something outside of the state, and can be repeated without harm. It answers like a read. */
 export interface Idempotent<Request, Value> extends Read<Request, Value> {
-  /** Marks the type only: no value has it. */
+  /** This member only distinguishes the type. No value has it. */
   readonly isIdempotent?: true;
 }
 

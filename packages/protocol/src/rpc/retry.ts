@@ -13,8 +13,9 @@ export function mayRepeat({ code }: LictorError, isRepeatable: boolean): boolean
 }
 
 export interface PauseOptions {
+  /** The longest allowed pause, in ms. */
   readonly atMostMs: number;
-  /** The average length of the pause. */
+  /** The average length of the pause, in ms. */
   readonly meanMs: number;
   /** Registers a listener whose call ends the pause early. @returns a function that removes it */
   readonly onChange: (listener: () => void) => () => void;

@@ -159,7 +159,7 @@ export function optional<T>(schema: Schema<T>): OptionalSchema<T> {
   };
 }
 
-/** Adds what holds for a field beside its type. */
+/** Adds tags to a field, which describe its JSON, hash and selectors (see `FieldTags`). */
 export function tag<S extends Schema<unknown>>(tags: FieldTags, schema: S): S {
   return { ...schema, tags: { ...schema.tags, ...tags } };
 }
@@ -178,7 +178,7 @@ export function completeObject<F extends Fields>(fields: F, options?: ObjectOpti
   return object(Object.fromEntries(ruled) as F, options);
 }
 
-/** Bytes, a list or a map whose JSON is null when it is empty and written all the same, as for Go's nil. */
+/** Makes the JSON of empty bytes, an empty list or an empty map null, like Go's nil, wherever the field is not omitted. */
 export function nullWhenEmpty<T>(schema: Schema<T>): Schema<T> {
   return { ...schema, type: { ...typeOf(schema), isNullWhenEmpty: true } as SchemaType };
 }
@@ -191,9 +191,8 @@ export function partial<F extends Fields>(fields: F): { readonly [K in keyof F]:
 }
 
 /**
- * Derives the function that takes the optional fields of a type from another form of it, such as a request. Those that are missing, zero or
- * empty lists are left out, and so are fields that the servers of a cluster with this feature level do not all know. It returns undefined when
- * no field is left.
+ * Derives a function that extracts the optional fields of a type from another form of it, such as a request. It omits fields that are
+ * missing, zero or empty lists, and fields that are newer than the cluster's feature level. It returns undefined when no field is left.
  */
 export function optionalFields<F extends Fields>({
   fields,

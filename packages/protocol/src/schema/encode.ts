@@ -84,7 +84,7 @@ type ObjectType = SchemaType & { readonly kind: 'object' };
 
 interface Member {
   readonly name: string;
-  /** Undefined where the JSON is the value itself. */
+  /** The field's encoder; undefined when its JSON is the value itself. */
   readonly encode: Encode | undefined;
 }
 

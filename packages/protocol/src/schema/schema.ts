@@ -23,7 +23,7 @@ export interface Schema<T> {
   readonly isOptional?: boolean;
   /** What `decode` returns, as data (see `typeOf`). */
   readonly type?: SchemaType;
-  /** What holds for a field with this schema beside its type. */
+  /** The tags of a field that has this schema. */
   readonly tags?: FieldTags;
 }
 
@@ -43,11 +43,11 @@ export interface DecodeOptions {
   /** `error` collects unknown keys into one DecodeError, as config files and config entries do; `ignore` is Go's JSON default. */
   readonly unknownKeys?: 'ignore' | 'error';
   /**
-   * Accept one scalar type for another and one value for a list, as mapstructure's weak decoding does. With a `source`, only where the spelling
-   * leaves no doubt.
+   * Accepts one scalar type for another and one value for a list, like mapstructure's weak decoding. With a `source`, it does so only where
+   * the spelling leaves no doubt. Default: false.
    */
   readonly weak?: boolean;
-  /** The text that the value (its `plain` form) was read from. */
+  /** The user's text from which the value (its `plain` form) was read. It makes decoding strict. Default: none, as for API clients. */
   readonly source?: DecodeSource;
   /**
    * Whether a member of an object, at any depth, is read as if it were absent. `type` is that of its field, or undefined for an unknown key.
@@ -148,7 +148,7 @@ function describeType(goType: string): string {
   return TYPE_NAMES[goType] ?? 'a block';
 }
 
-/** Templates put quotation marks around every value. */
+/** Returns a hint for a value that is in quotation marks by mistake, as templates often produce it. */
 function explainText(value: unknown, goType: string): string {
   if (typeof value !== 'string') return '';
   const isBoolean = goType === 'bool' && /^(?:true|false)$/i.test(value);

@@ -34,9 +34,9 @@ export interface SchemaField extends FieldTags {
   readonly isOptional: boolean;
 }
 
-/** What holds for a field beside its type, like the tags of a field in Go. */
+/** The properties of a field other than its type, like the tags of a struct field in Go. */
 export interface FieldTags {
-  /** When the JSON has the field, also by the form of an answer. Without a rule, it is `set`. */
+  /** When the field appears in JSON, optionally for each form of an answer. Default: `set`. */
   readonly json?: JsonRules;
   /** False for a field that filter expressions cannot select. */
   readonly isSelectable?: boolean;
@@ -51,7 +51,7 @@ export interface FieldTags {
   readonly isToggle?: boolean;
 }
 
-/** What holds for an object's JSON as a whole. */
+/** The settings for an object's JSON as a whole. */
 export interface ObjectJson {
   /** The name of Consul's Go type, which is part of content hashes. */
   readonly goName?: string;

@@ -122,7 +122,7 @@ export class ManualClock implements Clock {
     }
   }
 
-  /** Fires a timer whose real time has come, or waits on while `advance` holds time. */
+  /** Handles the real timer of a pending one: fires it when it is due, and arms it again when `advance` has held time back. */
   #reach(pending: Pending): void {
     if (this.monotonic() >= pending.dueMs) this.#fire(pending);
     else pending.real = this.#arm(pending.dueMs, () => this.#reach(pending));

@@ -10,13 +10,13 @@ import { ManualClock } from './manual-clock.ts';
 import { CALM_TIMING, QUICK_TIMING, TestAgent, type TestAgentPlan } from './test-agent.ts';
 
 export interface ClusterOptions {
-  /** Default 1. */
+  /** The number of servers. Default 1. */
   readonly servers?: number;
   /** The number of client agents. Default 0. */
   readonly clients?: number;
-  /** Additional configuration of every agent, as in a file. */
+  /** Additional configuration of every agent, as in a file. Default: none. */
   readonly hcl?: string;
-  /** More configuration for the agent with this name, such as `server-1`. */
+  /** Returns more configuration for the agent with this name, such as `server-1`. Default: none. */
   readonly hclOf?: (agent: string) => string;
   /** With true, ACLs deny by default, and each agent's `client` has `cluster.managementToken`. `hcl` can change the settings. Default false. */
   readonly acl?: boolean;
@@ -24,16 +24,15 @@ export interface ClusterOptions {
   readonly clock?: 'system' | 'manual';
   /** With true, `cluster.faults` breaks links and disks, and connections go through relays. Default false. */
   readonly faults?: boolean;
-  /** Receives the log lines of every agent. */
+  /** Receives the log lines of every agent. Default: none. */
   readonly onLog?: (agent: string, line: string) => void;
 }
 
 const PORTS_EACH = 3;
-/** Real time, for a machine that is busy: an idle one needs a second. */
+/** How long to wait for a cluster, in real time. The limit suits a busy machine; an idle one needs a second. */
 const READY_MS = 120_000;
 const LOOK_EVERY_MS = 10;
 
-/** The parts of a cluster. */
 interface Parts {
   readonly servers: readonly TestAgent[];
   readonly clients: readonly TestAgent[];

@@ -28,9 +28,9 @@ export interface ServiceDefinition {
   readonly meta?: Readonly<Record<string, string>>;
   /** The instance's share of the calls while its checks pass and while one warns. Default: 1 for each. */
   readonly weights?: { readonly passing: number; readonly warning?: number };
-  /** Is written to the service's `service-defaults` entry, whose other fields stay. Default: the entry is left as it is. */
+  /** The protocol to write to the service's `service-defaults` entry, whose other fields stay. Default: the entry is left as it is. */
   readonly protocol?: 'tcp' | 'http' | 'http2' | 'grpc';
-  /** The services that the program calls. Each gets a free local port. */
+  /** The services that the program calls. Each gets a free local port. Default: none. */
   readonly upstreams?: readonly string[];
   /** The token of the registration and of the sidecar. Default: that of the agent's `client`. */
   readonly token?: string;

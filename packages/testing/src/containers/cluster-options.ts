@@ -5,10 +5,11 @@ export interface ClusterOptions {
   readonly clients?: number;
   /** The image. Default: the one in `LICTOR_IMAGE`, or `lictor:dev`. */
   readonly image?: string;
+  /** The name of the datacenter. Default `dc1`. */
   readonly datacenter?: string;
   /** Whether agents use mutual TLS between each other. Gossip is always encrypted. Default true. */
   readonly tls?: boolean;
-  /** Additional configuration of every agent, which takes precedence. */
+  /** Additional configuration of every agent, which takes precedence. Default: none. */
   readonly config?: Readonly<Record<string, unknown>>;
 }
 

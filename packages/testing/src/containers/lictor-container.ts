@@ -6,7 +6,7 @@ const DEFAULT_IMAGE = 'lictor:dev';
 
 export const HTTP_PORT = 8500;
 const CONFIG_DIR = '/lictor/config';
-/** Shorter than the default of a second, so that a cluster starts sooner. */
+/** The interval of the readiness check. It is shorter than testcontainers' default of a second, so that a cluster starts sooner. */
 const POLL_MS = 200;
 const STARTUP_TIMEOUT_MS = 60_000;
 

@@ -1,4 +1,4 @@
-/** The times after which a change arrived at the watchers, in ms after it was requested. */
+/** The distribution of the times that a change took to reach the watchers, in ms since it was requested. */
 export interface Spread {
   readonly count: number;
   readonly p50Ms: number;
@@ -13,7 +13,7 @@ export class Arrivals {
   readonly #times = new Map<string, number>();
   readonly #all = Promise.withResolvers<void>();
 
-  /** Create it when the change is requested: times count from then. */
+  /** Times count from the construction, so it has to happen when the change is requested. */
   constructor(expected: number) {
     this.#expected = expected;
     this.#startedMs = performance.now();

@@ -16,7 +16,7 @@ export function hasDraft(): boolean {
   return drafts > 0;
 }
 
-/** Asks the user if there is a draft. A change of the address or of the token ends the page, so it needs this consent. */
+/** Asks the user before an unsaved draft is discarded. A change of the address or of the token unmounts the page, so both call this. */
 export function mayLeavePage(): boolean {
   return !hasDraft() || confirm('Discard the changes that you have not saved?');
 }

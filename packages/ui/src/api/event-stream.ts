@@ -1,6 +1,8 @@
 import type { UiEvent } from '@lictor/protocol/internal';
 
-/** Reads the agent's events, of which each has one line of data. EventSource is of no use, because it cannot send a token. */
+/**
+ * Reads the agent's events, each of which has one line of data. The browser's EventSource cannot be used, because it cannot send a token.
+ */
 export async function* readEvents(body: ReadableStream<Uint8Array>, onChunk: () => void): AsyncGenerator<UiEvent> {
   const reader = body.getReader();
   const decoder = new TextDecoder();
@@ -14,7 +16,10 @@ export async function* readEvents(body: ReadableStream<Uint8Array>, onChunk: () 
   }
 }
 
-/** The flags of a key have 64 bits, which a number would round and a write would then change. Such flags become text. */
+/**
+ * Parses an event, and turns large flags of a key into text. They have 64 bits, so a number would round them, and a write would then store
+ * the rounded value.
+ */
 function parseEvent(json: string): UiEvent {
   const event = JSON.parse(json) as UiEvent;
   return event.Path.startsWith('/v1/kv/') ? (JSON.parse(json.replaceAll(/(?<=[{,]\s*"Flags":\s*)\d{16,}/g, '"$&"')) as UiEvent) : event;

@@ -10,7 +10,7 @@ const RETRY_MS = 2000;
 /** The agent sends heartbeats, so a stream that is silent for this long is dead. */
 const MAX_SILENCE_MS = 45_000;
 
-/** What a path of the API answers now. */
+/** The current answer to a path of the API. */
 export interface Answer<Value> {
   /** The HTTP status, or 0 until the first answer has arrived. */
   readonly status: number;
@@ -23,7 +23,7 @@ export interface Answer<Value> {
 
 const PENDING: Answer<never> = { status: 0, value: undefined, error: '', isFiltered: false };
 
-/** Why the page gets no updates, while it gets none. */
+/** The reason why the page gets no updates; undefined while it gets them. */
 export const outage = signal<string | undefined>(undefined);
 
 /** The answer that each mounted component holds, with its path. */
@@ -46,7 +46,7 @@ export function useLive<Value>(target: string): Answer<Value> {
   return answer.value as Answer<Value>;
 }
 
-/** For paths that answer 404 when there is nothing to list. */
+/** Substitutes a value for a 404, for paths that answer so when there is nothing to list. */
 export function orElse<Value>(answer: Answer<Value>, value: Value): Answer<Value> {
   if (!answer.isAbsent) return answer;
   return { ...answer, status: answer.status === 404 ? 200 : answer.status, value };

@@ -14,7 +14,7 @@ export const route = computed(() => segments.value.slice(1));
 /** The datacenter that requests and commands must name, because it is not the agent's own. */
 export const remoteDatacenter = computed(() => (datacenter.value === settings.value.Datacenter ? undefined : datacenter.value));
 
-/** The position of the shown page in the tab's history. Each entry has its own as its state. */
+/** The position of the shown page in the tab's history. Each history entry stores its position as its state. */
 let position = positionInHistory();
 
 export function linkIn(...names: readonly string[]): string {

@@ -3,22 +3,22 @@ import { useEffect, useState } from 'preact/hooks';
 import { call } from './request.ts';
 import { settings } from './session.ts';
 
-/** A resource to write, with its name where rules have names. */
+/** The permission to write a resource, with the object's name for resources that have names. */
 export type WritePermission = readonly [resource: AclResource, name?: string];
 
-/** The most that /v1/internal/acl/authorize takes in one request. */
+/** The largest number of checks that /v1/internal/acl/authorize accepts in one request. */
 const MAX_QUESTIONS = 64;
 
 const waiting: { readonly permission: WritePermission; readonly answer: (isAllowed: boolean) => void }[] = [];
 
-/** Says which rule the token lacks, if any. This only disables buttons; the servers decide about every write. */
+/** Returns a message when the token lacks the permission. This only disables buttons; the servers decide about every write. */
 export function useMissingPermission(permission: WritePermission): string | undefined {
   const [resource, name] = permission;
   const rule = `${resource}:write${name === undefined ? '' : ` on "${name}"`}`;
   const [refused, setRefused] = useState<string>();
   useEffect(() => {
     if (!settings.value.ACLsEnabled) return;
-    // The buttons of one page ask together.
+    // The checks of all buttons on a page are sent together.
     if (waiting.length === 0) setTimeout(() => void ask());
     waiting.push({ permission, answer: (isAllowed) => setRefused(isAllowed ? undefined : rule) });
   }, [rule]);

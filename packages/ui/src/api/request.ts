@@ -8,7 +8,7 @@ type Method = 'GET' | 'PUT' | 'POST' | 'DELETE';
 /** Something that the UI can do, and the command that does the same. */
 export interface Operation {
   readonly command: string;
-  /** Absent when only the command can do it. */
+  /** Performs the operation. It is absent when only the command can do so. */
   readonly run?: () => Promise<unknown>;
 }
 
@@ -17,7 +17,7 @@ export function inDatacenter(target: string): string {
   return remote === undefined ? target : withParameter(target, 'dc', remote);
 }
 
-/** Every request of the UI passes here. A redirect fails, because the token would follow it. @throws Error with the agent's text */
+/** Sends every request of the UI. Redirects are refused, because the token would follow them. @throws Error with the agent's text */
 export async function askAgent(url: string, init: RequestInit = {}, secret = token.peek()): Promise<Response> {
   const headers = secret === '' ? {} : { 'X-Consul-Token': secret };
   const response = await fetch(url, { ...init, headers, redirect: 'error', cache: 'no-store' });
@@ -40,7 +40,10 @@ export async function compareAndSet(method: Method, target: string, index: numbe
   throw conflict(index);
 }
 
-/** For objects without compare-and-set. It leaves another writer only the time between this read and the write that follows it. */
+/**
+ * Checks the index of an object whose API has no compare-and-set. Another writer can then only interfere between this read and the
+ * following write.
+ */
 export async function requireIndex(target: string, index: number): Promise<void> {
   if ((await call<{ readonly ModifyIndex: number }>('GET', target)).ModifyIndex !== index) throw conflict(index);
 }
@@ -60,7 +63,7 @@ export function curl(method: Method, target: string, data?: string): string {
   return `curl -X ${method} -H "X-Consul-Token: $CONSUL_HTTP_TOKEN"${option} ${quote(location.origin + inDatacenter(target))}`;
 }
 
-/** One request as an operation. Its command is curl, unless the command line has one. */
+/** Wraps one request as an operation. Its command is a call of curl, unless the caller gives one of `lictor`. */
 export function operation(
   method: Method,
   target: string,

@@ -9,11 +9,11 @@ import { Dialog } from './dialog.tsx';
 import { TextField } from './fields.tsx';
 import { Code } from './values.tsx';
 
-/** A change that waits for the user's consent. Every write of the UI is one. */
+/** A change that waits for the user's confirmation. Every write of the UI is proposed first. */
 export interface Proposal extends Operation {
   readonly title: string;
   readonly verb: string;
-  /** What will happen. */
+  /** A description of the change's effect. */
   readonly effect?: ComponentChildren;
   readonly isDangerous?: boolean;
   /** The label of a text that the user may add, and the operation with that text. */
@@ -27,7 +27,7 @@ export function propose(proposal: Proposal): void {
   proposed.value = proposal;
 }
 
-/** Shows the open proposal. It ends with its page, so that it cannot run in another datacenter or with another token. */
+/** Shows the open proposal. It is discarded with its page, so that it cannot run in another datacenter or with another token. */
 export function Confirmation() {
   useLayoutEffect(() => () => void (proposed.value = undefined), []);
   return proposed.value === undefined ? null : <ProposalDialog {...proposed.value} />;
@@ -54,7 +54,7 @@ function ProposalDialog(proposal: Proposal) {
 
 interface ButtonProps {
   readonly needs: WritePermission;
-  /** Without it, the button submits its form. */
+  /** The click handler. Without one, the button submits its form. */
   readonly onClick?: () => void;
   readonly children: ComponentChildren;
 }

@@ -6,7 +6,7 @@ import { Notice } from './values.tsx';
 
 interface Props {
   readonly title: string;
-  /** The text of the button that runs it. */
+  /** The text of the submit button. */
   readonly verb: string;
   readonly isDangerous?: boolean | undefined;
   /** The dialog closes when this succeeds, and shows the error when it fails. */

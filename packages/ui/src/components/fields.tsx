@@ -78,7 +78,7 @@ export function TextArea({ label, value, onChange }: Props<string>) {
   );
 }
 
-/** `options` is a list of values, or has the name of each value. */
+/** A drop-down list. `options` is a list of values, or maps each value to its label. */
 export function Select<Value extends string>({
   label,
   value,
@@ -88,7 +88,7 @@ export function Select<Value extends string>({
   const named = Object.entries<string>(options).map(([key, name]) => [Array.isArray(options) ? name : key, name]);
   const choose = (select: HTMLSelectElement): void => {
     const chosen = select.value as Value;
-    // A choice that is refused causes no render, and must not stay visible.
+    // A refused choice causes no render, so the element is reset here.
     select.value = value;
     onChange(chosen);
   };

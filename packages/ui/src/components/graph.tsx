@@ -28,7 +28,7 @@ const TONES: readonly Tone[] = ['good', 'warn', 'bad', 'plain'];
 export function Graph({ label, nodes, edges }: { label: string; nodes: readonly GraphNode[]; edges: readonly GraphEdge[] }) {
   const positions = new Map(nodes.map(({ id }, position) => [id, position]));
   const ends = edges.map(({ from, to }) => [positions.get(from) ?? 0, positions.get(to) ?? 0] as const);
-  // New figures move nothing. Only another shape is laid out again.
+  // The layout is computed again only when nodes or edges change, so that new counts move nothing.
   const { width, height, ...placed } = useMemo(() => layOut(nodes.length, ends), [nodes.length, ends.join()]);
   const titleOf = (id: string) => nodes[positions.get(id) ?? 0]?.title;
   return (

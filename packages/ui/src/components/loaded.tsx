@@ -3,7 +3,7 @@ import { type Answer, useLive } from '../api/live.ts';
 import { Notice } from './values.tsx';
 
 interface Props<Value> {
-  /** What the answer contains, in the plural. */
+  /** A plural noun for the answer's content, such as `services`. */
   readonly what: string;
   readonly children: (value: NonNullable<Value>) => ComponentChildren;
 }

@@ -3,20 +3,20 @@ import { useMemo, useState } from 'preact/hooks';
 import { formatCount } from '../text/format.ts';
 import { Live } from './loaded.tsx';
 
-/** Only one page is in the document, which keeps lists of any length quick, and usable with a keyboard and a screen reader. */
+/** Only one page of rows is rendered, which keeps long lists fast, and usable with a keyboard and a screen reader. */
 const PAGE_SIZE = 50;
 const SEARCH_FROM_ROWS = 6;
 const ORDER = new Intl.Collator('en', { numeric: true });
 
 export interface Column<Row> {
   readonly name: string;
-  /** What the search and the order use, and what the cell shows without `cell`. */
+  /** The value for searching and sorting. The cell shows it unless the column has `cell`. */
   readonly value?: (row: Row) => string | number | undefined;
   readonly cell?: (row: Row) => ComponentChildren;
 }
 
 interface Props<Row> {
-  /** What the rows are, in the plural. */
+  /** A plural noun for the rows, such as `services`. */
   readonly what: string;
   readonly rows: readonly Row[];
   readonly columns: readonly Column<Row>[];

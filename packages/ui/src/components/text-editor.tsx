@@ -15,7 +15,7 @@ interface Props {
   readonly label: string;
   readonly title: string;
   readonly needs: WritePermission;
-  /** What the servers have now. The index is 0 when they have nothing. */
+  /** The stored text and its index, which is 0 when nothing is stored. */
   readonly stored: { readonly text: string; readonly index: number };
   /** The text to begin with, when nothing is stored. */
   readonly template?: string;

@@ -66,7 +66,7 @@ export function Facts({ of }: { of: Readonly<Record<string, ComponentChildren>> 
   );
 }
 
-/** It takes the focus, so that the keyboard can scroll it. */
+/** A block of code. It is focusable, so that it can be scrolled with the keyboard. */
 export function Code({ children }: { children: ComponentChildren }) {
   return <pre tabIndex={0}>{children}</pre>;
 }

@@ -1,4 +1,4 @@
-/** Control characters but the line feed. A terminal acts on them even between quotes, when the command is pasted. */
+/** Matches control characters other than the line feed. When a command is pasted, a terminal acts on them even between quotes. */
 const CONTROL = /[^\P{Cc}\n]/u;
 
 /** Quotes a text as one word of a POSIX shell. */

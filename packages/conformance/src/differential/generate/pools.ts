@@ -1,4 +1,4 @@
-/** There are few names, so that requests meet the state of earlier ones. */
+/** The pools of names are small, so that requests often concern the objects of earlier ones. */
 export const NODES = ['n1', 'n2', 'n3'] as const;
 export const SERVICES = ['web', 'db', 'api'] as const;
 export const AGENT_SERVICES = ['front', 'back', 'cache'] as const;

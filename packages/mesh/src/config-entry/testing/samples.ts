@@ -7,7 +7,10 @@ export type SampleEntry = Fields & { readonly Kind: string; readonly Name?: stri
 const Parents = [{ Name: 'edge' }];
 const JWT = { Providers: [{ Name: 'remote', VerifyClaims: [{ Path: ['role'], Value: 'admin' }] }] };
 
-/** A mesh in the order in which it can be written. Its entries set little, and have items in their lists so that tests reach into these. */
+/**
+ * The entries of a mesh, in an order in which they can be written. They set few fields, but their lists have items, so that tests reach
+ * nested fields.
+ */
 export const SAMPLE_ENTRIES: readonly SampleEntry[] = [
   { Kind: 'proxy-defaults', Name: 'global', Config: { protocol: 'http' } },
   { Kind: 'mesh' },

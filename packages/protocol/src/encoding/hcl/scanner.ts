@@ -104,5 +104,5 @@ function explainMistake(text: string, offset: number): string | undefined {
   return '?+*/%!&|<>()'.includes(character) ? NO_EXPRESSIONS : characterHint(character);
 }
 
-/** Terraform's HCL 2 has them. */
+/** The hint for expressions, which Terraform's HCL 2 has and HCL 1 does not. */
 export const NO_EXPRESSIONS = 'there are no variables, functions or conditions here, write the value itself';

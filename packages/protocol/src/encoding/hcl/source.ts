@@ -6,18 +6,18 @@ export const MAX_DEPTH = 64;
 export const MAX_KEYS = 200_000;
 
 export interface ParseOptions {
-  /** The file name for error messages. */
+  /** The file name for error messages. Default: none. */
   readonly filename?: string;
-  /** Disables the limits for length and keys, for data of the user who runs the command. Depth is still limited. */
+  /** Disables the limits for length and keys, for data of the user who runs the command. Depth is still limited. Default: false. */
   readonly isUnbounded?: boolean;
   /**
-   * Accepts what HCL 1 accepts in JSON, a repeated key and a comma after the last member, and is told of each. Default: both are errors.
+   * Accepts two faults that HCL 1 accepts in JSON, a repeated key and a trailing comma, and is called for each. Default: both are errors.
    */
   readonly tolerate?: (error: HclError) => void;
 }
 
 export interface JsonOptions extends ParseOptions {
-  /** Integers beyond 2^53 become bigints instead of the nearest number. */
+  /** Integers beyond 2^53 become bigints instead of the nearest number. Default: false. */
   readonly bigIntegers?: boolean;
 }
 

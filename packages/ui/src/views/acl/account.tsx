@@ -8,7 +8,7 @@ import { Dialog } from '../../components/dialog.tsx';
 import { Field } from '../../components/fields.tsx';
 import { Notice } from '../../components/values.tsx';
 
-/** Who is signed in, and the way in and out. */
+/** Shows the token in use, with the buttons to sign in and out. */
 export function Account() {
   const [isOpen, setOpen] = useState(false);
   if (token.value !== '') return <SignedIn />;

@@ -32,7 +32,7 @@ const LISTENER_COLUMNS: readonly Column<BoundListener>[] = [
   },
 ];
 
-/** What an ingress, terminating or API gateway leads to. */
+/** Lists the services that are linked to an ingress, terminating or API gateway. */
 export function GatewayLinks({ kind, name }: { kind: string; name: string }) {
   return (
     <Section title="Linked services" actions={<a href={link('config', kind, name)}>Config entry</a>}>

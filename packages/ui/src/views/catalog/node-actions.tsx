@@ -10,12 +10,15 @@ import { formatCommand } from '../../text/shell.ts';
 
 interface Props {
   readonly node: string;
-  /** Without it, the actions concern the whole node. */
+  /** The instance that the actions concern. Without one, they concern the whole node. */
   readonly service?: NodeService;
   readonly checks: readonly HealthCheck[];
 }
 
-/** Maintenance and deregistration. Both belong to the agent of the node, and a page can only reach the agent that has served it. */
+/**
+ * The buttons for maintenance and deregistration. Only the node's own agent can do these, and a page can reach only the agent that served
+ * it.
+ */
 export function NodeActions({ node, service, checks }: Props) {
   const self = useLive<{ Config: { NodeName: string } }>('/v1/agent/self');
   if (self.status === 0) return null;

@@ -47,7 +47,9 @@ export function ServiceTable({ what, from, select = withoutSidecars }: { what: s
   );
 }
 
-/** A sidecar stands on the page of its service. A proxy whose name points to no listed service keeps its row. */
+/**
+ * Removes sidecars from the list, because each is shown on the page of its service. A proxy that matches no listed service keeps its row.
+ */
 function withoutSidecars(all: readonly ListedService[]): readonly ListedService[] {
   const sidecars = new Set(all.filter((service) => service.ConnectedWithProxy).map(({ Name }) => `${Name}-sidecar-proxy`));
   return all.filter(({ Kind, Name }) => Kind !== 'connect-proxy' || !sidecars.has(Name));

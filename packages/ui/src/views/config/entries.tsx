@@ -59,7 +59,7 @@ export function EntriesPage() {
   );
 }
 
-/** The servers write bound gateways, and a private key does not belong on a screen. */
+/** Bound gateways are written only by the servers, and the private key of an inline certificate must not be displayed. */
 function isEditable(kind: ConfigEntryKind): boolean {
   return kind !== 'bound-api-gateway' && kind !== 'inline-certificate';
 }
@@ -131,7 +131,7 @@ export function EntryPage({ kind, name }: { kind: ConfigEntryKind; name: string 
   );
 }
 
-/** A write of an entry ends its management by the deprecated endpoints, as in Consul. */
+/** Warns that writing this entry stops the deprecated endpoints from managing its intentions, as in Consul. */
 export function LegacyWarning({ entry }: { entry: ConfigEntry }) {
   if (!Array.isArray(entry.Sources) || !entry.Sources.some((source: object) => 'LegacyID' in source)) return null;
   return (

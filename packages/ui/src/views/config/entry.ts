@@ -39,7 +39,7 @@ export function emptyEntry(Kind: ConfigEntryKind, Name: string): EntryFields {
   return Kind === 'mesh' ? { Kind } : { Kind, Name };
 }
 
-/** Leaves out what the servers maintain. They refuse some of it in a write. */
+/** Removes the fields that the servers maintain, because they refuse some of those in a write. */
 export function writableFields(entry: ConfigEntry): EntryFields {
   const fields = omit(entry, /^(?:CreateIndex|ModifyIndex|Hash|Status)$/);
   if (!Array.isArray(fields.Sources)) return fields;

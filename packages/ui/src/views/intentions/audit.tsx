@@ -14,7 +14,7 @@ const MESH = '/v1/config/mesh/mesh';
 const START_EFFECT = 'Calls that intentions or the default policy deny will pass, and will be reported as audited.';
 const END_EFFECT = 'Calls that are reported as audited will be refused.';
 
-/** Stands on every page, because a mesh that enforces nothing must never look normal. */
+/** The banner of audit mode. It is shown on every page, because a mesh that enforces nothing must never look normal. */
 export function AuditBanner() {
   if (useLive<ConfigEntry>(MESH).value?.AuditIntentions !== true) return null;
   return (

@@ -13,7 +13,7 @@ export interface Permission {
 
 export type HeaderCondition = Partial<IntentionHeaderMatch> & { readonly Name: string };
 
-/** What an intention says about its pair. */
+/** The fields of an intention other than its source and destination. */
 export interface Rule {
   readonly Action?: 'allow' | 'deny';
   readonly Audit?: boolean;

@@ -27,7 +27,7 @@ export function absentEntry(Name: string): IntentionsEntry {
   return { Kind: 'service-intentions', Name, CreateIndex: 0, ModifyIndex: 0 };
 }
 
-/** Names of services ignore case. */
+/** Finds the source of a pair in an entry, ignoring the case of service names. */
 export function ruleIn(entry: IntentionsEntry, { Source, SourcePeer = '' }: Pair): EntrySource | undefined {
   return entry.Sources?.find(({ Name, Peer = '' }) => isSameName(Name, Source) && Peer === SourcePeer);
 }

@@ -27,7 +27,10 @@ export function entryLink(name: string): string {
   return name.endsWith('/') ? folderLink(name) : keyLink(name);
 }
 
-/** A name with empty or dotted segments stays in one piece, because browsers and agents would clean its path. */
+/**
+ * Splits a key into segments of an address. A key with empty or dot segments stays in one piece, because browsers and agents would
+ * normalise its path.
+ */
 function split(name: string): string[] {
   const segments = name.split('/');
   return segments.some((segment) => /^\.{0,2}$/.test(segment)) ? [name] : segments;
@@ -73,7 +76,10 @@ export function deleteFolder(folder: string): Operation {
   };
 }
 
-/** Like Consul's, the command line drops or refuses a leading slash. It would delete `a` for `/a`, and every key for the folder `/`. */
+/**
+ * Chooses curl for a name with a leading slash, which `lictor kv`, like Consul's command, drops or refuses. It would delete `a` for `/a`,
+ * and every key for the folder `/`.
+ */
 function commandFor(name: string, withLictor: string, withCurl: string): string {
   return name.startsWith('/') ? withCurl : withLictor;
 }

@@ -3,7 +3,7 @@ import { type NamedLink, Page } from '../../components/page.tsx';
 import { formatCount } from '../../text/format.ts';
 import { baseName, entryLink, folderLink, foldersAbove, useKeys } from './keys.ts';
 
-/** Each open folder is one watched path, and a stream has a limit of them. */
+/** Each open folder is one watched path, and the number of paths in a stream is limited. */
 const MAX_OPEN_FOLDERS = 12;
 const MAX_ENTRIES = 100;
 

@@ -1,13 +1,13 @@
 import type { TrafficEdge } from '@lictor/protocol';
 
-/** More edges than these make no readable drawing. The table has all of them. */
+/** A drawing with more edges is unreadable. The table lists all of them. */
 export const MAX_DRAWN_EDGES = 60;
 
 export function callsOf(edge: TrafficEdge): number {
   return edge.Allowed + edge.Denied + edge.Audited;
 }
 
-/** The edges on the ways from a service to what it calls and from its callers to it, up to a number of hops. */
+/** Returns the edges within a number of hops of a service, towards both its upstreams and its callers. */
 export function edgesAround(all: readonly TrafficEdge[], service: string, hops: number): TrafficEdge[] {
   const source = ({ Source, SourcePeer }: TrafficEdge): string | undefined => (SourcePeer ? undefined : Source);
   const destination = ({ Destination }: TrafficEdge): string => Destination;

@@ -19,7 +19,7 @@ import { callsOf, edgesAround, edgesToDraw } from './select-edges.ts';
 
 const WINDOWS = { '5m': 'Last 5 minutes', '15m': 'Last 15 minutes', '1h': 'Last hour' };
 const HOPS = { '1': '1 hop', '2': '2 hops', '3': '3 hops', Infinity: 'All hops' };
-/** By how much the token hides. */
+/** The message for an empty graph, by how much the token's rules hide. */
 const WITHOUT_EDGES = {
   none: 'No calls in this period. An edge appears with its first call through the mesh.',
   some: 'No calls that your token may see in this period.',

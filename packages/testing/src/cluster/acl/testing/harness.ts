@@ -16,7 +16,7 @@ export function serviceRules(level: 'read' | 'write', ...names: string[]): strin
   return names.map((name) => `service "${name}" { policy = "${level}" }\n`).join('');
 }
 
-/** Sends a request such as `GET agent/self`. An empty token is none. */
+/** Sends a request such as `GET agent/self`. With an empty token, the request is anonymous. */
 export async function ask(agent: TestAgent, token: string, line: string, body?: unknown): Promise<HttpAnswer> {
   const [method = '', path = ''] = line.split(' ');
   const response = await fetch(`${agent.httpAddress}/v1/${path}`, {
