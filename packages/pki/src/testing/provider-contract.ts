@@ -16,6 +16,8 @@ export interface ProviderHarness {
   readonly config: RawCaConfig;
   /** Another valid configuration that requires another root. */
   readonly otherConfig: RawCaConfig;
+  /** False for a provider that rejects the deprecated `signIntermediate`, which is then not tested. Default: true. */
+  readonly signsIntermediates?: boolean;
   /** Creates another instance. Instances with the same clock share the provider's storage. */
   create(clock: FakeClock): CaProvider;
 }
@@ -114,6 +116,7 @@ async function endsWithSigner(setup: Setup): Promise<void> {
 }
 
 async function signsIntermediates(setup: Setup): Promise<void> {
+  if (setup.harness.signsIntermediates === false) return;
   const provider = await setup.configured();
   await provider.generateRoot();
   const key = await generatePrivateKey();

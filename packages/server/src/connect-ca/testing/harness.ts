@@ -1,3 +1,4 @@
+import { allowAll } from '@lictor/mesh/internal';
 import {
   type BuiltinCaDependencies,
   type CaProviderFactory,
@@ -5,11 +6,15 @@ import {
   generatePrivateKey,
   type PrivateKey,
   type SpiffeId,
+  splitPemBundle,
   TrustBundle,
+  verifyPeer,
 } from '@lictor/pki';
 import { type CaConfigurationRequest, type CaRoot, silentMetrics } from '@lictor/protocol';
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
+import { afterEach, beforeEach, expect } from 'vitest';
 import { connectCaCommands } from '../../fsm/commands/connect-ca.ts';
+import { caProviderTable } from '../../state/tables/connect-ca.ts';
 import { createTestStore, type TestStore } from '../../testing/store.ts';
 import { ConnectCa, type ConnectCaConfig } from '../manager.ts';
 import { type CaProvidersDeps, createReplicatedCaStore } from '../providers.ts';
@@ -90,6 +95,43 @@ export function createCaHarness(): CaHarness {
     }),
     csr: async (id, key) => createCsr({ id, key: key ?? (await generatePrivateKey()) }),
   };
+}
+
+/** The harness and CA of the running test. A test may replace `ca`, to have another configuration or leader. */
+export class TestCaFixture {
+  harness = createCaHarness();
+  ca = this.harness.createCa();
+
+  /** Has a leaf signed, and returns its chain as DER. */
+  async leafFor(service: string): Promise<readonly Buffer[]> {
+    const { value } = await this.ca.sign(await this.harness.csr(this.harness.serviceId(service)), allowAll);
+    return splitPemBundle(value.CertPEM);
+  }
+
+  /** Whether a peer that knows only this root accepts the chain. Default: the active root. */
+  isTrusted(chain: readonly Buffer[], rootPem?: string): boolean {
+    const [leafDer = Buffer.alloc(0), ...intermediatesDer] = chain;
+    return verifyPeer({ leafDer, intermediatesDer, roots: this.harness.bundle(rootPem), nowMs: this.harness.clock.now() }).ok;
+  }
+
+  /** The number of private keys that the built-in provider has stored. */
+  providerRecords(): number {
+    return [...this.harness.reader().scan(caProviderTable)].length;
+  }
+}
+
+/** Gives each test of the file a new CA, and checks afterwards that stopping it leaves no timer. */
+export function useTestCa(): TestCaFixture {
+  const fixture = new TestCaFixture();
+  beforeEach(() => {
+    fixture.harness = createCaHarness();
+    fixture.ca = fixture.harness.createCa();
+  });
+  afterEach(() => {
+    fixture.ca.stop();
+    expect(fixture.harness.clock.pendingTimers).toBe(0);
+  });
+  return fixture;
 }
 
 /** A body for `PUT /v1/connect/ca/configuration`. */
