@@ -1,15 +1,6 @@
 import { isIP } from 'node:net';
+import type { HostPort } from '@lictor/base';
 import { GossipError } from '../errors.ts';
-import type { Address } from '../swim/index.ts';
-
-export interface HostPort {
-  readonly host: string;
-  readonly port: number;
-}
-
-export function formatAddress(host: string, port: number): Address {
-  return isIP(host) === 6 ? `[${host}]:${port}` : `${host}:${port}`;
-}
 
 /**
  * Accepts `host`, `host:port`, `[v6]`, `[v6]:port`, or a bare IPv6 address.

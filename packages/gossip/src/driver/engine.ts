@@ -1,3 +1,4 @@
+import { type BucketRate, TokenBucket } from '@lictor/base';
 import type { Timer } from '@lictor/protocol';
 import { GossipError } from '../errors.ts';
 import { Envelope, type Keyring } from '../keyring/index.ts';
@@ -10,12 +11,13 @@ import { PoolCodec } from './codec.ts';
 import { coreOptions, coreDeps } from './core-config.ts';
 import type { PoolOptions, PoolDeps } from './options.ts';
 import { PoolMetrics } from './pool-metrics.ts';
-import { RateLimit } from './rate-limit.ts';
 
 /** When a timer fires later than this, the event loop was busy. Waiting messages are then read before the core may judge other members. */
 const LATE_MS = 50;
 /** The maximum number of turns that the event loop gets for reading. */
 const MAX_LATE_TURNS = 16;
+/** The number of IP addresses whose rate of datagrams is tracked. */
+const MAX_SOURCES = 4096;
 
 /** Drives a core: passes time, datagrams and streams to it, and sends its messages. */
 export class Engine {
@@ -25,7 +27,7 @@ export class Engine {
   readonly #codec: PoolCodec;
   readonly #overhead: number;
   readonly #allowed: AllowList;
-  readonly #limit: RateLimit;
+  readonly #limit: SourceRateLimit;
   readonly #onEvent: (event: SerfEvent) => void;
   /** Replies that open streams of peers wait for. */
   readonly #replies = new Map<number, (answer: StreamMessage) => void>();
@@ -49,7 +51,7 @@ export class Engine {
     this.#overhead = envelope.overhead;
     this.#codec = new PoolCodec(envelope, profile.compress);
     this.#allowed = new AllowList(options.allowedNetworks);
-    this.#limit = new RateLimit(profile.packetsPerSecond, profile.packetsBurst);
+    this.#limit = new SourceRateLimit({ perSecond: profile.packetsPerSecond, burst: profile.packetsBurst });
     this.metrics = new PoolMetrics(deps.metrics, deps.logger, options.metricLabels ?? {});
   }
 
@@ -232,5 +234,29 @@ export class Engine {
     const nowMs = this.#deps.clock.monotonic();
     this.metrics.sample('memberlist.gossip', nowMs - startedMs);
     this.metrics.report(this.serf, nowMs);
+  }
+}
+
+/** Limits the rate of datagrams of each source. The source that was seen first is forgotten when there are too many. */
+class SourceRateLimit {
+  readonly #rate: BucketRate;
+  readonly #buckets = new Map<string, TokenBucket>();
+
+  constructor(rate: BucketRate) {
+    this.#rate = rate;
+  }
+
+  /** @returns whether the datagram may pass */
+  take(source: string, nowMs: number): boolean {
+    return (this.#buckets.get(source) ?? this.#add(source)).take(nowMs);
+  }
+
+  #add(source: string): TokenBucket {
+    // A map keeps the order of insertion, so its first key is the oldest.
+    const [oldest] = this.#buckets.keys();
+    if (oldest !== undefined && this.#buckets.size >= MAX_SOURCES) this.#buckets.delete(oldest);
+    const bucket = new TokenBucket(this.#rate);
+    this.#buckets.set(source, bucket);
+    return bucket;
   }
 }

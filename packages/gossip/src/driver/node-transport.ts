@@ -2,10 +2,10 @@ import { createSocket, type Socket as DatagramSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { setMaxListeners } from 'node:events';
 import { createServer, isIP, type Server } from 'node:net';
-import { messageOf } from '@lictor/base';
+import { joinHostPort, messageOf } from '@lictor/base';
 import { GossipError } from '../errors.ts';
 import type { Address } from '../swim/index.ts';
-import { formatAddress, parseAddress, plainIp } from './address.ts';
+import { parseAddress, plainIp } from './address.ts';
 import type { Transport, TransportHandlers } from './ports.ts';
 import { dial, IncomingStreams } from './streams.ts';
 
@@ -55,12 +55,12 @@ export class NodeTransport implements Transport {
     // With port 0, a port that is free for TCP may be taken for UDP.
     for (let tries = port === 0 ? BIND_TRIES : 1; ; tries--) {
       try {
-        return formatAddress(host, await this.#bind(handlers));
+        return joinHostPort(host, await this.#bind(handlers));
       } catch (error) {
         await this.#close();
         if (tries > 1) continue;
         const reason = messageOf(error);
-        throw new GossipError('unreachable', `gossip cannot listen on ${formatAddress(host, port)}: ${reason}`, { cause: error });
+        throw new GossipError('unreachable', `gossip cannot listen on ${joinHostPort(host, port)}: ${reason}`, { cause: error });
       }
     }
   }
@@ -121,7 +121,7 @@ export class NodeTransport implements Transport {
     udp.removeAllListeners('error').on('error', () => handlers.onTrouble('send-failed', host));
     udp.on('message', (packet, { address, port: fromPort }) => {
       const ip = plainIp(address);
-      if (handlers.isAllowed(ip)) handlers.onPacket(formatAddress(ip, fromPort), packet);
+      if (handlers.isAllowed(ip)) handlers.onPacket(joinHostPort(ip, fromPort), packet);
       else handlers.onTrouble('not-allowed', ip);
     });
   }

@@ -1,11 +1,11 @@
+import { joinHostPort } from '@lictor/base';
 import { GossipError } from '../errors.ts';
 import { Keyring } from '../keyring/index.ts';
 import { distance, INTERNAL_QUERY_PREFIX, type SerfEvent } from '../serf/index.ts';
 import type { Coordinate, JoinResult, Member, MembershipEvent, QueryRequest, QueryResponse, UserEvent } from '../types.ts';
-import { formatAddress, parseAddress } from './address.ts';
+import { parseAddress } from './address.ts';
 import { Engine } from './engine.ts';
 import { KeyManager } from './key-manager.ts';
-import { Listeners } from './listeners.ts';
 import { type PoolOptions, type PoolDeps, validateName, validateTags } from './options.ts';
 import { PendingQueries } from './pending-queries.ts';
 
@@ -201,7 +201,7 @@ export class GossipPool {
   async #joinOne(text: string): Promise<number> {
     const { host, port } = parseAddress(text, this.#options.defaultPort ?? DEFAULT_PORT);
     const hosts = await this.#deps.transport.resolve(host);
-    const others = hosts.map((ip) => formatAddress(ip, port)).filter((address) => !this.#engine.isSelf(address));
+    const others = hosts.map((ip) => joinHostPort(ip, port)).filter((address) => !this.#engine.isSelf(address));
     if (others.length === 0 && hosts.length > 0) return 0;
     const results = await Promise.allSettled(others.map((address) => this.#engine.join(address)));
     const joined = results.filter(({ status }) => status === 'fulfilled').length;
@@ -234,6 +234,32 @@ export class GossipPool {
         return this.#left.resolve();
       case 'name-lost':
         return undefined;
+    }
+  }
+}
+
+/** A list of listeners. If one throws, the others are still called. */
+class Listeners<T> {
+  readonly #listeners = new Set<(value: T) => void>();
+  readonly #onError: (error: unknown) => void;
+
+  constructor(onError: (error: unknown) => void) {
+    this.#onError = onError;
+  }
+
+  /** @returns a function that removes the listener */
+  add(listener: (value: T) => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  emit(value: T): void {
+    for (const listener of this.#listeners) {
+      try {
+        listener(value);
+      } catch (error) {
+        this.#onError(error);
+      }
     }
   }
 }

@@ -1,7 +1,8 @@
 import { connect, type Socket } from 'node:net';
+import { joinHostPort } from '@lictor/base';
 import { GossipError } from '../errors.ts';
 import type { Address } from '../swim/index.ts';
-import { formatAddress, parseAddress, plainIp } from './address.ts';
+import { parseAddress, plainIp } from './address.ts';
 import { frame, FrameCollector } from './framing.ts';
 import type { TransportHandlers } from './ports.ts';
 
@@ -40,7 +41,7 @@ export class IncomingStreams {
     // The limit covers the whole stream, so a peer cannot keep it open by sending single bytes.
     const limit = setTimeout(() => socket.destroy(), this.#limits.timeoutMs).unref();
     socket.on('close', () => clearTimeout(limit));
-    this.#serve(socket, formatAddress(ip, socket.remotePort ?? 0));
+    this.#serve(socket, joinHostPort(ip, socket.remotePort ?? 0));
   }
 
   stop(): void {

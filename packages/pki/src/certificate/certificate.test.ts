@@ -9,9 +9,8 @@ import { createTestCa, TEST_CLUSTER_ID } from '../testing/index.ts';
 import { hasOpenssl, openssl } from '../testing/openssl.ts';
 import { buildCrossSigned, buildIntermediate } from './authority.ts';
 import { copiedExtension, keyUsageExtension, subjectAltNameExtension } from './extensions-write.ts';
-import { certificateFingerprint, formatSerial } from './fingerprint.ts';
 import { caCommonName } from './names.ts';
-import { parseCertificate } from './parse.ts';
+import { certificateFingerprint, formatSerial, parseCertificate } from './parse.ts';
 
 const NOW_MS = Date.UTC(2026, 0, 1);
 const DAY_MS = 24 * 3600_000;

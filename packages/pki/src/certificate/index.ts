@@ -7,7 +7,6 @@ export {
   type RootOptions,
   type Signer,
 } from './authority.ts';
-export { certificateFingerprint, formatSerial } from './fingerprint.ts';
 export {
   type AgentCaOptions,
   buildAgentCa,
@@ -19,5 +18,5 @@ export type { KeyUsage } from './key-usage.ts';
 export { buildLeaf, type LeafOptions } from './leaf.ts';
 export { caCommonName } from './names.ts';
 export { permittedDomainsOf, permitsDnsName } from './name-constraints.ts';
-export { MAX_CERTIFICATE_BYTES, type ParsedCertificate, parseCertificate } from './parse.ts';
+export { certificateFingerprint, formatSerial, MAX_CERTIFICATE_BYTES, type ParsedCertificate, parseCertificate } from './parse.ts';
 export type { SubjectAltNames } from './san.ts';

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import {
   contextConstructedTag,
   contextTag,
@@ -12,6 +13,7 @@ import {
   Tag,
 } from '../der/index.ts';
 import { PkiError } from '../errors.ts';
+import { colonHex } from '../hex.ts';
 import { readAlgorithm } from '../keys/index.ts';
 import { decodeFirstPem } from '../pem/index.ts';
 import { type Extensions, NO_EXTENSIONS, parseExtensions } from './extensions.ts';
@@ -107,4 +109,17 @@ function readVersion(body: DerReader): void {
   if (decodeSmallInteger(readSingle(wrapped.content, Tag.integer).content) !== 2) {
     throw new PkiError('invalid-certificate', 'certificate is not X.509 version 3');
   }
+}
+
+/**
+ * The SHA-1 fingerprint in colon-separated hex, which is a root's id in Consul's API. It only identifies a certificate and must not be used
+ * to trust it.
+ */
+export function certificateFingerprint(der: Uint8Array): string {
+  return colonHex(createHash('sha1').update(der).digest());
+}
+
+/** A certificate's serial number in the format of Consul's API: `09`, `0a:1b`. */
+export function formatSerial(certificate: ParsedCertificate): string {
+  return colonHex(Buffer.from(certificate.serialHex, 'hex'));
 }

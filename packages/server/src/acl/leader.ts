@@ -1,4 +1,4 @@
-import type { AclReplicationStatus, CallOptions, Random, RpcRequest, RpcValue } from '@lictor/protocol';
+import type { AclReplicationStatus, CallOptions, RpcRequest, RpcValue } from '@lictor/protocol';
 import type { WriteMethod, WriteReply } from '@lictor/protocol/internal';
 import { type LeaderTask, RetriedTask } from '../consensus/leader-task.ts';
 import { hasFeature } from '../fsm/features.ts';
@@ -9,7 +9,6 @@ import { AclReplicator, NO_REPLICATION, type ReplicatorDeps } from './replicatio
 import { TokenReaper } from './token-reaper.ts';
 
 export interface AclLeaderDeps extends ReplicatorDeps {
-  readonly random: Random;
   readonly store: StateStore;
 }
 

@@ -1,3 +1,4 @@
+import { TokenBucket } from '@lictor/base';
 import { type Clock, LictorError, sleep, type Timer } from '@lictor/protocol';
 
 /** Requests that arrive together are spread over up to this time. Those that would have to wait longer are refused, as in Consul. */
@@ -18,9 +19,7 @@ interface Waiter {
 /** Limits the processor time for signing: by a token bucket with burst 1, or by a semaphore. */
 export class SigningLimiter {
   readonly #clock: Clock;
-  #perSecond = 0;
-  /** Monotonic time at which the next token is available. */
-  #nextAtMs = 0;
+  #rate: { readonly perSecond: number; readonly bucket: TokenBucket } | undefined;
   #running = 0;
   readonly #waiters = new Set<Waiter>();
 
@@ -46,12 +45,10 @@ export class SigningLimiter {
   async #takeToken(perSecond: number): Promise<void> {
     const nowMs = this.#clock.monotonic();
     // A changed limit starts with a full bucket, as in Consul.
-    if (perSecond !== this.#perSecond) this.#nextAtMs = nowMs;
-    this.#perSecond = perSecond;
-    const atMs = Math.max(this.#nextAtMs, nowMs);
-    if (atMs - nowMs > MAX_WAIT_MS) throw rateLimited();
-    this.#nextAtMs = atMs + 1000 / perSecond;
-    if (atMs > nowMs) await sleep(this.#clock, atMs - nowMs);
+    if (perSecond !== this.#rate?.perSecond) this.#rate = { perSecond, bucket: new TokenBucket({ perSecond, burst: 1 }) };
+    if (this.#rate.bucket.waitMs(nowMs) > MAX_WAIT_MS) throw rateLimited();
+    const waitMs = this.#rate.bucket.reserve(nowMs);
+    if (waitMs > 0) await sleep(this.#clock, waitMs);
   }
 
   #enter(limit: number): Promise<void> {

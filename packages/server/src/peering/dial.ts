@@ -13,9 +13,9 @@ const MAX_REASON_LENGTH = 200;
  * Sends the first message to one address after another until the peer's leader answers. Its other servers have no certificate to show.
  * @throws LictorError `permission-denied` when it refuses, `unavailable` when no address answers
  */
-export async function greetAcceptor(
+export async function handshake(
   { acceptor, cluster }: { readonly acceptor: Acceptor; readonly cluster: ClusterIdentity },
-  greeting: PeeringMessage<'exchange' | 'open'>,
+  request: PeeringMessage<'exchange' | 'open'>,
   context: PeeringContext,
   signal: AbortSignal,
 ): Promise<{ readonly stream: PeeringStream; readonly answer: PeeringMessage }> {
@@ -23,7 +23,7 @@ export async function greetAcceptor(
   for (const address of addressesToDial(acceptor, context)) {
     if (signal.aborted) break;
     const stream = new PeeringStream(context.dial(address, cluster), context.clock, signal);
-    const [answer] = await Promise.all([stream.receive(), stream.send(greeting)]).catch((error: unknown) => {
+    const [answer] = await Promise.all([stream.receive(), stream.send(request)]).catch((error: unknown) => {
       failures.push(`${address}: ${printable(LictorError.from(error).message)}`);
       return [];
     });

@@ -14,7 +14,7 @@ import {
   peeringsTable,
 } from '../state/tables/peerings.ts';
 import { commit, type PeeringContext, readOwnIdentity } from './context.ts';
-import { greetAcceptor } from './dial.ts';
+import { handshake } from './dial.ts';
 import { MAX_ADDRESSES } from './limits.ts';
 import type { PeeringMessage } from './messages.ts';
 import { encodePeeringToken, hashSecret, matchesHash, type PeeringToken, parsePeeringToken } from './token.ts';
@@ -115,25 +115,25 @@ function settingsOf(
   return { ID: reader.get(peeringsTable, Name)?.ID ?? randomUuid(random), Name, Meta, Acceptor: acceptor };
 }
 
-async function exchangeSecret(token: PeeringToken, context: PeeringContext, term: AbortSignal): Promise<string> {
+async function exchangeSecret(token: PeeringToken, context: PeeringContext, leadership: AbortSignal): Promise<string> {
   const { clock, store, datacenter } = context;
   const cluster = readOwnIdentity(store.reader(), datacenter);
-  const greeting = { type: 'exchange', peerId: token.acceptor.PeerID, secret: token.secret.reveal(), cluster } as const;
+  const request = { type: 'exchange', peerId: token.acceptor.PeerID, secret: token.secret.reveal(), cluster } as const;
   const deadline = new AbortController();
   const timer = clock.setTimer(EXCHANGE_TIMEOUT_MS, () => deadline.abort());
-  const signal = AbortSignal.any([term, deadline.signal]);
+  const signal = AbortSignal.any([leadership, deadline.signal]);
   let failure: string | undefined;
   try {
     while (!signal.aborted) {
       try {
-        const { answer } = await greetAcceptor(token, greeting, context, signal);
+        const { answer } = await handshake(token, request, context, signal);
         requireValid(answer.type === 'exchanged' && isUuid(answer.secret), 'stream secret');
         return answer.secret;
       } catch (error) {
         if (!(error instanceof LictorError && error.code === 'unavailable')) throw error;
         failure ??= error.message;
       }
-      await sleep(clock, EXCHANGE_PAUSE_MS, term);
+      await sleep(clock, EXCHANGE_PAUSE_MS, leadership);
     }
     throw rejected(`failed to exchange peering secret: ${failure}`);
   } finally {

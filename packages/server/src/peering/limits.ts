@@ -4,7 +4,7 @@ const KIB = 1024;
 export const MAX_MESSAGE_BYTES = 1024 * KIB;
 export const MAX_MESSAGE_VALUES = 20_000;
 /** The first message comes from a caller that has not shown a secret yet. */
-export const MAX_GREETING_VALUES = 64;
+export const MAX_HANDSHAKE_VALUES = 64;
 /** A peer that sends more is slowed down. */
 export const MAX_MESSAGES_PER_SECOND = 500;
 export const MAX_BYTES_PER_SECOND = 4096 * KIB;
@@ -25,6 +25,6 @@ export const MAX_INSTANCE_BYTES = 24 * KIB;
 export const MAX_INSTANCE_VALUES = 600;
 export const MAX_IMPORTED_SIZE = 64 * 1024 * KIB;
 
-export const GREETING_TIMEOUT_MS = 5000;
+export const HANDSHAKE_TIMEOUT_MS = 5000;
 export const STREAM_HEARTBEAT_MS = 15_000;
 export const SILENCE_TIMEOUT_MS = 120_000;

@@ -1,16 +1,15 @@
-import { LictorError, type PeeringActivity, sleep } from '@lictor/protocol';
+import { type Backoff, backoffMs } from '@lictor/base';
+import { LictorError, type Metrics, type PeeringActivity, sleep } from '@lictor/protocol';
 import { findPeering } from '../fsm/commands/peering.ts';
 import { isLivePeering, type PeeringRow, trustBundlesTable } from '../state/tables/peerings.ts';
 import { commit, type PeeringContext } from './context.ts';
-import { greetAcceptor } from './dial.ts';
-import { reportPeeringHealth } from './health-gauge.ts';
+import { handshake } from './dial.ts';
 import { Importer } from './importer.ts';
 import { runPeeringSession } from './session.ts';
 import type { PeeringStream } from './stream.ts';
 import { requireValid } from './validate.ts';
 
-const FIRST_PAUSE_MS = 250;
-const LONGEST_PAUSE_MS = 8000;
+const BACKOFF: Backoff = { firstMs: 250, maxMs: 8000, jitter: 0.5 };
 
 type Job = (signal: AbortSignal) => Promise<void>;
 
@@ -25,7 +24,7 @@ export class PeeringLink {
   readonly #context: PeeringContext;
   #peering: PeeringRow;
   /** The stream secret of a live peering, and else its state. Jobs change when it does. */
-  #basis: string | undefined;
+  #jobKey: string | undefined;
   #job = new AbortController();
   #done = Promise.resolve();
   #stream: PeeringStream | undefined;
@@ -42,9 +41,9 @@ export class PeeringLink {
   update(peering: PeeringRow, secret: string): void {
     this.#peering = peering;
     reportPeeringHealth(this.#context.metrics, peering, true);
-    const basis = isLivePeering(peering) ? secret : peering.State;
-    if (basis === this.#basis) return;
-    this.#basis = basis;
+    const jobKey = isLivePeering(peering) ? secret : peering.State;
+    if (jobKey === this.#jobKey) return;
+    this.#jobKey = jobKey;
     if (peering.State === 'DELETING') this.#stream?.end({ type: 'terminate' });
     if (!isLivePeering(peering)) this.#begin((signal) => this.#retry(signal, () => this.#reap(signal)));
     else if (peering.Acceptor !== null && secret !== '') this.#begin((signal) => this.#retry(signal, () => this.#dial(secret, signal)));
@@ -80,15 +79,16 @@ export class PeeringLink {
   /** The pause comes before the first attempt, too, so that a new leader does not dial all its peers at once. */
   async #retry(signal: AbortSignal, attempt: () => Promise<void>): Promise<void> {
     const { clock, random } = this.#context;
-    for (let pauseMs = FIRST_PAUSE_MS; ; ) {
-      await sleep(clock, (pauseMs * (1 + random.float())) / 2, signal);
+    for (let attempts = 1; ; ) {
+      await sleep(clock, backoffMs(BACKOFF, attempts, random), signal);
       const startMs = clock.monotonic();
       try {
         return await attempt();
       } catch (error) {
         await this.#fail(error, signal);
       }
-      pauseMs = clock.monotonic() - startMs > LONGEST_PAUSE_MS ? FIRST_PAUSE_MS : Math.min(2 * pauseMs, LONGEST_PAUSE_MS);
+      // An attempt that has lasted longer than the longest pause had a working stream, so the backoff starts again.
+      attempts = clock.monotonic() - startMs > BACKOFF.maxMs ? 1 : attempts + 1;
     }
   }
 
@@ -96,8 +96,8 @@ export class PeeringLink {
     const { ID, Name, Acceptor: acceptor } = this.#peering;
     const cluster = this.#context.store.reader().get(trustBundlesTable, Name);
     if (acceptor === null || cluster === undefined) return;
-    const greeting = { type: 'open', peerId: acceptor.PeerID, secret } as const;
-    const { stream, answer } = await greetAcceptor({ acceptor, cluster }, greeting, this.#context, signal);
+    const request = { type: 'open', peerId: acceptor.PeerID, secret } as const;
+    const { stream, answer } = await handshake({ acceptor, cluster }, request, this.#context, signal);
     this.#stream = stream;
     if (answer.type === 'opened') await runPeeringSession(this.#peering, stream, this.#context);
     else stream.close();
@@ -123,4 +123,10 @@ export class PeeringLink {
   #setState(state: 'FAILING' | 'TERMINATED'): Promise<void> {
     return commit(this.#context, 'peering.state', { id: this.#peering.ID, state });
   }
+}
+
+/** As in Consul, the gauge is NaN for a peering that was never dialled or has ended, and on a server that no longer leads. */
+function reportPeeringHealth(metrics: Metrics, { ID, Name, State }: PeeringRow, isLeading: boolean): void {
+  const isExpected = isLeading && (State === 'ACTIVE' || State === 'FAILING');
+  metrics.setGauge('peering.healthy', isExpected ? Number(State === 'ACTIVE') : Number.NaN, { peer_name: Name, peer_id: ID });
 }

@@ -37,7 +37,7 @@ export class PeeringManager implements LeaderTask, PeeringPort {
   readonly #certificate: ServerCertificate | null;
   readonly #links = new Map<string, PeeringLink>();
   readonly #establishing = new Set<string>();
-  #term: AbortController | undefined;
+  #leadership: AbortController | undefined;
 
   constructor(deps: PeeringManagerDeps) {
     this.#deps = deps;
@@ -45,8 +45,8 @@ export class PeeringManager implements LeaderTask, PeeringPort {
   }
 
   start(): void {
-    if (this.#term !== undefined) return;
-    const { signal } = (this.#term = new AbortController());
+    if (this.#leadership !== undefined) return;
+    const { signal } = (this.#leadership = new AbortController());
     setMaxListeners(0, signal);
     void this.#follow(signal);
   }
@@ -54,8 +54,8 @@ export class PeeringManager implements LeaderTask, PeeringPort {
   stop(): void {
     for (const link of this.#links.values()) link.stop();
     this.#links.clear();
-    this.#term?.abort();
-    this.#term = undefined;
+    this.#leadership?.abort();
+    this.#leadership = undefined;
   }
 
   generateToken(request: PeeringTokenRequest): Promise<string> {
@@ -76,28 +76,28 @@ export class PeeringManager implements LeaderTask, PeeringPort {
   }
 
   secureContextFor(serverName: string): SecureContext | undefined {
-    if (this.#term === undefined || !serverName.startsWith(`server.${this.#deps.datacenter}.peering.`)) return undefined;
+    if (this.#leadership === undefined || !serverName.startsWith(`server.${this.#deps.datacenter}.peering.`)) return undefined;
     // A handshake that comes too early fails, and the peer tries again.
     void this.#certificate?.refresh();
     return this.#certificate?.secureContextFor(serverName);
   }
 
   accept(channel: PeerChannel): void {
-    if (this.#term === undefined) return channel.close();
-    const stream = new PeeringStream(channel, this.#deps.clock, this.#term.signal);
-    this.#greet(stream).catch((error: unknown) => {
+    if (this.#leadership === undefined) return channel.close();
+    const stream = new PeeringStream(channel, this.#deps.clock, this.#leadership.signal);
+    this.#answerHandshake(stream).catch((error: unknown) => {
       this.#deps.logger.debug('a stream was not opened', { error: LictorError.from(error).message });
       stream.close();
     });
   }
 
-  async #greet(stream: PeeringStream): Promise<void> {
-    const greeting = await stream.receive();
+  async #answerHandshake(stream: PeeringStream): Promise<void> {
+    const request = await stream.receive();
     // A deposed leader could miss a new peering, and would tell the peer that it was deleted.
     await this.#deps.consensus.barrier();
     stream.closed.throwIfAborted();
-    if (greeting.type === 'exchange') stream.end(await answerExchange(greeting, this.#deps));
-    else if (greeting.type === 'open') this.#open(greeting, stream);
+    if (request.type === 'exchange') stream.end(await answerExchange(request, this.#deps));
+    else if (request.type === 'open') this.#open(request, stream);
     else stream.end({ type: 'refused', reason: 'a stream begins with a secret' });
   }
 
@@ -144,7 +144,7 @@ export class PeeringManager implements LeaderTask, PeeringPort {
   #requireReady(): AbortSignal {
     if (this.#certificate === null)
       throw new LictorError('rejected', "connect.enabled must be set to true in the server's configuration for peering");
-    if (this.#term === undefined) throw new LictorError('unavailable', 'the leader is not ready yet');
-    return this.#term.signal;
+    if (this.#leadership === undefined) throw new LictorError('unavailable', 'the leader is not ready yet');
+    return this.#leadership.signal;
   }
 }

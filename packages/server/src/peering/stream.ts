@@ -2,9 +2,9 @@ import { type Clock, LictorError, type PeeringActivity, sleep } from '@lictor/pr
 import { encodeMsgpack } from '../msgpack/codec.ts';
 import type { PeerChannel } from './context.ts';
 import {
-  GREETING_TIMEOUT_MS,
+  HANDSHAKE_TIMEOUT_MS,
   MAX_BYTES_PER_SECOND,
-  MAX_GREETING_VALUES,
+  MAX_HANDSHAKE_VALUES,
   MAX_MESSAGE_VALUES,
   MAX_MESSAGES_PER_SECOND,
   SILENCE_TIMEOUT_MS,
@@ -54,11 +54,11 @@ export class PeeringStream {
     const aheadMs = this.#paidUntilMs - clock.monotonic();
     if (aheadMs > BURST_MS) await sleep(clock, aheadMs, this.closed);
     const isFirst = this.#lastMs.receive === undefined;
-    const next = await this.#within(isFirst ? GREETING_TIMEOUT_MS : SILENCE_TIMEOUT_MS, () => this.#incoming.next());
+    const next = await this.#within(isFirst ? HANDSHAKE_TIMEOUT_MS : SILENCE_TIMEOUT_MS, () => this.#incoming.next());
     if (next.done === true) throw new LictorError('unavailable', 'the peer has closed the stream');
     const costMs = 1000 * Math.max(1 / MAX_MESSAGES_PER_SECOND, next.value.length / MAX_BYTES_PER_SECOND);
     this.#paidUntilMs = Math.max(this.#paidUntilMs, clock.monotonic()) + costMs;
-    const message = parsePeeringMessage(next.value, isFirst ? MAX_GREETING_VALUES : MAX_MESSAGE_VALUES);
+    const message = parsePeeringMessage(next.value, isFirst ? MAX_HANDSHAKE_VALUES : MAX_MESSAGE_VALUES);
     this.#lastMs[message.type === 'heartbeat' ? 'heartbeat' : 'receive'] = clock.now();
     return message;
   }

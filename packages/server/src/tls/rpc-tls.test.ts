@@ -9,8 +9,7 @@ import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { createServerRpcService, ServerRpcClient, RpcListener } from '../server-rpc/index.ts';
 import { counters, QUIET } from '../server-rpc/testing/peers.ts';
 import { RpcChannelCredentials } from './outgoing.ts';
-import { RpcTls } from './rpc-tls.ts';
-import { RpcServerCredentials } from './server-credentials.ts';
+import { RpcServerCredentials, RpcTls } from './rpc-tls.ts';
 import { buildSecureContext, contextOptions, type RpcTlsMaterial, type RpcTlsOptions } from './material.ts';
 import { type AgentCa, createAgentCa, EVERYTHING_VERIFIED } from './testing/certificates.ts';
 

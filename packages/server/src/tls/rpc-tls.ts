@@ -1,11 +1,14 @@
-import type { ChannelCredentials, ServerCredentials } from '@grpc/grpc-js';
+import type { SecureServerOptions } from 'node:http2';
+import { type ChannelCredentials, ServerCredentials } from '@grpc/grpc-js';
 import { LictorError } from '@lictor/protocol';
 import type { PeerCertificate, SecureContext, SecureContextOptions } from 'node:tls';
 import { type MeshTrust, type ParsedMeshTrust, parseMeshTrust, readMeshCaller } from './mesh-caller.ts';
 import { requireCa, outgoingCredentials } from './outgoing.ts';
 import { buildSecureContext, contextOptions, type RpcTlsMaterial, type RpcTlsOptions } from './material.ts';
-import { RpcServerCredentials } from './server-credentials.ts';
 import { namesAnyServer, namesServer, serverNameOf } from './server-name.ts';
+
+/** Time limit for the TLS handshake, so that connections without one do not accumulate. */
+const HANDSHAKE_TIMEOUT_MS = 5_000;
 
 /** An incoming call, with the verified certificate of its caller; without one when it was not verified or not sent. */
 export interface AuthenticatedCall {
@@ -144,4 +147,24 @@ function checkedContext(options: RpcTlsOptions, material: RpcTlsMaterial) {
   }
   const built = contextOptions(options, material);
   return { options: built, secure: buildSecureContext(built) };
+}
+
+/** TLS credentials of a gRPC server. Certificate and CA can be replaced while it runs, for new connections. */
+export class RpcServerCredentials extends ServerCredentials {
+  constructor(isCallerVerified: boolean, context: SecureContextOptions, handshakeTimeoutMs = HANDSHAKE_TIMEOUT_MS) {
+    const options: SecureServerOptions = {
+      requestCert: isCallerVerified,
+      rejectUnauthorized: isCallerVerified,
+      handshakeTimeout: handshakeTimeoutMs,
+    };
+    super(options, context);
+  }
+
+  replace(context: SecureContextOptions): void {
+    this.updateSecureContextOptions(context);
+  }
+
+  override _equals(other: ServerCredentials): boolean {
+    return this === other;
+  }
 }

@@ -1,5 +1,5 @@
-import { doneWithin } from '@lictor/base';
-import { type AclReplicationStatus, LictorError, type Secret, type ServerRpc, sleep, type Timer } from '@lictor/protocol';
+import { type Backoff, backoffMs, doneWithin, TokenBucket } from '@lictor/base';
+import { type AclReplicationStatus, LictorError, type Random, type Secret, type ServerRpc, sleep, type Timer } from '@lictor/protocol';
 import type { LeaderTask, LeaderTaskDeps } from '../../consensus/leader-task.ts';
 import { ACL_REPLICATE } from '../../fsm/commands/acl-replication.ts';
 import type { ServerAclConfig } from '../config.ts';
@@ -8,17 +8,16 @@ import { ZERO_TIME } from '../token-writer.ts';
 import { changeBatches, type FetchReplicas, listReplicas } from './changes.ts';
 
 export interface ReplicatorDeps extends LeaderTaskDeps {
+  readonly random: Random;
   /** Reaches the primary datacenter. */
   readonly server: ServerRpc;
   readonly replicationToken: () => Secret;
 }
 
 // Consul's rates: one round per second with bursts of five, and 100 log entries per second.
-const ROUND_INTERVAL_MS = 1000;
-const ROUND_BURST = 5;
+const ROUND_RATE = { perSecond: 1, burst: 5 };
 const BATCH_INTERVAL_MS = 10;
-const MIN_BACKOFF_MS = 1000;
-const MAX_BACKOFF_MS = 120_000;
+const BACKOFF: Backoff = { firstMs: 1000, maxMs: 120_000 };
 /** The datacenters are compared at least this often. */
 const MAX_WAIT_MS = 60_000;
 const TOKEN_CHECK_INTERVAL_MS = 1000;
@@ -102,24 +101,24 @@ export class AclReplicator implements LeaderTask {
   }
 
   async #run(token: Secret, signal: AbortSignal): Promise<void> {
-    const { clock } = this.#deps;
+    const { clock, random } = this.#deps;
+    const rounds = new TokenBucket(ROUND_RATE);
     let knownIndex = 0;
-    let nextRoundMs = -Infinity;
     while (!signal.aborted) {
       const outcome = await this.#round(knownIndex, token, signal).catch((thrown: unknown) => LictorError.from(thrown));
       if (signal.aborted) return;
       if (outcome instanceof LictorError) {
         knownIndex = 0;
         this.#noteFailure(outcome);
-        await this.#pause(Math.min(MIN_BACKOFF_MS * 2 ** (this.#failures - 1), MAX_BACKOFF_MS));
+        await this.#pause(backoffMs(BACKOFF, this.#failures, random));
         continue;
       }
       knownIndex = outcome;
       this.#noteSuccess(outcome);
       const nowMs = clock.monotonic();
-      // Rounds that `catchUp` has brought forward do not delay later ones.
-      nextRoundMs = Math.min(Math.max(nextRoundMs, nowMs - (ROUND_BURST - 1) * ROUND_INTERVAL_MS), nowMs) + ROUND_INTERVAL_MS;
-      await this.#pause(nextRoundMs - nowMs);
+      // A round that `catchUp` has brought forward finds the bucket empty, and takes no token so as not to delay later rounds.
+      rounds.take(nowMs);
+      await this.#pause(rounds.waitMs(nowMs));
     }
   }
 

@@ -3,7 +3,7 @@ import { SignJWT } from 'jose';
 import { describe, expect, it } from 'vitest';
 import { JwtSigner, OpenIdProvider } from '../testing/openid.ts';
 import { testVerifierDeps } from '../testing/provider.ts';
-import { DOCUMENT_TTL_MS, MAX_DOCUMENT_AGE_MS, MIN_REFETCH_MS } from './cached-document.ts';
+import { DOCUMENT_TTL_MS, MAX_DOCUMENT_AGE_MS, MIN_REFETCH_MS } from './issuer.ts';
 import { createJwtVerifier } from './jwt.ts';
 
 const signer = new JwtSigner();
