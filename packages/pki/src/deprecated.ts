@@ -30,7 +30,7 @@ export {
 export {
   /** @deprecated Only Lictor's own packages need this. */
   MAX_CSR_BYTES,
-  /** @deprecated Only Lictor's own packages need this. */
+  /** @deprecated Servers sign no intermediates of other CAs. */
   verifyIntermediateCsr,
 } from './csr/index.ts';
 export {
@@ -49,8 +49,6 @@ export {
   /** @deprecated Only Lictor's own packages need this. */
   keyIdOfSpki,
   /** @deprecated Only Lictor's own packages need this. */
-  type KeyInfo,
-  /** @deprecated Only Lictor's own packages need this. */
   keyInfo,
   /** @deprecated Only Lictor's own packages need this. */
   publicKeyOf,
@@ -58,8 +56,6 @@ export {
 export {
   /** @deprecated Only Lictor's own packages need this. */
   decodePem,
-  /** @deprecated Only Lictor's own packages need this. */
-  encodePem,
   /** @deprecated Only Lictor's own packages need this. */
   type PemBlock,
 } from './pem/index.ts';
@@ -80,8 +76,8 @@ export {
   sameSpiffeId,
 } from './spiffe/index.ts';
 export {
-  /** @deprecated Only Lictor's own packages need this. */
-  type Refusal,
+  /** @deprecated Renamed to `PeerRefusalCode`. */
+  type PeerRefusalCode as Refusal,
   /** @deprecated Only Lictor's own packages need this. */
   REFUSALS,
 } from './verify/index.ts';

@@ -16,8 +16,8 @@ export {
 } from './certificate/index.ts';
 export { type CertificateRequest, createCsr, type CsrAllowance, type CsrOptions, parseCsr, verifyCsr } from './csr/index.ts';
 export { PkiError, type PkiErrorCode, SpiffeIdError } from './errors.ts';
-export { generatePrivateKey, type KeyType, parsePrivateKey, type PrivateKey } from './keys/index.ts';
-export { splitPemBundle } from './pem/index.ts';
+export { generatePrivateKey, type KeyInfo, type KeyType, parsePrivateKey, type PrivateKey } from './keys/index.ts';
+export { encodePem, splitPemBundle } from './pem/index.ts';
 export {
   type BuiltinCaDependencies,
   BuiltinCaProvider,
@@ -45,6 +45,7 @@ export {
   trustDomainOf,
 } from './spiffe/index.ts';
 export {
+  type PeerRefusalCode,
   type PeerVerification,
   type RefusedPeer,
   TrustBundle,

@@ -1,4 +1,4 @@
-// The other packages of Lictor import these. They are no public API and may change in any release.
+// The other packages of Lictor import these. They are not a public API and may change in any release.
 export {
   buildAgentCa,
   buildHostCertificate,
@@ -9,7 +9,7 @@ export {
   permittedDomainsOf,
 } from './certificate/index.ts';
 export { formatIp, parseIp } from './certificate/ip.ts';
-export { type CsrAllowance, verifyCsr } from './csr/index.ts';
+export { verifyCsr } from './csr/index.ts';
 export { colonHex } from './hex.ts';
 export { keyIdOfSpki, keyInfo, publicKeyOf } from './keys/index.ts';
 export { type JwtKey, readKeySet } from './keys/key-set.ts';

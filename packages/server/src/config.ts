@@ -8,7 +8,7 @@ import type { CallsConfig } from './rpc/calls.ts';
 
 /** The complete, frozen configuration of a server. Durations are in ms. */
 export interface ServerConfig extends ClusterConfig, RaftConsensusConfig, LeaderConfig, CallsConfig {
-  /** Null keeps everything in memory (`-dev`). */
+  /** The folder for the Raft log and snapshots. Default: null, which keeps everything in memory, as `-dev` does. */
   readonly dataDir: string | null;
 }
 
@@ -56,7 +56,7 @@ export interface ServerConfigOverrides extends Partial<ServerConfig> {
   readonly greetEveryMs?: number;
 }
 
-/** Completes a configuration by the defaults. The settings may come with others, such as all those of an agent, which are left out. */
+/** Completes a configuration with the defaults. Unknown keys are left out, so a caller may pass all settings of an agent. */
 export function createServerConfig({ greetEveryMs, ...overrides }: ServerConfigOverrides = {}): ServerConfig {
   const renamed = greetEveryMs === undefined ? {} : { serverHeartbeatIntervalMs: greetEveryMs };
   const own = Object.fromEntries(Object.entries(overrides).filter(([name]) => name in DEFAULT_SERVER_CONFIG));

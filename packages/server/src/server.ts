@@ -27,27 +27,32 @@ import type { TokenResolver } from './rpc/tokens.ts';
 import { StateStore } from './state/store.ts';
 import type { RpcTlsMaterial } from './tls/index.ts';
 
+/** The ports of a server, and optional replacements for its connections to the outside. */
 export interface ServerDeps {
+  /** The source of time and timers; `systemClock` in production. */
   readonly clock: Clock;
+  /** The source of IDs, secrets and jitter; `systemRandom` in production. */
   readonly random: Random;
+  /** Receives the log, under the names `server` and `connect.ca`. */
   readonly logger: Logger;
+  /** Receives counters, gauges and timings under Consul's names. */
   readonly metrics: Metrics;
   /**
    * Factories of certificate authorities besides the built-in `consul`, by the name that a CA configuration selects. Every server of the
    * cluster needs the same ones. Default: none.
    */
   readonly caProviders?: ReadonlyMap<string, CaProviderFactory> | undefined;
-  /** Default: the disk at `dataDir`, or memory without one. */
+  /** Stores the Raft log and snapshots. Default: the disk at `dataDir`, or memory when that is null. */
   readonly storage?: RaftStorage;
-  /** Wraps the storage, for tests with failing disks. */
+  /** Wraps the storage, for tests with failing disks. Default: the storage is used as it is. */
   readonly wrapStorage?: (storage: RaftStorage) => RaftStorage;
-  /** Default: gRPC on the configured port. */
+  /** Carries Raft's messages and the calls between servers. Default: gRPC on the configured port. */
   readonly network?: ClusterNetwork;
   /** Maps the address of another server to the one to connect to. Default: the address itself. */
   readonly routeTo?: RouteTo;
   /** Connects to the leaders of peered clusters. Default: gRPC over TLS. */
   readonly dialPeer?: DialPeer;
-  /** Addresses where other servers may be. */
+  /** The addresses at which this server looks for other servers. Default: none. */
   readonly candidates?: ServerCandidates;
   /** The gossip pool of this datacenter. Default: a pool of the servers alone. */
   readonly pool?: MemberPool;
@@ -55,29 +60,35 @@ export interface ServerDeps {
   readonly nodes?: NodeDirectory;
   /** The servers of all datacenters. Default: only this one. */
   readonly datacenters?: DatacenterDirectory;
-  /** Present when other datacenters are reached through their mesh gateways. */
+  /** The WAN pool, when other datacenters are reached through their mesh gateways. Default: they are dialled directly. */
   readonly federation?: GatewayFederation | undefined;
   /** The encryption keys of the gossip pools. Default: those of an agent without gossip. */
   readonly keyrings?: GossipKeyrings;
-  /** Sends a user event to the agents of this datacenter. Absent without gossip. */
+  /** Sends a user event to the agents of this datacenter. Default: none, as for a server without gossip. */
   readonly fireEvent?: FireEvent;
-  /** The token with which a secondary datacenter reads the primary's ACLs. It can change while the server runs. */
+  /**
+   * Returns the token with which a secondary datacenter reads the primary's ACLs. It may change while the server runs. Default: no token.
+   */
   readonly replicationToken?: () => Secret;
-  /** Finds out what tokens allow. Default: the ACL system, or every token allows everything while that is disabled. */
+  /** Resolves tokens to their permissions. Default: the ACL system; while that is disabled, every token has all permissions. */
   readonly tokens?: TokenResolver;
   /** @deprecated Use `tokens`, whose changes also reach blocked queries. */
   readonly resolveToken?: (token: Secret) => Authorizer;
 }
 
+/** One server of a cluster: its replicated state, its RPC endpoints and its leader tasks. */
 export interface Server {
-  /** For the agent of this node: answers calls itself, or forwards them to the leader. */
+  /** The RPC entry for the agent of this node. It answers a call itself, or forwards it to the leader or another datacenter. */
   readonly port: ServerRpc;
-  /** For other servers: answers calls itself or refuses them, without forwarding. */
+  /** The RPC entry for other servers. It answers a call itself or refuses it, and never forwards. */
   readonly direct: ServerRpc;
+  /** The replicated log, which also tells who leads. */
   readonly consensus: Consensus;
+  /** The replicated state, as far as this server has applied the log. */
   readonly store: StateStore;
+  /** The servers of this datacenter that this server knows. */
   readonly directory: ServerDirectory;
-  /** For the leaders of peered clusters. Absent when peering is disabled. */
+  /** Accepts streams from the leaders of peered clusters. It is absent when peering is disabled. */
   readonly peering?: PeeringPort;
   /** Resolves when this server answers calls. The only server of a cluster leads by then. @throws LictorError */
   start(): Promise<void>;
@@ -86,15 +97,20 @@ export interface Server {
    * @throws LictorError and keeps the old ones
    */
   reloadTls(material?: RpcTlsMaterial): void;
+  /** Changes when Raft takes snapshots and how many log entries it keeps. */
   setSnapshotLimits(limits: SnapshotLimits): void;
   /** Leaves the cluster: transfers leadership, and waits until the other servers have removed this one. */
   leave(): Promise<void>;
+  /** Ends running calls and leader tasks, and closes ports and files. The server stays a member of its cluster unless it has left. */
   stop(): Promise<void>;
 }
 
-/** Creates a server from its parts, each of which needs only those before it. It does nothing before `start`. */
+/**
+ * Creates a server, which does nothing before `start`.
+ * @throws LictorError `invalid-argument` for invalid dependencies, such as a CA provider named `consul`
+ */
 export function createServer(settings: ServerConfig, given: ServerDeps): Server {
-  // Settings that a program for the first release puts together do not have the level.
+  // Programs written for 0.1.0 build their settings without `featureLevel`.
   const config: ServerConfig = { featureLevel: FEATURE_LEVEL, ...settings };
   const { clock, random, metrics, network, routeTo, candidates, federation } = given;
   const logger = given.logger.named('server');
@@ -111,7 +127,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     createTransport: (clusterId) => cluster.createTransport(clusterId),
     nameOf: (id) => cluster.nameOf(id),
   });
-  // The ACL system makes calls itself, but only after the start.
+  // The ACL system needs the forwarder, which is created later. It makes no call before `start`.
   const server: ServerRpc = { call: (...call) => forwarder.call(...call) };
   const leader = createLeader(config, {
     ...ports,
@@ -173,7 +189,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     setSnapshotLimits: (limits) => consensus.setSnapshotLimits(limits),
     leave: () => cluster.leave(consensus),
     stop: async () => {
-      // Otherwise a start in progress would open the port after the stop, and wait for leadership forever.
+      // A start in progress must finish first. Otherwise it would open the port after the stop, and wait for leadership forever.
       await opened.catch(() => undefined);
       dispatcher.close(new LictorError('unavailable', 'server is shutting down'));
       resolver?.stop();

@@ -29,7 +29,7 @@ export class Engine {
   readonly #allowed: AllowList;
   readonly #limit: SourceRateLimit;
   readonly #onEvent: (event: SerfEvent) => void;
-  /** Replies that open streams of peers wait for. */
+  /** The functions that answer the open streams of peers, by the ID of their exchange. */
   readonly #replies = new Map<number, (answer: StreamMessage) => void>();
   /** Joins that this member has started. */
   readonly #joins = new Map<number, PromiseWithResolvers<void>>();

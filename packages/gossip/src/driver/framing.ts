@@ -41,7 +41,10 @@ export class FrameCollector {
     return this.#length === end ? this.#all().subarray(HEAD_BYTES) : undefined;
   }
 
-  /** A length of four letters is the start of another protocol, such as HTTP when a join names the port of the API. */
+  /**
+   * Returns the error for an oversized frame. A length prefix that reads as four letters is the start of another protocol, such as HTTP
+   * when a join names the port of the API.
+   */
   #tooLarge(announced: number): GossipError {
     const start = this.#all().subarray(0, 20).toString('latin1');
     return /^[\x20-\x7e]{4}/.test(start)

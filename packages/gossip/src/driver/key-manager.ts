@@ -42,7 +42,7 @@ export interface KeyManagerDeps {
   readonly encryptsOutgoing?: boolean;
 }
 
-/** With names of 128 bytes, no more fit into a query of 1024 bytes. */
+/** The number of silent members that one repeated query names. No more names of 128 bytes fit into a query of 1024 bytes. */
 const MAX_QUERIED_AGAIN = 5;
 
 /** The messages of HashiCorp's Serf, which operators and scripts know. */

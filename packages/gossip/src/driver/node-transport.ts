@@ -14,13 +14,15 @@ export interface NodeTransportOptions {
   readonly host: string;
   /** The port for datagrams and streams. 0 chooses one that is free for both. */
   readonly port: number;
+  /** The time limit in ms for a stream that a peer has opened, usually the profile's `streamTimeoutMs`. */
   readonly streamTimeoutMs: number;
-  /** The maximum number of open streams from peers. */
+  /** The maximum number of open streams from peers. Default: 128. */
   readonly maxStreams?: number;
-  /** The maximum number of open streams from one IP address. */
+  /** The maximum number of open streams from one IP address. Default: 32. */
   readonly maxStreamsPerPeer?: number;
+  /** The maximum size in bytes of a message on a stream. Default: 20 MiB. */
   readonly maxStreamBytes?: number;
-  /** The maximum number of buffered bytes of all incoming streams together. */
+  /** The maximum number of buffered bytes of all incoming streams together. Default: 64 MiB. */
   readonly maxHeldBytes?: number;
 }
 
@@ -145,7 +147,7 @@ function closed(closable: { close(callback: () => void): unknown } | undefined):
     try {
       closable.close(() => resolve());
     } catch {
-      // It was never open.
+      // The socket was never open.
       resolve();
     }
   });

@@ -2,7 +2,9 @@ import type { SwimOptions, SwimDeps } from '../swim/index.ts';
 
 /** Serf's timing, with the defaults of HashiCorp's Serf. */
 export interface SerfTiming {
+  /** The interval in ms at which failed and left members are checked for removal. */
   readonly reapIntervalMs: number;
+  /** The interval in ms at which a failed member may be contacted again. */
   readonly reconnectIntervalMs: number;
   /** A failed member is removed from the list after this time. */
   readonly reconnectTimeoutMs: number;
@@ -27,7 +29,9 @@ export interface SerfLimits {
   readonly recentEvents: number;
   /** The maximum size of an event's name and payload. */
   readonly userEventBytes: number;
+  /** The maximum size in bytes of an encoded query. */
   readonly queryBytes: number;
+  /** The maximum size in bytes of an answer to a query. */
   readonly queryResponseBytes: number;
 }
 

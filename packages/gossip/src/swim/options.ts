@@ -25,11 +25,16 @@ export interface SwimTiming {
   readonly buddy: boolean;
   /** A broadcast is transmitted this many times log10(n+1). */
   readonly retransmitMult: number;
+  /** The interval in ms at which waiting broadcasts are sent to random members. */
   readonly gossipIntervalMs: number;
+  /** The number of members that get the broadcasts in each interval. */
   readonly gossipNodes: number;
   /** How long dead members still receive gossip, so that a member that was declared dead by mistake can refute. */
   readonly gossipToDeadMs: number;
-  /** The interval grows logarithmically for pools of more than 32 members. */
+  /**
+   * The interval in ms at which the whole member table is exchanged with one member. It grows logarithmically for pools of more than 32
+   * members.
+   */
   readonly pushPullIntervalMs: number;
   /** How long a member must be dead before another address may take its name. */
   readonly deadReclaimMs: number;
@@ -40,6 +45,7 @@ export interface SwimTiming {
 export interface SwimLimits {
   /** The maximum size of the messages in a datagram, without the driver's envelope. */
   readonly packetBytes: number;
+  /** The maximum number of members in the table. */
   readonly maxMembers: number;
   /** The maximum number of waiting broadcasts. The one that was sent most often is dropped first. */
   readonly maxQueued: number;

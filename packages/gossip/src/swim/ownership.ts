@@ -6,7 +6,8 @@ type Content = Pick<AliveMessage, 'id' | 'address' | 'tags' | 'versions'>;
 
 /** Whether `alive`, which comes from another address, may take the name of `known`. */
 export function mayReplace(known: Node, alive: AliveMessage, nowMs: number, reclaimMs: number): 'yes' | 'if-newer' | 'no' {
-  // The same node at a new address. While it is not missed at the old one, there could be two nodes with this id.
+  // The same node has a new address. It is accepted only once it is suspected or dead at the old one, because otherwise two nodes might
+  // share this ID.
   if (known.state !== 'alive' && known.id !== '' && known.id === alive.id) return 'if-newer';
   if (known.state === 'left') return 'yes';
   if (known.state === 'dead' && nowMs - known.changedMs > reclaimMs) return 'yes';

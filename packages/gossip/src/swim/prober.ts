@@ -121,7 +121,7 @@ export class Prober {
   #fail({ node, asked, nacks, sentMs }: Probe): void {
     const state = this.#state;
     this.#probe = undefined;
-    // Relays that report no answer show that this member is not the cause. If they stay silent, it may be.
+    // A nack shows that this member can still receive messages. Each relay that sends none may be a sign of this member's own poor health.
     state.changeHealth(asked > 0 ? Math.max(0, asked - nacks.size) : 1);
     state.notice({ type: 'probe-failed', node: node.name, by: state.self.name });
     state.notice({ type: 'probed', node: node.name, tookMs: state.nowMs - sentMs });

@@ -18,5 +18,5 @@ export const MAX_PARTS = 255;
 export const MAX_PACKET_BYTES = 65_507;
 /** A whole push/pull, both compressed and decompressed. */
 export const MAX_STREAM_BYTES = 20 * 1024 * 1024;
-/** Far below 2^53, so that an accused member can always choose a higher one. */
+/** The highest accepted incarnation. It is far below 2^53, so that a suspected member can always refute with a higher one. */
 export const MAX_INCARNATION = 2 ** 48;

@@ -15,33 +15,45 @@ import { commonName, EMPTY_NAME } from './names.ts';
 import type { ParsedCertificate } from './parse.ts';
 
 interface Validity {
+  /** The start of the period of validity, in ms since the Unix epoch. */
   readonly notBeforeMs: number;
+  /** The end of the period of validity, in ms since the Unix epoch. */
   readonly notAfterMs: number;
 }
 
 export interface RootOptions extends Validity {
+  /** The private key of the CA. */
   readonly key: PrivateKey;
+  /** The serial number, which must be positive and unique for its issuer. */
   readonly serial: number | bigint;
+  /** The common name of the root's subject. */
   readonly commonName: string;
+  /** The cluster's ID, from which the trust domain `<id>.consul` is made. */
   readonly clusterId: string;
 }
 
 /** A CA certificate with its key, which signs other certificates. */
 export interface Signer {
   readonly certificate: ParsedCertificate;
+  /** The private key of the CA. */
   readonly key: PrivateKey;
 }
 
 export interface IntermediateOptions extends Validity {
+  /** The CA that signs the certificate. */
   readonly signer: Signer;
+  /** The serial number, which must be positive and unique for its issuer. */
   readonly serial: number | bigint;
+  /** The cluster's ID, from which the trust domain `<id>.consul` is made. */
   readonly clusterId: string;
   /** The SubjectPublicKeyInfo of the new CA. */
   readonly spki: Uint8Array;
 }
 
 export interface CrossSignedOptions extends Validity {
+  /** The CA that signs the certificate. */
   readonly signer: Signer;
+  /** The serial number, which must be positive and unique for its issuer. */
   readonly serial: number | bigint;
   /** The new root. */
   readonly root: ParsedCertificate;

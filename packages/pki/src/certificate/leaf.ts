@@ -15,15 +15,21 @@ import { LEAF_KEY_USAGE } from './key-usage.ts';
 import { EMPTY_NAME } from './names.ts';
 
 export interface LeafOptions {
+  /** The CA that signs the certificate. */
   readonly signer: Signer;
+  /** The serial number, which must be positive and unique for its issuer. */
   readonly serial: number | bigint;
+  /** The identity, which becomes the certificate's only URI. */
   readonly id: SpiffeId;
-  /** DNS names of agents and servers. Services have none. */
+  /** The DNS names of an agent, a server or an ingress gateway. Default: none. */
   readonly dnsNames?: readonly string[];
+  /** The IP addresses of an agent. Default: none. */
   readonly ips?: readonly string[];
   /** The SubjectPublicKeyInfo of the certificate request. */
   readonly spki: Uint8Array;
+  /** The start of the period of validity, in ms since the Unix epoch. */
   readonly notBeforeMs: number;
+  /** The end of the period of validity, in ms since the Unix epoch. */
   readonly notAfterMs: number;
 }
 

@@ -6,10 +6,13 @@ import { encodePem } from '../pem/index.ts';
 import { formatSpiffeId, type SpiffeId } from '../spiffe/index.ts';
 
 export interface CsrOptions {
+  /** The requested identity. */
   readonly id: SpiffeId;
+  /** The private key that signs the request, and whose public key the certificate will have. */
   readonly key: PrivateKey;
-  /** DNS names of agents and servers, which clients also reach by host name. */
+  /** The DNS names of an agent, a server or an ingress gateway, which clients also reach by host name. Default: none. */
   readonly dnsNames?: readonly string[];
+  /** The IP addresses of an agent. Default: none. */
   readonly ips?: readonly string[];
 }
 

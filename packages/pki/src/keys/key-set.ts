@@ -2,9 +2,9 @@ import { X509Certificate } from 'node:crypto';
 
 /** A key with which the signatures of JWTs are verified. */
 export interface JwtKey {
-  /** Its `kid`; empty when it has none. */
+  /** The key's `kid`; empty when it has none. */
   readonly id: string;
-  /** Its `alg`; empty when it has none. */
+  /** The key's `alg`; empty when it has none. */
   readonly algorithm: string;
   /** Only the members that verification needs, in the canonical form of RFC 7518, section 6. */
   readonly jwk: { readonly kty: string; readonly [member: string]: string };
@@ -13,7 +13,7 @@ export interface JwtKey {
 type Members = Readonly<Record<string, unknown>>;
 
 const MAX_KEYS = 256;
-/** Certificates are parsed at once, while keys are imported only when a token needs them. */
+/** Limits the certificates in a key set, because all of them are parsed at once. Plain keys are imported only when a token needs them. */
 const MAX_CERTIFICATES = 32;
 const CURVES = [
   { crv: 'P-256', alg: 'ES256', bytes: 32 },
@@ -52,7 +52,7 @@ function parseObject(text: string): Members {
   }
 }
 
-/** Undefined unless every member of the document is a certificate. */
+/** Reads a document of PEM certificates by key ID. The result is undefined unless every member is a certificate. */
 function keysOfCertificates(document: Members): readonly Members[] | undefined {
   const certificates = Object.entries(document);
   if (certificates.length === 0 || certificates.length > MAX_CERTIFICATES) return undefined;
@@ -63,7 +63,7 @@ function keysOfCertificates(document: Members): readonly Members[] | undefined {
   }
 }
 
-/** A member that the key lacks is empty in the result. */
+/** Returns the members that verification needs for the key's type. A member that the key lacks is empty in the result. */
 function verificationMembers(key: Members): JwtKey['jwk'] | undefined {
   const { kty, crv, alg } = key;
   switch (kty) {
@@ -83,7 +83,10 @@ function verificationMembers(key: Members): JwtKey['jwk'] | undefined {
   }
 }
 
-/** Java writes a sign byte in front of a number, and other libraries drop the leading zeros that a coordinate must have. */
+/**
+ * Encodes a number in its canonical form. Java writes a sign byte before a number, and other libraries drop the leading zeros that a
+ * coordinate must have.
+ */
 function encodeNumber(member: unknown, minBytes = 0): string {
   const bytes = bytesOf(member);
   const start = bytes.findIndex((byte) => byte !== 0);
@@ -92,7 +95,7 @@ function encodeNumber(member: unknown, minBytes = 0): string {
   return Buffer.concat([Buffer.alloc(Math.max(0, minBytes - digits.length)), digits]).toString('base64url');
 }
 
-/** Node's decoder accepts both alphabets. */
+/** Decodes a member from base64 or base64url; Node's decoder accepts both alphabets. */
 function bytesOf(member: unknown): Buffer {
   return Buffer.from(textOf(member), 'base64');
 }

@@ -27,7 +27,7 @@ export interface TestLeafOptions {
 export interface TestLeaf {
   readonly certPem: string;
   readonly certDer: Buffer;
-  /** SEC 1. */
+  /** The private key as PEM in the format SEC 1. */
   readonly keyPem: string;
   readonly key: PrivateKey;
 }

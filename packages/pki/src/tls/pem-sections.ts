@@ -4,7 +4,7 @@ import { decodeText } from '@lictor/protocol/internal';
 export interface PemSection {
   /** The label of the section: `CERTIFICATE`, `EC PRIVATE KEY`. */
   readonly label: string;
-  /** 1-based. */
+  /** The line of the file on which the section begins, counted from 1. */
   readonly line: number;
   /** Undefined when the section has no end or invalid base64. */
   readonly der: Buffer | undefined;

@@ -27,7 +27,7 @@ export function identityOf(name: string, allowsCommonName: boolean): ServerIdent
       try {
         const certificate = new X509Certificate(raw);
         if (isValidFor(certificate, host, allowsCommonName)) return undefined;
-        // Programs that use the SDK know a wrong name by the code of Node's own check.
+        // The error has the code of Node's own check, by which programs that use the SDK recognise a wrong name.
         return Object.assign(new Error(describeMismatch(certificate, host)), { code: 'ERR_TLS_CERT_ALTNAME_INVALID' });
       } catch (error) {
         return new Error('x509: the certificate cannot be read', { cause: error });

@@ -5,11 +5,14 @@ import { buildSecureContext, secureContextOptions } from './secure-context.ts';
 import { identityOf, type ServerIdentity } from './server-identity.ts';
 import type { TlsMaterial, TlsParameters } from './types.ts';
 
-/** The certificate and key are those that the client presents. The defaults are none, and TLS from version 1.2 with Node's ciphers. */
+/**
+ * The settings of a TLS client. The certificate and key are the client's own; by default it presents none, and uses TLS 1.2 or later with
+ * Node's ciphers.
+ */
 export interface TrustSettings extends Partial<Omit<TlsMaterial, 'caPems'>>, Partial<TlsParameters> {
   /** The only certificates to trust, as PEM. Default: the CAs of the machine. An empty list trusts no server. */
   readonly caPems?: readonly string[] | undefined;
-  /** False accepts every certificate. Default true. */
+  /** Whether the server's certificate is verified. Default: true. */
   readonly isVerified?: boolean;
   /**
    * Whether the common name counts for a certificate that has no DNS name. Go and Envoy refuse such certificates, but most clients of
@@ -64,7 +67,7 @@ export class Trust {
     return this.optionsFor(host);
   }
 
-  /** For a client that identifies its server by something else than a name. */
+  /** Returns the TLS context alone, for a client that identifies its server by something other than a host name, such as a SPIFFE ID. */
   secureContext(): SecureContext {
     this.#context ??= this.#build(this.#usesMachineCas ? readMachineCasNow() : (this.#settings.caPems ?? []));
     return this.#context;

@@ -1,5 +1,5 @@
-import type { Refusal, RefusedPeer } from './types.ts';
+import type { PeerRefusalCode, RefusedPeer } from './types.ts';
 
-export function refused(code: Refusal, reason: string): RefusedPeer {
+export function refused(code: PeerRefusalCode, reason: string): RefusedPeer {
   return { ok: false, code, reason };
 }

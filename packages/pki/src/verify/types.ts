@@ -20,15 +20,16 @@ export const REFUSALS = [
   'weak-algorithm',
   'unsupported-extension',
 ] as const;
-export type Refusal = (typeof REFUSALS)[number];
+export type PeerRefusalCode = (typeof REFUSALS)[number];
 
 export interface VerifyPeerOptions {
   /** The peer's certificate, as TLS received it. */
   readonly leafDer: Uint8Array;
   /** The other certificates that the peer sent, in any order. */
   readonly intermediatesDer: readonly Uint8Array[];
+  /** The trusted roots, by trust domain. */
   readonly roots: TrustBundle;
-  /** The current wall-clock time. */
+  /** The current wall-clock time, in ms since the Unix epoch. */
   readonly nowMs: number;
   /**
    * The expected identity, or a trust domain for any identity in it. When it is absent, any identity is accepted whose trust domain has
@@ -50,7 +51,7 @@ export interface VerifiedPeer {
 
 export interface RefusedPeer {
   readonly ok: false;
-  readonly code: Refusal;
+  readonly code: PeerRefusalCode;
   /** The reason for logs: one line without control characters. */
   readonly reason: string;
 }

@@ -11,7 +11,7 @@ import { aclPoliciesTable } from '../state/tables/acl.ts';
 import { type AclWriterDeps, toRow } from './rows.ts';
 import { newTokenRow } from './token-writer.ts';
 
-/** By id. Ids, names and descriptions are those that Consul answers with. */
+/** The built-in policies by ID. Their IDs, names and descriptions are Consul's, because clients look for them. */
 export const BUILT_IN_POLICIES: ReadonlyMap<string, Pick<AclPolicy, 'Name' | 'Description' | 'Rules'>> = new Map([
   [
     GLOBAL_MANAGEMENT_POLICY_ID,
@@ -31,12 +31,12 @@ export const BUILT_IN_POLICIES: ReadonlyMap<string, Pick<AclPolicy, 'Name' | 'De
   ],
 ]);
 
-/** Writes what the primary datacenter lacks of the built-in policies, the anonymous token and the token `initial_management`. */
+/** Writes the built-in policies, the anonymous token and the `initial_management` token, where the primary datacenter lacks them. */
 export async function writeBuiltIns(initialManagement: Secret, deps: AclWriterDeps & { readonly logger: Logger }): Promise<void> {
   for (const [ID, builtIn] of BUILT_IN_POLICIES) {
     const stored = deps.reader().peek(aclPoliciesTable, ID);
     if (stored?.Rules === builtIn.Rules) continue;
-    // The rules follow the resources of this version, and the name and description stay the operator's.
+    // The rules are updated to cover the resources of this version. An operator's name and description are kept.
     const { Name, Description } = stored ?? builtIn;
     const row: AclPolicy = { ID, ...toRow({ Name, Description, Rules: builtIn.Rules, Datacenters: [] }) };
     await deps.propose(ACL_POLICY_SET, { row, isUpdate: stored !== undefined });
@@ -52,7 +52,7 @@ export async function writeBuiltIns(initialManagement: Secret, deps: AclWriterDe
   deps.logger.info('Created ACL token from configuration', { accessorID: row.AccessorID });
 }
 
-/** An empty secret is generated. */
+/** Returns the row of a new token with the policy `global-management`. When `secret` is empty, a random one is generated. */
 export function managementTokenRow(description: string, secret: string, deps: AclWriterDeps): AclToken {
   return newTokenRow({ Description: description, SecretID: secret, Policies: [{ ID: GLOBAL_MANAGEMENT_POLICY_ID, Name: '' }] }, deps);
 }

@@ -10,12 +10,12 @@ type ServiceIdentity = AclGrants['ServiceIdentities'][number];
 type NodeIdentity = AclGrants['NodeIdentities'][number];
 type TemplatedPolicy = AclGrants['TemplatedPolicies'][number];
 
-/** The limit of each list of a token or role. */
+/** The maximum length of each list of policies, roles and identities in a token or role. */
 export const MAX_GRANTS = 1024;
 
 const INVALID_NAME = "has an invalid name. Only lowercase alphanumeric characters, '-' and '_' are allowed";
 
-/** Validates what a token or role grants, and removes repetitions. @throws LictorError with Consul's texts */
+/** Validates the policies and identities of a token or role, and removes duplicates. @throws LictorError with Consul's message */
 export function normalizeGrants(reader: StateReader, grants: AclGrants, holder: Holder): AclGrants {
   for (const field of ['Policies', 'ServiceIdentities', 'NodeIdentities', 'TemplatedPolicies'] as const)
     checkCount(field, grants[field], MAX_GRANTS);
@@ -64,7 +64,7 @@ function validTemplatedPolicy({ TemplateName, TemplateVariables, Datacenters }: 
   throw rejected(`${subject}: ${cause}`);
 }
 
-/** Makes one grant of those with the same key, for the datacenters that any of them lists. */
+/** Merges grants that have the same key into one, which applies in every datacenter that one of them lists. */
 function mergeDatacenters<Grant extends ServiceIdentity | TemplatedPolicy>(
   grants: readonly Grant[],
   keyOf: (grant: Grant) => string,

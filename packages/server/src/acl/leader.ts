@@ -13,8 +13,8 @@ export interface AclLeaderDeps extends ReplicatorDeps {
 }
 
 /**
- * The leader's part of the ACL system. It writes the built-ins in the primary datacenter, replicates in a secondary one, and deletes expired tokens
- * in both. During an upgrade it waits for the feature `acls`.
+ * The leader's part of the ACL system. It writes the built-in policies and tokens in the primary datacenter, replicates ACLs in a secondary
+ * one, and deletes expired tokens in both. During a rolling upgrade it waits until all servers have the feature `acls`.
  */
 export class AclLeader implements LeaderTask {
   readonly config: ServerAclConfig;
@@ -66,8 +66,9 @@ export class AclLeader implements LeaderTask {
   }
 
   /**
-   * Has the primary datacenter carry out a write with the caller's token, and waits for its replication, so that the caller can use it here. The
-   * reply has an index of this datacenter: a read that asked for the primary's might wait forever.
+   * Forwards a write to the primary datacenter with the caller's token, and waits briefly for its replication, so that the caller can use
+   * the result here. The reply carries an index of this datacenter, because a local read that waited for the primary's index might never
+   * return.
    */
   async passOn<M extends WriteMethod>(method: M, request: RpcRequest<M>, options: CallOptions): Promise<WriteReply<RpcValue<M>>> {
     const { server, store } = this.#deps;

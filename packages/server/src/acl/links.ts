@@ -11,12 +11,15 @@ export function findLinked<Row extends Linkable>(reader: StateReader, table: Tab
   return ID === '' ? [...reader.find(table, 'name', rowKey(Name))][0] : reader.get(table, rowKey(ID));
 }
 
-/** The targets that still exist, each once. */
+/** Returns the linked policies or roles that still exist, without duplicates. */
 export function followLinks<Row extends Linkable>(reader: StateReader, table: Table<Row>, links: readonly AclLink[]): Row[] {
   return [...new Set(links.flatMap((link) => findLinked(reader, table, link) ?? []))];
 }
 
-/** Links as they are stored: each once, and by id alone, because names can change. @throws LictorError for an unknown target */
+/**
+ * Returns links in their stored form: without duplicates, and by ID only, because names can change.
+ * @throws LictorError for a link to an unknown policy or role
+ */
 export function normalizeLinks<Row extends Linkable>(
   reader: StateReader,
   table: Table<Row>,
@@ -28,7 +31,7 @@ export function normalizeLinks<Row extends Linkable>(
   throw rejected(`No such ACL ${noun} with ${dead.ID === '' ? 'name' : 'ID'} ${JSON.stringify(dead.ID || dead.Name)}`);
 }
 
-/** A token as answers show it: with the present names of its policies and roles, and without those that were deleted. */
+/** Returns a token as the API shows it: its links have the current names, and links to deleted policies and roles are left out. */
 export function presentToken(reader: StateReader, token: AclToken): AclToken {
   return {
     ...token,

@@ -35,7 +35,10 @@ export interface AclResolverDeps {
   readonly server: ServerRpc;
 }
 
-/** An authorizer with the rows that it was made from. Rows are immutable, so it is current while the state has the same objects. */
+/**
+ * An authorizer with the rows that it was compiled from. Rows are immutable, so the authorizer is valid as long as the state holds the same
+ * row objects.
+ */
 interface Compiled {
   readonly authorizer: ResolvedAuthorizer;
   readonly reads: readonly RowRead[];
@@ -52,10 +55,13 @@ interface RowRead {
   readonly row: unknown;
 }
 
-/** A stream to the primary takes 10,000 calls at a time, and each remote token has one. */
+/**
+ * Limits the tokens that are cached from the primary datacenter. Each of them keeps a blocking query open, and the stream to the primary
+ * allows 10,000 concurrent calls.
+ */
 const MAX_REMOTE_TOKENS = 4096;
 
-/** The anonymous token until the leader has written it, and while the primary has ACLs disabled. */
+/** Stands in for the anonymous token until the leader has written it, and while the primary datacenter has ACLs disabled. */
 const BARE_ANONYMOUS: ResolvedToken = {
   accessorId: ANONYMOUS_ACCESSOR_ID,
   expiresAtMs: 0,
@@ -65,8 +71,9 @@ const BARE_ANONYMOUS: ResolvedToken = {
 };
 
 /**
- * Finds out what tokens allow, from the state. It is the `TokenResolver` of a server with ACLs. A secondary datacenter asks the primary for the
- * tokens that it does not have: all global ones without token replication, and otherwise those that were written a moment ago.
+ * Resolves tokens to authorizers from the replicated state; this is the `TokenResolver` of a server with ACLs. A secondary datacenter asks
+ * the primary for tokens that it does not have: all global tokens without token replication, and otherwise only tokens that have not been
+ * replicated yet.
  */
 export class AclResolver {
   readonly #authorizers: Authorizers;
@@ -119,14 +126,17 @@ export class AclResolver {
     const known = this.#recent.get(token.reveal());
     if (known !== undefined && !isExpired(known.authorizer.token, clock)) return known;
     const reader = store.plainReader();
-    const rights = { authorizer: this.resolve(token, reader), index: reader.resultIndex() };
-    if (this.#stored(token, reader)?.AccessorID !== rights.authorizer.accessorId) return rights;
+    const resolved = { authorizer: this.resolve(token, reader), index: reader.resultIndex() };
+    if (this.#stored(token, reader)?.AccessorID !== resolved.authorizer.accessorId) return resolved;
     if (this.#recent.size === 0) this.#forgetAtNextChange();
-    this.#recent.set(token.reveal(), rights);
-    return rights;
+    this.#recent.set(token.reveal(), resolved);
+    return resolved;
   }
 
-  /** Tells of the changes that the state does not show: a token's expiry, and what the primary says about it. */
+  /**
+   * Calls `listener` for changes that the local state does not show: when the token expires, and when the primary datacenter reports a
+   * change of it.
+   */
   watch(token: Secret, listener: () => void): () => void {
     const { clock, store } = this.#deps;
     const resolved = this.resolve(token, store.plainReader()).token;
@@ -153,13 +163,16 @@ export class AclResolver {
     });
   }
 
-  /** An open cluster ignores the tokens that clients send, so log-only mode must not refuse unknown ones. */
+  /**
+   * A cluster without ACLs ignores the tokens that clients send, so log-only mode must treat an unknown token as anonymous instead of
+   * refusing it.
+   */
   #countsAsAnonymous(token: Secret): boolean {
     return this.#config.isLogOnly && !token.isEmpty;
   }
 
   #stored(token: Secret, reader: StateReader): AclToken | undefined {
-    // Copies from a time with token replication would never learn of a deletion.
+    // Tokens left over from a time with token replication are ignored, because their deletion in the primary would never arrive here.
     if (this.#remote !== undefined && !this.#config.replicatesTokens) return undefined;
     const [row] = reader.find(aclTokensTable, 'secret', token.isEmpty ? ANONYMOUS_SECRET_ID : token.reveal());
     return row;

@@ -3,7 +3,7 @@ import { type Clock, LictorError, type Random } from '@lictor/protocol';
 import type { Applied } from '../consensus/types.ts';
 import type { StateReader } from '../state/types.ts';
 
-/** What writing a token, policy or role needs. The context of a write endpoint has it. */
+/** The dependencies for writing a token, policy or role. The context of a write endpoint provides them. */
 export interface AclWriterDeps {
   readonly clock: Clock;
   readonly random: Random;
@@ -20,7 +20,7 @@ export function rejected(message: string): LictorError {
   return new LictorError('rejected', message);
 }
 
-/** Completes the content of a token, policy or role to a row with its hash. @throws LictorError when it is too large */
+/** Turns the content of a token, policy or role into a row with its hash. @throws LictorError when the content is too large */
 export function toRow<Content extends { readonly Description: string }>(content: Content) {
   const json = JSON.stringify(content);
   checkSize('Description', content.Description, MAX_DESCRIPTION_BYTES);

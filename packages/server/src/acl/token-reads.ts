@@ -11,8 +11,8 @@ export function tokenMissing(): LictorError {
 }
 
 /**
- * Makes a secondary datacenter read from the primary the tokens that it does not have: all of them without token replication, and otherwise those
- * that have not arrived yet. The primary's local tokens do not exist here.
+ * Routes a secondary datacenter's reads of tokens to the primary: always without token replication, and otherwise for tokens that have not
+ * been replicated yet. The primary's local tokens are left out, because they are not valid here.
  */
 export function withPrimaryTokenReads(server: ServerRpc, config: ServerAclConfig, datacenter: string): ServerRpc {
   if (config.primaryDatacenter === datacenter) return server;
@@ -27,7 +27,7 @@ export function withPrimaryTokenReads(server: ServerRpc, config: ServerAclConfig
 }
 
 function remoteReads(server: ServerRpc, { primaryDatacenter }: ServerAclConfig) {
-  // An applied index of this datacenter means nothing there.
+  // An applied index of this datacenter is dropped, because it has no meaning in the primary's log.
   const there = ({ query: { appliedIndex: _local, ...query } = {}, ...options }: CallOptions): CallOptions => ({
     ...options,
     query,
@@ -50,13 +50,16 @@ function remoteReads(server: ServerRpc, { primaryDatacenter }: ServerAclConfig) 
   } satisfies Routes;
 }
 
-/** The answers keep the indexes of this datacenter, where the caller's next blocking query will wait. */
+/**
+ * Reads tokens locally, and asks the primary only for missing ones. Replies keep the indexes of this datacenter, because the caller's next
+ * blocking query waits here.
+ */
 function localReadsFirst(server: ServerRpc, remote: ReturnType<typeof remoteReads>): Routes {
   return {
     'ACL.TokenRead': async (request, options) => {
       const local = await server.call('ACL.TokenRead', request, options);
       if (local.value !== null) return local;
-      // The local answer stands when the primary is out of reach, or does not know the caller's local token.
+      // The local reply is used when the primary is unreachable, or rejects the caller's token because it is a local one.
       const { value } = await remote['ACL.TokenRead'](request, { ...options, query: {} }).catch(() => local);
       return { meta: local.meta, value };
     },

@@ -5,10 +5,10 @@ import { aclTokensTable, minuteOf } from '../state/tables/acl.ts';
 
 const INTERVAL_MS = 1000;
 const BATCH_SIZE = 128;
-/** After a longer jump of the clock, one look at all tokens costs less than one at each minute. */
+/** When the clock has jumped further than this, one scan of all tokens is cheaper than a lookup for each minute. */
 const MAX_MINUTES = 24 * 60;
 
-/** Deletes expired tokens. A new leader looks at all tokens once, and from then on only at those that expire in the present minute. */
+/** Deletes expired tokens. A new leader scans all tokens once, and afterwards looks only at tokens that expire in the current minute. */
 export class TokenReaper implements LeaderTask {
   /** A secondary datacenter leaves global tokens to the primary, whose deletions it replicates. */
   readonly #scope: 'all' | 'local';
@@ -29,7 +29,7 @@ export class TokenReaper implements LeaderTask {
     this.#timer = undefined;
   }
 
-  /** @param fromMinute the tokens that expired before it are gone */
+  /** @param fromMinute the first minute to look at; tokens that expired earlier have been deleted */
   #schedule(fromMinute: number): void {
     this.#timer = this.#deps.clock.setTimer(INTERVAL_MS, () => void this.#reap(fromMinute));
   }

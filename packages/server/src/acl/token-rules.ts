@@ -7,7 +7,7 @@ import type { StateReader } from '../state/types.ts';
 
 export type RowReader = Pick<StateReader, 'get'>;
 
-/** The rules that a stored token has in a datacenter. Links to deleted policies and roles give none. */
+/** Collects the rules that a stored token has in a datacenter. Links to deleted policies and roles are ignored. */
 export function resolveStoredToken(reader: RowReader, token: AclToken, datacenter: string): ResolvedToken {
   const roles = token.Roles.flatMap(({ ID }) => reader.get(aclRolesTable, rowKey(ID)) ?? []);
   const ofRoles = roles.flatMap((role) =>

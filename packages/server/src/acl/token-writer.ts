@@ -15,7 +15,7 @@ const MIN_TTL_MS = 60_000;
 const MAX_TTL_MS = 9_223_372_036_854;
 const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/;
 
-/** What Go writes for a time that is not set. */
+/** The zero value of Go's `time.Time`, which Consul's clients send and expect for a time that is not set. */
 export const ZERO_TIME = '0001-01-01T00:00:00Z';
 
 /**
@@ -29,7 +29,7 @@ export function createToken(fields: Partial<AclTokenRequest>, deps: AclWriterDep
   return writeToken({ row: newTokenRow(fields, deps), isUpdate: false }, deps);
 }
 
-/** Replaces a token's description and what it grants. Everything else is fixed at its creation. @throws LictorError */
+/** Replaces a token's description, policies, roles and identities. Its other fields are fixed at its creation. @throws LictorError */
 export function updateToken(request: AclTokenRequest, deps: AclWriterDeps): Promise<WriteReply<AclToken>> {
   if (!isUuid(request.AccessorID)) throw rejected('AccessorID is not a valid UUID');
   const reader = deps.reader();

@@ -14,7 +14,10 @@ export async function fetchJson<T>(outbound: Pick<Outbound, 'send'>, type: schem
   return decodeJson(type, (await fetchAnswer(outbound, request)).body, `the answer of ${request.url.host}`);
 }
 
-/** Requires a success. Errors name the status and an OAuth error code, but never show the answer: callers without a token read them. */
+/**
+ * Sends a request and requires status 200 or 201. Errors name the status and an OAuth error code but never the body, because
+ * unauthenticated callers see them.
+ */
 export async function fetchAnswer(outbound: Pick<Outbound, 'send'>, request: OutboundRequest): Promise<OutboundResponse> {
   const response = await outbound.send({ ...request, headers: { accept: 'application/json', ...request.headers } });
   const { status, body } = response;

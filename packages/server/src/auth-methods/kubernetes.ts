@@ -22,7 +22,7 @@ const tokenReview = object({
 });
 const serviceAccount = object({ metadata: object({ annotations: record(string()) }) });
 
-/** Has the Kubernetes API review the token of a service account. It never uses the credentials of the server's own pod. */
+/** Verifies service account tokens with the TokenReview API of Kubernetes. It never uses the credentials of the server's own pod. */
 export function createKubernetesVerifier(config: MethodConfig, { outbound, clock }: VerifierDeps): Verifier {
   const { Host, CACert, ServiceAccountJWT, BoundAudiences } = decodeSettings(settings, config);
   const reviewerToken = ServiceAccountJWT.trim();
@@ -41,7 +41,7 @@ export function createKubernetesVerifier(config: MethodConfig, { outbound, clock
     variableNames: ['serviceaccount.namespace', 'serviceaccount.name', 'serviceaccount.uid'],
     verify: async (token, signal) => {
       if (jwtHeader(token) === undefined) refuse('failed to parse and validate JWT: the bearer token is not a signed JWT');
-      // Without audiences, the API requires its own.
+      // When the review names no audiences, Kubernetes requires the audience of its own API server.
       const spec = { token, ...(BoundAudiences.length > 0 && { audiences: BoundAudiences }) };
       const { status } = await fetchJson(patient, tokenReview, {
         ...connection,
@@ -51,7 +51,8 @@ export function createKubernetesVerifier(config: MethodConfig, { outbound, clock
       }).catch(refuseWithin('token review failed'));
       if (status.error !== '') refuse(`lookup failed: ${status.error.replaceAll(token, '<hidden>').replaceAll(reviewerToken, '<hidden>')}`);
       if (!status.authenticated) refuse('lookup failed: service account jwt not valid');
-      // An authenticator that ignores audiences also answers with a success, so the API's manual has its clients check them.
+      // An authenticator that ignores audiences also reports success, so the TokenReview API requires its clients to check the returned
+      // audiences.
       if (BoundAudiences.length > 0 && !BoundAudiences.some((each) => status.audiences.includes(each))) {
         refuse('lookup failed: the token is not valid for any bound audience');
       }

@@ -6,7 +6,7 @@ import { type Outbound, type OutboundRequest, type OutboundResponse, refuse, ref
 export const OUTBOUND_TIMEOUT_MS = 10_000;
 export const MAX_OUTBOUND_REQUESTS = 256;
 
-/** The networks in which clouds serve the credentials of a machine. */
+/** The networks of cloud metadata services, which hand out a machine's credentials and must never be called. */
 const LINK_LOCAL = new BlockList();
 LINK_LOCAL.addSubnet('169.254.0.0', 16, 'ipv4');
 LINK_LOCAL.addSubnet('fe80::', 10, 'ipv6');
@@ -20,7 +20,10 @@ export interface OutboundNetwork {
   exchange(request: OutboundRequest, addresses: readonly string[], signal: AbortSignal): Promise<OutboundResponse>;
 }
 
-/** @param allowedHosts names and `*.suffix` patterns; when it is empty, only link-local addresses are refused */
+/**
+ * Creates the HTTP client of one auth method, with its limits of hosts, time and concurrent requests.
+ * @param allowedHosts names and `*.suffix` patterns; when it is empty, only link-local addresses are refused
+ */
 export function createOutbound(allowedHosts: readonly string[], clock: Clock, network: OutboundNetwork): Outbound {
   let running = 0;
 

@@ -12,7 +12,7 @@ export const RETRY_PERIOD_MS = 30_000;
  * the pause that it asks for would exceed a limit. The signal of the request ends a pause.
  */
 export function obeyRetryAfter(outbound: Pick<Outbound, 'send'>, clock: Clock): Pick<Outbound, 'send'> {
-  // Anyone can begin a login, and the limit of requests in progress does not count those that pause.
+  // Pauses have their own limit, because logins are unauthenticated and the limit of running requests does not count paused ones.
   let pausing = 0;
   const pause = async (delayMs: number, signal: AbortSignal | undefined): Promise<void> => {
     if (pausing >= MAX_OUTBOUND_REQUESTS) throw new LictorError('rate-limited', 'too many logins are in progress; try again later');

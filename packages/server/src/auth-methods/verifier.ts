@@ -9,11 +9,11 @@ import {
   type Random,
 } from '@lictor/protocol';
 
-/** What an identity provider has confirmed about a caller. */
+/** The identity of a caller, as an identity provider has confirmed it. */
 export interface VerifiedIdentity {
-  /** What the selectors of binding rules test. */
+  /** The values that the selectors of binding rules are evaluated on. */
   readonly fields: object;
-  /** What `${name}` stands for in binding rules. */
+  /** The values of the `${name}` variables in binding rules. */
   readonly variables: ReadonlyMap<string, string>;
 }
 
@@ -22,10 +22,10 @@ export interface Verifier {
   /** The type of `VerifiedIdentity.fields`. */
   readonly selectors: FilterType;
   readonly variableNames: readonly string[];
-  /** Tries the settings that only the provider can confirm, before they are stored. */
+  /** Checks the settings against the identity provider, before they are stored. */
   probe?(): Promise<void>;
   verify(bearerToken: string, signal?: AbortSignal): Promise<VerifiedIdentity>;
-  /** Only the type `oidc` has it. */
+  /** Present only for the type `oidc`. */
   readonly browserLogin?: BrowserLogin;
 }
 
@@ -35,7 +35,7 @@ export interface BrowserLogin {
   finish(request: OidcCallbackRequest): Promise<{ readonly identity: VerifiedIdentity; readonly meta: OidcAuthUrlRequest['Meta'] }>;
 }
 
-/** The settings of a type, as the operator wrote them. */
+/** The `Config` of an auth method, as the operator wrote it. */
 export type MethodConfig = AclAuthMethod['Config'];
 
 export interface OutboundRequest {
@@ -44,7 +44,7 @@ export interface OutboundRequest {
   readonly headers?: Readonly<Record<string, string>>;
   /** A request with a body is a POST, and one without is a GET. */
   readonly body?: string;
-  /** The only authorities to trust; empty or absent for those of the machine. */
+  /** The only CAs to trust, as PEM. When it is empty or absent, the machine's CAs are trusted. */
   readonly caPem?: string;
   /** Ends the request when its caller has gone. */
   readonly signal?: AbortSignal | undefined;
@@ -72,12 +72,12 @@ export interface VerifierDeps {
   readonly outbound: Outbound;
 }
 
-/** Ends a login or the validation of settings. Clients expect Consul's status 500 for both. */
+/** Fails a login or the validation of settings. Clients expect Consul's status 500 for both. */
 export function refuse(message: string): never {
   throw new LictorError('rejected', message);
 }
 
-/** Makes a handler that throws an error again with its context in front. */
+/** Returns a `catch` handler that rethrows the error with `context` before its message. */
 export function refuseWithin(context: string): (thrown: unknown) => never {
   return (thrown) => {
     const { code, message } = LictorError.from(thrown);

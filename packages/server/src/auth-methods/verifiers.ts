@@ -5,7 +5,7 @@ import { type MethodConfig, refuse, type Verifier, type VerifierDeps } from './v
 
 type CreateVerifier = (config: MethodConfig, deps: VerifierDeps) => Verifier;
 
-/** Each type is loaded with its libraries when a method first uses it. */
+/** The verifiers by type of auth method. Each is imported with its libraries only when a method first uses it. */
 const TYPES = new Map<string, () => Promise<CreateVerifier>>([
   ['aws-iam', async () => (await import('./aws-iam/aws-iam.ts')).createAwsIamVerifier],
   ['jwt', async () => (await import('./jwt/jwt.ts')).createJwtVerifier],

@@ -32,7 +32,11 @@ describe('a rotation of the root', () => {
     });
     const chain = await mesh.leafFor('web');
     expect(chain.length).toBe(2);
-    expect([mesh.isTrusted(chain, old.RootCert), mesh.isTrusted(chain, next.RootCert), mesh.isTrusted(oldLeaf, old.RootCert)]).toEqual([true, true, true]);
+    expect([mesh.isTrusted(chain, old.RootCert), mesh.isTrusted(chain, next.RootCert), mesh.isTrusted(oldLeaf, old.RootCert)]).toEqual([
+      true,
+      true,
+      true,
+    ]);
   });
 
   it('deletes the old private key', async () => {
@@ -180,4 +184,3 @@ describe('a provider that signs with an intermediate', () => {
     await expect(mesh.leafFor('web')).rejects.toThrow('root expired: certificate expired');
   });
 });
-

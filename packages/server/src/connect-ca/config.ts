@@ -3,7 +3,7 @@ import { type CaConfigurationRequest, LictorError, type Random, randomUuid } fro
 import { foldKey } from '@lictor/protocol/internal';
 import type { CaConfigFields } from '../fsm/commands/connect-ca.ts';
 
-/** The values of a new Consul cluster. */
+/** The lifetimes that a new Consul cluster has. */
 const DEFAULTS: Readonly<Record<string, string>> = { IntermediateCertTTL: '8760h', LeafCertTTL: '72h', RootCertTTL: '87600h' };
 
 /** Configuration files may have these keys in snake case; the API shows them in this form. */

@@ -47,7 +47,9 @@ describe('signing a leaf', () => {
       allowsAny: () => false,
     };
     const agent = { kind: 'agent', trustDomain: 'dummy.consul', partition: 'default', datacenter: 'dc1', node: 'n1' } as const;
-    await expect(mesh.ca.sign(await mesh.harness.csr(mesh.harness.serviceId('web')), denyAll)).rejects.toMatchObject({ code: 'permission-denied' });
+    await expect(mesh.ca.sign(await mesh.harness.csr(mesh.harness.serviceId('web')), denyAll)).rejects.toMatchObject({
+      code: 'permission-denied',
+    });
     await expect(mesh.ca.sign(await mesh.harness.csr(agent), denyAll)).rejects.toMatchObject({ code: 'permission-denied' });
     expect(asked).toEqual(['service web write', 'node n1 write']);
   });
@@ -84,7 +86,9 @@ describe('signing a leaf', () => {
     const service = { id: mesh.harness.serviceId('web'), key };
     await expect(mesh.ca.sign(createCsr({ ...service, dnsNames: ['localhost'] }), allowAll)).rejects.toThrow('not allowed: localhost');
     await expect(mesh.ca.sign(createCsr({ ...service, ips: ['127.0.0.1'] }), allowAll)).rejects.toThrow('not allowed: 127.0.0.1');
-    await expect(mesh.ca.sign(createCsr({ id: { ...agent, datacenter: 'dc2' }, key }), allowAll)).rejects.toThrow('different datacenter: dc2');
+    await expect(mesh.ca.sign(createCsr({ id: { ...agent, datacenter: 'dc2' }, key }), allowAll)).rejects.toThrow(
+      'different datacenter: dc2',
+    );
   });
 
   it.each([
@@ -120,4 +124,3 @@ describe('rate limits', () => {
     expect(mesh.isTrusted(await mesh.leafFor('web'))).toBe(true);
   });
 });
-

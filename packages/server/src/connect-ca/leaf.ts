@@ -33,7 +33,7 @@ export interface CaPlace {
 /** @throws PkiError, or LictorError when the root has expired or the provider fails */
 export async function issueLeaf(ca: ActiveCa, csr: CertificateRequest, id: SpiffeId, deps: LeaderTaskDeps): Promise<IssuedLeaf> {
   checkNotExpired('root', ca.root.NotAfter, deps);
-  // Neither needs the result of the other, so both take only one round of consensus.
+  // The signature and the log entry do not depend on each other, so they share one round of consensus.
   const [leafPem, { index }] = await Promise.all([ca.provider.sign({ csr, id }), deps.propose(CA_LEAF_ISSUED, {})]);
   const leaf = parseCertificate(leafPem);
   const uri = formatSpiffeId(id);

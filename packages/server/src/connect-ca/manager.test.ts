@@ -143,4 +143,3 @@ describe('a new configuration', () => {
     expect(readCaConfig(mesh.harness.reader())?.Config).toEqual({ PrivateKey: record?.PrivateKey, LeafCertTTL: '24h' });
   });
 });
-

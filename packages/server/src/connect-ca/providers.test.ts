@@ -179,7 +179,10 @@ describe('an external CA that hangs', () => {
   it('delays the start of a server by two seconds, and not its stop', async () => {
     const clock = new FakeClock();
     const held = signer.hold('login');
-    const starting = createTestServer({ caConfig: toSigner() }, { clock, caProviders: new Map([['signer', () => new HttpSignerProvider()]]) });
+    const starting = createTestServer(
+      { caConfig: toSigner() },
+      { clock, caProviders: new Map([['signer', () => new HttpSignerProvider()]]) },
+    );
     const request = await held;
     await clock.advance(2000);
     await (await starting).stop();

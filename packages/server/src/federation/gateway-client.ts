@@ -6,7 +6,7 @@ type Client = Pick<ServerRpcClient, 'call' | 'close'>;
 
 export interface GatewayClientDeps {
   readonly gatewaysOf: (datacenter: string) => readonly string[];
-  /** Creates a client whose connections ask a gateway for this server. */
+  /** Creates a client whose TLS connections name this server in their SNI, by which a mesh gateway routes them. */
   readonly createClient: (server: FederatedServer) => Client;
 }
 
@@ -16,10 +16,12 @@ interface Route {
   gateway?: string | undefined;
 }
 
-/** Bounds what is kept about servers, which may be gone. */
+/** Limits the cached clients, because nothing reports when a remote server is gone. The least recently used client is closed first. */
 const MAX_ROUTES = 1_024;
 
-/** Calls servers of other datacenters through the mesh gateways there. It stays with a gateway until that fails. */
+/**
+ * Calls servers of other datacenters through the mesh gateways of those datacenters. It keeps using one gateway until that gateway fails.
+ */
 export class GatewayClient {
   readonly #deps: GatewayClientDeps;
   readonly #routes = new Map<string, Route>();
@@ -38,11 +40,11 @@ export class GatewayClient {
     for (const gateway of [...gateways.slice(first), ...gateways.slice(0, first)]) {
       route.gateway = gateway;
       try {
-        // Without the scheme, gRPC would take a host such as `unix` for one.
+        // Without `dns:`, grpc-js would read a host named `unix` as a URI scheme.
         return await route.client.call(`dns:${gateway}`, method, request, options);
       } catch (thrown) {
         failure = LictorError.from(thrown);
-        // After any other error the call may have been carried out.
+        // Only `unavailable` means that the call was not delivered. After any other error it may have run, so it is not repeated.
         if (failure.code !== 'unavailable') break;
       }
     }

@@ -18,18 +18,22 @@ import type { GatewayFederation, GossipMessage } from './types.ts';
 
 /** A server's connections to and from other datacenters through mesh gateways. */
 export interface GatewayLinks {
-  /** Takes the gossip of other datacenters. */
+  /** The RPC service that receives WAN gossip from other datacenters. */
   readonly service: ServerRpcService;
-  /** The address of a call is ignored, because the gateway chooses the server. */
+  /** Returns calls to any server of a datacenter. Their address is ignored, because the mesh gateway chooses the server. */
   toDatacenter(datacenter: string): RemoteCalls;
   close(): void;
 }
 
 const GOSSIP = { calls: GOSSIP_CALLS, limits: GOSSIP_LIMITS };
-/** The pool reads a packet in one step, and expects no more than UDP can carry. */
+/** The size limit of a UDP datagram. The gossip pool decodes a packet without yielding, so a tunnelled packet must not be larger. */
 const MAX_PACKET_BYTES = 65_535;
 
-/** @throws LictorError `invalid-argument` unless callers and their names are verified, which is what keeps other datacenters out of Raft */
+/**
+ * Creates the links, and attaches them to the WAN pool.
+ * @throws LictorError `invalid-argument` unless client certificates and server names are verified, which keeps servers of other datacenters
+ * out of Raft
+ */
 export function createGatewayLinks(federation: GatewayFederation, tls: RpcTls | undefined, deps: ServerRpcDeps): GatewayLinks {
   if (tls === undefined || tls.acceptsPlain || !tls.verifiesServerHostname) {
     throw new LictorError('invalid-argument', 'WAN federation through mesh gateways requires verify_incoming and verify_server_hostname');

@@ -15,7 +15,10 @@ export function announceLocalGateways(store: StateStore, federation: Pick<Gatewa
   return () => store.notifier.leave(waiter);
 }
 
-/** When none is healthy all are worth a try, because a check lags behind a gateway that has just started. */
+/**
+ * Returns the WAN addresses of the healthy federation gateways. When none is healthy it returns all, because health checks lag behind a
+ * gateway that has just started.
+ */
 function findServerGateways(reader: StateReader): readonly string[] {
   const all = findMeshGateways(reader).filter(({ Service }) => Service.Meta?.['consul-wan-federation'] === '1');
   const healthy = all.filter(({ Checks }) => Checks.every(({ Status }) => Status !== 'critical'));

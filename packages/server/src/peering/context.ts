@@ -9,18 +9,20 @@ import { MAX_ROOTS } from './limits.ts';
 
 /** A stream of messages in both directions. */
 export interface PeerChannel {
-  /** The next message is taken from the network when it is asked for. */
+  /** The received messages. Each is read from the network only on demand, which slows a fast sender down. */
   readonly incoming: AsyncIterable<Uint8Array>;
   /** Resolves when there is room for the next message. */
   send(message: Uint8Array): Promise<void>;
-  /** Delivers what was sent, if the other side takes it, and ends the stream. */
+  /** Ends the stream, after a short time in which messages that were already sent can be delivered. */
   close(): void;
 }
 
-/** Opens a channel to a server that proves to be one of `cluster`. Failures show when the channel is read. */
+/**
+ * Opens a channel to a server, which must authenticate as a server of `cluster`. A failure to connect is thrown when the channel is read.
+ */
 export type DialPeer = (address: string, cluster: ClusterIdentity) => PeerChannel;
 
-/** What the parts of peering use of their server. */
+/** The server's dependencies that all parts of peering share. */
 export interface PeeringContext {
   readonly datacenter: string;
   readonly clock: Clock;
@@ -32,7 +34,7 @@ export interface PeeringContext {
   propose(type: string, body: unknown): Promise<unknown>;
 }
 
-/** Proposes a command unless it would change nothing or be rejected, so that a peer that reconnects costs no entries of the log. */
+/** Proposes a command unless it would change nothing or be rejected, so that a peer that reconnects causes no Raft log entries. */
 export async function commit<Type extends PeeringCommand>(context: PeeringContext, type: Type, body: PeeringBody<Type>): Promise<void> {
   const isChange = context.store.rehearse((txn) => {
     applyPeeringCommand(txn, type, body);
@@ -41,7 +43,10 @@ export async function commit<Type extends PeeringCommand>(context: PeeringContex
   if (isChange) await context.propose(type, body);
 }
 
-/** This cluster with its newest roots. @throws LictorError without a CA */
+/**
+ * Returns the trust domain and the newest roots of this cluster, with the active root first.
+ * @throws LictorError while the CA is not initialized
+ */
 export function readOwnIdentity(reader: StateReader, Datacenter: string): ClusterIdentity {
   const config = readCaConfig(reader);
   const roots = readCaRoots(reader).toSorted((a, b) => Number(b.Active) - Number(a.Active) || b.CreateIndex - a.CreateIndex);

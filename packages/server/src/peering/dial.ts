@@ -10,8 +10,9 @@ import { isDialable } from './validate.ts';
 const MAX_REASON_LENGTH = 200;
 
 /**
- * Sends the first message to one address after another until the peer's leader answers. Its other servers have no certificate to show.
- * @throws LictorError `permission-denied` when it refuses, `unavailable` when no address answers
+ * Sends the first message of a stream to each address in turn until the peer's leader answers. Its followers fail the TLS handshake,
+ * because only the leader has a peering certificate.
+ * @throws LictorError `permission-denied` when the peer refuses, `unavailable` when no address answers
  */
 export async function handshake(
   { acceptor, cluster }: { readonly acceptor: Acceptor; readonly cluster: ClusterIdentity },
@@ -41,7 +42,7 @@ function addressesToDial(acceptor: Acceptor, { store, random }: PeeringContext):
   return shuffled(gateways.length > 0 ? gateways : addressesOfAcceptor(acceptor), random);
 }
 
-/** The peer's text ends up in logs and terminals. */
+/** Truncates text from a peer and replaces its control characters, because the text appears in logs and terminals. */
 function printable(text: string): string {
   return text.slice(0, MAX_REASON_LENGTH).replaceAll(/[^ -~]/g, '?');
 }

@@ -20,11 +20,14 @@ import type { PeeringMessage } from './messages.ts';
 import { encodePeeringToken, hashSecret, matchesHash, type PeeringToken, parsePeeringToken } from './token.ts';
 import { areValidAddresses, isDialable, isPeerName, parseClusterIdentity, requireValid } from './validate.ts';
 
-/** Long enough for an election in the peer, and for mesh gateways to learn the new route. */
+/** The time limit of the secret exchange. It allows for an election in the peer, and for mesh gateways to learn the new route. */
 const EXCHANGE_TIMEOUT_MS = 20_000;
 const EXCHANGE_PAUSE_MS = 250;
 
-/** The first step, in the accepting cluster. Earlier tokens become invalid, and an open stream stays until the new token is used. */
+/**
+ * Generates a peering token in the accepting cluster, which is the first step of a peering. Earlier tokens become invalid, but an open
+ * stream stays until the new token is used.
+ */
 export async function generatePeeringToken(request: PeeringTokenRequest, context: PeeringContext): Promise<string> {
   const settings = settingsOf(request, null, context);
   const reader = context.store.reader();
@@ -49,7 +52,10 @@ export async function generatePeeringToken(request: PeeringTokenRequest, context
   return encodePeeringToken({ acceptor, cluster, secret: new Secret(secret) });
 }
 
-/** The second step, in the dialling cluster. When the peer does not take the token, the peering is left as it was. */
+/**
+ * Establishes a peering from a token in the dialling cluster, which is the second step. When the peer refuses the token, the peering is
+ * restored to its earlier state.
+ */
 export async function establishPeering(request: PeeringEstablishRequest, context: PeeringContext, signal: AbortSignal): Promise<void> {
   const token = parsePeeringToken(request.PeeringToken);
   const settings = settingsOf(request, token.acceptor, context);
@@ -67,7 +73,7 @@ export async function establishPeering(request: PeeringEstablishRequest, context
   }
 }
 
-/** The third step, in the accepting cluster again. */
+/** Exchanges the secret of a token for a stream secret in the accepting cluster, which is the third step. */
 export async function answerExchange(
   { peerId: id, secret, cluster }: PeeringMessage<'exchange'>,
   context: PeeringContext,

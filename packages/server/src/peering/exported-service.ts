@@ -14,7 +14,7 @@ import { MAX_IDENTITIES } from './limits.ts';
 
 const OUTSIDE_THE_MESH = { Protocol: 'tcp', Identities: [] };
 
-/** A service with its instances and, when it is in the mesh, the mesh gateways through which peers call it. */
+/** Reads an exported service with its instances. For a service in the mesh it adds the mesh gateways through which peers call it. */
 export function readExportedService(
   reader: StateReader,
   Service: string,
@@ -33,12 +33,12 @@ function readMeshOffer(reader: StateReader, service: string, datacenter: string)
     const [proxy] = reader.find(servicesTable, 'connect', foldName(service));
     const [gateway] = findGatewaysOf(reader, 'terminating-gateway', service);
     if (chain.Default === true && proxy === undefined && gateway === undefined) return OUTSIDE_THE_MESH;
-    // The mesh gateway answers HTTP itself, so the peer need not know the services behind it.
+    // The mesh gateway terminates HTTP and routes the request itself, so the peer needs no identities of the chain's targets.
     if (isHttpLike(chain.Protocol)) return { Protocol: chain.Protocol, Identities: [service] };
     const targets = Object.values(chain.Targets).flatMap((target) => (target.Peer === undefined ? target.Service : []));
     return { Protocol: 'tcp', Identities: [...new Set([service, ...targets])].filter(isMeshName).slice(0, MAX_IDENTITIES) };
   } catch (error) {
-    // A chain that does not compile leads nowhere, for local callers as well.
+    // A discovery chain that does not compile has no targets, so the service is exported as one outside the mesh.
     if (error instanceof LictorError) return OUTSIDE_THE_MESH;
     throw error;
   }
@@ -62,7 +62,7 @@ export function toExportedInstance(service: string, source: CheckServiceNode): E
       Meta: null,
     };
   }
-  // A virtual IP means another service in the peer.
+  // The virtual IP is not exported, because the peer assigns the same address to another service.
   const tagged = TaggedAddresses && Object.fromEntries(Object.entries(TaggedAddresses).filter(([tag]) => tag !== 'consul-virtual'));
   return { ...shared, ID, IsGateway: false, Address, Port, TaggedAddresses: tagged, Tags, Meta };
 }

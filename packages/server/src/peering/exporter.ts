@@ -14,19 +14,23 @@ import type { PeeringStream } from './stream.ts';
 import { isCatalogName, isDialable, isValidInstance } from './validate.ts';
 import { StateWatches } from './watches.ts';
 
-/** The pause after each round, in which changes add up. */
+/** The pause after each round of exports, so that a burst of changes is sent together. */
 const ROUND_PAUSE_MS = 50;
 const INSTANCES_PER_TURN = 256;
 const CLUSTER = Symbol('cluster');
 const EXPORTS = Symbol('exports');
 type Subject = string | typeof CLUSTER | typeof EXPORTS;
 
-/** The instances of a service as the peer has them, by the catalog's row. Rows are immutable, so one that was registered anew is sent anew. */
+/**
+ * The instances of a service as they were last sent, by their catalog row. Rows are immutable, so an instance that is registered again has
+ * a new key and is sent again.
+ */
 type SentInstances = ReadonlyMap<CheckServiceNode['Service'], ExportedInstance>;
 
 /**
- * Sends what this cluster exports to one peer, and then the differences. It reads the state again whenever the peer has taken the last message, so
- * nothing queues up for a slow peer. What the peer would refuse is left out, so that one odd registration does not end the stream.
+ * Sends this cluster's exports to one peer, and afterwards their changes. The state is read only when the peer has taken the previous
+ * message, so nothing queues up for a slow peer. Services and instances that the peer would refuse are left out, so that one invalid
+ * registration does not end the stream.
  */
 export class Exporter {
   readonly #peering: PeeringRow;
@@ -59,7 +63,10 @@ export class Exporter {
     }
   }
 
-  /** New roots and withdrawn exports do not wait for the end of a long round. */
+  /**
+   * Sends changed roots and the changed list of exports. It runs between two services, so that these changes do not wait for the end of a
+   * long round.
+   */
   async #sendUrgent(): Promise<void> {
     if (this.#watches.isStale(CLUSTER)) await this.#sendCluster();
     if (this.#watches.isStale(EXPORTS)) await this.#sendExports();

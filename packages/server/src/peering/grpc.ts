@@ -13,7 +13,7 @@ import { MAX_MESSAGE_BYTES } from './limits.ts';
 /** The gRPC method. Its messages are those of `messages.ts`, and Consul does not know it. */
 export const PEERING_GRPC = { service: 'lictor.peering.v1.Peering', method: 'Stream', maxMessageBytes: MAX_MESSAGE_BYTES } as const;
 
-/** How long the last messages have to leave. */
+/** How long a closed channel may take to deliver its last messages before the call is cancelled. */
 const CLOSE_GRACE_MS = 1000;
 const CHANNEL_OPTIONS = {
   ...GRPC_CHANNEL_OPTIONS,
@@ -23,7 +23,7 @@ const CHANNEL_OPTIONS = {
   'grpc.keepalive_timeout_ms': 10_000,
 };
 
-/** Each channel has its own connection, which trusts only the roots of its peer. */
+/** Dials peers by gRPC over TLS. Each channel has its own connection, which trusts only the roots of its peer. */
 export function createGrpcDial(clock: Clock): DialPeer {
   return (address, cluster) => {
     const verify = {
@@ -32,7 +32,7 @@ export function createGrpcDial(clock: Clock): DialPeer {
     };
     const context = new Trust({ caPems: cluster.RootPEMs }).secureContext();
     const credentials = new RpcChannelCredentials(peeringServerName(cluster.Datacenter, cluster.TrustDomain), verify, () => context);
-    // The scheme keeps grpc-js from taking a host named `unix` for one.
+    // Without `dns:`, grpc-js would read a host named `unix` as a URI scheme.
     const client = new Client(`dns:///${address}`, credentials, CHANNEL_OPTIONS);
     const call = client.makeBidiStreamRequest(
       `/${PEERING_GRPC.service}/${PEERING_GRPC.method}`,
@@ -40,7 +40,7 @@ export function createGrpcDial(clock: Clock): DialPeer {
       (bytes) => bytes,
     );
     call.on('status', () => client.close());
-    // The reader gets the errors, as long as there is one.
+    // Errors reach the code that reads `incoming`. This listener keeps an error after the last read from ending the process.
     call.on('error', () => undefined);
     return {
       incoming: call,
@@ -53,7 +53,10 @@ export function createGrpcDial(clock: Clock): DialPeer {
   };
 }
 
-/** Every service of the peer has a certificate from the same roots, and must not get the secret. */
+/**
+ * Requires the SPIFFE ID of the peer's servers. The peer's services have certificates from the same roots, and must not receive the peering
+ * secret.
+ */
 function identityError({ raw }: PeerCertificate, { TrustDomain: trustDomain, Datacenter: datacenter }: ClusterIdentity): Error | undefined {
   try {
     const { uris } = parseCertificate(raw);

@@ -9,12 +9,15 @@ import { BATCH_SIZE, MAX_IMPORTED_SIZE, MAX_INSTANCES_PER_SERVICE } from './limi
 import type { PeeringMessage } from './messages.ts';
 import { areValidAddresses, isCatalogName, isValidInstance, isValidOffer, parseRoots, requireValid } from './validate.ts';
 
-/** Checks what one peer sends, and stores it in small entries of the log. Every method throws a LictorError for what breaks a rule. */
+/**
+ * Validates the messages of one peer, and stores their content in small Raft log entries. Every method throws a LictorError for an invalid
+ * message.
+ */
 export class Importer {
   readonly #peering: PeeringRow;
   readonly #context: PeeringContext;
   readonly #signal: AbortSignal;
-  /** The folded names of the last list of exports. */
+  /** The case-folded service names of the peer's latest list of exports. */
   #services: ReadonlySet<string> = new Set();
   /** The number of stored instances by folded name, for the services that were offered on this stream. */
   readonly #counts = new Map<string, number>();
@@ -30,7 +33,7 @@ export class Importer {
     await commit(this.#context, 'peering.update', { id: this.#peering.ID, roots: parseRoots(roots), addresses });
   }
 
-  /** Withdraws all other services. */
+  /** Takes the peer's list of exports, and removes every imported service that is not in it. */
   async applyExports(services: readonly string[]): Promise<void> {
     requireValid(services.every(isCatalogName), 'service name');
     const { ID: id, Name } = this.#peering;
@@ -67,7 +70,7 @@ export class Importer {
     await commit(this.#context, 'peering.import', { id, service, instances, maxSize: MAX_IMPORTED_SIZE });
   }
 
-  /** Removes the other instances of the service. @returns how many are left */
+  /** Removes the imported instances of the service whose keys are not in `keys`. @returns the number of remaining instances */
   async #retain(service: string, keys: ReadonlySet<string>): Promise<number> {
     const { ID: id, Name } = this.#peering;
     const find = (index: string) => [...this.#reader().find(importedServicesTable, index, offerKey(Name, service))];

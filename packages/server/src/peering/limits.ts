@@ -3,9 +3,9 @@ const KIB = 1024;
 
 export const MAX_MESSAGE_BYTES = 1024 * KIB;
 export const MAX_MESSAGE_VALUES = 20_000;
-/** The first message comes from a caller that has not shown a secret yet. */
+/** The limit of msgpack values in a stream's first message. It is low because the sender has not authenticated yet. */
 export const MAX_HANDSHAKE_VALUES = 64;
-/** A peer that sends more is slowed down. */
+/** A peer that exceeds these rates is read more slowly. */
 export const MAX_MESSAGES_PER_SECOND = 500;
 export const MAX_BYTES_PER_SECOND = 4096 * KIB;
 
@@ -16,11 +16,11 @@ export const MAX_EXPORTED_NAME_BYTES = 256;
 export const MAX_SERVICES = 2000;
 export const MAX_IDENTITIES = 64;
 export const MAX_INSTANCES_PER_SERVICE = 5000;
-/** The node names and ids of all instances of a service, which travel in one message. */
+/** The total size of the node names and IDs of a service's instances, which must fit into one message. */
 export const MAX_KEYS_BYTES = 960 * KIB;
 /** The most instances in one message, and in one entry of the log. */
 export const BATCH_SIZE = 32;
-/** A full batch of such instances fits into a message. */
+/** The size limit of one instance, chosen so that a full batch fits into one message. */
 export const MAX_INSTANCE_BYTES = 24 * KIB;
 export const MAX_INSTANCE_VALUES = 600;
 export const MAX_IMPORTED_SIZE = 64 * 1024 * KIB;

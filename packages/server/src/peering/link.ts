@@ -16,14 +16,14 @@ type Job = (signal: AbortSignal) => Promise<void>;
 /**
  * The leader's work for one peering: dialling, serving an accepted stream, or removing what was imported.
  *
- * 1. A new job ends the one before it and waits for it, so a peering has at most one stream, and its imports have one writer.
+ * 1. A new job aborts the previous job and waits for it, so a peering has at most one stream, and its imports have one writer.
  * 2. A stream lasts only as long as the secret that opened it.
- * 3. Imports outlast a lost stream: the mesh goes on with what it knew last.
+ * 3. Imported services stay when a stream is lost, so the mesh goes on with the last known instances.
  */
 export class PeeringLink {
   readonly #context: PeeringContext;
   #peering: PeeringRow;
-  /** The stream secret of a live peering, and else its state. Jobs change when it does. */
+  /** Identifies the current job: the stream secret of a live peering, or otherwise the peering's state. A change of it starts a new job. */
   #jobKey: string | undefined;
   #job = new AbortController();
   #done = Promise.resolve();
@@ -50,7 +50,7 @@ export class PeeringLink {
     else this.#begin(async () => (peering.State === 'ACTIVE' ? this.#setState('FAILING') : undefined));
   }
 
-  /** Takes a stream whose secret was checked. */
+  /** Serves an incoming stream, whose secret the caller has verified. */
   accept(stream: PeeringStream): void {
     this.#begin(async () => {
       await stream.send({ type: 'opened' });
@@ -76,7 +76,7 @@ export class PeeringLink {
     this.#done = this.#done.then(() => (signal.aborted ? undefined : job(signal))).catch((error: unknown) => this.#fail(error, signal));
   }
 
-  /** The pause comes before the first attempt, too, so that a new leader does not dial all its peers at once. */
+  /** Repeats `attempt` until it succeeds. The first attempt also has a pause, so that a new leader does not dial all its peers at once. */
   async #retry(signal: AbortSignal, attempt: () => Promise<void>): Promise<void> {
     const { clock, random } = this.#context;
     for (let attempts = 1; ; ) {
@@ -102,7 +102,8 @@ export class PeeringLink {
     if (answer.type === 'opened') await runPeeringSession(this.#peering, stream, this.#context);
     else stream.close();
     requireValid(answer.type === 'opened' || answer.type === 'terminate', 'answer');
-    // The operator may have used the token of a new peering meanwhile, which the end of the old one does not concern.
+    // The operator may have established the peering again with a new token meanwhile. The termination of the old one must not end the new
+    // one.
     requireValid(findPeering(this.#context.store.reader(), ID)?.Acceptor?.PeerID === acceptor.PeerID, 'termination');
     await this.#setState('TERMINATED');
   }
@@ -112,11 +113,11 @@ export class PeeringLink {
     await commit(this.#context, 'peering.remove', { id: this.#peering.ID });
   }
 
-  /** Never rejects. */
+  /** Logs the failure of a job and marks the peering as failing. It never rejects. */
   async #fail(error: unknown, signal: AbortSignal): Promise<void> {
     if (signal.aborted) return;
     this.#context.logger.warn('peering has failed', { peer: this.#peering.Name, error: LictorError.from(error).message });
-    // Only a server that no longer leads cannot write the state, and the next leader sets it anew.
+    // This write fails only when leadership is lost, and then the next leader sets the state.
     await this.#setState('FAILING').catch(() => undefined);
   }
 

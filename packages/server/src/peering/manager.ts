@@ -16,9 +16,11 @@ import { PeeringStream } from './stream.ts';
 import { matchesHash } from './token.ts';
 import { StateWatches } from './watches.ts';
 
-/** What the `grpc_tls` port needs to let peers in. */
+/** The part of peering that the `grpc_tls` port uses to accept peers. */
 export interface PeeringPort {
-  /** Undefined for another name than that of peering, and while this server does not lead. */
+  /**
+   * Returns the TLS context for an SNI name. It is undefined for any name but the peering server name, and while this server does not lead.
+   */
   secureContextFor(serverName: string): SecureContext | undefined;
   /** Takes a stream from a caller that is not authenticated yet. */
   accept(channel: PeerChannel): void;
@@ -31,7 +33,7 @@ export interface PeeringManagerDeps extends PeeringContext {
   readonly connectCa: Pick<ConnectCa, 'sign'> | null;
 }
 
-/** Keeps a link for every peering while this server leads, and lets the leaders of peers in. */
+/** Runs a `PeeringLink` for every peering while this server leads, and accepts streams from the leaders of peers. */
 export class PeeringManager implements LeaderTask, PeeringPort {
   readonly #deps: PeeringManagerDeps;
   readonly #certificate: ServerCertificate | null;
@@ -65,7 +67,7 @@ export class PeeringManager implements LeaderTask, PeeringPort {
 
   async establish(request: PeeringEstablishRequest): Promise<void> {
     const signal = this.#requireReady();
-    // A second attempt that fails would undo the first one.
+    // Concurrent requests are refused, because the rollback of a failed one would undo the other.
     if (this.#establishing.has(request.PeerName)) throw new LictorError('conflict', 'this peering is being established by another request');
     this.#establishing.add(request.PeerName);
     await establishPeering(request, this.#deps, signal).finally(() => this.#establishing.delete(request.PeerName));
@@ -77,7 +79,7 @@ export class PeeringManager implements LeaderTask, PeeringPort {
 
   secureContextFor(serverName: string): SecureContext | undefined {
     if (this.#leadership === undefined || !serverName.startsWith(`server.${this.#deps.datacenter}.peering.`)) return undefined;
-    // A handshake that comes too early fails, and the peer tries again.
+    // The certificate is issued in the background. A handshake before that fails, and the peer tries again.
     void this.#certificate?.refresh();
     return this.#certificate?.secureContextFor(serverName);
   }
@@ -93,7 +95,7 @@ export class PeeringManager implements LeaderTask, PeeringPort {
 
   async #answerHandshake(stream: PeeringStream): Promise<void> {
     const request = await stream.receive();
-    // A deposed leader could miss a new peering, and would tell the peer that it was deleted.
+    // Leadership is confirmed first: a deposed leader might not know a new peering, and would tell the peer that it was deleted.
     await this.#deps.consensus.barrier();
     stream.closed.throwIfAborted();
     if (request.type === 'exchange') stream.end(await answerExchange(request, this.#deps));

@@ -18,19 +18,19 @@ const MESSAGES = {
   exchanged: object({ secret: string() }),
   open: object({ peerId: string(), secret: string() }),
   opened: object({}),
-  /** The answer to `exchange` or `open` that another attempt would get, too. */
+  /** A final refusal of `exchange` or `open`: repeating the request would not help. */
   refused: object({ reason: string() }),
   cluster: object({ roots: list(string()), addresses: list(string()) }),
-  /** The names of all exported services. Others are withdrawn. */
+  /** The names of all exported services. The receiver removes imported services that are not listed. */
   exports: object({ services: list(string(), MAX_SERVICES) }),
-  /** One of these services, with the keys of all its instances. Others are withdrawn. */
+  /** One exported service, with the keys of all its instances. The receiver removes instances that are not listed. */
   service: object({ offer: serviceOffer, keys: list(string(), MAX_INSTANCES_PER_SERVICE) }),
-  /** New and changed instances among these keys. */
+  /** New and changed instances of a service that a `service` message has announced. */
   instances: object({ service: string(), instances: list(exportedInstance, BATCH_SIZE) }),
   heartbeat: object({}),
   /** The sender has deleted the peering. */
   terminate: object({}),
-  /** Stands for the types of later versions. */
+  /** Stands for any message type that a later version adds. */
   unknown: object({}),
 };
 
@@ -39,7 +39,10 @@ export type PeeringMessage<Type extends MessageType = MessageType> = {
   [Each in Type]: { readonly type: Each } & schema.Immutable<schema.Infer<(typeof MESSAGES)[Each]>>;
 }[Type];
 
-/** Checks the size and the types. The error repeats nothing of the message, which may contain a secret. @throws LictorError */
+/**
+ * Decodes a message and checks its size and types. Errors quote nothing of the message, because it may contain a secret.
+ * @throws LictorError
+ */
 export function parsePeeringMessage(bytes: Uint8Array, maxValues: number): PeeringMessage {
   const problem = bytes.length > MAX_MESSAGE_BYTES ? 'too large' : checkMsgpack(bytes, maxValues);
   const value = problem === undefined ? decodeMsgpack(bytes) : undefined;

@@ -6,7 +6,7 @@ import type { ConnectCa } from '../connect-ca/manager.ts';
 import { readActiveRoot } from '../connect-ca/roots.ts';
 import { type PeeringContext, readOwnIdentity } from './context.ts';
 
-/** The least time between two attempts, so that handshakes cannot keep the CA busy. */
+/** The shortest time between two requests to the CA, so that incoming handshakes cannot keep it busy. */
 const RETRY_MS = 1000;
 
 interface Issued {
@@ -32,7 +32,7 @@ export class ServerCertificate {
     return this.#issued?.serverName === serverName ? this.#issued.secureContext : undefined;
   }
 
-  /** Has a certificate issued when there is none, half of its lifetime is over, or the root has changed. Never rejects. */
+  /** Requests a new certificate when there is none, when half of its lifetime is over, or when the root has changed. It never rejects. */
   async refresh(): Promise<void> {
     const { clock, store, logger } = this.#context;
     const rootId = readActiveRoot(store.reader())?.ID;

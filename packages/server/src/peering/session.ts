@@ -8,8 +8,9 @@ import { STREAM_HEARTBEAT_MS } from './limits.ts';
 import type { PeeringStream } from './stream.ts';
 
 /**
- * Exports and imports on a stream that was opened. Both sides do the same. It resolves when the peer has deleted the peering.
- * @throws why the stream has ended, once its last entry of the log is decided
+ * Exports and imports services on an open stream; the dialling and the accepting side run the same code. It resolves when the peer has
+ * deleted the peering.
+ * @throws the reason why the stream has ended, after the last import has been committed or has failed
  */
 export async function runPeeringSession(peering: PeeringRow, stream: PeeringStream, context: PeeringContext): Promise<void> {
   const fail = (error: unknown): void => stream.close(error);
@@ -42,7 +43,7 @@ async function receiveUntilTerminated(stream: PeeringStream, importer: Importer)
     else if (message.type !== 'heartbeat' && message.type !== 'unknown') {
       throw new LictorError('invalid-argument', `the peer has sent "${message.type}" on an open stream`);
     }
-    // Buffered messages that change nothing would otherwise hold the event loop.
+    // Without a turn of the event loop, a run of buffered messages that cause no proposal would block it.
     await nextTurn();
   }
 }

@@ -11,17 +11,17 @@ import {
 } from './limits.ts';
 import { type PeeringMessage, parsePeeringMessage } from './messages.ts';
 
-/** How far a peer may get ahead of its rate. */
+/** How many ms of its rate limit a peer may use in advance before reading pauses. */
 const BURST_MS = 100;
 
-/** The messages on a channel, with the limits of size, rate and time. */
+/** Sends and receives typed messages on a channel, and enforces the limits of their size, rate and time. */
 export class PeeringStream {
   readonly #channel: PeerChannel;
   readonly #incoming: AsyncIterator<Uint8Array>;
   readonly #clock: Clock;
   readonly #closed = new AbortController();
   readonly #lastMs: { heartbeat?: number; receive?: number; send?: number } = {};
-  /** The time by which the rate has paid for all received messages. */
+  /** The monotonic time at which the messages received so far would have arrived at the allowed rate. */
   #paidUntilMs = 0;
 
   /** @param signal closes the stream */
@@ -42,7 +42,7 @@ export class PeeringStream {
     return { LastHeartbeat: timeOf(heartbeat), LastReceive: timeOf(receive), LastSend: timeOf(send) };
   }
 
-  /** @throws when the stream is closed, or the peer takes nothing */
+  /** @throws when the stream is closed, or the peer has not read for `SILENCE_TIMEOUT_MS` */
   async send(message: PeeringMessage): Promise<void> {
     await this.#within(SILENCE_TIMEOUT_MS, () => this.#channel.send(encodeMsgpack(message)));
     this.#lastMs.send = this.#clock.now();
@@ -69,7 +69,7 @@ export class PeeringStream {
     this.close();
   }
 
-  /** Idempotent. Calls that wait fail with the first `reason`. */
+  /** Closes the stream; later calls have no effect. Pending sends and receives reject with `reason`. */
   close(reason: unknown = new LictorError('cancelled', 'the stream was closed')): void {
     if (this.closed.aborted) return;
     this.#closed.abort(reason);

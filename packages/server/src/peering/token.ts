@@ -18,7 +18,7 @@ const tokenJson = object({
   Remote: object({ Datacenter: string() }),
 });
 
-/** What the operator carries from the accepting cluster to the dialling one. */
+/** The content of a peering token, which the operator copies from the accepting cluster to the dialling one. */
 export interface PeeringToken {
   readonly acceptor: Acceptor;
   readonly cluster: ClusterIdentity;
@@ -38,7 +38,7 @@ export function encodePeeringToken({ acceptor, cluster, secret }: PeeringToken):
   return Buffer.from(JSON.stringify(json)).toString('base64');
 }
 
-/** @throws LictorError that repeats nothing of the token */
+/** @throws LictorError whose message quotes nothing of the token, because the token contains a secret */
 export function parsePeeringToken(text: string): PeeringToken {
   const { CA, ManualServerAddresses, ServerAddresses, ServerName, PeerID, EstablishmentSecret, Remote } = decodeToken(text.trim());
   const TrustDomain = ServerName.split('.').slice(3).join('.');
@@ -63,7 +63,7 @@ function decodeToken(text: string): schema.Infer<typeof tokenJson> {
   }
 }
 
-/** Secrets are random UUIDs, so they need no salt. */
+/** Hashes a secret for storage. Secrets are random UUIDs, so the hash needs no salt. */
 export function hashSecret(secret: string): string {
   return createHash('sha256').update(secret).digest('hex');
 }

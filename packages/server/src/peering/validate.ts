@@ -21,7 +21,7 @@ import {
 } from './limits.ts';
 
 const PEER_NAME = /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
-/** One label before `consul`, so that no server name of one cluster ends in the trust domain of another. */
+/** A trust domain has exactly one label before `consul`, so that a server name of one cluster cannot end in the trust domain of another. */
 const TRUST_DOMAIN = /^[a-z0-9-]{1,63}\.consul$/;
 const DATACENTER = /^[a-z0-9_-]{1,63}$/;
 const HOST_NAME = /^(?=.{1,253}$)[\w-]{1,63}(?:\.[\w-]{1,63})*\.?$/;
@@ -50,7 +50,7 @@ export function isValidInstance(instance: ExportedInstance): boolean {
   if (encoded.length > MAX_INSTANCE_BYTES || checkMsgpack(encoded, MAX_INSTANCE_VALUES) !== undefined) return false;
   if (!isCatalogName(Node.Node) || !isCatalogName(ID) || !isName(Node.Address + Address) || validateWeights(Weights) !== undefined)
     return false;
-  // The address of a gateway goes into the configuration of proxies.
+  // A mesh gateway's address is checked more strictly, because it goes into the configuration of proxies.
   return Port >= 0 && Port <= 65_535 && (!IsGateway || (Port > 0 && isHost(Address)));
 }
 
@@ -61,7 +61,10 @@ export function parseClusterIdentity({ TrustDomain, Datacenter, RootPEMs }: Clus
   return { TrustDomain, Datacenter, RootPEMs: parseRoots(RootPEMs) };
 }
 
-/** Encodes the certificates anew, so that proxies get nothing but what was checked. @throws LictorError `invalid-argument` */
+/**
+ * Validates a peer's roots and encodes them again, so that proxies receive only the certificates that were checked.
+ * @throws LictorError `invalid-argument`
+ */
 export function parseRoots(pems: readonly string[]): readonly string[] {
   requireValid(pems.length <= MAX_ROOTS && pems.every((pem) => pem.length <= MAX_ROOT_LENGTH), 'list of roots');
   try {

@@ -2,7 +2,7 @@ import type { Waiter } from '../state/notifier.ts';
 import type { StateStore } from '../state/store.ts';
 import type { StateReader } from '../state/types.ts';
 
-/** Named queries of the state, which become stale when something that they have read changes. All are forgotten when `signal` aborts. */
+/** Named queries of the state. A query becomes stale when a row that it has read changes. All queries are removed when `signal` aborts. */
 export class StateWatches<Name> {
   readonly #store: StateStore;
   readonly #signal: AbortSignal;
@@ -19,12 +19,12 @@ export class StateWatches<Name> {
     });
   }
 
-  /** A query that was never read is stale, too. */
+  /** Whether a query has to be read again. A query that was never read is also stale. */
   isStale(name: Name): boolean {
     return this.#stale.has(name) || !this.#waiters.has(name);
   }
 
-  /** @throws the signal's reason */
+  /** Runs a query and watches the rows that it reads. @throws the signal's reason */
   read<Value>(name: Name, query: (reader: StateReader) => Value): Value {
     this.#signal.throwIfAborted();
     const { notifier } = this.#store;

@@ -136,7 +136,7 @@ describe('a certificate of the mesh', () => {
     }
   });
 
-  it('does not change the rights of certificates of the agents’ CA', async () => {
+  it('does not change the permissions of certificates of the agents’ CA', async () => {
     const { address, tls } = await listen();
     tls.trustMesh(trustOf(mesh));
     const other = new RpcTls(EVERYTHING_VERIFIED, server).channelCredentials;

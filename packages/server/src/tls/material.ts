@@ -5,16 +5,17 @@ import * as tls from '@lictor/pki/tls';
 
 /** TLS settings of the RPC port (`tls.internal_rpc`). */
 export interface RpcTlsOptions extends tls.TlsParameters {
+  /** The datacenter whose server name the servers' certificates must have. */
   readonly datacenter: string;
   /** The DNS domain, `consul` by default. A final dot is ignored. */
   readonly domain: string;
-  /** Callers need a certificate of the CA. */
+  /** Whether callers must present a certificate of the CA (`verify_incoming`). */
   readonly verifyIncoming: boolean;
-  /** Outgoing calls use TLS. Default true; `verifyIncoming` implies it. */
+  /** Whether outgoing calls use TLS (`verify_outgoing`). `verifyIncoming` and `verifyServerHostname` imply it. Default: true. */
   readonly verifyOutgoing?: boolean;
   /** Certificates of servers must have the name `server.<dc>.<domain>`; with `verifyIncoming`, also those of callers that act as servers. */
   readonly verifyServerHostname: boolean;
-  /** Time limit for the TLS handshake of a caller; default 5 s. 0 means Node's default of 120 s. */
+  /** The time limit for a caller's TLS handshake in ms; 0 means Node's limit of 120 s. Default: 5000. */
   readonly handshakeTimeoutMs?: number;
 }
 
@@ -24,7 +25,9 @@ export type RpcTlsMaterial = tls.TlsMaterial;
 export type RpcTlsFiles = tls.TlsFiles;
 
 export interface RpcTlsConfig {
+  /** The rules for verifying callers and servers. */
   readonly options: RpcTlsOptions;
+  /** The paths of the certificate, the key and the CAs. */
   readonly files: RpcTlsFiles;
   /** The contents of the files, if they were read already. Default: they are read at the start. */
   readonly material?: RpcTlsMaterial;

@@ -39,7 +39,10 @@ export function readMeshCaller(certificate: Uint8Array, mesh: ParsedMeshTrust): 
 }
 
 export interface ParsedMeshTrust extends MeshTrust {
-  /** Compares the issuer's name and key id. A certificate could claim them falsely, but that would only lose it rights. */
+  /**
+   * Whether the mesh's CA has issued the certificate, judged by the issuer's name and key ID. The signature is not checked, because a false
+   * claim can only reduce the caller's permissions.
+   */
   hasIssued(certificate: Uint8Array): boolean;
 }
 

@@ -11,7 +11,10 @@ type Target = Parameters<ChannelCredentials['_createSecureConnector']>[0];
 
 type Connector = ReturnType<ChannelCredentials['_createSecureConnector']>;
 
-/** Credentials for connections to servers: TLS with the latest certificates, or plain text. `node` tells a mesh gateway which server is meant. */
+/**
+ * Credentials for connections to servers: TLS with the latest certificates, or plain text. `node` goes into the SNI name, by which a mesh
+ * gateway selects the server.
+ */
 export function outgoingCredentials(options: RpcTlsOptions, context: () => SecureContext, node?: string): ChannelCredentials {
   if (!usesTls(options)) return ChannelCredentials.createInsecure();
   const serverName = serverNameOf(options.datacenter, options.domain);

@@ -51,7 +51,7 @@ export class RpcTls {
     return this.#server;
   }
 
-  /** For callers without a client certificate, which are not asked for one. */
+  /** The credentials for `auto_encrypt` enrolment, which do not ask the caller for a certificate. */
   get enrollCredentials(): ServerCredentials {
     return this.#enroll;
   }

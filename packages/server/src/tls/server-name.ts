@@ -11,7 +11,7 @@ export function namesServer(certificate: Uint8Array, serverName: string): boolea
   return new X509Certificate(certificate).checkHost(serverName, { subject: 'never', wildcards: false }) !== undefined;
 }
 
-/** Whether the certificate has the name of the servers of some datacenter. @throws PkiError */
+/** Whether the certificate has the server name of any datacenter. @throws PkiError */
 export function namesAnyServer(certificate: Uint8Array, domain: string): boolean {
   return parseCertificate(certificate).dnsNames.some((name) => name === serverNameOf(name.split('.')[1] ?? '', domain));
 }

@@ -8,7 +8,7 @@ export interface BuiltinCaRecord {
   /** The digest of its configuration. */
   readonly id: string;
   readonly privateKey: Secret;
-  /** PEM. */
+  /** The root certificate as PEM. */
   readonly rootCert: string;
 }
 

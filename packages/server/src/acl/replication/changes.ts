@@ -11,7 +11,7 @@ type Hashes = Readonly<Record<AclReplicaKind, Map<string, string>>>;
 /** Calls `ACL.ReplicaRead` of the primary datacenter. */
 export type FetchReplicas = (kind: AclReplicaKind, ids: readonly string[]) => Promise<readonly (Replica | null)[]>;
 
-/** An answer of the primary and a log entry of a secondary end with the row that reaches one of these limits. */
+/** A reply of the primary and a log entry of a secondary each hold one batch, which ends with the row that reaches one of these limits. */
 const BATCH_ROWS = 128;
 const BATCH_BYTES = 256 * 1024;
 
@@ -25,7 +25,7 @@ export function listReplicas(reader: StateReader, hasTokens: boolean): AclReplic
   };
 }
 
-/** The stored rows for as many of the ids as fit into one batch, with null for those that are gone. */
+/** Returns the stored rows for as many of the IDs as fit into one batch, with null for rows that have been deleted. */
 export function readReplicas(reader: StateReader, kind: AclReplicaKind, ids: readonly string[]): (Replica | null)[] {
   const rows: (Replica | null)[] = [];
   let bytes = 0;
@@ -77,8 +77,9 @@ async function* writes(have: Hashes, want: Hashes, readRows: FetchReplicas): Asy
 }
 
 /**
- * Whether a row links to one that has not arrived, which may hold a `deny`. That happens when the primary changed after it made its list, so
- * the next round follows at once. Only of a row that is still as listed is it known that an unlisted target has been deleted.
+ * Whether a row links to a policy or role that has not been replicated yet, and that may contain a `deny` rule. This happens when the
+ * primary changed after it listed its hashes, so the next round follows at once and writes the row. A target that is missing from the list
+ * is known to be deleted only when the row itself is unchanged since the list.
  */
 function isPremature(row: Replica, isAsListed: boolean, have: Hashes, want: Hashes): boolean {
   const lacks = (kind: AclReplicaKind, links: readonly AclLink[]): boolean =>
@@ -110,7 +111,7 @@ function readReplica(reader: StateReader, kind: AclReplicaKind, key: string): Re
   return token?.Local === false ? token : undefined;
 }
 
-/** Lets other work run first, because each pass over 10,000 tokens takes some milliseconds. */
+/** Indexes the hashes by ID. It yields to the event loop first, because each pass over 10,000 tokens takes some milliseconds. */
 async function toMaps({ policy, role, token }: AclReplicaHashes): Promise<Hashes> {
   await nextTurn();
   return { policy: new Map(policy), role: new Map(role), token: new Map(token) };

@@ -51,7 +51,7 @@ describe('a secondary datacenter with token replication', () => {
     expect(await readKey(SecretID)).toBeNull();
   });
 
-  it('passes writes on, shows them at once, and answers with its own index', async () => {
+  it('forwards writes, shows them at once, and answers with its own index', async () => {
     await Promise.all(Array.from({ length: 50 }, () => primary().createToken({ Local: true })));
     const { port, store } = wan.server('dc2');
     for (const Name of 'abcdefgh') {
@@ -203,7 +203,7 @@ describe.each([true, false])('a secondary datacenter whose token replication is 
     expect(await secondary().listTokens()).toHaveLength(2);
   });
 
-  it('CVE-2020-12797: applies lost rights and a deletion to blocked queries while no time passes', async () => {
+  it('CVE-2020-12797: applies lost permissions and a deletion to blocked queries while no time passes', async () => {
     const policy = await secondary().setPolicy({ Name: 'p', Rules: 'key "a" { policy = "read" }' });
     const [demoted, deleted] = [await secondary().createToken({ Policies: [{ Name: 'p' }] }), await secondary().createToken(READER)];
     await wan.clock.advance(5000);

@@ -9,7 +9,7 @@ import { changeBatches, type FetchReplicas, listReplicas } from './changes.ts';
 
 export interface ReplicatorDeps extends LeaderTaskDeps {
   readonly random: Random;
-  /** Reaches the primary datacenter. */
+  /** Carries calls to the primary datacenter. */
   readonly server: ServerRpc;
   readonly replicationToken: () => Secret;
 }
@@ -18,12 +18,12 @@ export interface ReplicatorDeps extends LeaderTaskDeps {
 const ROUND_RATE = { perSecond: 1, burst: 5 };
 const BATCH_INTERVAL_MS = 10;
 const BACKOFF: Backoff = { firstMs: 1000, maxMs: 120_000 };
-/** The datacenters are compared at least this often. */
+/** The longest wait of the blocking query, so that the datacenters are compared at least this often. */
 const MAX_WAIT_MS = 60_000;
 const TOKEN_CHECK_INTERVAL_MS = 1000;
 const MAX_CATCH_UP_MS = 2000;
 
-/** The status of the primary datacenter. */
+/** The replication status of the primary datacenter, which replicates nothing. */
 export const NO_REPLICATION: AclReplicationStatus = {
   Enabled: false,
   Running: false,
@@ -45,12 +45,12 @@ export class AclReplicator implements LeaderTask {
   readonly #config: ServerAclConfig;
   readonly #deps: ReplicatorDeps;
   #status: AclReplicationStatus;
-  /** Ends the rounds that use one replication token. */
+  /** Aborts the replication loop, which is restarted when the replication token changes. */
   #rounds: AbortController | undefined;
   #tokenCheck: Timer | undefined;
   /** The number of rounds that have failed in a row. */
   #failures = 0;
-  /** Callers of `catchUp`, by the function that lets them go on. */
+  /** The primary's index that each caller of `catchUp` waits for, by the function that resumes the caller. */
   readonly #waiting = new Map<() => void, number>();
   #endPause = (): void => undefined;
 
@@ -82,7 +82,9 @@ export class AclReplicator implements LeaderTask {
     this.#release(Infinity);
   }
 
-  /** Waits a short time for the write with this index of the primary. It never rejects, because the write has succeeded. */
+  /**
+   * Waits briefly until the primary's write with this index has been replicated. It never rejects, because the write itself has succeeded.
+   */
   async catchUp(primaryIndex: number): Promise<void> {
     if (this.#rounds === undefined || (this.#failures === 0 && this.#status.ReplicatedIndex >= primaryIndex)) return;
     const { promise, resolve } = Promise.withResolvers<void>();
@@ -131,7 +133,7 @@ export class AclReplicator implements LeaderTask {
     const remote = await server.call('ACL.ReplicaList', { hasTokens: this.#config.replicatesTokens, knownIndex }, { ...options, query });
     const readRows: FetchReplicas = async (kind, ids) => (await server.call('ACL.ReplicaRead', { kind, ids }, options)).value;
     let nextBatchMs = -Infinity;
-    // The local list always has the tokens, so that copies from a time with token replication are deleted.
+    // The local list always includes tokens, so that tokens left over from a time with token replication are deleted.
     for await (const changes of changeBatches(listReplicas(this.#deps.reader(), true), remote.value, readRows)) {
       const delayMs = nextBatchMs - clock.monotonic();
       if (delayMs > 0) await sleep(clock, delayMs, signal);
@@ -142,7 +144,7 @@ export class AclReplicator implements LeaderTask {
     return remote.meta.index;
   }
 
-  /** A caller that waits for its write ends the pause. */
+  /** Pauses between two rounds. A call of `catchUp` ends the pause early. */
   async #pause(delayMs: number): Promise<void> {
     if (delayMs <= 0 || this.#waiting.size > 0) return;
     const { promise, resolve } = Promise.withResolvers<void>();

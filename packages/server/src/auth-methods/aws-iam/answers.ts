@@ -12,7 +12,7 @@ export interface IamCaller {
 }
 
 export interface IamEntity {
-  /** With its path. */
+  /** The ARN of the user or role, including its path. */
   readonly arn: string;
   readonly id: string;
   readonly path: string;
@@ -50,7 +50,10 @@ export function parseIamEntity(xml: string): IamEntity {
   };
 }
 
-/** The whole answer must be the document, so that text which AWS quotes cannot pass for it (CVE-2020-16250). */
+/**
+ * Parses the root element. It must span the whole response, so that XML which AWS quotes from the request cannot pass as the response
+ * (CVE-2020-16250).
+ */
 function parseRoot(xml: string, names: readonly string[]): XmlElement {
   const root = maybeRoot(xml);
   return root !== null && names.includes(root.name) ? root : refuse(`the answer of AWS is not a ${names.join(' or ')}`);

@@ -52,7 +52,7 @@ export function createAwsIamVerifier(config: MethodConfig, deps: VerifierDeps): 
       const entityRequest = hasDetails ? toRelayedRequest(parseEntityRequest(signed), rules) : undefined;
       const caller = parseIamCaller(await askAws(identityRequest, retries, deps, signal));
       const entity = entityRequest && parseIamEntity(await askAws(entityRequest, retries, deps, signal));
-      // A caller may be allowed to read other roles than its own.
+      // The IDs must match, because a caller may have permission to read roles other than its own.
       if (entity !== undefined && entity.id !== caller.id) refuse('unique id mismatch in login token');
       const { arn } = entity ?? caller;
       const isBound = boundArns.some((bound) => (bound.endsWith('*') ? arn.startsWith(bound.slice(0, -1)) : arn === bound));

@@ -7,7 +7,7 @@ const AUTHORIZATION = /^AWS4-HMAC-SHA256 Credential=[^\s,=]+, ?SignedHeaders=([^
 const USUAL_AMZ_HEADER = /^x-amz-(?:algorithm|content-sha256|credential|date|security-token|signature|signedheaders)$/;
 /** Headers that would change how the request travels or how the answer is encoded. */
 const TRANSPORT_HEADER = /^(?:accept.*|connection|content-(?:encoding|length)|expect|proxy-.*|te|trailer|transfer-encoding|upgrade)$/;
-/** The region is matched strictly, because customers control names such as `sts.s3.amazonaws.com`. */
+/** The hosts of STS and IAM. The region is matched strictly, because AWS customers control names such as `sts.s3.amazonaws.com`. */
 const AWS_HOST = /^(sts|iam)(?:-fips)?(?:\.us-gov|\.[a-z]{2}(?:-gov)?-[a-z]+-\d{1,2})?\.amazonaws\.com(?:\.cn)?$/;
 
 /** The actions that a caller can have the server send, each with its parameters beside `Version`. */
@@ -41,7 +41,7 @@ export interface SignedRequest {
 export interface RelayRules {
   /** The operator's replacements for the endpoints of AWS. */
   readonly endpoints: Readonly<Record<SignedRequest['service'], URL | undefined>>;
-  /** Empty when requests need none. */
+  /** The value that the signed server ID header must have; empty when the header is not required. */
   readonly serverId: string;
   /** Further `x-amz-` headers, in lower case. */
   readonly allowedHeaders: readonly string[];
@@ -69,7 +69,7 @@ export function parseEntityRequest({ headers }: SignedRequest): SignedRequest {
   return { service: 'iam', method: part('Method'), url: part('URL'), headers: parseHeaders(part('Headers')), body: part('Body') };
 }
 
-/** Turns a signed request into the one to send. @throws LictorError unless it asks the expected service the expected question */
+/** Builds the request that is relayed to AWS. @throws LictorError unless the signed request is an allowed action of the expected service */
 export function toRelayedRequest(request: SignedRequest, rules: RelayRules): OutboundRequest {
   if (request.method !== 'POST') refuse('iam_http_request_method must be POST');
   const signedUrl = URL.parse(request.url) ?? refuse('invalid token: its URL is malformed');

@@ -4,7 +4,10 @@ import type { Claims } from './signature.ts';
 const DEFAULT_LIFE_MS = 150_000;
 const DEFAULT_SKEW_MS = 60_000;
 
-/** In ms. As in Consul, 0 or absence selects the default, and a negative value means none. */
+/**
+ * The tolerances for a token's times, in ms. As in Consul, 0 or an absent value selects the default, and a negative value means no
+ * tolerance.
+ */
 export interface Leeways {
   /** The life of a token without `exp`. */
   readonly ExpirationLeeway?: number;
@@ -24,12 +27,12 @@ export function validateClaimTimes(claims: Claims, nowMs: number, leeways: Leewa
   if (nowMs - skewMs > validUntilMs) refuseClaims('token is expired (exp)');
 }
 
-/** An empty `issuer` accepts all. */
+/** Requires the claim `iss` to equal `issuer`, unless `issuer` is empty. */
 export function validateIssuer(claims: Claims, issuer: string): void {
   if (issuer !== '' && claims['iss'] !== issuer) refuseClaims('invalid issuer claim (iss)');
 }
 
-/** An empty list accepts all. */
+/** Requires the claim `aud` to contain one of the bound audiences, unless none is bound. */
 export function validateAudience(claims: Claims, bound: readonly string[]): void {
   const audiences = audiencesOf(claims);
   if (bound.length > 0 && !bound.some((each) => audiences.includes(each))) refuseClaims('aud claim does not match any bound audience');

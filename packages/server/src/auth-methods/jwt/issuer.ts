@@ -5,9 +5,12 @@ import { isCertificatePem, parseEndpoint, urlBelow } from '../settings.ts';
 import { refuse, refuseWithin, type VerifierDeps } from '../verifier.ts';
 import type { KeySource } from './signature.ts';
 
-/** Anyone can present a token with an unknown key, so this is how often anyone can make the server call the provider. */
+/**
+ * The shortest time between two fetches. Any caller can present a token with an unknown key, which would otherwise make the server call the
+ * provider each time.
+ */
 export const MIN_REFETCH_MS = 10_000;
-/** A key that the provider has withdrawn is accepted for this long at most, as long as the provider answers. */
+/** How long a document is cached. While the provider answers, a key that it has withdrawn is accepted for at most this long. */
 export const DOCUMENT_TTL_MS = 5 * 60_000;
 /** The age up to which a document is used while the provider fails. */
 export const MAX_DOCUMENT_AGE_MS = 60 * 60_000;

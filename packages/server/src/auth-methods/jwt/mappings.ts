@@ -11,7 +11,7 @@ const SELECTORS = fields({
 type Mapping = Readonly<Record<string, string>>;
 type Mappings = Readonly<Record<'ClaimMappings' | 'ListClaimMappings', Mapping>>;
 
-/** What binding rules can refer to. @throws LictorError when two claims are mapped to one name */
+/** Returns the selectors and variables that binding rules can use. @throws LictorError when two claims are mapped to one name */
 export function describeMappings(mappings: Mappings): Pick<Verifier, 'selectors' | 'variableNames'> {
   for (const setting of ['ClaimMappings', 'ListClaimMappings'] as const) {
     const seen = new Set<string>();
@@ -62,7 +62,7 @@ function member(owner: unknown, name: string): unknown {
 
 function toText(claim: unknown, source: string): string {
   if (typeof claim === 'string' || typeof claim === 'boolean') return String(claim);
-  // A larger number has lost digits, and could equal the id of someone else.
+  // A number above 2^53 has lost digits in parsing, and could equal the ID of another user.
   if (typeof claim === 'number' && Number.isSafeInteger(Math.trunc(claim))) return String(Math.trunc(claim));
   return refuse(`error converting claim '${source}' to string: it must be text, a boolean, or a number below 2^53`);
 }

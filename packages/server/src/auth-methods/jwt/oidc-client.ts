@@ -126,7 +126,10 @@ export class OidcClient {
     return claims;
   }
 
-  /** Empty when the provider has no such endpoint, or when the ID token has every mapped claim. */
+  /**
+   * Fetches the claims of the userinfo endpoint. The result is empty when the provider has no such endpoint, or when the ID token has every
+   * mapped claim.
+   */
   async #userInfo(accessToken: string, claims: Claims): Promise<Claims> {
     if (hasMappedClaims(claims, this.#settings) || (await this.#issuer.describe()).userinfo_endpoint === '') return {};
     const { headers, body } = await fetchAnswer(this.#deps.outbound, {

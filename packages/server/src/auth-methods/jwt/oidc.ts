@@ -12,7 +12,7 @@ const LOOPBACK_PORT = /^(https?:\/\/(?:localhost|127\.0\.0\.1|\[::1\])):\d{1,5}(
 
 interface PendingLogin extends Authorization {
   readonly expiresAtMs: number;
-  /** The digest has a fixed size, whatever the client has sent. */
+  /** Only the digest of the client's nonce is kept, so that the client cannot choose the size of a pending login. */
   readonly clientNonceDigest: string;
   readonly meta: OidcAuthUrlRequest['Meta'];
 }
@@ -38,7 +38,7 @@ class OidcLogin implements BrowserLogin {
   readonly #settings: JwtSettings;
   readonly #client: OidcClient;
   readonly #deps: VerifierDeps;
-  /** By state, the oldest first. */
+  /** The pending logins by their OAuth `state` parameter, the oldest first. */
   readonly #pending = new Map<string, PendingLogin>();
 
   constructor(settings: JwtSettings, client: OidcClient, deps: VerifierDeps) {
@@ -78,7 +78,10 @@ class OidcLogin implements BrowserLogin {
     return { identity: identityOfClaims(claims, this.#settings), meta: login.meta };
   }
 
-  /** The oldest login gives way. If new ones were refused instead, one burst of requests would lock everyone out until it expired. */
+  /**
+   * Removes expired logins, and the oldest one when the map is full. Refusing new logins instead would let one burst of requests lock all
+   * users out until it expired.
+   */
   #makeRoom(): void {
     for (const [state, { expiresAtMs }] of this.#pending) {
       if (this.#pending.size < MAX_PENDING_LOGINS && expiresAtMs > this.#deps.clock.monotonic()) return;
@@ -87,7 +90,7 @@ class OidcLogin implements BrowserLogin {
   }
 }
 
-/** A program on the user's machine may listen on any port (RFC 8252, section 7.3). */
+/** Removes the port of a loopback URI, because a program on the user's machine may listen on any port (RFC 8252, section 7.3). */
 function withoutLoopbackPort(uri: string): string {
   return uri.replace(LOOPBACK_PORT, '$1');
 }

@@ -16,7 +16,7 @@ export type Claims = Readonly<Record<string, unknown>>;
 /** Yields the keys that may have signed a token with this `kid`. Keys and URLs in the token's own header never count. */
 export type KeySource = (keyId: string | undefined) => Iterable<KeyObject> | AsyncIterable<JWK>;
 
-/** Undefined when the text is not a signed JWT. */
+/** Returns the header of a signed JWT, or undefined for any other text. */
 export function jwtHeader(token: string): ProtectedHeaderParameters | undefined {
   try {
     return COMPACT_JWS.test(token) ? decodeProtectedHeader(token) : undefined;

@@ -7,6 +7,7 @@ import {
   BuiltinCaProvider,
   type CaProvider,
   type CaProviderOptions,
+  encodePem,
   type LeafSigningRequest,
   parseCertificate,
   parseCsr,
@@ -15,7 +16,6 @@ import {
   type PkiErrorCode,
   type SpiffeId,
 } from '@lictor/pki';
-import { encodePem } from '@lictor/pki/internal';
 import { MemoryCaStore } from '@lictor/pki/testing';
 import type { Clock } from '@lictor/protocol';
 import { seededRandom } from '@lictor/protocol/testing';
