@@ -16,7 +16,7 @@ import { clearExpiry, isRenewalDue, isSameCertificate, pruneCaRoots, readActiveR
 import { authorizeIdentity, type IssuedLeaf, issueLeaf } from './leaf.ts';
 import type { GuardedProvider } from './guarded-provider.ts';
 import { CaProviders, type CaProvidersDeps } from './providers.ts';
-import { hideSecrets, restoreSecrets } from './secrets.ts';
+import { hideCaSecrets, restoreCaSecrets } from './secrets.ts';
 import { SigningLimiter } from './signing-limiter.ts';
 
 export interface ConnectCaConfig extends IngressPlace {
@@ -81,7 +81,7 @@ export class ConnectCa implements LeaderTask {
 
   /** Returns a provider's configuration with its secrets hidden. It also works on a follower. */
   publicConfig({ Provider, Config }: Pick<CaConfiguration, 'Provider' | 'Config'>): RawCaConfig {
-    return hideSecrets(Config, this.#providers.secretKeysOf(Provider));
+    return hideCaSecrets(Config, this.#providers.secretKeysOf(Provider));
   }
 
   /**
@@ -172,7 +172,7 @@ export class ConnectCa implements LeaderTask {
       Provider: request.Provider,
       // Another provider does not get the stored secrets, because it may show them or send them elsewhere.
       Config: isSameProvider
-        ? restoreSecrets(request.Config, stored.Config, this.#providers.secretKeysOf(stored.Provider))
+        ? restoreCaSecrets(request.Config, stored.Config, this.#providers.secretKeysOf(stored.Provider))
         : request.Config,
       State: isSameProvider ? stored.State : null,
       ForceWithoutCrossSigning: request.ForceWithoutCrossSigning,

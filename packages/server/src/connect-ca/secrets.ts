@@ -10,12 +10,12 @@ const PRIVATE_KEY = foldKey('PrivateKey');
 const COMMON_KEYS: ReadonlySet<string> = new Set(COMMON_CA_CONFIG_KEYS.map(foldKey));
 
 /** Returns the configuration for API responses, with `<hidden>` in place of each secret (CVE-2020-28053). */
-export function hideSecrets(config: RawCaConfig, secretKeys: SecretKeys): RawCaConfig {
+export function hideCaSecrets(config: RawCaConfig, secretKeys: SecretKeys): RawCaConfig {
   return mapValues(config, (key, value) => (value !== '' && isSecret(key, secretKeys) ? HIDDEN : value));
 }
 
 /** Puts the stored secrets back into a configuration that was read through the API, changed and written back. */
-export function restoreSecrets(config: RawCaConfig, stored: RawCaConfig, secretKeys: SecretKeys): RawCaConfig {
+export function restoreCaSecrets(config: RawCaConfig, stored: RawCaConfig, secretKeys: SecretKeys): RawCaConfig {
   const storedValues = new Map(Object.entries(stored).map(([key, value]) => [foldKey(key), value]));
   const isRestorable = (key: string): boolean => isSecret(key, secretKeys) && storedValues.has(foldKey(key));
   return mapValues(config, (key, value) => (value === HIDDEN && isRestorable(key) ? storedValues.get(foldKey(key)) : value));
