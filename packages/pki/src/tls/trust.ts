@@ -1,4 +1,5 @@
 import type { SecureContext } from 'node:tls';
+import { SliceQueue, systemClock } from '@lictor/base/system';
 import { Secret } from '@lictor/protocol';
 import { readMachineCas, readMachineCasNow } from './machine-cas.ts';
 import { buildSecureContext, secureContextOptions } from './secure-context.ts';
@@ -27,9 +28,6 @@ export interface OutgoingTlsOptions extends ServerIdentity {
   readonly rejectUnauthorized: boolean;
 }
 
-/** A CA store has hundreds of files, which are read in several turns of the event loop. */
-const FILES_PER_TURN = 16;
-
 /**
  * Describes which servers a TLS client accepts. Every client outside the mesh's own mTLS takes its options from here.
  *
@@ -42,7 +40,7 @@ const FILES_PER_TURN = 16;
 export class Trust {
   readonly #settings: TrustSettings;
   #context: SecureContext | undefined;
-  #machineCas: ReturnType<typeof readMachineCasInTurns> | undefined;
+  #machineCas: Promise<readonly string[] | undefined> | undefined;
 
   constructor(settings: TrustSettings = {}) {
     this.#settings = settings;
@@ -61,7 +59,8 @@ export class Trust {
   /** Like `optionsFor`, but the event loop runs while the machine's CAs are read. */
   async loadOptionsFor(host: string): Promise<OutgoingTlsOptions> {
     if (this.#context === undefined && this.#usesMachineCas) {
-      const caPems = await (this.#machineCas ??= readMachineCasInTurns());
+      // A CA store has hundreds of files.
+      const caPems = await (this.#machineCas ??= new SliceQueue(systemClock).run(readMachineCas()));
       this.#context ??= this.#build(caPems);
     }
     return this.optionsFor(host);
@@ -103,13 +102,4 @@ let machineCaPems: readonly string[] | undefined;
 export function machineCas(): readonly string[] {
   machineCaPems ??= readMachineCasNow() ?? process.getBuiltinModule('node:tls').getCACertificates();
   return machineCaPems;
-}
-
-async function readMachineCasInTurns(): Promise<readonly string[] | undefined> {
-  const reading = readMachineCas();
-  for (let files = 1; ; files++) {
-    const { done, value } = reading.next();
-    if (done === true) return value;
-    if (files % FILES_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
-  }
 }

@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { SliceQueue } from '@lictor/base/system';
 import { type CheckServiceNode, sleep } from '@lictor/protocol';
 import type { ExportedInstance } from '../fsm/catalog/imported.ts';
 import { sameValue } from '../fsm/catalog/same-content.ts';
@@ -37,6 +37,7 @@ export class Exporter {
   readonly #stream: PeeringStream;
   readonly #context: PeeringContext;
   readonly #watches: StateWatches<Subject>;
+  readonly #slices: SliceQueue;
   readonly #lastMessages = new Map<Subject, PeeringMessage>();
   readonly #instances = new Map<string, SentInstances>();
   #services: ReadonlySet<string> = new Set();
@@ -45,6 +46,7 @@ export class Exporter {
     this.#peering = peering;
     this.#stream = stream;
     this.#context = context;
+    this.#slices = new SliceQueue(context.clock);
     this.#watches = new StateWatches(context.store, stream.closed);
   }
 
@@ -55,7 +57,7 @@ export class Exporter {
       for (const service of this.#services) {
         if (!this.#services.has(service) || !this.#watches.isStale(service)) continue;
         await this.#sendService(service);
-        await nextTurn();
+        await this.#slices.turn();
         await this.#sendUrgent();
       }
       await sleep(this.#context.clock, ROUND_PAUSE_MS, this.#stream.closed);
@@ -103,7 +105,7 @@ export class Exporter {
     const keys: string[] = [];
     let keysBytes = 0;
     for (const [position, source] of sources.slice(0, MAX_INSTANCES_PER_SERVICE).entries()) {
-      if ((position + 1) % INSTANCES_PER_TURN === 0) await nextTurn();
+      if ((position + 1) % INSTANCES_PER_TURN === 0) await this.#slices.turn();
       const instance = toExportedInstance(service, source);
       const isKnown = sameValue(before?.get(source.Service), instance);
       if (!isKnown && !isValidInstance(instance)) continue;

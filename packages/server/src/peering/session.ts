@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { SliceQueue } from '@lictor/base/system';
 import { LictorError, sleep } from '@lictor/protocol';
 import type { PeeringRow } from '../state/tables/peerings.ts';
 import { commit, type PeeringContext } from './context.ts';
@@ -19,7 +19,7 @@ export async function runPeeringSession(peering: PeeringRow, stream: PeeringStre
     context.logger.info('the stream to a peer is open', { peer: peering.Name });
     new Exporter(peering, stream, context).run().catch(fail);
     sendHeartbeats(stream, context).catch(fail);
-    await receiveUntilTerminated(stream, new Importer(peering, context, stream.closed));
+    await receiveUntilTerminated(stream, new Importer(peering, context, stream.closed), new SliceQueue(context.clock));
   } finally {
     stream.close();
   }
@@ -32,7 +32,7 @@ async function sendHeartbeats(stream: PeeringStream, { clock }: PeeringContext):
   }
 }
 
-async function receiveUntilTerminated(stream: PeeringStream, importer: Importer): Promise<void> {
+async function receiveUntilTerminated(stream: PeeringStream, importer: Importer, slices: SliceQueue): Promise<void> {
   for (;;) {
     const message = await stream.receive();
     if (message.type === 'terminate') return;
@@ -43,7 +43,7 @@ async function receiveUntilTerminated(stream: PeeringStream, importer: Importer)
     else if (message.type !== 'heartbeat' && message.type !== 'unknown') {
       throw new LictorError('invalid-argument', `the peer has sent "${message.type}" on an open stream`);
     }
-    // Without a turn of the event loop, a run of buffered messages that cause no proposal would block it.
-    await nextTurn();
+    // Without time slices, a run of buffered messages that cause no proposal would block the event loop.
+    await slices.turn();
   }
 }

@@ -1,5 +1,7 @@
+import { SliceQueue } from '@lictor/base/system';
 import { type AclPolicy, type AclReplicaHashes, type AclRole, type AclToken, decode } from '@lictor/protocol';
 import { aclPolicy, aclRole, aclToken } from '@lictor/protocol/internal';
+import { FakeClock } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
 import { changeBatches } from './changes.ts';
 
@@ -17,7 +19,8 @@ function listOf(...ids: string[]): AclReplicaHashes {
 
 async function batchesOf(local: AclReplicaHashes, remote: AclReplicaHashes, rows = ROWS): Promise<string[]> {
   const batches: string[] = [];
-  for await (const batch of changeBatches(local, remote, (_kind, ids) => Promise.resolve(ids.map((id) => rows[id] ?? null)))) {
+  const slices = new SliceQueue(new FakeClock());
+  for await (const batch of changeBatches(local, remote, (_kind, ids) => Promise.resolve(ids.map((id) => rows[id] ?? null)), slices)) {
     batches.push(
       batch
         .map(({ deleted, policy, role, token }) => (deleted ? `-${deleted.id}` : (policy?.ID ?? role?.ID ?? token?.AccessorID)))

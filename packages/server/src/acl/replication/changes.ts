@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { SliceQueue } from '@lictor/base/system';
 import type { AclLink, AclPolicy, AclReplicaHashes, AclReplicaKind, AclRole, AclToken } from '@lictor/protocol';
 import type { ReplicatedChange } from '../../fsm/commands/acl-replication.ts';
 import { aclPoliciesTable, aclRolesTable, aclTokensTable } from '../../state/tables/acl.ts';
@@ -49,9 +49,10 @@ export async function* changeBatches(
   local: AclReplicaHashes,
   remote: AclReplicaHashes,
   readRows: FetchReplicas,
+  slices: SliceQueue,
 ): AsyncGenerator<ReplicatedChange[]> {
-  const have = await toMaps(local);
-  const want = await toMaps(remote);
+  const have = await toMaps(local, slices);
+  const want = await toMaps(remote, slices);
   yield* inBatches(deletions('token', have, want));
   yield* inBatches(deletions('role', have, want), deletions('policy', have, want), writes(have, want, readRows));
 }
@@ -111,9 +112,9 @@ function readReplica(reader: StateReader, kind: AclReplicaKind, key: string): Re
   return token?.Local === false ? token : undefined;
 }
 
-/** Indexes the hashes by ID. It yields to the event loop first, because each pass over 10,000 tokens takes some milliseconds. */
-async function toMaps({ policy, role, token }: AclReplicaHashes): Promise<Hashes> {
-  await nextTurn();
+/** Indexes the hashes by ID. It waits for a time slice first, because each pass over 10,000 tokens takes some milliseconds. */
+async function toMaps({ policy, role, token }: AclReplicaHashes, slices: SliceQueue): Promise<Hashes> {
+  await slices.turn();
   return { policy: new Map(policy), role: new Map(role), token: new Map(token) };
 }
 

@@ -115,8 +115,12 @@ describe('a secondary datacenter with token replication', () => {
     wan.replicationToken = new Secret('wrong');
     wan.calls.length = 0;
     await wan.clock.advance(400_000);
-    const seconds = wan.calls.map(({ atMs }) => Math.round(atMs / 1000));
-    expect(seconds.slice(1).map((second, before) => second - (seconds[before] ?? 0))).toEqual([1, 2, 4, 8, 16, 32, 64, 120, 120]);
+    const times = wan.calls.map(({ atMs }) => atMs);
+    // Jitter takes up to a quarter off each pause.
+    const shares = [1, 2, 4, 8, 16, 32, 64, 120, 120].map(
+      (seconds, call) => ((times[call + 1] ?? 0) - (times[call] ?? 0)) / seconds / 1000,
+    );
+    expect(shares.filter((share) => share < 0.75 || share > 1)).toEqual([]);
     await primary().createToken();
     wan.replicationToken = new Secret(MANAGEMENT_SECRET);
     await wan.clock.advance(1000);

@@ -1,4 +1,5 @@
 import { type Backoff, backoffMs, doneWithin, TokenBucket } from '@lictor/base';
+import { SliceQueue } from '@lictor/base/system';
 import { type AclReplicationStatus, LictorError, type Random, type Secret, type ServerRpc, sleep, type Timer } from '@lictor/protocol';
 import type { LeaderTask, LeaderTaskDeps } from '../../consensus/leader-task.ts';
 import { ACL_REPLICATE } from '../../fsm/commands/acl-replication.ts';
@@ -134,7 +135,7 @@ export class AclReplicator implements LeaderTask {
     const readRows: FetchReplicas = async (kind, ids) => (await server.call('ACL.ReplicaRead', { kind, ids }, options)).value;
     let nextBatchMs = -Infinity;
     // The local list always includes tokens, so that tokens left over from a time with token replication are deleted.
-    for await (const changes of changeBatches(listReplicas(this.#deps.reader(), true), remote.value, readRows)) {
+    for await (const changes of changeBatches(listReplicas(this.#deps.reader(), true), remote.value, readRows, new SliceQueue(clock))) {
       const delayMs = nextBatchMs - clock.monotonic();
       if (delayMs > 0) await sleep(clock, delayMs, signal);
       signal.throwIfAborted();

@@ -1,3 +1,4 @@
+import { type Backoff, backoffMs } from '@lictor/base';
 import { fields } from '@lictor/mesh/internal';
 import { LictorError, schema, sleep } from '@lictor/protocol';
 import { decodeSettings, parseEndpoint } from '../settings.ts';
@@ -6,7 +7,7 @@ import { type IamCaller, type IamEntity, parseIamCaller, parseIamEntity } from '
 import { parseEntityRequest, parseIdentityRequest, type RelayRules, toRelayedRequest } from './bearer-token.ts';
 
 const MAX_RETRIES = 5;
-const FIRST_RETRY_MS = 500;
+const BACKOFF: Backoff = { firstMs: 500, maxMs: 8000 };
 const TEXT = { kind: 'string' } as const;
 const SELECTORS = fields({
   entity_name: TEXT,
@@ -70,7 +71,12 @@ function validateBoundArns(arns: readonly string[], hasDetails: boolean): void {
   }
 }
 
-async function askAws(request: OutboundRequest, retries: number, { outbound, clock }: VerifierDeps, signal?: AbortSignal): Promise<string> {
+async function askAws(
+  request: OutboundRequest,
+  retries: number,
+  { outbound, clock, random }: VerifierDeps,
+  signal?: AbortSignal,
+): Promise<string> {
   outbound.requireAllowed(request.url);
   for (let attempt = 0; ; attempt++) {
     const outcome = await outbound.send(request).catch((thrown: unknown) => LictorError.from(thrown));
@@ -84,7 +90,7 @@ async function askAws(request: OutboundRequest, retries: number, { outbound, clo
       const isTemporary = status >= 500 || status === 429 || code === 'Throttling';
       if (attempt >= retries || !isTemporary) refuse(`received error code ${status} from ${request.url.host}: ${code}`);
     }
-    await sleep(clock, FIRST_RETRY_MS * 2 ** attempt, signal);
+    await sleep(clock, backoffMs(BACKOFF, attempt + 1, random), signal);
   }
 }
 
