@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createClient, type LictorClient } from '@lictor/sdk';
 import { configFromRegistration } from '../config/from-registration.ts';
-import { endpointsOf } from '../upstream/instances.ts';
+import { endpointsOf } from '../runtime/upstream-listeners.ts';
 import { createAgentControlPlane } from './agent-control-plane.ts';
 
 interface Reply {

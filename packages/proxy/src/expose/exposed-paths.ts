@@ -5,10 +5,10 @@ import { maxRequestHeaderBytes } from '../config/header-limit.ts';
 import { DEFAULTS } from '../config/types.ts';
 import { ListenerSet } from '../gateway/listener-set.ts';
 import { dialApplication, formatAddress } from '../inbound/dial-application.ts';
-import { ExposedPort, type ExposedPortDeps, type ExposedRoute } from './exposed-port.ts';
 import { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ProxyOptions } from '../options.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
+import { ExposedPort, type ExposedPortDeps, type ExposedRoute } from './exposed-port.ts';
 
 type Registration = NonNullable<ProxySnapshot['Registration']>;
 

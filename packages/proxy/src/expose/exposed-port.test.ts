@@ -7,7 +7,7 @@ import { connectProxyConfig } from '@lictor/protocol/internal';
 import { systemClock } from '@lictor/protocol/system';
 import { freePort } from '@lictor/protocol/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { prometheusText } from '../observe/prometheus-text.ts';
+import { prometheusText } from '../observe/admin-endpoint.ts';
 import { Callee, probe, send } from '../testing/callee.ts';
 import { mayCall } from './exposed-port.ts';
 

@@ -3,9 +3,21 @@ import type { Logger } from '@lictor/protocol';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
 import type { ProxyOptions } from '../options.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
+import { EdgeGateway } from './edge/edge-gateway.ts';
 import type { Gateway, GatewayPlan } from './gateway.ts';
-import { GATEWAY_KINDS } from './kinds.ts';
 import { ListenerSet } from './listener-set.ts';
+import { MeshGateway } from './sni/mesh-gateway.ts';
+import { TerminatingGateway } from './sni/terminating-gateway.ts';
+
+type CreateGateway = (context: ServiceContext, options: ProxyOptions) => Gateway;
+
+/** The gateways that the built-in proxy runs, by the kind of their registration. */
+const GATEWAY_KINDS: Readonly<Record<string, CreateGateway>> = {
+  'ingress-gateway': (context) => new EdgeGateway(context),
+  'api-gateway': (context) => new EdgeGateway(context),
+  'mesh-gateway': (context) => new MeshGateway(context),
+  'terminating-gateway': (context, options) => new TerminatingGateway(context, options),
+};
 
 /** Keeps the listeners open that a gateway's plan asks for. In a sidecar it has none. */
 export class GatewayHost {

@@ -3,7 +3,6 @@ import type { GatewaySnapshot, ProxySnapshot } from '@lictor/protocol/internal';
 import type { ListenAddress, TlsAcceptorDeps } from '@lictor/traffic/internal';
 import { handshakeTimeoutMs } from '../config/from-registration.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
-import type { ProxyOptions } from '../options.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 
 /** What one kind of gateway does with connections. `GatewayHost` opens, limits, counts and drains its listeners. */
@@ -15,8 +14,6 @@ export interface Gateway {
   /** Releases what the gateway holds besides accepted connections. */
   close?(): void;
 }
-
-export type CreateGateway = (context: ServiceContext, options: ProxyOptions) => Gateway;
 
 export interface GatewayPlan {
   /** A listener stays open, with its connections, for as long as the plans contain its address. */

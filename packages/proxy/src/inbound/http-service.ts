@@ -3,12 +3,11 @@ import { isHttpLike } from '@lictor/mesh/internal';
 import type { Clock, Logger, Random, Timer } from '@lictor/protocol';
 import type { InboundSnapshot, ProxySnapshot } from '@lictor/protocol/internal';
 import { type HttpHandler, type HttpLayer, type ServedConnection, serveHttp, stack } from '@lictor/traffic';
-import { type Caller, type InboundRules, InboundSettings, timeoutLayer } from '@lictor/traffic/internal';
+import { type Caller, failureReply, GuardedExchange, type InboundRules, InboundSettings, timeoutLayer } from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../config/header-limit.ts';
+import { countersOf } from '../observe/listener-stats.ts';
 import { Application } from './application.ts';
 import type { InboundContext } from './context.ts';
-import { requestTimeout } from './request-timeout.ts';
-import { countersOf } from '../observe/listener-stats.ts';
 
 export interface HttpServiceDeps {
   readonly clock: Clock;
@@ -122,7 +121,7 @@ export class HttpService {
     const requestMs = this.#settings.number(inbound, 'local_request_timeout_ms');
     return [
       ...(idleMs > 0 ? [timeoutLayer({ requestMs: Infinity, idleMs }, clock)] : []),
-      ...(requestMs > 0 ? [requestTimeout(requestMs, clock)] : []),
+      ...(requestMs > 0 ? [requestTimeoutLayer(requestMs, clock)] : []),
     ];
   }
 
@@ -133,4 +132,20 @@ export class HttpService {
     const endMs = connection.openedMs + this.#maxAgeMs * (1 - AGE_JITTER * random.float());
     connection.ageTimer = clock.setTimer(Math.max(0, endMs - clock.monotonic()), () => connection.served.drain());
   }
+}
+
+/** Limits the time from the end of a request to the end of its response, as Envoy does. Upgraded connections have no limit. */
+function requestTimeoutLayer(timeoutMs: number, clock: Clock): HttpLayer {
+  const reply = failureReply({ kind: 'timeout', reason: `local application: no complete response within ${timeoutMs} ms` });
+  return (next) => (request, response) => {
+    if (request.upgrade !== '') return next(request, response);
+    let timer: Timer | undefined;
+    const exchange = new GuardedExchange(request, response, () => timer?.cancel());
+    exchange.onRequestEnd = () => {
+      timer = clock.setTimer(timeoutMs, () => exchange.refuse(reply, 'timeout'));
+    };
+    if (!request.hasBody) exchange.onRequestEnd();
+    exchange.start(next);
+    return exchange.body;
+  };
 }

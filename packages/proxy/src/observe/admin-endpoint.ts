@@ -2,14 +2,16 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo, Socket } from 'node:net';
 import { pipeline } from 'node:stream';
 import { joinHostPort, messageOf, splitHostPort } from '@lictor/base';
+import { SliceQueue } from '@lictor/base/system';
+import { type Metric, prometheusHeader, prometheusSample } from '@lictor/base/telemetry';
 import type { Clock, Logger } from '@lictor/protocol';
 import { parsePort } from '../config/upstream-flag.ts';
-import { prometheusText } from './prometheus-text.ts';
 import { type ObservedService, proxyState, proxyStatus } from './status.ts';
 
 const REQUEST_TIMEOUT_MS = 5000;
 const IDLE_TIMEOUT_MS = 30_000;
 const MAX_CONNECTIONS = 64;
+const METRICS_PART_LENGTH = 64 * 1024;
 
 /** Serves `/metrics`, `/ready` and `/status` without TLS or a token. It changes nothing and shows no secrets. */
 export class AdminEndpoint {
@@ -75,4 +77,21 @@ export class AdminEndpoint {
 
 export function isLocal({ remoteAddress = '', localAddress }: Pick<Socket, 'remoteAddress' | 'localAddress'>): boolean {
   return remoteAddress === localAddress || /^(?:::ffff:)?127\./.test(remoteAddress);
+}
+
+/** Writes metrics in Prometheus' text format, in parts between which the event loop can carry traffic. */
+export async function* prometheusText(metrics: Iterable<Metric>, clock: Clock): AsyncGenerator<string> {
+  const slices = new SliceQueue(clock);
+  let part = '';
+  for (const { name, type, help, samples } of metrics) {
+    part += prometheusHeader(name, type, help);
+    for (const sample of samples) {
+      part += prometheusSample(name, sample);
+      if (part.length < METRICS_PART_LENGTH) continue;
+      yield part;
+      part = '';
+      await slices.turn();
+    }
+  }
+  yield part;
 }

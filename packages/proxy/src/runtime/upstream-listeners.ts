@@ -1,7 +1,7 @@
 import { messageOf } from '@lictor/base';
 import { DEFAULT_CONNECT_TIMEOUT_MS, isHttpLike } from '@lictor/mesh/internal';
 import type { CheckServiceNode } from '@lictor/protocol';
-import { type ProxySnapshot, upstreamId, type UpstreamSnapshot } from '@lictor/protocol/internal';
+import { type MeshEndpoint, type ProxySnapshot, upstreamId, type UpstreamSnapshot } from '@lictor/protocol/internal';
 import type { HttpHandler } from '@lictor/traffic';
 import { type ChainUpstream, upstreamOf } from '@lictor/traffic/internal';
 import { type ConfigDiff, upstreamKey } from '../config/diff.ts';
@@ -11,7 +11,6 @@ import { watch } from '../control-plane/watch.ts';
 import { formatAddress } from '../inbound/dial-application.ts';
 import { ListenerStats } from '../observe/listener-stats.ts';
 import type { ListenerUpstream } from '../observe/stream-metrics.ts';
-import { endpointsOf } from '../upstream/instances.ts';
 import { pollQuery, type QueryPoll } from '../upstream/query-poll.ts';
 import { UpstreamListener } from '../upstream/upstream-listener.ts';
 import type { ServiceContext } from './service-context.ts';
@@ -248,4 +247,25 @@ function unsupported(config: UpstreamConfig): string | undefined {
   if (config.destinationType !== 'service' && config.destinationType !== PREPARED_QUERY)
     return `upstream type ${config.destinationType} is not supported yet.`;
   return undefined;
+}
+
+/**
+ * Converts the catalog's entries to endpoints, at an agent that sends no snapshots. An entry without an address of its own has its node's.
+ * @param service The identity that all instances must have. Undefined for prepared queries, which may find instances of several services
+ */
+export function endpointsOf(entries: readonly CheckServiceNode[], service: string | undefined): MeshEndpoint[] {
+  return entries.flatMap(({ Node, Service, Checks }) => {
+    const { Port, Weights } = Service;
+    const identity = service ?? meshServiceOf(Service);
+    const Weight = Checks.some((check) => check.Status === 'warning') ? Weights.Warning : Math.max(1, Weights.Passing);
+    if (Weight < 1 || Port < 1 || Port > 65_535 || identity === '') return [];
+    const Host = Service.Address || Node.Address;
+    return { ID: `${Node.Node}/${Service.ID}`, Host, Port, Service: identity, Datacenter: Node.Datacenter, Weight };
+  });
+}
+
+/** Returns the service that an entry represents in the mesh; empty for gateways and services outside the mesh. */
+function meshServiceOf({ Kind: kind, Service: name, Proxy: proxy, Connect: connect }: Partial<CheckServiceNode['Service']>): string {
+  if (connect?.Native === true) return name ?? '';
+  return kind === 'connect-proxy' ? (proxy?.DestinationServiceName ?? '') : '';
 }

@@ -11,7 +11,7 @@ import { onTestFinished } from 'vitest';
 import type { AccessRecord } from '../observe/access-log.ts';
 import type { Direction } from '../observe/observed-exchange.ts';
 import type { Environment } from '../observe/otlp-settings.ts';
-import { prometheusText } from '../observe/prometheus-text.ts';
+import { prometheusText } from '../observe/admin-endpoint.ts';
 import { Telemetry } from '../observe/telemetry.ts';
 
 /** The telemetry of the service `web` with the upstream `api`, and all that it writes. */

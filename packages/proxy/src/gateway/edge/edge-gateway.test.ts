@@ -10,7 +10,7 @@ import { connect } from 'node:tls';
 import { systemClock } from '@lictor/protocol/system';
 import { closed } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { prometheusText } from '../../observe/prometheus-text.ts';
+import { prometheusText } from '../../observe/admin-endpoint.ts';
 import { probe, send } from '../../testing/callee.ts';
 import { startEdge } from '../../testing/edge.ts';
 import { hostCertificate } from '../../testing/host-certificate.ts';

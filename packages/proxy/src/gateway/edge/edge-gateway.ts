@@ -1,9 +1,13 @@
 import { messageOf } from '@lictor/base';
-import type { EdgeListener, GatewaySnapshot, ProxySnapshot } from '@lictor/protocol/internal';
+import type { EdgeListener, GatewayAddress, GatewaySnapshot, ProxySnapshot } from '@lictor/protocol/internal';
+import { type HttpHandler, replyLocally, serveHttp } from '@lictor/traffic';
+import { proxyState } from '../../observe/status.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 import type { Gateway, GatewayPlan, ListenerPlan } from '../gateway.ts';
 import { EdgePort } from './edge-port.ts';
-import { readinessListeners } from './readiness.ts';
+
+const READINESS_IDLE_TIMEOUT_MS = 30_000;
+const ANONYMOUS_CALLER = { host: '', port: 0, peer: undefined };
 
 /** An ingress or API gateway. The servers have brought both kinds into one form. */
 export class EdgeGateway implements Gateway {
@@ -57,4 +61,16 @@ export class EdgeGateway implements Gateway {
 /** What an open connection cannot follow. One without TLS, in particular, must not reach the routes of a listener that has got TLS. */
 function revisionOf({ Port, Service, TLS, Certificates }: EdgeListener): string {
   return JSON.stringify([Port, Service, Certificates.length > 0 && TLS]);
+}
+
+/** The check of an ingress gateway connects to its registered port, which is none of its listeners. As with Envoy, that port serves `/ready`. */
+function readinessListeners(addresses: readonly GatewayAddress[], context: ServiceContext): readonly ListenerPlan[] {
+  const { clock } = context.deps;
+  const handle: HttpHandler = (request, response) => {
+    if (request.target !== '/ready') return replyLocally(request, response, { status: 404, reason: 'this port serves GET /ready' });
+    const state = proxyState(context, clock.now());
+    return replyLocally(request, response, { status: state === 'ready' ? 200 : 503, reason: state });
+  };
+  const accept: ListenerPlan['accept'] = (socket) => serveHttp(socket, ANONYMOUS_CALLER, handle, { clock, idleTimeoutMs: READINESS_IDLE_TIMEOUT_MS });
+  return addresses.map(({ Host, Port }) => ({ name: 'ready', host: Host, port: Port, accept }));
 }
