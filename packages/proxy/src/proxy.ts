@@ -178,11 +178,11 @@ async function waitForStreams(
   const skipped = Promise.withResolvers<void>();
   onSkip(skipped.resolve);
   const timer = deps.clock.setTimer(timeoutMs, () => skipped.resolve());
-  const callersGone = Promise.all([
+  const connectionsClosed = Promise.all([
     upstreamListeners.whenHttpClosed(),
     gatewayHost.listeners.whenDrained(),
     exposedPaths.listeners.whenDrained(),
   ]);
-  await Promise.race([callersGone.then(() => registry.whenEmpty()), skipped.promise]);
+  await Promise.race([connectionsClosed.then(() => registry.whenEmpty()), skipped.promise]);
   timer.cancel();
 }

@@ -14,7 +14,7 @@ import { UpstreamListeners } from './runtime/upstream-listeners.ts';
 /** Interval at which metrics are flushed and idle connections are checked. */
 const TICK_MS = 5000;
 
-export interface RuntimeEvents {
+export interface ServiceProxyEvents {
   /** The certificate has arrived and the listeners are open. */
   onReady(): void;
   /** The public listener cannot open. */
@@ -28,14 +28,14 @@ export class ServiceProxy {
   readonly upstreamListeners: UpstreamListeners;
   readonly gatewayHost: GatewayHost;
   readonly exposedPaths: ExposedPaths;
-  readonly #events: RuntimeEvents;
+  readonly #events: ServiceProxyEvents;
   readonly #abort = new AbortController();
   #config: ProxyConfig | undefined;
   #applying: Promise<void> = Promise.resolve();
   #tick: Timer | undefined;
   #identityLogged = false;
 
-  constructor(service: string, options: ProxyOptions, deps: ProxyDeps, events: RuntimeEvents) {
+  constructor(service: string, options: ProxyOptions, deps: ProxyDeps, events: ServiceProxyEvents) {
     this.context = createServiceContext(service, options, deps);
     this.inboundListeners = new InboundListeners(this.context);
     this.upstreamListeners = new UpstreamListeners(this.context);

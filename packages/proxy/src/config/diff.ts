@@ -26,7 +26,7 @@ function diffPublicListener(before: PublicListenerConfig | undefined, after: Pub
   if (before === undefined) return after === undefined ? 'none' : 'open';
   if (after === undefined) return 'close';
   if (before.host !== after.host || before.port !== after.port || before.maxConnections !== after.maxConnections) return 'replace';
-  return same(before, after) ? 'none' : 'update';
+  return isSameJson(before, after) ? 'none' : 'update';
 }
 
 function diffUpstreams(before: readonly UpstreamConfig[], after: readonly UpstreamConfig[]): ConfigDiff['upstreams'] {
@@ -37,7 +37,7 @@ function diffUpstreams(before: readonly UpstreamConfig[], after: readonly Upstre
     open: [...wanted.values()].filter((upstream) => !old.has(upstreamKey(upstream))),
     update: [...wanted.values()].filter((upstream) => {
       const known = old.get(upstreamKey(upstream));
-      return known !== undefined && !same(known, upstream);
+      return known !== undefined && !isSameJson(known, upstream);
     }),
   };
 }
@@ -49,6 +49,6 @@ export function upstreamKey(upstream: UpstreamConfig): string {
   return JSON.stringify(Object.entries(identity).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-function same(a: object, b: object): boolean {
+function isSameJson(a: object, b: object): boolean {
   return JSON.stringify(a) === JSON.stringify(b);
 }

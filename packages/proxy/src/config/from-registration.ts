@@ -5,7 +5,7 @@ import { DEFAULTS, type ProxyConfig, type PublicListenerConfig, type UpstreamCon
 
 const MAX_PORT = 65_535;
 
-type Opaque = Readonly<Record<string, unknown>> | null | undefined;
+type ConfigBlock = Readonly<Record<string, unknown>> | null | undefined;
 
 /** @throws Error when the registration is not a sidecar's */
 export function configFromRegistration(registration: ProxyRegistration): ProxyConfig {
@@ -21,19 +21,19 @@ export function configFromRegistration(registration: ProxyRegistration): ProxyCo
 }
 
 /** A gateway has none of a sidecar's listeners. Its own follow from its snapshots. */
-export function configOfGateway(service: string, config: Opaque): ProxyConfig {
+export function configOfGateway(service: string, config: ConfigBlock): ProxyConfig {
   return { service, upstreams: [], ...adminAddressOf(config) };
 }
 
-export function maxInboundConnections(config: Opaque): number {
+export function maxInboundConnections(config: ConfigBlock): number {
   return positive(config, 'max_inbound_connections') ?? DEFAULTS.maxConnections;
 }
 
-export function handshakeTimeoutMs(config: Opaque): number {
+export function handshakeTimeoutMs(config: ConfigBlock): number {
   return positive(config, 'handshake_timeout_ms') ?? DEFAULTS.handshakeTimeoutMs;
 }
 
-function adminAddressOf(config: Opaque): Pick<ProxyConfig, 'prometheusBindAddr'> {
+function adminAddressOf(config: ConfigBlock): Pick<ProxyConfig, 'prometheusBindAddr'> {
   const prometheusBindAddr = text(config, 'prometheus_bind_addr') || text(config, 'envoy_prometheus_bind_addr');
   return prometheusBindAddr === '' ? {} : { prometheusBindAddr };
 }
@@ -45,7 +45,7 @@ function publicListenerOf({ address, port, proxy }: ProxyRegistration): PublicLi
     host: text(config, 'bind_address') || address || DEFAULTS.bindHost,
     port: positive(config, 'bind_port') ?? port,
     applicationHost: proxy.LocalServiceAddress || DEFAULTS.applicationHost,
-    applicationPort: connectable(proxy.LocalServicePort) || defaultPort(proxy.LocalServicePorts) || 0,
+    applicationPort: validPortOrZero(proxy.LocalServicePort) || defaultPort(proxy.LocalServicePorts) || 0,
     ...(proxy.LocalServiceSocketPath !== '' && { applicationSocketPath: proxy.LocalServiceSocketPath }),
     localConnectTimeoutMs: positive(config, 'local_connect_timeout_ms') ?? DEFAULTS.localConnectTimeoutMs,
     handshakeTimeoutMs: handshakeTimeoutMs(config),
@@ -54,32 +54,33 @@ function publicListenerOf({ address, port, proxy }: ProxyRegistration): PublicLi
 }
 
 /** Addresses that mean every interface. */
-const ANY = new Set(['0.0.0.0', '::']);
+const WILDCARD_ADDRESSES = new Set(['0.0.0.0', '::']);
 
 /** Peers connect to the registered address and port. Explains when the public listener is elsewhere, else returns undefined. */
 export function describeUnreachableListener(registration: ProxyRegistration): string | undefined {
   const { host, port } = publicListenerOf(registration);
   if (port <= 0) return undefined;
-  const differs = port !== registration.port || (registration.address !== '' && host !== registration.address && !ANY.has(host));
+  const differs =
+    port !== registration.port || (registration.address !== '' && host !== registration.address && !WILDCARD_ADDRESSES.has(host));
   if (!differs) return undefined;
   const registered = `${registration.address === '' ? 'port ' : `${registration.address}:`}${registration.port}`;
   return `bind_address or bind_port put the public listener on ${joinHostPort(host, port)}, and others connect to the registered ${registered}: something must forward them`;
 }
 
-const NUMBERS = ['bind_port', 'local_connect_timeout_ms', 'handshake_timeout_ms', 'max_inbound_connections'];
-const TEXTS = ['bind_address', 'prometheus_bind_addr', 'envoy_prometheus_bind_addr'];
+const NUMBER_KEYS = ['bind_port', 'local_connect_timeout_ms', 'handshake_timeout_ms', 'max_inbound_connections'];
+const TEXT_KEYS = ['bind_address', 'prometheus_bind_addr', 'envoy_prometheus_bind_addr'];
 
 /** The catalog keeps this configuration as it was written. Explains each setting of ours whose value cannot be used, and so has no effect. */
 export function describeUnusableSettings({ proxy }: ProxyRegistration): readonly string[] {
-  const find = (config: Opaque, keys: readonly string[], expected: string, isUsable: (key: string) => boolean, place = ''): string[] =>
+  const find = (config: ConfigBlock, keys: readonly string[], expected: string, isUsable: (key: string) => boolean, place = ''): string[] =>
     keys
       .filter((key) => config?.[key] !== undefined && config[key] !== null && !isUsable(key))
       .map((key) => `${place}${key} has no effect: ${expected} is expected, not ${JSON.stringify(config?.[key])}`);
-  const numbers = (config: Opaque, keys: readonly string[], place?: string): string[] =>
+  const numbers = (config: ConfigBlock, keys: readonly string[], place?: string): string[] =>
     find(config, keys, 'a whole number', (key) => config?.[key] === 0 || positive(config, key) !== undefined, place);
   return [
-    ...numbers(proxy.Config, NUMBERS),
-    ...find(proxy.Config, TEXTS, 'text', (key) => typeof proxy.Config?.[key] === 'string'),
+    ...numbers(proxy.Config, NUMBER_KEYS),
+    ...find(proxy.Config, TEXT_KEYS, 'text', (key) => typeof proxy.Config?.[key] === 'string'),
     ...proxy.Upstreams.flatMap(({ DestinationName, Config }) => [
       ...numbers(Config, ['connect_timeout_ms'], `upstream ${DestinationName}: `),
       ...find(Config, ['limits'], 'a block', () => limitsOf(Config) !== undefined, `upstream ${DestinationName}: `),
@@ -89,7 +90,7 @@ export function describeUnusableSettings({ proxy }: ProxyRegistration): readonly
 }
 
 /** The catalog accepts any number as a port. Port 0 stands for invalid ones: connecting to it fails, where an invalid one would throw. */
-function connectable(port: number): number {
+function validPortOrZero(port: number): number {
   return port > 0 && port <= MAX_PORT ? port : 0;
 }
 
@@ -110,7 +111,7 @@ function upstreamOf(upstream: ProxyRegistration['proxy']['Upstreams'][number]): 
   };
 }
 
-function limitsOf(config: Opaque): Opaque {
+function limitsOf(config: ConfigBlock): ConfigBlock {
   const limits = config?.['limits'];
   return isObject(limits) ? (limits as Record<string, unknown>) : undefined;
 }
@@ -119,13 +120,13 @@ function defaultPort(ports: ProxyRegistration['proxy']['LocalServicePorts']): nu
   return (ports?.find((port) => port.Default) ?? ports?.[0])?.Port;
 }
 
-function text(config: Opaque, key: string): string {
+function text(config: ConfigBlock, key: string): string {
   const value = config?.[key];
   return typeof value === 'string' ? value : '';
 }
 
 /** Accepts a number or its decimal text; anything else counts as absent. */
-function positive(config: Opaque, key: string): number | undefined {
+function positive(config: ConfigBlock, key: string): number | undefined {
   const value = config?.[key];
   const number = typeof value === 'string' && /^\d{1,9}$/.test(value) ? Number(value) : value;
   return typeof number === 'number' && Number.isFinite(number) && number > 0 ? Math.trunc(number) : undefined;

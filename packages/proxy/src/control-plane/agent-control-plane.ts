@@ -114,8 +114,8 @@ async function executeQuery(
 function readIntentions(client: LictorClient, destination: string, policy: DefaultPolicy): Read<IntentionSet> {
   return byIndex(async (options) => {
     const { value, meta } = await client.connect.matchIntentions('destination', destination, options);
-    const told = meta.defaultIntentionPolicy;
-    const defaultAllow = told !== undefined ? told === 'allow' : await policy.allows(meta.defaultAclPolicy);
+    const reported = meta.defaultIntentionPolicy;
+    const defaultAllow = reported !== undefined ? reported === 'allow' : await policy.allows(meta.defaultAclPolicy);
     return { value: { intentions: value.map(completeIntention), defaultAllow }, meta };
   });
 }

@@ -26,11 +26,11 @@ const DENIED_RETRY_MS = 2000;
  * Reads repeatedly until aborted and passes each new value to `onValue`. While the agent is unreachable, `onValue` is not called, so the
  * caller keeps the last good value. Each failed read is logged, and a lasting denial once.
  */
-export function watch<T>(what: string, read: Read<T>, deps: WatchDeps, signal: AbortSignal, onValue: (value: T) => void): void {
-  void run(what, read, deps, signal, onValue);
+export function watch<T>(name: string, read: Read<T>, deps: WatchDeps, signal: AbortSignal, onValue: (value: T) => void): void {
+  void run(name, read, deps, signal, onValue);
 }
 
-async function run<T>(what: string, read: Read<T>, deps: WatchDeps, signal: AbortSignal, onValue: (value: T) => void): Promise<void> {
+async function run<T>(name: string, read: Read<T>, deps: WatchDeps, signal: AbortSignal, onValue: (value: T) => void): Promise<void> {
   const { clock, random, logger } = deps;
   let outageFailures = 0;
   let denial: string | undefined;
@@ -40,7 +40,7 @@ async function run<T>(what: string, read: Read<T>, deps: WatchDeps, signal: Abor
   const ask = async (cursor: Cursor | undefined): Promise<Reading<T>> => {
     const reading = await read(cursor?.toString(), signal);
     signal.throwIfAborted();
-    if (outageFailures > 0) logger.info('agent is back', { watch: what });
+    if (outageFailures > 0) logger.info('agent is back', { watch: name });
     outageFailures = 0;
     denial = undefined;
     hasValue = true;
@@ -50,10 +50,10 @@ async function run<T>(what: string, read: Read<T>, deps: WatchDeps, signal: Abor
   const onFailure = (error: unknown, failures: number): number => {
     const reason = tokenRefusalOf(error);
     const retryMs = reason === undefined ? backoffMs(RETRY, ++outageFailures, random) : DENIED_RETRY_MS;
-    if (reason === undefined) report(what, error, retryMs, hasValue && failures === 1, logger);
+    if (reason === undefined) logFailure(name, error, retryMs, hasValue && failures === 1, logger);
     else if (reason !== denial) {
       denial = reason;
-      report(what, reason, retryMs, false, logger);
+      logFailure(name, reason, retryMs, false, logger);
       deps.onDenied?.(reason);
     }
     return retryMs;
@@ -65,8 +65,8 @@ async function run<T>(what: string, read: Read<T>, deps: WatchDeps, signal: Abor
   }
 }
 
-function report(what: string, error: unknown, retryMs: number, hasValue: boolean, logger: Logger): void {
+function logFailure(name: string, error: unknown, retryMs: number, hasValue: boolean, logger: Logger): void {
   const message = messageOf(error);
-  const keeping = hasValue ? { note: 'serving with the last good data' } : {};
-  logger.error('Watch errored', { type: what, error: message, retry: `${Math.round(retryMs / 1000)}s`, ...keeping });
+  const note = hasValue ? { note: 'serving with the last good data' } : {};
+  logger.error('Watch errored', { type: name, error: message, retry: `${Math.round(retryMs / 1000)}s`, ...note });
 }

@@ -56,7 +56,7 @@ export class ExposedPaths {
       return { name: `exposed path ${path.Path}`, host, port: path.ListenerPort, accept: port.accept.bind(port) };
     });
     for (const [number, port] of former) if (!this.#ports.has(number)) port.close();
-    this.listeners.follow(plans);
+    this.listeners.update(plans);
     return plans.length > 0;
   }
 

@@ -49,7 +49,7 @@ export class GatewayHost {
       this.#plan = { ...this.#plan, problems: [messageOf(error)] };
     }
     for (const problem of this.#plan.problems) if (!known.has(problem)) this.#logger.error('unusable configuration', { problem });
-    this.listeners.follow(this.#plan.listeners);
+    this.listeners.update(this.#plan.listeners);
   }
 
   /**

@@ -41,7 +41,7 @@ export class GatewayListener {
   }
 
   /** The plan serves the connections that come from now on. */
-  follow(plan: ListenerPlan): void {
+  update(plan: ListenerPlan): void {
     if (plan.revision !== this.#plan.revision) this.#retireConnections();
     this.#plan = plan;
   }

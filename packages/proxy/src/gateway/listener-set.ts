@@ -39,7 +39,7 @@ export class ListenerSet {
   }
 
   /** Drains the listeners that the plans lack. `open` opens the new ones. */
-  follow(plans: readonly ListenerPlan[]): void {
+  update(plans: readonly ListenerPlan[]): void {
     if (this.#isStopped) return;
     const wanted = new Map(plans.map((plan) => [joinHostPort(plan.host, plan.port), plan]));
     for (const [address, listener] of this.#byAddress) {
@@ -50,7 +50,7 @@ export class ListenerSet {
     for (const [address, plan] of wanted) {
       const listener = this.#byAddress.get(address);
       if (listener === undefined) this.#byAddress.set(address, new GatewayListener(plan, this.#deps));
-      else listener.follow(plan);
+      else listener.update(plan);
     }
   }
 
@@ -60,7 +60,7 @@ export class ListenerSet {
   }
 
   stopAccepting(): void {
-    this.follow([]);
+    this.update([]);
     this.#isStopped = true;
   }
 

@@ -26,7 +26,7 @@ export class AdminEndpoint {
     this.#logger = logger;
     this.#clock = clock;
     const limits = { requestTimeout: REQUEST_TIMEOUT_MS, headersTimeout: REQUEST_TIMEOUT_MS };
-    this.#server = createServer(limits, (request, response) => this.#answer(request, response));
+    this.#server = createServer(limits, (request, response) => this.#respond(request, response));
     this.#server.maxConnections = MAX_CONNECTIONS;
     this.#server.timeout = IDLE_TIMEOUT_MS;
   }
@@ -52,7 +52,7 @@ export class AdminEndpoint {
     this.#server.closeAllConnections();
   }
 
-  #answer({ method, url = '', socket }: IncomingMessage, response: ServerResponse): void {
+  #respond({ method, url = '', socket }: IncomingMessage, response: ServerResponse): void {
     const service = this.#service();
     const reply = (status: number, text: string, type = 'text/plain'): void =>
       void response.writeHead(status, { 'content-type': type }).end(`${text}\n`);

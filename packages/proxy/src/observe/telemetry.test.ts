@@ -87,7 +87,7 @@ describe('telemetry', () => {
 
   it('keeps the latest plaintext callers', () => {
     const { telemetry } = new TestTelemetry();
-    for (let at = 0; at < 2000; at++) for (const host of [`2001:db8::${at}`, '192.0.2.1']) telemetry.plaintextCaller(host);
+    for (let at = 0; at < 2000; at++) for (const host of [`2001:db8::${at}`, '192.0.2.1']) telemetry.recordPlaintextCaller(host);
     const callers = telemetry.plaintextCallers.list();
     expect(callers).toHaveLength(MAX_PLAINTEXT_CALLERS);
     expect(callers[0]).toEqual({ Host: '192.0.2.1', Connections: 2000, LastSeen: '2026-01-01T00:00:00.000Z' });

@@ -96,7 +96,7 @@ export class Telemetry {
     this.#centralLog.write(record);
   };
 
-  plaintextCaller(host: string): void {
+  recordPlaintextCaller(host: string): void {
     this.plaintextCallers.add(host, this.#deps.clock.now());
   }
 

@@ -58,7 +58,7 @@ export class InboundListeners {
       application: () => linked?.application ?? this.#local,
       isDraining: () => context.isDraining,
       isPermissive: () => this.#snapshot?.Inbound.IsPermissive === true,
-      reportPlaintextCaller: (host) => context.telemetry.plaintextCaller(host),
+      reportPlaintextCaller: (host) => context.telemetry.recordPlaintextCaller(host),
     };
     const observe = context.telemetry.layer('inbound', service);
     this.#http = new HttpService(this.#inbound, { clock, random, logger: this.#inbound.logger, observe, rules: mesh.rules });

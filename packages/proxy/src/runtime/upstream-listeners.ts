@@ -101,7 +101,7 @@ export class UpstreamListeners {
 
   async #open(config: UpstreamConfig): Promise<void> {
     const { logger } = this.#context.deps;
-    const problem = unsupported(config);
+    const problem = describeUnsupported(config);
     if (problem !== undefined) {
       logger.error(`${problem} Can't start upstream.`, { upstream: describeUpstream(config) });
       return;
@@ -241,7 +241,7 @@ function connectTimeoutOf({ config, applied }: RunningUpstream): number | undefi
   return hasOwn || node?.Type !== 'resolver' || node.Resolver.Default === true ? config.connectTimeoutMs : undefined;
 }
 
-function unsupported(config: UpstreamConfig): string | undefined {
+function describeUnsupported(config: UpstreamConfig): string | undefined {
   if (config.port < 1 && config.socketPath === '') return 'upstream has no local_bind_port or local_bind_socket_path.';
   if (config.destinationPort !== undefined) return `destination_port ${config.destinationPort} is not supported yet.`;
   if (config.destinationType !== 'service' && config.destinationType !== PREPARED_QUERY)

@@ -28,19 +28,19 @@ export interface ConnectorDeps {
 }
 
 /** An instance has accepted the stream. */
-export interface Connected {
+export interface AcceptedStream {
   readonly peer: AuthenticatedPeer;
   /** Wall-clock time at which the peer's certificate was checked. */
   readonly authenticatedMs: number;
   readonly transport: 'tls' | 'tunnel';
 }
 
-type Done = (outcome: { readonly connection: Connected } | Refusal) => void;
+type AttemptDone = (outcome: { readonly connection: AcceptedStream } | Refusal) => void;
 
 const ABANDONED: Refusal = { code: REFUSAL.reset, reason: 'the application has disconnected' };
 
 /** Leads one of the application's streams to the host that the dial loop has picked: in a kept tunnel, a new one, or a connection of its own. */
-export class Connector implements Dialer<Connected> {
+export class Connector implements Dialer<AcceptedStream> {
   readonly timeoutMs: number | undefined;
   readonly #end: UpstreamEnd;
   readonly #counted: CountedStream;
@@ -58,12 +58,12 @@ export class Connector implements Dialer<Connected> {
     this.#counted.attempt(name);
   }
 
-  dialHost(host: Host, timeoutMs: number, done: Done): void {
+  dialHost(host: Host, timeoutMs: number, done: AttemptDone): void {
     const { pool, transport } = this.#deps;
-    const kept = pool.take(host.key);
-    if (kept !== undefined) {
+    const pooled = pool.take(host.key);
+    if (pooled !== undefined) {
       // A kept tunnel may have closed or outlived its credentials, which says nothing about the host.
-      return this.#openStream(kept, host, timeoutMs, (outcome) =>
+      return this.#openStream(pooled, host, timeoutMs, (outcome) =>
         'code' in outcome && outcome.code === REFUSAL.stale ? this.dialHost(host, timeoutMs, done) : done(outcome),
       );
     }
@@ -77,7 +77,7 @@ export class Connector implements Dialer<Connected> {
   /** A dial is cancelled only when the stream's end has closed, and that has closed its target too. */
   discard(): void {}
 
-  #useTunnel({ socket, peer, generation }: Handshake, host: Host, timeoutMs: number, done: Done): void {
+  #useTunnel({ socket, peer, generation }: Handshake, host: Host, timeoutMs: number, done: AttemptDone): void {
     const { clock, pool } = this.#deps;
     const tunnel = new CallerTunnel(socket, host.key, peer, generation, pool, clock);
     if (!this.#end.isClosed) return this.#openStream(tunnel, host, timeoutMs, done);
@@ -85,7 +85,7 @@ export class Connector implements Dialer<Connected> {
     done(ABANDONED);
   }
 
-  #useConnection({ socket, peer }: Handshake, host: Host, timeoutMs: number, done: Done): void {
+  #useConnection({ socket, peer }: Handshake, host: Host, timeoutMs: number, done: AttemptDone): void {
     const { clock } = this.#deps;
     readVerdict(socket, timeoutMs, clock, (refusal) => {
       if (refusal !== undefined) return done(refusedBy(host.instance, refusal));
@@ -99,7 +99,7 @@ export class Connector implements Dialer<Connected> {
   }
 
   /** No byte of a refused stream has been delivered, so another instance may be tried. */
-  #openStream(tunnel: CallerTunnel, { instance }: Host, timeoutMs: number, done: Done): void {
+  #openStream(tunnel: CallerTunnel, { instance }: Host, timeoutMs: number, done: AttemptDone): void {
     const { peer, authenticatedMs } = tunnel;
     // Older proxies compare the name exactly, so it must be spelled as in their certificate.
     const stream = tunnel.open(peer.id.kind === 'service' ? peer.id.service : instance.service, timeoutMs, {

@@ -14,26 +14,26 @@ export interface QueryPoll {
 
 /** Executes a prepared query repeatedly until aborted, and passes on its result. While the agent is unreachable, nothing is passed on. */
 export function pollQuery(
-  what: string,
+  name: string,
   execute: (signal: AbortSignal) => Promise<readonly CheckServiceNode[]>,
   deps: WatchDeps,
   signal: AbortSignal,
   onInstances: (instances: readonly CheckServiceNode[]) => void,
 ): QueryPoll {
-  const pause = new Pause(deps.clock, signal);
+  const pollTimer = new PollTimer(deps.clock, signal);
   let round = 0;
   const read: Read<readonly CheckServiceNode[]> = async (cursor) => {
-    if (cursor !== undefined) await pause.wait();
-    pause.begin();
+    if (cursor !== undefined) await pollTimer.wait();
+    pollTimer.begin();
     const value = await execute(signal);
     // The order of the instances is random, so comparing results would not detect a change. Each result gets a new cursor.
     return { value, cursor: String(++round) };
   };
-  watch(what, read, deps, signal, onInstances);
-  return { pollNow: () => pause.pollNow() };
+  watch(name, read, deps, signal, onInstances);
+  return { pollNow: () => pollTimer.pollNow() };
 }
 
-class Pause {
+class PollTimer {
   readonly #clock: Clock;
   readonly #signal: AbortSignal;
   #beganMs = 0;

@@ -1,7 +1,7 @@
 import { type ByteEnd, type EndHandler, type Refusal, StreamFailure } from '@lictor/traffic/internal';
 
 /** Bytes buffered until an instance accepts the stream. An application that sends more has to wait. */
-const KEPT_BYTES = 32 * 1024;
+const MAX_BUFFERED_BYTES = 32 * 1024;
 
 /**
  * The far end of an application's connection. It exists before an instance has accepted the stream and goes through three states:
@@ -14,8 +14,8 @@ const KEPT_BYTES = 32 * 1024;
 export class UpstreamEnd implements ByteEnd {
   #handler: EndHandler | undefined;
   #target: ByteEnd | undefined;
-  #kept: Buffer[] = [];
-  #keptBytes = 0;
+  #buffered: Buffer[] = [];
+  #bufferedBytes = 0;
   #isAccepted = false;
   #isFinished = false;
   #isPaused = false;
@@ -34,10 +34,10 @@ export class UpstreamEnd implements ByteEnd {
     if (this.#isAccepted) return this.#target?.write(chunk) ?? true;
     if (this.#isClosed) return true;
     const copy = Buffer.from(chunk);
-    this.#kept.push(copy);
-    this.#keptBytes += copy.length;
+    this.#buffered.push(copy);
+    this.#bufferedBytes += copy.length;
     this.#target?.write(copy);
-    return this.#keptBytes < KEPT_BYTES;
+    return this.#bufferedBytes < MAX_BUFFERED_BYTES;
   }
 
   finish(): void {
@@ -79,7 +79,7 @@ export class UpstreamEnd implements ByteEnd {
         if (isPresent() && this.#isAccepted) this.#close(error);
       },
     });
-    for (const chunk of this.#kept) target.write(chunk);
+    for (const chunk of this.#buffered) target.write(chunk);
     if (this.#isFinished) target.finish();
     if (!this.#isPaused) target.resume();
   }
@@ -88,8 +88,8 @@ export class UpstreamEnd implements ByteEnd {
   accept(): void {
     if (this.#isClosed || this.#isAccepted) return;
     this.#isAccepted = true;
-    const wasFull = this.#keptBytes >= KEPT_BYTES;
-    this.#kept = [];
+    const wasFull = this.#bufferedBytes >= MAX_BUFFERED_BYTES;
+    this.#buffered = [];
     if (wasFull) this.#handler?.onDrain();
   }
 
@@ -101,7 +101,7 @@ export class UpstreamEnd implements ByteEnd {
   #close(error?: Error): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.#kept = [];
+    this.#buffered = [];
     this.#target = undefined;
     this.#handler?.onClosed(error);
   }

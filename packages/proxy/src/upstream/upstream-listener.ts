@@ -21,7 +21,7 @@ import {
 import { type AccessLog, type AccessRecord, startStopwatch } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
 import type { CountedStream } from '../observe/stream-metrics.ts';
-import { type Connected, Connector, type ConnectorDeps } from './connector.ts';
+import { type AcceptedStream, Connector, type ConnectorDeps } from './connector.ts';
 import { HttpConnections } from './http-connections.ts';
 import { UpstreamEnd } from './upstream-end.ts';
 
@@ -37,7 +37,7 @@ export interface UpstreamListenerOptions extends ListenAddress {
 }
 
 /** A handler serves the requests of HTTP, and an upstream takes the streams of TCP. */
-export type Route = HttpHandler | ChainUpstream;
+export type UpstreamRoute = HttpHandler | ChainUpstream;
 
 export interface UpstreamContext extends ConnectorDeps {
   readonly registry: StreamRegistry;
@@ -58,7 +58,7 @@ export class UpstreamListener {
   readonly #sockets = new Set<Socket>();
   /** Connections that came before the destination's protocol was known. */
   readonly #held = new Map<Socket, Timer>();
-  #route: Route | undefined;
+  #route: UpstreamRoute | undefined;
 
   constructor(options: UpstreamListenerOptions, context: UpstreamContext) {
     this.#options = options;
@@ -77,7 +77,7 @@ export class UpstreamListener {
   }
 
   /** Sets how new connections are served. HTTP connections of the former route are drained; relayed ones stay as they are. */
-  setRoute(route: Route): void {
+  setRoute(route: UpstreamRoute): void {
     if (route === this.#route) return;
     this.#route = route;
     this.http.drain();
@@ -139,7 +139,7 @@ export class UpstreamListener {
     const { transport, registry, stats, logger } = this.#context;
     const destination = this.#options.destination;
     const counted = this.#context.countStream();
-    let connected: Dialed<Connected> | undefined;
+    let connected: Dialed<AcceptedStream> | undefined;
     let cancel = (): void => undefined;
     let stream: OpenStream | undefined;
     const onClosed = (error?: Error): void => {
@@ -202,4 +202,4 @@ export class UpstreamListener {
   }
 }
 
-type ReportOutcome = (outcome: AccessRecord['outcome'], reason: string, connected?: Dialed<Connected>, running?: Relay) => void;
+type ReportOutcome = (outcome: AccessRecord['outcome'], reason: string, connected?: Dialed<AcceptedStream>, running?: Relay) => void;

@@ -52,8 +52,8 @@ export class EdgeGateway implements Gateway {
       const name = listener.Service || listener.Protocol;
       return Addresses.map(({ Host }) => ({ name, host: Host, port: listener.Port, revision, accept: (socket) => port.accept(socket) }));
     });
-    const spare = Addresses.filter(({ Port }) => Port > 0 && Edge.Listeners.every((listener) => listener.Port !== Port));
-    const ready = snapshot.Registration?.Kind === 'ingress-gateway' ? readinessListeners(spare, this.#context) : [];
+    const unusedAddresses = Addresses.filter(({ Port }) => Port > 0 && Edge.Listeners.every((listener) => listener.Port !== Port));
+    const ready = snapshot.Registration?.Kind === 'ingress-gateway' ? readinessListeners(unusedAddresses, this.#context) : [];
     return { listeners: [...listeners, ...ready], problems: [...problems] };
   }
 }
@@ -71,6 +71,7 @@ function readinessListeners(addresses: readonly GatewayAddress[], context: Servi
     const state = proxyState(context, clock.now());
     return replyLocally(request, response, { status: state === 'ready' ? 200 : 503, reason: state });
   };
-  const accept: ListenerPlan['accept'] = (socket) => serveHttp(socket, ANONYMOUS_CALLER, handle, { clock, idleTimeoutMs: READINESS_IDLE_TIMEOUT_MS });
+  const accept: ListenerPlan['accept'] = (socket) =>
+    serveHttp(socket, ANONYMOUS_CALLER, handle, { clock, idleTimeoutMs: READINESS_IDLE_TIMEOUT_MS });
   return addresses.map(({ Host, Port }) => ({ name: 'ready', host: Host, port: Port, accept }));
 }

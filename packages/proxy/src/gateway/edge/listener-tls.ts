@@ -11,8 +11,8 @@ export interface ListenerTlsDeps {
   readonly warn: Warn;
 }
 
-const BOTH_VERSIONS = ['h2', 'http/1.1'];
-const ALPN: Readonly<Record<string, string[]>> = { http: ['http/1.1'], http2: BOTH_VERSIONS, grpc: BOTH_VERSIONS };
+const H2_AND_HTTP1 = ['h2', 'http/1.1'];
+const ALPN: Readonly<Record<string, string[]>> = { http: ['http/1.1'], http2: H2_AND_HTTP1, grpc: H2_AND_HTTP1 };
 
 /** The certificates of one listener. Unchanged ones are taken over from the former ones, so that clients can resume their sessions. */
 export class ListenerTls {
@@ -38,13 +38,13 @@ export class ListenerTls {
 
   /** The certificate for a server name, which is empty when the client has sent none. */
   choose(name: string): ListenerCertificate | undefined {
-    return this.#meantFor(name) ?? this.#defaults[0];
+    return this.#certificateFor(name) ?? this.#defaults[0];
   }
 
   /** Whether the client has asked for the certificate of one host, and now for a host with another certificate. */
   isMisdirected(serverName: string, host: string): boolean {
     if (serverName === host) return false;
-    const [shown, wanted] = [this.#meantFor(serverName), this.#meantFor(host)];
+    const [shown, wanted] = [this.#certificateFor(serverName), this.#certificateFor(host)];
     return shown !== undefined && wanted !== undefined && shown !== wanted;
   }
 
@@ -53,7 +53,7 @@ export class ListenerTls {
     return [...this.#files.values()].map((files) => files.reload()).includes(true);
   }
 
-  #meantFor(name: string): ListenerCertificate | undefined {
+  #certificateFor(name: string): ListenerCertificate | undefined {
     return this.#findNamed(name) ?? (this.#defaults.length > 1 ? this.#defaults.find((each) => each.covers(name)) : undefined);
   }
 

@@ -17,7 +17,7 @@ export class ExportedServices {
   readonly #log: RateLimitedLog;
   readonly #acceptor: MeshAcceptor;
   /** Each closes its connection when the caller is no consumer any more. */
-  readonly #reviews = new Set<() => void>();
+  readonly #exportChecks = new Set<() => void>();
   #exports: ReadonlyMap<string, GatewayExport> = new Map();
 
   constructor(context: ServiceContext, log: RateLimitedLog) {
@@ -32,7 +32,7 @@ export class ExportedServices {
 
   update(exports: readonly GatewayExport[]): void {
     this.#exports = new Map(exports.map((each) => [each.Upstream, each]));
-    for (const review of this.#reviews) review();
+    for (const closeIfUnexported of this.#exportChecks) closeIfUnexported();
   }
 
   accept(socket: Socket, upstreamId: string): Drainable {
@@ -74,13 +74,13 @@ export class ExportedServices {
       authenticatedMs: clock.now(),
       close: (reason: string) => served.close(reason),
     } as const;
-    const review = (): void => (this.#isConsumer(peer, upstreamId) ? undefined : served.close(NOT_EXPORTED));
+    const closeIfUnexported = (): void => (this.#isConsumer(peer, upstreamId) ? undefined : served.close(NOT_EXPORTED));
     registry.add(stream);
-    this.#reviews.add(review);
+    this.#exportChecks.add(closeIfUnexported);
     socket.once('close', () => {
       expiry.cancel();
       registry.remove(stream);
-      this.#reviews.delete(review);
+      this.#exportChecks.delete(closeIfUnexported);
     });
     return served;
   }

@@ -8,7 +8,7 @@ import { ExportedServices } from './exported-services.ts';
 import { SniRouter, type SniTarget } from './sni-router.ts';
 import { TargetDialer } from './target-dialer.ts';
 
-interface Route extends SniTarget {
+interface MeshTarget extends SniTarget {
   /** Absent for an exported service of HTTP. */
   readonly dialer?: TargetDialer;
 }
@@ -16,7 +16,7 @@ interface Route extends SniTarget {
 /** Passes connections on by their server name. It decrypts only the HTTP of peers; otherwise the two sidecars verify each other. */
 export class MeshGateway implements Gateway {
   readonly #context: ServiceContext;
-  readonly #router: SniRouter<Route>;
+  readonly #router: SniRouter<MeshTarget>;
   readonly #exported: ExportedServices;
 
   constructor(context: ServiceContext) {
@@ -26,11 +26,11 @@ export class MeshGateway implements Gateway {
   }
 
   update(_snapshot: ProxySnapshot, { Addresses, Passthroughs, Exports = [], Problems = [] }: GatewaySnapshot): GatewayPlan {
-    const targets = new Map<string, Route>();
+    const targets = new Map<string, MeshTarget>();
     for (const target of Passthroughs) {
       const dialer = this.#router.targets.get(target.ServerName)?.dialer ?? new TargetDialer(this.#context);
       dialer.update(target);
-      targets.set(target.ServerName, { dialer, accept: (socket) => this.#pass(socket, target.ServerName, dialer) });
+      targets.set(target.ServerName, { dialer, accept: (socket) => this.#passThrough(socket, target.ServerName, dialer) });
     }
     for (const { ServerNames, Upstream } of Exports) {
       for (const name of ServerNames) targets.set(name, { accept: (socket) => this.#exported.accept(socket, Upstream) });
@@ -40,7 +40,7 @@ export class MeshGateway implements Gateway {
     return { listeners: this.#router.listenersAt(Addresses), problems: Problems };
   }
 
-  #pass(socket: Socket, to: string, dialer: TargetDialer): undefined {
+  #passThrough(socket: Socket, to: string, dialer: TargetDialer): undefined {
     const counted = this.#context.telemetry.streams.accept(statPrefixOf(to));
     counted.attempt(clusterOfServerName(to));
     relayConnection(socket, { to, transport: 'tls', counted, dial: (done) => dialer.dial(done) }, this.#context, this.#router.log);

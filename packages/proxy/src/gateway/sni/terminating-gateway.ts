@@ -34,7 +34,7 @@ export class TerminatingGateway implements Gateway {
   }
 
   tick(): void {
-    for (const linked of this.#router.targets.values()) linked.side.tick();
+    for (const linked of this.#router.targets.values()) linked.inbound.tick();
   }
 
   close(): void {
@@ -44,19 +44,19 @@ export class TerminatingGateway implements Gateway {
 
 /** The inbound half of a sidecar, with the certificate and the intentions of one service. */
 class LinkedService implements SniTarget, Drainable {
-  readonly side: InboundListeners;
+  readonly inbound: InboundListeners;
   problems: string[] = [];
   readonly #mesh: MeshRuntime;
   readonly #external: ExternalService;
   #applied: unknown;
-  #hasUndrained = false;
+  #needsDrain = false;
 
   constructor(service: string, gateway: ServiceContext, { revocation = 'live' }: ProxyOptions) {
     const { deps, meter, telemetry } = gateway;
     const { clock, random, logger } = deps;
     this.#mesh = new MeshRuntime({ clock, random, logger: logger.with({ service }), revocation, meter, auditLog: telemetry.auditLog });
     this.#external = new ExternalService(gateway);
-    this.side = new InboundListeners(gateway, { service, mesh: this.#mesh, application: this.#external });
+    this.inbound = new InboundListeners(gateway, { service, mesh: this.#mesh, application: this.#external });
   }
 
   update(snapshot: ProxySnapshot, service: TerminatedService): void {
@@ -68,25 +68,25 @@ class LinkedService implements SniTarget, Drainable {
     const own = { ...snapshot, Service, Leaf, Inbound, Upstreams: {} };
     this.#external.update(service);
     this.#mesh.update(own);
-    this.side.update(own);
+    this.inbound.update(own);
     this.problems = [this.#external.problem ?? [], this.#mesh.credentialProblems.map((problem) => `${Service}: ${problem}`)].flat();
   }
 
   accept(socket: Socket): Drainable {
-    this.#hasUndrained = true;
-    this.side.accept(socket);
+    this.#needsDrain = true;
+    this.inbound.accept(socket);
     return this;
   }
 
   /** The gateway calls this for each connection, and the first call drains them all. */
   drain(): void {
-    if (this.#hasUndrained) this.side.stopAccepting();
-    this.#hasUndrained = false;
+    if (this.#needsDrain) this.inbound.stopAccepting();
+    this.#needsDrain = false;
   }
 
   close(): void {
     this.#mesh.close('the gateway no longer serves this service');
-    this.side.close();
+    this.inbound.close();
     this.#external.close();
   }
 }
