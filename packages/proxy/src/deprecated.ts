@@ -1,6 +1,6 @@
 // A release has exported these names, so they go on working. New code does not use them.
 export {
-  /** @deprecated Only Lictor's own packages need this. */
+  /** @deprecated `parseUpstreamFlag` fills in an upstream's defaults, and `PublicListenerConfig` documents the others. */
   DEFAULTS,
   /** @deprecated Only Lictor's own packages need this. */
   describeUpstream,
@@ -10,7 +10,7 @@ export {
   parsePort,
 } from './config/upstream-flag.ts';
 export {
-  /** @deprecated Only Lictor's own packages need this. */
+  /** @deprecated Pass your own writer to `jsonAccessLog`, or name a file in `AccessLogs` of proxy-defaults. */
   LogFile,
 } from './observe/log-file.ts';
 export type {
