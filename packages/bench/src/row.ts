@@ -12,7 +12,7 @@ export interface Row {
   /** Set for a measurement that only one target supports. */
   readonly only?: Target['name'];
   measure(target: Target): Promise<number | Rate>;
-  /** Measures how fast a server without any work of its own gives the answers that Lictor gave last. */
+  /** Measures the rate of a bare node:http server that replays Lictor's last response, which shows what Node itself allows. */
   measureBareServer?(): Promise<number>;
 }
 

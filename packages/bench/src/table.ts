@@ -21,7 +21,7 @@ export function updatePage(page: string, result: RowResult): string {
     .join('\n');
 }
 
-/** The form of `--json`. */
+/** Converts a result to the form that `--json` writes. */
 export function plainResult({ row: { name, unit }, lictor, consul, bare }: RowResult): object {
   return { name, unit, lictor, consul, bareServer: bare };
 }
@@ -49,7 +49,7 @@ function formatCells(cells: readonly string[]): string {
   return `| ${cells.join(' | ')} |`;
 }
 
-/** Three digits are as many as two runs have in common. */
+/** Rounds to three significant digits, because further digits differ from run to run. */
 function round(value: number): string {
   return Number(value.toPrecision(3)).toLocaleString('en');
 }

@@ -1,17 +1,17 @@
 import { request as sendRequest } from 'node:http';
 import { text } from 'node:stream/consumers';
 
-/** An answer of a server, without the headers that belong to its connection. */
+/** A recorded HTTP response, without the headers that describe its connection. */
 export interface Answer {
   readonly status: number;
-  /** Names and values in turn. */
+  /** Header names and values, alternating. */
   readonly headers: readonly string[];
   readonly body: string;
 }
 
 const OF_CONNECTION = new Set(['connection', 'date', 'keep-alive', 'transfer-encoding']);
 
-/** Sends a request of the load once. @param request The bytes that `requestBytes` returned */
+/** Sends one request and returns its response. @param request The bytes that `requestBytes` returned */
 export function answerTo(port: number, request: Buffer): Promise<Answer> {
   const [head = '', body = ''] = request.toString().split('\r\n\r\n');
   const [method = '', path = ''] = head.split(' ');

@@ -2,7 +2,7 @@ import { connect, type Socket, type TcpNetConnectOpts } from 'node:net';
 
 export interface LoadResult {
   readonly requestsPerSecond: number;
-  /** All requests, those that were answered after the time was over too. */
+  /** The number of answered requests, including any that were answered after the measured time. */
   readonly completed: number;
   readonly errors: number;
 }
@@ -14,7 +14,7 @@ export interface LoadOptions {
   readonly durationMs: number;
   /** Returns the bytes of the n-th request. It is called for every request and should be fast. */
   readonly request: (sequence: number) => Buffer;
-  /** Gets the time that each request took. */
+  /** When set, the latency of each request is appended to this array. */
   readonly latenciesMs?: number[] | undefined;
 }
 

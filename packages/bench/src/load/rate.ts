@@ -6,19 +6,19 @@ const TURNS = 32;
 /** A rate, and what one request costs the measured program. */
 export interface Rate {
   readonly perSecond: number;
-  /** Processor time of all processes of the program, in the kernel too. */
+  /** The processor time of one request, summed over all processes of the program and including kernel time. */
   readonly processorUs: number;
 }
 
 export interface RateOptions extends LoadOptions {
   readonly warmUpMs: number;
-  /** Makes the load. Default: `loadHttp`. */
+  /** The load generator. Default: `loadHttp`. */
   readonly send?: typeof loadHttp;
   /** Returns the processor time that the measured program has used so far. */
   readonly processorMs: () => number;
 }
 
-/** Loads a server after a warm-up. @throws Error when a request fails */
+/** Measures a server's request rate after a warm-up. @throws Error when a request fails */
 export async function measureRate({ warmUpMs, processorMs, send = loadHttp, ...load }: RateOptions): Promise<Rate> {
   await send({ ...load, durationMs: warmUpMs });
   const beforeMs = processorMs();

@@ -12,7 +12,7 @@ const TOKENS = 10_000;
 const POLICIES = 1000;
 const RULES_EACH = 50;
 const KEY_PATH = '/v1/kv/bench/key';
-/** What the measured requests need, and no more: a management token could take a shortcut. */
+/** The least permissions that the measured requests need. A management token is not used, because it could skip the rule evaluation. */
 const NEEDED_RULES = [
   'key_prefix "bench/" { policy = "read" }',
   'service "bench" { policy = "write" }',
@@ -22,7 +22,7 @@ const NEEDED_RULES = [
 /** Prepares an agent and returns the request to measure. */
 type Prepare = (agent: DevAgent, token: string) => Promise<Buffer>;
 
-/** What ACLs cost a request, and whether that depends on the number of tokens. */
+/** Measurements of what ACLs add to a request's cost, and of whether that depends on the number of tokens. */
 export const aclRows: readonly Row[] = [
   ...costRows('KV GET', 1.3, async (agent, token) => {
     await putKey(agent);
@@ -38,7 +38,7 @@ export const aclRows: readonly Row[] = [
   ...manyTokenRows(),
 ];
 
-/** Both agents get the same bytes, so the time that node:http takes to parse the token's header counts for both. */
+/** Compares an agent without ACLs and one with them. Both get identical requests, so that both pay for parsing the token header. */
 function costRows(name: string, ratio: number, prepare: Prepare): Row[] {
   const read = shareMeasurement((target) =>
     withAgent(target, (open) =>

@@ -9,7 +9,7 @@ import { shareMeasurement } from './shared-measurement.ts';
 const WATCHERS = 2000;
 const WARM_UP_CHANGES = 3;
 const CHANGES = 7;
-/** Time after which all queries block again. */
+/** How long to wait until all queries are blocking again. */
 const SETTLE_MS = 1500;
 const PATH = '/v1/health/service/watched?cached';
 /** Makes the server count its queries. */
@@ -58,7 +58,7 @@ async function watch({ client, server }: BenchPair): Promise<Measured> {
   let kibEach = 0;
   for (let round = 0; round < WARM_UP_CHANGES + CHANGES; round++) {
     await watchers.block(await indexOf(client));
-    // Only the first round counts, because it shows the memory of waiting. Later growth depends on the rate of changes.
+    // Memory is measured only in the first round, which shows the cost of a waiting query. Later growth depends on the rate of changes.
     if (round === 0) kibEach = ((client.rssMib() - beforeMib) * 1024) / WATCHERS;
     const queriesBefore = await queriesOf(server);
     const answered = watchers.answered();

@@ -16,7 +16,7 @@ const REQUEST = requestBytes('GET', '/items/42?view=full');
 const BODY = 'x'.repeat(256);
 const RESPONSE = Buffer.from(`HTTP/1.1 200 OK\r\ncontent-type: text/plain\r\ncontent-length: ${BODY.length}\r\n\r\n${BODY}`);
 
-/** A version of HTTP, which client, sidecars and application all speak. */
+/** An HTTP version that the client, the sidecars and the application all speak. */
 interface HttpVersion {
   readonly name: string;
   /** The `Protocol` of the service. */
@@ -29,7 +29,7 @@ const HTTP1: HttpVersion = {
   name: 'HTTP',
   protocol: 'http',
   send: loadHttp,
-  // The application answers every chunk without parsing it, so that it leaves the machine to the sidecars.
+  // The application answers every chunk without parsing it, so that it takes little processor time from the sidecars.
   createApplication: () =>
     createServer({ noDelay: true }, (socket) => socket.on('error', () => undefined).on('data', () => socket.write(RESPONSE))),
 };
@@ -49,7 +49,7 @@ interface Measured extends Rate {
   readonly p99Ms: number;
 }
 
-/** Consul's built-in sidecars do not look at HTTP, and relay its bytes. */
+/** Measurements of HTTP through two sidecars. Consul's built-in proxy does not parse HTTP, so its figures are for relaying bytes. */
 export const proxyHttpRows: readonly Row[] = [
   {
     name: 'L7: HTTP through two sidecars, 32 connections',
@@ -62,7 +62,7 @@ export const proxyHttpRows: readonly Row[] = [
   ...(BASELINE === undefined ? [] : [baselineRow(BASELINE, HTTP1), baselineRow(BASELINE, HTTP2)]),
 ];
 
-/** The rate as a percentage of another build's. Two processes of the same build differ by a few percent, which the goal allows. */
+/** A row with the rate as a percentage of another build's. The goal allows for the few percent by which two runs of one build differ. */
 function baselineRow(baseline: Target, version: HttpVersion): Row {
   return {
     name: `L7 against the baseline: ${version.name} through two sidecars`,
@@ -80,7 +80,7 @@ function baselineRow(baseline: Target, version: HttpVersion): Row {
   };
 }
 
-/** They are left out until scripts/fetch-envoy.sh has been run. */
+/** The rows that compare the built-in proxy with Envoy. There are none until scripts/fetch-envoy.sh has been run. */
 function envoyRows(): Row[] {
   const program = findEnvoy();
   if (program === undefined) return [];
@@ -134,7 +134,7 @@ async function withApplication<T>(
 }
 
 async function startSidecars(agent: DevAgent, applicationPort: number, version: HttpVersion): Promise<RateOptions> {
-  // Two agents would both choose the first port of their range for a sidecar.
+  // The sidecars' ports are explicit, because two agents would otherwise both assign the first port of the sidecar range.
   const [port = 0, apiPort = 0, webPort = 0] = await freePorts(3);
   const Proxy = { Upstreams: [{ DestinationName: 'api', LocalBindPort: port }] };
   await agent.api('PUT', '/v1/config', { Kind: 'service-defaults', Name: 'api', Protocol: version.protocol });

@@ -7,7 +7,7 @@ const DURATION_MS = 3000;
 const TURNS = 12;
 
 interface PairMeasurement extends Omit<Row, 'measure'> {
-  /** How many pairs a comparison starts of each build, for a measurement that gives only one value for each pair. */
+  /** Set for a measurement that gives one value for each start of the sidecars: how often a comparison starts each build. */
   readonly starts?: number;
   readonly measure: (pair: Pair, durationMs: number) => Promise<number | Rate>;
 }
@@ -52,7 +52,7 @@ async function memoryAfterLoad(pair: Pair): Promise<number> {
   return pair.agent.othersRssMib();
 }
 
-/** The value as a percentage of another build's. Two processes of the same build differ by a few percent, which the goal allows. */
+/** A row with the value as a percentage of another build's. The goal allows for the few percent by which two runs of one build differ. */
 function baselineRow(measurement: PairMeasurement, baseline: Target): Row {
   const { name, better, starts } = measurement;
   return {

@@ -62,7 +62,7 @@ interface Report {
   readonly Gauges: readonly { readonly Name: string; readonly Value: number }[];
 }
 
-/** Waits for the agent's next report, which it writes every ten seconds about the time since the last one. */
+/** Waits for the agent's next event-loop metrics, which it publishes every ten seconds for the interval just ended. */
 async function newReport(server: BenchServer): Promise<Report> {
   const read = (): Promise<string | undefined> => server.get('/v1/agent/metrics');
   const delaysOf = (text: string | undefined): string =>

@@ -19,7 +19,7 @@ type Call = () => Promise<unknown>;
 
 const read = shareMeasurement((target) => withAgent(target, measure));
 
-/** A caller and a server in this process: through the SDK, and through Node's own mutual TLS with the same certificates. */
+/** Measurements of a client and a server in this process, through the SDK and through Node's own mutual TLS with the same certificates. */
 export const sdkRows: readonly Row[] = (['fetch', 'node:http'] as const).flatMap((kind): Row[] => {
   const row = { only: 'lictor', better: 'more' } as const;
   return [
@@ -80,7 +80,10 @@ async function endOf(request: http.ClientRequest): Promise<void> {
   await once(response.resume(), 'end');
 }
 
-/** The calls per second of 32 callers. Both kinds take short turns, so that changes in the machine's speed affect them alike. */
+/**
+ * Returns the calls per second of 32 callers. The two kinds of call alternate in short turns, so that changes in the machine's speed affect
+ * both alike.
+ */
 async function inTurns(calls: Record<'mesh' | 'plain', Call>): Promise<Record<'mesh' | 'plain', number>> {
   const rates = { mesh: 0, plain: 0 };
   for (let turn = -WARM_UP_TURNS; turn < TURNS; turn++) {

@@ -1,11 +1,11 @@
 import type { Target } from '../targets/target.ts';
 
-/** Returns what the row measures of one run. */
+/** Builds a row's `measure` function from a function that picks the row's value out of a shared run. */
 export type ReadRow<T> = <Value>(read: (measured: T) => Value) => (target: Target) => Promise<Value>;
 
 /**
- * Lets several rows show one measurement that takes long. The rows are measured one after the other, so the n-th round of each reads the n-th
- * run for its target.
+ * Lets several rows share one slow measurement. Rows are measured one after another, so the runs are cached: round n of every row reads run
+ * n for the same target.
  */
 export function shareMeasurement<T>(measure: (target: Target) => Promise<T>): ReadRow<T> {
   const runs: Record<Target['name'], T[]> = { lictor: [], consul: [] };

@@ -2,10 +2,10 @@ import { openHttp, requestBytes } from '../load/http-load.ts';
 import { median } from '../row.ts';
 import type { DevAgent } from '../targets/target.ts';
 
-/** The warm-up makes as many requests as that of the other HTTP rows. */
+/** This many changes give a warm-up with about as many requests as that of the other HTTP rows. */
 const WARM_UP_CHANGES = 8;
 const CHANGES = 7;
-/** Time after which all queries block again. */
+/** How long to wait until all queries are blocking again. */
 const SETTLE_MS = 1500;
 
 /** Returns the time in ms from the write of a change to the last response of `count` blocking queries; the median of several changes. */

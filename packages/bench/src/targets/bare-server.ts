@@ -1,4 +1,4 @@
-// A server that only has node:http, and gives the same answer to every request. Arguments: the answer's file and the port.
+// A bare node:http server that gives the same response to every request. Its arguments are the response's JSON file and the port.
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { Answer } from '../load/answer.ts';

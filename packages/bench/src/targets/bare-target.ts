@@ -6,7 +6,7 @@ import { Program, until } from '@lictor/test-kit';
 import { type Answer, answerTo } from '../load/answer.ts';
 import { requestBytes } from '../load/http-load.ts';
 
-/** Runs a server of its own process that only has node:http, and gives this answer to every request. */
+/** Runs a bare node:http server in a separate process for the time of a measurement. It gives this response to every request. */
 export async function withBareServer<T>(answer: Answer, measure: (port: number) => Promise<T>): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), 'lictor-bench-'));
   const file = join(folder, 'answer.json');

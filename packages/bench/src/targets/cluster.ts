@@ -72,7 +72,7 @@ export class BenchServer extends Program {
     return this.stats().rssBytes / 2 ** 20;
   }
 
-  /** Processor time since it started. */
+  /** The processor time that the agent has used since it started. */
   processorMs(): number {
     return processorTimeMs(this.pid);
   }

@@ -122,7 +122,8 @@ export class DevAgent {
   }
 
   async stop(): Promise<void> {
-    // Node writes its compile cache at a regular exit. Killed sidecars would be measured with whatever cache other runs have left.
+    // Sidecars are stopped gracefully, because Node writes its compile cache only at a regular exit. Otherwise their next start would be
+    // measured with whatever cache other runs have left.
     await Promise.all(this.#others.map((program) => program.kill('SIGTERM')));
     await this.#agent.kill();
     rmSync(this.#folder, { recursive: true, force: true });
