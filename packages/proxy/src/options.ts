@@ -13,27 +13,47 @@ export type ConfigSource =
   | { readonly kind: 'static'; readonly config: ProxyConfig; readonly registration?: SelfRegistration };
 
 export interface ProxyOptions {
+  /** Where the proxy's service, listeners and upstreams come from. */
   readonly source: ConfigSource;
-  /** `live`, the default, closes within a second the streams that a changed rule denies. `new-connections` keeps them open, as Consul does. */
+  /**
+   * What happens to open streams that a changed rule denies. `live` closes them within a second, and `new-connections` keeps them open, as
+   * Consul does. Default: `live`.
+   */
   readonly revocation?: 'live' | 'new-connections';
-  /** How long `stop` waits for open streams; 30 s by default. */
+  /**
+   * How long `stop` waits for open streams, and a removed gateway or exposed-path listener for its connections, in milliseconds. Default:
+   * 30,000.
+   */
   readonly drainTimeoutMs?: number;
-  /** `host:port` of the admin endpoint with `/metrics`, `/ready` and `/status`. Without it there is no endpoint. */
+  /**
+   * `host:port` of the admin endpoint, which serves `/metrics`, `/ready` and `/status`. Default: the address in the proxy's configuration
+   * (`prometheus_bind_addr`), or else no endpoint.
+   */
   readonly prometheusBindAddr?: string;
-  /** The process's variables, of which those of OpenTelemetry (`OTEL_*`) and those that `%ENVIRONMENT(name)%` names are read. */
+  /**
+   * Environment variables, usually `process.env`. The proxy reads OpenTelemetry's `OTEL_*` variables and any that a format names with
+   * `%ENVIRONMENT(name)%`. Default: none.
+   */
   readonly environment?: Readonly<Record<string, string | undefined>>;
+  /** Limits the idle tunnels that are kept for reuse. Default: 256 for each instance and 1,024 in all, for up to 60 s. */
   readonly poolLimits?: PoolLimits;
 }
 
+/** The proxy's connections to the outside: its agent, time, randomness and outputs. */
 export interface ProxyDeps {
+  /** The proxy's agent, usually from `createAgentControlPlane`. */
   readonly controlPlane: ControlPlane;
+  /** The source of time and timers, usually `systemClock`. */
   readonly clock: Clock;
+  /** The source of randomness for load balancing, jitter and trace IDs, usually `systemRandom`. */
   readonly random: Random;
-  /** The caller names this logger, usually `proxy`. */
+  /** Receives the proxy's log. The proxy adds no name of its own at the top level, so name this logger, usually `proxy`. */
   readonly logger: Logger;
+  /** Receives the connection and byte counts of Consul's built-in proxy every 5 s. The admin endpoint and OTLP do not depend on it. */
   readonly metrics: Metrics;
+  /** Receives a record of each finished TCP stream and HTTP request, whatever proxy-defaults says. Default: none. */
   readonly accessLog?: AccessLog;
-  /** Where the access log of proxy-defaults goes unless it names a file. */
+  /** Where the access log that proxy-defaults configures is written, unless it names a file. Default: its lines are dropped. */
   readonly standardStreams?: StandardStreams;
 }
 

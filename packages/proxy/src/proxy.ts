@@ -25,13 +25,15 @@ export interface Proxy {
   stop(): Promise<void>;
   /** Port of the public listener; undefined while it is not open. */
   readonly publicPort: number | undefined;
-  /** Ports of the upstream listeners by destination service. */
+  /** The ports of the upstream listeners, by destination service. */
   readonly upstreamPorts: ReadonlyMap<string, number>;
+  /** The number of open streams to and from other services. A whole HTTP connection counts as one. */
   readonly openStreams: number;
   /** Counts the upstream streams that reused an idle tunnel and needed no handshake. */
   readonly reusedTunnels: number;
 }
 
+/** Creates a sidecar or gateway. It opens no listener and calls no agent until `start` is called. */
 export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
   const ready = Promise.withResolvers<void>();
   // The caller may await `ready` late or never. Its rejection must not end the process.
@@ -42,7 +44,7 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
   let admin: AdminEndpoint | undefined;
   let registrar: SelfRegistrar | undefined;
   let stopping: Promise<void> | undefined;
-  /** The warnings about the last registration, so that other changes do not repeat them. */
+  /** The warnings about the last registration, remembered so that an unrelated change does not log them again. */
   let warned: ReadonlySet<string> = new Set();
   let skipDrain: (() => void) | undefined;
 
@@ -51,7 +53,7 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
     if (source.kind === 'agent') void reportReady(source.proxyId, deps);
     else registrar?.start();
   };
-  /** Starts the endpoint once. The flag takes precedence over the registration, and a new address needs a restart. */
+  /** Starts the admin endpoint at the first address that is given, so the option takes precedence and a new address needs a restart. */
   const serveAdmin = (bindAddr: string | undefined): void => {
     if (bindAddr === undefined || admin !== undefined) return;
     admin = new AdminEndpoint(() => runtime?.context, deps.logger, deps.clock);
@@ -118,7 +120,7 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
       });
       runtime.close();
     }
-    // Rules and tokens count for open streams until the end.
+    // The watches stop only after the drain, so that a changed intention or a refused token still closes draining streams.
     abort.abort();
     admin?.stop();
     await Promise.all([runtime?.context.telemetry.stop(), runtime?.context.meter.stop()]);

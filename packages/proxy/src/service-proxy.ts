@@ -61,13 +61,13 @@ export class ServiceProxy {
     this.context.mesh.suspend(reason);
   }
 
-  /** Follows certificate, intentions and instances by a blocking query each, at an agent that sends no snapshots. */
+  /** Watches the roots, the leaf, the intentions and the instances with one blocking query each, for an agent that sends no snapshots. */
   watchSeparately(): void {
     const { deps, service, authorizer, mesh } = this.context;
     const { controlPlane } = deps;
     const { signal } = this.#abort;
     watch('connect_roots', controlPlane.readRoots(), deps, signal, (roots) => mesh.setRoots(roots));
-    // The agent ends the wait for the next leaf as soon as the token lacks service:write.
+    // The agent fails the leaf query as soon as the token loses service:write, so this watch detects a refused token.
     const onDenied = (reason: string): void => this.tokenRefused(reason);
     watch('connect_leaf', controlPlane.readLeaf(service), { ...deps, onDenied }, signal, (leaf) => mesh.setLeaf(leaf));
     watch('intentions', controlPlane.readIntentions(service), { ...deps, onDenied: () => authorizer.forget() }, signal, (set) => {

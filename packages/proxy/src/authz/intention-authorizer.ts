@@ -4,8 +4,8 @@ import type { Admission, AuthenticatedPeer } from '@lictor/traffic/internal';
 import type { ControlPlane, IntentionSet } from '../control-plane/control-plane.ts';
 
 /**
- * Decides about callers at an agent that sends no snapshots, from the intentions that a blocking query watches. The agent is asked only
- * while they are not known. Errors deny.
+ * Authorises callers when the agent sends no snapshots, from the intentions that a blocking query watches. The agent's authorize endpoint
+ * is called only while the intentions are not known. Errors deny.
  */
 export class IntentionAuthorizer {
   readonly #service: string;
@@ -25,21 +25,21 @@ export class IntentionAuthorizer {
     });
   }
 
-  /** Intentions that the token may no longer read would go out of date, so the agent is asked until the next update. */
+  /** Drops the intentions when the token may no longer read them, because they would go stale. The agent decides until the next update. */
   forget(): void {
     this.#compiled = undefined;
   }
 
-  /** Undefined until intentions have been read. */
+  /** Returns whether the caller is allowed, or undefined when the intentions are not known and the agent has to decide. */
   decide({ id, uri, peerName: peer = '' }: AuthenticatedPeer): Admission | undefined {
     if (id.kind !== 'service') return { allowed: false, reason: `${uri} is not a service` };
-    // The agent would take it for our service of the same name.
+    // The agent's authorize endpoint would mistake a service of a cluster peer for the local service of the same name.
     if (peer !== '' && this.#compiled === undefined) return { allowed: false, reason: 'the intentions are not known' };
     const decision = this.#compiled?.decide({ name: id.service, peer });
     return decision === undefined ? undefined : { allowed: decision.verdict === 'allow', reason: decision.reason, decision };
   }
 
-  /** Has the agent decide, for a caller about whom `decide` knows nothing. */
+  /** Asks the agent to authorise a caller for which `decide` returned undefined. */
   async askAgent(peer: AuthenticatedPeer, done: (verdict: Admission) => void): Promise<void> {
     let verdict: Admission;
     try {

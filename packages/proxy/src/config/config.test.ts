@@ -128,7 +128,7 @@ describe('settings whose values cannot be used', () => {
     ]);
   });
 
-  it('are none among usable values and those of other proxies', () => {
+  it('do not include usable values, or the settings of other proxies', () => {
     const Config = { bind_port: '20000', local_connect_timeout_ms: 0, protocol: 'http', envoy_extra_static_clusters_json: '{}' };
     const upstream = { ...SOCAT, Config: { connect_timeout_ms: 5000, limits: { max_connections: 3, max_pending_requests: 4 } } };
     expect(describeUnusableSettings(registration({ ...WEB, Config, Upstreams: [upstream, SOCAT] }))).toEqual([]);

@@ -14,7 +14,10 @@ export interface ConfigDiff {
   };
 }
 
-/** An unchanged listener keeps its socket: opening it a second time would fail with "address already in use". */
+/**
+ * Works out which listeners to open, update and close. An unchanged listener keeps its socket, because opening it a second time would fail
+ * with "address already in use".
+ */
 export function diffConfig(before: ProxyConfig | undefined, after: ProxyConfig): ConfigDiff {
   return {
     publicListener: diffPublicListener(before?.publicListener, after.publicListener),

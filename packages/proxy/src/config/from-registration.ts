@@ -5,6 +5,7 @@ import { DEFAULTS, type ProxyConfig, type PublicListenerConfig, type UpstreamCon
 
 const MAX_PORT = 65_535;
 
+/** A free-form `Config` map of a registration or an upstream, which the catalog stores without validation. */
 type ConfigBlock = Readonly<Record<string, unknown>> | null | undefined;
 
 /** @throws Error when the registration is not a sidecar's */
@@ -20,7 +21,7 @@ export function configFromRegistration(registration: ProxyRegistration): ProxyCo
   };
 }
 
-/** A gateway has none of a sidecar's listeners. Its own follow from its snapshots. */
+/** Returns a gateway's configuration. It has no public listener and no upstreams, because a gateway's listeners come from its snapshots. */
 export function configOfGateway(service: string, config: ConfigBlock): ProxyConfig {
   return { service, upstreams: [], ...adminAddressOf(config) };
 }
@@ -53,10 +54,12 @@ function publicListenerOf({ address, port, proxy }: ProxyRegistration): PublicLi
   };
 }
 
-/** Addresses that mean every interface. */
 const WILDCARD_ADDRESSES = new Set(['0.0.0.0', '::']);
 
-/** Peers connect to the registered address and port. Explains when the public listener is elsewhere, else returns undefined. */
+/**
+ * Returns a warning when the public listener binds to another address or port than the registered one, which callers dial. Otherwise
+ * returns undefined.
+ */
 export function describeUnreachableListener(registration: ProxyRegistration): string | undefined {
   const { host, port } = publicListenerOf(registration);
   if (port <= 0) return undefined;
@@ -70,7 +73,10 @@ export function describeUnreachableListener(registration: ProxyRegistration): st
 const NUMBER_KEYS = ['bind_port', 'local_connect_timeout_ms', 'handshake_timeout_ms', 'max_inbound_connections'];
 const TEXT_KEYS = ['bind_address', 'prometheus_bind_addr', 'envoy_prometheus_bind_addr'];
 
-/** The catalog keeps this configuration as it was written. Explains each setting of ours whose value cannot be used, and so has no effect. */
+/**
+ * Returns a warning for each setting of the built-in proxy whose value is unusable and therefore ignored. The catalog does not validate
+ * these settings.
+ */
 export function describeUnusableSettings({ proxy }: ProxyRegistration): readonly string[] {
   const find = (config: ConfigBlock, keys: readonly string[], expected: string, isUsable: (key: string) => boolean, place = ''): string[] =>
     keys
@@ -89,7 +95,7 @@ export function describeUnusableSettings({ proxy }: ProxyRegistration): readonly
   ];
 }
 
-/** The catalog accepts any number as a port. Port 0 stands for invalid ones: connecting to it fails, where an invalid one would throw. */
+/** The catalog accepts any number as a port. An invalid port becomes 0, so that a dial fails normally instead of making Node throw. */
 function validPortOrZero(port: number): number {
   return port > 0 && port <= MAX_PORT ? port : 0;
 }

@@ -4,10 +4,10 @@ import { MAX_HEADER_BYTES } from '@lictor/traffic/internal';
 
 type Config = InboundSnapshot['Config'];
 
-/** The limit is asked for with every request, so each configuration is read once. Zero stands for the default. */
+/** Caches the limit of each configuration, because every request needs it. Zero stands for the default. */
 const limits = new WeakMap<Config, number>();
 
-/** The bytes that `max_request_headers_kb` allows, at most 96 KiB. Undefined when the key is absent or unusable. */
+/** Returns the limit in bytes that `max_request_headers_kb` sets, at most 96 KiB, or undefined when the key is absent or unusable. */
 export function maxRequestHeaderBytes(config: Config | undefined): number | undefined {
   if (config === undefined) return undefined;
   let bytes = limits.get(config);

@@ -50,7 +50,7 @@ export function createAgentControlPlane(client: LictorClient): ControlPlane {
   };
 }
 
-/** A read without a cursor opens the stream, and one with a cursor takes its next snapshot. */
+/** Adapts the snapshot stream to a `Read`: a call without a cursor opens the stream, and a call with one takes the next snapshot. */
 function readSnapshots(client: LictorClient, request: ProxySnapshotRequest): Read<ProxySnapshot | undefined> {
   let stream: AsyncIterator<ProxySnapshot, undefined> | undefined;
   let count = 0;
@@ -121,8 +121,12 @@ function readIntentions(client: LictorClient, destination: string, policy: Defau
 }
 
 /**
- * The verdict for connections that no intention matches, from an agent that does not tell it: its `default_intention_policy` if it is readable, else the ACL default
- * policy from the response header, else (before Consul 1.10, which sends no such header) the agent's ACL settings. Unknown means deny.
+ * Finds the verdict for connections that no intention matches, when the agent's response does not report it. The first of these that is
+ * known applies, and otherwise the verdict is deny:
+ *
+ * 1. The agent's `default_intention_policy`, if the token may read it.
+ * 2. The ACL default policy in the response header.
+ * 3. The agent's ACL settings, because Consul before 1.10 sends no such header.
  */
 class DefaultPolicy {
   readonly #client: LictorClient;
@@ -138,7 +142,7 @@ class DefaultPolicy {
     return (intentions || aclPolicy || acl) === 'allow';
   }
 
-  /** Both are empty when they are not set, or when the token may not read them. */
+  /** Reads the two default policies from the agent's configuration. A policy is empty when it is not set or the token may not read it. */
   async #read(): Promise<{ readonly intentions: string; readonly acl: string }> {
     try {
       const { DebugConfig: config } = await this.#client.agent.self();
@@ -152,7 +156,10 @@ class DefaultPolicy {
   }
 }
 
-/** A Consul agent has no such endpoint and answers 404 or 405. It runs the checks at their next interval. */
+/**
+ * Asks the agent to run the proxy's checks now. A Consul agent lacks the endpoint, answers 404 or 405, and runs them at their next
+ * interval.
+ */
 async function reportReady(client: LictorClient, proxyId: string): Promise<void> {
   try {
     await client.http.write('PUT', apiPath('agent', 'lictor', 'proxy-ready', proxyId));

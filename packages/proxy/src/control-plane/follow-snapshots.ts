@@ -8,7 +8,7 @@ export interface SnapshotEvents {
   readonly onSnapshot: (snapshot: ProxySnapshot) => void;
   /** The agent has begun to refuse the token. */
   readonly onRefused: (reason: string) => void;
-  /** The agent is Consul's, or one of the first release. No snapshot follows. */
+  /** The agent has no snapshot stream, because it is a Consul agent or one of Lictor's first release. No snapshot follows. */
   onUnsupported(): void;
 }
 

@@ -17,7 +17,7 @@ const MIN_ROUND_MS = 10;
 /** Polling interval for reads that cannot block. A connection that a new intention denies must end within a second. */
 const POLL_MS = 500;
 
-/** The pauses of Consul's watches. */
+/** The retry backoff of Consul's watches: 5 s times the square of the number of failures, up to 3 minutes. */
 const RETRY: Backoff = { firstMs: 5000, maxMs: 180_000, growth: 'square' };
 /** The pause after a denial does not grow, so that a permission that is granted again takes effect soon. */
 const DENIED_RETRY_MS = 2000;
@@ -36,7 +36,7 @@ async function run<T>(name: string, read: Read<T>, deps: WatchDeps, signal: Abor
   let denial: string | undefined;
   let hasValue = false;
 
-  // A value is passed on within the query, so that one which `onValue` refuses is logged and read again like a failure.
+  // `onValue` is called inside the query, so that an error which it throws is logged and retried like a failed read.
   const ask = async (cursor: Cursor | undefined): Promise<Reading<T>> => {
     const reading = await read(cursor?.toString(), signal);
     signal.throwIfAborted();

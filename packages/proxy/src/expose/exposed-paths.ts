@@ -13,8 +13,8 @@ import { ExposedPort, type ExposedPortDeps, type ExposedRoute } from './exposed-
 type Registration = NonNullable<ProxySnapshot['Registration']>;
 
 /**
- * Keeps a listener open for each exposed path and check of a sidecar. They need no identity, so they go on while the proxy's token is
- * refused, and a failing liveness probe does not restart a healthy application.
+ * Keeps a listener open for each exposed path and check of a sidecar. These listeners need no mesh identity, so they keep serving while the
+ * proxy's token is refused. Otherwise a failing liveness probe would restart a healthy application.
  */
 export class ExposedPaths {
   readonly listeners: ListenerSet;
@@ -38,7 +38,7 @@ export class ExposedPaths {
     };
   }
 
-  /** Closes the listeners that the snapshot lacks, and returns whether there may be new ones to open. */
+  /** Closes the listeners that are no longer in the snapshot, and returns whether there may be new ones to open. */
   update(snapshot: ProxySnapshot): boolean {
     const { Registration, Sidecar } = snapshot;
     if (Registration === null || (Registration === this.#applied?.Registration && Sidecar === this.#applied.Sidecar)) return false;

@@ -28,7 +28,9 @@ export interface ExposedRoute {
 const DEFAULT_TIMEOUTS = { requestMs: undefined, idleMs: undefined };
 const stripHeaders = stripInternalHeaders([]);
 
-/** Serves one path of the application without TLS and intentions. Requests on open connections follow its updates. */
+/**
+ * Serves one path of the application without TLS or intentions. Updates also apply to new requests on connections that are already open.
+ */
 export class ExposedPort {
   readonly #deps: ExposedPortDeps;
   readonly #application: Application;
@@ -59,7 +61,7 @@ export class ExposedPort {
     return undefined;
   }
 
-  /** Refuses further requests. Those in progress finish, and their connections to the application close then. */
+  /** Answers further requests with 404. Requests in progress finish, and their connections to the application close afterwards. */
   close(): void {
     this.#handler = notFound;
     this.#application.retire();
@@ -68,7 +70,7 @@ export class ExposedPort {
   #handlerOf({ path, observe }: ExposedRoute): HttpHandler {
     this.#application.update(usesHttp2(path.Protocol) ? 'http2' : 'http');
     const filter: HttpLayer = (next) => (request, response) => {
-      // The port may have become that of a check since the caller connected.
+      // The caller is checked for each request, because the port may have been reassigned to an exposed check since it connected.
       if (request.target.split('?', 1)[0] !== path.Path || !mayCall(this.#route, request.caller.host)) return notFound(request, response);
       // An upgraded connection could carry requests for other paths.
       if (request.upgrade !== '') return replyLocally(request, response, { status: 403, reason: 'an exposed path allows no upgrade' });
@@ -81,7 +83,7 @@ export class ExposedPort {
 
 const notFound: HttpHandler = (request, response) => replyLocally(request, response, { status: 404, reason: 'no route', flags: 'NR' });
 
-/** Anyone may call a configured path. That of a check is only for loopback and the agent's address. */
+/** Whether a host may call the path. A configured path is open to all, and an exposed check only to loopback and the agent's address. */
 export function mayCall(
   { path, agentAddress }: { path: Pick<ExposedPath, 'ParsedFromCheck'>; agentAddress: string },
   host: string,

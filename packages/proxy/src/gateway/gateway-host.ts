@@ -19,7 +19,7 @@ const GATEWAY_KINDS: Readonly<Record<string, CreateGateway>> = {
   'terminating-gateway': (context, options) => new TerminatingGateway(context, options),
 };
 
-/** Keeps the listeners open that a gateway's plan asks for. In a sidecar it has none. */
+/** Runs the gateway of the registered kind, and keeps the listeners of its plan open. In a sidecar it stays idle and has no listeners. */
 export class GatewayHost {
   readonly listeners: ListenerSet;
   readonly #context: ServiceContext;
@@ -38,7 +38,7 @@ export class GatewayHost {
     });
   }
 
-  /** Makes the plan for a snapshot, and closes the listeners that it lacks. `open` opens the new ones. */
+  /** Computes the plan for a snapshot, and drains the listeners that are no longer in it. `open` opens the new ones. */
   update(snapshot: ProxySnapshot): void {
     if (snapshot.Gateway === undefined) return;
     const known = new Set(this.#plan.problems);
@@ -53,7 +53,7 @@ export class GatewayHost {
   }
 
   /**
-   * Opens the listeners that are not open. One that fails holds up no other.
+   * Opens the listeners that are not open yet. A listener that fails does not keep the others from opening.
    * @throws Error when a gateway that is starting can open none of its listeners, or is of an unknown kind
    */
   async open(): Promise<void> {

@@ -13,6 +13,7 @@ export interface GatewayListenerDeps {
   readonly logger: Logger;
   readonly rateLimitedLog: RateLimitedLog;
   readonly stats: ListenerStats;
+  /** Returns why a new connection must be refused, or undefined to accept it. */
   reasonToRefuse(openConnections: number): string | undefined;
 }
 
@@ -40,13 +41,15 @@ export class GatewayListener {
     return { Name: this.#plan.name, Address, Connections: this.#connections.size, Error: this.#error };
   }
 
-  /** The plan serves the connections that come from now on. */
+  /** Serves new connections by this plan. Open connections are drained when the plan's revision has changed. */
   update(plan: ListenerPlan): void {
     if (plan.revision !== this.#plan.revision) this.#retireConnections();
     this.#plan = plan;
   }
 
-  /** Listens, unless it already does. A failure is logged once, and stays in the report until a later call succeeds. */
+  /**
+   * Starts to listen unless the listener is already open. A failure is logged once, and stays in the report until a later call succeeds.
+   */
   async open(): Promise<void> {
     if (!this.#server.listening) this.#opening ??= this.#listen().finally(() => (this.#opening = undefined));
     await this.#opening;
@@ -54,7 +57,7 @@ export class GatewayListener {
 
   /** Frees the address at once, and resolves when the last connection has closed. */
   async stopAccepting(): Promise<void> {
-    // Node never answers `listen` when the server is closed meanwhile.
+    // Node never calls back from `listen` when the server is closed in the meantime, so a pending `listen` has to finish first.
     if (this.#opening !== undefined) await this.#opening;
     this.#deps.logger.info('listener stopped', { listener: this.#plan.name });
     this.#retireConnections();
@@ -69,6 +72,7 @@ export class GatewayListener {
     for (const socket of this.#connections.keys()) socket.destroy();
   }
 
+  /** Drains the open connections, and destroys any that are still open after the drain timeout. */
   #retireConnections(): void {
     const { clock, drainTimeoutMs } = this.#deps;
     this.drainConnections();

@@ -5,18 +5,27 @@ import { handshakeTimeoutMs } from '../config/from-registration.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 
-/** What one kind of gateway does with connections. `GatewayHost` opens, limits, counts and drains its listeners. */
+/**
+ * The behaviour of one kind of gateway: where it listens and how it serves connections. `GatewayHost` opens, limits, counts and drains the
+ * listeners.
+ */
 export interface Gateway {
-  /** Called for every snapshot, after the context has its credentials and upstreams. When it throws, the former plan stays. */
+  /**
+   * Returns the plan for a snapshot, after the context's credentials and upstreams have been updated. If this throws, the previous plan
+   * stays in force.
+   */
   update(snapshot: ProxySnapshot, gateway: GatewaySnapshot): GatewayPlan;
-  /** Called every few seconds. `replan` has `update` called again, after a change that no snapshot shows. */
+  /**
+   * Called every few seconds. After a change that no snapshot shows, such as a new certificate file, call `replan` to have `update` run
+   * again.
+   */
   tick?(replan: () => void): void;
   /** Releases what the gateway holds besides accepted connections. */
   close?(): void;
 }
 
 export interface GatewayPlan {
-  /** A listener stays open, with its connections, for as long as the plans contain its address. */
+  /** The listeners that should be open. A listener and its connections survive for as long as each new plan contains its address. */
   readonly listeners: readonly ListenerPlan[];
   /** The parts of the configuration that have no effect. Each is logged once, and shown in the status. */
   readonly problems: readonly string[];
@@ -24,18 +33,27 @@ export interface GatewayPlan {
 
 export interface ListenerPlan extends ListenAddress {
   readonly name: string;
-  /** When it changes, the listener stays open and its present connections are drained. */
+  /**
+   * Identifies the settings that open connections cannot adopt. When the revision changes, the listener stays open and its connections are
+   * drained.
+   */
   readonly revision?: string;
-  /** Takes over a socket that is paused, allows half-closes and ignores errors. */
+  /**
+   * Serves an accepted socket, which is paused, allows half-closes and already has an error listener. Returns undefined when the connection
+   * cannot be drained.
+   */
   accept(socket: Socket): Drainable | undefined;
 }
 
-/** A connection that can be asked to end without the loss of a request. */
+/** A connection that can end gracefully, after its requests in progress have finished. */
 export interface Drainable {
   drain(): void;
 }
 
-/** How a gateway that ends TLS limits, counts and logs its handshakes. Health checks connect and leave, which is not worth a line. */
+/**
+ * Returns the timeout and the failure reporting for a gateway that terminates TLS. A client that hangs up is not logged, because TCP health
+ * checks do so all the time.
+ */
 export function handshakeDepsOf(context: ServiceContext, log: RateLimitedLog): TlsAcceptorDeps {
   return {
     clock: context.deps.clock,

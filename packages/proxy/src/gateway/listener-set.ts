@@ -8,15 +8,15 @@ import type { ServiceContext } from '../runtime/service-context.ts';
 import type { ListenerPlan } from './gateway.ts';
 import { GatewayListener, type GatewayListenerDeps } from './gateway-listener.ts';
 
-/** Listeners that come and go with the snapshots: those of a gateway, or of a sidecar's exposed paths. */
+/** A set of listeners that snapshots add and remove: the listeners of a gateway, or the exposed paths of a sidecar. */
 export class ListenerSet {
   readonly #deps: GatewayListenerDeps;
   readonly #byAddress = new Map<string, GatewayListener>();
-  /** Listeners that accept no more, each with a promise that resolves when its last connection has closed. */
+  /** Listeners that have stopped accepting, each with a promise that resolves when its last connection has closed. */
   readonly #draining = new Map<GatewayListener, Promise<void>>();
   #isStopped = false;
 
-  /** @param suspension Tells why no connection is accepted at present, if that is so. */
+  /** @param suspension Returns the reason while all new connections must be refused, and otherwise undefined */
   constructor(context: ServiceContext, options: ProxyOptions, logger: Logger, suspension?: () => string | undefined) {
     const { clock } = context.deps;
     this.#deps = {
@@ -38,7 +38,7 @@ export class ListenerSet {
     return [...this.#byAddress.values()].map((listener) => listener.report());
   }
 
-  /** Drains the listeners that the plans lack. `open` opens the new ones. */
+  /** Applies the plans, and drains the listeners that are no longer among them. `open` opens the new ones. */
   update(plans: readonly ListenerPlan[]): void {
     if (this.#isStopped) return;
     const wanted = new Map(plans.map((plan) => [joinHostPort(plan.host, plan.port), plan]));
@@ -54,7 +54,7 @@ export class ListenerSet {
     }
   }
 
-  /** Opens the listeners that are not open. One that fails is logged, and holds up no other. */
+  /** Opens the listeners that are not open yet. A listener that fails is logged, and does not keep the others from opening. */
   async open(): Promise<void> {
     await Promise.all(this.#byAddress.values().map((listener) => listener.open()));
   }

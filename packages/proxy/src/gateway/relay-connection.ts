@@ -8,16 +8,16 @@ import type { CountedStream } from '../observe/stream-metrics.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 
 export interface RelayTarget {
-  /** Its name in logs. */
+  /** The target's name in logs. */
   readonly to: string;
   /** How the client has connected. */
   readonly transport: 'tls' | 'plaintext';
-  /** `dial` tells it the attempts. */
+  /** The stream's metrics. The code that dials must record each attempt in them. */
   readonly counted: CountedStream;
   readonly dial: (done: DialDone) => CancelDial;
 }
 
-/** Relays an accepted connection to a new one, and logs its end. */
+/** Dials the target, relays an accepted connection to it, and writes the access log when the connection ends. */
 export function relayConnection(
   socket: Socket,
   { to, transport, counted, dial }: RelayTarget,

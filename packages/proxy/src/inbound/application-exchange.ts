@@ -9,10 +9,10 @@ import {
 } from '@lictor/traffic';
 import { DISCARD, failureReply, isSafeToRetry } from '@lictor/traffic/internal';
 
-/** An application that closes one idle connection often closes several. */
+/** Allows more than one retry, because an application that has closed one idle connection has often closed several. */
 const MAX_ATTEMPTS = 3;
 
-/** One request to the application. It turns a failure into an answer, or sends the request again when that is safe. */
+/** One request to the local application. A failure is retried when that is safe, and otherwise becomes a local error response. */
 export class ApplicationExchange implements ResponseSink {
   readonly #request: HttpRequest;
   readonly #response: ResponseSink;
@@ -30,7 +30,7 @@ export class ApplicationExchange implements ResponseSink {
   send(): BodySink {
     const attempt = ++this.#attempts;
     const sink = this.#pool(this.#request, this);
-    // The pool may have failed at once, and a later attempt is in progress then.
+    // If the pool failed synchronously, a retry has already started, and its sink must not be overwritten.
     if (attempt === this.#attempts) this.#body.sink = sink;
     return this.#body;
   }
@@ -64,6 +64,7 @@ export class ApplicationExchange implements ResponseSink {
   }
 }
 
+/** The request's body sink, which forwards to the latest attempt, so that the caller keeps one sink across retries. */
 class LatestAttempt implements BodySink {
   sink = DISCARD;
 

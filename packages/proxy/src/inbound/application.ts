@@ -26,16 +26,17 @@ export class Application {
     this.#pool = this.#http1;
   }
 
-  /** Always answers, by a local reply when the application does not. */
+  /** Forwards a request to the application. When that fails, the caller gets a local error response. */
   readonly handle: HttpHandler = (request, response) => {
     const { address, authority, handle } = this.#context.application();
     request.notes.upstreamAddress = address;
-    // Intentions are checked again while a request runs, and have to see the caller's own host then.
+    // The host is rewritten in a copy, because intentions are checked again while a request runs and must see the host that the caller
+    // sent.
     const sent = authority === undefined ? request : { ...request, authority };
     return handle?.(sent, response) ?? new ApplicationExchange(sent, response, this.#pool.handle).send();
   };
 
-  /** Follows the protocol and the application's address. Requests in progress finish on their connections. */
+  /** Applies a change of the protocol or of the application's address. Requests in progress finish on their old connections. */
   update(protocol: string): void {
     const pool = protocol === 'http' ? this.#http1 : this.#http2;
     const { address } = this.#context.application();
@@ -44,7 +45,7 @@ export class Application {
     this.#destination = address;
   }
 
-  /** Closes the connections as their requests end. */
+  /** Closes each pooled connection when its requests have ended. */
   retire(): void {
     this.#pool.retire();
   }

@@ -5,7 +5,7 @@ import { proxyStatus } from '../observe/status.ts';
 import { Callee, denyWeb, fromWeb, probe } from '../testing/callee.ts';
 
 describe('a sidecar in audit mode', () => {
-  it('passes denied requests, and tells so in its log, access log, metrics and status', async () => {
+  it('allows denied requests, and reports them in its log, access log, metrics and status', async () => {
     const callee = await Callee.start({ Audit: 'mesh', Intentions: denyWeb({ PathPrefix: '/admin' }) });
     for (const path of ['/admin', '/shop', '/x/../admin']) expect(await callee.call(path)).toMatchObject({ status: 200 });
     expect(await callee.call('/admin%2fx')).toMatchObject({ status: 400 });

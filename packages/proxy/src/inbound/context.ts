@@ -17,9 +17,9 @@ export interface InboundContext {
   readonly logger: Logger;
   readonly authzLogger: Logger;
   readonly auditLog: AuditLog;
-  /** Calls back once: at once when the intentions are known, and otherwise after the agent's answer. */
+  /** Authorises a caller and calls back once: synchronously when the intentions are known, and otherwise after the agent has answered. */
   authorize(peer: AuthenticatedPeer, done: (admission: Admission) => void): void;
-  /** Counts a new TCP stream in Envoy's series. */
+  /** Counts a new TCP stream in the metrics that have Envoy's names. */
   countStream(isPlaintext: boolean): CountedStream;
   accessLog(): AccessLog | undefined;
   application(): ApplicationTarget;
@@ -32,9 +32,9 @@ export interface InboundContext {
 /** Where allowed calls go: to a sidecar's own application, or to a service behind a terminating gateway. */
 export interface ApplicationTarget {
   readonly address: string;
-  /** Its name in the metrics of TCP streams. Default: `local_app`. */
+  /** The target's cluster name in the metrics of TCP streams. Default: `local_app`. */
   readonly cluster?: ClusterName;
-  /** Set by a target with several instances, which balances each request and keeps its own connections. */
+  /** Replaces the default connection pool. A target with several instances sets this to balance each request over its own pools. */
   readonly handle?: HttpHandler;
   /** Replaces the `Host` of requests. */
   readonly authority?: string | undefined;

@@ -9,15 +9,15 @@ export interface ApplicationAddress {
   readonly port: number;
   /** Path of a Unix socket, which replaces host and port. */
   readonly path?: string;
-  /** Only a terminating gateway calls by TLS. */
+  /** The options for connecting over TLS, which only a terminating gateway sets. */
   readonly tls?: ConnectionOptions | undefined;
 }
 
 export type DialDone = (error: Error | undefined, socket: Socket | undefined) => void;
 
 /**
- * Connects to the local application in clear text, which is why it should listen on loopback. Calls back once, with a paused socket that
- * allows half-closes.
+ * Connects to an application or a gateway's target, in clear text unless `tls` is set, which is why a sidecar's application should listen
+ * on loopback. Calls back once, with an error or a paused socket that allows half-closes.
  */
 export function dialApplication(address: ApplicationAddress, timeoutMs: number, clock: Clock, done: DialDone): CancelDial {
   const place = address.path === undefined ? { host: address.host, port: address.port } : { path: address.path };

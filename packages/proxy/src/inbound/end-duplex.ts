@@ -1,7 +1,7 @@
 import { Duplex } from 'node:stream';
 import { type ByteEnd, REFUSAL } from '@lictor/traffic/internal';
 
-/** A stream of a tunnel in the form of a paused socket, so that HTTP can be served on it. */
+/** Wraps a tunnel's stream in a paused `Duplex`, so that HTTP can be served on it as on a socket. */
 export class EndDuplex extends Duplex {
   bytesRead = 0;
   bytesWritten = 0;

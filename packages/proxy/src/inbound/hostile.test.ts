@@ -10,7 +10,7 @@ import { logged } from '../testing/logs.ts';
 import { rawClient, readToEnd } from '../testing/raw-client.ts';
 import { encodeFrame, FRAME, TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
 
-/** CI runs ten thousand. */
+/** The number of invalid handshakes to send. CI raises it to ten thousand. */
 const HANDSHAKES = Number(process.env['LICTOR_HANDSHAKES'] ?? 1000);
 
 let harness: Harness;

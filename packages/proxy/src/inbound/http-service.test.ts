@@ -219,7 +219,7 @@ describe('revocation', () => {
     await closed(socket);
   });
 
-  it('closes a connection from the time of TCP when L7 rules come, and keeps HTTP connections', async () => {
+  it('closes a connection that was accepted as TCP when L7 rules are added, and keeps HTTP connections', async () => {
     const callee = await Callee.start({ Protocol: 'tcp' });
     const older = await callee.connect();
     await probe(older);

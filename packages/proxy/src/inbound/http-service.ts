@@ -13,7 +13,7 @@ export interface HttpServiceDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** The service's runtime keeps them current. */
+  /** The rules for inbound requests, such as intentions and rate limits, which the service's `MeshRuntime` keeps up to date. */
   readonly rules: InboundRules;
   /** The outermost layer, for metrics, traces and the access log. */
   readonly observe: HttpLayer;
@@ -28,7 +28,7 @@ interface Connection {
   ageTimer?: Timer | undefined;
 }
 
-/** Connections end up to this share of their maximum age early, so that those that began together do not reconnect together. */
+/** Connections end early by up to this fraction of their maximum age, so that clients that connected together do not reconnect together. */
 const AGE_JITTER = 0.1;
 
 /** Serves the connections of a service whose protocol is `http`, `http2` or `grpc`. */
@@ -76,7 +76,10 @@ export class HttpService {
     for (const connection of this.#connections) this.#limitAge(connection);
   }
 
-  /** Serves a paused socket. The intentions decide about each request, so that a denied caller learns why. */
+  /**
+   * Serves HTTP on a paused socket. Intentions are applied to each request, not to the connection, so a denied caller gets a 403 with the
+   * reason.
+   */
   serve(socket: CountedSocket, caller: Caller): void {
     const { clock, registry, stats } = this.#context;
     const served = serveHttp(socket, caller, this.#handle, { clock, maxHeaderBytes: () => this.#maxHeaderBytes });
@@ -105,7 +108,7 @@ export class HttpService {
     for (const { caller, served } of this.#connections) if (nowMs > (caller.peer?.validUntilMs ?? nowMs)) served.drain();
   }
 
-  /** Ends the open connections without the loss of a request. */
+  /** Ends the open connections gracefully, after their requests in progress have finished. */
   drain(): void {
     for (const { served } of this.#connections) served.drain();
   }

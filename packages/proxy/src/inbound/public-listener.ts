@@ -27,9 +27,9 @@ export interface PublicListenerOptions {
   handshakeTimeoutMs(): number;
 }
 
-/** Callers close idle tunnels after 60 s. This limit is longer, so that the callee closes only what a caller forgot. */
+/** Callers close idle tunnels after 60 s. This limit is longer, so that the callee closes only tunnels that a caller has leaked. */
 const TUNNEL_IDLE_MS = 150_000;
-/** In permissive mode, a caller of a TCP service that is silent for this long waits for the server to speak first. */
+/** In permissive mode, a caller of a TCP service that stays silent this long is taken for a plaintext client of a server-first protocol. */
 const SILENCE_MS = 1000;
 
 /** Accepts mTLS connections for the local service. A failure closes only the connection that it happened on. */
@@ -58,7 +58,7 @@ export class PublicListener {
     });
   }
 
-  /** Resolves when it accepts connections. @throws the error of listen(2) */
+  /** Resolves when the listener accepts connections. @throws the error of listen(2) */
   listen(): Promise<void> {
     return listen(this.#server, this.#options, this.#context.logger);
   }
@@ -67,7 +67,7 @@ export class PublicListener {
     return boundPort(this.#server, this.#options.port);
   }
 
-  /** Later streams get new connections, which show the present certificate. Open streams continue. */
+  /** Asks callers to open new tunnels for later streams, so that they see the current certificate. Open streams continue. */
   retireTunnels(): void {
     for (const tunnel of this.#tunnels) tunnel.retire();
   }
@@ -96,7 +96,7 @@ export class PublicListener {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  /** Serves a connection of its own server, or one that a gateway has accepted. */
+  /** Serves a connection that this listener or a terminating gateway has accepted. */
   accept(socket: Socket): void {
     socket.on('error', () => undefined);
     const refusal = this.#reasonToRefuse();
@@ -120,8 +120,11 @@ export class PublicListener {
   }
 
   /**
-   * Lictor's sidecars offer the tunnel, and its other callers a verdict, which a service of HTTP gives for each request instead. Among the
-   * application's protocols the service's own comes first, then HTTP/1.1, then the caller's favourite.
+   * Chooses the ALPN protocol from the caller's offer, in this order:
+   *
+   * 1. The tunnel protocol, which Lictor's sidecars offer.
+   * 2. The verdict protocol, which Lictor's other callers offer. An HTTP service skips it, because it authorises each request instead.
+   * 3. The service's own HTTP version, then HTTP/1.1, then the first application protocol that the caller offers.
    */
   #chooseProtocol(offer: readonly string[]): string | undefined {
     const { http } = this.#context;
@@ -129,7 +132,9 @@ export class PublicListener {
     return preferred.find((protocol) => offer.includes(protocol)) ?? applicationProtocols(offer)[0];
   }
 
-  /** The mode may have become strict while the caller was silent. */
+  /**
+   * Serves a caller without TLS. Returns false if the mutual TLS mode became strict while the listener waited for the caller's first bytes.
+   */
   #servePlaintext(socket: Socket): boolean {
     if (!this.#context.isPermissive()) return false;
     this.#context.reportPlaintextCaller(socket.remoteAddress ?? '');

@@ -100,7 +100,7 @@ describe('intentions', () => {
     expect(await callee.call('/', { headers: { host: 'internal' } })).toMatchObject({ status: 403 });
   });
 
-  it('cannot be left behind by an upgrade to HTTP/2', async () => {
+  it('cannot be bypassed by an upgrade to HTTP/2', async () => {
     const callee = await Callee.start({ Intentions: denyWeb({ PathPrefix: '/admin' }) });
     for (const upgrade of ['h2c', 'H2C', 'websocket, h2c']) await callee.call('/', { headers: { connection: 'upgrade', upgrade } });
     expect(callee.seen.map(({ headers }) => headers.upgrade ?? '').join()).not.toMatch(/h2c/i);

@@ -38,8 +38,8 @@ export function callerOf(socket: Socket, peer: AuthenticatedPeer | undefined): C
 }
 
 /**
- * Serves an inbound stream. The service's protocol decides how, and nothing that the caller offers: as HTTP, or else by authorising the
- * peer, dialling the application and relaying the bytes.
+ * Serves an inbound stream as HTTP, or for a TCP service by authorising the caller, dialling the application and relaying the bytes. Only
+ * the service's configured protocol selects between the two, so that a caller cannot avoid the HTTP rules by its ALPN offer.
  */
 export function serveInbound(request: InboundRequest, context: ListenerContext): void {
   const { host, port, peer } = request.caller;
@@ -59,7 +59,8 @@ export function serveInbound(request: InboundRequest, context: ListenerContext):
       reason,
       ...auditOf(decision),
     });
-  // Outside a tunnel, an HTTP caller may have sent a request already, and could not know that it is safe to send it elsewhere.
+  // A draining proxy still serves an HTTP connection outside a tunnel: the caller may have sent a request already, and could not tell that
+  // it is safe to retry elsewhere.
   if (context.isDraining() && (request.transport === 'tunnel' || !context.http.isEnabled)) {
     request.refuse({ code: REFUSAL.unavailable, reason: 'proxy is shutting down' });
     return;
@@ -67,7 +68,7 @@ export function serveInbound(request: InboundRequest, context: ListenerContext):
   const { suspension } = context.registry;
   if (suspension !== undefined) {
     context.stats.refused();
-    // Other instances have other tokens, so the caller should try them.
+    // The refusal is `unavailable`, not `denied`, so that the caller tries other instances, whose tokens may still be valid.
     request.refuse({ code: REFUSAL.unavailable, reason: suspension });
     report('denied', suspension);
     return;

@@ -5,7 +5,7 @@ import type { AccessRecord } from './access-log.ts';
 import { findOperator, type LogSource, logSourceOf, type Operator } from './access-operators.ts';
 import type { ObservedExchange } from './observed-exchange.ts';
 
-/** Makes the line for a stream or a request, without a line break at its end. */
+/** Formats the log line of a TCP stream or an HTTP request, without a trailing line break. */
 export type AccessFormat = (record: AccessRecord, exchange: ObservedExchange | undefined) => string;
 
 export interface FormatContext extends VariableContext {
@@ -15,7 +15,7 @@ export interface FormatContext extends VariableContext {
 type Render<T> = (source: LogSource) => T;
 type Part = string | Operator;
 
-/** Values are escaped, so that a client can neither begin a line nor end a quoted field. */
+/** Compiles a `TextFormat` template. Values are escaped, so that a client can neither begin a line nor end a quoted field. */
 export function compileTextFormat(template: string, context: FormatContext): AccessFormat {
   const render = joinParts(compileParts(template.replace(/\n$/, ''), context), (value) => escapeControls(value.replace(/["\\]/g, '\\$&')));
   return (record, exchange) => render(logSourceOf(record, exchange));
@@ -26,7 +26,7 @@ export function compileJsonFormat(template: unknown, context: FormatContext): Ac
   return (record, exchange) => escapeControls(JSON.stringify(render(logSourceOf(record, exchange))));
 }
 
-/** As in Envoy, a text that is a single operator keeps the operator's type, and is null without a value. */
+/** As in Envoy, a string that consists of one operator keeps the type of the operator's value, and becomes null when there is no value. */
 function compileValue(template: unknown, context: FormatContext): Render<unknown> {
   if (typeof template === 'string') {
     const parts = compileParts(template, context);
@@ -44,7 +44,7 @@ function joinParts(parts: readonly Part[], escape: (value: string) => string): R
   return (source) => parts.map((part) => (typeof part === 'string' ? part : escape(String(part(source) ?? '-')))).join('');
 }
 
-/** In a log, whatever has the form of an operator is one, so that a misspelled name causes a warning. */
+/** Treats every `%NAME%` as an operator, even an unknown one, so that a misspelled name causes a warning instead of being printed. */
 function compileParts(template: string, context: FormatContext): Part[] {
   return parseFormat(template, () => true).map((part) => (typeof part === 'string' ? part : compileOperator(part, context)));
 }

@@ -4,11 +4,13 @@ import type { Decision } from '@lictor/mesh';
 import type { Clock } from '@lictor/protocol';
 import type { ObservedExchange } from './observed-exchange.ts';
 
-/** Describes one TCP stream or HTTP request. It is logged when it has ended. */
+/** The access log's record of one TCP stream or HTTP request, which is written when the stream or request has ended. */
 export interface AccessRecord {
-  /** Wall-clock time at which the stream began. */
+  /** When the stream or request began, in milliseconds since the Unix epoch. */
   readonly startedMs: number;
+  /** How long the stream or request lasted, in milliseconds. */
   readonly durationMs: number;
+  /** `inbound` for calls that arrive at the proxy, and `upstream` for calls that it makes to other services. */
   readonly direction: 'inbound' | 'upstream';
   /** The other side's SPIFFE ID; empty when it has not been verified. */
   readonly peer: string;
@@ -16,14 +18,19 @@ export interface AccessRecord {
   readonly from: string;
   /** Address of the application (inbound) or of the instance (upstream). */
   readonly to: string;
+  /** How the call crossed the network: on a TLS connection, in a pooled tunnel, or without TLS. An HTTP request in a tunnel shows `tls`. */
   readonly transport: 'tls' | 'tunnel' | 'plaintext';
+  /** The bytes received from the client. For an HTTP request only the body counts. */
   readonly rxBytes: number;
+  /** The bytes sent to the client. For an HTTP request only the response's body counts. */
   readonly txBytes: number;
+  /** How the call ended: normally, refused at its start, cut off later by a changed rule, or with an error. */
   readonly outcome: 'closed' | 'denied' | 'revoked' | 'failed';
-  /** Empty when both sides closed the stream normally. */
+  /** Why the call was denied, revoked or failed. Empty when it ended normally. */
   readonly reason: string;
-  /** Why the intentions would deny a call that audit mode has let pass. */
+  /** Why the intentions would have denied the call. Present only when audit mode allowed it. */
   readonly audit?: string;
+  /** The details of an HTTP request. Absent for a TCP stream. */
   readonly http?: HttpAccess;
 }
 
@@ -33,18 +40,23 @@ export interface HttpAccess {
   readonly authority: string;
   readonly path: string;
   readonly protocol: string;
-  /** 0 without a response. */
+  /** The response's status code, or 0 when there was no response. */
   readonly status: number;
+  /** The response's `grpc-status`, if it has one. */
   readonly grpcStatus: number | undefined;
-  /** Envoy's response flags. */
+  /** Envoy's response flags, such as `UF` or `UT`, or empty. */
   readonly flags: string;
-  /** The position of the route in its router. */
+  /** The index of the matched route in the service router, or undefined when the service has no router. */
   readonly route: number | undefined;
+  /** The cluster to which the request was sent, or empty when the proxy answered it without choosing one. */
   readonly cluster: string;
+  /** The number of attempts after the first. */
   readonly retries: number;
+  /** The trace ID in hexadecimal, or undefined when the request was not sampled. */
   readonly traceId: string | undefined;
 }
 
+/** Receives each record. It is called on the path of the traffic, so it must not block. */
 export type AccessLog = (record: AccessRecord) => void;
 
 /** Writes each record as one line of JSON. */

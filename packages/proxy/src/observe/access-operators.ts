@@ -3,14 +3,17 @@ import { compileVariable, ORIGINAL_PATH, type Variable, type VariableContext, ty
 import type { AccessRecord } from './access-log.ts';
 import type { ObservedExchange } from './observed-exchange.ts';
 
-/** What one line of the access log is made from. */
+/** The data from which one line of the access log is formatted. */
 export interface LogSource extends VariableSource {
   readonly record: AccessRecord;
 }
 
 export type Operator = Variable<LogSource>;
 
-/** The operators that need the end of a stream or request, or mean more then. All others are the variables of header modifiers. */
+/**
+ * The operators whose values are known, or complete, only when a stream or request has ended. All other operators are shared with header
+ * modifiers and come from `compileVariable`.
+ */
 export const OPERATORS: Readonly<Record<string, Operator>> = {
   BYTES_RECEIVED: ({ record }) => record.rxBytes,
   BYTES_SENT: ({ record }) => record.txBytes,
@@ -22,25 +25,26 @@ export const OPERATORS: Readonly<Record<string, Operator>> = {
   UPSTREAM_REQUEST_ATTEMPT_COUNT: ({ record: { http } }) => http && (http.cluster === '' ? 0 : http.retries + 1),
   UPSTREAM_TRANSPORT_FAILURE_REASON: ({ record, flags }) => (flags.includes('UF') ? record.reason : undefined),
   DOWNSTREAM_PEER_URI_SAN: ({ record }) => (record.direction === 'inbound' ? record.peer : undefined),
-  // Consul's default format has it, and the proxy does not record it.
+  // The proxy does not record this address. The operator exists so that Consul's default format causes no warning.
   UPSTREAM_LOCAL_ADDRESS: () => undefined,
 };
 
+/** Matches the operators that can print a request's query string. */
 const READS_TARGET = /^%(?:PATH|QUERY_PARAM|REQ\w*\(.*(?::path|x-envoy-original-path))/i;
-/** A JWT provider may take tokens from the query. Their encoded header begins with `eyJ`. */
+/** Matches a JWT in a query string, so that it can be redacted. The base64 form of a JWT's header begins with `eyJ`. */
 const TOKEN = /(^|=)eyJ[^&]*/g;
 
-/** Undefined for an operator that the proxy does not have. */
+/** Returns the function that evaluates an operator, or undefined when the proxy does not support it. */
 export function findOperator(variable: FormatVariable, context: VariableContext): Operator | undefined {
   const read = (variable.argument === undefined ? OPERATORS[variable.name] : undefined) ?? compileVariable(variable, context);
   if (read === undefined || !READS_TARGET.test(variable.text)) return read;
   return (source) => read(source)?.toString().replace(TOKEN, '$1redacted');
 }
 
-/** A TCP stream has no exchange. */
+/** Collects the data for one log line. `exchange` is undefined for a TCP stream. */
 export function logSourceOf(record: AccessRecord, exchange: ObservedExchange | undefined): LogSource {
   const { startedMs, durationMs, from, to, http, outcome } = record;
-  // The target that this proxy has received comes before the header of a caller, which could hide its path with it.
+  // The path that this proxy received is put first, so that a caller cannot hide it by sending its own `x-envoy-original-path`.
   const request = exchange && { ...exchange.request, headers: [ORIGINAL_PATH, exchange.target, ...exchange.request.headers] };
   const { responseHeaders = [], trailers = [] } = exchange ?? {};
   const flags = http?.flags ?? (outcome === 'failed' ? 'UF' : '');

@@ -20,7 +20,7 @@ export class AdminEndpoint {
   readonly #clock: Clock;
   readonly #server: Server;
 
-  /** @param service Gives undefined until the proxy knows its service */
+  /** @param service Returns the proxy's service, or undefined until the proxy knows it */
   constructor(service: () => ObservedService | undefined, logger: Logger, clock: Clock) {
     this.#service = service;
     this.#logger = logger;
@@ -66,7 +66,7 @@ export class AdminEndpoint {
         return reply(state === 'ready' ? 200 : 503, state);
       }
       case '/status':
-        // An address that was opened for Prometheus must not tell the network who calls without TLS.
+        // The endpoint may be open to the network for Prometheus, but the status lists plaintext callers and must stay local.
         if (!isLocal(socket)) return reply(403, "the status is only shown on the proxy's own machine");
         return reply(200, JSON.stringify(proxyStatus(service, this.#clock.now())), 'application/json');
       default:
@@ -79,7 +79,7 @@ export function isLocal({ remoteAddress = '', localAddress }: Pick<Socket, 'remo
   return remoteAddress === localAddress || /^(?:::ffff:)?127\./.test(remoteAddress);
 }
 
-/** Writes metrics in Prometheus' text format, in parts between which the event loop can carry traffic. */
+/** Writes metrics in Prometheus' text format. It yields to the event loop between parts, so that a large scrape does not delay traffic. */
 export async function* prometheusText(metrics: Iterable<Metric>, clock: Clock): AsyncGenerator<string> {
   const slices = new SliceQueue(clock);
   let part = '';

@@ -39,7 +39,7 @@ describe('the access log of proxy-defaults', () => {
     expect(web.stdout).toEqual([String.raw`"\\\" \u000a\u009b%DURATION%" 127.0.0.1`]);
   });
 
-  it('warns of an unknown operator, and outlasts settings that cannot be used', () => {
+  it('warns of an unknown operator, and keeps its settings when new ones are unusable', () => {
     const web = logging({ TextFormat: '%FILTER_STATE(a)% %PROTOCOL%' });
     web.configure({}, { Enabled: true, JSONFormat: '{' }).send();
     expect(web.stdout).toEqual(['- HTTP/1.1']);
@@ -58,7 +58,7 @@ describe('the access log of proxy-defaults', () => {
     expect(readFileSync(Path, 'utf8')).toBe('/kept\n');
   });
 
-  it('outlasts a path that no file can have', async () => {
+  it('survives an invalid file path', async () => {
     const web = logging({ Type: 'file', Path: temporary('a\0b') });
     web.send();
     await expect.poll(() => JSON.stringify(web.logger.lines)).toContain('null bytes');

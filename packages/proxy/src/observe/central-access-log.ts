@@ -9,7 +9,7 @@ import type { ObservedExchange } from './observed-exchange.ts';
 
 type Settings = Partial<NonNullable<ConnectProxyConfig['AccessLogs']>>;
 
-/** Both functions take a line without its break, and must not block. */
+/** Writers for standard output and standard error. Each takes a line without its line break, and must not block. */
 export type StandardStreams = Readonly<Record<'stdout' | 'stderr', (line: string) => void>>;
 
 export interface CentralAccessLogDeps extends VariableContext {
@@ -19,8 +19,8 @@ export interface CentralAccessLogDeps extends VariableContext {
 }
 
 /**
- * The access log that `AccessLogs` of proxy-defaults asks for. The same field of a registration is not read: it would let everyone who can
- * register the service write any text to any file of the proxy's user.
+ * The access log that `AccessLogs` in proxy-defaults configures. The same field in a registration is ignored, because it would let anyone
+ * who can register the service write any text to any file of the proxy's user.
  */
 export class CentralAccessLog {
   readonly #deps: CentralAccessLogDeps;
@@ -36,7 +36,7 @@ export class CentralAccessLog {
     return this.#format !== undefined;
   }
 
-  /** Settings that cannot be used leave the log as it is. */
+  /** Applies the settings of proxy-defaults. Unusable settings cause a warning and leave the previous ones in force. */
   configure(proxyDefaults: ConfigEntry | null, warn: (problem: string) => void): void {
     const { Enabled, Type, Path = '', JSONFormat, TextFormat } = (proxyDefaults?.AccessLogs ?? {}) as Settings;
     if (!Enabled) return void this.close();

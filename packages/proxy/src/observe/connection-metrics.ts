@@ -23,11 +23,11 @@ const FAMILIES: readonly Family[] = [
   { suffix: 'tx_bytes_total', type: 'counter', help: 'Bytes sent to connecting clients.', value: (totals) => totals.txBytes },
 ];
 
-/** What the metrics show of the service beside the proxy. */
+/** The parts of a proxy's state from which its connection metrics are read. */
 export interface MeasuredService {
   readonly service: string;
   readonly inboundStats: ListenerStats;
-  /** By destination. */
+  /** The counters of the upstream listeners, by destination. */
   readonly upstreamStats: ReadonlyMap<string, ListenerStats>;
   readonly pool: { readonly idleCount: number; readonly reusedCount: number };
   readonly credentials: { readonly current: { readonly notAfterMs: number } | undefined };

@@ -24,7 +24,10 @@ export function destinationLabels({ service, subset, datacenter }: ClusterName):
   return { ...serviceLabels('destination', service, datacenter), ...(subset !== '' && { consul_destination_service_subset: subset }) };
 }
 
-/** A gateway's target is a service when its server name has the form `[subset.]service.namespace.datacenter.internal.<id>.consul`. */
+/**
+ * Derives the metric labels of a gateway's target from its SNI name. Service, subset and datacenter are empty unless the name has the form
+ * `[subset.]service.namespace.datacenter.internal.<id>.consul`.
+ */
 export function clusterOfServerName(serverName: string): ClusterName {
   const [, subset = '', service = '', datacenter = ''] =
     /^(?:([^.]+)\.)?([^.*]+)\.[^.]+\.([^.]+)\.internal\.[^.]+\.consul$/.exec(serverName) ?? [];

@@ -24,12 +24,12 @@ export interface ExchangeObserver {
 
 const SWITCHING_PROTOCOLS = 101;
 const NO_HEADERS: HeaderList = [];
-/** The flags of requests that the rules had let through before they failed. */
+/** The response flags of a request that passed the inbound rules and then failed on its way to or from the application. */
 const FORWARDING_FLAGS = new Set(['UF', 'UC', 'UR', 'UT', 'UO', 'UPE', 'SI']);
 
 /**
- * Passes a request and its response on unchanged, and notes what happens to them. It reports the end before it passes the end on, because a
- * codec may abort the rest of the request as soon as the response is complete.
+ * Passes a request and its response on unchanged, and records their status, sizes and duration. The observer is told of the end before the
+ * client is, because a codec may abort the rest of the request as soon as the response is complete, which must not count as a failure.
  */
 export class ObservedExchange implements ResponseSink {
   readonly request: HttpRequest;
@@ -37,7 +37,7 @@ export class ObservedExchange implements ResponseSink {
   readonly target: string;
   /** Undefined when the request is not traced. */
   readonly span: SpanContext | undefined;
-  /** 0 while there is no response. */
+  /** The response's status code, or 0 while there is no response. */
   status = 0;
   responseHeaders = NO_HEADERS;
   trailers = NO_HEADERS;
@@ -81,7 +81,7 @@ export class ObservedExchange implements ResponseSink {
     return this.request.notes.reason || (this.#abort?.reason ?? '');
   }
 
-  /** Empty when the proxy has answered before it chose a destination. */
+  /** The cluster that the request was sent to, or empty when the proxy answered before it chose one. */
   get cluster(): string {
     const { cluster, flags, reason } = this.request.notes;
     if (this.direction === 'upstream') return cluster;
@@ -125,7 +125,7 @@ export class ObservedExchange implements ResponseSink {
     this.#response.abort(failure);
   }
 
-  /** An upgraded connection lasts until both of its directions have ended. */
+  /** Records the end of one direction. An upgraded connection is finished only when both directions have ended. */
   bodyEnded(): void {
     if (--this.#openBodies === 0) this.#finish();
   }

@@ -12,7 +12,7 @@ interface OtlpDeps {
   readonly logger: Logger;
 }
 
-/** Exports traces and metrics to the collectors of the present settings. */
+/** Exports traces and metrics over OTLP/HTTP to the configured collectors. */
 export class OtlpExport {
   readonly spans: SpanExporter;
   readonly #deps: OtlpDeps;
@@ -20,7 +20,7 @@ export class OtlpExport {
   readonly #abort = new AbortController();
   readonly #metricsClient: OtlpClient;
   readonly #startedMs: number;
-  /** Tells the totals of this process from those of the service's other proxies. */
+  /** Distinguishes this process's cumulative metrics from those of the service's other proxies. */
   readonly #instanceId: string;
   #settings: OtlpSettings | undefined;
   #producer: Producer = { scope: 'lictor-proxy', resource: {} };
@@ -49,12 +49,12 @@ export class OtlpExport {
     if (this.#intervalMs !== formerIntervalMs) this.#scheduleMetrics();
   }
 
-  /** Without a collector for traces the headers stay as they are. */
+  /** Starts a span for a request and updates its `traceparent`. Without a collector for traces, the headers are left unchanged. */
   startSpan(headers: HeaderList): SpanContext | undefined {
     return this.#settings?.traces === undefined ? undefined : startSpan(headers, this.#settings.sampler, this.#deps.random);
   }
 
-  /** Sends the waiting spans and the present totals. */
+  /** Sends the queued spans and the current metrics. */
   async flush(): Promise<void> {
     await Promise.all([this.spans.flush(), Promise.resolve(this.#exporting).then(() => this.#exportMetrics())]);
   }
@@ -79,7 +79,7 @@ export class OtlpExport {
     });
   }
 
-  /** A failed export is not repeated, because the next one contains its totals. */
+  /** A failed export is not retried, because the metrics are cumulative and the next export includes the same counts. */
   async #exportMetrics(): Promise<void> {
     const collector = this.#settings?.metrics;
     if (collector === undefined) return;

@@ -7,8 +7,9 @@ type Config = Readonly<Record<string, unknown>>;
 type Warn = (problem: string) => void;
 
 export interface OtlpSettings {
-  /** Undefined for a signal that is not exported. */
+  /** The collector for traces, or undefined when they are not exported. */
   readonly traces: Collector | undefined;
+  /** The collector for metrics, or undefined when they are not exported. */
   readonly metrics: Collector | undefined;
   readonly sampler: Sampler;
   readonly metricsIntervalMs: number;
@@ -48,7 +49,7 @@ function parseCollector(signal: 'TRACES' | 'METRICS', env: Environment, config: 
     if (variable('PROTOCOL') !== 'grpc') return { url: fromEnv, headers: parsePairs(variable('HEADERS')) };
     warn('the OTLP endpoint of the environment has no effect: its protocol is grpc, and the proxy exports over HTTP');
   }
-  // The headers are credentials of this machine. A change of the proxy's config must not send them elsewhere.
+  // The environment's headers may hold credentials, so they are never sent to an endpoint that the proxy's config names.
   const url = endpoint(config, `otlp_${name}_endpoint`, 'otlp_endpoint');
   return url && { url, headers: {} };
 }

@@ -3,14 +3,17 @@ export const MAX_PLAINTEXT_CALLERS = 1024;
 export interface PlaintextCaller {
   readonly Host: string;
   readonly Connections: number;
-  /** A time in the form of RFC 3339. */
+  /** When the host last connected, in RFC 3339 format. */
   readonly LastSeen: string;
 }
 
-/** Remembers who has last connected without TLS in permissive mode, so that an operator knows whom strict mode would refuse. */
+/**
+ * Remembers the hosts that most recently connected without TLS in permissive mode, so that an operator can see which ones strict mode would
+ * refuse.
+ */
 export class PlaintextCallers {
   total = 0;
-  /** In the order of their last connections. */
+  /** The callers by host, the least recently seen first. */
   readonly #byHost = new Map<string, { readonly connections: number; readonly lastSeenMs: number }>();
 
   add(host: string, nowMs: number): void {
@@ -23,7 +26,7 @@ export class PlaintextCallers {
     this.#byHost.delete(oldest);
   }
 
-  /** The latest caller comes first. */
+  /** Returns the callers, the most recently seen first. */
   list(): PlaintextCaller[] {
     return [...this.#byHost]
       .reverse()

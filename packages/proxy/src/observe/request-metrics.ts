@@ -5,7 +5,7 @@ import type { Direction, ObservedExchange } from './observed-exchange.ts';
 import { ListenerRequests, Tallies, type Tally } from './request-stats.ts';
 
 interface Family extends Omit<Metric, 'samples'> {
-  /** A value, or several with a label that tells them apart. */
+  /** Reads the metric from a tally: one value, or several samples that differ in a label. */
   readonly read: (tally: Tally) => Sample['value'] | Sample[];
 }
 
@@ -39,7 +39,7 @@ export class RequestMetrics {
     direction === 'inbound' ? {} : destinationLabels(request.notes),
   );
 
-  /** The counters outlive their listener, so that they never decrease. */
+  /** Returns a listener's counters, which are created on first use. They outlive the listener, so that they never decrease. */
   listener(direction: Direction, service: string, datacenter: string): ListenerRequests {
     const labels =
       direction === 'inbound'

@@ -3,9 +3,9 @@ import type { MetricLabels } from '@lictor/protocol';
 import { qualifiedNameOf } from '@lictor/traffic/internal';
 import type { Direction, ObservedExchange } from './observed-exchange.ts';
 
-/** The most callers or routes of one listener, and the most clusters, that have series of their own. */
+/** Limits label cardinality: at most this many clusters, and callers or routes of one listener, get a series of their own. */
 export const MAX_TALLIES = 1024;
-/** The most status codes that are counted singly for one cluster. Their classes are always counted. */
+/** The most distinct status codes that one tally counts individually. Status classes are always counted. */
 export const MAX_STATUS_CODES = 32;
 export const OTHER = '(other)';
 const PLAINTEXT = '(plaintext)';
@@ -15,7 +15,7 @@ export class Tally {
   readonly labels: MetricLabels;
   readonly time = new Histogram();
   readonly byStatus = new Map<number, number>();
-  /** By the first digit of the status. Requests without a response count as class 0. */
+  /** Request counts by the first digit of the status. Requests without a response count as class 0. */
   readonly byClass = new Float64Array(10);
   retries = 0;
   timeouts = 0;
@@ -41,7 +41,7 @@ export class Tally {
   }
 }
 
-/** A bounded set of tallies by the value of one label. Further values share one tally. */
+/** One tally for each value of a label. Values beyond `MAX_TALLIES` share the tally `(other)`. */
 export class Tallies {
   readonly #byValue = new Map<string | number, Tally>();
   readonly #label: string;
@@ -67,7 +67,7 @@ export class Tallies {
   }
 }
 
-/** The requests of one listener: inbound ones by their caller, and those to an upstream by their route. */
+/** The request counters of one listener: by caller for inbound requests, and by route for requests to an upstream. */
 export class ListenerRequests {
   readonly labels: MetricLabels;
   readonly tallies: Tallies;

@@ -11,7 +11,9 @@ const SPAN_KINDS = { inbound: 2, upstream: 3 } as const;
 const STATUS_ERROR = 2;
 const KNOWN_METHODS = new Set(['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS', 'CONNECT', 'TRACE', 'QUERY']);
 
-/** Sends spans in batches, one at a time. A collector that is slow or away costs spans, and never delays a request. */
+/**
+ * Sends spans in batches, one batch at a time. When the collector is slow or unreachable, spans are dropped and requests are never delayed.
+ */
 export class SpanExporter {
   dropped = 0;
   readonly #clock: Clock;

@@ -7,22 +7,24 @@ import type { Telemetry } from './telemetry.ts';
 /** A proxy serves new connections only while it is `ready`. */
 export type ProxyState = 'starting' | 'ready' | 'draining' | 'token-refused' | 'certificate-expired';
 
-/** The answer of `GET /status`. Its fields are copied one by one, because the snapshot contains the private key. */
+/** The response of the admin endpoint's `GET /status`. It is built field by field, because the snapshot contains the private key. */
 export interface ProxyStatus {
   readonly State: ProxyState;
   readonly Service: string;
   readonly Protocol: string;
-  /** Null until the certificate has arrived. */
+  /** The leaf certificate's SPIFFE ID and expiry, and the names of the trusted roots. Null until the certificate has arrived. */
   readonly Identity: { readonly URI: string; readonly ValidBefore: string; readonly Roots: readonly string[] } | null;
-  /** The groups that the public listener accepts, the preferred one first. */
+  /** The TLS key exchange groups that the public listener accepts, the preferred one first. */
   readonly KeyExchangeGroups: readonly string[];
   readonly MutualTLSMode: 'strict' | 'permissive';
-  /** The time since the agent has last sent a change. Null before the first snapshot, and at an agent that sends none. */
+  /** Milliseconds since the agent last sent a snapshot. Null before the first one, and when the agent sends no snapshots. */
   readonly SnapshotAgeMs: number | null;
   readonly Upstreams: readonly UpstreamReport[];
+  /** The hosts that have connected without TLS in permissive mode, the most recent first. */
   readonly PlaintextCallers: readonly PlaintextCaller[];
-  /** Absent while all intentions are enforced. `Calls` have passed by audit mode since the proxy started. */
+  /** Present only in audit mode. `Calls` counts the calls that were allowed only because of audit mode since the proxy started. */
   readonly Audit?: { readonly Warnings: readonly string[]; readonly Calls: number };
+  /** Present only when the proxy runs as a gateway. */
   readonly Gateway?: GatewayReport;
 }
 
@@ -45,11 +47,11 @@ export interface UpstreamReport {
   readonly Name: string;
   readonly Protocol: string;
   readonly Targets: readonly { readonly ID: string; readonly Endpoints: number; readonly Ejected: number; readonly Active: number }[];
-  /** Why the agent lacks the chain or some endpoints, or empty. */
+  /** Why the agent could not load the upstream's discovery chain or some of its endpoints, or empty. */
   readonly Error: string;
 }
 
-/** What the admin endpoint reads of the service beside the proxy. */
+/** The parts of a proxy's state that the admin endpoint reads. */
 export interface ObservedService {
   readonly service: string;
   readonly credentials: { readonly current: Credentials | undefined };

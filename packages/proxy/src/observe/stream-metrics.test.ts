@@ -17,7 +17,7 @@ const Host = '127.0.0.1';
 const TO_API = { consul_upstream_service: 'api', consul_upstream_datacenter: 'dc1', envoy_tcp_prefix: 'upstream' };
 const AT_API = { consul_destination_service: 'api', consul_destination_datacenter: 'dc1', consul_destination_namespace: 'default' };
 
-/** The series of connections that have these labels, by the end of their names. */
+/** Returns the connection metrics that have these labels, keyed by the last part of their names. */
 function seriesOf(runtime: ServiceProxy, labels: Record<string, string>): Record<string, unknown> {
   const found = [...runtime.context.telemetry.metrics()].flatMap(({ name, samples }) =>
     [...samples]

@@ -4,7 +4,7 @@ import type { ClusterName, RelayCounters } from '@lictor/traffic/internal';
 import { destinationLabels, serviceLabels } from './envoy-labels.ts';
 import { MAX_TALLIES, OTHER } from './request-stats.ts';
 
-/** The service that a listener leads to. An imported one has a peer in place of a datacenter. */
+/** The destination of a listener. A service that is imported from a cluster peer is labelled by that peer instead of a datacenter. */
 export interface ListenerUpstream {
   readonly service: string;
   readonly datacenter: string;
@@ -35,7 +35,7 @@ export class StreamMetrics {
   readonly #listeners = new Map<string, StreamTally>();
   readonly #clusters = new Map<string, StreamTally>();
 
-  /** Lists a listener before its first stream, as Envoy does. */
+  /** Creates a listener's series before its first stream, so that they start at zero as in Envoy. */
   declare(prefix: string, upstream?: ListenerUpstream): void {
     this.#listener(prefix, upstream);
   }
@@ -63,7 +63,7 @@ export class StreamMetrics {
   };
 }
 
-/** One stream in the counters of its listener, and of each cluster that is tried for it. */
+/** Records one stream in the counters of its listener, and in those of each cluster that is dialled for it. */
 export class CountedStream {
   readonly #listener: StreamTally;
   readonly #tallyOf: (name: ClusterName) => StreamTally;
@@ -76,14 +76,14 @@ export class CountedStream {
     listener.total++;
   }
 
-  /** An attempt that follows another shows that the former has failed. */
+  /** Counts an attempt to dial a cluster. An earlier attempt of the same stream is thereby counted as failed. */
   attempt(name: ClusterName): void {
     if (this.#cluster !== undefined) this.#cluster.failed++;
     this.#cluster = this.#tallyOf(name);
     this.#cluster.total++;
   }
 
-  /** The last attempt has failed, or there was nothing to try. */
+  /** Counts the last attempt as failed, or the stream as having no route if there was no attempt. */
   failed(): void {
     (this.#cluster ?? this.#listener).failed++;
   }

@@ -16,7 +16,7 @@ import { RequestMetrics } from './request-metrics.ts';
 import type { ListenerRequests } from './request-stats.ts';
 import { StreamMetrics } from './stream-metrics.ts';
 
-/** How long the proxy's exit waits for a collector or a disk. */
+/** How long a stopping proxy waits for its last exports and log lines to be written. */
 export const FLUSH_TIMEOUT_MS = 2000;
 
 export interface TelemetryDeps extends CentralAccessLogDeps {
@@ -41,7 +41,7 @@ export class Telemetry {
   #measured: MeasuredService | undefined;
   #snapshot: TelemetrySnapshot | undefined;
   #updatedMs = 0;
-  /** The problems of the present settings, so that other changes do not repeat their warnings. */
+  /** The warnings about the current settings, remembered so that an unrelated change does not log them again. */
   #problems: ReadonlySet<string> = new Set();
 
   constructor(deps: TelemetryDeps, options: { readonly environment?: Environment }) {
@@ -52,12 +52,12 @@ export class Telemetry {
     this.#otlp = new OtlpExport(deps, () => this.metrics());
   }
 
-  /** The time since the agent has last sent a change; null before the first snapshot. */
+  /** Milliseconds since the agent last sent a snapshot, or null before the first one. */
   get snapshotAgeMs(): number | null {
     return this.#snapshot === undefined ? null : Math.round(this.#deps.clock.monotonic() - this.#updatedMs);
   }
 
-  /** Adds the metrics of the service's connections, and starts the export that the environment asks for. It needs no snapshot. */
+  /** Starts to report the service's connection metrics, and starts any export that the environment configures. Neither needs a snapshot. */
   start(measured: MeasuredService): void {
     this.#measured = measured;
     this.#configure(measured.service);
@@ -67,15 +67,18 @@ export class Telemetry {
     const before = this.#snapshot;
     this.#snapshot = snapshot;
     this.#updatedMs = this.#deps.clock.monotonic();
-    // As in Envoy, the public listener is listed before its first request.
+    // As in Envoy, the public listener's series exist before its first request.
     if (isHttpLike(snapshot.Inbound.Protocol ?? 'tcp')) this.#listener('inbound', snapshot.Service);
     else if (snapshot.Gateway === undefined) this.streams.declare('public_listener');
     if (snapshot.Inbound !== before?.Inbound || snapshot.ProxyDefaults !== before.ProxyDefaults) this.#configure(snapshot.Service);
   }
 
-  /** The outermost layer of a listener. It follows updates. `name` is the upstream's id in the snapshot, or a service's name. */
+  /**
+   * Returns the outermost layer of an HTTP listener, which records metrics, traces and the access log by the current settings.
+   * @param name The upstream's ID in the snapshot, or a service's name
+   */
   layer(direction: Direction, name: string): HttpLayer {
-    // A listener may be older than the first snapshot, which has its labels.
+    // The counters are created at the first request, because their labels come from a snapshot that may not have arrived yet.
     let counters: ListenerRequests | undefined;
     return this.#layer(() => (counters ??= this.#listener(direction, name)), { direction });
   }
@@ -86,7 +89,7 @@ export class Telemetry {
     return this.#layer(() => counters, { direction: 'inbound', localCluster });
   }
 
-  /** Undefined while no log is configured, so that a stream makes no record. */
+  /** Returns the access log for TCP streams, or undefined while none is configured, so that streams can skip building a record. */
   readonly enabledAccessLog = (): AccessLog | undefined =>
     this.#deps.accessLog !== undefined || this.#centralLog.isEnabled ? this.accessLog : undefined;
 
@@ -110,7 +113,7 @@ export class Telemetry {
     yield singleMetric('lictor_proxy_dropped_spans_total', 'counter', 'Spans that no collector has taken.', this.#otlp.spans.dropped);
   }
 
-  /** Writes and exports what is waiting. */
+  /** Flushes the queued spans, the metrics and the log lines, waiting at most `FLUSH_TIMEOUT_MS`. */
   async stop(): Promise<void> {
     await doneWithin(this.#deps.clock, FLUSH_TIMEOUT_MS, Promise.all([this.#otlp.flush(), this.#centralLog.close()]));
     this.#otlp.close();

@@ -2,15 +2,19 @@ import { formatLogJson, formatLogText } from '@lictor/base/telemetry';
 import { type Clock, LOG_LEVELS, type LogFields, type Logger, type LogLevel } from '@lictor/protocol';
 
 export interface TextLoggerOptions {
+  /** The logger's name, which each line shows, such as `proxy`. */
   readonly name: string;
+  /** The least severe level that is written. */
   readonly level: LogLevel;
   /** Writes each line as a JSON object instead of text. */
   readonly json: boolean;
+  /** The source of the lines' timestamps. */
   readonly clock: Clock;
+  /** Receives each line, without a line break. */
   readonly writeLine: (line: string) => void;
 }
 
-/** Creates a logger that writes the text or JSON format of HashiCorp's hclog, as Consul does. It has no dependencies, so that sidecars start fast. */
+/** Creates a logger that writes the text or JSON format of HashiCorp's hclog, as Consul does. */
 export function createTextLogger(options: TextLoggerOptions): Logger {
   return new TextLogger(options, {});
 }

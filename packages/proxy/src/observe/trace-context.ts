@@ -12,21 +12,27 @@ export interface SpanContext {
 export interface Sampler {
   /** The share of traces that are recorded, from 0 to 1. */
   readonly ratio: number;
-  /** Whether the decision in a request's `traceparent` takes precedence. */
+  /** Whether the sampled flag of a request's `traceparent` takes precedence over the ratio. */
   readonly followsParent: boolean;
 }
 
-/** https://www.w3.org/TR/trace-context/#traceparent-header: ids are not zero, and only later versions than 00 may have more fields. */
+/**
+ * Matches a valid `traceparent` (https://www.w3.org/TR/trace-context/#traceparent-header): the IDs are not all zeros, and only versions
+ * after 00 may have further fields.
+ */
 const TRACEPARENT = /^(?!ff|00.{54})[\da-f]{2}-(?!0{32})([\da-f]{32})-(?!0{16})([\da-f]{16})-([\da-f]{2})(?:-|$)/;
 const SAMPLED = 1;
 
-/** Continues the request's trace or begins one, and writes the decision into its headers. Returns undefined when it is not sampled. */
+/**
+ * Continues the request's trace or begins one, and writes `traceparent` with the sampling decision. Returns undefined when the request is
+ * not sampled.
+ */
 export function startSpan(headers: HeaderList, sampler: Sampler, random: Random): SpanContext | undefined {
   const [, parentTraceId, parentSpanId = '', flags = ''] = TRACEPARENT.exec(getHeader(headers, 'traceparent') ?? '') ?? [];
   const hasParent = parentTraceId !== undefined;
   const traceId = parentTraceId ?? randomId(random, 16);
   const isSampled = hasParent && sampler.followsParent ? (Number.parseInt(flags, 16) & SAMPLED) !== 0 : fractionOf(traceId) < sampler.ratio;
-  // The next span must not name a parent that is never exported.
+  // The header stays unchanged, so that the next hop does not refer to a parent span that is never exported.
   if (hasParent && !isSampled) return undefined;
   if (!hasParent) removeHeader(headers, 'tracestate');
   const spanId = randomId(random, 8);
@@ -34,7 +40,7 @@ export function startSpan(headers: HeaderList, sampler: Sampler, random: Random)
   return isSampled ? { traceId, spanId, parentSpanId } : undefined;
 }
 
-/** Maps a trace to [0, 1), so that all proxies with the same ratio decide alike. */
+/** Maps a trace ID to [0, 1), so that all proxies with the same ratio sample the same traces. */
 function fractionOf(traceId: string): number {
   return Number.parseInt(traceId.slice(-12), 16) / 2 ** 48;
 }

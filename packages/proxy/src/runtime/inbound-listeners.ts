@@ -18,7 +18,10 @@ export interface LinkedTarget {
   readonly application: ApplicationTarget;
 }
 
-/** Manages the public listener: opens it when there is a certificate and replaces it when its address changes. */
+/**
+ * Manages the inbound side of one service. It opens the public listener once there is a certificate, and replaces it when its address
+ * changes.
+ */
 export class InboundListeners {
   readonly #context: ServiceContext;
   readonly #mesh: MeshRuntime;
@@ -29,7 +32,7 @@ export class InboundListeners {
   #local: ApplicationTarget;
   #listener: PublicListener | undefined;
 
-  /** @param linked stands in for the proxy's own service and for the application that its configuration names */
+  /** @param linked A terminating gateway's linked service, which is served instead of the proxy's own service and application */
   constructor(context: ServiceContext, linked?: LinkedTarget) {
     const { service, mesh } = linked ?? context;
     this.#mesh = mesh;
@@ -72,12 +75,12 @@ export class InboundListeners {
     });
   }
 
-  /** Undefined while the listener is not open. */
+  /** The public listener's port, or undefined while it is not open. */
   get port(): number | undefined {
     return this.#listener?.port;
   }
 
-  /** Applies the service's protocol and rules. Until it is called, the service is one of TCP with strict mutual TLS. */
+  /** Applies the service's protocol and mutual TLS mode. Until the first snapshot, the protocol is TCP and the mode is strict. */
   update(snapshot: ProxySnapshot): void {
     if (hasExtensions(snapshot) && !hasExtensions(this.#snapshot))
       this.#context.deps.logger.warn('EnvoyExtensions are ignored, also required ones, because only Envoy runs them');

@@ -52,7 +52,7 @@ function runtimeBeside(callee: Callee, snapshot?: ProxySnapshot): MeshRuntime {
 const apiOf = (runtime: MeshRuntime) => runtime.upstreams.get('service//api') ?? expect.unreachable();
 
 describe('runtimes', () => {
-  it('of 40 services share a process, are fed through another thread, and fail apart', async () => {
+  it('of 40 services share a process, are fed through another thread, and fail independently', async () => {
     const callee = await startEcho();
     const { deps } = callee.runtime.context;
     const relay =

@@ -13,7 +13,7 @@ export interface ServiceContext {
   readonly service: string;
   readonly deps: ProxyDeps;
   readonly mesh: MeshRuntime;
-  /** These three, and `snapshot`, are the parts of `mesh` that most listeners need. */
+  /** `credentials`, `registry`, `upstreams` and `snapshot` are shortcuts to the members of `mesh` that most listeners need. */
   readonly credentials: CredentialStore;
   readonly registry: StreamRegistry;
   readonly upstreams: Upstreams;
@@ -22,14 +22,14 @@ export interface ServiceContext {
   readonly telemetry: Telemetry;
   readonly meter: TrafficMeter;
   readonly inboundStats: ListenerStats;
-  /** Statistics by destination. They outlive their listeners, so that counters never decrease. */
+  /** The upstream counters by destination. They outlive their listeners, so that they never decrease. */
   readonly upstreamStats: Map<string, ListenerStats>;
-  /** Undefined before the first one, and at an agent that sends none. */
+  /** The latest snapshot. Undefined before the first one, and when the agent sends no snapshots. */
   readonly snapshot: ProxySnapshot | undefined;
-  /** The proxy has its certificate, and its listeners are open. */
+  /** Whether the proxy has its certificate and its listeners are open. */
   isReady: boolean;
   isDraining: boolean;
-  /** Only a gateway has one. */
+  /** Reports a gateway's listeners and problems for `/status`. A sidecar leaves it unset. */
   gatewayReport?: () => GatewayReport;
 }
 

@@ -21,7 +21,7 @@ interface RunningUpstream {
   readonly abort: AbortController;
   /** Set when the proxy has to execute a prepared query itself, because its agent sends no snapshots. */
   query?: QueryPoll;
-  /** What the last snapshot has given it. */
+  /** The upstream's part of the last snapshot, and the load-balanced upstream and HTTP handler that were built from it. */
   applied?: { readonly part: UpstreamSnapshot; readonly upstream: ChainUpstream; readonly handler: HttpHandler };
 }
 
@@ -29,13 +29,13 @@ const PREPARED_QUERY = 'prepared_query';
 /** Delay before a listener whose address was in use is opened again. */
 const RETRY_LISTEN_MS = 5000;
 
-/** Manages the upstream listeners, and gives each the protocol and the instances of its destination. */
+/** Opens and closes the upstream listeners, and keeps each one routed to its destination's current protocol and instances. */
 export class UpstreamListeners {
   readonly #context: ServiceContext;
   readonly #running = new Map<string, RunningUpstream>();
-  /** Listeners that accept no more, until their last connection has closed. */
+  /** Removed listeners, which are kept until their last connection has closed. */
   readonly #removed = new Set<UpstreamListener>();
-  /** The upstreams as blocking queries have shown them, at an agent that sends no snapshots. */
+  /** The upstreams as read by blocking queries. Set only when the agent sends no snapshots. */
   #watched: ProxySnapshot['Upstreams'] | undefined;
 
   constructor(context: ServiceContext) {
@@ -70,7 +70,7 @@ export class UpstreamListeners {
     for (const running of this.#running.values()) this.#follow(running, snapshot.Upstreams);
   }
 
-  /** Watches the instances of each upstream, at an agent that sends no snapshots. */
+  /** Watches each upstream's instances with a query of its own, for an agent that sends no snapshots. */
   watchSeparately(): void {
     this.#watched = {};
     for (const running of this.#running.values()) this.#watch(running);
@@ -81,7 +81,7 @@ export class UpstreamListeners {
     this.#context.upstreams.drain();
   }
 
-  /** The application's HTTP connections have no single peer, so the registry does not count them. */
+  /** The number of the application's open HTTP connections. They have no single peer, so the stream registry does not count them. */
   get httpConnections(): number {
     return this.#listeners().reduce((sum, { http }) => sum + http.size, 0);
   }
@@ -130,7 +130,10 @@ export class UpstreamListeners {
     else watch(`connect instances of ${service}`, deps.controlPlane.readInstances(service, datacenter), deps, abort.signal, onInstances);
   }
 
-  /** Instances may arrive before the certificate. The listeners get their routes only with both, and hold their connections until then. */
+  /**
+   * Applies the watched instances. They may arrive before the certificate, so listeners get a route only when both are known, and hold new
+   * connections until then.
+   */
   #applyWatched(watched: ProxySnapshot['Upstreams']): void {
     const { upstreams, credentials } = this.#context;
     const wanted = new Set(this.#running.values().map(({ config }) => upstreamId(nameOfUpstream(config))));
@@ -215,7 +218,7 @@ export class UpstreamListeners {
     this.#context.deps.logger.info('listener stopped', { listener: describeUpstream(config) });
   }
 
-  /** What Consul calls the listener in Envoy's series of TCP streams. */
+  /** Returns the stat prefix and the labels that Consul gives this listener in Envoy's TCP metrics. */
   #seriesOf({ destinationType, service, datacenter, peer }: UpstreamConfig): [prefix: string, upstream: ListenerUpstream] {
     const name = destinationType === PREPARED_QUERY ? `prepared_query_${service}` : service;
     const upstream = { service: name, datacenter: datacenter || (this.#context.snapshot?.Datacenter ?? ''), peer };
@@ -234,7 +237,10 @@ export class UpstreamListeners {
   }
 }
 
-/** The time for all attempts together. Undefined leaves it to a resolver's `ConnectTimeout`, which the upstream's own setting precedes. */
+/**
+ * Returns the timeout for all connection attempts together, or undefined when a service resolver's `ConnectTimeout` applies to each
+ * attempt. The upstream's own `connect_timeout_ms` takes precedence over the resolver.
+ */
 function connectTimeoutOf({ config, applied }: RunningUpstream): number | undefined {
   const node = applied?.part.Chain.Nodes[applied.part.Chain.StartNode];
   const hasOwn = applied?.part.Config['connect_timeout_ms'] !== undefined;
@@ -250,7 +256,7 @@ function describeUnsupported(config: UpstreamConfig): string | undefined {
 }
 
 /**
- * Converts the catalog's entries to endpoints, at an agent that sends no snapshots. An entry without an address of its own has its node's.
+ * Converts catalog entries to endpoints, for an agent that sends no snapshots. An entry without an address uses its node's address.
  * @param service The identity that all instances must have. Undefined for prepared queries, which may find instances of several services
  */
 export function endpointsOf(entries: readonly CheckServiceNode[], service: string | undefined): MeshEndpoint[] {

@@ -5,7 +5,7 @@ const HOUR_MS = 3_600_000;
 
 export interface HostCertificate {
   readonly pair: { readonly Certificate: string; readonly PrivateKey: string };
-  /** The root that has signed this certificate and no other. */
+  /** The root certificate that has signed only this certificate. */
   readonly ca: string;
 }
 

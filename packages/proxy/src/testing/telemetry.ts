@@ -14,7 +14,7 @@ import type { Environment } from '../observe/otlp-settings.ts';
 import { prometheusText } from '../observe/admin-endpoint.ts';
 import { Telemetry } from '../observe/telemetry.ts';
 
-/** The telemetry of the service `web` with the upstream `api`, and all that it writes. */
+/** The telemetry of the service `web` with the upstream `api`, together with the logs and records that it writes. */
 export class TestTelemetry {
   readonly clock = new FakeClock();
   readonly logger = new MemoryLogger();
@@ -97,7 +97,7 @@ interface Export {
 export class TestCollector {
   readonly exports: Export[] = [];
   url = '';
-  /** Undefined leaves requests unanswered. */
+  /** The status with which the collector answers. With undefined it leaves requests unanswered. */
   status: number | undefined = 200;
 
   static async start(): Promise<TestCollector> {

@@ -25,7 +25,10 @@ type State = 'idle' | 'opening' | 'streaming' | 'closed';
 const KEEP_ALIVE_MS = 30_000;
 /** How long the connection stays open after a refusal, so that the peer can read the reason. */
 const LINGER_MS = 2000;
-/** The `accept` frame waits this long to be sent with the application's first bytes. The caller has sent its own already. */
+/**
+ * The `accept` frame is delayed this long, so that it can share a write with the application's first bytes. The delay does not hold up the
+ * caller's request, which is sent without waiting for the frame.
+ */
 const ACCEPT_DELAY_MS = 1;
 
 /** One mTLS connection that carries streams one after another, for both sides. Only the caller may open streams. */

@@ -1,7 +1,10 @@
-/** Limits for idle connections. */
+/** Limits the idle tunnels that a proxy keeps for reuse. */
 export interface PoolLimits {
+  /** The most idle tunnels to one instance. The default limits allow 256. */
   readonly maxIdlePerInstance: number;
+  /** The most idle tunnels to all instances together. The default limits allow 1,024. */
   readonly maxIdle: number;
+  /** How long a tunnel may stay idle before it is closed, in milliseconds. The default limits allow 60,000. */
   readonly idleTimeoutMs: number;
 }
 

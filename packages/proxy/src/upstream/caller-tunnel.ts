@@ -17,6 +17,7 @@ export interface OpenHandler {
 
 /** The caller's side of one tunnel. */
 export class CallerTunnel {
+  /** Identifies the instance, and so the tunnel's place in the pool. */
   readonly key: string;
   readonly peer: AuthenticatedPeer;
   /** Wall-clock time of the handshake. */

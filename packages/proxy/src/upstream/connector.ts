@@ -27,7 +27,7 @@ export interface ConnectorDeps {
   readonly transport: TlsTransport;
 }
 
-/** An instance has accepted the stream. */
+/** A stream that an instance has accepted. */
 export interface AcceptedStream {
   readonly peer: AuthenticatedPeer;
   /** Wall-clock time at which the peer's certificate was checked. */
@@ -39,7 +39,10 @@ type AttemptDone = (outcome: { readonly connection: AcceptedStream } | Refusal) 
 
 const ABANDONED: Refusal = { code: REFUSAL.reset, reason: 'the application has disconnected' };
 
-/** Leads one of the application's streams to the host that the dial loop has picked: in a kept tunnel, a new one, or a connection of its own. */
+/**
+ * Connects one of the application's streams to the host that the load balancer has picked. It uses a pooled tunnel or a new one, or a TLS
+ * connection of its own when the host does not speak the tunnel protocol.
+ */
 export class Connector implements Dialer<AcceptedStream> {
   readonly timeoutMs: number | undefined;
   readonly #end: UpstreamEnd;
@@ -62,7 +65,7 @@ export class Connector implements Dialer<AcceptedStream> {
     const { pool, transport } = this.#deps;
     const pooled = pool.take(host.key);
     if (pooled !== undefined) {
-      // A kept tunnel may have closed or outlived its credentials, which says nothing about the host.
+      // A pooled tunnel may have closed or outlived its credentials. That is no failure of the host, so the same host is dialled again.
       return this.#openStream(pooled, host, timeoutMs, (outcome) =>
         'code' in outcome && outcome.code === REFUSAL.stale ? this.dialHost(host, timeoutMs, done) : done(outcome),
       );
@@ -74,7 +77,7 @@ export class Connector implements Dialer<AcceptedStream> {
     });
   }
 
-  /** A dial is cancelled only when the stream's end has closed, and that has closed its target too. */
+  /** There is nothing to discard: a dial is cancelled only when the `UpstreamEnd` has closed, which has closed its connection too. */
   discard(): void {}
 
   #useTunnel({ socket, peer, generation }: Handshake, host: Host, timeoutMs: number, done: AttemptDone): void {
@@ -98,10 +101,10 @@ export class Connector implements Dialer<AcceptedStream> {
     });
   }
 
-  /** No byte of a refused stream has been delivered, so another instance may be tried. */
+  /** Opens the stream in a tunnel. A refused stream has delivered no byte to the destination, so another instance may be tried. */
   #openStream(tunnel: CallerTunnel, { instance }: Host, timeoutMs: number, done: AttemptDone): void {
     const { peer, authenticatedMs } = tunnel;
-    // Older proxies compare the name exactly, so it must be spelled as in their certificate.
+    // Older proxies compare the service name case-sensitively, so it is spelled as in their certificate.
     const stream = tunnel.open(peer.id.kind === 'service' ? peer.id.service : instance.service, timeoutMs, {
       onAccepted: () => done({ connection: { peer, authenticatedMs, transport: 'tunnel' } }),
       onRefused: ({ code, reason }) => {
@@ -112,7 +115,7 @@ export class Connector implements Dialer<AcceptedStream> {
     this.#end.tryTarget(stream);
   }
 
-  /** A sidecar with the wrong identity is told so, because its operator is the one who can mend it. */
+  /** Converts a failed handshake to a refusal. A sidecar with the wrong identity is sent the reason, because its operator has to fix it. */
   #refusalOf(failure: DialFailure): Refusal {
     if (failure.kind === 'wrong-identity' && failure.socket.alpnProtocol === TUNNEL_PROTOCOL) {
       const nothing = (): void => undefined;

@@ -37,7 +37,7 @@ export class HttpConnections {
     return served;
   }
 
-  /** Ends the open connections without the loss of a request. */
+  /** Ends the open connections gracefully, after their requests in progress have finished. */
   drain(): void {
     for (const served of this.#open.keys()) served.drain();
   }

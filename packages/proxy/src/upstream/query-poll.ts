@@ -12,7 +12,10 @@ export interface QueryPoll {
   pollNow(): void;
 }
 
-/** Executes a prepared query repeatedly until aborted, and passes on its result. While the agent is unreachable, nothing is passed on. */
+/**
+ * Executes a prepared query repeatedly until aborted, and passes each result to `onInstances`. While the agent is unreachable, the caller
+ * keeps the last result.
+ */
 export function pollQuery(
   name: string,
   execute: (signal: AbortSignal) => Promise<readonly CheckServiceNode[]>,
@@ -33,6 +36,7 @@ export function pollQuery(
   return { pollNow: () => pollTimer.pollNow() };
 }
 
+/** Times the pause between two executions, which `pollNow` shortens. */
 class PollTimer {
   readonly #clock: Clock;
   readonly #signal: AbortSignal;

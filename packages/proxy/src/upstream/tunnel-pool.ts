@@ -33,7 +33,7 @@ export class TunnelPool implements CallerTunnelOwner {
     return tunnel;
   }
 
-  /** Closes idle tunnels of earlier credentials and keeps no such tunnel any more. */
+  /** Closes all idle tunnels. From now on, tunnels whose credentials are older than `generation` are closed instead of pooled. */
   retire(generation: number): void {
     this.#generation = generation;
     for (const tunnel of this.#idle.clear()) tunnel.end();

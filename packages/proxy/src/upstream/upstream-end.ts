@@ -62,7 +62,9 @@ export class UpstreamEnd implements ByteEnd {
     this.#target?.resume();
   }
 
-  /** Tries a target, which replaces the one before. Call it in the event-loop turn that created the target. */
+  /**
+   * Sends the buffered bytes to a new target, which replaces the previous one. Call this in the event-loop turn that created the target.
+   */
   tryTarget(target: ByteEnd): void {
     this.#target = target;
     const handler = this.#handler;
@@ -74,7 +76,7 @@ export class UpstreamEnd implements ByteEnd {
       onDrain: () => {
         if (isPresent() && this.#isAccepted) handler.onDrain();
       },
-      // Until the target has accepted, the connector learns that it has closed and tries another.
+      // A target that closes before it has accepted is handled by the connector, which tries another.
       onClosed: (error) => {
         if (isPresent() && this.#isAccepted) this.#close(error);
       },

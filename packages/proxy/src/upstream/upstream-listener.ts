@@ -28,15 +28,15 @@ import { UpstreamEnd } from './upstream-end.ts';
 export interface UpstreamListenerOptions extends ListenAddress {
   readonly destination: string;
   readonly maxConnections: number;
-  /** How long a connection waits for the first route. */
+  /** How long a new connection is held while the listener has no route yet. */
   holdTimeoutMs(): number;
-  /** The time for all attempts to connect. Undefined gives each attempt the resolver's `ConnectTimeout`. */
+  /** The timeout for all connection attempts together. When undefined, the resolver's `ConnectTimeout` applies to each attempt. */
   connectTimeoutMs(): number | undefined;
-  /** Called when a stream finds no instance, so that a list that is polled can be read again. */
+  /** Called when a stream finds no usable instance, so that a prepared query can be executed again early. */
   onNoInstance(): void;
 }
 
-/** A handler serves the requests of HTTP, and an upstream takes the streams of TCP. */
+/** How a listener serves its connections: by a request handler for an HTTP destination, or by dialling an upstream for a TCP one. */
 export type UpstreamRoute = HttpHandler | ChainUpstream;
 
 export interface UpstreamContext extends ConnectorDeps {
@@ -44,7 +44,7 @@ export interface UpstreamContext extends ConnectorDeps {
   readonly stats: ListenerStats;
   readonly logger: Logger;
   readonly maxHeaderBytes?: () => number | undefined;
-  /** Counts a new TCP stream in Envoy's series. */
+  /** Counts a new TCP stream in the metrics that have Envoy's names. */
   countStream(): CountedStream;
   accessLog(): AccessLog | undefined;
 }
@@ -56,7 +56,7 @@ export class UpstreamListener {
   readonly #context: UpstreamContext;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
-  /** Connections that came before the destination's protocol was known. */
+  /** Connections that arrived before the destination's protocol was known, each with the timer that ends its wait. */
   readonly #held = new Map<Socket, Timer>();
   #route: UpstreamRoute | undefined;
 
@@ -67,7 +67,7 @@ export class UpstreamListener {
     this.#server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (socket) => this.#onConnection(socket));
   }
 
-  /** Resolves when it accepts connections. @throws the error of listen(2) */
+  /** Resolves when the listener accepts connections. @throws the error of listen(2) */
   listen(): Promise<void> {
     return listen(this.#server, this.#options, this.#context.logger);
   }
@@ -114,7 +114,10 @@ export class UpstreamListener {
     else this.#serve(socket);
   }
 
-  /** Relaying an HTTP connection would take all its requests past the routes, so it waits for the route. */
+  /**
+   * Holds a connection until the destination's protocol is known. If an HTTP connection were relayed as TCP, all its requests would bypass
+   * the routes.
+   */
   #hold(socket: Socket): void {
     socket.on('error', () => undefined);
     this.#held.set(
@@ -161,7 +164,7 @@ export class UpstreamListener {
       if (end.isClosed) return;
       this.#options.onNoInstance();
       stats.failed();
-      // A denial is the answer of an instance that was reached.
+      // A denial is not counted as a failed connect, because the instance was reached.
       if (refusal.code !== REFUSAL.denied) counted.failed();
       logger.error('failed to dial', { upstream: destination, error: refusal.reason });
       end.fail(refusal);

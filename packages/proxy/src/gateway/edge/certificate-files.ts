@@ -3,7 +3,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
 import { messageOf } from '@lictor/base';
 
-/** PEM texts, or their paths. */
+/** A certificate and its private key, either as PEM texts or as the paths of PEM files. */
 export interface KeyPair {
   readonly Certificate: string;
   readonly PrivateKey: string;
@@ -11,7 +11,10 @@ export interface KeyPair {
 
 const MAX_FILE_BYTES = 1024 * 1024;
 
-/** The files of a file-system-certificate. The last usable pair stays, as when only one of the two has been replaced yet. */
+/**
+ * Loads the two files of a `file-system-certificate` entry. The last usable pair stays in use while the files are unusable, for example in
+ * the middle of a rotation, when only one of them has been replaced.
+ */
 export class CertificateFiles {
   pair: KeyPair | undefined;
   /** Why the files cannot be used as they are now, or empty. */
@@ -23,7 +26,7 @@ export class CertificateFiles {
     this.reload();
   }
 
-  /** Returns whether the pair or the problem has changed. */
+  /** Reads the files again, and returns whether `pair` or `problem` has changed. */
   reload(): boolean {
     const { pair, problem } = this;
     try {
@@ -42,7 +45,7 @@ export class CertificateFiles {
   }
 }
 
-/** Reading a pipe or a device might never end. */
+/** Reads only a small regular file, because reading a pipe or a device might never end. */
 function readPem(path: string): string {
   const stats = statSync(path);
   if (!stats.isFile() || stats.size > MAX_FILE_BYTES) throw new Error(`${path} is not a regular file of at most 1 MiB`);

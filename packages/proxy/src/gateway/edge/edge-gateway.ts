@@ -9,10 +9,12 @@ import { EdgePort } from './edge-port.ts';
 const READINESS_IDLE_TIMEOUT_MS = 30_000;
 const ANONYMOUS_CALLER = { host: '', port: 0, peer: undefined };
 
-/** An ingress or API gateway. The servers have brought both kinds into one form. */
+/** An ingress or API gateway. The servers compile both kinds into the same list of listeners, so one class runs both. */
 export class EdgeGateway implements Gateway {
   readonly #context: ServiceContext;
-  /** By `revisionOf`. */
+  /**
+   * The handler of each listener, keyed by the listener's revision. A listener keeps its handler for as long as its revision is unchanged.
+   */
   #ports = new Map<string, EdgePort>();
   #planned: { readonly inputs: readonly unknown[]; readonly plan: GatewayPlan } | undefined;
 
@@ -20,7 +22,9 @@ export class EdgeGateway implements Gateway {
     this.#context = context;
   }
 
-  /** Most snapshots only change endpoints, which the handlers follow by themselves. */
+  /**
+   * Reuses the last plan when its inputs are unchanged. Most snapshots change only endpoints, which the handlers look up for each request.
+   */
   update(snapshot: ProxySnapshot, gateway: GatewaySnapshot): GatewayPlan {
     const inputs = [gateway, snapshot.Mesh, snapshot.Inbound];
     if (this.#planned?.inputs.every((input, at) => input === inputs[at]) !== true)
@@ -58,12 +62,18 @@ export class EdgeGateway implements Gateway {
   }
 }
 
-/** What an open connection cannot follow. One without TLS, in particular, must not reach the routes of a listener that has got TLS. */
+/**
+ * Encodes the listener settings that cannot be applied to an open connection, so that a change of them drains it. In particular, a
+ * plaintext connection must not reach the routes of a listener that now requires TLS.
+ */
 function revisionOf({ Port, Service, TLS, Certificates }: EdgeListener): string {
   return JSON.stringify([Port, Service, Certificates.length > 0 && TLS]);
 }
 
-/** The check of an ingress gateway connects to its registered port, which is none of its listeners. As with Envoy, that port serves `/ready`. */
+/**
+ * Serves `/ready` on an ingress gateway's registered port, as Envoy does. The gateway's health check connects to that port, which belongs
+ * to none of the configured listeners.
+ */
 function readinessListeners(addresses: readonly GatewayAddress[], context: ServiceContext): readonly ListenerPlan[] {
   const { clock } = context.deps;
   const handle: HttpHandler = (request, response) => {

@@ -13,10 +13,10 @@ import { type Drainable, handshakeDepsOf } from '../gateway.ts';
 import { relayConnection } from '../relay-connection.ts';
 import { ListenerTls } from './listener-tls.ts';
 
-/** A client that has reused the connection of another host then opens a new one (RFC 9110 section 15.5.20). */
+/** Answers 421, which tells a client that reused the connection of another host to open a new one (RFC 9110 section 15.5.20). */
 const misdirected: HttpHandler = (request, response) => replyLocally(request, response, { status: 421, reason: 'misdirected request' });
 
-/** Serves the connections of one listener. Requests on open connections follow its updates. */
+/** Serves one listener of an ingress or API gateway. Updates also apply to new requests on connections that are already open. */
 export class EdgePort {
   readonly #context: ServiceContext;
   readonly #log: RateLimitedLog;
@@ -32,7 +32,7 @@ export class EdgePort {
     this.#acceptor = new TlsAcceptor(handshakeDepsOf(context, this.#log));
   }
 
-  /** @throws Error when the built-in proxy cannot carry the listener */
+  /** @throws Error when the listener has settings that the built-in proxy does not support */
   update(listener: EdgeListener, leaf: IssuedCert, { Mesh, Inbound }: ProxySnapshot, warn: Warn): void {
     const { upstreams, telemetry, service, deps } = this.#context;
     this.#tls = listener.Certificates.length === 0 ? undefined : new ListenerTls(listener, { leaf, warn }, this.#tls);
@@ -55,7 +55,7 @@ export class EdgePort {
     );
   }
 
-  /** Returns whether the file of a certificate has changed. */
+  /** Reads the certificate files again, and returns whether any of them has changed. */
   reloadFiles(): boolean {
     return this.#tls?.reloadFiles() ?? false;
   }

@@ -14,7 +14,10 @@ export interface ListenerTlsDeps {
 const H2_AND_HTTP1 = ['h2', 'http/1.1'];
 const ALPN: Readonly<Record<string, string[]>> = { http: ['http/1.1'], http2: H2_AND_HTTP1, grpc: H2_AND_HTTP1 };
 
-/** The certificates of one listener. Unchanged ones are taken over from the former ones, so that clients can resume their sessions. */
+/**
+ * The certificates of one listener. Unchanged certificates are reused from the previous configuration, so that clients can resume their TLS
+ * sessions.
+ */
 export class ListenerTls {
   readonly #files = new Map<string, CertificateFiles>();
   readonly #certificates = new Map<string, ListenerCertificate>();
@@ -36,19 +39,19 @@ export class ListenerTls {
     this.#defaults = usable.filter(({ names }) => names.length === 0).map(({ served }) => served);
   }
 
-  /** The certificate for a server name, which is empty when the client has sent none. */
+  /** Returns the certificate to present for an SNI name. The name is empty when the client has sent none. */
   choose(name: string): ListenerCertificate | undefined {
     return this.#certificateFor(name) ?? this.#defaults[0];
   }
 
-  /** Whether the client has asked for the certificate of one host, and now for a host with another certificate. */
+  /** Whether a request's host belongs to another certificate than the one that the connection's SNI name selected. */
   isMisdirected(serverName: string, host: string): boolean {
     if (serverName === host) return false;
     const [shown, wanted] = [this.#certificateFor(serverName), this.#certificateFor(host)];
     return shown !== undefined && wanted !== undefined && shown !== wanted;
   }
 
-  /** Returns whether a file has changed. */
+  /** Reads the certificate files again, and returns whether any of them has changed. */
   reloadFiles(): boolean {
     return [...this.#files.values()].map((files) => files.reload()).includes(true);
   }

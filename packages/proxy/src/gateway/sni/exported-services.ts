@@ -11,12 +11,15 @@ import { type Drainable, handshakeDepsOf } from '../gateway.ts';
 
 const NOT_EXPORTED = 'the service is not exported to this peer';
 
-/** Ends the TLS of peers for the exported services of HTTP, follows their routes, and says in a header who calls. */
+/**
+ * Serves the HTTP services that a mesh gateway exports to cluster peers. It terminates the caller's TLS, routes each request by the
+ * service's discovery chain, and passes the caller's identity on in the `x-forwarded-client-cert` header.
+ */
 export class ExportedServices {
   readonly #context: ServiceContext;
   readonly #log: RateLimitedLog;
   readonly #acceptor: MeshAcceptor;
-  /** Each closes its connection when the caller is no consumer any more. */
+  /** One check for each open connection, which closes it when the service is no longer exported to the caller's cluster. */
   readonly #exportChecks = new Set<() => void>();
   #exports: ReadonlyMap<string, GatewayExport> = new Map();
 

@@ -29,7 +29,7 @@ export class ExternalService implements ApplicationTarget {
     this.handle = this.#dialer.handle;
   }
 
-  /** Why no connection can be made, whatever the instances do. */
+  /** Why the service's TLS files are unusable, which fails every connection to it. Undefined when they are usable or not needed. */
   get problem(): string | undefined {
     return this.#tls instanceof Error ? this.#tls.message : undefined;
   }
@@ -39,7 +39,8 @@ export class ExternalService implements ApplicationTarget {
     this.cluster = clusterOfServerName(service.ServerName);
     const rewrites = Link.AutoHostRewrite === true && isHttpLike(Inbound.Protocol);
     this.authority = rewrites ? service.Endpoints.find(({ Host }) => isIP(Host) === 0)?.Host : undefined;
-    // The header is set before a connection is chosen, so only instances with that name can be used. Consul has the same limit.
+    // The Host header is rewritten before an instance is chosen, so only instances with that host name are usable. Consul has the same
+    // limit.
     const Endpoints = service.Endpoints.filter(({ Host }) => Host === (this.authority ?? Host));
     this.address = Endpoints.map(({ Host, Port }) => joinHostPort(Host, Port)).join();
     try {
@@ -48,7 +49,7 @@ export class ExternalService implements ApplicationTarget {
       this.#tls = new Error(`the TLS files of ${service.Service} are unusable: ${messageOf(error)}`);
     }
     this.#dialer.update({ ...service, Endpoints }, Inbound.Protocol, this.#tls);
-    // A kept connection has been verified by the former settings.
+    // Pooled connections were verified with the previous TLS settings, so they are not reused once those have changed.
     const revision = JSON.stringify([Link.CAFile, Link.CertFile, Link.SNI]);
     if (revision !== this.#revision) this.#dialer.retire();
     this.#revision = revision;
@@ -69,7 +70,7 @@ function originatedTls({ Inbound, Link: { CAFile, CertFile, KeyFile, SNI } }: Te
   const trust = new Trust({ caPems: [read(CAFile)], certPem: read(CertFile), keyPem: new Secret(read(KeyFile)) });
   return {
     ...trust.optionsFor(SNI ?? ''),
-    // As with Envoy, a link without SNI accepts every certificate from its CAs.
+    // As with Envoy, a linked service without `SNI` may present any certificate that its CAs have signed.
     ...(SNI === undefined && { checkServerIdentity: () => undefined }),
     ALPNProtocols: usesHttp2(Inbound.Protocol) ? ['h2'] : undefined,
   };

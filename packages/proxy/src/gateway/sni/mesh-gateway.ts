@@ -9,11 +9,14 @@ import { SniRouter, type SniTarget } from './sni-router.ts';
 import { TargetDialer } from './target-dialer.ts';
 
 interface MeshTarget extends SniTarget {
-  /** Absent for an exported service of HTTP. */
+  /** Absent for an exported HTTP service, which the gateway serves itself instead of relaying the connection. */
   readonly dialer?: TargetDialer;
 }
 
-/** Passes connections on by their server name. It decrypts only the HTTP of peers; otherwise the two sidecars verify each other. */
+/**
+ * Routes connections by their SNI name without decrypting them, so that the two sidecars verify each other. It terminates TLS only for HTTP
+ * services that are exported to cluster peers.
+ */
 export class MeshGateway implements Gateway {
   readonly #context: ServiceContext;
   readonly #router: SniRouter<MeshTarget>;
@@ -47,7 +50,10 @@ export class MeshGateway implements Gateway {
   }
 }
 
-/** The form of a target's server name tells whether it is another datacenter, a service that is exported to a peer, or a local one. */
+/**
+ * Returns Envoy's stat prefix for a target. The SNI name shows whether the target is another datacenter, an exported service or a local
+ * one.
+ */
 function statPrefixOf(serverName: string): string {
   if (serverName.startsWith('*.')) return 'mesh_gateway_remote';
   return /\.external\.[^.]+\.consul$/.test(serverName) ? 'mesh_gateway_local_peered' : 'mesh_gateway_local';

@@ -7,7 +7,7 @@ import type { ServiceContext } from '../../runtime/service-context.ts';
 import type { Drainable, ListenerPlan } from '../gateway.ts';
 
 export interface SniTarget {
-  /** Takes over a paused socket from which the ClientHello can be read again. */
+  /** Serves a paused socket whose ClientHello has only been peeked at and can still be read. */
   accept(socket: Socket): Drainable | undefined;
 }
 
@@ -16,7 +16,7 @@ const MAX_NAME_LENGTH = 255;
 
 /** Hands each connection of a mesh or terminating gateway to the target that its ClientHello names. */
 export class SniRouter<Target extends SniTarget> {
-  /** By server name. One that begins with `*.` stands for all names below it, and the longest match counts. */
+  /** The targets by SNI name. A key that begins with `*.` matches all names below it, and the longest match wins. */
   targets: ReadonlyMap<string, Target> = new Map();
   readonly log: RateLimitedLog;
   readonly #context: ServiceContext;

@@ -16,12 +16,12 @@ import {
 import { dialApplication, type DialDone } from '../../inbound/dial-application.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 
-/** Reaches the instances of a gateway's target without the mesh's TLS, by connection or by request. */
+/** Balances TCP connections or HTTP requests over the instances of a gateway's target, without adding the mesh's mutual TLS. */
 export class TargetDialer {
   readonly handle: HttpHandler;
   readonly #context: ServiceContext;
   readonly #target: DirectTarget;
-  /** How a terminating gateway encrypts its connections, or why it cannot. */
+  /** The TLS options that a terminating gateway dials with, or the error that makes them unusable. Undefined for plain TCP. */
   #tls: ConnectionOptions | Error | undefined;
 
   constructor(context: ServiceContext) {
@@ -46,7 +46,7 @@ export class TargetDialer {
     this.#target.update({ name: ServerName, protocol, endpoints: Endpoints, connectTimeoutMs, balancer: LoadBalancer });
   }
 
-  /** Calls back once with a paused socket, and never before it has returned. */
+  /** Connects to an instance, and calls back once with a paused socket or an error. It never calls back synchronously. */
   dial(done: DialDone): CancelDial {
     return this.#target.dial<Socket>(
       {
@@ -61,12 +61,12 @@ export class TargetDialer {
     );
   }
 
-  /** Later requests get new connections. */
+  /** Stops reusing the pooled connections, so that later requests open new ones. */
   retire(): void {
     this.#target.retire();
   }
 
-  /** Closes the kept connections as their requests end. */
+  /** Closes each pooled connection when its requests have ended. */
   drain(): void {
     this.#target.drain();
   }
@@ -84,7 +84,7 @@ export class TargetDialer {
 
   #connect({ instance: { host, port }, connectTimeoutMs }: Destination, done: (outcome: Socket | string) => void): void {
     const tls = this.#tls;
-    // A request that waited in a pool must not leave in clear text because the files have become unusable meanwhile.
+    // The TLS files may have become unusable while a request waited in a pool. The request must then fail, not be sent in clear text.
     if (tls instanceof Error) return queueMicrotask(() => done(tls.message));
     dialApplication({ host, port, tls }, connectTimeoutMs, this.#context.deps.clock, (error, socket) =>
       done(socket ?? error?.message ?? ''),

@@ -9,7 +9,7 @@ import type { Drainable, Gateway, GatewayPlan } from '../gateway.ts';
 import { ExternalService } from './external-service.ts';
 import { SniRouter, type SniTarget } from './sni-router.ts';
 
-/** Acts as the sidecar of each linked service, chosen by the server name. */
+/** Acts as the inbound sidecar of each linked service outside the mesh. A connection's SNI name selects the service. */
 export class TerminatingGateway implements Gateway {
   readonly #router: SniRouter<LinkedService>;
   readonly #create: (service: string) => LinkedService;
@@ -27,7 +27,7 @@ export class TerminatingGateway implements Gateway {
       linked.update(snapshot, service);
       targets.set(service.ServerName, linked);
     }
-    // No later intention would reach the connections of a service that has left, so they end now.
+    // The connections of an unlinked service are closed now, because later changes of intentions could no longer revoke them.
     for (const [name, linked] of former) if (!targets.has(name)) linked.close();
     this.#router.targets = targets;
     return { listeners: this.#router.listenersAt(Addresses), problems: [...new Set(targets.values().flatMap(({ problems }) => problems))] };
@@ -78,7 +78,7 @@ class LinkedService implements SniTarget, Drainable {
     return this;
   }
 
-  /** The gateway calls this for each connection, and the first call drains them all. */
+  /** Drains all connections of the service. The listener calls this once for each connection, so only the first call has an effect. */
   drain(): void {
     if (this.#needsDrain) this.inbound.stopAccepting();
     this.#needsDrain = false;
