@@ -36,7 +36,7 @@ export class Balancer {
     return this.#entries.size;
   }
 
-  /** Takes the tiers in the order of preference. An instance that is in several counts in the first. */
+  /** Replaces the instances. The tiers come in the order of preference, and an instance that is in several belongs to the first. */
   update(...tiers: readonly (readonly Instance[])[]): void {
     const next = new Map<string, Entry>();
     this.#tiers = tiers.map((instances) =>
@@ -52,7 +52,7 @@ export class Balancer {
     this.#entries = next;
   }
 
-  /** Undefined when no instance is left beside those already `tried`. */
+  /** Returns undefined when the ids of all instances are in `tried`. */
   pick(nowMs: number, tried: ReadonlySet<string>): Instance | undefined {
     const isUntried = ({ instance }: Entry): boolean => tried.size === 0 || !tried.has(instance.id);
     const isUsable = (entry: Entry): boolean => entry.ejectedUntilMs <= nowMs && isUntried(entry);

@@ -2,7 +2,7 @@ import type { MeshEndpoint } from '@lictor/protocol/internal';
 
 /** One address at which a service can be reached. */
 export interface Instance {
-  /** Unique among the instances of an upstream. A gateway is a different instance for each service that it stands for. */
+  /** Unique among the instances of an upstream. A gateway counts as a separate instance for each service behind it. */
   readonly id: string;
   readonly host: string;
   readonly port: number;
@@ -10,7 +10,7 @@ export interface Instance {
   readonly datacenter: string;
   /** The service that the peer's certificate must name. */
   readonly service: string;
-  /** Share of the traffic, at least 1. */
+  /** The instance's relative share of the traffic, at least 1. */
   readonly weight: number;
   /** The TLS server name by which a gateway at this address finds the service. */
   readonly serverName?: string | undefined;

@@ -2,17 +2,17 @@ import { type Backoff, longestBackoffMs } from '@lictor/base';
 import type { OutlierPolicy } from '@lictor/mesh/internal';
 
 const MAX_EJECTION_MS = 300_000;
-/** How long an unreachable instance is avoided after failures in a row. */
+/** How long an unreachable instance is avoided. The time grows with each consecutive failed dial. */
 const AVOIDANCE: Backoff = { firstMs: 1000, maxMs: 30_000 };
 
 export function isGatewayError(status: number): boolean {
   return status >= 502 && status <= 504;
 }
 
-/** The recent failures of one instance. It reads no clock: times are arguments. */
+/** The recent failures of one instance, for the passive health check. It reads no clock: times are arguments. */
 export class OutlierState {
   ejectedUntilMs = -Infinity;
-  /** Until then the instance is called only when no other is left, since it is ejected or has just been unreachable. */
+  /** Until this time the instance is picked only when no other is left, because it is ejected or was recently unreachable. */
   avoidedUntilMs = -Infinity;
   #failures = 0;
   #gatewayFailures = 0;
@@ -25,7 +25,7 @@ export class OutlierState {
     this.#failedDials = 0;
   }
 
-  /** Returns the chance in percent with which the instance is to be ejected now. */
+  /** Counts a failure, and returns the probability, in percent, that the instance should be ejected for it. */
   failed(status: number, policy: OutlierPolicy): number {
     this.#failures++;
     this.#gatewayFailures = isGatewayError(status) ? this.#gatewayFailures + 1 : 0;

@@ -9,20 +9,20 @@ export interface Candidate {
   readonly active: number;
 }
 
-/** Returns the position of a candidate. Policies that hash pick at random for a request without a hash. */
+/** Returns the index of the chosen candidate. The hashing policies pick at random for a request that has no hash. */
 export type Picker = (hash: number | undefined) => number;
 
 const DEFAULT_RING_SIZE = 1024;
-/** Tables of these sizes are built in a few milliseconds. Maglev needs a prime. */
+/** These sizes keep the time to build a ring or a Maglev table at a few milliseconds. Maglev's size must be a prime. */
 const MAX_RING_SIZE = 16_384;
 const MAGLEV_SIZE = 16_381;
-/** A point of the ring is one number: its hash times this, plus the position of its candidate. */
+/** Each point of the ring is packed into one number: its hash times this constant, plus the index of its candidate. */
 const POSITIONS = 2 ** 20;
 const MAX_CHOICES = 64;
 const FIRST_TURNS = 2 ** 20;
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
 
-/** The candidates are sorted by address, so that all proxies build the same tables. */
+/** Compiles a load balancing policy. The candidates must be sorted by address, so that all proxies build the same hash tables. */
 export function createPicker(candidates: readonly Candidate[], config: ChainLoadBalancer, random: Random): Picker {
   if (candidates.length <= 1) return () => 0;
   const byWeight = weightedChoice(candidates.map(({ weight }) => weight));
@@ -49,7 +49,7 @@ export function weightedChoice(weights: readonly number[]): (fraction: number) =
   return (fraction) => firstAbove(ends, fraction * total);
 }
 
-/** It starts at random, or else all proxies would call the first instance after every change. */
+/** The rotation starts at a random candidate. Otherwise all proxies would call the first instance after every change. */
 function roundRobin(candidates: readonly Candidate[], byWeight: (fraction: number) => number, random: Random): Picker {
   let turn = randomInteger(random, FIRST_TURNS);
   if (candidates.every(({ weight }) => weight === candidates[0]?.weight)) return () => turn++ % candidates.length;
@@ -70,8 +70,8 @@ function leastRequest(candidates: readonly Candidate[], choices: number, atRando
 }
 
 /**
- * Consistent hashing (Karger et al. 1997). The lightest candidate alone has the ring's minimum of points. Up to the maximum size, the points
- * of one candidate thus do not depend on how many others there are.
+ * Consistent hashing (Karger et al. 1997). The candidate with the lowest weight gets `MinimumRingSize` points, and the others get more in
+ * proportion. Until the ring reaches its maximum size, a candidate's points therefore do not depend on how many candidates there are.
  */
 function ringHash(candidates: readonly Candidate[], { RingHashConfig }: ChainLoadBalancer): (hash: number) => number {
   const { MinimumRingSize = DEFAULT_RING_SIZE, MaximumRingSize = MAX_RING_SIZE } = RingHashConfig ?? {};

@@ -12,7 +12,7 @@ import { type EdgeSettings, edgeFilters } from './request-filters.ts';
 export interface EdgeHandlerDeps extends EdgeSettings {
   readonly upstreams: Upstreams;
   readonly warn: Warn;
-  /** The outermost layer of requests to an upstream or, without an id, of those that the gateway answers itself. */
+  /** Returns the outermost layer, which observes the requests to an upstream. Without an id, it observes the gateway's local replies. */
   observe(upstreamId?: string): HttpLayer;
 }
 
@@ -60,7 +60,10 @@ function answer(reply: LocalReply, deps: EdgeHandlerDeps): HttpHandler {
   return deps.observe()((request, response) => replyLocally(request, response, reply));
 }
 
-/** A change of one route would otherwise compile those of all hosts in one turn of the event loop. */
+/**
+ * Creates a handler at its first request. Otherwise a change of one route would compile the routes of all hosts in one turn of the event
+ * loop.
+ */
 function lazily(create: () => HttpHandler): HttpHandler {
   let handler: HttpHandler | undefined;
   return (request, response) => (handler ??= create())(request, response);

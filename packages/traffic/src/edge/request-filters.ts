@@ -11,12 +11,12 @@ import { badRequest, type RequestFilter } from '../inbound/request-filter.ts';
 export interface EdgeSettings {
   /** The config entry `mesh`. */
   readonly mesh: ConfigEntry | null;
-  /** A load balancer stands in front of the gateway, and says who the client is. */
+  /** Whether a load balancer in front of the gateway is trusted to name the client in `x-forwarded-for`. */
   readonly trustsForwardedHeaders: boolean;
   readonly random: Random;
 }
 
-/** What a request from outside the mesh passes before it is routed, in this order. */
+/** Returns the filters that a request from outside the mesh passes before it is routed, in the order in which they run. */
 export function edgeFilters(listener: EdgeListener, { mesh, trustsForwardedHeaders, random }: EdgeSettings): readonly RequestFilter[] {
   const normalization = decode(meshSchema, mesh ?? {}).HTTP?.Incoming?.RequestNormalization;
   const scheme = listener.Certificates.length > 0 ? 'https' : 'http';
@@ -39,11 +39,11 @@ function limitHead(kibibytes: number): RequestFilter {
     headers.reduce((sum, { length }) => sum + length, target.length) > kibibytes * 1024 ? refusal : undefined;
 }
 
-/** The last address in `x-forwarded-for` is the one that the gateway has seen. Those before it are the client's claim. */
+/** Appends the client's address, as the gateway sees it, to `x-forwarded-for`. The earlier addresses are the client's unverified claim. */
 const setForwardedHeaders: RequestFilter = ({ headers, caller }) => {
   setHeader(headers, 'x-forwarded-for', [...headerLines(headers, 'x-forwarded-for'), caller.host].join());
   headers.push(EXTERNAL_ADDRESS, caller.host);
-  // `completeHeaders` then sets the listener's own scheme.
+  // The client's claim about the scheme is dropped, so that `completeHeaders` sets the listener's own.
   removeHeader(headers, 'x-forwarded-proto');
   return undefined;
 };

@@ -4,7 +4,7 @@ export const NEVER = Number.POSITIVE_INFINITY;
 /** How long a server waits for a client that has stopped reading or sending. */
 export const STALL_MS = 300_000;
 
-/** A deadline that moves with every request. Moving it later only stores a number: a timer that fires too early is set again. */
+/** A deadline that is cheap to move with every request. Postponing it only stores a number: a timer that fires too early is set again. */
 export class Deadline {
   readonly #clock: Clock;
   readonly #onPassed: () => void;
@@ -17,7 +17,7 @@ export class Deadline {
     this.#onPassed = onPassed;
   }
 
-  /** This can be true before the callback when the event loop is busy. */
+  /** Whether the deadline is in the past. On a busy event loop this can be true before the callback has run. */
   get hasPassed(): boolean {
     return this.#clock.monotonic() >= this.#dueAt;
   }
@@ -27,7 +27,7 @@ export class Deadline {
     if (this.#dueAt < this.#timerAt) this.#setTimer();
   }
 
-  /** Also releases the timer, which `set(NEVER)` keeps for the next deadline. */
+  /** Clears the deadline and releases its timer. `set(NEVER)` would keep the timer for the next deadline. */
   cancel(): void {
     this.#timer?.cancel();
     this.#dueAt = NEVER;

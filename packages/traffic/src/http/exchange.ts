@@ -16,40 +16,45 @@ export type HttpHandler = (request: HttpRequest, response: ResponseSink) => Body
 
 export type HttpLayer = (next: HttpHandler) => HttpHandler;
 
-/** Layers may change the fields that are not read-only. A layer that passes a request on twice copies it. */
+/** The head of a request. Layers may change the fields that are not read-only. A layer that passes a request on twice must copy it. */
 export interface HttpRequest {
   method: string;
   /** The path with its query, or `*`. */
   target: string;
   authority: string;
-  /** Without `host`, pseudo-headers and the headers that concern one connection. A valid `content-length` and `te: trailers` stay. */
+  /** The headers, without `host`, pseudo-headers and hop-by-hop headers. A valid `content-length` and `te: trailers` are kept. */
   headers: HeaderList;
   readonly hasBody: boolean;
   /** The protocol that the client asks to switch to, such as `websocket`, or empty. */
   readonly upgrade: string;
   readonly version: 'HTTP/1.0' | 'HTTP/1.1' | 'HTTP/2';
-  /** A mesh gateway is replaced by the service for which it calls. */
+  /** The sender of the request. When a mesh gateway relays it from a peered cluster, the inbound layers put the original service here. */
   caller: Caller;
   readonly notes: RequestNotes;
 }
 
-/** The other end of the connection on which requests arrive. It is one object for all of them. */
+/** The client's end of an accepted connection. All requests of the connection share this object. */
 export interface Caller {
   readonly host: string;
   readonly port: number;
-  /** Undefined for the local application, and for a caller without TLS in permissive mode. */
+  /**
+   * The caller's verified identity in the mesh. Undefined for the local application and for any other caller without a mesh certificate.
+   */
   readonly peer: AuthenticatedPeer | undefined;
-  /** A client of a gateway, which is not told the names and addresses in the reasons of failures. */
+  /**
+   * Whether the caller is a gateway's client from outside the mesh. Local replies with a status of 500 or more then hide their reason,
+   * which may name services and addresses. Default: false.
+   */
   readonly isExternal?: boolean;
-  /** The accepted connection, from which variables read the local address and the TLS session. A call through the SDK has none. */
+  /** The accepted connection, from which format variables read the local address and the TLS session. A call through the SDK has none. */
   readonly socket?: Socket;
 }
 
 /** What layers have found out about a request, for metrics, traces and the access log. */
 export class RequestNotes {
-  /** The position of the route in its router; -1 without a router. */
+  /** The index of the matching route in its router, or -1 without a router. */
   route = -1;
-  /** The target of the chain as Envoy names its cluster, and its service, subset and datacenter. */
+  /** The discovery chain's target: the name of its cluster in Envoy, and its service, subset and datacenter. */
   cluster = '';
   service = '';
   subset = '';
@@ -57,21 +62,23 @@ export class RequestNotes {
   /** The `host:port` that the request was last sent to. */
   upstreamAddress = '';
   retries = 0;
-  /** What the hash policies make of the request. It decides on the instance. */
+  /** The hash that the hash policies have computed for the request. The policies `ring_hash` and `maglev` pick the instance by it. */
   hash: number | undefined;
-  /** The client's address, when a caller that is trusted has named one in `x-forwarded-for`. */
+  /** The client's address, when a trusted caller has named one in `x-forwarded-for`. */
   forwardedFor?: string | undefined;
-  /** Envoy's response flags, such as `UH` or `UT`, when the proxy has answered or ended the request itself, and why it has. */
+  /**
+   * Envoy's response flags, such as `UH` or `UT`, and the reason in words. They are set when the proxy itself answers or ends the request.
+   */
   flags = '';
   reason = '';
-  /** What the intentions say about an inbound request, and whether the service has then failed to answer it. */
+  /** The intentions' decision on an inbound request, and whether the service then failed to answer it. */
   decision: Decision | undefined;
   hasFailed = false;
 }
 
-/** Takes the body of one direction. */
+/** Receives the body of a request or of a response. */
 export interface BodySink {
-  /** The chunk is valid only during the call. False asks the writer to wait until its own sink gets `resume`. */
+  /** Takes a chunk, which is valid only during the call. A result of false asks the writer to wait until its own sink gets `resume`. */
   write(chunk: Buffer): boolean;
   end(trailers?: HeaderList): void;
   /** Tells the owner of this sink that it may go on writing in the other direction. */
@@ -80,7 +87,10 @@ export interface BodySink {
 }
 
 export interface ResponseSink extends BodySink {
-  /** Called once before the body. Of the interim statuses only 101 is passed on: servers answer `expect: 100-continue` themselves. */
+  /**
+   * Called once, before the body. The only interim status that is passed on is 101: the server codecs answer `expect: 100-continue`
+   * themselves.
+   */
   head(status: number, headers: HeaderList, hasBody: boolean): void;
 }
 
@@ -96,22 +106,22 @@ export interface HttpFailure {
    */
   readonly kind: 'connect' | 'denied' | 'refused' | 'stale' | 'overflow' | 'reset' | 'timeout' | 'cancelled';
   readonly reason: string;
-  /** The cause of a `reset` is a response that violates the protocol. The client then gets 502 instead of 503, as from Envoy. */
+  /** Whether a `reset` was caused by a response that violates the protocol. The client then gets 502 instead of 503, as from Envoy. */
   readonly isMalformed?: boolean;
 }
 
-/** An accepted connection on which a codec serves requests. Its socket's `close` event tells of its end. */
+/** An accepted connection on which a codec serves requests. It has ended when its socket emits `close`. */
 export interface ServedConnection {
-  /** Ends the connection without the loss of a request: by GOAWAY, or by `connection: close` on the next response, or after a short idle time. */
+  /** Closes the connection without losing a request: by GOAWAY, by `connection: close` on the next response, or after a short idle time. */
   drain(): void;
-  /** Aborts its requests and closes it. */
+  /** Aborts the requests in progress and closes the connection. */
   close(reason: string): void;
 }
 
-/** Opens a connection, with TLS and the peer's verification where that applies. It calls back once, and later than it returns. */
+/** Opens a connection, with TLS and verification of the peer where those apply. It calls `done` once, and never synchronously. */
 export type Dial = (done: (outcome: Socket | HttpFailure) => void) => void;
 
-/** The connections to one address. It reports failures by `abort`, and repeats nothing unless an option says so. */
+/** The connections to one address. A pool reports a failure by aborting the response sink, and retries only where an option says so. */
 export interface HttpPool {
   readonly handle: HttpHandler;
   /** Closes the present connections when their requests have ended. Later requests get new ones. */

@@ -1,4 +1,4 @@
-/** A time as a clock in its zone shows it: the UTC fields of `date` are that clock's. */
+/** An instant in a time zone. `date` is shifted by the zone's offset, so that its UTC fields give the local time. */
 interface ZonedTime {
   readonly epochMs: number;
   readonly date: Date;

@@ -8,7 +8,7 @@ const UUID_LENGTH = 36;
 /** Where the two digits of each byte stand in the text of a UUID. */
 const UUID_POSITIONS = [0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34];
 const HEX_DIGITS = Buffer.from('0123456789abcdef');
-/** One call for randomness costs more than all the rest of an id, so ids are made in batches. */
+/** One call for random bytes costs more than formatting an id, so ids are generated in batches. */
 const BATCH_SIZE = 128;
 
 /** Makes random UUIDs (RFC 9562, version 4). */
@@ -46,7 +46,7 @@ export class RequestIds {
   }
 }
 
-/** Gives a request the `x-request-id` and the `x-forwarded-proto` that it lacks, as every Envoy on its way would. */
+/** Adds `x-request-id` and `x-forwarded-proto` to a request that lacks them, as Envoy does. */
 export function completeHeaders({ headers }: HttpRequest, scheme: 'http' | 'https', ids: RequestIds): undefined {
   if (getHeader(headers, 'x-forwarded-proto') === undefined) headers.push('x-forwarded-proto', scheme);
   const id = getHeader(headers, 'x-request-id');
@@ -54,7 +54,10 @@ export function completeHeaders({ headers }: HttpRequest, scheme: 'http' | 'http
   else if (id === '') setHeader(headers, 'x-request-id', ids.next());
 }
 
-/** Takes the last address in `x-forwarded-for` for the client's. Hash policies and variables then use it instead of the caller's own. */
+/**
+ * Notes the last address in `x-forwarded-for` as the client's. Hash policies and format variables then use it instead of the caller's
+ * address.
+ */
 export function trustForwardedFor({ headers, notes }: HttpRequest): undefined {
   let list: string | undefined;
   for (let at = 0; at < headers.length; at += 2) if (headers[at] === 'x-forwarded-for') list = headers[at + 1];

@@ -1,4 +1,4 @@
-/** The most that a server can be set to accept of a request's headers, and what is accepted of a response's. */
+/** The highest limit that can be configured for a request's headers, and the fixed limit for a response's headers. */
 export const MAX_HEADER_BYTES = 96 * 1024;
 
 /**

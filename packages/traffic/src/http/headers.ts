@@ -1,7 +1,7 @@
 /** Names and values in turn, in the order of the message. Names are in lower case, and a character of a value is one byte (latin1). */
 export type HeaderList = string[];
 
-/** The first value of a header. */
+/** Returns the first value of a header. The name must be in lower case. */
 export function getHeader(headers: HeaderList, name: string): string | undefined {
   for (let at = 0; at < headers.length; at += 2) if (headers[at] === name) return headers[at + 1];
   return undefined;

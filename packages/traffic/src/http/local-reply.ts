@@ -1,25 +1,25 @@
 import type { BodySink, HttpFailure, HttpHandler, HttpLayer, HttpRequest, ResponseSink } from './exchange.ts';
 import { getHeader, type HeaderList } from './headers.ts';
 
-/** An answer of the proxy itself. */
+/** A response that the proxy makes itself, without asking the service. */
 export interface LocalReply {
   readonly status: number;
   readonly reason: string;
-  /** Envoy's response flags. */
+  /** Envoy's response flags for the access log, such as `UH`. Default: none. */
   readonly flags?: string;
   readonly headers?: HeaderList;
 }
 
 const nothing = (): void => undefined;
 
-/** Takes the body of a request that has been answered already. */
+/** A sink that drops everything, for the body of a request that has been answered already. */
 export const DISCARD: BodySink = { write: () => true, end: nothing, resume: nothing, abort: nothing };
 
 const GRPC_UNAVAILABLE = 14;
 const GRPC_STATUSES: Readonly<Record<number, number>> = { 400: 13, 401: 16, 403: 7, 404: 12, 429: 8, 504: 4 };
 const FAILURE_FLAGS = { connect: 'UF', refused: 'UR', stale: 'UC', overflow: 'UO', reset: 'UC', timeout: 'UT', cancelled: 'DC' } as const;
 
-/** Answers with the reason as text, or as a status for a gRPC client. */
+/** Sends a local reply: the reason as plain text or, to a gRPC client, as a gRPC status. Returns the sink that a handler should return. */
 export function replyLocally(
   request: HttpRequest,
   response: ResponseSink,
@@ -44,7 +44,7 @@ export function replyLocally(
   return DISCARD;
 }
 
-/** The answer for a request that has failed before its response began. */
+/** Returns the local reply for a request that failed before its response began. */
 export function failureReply({ kind, reason, isMalformed }: HttpFailure): LocalReply {
   if (isMalformed === true) return { status: 502, reason, flags: 'UPE' };
   if (kind === 'denied') return { status: 403, reason: `RBAC: access denied: ${reason}` };

@@ -10,7 +10,7 @@ export function pathOf(target: string): string {
   return mark === -1 ? target : target.slice(0, mark);
 }
 
-/** The first value of a query parameter, without decoding. A parameter without `=` has an empty one. */
+/** Returns the first value of a query parameter, without decoding it. A parameter without `=` has an empty value. */
 export function queryValue(target: string, name: string): string | undefined {
   const parameters = target.slice(pathOf(target).length + 1).split('&');
   return parameters.find((each) => each === name || each.startsWith(`${name}=`))?.slice(name.length + 1);
@@ -22,7 +22,9 @@ export function headerLines(headers: HeaderList, name: string): string[] {
   return lines;
 }
 
-/** The values of a request header as Envoy holds them. It also knows `host` and the pseudo-headers, which are not in the list of headers. */
+/**
+ * Returns the values of a request header as Envoy sees them. That includes `host` and the pseudo-headers, which `request.headers` lacks.
+ */
 export function requestHeaderValues(request: HttpRequest, name: string): readonly string[] {
   if (name === ':authority' || name === 'host') return [request.authority];
   if (name === ':method') return [request.method];

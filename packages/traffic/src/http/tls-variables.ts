@@ -5,7 +5,7 @@ import { TLSSocket } from 'node:tls';
 type Read<T> = (source: T) => string | undefined;
 
 const hex = (text: string): string => text.replaceAll(':', '').toLowerCase();
-/** The form of RFC 2253. Node gives an empty name as undefined, although its type says otherwise. */
+/** Formats a subject or issuer by RFC 2253. Node gives undefined for an empty name, although its type says otherwise. */
 export const distinguishedName = (lines: string | undefined): string => lines?.split('\n').reverse().join(',') ?? '';
 
 const NAME_FIELDS: Readonly<Record<string, Read<X509Certificate>>> = {
@@ -25,7 +25,7 @@ const PEER_FIELDS: Readonly<Record<string, Read<X509Certificate>>> = {
   CERT: (certificate) => encodeURIComponent(certificate.toString()),
 };
 
-/** Node parses a certificate each time that it is asked for one, which takes longer than a request. */
+/** Certificates are cached per socket, because Node parses them anew at each call, which takes longer than serving a request. */
 const peerCertificateOf = oncePerSocket((socket) => socket.getPeerX509Certificate());
 const ownCertificateOf = oncePerSocket((socket) => socket.getX509Certificate());
 
@@ -66,7 +66,7 @@ function oncePerSocket<T>(read: (socket: TLSSocket) => T): (socket: TLSSocket) =
   };
 }
 
-/** Node escapes the commas inside of a name, so no name can pose as two (CVE-2021-44532). */
+/** Splitting at commas is safe: Node escapes those inside a name, so no name can pose as two (CVE-2021-44532). */
 function alternativeNames({ subjectAltName = '' }: X509Certificate, kind: string): string {
   const names = subjectAltName.split(', ').filter((name) => name.startsWith(`${kind}:`));
   return names.map((name) => name.slice(kind.length + 1)).join();

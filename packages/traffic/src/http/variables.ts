@@ -15,31 +15,34 @@ import { peerCertificate, TLS_VARIABLES } from './tls-variables.ts';
 
 /** What is known about a request or a TCP stream at the moment at which a format is applied. */
 export interface VariableSource {
-  /** The wall-clock time at which it began. */
+  /** The wall-clock time at which the request or stream began. */
   readonly startedMs: number;
   readonly durationMs: number;
-  /** The `host:port` of the caller, and that of the instance or application. The latter is empty before one is chosen. */
+  /** The `host:port` of the caller, and that of the instance or application. `to` is empty until a destination is chosen. */
   readonly from: string;
   readonly to: string;
   /** Undefined for a TCP stream. */
   readonly request: HttpRequest | undefined;
-  /** 0 while there is no response. */
+  /** The response's status, or 0 while there is no response. */
   readonly status: number;
   readonly responseHeaders: HeaderList;
   readonly trailers: HeaderList;
   readonly flags: string;
 }
 
-/** Gives a variable's value, which is empty or undefined when it has none. */
+/** Reads the value of a variable. The result is empty or undefined when the variable has no value. */
 export type Variable<Source = VariableSource> = (source: Source) => string | number | undefined;
 
 export interface VariableContext {
   readonly random: Random;
-  /** What `%ENVIRONMENT(name)%` may read. The default is nothing. */
+  /** The environment variables that `%ENVIRONMENT(name)%` may read. Default: none. */
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
 }
 
-/** A user who may write a service's router could otherwise have its callers send their credentials to that service. */
+/**
+ * The proxy's own credentials, which `%ENVIRONMENT(name)%` never reads. Otherwise a user who may write a service's router could make the
+ * callers' proxies send their credentials to that service in a header.
+ */
 const OWN_SECRET = /^(?:(?:CONSUL|LICTOR)_.*(?:TOKEN|AUTH|KEY|LICENSE)|OTEL_.*HEADERS)/i;
 
 const hostOf = (address: string | undefined): string | undefined => address?.replace(/^\[|\]?:\d+$/g, '');
@@ -95,7 +98,7 @@ const COMPILERS: Readonly<Record<string, (argument: string, context: VariableCon
   },
 };
 
-/** Undefined for a variable that only Envoy has a value for. */
+/** Returns the reader of a variable, or undefined for a variable that only Envoy supports. */
 export function compileVariable({ name, argument }: FormatVariable, context: VariableContext): Variable | undefined {
   return (argument === undefined ? VARIABLES[name] : undefined) ?? COMPILERS[name]?.(argument ?? '', context);
 }

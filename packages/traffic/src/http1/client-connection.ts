@@ -13,7 +13,7 @@ import { attachSocket, resetSocket, type SocketHandler } from './socket.ts';
 import { InvalidMessage } from './syntax.ts';
 
 const IDLE_MS = 60_000;
-/** A connection is given up this long before its server would close it, so that no request crosses the server's FIN. */
+/** An idle connection is closed this long before the server would close it, so that no request crosses the server's FIN. */
 const KEEP_ALIVE_MARGIN_MS = 1000;
 /** How long the server may take to read the last bytes of a tunnel. */
 const TUNNEL_FLUSH_MS = 300_000;
@@ -44,7 +44,7 @@ export class Http1ClientConnection implements BodySink, SocketHandler, MessageHa
   #isTunnel = false;
   #isPaused = false;
   #isClosed = false;
-  /** Whether the connection has been idle, and no byte has arrived since. */
+  /** Whether the connection has been idle and no byte has arrived since. The server may then have closed it before it saw our request. */
   #mayBeStale = false;
 
   constructor(socket: Socket, clock: Clock, owner: ConnectionOwner) {
@@ -57,7 +57,7 @@ export class Http1ClientConnection implements BodySink, SocketHandler, MessageHa
     attachSocket(socket, this);
   }
 
-  /** Whether an idle connection is about to close: its timer or its socket's event has not run yet. */
+  /** Whether an idle connection is no longer usable, although the timer or socket event that closes it has not run yet. */
   get hasExpired(): boolean {
     return !this.#socket.writable || this.#deadline.hasPassed;
   }
@@ -190,6 +190,6 @@ export class Http1ClientConnection implements BodySink, SocketHandler, MessageHa
 
 /** The failure for a request that the encoder has refused. */
 export function invalidRequest(error: unknown): HttpFailure {
-  // It is this side that gives up. A `reset` would count against the server, and the request would be tried again in vain.
+  // The fault is on our side. A `reset` would count against the server's health, and the request would be retried in vain.
   return { kind: 'cancelled', reason: `invalid request: ${InvalidMessage.from(error).message}` };
 }

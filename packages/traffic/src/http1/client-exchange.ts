@@ -6,8 +6,8 @@ import { type EncodedHead, encodeRequestHead } from './encode-head.ts';
 const EARLY_BYTES = 16 * 1024;
 
 /**
- * One request to a pool, and the sink for its body. It keeps the body until there is a connection, and does nothing once the exchange is
- * over, when that connection may be carrying another.
+ * One request to a pool, and the sink for its body. The exchange buffers the body until it has a connection. Once it is over it ignores all
+ * calls, because that connection may already carry another request.
  */
 export class Http1ClientExchange implements BodySink {
   readonly head: EncodedHead;
@@ -36,7 +36,7 @@ export class Http1ClientExchange implements BodySink {
     this.#hasEnded = !request.hasBody;
   }
 
-  /** Passes on what has been written so far, and from now on every call. */
+  /** Passes the buffered body to the connection, and from now on forwards every call to it. */
   attach(connection: BodySink): void {
     this.#connection = connection;
     if (!this.hasBody) return;

@@ -7,13 +7,13 @@ const LF = 0x0a;
 const HEAD_END = Buffer.from('\r\n\r\n');
 
 export interface MessageHandler {
-  /** Gets a head without its empty line. It may throw `InvalidMessage`. */
+  /** Receives a head without its final empty line. It may throw `InvalidMessage`. */
   onHead(text: string): void;
   /** The chunk is valid only during the call. */
   onBody(chunk: Buffer): void;
-  /** Ends a body that has a length or chunks. */
+  /** Called at the end of a body that is framed by a length or by chunks. */
   onBodyEnd(trailers?: HeaderList): void;
-  /** The last call. */
+  /** Called for an invalid message. No other call follows. */
   onInvalid(error: InvalidMessage): void;
 }
 
@@ -22,8 +22,9 @@ type State = 'waiting' | 'head' | 'body' | 'chunk-size' | 'chunk-data' | 'chunk-
 /**
  * Divides the bytes of a connection into heads and bodies.
  *
- * 1. At first, after a head and after a body it waits until it is told what to expect. Bytes that arrive meanwhile form the backlog.
- * 2. Which messages it accepts, and what it reads in them, does not depend on how the bytes were divided into reads.
+ * 1. At the start, after a head and after a body, the decoder waits for `expectHead` or `expectBody`. Bytes that arrive meanwhile form the
+ *    backlog.
+ * 2. The result does not depend on how the bytes were divided into reads.
  */
 export class Decoder {
   readonly #handler: MessageHandler;
@@ -36,7 +37,7 @@ export class Decoder {
   #section: string[] = [];
   #sectionBytes = 0;
   #extensionBytes = 0;
-  /** What is missing of the body or the chunk. */
+  /** The bytes that are still to come of the body or the current chunk. */
   #remainingBytes = 0;
 
   /** `maxSectionBytes` returns the present limit for a head, for trailers and for the first line of a chunk. */
@@ -76,7 +77,7 @@ export class Decoder {
     this.#backlog = undefined;
   }
 
-  /** Keeps no reference to the chunk. The caller bounds the backlog by not reading while there is one. */
+  /** Decodes a chunk, and keeps no reference to it. The caller must bound the backlog, by not reading while there is one. */
   push(chunk: Buffer): void {
     if (this.#backlog !== undefined) {
       this.#backlog = Buffer.concat([this.#backlog, chunk]);
@@ -98,7 +99,7 @@ export class Decoder {
     this.#sectionBytes = 0;
   }
 
-  /** Returns the bytes that have to wait. */
+  /** Returns the rest of the chunk when the decoder has to wait, and otherwise undefined. */
   #decode(chunk: Buffer): Buffer | undefined {
     try {
       for (let at = 0; at < chunk.length && this.#state !== 'stopped'; ) {

@@ -15,7 +15,7 @@ const withChunkLine = (line: string): string => withChunks(`${line}ok\r\n0\r\n\r
 const withTrailers = (lines: string): string => withChunks(`2\r\nok\r\n0\r\n${lines}\r\n\r\n`);
 const afterInterim = (head: string): string => `HTTP/1.1 ${head}\r\n\r\n${OK}`;
 
-// The verdicts in these lists are those of Envoy 1.40.
+// These lists record which responses Envoy 1.40 passes and refuses.
 const PASSED = [
   ...['HTTP/1.1 200', 'HTTP/1.1 200 ', 'HTTP/1.1  200  OK', 'HTTP/1.1\t200\tOK', 'HTTP/1.1 0200 OK', 'HTTP/1.1 +200 OK'].map(
     withStatusLine,

@@ -3,9 +3,9 @@ import { Fields } from './fields.ts';
 import { InvalidMessage } from './syntax.ts';
 
 /**
- * How strictly a decoder reads lines. Requests must follow RFC 9112 exactly, because two readings of one request let a caller smuggle
- * another past the rules. Responses may have the faults that Envoy tolerates: they come from a server that was chosen, answer one request at
- * a time, and are encoded anew before anyone else reads them.
+ * How strictly a decoder reads lines. Requests must follow RFC 9112 exactly: if two servers can read one request differently, a caller can
+ * smuggle a second request past the intentions. Responses may have the faults that Envoy tolerates, because they come from a server that we
+ * chose, answer one request at a time, and are encoded anew before they are passed on.
  */
 export interface Dialect {
   /** Matches a chunk's first line. The groups are the size and the rest of the line. */
@@ -14,9 +14,9 @@ export interface Dialect {
   readonly chunkEnd: RegExp;
   /** The limit for all chunk extensions of a message together. They are dropped. */
   readonly maxExtensionBytes: number;
-  /** Whether a head that was read in one piece must pass `readLine` and `appendLine` after all. */
+  /** Whether a head that arrived in one piece has irregular lines, and so must be read again through `readLine` and `appendLine`. */
   needsRepair(head: string): boolean;
-  /** Returns a line of a head or of trailers with CRLF at its end. @throws InvalidMessage */
+  /** Returns a line of a head or of trailers, normalised to end with CRLF. @throws InvalidMessage */
   readLine(line: string): string;
   /** Adds the result of `readLine` to the lines before it. */
   appendLine(lines: string[], line: string): void;

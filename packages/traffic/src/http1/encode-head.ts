@@ -10,7 +10,7 @@ export interface EncodedHead {
   readonly isPersistent: boolean;
 }
 
-/** What the form of a response depends on, as the client sent it and before any layer changed the request. */
+/** The properties of a request that decide how its response is framed, as the client sent them and before any layer changed them. */
 export interface Recipient {
   readonly method: string;
   readonly isHttp11: boolean;
@@ -22,7 +22,7 @@ const NAME = /^[a-z0-9!#$%&'*+.^_`|~-]+$/;
 /** Characters above 0xFF are refused too: as latin1, U+010A would become a line feed. */
 const VALUE = /^[\t -~\x80-\xff]*$/;
 const UPGRADE_LINES = `connection: upgrade\r\nupgrade: ${WEBSOCKET}\r\n`;
-/** Some servers answer 411 when these come without a length, even if they have no body. */
+/** Some servers answer 411 to these methods unless the request has a length, even when it has no body. */
 const METHODS_WITH_CONTENT = new Set(['POST', 'PUT', 'PATCH']);
 
 /** @throws InvalidMessage */

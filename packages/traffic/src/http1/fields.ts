@@ -7,13 +7,13 @@ const FIELD_LINES = /(?:[\w!#$%&'*+.^`|~-]+:[\t -~\x80-\xff]*\r\n)*$/y;
 const NO_OPTIONS: readonly string[] = [];
 const KEEP_ALIVE: readonly string[] = ['keep-alive'];
 
-/** The header or trailer section of a message, divided into what is passed on and what the codec acts on. */
+/** The header or trailer section of a message, divided into the headers that are passed on and those that the codec itself acts on. */
 export class Fields {
   readonly headers: HeaderList = [];
   host: string | undefined;
   contentLength: number | undefined;
   isChunked = false;
-  /** The options of `connection`. Like the next three values they are in lower case. */
+  /** The options of the `connection` header. They and the next three values are in lower case. */
   connection = NO_OPTIONS;
   keepAlive = '';
   upgrade = '';
@@ -75,7 +75,9 @@ export class Fields {
     }
   }
 
-  /** This happens before any layer adds headers, so a client cannot have those removed by naming them. */
+  /**
+   * Removes the headers that `connection` names. This runs before any layer adds headers, so a client cannot remove those by naming them.
+   */
   #removeConnectionOptions(): void {
     const options = new Set(this.connection);
     if (options.delete('content-length') && this.#isRequest) throw new InvalidMessage('connection names content-length');

@@ -21,7 +21,7 @@ export interface ResponseHead {
 }
 
 const REQUEST_LINE = /^([^ \r]+) ([^ \r]+) (HTTP\/\d\.\d)\r\n/;
-/** As in Envoy, any version passes, and so do extra blanks and a status with a sign or zeros in front. */
+/** As in Envoy, a status line may have any version, extra blanks, and a status with a plus sign or leading zeros. */
 const STATUS_LINE = /^HTTP\/(\d\.\d)[ \t]+\+?0*([1-9]\d\d)(?:[ \t][\t -~\x80-\xff]*)?\r\n/;
 const ABSOLUTE_FORM = /^https?:\/\/([^/?]+)\/?/i;
 const KEEP_ALIVE_TIMEOUT = /\btimeout=(\d+)/;
@@ -82,7 +82,10 @@ function framingOf({ isChunked, contentLength }: Fields): Framing | undefined {
   return isChunked ? 'chunked' : contentLength;
 }
 
-/** HTTP/1.0 has no chunks, so what follows a message that uses them is not trusted (RFC 9112 section 6.1). */
+/**
+ * Whether the connection can be reused. HTTP/1.0 has no chunks, so the bytes after a chunked HTTP/1.0 message are not trusted (RFC 9112
+ * section 6.1).
+ */
 function persists({ connection, isChunked }: Fields, isHttp11: boolean): boolean {
   return !connection.includes('close') && (isHttp11 || (connection.includes('keep-alive') && !isChunked));
 }

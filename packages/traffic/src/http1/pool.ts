@@ -7,7 +7,7 @@ import { Http1ClientExchange } from './client-exchange.ts';
 
 export interface Http1PoolOptions {
   readonly clock: Clock;
-  /** Without it, every request in progress gets a connection. */
+  /** The most connections that the pool opens. Default: no limit, so every request in progress gets a connection. */
   readonly maxConnections?: number | undefined;
   /** How many requests may wait because `maxConnections` is reached. The default is 1024, as in Envoy. */
   readonly maxPendingRequests?: number | undefined;
@@ -26,9 +26,9 @@ class Pool implements HttpPool, ConnectionOwner {
   readonly #maxConnections: number;
   readonly #maxPendingRequests: number;
   readonly #connections = new Set<Http1ClientConnection>();
-  /** The last one is used first, so that those which a burst has left behind expire. */
+  /** A stack: the most recently used connection is reused first, so that the surplus of a burst stays idle and expires. */
   readonly #idle: Http1ClientConnection[] = [];
-  /** In the order of arrival. The first gets the next connection, whether that is new or has become idle. */
+  /** The requests without a connection, oldest first. The oldest gets the next connection, whether that is new or has become idle. */
   readonly #waiting = new Set<Http1ClientExchange>();
   #dials = 0;
   #retirements = 0;
@@ -127,7 +127,7 @@ class Pool implements HttpPool, ConnectionOwner {
     }
   }
 
-  /** A connection that was being opened when the pool was retired may serve only a request from before that. */
+  /** A connection that was being opened when the pool was retired may only serve a request that was already waiting then. */
   #onConnected(socket: Socket, isRetired: boolean): void {
     const connection = new Http1ClientConnection(socket, this.#clock, this);
     this.#connections.add(connection);
@@ -135,7 +135,7 @@ class Pool implements HttpPool, ConnectionOwner {
     else this.onIdle(connection);
   }
 
-  /** When no connection works, the queue fails at once instead of waiting for one connect timeout after another. */
+  /** When the pool has no working connection, the queued requests fail at once instead of waiting for one connect timeout after another. */
   #onDialFailed(failure: HttpFailure): void {
     const withoutDial = this.#waiting.size - this.#dials;
     if (withoutDial > 0) this.#failWaiting(this.#connections.size === 0 ? withoutDial : 1, failure);

@@ -15,11 +15,11 @@ import type { InvalidMessage } from './syntax.ts';
 
 export interface Http1ServerOptions {
   readonly clock: Clock;
-  /** How long the connection stays open without a request. The default is an hour, as in Envoy, and zero sets no limit. */
+  /** How long the connection stays open without a request, in milliseconds. The default is an hour, as in Envoy, and 0 means no limit. */
   readonly idleTimeoutMs?: number | undefined;
-  /** Limits the size of a request's head. The default is 64 KiB. */
+  /** Returns the limit for a request's head, in bytes. The default is 64 KiB. */
   readonly maxHeaderBytes?: HeaderLimit | undefined;
-  /** What was read from the socket before. */
+  /** Bytes that the caller has already read from the socket. Default: none. */
   readonly firstBytes?: Buffer | undefined;
 }
 
@@ -27,13 +27,17 @@ const DEFAULT_MAX_HEAD_BYTES = 64 * 1024;
 const IDLE_MS = 3_600_000;
 /** A draining connection waits this long for a request that may be on its way. */
 const DRAINING_IDLE_MS = 1000;
-/** From the first byte of a head to its last. */
+/** How long a client may take from the first byte of a head to its last. */
 const HEAD_MS = 30_000;
-/** Closing with unread bytes sends a reset, which can erase the last response (RFC 9112 section 9.6). They are discarded for this long. */
+/**
+ * How long incoming bytes are discarded after the last response. Closing a socket with unread bytes sends a reset, which can erase that
+ * response at the client (RFC 9112 section 9.6).
+ */
 const LINGER_MS = 5000;
 /**
- * A client that half-closes looks like one that has left, until a write fails. When its FIN closely follows the request, the response may
- * be silent for the longer time. A later FIN most likely means that the client has given up.
+ * How long a response may be silent after the client's FIN. Until a write fails, a client that has half-closed looks like one that has
+ * left. A FIN that closely follows the request is taken for a half-close and gets the longer time. A later FIN most likely means that the
+ * client has given up.
  */
 const HALF_CLOSED_MS = 60_000;
 const ABANDONED_MS = 1000;
@@ -63,7 +67,7 @@ class Http1ServerConnection implements ServedConnection, ServerLink, SocketHandl
   #isHeadTimed = false;
   #hasClientFinished = false;
   #lastReadAt: number;
-  /** How long the response may be silent. */
+  /** How long the response may be silent. This is limited only after the client's FIN. */
   #silenceMs = NEVER;
 
   constructor(socket: Duplex, caller: Caller, handler: HttpHandler, options: Http1ServerOptions) {
@@ -81,7 +85,7 @@ class Http1ServerConnection implements ServedConnection, ServerLink, SocketHandl
       this.advance();
     });
     attachSocket(socket, this);
-    // These bytes become the backlog, so the handler is not called before the caller has the connection.
+    // These bytes become the backlog, so the handler is not called before `serveHttp1` has returned.
     if (firstBytes !== undefined) this.decoder.push(firstBytes);
     this.advance();
   }
@@ -154,7 +158,7 @@ class Http1ServerConnection implements ServedConnection, ServerLink, SocketHandl
     this.#shutDown();
   }
 
-  /** Derives from the present state whether to read, what to read and how long to wait. Every event ends here. */
+  /** Decides from the present state whether to read, what to expect next and which timeout applies. Every event ends with this call. */
   advance(): void {
     if (!this.#isServing || this.#isDecoding) return;
     const isInputOver = this.#hasClientFinished && !this.decoder.hasBacklog;
@@ -201,7 +205,7 @@ class Http1ServerConnection implements ServedConnection, ServerLink, SocketHandl
     else this.#socket.resume();
   }
 
-  /** Limits the waiting for the client. How long a handler may take is for the layers to decide. */
+  /** Returns how long to wait for the client. The time that a handler may take is limited by the layers, not here. */
   #timeLimitMs(): number {
     const exchange = this.#exchange;
     if (this.decoder.hasPartialHead) return HEAD_MS;

@@ -15,7 +15,7 @@ export interface ServerLink {
   readonly encoder: Encoder;
   /** Called after each change of the exchange's state. */
   advance(): void;
-  /** Ends the connection, with this answer unless a response has begun. */
+  /** Ends the connection. The client gets this status and reason unless a response has begun. */
   refuse(status: number, reason: string): void;
 }
 
@@ -26,7 +26,7 @@ export class Http1ServerExchange implements ResponseSink, Recipient {
   readonly isUpgrade: boolean;
   isPersistent: boolean;
   isRequestOpen: boolean;
-  /** Whether the handler has asked to wait with the request's body. */
+  /** Whether the handler has asked to pause the request's body. */
   isBlocked = false;
   isTunnel = false;
   isOver = false;
@@ -34,7 +34,7 @@ export class Http1ServerExchange implements ResponseSink, Recipient {
   readonly #link: ServerLink;
   #discardsBody = false;
   #body: BodySink | undefined;
-  /** Kept for a handler that has not yet returned the sink to abort. */
+  /** A failure that occurred while the handler was still being called. Its sink is aborted as soon as it returns one. */
   #failure: HttpFailure | undefined;
 
   constructor(link: ServerLink, { request, isPersistent }: RequestHead) {

@@ -8,13 +8,13 @@ const TCP_KEEP_ALIVE_MS = 30_000;
 export interface SocketHandler {
   /** The chunk is valid only during the call. */
   onData(chunk: Buffer): void;
-  /** The peer sends nothing more. */
+  /** Called when the peer has half-closed the connection. */
   onFinish(): void;
-  /** The socket has failed or closed. This can be called twice. */
+  /** Called when the socket has failed or closed, which can be twice for one socket. */
   close(reason: string): void;
 }
 
-/** Begins to read from a paused socket. The handler is called later than this function returns. */
+/** Begins to read from a paused socket. The handler is never called synchronously. */
 export function attachSocket(socket: Duplex, handler: SocketHandler): void {
   socket.allowHalfOpen = true;
   socket.on('error', (error) => handler.close(error.message));
@@ -34,7 +34,10 @@ export function attachSocket(socket: Duplex, handler: SocketHandler): void {
   socket.resume();
 }
 
-/** Closes a socket so that the peer does not take it for a regular end. Node can reset only plain TCP that is still open for writing. */
+/**
+ * Closes a socket abruptly, so that the peer does not mistake a truncated body for a complete one. Node can send a reset only on plain TCP
+ * that is still open for writing.
+ */
 export function resetSocket(socket: Duplex): void {
   const isPlainTcp = socket instanceof Socket && !(socket instanceof TLSSocket) && socket.remotePort !== undefined;
   if (isPlainTcp && socket.writable) socket.resetAndDestroy();

@@ -1,7 +1,7 @@
-/** A message that is malformed, ambiguous or too large. Its text never quotes the message, which may hold secrets. */
+/** An HTTP message is malformed, ambiguous or too large. The error's text never quotes the message, which may hold secrets. */
 export class InvalidMessage extends Error {
   override readonly name = 'InvalidMessage';
-  /** What a server answers when the message is a request. */
+  /** The status with which a server answers when the invalid message is a request. */
   readonly status: number;
 
   constructor(reason: string, status = 400) {
@@ -9,7 +9,7 @@ export class InvalidMessage extends Error {
     this.status = status;
   }
 
-  /** Narrows what was caught. Any other error is a bug and is thrown again. */
+  /** Narrows a caught value to this class. Any other error is a bug and is thrown again. */
   static from(error: unknown): InvalidMessage {
     if (error instanceof InvalidMessage) return error;
     throw error;
@@ -19,7 +19,10 @@ export class InvalidMessage extends Error {
 /** How a body ends: after a number of bytes, with its last chunk, or with the connection (RFC 9112 section 6.3). */
 export type Framing = number | 'chunked' | 'close';
 
-/** The only protocol that a connection switches to. After `h2c` or `TLS/1.2` it would carry requests that no rule has seen. */
+/**
+ * The only upgrade that is allowed. After an upgrade to `h2c` or `TLS/1.2`, a connection would carry requests that no intention has
+ * checked.
+ */
 export const WEBSOCKET = 'websocket';
 
 /** Lower case is refused because some servers read `head` as `HEAD`, and would then frame their response differently. */
@@ -43,7 +46,9 @@ export function parseContentLength(value: string, earlier: number | undefined): 
   return Number(value);
 }
 
-/** Whether only the codec reads and writes a header: `host`, `expect` and those of one connection (RFC 9110 section 7.6.1). */
+/**
+ * Whether a header belongs to the codec and is hidden from layers: `host`, `expect` and the hop-by-hop headers (RFC 9110 section 7.6.1).
+ */
 export function isCodecHeader(name: string): boolean {
   switch (name) {
     case 'host':

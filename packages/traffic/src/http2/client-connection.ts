@@ -10,13 +10,13 @@ import { Wire } from './wire.ts';
 
 const SETTINGS_TIMEOUT_MS = 10_000;
 const IDLE_TIMEOUT_MS = 60_000;
-/** Half of the stream ids that a client has. */
+/** A connection is retired after this many requests, which use half of the stream ids that a client has. */
 const MAX_REQUESTS = 2 ** 29;
 const [NODE_MAJOR = 0, NODE_MINOR = 0] = process.versions.node.split('.').map(Number);
-/** Node 24.17 stops reading while a write is unfinished, and needs a `Wire`. These later versions are known not to. */
+/** Whether Node keeps reading a session while a write is unfinished. Node 24.17 does not and so needs a `Wire`; these later versions do. */
 const READS_WHILE_WRITING = NODE_MAJOR > 26 || (NODE_MAJOR === 26 && NODE_MINOR >= 10) || (NODE_MAJOR === 24 && NODE_MINOR >= 24);
 
-/** One connection of a pool. It takes requests once the server's settings have told how many it may have. */
+/** One connection of a pool. It takes requests once the server's SETTINGS frame has given the limit of concurrent streams. */
 export class ClientConnection {
   readonly #socket: Socket;
   readonly #session: ClientHttp2Session;
@@ -98,7 +98,8 @@ export class ClientConnection {
   }
 
   #explain({ id = 0, rstCode }: ClientHttp2Stream, wasIdle: boolean): HttpFailure {
-    // A stream that a GOAWAY has overtaken before it was sent has this code too. Node also gives the code of a GOAWAY to all open streams.
+    // REFUSED_STREAM also marks a stream that a GOAWAY overtook before it was sent. But Node copies the code of a GOAWAY to all open
+    // streams, so the code proves nothing when the GOAWAY itself carried it.
     const isRefused = rstCode === REFUSED_STREAM && this.#goawayCode !== REFUSED_STREAM;
     if (isRefused || id > this.#lastStreamId) return { kind: 'refused', reason: 'the server has refused the stream' };
     if (this.#isLost) return { kind: wasIdle ? 'stale' : 'reset', reason: 'the connection closed before the response was complete' };

@@ -6,7 +6,7 @@ import { decodeFields, forbidsBody } from './fields.ts';
 import { CANCEL, END_STREAM_FLAG, endBody, ignoreError, linger, onEndStream, reset, writeBody } from './stream.ts';
 import type { ReceiveWindows } from './windows.ts';
 
-/** A refused request is sent again this many times, unless more than gRPC's default for the largest message has been sent of its body. */
+/** A refused request is sent again at most this many times, and only while its body fits gRPC's default limit for a message. */
 const MAX_REPEATS = 5;
 const MAX_REPLAY_BYTES = 4 * 1024 * 1024 + 1024;
 
@@ -15,9 +15,9 @@ export interface ExchangeOwner {
   readonly clock: Clock;
   /** Whether refused requests are sent again. */
   readonly repeatsRefused: boolean;
-  /** How many more bytes of bodies the exchanges of the pool may keep for that. They take from it and give back. */
+  /** The remaining budget, in bytes, for bodies that are kept to be sent again. All exchanges of the pool reserve from it and give back. */
   spareReplayBytes: number;
-  /** The exchange needs another stream. */
+  /** Called when the server has refused the exchange's stream, so that the pool gives it another. */
   onRefused(exchange: ClientExchange): void;
   onOver(exchange: ClientExchange): void;
 }
@@ -31,7 +31,7 @@ export class ClientExchange implements BodySink {
   /** Undefined when the exchange is over. */
   #response: ResponseSink | undefined;
   #stream: ClientHttp2Stream | undefined;
-  /** The part of the body that the next stream begins with: all of it while the request may be repeated, and else what is still unsent. */
+  /** The chunks to write first on the next stream: the whole body while the request may be repeated, and otherwise its unsent part. */
   #chunks: Buffer[] = [];
   #replayBytes = 0;
   #repeatsLeft: number;
@@ -109,7 +109,7 @@ export class ClientExchange implements BodySink {
     if (this.#response === undefined) return;
     if (!this.#hasHead) return this.#repeatOrFail(explain());
     if (!this.#hasEndStream) return this.fail({ kind: 'reset', reason: explain().reason });
-    // The server has sent everything and left while the reader was behind. The rest is at most one window.
+    // The server sent the whole response and closed the stream while our reader was paused. The unread rest is at most one window.
     stream.removeAllListeners('data');
     for (let chunk: unknown = stream.read(); Buffer.isBuffer(chunk); chunk = stream.read()) this.#deliver(chunk);
     this.#finish()?.end(this.#responseTrailers);
@@ -157,7 +157,7 @@ export class ClientExchange implements BodySink {
     return this.#response?.write(chunk) ?? true;
   }
 
-  /** Frees the stream of a complete response, and returns the sink that is still to hear of the end. */
+  /** Frees the stream of a complete response, and returns the response sink, on which the caller makes the last call. */
   #complete(stream: ClientHttp2Stream): ResponseSink | undefined {
     if (this.#response === undefined) return undefined;
     if (!this.#isRequestComplete) reset(stream, CANCEL);

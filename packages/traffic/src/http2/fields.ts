@@ -2,7 +2,7 @@ import type { HeaderList } from '../http/headers.ts';
 import { fitsInField, splitCookies } from './field-size.ts';
 import { FIELD_OVERHEAD_BYTES, MAX_BLOCK_BYTES } from './session.ts';
 
-/** RFC 9113, section 8.2.2 forbids all but `host`, whose place `:authority` takes. */
+/** The headers that are never sent in HTTP/2. RFC 9113, section 8.2.2 forbids the hop-by-hop ones, and `:authority` replaces `host`. */
 const DROPPED = new Set(['connection', 'host', 'http2-settings', 'keep-alive', 'proxy-connection', 'transfer-encoding', 'upgrade']);
 const NAME = /^[-!#$%&'*+.^_`|~0-9a-z]+$/;
 const VALUE = /^[\t\x20-\x7e\x80-\xff]*$/;
@@ -22,7 +22,10 @@ export function decodeFields(fields: readonly string[]): HeaderList {
   return headers;
 }
 
-/** Returns the block to send, or undefined when it is malformed or too large. Node checks no values, and takes a NUL in one for a separator. */
+/**
+ * Returns the header block to send, or undefined when it is malformed or too large. Values are checked here because Node checks none, and
+ * treats a NUL in a value as a separator.
+ */
 export function encodeFields(pseudoHeaders: HeaderList, headers: HeaderList): HeaderList | undefined {
   if (!pseudoHeaders.every((text) => VALUE.test(text))) return undefined;
   const fields = pseudoHeaders.slice();

@@ -9,7 +9,7 @@ import { encodeFields } from './fields.ts';
 export interface Http2PoolOptions {
   readonly clock: Clock;
   readonly scheme: 'http' | 'https';
-  /** Counts the requests on all connections and those that wait for one. The default is 16,384. */
+  /** The most requests in progress, counted over all connections and including those that wait for one. The default is 16,384. */
   readonly maxConcurrentRequests?: number;
   /**
    * Whether a request that the server has not processed, because of a GOAWAY or REFUSED_STREAM, is sent again. Until their responses begin,
@@ -20,11 +20,11 @@ export interface Http2PoolOptions {
 
 const DEFAULT_MAX_CONCURRENT_REQUESTS = 16_384;
 const MAX_POOL_REPLAY_BYTES = 64 * 1024 * 1024;
-// These are answers and not failures, since a client's mistake must not count against the server's health.
+// These are local replies and not failures, because a client's mistake must not count against the server's health.
 const NO_UPGRADE: LocalReply = { status: 400, reason: 'upgrades such as WebSocket need a service with the protocol "http"' };
 const BAD_HEAD: LocalReply = { status: 400, reason: 'the headers of the request are malformed or too large for HTTP/2' };
 
-/** Sends requests over one connection, and opens another when those that it has are at the server's limit of streams. */
+/** Sends requests over one HTTP/2 connection, and opens another only when all present ones are at the server's limit of streams. */
 export function createHttp2Pool(dial: Dial, options: Http2PoolOptions): HttpPool {
   return new Http2Pool(dial, options);
 }
@@ -39,7 +39,7 @@ class Http2Pool implements HttpPool, ExchangeOwner {
   readonly #exchanges = new Set<ClientExchange>();
   /** The exchanges that have no stream yet, oldest first. */
   readonly #waiting = new Set<ClientExchange>();
-  /** The connection that is being made. There is one at a time, since it may have room for all that wait. */
+  /** The connection that is being opened. There is only one at a time, because it may have room for all waiting requests. */
   #attempt: { isRetired: boolean; connection?: ClientConnection } | undefined;
   #closed: HttpFailure | undefined;
 
@@ -119,7 +119,7 @@ class Http2Pool implements HttpPool, ExchangeOwner {
   #adopt(socket: Socket): void {
     const connection = new ClientConnection(socket, this.clock, (failure) => {
       if (failure !== undefined || connection.hasRoom) return this.#settle(failure);
-      // To dial again would go on without end.
+      // The server allows no streams. The waiting requests fail, because dialling again would loop for ever.
       connection.retire();
       this.#settle({ kind: 'refused', reason: 'the server accepts no streams' });
     });
@@ -128,7 +128,7 @@ class Http2Pool implements HttpPool, ExchangeOwner {
     socket.once('close', () => this.#connections.delete(connection));
   }
 
-  /** Ends the attempt to connect. A connection that was retired meanwhile still serves those that have waited for it. */
+  /** Ends the attempt to connect. A connection that was retired meanwhile still serves the requests that have waited for it. */
   #settle(failure: HttpFailure | undefined): void {
     this.#sendWaiting();
     if (this.#attempt?.isRetired === true) this.#attempt.connection?.retire();
@@ -138,7 +138,7 @@ class Http2Pool implements HttpPool, ExchangeOwner {
   }
 
   #failWaiting(failure: HttpFailure): void {
-    // A caller may try again at once, and that request waits for the next connection.
+    // The set is copied first: a caller may retry at once, and that new request must wait for the next connection instead of failing here.
     const waiting = [...this.#waiting];
     this.#waiting.clear();
     for (const exchange of waiting) exchange.fail(failure);

@@ -6,10 +6,13 @@ import { ignoreError } from './stream.ts';
 
 /** How the preface of HTTP/2 begins. RFC 9113, section 3.4 reserves the method, so no request of HTTP/1 begins like this. */
 const PREFACE_START = 'PRI ';
-/** How long a connection that is drained before its first byte may still bring a request. */
+/** How long a connection that is drained before its version is known may still bring a request. */
 const DRAIN_TIMEOUT_MS = 1000;
 
-/** Serves the version of HTTP that ALPN has chosen or, without ALPN, the one that the client's first bytes show. */
+/**
+ * Serves HTTP/1 or HTTP/2 on an accepted, paused socket. ALPN decides the version or, without ALPN, the client's first bytes do. Every
+ * request goes to `handler`, with `caller` as its sender.
+ */
 export function serveHttp(socket: Duplex, caller: Caller, handler: HttpHandler, options: Http2ServerOptions): ServedConnection {
   let firstBytes = options.firstBytes ?? Buffer.alloc(0);
   const known = codecByAlpn(socket) ?? codecByBytes(firstBytes);

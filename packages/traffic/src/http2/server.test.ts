@@ -109,7 +109,7 @@ describe('an HTTP/2 server', () => {
     await expect.poll(() => lastStreamIds).toEqual([2 ** 31 - 1, 1]);
     for (let probe = 0; probe < 3; probe++) {
       await Promise.all([once(client, 'remoteSettings'), clock.advance(30_000)]);
-      // The answer to these settings shows that the server has read the answer to its own.
+      // The acknowledgement of these settings shows that the server has read the acknowledgement of its own.
       await new Promise((resolve) => client.settings({}, resolve));
     }
     replyLocally(request, response, { status: 200, reason: 'late' });

@@ -21,13 +21,16 @@ import { Wire } from './wire.ts';
 
 export interface Http2ServerOptions {
   readonly clock: Clock;
-  /** How long the connection may stay without a request. The default is one hour, and 0 means no limit. */
+  /** How long the connection stays open without a request, in milliseconds. The default is one hour, and 0 means no limit. */
   readonly idleTimeoutMs?: number;
-  /** Limits the names and values of a request's headers together. The default is 96 KiB. */
+  /**
+   * Returns the limit for the names and values of a request's headers together, in bytes. The default is 96 KiB, or 64 KiB for the whole
+   * head when `serveHttp` serves HTTP/1.
+   */
   readonly maxHeaderBytes?: HeaderLimit | undefined;
-  /** How many requests the client may have in progress at a time. The default is 1,024, and `Infinity` means no limit. */
+  /** How many requests an HTTP/2 client may have in progress at a time. The default is 1,024, and `Infinity` means no limit. */
   readonly maxStreams?: number;
-  /** What has been read from the socket already. */
+  /** Bytes that the caller has already read from the socket. Default: none. */
   readonly firstBytes?: Buffer;
 }
 
@@ -86,12 +89,12 @@ class ServerConnection implements ServedConnection {
   }
 
   /**
-   * Sends two GOAWAY frames, as RFC 9113, section 6.8 advises. The first asks the client to open no more streams. The answer to a PING
-   * behind it shows that all which were on their way have arrived, and only then does the second name the last stream.
+   * Sends two GOAWAY frames, as RFC 9113, section 6.8 advises. The first asks the client to open no more streams, and is followed by a
+   * PING. The answer to that PING shows that all streams in flight have arrived, and only then does the second GOAWAY name the last stream.
    */
   drain(): void {
     if (this.#drainTimer !== undefined || this.#socket.destroyed) return;
-    // The client has sent a GOAWAY, which Node has answered with the final one. A higher stream id must not follow that.
+    // The client has sent a GOAWAY, and Node has answered with its final GOAWAY. A later one must not name a higher stream id.
     if (this.#session.closed) return this.#refuseNewStreams();
     this.#drainTimer = this.#clock.setTimer(DRAIN_TIMEOUT_MS, () => this.#refuseNewStreams());
     this.#wire.insertFrame(SHUTDOWN_NOTICE, () => {
@@ -163,7 +166,7 @@ function sessionOptionsOf({ maxStreams = MAX_STREAMS }: Http2ServerOptions): Ser
   return { ...SESSION_OPTIONS, ...RESET_LIMITS, settings };
 }
 
-/** Finds what nghttp2 lets through and no handler should see. */
+/** Returns the refusal for a request that nghttp2 accepts but that no handler should see. */
 function refusalOf({ method, target, authority }: HttpRequest, fields: readonly string[], maxBytes: number): LocalReply | undefined {
   if (sizeOf(fields) > maxBytes) return { status: 431, reason: 'the headers of the request are too large' };
   if (method === 'CONNECT') return { status: 405, reason: 'CONNECT is not supported' };

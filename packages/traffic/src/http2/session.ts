@@ -12,7 +12,7 @@ export const FIELD_OVERHEAD_BYTES = 32;
 export const MAX_BLOCK_BYTES = MAX_HEADER_BYTES + MAX_FIELDS * FIELD_OVERHEAD_BYTES;
 const PROBE_INTERVAL_MS = 30_000;
 
-/** What clients and servers have in common. */
+/** The session options that clients and servers share. */
 export const SESSION_OPTIONS = {
   settings: {
     enablePush: false,
@@ -23,13 +23,13 @@ export const SESSION_OPTIONS = {
   maxHeaderListPairs: MAX_FIELDS,
   // Node closes the whole session when a block is too long to send, so this must lie above what `encodeFields` lets through.
   maxSendHeaderBlockLength: 2 * MAX_BLOCK_BYTES,
-  // In megabytes. Node's default of 10 refuses new streams as soon as a hundred others wait for slow readers.
+  // The unit is megabytes. With Node's default of 10, new streams are refused as soon as a hundred others wait for slow readers.
   maxSessionMemory: 256,
   // A proxy passes on repeated fields as they came.
   strictSingleValueFields: false,
 } as const;
 
-/** Starts a new session's reading from its socket, which may be paused, and ties the life of the socket to it. */
+/** Makes a new session read from its socket, which may be paused, and destroys the socket when the peer ends it or stops answering. */
 export function startSession(session: Http2Session, socket: Duplex, clock: Clock): ReceiveWindows {
   session.once('goaway', () => watchClosingSession(session, socket, clock));
   // HTTP/2 has no half-close: without the peer's window updates no stream can go on.
@@ -43,7 +43,7 @@ export function startSession(session: Http2Session, socket: Duplex, clock: Clock
  * an event, so the streams would stay for ever. The probe is an empty SETTINGS frame, since Node sends no PING on a closing session.
  */
 export function watchClosingSession(session: Http2Session, socket: Duplex, clock: Clock): void {
-  // A session that is closed already has its watch.
+  // A session that is already closed is already being watched.
   if (session.closed || socket.destroyed) return;
   let isAnswered = true;
   const probe = (): void => {

@@ -13,7 +13,7 @@ export const END_STREAM_FLAG = 1;
 
 const LINGER_MS = 1000;
 
-/** Listens to the `error` events of a stream or session whose `close` event tells all that is needed. */
+/** A listener for the `error` events of a stream or session whose failure is handled at its `close` event. */
 export const ignoreError = (): void => undefined;
 
 export function isOpen(stream: Http2Stream): boolean {
@@ -26,8 +26,8 @@ export function writeBody(stream: Http2Stream, chunk: Buffer): boolean {
 }
 
 /**
- * Ends a body that was begun with `waitForTrailers`. Only this function lets END_STREAM out, so a body that is reset never looks complete,
- * although Node ends the writable side first.
+ * Ends a body that was begun with `waitForTrailers`. END_STREAM is sent only from here. A body that is reset therefore never looks complete
+ * to the peer, although Node ends the writable side before it resets a stream.
  */
 export function endBody(stream: Http2Stream, trailers: HeaderList | undefined): void {
   const fields = trailers === undefined ? {} : encodeTrailers(trailers);
@@ -57,7 +57,7 @@ export function reset(stream: Http2Stream, code: number): void {
 export function linger(stream: Http2Stream, clock: Clock, code: number): void {
   if (stream.destroyed) return;
   const expire = (): void => {
-    // A reset without an error says that all has been sent, so it waits for a slow reader.
+    // A reset with NO_ERROR tells the peer that everything was sent, so it has to wait until a slow reader has taken the body.
     if (code === NO_ERROR && isOpen(stream) && stream.state.localClose !== 1) timer = clock.setTimer(LINGER_MS, expire);
     else reset(stream, code);
   };

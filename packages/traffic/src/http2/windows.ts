@@ -5,24 +5,24 @@ import { Wire } from './wire.ts';
 
 const MIB = 1024 * 1024;
 export const MIN_STREAM_WINDOW_BYTES = 256 * 1024;
-/** The same as in Envoy. */
+/** The largest window of a stream, which is the same as in Envoy. */
 const MAX_STREAM_WINDOW_BYTES = 16 * MIB;
-/** A stream's window is what arrives at about 1 Gbit/s during one round trip. */
+/** A stream's window is sized for the data that arrives at about 1 Gbit/s during one round trip. */
 const WINDOW_BYTES_PER_MS = 128 * 1024;
 /** The windows narrow when the streams of a connection hold more than this for slow readers, and widen again at half of it. */
 const MAX_UNREAD_BYTES = 64 * MIB;
-/** What a stream with a narrow window can hold: the window, and what Node buffers before it stops granting more. */
+/** The most that a stream with a narrow window can hold: the window, plus what Node buffers before it stops sending window updates. */
 const NARROW_STREAM_BYTES = MIN_STREAM_WINDOW_BYTES + 128 * 1024;
 /** The unread bytes are added up each time that streams with slow readers have received this much. */
 const CHECK_INTERVAL_BYTES = MIB;
 
 /**
- * Decides how much the peer of a connection may send before we have passed it on (RFC 9113, section 5.2.3).
+ * Sizes the flow-control windows, which limit how much the peer may send before we have passed it on (RFC 9113, section 5.2.3).
  *
- * 1. The windows follow the round trip of the first SETTINGS frame. A long link gets wide ones, and a short link, which is as fast with
- *    narrow ones, buffers little.
- * 2. Node returns the window of the connection as soon as data arrives, so a stalled stream never holds up the others. For the same reason
- *    that window does not limit memory. The windows of the streams do, by narrowing while too much is unread.
+ * 1. The windows follow the round-trip time of the first SETTINGS frame. A slow round trip gets wide windows. A fast one reaches the same
+ *    throughput with narrow windows, and so buffers little.
+ * 2. Node replenishes the connection's window as soon as data arrives, so a stalled stream never holds up the others. For the same reason
+ *    that window does not limit memory. The streams' windows do: they narrow while too much is unread.
  */
 export class ReceiveWindows {
   readonly #session: Http2Session;
@@ -41,12 +41,12 @@ export class ReceiveWindows {
     session.once('localSettings', () => this.#fitTo(clock.monotonic() - startedMs));
   }
 
-  /** Stops reading a stream until it is resumed, and from now on counts what it holds. */
+  /** Pauses a stream until its reader resumes it, and from now on counts its unread bytes. */
   pause(stream: Http2Stream): void {
     stream.pause();
     if (this.#slowStreams.has(stream) || stream.destroyed) return;
     this.#slowStreams.add(stream);
-    // A paused stream has no event for the data that it receives.
+    // A paused stream emits no event for the data that it receives, so `push` is wrapped to count it.
     const push = stream.push.bind(stream);
     stream.push = (chunk: Buffer | null) => {
       this.#uncheckedBytes += chunk?.length ?? 0;
@@ -75,7 +75,8 @@ export class ReceiveWindows {
     this.#uncheckedBytes = 0;
     let unreadBytes = 0;
     for (const stream of this.#slowStreams) unreadBytes += stream.readableLength;
-    // Narrower windows apply only when the peer has acknowledged them. One that does cannot get this far with what was on its way.
+    // Narrower windows apply only once the peer has acknowledged them. A peer that does so cannot exceed this bound, even with all the data
+    // that was in flight, so a peer that exceeds it loses its connection.
     const inFlightBytes = this.#connectionBytes + CHECK_INTERVAL_BYTES;
     if (unreadBytes > MAX_UNREAD_BYTES + inFlightBytes + this.#slowStreams.size * NARROW_STREAM_BYTES) return void this.#socket.destroy();
     const isNarrowed = unreadBytes > (this.#isNarrowed ? MAX_UNREAD_BYTES / 2 : MAX_UNREAD_BYTES);
@@ -87,7 +88,7 @@ export class ReceiveWindows {
   #setConnectionWindow(): void {
     if (this.#session.destroyed) return;
     this.#session.setLocalWindowSize(this.#connectionBytes);
-    // Flow control does not count headers and other frames, for which the megabyte is added.
+    // The extra mebibyte is for headers and other frames, which flow control does not count.
     if (this.#socket instanceof Wire) this.#socket.readAheadBytes = this.#connectionBytes + MIB;
   }
 

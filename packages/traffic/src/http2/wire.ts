@@ -12,7 +12,9 @@ export class Wire extends Duplex {
   /** How much is read from the socket while the session does not read. It must cover all that flow control lets the peer send. */
   readAheadBytes = 0;
   readonly #socket: Duplex;
-  /** What waits for the session's first frame, before which no other may be sent (RFC 9113, section 3.4). Undefined after that frame. */
+  /**
+   * Callbacks that wait for the session's first frame, which no other frame may precede (RFC 9113, section 3.4). Undefined once it is sent.
+   */
   #afterPreface: (() => void)[] | undefined = [];
 
   constructor(socket: Duplex, firstBytes?: Buffer) {
@@ -28,7 +30,7 @@ export class Wire extends Duplex {
     });
   }
 
-  /** Calls back when the frame is ahead of all that the session writes from then on. */
+  /** Sends a frame of our own. `done` is called once the frame is queued, ahead of everything that the session writes afterwards. */
   insertFrame(frame: Buffer, done: () => void): void {
     if (this.#afterPreface !== undefined) return void this.#afterPreface.push(() => this.insertFrame(frame, done));
     if (this.writable) this.write(frame);

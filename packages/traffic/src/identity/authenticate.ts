@@ -10,11 +10,11 @@ import type { Credentials } from './credentials.ts';
 export interface AuthenticatedPeer {
   readonly ok: true;
   readonly id: ServiceSpiffeId | MeshGatewaySpiffeId;
-  /** The name of the peered cluster that it belongs to; absent for ours. */
+  /** The name of the peered cluster to which the peer belongs. Absent for our own cluster. */
   readonly peerName?: string | undefined;
-  /** We have dialled it. */
+  /** Whether we dialled the peer, rather than accepted its connection. */
   readonly isCallee?: boolean;
-  /** The header in which our mesh gateway has named this caller. The certificates below are then the gateway's. */
+  /** The XFCC header in which our mesh gateway has named this caller. When it is set, the certificates below are the gateway's. */
   readonly relayedCert?: string;
   readonly uri: string;
   readonly serial: string;
@@ -35,11 +35,11 @@ export interface RefusedPeer {
 const MAX_CHAIN = 8;
 
 /**
- * Authenticates the peer of a finished handshake. Both must hold: OpenSSL's verdict on the chain, and the SPIFFE rules on the DER bytes
- * (Node's text forms of names are ambiguous: CVE-2021-44531..3). Anything else, errors included, refuses the peer.
+ * Authenticates the peer of a finished handshake. The certificate must pass both OpenSSL's check of the chain and the SPIFFE rules, which
+ * read the DER bytes because Node's text forms of names are ambiguous (CVE-2021-44531..3). Any error refuses the peer.
  *
- * OpenSSL has one store for all trust domains, where a peered cluster's root could shadow ours. So it never gets those roots, and `verifyPeer`
- * alone checks their chains.
+ * OpenSSL has one store for all trust domains, in which a peered cluster's root could shadow ours. It therefore never gets those roots, and
+ * `verifyPeer` alone checks the chains of peered clusters.
  * @param expected the identities of which a callee has to prove one; absent for a caller
  */
 export function authenticate(
@@ -73,7 +73,7 @@ export function reauthenticate(peer: AuthenticatedPeer, credentials: Credentials
   }
 }
 
-/** The name in metrics and limits: `web`, or `east/web` for a service of a peered cluster. */
+/** Returns a peer's name for metrics and rate limits: `web`, or `east/web` for a service of the peered cluster `east`. */
 export function qualifiedNameOf({ id, peerName }: AuthenticatedPeer): string {
   const name = id.kind === 'service' ? id.service : id.kind;
   return peerName === undefined ? name : `${peerName}/${name}`;

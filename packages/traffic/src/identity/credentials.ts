@@ -105,7 +105,7 @@ function createCredentials(roots: CaRoots, leaf: IssuedCert, mesh: MeshTls, peer
     context: createSecureContext({ ...common, ...mesh.outgoing.options }),
     groups: mesh.incoming.groups,
     trustDomain: roots.TrustDomain,
-    // Our roots come last, so that nothing can replace them.
+    // Our roots come last, so that a peered cluster that claims our trust domain cannot replace them.
     bundle: new TrustBundle([...foreign, { trustDomain: roots.TrustDomain, rootPems }]),
     peers,
     rootNames: rootPems.map(commonNameOf),

@@ -15,7 +15,7 @@ interface TlsSettings {
 
 /** AES-128 comes first: Go and BoringSSL prefer it too, and it is a quarter faster than AES-256. */
 const TLS13_CIPHERS = ['TLS_AES_128_GCM_SHA256', 'TLS_AES_256_GCM_SHA384', 'TLS_CHACHA20_POLY1305_SHA256'];
-/** OpenSSL's names by those of the mesh entry. CBC and RSA key exchange are excluded. */
+/** Maps the mesh entry's names of cipher suites to OpenSSL's. Suites with CBC or RSA key exchange are not supported. */
 const TLS12_CIPHERS = new Map([
   ['TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256', 'ECDHE-ECDSA-AES128-GCM-SHA256'],
   ['TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256', 'ECDHE-RSA-AES128-GCM-SHA256'],
@@ -33,7 +33,7 @@ export function parseMeshTls(entry: ConfigEntry | null): MeshTls {
   return { incoming: parseTlsSettings(TLS?.Incoming), outgoing: parseTlsSettings(TLS?.Outgoing) };
 }
 
-/** @throws Error when they leave no version, cipher suite or group that the proxy supports */
+/** @throws Error when the settings leave no version, cipher suite or group that the proxy supports */
 export function parseTlsSettings(written: schema.Immutable<Partial<NonNullable<Mesh['TLS']>['Incoming']>>): TlsSettings {
   const { TLSMinVersion = '', TLSMaxVersion = '', CipherSuites = [], ECDHCurves = [] } = written ?? {};
   if (['TLSv1_0', 'TLSv1_1'].includes(TLSMaxVersion)) throw new Error(`TLSMaxVersion is ${TLSMaxVersion}, but TLS 1.2 is the minimum`);
@@ -62,8 +62,9 @@ function isAvailable(group: string): boolean {
 }
 
 /**
- * In the syntax of SSL_CTX_set1_groups_list(3), `/` makes a server insist on the post-quantum group when the client knows it, and `*` makes a
- * client send a key share. With a second share, a peer without that group needs no further round trip.
+ * Encodes the groups in the syntax of SSL_CTX_set1_groups_list(3). A `/` makes a server insist on the post-quantum group when the client
+ * supports it, and a `*` makes a client send a key share for the group. The second share saves a round trip with a server that lacks the
+ * post-quantum group.
  */
 function encodeGroups(groups: readonly string[]): string {
   const [first, ...others] = groups;

@@ -2,19 +2,22 @@ import { isHttpLike, meshGatewayUri } from '@lictor/mesh/internal';
 import type { PeerTrustBundle } from '@lictor/protocol';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
 
-/** Whom a proxy trusts besides the services of its own cluster. */
+/** The identities that a proxy trusts besides the services of its own cluster. */
 export interface PeerTrust {
-  /** The peered clusters that it calls. Their services may not call it for that. */
+  /** The peered clusters whose services the proxy calls. Being listed here does not let their services call the proxy. */
   readonly callees: readonly PeerTrustBundle[];
-  /** The peered clusters whose services may show their certificates to it. */
+  /** The peered clusters whose services may call the proxy with their own certificates. */
   readonly callers: readonly PeerTrustBundle[];
-  /** The identity of our mesh gateways, while they may call for peers. */
+  /** The SPIFFE ID of our mesh gateways. It is set only while they may relay requests from peered clusters. */
   readonly gatewayUri?: string;
 }
 
 export const NO_PEER_TRUST: PeerTrust = { callees: [], callers: [] };
 
-/** Callers from peers show their own certificate to a service of TCP. To one of HTTP our mesh gateway speaks for them. */
+/**
+ * Derives the trusted identities from a snapshot. A TCP service sees the certificate of a caller from a peered cluster. An HTTP service
+ * sees that of our mesh gateway, which terminates TLS and names the caller in the XFCC header.
+ */
 export function peerTrustOf({ Inbound, Upstreams, Gateway, Roots, Datacenter }: ProxySnapshot): PeerTrust {
   const { Protocol, Peers = [] } = Inbound;
   const callees = distinct(

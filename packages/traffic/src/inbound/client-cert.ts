@@ -3,7 +3,7 @@ import { distinguishedName } from '../http/tls-variables.ts';
 import type { AuthenticatedPeer } from '../identity/authenticate.ts';
 import type { RequestFilter } from './request-filter.ts';
 
-/** Tells the application who calls, by `x-forwarded-client-cert` in Envoy's format. */
+/** Tells the application the caller's identity, in the header `x-forwarded-client-cert` (XFCC) and in Envoy's format. */
 export function forwardClientCert(ownUri: string): RequestFilter {
   const values = new WeakMap<AuthenticatedPeer, string>();
   return ({ caller: { peer }, headers }) => {
@@ -32,7 +32,7 @@ function encodeClientCert(ownUri: string, peer: AuthenticatedPeer): string {
   ].join(';');
 }
 
-/** A service's name must not be able to add a field to the header. */
+/** Escapes the header's separators, so that a service's name cannot add a field to it. */
 function escapeUri(uri: string): string {
   return uri.replace(/[^!-~]|[",;=]/gu, encodeURIComponent);
 }

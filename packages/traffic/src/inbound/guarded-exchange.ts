@@ -28,7 +28,7 @@ export class GuardedExchange implements ResponseSink {
     return this.#response === CLOSED;
   }
 
-  /** Passes the request on, with what has arrived of its body. */
+  /** Passes the request to the next handler, with the part of its body that has arrived so far. */
   start(next: HttpHandler): void {
     if (!this.isOver) this.body.connect(next(this.#request, this));
   }
@@ -88,7 +88,7 @@ export class GuardedExchange implements ResponseSink {
   }
 }
 
-/** Keeps what arrives before the next handler has the request. That is little, because it asks the writer to wait. */
+/** Buffers a request's body until the next handler has the request. The buffer stays small, because the writer is asked to wait. */
 class RequestBody implements BodySink {
   hasEnded = false;
   readonly #exchange: GuardedExchange;

@@ -18,10 +18,10 @@ import { badRequest } from './request-filter.ts';
 
 const NO_IDENTITY: LocalReply = { status: 403, reason: 'RBAC: access denied: this service requires mutual TLS' };
 const ESCAPED_SLASH = /%2f/gi;
-/** A segment that some servers take for nothing or for `..`. */
+/** Matches a path segment that some servers ignore or read as `..`, such as `.`, `...` and `..;x`. */
 const DOT_SEGMENT = /\/(?:\.+|\.*(?:;|%3b)[^/]*)(?:\/|$)/i;
 
-/** Decides about connections and requests by the intentions of one snapshot. */
+/** Authorises connections and requests by the intentions of one snapshot. */
 export class Intentions {
   readonly #compiled: CompiledIntentions;
   readonly #isPermissive: boolean;
@@ -30,7 +30,7 @@ export class Intentions {
   readonly #consumers: ReadonlySet<string>;
   readonly #byPeer = new WeakMap<AuthenticatedPeer, Decision>();
 
-  /** When the operator has turned normalisation off, another spelling of a path escapes its rule, as with Envoy */
+  /** When `normalization` turns path normalisation off, another spelling of a path escapes that path's rule, as it does in Envoy. */
   constructor(service: string, inbound: InboundSnapshot, normalization: Normalization) {
     const defaultVerdict = inbound.DefaultAllow ? 'allow' : 'deny';
     this.#compiled = compileIntentions(service, inbound.Intentions, { defaultVerdict, defaultOrigin: 'acl', audit: inbound.Audit });
@@ -40,7 +40,7 @@ export class Intentions {
     this.#keepsEscapedSlashes = normalization?.PathWithEscapedSlashesAction === 'KEEP_UNCHANGED';
   }
 
-  /** The decision for a whole connection. With the layer `L7` it does not hold for the connection's requests. */
+  /** Returns the decision for a whole connection. When its layer is `L7`, each request needs a decision of its own from `authorize`. */
   decide(peer: AuthenticatedPeer): Decision {
     let decision = this.#byPeer.get(peer);
     if (decision === undefined) {
@@ -54,7 +54,10 @@ export class Intentions {
     return this.#compiled.decide(source);
   }
 
-  /** Returns the refusal, if any. The decision holds for every spelling of the path, and empty segments are removed (CVE-2024-10005). */
+  /**
+   * Returns the refusal of a request, if any. The decision holds for every spelling of the path, and empty segments are removed from the
+   * path that the application gets (CVE-2024-10005).
+   */
   authorize(request: HttpRequest, tokens: JwtResult): LocalReply | undefined {
     const { peer } = request.caller;
     if (peer === undefined) return this.#isPermissive ? undefined : NO_IDENTITY;
@@ -84,7 +87,10 @@ export class Intentions {
     return { verdict: 'deny', layer: 'error', source: { name: uri }, destination: this.#compiled.destination, reason };
   }
 
-  /** What no rule reads is not ambiguous, so it is neither refused nor rewritten: the query, and the path unless a rule has one. */
+  /**
+   * Canonicalises only the parts that rules can match, or returns why the request is malformed. The query is never refused or rewritten,
+   * and neither is the path unless a rule matches on paths.
+   */
   #canonicalise(request: HttpRequest, { claims }: JwtResult): CanonicalRequest | string {
     const path = pathOf(request.target);
     const lines: [string, string][] = [['host', request.authority]];
@@ -110,14 +116,17 @@ export class Intentions {
   }
 }
 
-/** How servers read a path when they take `%2F` for a part of its segment, or decode it only after they have cut parameters and dots. */
+/**
+ * Returns the paths that a server may see if it keeps `%2F` inside its segment, or decodes it only after removing parameters and dot
+ * segments.
+ */
 function readingsWithEscapedSlashes(path: string): readonly string[] {
   const canonical = canonicalisePath(path.replace(ESCAPED_SLASH, '%252F'));
   const readings = 'refused' in canonical ? [path] : canonical.readings;
   return readings.flatMap((reading) => [reading.replaceAll('%252F', '%2F'), reading.replace(/(?:\/|%252F)+/g, '/')]);
 }
 
-/** The text begins with Envoy's, which clients match. */
+/** The reason begins with Envoy's text, because clients match on it. */
 function refusalOf({ verdict, reason }: Decision): LocalReply | undefined {
   return verdict === 'allow' ? undefined : { status: 403, reason: `RBAC: access denied: ${reason}` };
 }

@@ -5,13 +5,13 @@ import type { RequestFilter } from './request-filter.ts';
 export const EXTERNAL_ADDRESS = 'x-envoy-external-address';
 
 const INTERNAL = /^x[-_](?:envoy[-_]|lictor[-_]|forwarded[-_]client[-_]cert$)/;
-/** The first proxy on a request's way removes a client's own, and sets these for the application. */
+/** The first proxy on a request's way removes these headers from the client's request, and sets them itself for the application. */
 const SET_BY_FIRST_PROXY = new Set([ORIGINAL_PATH, EXTERNAL_ADDRESS]);
 
 /**
  * Removes the headers that applications trust because only the mesh sets them (Envoy CVE-2023-27487, CVE-2024-45806). Underscores count as
- * hyphens, because CGI and its successors give both spellings the same name. A caller with a certificate of the mesh is the first proxy, and
- * what that has to tell the application stays.
+ * hyphens, because CGI and its successors give both spellings the same name. A caller with a mesh certificate is itself the first proxy, so
+ * the headers in `SET_BY_FIRST_PROXY` are kept for it.
  */
 export function stripInternalHeaders(payloadHeaders: readonly string[]): RequestFilter {
   const reserved = new Set(payloadHeaders.map(hyphenate));

@@ -4,12 +4,12 @@ import { badRequest, type RequestFilter } from './request-filter.ts';
 
 export type Normalization = NonNullable<NonNullable<Mesh['HTTP']>['Incoming']>['RequestNormalization'];
 
-/** Most paths have nothing that a setting could change. */
+/** Matches the paths that normalisation could change. All others, which are most, skip it. */
 const UNUSUAL = /[%\\]|\/[./]/;
 const ESCAPED_SLASH = /%2f|%5c/gi;
 /** An escape of a letter, a digit or `-._~`, which means the same as the character (RFC 3986 section 6.2.2.2). */
 const NEEDLESS_ESCAPE = /%(?:2[de]|3\d|[46][1-9a-f]|5[\daf]|7[\dae])/gi;
-/** A percent sign that would begin an escape once those behind it are decoded. */
+/** A stray percent sign that would begin a new escape once the escapes after it are decoded. */
 const NESTED_ESCAPE = /%(?![\da-f]{2})(?=(?:[\da-f]|%3\d|%[46][1-6]){2})/gi;
 
 /** Applies the mesh entry's settings for paths as Envoy does. By default that decodes needless escapes, resolves dot segments and refuses nothing. */
@@ -48,7 +48,7 @@ function decodeNeedlessEscapes(path: string): string {
   return path.replace(NESTED_ESCAPE, '%25').replace(NEEDLESS_ESCAPE, decodeURIComponent);
 }
 
-/** RFC 3986 section 5.2.4, with backslashes as separators. */
+/** Resolves `.` and `..` by RFC 3986 section 5.2.4. Backslashes count as separators too. */
 function resolveDotSegments(path: string): string {
   const segments: string[] = [];
   let endsWithDots = false;

@@ -20,7 +20,7 @@ export interface Policy {
   readonly filters: readonly RequestFilter[];
   readonly jwt: JwtProviders;
   readonly intentions: Intentions;
-  /** It comes last, so that callers who are denied cannot use up the limit. */
+  /** The rate limit comes last, so that denied callers cannot use it up. */
   readonly rate: { readonly limits: Limits; readonly filter: RequestFilter | undefined } | undefined;
 }
 
@@ -28,7 +28,9 @@ export interface PolicyDeps extends KeyCacheDeps {
   readonly settings: InboundSettings;
 }
 
-/** Layers with state, such as keys and token buckets, are taken over from `former` while their settings are the same. */
+/**
+ * Compiles the inbound layers. Their state, such as keys and token buckets, is taken over from `former` where the settings are unchanged.
+ */
 export function compilePolicy({ Service, Inbound, Mesh, Leaf }: ProxySnapshot, deps: PolicyDeps, former: Policy | undefined): Policy {
   const { HTTP } = decode(meshSchema, Mesh ?? {});
   const normalization = HTTP?.Incoming?.RequestNormalization;
@@ -45,7 +47,10 @@ export function compilePolicy({ Service, Inbound, Mesh, Leaf }: ProxySnapshot, d
   return { filters, jwt, intentions, rate: compileRate(Inbound, deps, former?.rate) };
 }
 
-/** A caller that is no proxy, such as a gRPC channel of the SDK or a client in permissive mode, has not set these headers. */
+/**
+ * Adds the request id and the scheme, which a caller that is no proxy has not set: a gRPC channel of the SDK, or a client in permissive
+ * mode.
+ */
 function completeRequest(ids: RequestIds): RequestFilter {
   return (request) => completeHeaders(request, request.caller.peer === undefined ? 'http' : 'https', ids);
 }

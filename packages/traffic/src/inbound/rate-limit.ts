@@ -8,9 +8,9 @@ import { pathOf } from '../http/read-request.ts';
 import type { RequestFilter } from './request-filter.ts';
 
 interface Rate {
-  /** 0 means no limit. */
+  /** The sustained rate. 0 means no limit. */
   readonly RequestsPerSecond: number;
-  /** 0 means the requests of one second. */
+  /** The size of the token bucket. 0 means one second's worth of requests. */
   readonly RequestsMaxBurst: number;
 }
 
@@ -18,12 +18,13 @@ export interface Limits extends RateLimits {
   readonly PerSource: Rate;
 }
 
-/** Beyond this many source services, the limit of the oldest one is forgotten. */
+/** The most source services that have a token bucket. Beyond that, the oldest bucket is dropped. */
 const MAX_SOURCES = 10_000;
 
 /**
- * Limits the requests of each source service, and those of the first matching route or else of the instance. A refused request uses up
- * neither limit, so a source that exceeds its own takes nothing from the others. Undefined without limits.
+ * Returns a filter that applies two rate limits: that of the source service, and that of the first matching route or else of the instance.
+ * A refused request counts towards neither, so a source that exceeds its own limit takes nothing from other sources. Returns undefined when
+ * no limit is configured.
  */
 export function limitRate({ InstanceLevel, PerSource }: Limits, clock: Clock): RequestFilter | undefined {
   const instance = InstanceLevel.RequestsPerSecond > 0 ? new RequestLimit(InstanceLevel, 'this instance') : undefined;
@@ -63,13 +64,13 @@ function compilePath(route: RateLimits['InstanceLevel']['Routes'][number]): (pat
   return (path) => regex.matchesWhole(path);
 }
 
-/** Another spelling of a path counts for the same route. */
+/** Returns every way in which a server may read a path, so that another spelling cannot escape a route's limit. */
 function readingsOf(path: string): readonly string[] {
   const canonical = canonicalisePath(path);
   return 'refused' in canonical ? [path, spellRulePath(path.replace(/(?:\/|%2f|%5c)+/gi, '/'))] : canonical.readings;
 }
 
-/** One rate, with the answer to requests that exceed it. */
+/** One token bucket, with the reply for the requests that exceed it. */
 class RequestLimit {
   readonly #bucket: TokenBucket;
   readonly #reason: string;
@@ -79,7 +80,7 @@ class RequestLimit {
     this.#reason = `local_rate_limited: the limit for ${scope} is ${perSecond} per second`;
   }
 
-  /** Returns the answer when the limit is reached. It counts no request. */
+  /** Returns the reply when the limit is reached. It takes no token from the bucket. */
   refusal(nowMs: number): LocalReply | undefined {
     const waitMs = this.#bucket.waitMs(nowMs);
     if (waitMs === 0) return undefined;

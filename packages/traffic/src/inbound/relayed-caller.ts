@@ -7,7 +7,10 @@ import type { RequestFilter } from './request-filter.ts';
 
 const RELAYED_CALLER = new RegExp(`^${RELAYED_CALLER_PREFIX}(.*)$`);
 
-/** Puts the service for which our mesh gateway calls in the gateway's place. A gateway that names no service of these peers stays, and is denied. */
+/**
+ * Replaces our mesh gateway, as the caller, with the service that its XFCC header names. If the header names no service of these peered
+ * clusters, the gateway remains the caller, and the intentions deny it.
+ */
 export function adoptRelayedCaller(peers: readonly PeerTrustBundle[]): RequestFilter {
   const names = new Map(peers.map(({ TrustDomain, PeerName }) => [TrustDomain, PeerName]));
   return (request) => {

@@ -14,15 +14,15 @@ export interface InboundRulesDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** It is told the decision about each request that passes. */
+  /** Records the decision on each request that is let through. Default: none. */
   readonly auditLog?: AuditLog;
-  /** With `new-connections`, requests in progress go on when an update denies them. The default is `live`. */
+  /** With `live`, the default, an update ends the requests in progress that it denies. With `new-connections` they go on. */
   readonly revocation?: 'live' | 'new-connections';
-  /** Counts the requests about which the intentions decide. */
+  /** Counts the requests by the intentions' decision on them. Default: none. */
   readonly meter?: TrafficMeter;
 }
 
-/** An allowed request as the intentions have seen it. */
+/** An allowed request as the intentions saw it, before its JWTs were removed. It is kept so that an update can authorise it again. */
 interface Admission {
   readonly request: HttpRequest;
   readonly tokens: JwtResult;
@@ -31,7 +31,7 @@ interface Admission {
 type Outcome = Admission | LocalReply;
 
 const NO_RULES: LocalReply = { status: 503, reason: 'the rules of this service are not known yet' };
-/** An update decides about this many requests in progress in one turn of the event loop. */
+/** After an update, this many requests in progress are authorised again in each turn of the event loop. */
 const REVIEW_BATCH = 256;
 
 /** The rules for calls to one service. Everything is refused before the first `update`. */
@@ -52,7 +52,7 @@ export class InboundRules {
     this.#isLive = revocation !== 'new-connections';
   }
 
-  /** All inbound layers. It follows updates, and ends the requests in progress that one denies. */
+  /** All inbound layers as one. It always applies the newest snapshot, and ends the requests in progress that an update denies. */
   readonly layer: HttpLayer = (next) => (request, response) => {
     const { clock } = this.#deps;
     const { notes } = request;
@@ -84,7 +84,7 @@ export class InboundRules {
     if (this.#isLive) this.#meter?.review(snapshot.Service, (source) => this.#policy?.intentions.decideFor(source));
   }
 
-  /** Decides about a connection whose bytes are not read as HTTP. A rule that depends on requests denies it. */
+  /** Authorises a connection whose bytes are not read as HTTP. An intention with HTTP permissions denies such a connection. */
   admit(peer: AuthenticatedPeer): { readonly allowed: boolean; readonly reason: string; readonly decision: Decision | undefined } {
     const decision = this.#policy?.intentions.decide(peer);
     return { allowed: decision?.verdict === 'allow', reason: (decision ?? NO_RULES).reason, decision };
@@ -103,13 +103,16 @@ export class InboundRules {
     }
     const tokens = policy.jwt.verify(request);
     if (!(tokens instanceof Promise)) return conclude(decide(policy, request, tokens));
-    // The rules may change while the token is verified, and the newest ones count.
+    // If the rules have changed while the token was verified, the request starts over with the new ones.
     void tokens.then((verified) =>
       policy === this.#policy ? conclude(decide(policy, request, verified)) : this.#filter(request, conclude),
     );
   }
 
-  /** A token that was valid when its request began stays so, like the certificate of an open connection. */
+  /**
+   * Authorises the requests in progress again after an update. A JWT that was valid when its request began stays valid, like the
+   * certificate of an open connection.
+   */
   #review(waiting: [GuardedExchange, Admission][], policy: Policy): void {
     if (policy !== this.#policy) return;
     for (const [exchange, { request, tokens }] of waiting.splice(-REVIEW_BATCH)) {

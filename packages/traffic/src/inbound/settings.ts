@@ -1,7 +1,7 @@
 import { type Logger, parseDuration } from '@lictor/protocol';
 import type { InboundSnapshot } from '@lictor/protocol/internal';
 
-/** Node's longest timer, 24 days in milliseconds. */
+/** The largest value of a setting. It is the longest delay of Node's timers, about 24 days in milliseconds. */
 const MAX_VALUE = 2 ** 31 - 1;
 
 /** Reads a key from the proxy's `config`, or else from the Meta of its service-defaults. An unusable value is logged once and ignored. */
@@ -13,12 +13,12 @@ export class InboundSettings {
     this.#logger = logger;
   }
 
-  /** 0 when the key is not set. */
+  /** Returns a numeric setting, or 0 when the key is not set. */
   number(inbound: InboundSnapshot, key: string): number {
     return this.#read(inbound, key, `a number from 0 to ${MAX_VALUE}`, Number);
   }
 
-  /** 0 when the key is not set. */
+  /** Returns a duration in milliseconds, or 0 when the key is not set. */
   durationMs(inbound: InboundSnapshot, key: string): number {
     return this.#read(inbound, key, 'a duration such as "30m", of at most 24 days', parseDuration);
   }

@@ -4,9 +4,9 @@ import { DISCARD } from '../http/local-reply.ts';
 import type { Choice, Cluster } from './cluster.ts';
 
 export interface AttemptOwner {
-  /** False discards the response. */
+  /** Called with the head of the response. A result of false discards the response, because the request is retried. */
   accepts(status: number, headers: HeaderList, choice: Choice): boolean;
-  /** The attempt has failed before its response began. */
+  /** Called when the attempt fails before its response has begun. */
   failed(failure: HttpFailure, choice: Choice): void;
 }
 

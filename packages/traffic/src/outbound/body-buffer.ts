@@ -1,7 +1,7 @@
 import type { BodySink } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';
 
-/** A copy of a request's body, for a handler that is called later or again. Its owner limits its size. */
+/** A copy of a body, for a sink that gets it later or again. The buffer has no limit of its own: its owner must watch `size`. */
 export class BodyBuffer {
   size = 0;
   readonly #chunks: Buffer[] = [];
@@ -18,7 +18,7 @@ export class BodyBuffer {
     this.#trailers = trailers;
   }
 
-  /** Returns whether the writer is to be resumed. */
+  /** Writes the buffered body to the sink. Returns whether the original writer should be resumed. */
   replay(sink: BodySink): boolean {
     let takesMore = true;
     for (const chunk of this.#chunks) takesMore = sink.write(chunk);

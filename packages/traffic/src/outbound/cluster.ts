@@ -5,7 +5,7 @@ import { createPicker, type Picker } from '../balancer/policies.ts';
 import type { Host } from './host.ts';
 import type { HttpTransport } from './transport.ts';
 
-/** Hosts of one target that are preferred alike, sorted by address. */
+/** The hosts of one target that have the same priority, sorted by address. */
 export interface Tier {
   readonly target: ChainTarget;
   readonly hosts: readonly Host[];
@@ -18,20 +18,20 @@ export interface Choice {
 
 export interface ClusterConfig {
   readonly primary: ChainTarget;
-  /** What Envoy puts before the names of targets when overrides have changed the chain. */
+  /** The prefix that Envoy's cluster names get when the upstream's overrides have changed the chain, and otherwise empty. */
   readonly namePrefix: string;
-  /** In the order of failover and locality. None is empty. */
+  /** The tiers in the order of failover and locality. No tier is empty. */
   readonly tiers: readonly Tier[];
   readonly emptyReason: string;
   readonly balancer: ChainLoadBalancer;
   readonly outliers: OutlierPolicy;
-  /** Requests beyond `maxActive` are refused. Those beyond `maxConnections` wait, at most `maxPending` of them. */
+  /** Requests beyond `maxActive` are refused. Those beyond `maxConnections` wait in a queue of at most `maxPending`. */
   readonly maxActive: number;
   readonly maxConnections: number;
   readonly maxPending: number;
 }
 
-/** What metrics call a target: the name of Envoy's cluster, and the service behind it, which is empty when there is none. */
+/** The labels of a target in metrics: the name of its cluster in Envoy, and the service behind it, which is empty when there is none. */
 export interface ClusterName {
   readonly cluster: string;
   readonly service: string;
@@ -44,13 +44,13 @@ export interface ClusterDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly transport: HttpTransport;
-  /** A host is avoided from now on, which concerns every cluster that contains it. */
+  /** Called when a host begins to be avoided. Clusters share hosts, so every cluster of the upstream has to select its hosts again. */
   onAvoided(): void;
 }
 
 interface Selection extends Tier {
   readonly picker: Picker;
-  /** When the next avoided host returns. */
+  /** The time at which the next avoided host returns, which outdates this selection. */
   readonly validUntilMs: number;
 }
 
@@ -58,15 +58,18 @@ interface Selection extends Tier {
 export const EMPTY_WAIT_MS = 1000;
 
 /**
- * The one balancer, for requests and TCP connections alike. It holds the hosts of one resolver, those of its failover included, and outlives
- * updates, so that a call that waits or is repeated sees the newest hosts.
+ * Balances requests and TCP connections over the hosts of one resolver, including those of its failover targets. A cluster outlives
+ * updates, so that a call that waits or is retried sees the newest hosts.
  */
 export class Cluster {
   readonly deps: ClusterDeps;
-  /** Requests and connections in progress, and the requests that hold a part of the retry budget. */
+  /** The number of requests and connections in progress, and the number of requests that hold a unit of the retry budget. */
   active = 0;
   retrying = 0;
-  /** Calls that wait for a first host or a free connection, oldest first. Each is removed and called when the cluster is ready. */
+  /**
+   * The callbacks of calls that wait for a first host or a free connection, oldest first. Each is removed and run when the cluster is
+   * ready.
+   */
   readonly waiting = new Set<() => void>();
   #config: ClusterConfig;
   #selection: Selection | undefined;
@@ -103,7 +106,7 @@ export class Cluster {
     return this.#select().hosts;
   }
 
-  /** Prefers a host that is not among those `tried`. Undefined when the cluster is empty. */
+  /** Picks a host, preferably one that is not in `tried`. Returns undefined when the cluster is empty. */
   pick(hash: number | undefined, tried?: readonly Host[]): Choice | undefined {
     const { target, hosts, picker } = this.#select();
     const host = hosts[picker(hash)];
@@ -126,7 +129,7 @@ export class Cluster {
     this.#wake();
   }
 
-  /** Counts an answer, or the status that stands for a failure, towards the ejection of its host. */
+  /** Reports a response's status, or the status that stands for a failure, to the passive health check, which may eject the host. */
   record({ host, target }: Choice, status: number, isUnreachable = false): void {
     const { outlier } = host;
     if (status < 500) return outlier.succeeded();
@@ -159,7 +162,7 @@ export class Cluster {
     return this.#selection;
   }
 
-  /** While a tier has hosts that answer, a retry stays in it: an error status is no reason to fail over. */
+  /** A retry stays in the current tier while that tier has usable hosts, because an error status is no reason to fail over. */
   #pickUntried(tried: readonly Host[]): Choice | undefined {
     const nowMs = this.deps.clock.monotonic();
     const { target, hosts } = this.#select();
@@ -175,7 +178,7 @@ export class Cluster {
     return tier === undefined ? undefined : { target: tier.target, hosts: tier.hosts.filter(accepts) };
   }
 
-  /** It is deferred, so that the pool has taken the connection back before the next request asks for one. */
+  /** Resumes the waiting calls. This is deferred so that the pool has taken the connection back before the next request asks for one. */
   #wake(): void {
     if (this.waiting.size === 0) return;
     queueMicrotask(() => {

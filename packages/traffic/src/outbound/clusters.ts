@@ -18,7 +18,7 @@ export type OtherLoad = (instance: Instance) => readonly InstanceLoad[];
 
 /** The clusters and hosts of one upstream. An update keeps those that remain, and drains the hosts that do not. */
 export class Clusters {
-  /** By the key of their resolver in the chain. */
+  /** The clusters, by the key of their resolver node in the discovery chain. */
   readonly byNode = new Map<string, Cluster>();
   /** The hosts of all targets, by their `key`. */
   readonly hosts = new Map<string, Host>();

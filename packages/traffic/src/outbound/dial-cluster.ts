@@ -8,9 +8,9 @@ import { NO_CHAIN } from './layers.ts';
 export interface Dialer<T> {
   /** The time for all attempts together. Without it, each attempt has the `ConnectTimeout` of its target. */
   readonly timeoutMs?: number | undefined;
-  /** Connects to one host. It calls back once within `timeoutMs`, and never before it has returned. */
+  /** Connects to one host. It must call `done` once, within `timeoutMs`, and never synchronously. */
   dialHost(host: Host, timeoutMs: number, done: (outcome: { readonly connection: T } | Refusal) => void): void;
-  /** Is told the target of each attempt, before `dialHost`. */
+  /** Called with the target of each attempt, before `dialHost`. */
   onAttempt?(name: ClusterName): void;
   /** Closes a connection that was established after the dial had been cancelled. */
   discard(connection: T): void;
@@ -19,22 +19,24 @@ export interface Dialer<T> {
 export interface Dialed<T> {
   readonly connection: T;
   readonly host: Host;
-  /** The connection counts towards the host's load and the upstream's limit until this is called, once. */
+  /** Must be called once, when the connection has closed. Until then it counts towards the host's load and the upstream's limit. */
   readonly release: () => void;
 }
 
-/** Gives a dial up. Its callback is not called afterwards. */
+/** Cancels a dial, whose callback is then never called. */
 export type CancelDial = () => void;
 
-/** One connection is tried with at most this many hosts. */
+/** A dial tries at most this many hosts. */
 const MAX_ATTEMPTS = 3;
 
-/** These refusals are not the host's fault: every instance would deny the caller alike, or the caller itself has gone. */
+/**
+ * These refusals end a dial and do not count against the host: every instance would deny the caller alike, or the caller itself has gone.
+ */
 const FINAL: ReadonlySet<Refusal['code']> = new Set([REFUSAL.denied, REFUSAL.unauthenticated, REFUSAL.reset]);
 
 /**
- * The one dial loop. It waits briefly for a first host, lets the cluster pick, tries other hosts after a failure, and reports each outcome
- * to the passive health check. It calls back once, and never before it has returned.
+ * Connects to a host of the cluster, for sidecars, gateways and the SDK alike. It waits briefly for a first host, tries other hosts after a
+ * failure, and reports each outcome to the passive health check. It calls `done` once, and never synchronously.
  */
 export function dialCluster<T>(cluster: Cluster | undefined, dialer: Dialer<T>, done: (outcome: Dialed<T> | Refusal) => void): CancelDial {
   if (cluster === undefined) return refuseLater(unavailable(NO_CHAIN), done);
@@ -43,7 +45,7 @@ export function dialCluster<T>(cluster: Cluster | undefined, dialer: Dialer<T>, 
   return () => loop.cancel();
 }
 
-/** Ends a dial that cannot begin. */
+/** Reports the refusal of a dial that cannot begin, in a microtask, because `done` is never called synchronously. */
 function refuseLater(refusal: Refusal, done: (refusal: Refusal) => void): CancelDial {
   let isWanted = true;
   queueMicrotask(() => isWanted && done(refusal));
@@ -82,7 +84,7 @@ class DialLoop<T> {
     cluster.waiting.add(proceed);
   }
 
-  /** An attempt in progress runs to its end, because a host that never answers has to be noticed even when its callers are impatient. */
+  /** An attempt in progress runs to its end, so that the passive health check notices a silent host even when all callers give up early. */
   cancel(): void {
     this.#isCancelled = true;
     this.#stopWaiting();

@@ -16,7 +16,7 @@ export interface DialedPeer {
 export type DialFailure =
   /** The peer's TLS server does not accept the offered ALPN protocol. Dial again without ALPN. */
   | { readonly kind: 'no-alpn'; readonly reason: string }
-  /** The peer proved another identity than expected. `socket` is still open, so that a tunnel's peer can be told. */
+  /** The peer proved a different identity than expected. `socket` is still open, so that the peer of a tunnel can be told the reason. */
   | { readonly kind: 'wrong-identity'; readonly reason: string; readonly socket: TLSSocket }
   | { readonly kind: 'failed'; readonly reason: string };
 
@@ -58,8 +58,8 @@ export function dialPeer(
     port: instance.port,
     servername: instance.serverName,
     secureContext: credentials.context,
-    // Peers have a SPIFFE ID and no host name. `authenticate` below verifies it before any byte is sent, and the whole chain
-    // of a peered cluster, whose roots OpenSSL does not have.
+    // Peers have a SPIFFE ID and no host name. `authenticate` below verifies that ID before any byte is sent. For a peered cluster it also
+    // verifies the whole chain, because OpenSSL does not have those roots.
     rejectUnauthorized: instance.imported === undefined,
     checkServerIdentity: () => undefined,
     ...(request.alpn.length > 0 && { ALPNProtocols: [...request.alpn] }),

@@ -24,11 +24,16 @@ const NODE = 'resolver';
 const NOWHERE = { Datacenter: '', Locality: null };
 const UNLIMITED = { maxConnections: Infinity, maxPendingRequests: Infinity, maxConcurrentRequests: Infinity };
 
-/** The instances behind a mesh or terminating gateway. They are balanced, retried and ejected as those of an upstream are. */
+/**
+ * The instances behind a mesh or terminating gateway. They get the same balancing, retries and ejection as the instances of an upstream.
+ */
 export class DirectTarget {
   readonly #deps: Omit<ClusterDeps, 'onAvoided'>;
   readonly #clusters: Clusters;
-  /** A gateway can have thousands of targets, of which few are in use, so a target's hosts are made at its first call. */
+  /**
+   * The endpoints that are not applied yet. A gateway can have thousands of targets, of which few are in use, so a target's hosts are
+   * created at its first call.
+   */
   #pending: EndpointList | undefined;
   #handler = noChain;
 
@@ -46,13 +51,13 @@ export class DirectTarget {
     return dialCluster(this.#cluster(), dialer, done);
   }
 
-  /** Sends each request to the instance that the balancer picks for it. Routes and their timeouts are the caller's business. */
+  /** Sends each request to the instance that the balancer picks for it. The caller applies routes and their timeouts. */
   readonly handle: HttpHandler = (request, response) => {
     this.#cluster();
     return this.#handler(request, response);
   };
 
-  /** Later requests get new connections. */
+  /** Retires the present connections, so that later requests get new ones. */
   retire(): void {
     for (const host of this.#clusters.hosts.values()) host.retire();
   }

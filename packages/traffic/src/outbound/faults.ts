@@ -4,7 +4,7 @@ import type { BodySink, HttpFailure, HttpLayer, ResponseSink } from '../http/exc
 import { replyLocally } from '../http/local-reply.ts';
 import { BodyBuffer } from './body-buffer.ts';
 
-/** Answers a share of the requests with an error. Undefined when that is not configured. */
+/** Returns a layer that answers a share of the requests with an error, or undefined when no such fault is configured. */
 export function abortLayer({ abortPercent, abortStatus }: Faults, random: Random): HttpLayer | undefined {
   if (abortPercent === 0) return undefined;
   const reply = { status: abortStatus, reason: 'fault filter abort', flags: 'FI' };
@@ -12,7 +12,7 @@ export function abortLayer({ abortPercent, abortStatus }: Faults, random: Random
     random.float() * 100 < abortPercent ? replyLocally(request, response, reply) : next(request, response);
 }
 
-/** Holds a share of the requests back. Undefined when that is not configured. */
+/** Returns a layer that delays a share of the requests, or undefined when no such fault is configured. */
 export function delayLayer({ delayPercent, delayMs }: Faults, clock: Clock, random: Random): HttpLayer | undefined {
   if (delayPercent === 0 || delayMs === 0) return undefined;
   return (next) => (request, response) => {

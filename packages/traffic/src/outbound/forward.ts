@@ -9,10 +9,10 @@ import { type Choice, type Cluster, EMPTY_WAIT_MS } from './cluster.ts';
 import type { Host } from './host.ts';
 import { isSafeToRetry, MAX_SAFE_RETRIES, RETRY_BACKOFF, retryBudget, type RetryPolicy } from './retry-policy.ts';
 
-/** A request is not repeated once more than this of its body has been sent. */
+/** A request is no longer retried once more than this many bytes of its body have been sent. */
 const MAX_REPLAY_BYTES = 256 * 1024;
 
-/** The last handler of a route: it waits for its turn, picks a host and retries. */
+/** Returns the last handler of a route. It queues a request while the cluster is busy, picks a host, and retries by the policy. */
 export function forwardTo(cluster: Cluster, policy: RetryPolicy): HttpHandler {
   return (request, response) => {
     const forwarding = new Forwarding(cluster, policy, request, response);
@@ -21,7 +21,7 @@ export function forwardTo(cluster: Cluster, policy: RetryPolicy): HttpHandler {
   };
 }
 
-/** Notes the cluster's own target before a host is chosen, for the variables in request headers. */
+/** Notes the cluster's primary target before a host is chosen, so that the format variables in request headers can read it. */
 export function noteTargetLayer(cluster: Cluster): HttpLayer {
   return (next) => (request, response) => {
     noteTarget(request, cluster, cluster.config.primary);
@@ -41,10 +41,10 @@ class Forwarding implements BodySink, AttemptOwner {
   readonly #policy: RetryPolicy;
   readonly #request: HttpRequest;
   readonly #response: ResponseSink;
-  /** Undefined while the request waits. */
+  /** The attempt in progress. Undefined while the request waits in the queue or for a retry. */
   #attempt: Attempt | undefined;
   #body: BodyBuffer | undefined;
-  /** No further attempt will be made. */
+  /** Whether the request is committed, which means that no further attempt will be made. */
   #isCommitted = false;
   #tried: Host[] | undefined;
   #safeRetries = 0;
@@ -105,7 +105,9 @@ class Forwarding implements BodySink, AttemptOwner {
     else this.#reply(failureReply(failure));
   }
 
-  /** A request that waits for a connection may see the last host leave, so the check is repeated. */
+  /**
+   * Fails a waiting request when the cluster has no hosts. The check repeats, because the last host may leave while the request is queued.
+   */
   #watchForEmptiness(): void {
     this.#timer = this.#cluster.deps.clock.setTimer(EMPTY_WAIT_MS, () => {
       if (this.#cluster.isEmpty) this.#send();
@@ -124,7 +126,7 @@ class Forwarding implements BodySink, AttemptOwner {
     if (choice === undefined) return this.#reply({ status: 503, reason: cluster.config.emptyReason, flags: 'UH' });
     if (cluster.active >= cluster.config.maxActive) return this.#overflow('max_concurrent_requests');
     notes.upstreamAddress = choice.host.address;
-    // A response that begins at once releases the buffer, which the attempt still needs.
+    // A synchronous response commits the request and clears `#body`, which this attempt still has to replay.
     const body = this.#body;
     const attempt = new Attempt(this, cluster, choice, this.#response);
     this.#attempt = attempt;
@@ -132,7 +134,10 @@ class Forwarding implements BodySink, AttemptOwner {
     if (body?.replay(attempt.sink) === true) attempt.resume();
   }
 
-  /** A request holds one unit of the budget from its first retry until it is committed. */
+  /**
+   * Returns whether the policy and the retry budget allow a retry. A request holds one unit of the budget from its first retry until it is
+   * committed.
+   */
   #takePolicyRetry(): boolean {
     const cluster = this.#cluster;
     const isFirst = this.#policyRetries === 0;

@@ -3,7 +3,7 @@ import { getHeader, type HeaderList, setHeader } from '../http/headers.ts';
 import { DISCARD, replyLocally } from '../http/local-reply.ts';
 import { BodyBuffer } from './body-buffer.ts';
 
-/** Envoy's limit for a response that it holds back. */
+/** The largest response that the bridge buffers. It is the same as Envoy's limit. */
 const MAX_RESPONSE_BYTES = 1024 * 1024;
 const TOO_LARGE = `the response is larger than the ${MAX_RESPONSE_BYTES} bytes that a gRPC call over HTTP/1.1 may get`;
 const GRPC_CONTENT_TYPE = /^application\/grpc(?:\+|$)/;
@@ -14,7 +14,7 @@ const GRPC_CONTENT_TYPE = /^application\/grpc(?:\+|$)/;
  * A response that consists only of headers passes unchanged.
  */
 export const grpcBridge: HttpLayer = (next) => (request, response) => {
-  // A program that calls through the SDK has no connection of HTTP/1.1, and gets the trailers themselves.
+  // A call through the SDK has no socket and does not really use HTTP/1.1, so it can take the trailers as they are.
   const isHttp1 = request.version !== 'HTTP/2' && request.caller.socket !== undefined;
   if (!isHttp1 || request.upgrade !== '' || !GRPC_CONTENT_TYPE.test(getHeader(request.headers, 'content-type') ?? ''))
     return next(request, response);
@@ -27,7 +27,7 @@ class BridgedResponse implements ResponseSink {
   sink: BodySink = DISCARD;
   readonly #request: HttpRequest;
   readonly #response: ResponseSink;
-  /** Undefined before the head, and after the response has been passed on or refused. */
+  /** The buffered response. Undefined before its head, and after it has been passed on or refused. */
   #held: { readonly status: number; readonly headers: HeaderList; readonly body: BodyBuffer } | undefined;
 
   constructor(request: HttpRequest, response: ResponseSink) {

@@ -8,12 +8,12 @@ import { headerLines, queryValue, requestHeaderValues } from '../http/read-reque
 import { EditedResponse } from './edited-response.ts';
 
 type HashPolicy = NonNullable<ChainLoadBalancer['HashPolicies']>[number];
-/** Reads the value to hash. One that generates a cookie adds it to the headers of the response. */
+/** Reads the value to hash from a request. A reader that generates a cookie adds it to `responseHeaders`. */
 type KeyReader = (request: HttpRequest, responseHeaders: HeaderList) => string | undefined;
 
 const COOKIE_PATH = /^[ -:<-~]*$/;
 
-/** Sets `notes.hash`, which decides on the instance. Undefined without hash policies. */
+/** Returns a layer that sets `notes.hash`, by which the balancer picks the instance, or undefined when there are no hash policies. */
 export function hashLayer(balancer: ChainLoadBalancer | undefined, random: Random, warn: Warn): HttpLayer | undefined {
   const policies = (balancer?.HashPolicies ?? []).map((policy) => ({ read: keyReader(policy, random, warn), isTerminal: policy.Terminal }));
   if (policies.length === 0) return undefined;
@@ -36,7 +36,7 @@ function keyReader({ SourceIP, Field, FieldValue: name = '', CookieConfig }: Has
   if (Field === 'query_parameter') return ({ target }) => queryValue(target, name);
   const header = name.toLowerCase();
   return (request) => {
-    // All lines of a repeated header count, in any order.
+    // All values of a repeated header are hashed. They are sorted, so that their order does not matter.
     const values = requestHeaderValues(request, header);
     return values.length > 1 ? values.toSorted().join('\n') : values[0];
   };

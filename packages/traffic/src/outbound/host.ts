@@ -5,9 +5,11 @@ import type { Candidate } from '../balancer/policies.ts';
 import type { HttpPool } from '../http/exchange.ts';
 import type { Destination, HttpTransport } from './transport.ts';
 
-/** One identity at one address, with its connections, load and failures. All targets of an upstream that contain it share it. */
+/** One identity at one address, with its connections, load and failures. It is shared by all targets of an upstream that contain it. */
 export class Host implements Candidate, Destination {
-  /** Names the protocol, the identity and the address, so that a kept connection never serves another identity than it has proved. */
+  /**
+   * Consists of the protocol, the identity and the address, so that a pooled connection never serves an identity that it has not proved.
+   */
   readonly key: string;
   readonly address: string;
   readonly outlier = new OutlierState();
@@ -41,7 +43,7 @@ export class Host implements Candidate, Destination {
   }
 
   finished(): void {
-    // The pool is still delivering the end of the response.
+    // The retirement is deferred, because the pool is still delivering the end of the response.
     if (--this.active === 0 && this.#isDraining) queueMicrotask(() => this.retire());
   }
 
@@ -49,7 +51,7 @@ export class Host implements Candidate, Destination {
     this.#pool?.retire();
   }
 
-  /** From now on its connections close whenever no request is in progress. */
+  /** From now on the host's connections close whenever no request is in progress. */
   drain(): void {
     this.#isDraining = true;
     this.retire();

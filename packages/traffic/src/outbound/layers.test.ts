@@ -6,7 +6,7 @@ import { getHeader } from '../http/headers.ts';
 import { headerLines } from '../http/read-request.ts';
 import { type Call, Harness, MIRROR_PORT } from './testing/harness.ts';
 
-/** With these, the proxy adds no headers of its own. */
+/** A request with these headers is complete, so the proxy adds none of its own. */
 const COMPLETE = ['x-request-id', '1', 'x-forwarded-proto', 'https'];
 
 describe('a request of the application', () => {

@@ -18,7 +18,7 @@ import { timeoutLayer, type Timeouts } from './timeouts.ts';
 
 export interface LayerContext extends HeaderContext {
   readonly chain: DiscoveryChain;
-  /** By the key of their resolver in the chain. */
+  /** The clusters, by the key of their resolver node in the discovery chain. */
   readonly clusters: ReadonlyMap<string, Cluster>;
 }
 
@@ -32,14 +32,17 @@ interface Split {
 export const NO_CHAIN = 'the discovery chain is incomplete';
 export const noChain: HttpHandler = (request, response) => replyLocally(request, response, { status: 503, reason: NO_CHAIN, flags: 'NC' });
 
-/** What a request passes before its chain, in this order. */
+/** Wraps the handler of a discovery chain in the layers that come before it: the entry layer, injected delays and aborts, and mirroring. */
 export function upstreamHandler(routed: HttpHandler, faults: Faults, mirror: Mirror | undefined, context: LayerContext): HttpHandler {
   const { clock, random } = context;
   const layers = [delayLayer(faults, clock, random), abortLayer(faults, random), mirror && mirrorLayer(mirror, clock, random)];
   return entryLayer(context)(stackOf(layers, routed));
 }
 
-/** Prepares the requests of the local application. A gateway has done that for those of its clients, by the settings of its listener. */
+/**
+ * Prepares the headers of the local application's requests. Requests from a gateway's clients skip this layer, because the gateway's
+ * listener has prepared them by its own settings.
+ */
 function entryLayer({ chain, random }: LayerContext): HttpLayer {
   const ids = new RequestIds(random);
   const stripInternal = stripInternalHeaders([]);
@@ -55,7 +58,7 @@ function entryLayer({ chain, random }: LayerContext): HttpLayer {
   };
 }
 
-/** A request passes the router, the splitter, and then the layers of `resolverHandler`. */
+/** Compiles a discovery chain into a handler. A request passes the router, the splitter, and then the layers of `resolverHandler`. */
 export function chainHandler(context: LayerContext): HttpHandler {
   const { Nodes, StartNode } = context.chain;
   const start = Nodes[StartNode];
@@ -78,7 +81,10 @@ function routeHandler(key: string, route: ServiceRoute, context: LayerContext): 
   return (request, response) => (handlers[choose(random.float())] ?? noChain)(request, response);
 }
 
-/** The order is Envoy's: variables see the path before its rewrite, and the hash sees the request as the instance will. */
+/**
+ * Stacks a resolver's layers in Envoy's order: variables see the path before its rewrite, and the hash sees the request as the instance
+ * will.
+ */
 function resolverHandler(split: Split, route: ServiceRoute, balancer: ChainLoadBalancer | undefined, context: LayerContext): HttpHandler {
   const { chain, clock, random, warn } = context;
   const { Destination: destination = {} } = route;

@@ -15,7 +15,7 @@ const MAX_COPIES = 128;
 const MAX_BACKLOG_BYTES = 1024 * 1024;
 const MAX_DURATION_MS = 15_000;
 
-/** Sends a copy of requests to another service and discards its answers. A copy that cannot keep up is given up. */
+/** Sends copies of a share of the requests to another service, and discards the responses. A copy that falls behind is aborted. */
 export function mirrorLayer({ percent, target, copies }: Mirror, clock: Clock, random: Random): HttpLayer {
   return (next) => (request, response) => {
     const handler = request.upgrade === '' && copies.size < MAX_COPIES && random.float() * 100 < percent ? target() : undefined;
@@ -28,7 +28,7 @@ export function mirrorLayer({ percent, target, copies }: Mirror, clock: Clock, r
   };
 }
 
-/** As with Envoy, a service can tell a copy by the suffix of its host. */
+/** Copies a request for the mirror. As in Envoy, its host gets the suffix `-shadow`, by which a service can recognise a copy. */
 function shadowOf(request: HttpRequest): HttpRequest {
   const { method, target, headers, hasBody, upgrade, version, caller } = request;
   const authority = request.authority.replace(/^[^:[]+/, '$&-shadow');

@@ -6,7 +6,7 @@ import type { Caller, HttpPool } from '../http/exchange.ts';
  */
 export const HTTP2_ONLY_CALLER: Caller = { host: '127.0.0.1', port: 0, peer: undefined };
 
-/** Sends the requests of `HTTP2_ONLY_CALLER` through a second pool, which is made at its first use, and all others through `http1`. */
+/** Sends the requests of `HTTP2_ONLY_CALLER` through an HTTP/2 pool, which is created at its first use, and all others through `http1`. */
 export function createMixedPool(http1: HttpPool, createHttp2: () => HttpPool): HttpPool {
   let http2: HttpPool | undefined;
   return {

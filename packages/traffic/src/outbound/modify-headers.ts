@@ -18,11 +18,13 @@ type Value = (source: VariableSource) => string;
 /** These headers frame or address a message, so a change could make two hops read it differently. */
 const RESERVED = new Set(['host', 'content-length', 'transfer-encoding', 'connection', 'keep-alive', 'proxy-connection', 'upgrade', 'te']);
 const CONTROL_CHARACTER = /[^\t -~\u0080-\uffff]/;
-/** A variable may hold any text, from a query or a registration for example. */
+/** Matches what a header cannot hold. It is removed from a variable's value, which can be any text, such as a part of the query. */
 const NO_HEADER_BYTE = /[^\t -~\x80-\xff]/g;
 const NONE: HeaderList = [];
 
-/** Applies `RequestHeaders` and `ResponseHeaders` in the order of the destinations. Undefined when they have none. */
+/**
+ * Returns a layer that applies `RequestHeaders` and `ResponseHeaders` in the order of the destinations, or undefined when they have none.
+ */
 export function headerLayer(destinations: readonly ChainDestination[], context: HeaderContext): HttpLayer | undefined {
   const { clock } = context;
   const compile = (modifiers: HeaderModifiers | undefined): Edit[] => (modifiers === undefined ? [] : [compileEdit(modifiers, context)]);

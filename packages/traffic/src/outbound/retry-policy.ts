@@ -13,12 +13,12 @@ export interface RetryPolicy {
 
 type ResponseTest = RetryPolicy['coversResponse'];
 
-/** How often a request is repeated without a policy, where that is safe. */
+/** The most retries that a request gets without a retry policy, after failures for which `isSafeToRetry` holds. */
 export const MAX_SAFE_RETRIES = 5;
 export const RETRY_BACKOFF: Backoff = { firstMs: 25, maxMs: 250, jitter: 1 };
 const BUDGET_SHARE = 0.2;
 const MIN_BUDGET = 32;
-/** RFC 9110 section 9.2.2. */
+/** The idempotent methods of RFC 9110 section 9.2.2. */
 const IDEMPOTENT = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE', 'PUT', 'DELETE']);
 
 const RESPONSE_TESTS: Readonly<Record<string, ResponseTest>> = {
@@ -48,12 +48,15 @@ export function compileRetryPolicy(destination: ServiceRoute['Destination'] = {}
   };
 }
 
-/** Whether the request has had no effect, or may have it twice. */
+/**
+ * Whether a failed request can be sent again without harm: the server has not processed it, or the connection was stale and the method is
+ * idempotent.
+ */
 export function isSafeToRetry({ kind }: HttpFailure, method: string): boolean {
   return kind === 'connect' || kind === 'refused' || (kind === 'stale' && IDEMPOTENT.has(method));
 }
 
-/** How many requests of a cluster may be repeated by a policy at one time, so that retries cannot multiply an overload. */
+/** Returns how many of a cluster's requests may be in a policy's retries at one time, so that retries cannot multiply an overload. */
 export function retryBudget(activeRequests: number): number {
   return Math.max(MIN_BUDGET, activeRequests * BUDGET_SHARE);
 }

@@ -32,7 +32,10 @@ export function createRouter(routes: readonly Route[], warn: Warn): HttpHandler 
   };
 }
 
-/** Replaces the part of the target that a route has matched by its `PrefixRewrite`, and leaves every other byte. Undefined without one. */
+/**
+ * Returns a layer that replaces the matched part of the target with the route's `PrefixRewrite` and keeps every other byte, or undefined
+ * when the route has no rewrite.
+ */
 export function rewriteLayer({ Match, Destination }: ServiceRoute, warn: Warn): HttpLayer | undefined {
   const replacement = Destination?.PrefixRewrite;
   if (replacement === undefined) return undefined;

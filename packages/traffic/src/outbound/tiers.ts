@@ -2,10 +2,10 @@ import { localityTiers, wantsGateway } from '@lictor/mesh/internal';
 import type { ChainTarget } from '@lictor/protocol';
 import type { MeshEndpoint, ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol/internal';
 
-/** Where the caller runs. */
+/** The datacenter and locality in which the caller runs. */
 export type Origin = Pick<ProxySnapshot, 'Datacenter' | 'Locality'>;
 
-/** A target's endpoints in the order of preference. */
+/** Returns a target's endpoints, grouped into tiers in the order of preference. */
 export function endpointTiers(
   target: ChainTarget,
   { Endpoints, Imports }: UpstreamSnapshot,
@@ -15,7 +15,9 @@ export function endpointTiers(
   return localityTiers(target, Endpoints[target.ID] ?? [], origin.Locality);
 }
 
-/** What a caller is told when none of the targets has an endpoint. It begins with Envoy's text, which clients match. */
+/**
+ * Returns the reason that a caller gets when none of the targets has an endpoint. It begins with Envoy's text, because clients match on it.
+ */
 export function whyEmpty(targets: readonly ChainTarget[], snapshot: UpstreamSnapshot): string {
   const causes = targets.map(
     ({ ID, Peer }) =>

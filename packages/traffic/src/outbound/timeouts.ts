@@ -3,7 +3,7 @@ import type { BodySink, HttpFailure, HttpHandler, HttpLayer, HttpRequest, Respon
 import { getHeader, type HeaderList } from '../http/headers.ts';
 import { DISCARD, failureReply, type LocalReply, replyLocally } from '../http/local-reply.ts';
 
-/** Undefined stands for the default, and infinity for none. */
+/** The timeouts of a route. Undefined stands for the default, and `Infinity` for no timeout. */
 export interface Timeouts {
   readonly requestMs: number | undefined;
   readonly idleMs: number | undefined;
@@ -18,8 +18,9 @@ const IDLE_TIMEOUT: LocalReply = { status: 408, reason: 'stream timeout', flags:
  * Ends requests that take too long or carry no data.
  *
  * 1. The request timeout starts when the request is complete, and covers all attempts.
- * 2. The default one ends with the response's head. A configured one ends with its body, except for upgrades and server-sent events.
- * 3. gRPC calls have neither default: they bring their own deadlines, and a stream may send its head only with its first message.
+ * 2. The default request timeout stops at the response's head. A configured one runs to the end of the response's body, except for upgrades
+ *    and server-sent events.
+ * 3. gRPC calls have neither default timeout: they bring their own deadlines, and a stream may send its head only with its first message.
  * 4. Upgraded connections and server-sent events have no default idle timeout.
  */
 export function timeoutLayer(timeouts: Timeouts, clock: Clock): HttpLayer {
@@ -30,7 +31,7 @@ export function timeoutLayer(timeouts: Timeouts, clock: Clock): HttpLayer {
   };
 }
 
-/** One timer serves both timeouts. Data does not move it: it is set again when it has fired too early. */
+/** Enforces both timeouts with one timer. Data only updates a timestamp, and a timer that fires too early is set again. */
 class TimedResponse implements ResponseSink {
   sink: BodySink = DISCARD;
   readonly #configured: Timeouts;

@@ -15,7 +15,7 @@ import { offerVerdict, readVerdict } from '../tls/verdict.ts';
 import { type DialedPeer, type DialFailure, dialPeer, identitiesOf } from './dial-peer.ts';
 import { createMixedPool } from './mixed-pool.ts';
 
-/** Its fields are read at each dial, so they may change. */
+/** The instance that a pool connects to. The fields are read anew at each dial, so they may change. */
 export interface Destination {
   readonly instance: Instance;
   readonly connectTimeoutMs: number;
@@ -25,14 +25,14 @@ type DialDone = (outcome: TLSSocket | HttpFailure) => void;
 
 /** How the requests of a cluster reach its hosts. */
 export interface HttpTransport {
-  /** Why nothing may be sent now, or undefined. */
+  /** Returns the reason why nothing may be sent now, such as a missing certificate, or undefined. */
   refusal(): string | undefined;
   createPool(destination: Destination, protocol: string): HttpPool;
 }
 
 /** How upstreams reach their instances. */
 export interface Transport extends HttpTransport {
-  /** Opens a connection that the destination has accepted. It calls back once, and never before it has returned. */
+  /** Opens a connection and waits for the destination's verdict on it. It calls `done` once, and never synchronously. */
   dial(destination: Destination, alpn: readonly string[], done: DialDone): void;
 }
 
@@ -49,14 +49,14 @@ export interface Handshake extends DialedPeer {
 }
 
 const CLOSED = 'upstreams are closed';
-/** Limits apply to all instances of a cluster together, so a pool needs none of its own. */
+/** The cluster enforces the limits for all of its instances together, so a pool needs none of its own. */
 const UNLIMITED = Number.MAX_SAFE_INTEGER;
 
-/** Makes the verified connections with mutual TLS of one proxy or program. */
+/** Opens and verifies the outgoing mutual TLS connections of one proxy or program. */
 export class TlsTransport implements Transport {
   readonly #deps: TransportDeps;
   readonly #open = new Set<OpenStream>();
-  /** The last ALPN offer that each destination has refused, so that later connections save the failing handshake. */
+  /** The last ALPN offer that each destination has refused, so that later connections skip the handshake that would fail. */
   readonly #refusedOffers = new WeakMap<Destination, string>();
   #isClosed = false;
 
@@ -69,7 +69,7 @@ export class TlsTransport implements Transport {
     return typeof credentials === 'string' ? credentials : undefined;
   }
 
-  /** Performs a handshake and verifies the peer. It calls back once, and never before it has returned. */
+  /** Performs a handshake and verifies the peer. It calls `done` once, and never synchronously. */
   handshake(destination: Destination, alpn: readonly string[], timeoutMs: number, done: (outcome: Handshake | DialFailure) => void): void {
     const failLater = (reason: string): void => queueMicrotask(() => done({ kind: 'failed', reason }));
     const credentials = this.#credentials();
@@ -79,7 +79,7 @@ export class TlsTransport implements Transport {
     const offer = this.#refusedOffers.get(destination) === wanted.join() ? [] : wanted;
     const onFailure = (failure: DialFailure): void => {
       if (failure.kind !== 'no-alpn' || offer.length === 0) return done(failure);
-      // A peer that only relays bytes may know none of the protocols, although its application does.
+      // Dial again without ALPN: a peer that only relays bytes may know none of the protocols, although its application does.
       this.#refusedOffers.set(destination, offer.join());
       this.handshake(destination, alpn, timeoutMs, done);
     };
@@ -92,7 +92,7 @@ export class TlsTransport implements Transport {
     }
   }
 
-  /** The connection stands in the registry for as long as it is open. */
+  /** The connection is in the registry for as long as it is open, so that a revocation can close it. */
   dial(destination: Destination, alpn: readonly string[], done: DialDone): void {
     const { clock, logger } = this.#deps;
     const { instance, connectTimeoutMs } = destination;
@@ -124,13 +124,13 @@ export class TlsTransport implements Transport {
     for (const stream of this.#open) stream.close(CLOSED);
   }
 
-  /** The credentials for a new connection, or why there may be none. */
+  /** Returns the credentials for a new connection, or the reason why none may be opened. */
   #credentials(): Credentials | string {
     const { clock, credentials, registry } = this.#deps;
     return this.#isClosed ? CLOSED : (registry.suspension ?? usableCredentials(credentials(), clock.now()));
   }
 
-  /** The roots may have changed, or traffic may have been suspended, during the handshake. */
+  /** Checks a new connection again, because the roots may have changed, or traffic may have been suspended, during the handshake. */
   #confirm(dialed: DialedPeer, dialedWith: Credentials): Handshake | DialFailure {
     const { clock, credentials } = this.#deps;
     const verdict = reauthenticate(dialed.peer, credentials() ?? dialedWith, clock.now());

@@ -17,22 +17,22 @@ import type { Transport } from './transport.ts';
 export interface ConnectOptions {
   /** The application protocols to offer, such as `h2`. Default: none. */
   readonly alpn?: readonly string[] | undefined;
-  /** Gives up connecting. It has no effect on a socket that has been returned. */
+  /** Aborts the attempt to connect. It has no effect on a socket that has been returned. Default: none. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A service or prepared query that can be called. It follows updates. */
+/** A service or prepared query that can be called. The object stays valid across updates, and always uses the newest snapshot. */
 export interface Upstream {
   /** `tcp`, `http`, `http2` or `grpc`. */
   readonly protocol: string;
-  /** Always answers, by a local reply on failure. With the protocol `tcp` it speaks HTTP/1.1. */
+  /** Sends a request through the discovery chain, and turns a failure into a local reply. With the protocol `tcp` it speaks HTTP/1.1. */
   readonly handle: HttpHandler;
   /** The instances that a TCP connection may use now: those of the default route, after failover and locality. */
   instances(): readonly Instance[];
-  /** All instances of the default route, in the order of failover and locality, whether they fail or not. */
+  /** All instances of the default route, in the order of failover and locality, including the ejected ones. */
   tiers(): readonly (readonly Instance[])[];
   /**
-   * Opens a verified connection by the default route, which allows half-closes. It tries up to three instances.
+   * Opens a verified connection by the default route, and tries up to three instances. The socket allows half-closes.
    * @throws LictorError `permission-denied` with the rule that denies the caller, `unavailable`, or the signal's reason
    */
   connect(options?: ConnectOptions): Promise<TLSSocket>;
@@ -55,9 +55,14 @@ const NO_GATEWAYS = 'no mesh gateway is registered, so the other datacenter is c
 
 export class ChainUpstream implements Upstream {
   protocol = 'tcp';
-  /** The chain without faults and mirroring. Copies enter here, so two services that mirror each other cause no loop. */
+  /**
+   * The chain's handler without faults and mirroring. Mirrored requests enter here, so two services that mirror each other cause no loop.
+   */
   routed = noChain;
-  /** Makes a handler for other routes to the chain's resolvers. Each update sets a new function, and outdates the handlers of the former one. */
+  /**
+   * Creates a handler for an edited chain that shares this upstream's clusters. Each update replaces this function, which shows that the
+   * handlers made by the former function are outdated.
+   */
   reroute: (edit: ChainEdit) => HttpHandler = () => noChain;
   readonly handle: HttpHandler = (request, response) => this.#handler(request, response);
   readonly #deps: UpstreamDeps;

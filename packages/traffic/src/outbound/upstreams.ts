@@ -7,13 +7,13 @@ import { type ChainEdit, ChainUpstream } from './upstream.ts';
 
 export interface UpstreamsDeps extends TransportDeps {
   readonly random: Random;
-  /** What `%ENVIRONMENT(name)%` in a header's value may read. The default is nothing. */
+  /** The environment variables that `%ENVIRONMENT(name)%` in a header's value may read. Default: none. */
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
 }
 
 type OutboundSnapshot = Pick<ProxySnapshot, 'Datacenter' | 'Locality' | 'Upstreams'>;
 
-/** All that one proxy or program calls. */
+/** All upstreams of one proxy or program. */
 export class Upstreams {
   readonly transport: TlsTransport;
   readonly #deps: UpstreamsDeps;
@@ -26,7 +26,9 @@ export class Upstreams {
     this.transport = new TlsTransport(deps);
   }
 
-  /** Keeps the connections, load and ejections of the instances that remain. Requests to removed ones run to their end. */
+  /**
+   * Applies a snapshot. Instances that remain keep their connections, load and ejections, and requests to removed ones run to their end.
+   */
   update(snapshot: OutboundSnapshot): void {
     const former = this.#snapshot;
     this.#snapshot = snapshot;
@@ -43,12 +45,14 @@ export class Upstreams {
     }
   }
 
-  /** The same object for as long as the snapshots contain the upstream. */
+  /** Returns an upstream, which is the same object for as long as the snapshots contain it. */
   get(upstreamId: string): ChainUpstream | undefined {
     return this.#byId.get(upstreamId);
   }
 
-  /** Calls an upstream by other routes than its own, with the same connections and limits. The handler follows updates. */
+  /**
+   * Returns a handler that calls an upstream through an edited chain, with the same connections and limits. The handler follows updates.
+   */
   rerouted(upstreamId: string, edit: ChainEdit): HttpHandler {
     let madeBy: ChainUpstream['reroute'] | undefined;
     let handler = noChain;
@@ -60,7 +64,7 @@ export class Upstreams {
     };
   }
 
-  /** Later requests get new connections, which show the new certificate. */
+  /** Retires the present connections, so that later requests use the new certificate. */
   credentialsChanged(): void {
     for (const upstream of this.#byId.values()) upstream.retire();
   }

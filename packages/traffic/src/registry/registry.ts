@@ -4,7 +4,7 @@ import type { AuthenticatedPeer } from '../identity/authenticate.ts';
 export interface OpenStream {
   readonly direction: 'inbound' | 'upstream';
   readonly peer: AuthenticatedPeer;
-  /** Intentions decide about each of its requests, and not about the stream. */
+  /** Whether the stream carries HTTP. The intentions then authorise each request, and not the stream as a whole. */
   readonly isHttp?: boolean;
   /** Wall-clock time at which the peer's certificate was checked. */
   readonly authenticatedMs: number;
@@ -24,7 +24,7 @@ export interface ClosedGroup {
 
 /** Keeps the open streams by their peer's identity, so that a changed rule can close the ones that it denies. */
 export class StreamRegistry {
-  /** Why no new stream may open; undefined while they may. */
+  /** The reason why no new stream may open, or undefined when streams are allowed. */
   suspension: string | undefined;
   readonly #byPeer = new Map<string, Set<OpenStream>>();
   readonly #plaintext = new Set<PlaintextStream>();
@@ -41,12 +41,12 @@ export class StreamRegistry {
       this.#byPeer.set(key, (this.#byPeer.get(key) ?? new Set<OpenStream>()).add(stream));
     } else this.#plaintext.add(stream);
     this.#size++;
-    // The stream was being connected when the suspension began. Its owner first has to finish setting it up.
+    // A stream that was connecting when the suspension began is closed, but only after its owner has finished setting it up.
     const reason = this.suspension;
     if (reason !== undefined) queueMicrotask(() => stream.close(reason));
   }
 
-  /** Idempotent. */
+  /** Forgets a stream. Removing it again has no effect. */
   remove(stream: OpenStream | PlaintextStream): void {
     if ('peer' in stream) {
       const key = keyOf(stream);

@@ -1,4 +1,4 @@
-/** Two socket reads of 64 KiB. */
+/** A buffer holds two socket reads of 64 KiB. */
 const BUFFER_BYTES = 128 * 1024;
 /** Limits what an idle proxy keeps to 4 MiB. With only 8 buffers, 8 bulk streams made V8 collect the heap for the rest. */
 const MAX_KEPT = 32;

@@ -24,7 +24,7 @@ export interface EndHandler {
   onClosed(error?: Error): void;
 }
 
-/** Tells why a stream was aborted when the peer or this proxy gave a reason. */
+/** The error of a stream that the peer or this proxy has aborted with a reason. */
 export class StreamFailure extends Error {
   override readonly name = 'StreamFailure';
   readonly refusal: Refusal;

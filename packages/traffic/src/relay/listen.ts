@@ -20,7 +20,10 @@ export async function listen(server: Server, { host, port, socketPath = '', sock
   if (socketMode !== undefined) await chmod(socketPath, socketMode);
 }
 
-/** A process that was killed leaves its socket's file behind. Any other file at the path, and a socket in use, must stay. */
+/**
+ * Whether the path is a socket on which nothing listens, as a killed process leaves it. Any other file, and a socket in use, must not be
+ * removed.
+ */
 async function isAbandonedSocket(path: string): Promise<boolean> {
   const file = await lstat(path).catch(() => undefined);
   if (file?.isSocket() !== true) return false;

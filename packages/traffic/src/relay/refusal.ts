@@ -1,4 +1,4 @@
-/** The reason for which a stream was refused or reset, as one byte. */
+/** The one-byte codes that tell why a stream was refused or reset. */
 export const REFUSAL = {
   /** An intention denies the connection, on every instance alike. */
   denied: 1,

@@ -10,43 +10,45 @@ import { InboundRules, type InboundRulesDeps } from '../inbound/rules.ts';
 import { Upstreams, type UpstreamsDeps } from '../outbound/upstreams.ts';
 import { type OpenStream, StreamRegistry } from '../registry/registry.ts';
 
-/** Whether a caller may open a connection whose bytes are not read as HTTP. */
+/** The decision on a connection whose bytes are not read as HTTP. */
 export interface Admission {
   readonly allowed: boolean;
   /** Names the rule that has decided, in Consul's wording. */
   readonly reason: string;
-  /** Absent when the intentions were not asked, or when the agent has decided and counts the call itself. */
+  /** Absent when the intentions were not consulted, or when the agent has authorised the connection and counts it itself. */
   readonly decision?: Decision | undefined;
 }
 
 export interface MeshRuntimeDeps extends InboundRulesDeps, Pick<UpstreamsDeps, 'environment'> {
-  /** Decides about callers while there is no snapshot, for a sidecar at an agent that sends none. */
+  /** Authorises callers while there is no snapshot. A sidecar needs this when its agent does not serve snapshots. */
   readonly admitWithoutSnapshot?: (peer: AuthenticatedPeer) => Admission | undefined;
 }
 
-/** What the owners of listeners and of kept connections learn from a runtime. */
+/** The events that a runtime reports to the owners of listeners and of pooled connections. */
 export interface RuntimeObserver {
-  /** New connections use these credentials. Kept ones should take no further streams. */
+  /** Called when the credentials have changed. Connections that were made with the former ones should take no further streams. */
   onCredentials?(credentials: Credentials): void;
-  /** The open streams have been checked against changed intentions. */
+  /** Called after the open streams have been checked against changed intentions. */
   onRevocation?(): void;
-  /** The token is refused. `closesStreams` is false when open connections are to end by themselves. */
+  /** Called when the ACL token is refused. `closesStreams` is false when open connections are left to end by themselves. */
   onSuspended?(closesStreams: boolean): void;
   onResumed?(): void;
 }
 
-/** Peers get this text. The control plane's reason names the token, and only goes to the log. */
+/** The reason that peers are given. The control plane's own reason names the token, so it goes only to the log. */
 const TOKEN_REFUSED = 'the ACL token is refused';
-/** The leaf's expiry is a time of the wall clock, which jumps when the machine was suspended, so it is polled. */
+/** The leaf's expiry is polled instead of timed, because it is a wall-clock time, and that clock jumps after the machine was suspended. */
 const EXPIRY_CHECK_MS = 5000;
 
 /**
  * The state of one service in the mesh: its credentials, its rules, its upstreams and its open connections. A sidecar, a gateway, each
  * service behind a terminating gateway and a program with the SDK have one each.
  *
- * 1. It opens no listener and asks no agent. Its owner gives it snapshots, from whatever source, and tells it when the token is refused.
- * 2. It shares no state with other runtimes, so one process can hold many.
- * 3. The last snapshot holds until the next, through any outage. Only a rule, a removed root or a refused token closes connections.
+ * 1. A runtime opens no listener and calls no agent. Its owner gives it snapshots, from any source, and tells it when the ACL token is
+ *    refused.
+ * 2. Runtimes share no state, so one process can hold many.
+ * 3. The last snapshot stays in force until the next, through any outage. Only a rule, a removed root or a refused token closes
+ *    connections.
  */
 export class MeshRuntime {
   readonly credentials = new CredentialStore();
@@ -71,7 +73,7 @@ export class MeshRuntime {
     this.upstreams = new Upstreams({ clock, random, environment, logger: logger.named('upstream'), credentials, registry: this.registry });
   }
 
-  /** Undefined before the first one, and at an agent that sends none. */
+  /** The last snapshot. Undefined before the first one, and with an agent that does not serve snapshots. */
   get snapshot(): ProxySnapshot | undefined {
     return this.#snapshot;
   }
@@ -110,28 +112,33 @@ export class MeshRuntime {
     if (Inbound !== before?.Inbound) this.revokeDenied();
   }
 
-  /** Takes the roots from an agent that sends no snapshots. */
+  /** Sets the roots, for an agent that does not serve snapshots. */
   setRoots(roots: CaRoots): void {
     this.#changeCredentials({ roots: () => this.credentials.setRoots(roots) });
   }
 
-  /** Takes the leaf from an agent that sends no snapshots. Only a token with `service:write` gets one. */
+  /**
+   * Sets the leaf, for an agent that does not serve snapshots. This ends a suspension, because only a token with `service:write` gets a
+   * leaf.
+   */
   setLeaf(leaf: IssuedCert): void {
     this.#resume();
     this.#changeCredentials({ leaf: () => this.credentials.setLeaf(leaf) });
   }
 
-  /** The credentials for a new connection, or why there may be none. */
+  /** Returns the credentials for a new connection, or the reason why none may be opened. */
   usableCredentials(): Credentials | string {
     return usableCredentials(this.credentials.current, this.#deps.clock.now());
   }
 
-  /** Undefined while the intentions are not known. */
+  /** Authorises a connection that is not read as HTTP. Returns undefined while the intentions are not known. */
   admit(peer: AuthenticatedPeer): Admission | undefined {
     return this.#snapshot === undefined ? this.#deps.admitWithoutSnapshot?.(peer) : this.rules.admit(peer);
   }
 
-  /** Closes the inbound connections that the intentions deny now. On a connection of HTTP they decide about each request instead. */
+  /**
+   * Closes the inbound connections that the intentions now deny. HTTP connections stay open, because each request is authorised by itself.
+   */
   revokeDenied(): void {
     if (!this.#isLive) return;
     this.#closeWhere(({ direction, isHttp, peer }) => {
@@ -141,7 +148,10 @@ export class MeshRuntime {
     for (const observer of this.#observers) observer.onRevocation?.();
   }
 
-  /** Stops all traffic until the next snapshot or leaf: the token may no longer act for the service, although the leaf is valid for days. */
+  /**
+   * Stops all traffic until the next snapshot or leaf. The ACL token may no longer act for the service, although its leaf stays valid for
+   * days.
+   */
   suspend(reason: string): void {
     if (this.#isClosed) return;
     this.#deps.logger.error(`${TOKEN_REFUSED}: no connections until it has service:write`, { reason });
@@ -167,7 +177,10 @@ export class MeshRuntime {
     for (const observer of this.#observers) observer.onResumed?.();
   }
 
-  /** A part that cannot be used keeps its former value and does not hold up the others, because certificates have to stay current. */
+  /**
+   * Applies each change separately. An unusable part keeps its former value and does not block the others, so that certificates stay
+   * current.
+   */
   #changeCredentials(changes: Readonly<Record<string, () => boolean>>): void {
     const { logger } = this.#deps;
     const before = this.credentials.current;
@@ -192,7 +205,10 @@ export class MeshRuntime {
     if (this.#isLive) this.#revokeUntrusted(current);
   }
 
-  /** Peers are verified as of their handshake: a removed root closes a connection, a certificate that has expired since does not. */
+  /**
+   * Verifies each peer again as of the time of its handshake. A removed root thus closes a connection, but a certificate's later expiry
+   * does not.
+   */
   #revokeUntrusted(credentials: Credentials): void {
     this.#closeWhere(({ peer, authenticatedMs }) => {
       const verdict = reauthenticate(peer, credentials, authenticatedMs);

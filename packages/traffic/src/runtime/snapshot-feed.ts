@@ -11,10 +11,10 @@ export interface SnapshotSource {
 }
 
 export interface SnapshotConsumer {
-  /** What the next stream asks for. */
+  /** Returns the request with which the next stream is opened. */
   request(): ProxySnapshotRequest;
   onSnapshot(snapshot: ProxySnapshot): void;
-  /** The source has begun to refuse the token. The next snapshot means that it accepts the token again. */
+  /** Called when the source begins to refuse the ACL token. The next snapshot means that it accepts the token again. */
   onRefused(reason: string): void;
   /** Called for each failed stream, whatever the cause. The consumer may close the feed in it. */
   onError?(error: unknown): void;
@@ -27,18 +27,18 @@ export interface SnapshotFeedDeps {
   readonly logger: Logger;
 }
 
-/** Revocations wait for the stream, so the pause between two attempts stays short. */
+/** The pause between two attempts stays short, because no revocation arrives while the stream is down. */
 const RETRY: Backoff = { firstMs: 100, maxMs: 2000 };
 
 /** Follows the snapshots of one service through outages and restarts of their source. */
 export class SnapshotFeed {
   readonly #deps: SnapshotFeedDeps;
   readonly #consumer: SnapshotConsumer;
-  /** The stream that has delivered the last snapshot, and the one that replaces it with its first. */
+  /** The stream that delivered the last snapshot, and the stream that will replace it as soon as it delivers one. */
   #current: AbortController | undefined;
   #next: AbortController | undefined;
   #last: ProxySnapshot | undefined;
-  /** The last error since the last snapshot, so that a lasting one is logged once. */
+  /** The last error since the last snapshot, so that a lasting error is logged only once. */
   #problem: string | undefined;
 
   constructor(deps: SnapshotFeedDeps, consumer: SnapshotConsumer) {
@@ -46,7 +46,10 @@ export class SnapshotFeed {
     this.#consumer = consumer;
   }
 
-  /** Opens a stream for the consumer's present request. The former stream ends only when this one delivers, so rules never go unwatched. */
+  /**
+   * Opens a stream for the consumer's present request. The former stream ends only when the new one delivers, so no change of rules is
+   * missed.
+   */
   open(): void {
     this.#next?.abort();
     const stream = (this.#next = new AbortController());
@@ -102,8 +105,8 @@ export class SnapshotFeed {
 }
 
 /**
- * Keeps what the source has lost. An agent that restarts while another datacenter is unreachable knows no endpoints there, although they may
- * well answer. And a new stream may send its first snapshots before it has all the upstreams that are still wanted.
+ * Carries over the upstreams that the source has temporarily lost. An agent that restarts while another datacenter is unreachable knows no
+ * endpoints there, although they may well answer. A new stream may also send its first snapshots before it has all wanted upstreams.
  */
 function keepUpstreams(last: ProxySnapshot, next: ProxySnapshot, { Upstreams: wanted }: ProxySnapshotRequest): ProxySnapshot {
   const kept: Record<string, UpstreamSnapshot> = {};

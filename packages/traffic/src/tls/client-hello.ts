@@ -7,7 +7,7 @@ export interface ClientHello {
   readonly protocols: readonly string[];
 }
 
-/** What the first bytes of a connection say. */
+/** The result of reading a connection's first bytes: its ClientHello, the total number of bytes needed to go on, or an error. */
 export type HelloReading = ClientHello | { readonly neededBytes: number } | { readonly error: string };
 
 /** The error for a connection whose first byte is not that of a TLS handshake. */
@@ -20,14 +20,14 @@ const MESSAGE_HEADER_BYTES = 4;
 const VERSION_AND_RANDOM_BYTES = 34;
 const SERVER_NAME_EXTENSION = 0;
 const ALPN_EXTENSION = 16;
-/** With a post-quantum key share a ClientHello has under 2 KiB, in one record. */
+/** These limits are generous: even with a post-quantum key share, a ClientHello has under 2 KiB and fits one record. */
 const MAX_BYTES = 32 * 1024;
 const MAX_RECORDS = 32;
 
 /**
- * Waits for a connection's ClientHello, and calls back with the socket paused and all of its bytes still to be read. A client that leaves
- * before, as a health check does, causes no call.
- * @returns the function that gives the waiting up, and leaves the socket paused
+ * Waits for a connection's ClientHello, and calls `done` with the socket paused and all of its bytes still unread. `done` is not called for
+ * a client that disconnects first, as a TCP health check does.
+ * @returns a function that stops the waiting and leaves the socket paused
  */
 export function peekClientHello(socket: Socket, done: (hello: ClientHello | { readonly error: string }) => void): () => void {
   const chunks: Buffer[] = [];
@@ -77,7 +77,7 @@ export function readClientHello(bytes: Buffer): HelloReading {
 function readBody(body: Fields): HelloReading {
   try {
     body.take(VERSION_AND_RANDOM_BYTES);
-    // These are the session id, the cipher suites and the compression methods.
+    // Skip the session id, the cipher suites and the compression methods.
     for (const lengthBytes of [1, 2, 1]) body.vector(lengthBytes);
     const extensions = body.rest.length === 0 ? body : body.vector(2);
     let serverName: string | undefined;

@@ -7,18 +7,24 @@ import { type PlaintextPlan, TlsAcceptor, type TlsAcceptorDeps } from './tls-acc
 import { applicationProtocols, sendAcceptance, sendRefusal, VERDICT_PROTOCOL } from './verdict.ts';
 
 export interface MeshAcceptorDeps extends TlsAcceptorDeps {
-  /** The credentials for a new connection, or why there may be none. */
+  /** Returns the credentials for a new connection, or the reason why none may be accepted. */
   credentials(): Credentials | string;
-  /** Chooses among the protocols of an ALPN offer. Undefined ignores the offer. With `VERDICT_PROTOCOL` the caller awaits a verdict. */
+  /**
+   * Chooses a protocol from an ALPN offer, or returns undefined to ignore the offer. Choosing `VERDICT_PROTOCOL` makes the caller wait for
+   * a verdict.
+   */
   chooseProtocol(offer: readonly string[]): string | undefined;
 }
 
 /** A connection whose handshake is complete. Its owner has to call `accept` or `refuse`, before it reads or writes. */
 export interface IncomingConnection {
   readonly socket: TLSSocket;
-  /** The caller, or why its certificate does not count. */
+  /** The authenticated caller, or the reason why its certificate is refused. */
   readonly peer: AuthenticatedPeer | RefusedPeer;
-  /** @param onSent Called when no write is in progress any more. Node's HTTP/2 server aborts the process if it takes a socket over before */
+  /**
+   * Accepts the connection, and sends the verdict if the caller awaits one.
+   * @param onSent Called once no write is in progress. Node's HTTP/2 server aborts the process if it takes the socket over any earlier.
+   */
   accept(onSent?: () => void): void;
   /** Closes the connection. A caller that awaits a verdict learns the reason. */
   refuse(refusal: Refusal): void;
@@ -62,7 +68,7 @@ export class MeshAcceptor {
   }
 
   #authenticate(socket: TLSSocket, offer: readonly string[]): IncomingConnection {
-    // The roots may have changed during the handshake, and the newest ones count.
+    // The credentials are read again, because the roots may have changed during the handshake.
     const credentials = this.#deps.credentials();
     const peer =
       typeof credentials === 'string'

@@ -18,23 +18,29 @@ export interface HandshakeFailure {
 
 export interface TlsAcceptorDeps {
   readonly clock: Clock;
-  /** The time for a whole handshake, from the connection's first moment. */
+  /** Returns how long a whole handshake may take, counted from the moment at which the connection is accepted. */
   timeoutMs(): number;
   onFailure(failure: HandshakeFailure): void;
 }
 
-/** What to do with one connection. */
+/** Tells the acceptor how to handle one connection. */
 export interface HandshakePlan {
-  /** Returns the settings for a client, or the reason to refuse it. Equal settings should be the same object, which gets one TLS server. */
+  /**
+   * Returns the TLS options for a client, or the reason to refuse it. Equal options should be the same object, because each object gets a
+   * TLS server of its own.
+   */
   choose(hello: ClientHello): TlsOptions | string;
   /** Takes over the TLS socket, which ignores errors and does not allow half-closes yet. */
   onSecure(socket: TLSSocket, hello: ClientHello): void;
-  /** Without it a client that does not begin with a TLS handshake is refused. */
+  /** Handles a client that does not begin with a TLS handshake. When it is absent, such a client is refused. */
   readonly plaintext?: PlaintextPlan | undefined;
 }
 
 export interface PlaintextPlan {
-  /** A client that is silent for this long counts as one without TLS, because in protocols such as MySQL's the server speaks first. */
+  /**
+   * A client that is silent for this long counts as a plaintext client, because in protocols such as MySQL's the server speaks first. With
+   * undefined, a silent client runs into the handshake's timeout.
+   */
   readonly silenceMs: number | undefined;
   /** Takes over the paused socket, or returns false to refuse it. */
   accept(): boolean;
@@ -49,18 +55,24 @@ interface Unfinished {
 
 /** This limit and the timeout bound the memory that unauthenticated clients can use. */
 const MAX_HANDSHAKES = 1024;
-/** Node's longest timer, 24 days. It switches off Node's own timeout, which follows neither the clock nor the configuration. */
+/**
+ * The longest delay of Node's timers, about 24 days. It disables Node's own handshake timeout, which follows neither our clock nor a
+ * reload.
+ */
 const NO_TIMEOUT_MS = 2 ** 31 - 1;
 
 /**
- * The one place where sidecars, gateways and programs accept TLS. It reads the ClientHello before OpenSSL does, because Node cannot choose a
- * certificate of another key type, nor ignore an ALPN offer, once the handshake has begun.
+ * Accepts TLS for sidecars, gateways and programs with the SDK. It reads the ClientHello before OpenSSL does, because once the handshake
+ * has begun, Node can neither choose a certificate of another key type nor ignore an ALPN offer.
  */
 export class TlsAcceptor {
   readonly #deps: TlsAcceptorDeps;
   /** These servers never listen: they only perform handshakes. */
   readonly #servers = new WeakMap<TlsOptions, Server>();
-  /** By `connectionKey`, because the events of TLS name the TLS socket and not the TCP one. */
+  /**
+   * The handshakes in progress. They are keyed by `connectionKey`, because a TLS server's events give the TLS socket and not the TCP
+   * socket.
+   */
   readonly #unfinished = new Map<string, Unfinished>();
 
   constructor(deps: TlsAcceptorDeps) {
@@ -73,7 +85,7 @@ export class TlsAcceptor {
     const handshake: Unfinished = { socket, from: { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 }, timers: [] };
     const fail = (kind: HandshakeFailure['kind'], reason: string): void => this.#fail(key, handshake, kind, reason);
     socket.on('error', () => undefined);
-    // A client that has reset the connection has no address any more, so the key would not tell it from others.
+    // A connection that the client has already reset has no address, so its key would not be unique.
     if (handshake.from.port === 0) return void socket.destroy();
     const isFull = this.#unfinished.size >= MAX_HANDSHAKES;
     this.#unfinished.set(key, handshake);
@@ -147,14 +159,14 @@ export class TlsAcceptor {
     this.#deps.onFailure({ kind, reason, from: handshake.from });
   }
 
-  /** Returns false when the handshake had ended before. */
+  /** Forgets a handshake and cancels its timers. Returns false when it had already ended. */
   #finish(key: string, handshake: Unfinished): boolean {
     for (const timer of handshake.timers.splice(0)) timer.cancel();
     return this.#unfinished.get(key) === handshake && this.#unfinished.delete(key);
   }
 }
 
-/** Identifies a TCP connection by its addresses, which are all that the events of TLS and the calls of gRPC tell of it. */
+/** Identifies a TCP connection by its addresses, which are all that TLS events and gRPC calls reveal about it. */
 export function connectionKey(ends: Partial<Record<'localAddress' | 'remoteAddress' | 'remotePort', string | number | undefined>>): string {
   return `${ends.localAddress} ${ends.remoteAddress} ${ends.remotePort}`;
 }

@@ -4,15 +4,20 @@ import type { Clock } from '@lictor/protocol';
 import { REFUSAL, type Refusal } from '../relay/refusal.ts';
 
 /**
- * When both sides agree on this protocol by ALPN, the callee first sends one frame, which says whether it accepts the connection. Without
- * it a callee of TCP can only close the connection, and its caller neither learns the rule nor may try another instance.
+ * When both sides agree on this ALPN protocol, the callee first sends a verdict: one frame that says whether it accepts the connection.
+ * Without a verdict, a TCP callee can only close the connection, and the caller neither learns which rule denied it nor knows whether to
+ * try another instance.
  *
  * The frame has a code (1 byte: 0 for an accepted connection, or a `REFUSAL`), a length (2 bytes, big endian) and a text. The text is the
- * reason of a refusal, or else the application protocol that the callee has chosen among the others of the offer. The application's bytes follow.
+ * reason for a refusal, or else the application protocol that the callee has chosen from the rest of the offer. The application's bytes
+ * follow.
  */
 export const VERDICT_PROTOCOL = 'lictor-verdict/1';
 
-/** Stands for plain bytes. Sidecars that know no verdicts choose the first protocol of an unknown offer, so the verdict must not come first. */
+/**
+ * A placeholder for an offer without application protocols. Sidecars that predate verdicts choose the first protocol of an unknown offer,
+ * so `VERDICT_PROTOCOL` must not come first.
+ */
 const PLAIN_PROTOCOL = 'lictor-plain/1';
 
 const ACCEPTED = 0;
@@ -24,7 +29,7 @@ export function offerVerdict(protocols: readonly string[]): readonly string[] {
   return [...(protocols.length > 0 ? protocols : [PLAIN_PROTOCOL]), VERDICT_PROTOCOL];
 }
 
-/** The protocols of an offer that concern the application. */
+/** Returns the protocols of an ALPN offer without Lictor's own. */
 export function applicationProtocols(offer: readonly string[]): readonly string[] {
   return offer.filter((protocol) => !protocol.startsWith('lictor-'));
 }
@@ -77,7 +82,10 @@ function encodeFrame(code: number, text: string): Buffer {
   return Buffer.concat([Buffer.of(code, bytes.length >> 8, bytes.length & 0xff), bytes]);
 }
 
-/** Only a denial and a refused certificate are final. The reason goes into logs and answers, so it loses its control characters. */
+/**
+ * Codes other than `denied` and `unauthenticated` become `unavailable`, so that the caller tries another instance. Control characters are
+ * replaced, because the reason goes into logs and replies.
+ */
 function decodeRefusal(code: number | undefined, text: Buffer): Refusal {
   const reason = text.toString().replace(/\p{Cc}/gu, ' ');
   return { code: code === REFUSAL.denied || code === REFUSAL.unauthenticated ? code : REFUSAL.unavailable, reason };

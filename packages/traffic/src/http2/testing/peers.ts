@@ -22,7 +22,7 @@ import { ignoreError } from '../stream.ts';
 
 const CALLER = { host: '127.0.0.1', port: 1, peer: undefined };
 
-/** Keeps all that a sink is told. */
+/** A sink that records every call. */
 export class Recorder implements ResponseSink {
   status = 0;
   headers: HeaderList = [];

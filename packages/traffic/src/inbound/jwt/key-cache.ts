@@ -7,18 +7,18 @@ export interface KeyCacheDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** Ends the downloads in progress. */
+  /** Aborts the downloads in progress. */
   readonly signal: AbortSignal;
 }
 
 const DEFAULT_LIFETIME_MS = 300_000;
-/** Callers cannot make the proxy ask for keys more often than this. */
+/** The shortest time between two reads of the keys, so that callers with bad tokens cannot make the proxy flood the keys' source. */
 const MIN_INTERVAL_MS = 5000;
 const MAX_RETRIES = 5;
 const DEFAULT_BACKOFF_MS = 1000;
 const MAX_BACKOFF_MS = 10_000;
 
-/** Keeps the keys of one provider. While their source fails, the last known ones stay in use. */
+/** Caches the keys of one JWT provider. While their source fails, the last known keys stay in use. */
 export class KeyCache {
   readonly #source: KeySource;
   readonly #deps: KeyCacheDeps;
@@ -33,7 +33,7 @@ export class KeyCache {
     if (source.Remote?.FetchAsynchronously !== false) void this.refresh();
   }
 
-  /** The keys, unless a request has to wait for `refresh`. */
+  /** Returns the cached keys, or undefined when they are missing or outdated and the request has to wait for `refresh`. */
   current(): readonly JwtKey[] | undefined {
     if (this.#isFailing) {
       void this.refresh();
@@ -43,7 +43,9 @@ export class KeyCache {
     return this.#deps.clock.monotonic() - this.#triedMs < lifetimeMs ? this.#keys : undefined;
   }
 
-  /** Never rejects. Resolves with undefined when the keys have never been read. */
+  /**
+   * Reads the keys again, unless that was tried very recently. Resolves with undefined when no read has ever succeeded, and never rejects.
+   */
   async refresh(): Promise<readonly JwtKey[] | undefined> {
     if (this.#deps.clock.monotonic() - this.#triedMs >= MIN_INTERVAL_MS) this.#loading ??= this.#load();
     await this.#loading;

@@ -6,11 +6,11 @@ import { pathOf } from '../../http/read-request.ts';
 /** A place in a request where a provider looks for its token. */
 export interface Location {
   find(request: HttpRequest): string[];
-  /** Absent when the application gets the token, too. */
+  /** Removes the token from the request. Absent for a location whose token is forwarded to the application. */
   remove?(request: HttpRequest): void;
 }
 
-/** Without locations in the entry, those of RFC 6750 apply. */
+/** Compiles a provider's locations. Without any, those of RFC 6750 apply: the `authorization` header and the parameter `access_token`. */
 export function compileLocations({ Locations }: JwtProvider): readonly Location[] {
   if (Locations.length === 0) return [inHeader('authorization', 'Bearer ', false), inQuery('access_token')];
   return Locations.map(({ Header, QueryParam, Cookie }) => {

@@ -9,11 +9,11 @@ import type { KeyCacheDeps } from './key-cache.ts';
 import { compileLocations, type Location } from './locations.ts';
 import { JwtVerifier, type Verification } from './verifier.ts';
 
-/** What the tokens of one request have proved. */
+/** The result of verifying the JWTs of one request. */
 export interface JwtResult {
-  /** By the name of the provider that has verified them. */
+  /** The claims of the valid tokens, by the name of the provider that verified them. */
   readonly claims: ReadonlyMap<string, unknown>;
-  /** Why the request's token is not valid. Empty when it has a valid one, or none. */
+  /** Why the request's token is invalid. Empty when the request has a valid token, or no token. */
   readonly failure: string;
 }
 
@@ -31,7 +31,7 @@ interface Provider {
 export class JwtProviders {
   readonly #providers: Provider[] = [];
 
-  /** An entry that `former` has, too, keeps its keys and verified tokens. */
+  /** A provider whose entry is the same in `former` keeps its keys and its cache of verified tokens. */
   constructor(entries: readonly ConfigEntry[], deps: KeyCacheDeps, former: JwtProviders | undefined) {
     const known = former === undefined ? [] : former.#providers;
     for (const given of entries) {
@@ -50,7 +50,10 @@ export class JwtProviders {
     return this.#providers.map(({ payloadHeader }) => payloadHeader).filter((name) => name !== '');
   }
 
-  /** Answers at once unless a signature has to be verified. What `earlier` has proved stays so. Never rejects. */
+  /**
+   * Verifies the request's tokens, synchronously unless a signature has to be checked. The claims in `earlier` are kept without a new
+   * check. A returned promise never rejects.
+   */
   verify(request: HttpRequest, earlier = NO_TOKENS): JwtResult | Promise<JwtResult> {
     if (this.#providers.length === 0) return NO_TOKENS;
     const claims = new Map(earlier.claims);
@@ -61,7 +64,7 @@ export class JwtProviders {
       const [token, other] = findTokens(provider, request);
       if (token === undefined || claims.has(Name)) continue;
       const record = (result: Verification): unknown => (typeof result === 'string' ? failures.add(result) : claims.set(Name, result));
-      // The application might read another token than the one that was verified.
+      // Several tokens are refused, because the application might read a different one than the one that was verified.
       const outcome = other === undefined ? provider.verifier.verify(token) : 'Jwt is ambiguous: the request has several';
       if (outcome instanceof Promise) pending.push(outcome.then(record));
       else record(outcome);
@@ -70,7 +73,10 @@ export class JwtProviders {
     return pending.length === 0 ? conclude() : Promise.all(pending).then(conclude);
   }
 
-  /** Removes verified tokens and adds their payloads, as the providers ask. It leaves the former list of headers as it is. */
+  /**
+   * Removes verified tokens and adds their payloads, as the providers ask. The request gets a new list of headers, so that a copy of the
+   * request that was made before still has its tokens.
+   */
   forward(request: HttpRequest, { claims }: JwtResult): void {
     if (claims.size === 0) return;
     const received = { ...request };

@@ -12,7 +12,7 @@ const MAX_BYTES = 1024 * 1024;
 const DEFAULT_TIMEOUT_MS = 5000;
 const MAX_TIMEOUT_MS = 60_000;
 
-/** Reads a provider's keys from its entry, a file or a URL. @throws Error, whose message never has any of the content */
+/** Reads a provider's keys from its entry, a file or a URL. @throws Error, whose message never quotes the keys */
 export async function readKeys({ Local, Remote }: KeySource, clock: Clock, signal: AbortSignal): Promise<readonly JwtKey[]> {
   if (Remote !== undefined) return readKeySet((await download(Remote, clock, signal)).toString());
   if (Local === undefined) throw new Error('the provider has no key set');
@@ -42,7 +42,7 @@ async function download(remote: Remote, clock: Clock, stopped: AbortSignal): Pro
   }
 }
 
-/** Undefined stands for the CAs of the machine. */
+/** Returns the CA that the entry trusts for the download, or undefined to use the machine's CAs. */
 async function readCa({ JWKSCluster }: Remote): Promise<string | undefined> {
   if (JWKSCluster?.TLSCertificates === undefined) return undefined;
   const trusted = JWKSCluster.TLSCertificates.TrustedCA;
@@ -50,7 +50,7 @@ async function readCa({ JWKSCluster }: Remote): Promise<string | undefined> {
   const { Filename, InlineBytes, InlineString, EnvironmentVariable } = trusted;
   const bytes = Filename === '' ? Buffer.from(InlineBytes, 'base64') : await readFile(Filename);
   const pem = bytes.toString() || InlineString || (process.env[EnvironmentVariable] ?? '');
-  // An empty CA must not give way to those of the machine.
+  // An empty CA is an error, because it must not fall back to the machine's CAs.
   if (pem === '') throw new Error(`the trusted CA in ${Filename || `the environment variable ${EnvironmentVariable}`} is empty`);
   return pem;
 }

@@ -33,7 +33,7 @@ export class JwtVerifier {
     this.#keys = new KeyCache(provider.JSONWebKeySet ?? {}, deps);
   }
 
-  /** Answers at once for a token that it remembers. Never rejects. */
+  /** Verifies a token, synchronously when it is in the cache. A returned promise never rejects. */
   verify(token: string): Verification | Promise<Verification> {
     if (token.length > MAX_TOKEN_LENGTH) return `Jwt is longer than ${MAX_TOKEN_LENGTH} characters`;
     const known = this.#valid.get(token);
@@ -94,7 +94,7 @@ function bareAudience(audience: string): string {
   return audience.replace(/^https?:\/\/|\/$/g, '');
 }
 
-/** As in Envoy, the IDs have to be equal only when both the key and the token have one. */
+/** Whether a key is a candidate for a token. As in Envoy, the key IDs have to be equal only when both the key and the token have one. */
 function mayHaveSigned({ id, algorithm }: JwtKey, { kid = '', alg }: JWSHeaderParameters): boolean {
   return (id === '' || kid === '' || id === kid) && (algorithm === '' || algorithm === alg);
 }

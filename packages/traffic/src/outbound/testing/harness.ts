@@ -66,7 +66,7 @@ export class Harness {
   readonly clock = new FakeClock();
   readonly logger = new MemoryLogger();
   readonly arrivals: Arrival[] = [];
-  /** A status, a failure, or `hold` to leave the answer to the test. */
+  /** Returns how the instance at a port answers: a status, a failure, or `hold` to leave the answer to the test. */
   answer: (port: number) => number | HttpFailure['kind'] | 'hold' = () => 200;
   readonly upstream = new ChainUpstream({
     clock: this.clock,

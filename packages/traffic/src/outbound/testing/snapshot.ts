@@ -13,7 +13,7 @@ export interface UpstreamPlan {
   readonly meta?: Fields;
   readonly config?: Fields;
   readonly mirror?: string;
-  /** By service, as ports or as fields. */
+  /** The endpoints of each service, given as ports or as fields. */
   readonly endpoints?: Readonly<Record<string, readonly (number | Partial<MeshEndpoint>)[]>>;
 }
 
