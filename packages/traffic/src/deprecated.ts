@@ -4,7 +4,7 @@ export {
   messageOf,
 } from '@lictor/base';
 export {
-  /** @deprecated Lictor does not use it. `Upstreams` balances connections and requests by the resolver's policy and the passive health check. */
+  /** @deprecated Lictor does not use it. `@lictor/sdk/connect` balances calls by the resolver's policy and the passive health check. */
   Balancer,
 } from './balancer/deprecated-balancer.ts';
 export {
@@ -21,13 +21,9 @@ export {
 } from './edge/index.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
-  type Caller,
-  /** @deprecated Only Lictor's own packages need this. */
   type Dial,
   /** @deprecated Only Lictor's own packages need this. */
   type HttpPool,
-  /** @deprecated Only Lictor's own packages need this. */
-  RequestNotes,
 } from './http/exchange.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
@@ -40,9 +36,9 @@ export {
   createHttp1Pool,
   /** @deprecated Only Lictor's own packages need this. */
   type Http1PoolOptions,
-  /** @deprecated Only Lictor's own packages need this. */
+  /** @deprecated Use `serveHttp` with `Http2ServerOptions`. */
   type Http1ServerOptions,
-  /** @deprecated Only Lictor's own packages need this. */
+  /** @deprecated Use `serveHttp`, which serves both versions of HTTP. */
   serveHttp1,
 } from './http1/index.ts';
 export {
@@ -50,16 +46,12 @@ export {
   createHttp2Pool,
   /** @deprecated Only Lictor's own packages need this. */
   type Http2PoolOptions,
-  /** @deprecated Only Lictor's own packages need this. */
-  type Http2ServerOptions,
-  /** @deprecated Only Lictor's own packages need this. */
+  /** @deprecated Use `serveHttp`, which serves both versions of HTTP. */
   serveHttp2,
 } from './http2/index.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
   authenticate,
-  /** @deprecated Only Lictor's own packages need this. */
-  type AuthenticatedPeer,
   /** @deprecated Only Lictor's own packages need this. */
   qualifiedNameOf,
   /** @deprecated Only Lictor's own packages need this. */
@@ -96,7 +88,7 @@ export {
   forwardClientCert,
   /** @deprecated Only Lictor's own packages need this. */
   GuardedExchange,
-  /** @deprecated Only Lictor's own packages need this. */
+  /** @deprecated Use `@lictor/sdk/connect` to serve in the mesh. */
   InboundRules,
   /** @deprecated Only Lictor's own packages need this. */
   type InboundRulesDeps,
@@ -112,7 +104,7 @@ export {
   type DialedPeer,
   /** @deprecated Only Lictor's own packages need this. */
   type DialFailure,
-  /** @deprecated Only Lictor's own packages need this. */
+  /** @deprecated Use `@lictor/sdk/connect` to call services of the mesh. */
   dialPeer,
   /** @deprecated Only Lictor's own packages need this. */
   type DialRequest,
@@ -124,7 +116,7 @@ export {
   type TargetStatus,
   /** @deprecated Only Lictor's own packages need this. */
   type Upstream,
-  /** @deprecated Only Lictor's own packages need this. */
+  /** @deprecated Use `@lictor/sdk/connect` to call services of the mesh. */
   Upstreams,
   /** @deprecated Only Lictor's own packages need this. */
   type UpstreamsDeps,

@@ -1,5 +1,16 @@
-export type { BodySink, HttpFailure, HttpHandler, HttpLayer, HttpRequest, ResponseSink, ServedConnection } from './http/exchange.ts';
+export {
+  type BodySink,
+  type Caller,
+  type HttpFailure,
+  type HttpHandler,
+  type HttpLayer,
+  type HttpRequest,
+  RequestNotes,
+  type ResponseSink,
+  type ServedConnection,
+} from './http/exchange.ts';
 export { getHeader, type HeaderList, removeHeader, setHeader } from './http/headers.ts';
 export { type LocalReply, replyLocally, stack } from './http/local-reply.ts';
-export { serveHttp } from './http2/index.ts';
+export { type Http2ServerOptions, serveHttp } from './http2/index.ts';
+export type { AuthenticatedPeer } from './identity/authenticate.ts';
 export * from './deprecated.ts';

@@ -21,7 +21,7 @@ interface Entry extends InstanceLoad {
  * 2. A tier gets traffic only while no earlier tier has a healthy instance left.
  * 3. Load and failures of an instance survive an update that keeps its id and address.
  *
- * @deprecated Lictor does not use it. `Upstreams` balances connections and requests by the resolver's policy and the passive health check.
+ * @deprecated Lictor does not use it. `@lictor/sdk/connect` balances calls by the resolver's policy and the passive health check.
  */
 export class Balancer {
   readonly #random: Random;

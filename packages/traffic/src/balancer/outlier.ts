@@ -39,6 +39,7 @@ export class OutlierState {
     this.avoidedUntilMs = nowMs + longestBackoffMs(AVOIDANCE, ++this.#failedDials);
   }
 
+  /** Each ejection lasts one base time longer than the last, and each interval without an ejection takes one base time off again. */
   eject(nowMs: number, { baseEjectionMs, intervalMs }: OutlierPolicy): void {
     const intervalsInService = Math.floor((nowMs - this.ejectedUntilMs) / intervalMs);
     this.#ejections = Math.max(0, this.#ejections - intervalsInService) + 1;

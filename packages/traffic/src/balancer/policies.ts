@@ -19,6 +19,7 @@ const MAGLEV_SIZE = 16_381;
 /** Each point of the ring is packed into one number: its hash times this constant, plus the index of its candidate. */
 const POSITIONS = 2 ** 20;
 const MAX_CHOICES = 64;
+/** Round robin starts at a random turn below this number. */
 const FIRST_TURNS = 2 ** 20;
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
 

@@ -14,6 +14,7 @@ import type { HeaderList } from './headers.ts';
  */
 export type HttpHandler = (request: HttpRequest, response: ResponseSink) => BodySink;
 
+/** Wraps a handler in another, which may change a request or its response, or answer by itself. */
 export type HttpLayer = (next: HttpHandler) => HttpHandler;
 
 /** The head of a request. Layers may change the fields that are not read-only. A layer that passes a request on twice must copy it. */
@@ -21,9 +22,11 @@ export interface HttpRequest {
   method: string;
   /** The path with its query, or `*`. */
   target: string;
+  /** The host that the client addresses, from `host` or `:authority`. It may have a port, and may be empty. */
   authority: string;
   /** The headers, without `host`, pseudo-headers and hop-by-hop headers. A valid `content-length` and `te: trailers` are kept. */
   headers: HeaderList;
+  /** Whether a body follows, through the sink that the handler returns. */
   readonly hasBody: boolean;
   /** The protocol that the client asks to switch to, such as `websocket`, or empty. */
   readonly upgrade: string;
@@ -35,7 +38,9 @@ export interface HttpRequest {
 
 /** The client's end of an accepted connection. All requests of the connection share this object. */
 export interface Caller {
+  /** The client's IP address. */
   readonly host: string;
+  /** The client's TCP port. */
   readonly port: number;
   /**
    * The caller's verified identity in the mesh. Undefined for the local application and for any other caller without a mesh certificate.
@@ -61,6 +66,7 @@ export class RequestNotes {
   datacenter = '';
   /** The `host:port` that the request was last sent to. */
   upstreamAddress = '';
+  /** How often the request has been sent again. */
   retries = 0;
   /** The hash that the hash policies have computed for the request. The policies `ring_hash` and `maglev` pick the instance by it. */
   hash: number | undefined;
@@ -80,12 +86,15 @@ export class RequestNotes {
 export interface BodySink {
   /** Takes a chunk, which is valid only during the call. A result of false asks the writer to wait until its own sink gets `resume`. */
   write(chunk: Buffer): boolean;
+  /** Completes the body, with its trailers if it has any. */
   end(trailers?: HeaderList): void;
   /** Tells the owner of this sink that it may go on writing in the other direction. */
   resume(): void;
+  /** Ends the exchange in both directions before it is complete. */
   abort(failure: HttpFailure): void;
 }
 
+/** Receives a response: its head, and then its body. */
 export interface ResponseSink extends BodySink {
   /**
    * Called once, before the body. The only interim status that is passed on is 101: the server codecs answer `expect: 100-continue`
@@ -94,6 +103,7 @@ export interface ResponseSink extends BodySink {
   head(status: number, headers: HeaderList, hasBody: boolean): void;
 }
 
+/** Why an exchange was aborted. */
 export interface HttpFailure {
   /**
    * - `connect`: no connection was made, so nothing was sent
@@ -105,6 +115,7 @@ export interface HttpFailure {
    * - `timeout`, `cancelled`: this side, or the client, has given up
    */
   readonly kind: 'connect' | 'denied' | 'refused' | 'stale' | 'overflow' | 'reset' | 'timeout' | 'cancelled';
+  /** The cause in words, for logs and local replies. */
   readonly reason: string;
   /** Whether a `reset` was caused by a response that violates the protocol. The client then gets 502 instead of 503, as from Envoy. */
   readonly isMalformed?: boolean;

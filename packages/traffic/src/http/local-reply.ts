@@ -3,10 +3,13 @@ import { getHeader, type HeaderList } from './headers.ts';
 
 /** A response that the proxy makes itself, without asking the service. */
 export interface LocalReply {
+  /** The HTTP status. A gRPC client gets the corresponding gRPC status. */
   readonly status: number;
+  /** The text of the body, which the access log shows too. */
   readonly reason: string;
   /** Envoy's response flags for the access log, such as `UH`. Default: none. */
   readonly flags?: string;
+  /** Further headers of the response. Default: none. */
   readonly headers?: HeaderList;
 }
 

@@ -19,7 +19,9 @@ import { ignoreError, isOpen } from './stream.ts';
 import type { ReceiveWindows } from './windows.ts';
 import { Wire } from './wire.ts';
 
+/** The options of `serveHttp`. They apply to HTTP/1 too, except for `maxStreams`. */
 export interface Http2ServerOptions {
+  /** The clock for all timeouts of the connection, usually `systemClock` of `@lictor/protocol/system`. */
   readonly clock: Clock;
   /** How long the connection stays open without a request, in milliseconds. The default is one hour, and 0 means no limit. */
   readonly idleTimeoutMs?: number;

@@ -9,6 +9,7 @@ import type { Credentials } from './credentials.ts';
 /** A peer with a verified certificate. */
 export interface AuthenticatedPeer {
   readonly ok: true;
+  /** The peer's SPIFFE ID, parsed. */
   readonly id: ServiceSpiffeId | MeshGatewaySpiffeId;
   /** The name of the peered cluster to which the peer belongs. Absent for our own cluster. */
   readonly peerName?: string | undefined;
@@ -16,7 +17,9 @@ export interface AuthenticatedPeer {
   readonly isCallee?: boolean;
   /** The XFCC header in which our mesh gateway has named this caller. When it is set, the certificates below are the gateway's. */
   readonly relayedCert?: string;
+  /** The peer's SPIFFE ID as text. */
   readonly uri: string;
+  /** The serial number of the leaf certificate. */
   readonly serial: string;
   /** The certificates as the peer sent them, to verify an old connection again when the roots change. */
   readonly leafDer: Uint8Array;

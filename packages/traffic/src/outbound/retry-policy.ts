@@ -16,6 +16,7 @@ type ResponseTest = RetryPolicy['coversResponse'];
 /** The most retries that a request gets without a retry policy, after failures for which `isSafeToRetry` holds. */
 export const MAX_SAFE_RETRIES = 5;
 export const RETRY_BACKOFF: Backoff = { firstMs: 25, maxMs: 250, jitter: 1 };
+/** The retry budget is this share of a cluster's active requests, but at least `MIN_BUDGET` requests. */
 const BUDGET_SHARE = 0.2;
 const MIN_BUDGET = 32;
 /** The idempotent methods of RFC 9110 section 9.2.2. */
