@@ -159,7 +159,7 @@ describe('HTTP (Node CVE-2026-21710, CVE-2024-27982; @fastify/http-proxy CVE-202
         'packages/mesh/src/intention/relayed-caller.ts': 'names a caller from a peer, and is believed only from our own mesh gateway',
         'packages/xds/src/resources/inbound.ts': 'Envoy reads the header after it has written it from the verified certificate',
         'packages/mesh/src/proxy-settings/access-log.ts': 'the default access log shows it beside the real address, as in Consul',
-        'packages/traffic/src/edge/screens.ts': 'adds the address and scheme that a gateway has seen, and decides nothing by them',
+        'packages/traffic/src/edge/request-filters.ts': 'adds the address and scheme that a gateway has seen, and decides nothing by them',
         'packages/mesh/src/discovery-chain/match-route.ts': 'lists the headers whose lines Envoy joins',
         'packages/traffic/src/http/forwarded.ts': 'as with Envoy, hashes and variables use what the local application sends; no rule does',
         'packages/traffic/src/http/read-request.ts': 'as with Envoy, routes and variables read the scheme from it; no rule does',

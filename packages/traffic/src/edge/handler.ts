@@ -22,7 +22,7 @@ const NO_SERVICE: LocalReply = { status: 500, reason: 'the rule has no service',
 /** Serves one listener of an ingress or API gateway: filters, virtual host, rule, backend, and then the backend's own chain. */
 export function createEdgeHandler(listener: EdgeListener, deps: EdgeHandlerDeps): HttpHandler {
   const filters = edgeFilters(listener, deps);
-  const notFound = answer(NO_ROUTE, deps);
+  const notFound = localReplyHandler(NO_ROUTE, deps);
   const findHost = createHostTable(
     listener.VirtualHosts.flatMap(({ Domains, Rules }) => {
       const router = lazily(() => {
@@ -38,7 +38,7 @@ export function createEdgeHandler(listener: EdgeListener, deps: EdgeHandlerDeps)
   const handle: HttpHandler = (request, response) => {
     for (const filter of filters) {
       const refusal = filter(request);
-      if (refusal !== undefined) return answer(refusal, deps)(request, response);
+      if (refusal !== undefined) return localReplyHandler(refusal, deps)(request, response);
     }
     return (findHost(request.authority) ?? notFound)(request, response);
   };
@@ -48,7 +48,7 @@ export function createEdgeHandler(listener: EdgeListener, deps: EdgeHandlerDeps)
 function ruleHandler({ Match, Backends }: EdgeRule, deps: EdgeHandlerDeps): HttpHandler {
   const handlers = Backends.map((backend) => backendHandler(Match, backend, deps));
   const choose = weightedChoice(Backends.map(({ Weight }) => Weight));
-  return (request, response) => (handlers[choose(deps.random.float())] ?? answer(NO_SERVICE, deps))(request, response);
+  return (request, response) => (handlers[choose(deps.random.float())] ?? localReplyHandler(NO_SERVICE, deps))(request, response);
 }
 
 function backendHandler(match: RouteMatch, { Service, Filters }: EdgeBackend, deps: EdgeHandlerDeps): HttpHandler {
@@ -56,7 +56,7 @@ function backendHandler(match: RouteMatch, { Service, Filters }: EdgeBackend, de
   return deps.observe(id)(deps.upstreams.rerouted(id, (chain) => chainBehind(match, Filters, chain)));
 }
 
-function answer(reply: LocalReply, deps: EdgeHandlerDeps): HttpHandler {
+function localReplyHandler(reply: LocalReply, deps: EdgeHandlerDeps): HttpHandler {
   return deps.observe()((request, response) => replyLocally(request, response, reply));
 }
 

@@ -81,7 +81,7 @@ export class ClientConnection {
     this.#restartIdleTimer();
     stream.on('close', () => {
       this.#openStreams--;
-      exchange.streamClosed(stream, () => this.#explain(stream, wasIdle));
+      exchange.streamClosed(stream, () => this.#failureOf(stream, wasIdle));
       this.#restartIdleTimer();
     });
     exchange.start(stream, this.#windows);
@@ -97,7 +97,7 @@ export class ClientConnection {
     this.#socket.destroy();
   }
 
-  #explain({ id = 0, rstCode }: ClientHttp2Stream, wasIdle: boolean): HttpFailure {
+  #failureOf({ id = 0, rstCode }: ClientHttp2Stream, wasIdle: boolean): HttpFailure {
     // REFUSED_STREAM also marks a stream that a GOAWAY overtook before it was sent. But Node copies the code of a GOAWAY to all open
     // streams, so the code proves nothing when the GOAWAY itself carried it.
     const isRefused = rstCode === REFUSED_STREAM && this.#goawayCode !== REFUSED_STREAM;

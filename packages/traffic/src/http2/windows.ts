@@ -38,7 +38,7 @@ export class ReceiveWindows {
     this.#socket = socket;
     const startedMs = clock.monotonic();
     session.once('connect', () => this.#setConnectionWindow());
-    session.once('localSettings', () => this.#fitTo(clock.monotonic() - startedMs));
+    session.once('localSettings', () => this.#fitToRoundTrip(clock.monotonic() - startedMs));
   }
 
   /** Pauses a stream until its reader resumes it, and from now on counts its unread bytes. */
@@ -50,12 +50,12 @@ export class ReceiveWindows {
     const push = stream.push.bind(stream);
     stream.push = (chunk: Buffer | null) => {
       this.#uncheckedBytes += chunk?.length ?? 0;
-      if (this.#uncheckedBytes >= CHECK_INTERVAL_BYTES) this.#check();
+      if (this.#uncheckedBytes >= CHECK_INTERVAL_BYTES) this.#checkUnread();
       return push(chunk);
     };
     stream.once('close', () => {
       this.#slowStreams.delete(stream);
-      if (this.#isNarrowed) this.#check();
+      if (this.#isNarrowed) this.#checkUnread();
     });
   }
 
@@ -63,7 +63,7 @@ export class ReceiveWindows {
     return 2 * this.#wideBytes;
   }
 
-  #fitTo(roundTripMs: number): void {
+  #fitToRoundTrip(roundTripMs: number): void {
     const bytes = Math.min(Math.floor(roundTripMs * WINDOW_BYTES_PER_MS), MAX_STREAM_WINDOW_BYTES);
     if (bytes <= MIN_STREAM_WINDOW_BYTES) return;
     this.#wideBytes = bytes;
@@ -71,7 +71,7 @@ export class ReceiveWindows {
     this.#setStreamWindows();
   }
 
-  #check(): void {
+  #checkUnread(): void {
     this.#uncheckedBytes = 0;
     let unreadBytes = 0;
     for (const stream of this.#slowStreams) unreadBytes += stream.readableLength;

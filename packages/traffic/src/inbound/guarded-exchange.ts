@@ -3,7 +3,7 @@ import type { BodySink, HttpFailure, HttpHandler, HttpRequest, ResponseSink } fr
 import { getHeader, type HeaderList } from '../http/headers.ts';
 import { DISCARD, type LocalReply, replyLocally } from '../http/local-reply.ts';
 
-const CLOSED: ResponseSink = { ...DISCARD, head: () => undefined };
+const CLOSED_SINK: ResponseSink = { ...DISCARD, head: () => undefined };
 
 /** An exchange that a layer can hold back before it reaches the next handler, and can end at any time. */
 export class GuardedExchange implements ResponseSink {
@@ -25,7 +25,7 @@ export class GuardedExchange implements ResponseSink {
   }
 
   get isOver(): boolean {
-    return this.#response === CLOSED;
+    return this.#response === CLOSED_SINK;
   }
 
   /** Passes the request to the next handler, with the part of its body that has arrived so far. */
@@ -82,8 +82,8 @@ export class GuardedExchange implements ResponseSink {
   /** Marks the exchange as over, and returns the caller's sink for a last call. */
   finish(): ResponseSink {
     const response = this.#response;
-    this.#response = CLOSED;
-    if (response !== CLOSED) this.#onOver(this);
+    this.#response = CLOSED_SINK;
+    if (response !== CLOSED_SINK) this.#onOver(this);
     return response;
   }
 }

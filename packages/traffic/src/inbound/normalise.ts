@@ -5,7 +5,7 @@ import { badRequest, type RequestFilter } from './request-filter.ts';
 export type Normalization = NonNullable<NonNullable<Mesh['HTTP']>['Incoming']>['RequestNormalization'];
 
 /** Matches the paths that normalisation could change. All others, which are most, skip it. */
-const UNUSUAL = /[%\\]|\/[./]/;
+const MAY_NEED_NORMALISING = /[%\\]|\/[./]/;
 const ESCAPED_SLASH = /%2f|%5c/gi;
 /** An escape of a letter, a digit or `-._~`, which means the same as the character (RFC 3986 section 6.2.2.2). */
 const NEEDLESS_ESCAPE = /%(?:2[de]|3\d|[46][1-9a-f]|5[\daf]|7[\dae])/gi;
@@ -17,7 +17,7 @@ export function normalisePath(settings: Normalization): RequestFilter {
   const action = settings?.PathWithEscapedSlashesAction ?? '';
   return (request) => {
     const given = pathOf(request.target);
-    if (!UNUSUAL.test(given)) return undefined;
+    if (!MAY_NEED_NORMALISING.test(given)) return undefined;
     const unescaped = given.replace(ESCAPED_SLASH, decodeURIComponent);
     if (unescaped !== given && action === 'REJECT_REQUEST') return badRequest('encoded slash in path');
     let path = action.startsWith('UNESCAPE_') ? unescaped : given;

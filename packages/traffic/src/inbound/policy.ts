@@ -10,18 +10,18 @@ import { stripInternalHeaders } from './internal-headers.ts';
 import type { KeyCacheDeps } from './jwt/key-cache.ts';
 import { JwtProviders } from './jwt/providers.ts';
 import { normalisePath, filterUnderscores } from './normalise.ts';
-import { type Limits, limitRate } from './rate-limit.ts';
+import { type InboundLimits, limitRate } from './rate-limit.ts';
 import { adoptRelayedCaller } from './relayed-caller.ts';
 import type { RequestFilter } from './request-filter.ts';
 import type { InboundSettings } from './settings.ts';
 
 /** The inbound layers of one snapshot, in the order in which a request passes them. */
-export interface Policy {
+export interface InboundPolicy {
   readonly filters: readonly RequestFilter[];
   readonly jwt: JwtProviders;
   readonly intentions: Intentions;
   /** The rate limit comes last, so that denied callers cannot use it up. */
-  readonly rate: { readonly limits: Limits; readonly filter: RequestFilter | undefined } | undefined;
+  readonly rate: { readonly limits: InboundLimits; readonly filter: RequestFilter | undefined } | undefined;
 }
 
 export interface PolicyDeps extends KeyCacheDeps {
@@ -31,7 +31,11 @@ export interface PolicyDeps extends KeyCacheDeps {
 /**
  * Compiles the inbound layers. Their state, such as keys and token buckets, is taken over from `former` where the settings are unchanged.
  */
-export function compilePolicy({ Service, Inbound, Mesh, Leaf }: ProxySnapshot, deps: PolicyDeps, former: Policy | undefined): Policy {
+export function compilePolicy(
+  { Service, Inbound, Mesh, Leaf }: ProxySnapshot,
+  deps: PolicyDeps,
+  former: InboundPolicy | undefined,
+): InboundPolicy {
   const { HTTP } = decode(meshSchema, Mesh ?? {});
   const normalization = HTTP?.Incoming?.RequestNormalization;
   const jwt = new JwtProviders(Inbound.JwtProviders, deps, former?.jwt);
@@ -55,9 +59,13 @@ function completeRequest(ids: RequestIds): RequestFilter {
   return (request) => completeHeaders(request, request.caller.peer === undefined ? 'http' : 'https', ids);
 }
 
-function compileRate(inbound: InboundSnapshot, { settings, clock, logger }: PolicyDeps, former: Policy['rate']): Policy['rate'] {
+function compileRate(
+  inbound: InboundSnapshot,
+  { settings, clock, logger }: PolicyDeps,
+  former: InboundPolicy['rate'],
+): InboundPolicy['rate'] {
   try {
-    const limits: Limits = {
+    const limits: InboundLimits = {
       ...decode(rateLimitsSchema, inbound.ServiceDefaults?.RateLimits ?? {}),
       PerSource: {
         RequestsPerSecond: settings.number(inbound, 'source_requests_per_second'),

@@ -14,7 +14,7 @@ interface Rate {
   readonly RequestsMaxBurst: number;
 }
 
-export interface Limits extends RateLimits {
+export interface InboundLimits extends RateLimits {
   readonly PerSource: Rate;
 }
 
@@ -26,7 +26,7 @@ const MAX_SOURCES = 10_000;
  * A refused request counts towards neither, so a source that exceeds its own limit takes nothing from other sources. Returns undefined when
  * no limit is configured.
  */
-export function limitRate({ InstanceLevel, PerSource }: Limits, clock: Clock): RequestFilter | undefined {
+export function limitRate({ InstanceLevel, PerSource }: InboundLimits, clock: Clock): RequestFilter | undefined {
   const instance = InstanceLevel.RequestsPerSecond > 0 ? new RequestLimit(InstanceLevel, 'this instance') : undefined;
   const routes = InstanceLevel.Routes.map((route) => ({ matches: compilePath(route), limit: new RequestLimit(route, 'this route') }));
   if (instance === undefined && routes.length === 0 && PerSource.RequestsPerSecond === 0) return undefined;

@@ -7,7 +7,7 @@ import type { LocalReply } from '../http/local-reply.ts';
 import type { AuthenticatedPeer } from '../identity/authenticate.ts';
 import { GuardedExchange } from './guarded-exchange.ts';
 import type { JwtResult } from './jwt/providers.ts';
-import { compilePolicy, type Policy, type PolicyDeps } from './policy.ts';
+import { compilePolicy, type InboundPolicy, type PolicyDeps } from './policy.ts';
 import { InboundSettings } from './settings.ts';
 
 export interface InboundRulesDeps {
@@ -23,16 +23,16 @@ export interface InboundRulesDeps {
 }
 
 /** An allowed request as the intentions saw it, before its JWTs were removed. It is kept so that an update can authorise it again. */
-interface Admission {
+interface AllowedRequest {
   readonly request: HttpRequest;
   readonly tokens: JwtResult;
 }
 
-type Outcome = Admission | LocalReply;
+type FilterOutcome = AllowedRequest | LocalReply;
 
 const NO_RULES: LocalReply = { status: 503, reason: 'the rules of this service are not known yet' };
 /** After an update, this many requests in progress are authorised again in each turn of the event loop. */
-const REVIEW_BATCH = 256;
+const REAUTHORIZE_BATCH = 256;
 
 /** The rules for calls to one service. Everything is refused before the first `update`. */
 export class InboundRules {
@@ -40,10 +40,10 @@ export class InboundRules {
   readonly #isLive: boolean;
   readonly #auditLog: AuditLog | undefined;
   readonly #abort = new AbortController();
-  readonly #inProgress = new Map<GuardedExchange, Admission>();
+  readonly #inProgress = new Map<GuardedExchange, AllowedRequest>();
   readonly #meter: TrafficMeter | undefined;
   #snapshot: ProxySnapshot | undefined;
-  #policy: Policy | undefined;
+  #policy: InboundPolicy | undefined;
 
   constructor({ clock, random, logger, revocation, meter, auditLog }: InboundRulesDeps) {
     this.#meter = meter;
@@ -80,7 +80,7 @@ export class InboundRules {
     this.#snapshot = snapshot;
     if (snapshot.Inbound === before?.Inbound && snapshot.Mesh === before.Mesh && snapshot.Leaf === before.Leaf) return;
     this.#policy = compilePolicy(snapshot, this.#deps, this.#policy);
-    this.#review([...this.#inProgress], this.#policy);
+    this.#reauthorize([...this.#inProgress], this.#policy);
     if (this.#isLive) this.#meter?.review(snapshot.Service, (source) => this.#policy?.intentions.decideFor(source));
   }
 
@@ -94,7 +94,7 @@ export class InboundRules {
     this.#abort.abort();
   }
 
-  #filter(request: HttpRequest, conclude: (outcome: Outcome) => void): void {
+  #filter(request: HttpRequest, conclude: (outcome: FilterOutcome) => void): void {
     const policy = this.#policy;
     if (policy === undefined) return conclude(NO_RULES);
     for (const filter of policy.filters) {
@@ -113,9 +113,9 @@ export class InboundRules {
    * Authorises the requests in progress again after an update. A JWT that was valid when its request began stays valid, like the
    * certificate of an open connection.
    */
-  #review(waiting: [GuardedExchange, Admission][], policy: Policy): void {
+  #reauthorize(waiting: [GuardedExchange, AllowedRequest][], policy: InboundPolicy): void {
     if (policy !== this.#policy) return;
-    for (const [exchange, { request, tokens }] of waiting.splice(-REVIEW_BATCH)) {
+    for (const [exchange, { request, tokens }] of waiting.splice(-REAUTHORIZE_BATCH)) {
       const conclude = (verified: JwtResult): void => {
         if (policy !== this.#policy || exchange.isOver) return;
         const before = request.notes.decision;
@@ -129,14 +129,14 @@ export class InboundRules {
       if (present instanceof Promise) void present.then(conclude);
       else conclude(present);
     }
-    if (waiting.length > 0) this.#deps.clock.setTimer(0, () => this.#review(waiting, policy));
+    if (waiting.length > 0) this.#deps.clock.setTimer(0, () => this.#reauthorize(waiting, policy));
   }
 }
 
-function decide({ intentions, rate, jwt }: Policy, request: HttpRequest, tokens: JwtResult): Outcome {
+function decide({ intentions, rate, jwt }: InboundPolicy, request: HttpRequest, tokens: JwtResult): FilterOutcome {
   const refusal = intentions.authorize(request, tokens) ?? rate?.filter?.(request);
   if (refusal !== undefined) return refusal;
-  const admission = { request: { ...request }, tokens };
+  const allowed = { request: { ...request }, tokens };
   jwt.forward(request, tokens);
-  return admission;
+  return allowed;
 }

@@ -1,13 +1,13 @@
 import type { BodySink, HttpFailure, HttpRequest, ResponseSink } from '../http/exchange.ts';
 import { getHeader, type HeaderList } from '../http/headers.ts';
 import { DISCARD } from '../http/local-reply.ts';
-import type { Choice, Cluster } from './cluster.ts';
+import type { HostChoice, Cluster } from './cluster.ts';
 
 export interface AttemptOwner {
   /** Called with the head of the response. A result of false discards the response, because the request is retried. */
-  accepts(status: number, headers: HeaderList, choice: Choice): boolean;
+  accepts(status: number, headers: HeaderList, choice: HostChoice): boolean;
   /** Called when the attempt fails before its response has begun. */
-  failed(failure: HttpFailure, choice: Choice): void;
+  failed(failure: HttpFailure, choice: HostChoice): void;
 }
 
 /** The gRPC statuses that count as failures of an instance, with their HTTP equivalents (google.rpc.Code). */
@@ -20,13 +20,13 @@ export class Attempt implements ResponseSink {
   sink: BodySink = DISCARD;
   readonly #owner: AttemptOwner;
   readonly #cluster: Cluster;
-  readonly #choice: Choice;
+  readonly #choice: HostChoice;
   readonly #response: ResponseSink;
   #state: 'sent' | 'responding' | 'upgraded' | 'aborted' = 'sent';
   /** The directions that have to end before the host is free: the response, and after an upgrade the request too. */
   #openDirections = 1;
 
-  constructor(owner: AttemptOwner, cluster: Cluster, choice: Choice, response: ResponseSink) {
+  constructor(owner: AttemptOwner, cluster: Cluster, choice: HostChoice, response: ResponseSink) {
     this.#owner = owner;
     this.#cluster = cluster;
     this.#choice = choice;

@@ -11,7 +11,7 @@ export interface Tier {
   readonly hosts: readonly Host[];
 }
 
-export interface Choice {
+export interface HostChoice {
   readonly target: ChainTarget;
   readonly host: Host;
 }
@@ -48,7 +48,7 @@ export interface ClusterDeps {
   onAvoided(): void;
 }
 
-interface Selection extends Tier {
+interface HostSelection extends Tier {
   readonly picker: Picker;
   /** The time at which the next avoided host returns, which outdates this selection. */
   readonly validUntilMs: number;
@@ -72,7 +72,7 @@ export class Cluster {
    */
   readonly waiting = new Set<() => void>();
   #config: ClusterConfig;
-  #selection: Selection | undefined;
+  #selection: HostSelection | undefined;
 
   constructor(config: ClusterConfig, deps: ClusterDeps) {
     this.#config = config;
@@ -107,7 +107,7 @@ export class Cluster {
   }
 
   /** Picks a host, preferably one that is not in `tried`. Returns undefined when the cluster is empty. */
-  pick(hash: number | undefined, tried?: readonly Host[]): Choice | undefined {
+  pick(hash: number | undefined, tried?: readonly Host[]): HostChoice | undefined {
     const { target, hosts, picker } = this.#select();
     const host = hosts[picker(hash)];
     if (host === undefined) return undefined;
@@ -130,7 +130,7 @@ export class Cluster {
   }
 
   /** Reports a response's status, or the status that stands for a failure, to the passive health check, which may eject the host. */
-  record({ host, target }: Choice, status: number, isUnreachable = false): void {
+  record({ host, target }: HostChoice, status: number, isUnreachable = false): void {
     const { outlier } = host;
     if (status < 500) return outlier.succeeded();
     const { clock, random, logger } = this.deps;
@@ -150,7 +150,7 @@ export class Cluster {
     return ejected * 100 < hosts.length * this.#config.outliers.maxEjectionPercent;
   }
 
-  #select(): Selection {
+  #select(): HostSelection {
     const known = this.#selection;
     if (known?.validUntilMs === Infinity) return known;
     const nowMs = this.deps.clock.monotonic();
@@ -163,7 +163,7 @@ export class Cluster {
   }
 
   /** A retry stays in the current tier while that tier has usable hosts, because an error status is no reason to fail over. */
-  #pickUntried(tried: readonly Host[]): Choice | undefined {
+  #pickUntried(tried: readonly Host[]): HostChoice | undefined {
     const nowMs = this.deps.clock.monotonic();
     const { target, hosts } = this.#select();
     const isUntried = (host: Host): boolean => !tried.includes(host);

@@ -4,7 +4,7 @@ import { foldName, type MeshEndpoint, type UpstreamSnapshot } from '@lictor/prot
 import { type Instance, type InstanceLoad, instanceOf } from '../balancer/instance.ts';
 import { Cluster, type ClusterConfig, type ClusterDeps, type Tier } from './cluster.ts';
 import { Host } from './host.ts';
-import { endpointTiers, type Origin, whyEmpty } from './tiers.ts';
+import { endpointTiers, type Origin, emptyReasonOf } from './tiers.ts';
 
 export interface TargetStatus {
   readonly id: string;
@@ -104,7 +104,7 @@ export class Clusters {
       primary,
       namePrefix: CustomizationHash === undefined ? '' : `${CustomizationHash}~`,
       tiers: targets.flatMap(({ ID }) => this.#tiersByTarget.get(ID) ?? []),
-      emptyReason: whyEmpty(targets, snapshot),
+      emptyReason: emptyReasonOf(targets, snapshot),
       balancer: node.LoadBalancer ?? {},
       outliers,
       maxActive: limits.maxConcurrentRequests,

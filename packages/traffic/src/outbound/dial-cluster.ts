@@ -1,6 +1,6 @@
 import type { Timer } from '@lictor/protocol';
 import { REFUSAL, type Refusal } from '../relay/refusal.ts';
-import { type Choice, type Cluster, type ClusterName, EMPTY_WAIT_MS } from './cluster.ts';
+import { type HostChoice, type Cluster, type ClusterName, EMPTY_WAIT_MS } from './cluster.ts';
 import type { Host } from './host.ts';
 import { NO_CHAIN } from './layers.ts';
 
@@ -32,7 +32,7 @@ const MAX_ATTEMPTS = 3;
 /**
  * These refusals end a dial and do not count against the host: every instance would deny the caller alike, or the caller itself has gone.
  */
-const FINAL: ReadonlySet<Refusal['code']> = new Set([REFUSAL.denied, REFUSAL.unauthenticated, REFUSAL.reset]);
+const FINAL_REFUSALS: ReadonlySet<Refusal['code']> = new Set([REFUSAL.denied, REFUSAL.unauthenticated, REFUSAL.reset]);
 
 /**
  * Connects to a host of the cluster, for sidecars, gateways and the SDK alike. It waits briefly for a first host, tries other hosts after a
@@ -121,7 +121,7 @@ class DialLoop<T> {
     return (this.#deadlineMs - deps.clock.monotonic()) / Math.max(1, Math.min(hosts, MAX_ATTEMPTS) - this.#tried.length);
   }
 
-  #connected(choice: Choice, connection: T): void {
+  #connected(choice: HostChoice, connection: T): void {
     const { host } = choice;
     const release = (): void => this.#cluster.finished(host);
     this.#cluster.record(choice, 200);
@@ -130,9 +130,9 @@ class DialLoop<T> {
     this.#dialer.discard(connection);
   }
 
-  #refused(choice: Choice, refusal: Refusal): void {
+  #refused(choice: HostChoice, refusal: Refusal): void {
     this.#cluster.finished(choice.host);
-    if (FINAL.has(refusal.code)) return this.#fail(refusal);
+    if (FINAL_REFUSALS.has(refusal.code)) return this.#fail(refusal);
     this.#cluster.record(choice, 503, true);
     this.#tried.push(choice.host);
     this.#lastRefusal = unavailable(refusal.reason);

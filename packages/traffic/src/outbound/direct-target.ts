@@ -21,7 +21,7 @@ export interface EndpointList {
 }
 
 const NODE = 'resolver';
-const NOWHERE = { Datacenter: '', Locality: null };
+const NO_ORIGIN = { Datacenter: '', Locality: null };
 const UNLIMITED = { maxConnections: Infinity, maxPendingRequests: Infinity, maxConcurrentRequests: Infinity };
 
 /**
@@ -75,7 +75,7 @@ export class DirectTarget {
     const warn = (problem: string): void => logger.debug('ignoring a setting', { target: list.name, problem });
     const snapshot = upstreamOf(list);
     // The gateway's listener limits the connections of all targets together.
-    this.#clusters.update(snapshot, { ...readUpstreamSettings(snapshot, warn), limits: UNLIMITED }, NOWHERE);
+    this.#clusters.update(snapshot, { ...readUpstreamSettings(snapshot, warn), limits: UNLIMITED }, NO_ORIGIN);
     const cluster = this.#clusters.byNode.get(NODE);
     const forward = cluster === undefined ? noChain : forwardTo(cluster, compileRetryPolicy());
     this.#handler = hashLayer(list.balancer, random, warn)?.(forward) ?? forward;

@@ -5,7 +5,7 @@ import type { HeaderList } from '../http/headers.ts';
 import { failureReply, type LocalReply, replyLocally } from '../http/local-reply.ts';
 import { Attempt, type AttemptOwner } from './attempt.ts';
 import { BodyBuffer } from './body-buffer.ts';
-import { type Choice, type Cluster, EMPTY_WAIT_MS } from './cluster.ts';
+import { type HostChoice, type Cluster, EMPTY_WAIT_MS } from './cluster.ts';
 import type { Host } from './host.ts';
 import { isSafeToRetry, MAX_SAFE_RETRIES, RETRY_BACKOFF, retryBudget, type RetryPolicy } from './retry-policy.ts';
 
@@ -67,7 +67,7 @@ class Forwarding implements BodySink, AttemptOwner {
     if (cluster.waiting.size >= cluster.config.maxPending) return this.#overflow('max_pending_requests');
     this.#waiter = () => this.#send();
     cluster.waiting.add(this.#waiter);
-    this.#watchForEmptiness();
+    this.#failWhenEmpty();
   }
 
   write(chunk: Buffer): boolean {
@@ -91,14 +91,14 @@ class Forwarding implements BodySink, AttemptOwner {
     this.#attempt?.cancel(failure);
   }
 
-  accepts(status: number, headers: HeaderList, { host }: Choice): boolean {
+  accepts(status: number, headers: HeaderList, { host }: HostChoice): boolean {
     const retries = !this.#isCommitted && this.#policy.coversResponse(status, headers) && this.#takePolicyRetry();
     if (retries) this.#retry(host);
     else this.#commit();
     return !retries;
   }
 
-  failed(failure: HttpFailure, { host }: Choice): void {
+  failed(failure: HttpFailure, { host }: HostChoice): void {
     if (this.#isCommitted) this.#reply(failureReply(failure));
     else if (isSafeToRetry(failure, this.#request.method) && this.#safeRetries++ < MAX_SAFE_RETRIES) this.#retry(host);
     else if (this.#policy.coversFailure(failure) && this.#takePolicyRetry()) this.#retry(host);
@@ -108,10 +108,10 @@ class Forwarding implements BodySink, AttemptOwner {
   /**
    * Fails a waiting request when the cluster has no hosts. The check repeats, because the last host may leave while the request is queued.
    */
-  #watchForEmptiness(): void {
+  #failWhenEmpty(): void {
     this.#timer = this.#cluster.deps.clock.setTimer(EMPTY_WAIT_MS, () => {
       if (this.#cluster.isEmpty) this.#send();
-      else this.#watchForEmptiness();
+      else this.#failWhenEmpty();
     });
   }
 

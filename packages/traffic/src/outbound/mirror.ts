@@ -22,7 +22,7 @@ export function mirrorLayer({ percent, target, copies }: Mirror, clock: Clock, r
     if (handler === undefined) return next(request, response);
     const shadow = shadowOf(request);
     const sink = next(request, response);
-    const copy = new Copy(copies, clock);
+    const copy = new MirroredRequest(copies, clock);
     copy.send(handler, shadow);
     return request.hasBody ? tee(sink, copy) : sink;
   };
@@ -35,7 +35,7 @@ function shadowOf(request: HttpRequest): HttpRequest {
   return { method, target, authority, headers: [...headers], hasBody, upgrade, version, caller, notes: new RequestNotes() };
 }
 
-function tee(sink: BodySink, copy: Copy): BodySink {
+function tee(sink: BodySink, copy: MirroredRequest): BodySink {
   return {
     write(chunk) {
       copy.writeRequest(chunk);
@@ -53,7 +53,7 @@ function tee(sink: BodySink, copy: Copy): BodySink {
   };
 }
 
-class Copy implements ResponseSink {
+class MirroredRequest implements ResponseSink {
   readonly #copies: Set<ResponseSink>;
   readonly #timer: Timer;
   #sink = DISCARD;

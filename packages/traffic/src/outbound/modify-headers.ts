@@ -20,7 +20,7 @@ const RESERVED = new Set(['host', 'content-length', 'transfer-encoding', 'connec
 const CONTROL_CHARACTER = /[^\t -~\u0080-\uffff]/;
 /** Matches what a header cannot hold. It is removed from a variable's value, which can be any text, such as a part of the query. */
 const NO_HEADER_BYTE = /[^\t -~\x80-\xff]/g;
-const NONE: HeaderList = [];
+const NO_HEADERS: HeaderList = [];
 
 /**
  * Returns a layer that applies `RequestHeaders` and `ResponseHeaders` in the order of the destinations, or undefined when they have none.
@@ -33,7 +33,7 @@ export function headerLayer(destinations: readonly ChainDestination[], context: 
   if (requestEdits.length + responseEdits.length === 0) return undefined;
   return (next) => (request, response) => {
     const startedMs = clock.now();
-    for (const edit of requestEdits) edit(request.headers, sourceOf(request, startedMs, 0, 0, NONE));
+    for (const edit of requestEdits) edit(request.headers, sourceOf(request, startedMs, 0, 0, NO_HEADERS));
     if (responseEdits.length === 0) return next(request, response);
     const editResponse = (headers: HeaderList, status: number): void => {
       const source = sourceOf(request, startedMs, clock.now() - startedMs, status, headers);
@@ -52,7 +52,17 @@ function sourceOf(
 ): VariableSource {
   const { caller, notes } = request;
   const from = joinHostPort(caller.host, caller.port);
-  return { startedMs, durationMs, from, to: notes.upstreamAddress, request, status, responseHeaders, trailers: NONE, flags: notes.flags };
+  return {
+    startedMs,
+    durationMs,
+    from,
+    to: notes.upstreamAddress,
+    request,
+    status,
+    responseHeaders,
+    trailers: NO_HEADERS,
+    flags: notes.flags,
+  };
 }
 
 /** The order is Envoy's: `Remove`, then all values are computed, then `Set` and `Add`. An empty value changes nothing. */

@@ -18,7 +18,7 @@ export function endpointTiers(
 /**
  * Returns the reason that a caller gets when none of the targets has an endpoint. It begins with Envoy's text, because clients match on it.
  */
-export function whyEmpty(targets: readonly ChainTarget[], snapshot: UpstreamSnapshot): string {
+export function emptyReasonOf(targets: readonly ChainTarget[], snapshot: UpstreamSnapshot): string {
   const causes = targets.map(
     ({ ID, Peer }) =>
       snapshot.Error ||

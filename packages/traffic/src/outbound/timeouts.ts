@@ -104,7 +104,7 @@ class TimedResponse implements ResponseSink {
 
   abort(failure: HttpFailure): void {
     this.stop();
-    this.#breakOff(failure, failureReply(failure));
+    this.#abortResponse(failure, failureReply(failure));
   }
 
   #endDirection(): void {
@@ -125,10 +125,10 @@ class TimedResponse implements ResponseSink {
     // A client that stops in the middle of its request is no failure of the instance.
     this.sink.abort({ kind: isSent ? 'timeout' : 'cancelled', reason: reply.reason });
     if (this.#status === 0) replyLocally(this.#request, this.#response, isSent ? { ...reply, status: 504 } : reply);
-    else this.#breakOff({ kind: 'timeout', reason: reply.reason }, reply);
+    else this.#abortResponse({ kind: 'timeout', reason: reply.reason }, reply);
   }
 
-  #breakOff(failure: HttpFailure, { flags = '' }: LocalReply): void {
+  #abortResponse(failure: HttpFailure, { flags = '' }: LocalReply): void {
     this.#request.notes.flags = flags;
     this.#request.notes.reason = failure.reason;
     this.#response.abort(failure);

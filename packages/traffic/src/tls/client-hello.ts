@@ -69,12 +69,12 @@ export function readClientHello(bytes: Buffer): HelloReading {
     if (message.length < MESSAGE_HEADER_BYTES) continue;
     if (message[0] !== CLIENT_HELLO) return { error: 'not a ClientHello' };
     const end = MESSAGE_HEADER_BYTES + message.readUIntBE(1, 3);
-    if (message.length >= end) return readBody(new Fields(message.subarray(MESSAGE_HEADER_BYTES, end)));
+    if (message.length >= end) return readBody(new FieldReader(message.subarray(MESSAGE_HEADER_BYTES, end)));
   }
   return { error: `the ClientHello has more than ${MAX_BYTES} bytes or ${MAX_RECORDS} records` };
 }
 
-function readBody(body: Fields): HelloReading {
+function readBody(body: FieldReader): HelloReading {
   try {
     body.take(VERSION_AND_RANDOM_BYTES);
     // Skip the session id, the cipher suites and the compression methods.
@@ -99,7 +99,7 @@ function readBody(body: Fields): HelloReading {
   }
 }
 
-class Fields {
+class FieldReader {
   rest: Buffer;
 
   constructor(bytes: Buffer) {
@@ -113,7 +113,7 @@ class Fields {
     return taken;
   }
 
-  vector(lengthBytes: number): Fields {
-    return new Fields(this.take(this.take(lengthBytes).readUIntBE(0, lengthBytes)));
+  vector(lengthBytes: number): FieldReader {
+    return new FieldReader(this.take(this.take(lengthBytes).readUIntBE(0, lengthBytes)));
   }
 }

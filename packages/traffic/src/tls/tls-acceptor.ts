@@ -46,7 +46,7 @@ export interface PlaintextPlan {
   accept(): boolean;
 }
 
-interface Unfinished {
+interface PendingHandshake {
   readonly socket: Socket;
   readonly from: HandshakeFailure['from'];
   readonly timers: Timer[];
@@ -73,7 +73,7 @@ export class TlsAcceptor {
    * The handshakes in progress. They are keyed by `connectionKey`, because a TLS server's events give the TLS socket and not the TCP
    * socket.
    */
-  readonly #unfinished = new Map<string, Unfinished>();
+  readonly #unfinished = new Map<string, PendingHandshake>();
 
   constructor(deps: TlsAcceptorDeps) {
     this.#deps = deps;
@@ -82,7 +82,7 @@ export class TlsAcceptor {
   accept(socket: Socket, plan: HandshakePlan): void {
     const { clock } = this.#deps;
     const key = connectionKey(socket);
-    const handshake: Unfinished = { socket, from: { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 }, timers: [] };
+    const handshake: PendingHandshake = { socket, from: { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 }, timers: [] };
     const fail = (kind: HandshakeFailure['kind'], reason: string): void => this.#fail(key, handshake, kind, reason);
     socket.on('error', () => undefined);
     // A connection that the client has already reset has no address, so its key would not be unique.
@@ -153,14 +153,14 @@ export class TlsAcceptor {
     this.#fail(key, handshake, 'code' in error && error.code === 'ECONNRESET' ? 'hung-up' : 'failed', error.message);
   }
 
-  #fail(key: string, handshake: Unfinished, kind: HandshakeFailure['kind'], reason: string): void {
+  #fail(key: string, handshake: PendingHandshake, kind: HandshakeFailure['kind'], reason: string): void {
     if (!this.#finish(key, handshake)) return;
     handshake.socket.destroy();
     this.#deps.onFailure({ kind, reason, from: handshake.from });
   }
 
   /** Forgets a handshake and cancels its timers. Returns false when it had already ended. */
-  #finish(key: string, handshake: Unfinished): boolean {
+  #finish(key: string, handshake: PendingHandshake): boolean {
     for (const timer of handshake.timers.splice(0)) timer.cancel();
     return this.#unfinished.get(key) === handshake && this.#unfinished.delete(key);
   }
