@@ -28,7 +28,7 @@ export function formatLogText({ timeMs, level, module, message, fields }: LogRec
     line += `${separator}${key}=${NEEDS_QUOTES.test(text) && !PLAIN_LIST.test(text) ? JSON.stringify(text) : text}`;
     separator = ' ';
   }
-  return escapeControls(line);
+  return escapeControls(line.replace(/[\b\t\n\f\r]/g, (control) => JSON.stringify(control).slice(1, -1)));
 }
 
 /** Formats a record as a JSON object on one line. */
@@ -52,11 +52,9 @@ export function formatLogTime(timeMs: number, fractionDigits: 3 | 6 = 3): string
   return `${local}${offsetMinutes < 0 ? '-' : '+'}${twoDigits(Math.trunc(minutes / 60))}:${twoDigits(minutes % 60)}`;
 }
 
-/** Replaces control characters by their escapes in JSON, also those that `JSON.stringify` keeps. */
+/** Replaces each control character by an escape such as `\u009b`, which is valid in JSON too. `JSON.stringify` keeps some of them. */
 export function escapeControls(text: string): string {
-  return text.replace(CONTROLS, (control) =>
-    control < ' ' ? JSON.stringify(control).slice(1, -1) : `\\u${control.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  return text.replace(CONTROLS, (control) => `\\u${control.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
 function textOf(value: unknown): string {
