@@ -23,11 +23,11 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dataDir, { recursive: true }));
 
-function resolve(fetch: SettingsSource['fetch'], isDevMode = false): Promise<ResolvedConfig> {
+function resolve(fetchSettings: SettingsSource['fetchSettings'], isDevMode = false): Promise<ResolvedConfig> {
   const hclFragments = [`data_dir = ${JSON.stringify(dataDir)} bind_addr = "127.0.0.1"`];
   const loadConfig = (fetched?: FetchedLayer): RuntimeConfig =>
     loadAgentConfig({ ...NOTHING_REQUESTED, isDevMode, hclFragments, fetched }, systemLoadEnvironment);
-  const inputs = { config: loadConfig(), loadConfig, settingsSource: { fetch }, signal: stopping.signal };
+  const inputs = { config: loadConfig(), loadConfig, settingsSource: { fetchSettings }, signal: stopping.signal };
   return resolveConfig(inputs, { clock, random: seededRandom(1), logger });
 }
 
@@ -49,11 +49,11 @@ describe('a source of settings', () => {
   });
 
   it('has 30 s for an attempt, even if it ignores its signal', async () => {
-    const fetch = vi.fn<SettingsSource['fetch']>().mockImplementationOnce(neverAnswers).mockResolvedValue(SETTINGS);
-    const resolved = resolve(fetch);
+    const fetchSettings = vi.fn<SettingsSource['fetchSettings']>().mockImplementationOnce(neverAnswers).mockResolvedValue(SETTINGS);
+    const resolved = resolve(fetchSettings);
     await clock.advance(31_000);
     await resolved;
-    expect(fetch.mock.calls.map(([, signal]) => signal.aborted)).toEqual([true, false]);
+    expect(fetchSettings.mock.calls.map(([, signal]) => signal.aborted)).toEqual([true, false]);
     expect(loggedErrors()).toEqual(['no answer within 30s']);
   });
 
@@ -62,7 +62,7 @@ describe('a source of settings', () => {
     ['an option that cannot be fetched', { options: { enable_script_checks: true } }, 'can set enable_script_checks'],
     ['an invalid CA', { options: {}, caPems: ['nothing'] }, 'Failed to load TLS files'],
   ])('is asked again after %s, which is not stored', async (_case, settings, error) => {
-    const resolved = resolve(vi.fn<SettingsSource['fetch']>().mockResolvedValueOnce(settings).mockResolvedValue(SETTINGS));
+    const resolved = resolve(vi.fn<SettingsSource['fetchSettings']>().mockResolvedValueOnce(settings).mockResolvedValue(SETTINGS));
     await clock.advance(0);
     expect(loggedErrors()).toEqual([expect.stringContaining(error)]);
     expect(existsSync(storedFile)).toBe(false);
@@ -74,8 +74,8 @@ describe('a source of settings', () => {
   it.each([
     ['an attempt', neverAnswers],
     ['a pause', () => Promise.reject(new Error('down'))],
-  ])('is given up when the agent stops during %s', async (_case, fetch) => {
-    const resolved = resolve(fetch);
+  ])('is given up when the agent stops during %s', async (_case, fetchSettings) => {
+    const resolved = resolve(fetchSettings);
     await clock.advance(0);
     stopping.abort();
     await expect(resolved).rejects.toMatchObject({ code: 'cancelled' });

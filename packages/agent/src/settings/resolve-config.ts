@@ -89,7 +89,7 @@ async function fetchWithinTimeout(
   try {
     return await new Promise((resolve, reject) => {
       signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
-      source.fetch(config, signal).then(resolve, reject);
+      source.fetchSettings(config, signal).then(resolve, reject);
     });
   } finally {
     timer.cancel();

@@ -61,10 +61,10 @@ it('a client joins with the gossip key, the CA and the token from a server, and 
   const folder = mkdtempSync(join(tmpdir(), 'lictor-source-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const server = await startServer(folder);
-  const fetchSettings = vi.fn<SettingsSource['fetch']>(({ nodeName }) => call(server, 'GET', `kv/settings/${nodeName}?raw`));
+  const fetchSettings = vi.fn<SettingsSource['fetchSettings']>(({ nodeName }) => call(server, 'GET', `kv/settings/${nodeName}?raw`));
   const hcl = [(await placeOf('client', folder)).hcl, 'node_meta { step = "joined" }'];
   const startClient = async (): Promise<EmbeddedAgent> => {
-    const started = await startEmbeddedAgent({ hcl, settingsSource: { fetch: fetchSettings } });
+    const started = await startEmbeddedAgent({ hcl, settingsSource: { fetchSettings } });
     onTestFinished(() => started.stop());
     return started;
   };

@@ -15,5 +15,5 @@ export interface SettingsSource {
    * @param config the configuration of the agent's own files and flags
    * @param signal aborts after 30 s, and when the start is cancelled
    */
-  fetch(config: RuntimeConfig, signal: AbortSignal): Promise<FetchedSettings>;
+  fetchSettings(config: RuntimeConfig, signal: AbortSignal): Promise<FetchedSettings>;
 }

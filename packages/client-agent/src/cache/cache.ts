@@ -153,6 +153,7 @@ export class Cache implements AgentCache {
     const deadlineMs = clock.monotonic() + (options.maxWaitMs ?? DEFAULT_WAIT_MS);
     const minIndex = options.minIndex ?? 0;
     let hasWaited = false;
+    // oxlint-disable-next-line lictor/one-blocking-query-loop -- This loop answers a blocking query, and sends none.
     for (;;) {
       // The token is checked before every answer, because it can expire while the servers are unreachable.
       const authorizer = permissions && (permissions.peek(options.token) ?? (await permissions.resolve(options.token)));

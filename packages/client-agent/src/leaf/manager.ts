@@ -83,6 +83,7 @@ export class LeafManager implements LeafSource {
     const minIndex = options.minIndex ?? 0;
     const deadlineMs = clock.monotonic() + (options.maxWaitMs ?? DEFAULT_WAIT_MS);
     let hasWaited = false;
+    // oxlint-disable-next-line lictor/one-blocking-query-loop -- This loop answers a blocking query, and sends none.
     for (;;) {
       const leaf = this.#leaf(request, options);
       if (leaf.machine.request()) this.#sign(leaf);
