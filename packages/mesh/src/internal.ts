@@ -164,7 +164,7 @@ export {
 } from './observed-traffic/index.ts';
 export { joinProblems } from './problems.ts';
 export { type ExposedPath, exposedPathsOf } from './proxy-settings/exposed-paths.ts';
-export { escapeFormat, type FormatPart, type FormatVariable, parseFormat } from './proxy-settings/format.ts';
+export { escapeFormat, type FormatVariable, parseFormat } from './proxy-settings/format.ts';
 export {
   DEFAULT_ACCESS_LOG_FIELDS,
   DEFAULT_UPSTREAM_LIMIT,

@@ -1,6 +1,6 @@
 import { Agent, request } from 'node:http';
 import { type Random, randomInteger } from '../../../packages/protocol/src/index.ts';
-import type { Answer, Call, Operation, Outcome } from '../../../packages/conformance/src/linearizability/index.ts';
+import type { CallResult, Call, Operation, Outcome } from '../../../packages/conformance/src/linearizability/index.ts';
 import type { ClusterServer } from './server.ts';
 
 export interface LoadOptions {
@@ -133,7 +133,7 @@ function toOutcome(call: Call, answered: Answered): Outcome {
   return { status: 'ok', returnMs, answer: { applied: text.trim() === 'true' } };
 }
 
-function toRead(status: number, text: string): Answer {
+function toRead(status: number, text: string): CallResult {
   if (status === 404) return { found: false };
   const [entry] = JSON.parse(text) as { Value: string | null; ModifyIndex: number }[];
   if (status !== 200 || entry === undefined) throw new Error(`a read was answered ${status} ${text}`);

@@ -17,11 +17,11 @@ const READS = [
 /** The fields that tell which objects an answer has. The other differential tests compare the rest. */
 const NAMING = /"(?:Key|Node|Service|ServiceName|CheckID|SourceName|DestinationName)":"[^"]+"/g;
 
-interface Answer {
+interface TrialResponse {
   readonly status: number;
   readonly value: unknown;
 }
-type Ask = (method: string, path: string, body?: unknown) => Promise<Answer>;
+type Ask = (method: string, path: string, body?: unknown) => Promise<TrialResponse>;
 
 /** Creates objects with all the names that random policies mention. */
 export async function populate(agent: RunningAgent): Promise<void> {
@@ -74,7 +74,7 @@ async function restoreKeys(manage: Ask): Promise<void> {
   );
 }
 
-function summarize({ status, value }: Answer): string {
+function summarize({ status, value }: TrialResponse): string {
   if (status !== 200) return String(status);
   const json = JSON.stringify(value);
   return json.match(NAMING)?.toSorted().join() ?? json;

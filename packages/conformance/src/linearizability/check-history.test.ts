@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { checkHistory } from './check-history.ts';
 import { checkKey } from './check-key.ts';
 import { explainFailure } from './explain.ts';
-import type { Answer, Operation } from './operation.ts';
+import type { CallResult, Operation } from './operation.ts';
 import { get, history, put, shows } from './testing/history.ts';
 import { naiveCheckKey } from './testing/naive-check.ts';
 import { simulateHistory } from './testing/simulated-register.ts';
@@ -42,8 +42,8 @@ describe('a simulated history that is linearizable', () => {
 });
 
 describe('the checker', () => {
-  const answers: fc.Arbitrary<Answer> = fc.oneof(
-    fc.constant<Answer>({ found: false }),
+  const answers: fc.Arbitrary<CallResult> = fc.oneof(
+    fc.constant<CallResult>({ found: false }),
     fc.record({ applied: fc.boolean() }),
     fc.record({ found: fc.constant<true>(true), value: fc.constantFrom('v0', 'v1', 'v2', 'v3'), index: fc.integer({ min: 11, max: 17 }) }),
   );
@@ -67,7 +67,7 @@ describe('the checker', () => {
     const index = fc.integer({ min: 0, max: 4 });
     const value = fc.constantFrom('x', 'y');
     const line = fc.oneof(
-      fc.tuple(fc.record({ kind: fc.constant<'get'>('get') }), fc.oneof(fc.constant<Answer>({ found: false }), shown(value, index))),
+      fc.tuple(fc.record({ kind: fc.constant<'get'>('get') }), fc.oneof(fc.constant<CallResult>({ found: false }), shown(value, index))),
       fc.tuple(fc.record({ kind: fc.constant<'put'>('put'), value }), applied()),
       fc.tuple(fc.record({ kind: fc.constant<'cas'>('cas'), index, value }), applied()),
       fc.tuple(fc.record({ kind: fc.constant<'delete'>('delete'), index }), applied()),
@@ -85,7 +85,7 @@ describe('the checker', () => {
     );
   });
 
-  function applied(): fc.Arbitrary<Answer | undefined> {
+  function applied(): fc.Arbitrary<CallResult | undefined> {
     return fc.oneof(
       fc.constant(undefined),
       fc.constant({ applied: true }),
@@ -94,11 +94,11 @@ describe('the checker', () => {
     );
   }
 
-  function shown(value: fc.Arbitrary<string>, index: fc.Arbitrary<number>): fc.Arbitrary<Answer> {
+  function shown(value: fc.Arbitrary<string>, index: fc.Arbitrary<number>): fc.Arbitrary<CallResult> {
     return fc.record({ found: fc.constant<true>(true), value, index: index.map((i) => i + 1) });
   }
 
-  function withAnswer(operation: Operation, answer: Answer): Operation {
+  function withAnswer(operation: Operation, answer: CallResult): Operation {
     if (operation.outcome.status !== 'ok' || 'applied' in operation.outcome.answer !== 'applied' in answer) return operation;
     return { ...operation, outcome: { ...operation.outcome, answer } };
   }

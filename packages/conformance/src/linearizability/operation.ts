@@ -24,12 +24,12 @@ export type Call =
   | { readonly kind: 'delete'; readonly index?: number };
 
 export type Outcome =
-  | { readonly status: 'ok'; readonly returnMs: number; readonly answer: Answer }
+  | { readonly status: 'ok'; readonly returnMs: number; readonly answer: CallResult }
   /** The operation may take effect at any time after the call, or never. */
   | { readonly status: 'unknown' }
   | { readonly status: 'failed' };
 
-export type Answer =
+export type CallResult =
   /** The answer of a get. `index` is the ModifyIndex. */
   | { readonly found: false }
   | { readonly found: true; readonly value: string; readonly index?: number }

@@ -1,4 +1,4 @@
-import type { Answer, Call } from './operation.ts';
+import type { CallResult, Call } from './operation.ts';
 
 /**
  * A possible state of one key.
@@ -29,7 +29,7 @@ export function allows({ floor, mayBeFloor, not }: RegisterState, index: number)
  * Returns the state after a call with this answer; undefined when the answer is impossible in `state`. Without an answer (an unknown
  * outcome), returns the state after the call took effect; undefined when it would have had no effect.
  */
-export function step(state: RegisterState, call: Call, answer: Answer | undefined): RegisterState | undefined {
+export function step(state: RegisterState, call: Call, answer: CallResult | undefined): RegisterState | undefined {
   switch (call.kind) {
     case 'get':
       return answer === undefined ? undefined : get(state, answer);
@@ -43,7 +43,7 @@ export function step(state: RegisterState, call: Call, answer: Answer | undefine
   }
 }
 
-function get(state: RegisterState, answer: Answer): RegisterState | undefined {
+function get(state: RegisterState, answer: CallResult): RegisterState | undefined {
   if (!('found' in answer)) return undefined;
   if (!answer.found) return state.value === undefined ? state : undefined;
   if (answer.value !== state.value) return undefined;
@@ -74,7 +74,7 @@ function casMatches(state: RegisterState, index: number): 'yes' | 'no' | 'maybe'
 }
 
 function conditional(
-  answer: Answer | undefined,
+  answer: CallResult | undefined,
   matches: 'yes' | 'no' | 'maybe',
   state: RegisterState,
   effect: (state: RegisterState) => RegisterState,
@@ -90,6 +90,6 @@ function conditional(
   return matches === 'yes' ? undefined : state;
 }
 
-function applied(answer: Answer | undefined): boolean {
+function applied(answer: CallResult | undefined): boolean {
   return answer === undefined || ('applied' in answer && answer.applied);
 }

@@ -39,7 +39,7 @@ describe('the precedence of rules', () => {
   });
 });
 
-/** Decides by a look at every rule, as Consul's documentation describes it. */
+/** Decides by checking every rule, as Consul's documentation describes it. */
 function naivelyAllows(rules: readonly PolicyRule[], byDefault: boolean, resource: AclResource, name: string, access: AclAccess): boolean {
   const fold = (text: string): string => (resource === 'key' || resource === 'event' ? text : text.toLowerCase());
   const own = rules.filter((rule) => rule.resource === (resource === 'intention' ? 'service' : resource));

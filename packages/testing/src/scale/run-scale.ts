@@ -8,7 +8,7 @@ import type { AgentProcess } from '../processes/agent-process.ts';
 import { agentPorts, leaderOf, plainAgentHcl, planProcesses } from '../processes/server-processes.ts';
 import { until } from '@lictor/test-kit';
 import { Arrivals, type Spread } from './arrivals.ts';
-import { type Heard, Sidecar } from './sidecars.ts';
+import { type SidecarUpdate, Sidecar } from './sidecars.ts';
 
 export interface ScaleOptions {
   /** The number of servers, each in its own process. */
@@ -69,7 +69,7 @@ class ScaleRun {
   readonly #sidecars: Sidecar[] = [];
   #servers: readonly AgentProcess[] = [];
   #clients: readonly Client[] = [];
-  #onHeard: (heard: Heard) => void = () => undefined;
+  #onUpdate: (update: SidecarUpdate) => void = () => undefined;
 
   constructor(options: ScaleOptions, folder: string) {
     this.#options = options;
@@ -145,7 +145,7 @@ class ScaleRun {
 
   async #startSidecars(): Promise<void> {
     await this.#ofEachClient(async ({ agent }, service) => {
-      const sidecar = new Sidecar({ agent: agent.httpAddress, service, onHeard: (heard) => this.#onHeard(heard) });
+      const sidecar = new Sidecar({ agent: agent.httpAddress, service, onUpdate: (update) => this.#onUpdate(update) });
       this.#sidecars.push(sidecar);
       await sidecar.start();
     });
@@ -163,10 +163,10 @@ class ScaleRun {
     return arrivals.spread(WAIT_MS);
   }
 
-  #arrivals(isChange: (heard: Heard) => boolean): Arrivals {
+  #arrivals(isChange: (update: SidecarUpdate) => boolean): Arrivals {
     const arrivals = new Arrivals(this.#count);
-    this.#onHeard = (heard) => {
-      if (isChange(heard)) arrivals.note(heard.sidecar);
+    this.#onUpdate = (update) => {
+      if (isChange(update)) arrivals.note(update.sidecar);
     };
     return arrivals;
   }

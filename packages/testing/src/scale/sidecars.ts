@@ -4,7 +4,7 @@ import { createAgentControlPlane, createProxy, type ControlPlane, type Proxy } f
 import { createClient, type LictorClient } from '@lictor/sdk';
 
 /** A value that a sidecar has read. */
-export interface Heard {
+export interface SidecarUpdate {
   readonly sidecar: string;
   readonly what: 'intentions' | 'instances';
   readonly value: readonly unknown[];
@@ -14,7 +14,7 @@ export interface SidecarPlan {
   /** Address of the agent's HTTP API. */
   readonly agent: string;
   readonly service: string;
-  readonly onHeard: (heard: Heard) => void;
+  readonly onUpdate: (update: SidecarUpdate) => void;
 }
 
 /** A complete built-in proxy without an application. It reports what it reads from its agent. */
@@ -22,12 +22,12 @@ export class Sidecar {
   readonly #client: LictorClient;
   readonly #proxy: Proxy;
 
-  constructor({ agent, service, onHeard }: SidecarPlan) {
+  constructor({ agent, service, onUpdate }: SidecarPlan) {
     this.#client = createClient({ address: agent });
     this.#proxy = createProxy(
       { source: { kind: 'agent', proxyId: `${service}-sidecar-proxy` }, drainTimeoutMs: 0 },
       {
-        controlPlane: overheard(createAgentControlPlane(this.#client), service, onHeard),
+        controlPlane: overheard(createAgentControlPlane(this.#client), service, onUpdate),
         clock: systemClock,
         random: systemRandom,
         logger: silentLogger,
@@ -48,7 +48,7 @@ export class Sidecar {
   }
 }
 
-function overheard(plane: ControlPlane, sidecar: string, onHeard: SidecarPlan['onHeard']): ControlPlane {
+function overheard(plane: ControlPlane, sidecar: string, onUpdate: SidecarPlan['onUpdate']): ControlPlane {
   return {
     ...plane,
     readSnapshots: (request) => {
@@ -58,9 +58,9 @@ function overheard(plane: ControlPlane, sidecar: string, onHeard: SidecarPlan['o
         const reading = await read(cursor, signal);
         if (reading.value === undefined) return reading;
         const { Inbound, Upstreams } = reading.value;
-        onHeard({ sidecar, what: 'intentions', value: Inbound.Intentions });
+        onUpdate({ sidecar, what: 'intentions', value: Inbound.Intentions });
         for (const { Endpoints } of Object.values(Upstreams))
-          onHeard({ sidecar, what: 'instances', value: Object.values(Endpoints).flat() });
+          onUpdate({ sidecar, what: 'instances', value: Object.values(Endpoints).flat() });
         return reading;
       };
     },

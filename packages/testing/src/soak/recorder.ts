@@ -11,7 +11,7 @@ export function probeEnvironment(folder: string): Readonly<Record<string, string
   return { LICTOR_PROBE_FOLDER: folder, NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --expose-gc --import=${PROBE}` };
 }
 
-interface Told {
+interface ProbeReport {
   readonly heapBytes: number;
   readonly timers: number;
   readonly loopP99Ms: number;
@@ -46,8 +46,9 @@ export class Recorder {
   #sample(program: Program): Sample | undefined {
     try {
       const { rssBytes, handles } = program.stats();
-      const told = this.#told(program.pid);
-      const inside = told === undefined ? {} : { heapMib: told.heapBytes / 2 ** 20, timers: told.timers, loopP99Ms: told.loopP99Ms };
+      const report = this.#readReport(program.pid);
+      const inside =
+        report === undefined ? {} : { heapMib: report.heapBytes / 2 ** 20, timers: report.timers, loopP99Ms: report.loopP99Ms };
       return { atMs: performance.now() - this.#startedMs, rssMib: rssBytes / 2 ** 20, handles, ...inside };
     } catch {
       return undefined;
@@ -55,9 +56,9 @@ export class Recorder {
   }
 
   /** Returns the probe's last report; undefined when there is none yet. */
-  #told(pid: number): Told | undefined {
+  #readReport(pid: number): ProbeReport | undefined {
     try {
-      return JSON.parse(readFileSync(join(this.#folder, `${pid}.json`), 'utf8')) as Told;
+      return JSON.parse(readFileSync(join(this.#folder, `${pid}.json`), 'utf8')) as ProbeReport;
     } catch {
       return undefined;
     }

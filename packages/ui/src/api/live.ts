@@ -11,7 +11,7 @@ const RETRY_MS = 2000;
 const MAX_SILENCE_MS = 45_000;
 
 /** The current answer to a path of the API. */
-export interface Answer<Value> {
+export interface LiveAnswer<Value> {
   /** The HTTP status, or 0 until the first answer has arrived. */
   readonly status: number;
   readonly value: Value | undefined;
@@ -21,20 +21,20 @@ export interface Answer<Value> {
   readonly isAbsent?: boolean;
 }
 
-const PENDING: Answer<never> = { status: 0, value: undefined, error: '', isFiltered: false };
+const PENDING: LiveAnswer<never> = { status: 0, value: undefined, error: '', isFiltered: false };
 
 /** The reason why the page gets no updates; undefined while it gets them. */
 export const outage = signal<string | undefined>(undefined);
 
 /** The answer that each mounted component holds, with its path. */
-const watchers = new Map<Signal<Answer<unknown>>, string>();
+const watchers = new Map<Signal<LiveAnswer<unknown>>, string>();
 let stream = new AbortController();
 let timer: number | undefined;
 
 /** Follows a path of the API while the component is mounted. All paths share one stream, as browsers open only six connections to a host. */
-export function useLive<Value>(target: string): Answer<Value> {
+export function useLive<Value>(target: string): LiveAnswer<Value> {
   const watched = inDatacenter(target);
-  const answer = useMemo(() => signal<Answer<unknown>>(PENDING), [watched, token.value]);
+  const answer = useMemo(() => signal<LiveAnswer<unknown>>(PENDING), [watched, token.value]);
   useLayoutEffect(() => {
     watchers.set(answer, watched);
     refresh();
@@ -43,11 +43,11 @@ export function useLive<Value>(target: string): Answer<Value> {
       refresh();
     };
   }, [answer]);
-  return answer.value as Answer<Value>;
+  return answer.value as LiveAnswer<Value>;
 }
 
 /** Substitutes a value for a 404, for paths that answer so when there is nothing to list. */
-export function orElse<Value>(answer: Answer<Value>, value: Value): Answer<Value> {
+export function orElse<Value>(answer: LiveAnswer<Value>, value: Value): LiveAnswer<Value> {
   if (!answer.isAbsent) return answer;
   return { ...answer, status: answer.status === 404 ? 200 : answer.status, value };
 }

@@ -30,8 +30,8 @@ export function send(method: Method, target: string, body?: object | string): Pr
   return askAgent(inDatacenter(target), { method, body: content ?? null });
 }
 
-export async function call<Answer>(method: Method, target: string, body?: object | string): Promise<Answer> {
-  return (await (await send(method, target, body)).json()) as Answer;
+export async function call<LiveAnswer>(method: Method, target: string, body?: object | string): Promise<LiveAnswer> {
+  return (await (await send(method, target, body)).json()) as LiveAnswer;
 }
 
 /** Writes only if the object still has this index, or does not exist when the index is 0. */

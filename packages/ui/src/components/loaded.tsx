@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import { type Answer, useLive } from '../api/live.ts';
+import { type LiveAnswer, useLive } from '../api/live.ts';
 import { Notice } from './values.tsx';
 
 interface Props<Value> {
@@ -9,7 +9,7 @@ interface Props<Value> {
 }
 
 /** Shows an answer or why there is none, and says when the token's permissions hide all or part of it. */
-export function Loaded<Value>({ answer, what, children }: Props<Value> & { answer: Answer<Value> }) {
+export function Loaded<Value>({ answer, what, children }: Props<Value> & { answer: LiveAnswer<Value> }) {
   const { status, value, error, isFiltered } = answer;
   if (status === 0)
     return (

@@ -1,7 +1,7 @@
-import type { Answer, Call, Operation } from '../operation.ts';
+import type { CallResult, Call, Operation } from '../operation.ts';
 
 /** One operation of a test's history: `[call ms, return ms, client, call, answer]`. No answer means an unknown outcome. */
-export type Line = readonly [number, number, string, Call, Answer?];
+export type Line = readonly [number, number, string, Call, CallResult?];
 
 export function history(...lines: readonly Line[]): Operation[] {
   return lines.map(([callMs, returnMs, client, call, answer]) => ({
@@ -18,8 +18,8 @@ export const put = (value: string): Call => ({ kind: 'put', value });
 export const cas = (index: number, value: string): Call => ({ kind: 'cas', index, value });
 export const remove = (index?: number): Call => (index === undefined ? { kind: 'delete' } : { kind: 'delete', index });
 
-export const absent: Answer = { found: false };
-export const done: Answer = { applied: true };
-export const refused: Answer = { applied: false };
-export const shows = (value: string, index?: number): Answer =>
+export const absent: CallResult = { found: false };
+export const done: CallResult = { applied: true };
+export const refused: CallResult = { applied: false };
+export const shows = (value: string, index?: number): CallResult =>
   index === undefined ? { found: true, value } : { found: true, value, index };

@@ -1,4 +1,4 @@
-import type { Answer, Call, Operation } from '../operation.ts';
+import type { CallResult, Call, Operation } from '../operation.ts';
 
 /** Smaller than any gap between indexes that were returned. */
 const HIDDEN_STEP = 1 / 1024;
@@ -39,7 +39,7 @@ export function naiveCheckKey(operations: readonly Operation[]): boolean {
 const EMPTY: Register = { value: undefined, index: 0, last: 0 };
 
 /** Returns the possible outcomes of a call, one for each index that it may result in. */
-function outcomes(register: Register, call: Call, seenIndexes: readonly number[]): (readonly [Register, Answer])[] {
+function outcomes(register: Register, call: Call, seenIndexes: readonly number[]): (readonly [Register, CallResult])[] {
   const { value, index, last } = register;
   const matches = 'index' in call && call.index !== undefined && (call.index === 0 ? value === undefined : call.index === index);
   switch (call.kind) {
@@ -55,14 +55,14 @@ function outcomes(register: Register, call: Call, seenIndexes: readonly number[]
   }
 }
 
-function write({ value, index, last }: Register, written: string, seenIndexes: readonly number[]): (readonly [Register, Answer])[] {
+function write({ value, index, last }: Register, written: string, seenIndexes: readonly number[]): (readonly [Register, CallResult])[] {
   const choices = [last + HIDDEN_STEP, ...seenIndexes.filter((seen) => seen > last)];
   const results: Register[] = choices.map((chosen) => ({ value: written, index: chosen, last: chosen }));
   if (value === written) results.push({ value, index, last });
   return results.map((register) => [register, { applied: true }]);
 }
 
-function agrees(told: Answer | undefined, given: Answer): boolean {
+function agrees(told: CallResult | undefined, given: CallResult): boolean {
   if (told === undefined) return true;
   if ('applied' in told || 'applied' in given) return 'applied' in told && 'applied' in given && told.applied === given.applied;
   if (!told.found || !given.found) return told.found === given.found;

@@ -1,5 +1,5 @@
 import type { Random } from '@lictor/protocol';
-import type { Answer, Call, Operation, Outcome } from '../operation.ts';
+import type { CallResult, Call, Operation, Outcome } from '../operation.ts';
 
 export interface SimulationOptions {
   readonly clients: number;
@@ -75,7 +75,7 @@ class Store {
   readonly #stored = new Map<string, Stored>();
   #index = 10;
 
-  apply(key: string, call: Call): Answer {
+  apply(key: string, call: Call): CallResult {
     const stored = this.#stored.get(key);
     this.#index += 1;
     switch (call.kind) {

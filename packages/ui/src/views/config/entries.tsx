@@ -1,6 +1,6 @@
 import type { ConfigEntry, ConfigEntryKind } from '@lictor/protocol';
 import { useState } from 'preact/hooks';
-import { type Answer, useLive } from '../../api/live.ts';
+import { type LiveAnswer, useLive } from '../../api/live.ts';
 import { link, navigate } from '../../api/location.ts';
 import type { Operation } from '../../api/request.ts';
 import { Action, WriteButton } from '../../components/confirm.tsx';
@@ -33,7 +33,7 @@ export function EntriesPage() {
   const [name, setName] = useState('');
   // The list of kinds is constant, so the hooks run in the same order in every render.
   const answers = ALL_KINDS.map((each) => useLive<ConfigEntry[]>(`/v1/config/${each}`));
-  const all: Answer<ConfigEntry[]> = {
+  const all: LiveAnswer<ConfigEntry[]> = {
     status: 200,
     error: '',
     ...answers.find(({ status }) => status !== 200 && status !== 403),

@@ -1,6 +1,6 @@
 import type { ConfigEntry } from '@lictor/protocol';
 import { isSameName } from '@lictor/protocol/service-name';
-import { type Answer, orElse, useLive } from '../../api/live.ts';
+import { type LiveAnswer, orElse, useLive } from '../../api/live.ts';
 import type { Operation } from '../../api/request.ts';
 import type { WritePermission } from '../../api/permissions.ts';
 import { Action, type Proposal } from '../../components/confirm.tsx';
@@ -19,7 +19,7 @@ export interface IntentionsEntry extends ConfigEntry {
 type EntrySource = Rule & { readonly Name: string; readonly Peer?: string };
 
 /** The entry with all intentions of a destination. One that does not exist is empty and has the index 0. */
-export function useIntentionsEntry(Name: string): Answer<IntentionsEntry> {
+export function useIntentionsEntry(Name: string): LiveAnswer<IntentionsEntry> {
   return orElse(useLive<IntentionsEntry>(path`/v1/config/service-intentions/${Name}`), absentEntry(Name));
 }
 

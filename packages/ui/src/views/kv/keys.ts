@@ -1,4 +1,4 @@
-import { type Answer, orElse, useLive } from '../../api/live.ts';
+import { type LiveAnswer, orElse, useLive } from '../../api/live.ts';
 import { link } from '../../api/location.ts';
 import { compareAndSet, curl, lictor, type Operation, send } from '../../api/request.ts';
 import { path } from '../../text/path.ts';
@@ -46,7 +46,7 @@ export function baseName(name: string): string {
 }
 
 /** The keys and folders in a folder, or with `isDeep` all keys below it. */
-export function useKeys(folder: string, isDeep = false): Answer<string[]> {
+export function useKeys(folder: string, isDeep = false): LiveAnswer<string[]> {
   return orElse(useLive<string[]>(path`/v1/kv/${folder}?keys&separator=${isDeep ? '' : '/'}`), []);
 }
 
