@@ -79,10 +79,10 @@ export class Mesh {
 
   /**
    * Gives the entry points for fastify and gRPC the private parts of a mesh. Users cannot call it, because only the type of this class is
-   * exported.
+   * exported. That type is released, so the link keeps the name `membership` here.
    */
-  static partsOf(mesh: Mesh): { readonly link: AgentLink; readonly servers: Servers } {
-    return { link: mesh.#link, servers: mesh.#servers };
+  static partsOf(mesh: Mesh): { readonly membership: AgentLink; readonly servers: Servers } {
+    return { membership: mesh.#link, servers: mesh.#servers };
   }
 
   /** The standard `fetch` for hosts such as `api.service.consul`, with routes, splits and retries. Other hosts are refused, also after a redirect. */

@@ -36,7 +36,7 @@ export function grpcChannel(
   upstream: string,
   options: grpc.ClientOptions = {},
 ): [address: string, credentials: grpc.ChannelCredentials, options: grpc.ClientOptions] {
-  const { link } = Mesh.partsOf(mesh);
+  const { membership: link } = Mesh.partsOf(mesh);
   const destination = { link, name: parseUpstreamName(upstream), loopback: loopbackOf(link) };
   grpc.experimental.registerResolver(SCHEME, MeshResolver);
   return [
