@@ -157,17 +157,13 @@ describe('the connector', () => {
     const accepted = once(silent, 'connection');
     const client = new TestClient(web.upstreamPort).send('x');
     const [attempt] = (await accepted) as [Socket];
-    const abandoned = new Promise((resolve) =>
-      attempt
-        .on('error', () => undefined)
-        .on('close', resolve)
-        .resume(),
-    );
     client.socket.resetAndDestroy();
-    await abandoned;
-    expect(web.proxy.openStreams).toBe(0);
-    expect(web.log.lines.filter(({ message }) => message === 'failed to dial')).toEqual([]);
+    await logged(web.log, 'connection failed', 'ECONNRESET');
     silent.close();
+    attempt.destroy();
+    // The failure of a later client is logged after anything that the abandoned attempt would have logged.
+    expect(await roundTrip(web.upstreamPort, 'x')).toBe('');
+    expect(web.log.lines.filter(({ message }) => message === 'failed to dial')).toHaveLength(1);
   });
 
   it('fails at once when the only instance refuses the connection', async () => {
