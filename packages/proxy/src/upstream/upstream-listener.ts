@@ -153,7 +153,7 @@ export class UpstreamListener {
         counted.closed();
       }
       if (stream !== undefined) registry.remove(stream);
-      if (error instanceof StreamFailure && error.refusal.code === REFUSAL.denied) {
+      if (connected !== undefined && error instanceof StreamFailure && error.refusal.code === REFUSAL.denied) {
         logger.error('connection revoked', { upstream: destination, reason: error.message });
       } else if (error !== undefined) logger.debug('connection failed', { upstream: destination, error: error.message });
       report(error === undefined ? 'closed' : 'failed', error?.message ?? '', connected, running);
