@@ -110,7 +110,7 @@ export interface Server {
  * @throws LictorError `invalid-argument` for invalid dependencies, such as a CA provider named `consul`
  */
 export function createServer(settings: ServerConfig, given: ServerDeps): Server {
-  // Programs written for 0.1.0 build their settings without `featureLevel`.
+  // Programs written for the first release build their settings without `featureLevel`.
   const config: ServerConfig = { featureLevel: FEATURE_LEVEL, ...settings };
   const { clock, random, metrics, network, routeTo, candidates, federation } = given;
   const logger = given.logger.named('server');

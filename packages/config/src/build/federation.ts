@@ -15,7 +15,7 @@ export function buildFederation(raw: RawReader, expander: AddressExpander): Pick
 }
 
 /**
- * Turns federation through mesh gateways off, with a warning, when its requirements are not met. This is no error, because version 0.1.0
+ * Turns federation through mesh gateways off, with a warning, when its requirements are not met. This is no error, because the first release
  * ignored these options, and a configuration that it accepted must still start.
  */
 export function disableInvalidFederation(config: RuntimeConfig, raw: RawReader, warn: (warning: string) => void): RuntimeConfig {

@@ -64,7 +64,7 @@ function readBootstrapEntries(raw: RawReader, origins: Origins): readonly Config
   });
 }
 
-/** Builds the deprecated fields under which version 0.1.0 exposed the server's settings. */
+/** Builds the deprecated fields under which the first release exposed the server's settings. */
 export function buildFirstReleaseSettings(raw: RawReader, settings: ServerSettings): FirstReleaseSettings {
   const { snapshotThreshold, snapshotIntervalMs, trailingLogs, rejoinAgeMaxMs, autopilot, bootstrapConfigEntries } = settings;
   return {

@@ -12,7 +12,7 @@ const metricsProxy = object({
 const PROMETHEUS_QUERIES = ['/api/v1/query', '/api/v1/query_range'];
 
 /**
- * Builds the settings of the web UI. An invalid dashboard or metrics proxy is dropped with a warning, because version 0.1.0 started with
+ * Builds the settings of the web UI. An invalid dashboard or metrics proxy is dropped with a warning, because the first release started with
  * any.
  */
 export function buildUi(raw: RawReader): Pick<RuntimeConfig, 'ui' | 'warnings'> {

@@ -50,7 +50,7 @@ export function checkAgentTls(
       if (!(error instanceof TlsFileError)) throw error;
       if (!error.isUnreadable || onMachineProblem === undefined) {
         const option = describeOption(`${stanza}.${optionOf(settings, error.file)}`);
-        // Unusable gRPC files are only a warning, because version 0.1.0 did not read them and started anyway.
+        // Unusable gRPC files are only a warning, because the first release did not read them and started anyway.
         if (stanza === 'tls.grpc') return [`the gRPC port cannot use its TLS files: ${error.message} (${option})`];
         throw new InputError(`Failed to load TLS files: ${error.message} (${option})`);
       }

@@ -86,7 +86,7 @@ export class ConnectApi {
   }
 
   /**
-   * Reports the calls that a service has received to the agent, as proxies do. With Consul and Lictor 0.1.0, which lack the endpoint, the
+   * Reports the calls that a service has received to the agent, as proxies do. With Consul and the first release of Lictor, which lack the endpoint, the
    * result is `unsupported`.
    * @throws ApiError | TransportError when the same report may succeed later
    */
