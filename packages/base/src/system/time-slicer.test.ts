@@ -54,6 +54,14 @@ describe('SliceQueue', () => {
     expect(await results).toEqual(['a', 'b']);
   });
 
+  it('lets short jobs pass a long one in round-robin mode', async () => {
+    const host = new Process();
+    const queue = new SliceQueue(host, { isRoundRobin: true });
+    const results = Promise.all([host.job('long', 7), host.job('a', 2), host.job('b', 1)].map((job) => queue.run(job)));
+    expect(await host.turns(4)).toEqual(['long1 long2 long3', 'a1 a2 b1', 'long4 long5 long6', 'long7']);
+    expect(await results).toEqual(['long', 'a', 'b']);
+  });
+
   it('shares the slice with all other queues of the process, in rotation', async () => {
     const host = new Process();
     for (const name of ['a', 'b', 'c', 'd']) void new SliceQueue(host).run(host.job(name, 2));

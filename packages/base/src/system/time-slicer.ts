@@ -9,8 +9,19 @@ const SLICE_MS = 3;
 
 type MonotonicClock = Pick<Clock, 'monotonic'>;
 
-/** Does one step of a job. `handed-over` means that the job has resolved a promise, and that its work is done by the code that awaits it. */
-type Job = () => 'unfinished' | 'finished' | 'handed-over';
+/**
+ * Does one step of a job. `handed-over` means that the job has resolved a promise, and that its work is done by the code that awaits it.
+ * `preempted` means that the job is unfinished and moves to the end of its queue.
+ */
+type Job = () => 'unfinished' | 'preempted' | 'finished' | 'handed-over';
+
+export interface SliceQueueOptions {
+  /**
+   * Moves a job that has run for the length of a slice to the end of the queue, so that a long job does not delay the short ones behind it.
+   * Jobs can then finish in any order. Default: false.
+   */
+  readonly isRoundRobin?: boolean;
+}
 
 /**
  * Runs long jobs one after the other, in slices between which the event loop turns. All queues with the same clock share one slice in each
@@ -19,15 +30,19 @@ type Job = () => 'unfinished' | 'finished' | 'handed-over';
 export class SliceQueue {
   readonly #slicer: TimeSlicer;
   readonly #jobs: Job[] = [];
+  readonly #clock: MonotonicClock;
+  readonly #isRoundRobin: boolean;
 
-  constructor(clock: MonotonicClock) {
+  constructor(clock: MonotonicClock, { isRoundRobin = false }: SliceQueueOptions = {}) {
     this.#slicer = TimeSlicer.of(clock);
+    this.#clock = clock;
+    this.#isRoundRobin = isRoundRobin;
   }
 
   /** Runs the steps after the earlier jobs of this queue. It rejects with the error of a step, or with the reason of the signal. */
   run<T>(steps: Steps<T>, signal?: AbortSignal): Promise<T> {
     return new Promise((resolve, reject) => {
-      this.#slicer.add(this.#jobs, () => {
+      const job: Job = () => {
         try {
           signal?.throwIfAborted();
           const { done, value } = steps.next();
@@ -37,7 +52,8 @@ export class SliceQueue {
           reject(thrown);
         }
         return 'finished';
-      });
+      };
+      this.#slicer.add(this.#jobs, this.#isRoundRobin ? preemptible(job, this.#clock) : job);
     });
   }
 
@@ -57,6 +73,17 @@ export class SliceQueue {
       });
     });
   }
+}
+
+function preemptible(job: Job, clock: MonotonicClock): Job {
+  let endMs: number | undefined;
+  return () => {
+    endMs ??= clock.monotonic() + SLICE_MS;
+    const outcome = job();
+    if (outcome !== 'unfinished' || clock.monotonic() < endMs) return outcome;
+    endMs = undefined;
+    return 'preempted';
+  };
 }
 
 /** Divides the slice of each turn among the queues of one clock. Tests and simulated servers have their own clocks, and so their own slicers. */
@@ -118,7 +145,8 @@ class TimeSlicer {
 
   #step(queue: Job[]): ReturnType<Job> {
     const outcome = queue[0]?.() ?? 'finished';
-    if (outcome !== 'unfinished') queue.shift();
+    if (outcome === 'preempted') queue.push(queue.shift()!);
+    else if (outcome !== 'unfinished') queue.shift();
     this.#rotation.delete(queue);
     if (queue.length > 0) this.#rotation.add(queue);
     return outcome;
