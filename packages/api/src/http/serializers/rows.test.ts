@@ -1,44 +1,77 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import type { HealthCheck, Node, NodeService } from '@lictor/protocol';
 import { flatInstance, healthCheck, node, nodeService } from '@lictor/protocol/internal';
-import { typeOf } from '@lictor/protocol/schema';
-import { expect, it } from 'vitest';
-import { EncoderSource } from '../../testing/encoder-source.ts';
+import { encoder, type Immutable, type Schema, type SchemaType, typeOf } from '@lictor/protocol/schema';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { instanceJson, nodeJson, serviceJson, storedCheckJson } from './rows.ts';
 
-const FILE = new URL('rows.ts', import.meta.url);
-const HEADER = `import { formatDuration, type HealthCheck, type Node, type NodeService, type ServiceInstance } from '@lictor/protocol';
-
-// This file follows from the descriptions of nodes, services and checks in packages/protocol/src/api. After a change there, write it anew:
-// LICTOR_REWRITE=1 npx vitest run packages/api/src/http/serializers/rows.test.ts && npm run format
-
-`;
-const FOOTER = `
-/** Undefined for an object or list without members. */
-function filled<T extends object>(value: T | null | undefined): T | undefined {
-  if (value === null || value === undefined) return undefined;
-  for (const key in value) if (value[key] !== undefined) return value;
-  return undefined;
+/** Zero values are frequent, because they decide which fields the JSON has. */
+function arbitraryOf(type: SchemaType): fc.Arbitrary<unknown> {
+  switch (type.kind) {
+    case 'string':
+      return fc.constantFrom(...(type.words ?? ['', 'text']));
+    case 'boolean':
+      return fc.boolean();
+    case 'bytes':
+      return fc.uint8Array();
+    case 'opaque':
+      return fc.constantFrom('text', { nested: [1] });
+    case 'list':
+      return fc.array(arbitraryOf(type.item), { maxLength: 2 });
+    case 'record':
+      return fc.dictionary(fc.constantFrom('a', 'b'), arbitraryOf(type.item), { maxKeys: 2 });
+    case 'nullable':
+      return fc.option(arbitraryOf(type.inner));
+    case 'lazy':
+      return arbitraryOf(type.resolve());
+    case 'object': {
+      const fields = Object.entries(type.fields);
+      const requiredKeys = fields.filter(([, { isOptional }]) => !isOptional).map(([name]) => name);
+      return fc.record(Object.fromEntries(fields.map(([name, field]) => [name, arbitraryOf(field.type)])), { requiredKeys });
+    }
+    case 'integer':
+    case 'uint64':
+    case 'float':
+    case 'duration':
+      return fc.constantFrom(0, 1_500);
+  }
 }
-`;
 
-function writeSource(): string {
-  const source = new EncoderSource();
-  source.add({ name: 'nodeJson', valueType: 'Node', type: typeOf(node), form: 'catalog' });
-  source.add({ name: 'storedCheckJson', valueType: 'HealthCheck', type: typeOf(healthCheck), form: 'catalog' });
-  source.add({ name: 'serviceJson', valueType: 'NodeService', type: typeOf(nodeService), form: 'catalog' });
-  const part = (name: keyof typeof flatInstance, functionName: string): string => {
-    const { schema, nameOf } = flatInstance[name];
-    const valueType = `ServiceInstance['${name}']`;
-    return source.fieldsOf({ name: functionName, valueType, type: typeOf(schema), form: 'flat', nestedForm: 'catalog', nameOf }, name);
-  };
-  const fields = part('node', 'flatNode') + part('service', 'flatService');
-  const flat = `\nexport function instanceJson({ node, service }: ServiceInstance): object {\n  return {\n${fields}  };\n}\n`;
-  return HEADER + source.text + flat + FOOTER;
+const nodes = arbitraryOf(typeOf(node)) as fc.Arbitrary<Node>;
+const services = arbitraryOf(typeOf(nodeService)) as fc.Arbitrary<NodeService>;
+const checks = arbitraryOf(typeOf(healthCheck)) as fc.Arbitrary<HealthCheck>;
+
+/** Compares the texts, so that the order of the fields counts too. */
+function expectSameJson<T>(values: fc.Arbitrary<T>, literal: (value: T) => unknown, described: (value: T) => unknown): void {
+  fc.assert(
+    fc.property(values, (value) => {
+      expect(JSON.stringify(literal(value))).toBe(JSON.stringify(described(value)));
+    }),
+  );
 }
 
-/** The formatter decides about spaces, line ends, parentheses and commas. */
-const withoutLayout = (text: string): string => text.replaceAll(/[\s(),]/g, '');
+/** In the flat form of an instance, the rules of `flat` select the fields, and the objects within have the form `catalog`. */
+function flatFields<T>(
+  { schema, nameOf }: { schema: Schema<T>; nameOf: (field: string) => string | undefined },
+  value: Immutable<T>,
+): object {
+  const inForm = (form: string) => encoder(schema, form)(value) as Readonly<Record<string, unknown>>;
+  const catalog = inForm('catalog');
+  const fields = Object.entries(inForm('flat')).map(([field, json]) => [nameOf(field), catalog[field] ?? json] as const);
+  return Object.fromEntries(fields.filter(([name]) => name !== undefined)) as object;
+}
 
-it('the encoders of long lists are those of the descriptions', () => {
-  if (process.env.LICTOR_REWRITE === '1') writeFileSync(FILE, writeSource());
-  expect(withoutLayout(readFileSync(FILE, 'utf8'))).toBe(withoutLayout(writeSource()));
+describe('the literals of scripts/generate-rows.ts agree with the description', () => {
+  it('of a node', () => expectSameJson(nodes, nodeJson, encoder(node, 'catalog')));
+
+  it('of a service', () => expectSameJson(services, serviceJson, encoder(nodeService, 'catalog')));
+
+  it('of a check', () => expectSameJson(checks, storedCheckJson, encoder(healthCheck, 'catalog')));
+
+  it('of an instance, which has the fields of its node and its service', () => {
+    expectSameJson(fc.record({ node: nodes, service: services }), instanceJson, (instance) => ({
+      ...flatFields(flatInstance.node, instance.node),
+      ...flatFields(flatInstance.service, instance.service),
+    }));
+  });
 });

@@ -1,8 +1,8 @@
 import { formatDuration, type HealthCheck, type Node, type NodeService } from '@lictor/protocol';
 import type { ServiceInstance } from '@lictor/protocol/internal';
 
-// This file follows from the descriptions of nodes, services and checks in packages/protocol/src/api. After a change there, write it anew:
-// LICTOR_REWRITE=1 npx vitest run packages/api/src/http/serializers/rows.test.ts && npm run format
+// This file is generated from the descriptions of nodes, services and checks in packages/protocol/src/api. After a change there, run:
+// npx node --conditions=lictor-source packages/api/scripts/generate-rows.ts
 
 export function nodeJson(value: Node): object {
   return {
