@@ -1,7 +1,7 @@
 import { shuffled } from '@lictor/base';
+import type { SliceQueue } from '@lictor/base/system';
 import type { GrpcService } from '../grpc/call.ts';
 import type { LeaderGuard } from '../grpc/leader-guard.ts';
-import type { TimeSlices } from '../grpc/time-slices.ts';
 import type { GrpcApiDeps } from './deps.ts';
 import type { LiveServers } from './live-servers.ts';
 import { requireToken, watching } from './methods.ts';
@@ -10,7 +10,7 @@ import { requireToken, watching } from './methods.ts';
 export function serverDiscoveryService(
   { rights, random }: GrpcApiDeps,
   live: LiveServers,
-  slices: TimeSlices,
+  slices: SliceQueue,
   leaderGuard?: LeaderGuard,
 ): GrpcService {
   return {

@@ -1,9 +1,9 @@
+import { SliceQueue } from '@lictor/base/system';
 import { ACCESS_LOG_SERVICE, ADS_SERVICE, loadProtoType } from '@lictor/xds/internal';
 import type { GrpcServices } from '../grpc/call.ts';
 import { LeaderGuard } from '../grpc/leader-guard.ts';
 import type { ConnectionServer } from '../grpc/ports.ts';
 import { GrpcServer } from '../grpc/server.ts';
-import { TimeSlices } from '../grpc/time-slices.ts';
 import { AccessLogService } from '../xds/access-logs.ts';
 import { AdsService } from '../xds/service.ts';
 import { aclService } from './acl.ts';
@@ -20,7 +20,8 @@ import { serverDiscoveryService } from './server-discovery.ts';
 /** All services of the gRPC ports. */
 export async function createGrpcServices(deps: GrpcApiDeps): Promise<ConnectionServer> {
   const config = deps.config();
-  const slices = new TimeSlices(deps.clock);
+  // One change can wake thousands of streams, and the large configuration of a gateway must not delay the updates of sidecars.
+  const slices = new SliceQueue(deps.clock, { isRoundRobin: true });
   const servers = config.server ? new LiveServers(deps) : undefined;
   const leaderGuard = deps.leader && new LeaderGuard(deps.leader, deps.clock, slices);
   const accessLogs = new AccessLogService({ ...deps, slices });

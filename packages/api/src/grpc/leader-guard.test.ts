@@ -1,7 +1,7 @@
+import { SliceQueue } from '@lictor/base/system';
 import { FakeClock } from '@lictor/protocol/testing';
 import { expect, it } from 'vitest';
 import { LeaderGuard } from './leader-guard.ts';
-import { TimeSlices } from './time-slices.ts';
 
 it('keeps calls through elections, and ends them after 15 s without a leader', async () => {
   const clock = new FakeClock();
@@ -13,7 +13,7 @@ it('keeps calls through elections, and ends them after 15 s without a leader', a
     return clock.advance(forMs);
   };
   const call = new AbortController();
-  new LeaderGuard(view, clock, new TimeSlices(clock)).add({ signal: call.signal, fail: (error) => call.abort(error) });
+  new LeaderGuard(view, clock, new SliceQueue(clock)).add({ signal: call.signal, fail: (error) => call.abort(error) });
   for (const address of ['', 'b', '']) await lead(address, 14_000);
   expect(call.signal.aborted).toBe(false);
   await clock.advance(1_000);

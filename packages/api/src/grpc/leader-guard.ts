@@ -1,6 +1,6 @@
+import type { SliceQueue } from '@lictor/base/system';
 import { type Clock, LictorError, type Timer } from '@lictor/protocol';
 import type { GrpcCall } from './call.ts';
-import type { TimeSlices } from './time-slices.ts';
 
 /** What a server knows of Raft's leader. */
 export interface LeaderView {
@@ -18,11 +18,11 @@ const LEADERLESS_MS = 15_000;
 export class LeaderGuard {
   readonly #view: LeaderView;
   readonly #clock: Clock;
-  readonly #slices: TimeSlices;
+  readonly #slices: SliceQueue;
   readonly #calls = new Set<Call>();
   #timer: Timer | undefined;
 
-  constructor(view: LeaderView, clock: Clock, slices: TimeSlices) {
+  constructor(view: LeaderView, clock: Clock, slices: SliceQueue) {
     this.#view = view;
     this.#clock = clock;
     this.#slices = slices;

@@ -3,6 +3,7 @@ import { connect } from 'node:http2';
 import { type AddressInfo, createServer } from 'node:net';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { SliceQueue } from '@lictor/base/system';
 import type { GrpcSettings } from '@lictor/config';
 import { NO_TOKEN, silentLogger, silentMetrics } from '@lictor/protocol';
 import { FakeClock } from '@lictor/protocol/testing';
@@ -11,7 +12,6 @@ import { expect, it, onTestFinished } from 'vitest';
 import { healthService } from '../grpc-api/health.ts';
 import { conversing } from '../grpc-api/methods.ts';
 import { GrpcServer } from './server.ts';
-import { TimeSlices } from './time-slices.ts';
 
 /** For each of two methods, on a connection that takes 128. */
 const CALLS = 60;
@@ -30,7 +30,7 @@ it('an open call keeps no request that it has answered', async () => {
   const clock = new FakeClock();
   const methods = { ...healthService(() => []), Converse: conversing('grpc.health.v1.HealthCheck', async () => ({ status: 'SERVING' })) };
   const settings = { keepaliveIntervalMs: 600_000, keepaliveTimeoutMs: 600_000 } as GrpcSettings;
-  const deps = { clock, logger: silentLogger, metrics: silentMetrics, slices: new TimeSlices(clock), defaultToken: () => NO_TOKEN };
+  const deps = { clock, logger: silentLogger, metrics: silentMetrics, slices: new SliceQueue(clock), defaultToken: () => NO_TOKEN };
   const server = new GrpcServer({ test: methods }, settings, deps);
   const listener = createServer({ noDelay: true }, (socket) => server.accept(socket));
   await once(listener.listen(0, '127.0.0.1'), 'listening');

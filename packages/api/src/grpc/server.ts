@@ -1,19 +1,19 @@
 import assert from 'node:assert';
 import type { Socket } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
+import type { SliceQueue } from '@lictor/base/system';
 import type { GrpcSettings } from '@lictor/config';
 import { type Clock, LictorError, type Logger, type Metrics, Secret } from '@lictor/protocol';
 import type { GrpcMethod, GrpcServices } from './call.ts';
 import { assertCallInternals } from './call-internals.ts';
 import { type CallAccount, CallMemoryLimiter } from './call-memory-limiter.ts';
 import { grpcStatusOf } from './status.ts';
-import type { TimeSlices } from './time-slices.ts';
 
 export interface GrpcServerDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  readonly slices: TimeSlices;
+  readonly slices: SliceQueue;
   readonly defaultToken: () => Secret;
   /** Replaces the default limits. */
   readonly limits?: grpc.ChannelOptions;

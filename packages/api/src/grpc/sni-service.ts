@@ -1,8 +1,8 @@
+import { SliceQueue } from '@lictor/base/system';
 import type { GrpcSettings } from '@lictor/config';
 import { NO_TOKEN } from '@lictor/protocol';
 import type { GrpcServices } from './call.ts';
 import type { GrpcServer, GrpcServerDeps } from './server.ts';
-import { TimeSlices } from './time-slices.ts';
 import type { SniService } from './tls-port.ts';
 
 export interface SniServiceOptions extends Pick<SniService, 'secureContextFor'> {
@@ -20,7 +20,7 @@ export function createSniService(options: SniServiceOptions, deps: Pick<GrpcServ
     'grpc.max_concurrent_streams': 1,
     'grpc.max_connection_idle_ms': IDLE_TIMEOUT_MS,
   };
-  const serverDeps = { ...deps, limits, slices: new TimeSlices(deps.clock), defaultToken: () => NO_TOKEN };
+  const serverDeps = { ...deps, limits, slices: new SliceQueue(deps.clock), defaultToken: () => NO_TOKEN };
   let loading: Promise<GrpcServer> | undefined;
   return {
     secureContextFor: options.secureContextFor,

@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { SliceQueue } from '@lictor/base/system';
 import { LictorError } from '@lictor/protocol';
 import type { BlockingRequests } from './blocking-requests.ts';
 import type { ApiDeps } from './deps.ts';
@@ -26,7 +27,7 @@ export class Dispatcher {
   readonly #router: Router;
   readonly #blocking: BlockingRequests;
   readonly #log: RequestLog;
-  readonly #scheduler = new ResponseScheduler();
+  readonly #scheduler: ResponseScheduler;
   readonly #nonApi: NonApiDeps;
   #settings: HttpSettings;
 
@@ -35,6 +36,7 @@ export class Dispatcher {
     this.#router = new Router(routes);
     this.#blocking = blocking;
     this.#log = new RequestLog(deps.logger);
+    this.#scheduler = new ResponseScheduler(new SliceQueue(deps.clock));
     this.#nonApi = {
       isPrefix: (path) => this.#router.isPrefixWithoutSlash(path),
       webHandler: deps.webHandler,

@@ -1,41 +1,31 @@
-/** Responses written in one turn of the event loop: a few milliseconds of work. */
-const RESPONSES_PER_TURN = 64;
+import type { SliceQueue } from '@lictor/base/system';
+
+/** Writing this many responses takes a few milliseconds. */
+const IMMEDIATE_RESPONSES_PER_TURN = 64;
 
 /**
- * Spreads responses over turns of the event loop. One change can wake thousands of blocked requests; writing all responses at once would
- * block the loop for other clients.
+ * Spreads responses over turns of the event loop. One change can wake thousands of blocked requests, and writing all their responses at once
+ * would block the loop for other clients. The first responses of a turn are only counted, so the usual case needs no promise and no clock.
  */
 export class ResponseScheduler {
-  readonly #defer: (callback: () => void) => void;
-  readonly #queue: (() => void)[] = [];
-  #passed = 0;
-  #isDeferred = false;
+  readonly #slices: SliceQueue;
+  #immediateCount = 0;
+  #waitingCount = 0;
 
-  constructor(defer: (callback: () => void) => void = setImmediate) {
-    this.#defer = defer;
+  constructor(slices: SliceQueue) {
+    this.#slices = slices;
   }
 
-  /** Waits for the caller's turn. Undefined when the caller may write at once. */
+  /** Resolves when the caller may write, in the order of the calls. Undefined when the caller may write at once. */
   turn(): Promise<void> | undefined {
-    this.#deferOnce();
-    if (this.#passed < RESPONSES_PER_TURN && this.#queue.length === 0) {
-      this.#passed++;
-      return undefined;
-    }
-    return new Promise((resolve) => this.#queue.push(resolve));
+    if (this.#waitingCount > 0 || this.#immediateCount >= IMMEDIATE_RESPONSES_PER_TURN) return this.#wait();
+    if (this.#immediateCount++ === 0) setImmediate(() => (this.#immediateCount = 0));
+    return undefined;
   }
 
-  #deferOnce(): void {
-    if (this.#isDeferred) return;
-    this.#isDeferred = true;
-    this.#defer(() => this.#nextTurn());
-  }
-
-  #nextTurn(): void {
-    this.#isDeferred = false;
-    const portion = this.#queue.splice(0, RESPONSES_PER_TURN);
-    this.#passed = portion.length;
-    if (portion.length > 0) this.#deferOnce();
-    for (const release of portion) release();
+  async #wait(): Promise<void> {
+    this.#waitingCount++;
+    await this.#slices.turn();
+    this.#waitingCount--;
   }
 }

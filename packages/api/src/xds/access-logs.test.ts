@@ -1,10 +1,10 @@
+import { SliceQueue } from '@lictor/base/system';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
 import { describe, expect, it, vi } from 'vitest';
 import { NO_TOKEN, Secret } from '@lictor/protocol';
 import { FakeClock } from '@lictor/protocol/testing';
 import { encodeMessage } from '@lictor/xds';
 import type { GrpcCall } from '../grpc/call.ts';
-import { TimeSlices } from '../grpc/time-slices.ts';
 import { AccessLogService } from './access-logs.ts';
 
 const TOKEN = new Secret('of-api');
@@ -32,7 +32,7 @@ function start() {
   const clock = new FakeClock();
   const meter = { count: vi.fn(), add: vi.fn(), noteLoss: vi.fn() };
   const traffic = { meterOf: (token: Secret) => (token === TOKEN ? meter : undefined) };
-  const service = new AccessLogService({ clock, slices: new TimeSlices(clock), traffic });
+  const service = new AccessLogService({ clock, slices: new SliceQueue(clock), traffic });
   const ticket = service.admit(TOKEN, PROXY);
   ticket.update(SNAPSHOT as unknown as ProxySnapshot);
   const stream = (name: string, messages: Uint8Array[] = [], token = NO_TOKEN, { signal } = new AbortController()) => {

@@ -1,10 +1,10 @@
 import { createHmac } from 'node:crypto';
+import type { SliceQueue } from '@lictor/base/system';
 import { type Clock, LictorError, type Secret } from '@lictor/protocol';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
 import { type AdsNode, CallCounter, decodeAccessLogs, type LoggedCall } from '@lictor/xds/internal';
 import type { TrafficMeters } from '../contracts/index.ts';
 import { forEachMessage, type GrpcCall } from '../grpc/call.ts';
-import type { TimeSlices } from '../grpc/time-slices.ts';
 import { UpdateLimit } from './update-limit.ts';
 
 /** For all Envoys of an agent together. A message counts as some entries more, and a large entry as several. */
@@ -14,7 +14,7 @@ const BYTES_PER_ENTRY = 2048;
 
 export interface AccessLogDeps {
   readonly clock: Clock;
-  readonly slices: TimeSlices;
+  readonly slices: SliceQueue;
   readonly traffic: TrafficMeters;
 }
 

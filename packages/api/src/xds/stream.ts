@@ -1,4 +1,5 @@
-import { coalesce } from '@lictor/base';
+import { coalesce, type Steps } from '@lictor/base';
+import type { SliceQueue } from '@lictor/base/system';
 import { auditWarnings } from '@lictor/mesh/internal';
 import { machineCas } from '@lictor/pki/internal';
 import { type Clock, LictorError, type Logger, type Metrics, type Timer } from '@lictor/protocol';
@@ -18,7 +19,6 @@ import {
 } from '@lictor/xds/internal';
 import type { ByteBudget } from '../grpc/byte-budget.ts';
 import { forEachMessage, type GrpcCall } from '../grpc/call.ts';
-import type { TimeSlices } from '../grpc/time-slices.ts';
 import { reportTime } from '../proxy-streams/report.ts';
 import type { UpdateLimit } from './update-limit.ts';
 
@@ -26,7 +26,7 @@ export interface AdsStreamDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  readonly slices: TimeSlices;
+  readonly slices: SliceQueue;
   readonly updates: UpdateLimit;
   readonly unknownNames: ByteBudget<GrpcCall>;
   readonly encoder: ResourceEncoder;
@@ -146,18 +146,26 @@ export class AdsStream {
 
   async #build(): Promise<void> {
     if (this.#unbuilt === undefined) return;
-    const { clock, logger, metrics, slices, updates, encoder, envoyVersion, trafficLog } = this.#deps;
-    await updates.wait(this.#call.signal);
-    await slices.turn();
-    if (this.#call.signal.aborted) return;
-    const snapshot = this.#unbuilt;
+    const { signal } = this.#call;
+    await this.#deps.updates.wait(signal);
+    await this.#deps.slices.run(this.#buildNewest(), signal);
+    this.#requestSend();
+  }
+
+  /** Takes the snapshot only in its first step, so that one which arrives while the job is queued replaces the older one. */
+  *#buildNewest(): Steps {
+    const { clock, logger, metrics, encoder, envoyVersion, trafficLog } = this.#deps;
+    const snapshot = this.#unbuilt!;
     this.#unbuilt = undefined;
     this.#isBuilding = true;
     try {
-      const resources = await slices.run(
-        buildResourcesInSteps(snapshot, { envoyVersion, trafficLog, publicRoots: machineCas, discoversFilters: true }),
-      );
-      this.#encoded = await slices.run(encoder.encode(resources, this.#encoded));
+      const resources = yield* buildResourcesInSteps(snapshot, {
+        envoyVersion,
+        trafficLog,
+        publicRoots: machineCas,
+        discoversFilters: true,
+      });
+      this.#encoded = yield* encoder.encode(resources, this.#encoded);
       this.#session.update(this.#encoded);
       const warnings = [...resources.warnings, ...auditWarnings(snapshot)];
       for (const warning of warnings) if (!this.#warnings.includes(warning)) logger.warn(warning);
@@ -173,7 +181,6 @@ export class AdsStream {
       this.#buildError = message;
     }
     this.#isBuilding = false;
-    this.#requestSend();
   }
 
   /** No response is made while earlier ones wait for the connection, even for a proxy that acknowledges what it has not read. */

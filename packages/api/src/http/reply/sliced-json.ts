@@ -1,13 +1,19 @@
+import type { Steps } from '@lictor/base';
+import { SliceQueue, systemClock } from '@lictor/base/system';
 import { encodeJson, escapeHtml, toBody } from './encode-json.ts';
 
-/** Lists with no more items and text than this are written in one step. */
-const SINGLE_STEP_ITEMS = 256;
-const SINGLE_STEP_LENGTH = 256 * 1024;
-/** Items and text written between two readings of the clock. */
-const ITEMS_PER_CHECK = 32;
-const LENGTH_PER_CHECK = 64 * 1024;
-/** How long a slice may occupy the event loop. The whole turn should stay below 10 ms. */
-const SLICE_MS = 3;
+/** A list with no more items and characters than these is encoded at once, without a promise. */
+const AT_ONCE_ITEMS = 256;
+const AT_ONCE_LENGTH = 256 * 1024;
+/** A step of a longer list ends at the first of these two limits. */
+const STEP_ITEMS = 128;
+const STEP_LENGTH = 64 * 1024;
+
+/**
+ * All agents of a process share this queue, because they share the event loop. It uses the system's clock also in tests, because it measures
+ * only how long the encoding has occupied the loop.
+ */
+const slices = new SliceQueue(systemClock, { isRoundRobin: true });
 
 export type Body = string | Buffer;
 
@@ -37,100 +43,61 @@ function encodeAll<T>(
 ): Body | Promise<Body> {
   if (items.length === 0) return open + close;
   const writer = new ListWriter(items, encode, indent ? `${open}\n    ` : open, indent ? ',\n    ' : ',', indent ? `\n${close}` : close);
-  if (items.length <= SINGLE_STEP_ITEMS) writer.write((written) => written < SINGLE_STEP_LENGTH);
-  return writer.isDone ? toBody(writer.takeText()) : inSlices(writer);
+  const head = items.length <= AT_ONCE_ITEMS ? writer.write(AT_ONCE_ITEMS, AT_ONCE_LENGTH) : '';
+  return writer.isDone ? toBody(head) : slices.run(writeRest(head, writer));
 }
 
-async function inSlices(writer: ListWriter<unknown>): Promise<Buffer> {
-  const slices: Buffer[] = [];
-  do {
-    await nextSlice();
-    const endMs = performance.now() + SLICE_MS;
-    writer.write(() => performance.now() < endMs);
-    slices.push(Buffer.from(writer.takeText()));
-  } while (!writer.isDone);
-  return concatInSlices(slices);
-}
-
-/** Joins the slices in slices, because copying tens of megabytes would block the event loop. */
-async function concatInSlices(slices: readonly Buffer[]): Promise<Buffer> {
-  const [first] = slices;
-  if (first !== undefined && slices.length === 1) return first;
-  const whole = Buffer.allocUnsafeSlow(slices.reduce((bytes, { length }) => bytes + length, 0));
-  let at = 0;
-  let endMs = performance.now() + SLICE_MS;
-  for (const slice of slices) {
-    whole.set(slice, at);
-    at += slice.length;
-    if (performance.now() < endMs) continue;
-    await nextSlice();
-    endMs = performance.now() + SLICE_MS;
+/** The parts are also joined in steps, because copying tens of megabytes at once would block the event loop. */
+function* writeRest<T>(head: string, writer: ListWriter<T>): Steps<Buffer> {
+  const parts = [Buffer.from(head)];
+  while (!writer.isDone) {
+    parts.push(Buffer.from(writer.write(STEP_ITEMS, STEP_LENGTH)));
+    yield;
+  }
+  const whole = Buffer.allocUnsafeSlow(parts.reduce((bytes, { length }) => bytes + length, 0));
+  let offset = 0;
+  for (const part of parts) {
+    offset += part.copy(whole, offset);
+    yield;
   }
   return whole;
 }
 
-/** Writes a list's text in parts of any size. */
-class ListWriter<out T> {
-  readonly #count: number;
-  readonly #textAt: (position: number) => string;
+/** Writes the text of a list in parts of any size. */
+class ListWriter<T> {
+  readonly #items: readonly T[];
+  readonly #encode: (item: T) => string;
+  readonly #open: string;
   readonly #separator: string;
   readonly #close: string;
-  #text: string;
   #position = 0;
 
   constructor(items: readonly T[], encode: (item: T) => string, open: string, separator: string, close: string) {
-    this.#count = items.length;
-    this.#textAt = (position) => encode(items[position] as T);
-    this.#text = open;
+    this.#items = items;
+    this.#encode = encode;
+    this.#open = open;
     this.#separator = separator;
     this.#close = close;
   }
 
   get isDone(): boolean {
-    return this.#position === this.#count;
+    return this.#position === this.#items.length;
   }
 
-  /** Returns the text written since the last call. */
-  takeText(): string {
-    const text = this.#text;
-    this.#text = '';
-    return text;
-  }
-
-  /** Writes until the end, or until `mayGoOn` returns false. It is called now and then with the length of the text so far. */
-  write(mayGoOn: (length: number) => boolean): void {
-    let lookedAt = 0;
-    while (this.#position < this.#count) {
-      this.#text += this.#position === 0 ? this.#textAt(0) : this.#separator + this.#textAt(this.#position);
-      this.#position++;
-      if (this.#position % ITEMS_PER_CHECK !== 0 && this.#text.length - lookedAt < LENGTH_PER_CHECK) continue;
-      lookedAt = this.#text.length;
-      if (!mayGoOn(lookedAt)) break;
+  /** Returns the next part, which ends after `maxItems` items or after the item that reaches `maxLength` characters. */
+  write(maxItems: number, maxLength: number): string {
+    const end = Math.min(this.#items.length, this.#position + maxItems);
+    let text = '';
+    for (; this.#position < end && text.length < maxLength; this.#position++) {
+      text += (this.#position === 0 ? this.#open : this.#separator) + this.#encode(this.#items[this.#position] as T);
     }
-    if (this.isDone) this.#text += this.#close;
+    return this.isDone ? text + this.#close : text;
   }
 }
 
 /** JSON strings contain no line ends, so every one here is layout. */
 function indentItem(json: string, indent: boolean): string {
   return indent ? json.replaceAll('\n', '\n    ') : json;
-}
-
-/** The callers that wait for a slice. All agents of a process share the list, because they share the event loop. */
-const waiting: (() => void)[] = [];
-
-/** Resolves when the caller may occupy the event loop for a slice. Each turn of the loop serves one of the waiting callers, in order. */
-function nextSlice(): Promise<void> {
-  return new Promise((resolve) => {
-    waiting.push(resolve);
-    if (waiting.length === 1) setImmediate(runNextSlice);
-  });
-}
-
-function runNextSlice(): void {
-  waiting[0]?.();
-  waiting.shift();
-  if (waiting.length > 0) setImmediate(runNextSlice);
 }
 
 /** Encodes an object whose lists can be megabytes: each is encoded in slices and put in the place of an empty list. No other field may contain `[]`. */
