@@ -1,5 +1,6 @@
-import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
+import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { LictorError } from '@lictor/protocol';
+import { FieldReader, type ReadValue } from './field-reader.ts';
 import { decodeMessage, type MessageName, type ProtoMessage, schemaOf } from './messages.ts';
 
 /** A field can be two bytes long, so a limit on bytes alone does not limit the time for decoding. */
@@ -7,7 +8,7 @@ const MAX_FIELDS = 40_000;
 /** A nested message costs about as much to decode as this many strings. */
 const FIELDS_PER_MESSAGE = 40;
 
-/** What measuring needs of a message's descriptor. */
+/** The part of a message's descriptor that is needed to count its fields. */
 interface Layout {
   readonly fields: readonly {
     readonly number: number;
@@ -18,7 +19,7 @@ interface Layout {
 }
 
 /**
- * Decodes a message from a peer, which is measured first.
+ * Decodes a message from a client. Its fields are counted first, so that the decoding cannot block the event loop.
  * @param ignored names of fields, at any depth, that are skipped unread
  * @throws LictorError `invalid-argument`, `too-large`
  */
@@ -27,28 +28,24 @@ export function decodeUntrusted<Name extends MessageName>(
   bytes: Uint8Array,
   ignored: readonly string[] = [],
 ): ProtoMessage<Name> {
+  const reader = new FieldReader(bytes);
   let budget = MAX_FIELDS;
-  const prune = (schema: Layout, whole: Uint8Array): Uint8Array => {
-    const reader = new BinaryReader(whole);
+  /** Reads one message, and returns it without its unknown and ignored fields. */
+  const prune = (layout: Layout, end?: number): Uint8Array => {
     const kept: Uint8Array[] = [];
-    while (reader.pos < reader.len) {
-      const start = reader.pos;
-      const [number, wireType] = reader.tag();
-      const field = schema.fields.find((candidate) => candidate.number === number && !ignored.includes(candidate.name));
+    const get = (number: number): ReadValue<FieldReader> | undefined => {
+      const field = layout.fields.find((candidate) => candidate.number === number && !ignored.includes(candidate.name));
       budget -= field?.message === undefined ? 1 : FIELDS_PER_MESSAGE;
       if (budget < 0) throw new LictorError('too-large', `${name} has too many fields`);
-      if (wireType === WireType.StartGroup) throw new Error('proto3 has no groups');
-      if (field?.fieldKind === 'map') kept.push(lengthDelimited(number, prune(entrySchema(field.message), reader.bytes())));
-      else if (field?.message !== undefined) kept.push(lengthDelimited(number, prune(field.message, reader.bytes())));
-      else {
-        reader.skip(wireType);
-        if (field !== undefined) kept.push(whole.subarray(start, reader.pos));
-      }
-    }
+      if (field === undefined) return undefined;
+      const inner = field.fieldKind === 'map' ? entrySchema(field.message) : field.message;
+      return () => kept.push(inner === undefined ? reader.rawField() : lengthDelimited(number, prune(inner)));
+    };
+    reader.readFields({ get }, end);
     return Buffer.concat(kept);
   };
   try {
-    return decodeMessage(name, prune(schemaOf(name), bytes));
+    return decodeMessage(name, prune(schemaOf(name), bytes.length));
   } catch (cause) {
     throw cause instanceof LictorError ? cause : new LictorError('invalid-argument', `malformed ${name}`, { cause });
   }
