@@ -26,7 +26,7 @@ import { LeafManager } from './leaf/manager.ts';
 import { checkDefinitions, Lifecycle } from './lifecycle/reload.ts';
 import { createFileStore, LocalState, memoryStore, openAgentTokens } from './local/index.ts';
 import { TrafficForwarder } from './observed-traffic/forwarder.ts';
-import { ProxySnapshotSource } from './proxy-snapshot/index.ts';
+import { ProxySnapshotSource } from './proxy-snapshot/source.ts';
 import { ConfigRegistrations, EffectiveServices, ExposedChecks, ServiceRegistry } from './services/index.ts';
 import { AgentMembership } from './membership/index.ts';
 

@@ -39,7 +39,7 @@ export function joinEndpoints(parts: readonly EndpointsByHealth[]): EndpointsByH
   return { healthy: parts.flatMap(({ healthy }) => healthy), unhealthy: parts.flatMap(({ unhealthy }) => unhealthy) };
 }
 
-/** A subset's `OnlyPassing` is about the instances behind a terminating gateway, and not about the gateway. */
+/** A subset's `OnlyPassing` applies to the instances behind a terminating gateway, and not to the gateway itself. */
 export function isHealthy({ Service, Checks }: CheckServiceNode, onlyPassing: boolean): boolean {
   const excludesWarnings = (onlyPassing && Service.Kind !== 'terminating-gateway') || Service.Weights.Warning < 1;
   return !Checks.some(({ Status }) => Status === 'critical' || (Status === 'warning' && excludesWarnings));
@@ -61,7 +61,7 @@ function endpointOf({ Node, Service, Checks }: CheckServiceNode, service: string
   };
 }
 
-/** The catalog keeps the keys of a locality as they were written. */
+/** Accepts both spellings of the keys, because the catalog stores a locality as the user wrote it. */
 export function localityOf(written: Readonly<Record<string, string>> | undefined): MeshLocality | undefined {
   const Region = written?.['Region'] ?? written?.['region'] ?? '';
   return Region === '' ? undefined : { Region, Zone: written?.['Zone'] ?? written?.['zone'] ?? '' };

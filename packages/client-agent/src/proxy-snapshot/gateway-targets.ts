@@ -2,7 +2,8 @@ import { type ChainLoadBalancer, type ChainTarget, type ConfigEntry, parseDurati
 import { foldName, type GatewayTarget } from '@lictor/protocol/internal';
 import { type EndpointsByHealth, NO_ENDPOINTS } from './endpoints.ts';
 import { readMeshInstances, readOwnInstances } from './instances.ts';
-import { needed, type Outcome, type SnapshotReads } from './reads.ts';
+import { allReady, mapReady, PENDING, ready, type ReadResult, valueOr } from './read-result.ts';
+import { isUnanswered, type Outcome, readyOrThrow, type SnapshotReads } from './reads.ts';
 
 type Resolver = ConfigEntry & {
   readonly Subsets?: Readonly<Record<string, ChainTarget['Subset']>>;
@@ -12,27 +13,32 @@ type Resolver = ConfigEntry & {
   readonly LoadBalancer?: ChainLoadBalancer;
 };
 
-/** A target's server name, and the target unless its answers are still on their way. */
-export type PendingTarget<T extends GatewayTarget = GatewayTarget> = readonly [serverName: string, target: T | undefined];
+/** A target with its server name, which is known even while the target is pending. */
+export type NamedTarget<T extends GatewayTarget = GatewayTarget> = readonly [serverName: string, target: ReadResult<T>];
 
 export interface TargetReads extends SnapshotReads {
   readonly trustDomain: string;
   readonly resolvers: ReadonlyMap<string, Resolver>;
 }
 
-export function prepareTargets(reads: SnapshotReads): TargetReads | undefined {
+export function prepareTargets(reads: SnapshotReads): ReadResult<TargetReads> {
   const options = { token: reads.token, datacenter: reads.config.datacenter };
-  const roots = needed(reads.read('ConnectCA.Roots', {}, options));
-  const entries = needed(reads.read('ConfigEntry.List', { kind: 'service-resolver' }, options));
-  if (roots === undefined || entries === undefined) return undefined;
-  return { ...reads, trustDomain: roots.TrustDomain, resolvers: new Map(entries.map((entry) => [foldName(entry.Name), entry])) };
+  const answers = allReady({
+    roots: readyOrThrow(reads.read('ConnectCA.Roots', {}, options)),
+    entries: readyOrThrow(reads.read('ConfigEntry.List', { kind: 'service-resolver' }, options)),
+  });
+  return mapReady(answers, ({ roots, entries }) => ({
+    ...reads,
+    trustDomain: roots.TrustDomain,
+    resolvers: new Map(entries.map((entry) => [foldName(entry.Name), entry])),
+  }));
 }
 
 /**
  * The targets by which callers name a service and each of its subsets.
- * @param connect whether they lead to the service's proxies, or to its own instances
+ * @param connect true when the targets lead to the service's proxies, and false when they lead to its own instances
  */
-export function readServiceTargets(service: string, connect: boolean, reads: TargetReads): readonly PendingTarget[] {
+export function readServiceTargets(service: string, connect: boolean, reads: TargetReads): readonly NamedTarget[] {
   const { datacenter } = reads.config;
   const resolver: Partial<Resolver> = reads.resolvers.get(foldName(service)) ?? {};
   const { Subsets = {}, DefaultSubset = '', ConnectTimeout = '', RequestTimeout = '', LoadBalancer } = resolver;
@@ -44,18 +50,19 @@ export function readServiceTargets(service: string, connect: boolean, reads: Tar
   return ['', ...Object.keys(Subsets)].map((subset) => {
     const selection = { service, datacenter, subset: Subsets[subset || DefaultSubset] ?? {} };
     const name = `${subset}${subset && '.'}${service}.default.${datacenter}.internal.${reads.trustDomain}`;
-    return pendingTarget(name, (connect ? readMeshInstances : readOwnInstances)(selection, reads), reads, settings);
+    return namedTarget(name, (connect ? readMeshInstances : readOwnInstances)(selection, reads), reads, settings);
   });
 }
 
-/** A target whose instances cannot be read has none. */
-export function pendingTarget(
+/** A target whose instances cannot be read is ready, and has no endpoints. */
+export function namedTarget(
   name: string,
-  { value, error }: Outcome<EndpointsByHealth>,
+  instances: Outcome<EndpointsByHealth>,
   reads: Pick<SnapshotReads, 'isEnvoy'>,
   settings: Partial<GatewayTarget> = {},
-): PendingTarget {
-  return [name.toLowerCase(), (value ?? error) && { ...gatewayTarget(name, value ?? NO_ENDPOINTS, reads), ...settings }];
+): NamedTarget {
+  if (isUnanswered(instances)) return [name.toLowerCase(), PENDING];
+  return [name.toLowerCase(), ready({ ...gatewayTarget(name, instances.value ?? NO_ENDPOINTS, reads), ...settings })];
 }
 
 export function gatewayTarget(
@@ -67,14 +74,14 @@ export function gatewayTarget(
 }
 
 /**
- * The first snapshot waits for all targets, so that a gateway loses none when its agent restarts. Later on a target that is not ready stays as it
- * was, so that it delays no other.
+ * The first snapshot waits for all targets, so that a gateway loses none when its agent restarts. In later snapshots a pending target keeps
+ * its last value, so that it does not delay the others.
  */
 export function settleTargets<T extends GatewayTarget>(
-  pending: readonly PendingTarget<T>[],
+  targets: readonly NamedTarget<T>[],
   last: readonly T[] | undefined,
-): readonly T[] | undefined {
-  if (last === undefined && pending.some(([, target]) => target === undefined)) return undefined;
+): ReadResult<readonly T[]> {
+  if (last === undefined && targets.some(([, { state }]) => state === 'pending')) return PENDING;
   const known = new Map(last?.map((target) => [target.ServerName, target]));
-  return [...new Map(pending)].flatMap(([name, target]) => target ?? known.get(name) ?? []);
+  return ready([...new Map(targets)].flatMap(([name, target]) => valueOr(target, known.get(name)) ?? []));
 }

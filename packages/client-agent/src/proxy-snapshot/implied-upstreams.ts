@@ -2,7 +2,8 @@ import { mergeServiceConfig, telemetrySocketPath, upstreamKey } from '@lictor/me
 import { decode, type NodeService, type Upstream, WILDCARD } from '@lictor/protocol';
 import { type AllowedUpstream, foldName, upstream } from '@lictor/protocol/internal';
 import { centralConfigRequest } from '../services/index.ts';
-import { needed, type SnapshotReads } from './reads.ts';
+import { allReady, PENDING, ready, type ReadResult } from './read-result.ts';
+import { readyOrThrow, type SnapshotReads } from './reads.ts';
 
 type Proxy = NodeService['Proxy'];
 
@@ -18,14 +19,17 @@ export interface CompletedProxy {
  * Adds the telemetry collector, and in transparent mode each service that the intentions allow.
  * @param merged the settings of `own`, merged with central configuration
  */
-export function readImpliedUpstreams(own: NodeService, merged: Proxy, { read, token, config }: SnapshotReads): CompletedProxy | undefined {
+export function readImpliedUpstreams(own: NodeService, merged: Proxy, { read, token, config }: SnapshotReads): ReadResult<CompletedProxy> {
   const complete = (upstreams: readonly Upstream[]): Proxy => ({ ...merged, Upstreams: [...upstreams, ...collectorOf(own.ID, merged)] });
-  if (merged.Mode !== 'transparent') return { Proxy: complete(merged.Upstreams), allowed: [] };
+  if (merged.Mode !== 'transparent') return ready({ Proxy: complete(merged.Upstreams), allowed: [] });
   const options = { token, datacenter: config.datacenter };
-  const allowed = needed(read('Intention.Upstreams', { service: merged.DestinationServiceName }, options));
-  // Without the mode, the answer has settings only for upstreams that the request lists.
-  const central = needed(read('ConfigEntry.ResolveServiceConfig', { ...centralConfigRequest(own), mode: merged.Mode }, options));
-  if (allowed === undefined || central === undefined) return undefined;
+  const answers = allReady({
+    allowed: readyOrThrow(read('Intention.Upstreams', { service: merged.DestinationServiceName }, options)),
+    // Without the mode, the answer has settings only for upstreams that the request lists.
+    central: readyOrThrow(read('ConfigEntry.ResolveServiceConfig', { ...centralConfigRequest(own), mode: merged.Mode }, options)),
+  });
+  if (answers.state === 'pending') return PENDING;
+  const { allowed, central } = answers.value;
   const { Upstreams } = config.enableCentralServiceConfig ? mergeServiceConfig(own, central).Proxy : merged;
   const listed = new Map(
     Upstreams.filter(hasVirtualIp).map((each) => [foldName(upstreamKey(each.DestinationName, each.DestinationPeer)), each]),
@@ -41,17 +45,14 @@ export function readImpliedUpstreams(own: NodeService, merged: Proxy, { read, to
     MeshGateway,
   });
   const implied = allowed.filter(({ Name, Peer = '' }) => !listed.has(foldName(upstreamKey(Name, Peer))));
-  return {
-    Proxy: complete([...Upstreams, ...implied.map(toUpstream)]),
-    allowed,
-  };
+  return ready({ Proxy: complete([...Upstreams, ...implied.map(toUpstream)]), allowed });
 }
 
 export function hasVirtualIp({ DestinationType, Datacenter }: Upstream): boolean {
   return DestinationType !== 'prepared_query' && Datacenter === '';
 }
 
-/** Envoy's bootstrap sends the metrics to this socket. */
+/** The upstream for the telemetry collector, if one is configured. Envoy's bootstrap sends the metrics to its socket. */
 function collectorOf(proxyId: string, { Config }: Proxy): readonly Upstream[] {
   const folder = Config?.envoy_telemetry_collector_bind_socket_dir;
   if (typeof folder !== 'string' || folder === '') return [];

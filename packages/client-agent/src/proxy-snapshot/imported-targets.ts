@@ -1,18 +1,19 @@
 import { compileChain } from '@lictor/mesh';
 import type { ChainOverrides, ChainTarget, ConfigEntry, DiscoveryChain, ImportedService } from '@lictor/protocol';
 import { type EndpointsByHealth, endpointsOf, mapEndpoints, NO_ENDPOINTS } from './endpoints.ts';
-import { readMeshGateways, standIn } from './mesh-gateway.ts';
-import type { Outcome, SnapshotReads } from './reads.ts';
+import { readMeshGateways, gatewaysFor } from './mesh-gateway.ts';
+import { isUnanswered, type Outcome, type SnapshotReads } from './reads.ts';
 
-/** The chain of an upstream that names a peer. It has one target and the exporter's protocol, because our config entries are about our services. */
+/** The chain of an upstream that names a peer. It has one target and the exporter's protocol, because local config entries do not apply to it. */
 export function readImportedChain(
   service: string,
   peer: string,
   { OverrideMeshGateway: MeshGateway, ...overrides }: ChainOverrides,
   { read, token, config }: SnapshotReads,
 ): Outcome<DiscoveryChain> {
-  const { value, error } = read('Peering.ImportedService', { peer, service }, { token });
-  if (value === undefined && error === undefined) return { value };
+  const imported = read('Peering.ImportedService', { peer, service }, { token });
+  if (isUnanswered(imported)) return { value: undefined };
+  const { value } = imported;
   const entries: Readonly<Record<string, object>> = {
     'service-defaults': { Protocol: value?.Protocol ?? 'tcp', MeshGateway },
     'service-resolver': { Redirect: { Service: service, Peer: peer } },
@@ -27,7 +28,7 @@ export function readImportedChain(
   return { value: value?.VirtualIP ? { ...chain, AutoVirtualIPs: [value.VirtualIP] } : chain };
 }
 
-/** The mesh gateways that lead to a target in a peer: the peer's, or in the mode `local` ours. */
+/** The mesh gateways that lead to a target in a peer: the peer's gateways, or in the mode `local` those of this datacenter. */
 export function readImportedTarget(
   { Service: service, Peer: peer = '', MeshGateway }: ChainTarget,
   reads: SnapshotReads,
@@ -36,10 +37,11 @@ export function readImportedTarget(
   const { value: imported, error } = read('Peering.ImportedService', { peer, service }, { token });
   const instances = read('Health.ServiceNodes', { service, connect: true, peer }, { token });
   const local = MeshGateway.Mode === 'local' ? readMeshGateways(config.datacenter, reads) : undefined;
+  // The answer is null when the peer does not export the service.
   if (imported === null) return { value: NO_ENDPOINTS };
   if (imported === undefined || instances.value === undefined) return { value: undefined, error: error ?? instances.error };
   const remote = endpointsOf(instances.value, service);
-  const gateways = local === undefined ? { value: remote } : standIn(local, remote);
+  const gateways = local === undefined ? { value: remote } : gatewaysFor(local, remote);
   const {
     SNI: ServerName,
     Identities,

@@ -1,7 +1,7 @@
 import { translateCheckedInstances } from '@lictor/mesh/internal';
 import type { ChainTarget, CheckServiceNode } from '@lictor/protocol';
 import { type EndpointsByHealth, endpointsOf, isHealthy } from './endpoints.ts';
-import type { Outcome, SnapshotReads } from './reads.ts';
+import { isUnanswered, type Outcome, type SnapshotReads } from './reads.ts';
 
 /** The instances of a service, or of one of its subsets, in one datacenter. */
 export interface Selection {
@@ -36,8 +36,8 @@ export function readMeshInstances(
   if (!value.some(isGateway)) return { value: convert(value), hasGateways: false };
 
   const behind = readHealth(selection, { connect: false, filter: subset.Filter ?? '' }, reads);
-  if (behind.value === undefined && behind.error === undefined) return { value: undefined, hasGateways: true };
-  if (!isDeadEnd(behind, subset)) return { value: convert(value), hasGateways: true };
+  if (isUnanswered(behind)) return { value: undefined, hasGateways: true };
+  if (!hasNoHealthyInstance(behind, subset)) return { value: convert(value), hasGateways: true };
   const gateways = convert(value.filter(isGateway));
   const { healthy, unhealthy } = convert(value.filter((instance) => !isGateway(instance)));
   return { value: { healthy, unhealthy: [...unhealthy, ...gateways.healthy, ...gateways.unhealthy] }, hasGateways: true };
@@ -47,7 +47,7 @@ export function readMeshInstances(
  * Whether it is certain that a terminating gateway has no instance to call. The caller's token may see fewer instances than the gateway's, and a
  * service with a `Destination` has none at all.
  */
-function isDeadEnd(
+function hasNoHealthyInstance(
   { value, isFiltered }: Outcome<readonly CheckServiceNode[]>,
   { Filter, OnlyPassing = false }: Selection['subset'],
 ): boolean {

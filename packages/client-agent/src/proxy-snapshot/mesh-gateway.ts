@@ -1,32 +1,52 @@
 import { translateCheckedInstances } from '@lictor/mesh/internal';
-import type { CheckServiceNode } from '@lictor/protocol';
+import type { CheckServiceNode, NodeService } from '@lictor/protocol';
 import type { GatewayTarget } from '@lictor/protocol/internal';
 import { type EndpointsByHealth, endpointsOf, joinEndpoints, NO_ENDPOINTS } from './endpoints.ts';
-import { pendingTarget, type PendingTarget, prepareTargets, readServiceTargets, settleTargets } from './gateway-targets.ts';
-import { needed, type Outcome, type SnapshotReads } from './reads.ts';
+import { gatewayTarget, namedTarget, type NamedTarget, prepareTargets, readServiceTargets, settleTargets } from './gateway-targets.ts';
+import { allReady, mapReady, PENDING, ready, type ReadResult } from './read-result.ts';
+import { type Outcome, readyOrThrow, type SnapshotReads } from './reads.ts';
+
+/** A node with any other name could be taken for a wildcard, or make Envoy refuse the whole listener. */
+const HOST_NAME = /^[\w-]+(\.[\w-]+)*$/;
 
 /** Where a mesh gateway passes connections: to the services of its datacenter, to the mesh gateways of the others, and for peers. */
-export function readPassthroughs(forPeers: readonly PendingTarget[], snapshotReads: SnapshotReads): readonly GatewayTarget[] | undefined {
+export function readPassthroughs(forPeers: readonly NamedTarget[], snapshotReads: SnapshotReads): ReadResult<readonly GatewayTarget[]> {
   const { read, token, config, last, omissions } = snapshotReads;
   const listed = read('Catalog.ListServices', { filter: 'ServiceKind == ""' }, { token });
   if (listed.isFiltered === true)
     omissions?.add('the services that it may not read', 'service:read for them, or node:read for their nodes');
-  const services = needed(listed);
-  const datacenters = needed(read('Catalog.ListDatacenters', {}, { token }));
-  const reads = prepareTargets(snapshotReads);
-  if (services === undefined || datacenters === undefined || reads === undefined) return undefined;
+  const answers = allReady({
+    services: readyOrThrow(listed),
+    datacenters: readyOrThrow(read('Catalog.ListDatacenters', {}, { token })),
+    reads: prepareTargets(snapshotReads),
+  });
+  if (answers.state === 'pending') return PENDING;
+  const { services, datacenters, reads } = answers.value;
   // An asterisk would make a server name match other services, or make Envoy refuse the whole listener.
   const local = Object.keys(services)
     .filter((service) => !service.includes('*'))
     .flatMap((service) => readServiceTargets(service, true, reads));
   const others = datacenters.filter((name) => name !== config.datacenter).sort();
   const remote = others.map((name) =>
-    pendingTarget(`*.${name}.internal.${reads.trustDomain}`, readMeshGateways(name, reads), reads, { IsRemote: true }),
+    namedTarget(`*.${name}.internal.${reads.trustDomain}`, readMeshGateways(name, reads), reads, { IsRemote: true }),
   );
   return settleTargets([...local, ...remote, ...forPeers], last?.Gateway?.Passthroughs);
 }
 
-/** The mesh gateways of a datacenter. Those of another one have their WAN addresses. */
+/** Where a mesh gateway passes the connections of other datacenters' servers: to any healthy server, or to the one that they name. */
+export function readExposedServers(gateway: NodeService, reads: SnapshotReads): ReadResult<readonly GatewayTarget[]> {
+  const { read, token, config } = reads;
+  if (gateway.Meta?.['consul-wan-federation'] !== '1') return ready([]);
+  const target = (prefix: string, instances: readonly CheckServiceNode[]): GatewayTarget =>
+    gatewayTarget(`${prefix}server.${config.datacenter}.${config.domain.replace(/\.$/, '')}`, endpointsOf(instances, 'consul'), reads);
+  const answer = readyOrThrow(read('Health.ServiceNodes', { service: 'consul' }, { token, datacenter: config.datacenter }));
+  return mapReady(answer, (servers) => {
+    const nodes = [...Map.groupBy(servers, ({ Node }) => Node.Node)].filter(([node]) => HOST_NAME.test(node));
+    return [target('', servers), ...nodes.map(([node, instances]) => target(`${node}.`, instances))];
+  });
+}
+
+/** The mesh gateways of a datacenter. The gateways of another datacenter have their WAN addresses. */
 export function readMeshGateways(
   datacenter: string,
   { read, token, config, omissions }: SnapshotReads,
@@ -45,8 +65,8 @@ export function readMeshGateways(
   return { value: joinEndpoints(byService), isRegistered: names.length > 0 };
 }
 
-/** Mesh gateways stand in for a target. They count as unhealthy while it has no healthy instance, so that failover still works. */
-export function standIn(gateways: Outcome<EndpointsByHealth>, target: EndpointsByHealth): Outcome<EndpointsByHealth> {
+/** The mesh gateways as the endpoints of a target. They count as unhealthy while the target has no healthy instance, so that failover still works. */
+export function gatewaysFor(gateways: Outcome<EndpointsByHealth>, target: EndpointsByHealth): Outcome<EndpointsByHealth> {
   if (target.healthy.length > 0) return gateways;
   const { healthy, unhealthy } = gateways.value ?? NO_ENDPOINTS;
   return { value: { healthy: [], unhealthy: [...healthy, ...unhealthy] } };

@@ -1,7 +1,7 @@
-/** A token without `node:read` causes one text for each service of the mesh. The log has all of them, and a snapshot this many. */
+/** Limits the omissions in a snapshot, because a token without `node:read` causes one for each service. The log has all of them. */
 const MAX_PROBLEMS = 50;
 
-/** What one snapshot of a gateway leaves out, each as a sentence with the reason. */
+/** Collects the things that one snapshot of a gateway leaves out, each as a sentence with the reason. */
 export class Omissions {
   readonly #shown = new Set<string>();
   readonly #hidden = new Set<string>();

@@ -3,17 +3,18 @@ import { isHttpLike, meshGatewayUri } from '@lictor/mesh/internal';
 import { type ExportedService, type IssuedCert, parseDuration, type PeeringRoutes } from '@lictor/protocol';
 import { exportedServiceSni, type GatewayExport, upstreamId, type UpstreamSnapshot } from '@lictor/protocol/internal';
 import { NO_ENDPOINTS } from './endpoints.ts';
-import { type PendingTarget, pendingTarget } from './gateway-targets.ts';
-import { needed, neededOr, type SnapshotReads } from './reads.ts';
+import { type NamedTarget, namedTarget } from './gateway-targets.ts';
+import { allReady, PENDING, ready, type ReadResult, valueOr } from './read-result.ts';
+import { readyOrFallback, readyOrThrow, type SnapshotReads } from './reads.ts';
 import { readUpstreams, type WantedUpstream } from './upstreams.ts';
 
-/** What a mesh gateway does for peers. */
+/** The targets and exported services with which a mesh gateway serves peers. */
 export interface PeeringPart {
-  readonly passthroughs: readonly PendingTarget[];
+  readonly passthroughs: readonly NamedTarget[];
   readonly exports: readonly GatewayExport[];
   /** The chains of `exports`. */
   readonly upstreams: readonly WantedUpstream[];
-  /** With the identity of mesh gateways, while there are `exports`. */
+  /** The leaf with the identity that all mesh gateways share. Undefined without `exports`. */
   readonly leaf: IssuedCert | undefined;
 }
 
@@ -21,13 +22,13 @@ type PeeringReads = SnapshotReads & { readonly trustDomain: string };
 
 const NO_ROUTES: PeeringRoutes = { TrustBundles: [], Exports: [], Passthroughs: [] };
 
-export function readPeeringPart(gateway: string, snapshotReads: SnapshotReads): PeeringPart | undefined {
+export function readPeeringPart(gateway: string, snapshotReads: SnapshotReads): ReadResult<PeeringPart> {
   const { read, token, config, last } = snapshotReads;
   const options = { token, datacenter: config.datacenter };
-  const roots = needed(read('ConnectCA.Roots', {}, options));
   const answer = read('Peering.Routes', {}, options);
-  const routes = neededOr(answer, NO_ROUTES);
-  if (roots === undefined || routes === undefined) return undefined;
+  const answers = allReady({ roots: readyOrThrow(read('ConnectCA.Roots', {}, options)), routes: readyOrFallback(answer, NO_ROUTES) });
+  if (answers.state === 'pending') return PENDING;
+  const { roots, routes } = answers.value;
   const reads = { ...snapshotReads, trustDomain: roots.TrustDomain };
   const offered = routes.Exports.map((service) => readExport(service, routes, reads));
   const passthroughs = [
@@ -35,32 +36,33 @@ export function readPeeringPart(gateway: string, snapshotReads: SnapshotReads): 
     ...offered.flatMap((each) => each.passthroughs),
   ];
   const exports = offered.flatMap((each) => each.terminated ?? []);
-  const unopened = (refusal: Error | undefined): PeeringPart => {
-    if (refusal !== undefined) reads.omissions?.addText(`the gateway needs mesh:write to serve peers: ${refusal.message}`);
-    return { passthroughs, exports: [], upstreams: [], leaf: undefined };
+  const withoutExports = (denial?: Error): ReadResult<PeeringPart> => {
+    if (denial !== undefined) reads.omissions?.addText(`the gateway needs mesh:write to serve peers: ${denial.message}`);
+    return ready({ passthroughs, exports: [], upstreams: [], leaf: undefined });
   };
-  if (exports.length === 0) return unopened(answer.error?.code === 'permission-denied' ? answer.error : undefined);
+  if (exports.length === 0) return withoutExports(answer.error?.code === 'permission-denied' ? answer.error : undefined);
 
   const { value, error } = read('ConnectCA.Leaf', { service: gateway, isMeshGateway: true }, options);
-  if (error?.code === 'permission-denied') return unopened(error);
-  if (value === undefined) return last === undefined ? needed<never>({ value, error }) : unopened(undefined);
+  if (error?.code === 'permission-denied') return withoutExports(error);
+  // Only the first snapshot waits for the leaf, so that a new export does not delay the other targets.
+  if (value === undefined) return last === undefined ? readyOrThrow<never>({ value, error }) : withoutExports();
   const leaf = { ...value, ServiceURI: meshGatewayUri(roots.TrustDomain, config.datacenter) };
-  return { passthroughs, exports, upstreams: exports.map(({ Service }) => upstreamOf(Service)), leaf };
+  return ready({ passthroughs, exports, upstreams: exports.map(({ Service }) => upstreamOf(Service)), leaf });
 }
 
-/** HTTP ends at the gateway, so that the service's routes apply. TCP passes through. */
+/** The gateway terminates TLS for an HTTP service, so that the service's routes apply. It passes TCP through. */
 function readExport(
   { Service, Consumers }: ExportedService,
   { TrustBundles }: PeeringRoutes,
   reads: PeeringReads,
-): { readonly passthroughs: readonly PendingTarget[]; readonly terminated?: GatewayExport } {
+): { readonly passthroughs: readonly NamedTarget[]; readonly terminated?: GatewayExport } {
   const wanted = upstreamOf(Service);
   const Upstream = upstreamId(wanted);
-  const upstream = runToEnd(readUpstreams([wanted], reads)).get(Upstream) ?? reads.last?.Upstreams[Upstream];
+  const upstream = valueOr(runToEnd(readUpstreams([wanted], reads)).get(Upstream) ?? PENDING, reads.last?.Upstreams[Upstream]);
   const ServerNames = Consumers.Peers.map((peer) => exportedServiceSni(Service, peer, reads.trustDomain));
   if (upstream === undefined || !isHttpLike(upstream.Chain.Protocol)) {
     return {
-      passthroughs: ServerNames.map((name) => (upstream === undefined ? [name, undefined] : resolvedTarget(name, upstream, reads))),
+      passthroughs: ServerNames.map((name) => (upstream === undefined ? [name, PENDING] : resolvedTarget(name, upstream, reads))),
     };
   }
   const Peers = TrustBundles.filter(({ PeerName }) => Consumers.Peers.includes(PeerName));
@@ -72,24 +74,24 @@ function upstreamOf(Name: string): WantedUpstream {
 }
 
 /** The first of the resolver's targets that has instances. A chain of TCP is a single resolver. */
-function resolvedTarget(serverName: string, { Chain, Endpoints, Unhealthy }: UpstreamSnapshot, reads: SnapshotReads): PendingTarget {
+function resolvedTarget(serverName: string, { Chain, Endpoints, Unhealthy }: UpstreamSnapshot, reads: SnapshotReads): NamedTarget {
   const start = Chain.Nodes[Chain.StartNode];
-  if (start?.Type !== 'resolver') return pendingTarget(serverName, { value: NO_ENDPOINTS }, reads);
+  if (start?.Type !== 'resolver') return namedTarget(serverName, { value: NO_ENDPOINTS }, reads);
   const { Target, Failover, ConnectTimeout } = start.Resolver;
   const chosen = [Target, ...(Failover?.Targets ?? [])].find((id) => Endpoints[id]?.length) ?? Target;
   const value = { healthy: Endpoints[chosen] ?? [], unhealthy: Unhealthy?.[chosen] ?? [] };
   const Name = `exported~${Chain.Targets[Target]?.Name ?? Target}`;
-  return pendingTarget(serverName, { value }, reads, {
+  return namedTarget(serverName, { value }, reads, {
     Name,
     LoadBalancer: start.LoadBalancer,
     ConnectTimeoutMs: parseDuration(ConnectTimeout) || undefined,
   });
 }
 
-function toPassthrough({ SNI, Addresses }: PeeringRoutes['Passthroughs'][number], reads: SnapshotReads): PendingTarget {
+function toPassthrough({ SNI, Addresses }: PeeringRoutes['Passthroughs'][number], reads: SnapshotReads): NamedTarget {
   const healthy = [...new Set(Addresses)].flatMap((ID) => {
     const place = parseHostPort(ID);
     return place === undefined ? [] : { ID, Host: place.host, Port: place.port, Service: '', Datacenter: '', Weight: 1 };
   });
-  return pendingTarget(SNI, { value: { healthy, unhealthy: [] } }, reads, { IsRemote: true });
+  return namedTarget(SNI, { value: { healthy, unhealthy: [] } }, reads, { IsRemote: true });
 }

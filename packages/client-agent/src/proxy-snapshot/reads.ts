@@ -1,22 +1,23 @@
 import type { SnapshotOptions } from '@lictor/api';
 import type { RuntimeConfig } from '@lictor/config';
 import { isAclOutage, isTokenNotFound } from '@lictor/mesh/internal';
-import type { ConfigEntry, LictorError } from '@lictor/protocol';
+import type { ConfigEntry, ErrorCode, LictorError } from '@lictor/protocol';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
 import type { WatchedRead } from '../cache/index.ts';
 import type { Omissions } from './omissions.ts';
+import { PENDING, ready, type ReadResult } from './read-result.ts';
 
-/** What the parts of a snapshot are read with. Each part is undefined while answers are missing. */
+/** The access to the cache and the settings with which one build of a snapshot reads its parts. */
 export interface SnapshotReads extends Pick<SnapshotOptions, 'token' | 'mayRepresent' | 'isEnvoy'> {
   readonly read: WatchedRead;
   readonly config: RuntimeConfig;
-  /** The snapshot that the proxy has. */
+  /** The snapshot that was last sent to the proxy. Absent for the first build. */
   readonly last?: ProxySnapshot | undefined;
   /** Collects what a gateway leaves out. Absent for a sidecar. */
   readonly omissions?: Omissions | undefined;
 }
 
-/** Neither is there while the servers have not answered. */
+/** The state of a cache entry, or of a value that is derived from entries. It has neither a value nor an error until the servers answer. */
 export interface Outcome<T> {
   readonly value: T | undefined;
   readonly error?: LictorError | undefined;
@@ -24,38 +25,48 @@ export interface Outcome<T> {
   readonly isFiltered?: boolean | undefined;
 }
 
-/** The value of an entry that no snapshot can do without. @throws LictorError why there is none, unless waiting will bring it */
-export function needed<T>({ value, error }: Outcome<T>): T | undefined {
-  if (value === undefined && error !== undefined && error.code !== 'rate-limited') throw error;
-  return value;
+/** Errors that the servers will repeat for the same request, so that waiting brings no value. */
+const FINAL_CODES: ReadonlySet<ErrorCode> = new Set<ErrorCode>(['permission-denied', 'not-found', 'invalid-argument']);
+
+/**
+ * For an entry that no snapshot can do without. It is pending until the first answer, and while the servers limit the rate.
+ * @throws LictorError the entry's error, when the entry has no value for any other reason
+ */
+export function readyOrThrow<T>({ value, error }: Outcome<T>): ReadResult<T> {
+  if (value !== undefined) return ready(value);
+  if (error === undefined || error.code === 'rate-limited') return PENDING;
+  throw error;
+}
+
+/** Like `readyOrThrow`, but ready with `fallback` when the token may not read the entry, or the servers are too old to know its method. */
+export function readyOrFallback<T>(outcome: Outcome<T>, fallback: T): ReadResult<T> {
+  const code = outcome.error?.code;
+  const isUnreadable = code === 'permission-denied' || (code === 'invalid-argument' && outcome.value === undefined);
+  return isUnreadable ? ready(fallback) : readyOrThrow(outcome);
+}
+
+export function isUnanswered({ value, error }: Outcome<unknown>): boolean {
+  return value === undefined && error === undefined;
 }
 
 /**
- * Calls `onGap` for each answer that is missing and may still come. A read throws when the token is gone or `acl.down_policy` refuses it:
- * entries learn of that one by one, and the last snapshot must not be one without its upstreams or its intentions.
+ * Calls `onMissing` for each read whose value is missing and may still come. A read throws when the token is deleted or `acl.down_policy`
+ * refuses it: the entries learn of that one by one, and the proxy's last snapshot must not be one that has lost upstreams or intentions.
  */
-export function noticingGaps(reads: SnapshotReads, onGap: () => void): SnapshotReads {
+export function trackMissing(reads: SnapshotReads, onMissing: () => void): SnapshotReads {
   const read: WatchedRead = (type, request, options) => {
     const update = reads.read(type, request, options);
-    const { value, error } = update;
     const isLocal = !options.datacenter || options.datacenter === reads.config.datacenter;
-    if (isLocal && error !== undefined && (isTokenNotFound(error) || isAclOutage(error))) throw error;
-    if (
-      value === undefined &&
-      !(isLocal && (error?.code === 'permission-denied' || error?.code === 'not-found' || error?.code === 'invalid-argument'))
-    )
-      onGap();
+    const localError = isLocal ? update.error : undefined;
+    if (localError !== undefined && (isTokenNotFound(localError) || isAclOutage(localError))) throw localError;
+    const isFinal = localError !== undefined && FINAL_CODES.has(localError.code);
+    if (update.value === undefined && !isFinal) onMissing();
     return update;
   };
   return { ...reads, read };
 }
 
-/** Like `needed`, with `absent` when the token may not read the entry, or the servers are too old to know its method. */
-export function neededOr<T>(outcome: Outcome<T>, absent: T): T | undefined {
-  const code = outcome.error?.code;
-  return code === 'permission-denied' || (code === 'invalid-argument' && outcome.value === undefined) ? absent : needed(outcome);
-}
-
-export function readEntry(kind: string, name: string, { read, token, config }: SnapshotReads): ConfigEntry | null | undefined {
-  return needed(read('ConfigEntry.Get', { kind, name }, { token, datacenter: config.datacenter }));
+/** The value is null when there is no such config entry, as in the API. */
+export function readEntry(kind: string, name: string, { read, token, config }: SnapshotReads): ReadResult<ConfigEntry | null> {
+  return readyOrThrow(read('ConfigEntry.Get', { kind, name }, { token, datacenter: config.datacenter }));
 }

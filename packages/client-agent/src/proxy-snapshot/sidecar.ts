@@ -39,7 +39,7 @@ export function readSidecar(
   };
 }
 
-/** The instances in any state of health. Unless the service has subsets, its endpoints come from the same entry of the cache. */
+/** The instances in any state of health. For a service without subsets, this is the cache entry that its endpoints already use. */
 function readInstances(
   { ServiceName: service, Datacenter: datacenter }: DiscoveryChain,
   { read, token }: SnapshotReads,

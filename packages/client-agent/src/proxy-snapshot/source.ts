@@ -1,29 +1,22 @@
 import type { AgentCache, ProxySnapshots, SnapshotOptions } from '@lictor/api';
 import { runToEnd, type Steps } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
-import { catalogProxyOf, mergeServiceConfig, representedBy } from '@lictor/mesh/internal';
-import { decode, type ExposePath, LictorError, type Logger, type NodeService, WILDCARD } from '@lictor/protocol';
+import { catalogProxyOf } from '@lictor/mesh/internal';
+import { decode, LictorError, type Logger, type NodeService } from '@lictor/protocol';
 import { nodeService, type ProxySnapshot, type ProxySnapshotRequest } from '@lictor/protocol/internal';
 import { watchReads } from '../cache/index.ts';
 import { exposedChecksOf } from '../checks/index.ts';
 import type { LocalState } from '../local/index.ts';
-import { centralConfigRequest } from '../services/index.ts';
-import { reuseUnchanged } from './change.ts';
-import { localityOf } from './endpoints.ts';
-import { readGateway } from './gateway.ts';
-import { gatewayAddresses } from './gateway-addresses.ts';
-import { readImpliedUpstreams } from './implied-upstreams.ts';
-import { readInbound } from './inbound.ts';
+import { buildSnapshot } from './build.ts';
 import { Omissions } from './omissions.ts';
-import { needed, noticingGaps, readEntry, type SnapshotReads } from './reads.ts';
-import { builtInSidecar, readSidecar } from './sidecar.ts';
-import { readUpstreams, type WantedUpstream } from './upstreams.ts';
+import { PENDING, type ReadResult } from './read-result.ts';
+import { readyOrThrow, type SnapshotReads, trackMissing } from './reads.ts';
 
 export interface ProxySnapshotDeps {
   readonly cache: AgentCache;
   readonly state: Pick<LocalState, 'liveServices' | 'checks' | 'onService'>;
   readonly config: () => RuntimeConfig;
-  /** Is told what a gateway leaves out. */
+  /** Gets a warning for each service or instance that a gateway leaves out. */
   readonly logger?: Logger;
 }
 
@@ -56,18 +49,18 @@ export class ProxySnapshotSource implements ProxySnapshots {
       try {
         let hasGaps = false;
         const omissions = new Omissions();
-        const reads = noticingGaps({ read, token, mayRepresent, isEnvoy, config: config(), omissions }, () => (hasGaps = true));
+        const reads = trackMissing({ read, token, mayRepresent, isEnvoy, config: config(), last, omissions }, () => (hasGaps = true));
         const steps =
           catalogNode === undefined
-            ? this.#build(unregistered ?? this.#registered(request.ProxyID), reads, last)
-            : this.#buildFromCatalog(catalogNode, request.ProxyID, reads, last);
+            ? this.#buildLocal(unregistered ?? this.#registered(request.ProxyID), reads)
+            : buildFromCatalog(catalogNode, request.ProxyID, reads);
         const next = slices === undefined ? runToEnd(steps) : await slices.run(steps);
         watching.signal.throwIfAborted();
         if (hasGaps && last === undefined && noGapsUntil?.aborted === false) return;
-        if (next === undefined) return;
+        if (next.state === 'pending') return;
         for (const omission of omissions.all.difference(logged)) logger?.warn(omission, { proxy: request.ProxyID });
         logged = omissions.all;
-        if (next !== last) await onSnapshot((last = next));
+        if (next.value !== last) await onSnapshot((last = next.value));
       } catch (error) {
         ended.reject(error);
       }
@@ -90,97 +83,20 @@ export class ProxySnapshotSource implements ProxySnapshots {
     return proxy;
   }
 
-  /** A proxy on another node has none, even when one of this agent's services has the same ID. */
-  #exposedChecks(proxy: NodeService): readonly ExposePath[] {
-    const { state } = this.#deps;
-    return state.liveServices.get(proxy.ID) === proxy ? exposedChecksOf(state, proxy) : [];
-  }
-
-  *#buildFromCatalog(
-    nodeName: string,
-    serviceId: string,
-    reads: SnapshotReads,
-    last: ProxySnapshot | undefined,
-  ): Steps<ProxySnapshot | undefined> {
-    const answer = needed(reads.read('Catalog.NodeServices', { node: nodeName, serviceId }, { token: reads.token }));
-    if (answer === undefined) return undefined;
-    const { node, proxy } = catalogProxyOf(answer, serviceId);
-    // These two settings describe the server's own node and services.
-    return yield* this.#build(
-      proxy,
-      { ...reads, config: { ...reads.config, locality: node.Locality, enableCentralServiceConfig: true } },
-      last,
-    );
-  }
-
-  /** Undefined while answers are missing. Everything that can be asked for is read before that is decided, so the calls run side by side. */
-  *#build(own: NodeService, { omissions, ...reads }: SnapshotReads, last: ProxySnapshot | undefined): Steps<ProxySnapshot | undefined> {
-    const { read, token, config } = reads;
-    const { datacenter } = config;
-    const options = { token, datacenter };
-    const Service = representedBy(own);
-    const Roots = needed(read('ConnectCA.Roots', {}, options));
-    const Leaf = needed(read('ConnectCA.Leaf', { service: Service }, options));
-    const central = needed(read('ConfigEntry.ResolveServiceConfig', centralConfigRequest(own), options));
-    const Mesh = readEntry('mesh', 'mesh', reads);
-    const ProxyDefaults = readEntry('proxy-defaults', 'global', reads);
-    const gateway = own.Kind === 'connect-proxy' ? null : readGateway(own, { ...reads, last, omissions });
-    const {
-      ID,
-      Kind,
-      Address,
-      Port,
-      Proxy: merged,
-    } = central && config.enableCentralServiceConfig ? mergeServiceConfig(own, central) : own;
-    const completed = reads.isEnvoy && gateway === null ? readImpliedUpstreams(own, merged, reads) : null;
-    const Proxy = completed?.Proxy ?? merged;
-    const Inbound = readInbound(Service, Proxy.Config ?? {}, Proxy.MutualTLSMode === 'permissive', reads);
-    if (Roots === undefined || central === undefined || gateway === undefined || completed === undefined) return undefined;
-
-    const wanted = gateway === null ? wantedBy(Proxy) : gateway.upstreams;
-    const upstreamReads = { ...reads, trustDomain: Roots.TrustDomain, ...(gateway !== null && { omissions }) };
-    const upstreams = [...(yield* readUpstreams(wanted, upstreamReads))];
-    if (Leaf === undefined || Inbound === undefined || Mesh === undefined || ProxyDefaults === undefined) return undefined;
-    // Later on an upstream that is not ready stays as it was, so that it delays no intention.
-    if (last === undefined && upstreams.some(([, upstream]) => upstream === undefined)) return undefined;
-    const ready = upstreams.flatMap(([id, upstream = last?.Upstreams[id]]) => (upstream === undefined ? [] : [[id, upstream] as const]));
-    // A gateway's route to a new service would fail requests that the former route still serves.
-    if (gateway?.snapshot.Edge !== undefined && ready.length < upstreams.length) return undefined;
-
-    const Upstreams = yield* reuseUnchanged(last?.Upstreams, Object.fromEntries(ready));
-    return yield* reuseUnchanged(last, {
-      Service,
-      Datacenter: datacenter,
-      Locality: localityOf(own.Locality) ?? localityOf(config.locality) ?? null,
-      Registration: ID === '' ? null : { ID, Kind, Address, Port, Proxy },
-      Roots,
-      Leaf: gateway?.leaf ?? Leaf,
-      Inbound,
-      Mesh,
-      ProxyDefaults,
-      Upstreams,
-      ...(completed === null && gateway === null && ID !== '' && { Sidecar: builtInSidecar(this.#exposedChecks(own), reads) }),
-      ...(completed !== null && { Sidecar: readSidecar(completed, Upstreams, this.#exposedChecks(own), reads) }),
-      ...(gateway !== null && {
-        Gateway: yield* reuseUnchanged(last?.Gateway, {
-          ...gateway.snapshot,
-          Addresses: gatewayAddresses({ ...own, Proxy }),
-          Problems: omissions?.problems ?? [],
-        }),
-      }),
-    });
+  #buildLocal(proxy: NodeService, reads: SnapshotReads): Steps<ReadResult<ProxySnapshot>> {
+    const hasChecks = proxy.Kind === 'connect-proxy' && proxy.ID !== '';
+    return buildSnapshot(proxy, hasChecks ? exposedChecksOf(this.#deps.state, proxy) : [], reads);
   }
 }
 
-function wantedBy({ Upstreams }: NodeService['Proxy']): readonly WantedUpstream[] {
-  return Upstreams.filter(({ DestinationName }) => DestinationName !== WILDCARD).map((upstream) => ({
-    Name: upstream.DestinationName,
-    Datacenter: upstream.Datacenter,
-    Peer: upstream.DestinationPeer,
-    IsQuery: upstream.DestinationType === 'prepared_query',
-    Config: upstream.Config ?? {},
-    gatewayMode: upstream.MeshGateway.Mode,
-  }));
+/** Builds the snapshot of a proxy on another node. It has no exposed checks, because only the agent that runs a check can expose it. */
+function* buildFromCatalog(nodeName: string, serviceId: string, reads: SnapshotReads): Steps<ReadResult<ProxySnapshot>> {
+  const answer = readyOrThrow(reads.read('Catalog.NodeServices', { node: nodeName, serviceId }, { token: reads.token }));
+  if (answer.state === 'pending') return PENDING;
+  const { node, proxy } = catalogProxyOf(answer.value, serviceId);
+  // The agent's own values of these two settings apply only to its own node and services.
+  const config = { ...reads.config, locality: node.Locality, enableCentralServiceConfig: true };
+  return yield* buildSnapshot(proxy, [], { ...reads, config });
 }
 
 /** A program without a registered proxy gets the central configuration that a sidecar with these upstreams would get. */

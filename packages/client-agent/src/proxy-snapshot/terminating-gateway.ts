@@ -1,63 +1,63 @@
 import { destinationOf, destinationServerName } from '@lictor/mesh/internal';
 import type { GatewayService } from '@lictor/protocol';
 import { exportedServiceSni, type ExternalDestination, type TerminatedService } from '@lictor/protocol/internal';
-import {
-  type PendingTarget,
-  pendingTarget,
-  prepareTargets,
-  readServiceTargets,
-  settleTargets,
-  type TargetReads,
-} from './gateway-targets.ts';
+import { type NamedTarget, namedTarget, prepareTargets, readServiceTargets, settleTargets, type TargetReads } from './gateway-targets.ts';
 import { readInbound } from './inbound.ts';
-import { needed, type SnapshotReads } from './reads.ts';
+import { allReady, mapReady, PENDING, type ReadResult, valueOr } from './read-result.ts';
+import { readyOrThrow, type SnapshotReads } from './reads.ts';
 import { noteWithheldServices } from './withheld-services.ts';
 
 /** The linked services of a terminating gateway for which its token has `service:write`, and their subsets. */
-export function readTerminated(gateway: string, snapshotReads: SnapshotReads): readonly TerminatedService[] | undefined {
+export function readTerminated(gateway: string, snapshotReads: SnapshotReads): ReadResult<readonly TerminatedService[]> {
   const { read, token, mayRepresent, last, omissions } = snapshotReads;
   const answer = read('Catalog.GatewayServices', { gateway }, { token });
-  const links = needed(answer)?.filter(({ GatewayKind }) => GatewayKind === 'terminating-gateway');
-  const reads = prepareTargets(snapshotReads);
-  if (links === undefined || reads === undefined) return undefined;
+  const answers = allReady({ services: readyOrThrow(answer), reads: prepareTargets(snapshotReads) });
+  if (answers.state === 'pending') return PENDING;
+  const { services, reads } = answers.value;
+  const links = services.filter(({ GatewayKind }) => GatewayKind === 'terminating-gateway');
   const readable = links.map(({ Service }) => Service.Name);
   if (answer.isFiltered === true) noteWithheldServices('terminating-gateway', gateway, readable, reads);
-  const pending = links.flatMap((link) => {
+  const targets = links.flatMap((link) => {
     if (mayRepresent(link.Service.Name)) return readLink(link, reads);
     omissions?.add(`the service ${link.Service.Name}`, 'service:write for it');
     return [];
   });
-  return settleTargets(pending, last?.Gateway?.Terminated);
+  return settleTargets(targets, last?.Gateway?.Terminated);
 }
 
-function readLink(Link: GatewayService, reads: TargetReads): readonly PendingTarget<TerminatedService>[] {
+function readLink(Link: GatewayService, reads: TargetReads): readonly NamedTarget<TerminatedService>[] {
   const service = Link.Service.Name;
   const options = { token: reads.token, datacenter: reads.config.datacenter };
-  const { value: Leaf, error } = reads.read('ConnectCA.Leaf', { service }, options);
+  const leaf = reads.read('ConnectCA.Leaf', { service }, options);
+  const { error } = leaf;
   // A service that cannot have a certificate, such as one with an unusable name, must not hold up the others.
-  if (Leaf === undefined && error !== undefined && error.code !== 'rate-limited') {
+  if (leaf.value === undefined && error !== undefined && error.code !== 'rate-limited') {
     reads.omissions?.addText(`the gateway leaves out the service ${service}, because it gets no certificate for it: ${error.message}`);
     return [];
   }
-  const central = needed(reads.read('ConfigEntry.ResolveServiceConfig', { service, upstreams: [] }, options));
-  const Inbound = readInbound(service, central?.proxyConfig, false, reads);
-  const destination = destinationOf(Inbound?.ServiceDefaults);
+  const central = readyOrThrow(reads.read('ConfigEntry.ResolveServiceConfig', { service, upstreams: [] }, options));
+  const proxyConfig = mapReady(central, (answer) => answer.proxyConfig);
+  const inbound = readInbound(service, proxyConfig, false, reads);
+  const { ServiceDefaults, Peers = [] } = valueOr(inbound, undefined) ?? {};
+  const destination = destinationOf(ServiceDefaults);
   const own = readServiceTargets(service, false, reads);
-  // A connection of TCP from a peer passes the mesh gateway with the name under which the service is exported.
-  const exported = (Inbound?.Peers ?? []).map(({ PeerName }): PendingTarget => {
+  // A peer's TCP connection passes the mesh gateway unchanged, so it has the server name under which the service is exported.
+  const exported = Peers.map(({ PeerName }): NamedTarget => {
     const ServerName = exportedServiceSni(service, PeerName, reads.trustDomain);
-    const whole = own[0]?.[1];
-    return [ServerName, whole && { ...whole, ServerName }];
+    return [ServerName, mapReady(own[0]?.[1] ?? PENDING, (wholeService) => ({ ...wholeService, ServerName }))];
   });
   const targets = [...own, ...exported, ...(destination ? destinationTargets(service, destination, reads) : [])];
-  return targets.map(([name, target]) => [name, target && Leaf && Inbound && { ...target, Service: service, Leaf, Inbound, Link }]);
+  return targets.map(([name, result]) => {
+    const parts = allReady({ target: result, Leaf: readyOrThrow(leaf), Inbound: inbound });
+    return [name, mapReady(parts, ({ target, Leaf, Inbound }) => ({ ...target, Service: service, Leaf, Inbound, Link }))];
+  });
 }
 
-function destinationTargets(Service: string, { Addresses, Port }: ExternalDestination, reads: TargetReads): readonly PendingTarget[] {
+function destinationTargets(Service: string, { Addresses, Port }: ExternalDestination, reads: TargetReads): readonly NamedTarget[] {
   const { config, trustDomain } = reads;
   return Addresses.map((Host) => {
     const endpoint = { ID: Host, Host, Port, Service, Datacenter: config.datacenter, Weight: 1 };
-    return pendingTarget(
+    return namedTarget(
       destinationServerName(Host, Service, config.datacenter, trustDomain),
       { value: { healthy: [endpoint], unhealthy: [] } },
       reads,

@@ -6,14 +6,15 @@ import { type MeshEndpoint, upstreamId, type UpstreamName, type UpstreamSnapshot
 import { type EndpointsByHealth, endpointsOf, mapEndpoints, NO_ENDPOINTS } from './endpoints.ts';
 import { readImportedChain, readImportedTarget } from './imported-targets.ts';
 import { readMeshInstances } from './instances.ts';
-import { readMeshGateways, standIn } from './mesh-gateway.ts';
-import type { Outcome, SnapshotReads } from './reads.ts';
+import { readMeshGateways, gatewaysFor } from './mesh-gateway.ts';
+import { mapReady, PENDING, ready, type ReadResult, valueOr } from './read-result.ts';
+import { isUnanswered, type Outcome, type SnapshotReads } from './reads.ts';
 
 /** An upstream with its settings, merged with central configuration. */
 export interface WantedUpstream extends UpstreamName {
   readonly Config: UpstreamSnapshot['Config'];
   readonly gatewayMode: string;
-  /** It is called for peers, which get no further to other peers. */
+  /** The service is exported to peers. Peering is not transitive, so its targets in other peers get no endpoints. */
   readonly isExported?: boolean;
 }
 
@@ -21,44 +22,48 @@ interface UpstreamReads extends SnapshotReads {
   readonly trustDomain: string;
 }
 
-/** Reads the upstreams, and the services that mirror them, by `upstreamId`. One whose answers are still on their way is undefined. */
-export function* readUpstreams(wanted: readonly WantedUpstream[], reads: UpstreamReads): Steps<Map<string, UpstreamSnapshot | undefined>> {
-  const upstreams = new Map<string, UpstreamSnapshot | undefined>();
+/** Reads the upstreams, and the services that mirror them, by `upstreamId`. */
+export function* readUpstreams(wanted: readonly WantedUpstream[], reads: UpstreamReads): Steps<Map<string, ReadResult<UpstreamSnapshot>>> {
+  const upstreams = new Map<string, ReadResult<UpstreamSnapshot>>();
   const mirrors: WantedUpstream[] = [];
   for (const upstream of wanted) {
     yield;
-    const snapshot = readUpstream(upstream, reads);
-    const Name = upstream.Config['mirror_service'] ?? snapshot?.Chain.ServiceMeta?.['lictor-mirror-service'];
+    const result = readUpstream(upstream, reads);
+    const Name = upstream.Config['mirror_service'] ?? valueOr(result, undefined)?.Chain.ServiceMeta?.['lictor-mirror-service'];
     const mirror = typeof Name === 'string' && Name !== '' ? { ...upstream, Name, IsQuery: false, Config: {} } : undefined;
     if (mirror !== undefined) mirrors.push(mirror);
-    upstreams.set(upstreamId(upstream), snapshot && mirror ? { ...snapshot, Mirror: upstreamId(mirror) } : snapshot);
+    upstreams.set(
+      upstreamId(upstream),
+      mirror === undefined ? result : mapReady(result, (snapshot) => ({ ...snapshot, Mirror: upstreamId(mirror) })),
+    );
   }
   for (const mirror of mirrors) if (!upstreams.has(upstreamId(mirror))) upstreams.set(upstreamId(mirror), readUpstream(mirror, reads));
   return upstreams;
 }
 
-function readUpstream(upstream: WantedUpstream, reads: UpstreamReads): UpstreamSnapshot | undefined {
+function readUpstream(upstream: WantedUpstream, reads: UpstreamReads): ReadResult<UpstreamSnapshot> {
   const { value: Chain, error } = readChain(upstream, reads);
   const own = { Config: upstream.Config, Mirror: '' };
   if (error?.code === 'permission-denied') reads.omissions?.add(`the service ${upstream.Name}`, 'service:read for it');
-  if (Chain === undefined) return error && { ...own, Chain: plainChain(upstream, reads), Endpoints: {}, Error: error.message };
+  if (Chain === undefined)
+    return error === undefined ? PENDING : ready({ ...own, Chain: plainChain(upstream, reads), Endpoints: {}, Error: error.message });
   const targets = Object.values(Chain.Targets).map((target) => ({
     id: target.ID,
     ...readEndpoints(upstream, target, reads),
   }));
-  const missing = targets.filter(({ value }) => value === undefined);
-  if (missing.some((target) => target.error === undefined)) return undefined;
+  if (targets.some(isUnanswered)) return PENDING;
+  const failed = targets.filter(({ value }) => value === undefined);
   const Endpoints = Object.fromEntries(targets.map(({ id, value = NO_ENDPOINTS }) => [id, value.healthy]));
   const unhealthy = targets.flatMap(({ id, value }) => (value?.unhealthy.length ? [[id, value.unhealthy] as const] : []));
   const imports = targets.flatMap(({ id, imported }) => (imported === undefined ? [] : [[id, imported] as const]));
-  return {
+  return ready({
     ...own,
-    Chain: upstream.isExported === true ? withoutCallerEdits(Chain) : Chain,
+    Chain: upstream.isExported === true ? withoutClientCertEdits(Chain) : Chain,
     Endpoints,
     ...(reads.isEnvoy === true && unhealthy.length > 0 && { Unhealthy: Object.fromEntries(unhealthy) }),
     ...(imports.length > 0 && { Imports: Object.fromEntries(imports) }),
-    Error: missing.map((target) => `${target.id}: ${target.error?.message}`).join('; '),
-  };
+    Error: failed.map((target) => `${target.id}: ${target.error?.message}`).join('; '),
+  });
 }
 
 function readChain(upstream: WantedUpstream, reads: UpstreamReads): Outcome<DiscoveryChain> {
@@ -70,14 +75,14 @@ function readChain(upstream: WantedUpstream, reads: UpstreamReads): Outcome<Disc
   return outcome.value === undefined && outcome.error?.code === 'invalid-argument' ? { value: plainChain(upstream, reads) } : outcome;
 }
 
-/** The chain of a name without config entries. */
+/** The chain that a service has when no config entry applies to it. */
 function plainChain(upstream: WantedUpstream, { config, trustDomain }: UpstreamReads): DiscoveryChain {
   const place = { service: upstream.Name, datacenter: upstream.Datacenter || config.datacenter, trustDomain };
   return compileChain({ ...place, overrides: overridesOf(upstream), lookUp: () => undefined });
 }
 
-/** Sidecars believe a mesh gateway who the caller is, so the author of a router or splitter must not be able to set that header. */
-function withoutCallerEdits(chain: DiscoveryChain): DiscoveryChain {
+/** Sidecars trust the caller's identity in a mesh gateway's XFCC header, so a router or splitter must not be able to set that header. */
+function withoutClientCertEdits(chain: DiscoveryChain): DiscoveryChain {
   const text = JSON.stringify(chain.Nodes, (key, value: unknown) => (key.toLowerCase() === CLIENT_CERT_HEADER ? undefined : value));
   return { ...chain, Nodes: JSON.parse(text) as DiscoveryChain['Nodes'] };
 }
@@ -108,7 +113,7 @@ function readTarget(target: ChainTarget, reads: UpstreamReads): Outcome<Endpoint
   const named = (endpoint: MeshEndpoint): MeshEndpoint => ({ ...endpoint, Service, Datacenter, ServerName });
   // Where no mesh gateway is registered the call goes directly, as in the first release.
   if (gateways?.isRegistered !== true) return { value: target.External === true || hasGateways ? mapEndpoints(value, named) : value };
-  const through = standIn(gateways, value);
+  const through = gatewaysFor(gateways, value);
   return { value: through.value && mapEndpoints(through.value, named), error: through.error };
 }
 
@@ -129,8 +134,8 @@ function readQuery(target: ChainTarget, reads: UpstreamReads): Outcome<Endpoints
 }
 
 /**
- * A prepared query cannot be watched, but the service that it has found can: where it was found, and in the query's own datacenter, to which it
- * returns after a failover.
+ * A prepared query cannot be watched, so it is repeated when the health of its service changes. The service is watched where the query has
+ * found it, and in the query's own datacenter, to which the query returns after a failover.
  */
 function readHealthBehind(
   { Service, Datacenter, PeerName }: PreparedQueryResult,

@@ -1,7 +1,7 @@
 import { decode } from '@lictor/protocol';
 import { nodeService } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { gatewayAddresses } from './gateway-addresses.ts';
+import { gatewayAddresses } from './gateway.ts';
 
 const TaggedAddresses = { wan: { Address: '192.0.2.1', Port: 2 }, lan: { Address: '192.0.2.1', Port: 2 } };
 

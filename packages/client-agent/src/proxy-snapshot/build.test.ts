@@ -1,0 +1,137 @@
+import type { CacheType } from '@lictor/api';
+import { runToEnd } from '@lictor/base';
+import { createTestConfig } from '@lictor/config/internal/testing';
+import { compileChain } from '@lictor/mesh';
+import { decode, LictorError, type NodeService, NO_TOKEN } from '@lictor/protocol';
+import { nodeService, type ProxySnapshot } from '@lictor/protocol/internal';
+import { describe, expect, it } from 'vitest';
+import type { WatchedRead } from '../cache/index.ts';
+import { buildSnapshot } from './build.ts';
+import { PENDING, type ReadResult } from './read-result.ts';
+import type { Outcome } from './reads.ts';
+
+interface Request {
+  readonly service?: string;
+}
+type Entries = Partial<Record<CacheType, (request: Request) => Outcome<unknown>>>;
+
+const config = createTestConfig({});
+const UNANSWERED = { value: undefined };
+const failure = (code: LictorError['code']) => () => ({ value: undefined, error: new LictorError(code, code) });
+const chainOf = (service = '') =>
+  compileChain({ service, datacenter: config.datacenter, trustDomain: 'a.consul', lookUp: () => undefined });
+
+/** The answers of servers that have no config entries and no instances. */
+const EMPTY_MESH: Entries = {
+  'ConnectCA.Roots': () => ({ value: { TrustDomain: 'a.consul', Roots: [] } }),
+  'ConnectCA.Leaf': ({ service }) => ({ value: { Service: service } }),
+  'ConfigEntry.ResolveServiceConfig': () => ({ value: { proxyConfig: {}, upstreamConfigs: [] } }),
+  'ConfigEntry.Get': () => ({ value: null }),
+  'Intention.Match': () => ({ value: [[]] }),
+  'Peering.TrustBundles': () => ({ value: [] }),
+  'DiscoveryChain.Get': ({ service }) => ({ value: chainOf(service) }),
+  'Health.ServiceNodes': () => ({ value: [] }),
+};
+
+function sidecar(...upstreams: readonly string[]): NodeService {
+  const Upstreams = upstreams.map((DestinationName) => ({ DestinationName }));
+  return decode(nodeService, { ID: 'web-proxy', Kind: 'connect-proxy', Proxy: { DestinationServiceName: 'web', Upstreams } });
+}
+
+function build(proxy: NodeService, changed: Entries = {}, last?: ProxySnapshot, asked = new Set<CacheType>()): ReadResult<ProxySnapshot> {
+  const entries = { ...EMPTY_MESH, ...changed };
+  const read = ((type: CacheType, request: Request) => {
+    asked.add(type);
+    return entries[type]?.(request) ?? UNANSWERED;
+  }) as WatchedRead;
+  const settings = { ...config, enableCentralServiceConfig: false };
+  return runToEnd(buildSnapshot(proxy, [], { read, token: NO_TOKEN, mayRepresent: () => true, config: settings, last }));
+}
+
+function valueOf(result: ReadResult<ProxySnapshot>): ProxySnapshot {
+  return result.state === 'ready' ? result.value : expect.unreachable('the snapshot is pending');
+}
+
+const chainsWithout = (missing: string): Entries => ({
+  'DiscoveryChain.Get': ({ service }) => (service === missing ? UNANSWERED : { value: chainOf(service) }),
+});
+
+describe('the first snapshot', () => {
+  it('is ready when config entries do not exist', () => {
+    const snapshot = valueOf(build(sidecar('db')));
+    expect(snapshot).toMatchObject({
+      Service: 'web',
+      Mesh: null,
+      ProxyDefaults: null,
+      Inbound: { Protocol: 'tcp', ServiceDefaults: null },
+    });
+    expect(Object.keys(snapshot.Upstreams)).toEqual(['service//db']);
+    expect(snapshot).not.toHaveProperty('Gateway');
+  });
+
+  it.each(Object.keys(EMPTY_MESH))('is pending until %s is answered', (type) => {
+    expect(build(sidecar('db'), { [type]: () => UNANSWERED })).toEqual(PENDING);
+  });
+
+  it('asks for the upstreams and the intentions while it waits for the leaf', () => {
+    const asked = new Set<CacheType>();
+    build(sidecar('db'), { 'ConnectCA.Leaf': () => UNANSWERED }, undefined, asked);
+    expect(asked).toEqual(new Set(Object.keys(EMPTY_MESH)));
+  });
+
+  it('is pending while the servers limit the rate of leaves, and fails when they refuse the leaf', () => {
+    expect(build(sidecar(), { 'ConnectCA.Leaf': failure('rate-limited') })).toEqual(PENDING);
+    expect(() => build(sidecar(), { 'ConnectCA.Leaf': failure('permission-denied') })).toThrow('permission-denied');
+  });
+
+  it('is ready with the error of an upstream that cannot be read', () => {
+    const { Upstreams } = valueOf(build(sidecar('db'), { 'DiscoveryChain.Get': failure('no-path-to-datacenter') }));
+    expect(Upstreams['service//db']).toMatchObject({ Endpoints: {}, Error: 'no-path-to-datacenter' });
+  });
+
+  it('denies all calls when the token may not read the intentions', () => {
+    const { Inbound } = valueOf(build(sidecar(), { 'Intention.Match': failure('permission-denied') }));
+    expect(Inbound).toMatchObject({ Intentions: [], DefaultAllow: false });
+  });
+});
+
+describe('a later snapshot', () => {
+  const first = valueOf(build(sidecar('db')));
+
+  it('is the same object when nothing has changed', () => {
+    expect(valueOf(build(sidecar('db'), {}, first))).toBe(first);
+  });
+
+  it('keeps the last value of a pending upstream', () => {
+    expect(valueOf(build(sidecar('db'), chainsWithout('db'), first)).Upstreams).toBe(first.Upstreams);
+  });
+
+  it('of a sidecar leaves out a new upstream while that is pending', () => {
+    const { Upstreams } = valueOf(build(sidecar('db', 'api', 'cache'), chainsWithout('api'), first));
+    expect(Object.keys(Upstreams)).toEqual(['service//db', 'service//cache']);
+  });
+
+  it('of an ingress gateway waits for a new upstream', () => {
+    const gateway = decode(nodeService, { ID: 'ingress', Service: 'ingress', Kind: 'ingress-gateway' });
+    const serving = (...services: readonly string[]): Entries => ({
+      'ConfigEntry.ResolveEdgeGateway': () => ({
+        value: { Listeners: [], Problems: [], DnsNames: [], Upstreams: services.map((Service) => ({ Service, Config: {} })) },
+      }),
+    });
+    const last = valueOf(build(gateway, serving('db')));
+    expect(build(gateway, { ...serving('db', 'api'), ...chainsWithout('api') }, last)).toEqual(PENDING);
+    expect(build(gateway, { ...serving('db', 'api'), ...chainsWithout('db') }, last).state).toBe('ready');
+  });
+
+  it('of a terminating gateway leaves out a new service while its leaf is pending, which the first snapshot waits for', () => {
+    const gateway = decode(nodeService, { ID: 'egress', Service: 'egress', Kind: 'terminating-gateway' });
+    const linking = (...services: readonly string[]): Entries => ({
+      'Catalog.GatewayServices': () => ({ value: services.map((Name) => ({ GatewayKind: gateway.Kind, Service: { Name } })) }),
+      'ConfigEntry.List': () => ({ value: [] }),
+      'ConnectCA.Leaf': ({ service }) => (service === 'api' ? UNANSWERED : { value: { Service: service } }),
+    });
+    expect(build(gateway, linking('db', 'api'))).toEqual(PENDING);
+    const { Gateway } = valueOf(build(gateway, linking('db', 'api'), valueOf(build(gateway, linking()))));
+    expect(Gateway?.Terminated.map(({ Service }) => Service)).toEqual(['db']);
+  });
+});

@@ -1,0 +1,134 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Steps } from '@lictor/base';
+import { mergeServiceConfig, representedBy } from '@lictor/mesh/internal';
+import { type ExposePath, type NodeService, WILDCARD } from '@lictor/protocol';
+import type { ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol/internal';
+import { centralConfigRequest } from '../services/index.ts';
+import { localityOf } from './endpoints.ts';
+import { gatewayAddresses, type GatewayPart, readGateway } from './gateway.ts';
+import { type CompletedProxy, readImpliedUpstreams } from './implied-upstreams.ts';
+import { readInbound } from './inbound.ts';
+import { allReady, mapReady, PENDING, ready, type ReadResult, valueOr } from './read-result.ts';
+import { readEntry, readyOrThrow, type SnapshotReads } from './reads.ts';
+import { builtInSidecar, readSidecar } from './sidecar.ts';
+import { readUpstreams, type WantedUpstream } from './upstreams.ts';
+
+/** The parts that depend on the kind of proxy. A program with the SDK counts as a built-in sidecar. */
+type Role =
+  | { readonly kind: 'built-in-sidecar'; readonly Proxy: NodeService['Proxy'] }
+  | ({ readonly kind: 'envoy-sidecar' } & CompletedProxy)
+  | ({ readonly kind: 'gateway'; readonly Proxy: NodeService['Proxy'] } & GatewayPart);
+
+/**
+ * Builds the snapshot of a proxy from the present state of the cache. Each read begins as soon as its arguments are known, even when the
+ * result is already certain to be pending, so that the calls to the servers run in parallel.
+ * @returns `reads.last` itself when nothing has changed
+ * @throws LictorError when an entry that the snapshot needs has an error instead of a value
+ */
+export function* buildSnapshot(
+  own: NodeService,
+  exposedChecks: readonly ExposePath[],
+  reads: SnapshotReads,
+): Steps<ReadResult<ProxySnapshot>> {
+  const { read, token, config, last, omissions } = reads;
+  // Only the targets and upstreams of a gateway report omissions.
+  const silentReads = { ...reads, omissions: undefined };
+  const options = { token, datacenter: config.datacenter };
+  const Service = representedBy(own);
+  const roots = readyOrThrow(read('ConnectCA.Roots', {}, options));
+  const leaf = readyOrThrow(read('ConnectCA.Leaf', { service: Service }, options));
+  const central = readyOrThrow(read('ConfigEntry.ResolveServiceConfig', centralConfigRequest(own), options));
+  const mesh = readEntry('mesh', 'mesh', reads);
+  const proxyDefaults = readEntry('proxy-defaults', 'global', reads);
+  const merged = central.state === 'ready' && config.enableCentralServiceConfig ? mergeServiceConfig(own, central.value) : own;
+  const roleResult = readRole(own, merged.Proxy, reads);
+  const inbound = readInbound(Service, ready(merged.Proxy.Config ?? {}), merged.Proxy.MutualTLSMode === 'permissive', silentReads);
+
+  const forUpstreams = allReady({ Roots: roots, central, role: roleResult });
+  if (forUpstreams.state === 'pending') return PENDING;
+  const { Roots, role } = forUpstreams.value;
+  const upstreams = yield* readUpstreams(role.kind === 'gateway' ? role.upstreams : wantedBy(role.Proxy), {
+    ...(role.kind === 'gateway' ? reads : silentReads),
+    trustDomain: Roots.TrustDomain,
+  });
+
+  const settled = settleUpstreams(upstreams, role, last);
+  const parts = allReady({ Leaf: leaf, Inbound: inbound, Mesh: mesh, ProxyDefaults: proxyDefaults, settled });
+  if (parts.state === 'pending') return PENDING;
+  const { Leaf, Inbound, Mesh, ProxyDefaults } = parts.value;
+  const { ID, Kind, Address, Port } = merged;
+  const Upstreams = yield* reuseUnchanged(last?.Upstreams, parts.value.settled);
+  return ready(
+    yield* reuseUnchanged(last, {
+      Service,
+      Datacenter: config.datacenter,
+      Locality: localityOf(own.Locality) ?? localityOf(config.locality) ?? null,
+      Registration: ID === '' ? null : { ID, Kind, Address, Port, Proxy: role.Proxy },
+      Roots,
+      Leaf: role.kind === 'gateway' ? (role.leaf ?? Leaf) : Leaf,
+      Inbound,
+      Mesh,
+      ProxyDefaults,
+      Upstreams,
+      ...(role.kind === 'built-in-sidecar' && ID !== '' && { Sidecar: builtInSidecar(exposedChecks, reads) }),
+      ...(role.kind === 'envoy-sidecar' && { Sidecar: readSidecar(role, Upstreams, exposedChecks, reads) }),
+      ...(role.kind === 'gateway' && {
+        Gateway: yield* reuseUnchanged(last?.Gateway, {
+          ...role.snapshot,
+          Addresses: gatewayAddresses({ ...own, Proxy: role.Proxy }),
+          Problems: omissions?.problems ?? [],
+        }),
+      }),
+    }),
+  );
+}
+
+/** @param Proxy the settings of `own`, merged with central configuration */
+function readRole(own: NodeService, Proxy: NodeService['Proxy'], reads: SnapshotReads): ReadResult<Role> {
+  if (own.Kind !== 'connect-proxy') return mapReady(readGateway(own, reads), (part) => ({ kind: 'gateway', Proxy, ...part }));
+  if (reads.isEnvoy !== true) return ready({ kind: 'built-in-sidecar', Proxy });
+  return mapReady(readImpliedUpstreams(own, Proxy, reads), (completed) => ({ kind: 'envoy-sidecar', ...completed }));
+}
+
+function wantedBy({ Upstreams }: NodeService['Proxy']): readonly WantedUpstream[] {
+  return Upstreams.filter(({ DestinationName }) => DestinationName !== WILDCARD).map((upstream) => ({
+    Name: upstream.DestinationName,
+    Datacenter: upstream.Datacenter,
+    Peer: upstream.DestinationPeer,
+    IsQuery: upstream.DestinationType === 'prepared_query',
+    Config: upstream.Config ?? {},
+    gatewayMode: upstream.MeshGateway.Mode,
+  }));
+}
+
+/**
+ * The first snapshot waits for all upstreams. In later ones a pending upstream keeps its last value, or is left out if it is new, so that it
+ * delays no change of an intention.
+ */
+function settleUpstreams(
+  upstreams: ReadonlyMap<string, ReadResult<UpstreamSnapshot>>,
+  role: Role,
+  last: ProxySnapshot | undefined,
+): ReadResult<ProxySnapshot['Upstreams']> {
+  // An ingress or API gateway waits for a new upstream too: a route to it would fail requests that the former route still serves.
+  const needsAll = last === undefined || (role.kind === 'gateway' && role.snapshot.Edge !== undefined);
+  const settled: [string, UpstreamSnapshot][] = [];
+  for (const [id, result] of upstreams) {
+    const upstream = valueOr(result, last?.Upstreams[id]);
+    if (upstream !== undefined) settled.push([id, upstream]);
+    else if (needsAll) return PENDING;
+  }
+  return ready(Object.fromEntries(settled));
+}
+
+/** Returns `next` with the members of `before` wherever the two are equal, and `before` itself when all are. Readers compare by identity. */
+function* reuseUnchanged<T extends object>(before: T | undefined, next: T): Steps<T> {
+  if (before === undefined) return next;
+  const keys = Object.keys(next) as (keyof T)[];
+  const merged = { ...next };
+  for (const key of keys) {
+    if (isDeepStrictEqual(before[key], next[key])) merged[key] = before[key];
+    yield;
+  }
+  return keys.length === Object.keys(before).length && keys.every((key) => merged[key] === before[key]) ? before : merged;
+}

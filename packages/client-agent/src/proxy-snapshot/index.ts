@@ -1,1 +1,0 @@
-export { ProxySnapshotSource } from './source.ts';
