@@ -639,6 +639,9 @@ importers:
       '@lictor/test-kit':
         specifier: workspace:*
         version: link:../test-kit
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
 
 packages:
 

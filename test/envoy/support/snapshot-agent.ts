@@ -1,0 +1,53 @@
+import { join } from 'node:path';
+import { loadAgentConfig, startProcessAgent } from '../../../packages/agent/src/index.ts';
+import { systemClock } from '../../../packages/base/src/system/index.ts';
+import { LogHub } from '../../../packages/client-agent/src/internal.ts';
+import { NOTHING_REQUESTED, systemLoadEnvironment } from '../../../packages/config/src/index.ts';
+import { NO_TOKEN } from '../../../packages/protocol/src/index.ts';
+import type { ProxySnapshot } from '../../../packages/protocol/src/internal.ts';
+import type { TestAgent } from '../../support/agent.ts';
+import { freePorts } from '../../support/process.ts';
+
+/** A client agent in the test's process. It shows the snapshots that agents make for Envoy, which no endpoint returns. */
+export interface SnapshotAgent {
+  /** The present snapshot of a proxy that is registered with the server's agent. */
+  of(proxyId: string): Promise<ProxySnapshot>;
+  stop(): Promise<void>;
+}
+
+export async function startSnapshotAgent(server: TestAgent): Promise<SnapshotAgent> {
+  const [gossipPort] = await freePorts(1);
+  const hcl = `
+    node_name = "snapshots"
+    data_dir = ${JSON.stringify(join(server.folder, 'snapshot-agent'))}
+    bind_addr = "127.0.0.1"
+    retry_join = ["127.0.0.1:${server.ports['serf-lan']}"]
+    ports { serf_lan = ${gossipPort} http = -1 dns = -1 }`;
+  const config = loadAgentConfig({ ...NOTHING_REQUESTED, hclFragments: [hcl] }, systemLoadEnvironment);
+  const logs = new LogHub({ level: config.log.level, json: false, writers: [], clock: systemClock });
+  const running = await startProcessAgent({
+    config,
+    logs,
+    logger: logs.logger('agent'),
+    loadConfig: () => config,
+    onReload: () => undefined,
+  });
+  await running.joined;
+  const catalogNode = (await server.json<{ Config: { NodeName: string } }>('/v1/agent/self')).Config.NodeName;
+
+  const of = async (ProxyID: string): Promise<ProxySnapshot> => {
+    const done = new AbortController();
+    const first = Promise.withResolvers<ProxySnapshot>();
+    const options = {
+      token: NO_TOKEN,
+      signal: done.signal,
+      noGapsUntil: done.signal,
+      mayRepresent: () => true,
+      isEnvoy: true,
+      catalogNode,
+    };
+    running.agent.proxySnapshots.follow({ ProxyID, Service: '', Upstreams: [] }, options, first.resolve).catch(first.reject);
+    return first.promise.finally(() => done.abort());
+  };
+  return { of, stop: () => running.stop() };
+}
