@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { decode, registerRequest, silentMetrics } from '../../packages/protocol/src/index.ts';
 import { FakeClock, MemoryLogger, seededRandom } from '../../packages/base/src/testing/index.ts';
-import { createDnsHandler, type DnsHandler } from '../../packages/api/src/dns/index.ts';
+import { createDnsHandler, type DnsHandler } from '../../packages/api/src/dns/handler.ts';
 import { decodeRequest } from '../../packages/api/src/dns/decode.ts';
 import { createTestConfig } from '../../packages/config/src/testing/config.ts';
 import { createTestServer, type TestServer } from '../../packages/server/src/testing/index.ts';

@@ -16,7 +16,8 @@ import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import { systemClock } from '@lictor/protocol/system';
 import * as dnsPacket from 'dns-packet';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createDnsHandler, DnsServer } from './index.ts';
+import { createDnsHandler } from './handler.ts';
+import { DnsServer } from './server.ts';
 
 const DNS_CONFIG: RuntimeConfig['dns'] = {
   allowStale: true,

@@ -11,7 +11,7 @@ import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import * as dnsPacket from 'dns-packet';
 import { describe, expect, it } from 'vitest';
 import { FakeServerRpc, readReply } from '../testing/server-rpc.ts';
-import { createDnsHandler } from './index.ts';
+import { createDnsHandler } from './handler.ts';
 
 const NODES = ['n1', 'n2', 'n3'].map((name, at) => ({
   Node: { Node: name, Address: `10.0.0.${at + 1}`, Datacenter: 'dc2', TaggedAddresses: { wan: `192.0.2.${at + 1}` }, Meta: null },

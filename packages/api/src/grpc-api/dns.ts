@@ -1,5 +1,5 @@
 import { LictorError } from '@lictor/protocol';
-import { createDnsHandler } from '../dns/index.ts';
+import { createDnsHandler } from '../dns/handler.ts';
 import type { GrpcService } from '../grpc/call.ts';
 import type { GrpcApiDeps } from './deps.ts';
 import { unary } from './methods.ts';

@@ -1,6 +1,7 @@
 import { SliceQueue } from '@lictor/base/system';
+import { LictorError } from '@lictor/protocol';
 import { ACCESS_LOG_SERVICE, ADS_SERVICE, loadProtoType } from '@lictor/xds/internal';
-import type { GrpcServices } from '../grpc/call.ts';
+import type { GrpcMethod, GrpcServices } from '../grpc/call.ts';
 import { LeaderGuard } from '../grpc/leader-guard.ts';
 import type { ConnectionServer } from '../grpc/ports.ts';
 import { GrpcServer } from '../grpc/server.ts';
@@ -12,10 +13,15 @@ import { dataplaneService } from './dataplane.ts';
 import type { GrpcApiDeps } from './deps.ts';
 import { dnsService } from './dns.ts';
 import { healthService } from './health.ts';
-import { HTTP_ONLY_SERVICES } from './http-only.ts';
 import { LiveServers } from './live-servers.ts';
 import { reflectionService } from './reflection.ts';
 import { serverDiscoveryService } from './server-discovery.ts';
+
+/** Consul's own agents make these calls for an HTTP route. Their messages are not published, so the caller is sent to that route. */
+const HTTP_ONLY_SERVICES: GrpcServices = {
+  'hashicorp.consul.internal.configentry.ConfigEntryService': { GetResolvedExportedServices: referTo('GET /v1/exported-services') },
+  'hashicorp.consul.internal.operator.OperatorService': { TransferLeader: referTo('POST /v1/operator/raft/transfer-leader') },
+};
 
 /** All services of the gRPC ports. */
 export async function createGrpcServices(deps: GrpcApiDeps): Promise<ConnectionServer> {
@@ -53,4 +59,8 @@ export async function createGrpcServices(deps: GrpcApiDeps): Promise<ConnectionS
   };
   for (const name of names()) await slices.run(loadProtoType(name));
   return new GrpcServer({ ...services, ...HTTP_ONLY_SERVICES }, config.grpc, { ...deps, slices });
+}
+
+function referTo(route: string): GrpcMethod {
+  return () => Promise.reject(new LictorError('method-not-allowed', `this method is not served by gRPC: use ${route}`));
 }

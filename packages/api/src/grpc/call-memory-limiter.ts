@@ -1,8 +1,10 @@
-import type * as grpc from '@grpc/grpc-js';
+import type { Readable } from 'node:stream';
 import { LictorError } from '@lictor/protocol';
+import { ByteBudget } from './byte-budget.ts';
 import type { CallInternals } from './call-internals.ts';
-import { ReceiveBudget } from './receive-budget.ts';
 import { UnauthorizedCalls } from './unauthorized-calls.ts';
+
+import type * as grpc from '@grpc/grpc-js';
 
 const MAX_UNREAD_BYTES = 128 * 1024 * 1024;
 /** 10,000 dataplanes may connect at once, each with three calls. Envoy's first request lists its extensions, and has about 60 KiB. */
@@ -57,4 +59,25 @@ export class CallMemoryLimiter {
 function dropDecodedParts(decoder: CallInternals['decoder']): void {
   if (decoder.readMessageRemaining === 0) decoder.readPartialMessage = [];
   decoder.readCompressFlag = Buffer.alloc(1, decoder.readCompressFlag[0]);
+}
+
+/**
+ * Limits the bytes that all calls together have sent and no method has read yet. Without it, every stream could hold a request of the largest
+ * size that it never completes. The requests of proxies are small and read at once, so they are the last to be affected.
+ */
+export class ReceiveBudget {
+  readonly #budget: ByteBudget<Readable>;
+
+  constructor(maxBytes: number) {
+    this.#budget = new ByteBudget(maxBytes, (stream) => stream.destroy());
+  }
+
+  /** Counts what a paused stream delivers. Returns the function that takes back the bytes of a message when it has been read. */
+  watch(stream: Readable, unreadBytes = 0): (bytes: number) => void {
+    const add = (bytes: number): void => this.#budget.set(stream, Math.max(0, this.#budget.get(stream) + bytes));
+    stream.on('data', ({ length }: Buffer) => add(length));
+    stream.once('close', () => this.#budget.set(stream, 0));
+    add(unreadBytes);
+    return (bytes) => add(-bytes);
+  }
 }

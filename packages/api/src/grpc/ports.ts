@@ -2,7 +2,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { joinHostPort } from '@lictor/base';
 import type { ListenAddress, RuntimeConfig } from '@lictor/config';
 import { LictorError, type Metrics } from '@lictor/protocol';
-import { listenOn } from '../listen/index.ts';
+import { listenOn } from '../listen/listen.ts';
 import { createTlsPort, type TlsPortDeps } from './tls-port.ts';
 
 /** Speaks gRPC on the connections that it is given. */

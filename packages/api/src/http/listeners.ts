@@ -4,7 +4,7 @@ import type { Server, Socket } from 'node:net';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import type { AgentTlsStore, ListenAddress, RuntimeConfig } from '@lictor/config';
 import { secureContextOptions } from '@lictor/pki/tls';
-import { listenOn } from '../listen/index.ts';
+import { listenOn } from '../listen/listen.ts';
 import type { HttpsIdentity } from '../contracts/index.ts';
 
 /** The address that a server is bound to. A configured port of 0 is replaced by the real one. */

@@ -3,7 +3,7 @@ import { createTestConfig } from '@lictor/config/internal/testing';
 import { type CheckServiceNode, type Node, type NodeService, NO_TOKEN, silentLogger, silentMetrics } from '@lictor/protocol';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import * as dnsPacket from 'dns-packet';
-import { createDnsHandler, type DnsTransport } from '../dns/index.ts';
+import { createDnsHandler, type DnsTransport } from '../dns/handler.ts';
 import { FakeServerRpc, readReply } from './server-rpc.ts';
 
 export interface DnsQuestionOptions {

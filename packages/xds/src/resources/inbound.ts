@@ -1,14 +1,25 @@
-import { hasPathRule, isHttpLike, OpaqueConfig } from '@lictor/mesh/internal';
-import type { IssuedCert } from '@lictor/protocol';
+import { hasPathRule, isHttpLike, OpaqueConfig, type RateLimits, rateLimitsSchema } from '@lictor/mesh/internal';
+import { decode, type IssuedCert } from '@lictor/protocol';
 import type { InboundSnapshot } from '@lictor/protocol/internal';
-import { type FilterChain, type HttpFilter, type HttpManager, type NetworkFilter, namedConfig } from '../proto/index.ts';
-import { intentionFilters } from './intention-filters.ts';
+import {
+  type FilterChain,
+  type HttpFilter,
+  type HttpManager,
+  namedConfig,
+  type NetworkFilter,
+  type Route,
+  typed,
+  type TypedMessage,
+} from '../proto/index.ts';
+import { jwtFilters } from './jwt.ts';
 import { forAllHosts, httpManager, maxHeadersKb, tcpProxy } from './listeners.ts';
 import { acceptRelayedCallers } from './peering.ts';
-import { limitRates } from './rate-limits.ts';
+import { JWT_FILTER } from './rbac/claims.ts';
+import { JOIN_FILTER, joinHeaderLines } from './rbac/headers.ts';
+import type { RbacScope } from './rbac/origins.ts';
 import { rbacRules } from './rbac/rules.ts';
 import { maybeDuration, type ResourceSet } from './resource-set.ts';
-import type { RouteAction } from './routes.ts';
+import { fractionOf, type RouteAction, routeMatch } from './routes.ts';
 import { inboundTls } from './tls.ts';
 
 /** A service in whose name a sidecar or a terminating gateway accepts calls. */
@@ -20,6 +31,12 @@ export interface Callee {
   readonly cluster: string;
   readonly action: RouteAction;
 }
+
+const RATE_LIMIT_FILTER = 'envoy.filters.http.local_ratelimit';
+
+/** These two do nothing. They keep their places in the listener, so that it stays the same when an intention begins to need them. */
+const NO_TOKENS = namedConfig(JWT_FILTER, 'envoy.extensions.filters.http.jwt_authn.v3.JwtAuthentication', {});
+const NO_JOINING = namedConfig(JOIN_FILTER, 'envoy.extensions.filters.http.lua.v3.Lua', {});
 
 /** Mutual TLS, then the intentions, then the service. */
 export function inboundChain(set: ResourceSet, { service, leaf, inbound, statPrefix, cluster, action }: Callee): FilterChain {
@@ -119,4 +136,58 @@ function callerMetadata({ registration: { Proxy } }: ResourceSet): readonly Http
   return [
     namedConfig('envoy.filters.http.header_to_metadata', 'envoy.extensions.filters.http.header_to_metadata.v3.Config', { request_rules }),
   ];
+}
+
+/** The routes to a service, one for each path with a limit of its own, and the filter that enforces `RateLimits`. */
+function limitRates(inbound: InboundSnapshot, route: RouteAction): { filters: readonly HttpFilter[]; routes: readonly Route[] } {
+  const rest = { match: { prefix: '/' }, route };
+  const written = inbound.ServiceDefaults?.['RateLimits'];
+  if (written === undefined) return { filters: [], routes: [rest] };
+  const { InstanceLevel } = decode(rateLimitsSchema, written);
+  const limited = InstanceLevel.Routes.map((path) => ({
+    match: routeMatch(path),
+    route,
+    typed_per_filter_config: { [RATE_LIMIT_FILTER]: bucketOf(path) },
+  }));
+  return { filters: [{ name: RATE_LIMIT_FILTER, typed_config: bucketOf(InstanceLevel) }], routes: [...limited, rest] };
+}
+
+function bucketOf({ RequestsPerSecond, RequestsMaxBurst }: Omit<RateLimits['InstanceLevel'], 'Routes'>): TypedMessage {
+  const always = { default_value: fractionOf(100) };
+  return typed('envoy.extensions.filters.http.local_ratelimit.v3.LocalRateLimit', {
+    stat_prefix: 'inbound',
+    ...(RequestsPerSecond > 0 && {
+      token_bucket: { max_tokens: RequestsMaxBurst || RequestsPerSecond, tokens_per_fill: RequestsPerSecond, fill_interval: '1s' },
+      filter_enabled: always,
+      filter_enforced: always,
+    }),
+  });
+}
+
+/**
+ * The HTTP filters that enforce a service's intentions. Where Envoy discovers them, it applies a change to the next request of every connection,
+ * and answers 500 while one of them is missing. Rules for each route would not do, because the providers of tokens cannot be given there.
+ * @param service the service in whose name the proxy accepts calls
+ */
+function intentionFilters(
+  set: ResourceSet,
+  service: string,
+  inbound: InboundSnapshot,
+  subject: RbacScope['subject'],
+): readonly HttpFilter[] {
+  const rules = rbacRules(inbound, {
+    trustDomain: set.snapshot.Roots.TrustDomain,
+    datacenter: set.snapshot.Datacenter,
+    subject,
+  });
+  const rbac = namedConfig('envoy.filters.http.rbac', 'envoy.extensions.filters.http.rbac.v3.RBAC', rules);
+  const tokens = jwtFilters(set, inbound.JwtProviders);
+  const joining = joinHeaderLines(inbound.Intentions);
+  if (!set.discoversFilters) return [...tokens, ...joining, rbac];
+  // A discovered filter has the name of its resource. A sidecar keeps Envoy's names, by which extensions choose their places.
+  const prefix = set.registration.Kind === 'connect-proxy' ? '' : `${service}/`;
+  return [tokens[0] ?? NO_TOKENS, joining[0] ?? NO_JOINING, rbac].map(({ name, typed_config }) => ({
+    name: set.add('filters', `${prefix}${name}`, { typed_config }),
+    config_discovery: { config_source: set.ads, type_urls: [typed_config!['@type']] },
+  }));
 }

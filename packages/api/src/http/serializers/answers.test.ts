@@ -1,10 +1,10 @@
 import type { AutopilotConfiguration, CaConfiguration, CaRoots, IssuedCert, PreparedQuery, Session } from '@lictor/protocol';
 import { describe, expect, it } from 'vitest';
 import { encodeJson } from '../reply/encode-json.ts';
+import { sessionJson } from '../v1/session.ts';
 import { autopilotConfigurationJson } from './autopilot.ts';
 import { caConfigurationJson, serializeCaRoots, serializeLeaf } from './connect.ts';
 import { preparedQueryJson } from './prepared-query.ts';
-import { sessionJson } from './session.ts';
 
 const INDEXES = { CreateIndex: 1, ModifyIndex: 2 };
 const json = (value: unknown): string => encodeJson(value, false);

@@ -1,3 +1,5 @@
+import { parseConfigEntry } from '@lictor/mesh';
+import { validateExtensions } from '@lictor/mesh/internal';
 import { type ConfigEntry, LictorError, schema } from '@lictor/protocol';
 import { jsonInteger } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
@@ -11,7 +13,6 @@ import { readOptions } from '../request/read-options.ts';
 import { parseUint } from '../request/strconv.ts';
 import { write } from '../request/write.ts';
 import { acl, type Route } from '../routing/route.ts';
-import { refuseUnknownEnvoyFields } from './config-extensions.ts';
 
 /** /v1/config. The ACL rule depends on the entry's kind, so the servers decide. */
 export const configRoutes = [
@@ -88,4 +89,21 @@ function splitPath(pathSuffix: string): { readonly kind: string; readonly name: 
 function parseCas(request: ApiRequest): { readonly cas?: number } {
   const text = request.query.get('cas');
   return text === '' ? {} : { cas: Number(parseUint(text)) };
+}
+
+/**
+ * Servers check the arguments of extensions, but know nothing of Envoy's types. The agent loads those for an entry that has extensions.
+ * @throws LictorError `rejected`
+ */
+async function refuseUnknownEnvoyFields(input: Readonly<Record<string, unknown>>): Promise<void> {
+  if (!Object.keys(input).some((key) => /^envoy_?extensions$/i.test(key))) return;
+  let entry: ConfigEntry;
+  try {
+    entry = parseConfigEntry(input);
+  } catch {
+    // The server reports an entry that is malformed.
+    return;
+  }
+  const { checkExtensionFields } = await import('@lictor/xds/internal');
+  validateExtensions(entry, checkExtensionFields);
 }

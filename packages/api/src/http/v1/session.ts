@@ -1,18 +1,18 @@
 import { isObject } from '@lictor/base';
-import { LictorError, type Session } from '@lictor/protocol';
-import { sessionCreateRequest } from '@lictor/protocol/internal';
+import { LictorError, schema, type Session } from '@lictor/protocol';
+import { session, sessionCreateRequest } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
+import { badRequest } from '../errors.ts';
 import { encodeJson } from '../reply/encode-json.ts';
 import { jsonReply, metaHeaders, type Reply, TRUE_REPLY } from '../reply/reply.ts';
+import { sharedListSerializer, type SlicedSerializer } from '../reply/serializer.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import { readBody } from '../request/body.ts';
 import { refuseNamespace } from '../request/enterprise.ts';
 import { decodeFailed, decodeJson, JSON_BODY_MAX_BYTES, parseJson } from '../request/json-body.ts';
-import { badRequest } from '../errors.ts';
 import { readOptions } from '../request/read-options.ts';
 import { write } from '../request/write.ts';
 import { acl, type Route } from '../routing/route.ts';
-import { sessionJson, serializeSessions } from '../serializers/session.ts';
 import { withFailedMeta } from './read.ts';
 
 /** /v1/session. */
@@ -29,6 +29,10 @@ const SERF_HEALTH = ['serfHealth'];
 const DEFAULT_LOCK_DELAY_MS = 15_000;
 /** Lock delays below this are seconds, not nanoseconds (Consul's documentation of /v1/session/create). */
 const SECONDS_BELOW_NS = 1_000;
+
+export const sessionJson = schema.encoder(session);
+
+const serializeSessions: SlicedSerializer<readonly Session[]> = sharedListSerializer(sessionJson);
 
 async function create(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);

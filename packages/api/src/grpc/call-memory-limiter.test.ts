@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
-import { ReceiveBudget } from './receive-budget.ts';
+import { ReceiveBudget } from './call-memory-limiter.ts';
 
 it('a budget ends the stream with the most unread bytes, and counts neither read bytes nor closed streams', async () => {
   const budget = new ReceiveBudget(100);

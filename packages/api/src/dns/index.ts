@@ -1,2 +1,0 @@
-export { createDnsHandler, type DnsDeps, type DnsHandler, type DnsTransport } from './handler.ts';
-export { DnsServer } from './server.ts';

@@ -1,1 +1,0 @@
-export { listenOn } from './listen.ts';
