@@ -25,14 +25,10 @@ export {
 } from './ads/index.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
-  type PrometheusOptions,
-  /** @deprecated Only Lictor's own packages need this. */
-  type SocketTarget,
-  /** @deprecated Only Lictor's own packages need this. */
   statsdServersOf,
 } from './bootstrap/index.ts';
 export {
-  /** @deprecated Only Lictor's own packages need this. */
+  /** @deprecated Use `buildResources`. */
   buildResourcesInSteps,
 } from './build.ts';
 export {
@@ -52,7 +48,7 @@ export {
   type TrafficLog,
 } from './observed-traffic/index.ts';
 export {
-  /** @deprecated Only Lictor's own packages need this. */
+  /** @deprecated Use `decodeMessage`, with a limit of your own on the size of untrusted input. */
   decodeUntrusted,
   /** @deprecated Only Lictor's own packages need this. */
   describeProtoFile,

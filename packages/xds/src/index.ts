@@ -1,5 +1,5 @@
-export { type BootstrapOptions, buildBootstrap } from './bootstrap/index.ts';
-export { buildResources } from './build.ts';
+export { type BootstrapOptions, buildBootstrap, type PrometheusOptions, type SocketTarget } from './bootstrap/index.ts';
+export { type BuildEnvironment, buildResources } from './build.ts';
 export type { EnvoyEnvironment } from './extensions/context.ts';
 export {
   decodeMessage,

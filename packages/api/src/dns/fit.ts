@@ -1,5 +1,5 @@
 import { encodeResponse, type EncodeOptions, type ResponseSections } from './encode.ts';
-import { type Answer, type DnsRecord, type DnsRequest, type Resolution, TYPE } from './record.ts';
+import { type AnswerRecord, type DnsRecord, type DnsRequest, type Resolution, TYPE } from './record.ts';
 
 const DEFAULT_UDP_BYTES = 512;
 const MAX_TCP_BYTES = 65_535;
@@ -27,7 +27,7 @@ export function fitResponse(request: DnsRequest, resolution: Resolution, options
   const wanted = wantedAnswers(request, aliasesFirst(distinctBy(resolution.answers, ({ record }) => record)), options);
   const allowed = wanted.slice(0, allowedCount(request, wanted, options));
   const maxBytes = maxBytesOf(request, options.transport);
-  const encode = (answers: readonly Answer[], rest: Partial<Omit<ResponseSections, 'answers'>> = {}): Buffer => {
+  const encode = (answers: readonly AnswerRecord[], rest: Partial<Omit<ResponseSections, 'answers'>> = {}): Buffer => {
     const encodeOptions: EncodeOptions = {
       ...options,
       rcode: resolution.rcode,
@@ -60,12 +60,12 @@ export function fitResponse(request: DnsRequest, resolution: Resolution, options
   return single.length <= maxBytes ? single : encode([]);
 }
 
-function wantedAnswers({ question }: DnsRequest, answers: readonly Answer[], { aRecordLimit }: FitOptions): readonly Answer[] {
+function wantedAnswers({ question }: DnsRequest, answers: readonly AnswerRecord[], { aRecordLimit }: FitOptions): readonly AnswerRecord[] {
   const isAddressQuery = question.type === TYPE.A || question.type === TYPE.AAAA || question.type === TYPE.ANY;
   return aRecordLimit > 0 && isAddressQuery ? answers.slice(0, aliasCount(answers) + aRecordLimit) : answers;
 }
 
-function allowedCount(request: DnsRequest, answers: readonly Answer[], { transport, udpAnswerLimit }: FitOptions): number {
+function allowedCount(request: DnsRequest, answers: readonly AnswerRecord[], { transport, udpAnswerLimit }: FitOptions): number {
   const hasLargeEdns = request.edns !== undefined && request.edns.udpSize > DEFAULT_UDP_BYTES;
   if (transport === 'tcp' || hasLargeEdns) return answers.length;
   return aliasCount(answers) + Math.min(udpAnswerLimit, MAX_UDP_ANSWERS);
@@ -75,23 +75,23 @@ function allowedCount(request: DnsRequest, answers: readonly Answer[], { transpo
  * True when the answer has the TC bit, with which clients repeat the query over TCP: when `enable_truncate` is set, and when the remaining
  * records are useless without the missing ones.
  */
-function isTruncated(wanted: readonly Answer[], sent: readonly Answer[], { transport, enableTruncate }: FitOptions): boolean {
+function isTruncated(wanted: readonly AnswerRecord[], sent: readonly AnswerRecord[], { transport, enableTruncate }: FitOptions): boolean {
   if (transport === 'tcp' || sent.length === wanted.length) return false;
   return enableTruncate || sent.length === aliasCount(sent);
 }
 
 /** The number of aliases before the first address. They do not count as answers, because an address needs all of them. */
-function aliasCount(answers: readonly Answer[]): number {
+function aliasCount(answers: readonly AnswerRecord[]): number {
   return answers.filter(({ record }) => record.type === 'CNAME').length;
 }
 
-function aliasesFirst(answers: readonly Answer[]): readonly Answer[] {
-  const isAlias = ({ record }: Answer): boolean => record.type === 'CNAME';
+function aliasesFirst(answers: readonly AnswerRecord[]): readonly AnswerRecord[] {
+  const isAlias = ({ record }: AnswerRecord): boolean => record.type === 'CNAME';
   return [...answers.filter(isAlias), ...answers.filter((answer) => !isAlias(answer))];
 }
 
 /** The additional records of the answers. Instances on one node share its records. */
-function additionalsOf(answers: readonly Answer[]): readonly DnsRecord[] {
+function additionalsOf(answers: readonly AnswerRecord[]): readonly DnsRecord[] {
   return distinctBy(
     answers.flatMap((answer) => answer.additionals),
     (record) => record,

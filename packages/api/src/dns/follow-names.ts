@@ -1,5 +1,5 @@
 import * as dnsPacket from 'dns-packet';
-import { type Answer, type DnsRecord, isWritableName, type Resolution, TYPE } from './record.ts';
+import { type AnswerRecord, type DnsRecord, isWritableName, type Resolution, TYPE } from './record.ts';
 
 export type AddressType = 'A' | 'AAAA';
 
@@ -22,7 +22,7 @@ export async function followNames(resolution: Resolution, type: number, find: Fi
   if (targets.size === 0) return rest;
   const asked = types.length === 0 ? [] : [...targets].slice(0, MAX_TARGETS);
   const found = new Map(await Promise.all(asked.map(async (target) => [target, await find(target, types)] as const)));
-  const answers = rest.answers.map((answer): Answer => {
+  const answers = rest.answers.map((answer): AnswerRecord => {
     const records = found.get(hostOf(answer) ?? '') ?? [];
     return records.length === 0 ? answer : { ...answer, additionals: records };
   });
@@ -40,7 +40,7 @@ function addressTypes(type: number): readonly AddressType[] {
 }
 
 /** The host of an SRV answer without addresses. */
-function hostOf({ record, additionals }: Answer): string | undefined {
+function hostOf({ record, additionals }: AnswerRecord): string | undefined {
   return record.type === 'SRV' && additionals.length === 0 ? record.target : undefined;
 }
 

@@ -44,7 +44,7 @@ export type DnsRecord =
 export type AliasRecord = RecordBase & { readonly type: 'CNAME'; readonly target: string };
 
 /** An answer with its records in the additional section, which are kept or dropped together. */
-export interface Answer {
+export interface AnswerRecord {
   readonly record: DnsRecord;
   readonly additionals: readonly DnsRecord[];
   /** Further records for the additional section. They are only included when there is room. */
@@ -53,7 +53,7 @@ export interface Answer {
 
 export interface Resolution {
   readonly rcode: number;
-  readonly answers: readonly Answer[];
+  readonly answers: readonly AnswerRecord[];
   readonly authorities: readonly DnsRecord[];
   /** Possible targets of a CNAME. A name has one CNAME and no other records (RFC 1034 section 3.6.2), so one of them is chosen later. */
   readonly aliases?: readonly AliasRecord[];

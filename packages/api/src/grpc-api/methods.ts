@@ -5,7 +5,7 @@ import { encodeMessage, type ProtoMessage } from '@lictor/xds';
 import { decodeUntrusted, type MessagePair } from '@lictor/xds/internal';
 import type { TokenRights } from '../contracts/index.ts';
 import { forEachMessage, type GrpcCall, type GrpcMethod } from '../grpc/call.ts';
-import { requireDuringCall } from '../grpc/rights.ts';
+import { requireDuringCall } from '../grpc/authorize.ts';
 import { UnauthenticatedError } from '../grpc/status.ts';
 
 type Request<Pair extends MessagePair> = ProtoMessage<`${Pair}Request`>;

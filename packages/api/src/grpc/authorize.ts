@@ -23,11 +23,11 @@ export async function requireDuringCall(
   let unwatch: (() => void) | undefined;
   const checkAndWatch = (authorizer: Authorizer): void => {
     check(authorizer);
-    // A watch ends when its token leaves the cache, so it is renewed after each look.
+    // A watch ends when its token leaves the cache, so it is renewed after each check.
     unwatch?.();
-    if (!signal.aborted) unwatch = rights.watch(token, () => void look().catch((error: unknown) => call.fail(error)));
+    if (!signal.aborted) unwatch = rights.watch(token, () => void recheck().catch((error: unknown) => call.fail(error)));
   };
-  const look = async (): Promise<void> => {
+  const recheck = async (): Promise<void> => {
     try {
       const cached = rights.peek(token);
       if (cached !== undefined) return checkAndWatch(cached);
@@ -37,6 +37,6 @@ export async function requireDuringCall(
     checkAndWatch(await rights.confirm(token));
   };
   signal.addEventListener('abort', () => unwatch?.(), { once: true });
-  await look();
+  await recheck();
   call.markAuthorized();
 }

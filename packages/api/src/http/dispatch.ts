@@ -11,7 +11,7 @@ import { ApiRequest, type RequestScope } from './request/api-request.ts';
 import { APPLIED_INDEX_HEADER } from './request/read-options.ts';
 import { isPrintablePath, parseQueryString, parseTarget, type RequestTarget } from './request/target.ts';
 import { ResponseScheduler } from './response-scheduler.ts';
-import { accessCheck, requireThroughout, watchAccess, withRights } from './routing/authorize.ts';
+import { accessCheck, requireThroughout, watchAccess, withPermissions } from './routing/authorize.ts';
 import { denialReply, isAclDenial } from './routing/denial-reply.ts';
 import type { Route } from './routing/route.ts';
 import { type Endpoint, isCleanPath, KV_PATH, Router } from './routing/router.ts';
@@ -191,7 +191,7 @@ export class Dispatcher {
     if (request.hasWaited) {
       await this.#scheduler.turn();
       if (request.refusal !== undefined) throw request.refusal;
-      if (request.accessCheck !== undefined) await withRights(request, this.#deps, request.accessCheck);
+      if (request.accessCheck !== undefined) await withPermissions(request, this.#deps, request.accessCheck);
     }
     return reply;
   }

@@ -2,7 +2,7 @@ import type { Authorizer } from '@lictor/mesh';
 import { LictorError } from '@lictor/protocol';
 
 /** Which services' private keys one stream may carry. It remembers its answers, because the snapshots that were sent rest on them. */
-export class StreamRights {
+export class StreamPermissions {
   readonly #answers = new Map<string, boolean>();
   #authorizer: Authorizer | undefined;
 

@@ -7,9 +7,9 @@ import type { LocalServices, ProxySnapshots, ProxyStreams, TokenRights } from '.
 import { ByteBudget } from '../grpc/byte-budget.ts';
 import type { GrpcCall } from '../grpc/call.ts';
 import type { LeaderGuard } from '../grpc/leader-guard.ts';
-import { requireDuringCall } from '../grpc/rights.ts';
+import { requireDuringCall } from '../grpc/authorize.ts';
 import { reportTime } from '../proxy-streams/report.ts';
-import { StreamRights } from '../proxy-streams/stream-rights.ts';
+import { StreamPermissions } from '../proxy-streams/stream-permissions.ts';
 import type { AccessLogService } from './access-logs.ts';
 import { type CapacityDeps, StreamCapacity, tooManyStreams } from './capacity.ts';
 import { AdsStream, type AdsStreamDeps } from './stream.ts';
@@ -60,10 +60,10 @@ export class AdsService {
     // Only a token that exists learns which proxies do.
     await rights?.resolve(call.token);
     const proxy = await this.#find(variant, call);
-    const streamRights = new StreamRights();
+    const streamPermissions = new StreamPermissions();
     await requireDuringCall(call, rights, (authorizer) => {
       requireAccess(authorizer, 'service', proxy.service, 'write');
-      streamRights.update(authorizer);
+      streamPermissions.update(authorizer);
     });
     if (this.#streamCount >= MAX_STREAMS) throw tooManyStreams();
     if (proxy.catalogNode !== undefined) {
@@ -72,7 +72,7 @@ export class AdsService {
     }
     const count = (change: number): void => metrics.setGauge('xds.server.streams', (this.#streamCount += change), { version: 'v3' });
     count(1);
-    await this.#follow(call, variant, proxy, streamRights).finally(() => count(-1));
+    await this.#follow(call, variant, proxy, streamPermissions).finally(() => count(-1));
   }
 
   async #find(variant: AdsVariant, call: GrpcCall): Promise<KnownProxy> {
@@ -89,7 +89,7 @@ export class AdsService {
     return { ...node, service: representedBy(catalogProxyOf(value, proxyId).proxy), catalogNode: nodeName };
   }
 
-  async #follow(call: GrpcCall, variant: AdsVariant, proxy: KnownProxy, { mayRepresent }: StreamRights): Promise<void> {
+  async #follow(call: GrpcCall, variant: AdsVariant, proxy: KnownProxy, { mayRepresent }: StreamPermissions): Promise<void> {
     const { clock, metrics, slices, config, proxySnapshots, proxyStreams } = this.#deps;
     const { proxyId: ProxyID, service: Service, catalogNode, software, version } = proxy;
     const logger = this.#deps.logger.with({ proxy: ProxyID });

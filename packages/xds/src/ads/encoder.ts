@@ -9,6 +9,7 @@ import {
   RESOURCE_TYPES,
   type Resource,
   type ResourceKind,
+  resourceName,
   type Resources,
   typeUrlOf,
 } from '../proto/index.ts';
@@ -44,7 +45,7 @@ export class ResourceEncoder {
   *#encodeAll(kind: ResourceKind, resources: Resources, before: EncodedResources | undefined): Steps<ResourcesByName> {
     const byName = new Map<string, EncodedResource>();
     for (const resource of resources[kind] ?? []) {
-      const last = before?.[kind]?.get(resourceNameOf(resource));
+      const last = before?.[kind]?.get(resourceName(resource));
       const encoded = last !== undefined && isSameJson(this.#sources.get(last), resource) ? last : yield* this.#encodeOne(kind, resource);
       byName.set(encoded.name, encoded);
       yield;
@@ -61,7 +62,7 @@ export class ResourceEncoder {
       for (const type of [RESOURCE_TYPES[kind], ...types]) yield* loadProtoType(type);
       const children = kind === 'clusters' ? endpointNamesOf(resource as Cluster) : [...routes];
       const references = { children, clusters: [...clusters], ...(filters.size > 0 && { filters: [...filters] }) };
-      encoded = { name: resourceNameOf(resource), version, ...references, bytes: yield* encodeAny(kind, resource) };
+      encoded = { name: resourceName(resource), version, ...references, bytes: yield* encodeAny(kind, resource) };
       this.#byVersion.set(version, new WeakRef(encoded));
       this.#sources.set(encoded, resource);
       this.#collected.register(encoded, version);
@@ -79,10 +80,6 @@ export function combinedVersion(resources: readonly { readonly version: string }
       .sort()
       .join(),
   ).slice(0, 12);
-}
-
-function resourceNameOf(resource: { readonly name?: string | undefined; readonly cluster_name?: string | undefined }): string {
-  return resource.name ?? resource.cluster_name ?? '';
 }
 
 /** Resources are plain data, which needs none of the checks for cycles, symbols and prototypes that `isDeepStrictEqual` makes. */
@@ -107,7 +104,7 @@ function* encodeAny(kind: ResourceKind, resource: Resource): Steps<Uint8Array> {
   } catch (error) {
     // The library's message quotes the value.
     const reason = kind === 'secrets' ? 'malformed' : LictorError.from(error).message;
-    throw new LictorError('invalid-argument', `${resourceNameOf(resource)} (${kind}): ${reason}`);
+    throw new LictorError('invalid-argument', `${resourceName(resource)} (${kind}): ${reason}`);
   }
 }
 

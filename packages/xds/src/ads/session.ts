@@ -57,7 +57,7 @@ export class AdsSession {
 
   /** Offers the rejected resources again. The cause may have been outside of them, such as a port that was taken. */
   retry(): void {
-    for (const { kind, names } of this.rejections()) this.#of[kind].owe(names);
+    for (const { kind, names } of this.rejections()) this.#of[kind].forceResend(names);
   }
 
   /** The responses that can be sent now. The caller sends all of them, in this order. */
@@ -93,8 +93,8 @@ export class AdsSession {
     const childKind = CHILD_KINDS[kind];
     if (childKind !== undefined) {
       const replaced = response.resources.filter(({ name, version }) => subscription.versionOf(name) !== version);
-      this.#of[childKind].owe(replaced.flatMap(({ children }) => children));
-      this.#of.filters.owe(replaced.flatMap(({ filters = [] }) => filters));
+      this.#of[childKind].forceResend(replaced.flatMap(({ children }) => children));
+      this.#of.filters.forceResend(replaced.flatMap(({ filters = [] }) => filters));
     }
     return response;
   }

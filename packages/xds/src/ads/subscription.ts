@@ -15,7 +15,7 @@ const UNCERTAIN = { version: '' };
  * What one proxy wants and has of one kind of resources.
  *
  * 1. At most one response is unanswered. Changes in the meantime go into the next one, so a slow proxy needs no queue.
- * 2. A rejected version is sent again only after `owe`.
+ * 2. A rejected version is sent again only after `forceResend`.
  * 3. After a NACK of several resources the delta variant sends them one by one. That finds the faulty one, and delivers the others.
  */
 export class Subscription {
@@ -27,7 +27,7 @@ export class Subscription {
   /** What the proxy has accepted. Of an earlier stream's resources only the version is known. */
   readonly #held = new Map<string, EncodedResource | { readonly version: string }>();
   /** Names for which the proxy waits, whatever version it has. */
-  readonly #owed = new Set<string>();
+  readonly #forced = new Set<string>();
   readonly #rejected = new Map<string, { readonly version: string; readonly detail: string }>();
   #pending: AdsResponse | undefined;
   #phase: 'unasked' | 'asked' | 'answered' = 'unasked';
@@ -84,14 +84,14 @@ export class Subscription {
     return answered !== undefined;
   }
 
-  owe(names: readonly string[]): void {
-    for (const name of names) if (this.wants(name)) this.#owed.add(name);
+  forceResend(names: readonly string[]): void {
+    for (const name of names) if (this.wants(name)) this.#forced.add(name);
   }
 
   /** The resources that have to be sent. */
   due(): EncodedResource[] {
     return this.#wanted().filter(
-      ({ name, version }) => this.#owed.has(name) || (this.versionOf(name) !== version && !this.isRejected(name)),
+      ({ name, version }) => this.#forced.has(name) || (this.versionOf(name) !== version && !this.isRejected(name)),
     );
   }
 
@@ -133,10 +133,10 @@ export class Subscription {
   /** Makes the next response, unless there is nothing to say. */
   send(due: readonly EncodedResource[], obsolete: readonly string[], nonce: string): AdsResponse | undefined {
     // A proxy that is told that a name does not exist stops waiting for it.
-    const removed = [...new Set([...obsolete, ...[...this.#owed].filter((name) => !this.available.has(name))])];
+    const removed = [...new Set([...obsolete, ...[...this.#forced].filter((name) => !this.available.has(name))])];
     if (due.length + removed.length === 0 && !(this.#isRoot && this.#phase === 'asked')) return undefined;
-    const resources = this.#variant === 'delta' ? this.#isolate(due) : this.#isRoot ? this.#wholeState(removed) : due;
-    for (const name of [...removed, ...resources.map((resource) => resource.name)]) this.#owed.delete(name);
+    const resources = this.#variant === 'delta' ? this.#isolateSuspects(due) : this.#isRoot ? this.#wholeState(removed) : due;
+    for (const name of [...removed, ...resources.map((resource) => resource.name)]) this.#forced.delete(name);
     this.#phase = 'answered';
     return (this.#pending = { kind: this.#kind, nonce, resources, removed });
   }
@@ -145,7 +145,7 @@ export class Subscription {
     return [...this.available.values()].filter(({ name }) => this.wants(name));
   }
 
-  #isolate(due: readonly EncodedResource[]): readonly EncodedResource[] {
+  #isolateSuspects(due: readonly EncodedResource[]): readonly EncodedResource[] {
     const unsuspected = due.filter(({ name }) => this.#held.get(name) !== UNCERTAIN && !this.isRejected(name));
     return unsuspected.length > 0 ? unsuspected : due.slice(0, 1);
   }
@@ -182,10 +182,10 @@ export class Subscription {
     const named = new Set(this.#hasNamed ? subscribe : [WILDCARD_NAME]);
     for (const name of isDelta ? unsubscribe : this.#names.difference(named)) {
       this.#names.delete(name);
-      this.#owed.delete(name);
+      this.#forced.delete(name);
     }
     for (const name of named) {
-      if (name !== WILDCARD_NAME && (isDelta || !this.#names.has(name))) this.#owed.add(name);
+      if (name !== WILDCARD_NAME && (isDelta || !this.#names.has(name))) this.#forced.add(name);
       if (this.#names.add(name).size > MAX_NAMES || name.length > MAX_NAME_LENGTH) {
         throw new LictorError('too-large', `a stream may name ${MAX_NAMES} ${this.#kind} of ${MAX_NAME_LENGTH} characters`);
       }
@@ -199,7 +199,7 @@ export class Subscription {
         throw new LictorError('too-large', `a name or version of ${this.#kind} may have ${MAX_NAME_LENGTH} characters`);
       }
       this.#held.set(name, { version });
-      this.#owed.delete(name);
+      this.#forced.delete(name);
     }
   }
 }

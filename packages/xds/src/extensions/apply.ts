@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { type EnvoyExtension, parseExtension, parseVersionConstraint, readExtensions, type WrittenExtension } from '@lictor/mesh/internal';
 import { API_VERSION } from '@lictor/protocol';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
@@ -33,7 +34,7 @@ export function applyExtensions(built: Resources, snapshot: ProxySnapshot, envir
       if (extension.name !== LAMBDA) return context.finish(applyOwn(context, extension));
       return lambda ? context.finish(applyLambda(context, extension.args, lambda, environment)) : resources;
     } catch (cause) {
-      const { message } = cause as Error;
+      const message = messageOf(cause);
       if (context.isRequired) throw new Error(`the required extension ${subject} has failed: ${message}`, { cause });
       return skip(message);
     }

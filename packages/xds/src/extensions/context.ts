@@ -1,5 +1,5 @@
 import type { ProxySnapshot } from '@lictor/protocol/internal';
-import type { Resource, ResourceKind, Resources } from '../proto/index.ts';
+import { type Resource, type ResourceKind, resourceName, type Resources } from '../proto/index.ts';
 import { ResourceSet } from '../resources/resource-set.ts';
 
 /** What extensions depend on beside the snapshot. */
@@ -41,8 +41,4 @@ export class ExtensionContext {
 function union<T extends Resource<ResourceKind>>(present: readonly T[], added: readonly T[]): readonly T[] {
   const names = new Set(present.map(resourceName));
   return [...present, ...added.filter((resource) => !names.has(resourceName(resource)))];
-}
-
-export function resourceName(resource: { readonly name?: string | undefined; readonly cluster_name?: string | undefined }): string {
-  return resource.name ?? resource.cluster_name ?? '';
 }

@@ -1,11 +1,11 @@
 import type { ExtensionArguments } from '@lictor/mesh/internal';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
-import { type Listener, normalizeMessage, RESOURCE_TYPES, type Resource, type Resources, schemaOf } from '../proto/index.ts';
+import { type Listener, normalizeMessage, RESOURCE_TYPES, type Resource, resourceName, type Resources, schemaOf } from '../proto/index.ts';
 import { EXPOSED_CLUSTER } from '../resources/exposed-paths.ts';
 import { upstreamFilter } from '../resources/outbound.ts';
 import { addLocalCluster } from '../resources/public-listener.ts';
 import { ResourceSet } from '../resources/resource-set.ts';
-import { type ExtensionContext, resourceName } from './context.ts';
+import type { ExtensionContext } from './context.ts';
 import { directionOf, editChains, editManager } from './filters.ts';
 import { patchMessage } from './patch-message.ts';
 import { upstreamsNamed } from './targets.ts';

@@ -35,3 +35,7 @@ export type TransportSocket = ProtoMessage<'envoy.config.core.v3.TransportSocket
 export function socketAddress(address: string, port: number): EnvoyAddress {
   return { socket_address: { address, port_value: port } };
 }
+
+export function resourceName(resource: { readonly name?: string | undefined; readonly cluster_name?: string | undefined }): string {
+  return resource.name ?? resource.cluster_name ?? '';
+}

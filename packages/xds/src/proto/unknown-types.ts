@@ -11,7 +11,7 @@ const TYPED_STRUCT = 'type.googleapis.com/xds.type.v3.TypedStruct';
  * travels as it is, and Envoy reads it by its own descriptors. Whatever does not fit `schema` is left for the parser to report.
  */
 export function wrapUnknownTypes(schema: DescMessage, json: unknown): unknown {
-  if (!isJsonObject(json)) return json;
+  if (!isObject(json)) return json;
   if (schema.typeName === 'google.protobuf.Any') return wrapAny(json);
   // A `Struct` holds the user's own data, in which `@type` means nothing.
   if (schema.typeName.startsWith('google.protobuf.')) return json;
@@ -33,14 +33,10 @@ function wrapField({ message, fieldKind }: DescField, value: unknown): unknown {
   if (message === undefined) return value;
   const wrap = (item: unknown): unknown => wrapUnknownTypes(message, item);
   if (fieldKind === 'list') return Array.isArray(value) ? value.map(wrap) : value;
-  if (fieldKind === 'map') return isJsonObject(value) ? mapValues(value, wrap) : value;
+  if (fieldKind === 'map') return isObject(value) ? mapValues(value, wrap) : value;
   return wrap(value);
 }
 
 function mapValues(json: JsonObject, edit: (value: unknown, key: string) => unknown): JsonObject {
   return Object.fromEntries(Object.entries(json).map(([key, value]) => [key, edit(value, key)]));
-}
-
-function isJsonObject(json: unknown): json is JsonObject {
-  return isObject(json);
 }

@@ -11,7 +11,7 @@ import {
   type Route,
 } from '../proto/index.ts';
 import { accessLogs, listenerLogs } from './access-logs.ts';
-import { readHatch } from './escape-hatches.ts';
+import { readEscapeHatch } from './escape-hatches.ts';
 import type { ResourceSet } from './resource-set.ts';
 
 export const HTTP_MANAGER_FILTER = 'envoy.filters.network.http_connection_manager';
@@ -45,7 +45,9 @@ export function httpManager(set: ResourceSet, protocol: string, { http_filters =
   return namedConfig(HTTP_MANAGER_FILTER, HTTP_MANAGER, {
     access_log: accessLogs(set),
     // Without a setting Envoy joins the traces of applications, but begins none.
-    tracing: readHatch(set.config, 'envoy_listener_tracing_json', `${HTTP_MANAGER}.Tracing`, set.warn) ?? { random_sampling: { value: 0 } },
+    tracing: readEscapeHatch(set.config, 'envoy_listener_tracing_json', `${HTTP_MANAGER}.Tracing`, set.warn) ?? {
+      random_sampling: { value: 0 },
+    },
     upgrade_configs: [{ upgrade_type: 'websocket' }],
     ...fields,
     max_request_headers_kb: fields.max_request_headers_kb ?? maxHeadersKb(set.config),

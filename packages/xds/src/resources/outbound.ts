@@ -24,7 +24,7 @@ export function* addUpstreamListeners(set: ResourceSet): Steps {
     const upstream = EnvoyUpstream.find(set, upstreamId({ Name, Datacenter, Peer, IsQuery: DestinationType === 'prepared_query' }));
     if (upstream === undefined) continue;
     const address = localAddressOf(registered);
-    const custom = upstream.hatch('envoy_listener_json', RESOURCE_TYPES.listeners);
+    const custom = upstream.escapeHatch('envoy_listener_json', RESOURCE_TYPES.listeners);
     if (custom !== undefined) {
       upstream.addCluster();
       set.add('listeners', custom.name ?? upstream.name, custom);

@@ -11,7 +11,7 @@ import {
   typeUrlOf,
 } from '../proto/index.ts';
 import { addFixedCluster, protocolOptions } from './clusters.ts';
-import { mustReadHatch, readHatch } from './escape-hatches.ts';
+import { mustReadEscapeHatch, readEscapeHatch } from './escape-hatches.ts';
 import { authorizeConnections, authorizeRequests, inboundChain, lockedOutCallers } from './inbound.ts';
 import { addListener, connectionBalance, maxHeadersKb, tcpProxy } from './listeners.ts';
 import { maybeDuration, type ResourceSet } from './resource-set.ts';
@@ -26,7 +26,7 @@ export function addPublicListener(set: ResourceSet): void {
   const { config, registration, snapshot } = set;
   const cluster = addLocalCluster(set);
   // The user's listener may have filters that refuse callers, so the default must not stand in for one that is unusable.
-  const custom = mustReadHatch(config, 'envoy_public_listener_json', RESOURCE_TYPES.listeners);
+  const custom = mustReadEscapeHatch(config, 'envoy_public_listener_json', RESOURCE_TYPES.listeners);
   if (custom !== undefined) return addCustomListener(set, custom);
   const port = config.count('bind_port') || registration.Port;
   if (port <= 0) return;
@@ -46,7 +46,7 @@ export function addPublicListener(set: ResourceSet): void {
 /** Adds the cluster of the sidecar's own application. */
 export function addLocalCluster(set: ResourceSet): string {
   const { config, registration, snapshot } = set;
-  const custom = readHatch(config, 'envoy_local_cluster_json', RESOURCE_TYPES.clusters, set.warn);
+  const custom = readEscapeHatch(config, 'envoy_local_cluster_json', RESOURCE_TYPES.clusters, set.warn);
   if (custom !== undefined) return set.add('clusters', custom.name ?? LOCAL_APP, custom);
   const { LocalServiceAddress, LocalServicePort, LocalServicePorts: named = [], LocalServiceSocketPath: path } = registration.Proxy;
   const port = LocalServicePort || ((named.find(({ Default }) => Default) ?? named[0])?.Port ?? 0);

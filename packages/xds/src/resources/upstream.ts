@@ -28,7 +28,7 @@ import {
   NO_PANIC,
   protocolOptions,
 } from './clusters.ts';
-import { readHatch } from './escape-hatches.ts';
+import { readEscapeHatch } from './escape-hatches.ts';
 import type { ResourceSet } from './resource-set.ts';
 import { importTls, outboundTls } from './tls.ts';
 
@@ -77,9 +77,9 @@ export class EnvoyUpstream {
   }
 
   /** An escape hatch describes a single destination, so it has no effect once config entries shape the chain. */
-  hatch<Name extends MessageName>(key: string, type: Name): ProtoMessage<Name> | undefined {
+  escapeHatch<Name extends MessageName>(key: string, type: Name): ProtoMessage<Name> | undefined {
     if (this.isImported || Object.values(this.chain.Nodes).every((node) => node.Type === 'resolver' && node.Resolver.Default === true)) {
-      return readHatch(this.config, key, type, this.warn);
+      return readEscapeHatch(this.config, key, type, this.warn);
     }
     if (this.config.text(key) !== undefined) this.warn(`${key} is ignored, because the service has a router, a splitter or a resolver`);
     return undefined;
@@ -126,7 +126,7 @@ export class EnvoyUpstream {
 
   /** The user's cluster gets the mesh's TLS, and the service's instances if it asks for discovery. */
   #addCustom(defaultName: string, target: ChainTarget): string | undefined {
-    const custom = this.hatch('envoy_cluster_json', RESOURCE_TYPES.clusters);
+    const custom = this.escapeHatch('envoy_cluster_json', RESOURCE_TYPES.clusters);
     if (custom === undefined) return undefined;
     const { name = defaultName, eds_cluster_config: discovery } = custom;
     const secured = { ...custom, transport_socket: this.#tlsOf(target) };

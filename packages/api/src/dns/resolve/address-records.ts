@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import type { Addresses } from '@lictor/mesh/internal';
-import { type Answer, type AliasRecord, type DnsRecord, isWritableName, type Resolution, TYPE } from '../record.ts';
+import { type AnswerRecord, type AliasRecord, type DnsRecord, isWritableName, type Resolution, TYPE } from '../record.ts';
 import { trimDot } from '../lookup.ts';
 
 /** The address records of each family. */
@@ -27,7 +27,7 @@ export function resolutionOf(
   return { answers: [], aliases: [...targets].map((target): AliasRecord => ({ type: 'CNAME', name, target, ttlSeconds })) };
 }
 
-export function toAnswers(records: readonly DnsRecord[]): Answer[] {
+export function toAnswers(records: readonly DnsRecord[]): AnswerRecord[] {
   return records.map((record) => ({ record, additionals: [] }));
 }
 

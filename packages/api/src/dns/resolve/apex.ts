@@ -1,5 +1,5 @@
 import { nodeAddresses } from '@lictor/mesh/internal';
-import { type Answer, type DnsRecord, isWritableName, RCODE, type Resolution, TYPE } from '../record.ts';
+import { type AnswerRecord, type DnsRecord, isWritableName, RCODE, type Resolution, TYPE } from '../record.ts';
 import { addressRecords, toAnswers, matchesType } from './address-records.ts';
 import { NO_RECORDS, NO_SUCH_NAME, type ResolveContext } from './context.ts';
 import { healthyInstances } from './service.ts';
@@ -16,7 +16,7 @@ export async function resolveApex(context: ResolveContext, name: string, type: n
   if (type !== TYPE.SOA && type !== TYPE.NS && type !== TYPE.ANY) return NO_RECORDS;
   const nameservers = await nameserverAnswers(context, name);
   const glue = type === TYPE.SOA ? nameservers.flatMap(({ additionals }) => additionals) : [];
-  const soa: Answer = { record: soaRecord(context), additionals: glue };
+  const soa: AnswerRecord = { record: soaRecord(context), additionals: glue };
   if (type === TYPE.NS) return { rcode: RCODE.NOERROR, answers: nameservers, authorities: [] };
   const answers = type === TYPE.ANY ? [soa, ...nameservers] : [soa];
   return { rcode: RCODE.NOERROR, answers, authorities: type === TYPE.SOA ? nameservers.map(({ record }) => record) : [] };
@@ -38,10 +38,10 @@ export function soaRecord(context: ResolveContext): DnsRecord {
   };
 }
 
-async function nameserverAnswers(context: ResolveContext, name: string): Promise<Answer[]> {
+async function nameserverAnswers(context: ResolveContext, name: string): Promise<AnswerRecord[]> {
   const servers = await healthyInstances(context, CONSUL);
   const ttlSeconds = toSeconds(context.config.dns.nodeTtlMs);
-  const answers = servers.map(({ Node: node }): Answer => {
+  const answers = servers.map(({ Node: node }): AnswerRecord => {
     const target = `${node.Node}.node.${context.config.datacenter}.${context.domain}`;
     const additionals = addressRecords(target, nodeAddresses(context.config, node), ttlSeconds);
     return { record: { type: 'NS', name, target, ttlSeconds }, additionals };

@@ -4,7 +4,7 @@ import { type Addresses, nodeAddresses, serviceAddresses, servicePort } from '@l
 import { type CheckServiceNode, LictorError } from '@lictor/protocol';
 import { ipv6Groups } from '../encode.ts';
 import { type Lookup, trimDot } from '../lookup.ts';
-import { type Answer, type DnsRecord, isWritableName, RCODE, type Resolution, TYPE } from '../record.ts';
+import { type AnswerRecord, type DnsRecord, isWritableName, RCODE, type Resolution, TYPE } from '../record.ts';
 import { addressRecords, hexOfAddress, resolutionOf, toAnswers, matchesType } from './address-records.ts';
 import { NO_RECORDS, NO_SUCH_NAME, read, type ResolveContext } from './context.ts';
 import { metaRecords } from './node.ts';
@@ -78,7 +78,7 @@ function srvAnswer(
   instance: CheckServiceNode,
   place: Place | undefined,
   ttlSeconds: number,
-): Answer | undefined {
+): AnswerRecord | undefined {
   const { Node: node, Service: service } = instance;
   const origin = service.PeerName ? `${service.PeerName}.peer` : node.Datacenter || context.config.datacenter;
   const target = place === undefined ? undefined : targetOf(context, node.Node, origin, place);

@@ -9,7 +9,11 @@ import type { AccessCheck, ApiRequest } from '../request/api-request.ts';
  * moment ago may not have reached this agent yet. So `action` can run twice, and has to refuse synchronously before it changes anything.
  * @throws LictorError `permission-denied`
  */
-export async function withRights<T>(request: ApiRequest, deps: ApiDeps, action: (authorizer: Authorizer) => T | Promise<T>): Promise<T> {
+export async function withPermissions<T>(
+  request: ApiRequest,
+  deps: ApiDeps,
+  action: (authorizer: Authorizer) => T | Promise<T>,
+): Promise<T> {
   const cached = request.config.aclEnabled ? deps.rights?.peek(request.token) : allowAll;
   if (cached !== undefined) {
     try {
@@ -29,7 +33,7 @@ export function requireAccess(
   access: AclAccess,
   segment: string | undefined,
 ): Promise<void> {
-  return withRights(
+  return withPermissions(
     request,
     deps,
     accessCheck(resource, access, () => segment),
@@ -47,7 +51,7 @@ export function accessCheck(resource: AclResource, access: AclAccess, segmentOf:
 /** Requires that `check` passes now, and for as long as the request blocks or streams. @throws LictorError `permission-denied` */
 export function requireThroughout(request: ApiRequest, deps: ApiDeps, check: AccessCheck): Promise<void> {
   if (request.config.aclEnabled) request.accessCheck = check;
-  return withRights(request, deps, check);
+  return withPermissions(request, deps, check);
 }
 
 /** Repeats `check` whenever the token's rights change, and calls `onRefused` when it fails. @returns the function that ends this */
@@ -56,12 +60,13 @@ export function watchAccess(request: ApiRequest, deps: ApiDeps, check: AccessChe
   let isEnded = false;
   const checkAndWatch = (authorizer: Authorizer): void => {
     check(authorizer);
-    // A watch ends when its token leaves the cache, so it is renewed after each look.
+    // A watch ends when its token leaves the cache, so it is renewed after each check.
     unwatch?.();
-    if (!isEnded) unwatch = deps.rights?.watch(request.token, look);
+    if (!isEnded) unwatch = deps.rights?.watch(request.token, recheck);
   };
-  const look = (): void => void withRights(request, deps, checkAndWatch).catch((thrown: unknown) => onRefused(LictorError.from(thrown)));
-  look();
+  const recheck = (): void =>
+    void withPermissions(request, deps, checkAndWatch).catch((thrown: unknown) => onRefused(LictorError.from(thrown)));
+  recheck();
   return () => {
     isEnded = true;
     unwatch?.();

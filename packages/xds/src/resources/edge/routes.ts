@@ -9,9 +9,9 @@ import type { ResourceSet } from '../resource-set.ts';
 import { chainRoutes, fractionOf, routeMatch } from '../routes.ts';
 import { EnvoyUpstream } from '../upstream.ts';
 
-const REFUSE_HIDDEN_DOTS = answer({ PathRegex: `(?i).*${HIDDEN_DOT_SEGMENT.source}.*` }, 400);
+const REFUSE_HIDDEN_DOTS = directResponse({ PathRegex: `(?i).*${HIDDEN_DOT_SEGMENT.source}.*` }, 400);
 /** A client that has reused the connection of another host then opens a new one (RFC 9110 section 15.5.20). */
-const MISDIRECTED = answer({}, 421);
+const MISDIRECTED = directResponse({}, 421);
 
 /** Adds the routes for connections with this certificate, or for those whose certificate has no host of its own. */
 export function* addEdgeRoutes(
@@ -34,7 +34,7 @@ export function* addEdgeRoutes(
  * random number, so each backend's routes get the sum of the weights up to its own.
  */
 function ruleRoutes(set: ResourceSet, { Match, Backends }: EdgeRule): readonly Route[] {
-  if (Backends.length === 0) return [answer(Match, 500)];
+  if (Backends.length === 0) return [directResponse(Match, 500)];
   const total = Backends.reduce((sum, { Weight }) => sum + Weight, 0);
   let covered = 0;
   return Backends.flatMap((backend) => {
@@ -47,13 +47,13 @@ function ruleRoutes(set: ResourceSet, { Match, Backends }: EdgeRule): readonly R
 function backendRoutes(set: ResourceSet, match: RouteMatch, { Service, Filters }: EdgeBackend): readonly Route[] {
   const id = edgeUpstreamId(Service);
   const own = set.snapshot.Upstreams[id];
-  if (own === undefined) return [answer(match, 503)];
+  if (own === undefined) return [directResponse(match, 503)];
   const upstream = new EnvoyUpstream(set, id, { ...own, Chain: chainBehind(match, Filters, own.Chain) });
   const [faults] = faultFilters(upstream.settings.faults);
   const typed_per_filter_config = faults?.typed_config && { 'envoy.filters.http.fault': faults.typed_config };
   return chainRoutes(upstream).map((route) => ({ ...route, typed_per_filter_config }));
 }
 
-function answer(match: RouteMatch, status: number): Route {
+function directResponse(match: RouteMatch, status: number): Route {
   return { match: routeMatch(match), direct_response: { status } };
 }

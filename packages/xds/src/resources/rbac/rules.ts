@@ -25,7 +25,7 @@ const HAS_MERGED_SLASHES = not({ url_path: { path: { safe_regex: { regex: '.+//.
 type Waiver = (caller: IntentionSource) => Condition;
 
 /** One of an intention's permissions, or the default after them. */
-interface Step {
+interface OrderedRule {
   readonly allows: boolean;
   readonly matches: Condition;
 }
@@ -50,7 +50,7 @@ function allowList(rules: InboundSnapshot, scope: RbacScope, waived: Waiver = ()
 function waiverOf(inbound: InboundSnapshot, { subject }: RbacScope): Waiver {
   const compiled = compileInbound(inbound);
   const hasTokens = tokenGuardsOf(inbound.Intentions).map(({ requests, token }) =>
-    anyOf(not(stepOf(requests, subject).matches), hasToken(token)),
+    anyOf(not(orderedRuleOf(requests, subject).matches), hasToken(token)),
   );
   const forRequests = allOf(readablePaths(inbound, subject), ...hasTokens);
   return (caller) => {
@@ -100,12 +100,12 @@ function conditionOf(intention: Intention, defaultAllow: boolean, subject: RbacS
   if (Permissions.length === 0 && !needsToken) return Action === 'allow';
   if (subject === 'connections') return false;
   // Decoding fills in the fields that JSON omits when they are empty.
-  const steps = Permissions.map((permission) => stepOf(decode(intentionPermission, permission), subject));
-  const last = { allows: steps.length === 0 ? Action === 'allow' : defaultAllow, matches: true };
-  return allOf(firstMatchAllows([...steps, last]), isReadable, !needsToken || hasToken(decode(intentionJwtRequirement, JWT)));
+  const rules = Permissions.map((permission) => orderedRuleOf(decode(intentionPermission, permission), subject));
+  const last = { allows: rules.length === 0 ? Action === 'allow' : defaultAllow, matches: true };
+  return allOf(firstMatchAllows([...rules, last]), isReadable, !needsToken || hasToken(decode(intentionJwtRequirement, JWT)));
 }
 
-function stepOf({ Action, HTTP, JWT }: IntentionPermission, subject: RbacScope['subject']): Step {
+function orderedRuleOf({ Action, HTTP, JWT }: IntentionPermission, subject: RbacScope['subject']): OrderedRule {
   const allows = Action === 'allow';
   const methods = (HTTP?.Methods ?? []).map((exact) => headerIs(':method', { exact, ignore_case: !allows }));
   const matches = allOf(
@@ -119,9 +119,9 @@ function stepOf({ Action, HTTP, JWT }: IntentionPermission, subject: RbacScope['
 }
 
 /** Halving keeps the result both small and shallow. Envoy refuses messages that are nested 100 levels deep. */
-function firstMatchAllows(steps: readonly Step[]): Condition {
-  if (steps.length === 1) return steps[0]!.allows && steps[0]!.matches;
-  const earlier = steps.slice(0, steps.length / 2);
+function firstMatchAllows(rules: readonly OrderedRule[]): Condition {
+  if (rules.length === 1) return rules[0]!.allows && rules[0]!.matches;
+  const earlier = rules.slice(0, rules.length / 2);
   const isDenied = anyOf(...earlier.map(({ allows, matches }) => !allows && matches));
-  return anyOf(firstMatchAllows(earlier), allOf(not(isDenied), firstMatchAllows(steps.slice(earlier.length))));
+  return anyOf(firstMatchAllows(earlier), allOf(not(isDenied), firstMatchAllows(rules.slice(earlier.length))));
 }

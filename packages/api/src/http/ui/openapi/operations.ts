@@ -16,8 +16,8 @@ export interface Operation {
 
 const named = (name: keyof typeof SCHEMAS): JsonSchema => ({ $ref: `#/components/schemas/${name}` });
 const query = (name: string, description: string, schema: JsonSchema = text) => ({ name, in: 'query', description, schema });
-const needed = (...parts: Parameters<typeof query>) => ({ ...query(...parts), required: true });
-const segment = (...parts: Parameters<typeof query>) => ({ ...needed(...parts), in: 'path' });
+const required = (...parts: Parameters<typeof query>) => ({ ...query(...parts), required: true });
+const segment = (...parts: Parameters<typeof query>) => ({ ...required(...parts), in: 'path' });
 
 const TRUE = { type: 'boolean', const: true };
 const dc = query('dc', "The datacenter; by default the agent's own.");
@@ -31,7 +31,7 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
   watchPaths: {
     route: 'GET api/events',
     summary: 'Stream the answers of reads, at once and whenever they change',
-    parameters: [needed('watch', 'Paths of the API with their queries.', { ...listOf(text), minItems: 1, maxItems: MAX_WATCHED_PATHS })],
+    parameters: [required('watch', 'Paths of the API with their queries.', { ...listOf(text), minItems: 1, maxItems: MAX_WATCHED_PATHS })],
     answer: named('UiEvent'),
     streamType: 'text/event-stream',
   },
@@ -39,7 +39,7 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
     route: 'GET /v1/acl/explain',
     summary: 'Explain what a token may do with an object',
     parameters: [
-      needed('resource', 'The kind of the object.', enumOf(...ACL_RESOURCES)),
+      required('resource', 'The kind of the object.', enumOf(...ACL_RESOURCES)),
       query('name', 'The name of the object.'),
       query('accessor', "The token to explain; by default the request's own."),
       dc,
@@ -99,8 +99,8 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
     route: 'GET /v1/connect/intentions/explain',
     summary: 'Explain whether one service may connect to another',
     parameters: [
-      needed('source', 'The calling service.'),
-      needed('destination', 'The called service.'),
+      required('source', 'The calling service.'),
+      required('destination', 'The called service.'),
       query('method', 'The method of a request to explain.'),
       query('path', 'Its path.'),
       query('header', 'Its headers, each as `name: value`.', listOf(text)),

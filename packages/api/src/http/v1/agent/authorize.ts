@@ -23,7 +23,7 @@ interface Connection {
   readonly match: { readonly by: 'destination'; readonly names: readonly string[]; readonly withDefault: true };
 }
 
-interface Answer {
+interface CachedDecision {
   readonly decision: Decision;
   readonly text: string;
 }
@@ -40,7 +40,7 @@ export class ConnectAuthorizer {
   /** Parsed bodies by their text. */
   readonly #connections = new Map<string, Connection>();
   /** Answers by the list of intentions, which the agent's cache replaces after a change, then by everything else that they depend on. */
-  readonly #answers = new WeakMap<readonly Intention[], Map<string, Answer>>();
+  readonly #answers = new WeakMap<readonly Intention[], Map<string, CachedDecision>>();
   #auditLog: AuditLog | undefined;
 
   async authorize(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
@@ -69,7 +69,7 @@ export class ConnectAuthorizer {
     return connection;
   }
 
-  #answer({ source, destination }: Connection, matched: readonly Intention[], request: ApiRequest): Answer {
+  #answer({ source, destination }: Connection, matched: readonly Intention[], request: ApiRequest): CachedDecision {
     const policy = defaultPolicy(request.config);
     let answers = this.#answers.get(matched);
     if (answers === undefined) this.#answers.set(matched, (answers = new Map()));

@@ -8,7 +8,7 @@ import type { ApiRequest } from '../../request/api-request.ts';
 import { refuseNamespace } from '../../request/enterprise.ts';
 import { readJsonBody } from '../../request/json-body.ts';
 import { badRequest } from '../../errors.ts';
-import { withRights } from '../../routing/authorize.ts';
+import { withPermissions } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { agentCheckJson } from '../../serializers/check.ts';
 import { filterItems } from './filtered.ts';
@@ -60,7 +60,7 @@ async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 async function register(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
   const definition = await readJsonBody(request, checkDefinition, { goStruct: '.Alias', ignoredKeys: ['Namespace', 'Partition'] });
-  await withRights(request, deps, (authorizer) => {
+  await withPermissions(request, deps, (authorizer) => {
     const serviceName = definition.ServiceID === '' ? '' : deps.services.get(definition.ServiceID)?.Service;
     // The registration itself refuses an unknown service.
     if (request.config.aclEnabled && serviceName !== undefined) {
@@ -97,7 +97,7 @@ async function updateFromBody(request: ApiRequest, deps: ApiDeps): Promise<Reply
 
 /** Changes the check that the path names, when it exists and the token may write it. */
 function changeKnown(request: ApiRequest, deps: ApiDeps, change: () => void | Promise<void>): Promise<void> {
-  return withRights(request, deps, (authorizer) => {
+  return withPermissions(request, deps, (authorizer) => {
     const check = deps.checks.get(request.pathSuffix);
     if (check === undefined) {
       const text = `Unknown check ID ${JSON.stringify(request.pathSuffix)}. Ensure that the check ID is passed, not the check name.`;

@@ -3,7 +3,7 @@ import { compileFilter, FilterError, type FilterType } from '@lictor/mesh';
 import { LictorError } from '@lictor/protocol';
 import type { ApiDeps } from '../../deps.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
-import { withRights } from '../../routing/authorize.ts';
+import { withPermissions } from '../../routing/authorize.ts';
 
 export interface FilteredItems<T> {
   readonly items: readonly T[];
@@ -34,7 +34,7 @@ export async function readableItems<T>(
   request: ApiRequest,
   deps: ApiDeps,
 ): Promise<FilteredItems<T>> {
-  const readable = await withRights(request, deps, (authorizer) => items.filter((item) => mayRead(authorizer, item)));
+  const readable = await withPermissions(request, deps, (authorizer) => items.filter((item) => mayRead(authorizer, item)));
   const headers = readable.length < items.length && request.sentToken ? ['X-Consul-Results-Filtered-By-Acls', 'true'] : [];
   return { items: readable, headers };
 }

@@ -1,7 +1,7 @@
 import { type AclAccess, type AclResource, hiddenShare } from '@lictor/mesh/internal';
 import type { ApiDeps } from '../../deps.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
-import { withRights } from '../../routing/authorize.ts';
+import { withPermissions } from '../../routing/authorize.ts';
 
 /**
  * The header X-Lictor-Hidden-By-Acls of a list whose items need this permission. Unlike Consul's header for filtered results, it follows
@@ -13,6 +13,6 @@ export async function hiddenHeader(
   resource: AclResource,
   access: AclAccess,
 ): Promise<readonly string[]> {
-  const share = await withRights(request, deps, (authorizer) => hiddenShare(authorizer, resource, access));
+  const share = await withPermissions(request, deps, (authorizer) => hiddenShare(authorizer, resource, access));
   return share === undefined ? [] : ['X-Lictor-Hidden-By-Acls', share];
 }

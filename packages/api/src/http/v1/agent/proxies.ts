@@ -1,6 +1,6 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { mapInSteps } from '@lictor/base';
+import { SliceQueue } from '@lictor/base/system';
 import { representedBy } from '@lictor/mesh/internal';
-import type { ProxyReport } from '@lictor/protocol/internal';
 import { blankReport } from '../../../proxy-streams/report.ts';
 import type { ApiDeps } from '../../deps.ts';
 import { encodeJson } from '../../reply/encode-json.ts';
@@ -9,8 +9,6 @@ import type { ApiRequest } from '../../request/api-request.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { readableItems } from './filtered.ts';
 import { hiddenHeader } from './hidden-header.ts';
-
-const REPORTS_PER_TURN = 64;
 
 /**
  * GET /v1/agent/lictor/proxies, Lictor's own endpoint. Errors quote a proxy's configuration, so a report needs the right that the proxy
@@ -22,8 +20,7 @@ export const agentProxiesRoutes = [
 
 async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const Node = request.config.nodeName;
-  const reports: ProxyReport[] = [];
-  for (const report of Array.from(deps.proxyStreams ?? [])) if (reports.push(report()) % REPORTS_PER_TURN === 0) await nextTurn();
+  const reports = await new SliceQueue(deps.clock).runNow(mapInSteps(Array.from(deps.proxyStreams ?? []), (report) => report()));
   const connected = new Set(reports.filter((report) => report.Node === Node).map(({ ProxyID }) => ProxyID));
   for (const proxy of deps.services.list().values()) {
     if (proxy.Kind === '' || connected.has(proxy.ID)) continue;
@@ -31,7 +28,7 @@ async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   }
   const { items, headers } = await readableItems(
     reports,
-    (rights, { Service }) => rights.allows('service', Service, 'write'),
+    (authorizer, { Service }) => authorizer.allows('service', Service, 'write'),
     request,
     deps,
   );

@@ -10,7 +10,7 @@ import {
   SNAPSHOT_HEARTBEAT_MS,
 } from '@lictor/protocol/internal';
 import { blankReport, reportTime } from '../../../proxy-streams/report.ts';
-import { StreamRights } from '../../../proxy-streams/stream-rights.ts';
+import { StreamPermissions } from '../../../proxy-streams/stream-permissions.ts';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import { type Reply, type StreamSink, streamReply } from '../../reply/reply.ts';
@@ -36,7 +36,7 @@ async function follow(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   if (deps.proxySnapshots === undefined) throw new LictorError('not-found', 'This agent makes no snapshots for proxies');
   const wanted = await readJsonBody(request, proxySnapshotRequest);
   if ((wanted.ProxyID === '') === (wanted.Service === '')) throw badRequest('Exactly one of ProxyID and Service is required');
-  const mayRepresent = await requireRights(wanted, request, deps);
+  const mayRepresent = await requireServiceWrite(wanted, request, deps);
 
   const first = Promise.withResolvers<void>();
   const opened = Promise.withResolvers<StreamSink>();
@@ -93,13 +93,17 @@ function reportOf(snapshot: ProxySnapshot, Node: string, Stream: ProxyStream): P
  * Requires `service:write` for the proxy's service.
  * @returns a test for the further services of a terminating gateway. The stream ends when one of its answers no longer holds
  */
-async function requireRights(wanted: ProxySnapshotRequest, request: ApiRequest, deps: ApiDeps): Promise<(service: string) => boolean> {
-  const rights = new StreamRights();
+async function requireServiceWrite(
+  wanted: ProxySnapshotRequest,
+  request: ApiRequest,
+  deps: ApiDeps,
+): Promise<(service: string) => boolean> {
+  const permissions = new StreamPermissions();
   await requireThroughout(request, deps, (authorizer) => {
     const registered = deps.services.get(wanted.ProxyID);
     const service = wanted.Service || (registered && representedBy(registered));
     if (service) requireAccess(authorizer, 'service', service, 'write');
-    rights.update(authorizer);
+    permissions.update(authorizer);
   });
-  return rights.mayRepresent;
+  return permissions.mayRepresent;
 }

@@ -9,7 +9,7 @@ import type { ApiRequest } from '../../request/api-request.ts';
 import { refuseNamespace } from '../../request/enterprise.ts';
 import { readJsonBody } from '../../request/json-body.ts';
 import { parseGoBoolean } from '../../request/strconv.ts';
-import { confirmToken, withRights } from '../../routing/authorize.ts';
+import { confirmToken, withPermissions } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { requireServiceRegistration } from './registration-access.ts';
 
@@ -55,7 +55,7 @@ async function registerIfAllowed(
   const sidecar = expandSidecar(definition, 1);
   const sidecarToken = new Secret(definition.Connect?.SidecarService?.Token ?? '');
   const sidecarAuthorizer = sidecarToken.isEmpty ? undefined : await confirmToken(sidecarToken, deps);
-  await withRights(request, deps, (authorizer) => {
+  await withPermissions(request, deps, (authorizer) => {
     requireServiceRegistration(authorizer, normaliseService(definition), deps);
     if (sidecar !== undefined) requireServiceRegistration(sidecarAuthorizer ?? authorizer, sidecar, deps);
     return deps.services.register(definition, options);

@@ -5,7 +5,7 @@ import type { ApiDeps } from '../../deps.ts';
 import { EMPTY_REPLY, type Reply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { readJsonBody } from '../../request/json-body.ts';
-import { withRights } from '../../routing/authorize.ts';
+import { withPermissions } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
 
 const MAX_BODY_BYTES = 512 * 1024;
@@ -18,7 +18,7 @@ export const agentTrafficRoutes = [
 async function takeReport(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const report = await readJsonBody(request, trafficReport, { limitBytes: MAX_BODY_BYTES, allowUnknownKeys: true });
   validateTrafficReport(report);
-  await withRights(request, deps, (authorizer) => {
+  await withPermissions(request, deps, (authorizer) => {
     for (const { Destination } of report.Edges) requireAccess(authorizer, 'service', Destination, 'write');
   });
   const meter = deps.traffic?.meterOf(request.token);

@@ -1,4 +1,5 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { flatMapInSteps } from '@lictor/base';
+import { SliceQueue } from '@lictor/base/system';
 import { hiddenShare, largestShare, splitDefaultRule, suggestIntentions } from '@lictor/mesh/internal';
 import { type CallOptions, type IntentionSuggestions, LictorError, type TrafficEdge } from '@lictor/protocol';
 import { foldName, isSameName, type JsonText, type ListedService } from '@lictor/protocol/internal';
@@ -7,7 +8,7 @@ import { jsonReply, metaHeaders, type Reply } from '../../reply/reply.ts';
 import { encodeWithLists } from '../../reply/sliced-json.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { refuseNamespace } from '../../request/enterprise.ts';
-import { withRights } from '../../routing/authorize.ts';
+import { withPermissions } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { readOptions } from '../../request/read-options.ts';
 import { readableItems } from '../agent/filtered.ts';
@@ -22,7 +23,6 @@ type Found = ReturnType<typeof suggestIntentions>;
 
 const ALL_THAT_IS_KEPT = '168h';
 const DESTINATIONS_PER_CALL = 100;
-const SERVICES_PER_TURN = 500;
 
 async function suggest(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
@@ -38,11 +38,16 @@ async function suggest(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { Edges, ...period } = traffic.value;
   const byDestination = Map.groupBy(Edges, ({ Destination }) => foldName(Destination));
   const groups = [...byDestination.keys()].sort().map((key) => byDestination.get(key)!);
-  const readable = await readableItems(groups, (rights, edges) => rights.allows('intention', destinationOf(edges), 'read'), request, deps);
-  const Unobserved = (await namesInMesh(services.value)).filter(
+  const readable = await readableItems(
+    groups,
+    (authorizer, edges) => authorizer.allows('intention', destinationOf(edges), 'read'),
+    request,
+    deps,
+  );
+  const Unobserved = (await new SliceQueue(deps.clock).runNow(flatMapInSteps(services.value, nameInMesh))).filter(
     (name) => !byDestination.has(foldName(name)) && (destination === '' || isSameName(name, destination)),
   );
-  const hiddenIntentions = await withRights(request, deps, (rights) => hiddenShare(rights, 'intention', 'read', destination));
+  const hiddenIntentions = await withPermissions(request, deps, (authorizer) => hiddenShare(authorizer, 'intention', 'read', destination));
   const Hidden = largestShare(period.Hidden, hiddenIntentions);
   const answer: IntentionSuggestions = {
     ...period,
@@ -56,7 +61,12 @@ async function suggest(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 }
 
 /** @param groups the edges of each destination */
-async function suggestForAll(groups: readonly (readonly TrafficEdge[])[], { server }: ApiDeps, options: CallOptions): Promise<Found> {
+async function suggestForAll(
+  groups: readonly (readonly TrafficEdge[])[],
+  { server, clock }: ApiDeps,
+  options: CallOptions,
+): Promise<Found> {
+  const slices = new SliceQueue(clock);
   const found: Found[] = [];
   for (let start = 0; start < groups.length; start += DESTINATIONS_PER_CALL) {
     const batch = groups.slice(start, start + DESTINATIONS_PER_CALL);
@@ -68,7 +78,7 @@ async function suggestForAll(groups: readonly (readonly TrafficEdge[])[], { serv
       if (defaultVerdict === undefined)
         throw new LictorError('rejected', 'Intentions can be suggested once all servers run a version that can');
       found.push(suggestIntentions(destinationOf(edges), edges, intentions, { defaultVerdict, audit }));
-      await nextTurn();
+      await slices.turn();
     }
   }
   return { Suggestions: found.flatMap((each) => each.Suggestions), Unsettled: found.flatMap((each) => each.Unsettled) };
@@ -78,14 +88,9 @@ function destinationOf(edges: readonly TrafficEdge[]): string {
   return edges[0]!.Destination;
 }
 
-async function namesInMesh(services: readonly JsonText<ListedService>[]): Promise<readonly string[]> {
-  const names: string[] = [];
-  for (const [position, text] of services.entries()) {
-    if (position % SERVICES_PER_TURN === 0) await nextTurn();
-    const service = JSON.parse(text) as ListedService;
-    if (isInMesh(service)) names.push(service.Name);
-  }
-  return names;
+function nameInMesh(text: JsonText<ListedService>): readonly string[] {
+  const service = JSON.parse(text) as ListedService;
+  return isInMesh(service) ? [service.Name] : [];
 }
 
 function isInMesh(service: ListedService): boolean {
