@@ -14,8 +14,9 @@ import { ResourceSet } from './resources/resource-set.ts';
 import { addTerminatingGateway } from './resources/terminating-gateway.ts';
 import { addOutboundListener } from './resources/transparent/outbound-listener.ts';
 
+/** The facts about an Envoy and its agent on which the translation depends, beside the snapshot. */
 export interface BuildEnvironment extends EnvoyEnvironment {
-  /** Absent for an Envoy that cannot report its traffic. */
+  /** Where Envoy sends the access logs from which the agent counts observed traffic. Default: Envoy reports no traffic. */
   readonly trafficLog?: TrafficLog | undefined;
   /**
    * Puts the HTTP filters that carry the intentions into `Resources.filters`, which the caller then has to serve by ECDS. A changed intention
@@ -24,7 +25,7 @@ export interface BuildEnvironment extends EnvoyEnvironment {
   readonly discoversFilters?: boolean | undefined;
 }
 
-/** The parts of each kind of proxy. Those that grow with the mesh work in steps. */
+/** The functions that add the resources of each kind of proxy. A function whose work grows with the mesh works in steps. */
 const PARTS: Readonly<Partial<Record<ServiceKind, readonly ((set: ResourceSet) => Steps | void)[]>>> = {
   'connect-proxy': [addPublicListener, addUpstreamListeners, addOutboundListener, addExposedPaths],
   'ingress-gateway': [addEdgeListeners],

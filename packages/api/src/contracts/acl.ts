@@ -1,4 +1,4 @@
 import type { TokenCache } from '@lictor/mesh/internal';
 
-/** What the tokens of callers allow. `TokenCache` describes the methods. */
+/** Resolves the tokens of callers to their permissions, and reports changes. `TokenCache` describes the methods. */
 export type TokenRights = Pick<TokenCache, 'peek' | 'resolve' | 'confirm' | 'watch'>;

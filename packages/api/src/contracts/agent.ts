@@ -65,7 +65,7 @@ export interface MetricsView {
   json(): unknown;
   /** All metrics in Prometheus' text format 0.0.4. */
   prometheus(): string;
-  /** Called after each interval with its JSON; returns the unsubscriber. */
+  /** Calls `listener` after each interval with that interval's JSON. Returns the unsubscriber. */
   onInterval(listener: (interval: unknown) => void): () => void;
 }
 

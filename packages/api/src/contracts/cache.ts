@@ -6,10 +6,11 @@ import type { ProxyReport, ProxySnapshot, ProxySnapshotRequest, ReadMethod } fro
  * The request for a leaf. Cached reads have the name of their RPC method; the agent itself answers `ConnectCA.Leaf` (key, CSR, signature).
  */
 export interface LeafRequest {
+  /** The service whose identity the leaf has. */
   readonly service: string;
-  /** Asks for the identity that all mesh gateways share, instead of the service's. */
+  /** Asks for the identity that all mesh gateways share, instead of the service's. Default: false. */
   readonly isMeshGateway?: boolean;
-  /** The hosts of an ingress gateway. */
+  /** The hosts of an ingress or API gateway, which the leaf gets as DNS names. Default: none. */
   readonly dnsNames?: readonly string[];
 }
 export type CacheType = ReadMethod | 'ConnectCA.Leaf';
@@ -17,15 +18,21 @@ export type CacheRequest<T extends CacheType> = T extends ReadMethod ? RpcReques
 export type CacheValue<T extends CacheType> = T extends ReadMethod ? RpcValue<T> : IssuedCert;
 
 export interface CacheOptions {
+  /** The caller's token. Each token has its own entries. */
   readonly token: Secret;
+  /** The datacenter to ask. Default: the agent's own. */
   readonly datacenter?: string;
-  /** Blocks until the value's index exceeds this one. */
+  /** Blocks until the value's index exceeds this one. Default: the call does not block. */
   readonly minIndex?: number;
+  /** The longest time in ms for which a call with `minIndex` blocks. Default: 300,000. */
   readonly maxWaitMs?: number;
-  /** Fetches a simple type again when its value is older (Cache-Control). */
+  /** For a read that does not block: the age in ms from which its value is fetched again (`max-age`). Default: no limit. */
   readonly maxAgeMs?: number;
+  /** For a read that does not block: fetches the value again whatever its age (`must-revalidate`). Default: false. */
   readonly mustRevalidate?: boolean;
+  /** The age in ms up to which the cached value is returned when fetching it again fails (`stale-if-error`). */
   readonly staleIfErrorMs?: number;
+  /** Ends the wait of a blocking call. */
   readonly signal?: AbortSignal;
 }
 
@@ -39,6 +46,7 @@ export interface CacheResult<T extends CacheType> {
 }
 
 export interface WatchOptions extends Pick<CacheOptions, 'token' | 'datacenter'> {
+  /** Ends the watch. */
   readonly signal: AbortSignal;
   /** Repeats a read that does not block at once, because its value is known to be out of date. Default: false. */
   readonly mustRevalidate?: boolean | undefined;
@@ -81,22 +89,25 @@ export interface AgentCache {
 }
 
 export interface SnapshotOptions extends Omit<WatchOptions, 'mustRevalidate'> {
-  /** Whether the token may have a service's private key now. The cache keeps a leaf after that right is gone. */
+  /** Whether the token may have a service's private key now. The cache keeps a leaf after the token has lost that permission. */
   readonly mayRepresent: (service: string) => boolean;
-  /** Adds `Sidecar` and the upstreams of transparent mode, for which the built-in proxy has no use. */
+  /** Adds the parts that only Envoy uses: unhealthy endpoints, and the upstreams and addresses of transparent mode. Default: false. */
   readonly isEnvoy?: boolean | undefined;
-  /** The node in the catalog on which the proxy is registered, when it is not registered with this agent. */
+  /** The node in the catalog on which the proxy is registered. Default: the proxy is registered with this agent. */
   readonly catalogNode?: string | undefined;
-  /** Until this aborts, the first snapshot also waits for the answers that it can do without, such as those about another datacenter. */
+  /**
+   * Until this signal aborts, the first snapshot also waits for failed reads that it could do without, such as those of an unreachable
+   * datacenter. Default: a failed read leaves a gap at once.
+   */
   readonly noGapsUntil?: AbortSignal | undefined;
-  /** Spreads the builds of many proxies, and the steps of a large one, over turns of the event loop. */
+  /** Spreads the builds of many proxies, and the steps of a large one, over turns of the event loop. Default: each build runs at once. */
   readonly slices?: { turn(): Promise<void>; run<T>(steps: Steps<T>): Promise<T> };
 }
 
 /** The open streams of proxies, each as the function that describes it. */
 export type ProxyStreams = Set<() => ProxyReport>;
 
-/** What proxies need, kept current from the cache. */
+/** The source of the snapshots that configure proxies and gateways. It keeps them current from the cache. */
 export interface ProxySnapshots {
   /**
    * Calls `onSnapshot` with the first complete snapshot and after each change, until the signal aborts. Changes that happen while its promise is

@@ -3,9 +3,9 @@ import type { CheckDefinition, HealthCheck, NodeService, Secret, ServiceDefiniti
 export interface RegisterOptions {
   /** The registration's own token, which anti-entropy uses. It is stored beside the registration and never shown. */
   readonly token: Secret;
-  /** Removes checks of the service that this registration does not contain. */
+  /** Removes checks of the service that this registration does not contain. Default: false. */
   readonly replaceExistingChecks?: boolean;
-  /** The source. Registrations of `config` come from files: a reload replaces them, and they are not stored. */
+  /** Where the registration comes from. A reload replaces those from configuration files (`config`), and they are not stored. */
   readonly source: 'api' | 'config';
 }
 

@@ -1,6 +1,6 @@
 import type { Coordinate, Member } from '@lictor/protocol';
 
-/** What the agent reads of a pool's member. */
+/** The fields of a gossip pool's member that the agent reads. */
 export type PoolMember = Pick<Member, 'name' | 'address' | 'tags' | 'status'>;
 
 export interface PoolJoin {
@@ -24,7 +24,7 @@ export interface PoolCoordinate {
   readonly height: number;
 }
 
-/** What the agent needs of a gossip pool, LAN or WAN. `GossipPool` of `@lictor/gossip` has all of it. */
+/** The agent's view of a gossip pool, LAN or WAN. `GossipPool` of `@lictor/gossip` implements it. */
 export interface AgentPool {
   /** All members, with this agent. */
   members(): readonly PoolMember[];
@@ -37,7 +37,7 @@ export interface AgentPool {
   /** Sends an event to all members, including this one. @throws Error when it is too large */
   sendUserEvent(name: string, payload: Uint8Array): void;
   onUserEvent(listener: (event: PoolEvent) => void): () => void;
-  /** This agent's network coordinate, as gossip or the API has it. */
+  /** This agent's network coordinate, in gossip's form or in that of the API. */
   coordinate(): PoolCoordinate | Coordinate;
   /** Serf's counters with the names of `lictor info`. */
   stats(): Readonly<Record<string, number>>;

@@ -9,7 +9,7 @@ const OPTION_CLIENT_SUBNET = 8;
 
 export type Decoded =
   | { readonly kind: 'request'; readonly request: DnsRequest }
-  /** Not a query that can be answered: say so (`rcode`), or nothing when there is not even an id. */
+  /** A message that is not a valid query. It gets an error code, or no answer at all when `id` is undefined. */
   | { readonly kind: 'malformed'; readonly id: number | undefined; readonly echoedFlags: number; readonly notImplemented: boolean };
 
 /** Decodes a request. It never throws. */

@@ -16,15 +16,21 @@ export type { DnsTransport } from './recursor.ts';
 export interface DnsDeps {
   /** The configuration in force; a reload can change it. */
   config(): RuntimeConfig;
+  /** Reads the catalog from the servers. */
   readonly server: ServerRpc;
+  /** Answers reads when `dns_config.use_cache` is set. Default: every read goes to the servers. */
   readonly cache?: Pick<AgentCache, 'get'>;
   /** The token for reads. Default: the configuration's DNS token, or else its default token. */
   readonly token?: () => Secret;
   readonly clock: Clock;
+  /** Shuffles instances and recursors, and chooses the IDs of forwarded queries. */
   readonly random: Random;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  /** The nodes of the LAN pool; without it a node's name with dots has no parents. */
+  /**
+   * The names of the LAN pool's nodes. With `web1.example` among them, `example.node` gets an empty answer instead of NXDOMAIN. Default:
+   * none.
+   */
   readonly nodeNames?: () => readonly string[];
 }
 

@@ -4,7 +4,9 @@ import type { Clock, Logger } from '@lictor/protocol';
 import type { DnsHandler } from './handler.ts';
 
 export interface DnsServerDeps {
+  /** Answers each message, usually from `createDnsHandler`. */
   readonly handler: DnsHandler;
+  /** Closes idle TCP connections. */
   readonly clock: Clock;
   readonly logger: Logger;
 }

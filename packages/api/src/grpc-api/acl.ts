@@ -22,7 +22,7 @@ export function aclService({ server }: GrpcApiDeps): GrpcService {
     Logout: unary('hashicorp.consul.acl.Logout', async ({ token = '', datacenter = '' }) => {
       if (token === '') throw new LictorError('invalid-argument', 'token is required');
       await server.call('ACL.Logout', {}, { token: new Secret(token), datacenter }).catch((error: unknown) => {
-        // A logout that is repeated has reached its aim.
+        // A repeated logout succeeds, because the token is already deleted.
         if (!isTokenNotFound(error)) throw error;
       });
       return {};

@@ -4,7 +4,7 @@ import type { GrpcService } from '../grpc/call.ts';
 import type { GrpcApiDeps } from './deps.ts';
 import { requireToken, unary, watching } from './methods.ts';
 
-/** Roots and leaves for proxies that make their own keys. */
+/** Serves CA roots and signs leaves for proxies that make their own keys. */
 export function connectCaService({ server, cache, rights }: GrpcApiDeps): GrpcService {
   return {
     WatchRoots: watching('hashicorp.consul.connectca.WatchRoots', async (_request, call, send) => {

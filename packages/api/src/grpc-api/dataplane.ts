@@ -12,7 +12,7 @@ const FEATURES = [
   { feature_name: 'DATAPLANE_FEATURES_FIPS', supported: false },
 ] as const;
 
-/** What a dataplane needs before it can start Envoy. */
+/** Tells a dataplane the server's features, and the parameters for Envoy's bootstrap. */
 export function dataplaneService({ server, rights, config }: GrpcApiDeps): GrpcService {
   return {
     GetSupportedDataplaneFeatures: unary('hashicorp.consul.dataplane.GetSupportedDataplaneFeatures', async (_request, call) => {

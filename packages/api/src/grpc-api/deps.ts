@@ -6,12 +6,17 @@ import type { AdsDeps } from '../xds/service.ts';
 
 /** The dependencies of the gRPC API. */
 export interface GrpcApiDeps extends GrpcPortsDeps, Omit<AdsDeps, 'slices' | 'countServers' | 'accessLogs' | 'leaderGuard'> {
+  /** Serves CA roots and DNS. */
   readonly cache: AgentCache;
+  /** The members among which a server finds the other servers for dataplanes. */
   readonly membership: Pick<Membership, 'members'>;
+  /** The gossip pools, whose changes update the list of servers. */
   readonly pools: AgentPools;
-  /** Undefined on a client agent. */
+  /** The server's view of Raft's leader. Undefined on a client agent. */
   readonly leader?: LeaderView | undefined;
+  /** Gets the calls that Envoys report in their access logs. */
   readonly traffic: TrafficMeters;
   readonly random: Random;
+  /** The token of calls that have none in `x-consul-token`. */
   readonly defaultToken: () => Secret;
 }

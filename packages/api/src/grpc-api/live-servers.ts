@@ -12,7 +12,7 @@ export interface LiveServer {
 
 const ALIVE = 1;
 
-/** The servers of the datacenter that gossip knows as alive. The members are searched once for all who watch. */
+/** The servers of the datacenter that gossip knows as alive. One search of the members serves all watchers. */
 export class LiveServers {
   readonly #membership: GrpcApiDeps['membership'];
   readonly #listeners = new Set<() => void>();

@@ -11,7 +11,7 @@ import { UnauthenticatedError } from '../grpc/status.ts';
 type Request<Pair extends MessagePair> = ProtoMessage<`${Pair}Request`>;
 type Response<Pair extends MessagePair> = ProtoMessage<`${Pair}Response`>;
 
-/** The largest of these requests are a DNS message and a bearer token. */
+/** Enough for the largest valid requests, which carry a DNS message or a bearer token. */
 const MAX_REQUEST_BYTES = 128 * 1024;
 
 /** A method with one response. */
@@ -22,7 +22,7 @@ export function unary<Pair extends MessagePair>(
   return async (call) => respond(pair, call, await answer(readRequest(pair, call.peek()), call));
 }
 
-/** A method whose responses go on until the call ends. `start` only has to set them off. */
+/** A server-streaming method. The call stays open after `start` has resolved, so `start` only has to subscribe to changes. */
 export function watching<Pair extends MessagePair>(
   pair: Pair,
   start: (request: Request<Pair>, call: GrpcCall, send: (response: Response<Pair>) => Promise<void>) => Promise<void>,
@@ -39,7 +39,7 @@ export function watching<Pair extends MessagePair>(
   };
 }
 
-/** A method with one response to each of its requests. */
+/** A bidirectional method with one response to each request. */
 export function conversing<Pair extends MessagePair>(pair: Pair, answer: (request: Request<Pair>) => Promise<Response<Pair>>): GrpcMethod {
   return (call) => forEachMessage(call, async (bytes) => respond(pair, call, await answer(readRequest(pair, bytes))));
 }
@@ -51,7 +51,7 @@ export function requireToken(call: GrpcCall, rights: TokenRights | undefined): P
   });
 }
 
-/** @throws LictorError `invalid-argument` */
+/** Refuses namespaces and partitions other than the default ones. @throws LictorError `invalid-argument` */
 export function refuseTenancy({ namespace, partition }: Request<'hashicorp.consul.acl.Login'>): void {
   if ([namespace, partition].every((name) => name === undefined || name === 'default')) return;
   throw new LictorError('invalid-argument', 'Namespaces and partitions are features of Consul Enterprise');

@@ -6,7 +6,7 @@ import type { GrpcApiDeps } from './deps.ts';
 import type { LiveServers } from './live-servers.ts';
 import { requireToken, watching } from './methods.ts';
 
-/** Tells dataplanes of the servers, in random order because they take the first. */
+/** Streams the live servers to dataplanes. The order is random, because a dataplane connects to the first one. */
 export function serverDiscoveryService(
   { rights, random }: GrpcApiDeps,
   live: LiveServers,

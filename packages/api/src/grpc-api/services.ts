@@ -17,7 +17,7 @@ import { LiveServers } from './live-servers.ts';
 import { reflectionService } from './reflection.ts';
 import { serverDiscoveryService } from './server-discovery.ts';
 
-/** Consul's own agents make these calls for an HTTP route. Their messages are not published, so the caller is sent to that route. */
+/** Consul's agents call these internal services to serve an HTTP route. Their messages are not published, so the error names that route. */
 const HTTP_ONLY_SERVICES: GrpcServices = {
   'hashicorp.consul.internal.configentry.ConfigEntryService': { GetResolvedExportedServices: referTo('GET /v1/exported-services') },
   'hashicorp.consul.internal.operator.OperatorService': { TransferLeader: referTo('POST /v1/operator/raft/transfer-leader') },

@@ -5,7 +5,7 @@ import type { TokenRights } from '../contracts/index.ts';
 import type { GrpcCall } from './call.ts';
 
 /**
- * Requires that `check` passes now, and ends the call when it fails after a change of the token's rights. A refusal is final only after the
+ * Requires that `check` passes now, and ends the call when it fails after a change of the token's permissions. A denial is final only after the
  * leader was asked, because a token that was made a moment ago may not have reached this agent.
  * @param rights undefined while ACLs are disabled
  * @throws LictorError `permission-denied`

@@ -1,4 +1,4 @@
-/** Limits the bytes of many holders together. The one with the most is ended, so a holder below an even share never is. */
+/** Limits the total bytes of many holders. Above the limit the largest holder is ended, so one that stays below an even share never is. */
 export class ByteBudget<Holder> {
   readonly #maxBytes: number;
   readonly #end: (holder: Holder) => void;
@@ -14,7 +14,7 @@ export class ByteBudget<Holder> {
     return this.#held.get(holder) ?? 0;
   }
 
-  /** A holder is forgotten at 0 bytes. */
+  /** Sets the bytes of a holder. Setting 0 removes the holder. */
   set(holder: Holder, bytes: number): void {
     this.#totalBytes += bytes - this.get(holder);
     if (bytes === 0) this.#held.delete(holder);

@@ -11,7 +11,7 @@ const MAX_UNREAD_BYTES = 128 * 1024 * 1024;
 const UNAUTHORIZED_LIMITS = { maxCalls: 30_000, maxBytes: 768 * 1024 * 1024 };
 const MESSAGE_PREFIX_BYTES = 5;
 
-/** The share of one call in the limits. */
+/** Records what one call counts towards the limits. */
 export interface CallAccount {
   noteRead(message: Uint8Array): void;
   markAuthorized(): void;
@@ -24,7 +24,7 @@ export interface CallAccount {
 export class CallMemoryLimiter {
   readonly #unauthorized = new UnauthorizedCalls(UNAUTHORIZED_LIMITS);
   readonly #budget = new ReceiveBudget(MAX_UNREAD_BYTES);
-  /** The metadata is the one object that an interceptor and a method both get. */
+  /** The accounts are keyed by the metadata, because it is the only object that both the interceptor and the method get. */
   readonly #accounts = new WeakMap<grpc.Metadata, CallAccount>();
 
   add(call: grpc.ServerInterceptingCallInterface & CallInternals): void {
@@ -55,7 +55,10 @@ export class CallMemoryLimiter {
   }
 }
 
-/** grpc-js keeps the parts of a complete message until the next one begins. Even its flag is a view of all that the socket read with it. */
+/**
+ * Releases the buffers of a decoded message, which grpc-js keeps until the next message begins. Its compression flag is copied too, because
+ * that byte is a view of the whole chunk that the socket has read.
+ */
 function dropDecodedParts(decoder: CallInternals['decoder']): void {
   if (decoder.readMessageRemaining === 0) decoder.readPartialMessage = [];
   decoder.readCompressFlag = Buffer.alloc(1, decoder.readCompressFlag[0]);
@@ -72,7 +75,7 @@ export class ReceiveBudget {
     this.#budget = new ByteBudget(maxBytes, (stream) => stream.destroy());
   }
 
-  /** Counts what a paused stream delivers. Returns the function that takes back the bytes of a message when it has been read. */
+  /** Counts the bytes that a paused stream delivers. Returns a function that subtracts the bytes of a message when a method has read it. */
   watch(stream: Readable, unreadBytes = 0): (bytes: number) => void {
     const add = (bytes: number): void => this.#budget.set(stream, Math.max(0, this.#budget.get(stream) + bytes));
     stream.on('data', ({ length }: Buffer) => add(length));

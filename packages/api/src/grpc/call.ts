@@ -8,13 +8,13 @@ export interface GrpcCall {
   readonly peer: string;
   /** Aborts when the call has ended for any reason. */
   readonly signal: AbortSignal;
-  /** The first message, before it is read. A method is called when it has arrived. */
+  /** Returns the first message without consuming it. A method is called only after that message has arrived. */
   peek(): Uint8Array;
-  /** The next message from the first on, or undefined after the last. A caller whose messages are not read is slowed down by flow control. */
+  /** Returns the next message, or undefined after the last. Flow control slows down a caller whose messages are not read. */
   read(): Promise<Uint8Array | undefined>;
   /** Resolves when the connection has taken the message, or the call has ended. */
   send(message: Uint8Array): Promise<void>;
-  /** Says that the caller has shown a right. Until then the call may be reset to make room for others, so a long one needs this. */
+  /** Marks the call as authorised. An unauthorised call may be reset to make room for others, so every long call needs this mark. */
   markAuthorized(): void;
   /** Ends the call with the status for an error. */
   fail(error: unknown): void;
@@ -28,7 +28,7 @@ export type GrpcService = Readonly<Record<string, GrpcMethod>>;
 /** Services by their full name. */
 export type GrpcServices = Readonly<Record<string, GrpcService>>;
 
-/** Handles one message after the other. A loop over `read` would keep the last message while it waits for the next. */
+/** Handles the messages in order. A plain loop over `read` would keep the last message in memory while it waits for the next. */
 export async function forEachMessage(call: GrpcCall, handle: (message: Uint8Array) => Promise<void> | void): Promise<void> {
   const handleOne = async (message: Uint8Array | undefined): Promise<boolean> => {
     if (message !== undefined) await handle(message);

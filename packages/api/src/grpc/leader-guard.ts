@@ -2,7 +2,7 @@ import type { SliceQueue } from '@lictor/base/system';
 import { type Clock, LictorError, type Timer } from '@lictor/protocol';
 import type { GrpcCall } from './call.ts';
 
-/** What a server knows of Raft's leader. */
+/** A server's view of Raft's leader. */
 export interface LeaderView {
   /** Empty without a leader. */
   readonly leaderAddress: string;
@@ -11,10 +11,10 @@ export interface LeaderView {
 
 type Call = Pick<GrpcCall, 'signal' | 'fail'>;
 
-/** Longer than an election with the default timing, which should move no proxy. */
+/** Longer than an election with the default timing, so that an ordinary election moves no proxy to another server. */
 const LEADERLESS_MS = 15_000;
 
-/** Ends the calls of dataplanes at a server that has lost the leader. They would miss every change there, new denials included. */
+/** Ends the calls of dataplanes when this server has lost the leader, because they would miss every change here, new denials included. */
 export class LeaderGuard {
   readonly #view: LeaderView;
   readonly #clock: Clock;

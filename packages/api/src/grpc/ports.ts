@@ -82,7 +82,7 @@ export async function openGrpcPorts(deps: GrpcPortsDeps, load: () => Promise<Con
   };
 }
 
-/** Those listeners open later, and the agent cannot run without them. */
+/** Whether HTTP, HTTPS or DNS has the same address. Those listeners open later and the agent needs them, so gRPC must not take it. */
 function isForOtherUse(address: ListenAddress, { httpListen, httpsListen, dnsListen }: RuntimeConfig): boolean {
   return [...httpListen, ...httpsListen, ...dnsListen].some((other) => {
     if ('socketPath' in address) return 'socketPath' in other && other.socketPath === address.socketPath;

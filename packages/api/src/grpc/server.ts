@@ -15,7 +15,7 @@ export interface GrpcServerDeps {
   readonly metrics: Metrics;
   readonly slices: SliceQueue;
   readonly defaultToken: () => Secret;
-  /** Replaces the default limits. */
+  /** Options of grpc-js that override the default limits on messages, streams and idle time. */
   readonly limits?: grpc.ChannelOptions;
 }
 

@@ -13,7 +13,10 @@ export interface SniServiceOptions extends Pick<SniService, 'secureContextFor'> 
 
 const IDLE_TIMEOUT_MS = 10_000;
 
-/** Serves gRPC methods under a server name of their own. Callers need no certificate, so each connection gets one stream and little time without it. */
+/**
+ * Serves gRPC methods under a TLS server name of their own. Callers need no certificate, so a connection may have only one stream, and is
+ * closed soon when it has none.
+ */
 export function createSniService(options: SniServiceOptions, deps: Pick<GrpcServerDeps, 'clock' | 'logger' | 'metrics'>): SniService {
   const limits = {
     'grpc.max_receive_message_length': options.maxMessageBytes,

@@ -22,10 +22,10 @@ const STATUS: Readonly<Record<ErrorCode, status>> = {
   internal: status.INTERNAL,
 };
 
-/** The text travels in a header, and may quote the request. */
+/** Limits the error text, which travels in a header and may quote the request. */
 const MAX_DETAILS_LENGTH = 1_024;
 
-/** gRPC tells a caller without valid credentials from one that lacks a right, while HTTP has one status for both. */
+/** An error for a caller without valid credentials. gRPC distinguishes it from a missing permission, while HTTP has one status for both. */
 export class UnauthenticatedError extends LictorError {
   constructor(message: string) {
     super('permission-denied', message);

@@ -56,7 +56,7 @@ export function createTlsPort(deps: TlsPortDeps, accept: (socket: TLSSocket) => 
   server.on('secureConnection', (socket) => {
     socket.on('error', () => socket.destroy());
     if (socket.servername && sniService?.secureContextFor(socket.servername) !== undefined) sniService.accept(socket);
-    // Node calls a resumed session authorized even when it never had a certificate.
+    // Node reports a resumed session as authorised even when it never had a certificate.
     else if (!verifyIncoming || (socket.authorized && socket.getPeerX509Certificate() !== undefined)) accept(socket);
     else socket.destroy();
   });

@@ -21,7 +21,7 @@ function send(stream: PassThrough, bytes: number): Promise<unknown> {
   return delivered;
 }
 
-describe('calls that have not shown a right', () => {
+describe('unauthorised calls', () => {
   it('make room for a new one by the end of the oldest, and never of an authorized one', () => {
     const { calls, open, destroyed } = start();
     calls.delete(open());

@@ -6,8 +6,8 @@ export interface UnauthorizedLimits {
 }
 
 /**
- * Limits the open calls that have not shown a right, and all that they have sent. The oldest is reset to make room: a proxy is here only
- * while its token is checked, so refusing new calls would let idle ones lock it out.
+ * Limits the number of unauthorised calls and the bytes that they have sent. The oldest call is reset to make room. A proxy's call is
+ * unauthorised only while its token is checked, so refusing new calls instead would let idle callers lock proxies out.
  */
 export class UnauthorizedCalls {
   readonly #limits: UnauthorizedLimits;

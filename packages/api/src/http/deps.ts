@@ -19,11 +19,13 @@ import type {
 } from '../contracts/index.ts';
 
 export interface BuildInfo {
-  /** The version that clients compare, such as `1.21.0`. */
+  /** The version of Consul's API that clients compare, such as `1.21.0`. */
   readonly version: string;
+  /** The suffix of a pre-release version, or empty. */
   readonly prerelease: string;
+  /** The commit from which the agent was built. */
   readonly revision: string;
-  /** Time in RFC 3339. */
+  /** The time of the build in RFC 3339. */
   readonly buildDate: string;
 }
 
@@ -43,13 +45,17 @@ export type AgentStats = Readonly<Record<string, Readonly<Record<string, string>
 export interface ApiDeps {
   /** The configuration in force; changes at reload. */
   config(): RuntimeConfig;
+  /** The version that /v1/agent/self and /v1/agent/version show. */
   readonly build: BuildInfo;
+  /** Makes calls to the servers. */
   readonly server: ServerRpc;
+  /** Answers reads with `?cached`, and all reads under /v1/agent/connect. */
   readonly cache: Omit<AgentCache, 'watch'>;
-  /** When absent, proxies fall back to Consul's endpoints. */
+  /** Makes the snapshots of built-in proxies. When absent, their endpoint answers 404, and proxies fall back to Consul's endpoints. */
   readonly proxySnapshots?: ProxySnapshots | undefined;
+  /** The open streams of proxies, for /v1/agent/lictor/proxies. When absent, all proxies are shown as disconnected. */
   readonly proxyStreams?: ProxyStreams | undefined;
-  /** When absent, reports of traffic are refused. */
+  /** Gets the calls that proxies report. When absent, reports of traffic are refused. */
   readonly traffic?: TrafficMeters | undefined;
   /** The gRPC ports that are open. When absent, the configured ones are shown. */
   readonly grpcPorts?: Pick<RuntimeConfig['ports'], 'grpc' | 'grpcTls'>;
@@ -60,25 +66,30 @@ export interface ApiDeps {
   readonly lifecycle: AgentLifecycle;
   readonly tokens: AgentTokens;
   readonly logs: LogStream;
+  /** The collected metrics, for /v1/agent/metrics. */
   readonly metricsView: MetricsView;
+  /** Gets the API's own measurements. */
   readonly metrics: Metrics;
   readonly logger: Logger;
   readonly clock: Clock;
   readonly random: Random;
   /** The certificates in force. When absent, they are read from the files of the configuration. */
   readonly tls?: AgentTlsStore;
-  /** When absent, HTTPS uses the configured certificate only. */
+  /** The certificate from auto_encrypt. When absent, HTTPS uses only the configured certificate. */
   readonly httpsIdentity?: HttpsIdentity;
   /**
    * Serves a web UI or other pages: it gets every request outside of `/v1` for which the agent has no page of its own. The response already
    * has the headers of `http_config.response_headers`. When absent, the built-in UI answers below its path, and other paths are 404.
    */
   readonly webHandler?: RequestListener;
+  /** The counters that GET /v1/agent/self shows. */
   stats(): AgentStats;
   /** Resolves when local changes are in the catalog, or when writing them has failed for now. Answers to registrations wait for this. */
   synced(): Promise<void>;
-  /** Without this and `authorizer`, everything that needs a rule is denied while ACLs are on. */
+  /** Resolves tokens. Without this and `authorizer`, every request that needs a permission is denied while ACLs are on. */
   readonly rights?: TokenRights | undefined;
-  /** Stands in for `rights`. It is asked for every request, and cannot end those that block. */
+  /**
+   * Resolves a token when `rights` is absent. It is called for every request, and a blocked request does not end when its token is revoked.
+   */
   authorizer?(token: Secret): Promise<Authorizer>;
 }

@@ -122,7 +122,10 @@ export class Dispatcher {
       });
   }
 
-  /** Answers a GET of `url` for the sender of `message`, under the rules of a request of its own. Such reads repeat, so none is logged. */
+  /**
+   * Answers a GET of `url` with the token of `message`, under the same rules as a direct request. The UI's event stream repeats these
+   * reads, so they are not logged.
+   */
   async #read(message: IncomingMessage, url: string, signal: AbortSignal): Promise<Reply> {
     const target = parseTarget(url);
     const query = target && parseQueryString(target.rawQuery);

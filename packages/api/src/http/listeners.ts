@@ -85,7 +85,7 @@ function createTls(config: () => RuntimeConfig, onRequest: RequestListener, cert
 
 /** Tells a client that speaks plain HTTP why it gets no answer, as Go's server does. */
 function answerPlainRequest(socket: TLSSocket & { readonly _parent?: Socket }): void {
-  // Node documents no way to the TCP socket below; without it the connection closes without a word.
+  // Node has no documented access to the underlying TCP socket. Should this field go away, the connection closes without the message.
   const plain = socket._parent;
   plain?.on('error', () => undefined);
   plain?.end('HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n');

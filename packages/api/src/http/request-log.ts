@@ -7,7 +7,9 @@ interface MaybeLevelled {
   isEnabled?(level: LogLevel): boolean;
 }
 
-/** Users mistake secrets for accessors. The first 8 characters of an accessor suffice to find its token. */
+/**
+ * Shortens accessor IDs in logs, because users send secrets in their place by mistake. The first 8 characters suffice to find the token.
+ */
 const ACCESSOR = /(^\/v1\/acl\/(?:token|learn)\/|[?&]accessor=)([^/?&]{8})[^/?&]+/g;
 
 /** Logs one line for each request: reads, which are most of the traffic, at trace level, writes and failures as Consul does. */

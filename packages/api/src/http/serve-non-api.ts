@@ -6,7 +6,7 @@ import type { HttpSettings } from './settings.ts';
 
 /** The paths of the API, and those that a handler might take for one of them. */
 const API_PATH = /^\/v1(?:\/|$)/i;
-/** Some of these paths end in a secret. They are no routes, so they are neither logged nor measured. */
+/** The paths of Consul's legacy ACL API. Some of them end in a secret, so they are no routes, and are neither logged nor measured. */
 const LEGACY_ACL_PATH = /^\/v1\/acl\/(?:create|update|destroy|info|clone|list|rules\/translate)(?:\/|$)/;
 const HTML = 'text/html; charset=utf-8';
 const TEXT = 'text/plain; charset=utf-8';
@@ -67,7 +67,7 @@ export function serveNonApi(
   send(200, TEXT, 'Consul Agent: UI disabled. To enable, set ui_config.enabled=true in the agent configuration and restart.');
 }
 
-/** Has the web handler answer, with the configured headers. After a stop the connection closes with the answer. */
+/** Passes a request to the web handler, with the configured headers set. While the agent stops, the connection closes after the answer. */
 function passOn(
   message: IncomingMessage,
   response: ServerResponse,

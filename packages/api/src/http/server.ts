@@ -8,10 +8,11 @@ import { BlockingRequests } from './blocking-requests.ts';
 
 /** The running HTTP API. */
 export interface HttpApi {
+  /** The addresses on which the API listens. */
   readonly addresses: readonly BoundAddress[];
   /** The number of requests that wait now: blocking queries and streams. */
   readonly waiting: number;
-  /** Stops accepting connections, ends waiting requests, gives running ones `drainMs` to finish, then closes the remaining connections. */
+  /** Stops accepting connections, ends waiting requests, gives running ones `drainMs` to finish, then closes the rest. Default: 5,000 ms. */
   close(drainMs?: number): Promise<void>;
 }
 

@@ -1,7 +1,9 @@
 import type { Authorizer } from '@lictor/mesh';
 import { LictorError } from '@lictor/protocol';
 
-/** Which services' private keys one stream may carry. It remembers its answers, because the snapshots that were sent rest on them. */
+/**
+ * Decides which services' private keys one stream may carry. It remembers its decisions, because the snapshots already sent depend on them.
+ */
 export class StreamPermissions {
   readonly #answers = new Map<string, boolean>();
   #authorizer: Authorizer | undefined;
@@ -12,7 +14,10 @@ export class StreamPermissions {
     return answer;
   };
 
-  /** Takes the token's present rights. @throws LictorError `rejected` when an answer no longer holds, so that the stream begins again */
+  /**
+   * Takes the token's present permissions.
+   * @throws LictorError `rejected` when an earlier decision no longer holds, so that the proxy opens a new stream
+   */
   update(authorizer: Authorizer): void {
     this.#authorizer = authorizer;
     for (const [service, answer] of this.#answers) {

@@ -7,7 +7,7 @@ import type { TrafficMeters } from '../contracts/index.ts';
 import { forEachMessage, type GrpcCall } from '../grpc/call.ts';
 import { UpdateLimit } from './update-limit.ts';
 
-/** For all Envoys of an agent together. A message counts as some entries more, and a large entry as several. */
+/** The rate for all Envoys of an agent together. Each message costs some extra entries, and large entries are charged by their size. */
 const ENTRIES_PER_SECOND = 10_000;
 const ENTRIES_PER_MESSAGE = 4;
 const BYTES_PER_ENTRY = 2048;
@@ -33,15 +33,15 @@ interface Reporter {
 /**
  * Envoy's access log service, which turns entries into observed traffic.
  *
- * 1. A stream has to show the token of the proxy's ADS stream, which ends when that token loses its rights.
- * 2. Listeners must not contain the token. For one from the bootstrap, the log's name is a proof that is derived from it.
+ * 1. A stream has to show the token of the proxy's ADS stream, which ends when that token loses its permissions.
+ * 2. Listeners must not contain the token. When the token comes from the bootstrap, the log's name is an HMAC with it (the proof).
  * 3. The name never changes while Envoy runs, because that would drain its listeners. A token that a dataplane or this agent adds can change,
  *    but it arrives with both streams, so the name then only says which proxy sends.
  */
 export class AccessLogService {
   readonly #deps: AccessLogDeps;
   readonly #limit: UpdateLimit;
-  /** By their proof. A proxy has two streams during a hot restart. */
+  /** The proxies that may send logs, by their proof. A proxy has two ADS streams during a hot restart. */
   readonly #reporters = new Map<string, readonly Reporter[]>();
 
   constructor(deps: AccessLogDeps) {
@@ -73,7 +73,7 @@ export class AccessLogService {
       const cost = ENTRIES_PER_MESSAGE + Math.max(calls.length, bytes.length / BYTES_PER_ENTRY);
       // The wait comes before the work, because a stream that ends while it waits is not charged.
       const wasBlocked = await this.#limit.wait(call.signal, cost).catch(() => true);
-      // Envoy drops entries when the stream stays blocked, and does not tell.
+      // Envoy silently drops entries while its stream is blocked, so the counts are marked as incomplete.
       if (wasBlocked) this.#deps.traffic.meterOf(reporter.token)?.noteLoss();
       if (!call.signal.aborted) await this.#deps.slices.run(this.#count(calls, reporter));
     });

@@ -4,8 +4,9 @@ import type { GrpcCall } from '../grpc/call.ts';
 export interface CapacityDeps {
   readonly clock: Clock;
   readonly metrics: Metrics;
-  /** The datacenter's live servers, and the proxies and gateways in its catalog. */
+  /** The number of live servers in the datacenter. */
   readonly countServers: () => number;
+  /** The number of proxies and gateways in the datacenter's catalog. */
   readonly countProxies: () => number;
 }
 
@@ -14,11 +15,11 @@ type Call = Pick<GrpcCall, 'signal' | 'fail'>;
 /** Balancing fewer streams than this gains nothing, and would turn away proxies that know only one server. */
 const MIN_SHARE = 16;
 const SHARE_PERCENT = 110;
-/** Counting reads the whole catalog. */
+/** The count of proxies is reused for this long, because counting reads the whole catalog. */
 const RECOUNT_MS = 1_000;
 const CHECK_MS = 10_000;
 
-/** Keeps a server's streams of proxies without an agent near its fair share. A dataplane that is turned away goes to another server. */
+/** Keeps the number of a server's agentless xDS streams near its fair share. A dataplane that is refused goes to another server. */
 export class StreamCapacity {
   readonly #deps: CapacityDeps;
   readonly #calls = new Set<Call>();
@@ -56,7 +57,7 @@ export class StreamCapacity {
   #drain(): void {
     const { clock, metrics } = this.#deps;
     const isAbove = this.#calls.size > this.#share();
-    // As in Consul, 1 to 10 streams a second, so that a new server is not overrun.
+    // Ends 1 to 10 streams a second, as Consul does, so that a new server is not overrun.
     const perSecond = Math.min(10, Math.max(1, Math.floor(this.#proxies.count / 256) - 1));
     this.#timer = clock.setTimer(isAbove ? 1_000 / perSecond : CHECK_MS, () => this.#drain());
     if (!isAbove) return;

@@ -35,7 +35,7 @@ interface KnownProxy extends AdsNode {
 const MAX_STREAMS = 10_000;
 /** All streams can resume at once with 80 upstreams each, whose names are unknown until their configuration is built. */
 const MAX_UNKNOWN_NAME_BYTES = 512 * 1024 * 1024;
-/** How long a proxy that has a configuration keeps it, rather than get one that lacks an upstream's answers. Its intentions wait as long. */
+/** How long a configured proxy keeps its configuration rather than get one with a failed upstream. New intentions wait for this too. */
 const GAPS_WAIT_MS = 20_000;
 
 /** Envoy's aggregated discovery service. Whatever goes wrong ends the stream: Envoy then keeps its configuration, and connects again. */
@@ -57,7 +57,7 @@ export class AdsService {
 
   async serve(call: GrpcCall, variant: AdsVariant): Promise<void> {
     const { metrics, rights, leaderGuard } = this.#deps;
-    // Only a token that exists learns which proxies do.
+    // The token is resolved first, so that a caller with an unknown token cannot learn which proxies exist.
     await rights?.resolve(call.token);
     const proxy = await this.#find(variant, call);
     const streamPermissions = new StreamPermissions();
@@ -137,7 +137,7 @@ export class AdsService {
       slices,
     };
     const following = proxySnapshots.follow({ ProxyID, Service: '', Upstreams: [] }, options, (snapshot) => {
-      // The snapshot has the private key of its service, for which the token was not checked.
+      // The snapshot has the private key of its service, and the token was checked only for the former service.
       if (snapshot.Service !== Service) throw new LictorError('rejected', 'The proxy has another service now');
       gapsTimer?.cancel();
       ticket?.update(snapshot);

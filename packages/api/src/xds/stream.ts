@@ -79,7 +79,7 @@ export class AdsStream {
     }
   }
 
-  /** Replaces a snapshot that still waits for its turn. */
+  /** Queues a snapshot for translation. It replaces an older one that is still queued. */
   offer(snapshot: ProxySnapshot): void {
     this.#unbuilt = snapshot;
     this.#isSynced = false;
@@ -183,7 +183,9 @@ export class AdsStream {
     this.#isBuilding = false;
   }
 
-  /** No response is made while earlier ones wait for the connection, even for a proxy that acknowledges what it has not read. */
+  /**
+   * Runs again only after the connection has taken these responses. Nothing queues up, even for a proxy that acknowledges without reading.
+   */
   async #send(): Promise<void> {
     const responses = this.#session.takeResponses();
     this.#chargeNames();

@@ -15,7 +15,7 @@ export class UpdateLimit {
   readonly #clock: Clock;
   readonly #perSecond: () => number;
   readonly #queue = new Set<Waiter>();
-  /** The time at which the rate has covered all updates that have started. */
+  /** The time at which the rate has paid for all updates that have started. */
   #coveredAtMs = -Infinity;
   #timer: Timer | undefined;
 

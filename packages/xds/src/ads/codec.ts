@@ -14,7 +14,7 @@ const KINDS = new Map(Object.entries(RESOURCE_TYPES).map(([kind, type]) => [type
 const MAX_DETAIL_LENGTH = 4_096;
 const MAX_NODE_TEXT_LENGTH = 1_024;
 
-/** What a proxy says about itself in its first request. */
+/** The description that a proxy gives of itself in its first request. */
 export interface AdsNode {
   /** The id of its registration. */
   readonly proxyId: string;
@@ -22,18 +22,19 @@ export interface AdsNode {
   readonly nodeName: string;
   /** The cluster of its bootstrap that leads to this agent. Empty when the bootstrap is not Lictor's. */
   readonly agentCluster: string;
-  /** Lictor's bootstrap has given it a token. */
+  /** True when Lictor's bootstrap has given the proxy a token. */
   readonly holdsToken: boolean;
-  /** Such as `envoy` and `1.40.0`; empty when it does not say. */
+  /** The proxy's software, such as `envoy`. Empty when the proxy does not name it. */
   readonly software: string;
+  /** The version of the software, such as `1.40.0`, or empty. */
   readonly version: string;
-  /** It has resources from an earlier stream. */
+  /** True when the proxy has resources from an earlier stream. */
   readonly isConfigured: boolean;
 }
 
 /** @throws LictorError `invalid-argument`, `too-large` */
 export function decodeAdsNode(variant: AdsVariant, bytes: Uint8Array): AdsNode {
-  // Envoy lists hundreds of extensions.
+  // The long lists are skipped, such as the hundreds of extensions that Envoy names.
   const ignored = ['extensions', 'error_detail', 'resource_names_subscribe', 'resource_names'];
   const { node = {}, version_info, initial_resource_versions } = decodeEither(variant, bytes, ignored);
   const text = (value: unknown): string => (typeof value === 'string' ? shortened(value, MAX_NODE_TEXT_LENGTH) : '');
@@ -97,12 +98,12 @@ function encodeDeltaResource({ name, version, bytes }: EncodedResource): Uint8Ar
   ]);
 }
 
-/** Makes a copy, because V8 keeps the whole of a string for as long as a slice of it lives. */
+/** Truncates a text. The result is a copy, because V8 keeps a whole string in memory for as long as a slice of it lives. */
 function shortened(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : Buffer.from(text.slice(0, maxLength)).toString();
 }
 
-/** Envoy quotes the resource in some errors, and they go into the log. */
+/** Hides private keys, because Envoy quotes the resource in some errors, and these errors are logged. */
 function withoutKeys(detail: string): string {
   return detail.replace(/-----BEGIN [A-Z ]*PRIVATE KEY-----.*?(?:-----END [A-Z ]*-----|$)/gs, '<hidden>').trim();
 }

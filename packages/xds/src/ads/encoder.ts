@@ -15,7 +15,7 @@ import {
 } from '../proto/index.ts';
 import type { EncodedResource, EncodedResources, ResourcesByName } from './types.ts';
 
-/** 128 bits, so that a resource cannot be made to pass for another proxy's. */
+/** A version has 128 bits of the hash, so that nobody can craft a resource that collides with another proxy's. */
 const VERSION_LENGTH = 32;
 
 /** Encodes each distinct resource once, and forgets it when no stream has it any longer. */
@@ -102,7 +102,7 @@ function* encodeAny(kind: ResourceKind, resource: Resource): Steps<Uint8Array> {
       encodeField('google.protobuf.Any', 'value', value),
     ]);
   } catch (error) {
-    // The library's message quotes the value.
+    // The library's message quotes the value, so it is dropped for secrets.
     const reason = kind === 'secrets' ? 'malformed' : LictorError.from(error).message;
     throw new LictorError('invalid-argument', `${resourceName(resource)} (${kind}): ${reason}`);
   }
@@ -112,7 +112,10 @@ function endpointNamesOf({ name = '', type, eds_cluster_config }: Cluster): read
   return type === 'EDS' ? [eds_cluster_config?.service_name || name] : [];
 }
 
-/** Goes by the names of fields, which all of Envoy's filters use alike, so it also covers escape hatches and extensions. */
+/**
+ * Finds the types and resources that a resource refers to. It looks at the names of fields, which all of Envoy's filters use alike, so it
+ * also covers escape hatches and extensions.
+ */
 function referencesOf(resource: Resource): Record<'types' | 'routes' | 'clusters' | 'filters', ReadonlySet<string>> {
   const found = { types: new Set<string>(), routes: new Set<string>(), clusters: new Set<string>(), filters: new Set<string>() };
   const visit = (value: unknown, field: string, parent: string): void => {

@@ -5,18 +5,21 @@ import type { Accepted, AdsRequest, AdsResponse, AdsVariant, EncodedResource, En
 
 const PUSH_ORDER = ['secrets', 'clusters', 'endpoints', 'listeners', 'routes', 'filters'] as const;
 const CHILD_KINDS: Partial<Record<ResourceKind, ResourceKind>> = { clusters: 'endpoints', listeners: 'routes' };
-/** All names are unknown until the first update. A gateway that resumes 10,000 resources of each kind stays below this. */
+/**
+ * Limits the names and versions that match no resource, as all do until the first update. A gateway that resumes 10,000 resources of each
+ * kind stays below this.
+ */
 const MAX_UNKNOWN_MIB = 24;
 
 /**
- * One stream of the aggregated discovery service, without I/O. It takes requests and resources, and returns responses in an order that
- * makes before it breaks (https://www.envoyproxy.io/docs/envoy/latest/api-docs/xds_protocol).
+ * One stream of the aggregated discovery service, without I/O. It takes requests and resources, and returns responses in
+ * make-before-break order (https://www.envoyproxy.io/docs/envoy/latest/api-docs/xds_protocol).
  *
  * 1. Nothing is sent before the first `update`, so a proxy keeps what it has while the agent knows nothing.
  * 2. Secrets, clusters and endpoints wait for no other kind. Envoy acknowledges a cluster only when it has its endpoints and secrets.
  * 3. A listener, route or filter waits until the proxy has the clusters that it names, and for no others. Filters wait together, because the
- *    intentions in one rest on the tokens that another has verified.
- * 4. The children of a cluster or listener follow it even when they are unchanged, because its replacement waits for them.
+ *    intentions in one filter depend on the JWTs that another has verified.
+ * 4. The endpoints of a changed cluster and the routes of a changed listener are sent again, because Envoy waits for them to warm it.
  * 5. Clusters are removed when the proxy has accepted all listeners, routes and filters; endpoints and secrets after that.
  * 6. Filters are never removed. Connections of a former listener still pass them, and the proxy gives them up when the last one has ended.
  */
@@ -55,7 +58,7 @@ export class AdsSession {
     for (const kind of PUSH_ORDER) this.#of[kind].available = resources[kind] ?? new Map();
   }
 
-  /** Offers the rejected resources again. The cause may have been outside of them, such as a port that was taken. */
+  /** Sends the rejected resources again, because the cause may have been temporary, such as a port that was in use. */
   retry(): void {
     for (const { kind, names } of this.rejections()) this.#of[kind].forceResend(names);
   }
@@ -105,13 +108,14 @@ export class AdsSession {
     const lacking = resource.clusters.filter(
       (name) => clusters.available.has(name) && clusters.wants(name) && clusters.versionOf(name) === '',
     );
-    // A route that works is better than one to a rejected cluster. Listeners and filters cannot wait that long, because they carry the intentions.
+    // A working route is not replaced by one to a rejected cluster. Listeners and filters cannot wait like that, because they carry the
+    // intentions.
     const hasWorkingRoute = kind === 'routes' && routes.versionOf(resource.name) !== '';
     return lacking.some((name) => hasWorkingRoute || !clusters.isRejected(name));
   }
 
   #mayRemove(kind: ResourceKind): boolean {
-    // A listener's successor may need its port, so both go into one response.
+    // A new listener may need the port of an obsolete one, so the addition and the removal go into one response.
     if (kind === 'listeners') return true;
     if (kind === 'filters' || !this.#hasMovedTraffic()) return false;
     const { clusters } = this.#of;
@@ -123,7 +127,7 @@ export class AdsSession {
     const { listeners, routes, filters } = this.#of;
     if (!listeners.isAsked || listeners.obsolete().length > 0 || ![listeners, routes, filters].every((kind) => kind.isCurrent()))
       return false;
-    // A listener that has not yet asked for its routes and filters is still warming, and its predecessor serves.
+    // A listener that has not yet asked for its routes and filters is still warming, and its previous version still takes the traffic.
     const hasAsked = (kind: Subscription, names: readonly string[] = []): boolean =>
       names.every((name) => kind.wants(name) || !kind.available.has(name));
     const isWarm = (listener: EncodedResource): boolean => hasAsked(routes, listener.children) && hasAsked(filters, listener.filters);

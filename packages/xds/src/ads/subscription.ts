@@ -6,13 +6,13 @@ import type { Accepted, AdsRequest, AdsResponse, AdsVariant, EncodedResource, Re
 const WILDCARD_NAME = '*';
 const MAX_NAMES = 10_000;
 const MAX_NAME_LENGTH = 1_024;
-/** About what a string and its entry in a set take besides the characters. */
+/** The approximate memory that a string and its entry in a set need besides the characters. */
 const BYTES_PER_TEXT = 64;
 /** The version of a resource that the proxy may have in any version, or not at all. */
 const UNCERTAIN = { version: '' };
 
 /**
- * What one proxy wants and has of one kind of resources.
+ * One proxy's subscription to one kind of resources: the names that it wants, and the versions that it has.
  *
  * 1. At most one response is unanswered. Changes in the meantime go into the next one, so a slow proxy needs no queue.
  * 2. A rejected version is sent again only after `forceResend`.
@@ -24,9 +24,9 @@ export class Subscription {
   readonly #kind: ResourceKind;
   readonly #variant: AdsVariant;
   readonly #names = new Set<string>();
-  /** What the proxy has accepted. Of an earlier stream's resources only the version is known. */
+  /** The resources that the proxy has accepted. Of those from an earlier stream only the version is known. */
   readonly #held = new Map<string, EncodedResource | { readonly version: string }>();
-  /** Names for which the proxy waits, whatever version it has. */
+  /** The names that are sent next whatever version the proxy has, because it waits for them. */
   readonly #forced = new Set<string>();
   readonly #rejected = new Map<string, { readonly version: string; readonly detail: string }>();
   #pending: AdsResponse | undefined;
@@ -46,7 +46,7 @@ export class Subscription {
     return this.isAsked && this.#pending === undefined;
   }
 
-  /** True when the proxy takes the next response for all that there is, so that nothing may be left out of it. */
+  /** True when the proxy treats the next response as the complete set, so that no resource may be left out of it. */
   get expectsAll(): boolean {
     return this.#isRoot && (this.#variant === 'sotw' || (this.#phase === 'asked' && this.#held.size === 0));
   }
@@ -84,6 +84,7 @@ export class Subscription {
     return answered !== undefined;
   }
 
+  /** Makes these resources due even when the proxy has their present version, or has rejected it. */
   forceResend(names: readonly string[]): void {
     for (const name of names) if (this.wants(name)) this.#forced.add(name);
   }
@@ -105,7 +106,7 @@ export class Subscription {
     return this.#pending === undefined && this.#wanted().every(({ name, version }) => this.versionOf(name) === version);
   }
 
-  /** The size of the names and versions that only the proxy's word puts here. The others are bounded by the resources that exist. */
+  /** The size of the names and versions that the proxy has reported and that match no resource. The others are bounded by the resources. */
   unknownBytes(): number {
     let bytes = 0;
     const countName = (name: string): void => {
@@ -130,7 +131,7 @@ export class Subscription {
     return [...byDetail].map(([detail, group]) => ({ kind: this.#kind, names: group, detail }));
   }
 
-  /** Makes the next response, unless there is nothing to say. */
+  /** Makes the next response. Undefined when there is nothing to send. */
   send(due: readonly EncodedResource[], obsolete: readonly string[], nonce: string): AdsResponse | undefined {
     // A proxy that is told that a name does not exist stops waiting for it.
     const removed = [...new Set([...obsolete, ...[...this.#forced].filter((name) => !this.available.has(name))])];
@@ -145,6 +146,7 @@ export class Subscription {
     return [...this.available.values()].filter(({ name }) => this.wants(name));
   }
 
+  /** Sends the resources of a rejected response one at a time, after all others, to find the faulty one. */
   #isolateSuspects(due: readonly EncodedResource[]): readonly EncodedResource[] {
     const unsuspected = due.filter(({ name }) => this.#held.get(name) !== UNCERTAIN && !this.isRejected(name));
     return unsuspected.length > 0 ? unsuspected : due.slice(0, 1);
@@ -166,7 +168,7 @@ export class Subscription {
 
   #reject({ resources, removed }: AdsResponse, detail: string): void {
     const changed = resources.filter(({ name, version }) => this.versionOf(name) !== version);
-    // A removal that is refused by itself would be refused for ever.
+    // When a response with only removals is rejected, they count as done, because the proxy would reject them again each time.
     if (changed.length === 0 || this.#variant === 'sotw') for (const name of removed) this.#held.delete(name);
     for (const { name, version } of changed) {
       // Envoy applies the valid part of some responses that it rejects.

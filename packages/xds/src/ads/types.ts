@@ -27,9 +27,9 @@ export interface AdsRequest {
   /** In the state-of-the-world variant these are all the names that the proxy wants. */
   readonly subscribe: readonly string[];
   readonly unsubscribe: readonly string[];
-  /** What the proxy has from an earlier stream. */
+  /** The versions of the resources that the proxy has from an earlier stream, by name. */
   readonly initialVersions: Readonly<Record<string, string>>;
-  /** The response that this request answers, or empty. */
+  /** The nonce of the response that this request acknowledges or rejects, or empty. */
   readonly nonce: string;
   /** Why the proxy rejects that response (NACK). Undefined when it accepts it (ACK). */
   readonly error: string | undefined;
@@ -42,7 +42,7 @@ export interface AdsResponse {
   readonly removed: readonly string[];
 }
 
-/** What the proxy has of one kind. */
+/** A summary of the resources of one kind that the proxy has accepted. */
 export interface Accepted {
   readonly kind: ResourceKind;
   readonly count: number;

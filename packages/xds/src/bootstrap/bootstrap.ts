@@ -36,7 +36,7 @@ function standardBootstrap(options: BootstrapOptions, settings: BootstrapSetting
         ...(options.nodeName && { node_name: options.nodeName }),
         namespace: 'default',
         partition: 'default',
-        // The agent needs these two to ask for access logs. Envoy would reject a listener that names an unknown cluster.
+        // The agent needs these two fields to configure access logs, because Envoy would reject a listener that names an unknown cluster.
         lictor_agent_cluster: AGENT_CLUSTER,
         ...(options.token?.isEmpty === false && { lictor_holds_token: true }),
       },
@@ -91,7 +91,7 @@ function agentTls({ caPem, serverName }: NonNullable<BootstrapOptions['xdsTls']>
 }
 
 function dynamicResources({ token }: BootstrapOptions): Bootstrap['dynamic_resources'] {
-  // Without a timeout, Envoy never reports that it is ready before it has its configuration.
+  // The timeout is off, so that Envoy does not report that it is ready before it has its configuration.
   const source = { ads: {}, initial_fetch_timeout: '0s', resource_api_version: 'V3' } as const;
   const initial_metadata = [{ key: 'x-consul-token', value: token?.reveal() ?? '' }];
   return {

@@ -9,36 +9,47 @@ export type Bootstrap = ProtoMessage<'envoy.config.bootstrap.v3.Bootstrap'>;
 export type SocketTarget = HostPort | { readonly path: string };
 
 export interface BootstrapOptions {
+  /** The service ID under which the proxy or gateway is registered. */
   readonly proxyId: string;
-  /** The catalog's node of a proxy that no agent has registered. */
+  /**
+   * The node in the catalog on which an agentless proxy is registered. Default: the proxy is registered with the agent that it connects to.
+   */
   readonly nodeName?: string | undefined;
   /** The service that a sidecar stands for, or the name of a gateway. */
   readonly service: string;
+  /** The proxy's datacenter, for the tags of its statistics. */
   readonly datacenter: string;
+  /** The ACL token that Envoy sends with its xDS stream. Default: none, so the agent's default token applies. */
   readonly token?: Secret | undefined;
+  /** The gRPC address from which Envoy gets its configuration. */
   readonly xdsAddress: SocketTarget;
-  /** Without a `serverName`, every certificate that the CAs have signed is accepted. */
+  /** TLS to `xdsAddress`. Without a `serverName`, every certificate that the CAs have signed is accepted. Default: plain text. */
   readonly xdsTls?: { readonly caPem: string; readonly serverName?: string | undefined } | undefined;
+  /** The IP address and port of Envoy's admin interface. */
   readonly adminAddress: HostPort;
-  /** The loggers of the admin interface. They take precedence over `adminAccessLogPath`. */
+  /** The loggers of the admin interface. They take precedence over `adminAccessLogPath`. Default: none. */
   readonly adminAccessLogs?: readonly ProtoMessage<'envoy.config.accesslog.v3.AccessLog'>[] | undefined;
+  /** The file for the admin interface's access log. Default: no log. */
   readonly adminAccessLogPath?: string | undefined;
-  /** Where `/ready` is served. */
+  /** The address of a listener that serves only `/ready`. Default: no such listener. */
   readonly readyAddress?: HostPort | undefined;
+  /** Details of the listener for Prometheus. Default: `/metrics` from Envoy itself, without TLS. */
   readonly prometheus?: PrometheusOptions | undefined;
+  /** Leaves out the tags of statistics that Consul has deprecated, such as `consul.service`. Default: false. */
   readonly omitsDeprecatedTags?: boolean | undefined;
   /** The proxy's `config`, merged with central configuration. */
   readonly config: Readonly<Record<string, unknown>>;
-  /** The variables to which the addresses of stats sinks may refer. */
+  /** The environment variables to which the addresses of stats sinks may refer. */
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
 /** Details of the listener at `envoy_prometheus_bind_addr`. */
 export interface PrometheusOptions {
-  /** `/metrics` by default. */
+  /** The path at which the metrics are served. Default: `/metrics`. */
   readonly scrapePath?: string | undefined;
-  /** A port on the admin interface's host that answers instead of Envoy, with merged metrics for example. */
+  /** A port on the admin interface's host that answers instead of Envoy, with merged metrics for example. Default: Envoy answers. */
   readonly backendPort?: number | undefined;
+  /** The certificate and key files of the listener, and the CAs for clients' certificates as PEM. Default: plain HTTP. */
   readonly tls?: { readonly certFile: string; readonly keyFile: string; readonly caPem: string } | undefined;
 }
 

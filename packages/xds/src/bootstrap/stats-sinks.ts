@@ -22,7 +22,7 @@ const STATSD_SINKS = [
 
 interface StatsdServer {
   readonly address: SocketTarget;
-  /** Only DogStatsD has them. */
+  /** The proxy's own tags. Undefined for plain StatsD, which has no tags. */
   readonly tags: readonly string[] | undefined;
 }
 
@@ -51,7 +51,7 @@ export function buildStatsSinks({ environment, proxyId }: BootstrapOptions, sett
   return {
     sinks: [...sinks, collector],
     clusters: [fixedCluster(COLLECTOR_CLUSTER, { path: telemetrySocketPath(folder, proxyId) }, 'http2')],
-    // All sinks share the interval, so the collector's long one applies only when it is alone.
+    // All sinks share one interval, so the collector's long default applies only when there is no other sink.
     flushInterval: flushInterval ?? (sinks.length === 0 ? '60s' : undefined),
   };
 }

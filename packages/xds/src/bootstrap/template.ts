@@ -56,7 +56,7 @@ function templateVariables(options: BootstrapOptions, standard: Bootstrap): Reco
   };
 }
 
-/** Templates put texts between quotation marks of their own. */
+/** Escapes a text for a JSON string without the quotation marks, which templates write themselves. */
 function escaped(text = ''): string {
   return JSON.stringify(text).slice(1, -1);
 }

@@ -44,7 +44,10 @@ export function applyExtensions(built: Resources, snapshot: ProxySnapshot, envir
   return own.reduce((resources, written) => apply(resources, written), invoking);
 }
 
-/** A proxy that does not tell its version gets the extension, which may be what refuses callers. */
+/**
+ * Returns why an extension's version constraints exclude this proxy. A proxy of unknown version gets the extension, because skipping it
+ * could skip an authorisation.
+ */
 function findVersionMismatch({ ConsulVersion, EnvoyVersion }: WrittenExtension, { envoyVersion }: EnvoyEnvironment): string | undefined {
   if (!parseVersionConstraint(ConsulVersion)(API_VERSION)) return `ConsulVersion "${ConsulVersion}" excludes ${API_VERSION}`;
   if (envoyVersion && !parseVersionConstraint(EnvoyVersion)(envoyVersion)) return `EnvoyVersion "${EnvoyVersion}" excludes ${envoyVersion}`;

@@ -2,11 +2,11 @@ import type { ProxySnapshot } from '@lictor/protocol/internal';
 import { type Resource, type ResourceKind, resourceName, type Resources } from '../proto/index.ts';
 import { ResourceSet } from '../resources/resource-set.ts';
 
-/** What extensions depend on beside the snapshot. */
+/** The facts on which extensions depend beside the snapshot. */
 export interface EnvoyEnvironment {
-  /** Empty or absent when the proxy has not told it. */
+  /** Envoy's version, such as `1.40.0`. Default: unknown, and the `EnvoyVersion` constraints of extensions are not applied. */
   readonly envoyVersion?: string;
-  /** The CAs that verify servers on the internet, as PEM. */
+  /** The CAs that verify servers on the internet, as PEM. Default: none, and the Lambda extension is skipped. */
   readonly publicRoots?: () => readonly string[];
 }
 

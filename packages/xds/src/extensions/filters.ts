@@ -15,7 +15,10 @@ export type Direction = 'inbound' | 'outbound';
 type Filters = readonly NetworkFilter[];
 type Placement = ExtensionArguments<'builtin/ext-authz'>['InsertOptions'];
 
-/** Undefined for an exposed path. A public listener from an escape hatch may have any name and state no direction, so its TLS tells. */
+/**
+ * The direction of a listener, or undefined for an exposed path. A public listener from an escape hatch may have any name and state no
+ * direction, so it is recognised by its TLS context.
+ */
 export function directionOf({ filter_chains = [], default_filter_chain, traffic_direction }: Listener): Direction | undefined {
   const sockets = [...filter_chains, default_filter_chain].map((chain) => chain?.transport_socket?.typed_config);
   if (sockets.some((tls) => tls?.require_client_certificate === true)) return 'inbound';
@@ -52,7 +55,7 @@ export function insertHttpFilter(filters: Filters, filter: HttpFilter, placement
   return editManager(filters, (manager) => ({ ...manager, http_filters: insertFilter(manager.http_filters ?? [], filter, placement) }));
 }
 
-/** The default place is behind the intentions. No place is behind the last filter, which sends the traffic on. */
+/** Inserts a filter, by default after the intentions. It always comes before the last filter, which forwards the traffic. */
 export function insertFilter<T extends HttpFilter | NetworkFilter>(filters: readonly T[], filter: T, placement?: Placement): readonly T[] {
   const names = filters.map(({ name }) => name);
   return filters.toSpliced(Math.min(placement ? positionOf(names, placement) : names.length, names.length - 1), 0, filter);

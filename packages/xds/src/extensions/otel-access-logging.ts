@@ -37,7 +37,7 @@ export function applyOtelAccessLogging(
   );
 }
 
-/** Envoy takes each value as a format, and refuses the listener when one is a number. */
+/** Converts every value to a string, because Envoy reads it as a format, and refuses the listener when it is a number. */
 function logValue(value: unknown): ProtoMessage<'opentelemetry.proto.common.v1.AnyValue'> {
   const text = value ?? '';
   return { string_value: typeof text === 'string' ? text : JSON.stringify(text) };

@@ -28,7 +28,10 @@ function findField({ fields, typeName }: DescMessage, name: string): DescField {
   throw new Error(`${typeName} has no field "${name}". ${meant === undefined ? `It has ${names.join(', ')}` : `Did you mean "${meant}"?`}`);
 }
 
-/** Filters and TLS contexts are lists of messages and `Any` fields, so a patch cannot rewrite the intentions. */
+/**
+ * The type of a field that a patch may descend into. Lists and `Any` fields are refused. Filters and TLS contexts are such fields, so a
+ * patch cannot rewrite the intentions.
+ */
 function messageTypeOf(field: DescField): DescMessage {
   if (field.fieldKind === 'message' && field.message.typeName !== 'google.protobuf.Any') return field.message;
   throw new Error(`a patch cannot set the parts of "${field.name}", because it is a list, a map, an Any or a single value`);

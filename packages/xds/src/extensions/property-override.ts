@@ -34,7 +34,7 @@ export function compilePatch({ ResourceFilter, Path, Value }: Patch): { readonly
 function applyPatch(resources: Resources, snapshot: ProxySnapshot, patch: Patch): Partial<Resources> {
   const { kind, edit } = compilePatch(patch);
   if (kind === 'routes' && patch.ResourceFilter.TrafficDirection === 'inbound') {
-    // The routes of the public listener are part of it.
+    // Inbound routes are inline in the public listener, and are no resources of their own.
     return editChains(resources, 'inbound', (filters) =>
       editManager(filters, (manager) => ({ ...manager, route_config: manager.route_config && edit(manager.route_config) })),
     );
@@ -43,7 +43,10 @@ function applyPatch(resources: Resources, snapshot: ProxySnapshot, patch: Patch)
   return { [kind]: resources[kind].map((resource) => (isSelected(resource) ? edit(resource) : resource)) };
 }
 
-/** To learn the names that belong to a service, it builds the service's resources once more in a set of their own. */
+/**
+ * Returns a test for the resources that a patch applies to. To learn the names that belong to a service, it builds the service's resources
+ * once more in a separate set.
+ */
 function selector(
   snapshot: ProxySnapshot,
   kind: PatchedKind,

@@ -9,13 +9,13 @@ import { PERIOD_MS } from './loggers.ts';
 type Destination = Pick<ProxySnapshot, 'Service' | 'Inbound'>;
 
 const RELAYED_CALLER = new RegExp(`^${RELAYED_CALLER_PREFIX}([^;,]*)$`);
-/** Envoy denies a connection in the handshake. It gives this reason only for a certificate with a valid chain. */
+/** Finds the caller in the error of a TCP connection that was denied in the handshake. Envoy gives this error only for a valid chain. */
 const REFUSED_CALLER = /verify cert failed: SAN matcher, certificate SANs are \[(spiffe:[^\],]{1,1024})/;
 const MAX_URI_LENGTH = 1024;
 const MAX_DECISIONS = 4096;
 const SWITCHING_PROTOCOLS = 101;
 
-/** Counts the calls that one Envoy logs. Envoy says what has happened, and the intentions of its snapshot say by which rule. */
+/** Counts the calls that one Envoy logs. The log gives the outcome of a call, and the snapshot's intentions give the rule behind it. */
 export class CallCounter {
   readonly #snapshot: ProxySnapshot;
   readonly #gatewayUri: string;
@@ -84,21 +84,24 @@ export class CallCounter {
   }
 }
 
-/** RBAC has no result for a request that an earlier filter has answered. */
+/** When an earlier filter has answered a request, RBAC has no result, and the intentions' decision is used. */
 function outcomeOfRequest({ enforced, shadow }: LoggedCall, expected: Decision): CallOutcome {
   if (enforced === '' && shadow === '') return outcomeOf(expected);
   if (enforced === 'denied') return 'denied';
   return shadow === 'denied' ? 'audited' : 'allowed';
 }
 
-/** RBAC decides once, and not at all while the caller is silent. The present intentions stand in for it then. */
+/**
+ * RBAC decides only once for a connection, at the caller's first byte. For later entries and silent callers the present intentions are
+ * used.
+ */
 function outcomeOfConnection({ isVerified, terminationDetails, shadow }: LoggedCall, expected: Decision, isFirst: boolean): CallOutcome {
   if (!isVerified || terminationDetails.startsWith('rbac_access_denied')) return 'denied';
   if (!isFirst) return outcomeOf(expected);
   return (shadow === '' ? expected.shadowVerdict === 'deny' : shadow === 'denied') ? 'audited' : 'allowed';
 }
 
-/** The two differ when a rule depends on the request, and for a moment after a change. */
+/** Adjusts the expected decision to the logged outcome. They differ when a rule depends on the request, and for a moment after a change. */
 function withOutcome(expected: Decision, outcome: CallOutcome): Decision {
   if (outcome === outcomeOf(expected)) return expected;
   const { source, destination, layer } = expected;

@@ -3,8 +3,9 @@ import { LictorError } from '@lictor/protocol';
 import { FieldReader, type FieldTable, type ReadValue, type Selection, selectFields } from '../proto/field-reader.ts';
 
 export const ACCESS_LOG_SERVICE = 'envoy.service.accesslog.v3.AccessLogService';
-/** Envoy knows the serial number of a certificate's issuer only from a chain that it has verified. */
+/** The tag that shows a verified chain: Envoy knows the serial number of a certificate's issuer only after it has verified the chain. */
 export const ISSUER_TAG = 'issuer';
+/** The tag of the periodic entries of an open call that follow its first one. */
 export const REMINDER_TAG = 'reminder';
 
 /** Envoy sends a message as soon as it has 64 KiB. The first one also describes the node. */
@@ -36,7 +37,7 @@ export class LoggedCall {
     this.protocol = protocol;
   }
 
-  /** Envoy logs the name in any certificate that it is shown, so it counts only when the handshake is known to have succeeded. */
+  /** Whether the handshake is known to have succeeded. Envoy also logs the name in a certificate that it has refused. */
   get isVerified(): boolean {
     return this.protocol === 'http' || this.hasReceived || (this.hasValidChain && this.handshakeFailure === '');
   }

@@ -22,23 +22,29 @@ type AccessLog = ProtoMessage<'envoy.config.accesslog.v3.AccessLog'>;
 type LogStream = ProtoMessage<'envoy.extensions.access_loggers.grpc.v3.CommonGrpcAccessLogConfig'>;
 type LogFilter = NonNullable<AccessLog['filter']>;
 
-/** Envoy offers an entry this often while a call is open. Its entry at the start of a connection is of no use, because it precedes the handshake. */
+/**
+ * Envoy makes an entry this often while a call is open. The entry at the start of a connection is not used, because it precedes the
+ * handshake.
+ */
 export const PERIOD_MS = 1000;
-/** The first of these entries has a duration up to this one, and the second a longer one. */
+/** Separates the first periodic entry of a call, whose duration is shorter than this, from the later ones. */
 const FIRST_PERIOD_END_MS = 1900;
 const FLUSH_MS = 250;
 const BUFFER_BYTES = 65_536;
 const LOGGER = 'lictor.traffic';
 const TCP_PROXY = 'envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy';
 
-/** Minor versions of Envoy: the oldest that Lictor supports, and the first that is known to accept the tag. A listener must not be put at risk. */
+/**
+ * Minor versions of Envoy: the oldest that Lictor supports, and the first that is known to accept the issuer tag. An older Envoy might
+ * reject the whole listener.
+ */
 const LOGGERS_SINCE = 36;
 const ISSUER_TAG_SINCE = 40;
 
 const PERIODIC_TYPES = ['TcpPeriodic', 'DownstreamPeriodic'] as const;
 const NOT_PERIODIC: LogFilter = { log_type_filter: { types: PERIODIC_TYPES, exclude: true } };
 const FIRST_AND_LAST: LogFilter = { or_filter: { filters: [NOT_PERIODIC, lasts('LE', FIRST_PERIOD_END_MS)] } };
-/** The entries in between only keep an edge visible, for which a sample is enough. */
+/** The later periodic entries only keep an open call visible in the observed traffic, so a sample of 10% is enough. */
 const REMINDERS: LogFilter = {
   and_filter: {
     filters: [
@@ -110,7 +116,7 @@ function withLoggers(chain: FilterChain, loggers: ReadonlyMap<unknown, readonly 
   if (transport_socket === undefined || last?.typed_config === undefined || pair === undefined) return chain;
   const { access_log = [], http_filters = [] } = last.typed_config as HttpManager;
   const hasIntentions = [...filters, ...http_filters].some(({ name }) => name?.endsWith('.rbac'));
-  // A user's listener that sets its own times for logging keeps them, and its entries could not be told apart.
+  // A user's listener with its own logging intervals gets no loggers, because first entries could not be told from later ones.
   const hasOwnTimes = Object.keys(last.typed_config).some((key) => /^(?:flush_)?access_log_/.test(key));
   if (!hasIntentions || hasOwnTimes) return chain;
   const typed_config = {

@@ -25,7 +25,7 @@ export function* encodeMessageInSteps(name: MessageName, message: object): Steps
   return Buffer.concat(parts.flat());
 }
 
-/** The JSON of a well-known type does not follow its fields. */
+/** The field's message type, unless it is a well-known type, whose JSON form cannot be encoded field by field. */
 function plainMessageOf(field: DescField | undefined): MessageName | undefined {
   const name = field?.message?.typeName;
   return name?.startsWith('google.protobuf.') ? undefined : (name as MessageName | undefined);

@@ -65,6 +65,6 @@ export function normalizeMessage<Name extends MessageName>(name: Name, json: unk
 }
 
 function read(name: MessageName, json: unknown): ReturnType<typeof fromJson> {
-  // The way through text drops the fields that are undefined.
+  // The round trip through JSON text drops the fields that are undefined.
   return fromJson(schemaOf(name), JSON.parse(JSON.stringify(json)) as JsonValue, { registry });
 }

@@ -10,7 +10,7 @@ export function accessLogs(set: ResourceSet, name?: string): readonly AccessLog[
   return accessLogsOf(set.registration.Proxy.AccessLogs, name);
 }
 
-/** The loggers for a proxy's settings. Envoy's admin interface has them too. */
+/** The loggers for a proxy's `AccessLogs`, which listeners and Envoy's admin interface both use. */
 export function accessLogsOf(
   AccessLogs: NodeService['Proxy']['AccessLogs'],
   name = 'Consul Listener Filter Log',

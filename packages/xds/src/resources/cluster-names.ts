@@ -57,7 +57,7 @@ function targetName({ Imports }: UpstreamSnapshot, target: ChainTarget): string 
   return peer === undefined ? (target.Name ?? target.ID) : `${target.Service}.default.${peer.PeerName}.external.${peer.TrustDomain}`;
 }
 
-/** A short hash of the settings that an upstream gives to its clusters. Their mistakes are reported where the clusters are built. */
+/** A short hash of the settings that an upstream gives to its clusters. Invalid settings are reported where the clusters are built. */
 function settingsKey(upstream: UpstreamSnapshot): string {
   const { limits, outliers } = readUpstreamSettings(upstream, () => undefined);
   return hash('sha256', JSON.stringify([limits, outliers, upstream.Config['envoy_cluster_json']])).slice(0, 8);

@@ -19,7 +19,10 @@ type Tiers = readonly (readonly Member[])[];
 const HTTP_OPTIONS = 'envoy.extensions.upstreams.http.v3.HttpProtocolOptions';
 /** Envoy otherwise sends traffic to all instances, the unhealthy ones included, when fewer than half are healthy. */
 export const NO_PANIC = { healthy_panic_threshold: { value: 0 } };
-/** In percent. One healthy instance of 10,000 keeps all traffic in its group, where Envoy's default passes some on below 72% of them. */
+/**
+ * Envoy's overprovisioning factor in percent. With it, one healthy instance of 10,000 keeps all traffic in its priority group. By default
+ * Envoy spills traffic over when fewer than 72% are healthy.
+ */
 const OVERPROVISIONING = 1_000_000;
 const DEFAULT_EJECTION_PERCENT = 10;
 
@@ -91,7 +94,7 @@ export function ejectionLimits(
   const count = (some: readonly Member[]): number => new Set(some.map(addressOf)).size;
   const healthy = count(members.filter(({ isUnhealthy }) => isUnhealthy !== true));
   const mayEjectAll = hasFailover || maxPercent === 100 || healthy === 0;
-  // Envoy's percentage is one of all instances, the unhealthy ones included.
+  // Envoy's percentage refers to all instances, the unhealthy ones included.
   const ceiling = mayEjectAll ? 100 : Math.ceil((100 * healthy) / count(members)) - 1;
   return {
     max_ejection_percent: Math.min(Math.round(maxPercent), ceiling),

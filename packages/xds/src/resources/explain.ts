@@ -9,9 +9,9 @@ interface Setting {
 
 const MAX_CAUSES = 5;
 const MIN_QUOTE_LENGTH = 4;
-/** Envoy names services and protocols in most of its messages, whatever their cause. */
+/** Fields that are never reported as a cause, because Envoy names services and protocols in most of its messages. */
 const UNSPECIFIC = /(Name|Service|Subset|Namespace|Partition|Datacenter|Kind|Type|Protocol|Action|ID|Index|Address)$/i;
-/** The fields that are meant by messages which quote no value. */
+/** For messages that quote no value: the fields that each topic points to. */
 const TOPICS: readonly (readonly [message: RegExp, field: RegExp])[] = [
   [/jwks/i, /^JSONWebKeySet/],
   [/cipher/i, /CipherSuites/],
@@ -39,7 +39,7 @@ export function explainRejection(snapshot: ProxySnapshot, detail: string): reado
   return [...new Set(original.map(({ source, field }) => `${source}: ${field}`))].slice(0, MAX_CAUSES);
 }
 
-/** Of a format Envoy quotes only the operator that it does not know, and it escapes line breaks. */
+/** The forms in which Envoy may quote a value. It escapes line breaks, and from a log format it quotes only the unknown operator. */
 function quotesOf(value: string): readonly string[] {
   return [value, JSON.stringify(value).slice(1, -1), ...(value.match(/(?<=%)[A-Z_]+/g) ?? [])].filter(
     (quote) => quote.length >= MIN_QUOTE_LENGTH,

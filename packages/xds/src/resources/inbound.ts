@@ -34,11 +34,11 @@ export interface Callee {
 
 const RATE_LIMIT_FILTER = 'envoy.filters.http.local_ratelimit';
 
-/** These two do nothing. They keep their places in the listener, so that it stays the same when an intention begins to need them. */
+/** Placeholders without an effect. They keep the listener unchanged when an intention begins to need one of these filters. */
 const NO_TOKENS = namedConfig(JWT_FILTER, 'envoy.extensions.filters.http.jwt_authn.v3.JwtAuthentication', {});
 const NO_JOINING = namedConfig(JOIN_FILTER, 'envoy.extensions.filters.http.lua.v3.Lua', {});
 
-/** Mutual TLS, then the intentions, then the service. */
+/** The filter chain for calls to a service: mutual TLS, then the intentions, then the service's cluster. */
 export function inboundChain(set: ResourceSet, { service, leaf, inbound, statPrefix, cluster, action }: Callee): FilterChain {
   const transport_socket = inboundTls(set, leaf, inbound, isHttpLike(inbound.Protocol));
   const config = new OpaqueConfig(inbound.Config, set.warn);
@@ -69,8 +69,8 @@ export function inboundChain(set: ResourceSet, { service, leaf, inbound, statPre
 }
 
 /**
- * Discovered rules decide only about new requests, and nothing but the drain of its filter chain ends a gRPC stream or a WebSocket in progress.
- * So the chain names the callers that are denied altogether, and changes when one is locked out.
+ * Lists the fully denied callers in the chain's metadata, so that a new denial changes the chain and Envoy drains it. Discovered filters
+ * apply only to new requests, and only a drain ends a gRPC stream or a WebSocket in progress.
  */
 export function lockedOutCallers({ Intentions, Audit }: InboundSnapshot): Pick<FilterChain, 'metadata'> {
   const enforced = Audit === undefined ? Intentions.filter((intention) => intention.Action === 'deny' && intention.Audit !== true) : [];
@@ -166,7 +166,7 @@ function bucketOf({ RequestsPerSecond, RequestsMaxBurst }: Omit<RateLimits['Inst
 
 /**
  * The HTTP filters that enforce a service's intentions. Where Envoy discovers them, it applies a change to the next request of every connection,
- * and answers 500 while one of them is missing. Rules for each route would not do, because the providers of tokens cannot be given there.
+ * and answers 500 while one of them is missing. Per-route rules cannot replace them, because routes cannot define JWT providers.
  * @param service the service in whose name the proxy accepts calls
  */
 function intentionFilters(

@@ -15,7 +15,7 @@ const DEFAULT_FETCH_TIMEOUT_MS = 5000;
 /** Where Debian, Alpine and Envoy's own images keep the system's roots. */
 const SYSTEM_ROOTS = '/etc/ssl/certs/ca-certificates.crt';
 
-/** The filter only establishes claims. The intentions decide whether a request needs any. */
+/** The JWT filter only verifies tokens and records their claims. The intentions decide whether a request needs a token. */
 export function jwtFilters(set: ResourceSet, entries: readonly ConfigEntry[]): readonly HttpFilter[] {
   if (entries.length === 0) return [];
   const providers = Object.fromEntries(entries.map((entry) => [entry.Name, providerOf(set, decode(jwtProviderSchema, entry))]));
@@ -80,7 +80,10 @@ function remoteKeys(set: ResourceSet, provider: string, remote: RemoteKeys): Pro
   };
 }
 
-/** Replaced keys would allow forged tokens, and without roots and a name Envoy verifies nothing. */
+/**
+ * TLS to the server of a key set. An attacker who replaced the keys could forge tokens, and Envoy verifies nothing without roots and a
+ * name.
+ */
 function verifiedTls(host: string, { JWKSCluster }: RemoteKeys): TransportSocket {
   const roots = JWKSCluster?.TLSCertificates?.TrustedCA;
   const trusted_ca = {

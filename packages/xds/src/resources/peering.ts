@@ -7,7 +7,10 @@ import { chainRoutes } from './routes.ts';
 import { exportTls } from './tls.ts';
 import { EnvoyUpstream } from './upstream.ts';
 
-/** A mesh gateway ends the TLS of peers for a service of HTTP, follows the service's routes, and says in a header who calls. */
+/**
+ * The chain in which a mesh gateway terminates a peer's TLS for an HTTP service, applies the service's routes, and names the caller in the
+ * XFCC header.
+ */
 export function exportChain(set: ResourceSet, { Service, Upstream, ServerNames, Peers }: GatewayExport): FilterChain | undefined {
   const upstream = EnvoyUpstream.find(set, Upstream);
   if (upstream === undefined) return undefined;
@@ -23,8 +26,9 @@ export function exportChain(set: ResourceSet, { Service, Upstream, ServerNames, 
 }
 
 /**
- * Lets an exported service learn from its mesh gateway who calls. Envoy appends the direct caller to the header. The script then keeps only what
- * the gateway has sent, or for any other caller only what Envoy has appended, so intentions and application see one element that they can believe.
+ * Lets an exported service learn the caller from its mesh gateway's XFCC header. Envoy appends the direct caller to the header. The script
+ * then keeps only the gateway's element, or for any other caller only Envoy's, so the intentions and the application see one trusted
+ * element.
  */
 export function acceptRelayedCallers(set: ResourceSet, { Peers = [] }: InboundSnapshot, manager: HttpManager): HttpManager {
   if (Peers.length === 0) return manager;

@@ -25,7 +25,7 @@ const LOCAL_APP = 'local_app';
 export function addPublicListener(set: ResourceSet): void {
   const { config, registration, snapshot } = set;
   const cluster = addLocalCluster(set);
-  // The user's listener may have filters that refuse callers, so the default must not stand in for one that is unusable.
+  // An invalid custom listener fails the build, because the default listener would lack its filters, which may refuse callers.
   const custom = mustReadEscapeHatch(config, 'envoy_public_listener_json', RESOURCE_TYPES.listeners);
   if (custom !== undefined) return addCustomListener(set, custom);
   const port = config.count('bind_port') || registration.Port;

@@ -20,7 +20,8 @@ export function* addSniListeners(
   for (const { Name, Host, Port } of set.snapshot.Gateway?.Addresses ?? []) {
     addListener(set, Name, socketAddress(Host, Port), {
       listener_filters: [TLS_INSPECTOR],
-      // A proxy without a cluster counts the connection and closes it. It also lets a gateway without targets listen, and pass its health check.
+      // A TCP proxy without a cluster counts a connection and closes it. It also lets a gateway without targets listen, and pass its health
+      // check.
       filter_chains: [...(yield* chainsOf(Name)), { name: 'unknown_server_name', filters: [tcpProxy(set, `${statFamily}.${Name}`, '')] }],
       ...fields,
     });

@@ -10,7 +10,7 @@ import { envoyServerIdentity } from './server-identity.ts';
 import { addSniListeners, addTargetCluster } from './sni-gateway.ts';
 import { tlsParameters, UPSTREAM_TLS } from './tls.ts';
 
-/** A terminating gateway is the sidecar of each of its services, chosen by the server name. */
+/** A terminating gateway acts as the sidecar of each of its services, and chooses the service by the TLS server name. */
 export function addTerminatingGateway(set: ResourceSet): Steps {
   const chains = () => mapInSteps(set.snapshot.Gateway?.Terminated ?? [], (service) => terminatingChain(set, service));
   return addSniListeners(set, 'terminating_gateway', chains, { traffic_direction: 'INBOUND' });

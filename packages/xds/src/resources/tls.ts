@@ -126,8 +126,8 @@ function addOwnRoots(set: ResourceSet): SecretReference {
 }
 
 /**
- * Roots that each vouch only for their own trust domain. The name lists the domains, so that a listener never trusts one that its intentions do
- * not know yet.
+ * Adds roots that are each valid only for their own trust domain. The secret's name lists the domains, so that a listener never trusts a
+ * domain that its intentions do not know yet.
  */
 function addTrustDomains(set: ResourceSet, domains: readonly DomainRoots[]): SecretReference {
   const trust_domains = domains.map(({ TrustDomain, RootPEMs }) => ({ name: TrustDomain, trust_bundle: inlinePems(RootPEMs) }));

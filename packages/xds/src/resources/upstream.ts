@@ -34,10 +34,10 @@ import { importTls, outboundTls } from './tls.ts';
 
 /** One upstream of a snapshot, with the names and the clusters that it has in Envoy. */
 export class EnvoyUpstream {
-  /** Consul's name for it, with which the names of its listener and routes begin. */
+  /** Consul's name for the upstream, with which the names of its listener and routes begin. */
   readonly name: string;
   readonly statPrefix: string;
-  /** It names a service of a peer. */
+  /** True when the upstream is a service of a peer. */
   readonly isImported: boolean;
   readonly chain: DiscoveryChain;
   readonly config: OpaqueConfig;
@@ -85,7 +85,10 @@ export class EnvoyUpstream {
     return undefined;
   }
 
-  /** Adds the clusters behind a node of the chain, and returns the name of the one to call. Of routes it follows the last, and of splits the first. */
+  /**
+   * Adds the clusters behind a node of the chain, and returns the name of the one to call. It follows a router's default route and a
+   * splitter's first split.
+   */
   addCluster(nodeName = this.chain.StartNode): string {
     const node = this.chain.Nodes[nodeName]!;
     if (node.Type === 'resolver') return this.#addResolver(node);
@@ -102,7 +105,8 @@ export class EnvoyUpstream {
       const hasFailover = targets.slice(at + 1).some((later) => this.#endpointsOf(later).length > 0);
       return this.#addTarget({ name: prefix + name, statName: prefix + statName }, target, node, hasFailover);
     });
-    // Under the primary's name it would replace that cluster at once, and fail requests until its members have their endpoints.
+    // The aggregate cluster has its own name. Under the primary's name it would replace that cluster at once, and fail requests until its
+    // members have their endpoints.
     return this.#set.add('clusters', `failover~${name}`, {
       alt_stat_name: statName,
       lb_policy: 'CLUSTER_PROVIDED',

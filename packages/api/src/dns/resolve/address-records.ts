@@ -12,8 +12,8 @@ export function addressRecords(name: string, { ipv4, ipv6 }: Addresses, ttlSecon
 }
 
 /**
- * The answer for a name with several places. Host names are used only when there is no address, because a name with a CNAME has no other
- * records (RFC 1034 section 3.6.2).
+ * The answer for a name with the addresses of several instances. Host names are used only when there is no address, because a name with a
+ * CNAME has no other records (RFC 1034 section 3.6.2).
  */
 export function resolutionOf(
   name: string,

@@ -9,11 +9,11 @@ export interface RequestScope {
   createSignal(): AbortSignal;
   /** The agent's default token, for requests without a token. */
   defaultToken(): Secret;
-  /** The answer becomes part of one line, so it is never indented. */
+  /** True when the answer becomes one line of an event stream, so that it must not be indented. */
   readonly isCompact?: boolean;
 }
 
-/** @throws LictorError `permission-denied` when the rights do not suffice */
+/** @throws LictorError `permission-denied` when the token lacks a permission */
 export type AccessCheck = (authorizer: Authorizer) => void;
 
 /** One matched API request. */
@@ -26,9 +26,9 @@ export class ApiRequest {
   readonly query: QueryString;
   /** The log index at which the request's writes were applied; 0 before any. */
   appliedIndex = 0;
-  /** What the token must allow for as long as the request waits in the agent. */
+  /** The check that the token must pass for as long as the request waits in the agent. */
   accessCheck: AccessCheck | undefined;
-  /** Why `accessCheck` has ended the wait. */
+  /** The error with which `accessCheck` has ended the wait. */
   refusal: LictorError | undefined;
   readonly #config: RuntimeConfig;
   readonly #scope: RequestScope;

@@ -78,7 +78,8 @@ export function decodeJson<T>(value: unknown, as: schema.Schema<T>, options: Jso
       const unknownKey = error.unknownKeys.map(lastSegment).find((key) => !includesKey(options.ignoredKeys ?? [], key));
       if (unknownKey !== undefined) throw fail(`json: unknown field ${JSON.stringify(unknownKey)}`);
     } else {
-      // The copy serves only to find other unknown keys. Maps of the user, such as `Meta`, must keep their empty values.
+      // The copy without empty values is decoded only to find other unknown keys, because the user's maps, such as `Meta`, must keep
+      // theirs.
       decodeJson(withoutEmpty(value, emptyKeys), as, others, fail);
     }
     return decodeJson(value, as, { ...others, allowUnknownKeys: true }, fail);

@@ -21,7 +21,7 @@ export interface ReadParameters {
   readonly maxWaitMs: number;
   readonly useCache: boolean;
   readonly filter: string;
-  /** The answer must include the write of this index; 0 without one. */
+  /** The log index of a write that the answer must include, or 0. */
   readonly appliedIndex: number;
 }
 

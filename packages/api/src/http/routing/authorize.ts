@@ -5,8 +5,9 @@ import type { ApiDeps } from '../deps.ts';
 import type { AccessCheck, ApiRequest } from '../request/api-request.ts';
 
 /**
- * Runs `action` with the rights of the request's token. A refusal is final only after the leader was asked, because a right that was granted a
- * moment ago may not have reached this agent yet. So `action` can run twice, and has to refuse synchronously before it changes anything.
+ * Runs `action` with the permissions of the request's token. A denial is final only after the leader was asked, because a permission that
+ * was granted a moment ago may not have reached this agent yet. So `action` can run twice, and has to refuse synchronously before it
+ * changes anything.
  * @throws LictorError `permission-denied`
  */
 export async function withPermissions<T>(
@@ -54,7 +55,10 @@ export function requireThroughout(request: ApiRequest, deps: ApiDeps, check: Acc
   return withPermissions(request, deps, check);
 }
 
-/** Repeats `check` whenever the token's rights change, and calls `onRefused` when it fails. @returns the function that ends this */
+/**
+ * Repeats `check` whenever the token's permissions change, and calls `onRefused` when it fails.
+ * @returns the function that ends the watch
+ */
 export function watchAccess(request: ApiRequest, deps: ApiDeps, check: AccessCheck, onRefused: (error: LictorError) => void): () => void {
   let unwatch: (() => void) | undefined;
   let isEnded = false;
@@ -73,7 +77,7 @@ export function watchAccess(request: ApiRequest, deps: ApiDeps, check: AccessChe
   };
 }
 
-/** The rights of a token as the leader knows them. When tokens cannot be resolved, everything is denied. */
+/** The permissions of a token as the leader knows them. When tokens cannot be resolved, everything is denied. */
 export async function confirmToken(token: Secret, deps: ApiDeps): Promise<Authorizer> {
   if (deps.rights !== undefined) return deps.rights.confirm(token);
   if (deps.authorizer === undefined) throw new LictorError('permission-denied', 'Permission denied: tokens cannot be resolved');

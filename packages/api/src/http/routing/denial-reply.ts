@@ -14,7 +14,7 @@ const SOURCE_TEXTS = {
   anonymous: 'the anonymous token, because the request had none and the agent has no default token',
 } as const;
 
-/** Sources that only the client knows, and names in its request. */
+/** The sources of a token that only the client knows. It names them in the header X-Lictor-Token-Source. */
 const CLIENT_SOURCES = ['flag', 'flag-file', 'environment', 'environment-file'] as const;
 
 /** False for the 403s that no token would avoid, such as that of a blocked endpoint. */
@@ -56,7 +56,7 @@ function explainCommand({ accessorId, resource, segment }: Denial): string {
   return `lictor acl explain ${words.map(shellWord).join(' ')}`;
 }
 
-/** Operators paste the command, and others choose the names in it. */
+/** Quotes a word for a shell. Operators paste the suggested command, and the names in it may come from an attacker. */
 function shellWord(text: string): string {
   if (/^[\w./:-]+$/.test(text)) return text;
   return `'${text.replace(/\p{Cc}/gu, '?').replaceAll("'", String.raw`'\''`)}'`;

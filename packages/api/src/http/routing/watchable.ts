@@ -1,8 +1,8 @@
 import type { Route } from './route.ts';
 
 /**
- * The beginnings of the routes whose GET has a finite answer and no effect. Among those left out are streams, snapshots, leaves, which are
- * signed on demand, and the keyring, which asks every member.
+ * The path prefixes of the routes whose GET has a finite answer and no side effect. The list leaves out streams, snapshots, leaves (which
+ * are signed on demand) and the keyring (which asks every member).
  */
 const WATCHABLE = [
   'acl/',

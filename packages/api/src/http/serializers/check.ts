@@ -7,7 +7,7 @@ export const serializeChecks: SlicedSerializer<readonly HealthCheck[]> = sharedL
 /** The form of a check in catalog and health endpoints. */
 export function checkJson(check: HealthCheck): object {
   const { Definition: definition } = check;
-  // The setting has a default, so that it is set in checks of all types, and concerns only one of them.
+  // `H2PingUseTLS` defaults to true in checks of every type, but is shown only for H2PING checks.
   const hidesTls = definition?.H2PingUseTLS === true && !definition.H2PING;
   return storedCheckJson(hidesTls ? { ...check, Definition: { ...definition, H2PingUseTLS: false } } : check);
 }

@@ -21,7 +21,7 @@ export async function encodeExecution(result: PreparedQueryResult, meta: QueryMe
   const nodes = await encodeList(result.Nodes, instanceJson, indent);
   const before = encodeJson({ Service: result.Service }, indent);
   const after = encodeJson({ DNS: { TTL: DNS.TTL }, Datacenter, PeerName, Failovers, ...metaJson(meta) }, indent);
-  // Neither text has the brace next to the instances.
+  // The instances go between the two objects, so the first loses its closing brace and the second its opening one.
   const [end, name, separator] = indent ? (['\n}', ',\n    "Nodes": ', ','] as const) : (['}', ',"Nodes":', ','] as const);
   const head = before.slice(0, -end.length) + name;
   const tail = separator + after.slice(1);

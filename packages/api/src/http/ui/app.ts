@@ -10,7 +10,7 @@ import { serveSite } from './site.ts';
 
 const SELF = "'self'";
 const NONE = "'none'";
-/** The page holds a token and shows what others have written, so it runs only its own files and talks only to its agent. */
+/** The page holds a token and shows text from other users, so it may run only its own files and connect only to its agent. */
 const CONTENT_POLICY = {
   'default-src': NONE,
   'script-src': SELF,
@@ -32,7 +32,7 @@ export async function createUiApp(deps: UiDeps): Promise<RequestListener> {
     if (error instanceof LictorError) return reply.code(error.httpStatus).send(error.message);
     const { statusCode = 500 } = error;
     if (statusCode >= 500) deps.logger.error('Request for the web UI failed', { error });
-    // The message may name a path of this machine.
+    // The error's message is not sent, because it may name a file on this machine.
     return reply.code(statusCode).send(STATUS_CODES[statusCode]);
   });
   await app.register(helmet, {
@@ -49,7 +49,10 @@ export async function createUiApp(deps: UiDeps): Promise<RequestListener> {
   return (message, response) => app.routing(message, response);
 }
 
-/** fastify's schema compilers are a large part of the code that it loads, during which the agent stands still. The bundle leaves them out. */
+/**
+ * Replaces fastify's schema compilers, which the bundle leaves out. They are a large part of fastify, and loading them blocks the event
+ * loop.
+ */
 function refuseSchemas(): never {
   throw new Error('the routes of the web UI cannot have schemas');
 }

@@ -3,11 +3,11 @@ import { constants, createGzip } from 'node:zlib';
 import type { Clock, Timer } from '@lictor/protocol';
 
 const HEARTBEAT_MS = 15_000;
-/** A client that needs longer for one event is disconnected. */
+/** A client that takes longer than this to read one event is disconnected. */
 const STALL_MS = 120_000;
 /**
- * A full flush empties the dictionary after each write. Otherwise the length of an event that someone else can cause would tell them about
- * the secrets in earlier ones (CRIME, CVE-2012-4929).
+ * A full flush empties the dictionary after each write. Otherwise an attacker who can cause an event could infer secrets in earlier events
+ * from its compressed length (CRIME, CVE-2012-4929).
  */
 const GZIP_OPTIONS = { level: constants.Z_BEST_SPEED, flush: constants.Z_FULL_FLUSH };
 
@@ -27,7 +27,10 @@ export class EventStream {
     else signal.addEventListener('abort', () => this.#end(), { once: true });
   }
 
-  /** Sends the parts, which have no line ends, as one event. Resolves when the connection has taken it, and perhaps never when it has closed. */
+  /**
+   * Sends the parts, which have no line ends, as one event. It resolves when the connection has taken the event, and may never resolve if
+   * the connection closes first.
+   */
   async send(...parts: readonly (string | Buffer)[]): Promise<void> {
     if (!this.output.writable) return;
     const deadline = this.#clock.setTimer(STALL_MS, () => this.output.destroy());

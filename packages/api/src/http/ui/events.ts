@@ -7,10 +7,10 @@ import { EventStream } from './event-stream.ts';
 import { watchPath } from './watch-path.ts';
 
 export const MAX_WATCHED_PATHS = 32;
-/** More than the 200 connections that one address may have by default, so that one client cannot take all. */
+/** More than the 200 connections that one address may have by default, so that one client cannot take all streams. */
 const MAX_STREAMS = 512;
 
-/** GET api/events?watch=PATH&watch=PATH. Browsers open only six connections to a host, which blocking queries would use up. */
+/** GET api/events?watch=PATH&watch=PATH. One stream carries all reads of a page, because browsers open only six connections to a host. */
 export function serveEvents(api: FastifyInstance, deps: UiDeps): void {
   let streams = 0;
   api.get<{ Querystring: { watch?: string | string[] } }>('/events', { exposeHeadRoute: false }, (request, reply) => {

@@ -9,9 +9,9 @@ const POLLING_PAUSE_MS = 1_000;
 /** After a long answer the pause is longer, so that a path costs at most 2 MB each second. */
 const BYTES_PER_MS = 2_000;
 const MAX_BODY_BYTES = 64 * 1024 * 1024;
-/** These answers change while their index, if they have one, stays. */
+/** The paths that are polled, because their answers can change without a new index. */
 const POLLED = /^\/v1\/(?:connect\/traffic|connect\/intentions\/suggest|operator\/|peering)/;
-/** The watch decides how to block, and a token in the path would come back in every event. */
+/** A watched path cannot have these parameters: the watch sets `index` and `wait` itself, and a token would come back in every event. */
 const RESERVED_PARAMETERS = ['index', 'wait', 'token'];
 
 export interface PathWatchDeps {
@@ -42,7 +42,7 @@ export async function watchPath(path: string, { read, stream, clock, signal }: P
     const [head, body] = encodeEvent(path, requireJson(reply));
     if (sent?.[0] !== head || !sent[1].equals(body)) await stream.send(head, body, '}');
     sent = [head, body];
-    // Other errors have an index that means nothing.
+    // The index of any other error is a placeholder, on which a query cannot block.
     const canBlock = (reply.status === 200 || reply.status === 404) && !POLLED.test(path);
     index = canBlock ? headerOf(reply, 'x-consul-index') : undefined;
     await sleep(clock, Math.max(index === undefined ? POLLING_PAUSE_MS : BLOCKING_PAUSE_MS, reply.body.length / BYTES_PER_MS), signal);

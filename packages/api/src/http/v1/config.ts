@@ -48,7 +48,7 @@ async function apply(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   return booleanReply(value);
 }
 
-/** Lictor's own endpoint. */
+/** PUT /v1/config-batch, Lictor's own endpoint: writes several entries at once, or with `?plan` only reports the changes. */
 async function applyBatch(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
   const entries = await readJsonBody(request, schema.list(schema.record(schema.unknown())));
@@ -92,7 +92,8 @@ function parseCas(request: ApiRequest): { readonly cas?: number } {
 }
 
 /**
- * Servers check the arguments of extensions, but know nothing of Envoy's types. The agent loads those for an entry that has extensions.
+ * Checks the arguments of Envoy extensions against Envoy's types, which servers do not know. The types are loaded only for an entry that
+ * has extensions.
  * @throws LictorError `rejected`
  */
 async function refuseUnknownEnvoyFields(input: Readonly<Record<string, unknown>>): Promise<void> {

@@ -38,7 +38,7 @@ async function fire(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   return jsonReply(encodeJson(encodeEvent({ ...event, LTime: 0 }), request.indent));
 }
 
-/** The index follows from the events that the token may read, so that others neither show in it nor end the wait. */
+/** The index is computed from the events that the token may read, so that hidden events neither change it nor end the wait. */
 async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { maxWaitMs } = parseWait(request);
   const index = parseIndex(request.query.get('index'));

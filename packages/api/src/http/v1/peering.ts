@@ -72,7 +72,7 @@ function nameOf(request: ApiRequest): string {
   return request.pathSuffix;
 }
 
-/** Adds the times of the streams, except for reads that have to work without a leader. */
+/** Adds the times of the peering streams' last activity. Only the leader knows them, so stale and cached reads go without. */
 async function withActivity(peerings: readonly Peering[], request: ApiRequest, deps: ApiDeps): Promise<readonly Peering[]> {
   if (peerings.length === 0 || request.query.has('stale') || request.query.has('cached')) return peerings;
   const { value } = await deps.server.call('Peering.Activity', {}, writeOptions(request));

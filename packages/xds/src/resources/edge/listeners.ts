@@ -20,9 +20,9 @@ import { addEdgeRoutes } from './routes.ts';
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 const HEADERS_TIMEOUT_MS = 30_000;
 const MAX_CONNECTIONS = 16_384;
-/** Envoy's own windows let each client fill hundreds of megabytes. */
+/** With Envoy's default windows each client could fill hundreds of megabytes. */
 const HTTP2_LIMITS = { max_concurrent_streams: 1024, initial_stream_window_size: 256 * 1024, initial_connection_window_size: 1024 * 1024 };
-/** It does nothing, except on the routes of a service that asks for faults. */
+/** The fault filter has no effect until the routes of a service configure it. */
 const FAULTS = namedConfig('envoy.filters.http.fault', 'envoy.extensions.filters.http.fault.v3.HTTPFault', {});
 
 /** Adds the listeners of an ingress or API gateway, at each of its addresses. */
@@ -42,7 +42,7 @@ export function* addEdgeListeners(set: ResourceSet): Steps {
   }
 }
 
-/** One chain for each certificate with names, and one for all other clients unless nothing is left for them. */
+/** One chain for each certificate with server names, and a default chain unless no host or service remains for it. */
 function* filterChains(set: ResourceSet, listener: EdgeListener, { Leaf }: EdgeSnapshot): Steps<readonly FilterChain[]> {
   const { Certificates, Protocol } = listener;
   const limit = connectionLimit(set.config.count('max_inbound_connections') || MAX_CONNECTIONS);

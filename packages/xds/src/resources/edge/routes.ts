@@ -10,7 +10,7 @@ import { chainRoutes, fractionOf, routeMatch } from '../routes.ts';
 import { EnvoyUpstream } from '../upstream.ts';
 
 const REFUSE_HIDDEN_DOTS = directResponse({ PathRegex: `(?i).*${HIDDEN_DOT_SEGMENT.source}.*` }, 400);
-/** A client that has reused the connection of another host then opens a new one (RFC 9110 section 15.5.20). */
+/** The status 421 makes a client that has reused another host's connection open a new one (RFC 9110 section 15.5.20). */
 const MISDIRECTED = directResponse({}, 421);
 
 /** Adds the routes for connections with this certificate, or for those whose certificate has no host of its own. */

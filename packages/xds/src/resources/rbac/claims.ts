@@ -9,7 +9,7 @@ export function payloadKeyOf(provider: string): string {
   return `jwt_payload_${provider}`;
 }
 
-/** One of the providers has verified a token with all of its claims. */
+/** The condition that one of the providers has verified a token that has all claims required for that provider. */
 export function hasToken({ Providers }: IntentionJwtRequirement): Condition {
   return anyOf(
     ...Providers.map(({ Name, VerifyClaims }) => {

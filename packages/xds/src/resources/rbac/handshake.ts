@@ -3,7 +3,7 @@ import { WILDCARD } from '@lictor/protocol';
 import { foldName, type InboundSnapshot } from '@lictor/protocol/internal';
 import { escapePattern } from './condition.ts';
 
-/** No certificate has another name. */
+/** The service names that a certificate can have. */
 const CERTIFIABLE = /^[\w.-]{1,256}$/;
 
 /**
@@ -28,7 +28,10 @@ export function serviceIdPattern(namePattern: string, trustDomain: string, datac
   return `spiffe://${escapePattern(trustDomain)}/ns/default/dc/${datacenterPattern}/svc/${namePattern}`;
 }
 
-/** RE2 has no negation. Another name either ends before these do, or differs from all of them in some character. */
+/**
+ * A pattern for every name except these, because RE2 has no negation. Any other name is a proper prefix of one of them, or differs from all
+ * in some character.
+ */
 function anyNameBut(names: readonly string[]): string {
   const byFirst = Map.groupBy(names.filter(Boolean), (name) => name.charAt(0));
   const differsHere = `[^/${[...byFirst.keys()].join('').replace('-', '\\-')}][^/]*`;

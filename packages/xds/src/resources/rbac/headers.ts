@@ -4,11 +4,11 @@ import { allOf, anyOf, type Condition, escapePattern, not } from './condition.ts
 
 export const JOIN_FILTER = 'lictor.join_header_lines';
 
-/** No request has a header with another name, and none of these characters can end a string in Lua. */
+/** The valid names of headers. None of these characters can end a string in Lua. */
 const HEADER_TOKEN = /^[!#$%&'*+\-.^`|~\w]+$/;
 /** In RE2 `\C` is any byte, while `.` matches only valid UTF-8. */
 const ANYTHING = String.raw`\C*`;
-/** An anchor, or else in the first group an escape or a class, in which `^` and `$` mean something else. */
+/** Matches the anchors of a pattern. Escapes and classes, in which `^` and `$` are no anchors, go into the first group to be kept. */
 const ANCHOR = /[$^]|\\[Az]|(\\Q.*?\\E|\\[pP]\{[^}]*\}|\\.|\[\^?\]?(?:\[:\^?\w+:\]|\\.|[^\]\\])*\])/gs;
 
 /**
@@ -61,6 +61,6 @@ function inAnyElement(name: string, match: IntentionHeaderMatch): Condition {
     const text = escapePattern(Exact + Prefix + Suffix + Contains).replaceAll(', ', ', ?');
     return hasElement(`${Suffix || Contains ? ANYTHING : ''}${text}${Prefix || Contains ? ANYTHING : ''}`);
   }
-  // No pattern matches a value that is not UTF-8, which must not get it past a rule (Envoy CVE-2026-73552).
+  // No pattern matches a value that is not UTF-8, so such a value counts as a match and cannot evade a denial (Envoy CVE-2026-73552).
   return anyOf(hasElement(Regex.replace(ANCHOR, '$1')), allOf(matches(ANYTHING), not(matches('.*'))));
 }

@@ -8,23 +8,25 @@ type Principal = ProtoMessage<'envoy.config.rbac.v3.Principal'>;
 export interface RbacScope {
   readonly trustDomain: string;
   readonly datacenter: string;
-  /** What the filter sees. The paths of raw requests are not normalised. */
+  /** What the filter authorises: whole connections, or requests. The paths of raw requests are not normalised. */
   readonly subject: 'connections' | 'requests' | 'requests-with-escaped-slashes' | 'raw-requests';
 }
 
-/** A cluster whose services may call: ours, or a peer. */
+/** A cluster whose services may call: this one, or a peer. */
 export interface CallerOrigin {
   /** Empty for this cluster. */
   readonly peer: string;
-  /** What holds for all of its callers. */
+  /** The principals that every caller from this cluster has to match. */
   readonly guards: readonly Principal[];
-  /** Its services with names that match a pattern; without one, all of them. */
+  /** The principal for this cluster's services whose names match a pattern, or for all of its services. */
   service(pattern?: string): Principal;
 }
 
 const SEGMENT = '[\\w.-]+';
 
-/** Callers from peers show their own certificate to a service of TCP. To one of HTTP our mesh gateway speaks for them. */
+/**
+ * A peer's caller presents its own certificate to a TCP service. For an HTTP service the local mesh gateway names it in the XFCC header.
+ */
 export function callerOrigins(
   { Protocol, Peers = [] }: InboundSnapshot,
   { trustDomain, datacenter, subject }: RbacScope,

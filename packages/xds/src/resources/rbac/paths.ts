@@ -12,13 +12,13 @@ const ASCII_ESCAPE = `%(?:2[0-24-9a-e]|[37][0-9a-e]|[46]${HEX}|5[0-9abd-f])`;
 const UTF8_ESCAPES = `(?:%c[2-9a-f]|%d${HEX}|%e0%[ab]${HEX}|%ed%[89]${HEX}|%e[1-9a-cef]${TAIL}|(?:%f0%[9ab]${HEX}|%f[1-3]${TAIL}|%f4%8${HEX})${TAIL})${TAIL}`;
 const DOT = String.raw`(?:\.|%2[eE])`;
 const PARAMETERS = '(?:;|%3[bB])[^/]*';
-/** What some servers cut from the end of a segment. */
+/** Trailing dots and path parameters, which some servers strip from a segment. */
 const IGNORED_END = `(?:${DOT}+|${DOT}*${PARAMETERS})`;
 
 /** With `KEEP_UNCHANGED`, a path may contain `%2F`, which some servers take for a slash. */
 const ANY_SLASH = '(?:/|%2[fF])';
 
-/** The path has only harmless escapes, and no segment that some servers take for nothing or for `..`. */
+/** The condition that a path has only harmless escapes, and no segment that some servers read as empty or as `..`. */
 export function isSoundPath(keepsEscapedSlashes: boolean): Condition {
   const slash = keepsEscapedSlashes ? ANY_SLASH : '/';
   return allOf(
@@ -86,13 +86,19 @@ function anySpelling(segment: string): string {
   });
 }
 
-/** False for the usual patterns, which consist of letters, digits and wildcards for whole runs of characters. */
+/**
+ * Whether a pattern may treat a character and its escape differently. False for the usual patterns, which consist of letters, digits and
+ * wildcards for whole runs of characters.
+ */
 function tellsEscapesApart(pattern: string): boolean {
   const rest = pattern.replace(/\\[dw./-]|(?:\.|\[\^\/\])[*+]|\[(?:a-[a-z]|A-[A-Z]|\d-\d|[\w.])+-?\]|\{[\d,]+\}|\(\?:/g, '');
   return /[^\w\-~/()|?*+^$]/.test(rest);
 }
 
-/** Replaces the slashes of a usual pattern. For any other, a path with an escape is doubtful already. */
+/**
+ * Replaces the slashes of a pattern. A pattern that tells escapes apart stays unchanged, because any escape already counts against the
+ * caller.
+ */
 function withSeparator(pattern: string, separator: string): string {
   if (tellsEscapesApart(pattern)) return pattern;
   return pattern.replace(/\[\^\/\]|\\?\//g, (text) => (text === '[^/]' ? text : `(?:${separator})`));

@@ -16,12 +16,12 @@ type Policy = ProtoMessage<'envoy.config.rbac.v3.Policy'>;
 type Rbac = ProtoMessage<'envoy.config.rbac.v3.RBAC'>;
 
 /**
- * A listener begins to merge slashes with the first rule for a path. Connections of its predecessor get that rule too, and must not evade it.
- * Envoy's merging leaves a path of only two slashes as it is.
+ * Refuses paths with repeated slashes. A listener merges slashes only once a path rule exists, but connections of its previous version get
+ * that rule too, and must not evade it. The path `//` is exempt, because Envoy's merging leaves it unchanged.
  */
 const HAS_MERGED_SLASHES = not({ url_path: { path: { safe_regex: { regex: '.+//.*|//.+' } } } });
 
-/** What audit mode lets pass from a caller, although the intentions deny it. */
+/** The requests of a caller that audit mode lets pass although the intentions deny them. */
 type Waiver = (caller: IntentionSource) => Condition;
 
 /** One of an intention's permissions, or the default after them. */
@@ -31,9 +31,9 @@ interface OrderedRule {
 }
 
 /**
- * Says in Envoy's terms what `evaluateIntention` decides. The result is always a list of what is allowed, so a caller that is no service of the
- * mesh is denied under either default. Each caller falls under at most one policy: that of its name, or the one for all others
- * of its cluster. In audit mode the shadow rules, whose result Envoy only reports, say what would be allowed without it.
+ * Translates the intentions into RBAC rules that decide as `evaluateIntention` does. The result is always an allow list, so a caller that
+ * is no service of the mesh is denied under either default. Each caller matches at most one policy: that of its name, or the one for all
+ * other services of its cluster. In audit mode the shadow rules, which Envoy only reports, hold the intentions as they would be enforced.
  */
 export function rbacRules(inbound: InboundSnapshot, scope: RbacScope): { readonly rules: Rbac; readonly shadow_rules?: Rbac } {
   const strict = allowList(inbound, scope);
@@ -118,7 +118,10 @@ function orderedRuleOf({ Action, HTTP, JWT }: IntentionPermission, subject: Rbac
   return { allows, matches };
 }
 
-/** Halving keeps the result both small and shallow. Envoy refuses messages that are nested 100 levels deep. */
+/**
+ * The condition that the first matching rule allows. Splitting the list in halves keeps the condition small and shallow, and Envoy refuses
+ * messages that are nested 100 levels deep.
+ */
 function firstMatchAllows(rules: readonly OrderedRule[]): Condition {
   if (rules.length === 1) return rules[0]!.allows && rules[0]!.matches;
   const earlier = rules.slice(0, rules.length / 2);

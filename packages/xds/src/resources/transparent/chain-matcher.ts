@@ -1,7 +1,7 @@
 import { isIPv6 } from 'node:net';
 import { type FilterChain, type NetworkFilter, namedConfig, type ProtoMessage, typedText } from '../../proto/index.ts';
 
-/** A filter chain, or a further question about the connection. */
+/** A node of the decision tree: a filter chain, or a further match on the connection. */
 export type ChainChoice = ProtoMessage<'xds.type.matcher.v3.Matcher.OnMatch'>;
 export type ChainCase = readonly [value: string, choice: ChainChoice | undefined];
 

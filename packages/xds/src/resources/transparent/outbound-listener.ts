@@ -20,7 +20,7 @@ export function* addOutboundListener(set: ResourceSet): Steps {
   const chains = new NamedChains();
   const destinations = findDestinations(set);
   const passthrough = set.mesh.TransparentProxy.MeshDestinationsOnly ? undefined : addOutsideCluster(set);
-  // A connection that was made to the listener itself would be passed on to it without end.
+  // Connections to the listener's own address are closed, because passing them through would loop without end.
   const loops = ['127.0.0.1', '::1'].map((address): ChainCase => [address, chains.add('~loopback')]);
   const choice = chooseBy(
     'DestinationIP',

@@ -12,7 +12,7 @@ import { confirmToken } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { readAclBody } from './common.ts';
 
-/** Questions about what a token may do. They are no use of a permission, so learning mode does not record them. */
+/** Endpoints that say what a token may do. Asking does not use a permission, so learning mode does not record these requests. */
 export const aclAuthorizeRoutes = [
   { method: 'POST', path: '/v1/internal/acl/authorize', acl: acl.none, handle: authorize, isRead: true },
   { method: 'GET', path: '/v1/acl/explain', acl: acl.server('acl', 'read'), handle: explain },
@@ -51,7 +51,7 @@ async function decideHere(questions: readonly RequiredAccess[], { token }: ApiRe
       isPrefix === true ? rules.allowsPrefix(resource, segment, access) : rules.allows(resource, segment, access),
     );
   const allowed = decide(unobserved(await (deps.rights?.resolve(token) ?? confirmToken(token, deps))));
-  // The rule that allows it may have been written a moment ago.
+  // A denial is confirmed with the leader, because the rule that allows the access may have been written a moment ago.
   return allowed.includes(false) && deps.rights !== undefined ? decide(unobserved(await deps.rights.confirm(token))) : allowed;
 }
 

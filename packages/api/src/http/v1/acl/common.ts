@@ -8,7 +8,7 @@ import { readJsonBody } from '../../request/json-body.ts';
 import { readOptions } from '../../request/read-options.ts';
 import { withFailedMeta } from '../read.ts';
 
-/** Reads from the servers. A refusal has the headers of an empty read, as in Consul. */
+/** Reads from the servers. An error has the headers of an empty read, as in Consul. */
 export function readAcl<M extends ReadMethod>(
   method: M,
   rpcRequest: RpcRequest<M>,

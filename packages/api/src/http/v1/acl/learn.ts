@@ -8,7 +8,7 @@ import { acl, type Route } from '../../routing/route.ts';
 import { serializeLearnings } from '../../serializers/acl.ts';
 import { readAcl, requireSuffix } from './common.ts';
 
-/** /v1/acl/learn, Lictor's own: the permissions that tokens were asked for. */
+/** /v1/acl/learn, Lictor's own endpoint: the permissions that requests with a token in learning mode have needed. */
 export const aclLearnRoutes = [
   { method: 'GET', path: '/v1/acl/learn', acl: acl.server('acl', 'read'), handle: list },
   { method: 'GET', path: '/v1/acl/learn/', acl: acl.server('acl', 'read'), handle: read },

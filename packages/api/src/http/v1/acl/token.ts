@@ -58,7 +58,7 @@ function clone(sent: AclTokenRequest, request: ApiRequest, deps: ApiDeps): Promi
 
 async function readSelf(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const options = readOptions(request);
-  // Clients ask here to learn whether they have a token, so the anonymous one must not stand in.
+  // Clients call this endpoint to learn whether they have a token, so it must not answer with the anonymous token.
   if (request.token.isEmpty) return withFailedMeta(Promise.reject(noSuchToken()));
   const answer = deps.server.call('ACL.TokenSelf', {}, options).catch((error: unknown) => {
     throw isTokenNotFound(error) ? noSuchToken() : error;

@@ -39,7 +39,7 @@ const NO_INTENTIONS: readonly Intention[] = [];
 export class ConnectAuthorizer {
   /** Parsed bodies by their text. */
   readonly #connections = new Map<string, Connection>();
-  /** Answers by the list of intentions, which the agent's cache replaces after a change, then by everything else that they depend on. */
+  /** Decisions by the list of intentions, which the agent's cache replaces after a change, then by everything else that they depend on. */
   readonly #answers = new WeakMap<readonly Intention[], Map<string, CachedDecision>>();
   #auditLog: AuditLog | undefined;
 
@@ -47,13 +47,13 @@ export class ConnectAuthorizer {
     refuseNamespace(request);
     const connection = this.#readConnection(await readJsonBytes(request));
     const { token, datacenter } = request;
-    // A cached token that has the right costs no promise.
+    // The usual case, a cached token with the permission, needs no promise.
     if (request.config.aclEnabled && deps.rights?.peek(token)?.allows('service', connection.destination, 'write') !== true) {
       await requireAccess(request, deps, 'service', 'write', connection.destination);
     }
     const matched = await deps.cache.get('Intention.Match', connection.match, { token, datacenter });
     const { decision, text } = this.#answer(connection, matched.value[0] ?? NO_INTENTIONS, request);
-    // A question about another datacenter is not about a connection to this node.
+    // A request for another datacenter is not about a connection to this node, so it is not counted as traffic.
     if (datacenter === '' || datacenter === request.config.datacenter) deps.traffic?.meterOf(token)?.count(decision, 'tcp');
     (this.#auditLog ??= new AuditLog(deps.logger, deps.clock)).record(decision);
     return jsonReply(text, cacheHeaders(matched));

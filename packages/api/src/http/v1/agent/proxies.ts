@@ -11,8 +11,8 @@ import { readableItems } from './filtered.ts';
 import { hiddenHeader } from './hidden-header.ts';
 
 /**
- * GET /v1/agent/lictor/proxies, Lictor's own endpoint. Errors quote a proxy's configuration, so a report needs the right that the proxy
- * itself needs.
+ * GET /v1/agent/lictor/proxies, Lictor's own endpoint. Errors quote a proxy's configuration, so reading its report needs the same
+ * permission as running the proxy.
  */
 export const agentProxiesRoutes = [
   { method: 'GET', path: '/v1/agent/lictor/proxies', acl: acl.items('service', 'write'), handle: list },

@@ -31,7 +31,10 @@ export const proxySnapshotRoutes = [
   },
 ] as const satisfies readonly Route[];
 
-/** The answer begins with the first snapshot, so an error before it has its status. A later one ends the stream, and the next request gets it. */
+/**
+ * The headers wait for the first snapshot, so an earlier error gets its HTTP status. A later error ends the stream, and the proxy gets it
+ * in the answer to its next request.
+ */
 async function follow(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   if (deps.proxySnapshots === undefined) throw new LictorError('not-found', 'This agent makes no snapshots for proxies');
   const wanted = await readJsonBody(request, proxySnapshotRequest);
@@ -91,7 +94,7 @@ function reportOf(snapshot: ProxySnapshot, Node: string, Stream: ProxyStream): P
 
 /**
  * Requires `service:write` for the proxy's service.
- * @returns a test for the further services of a terminating gateway. The stream ends when one of its answers no longer holds
+ * @returns whether the token may represent a service, for the linked services of a terminating gateway. The stream ends when that changes
  */
 async function requireServiceWrite(
   wanted: ProxySnapshotRequest,

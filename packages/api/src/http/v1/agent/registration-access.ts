@@ -8,7 +8,7 @@ type Registrations = Pick<ApiDeps, 'services' | 'checks' | 'config'>;
 const NODE_CHECK_IDS = [LIVENESS_CHECK_ID, NODE_MAINTENANCE_ID].map(foldName);
 const MAINTENANCE_PREFIX = serviceMaintenanceId('');
 
-/** A registration needs the right to its service, to a proxy's destination, and to everything that it replaces. */
+/** A registration needs write permission for its service, for a proxy's destination, and for everything that it replaces. */
 export function requireServiceRegistration(authorizer: Authorizer, { service, checks }: NormalisedService, local: Registrations): void {
   requireAccess(authorizer, 'service', service.Service, 'write');
   for (const replaced of withIds(local.services.list(), [service.ID])) requireAccess(authorizer, 'service', replaced.Service, 'write');
@@ -23,7 +23,7 @@ export function requireCheckWrite(authorizer: Authorizer, serviceName: string, l
   else requireAccess(authorizer, 'service', serviceName, 'write');
 }
 
-/** Requires the right to the checks that have these IDs now, and to those for which gossip and maintenance mode reserve them. */
+/** Requires write permission for the checks that have these IDs now, and for the owners of IDs that gossip and maintenance mode reserve. */
 export function requireCheckIds(authorizer: Authorizer, checkIds: readonly string[], local: Registrations): void {
   for (const replaced of withIds(local.checks.list(), checkIds)) requireCheckWrite(authorizer, replaced.ServiceName, local);
   const ids = checkIds.map(foldName);
@@ -32,7 +32,10 @@ export function requireCheckIds(authorizer: Authorizer, checkIds: readonly strin
   for (const owner of withIds(local.services.list(), serviceIds)) requireCheckWrite(authorizer, owner.Service, local);
 }
 
-/** Case is ignored, as in the catalog: there the agent's own token would remove the row of `web` when `WEB` is deregistered. */
+/**
+ * Finds rows by ID and ignores case, as the catalog does. Deregistering `WEB` would remove the catalog's row of `web` with the agent's
+ * token.
+ */
 function* withIds<Row>(rows: ReadonlyMap<string, Row>, ids: readonly string[]): Generator<Row> {
   if (ids.length === 0) return;
   const wanted = new Set(ids.map(foldName));

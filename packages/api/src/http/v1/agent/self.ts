@@ -40,7 +40,7 @@ function buildStats({ prerelease, revision, version }: BuildInfo): Readonly<Reco
   return { prerelease, revision, version, version_metadata: '' };
 }
 
-/** `Port` is the TLS port when there is one, as clients expect that know no other field. */
+/** `Port` is the TLS port when there is one, as older clients expect, which do not know `Ports`. */
 function xdsJson(plaintext: number, tls: number): object {
   return { SupportedProxies: { envoy: ENVOY_VERSIONS }, Port: tls > 0 ? tls : plaintext, Ports: { Plaintext: plaintext, TLS: tls } };
 }

@@ -43,7 +43,10 @@ async function register(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   return EMPTY_REPLY;
 }
 
-/** Checks and registers in one step, so that no other registration comes between. A sidecar with a token of its own is checked with that. */
+/**
+ * Checks and registers in one step, so that no other registration comes between. A sidecar with a token of its own is checked with that
+ * token.
+ */
 async function registerIfAllowed(
   definition: ServiceDefinition,
   options: RegisterOptions,

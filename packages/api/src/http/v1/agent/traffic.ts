@@ -10,7 +10,10 @@ import { acl, type Route } from '../../routing/route.ts';
 
 const MAX_BODY_BYTES = 512 * 1024;
 
-/** POST /v1/agent/lictor/traffic, Lictor's own endpoint, by which a destination says who has called it. It is too frequent to be logged as a write. */
+/**
+ * POST /v1/agent/lictor/traffic, Lictor's own endpoint, by which a destination reports its callers. It is logged like a read, because it is
+ * so frequent.
+ */
 export const agentTrafficRoutes = [
   { method: 'POST', path: '/v1/agent/lictor/traffic', acl: acl.items('service', 'write'), handle: takeReport, isRead: true },
 ] as const satisfies readonly Route[];

@@ -71,7 +71,7 @@ async function match(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const parsed = names.map((name) => parseServiceName(name, 'name', 'Name').name);
   const result = await withFailedMeta(readThroughCache('Intention.Match', { by, names: parsed }, request, deps, parameters));
   const body = Object.fromEntries(names.map((name, position) => [name, (result.value[position] ?? []).map(encodeIntention)]));
-  // A proxy's token may not read the agent's configuration, where this default also stands.
+  // The header carries the default policy, because a proxy's token cannot read it from the agent's configuration.
   const policy = request.config.aclEnabled ? ['X-Lictor-Default-Intention-Policy', defaultPolicy(request.config).defaultVerdict] : [];
   return jsonReply(encodeJson(body, request.indent), [...catalogMetaHeaders(result.meta), ...result.cacheHeaders, ...policy]);
 }

@@ -56,7 +56,7 @@ async function forward(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   }
 }
 
-/** Consul's manual says that allowed paths follow the base URL, and its code that they include its path. Both forms count. */
+/** Consul's manual says that allowed paths follow the base URL, and its code that they include its path. Both forms are accepted. */
 function backendUrl({ baseUrl, pathAllowlist }: MetricsProxyConfig, { pathSuffix, target }: ApiRequest): URL {
   const url = new URL(baseUrl.reveal());
   const path = `${url.pathname.replace(/\/$/, '')}/${pathSuffix}`;

@@ -78,7 +78,7 @@ function nameOf(noun: string, { pathSuffix }: ApiRequest): string {
   return pathSuffix;
 }
 
-/** Without a leader any server answers, as in Consul, because an outage is when operators look. */
+/** Falls back to a stale read when there is no leader, as Consul does, because operators need the UI most during an outage. */
 function read<M extends Method>(method: M, asked: RpcRequest<M>, request: ApiRequest, deps: ApiDeps): Promise<ReadReply<RpcValue<M>>> {
   refuseNamespace(request);
   const options = readOptions(request);
