@@ -1,4 +1,4 @@
-import type { ServerHttp2Stream } from 'node:http2';
+import type { ServerHttp2Stream, ServerStreamResponseOptions } from 'node:http2';
 import type { Clock } from '@lictor/protocol';
 import { Deadline, NEVER, STALL_MS } from '../http/deadline.ts';
 import type { BodySink, HttpFailure, HttpHandler, HttpRequest, ResponseSink } from '../http/exchange.ts';
@@ -14,16 +14,26 @@ const BAD_HEAD: HttpFailure = { kind: 'reset', reason: 'the status or the header
 const LARGE_TRAILERS: HttpFailure = { kind: 'reset', reason: 'the trailers of the request are too large' };
 const STALLED: HttpFailure = { kind: 'timeout', reason: 'the client was too slow' };
 const WITH_BODY = { waitForTrailers: true, sendDate: false };
+const WITH_WHOLE_BODY = { waitForTrailers: false, sendDate: false };
 const WITHOUT_BODY = { endStream: true, sendDate: false };
+/** A response is held back only while its body fits into one frame. */
+const MAX_HELD_BYTES = 16 * 1024;
+
+/** The beginning of a response, which waits for its end until the event loop has handled all input of its turn. */
+interface HeldResponse {
+  readonly fields: HeaderList;
+  body: Buffer | undefined;
+}
 
 /** One request that a client has sent, and the sink for its response. */
 export class ServerExchange implements ResponseSink {
   readonly #stream: ServerHttp2Stream;
   readonly #clock: Clock;
   readonly #method: string;
-  /** Runs while the response waits for the client, which could otherwise hold the stream, its buffers and the handler for ever. */
-  readonly #stall: Deadline;
+  /** Created when the response first has to wait for the client, which most responses never do. */
+  #stall: Deadline | undefined;
   #sink: BodySink = DISCARD;
+  #held: HeldResponse | undefined;
   #isRequestComplete: boolean;
   #isOver = false;
   /** Kept for the request's sink when the exchange ends before the handler has returned it. */
@@ -34,11 +44,6 @@ export class ServerExchange implements ResponseSink {
     this.#clock = clock;
     this.#method = request.method;
     this.#isRequestComplete = !request.hasBody;
-    this.#stall = new Deadline(clock, () => {
-      reset(stream, INTERNAL_ERROR);
-      this.#finish(STALLED);
-    });
-    stream.once('close', () => this.#stall.cancel());
   }
 
   start(request: HttpRequest, handler: HttpHandler, windows: ReceiveWindows): void {
@@ -46,10 +51,6 @@ export class ServerExchange implements ResponseSink {
     if (this.#failure !== undefined) sink.abort(this.#failure);
     if (this.#isOver) return;
     this.#sink = sink;
-    this.#stream.on('drain', () => {
-      this.#stall.set(NEVER);
-      this.#sink.resume();
-    });
     if (request.hasBody) this.#readBody(windows);
   }
 
@@ -59,26 +60,37 @@ export class ServerExchange implements ResponseSink {
     if (fields === undefined) return this.fail(BAD_HEAD);
     // Node sends no body with a 205 either.
     const sendsBody = hasBody && status !== 205 && !forbidsBody(this.#method, status);
-    try {
-      this.#stream.respond(fields, sendsBody ? WITH_BODY : WITHOUT_BODY);
-    } catch {
-      return this.fail(BAD_HEAD);
-    }
-    if (!hasBody) this.#complete();
+    if (sendsBody) {
+      this.#held = { fields, body: undefined };
+      setImmediate(() => this.#endTurn());
+    } else if (this.#respond(fields, WITHOUT_BODY) && !hasBody) this.#complete();
   }
 
   write(chunk: Buffer): boolean {
+    const held = this.#held;
+    if (held !== undefined && held.body === undefined && chunk.length <= MAX_HELD_BYTES) {
+      held.body = Buffer.from(chunk);
+      return true;
+    }
+    this.#release();
     const wasFull = this.#stream.writableNeedDrain;
     if (this.#isOver || writeBody(this.#stream, chunk)) return true;
-    if (!wasFull) this.#stall.set(STALL_MS);
+    if (!wasFull) this.#waitForClient();
     return false;
   }
 
+  /** A response that is complete while it is held and has no trailers ends with its DATA frame, which saves a frame and a write. */
   end(trailers?: HeaderList): void {
+    if (trailers !== undefined) this.#release();
     if (this.#isOver) return;
-    if (!this.#stream.destroyed && !this.#stream.writableNeedDrain) this.#stall.set(STALL_MS);
-    endBody(this.#stream, trailers);
-    this.#complete();
+    const stream = this.#stream;
+    const held = this.#held;
+    this.#held = undefined;
+    if (held === undefined) {
+      if (!stream.writableNeedDrain) this.#waitForClient();
+      endBody(stream, trailers);
+    } else if (this.#respond(held.fields, WITH_WHOLE_BODY)) stream.end(held.body);
+    if (!this.#isOver) this.#complete();
   }
 
   resume(): void {
@@ -92,9 +104,54 @@ export class ServerExchange implements ResponseSink {
 
   /** Resets the stream and tells the handler why, unless the exchange is over. */
   fail(failure: HttpFailure | undefined): void {
+    this.#release();
     if (this.#isOver) return;
     reset(this.#stream, INTERNAL_ERROR);
     this.#finish(failure);
+  }
+
+  /** Node has sent a whole response by now, unless the client's window is closed. */
+  #endTurn(): void {
+    if (this.#held !== undefined) this.#release();
+    else if (this.#isOver && isOpen(this.#stream)) this.#waitForClient();
+  }
+
+  /** Limits the time for which a client that does not read can hold the stream, its buffers and the handler. */
+  #waitForClient(): void {
+    const stream = this.#stream;
+    if (stream.destroyed) return;
+    if (this.#stall === undefined) {
+      const stall = new Deadline(this.#clock, () => {
+        reset(stream, INTERNAL_ERROR);
+        this.#finish(STALLED);
+      });
+      stream.once('close', () => stall.cancel());
+      stream.on('drain', () => {
+        stall.set(NEVER);
+        this.#sink.resume();
+      });
+      this.#stall = stall;
+    }
+    this.#stall.set(STALL_MS);
+  }
+
+  /** Sends what is held as the beginning of a response whose end, with or without trailers, comes later. */
+  #release(): void {
+    const held = this.#held;
+    if (held === undefined) return;
+    this.#held = undefined;
+    if (isOpen(this.#stream) && this.#respond(held.fields, WITH_BODY) && held.body !== undefined) this.write(held.body);
+  }
+
+  /** Sends the head. When Node refuses it, the exchange fails and the result is false. */
+  #respond(fields: HeaderList, options: ServerStreamResponseOptions): boolean {
+    try {
+      this.#stream.respond(fields, options);
+      return true;
+    } catch {
+      this.fail(BAD_HEAD);
+      return false;
+    }
   }
 
   #readBody(windows: ReceiveWindows): void {
