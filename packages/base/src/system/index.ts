@@ -6,4 +6,4 @@ export { malformedAnswerText, refusedAnswerBytes } from './malformed-answer.ts';
 export { forwardThrough, requestOutside, tunnelThrough } from './outside-request.ts';
 export { systemRandom } from './random.ts';
 export { proxyAuthorization, webProxyFor } from './web-proxy.ts';
-export { SliceQueue } from './time-slicer.ts';
+export { SliceQueue, type TurnBudget, turnBudgetOf } from './time-slicer.ts';

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { Steps } from '../steps.ts';
-import { SliceQueue } from './time-slicer.ts';
+import { SliceQueue, turnBudgetOf } from './time-slicer.ts';
 
 /** A process whose clock advances only by the work that is logged. */
 class Process {
@@ -89,6 +89,16 @@ describe('SliceQueue', () => {
     expect(await host.turns(1)).toEqual(['b2 c1 c2']);
     void new SliceQueue(host).runNow(host.job('d', 1));
     expect(host.takeLog()).toBe('d1');
+  });
+
+  it('gets only the time that other long work has left in a turn', async () => {
+    const host = new Process();
+    const budget = turnBudgetOf(host);
+    void new SliceQueue(host).run(host.job('a', 5));
+    budget.charge(6);
+    expect(budget.restMs).toBe(2);
+    expect(await host.turns(2)).toEqual(['a1 a2', 'a3 a4 a5']);
+    expect(budget.restMs).toBe(8);
   });
 
   it('goes on after a job that fails', async () => {

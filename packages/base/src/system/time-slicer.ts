@@ -2,9 +2,11 @@ import type { Clock } from '../ports/clock.ts';
 import type { Steps } from '../steps.ts';
 
 /**
- * The time in ms that all queues together may use in one turn of the event loop. `runNow` has the same amount once more, so a turn spends 6 ms
- * at most on long work, apart from the step that crosses the limit, and stays below 10 ms with its I/O.
+ * The time in ms that all long work of a process may use in one turn of the event loop, apart from the steps that cross the limit. With its
+ * I/O, a turn then stays below 10 ms.
  */
+const TURN_MS = 8;
+/** The part of that time which the jobs of all queues may use together. */
 const SLICE_MS = 3;
 
 type MonotonicClock = Pick<Clock, 'monotonic'>;
@@ -75,6 +77,21 @@ export class SliceQueue {
   }
 }
 
+/**
+ * The time for long work in the present turn of the event loop, which the process's queues share. It is for work that cannot wait in a queue
+ * because callers wait for its result, such as applying committed entries.
+ */
+export interface TurnBudget {
+  /** The time in ms that is left in this turn. */
+  readonly restMs: number;
+  /** Counts time in ms that the caller has used. */
+  charge(usedMs: number): void;
+}
+
+export function turnBudgetOf(clock: MonotonicClock): TurnBudget {
+  return TimeSlicer.of(clock);
+}
+
 function preemptible(job: Job, clock: MonotonicClock): Job {
   let endMs: number | undefined;
   return () => {
@@ -87,7 +104,7 @@ function preemptible(job: Job, clock: MonotonicClock): Job {
 }
 
 /** Divides the slice of each turn among the queues of one clock. Tests and simulated servers have their own clocks, and so their own slicers. */
-class TimeSlicer {
+class TimeSlicer implements TurnBudget {
   static readonly #byClock = new WeakMap<MonotonicClock, TimeSlicer>();
 
   readonly #clock: MonotonicClock;
@@ -96,6 +113,8 @@ class TimeSlicer {
   #isServing = false;
   /** The time in ms that `serveNow` has used since the last slice. */
   #usedNowMs = 0;
+  /** The time in ms that `serveNow` and other work have charged since the last slice. */
+  #chargedMs = 0;
 
   private constructor(clock: MonotonicClock) {
     this.#clock = clock;
@@ -107,27 +126,46 @@ class TimeSlicer {
     return slicer;
   }
 
+  get restMs(): number {
+    return TURN_MS - this.#chargedMs;
+  }
+
+  charge(usedMs: number): void {
+    if (usedMs <= 0) return;
+    this.#chargedMs += usedMs;
+    this.#startServing();
+  }
+
   add(queue: Job[], job: Job): void {
     queue.push(job);
     this.#rotation.add(queue);
+    this.#startServing();
+  }
+
+  serveNow(queue: Job[]): void {
+    const startMs = this.#clock.monotonic();
+    const endMs = startMs + Math.min(SLICE_MS - this.#usedNowMs, this.restMs);
+    for (let nowMs = startMs; queue.length > 0 && nowMs < endMs; nowMs = this.#clock.monotonic()) {
+      if (this.#step(queue) === 'handed-over') break;
+    }
+    const usedMs = this.#clock.monotonic() - startMs;
+    this.#usedNowMs += usedMs;
+    this.charge(usedMs);
+  }
+
+  #startServing(): void {
     if (this.#isServing) return;
     this.#isServing = true;
     this.#serveNextTurn();
   }
 
-  serveNow(queue: Job[]): void {
-    const startMs = this.#clock.monotonic();
-    const endMs = startMs + SLICE_MS - this.#usedNowMs;
-    for (let nowMs = startMs; queue.length > 0 && nowMs < endMs; nowMs = this.#clock.monotonic()) {
-      if (this.#step(queue) === 'handed-over') break;
-    }
-    this.#usedNowMs += this.#clock.monotonic() - startMs;
-  }
-
   #serveNextTurn(): void {
     setImmediate(() => {
+      // The slice ends the turn, so it gets what the other work has left.
+      const sliceMs = Math.min(SLICE_MS, this.restMs);
       this.#usedNowMs = 0;
-      this.#serveUntil(this.#clock.monotonic() + SLICE_MS, false);
+      this.#chargedMs = 0;
+      this.#serveUntil(this.#clock.monotonic() + sliceMs, false);
     });
   }
 
@@ -140,7 +178,9 @@ class TimeSlicer {
       // A tick that a microtask requests runs after all microtasks, so the work of the awaiting code is done and counted by then.
       if (this.#step(queue) === 'handed-over') return queueMicrotask(() => process.nextTick(() => this.#serveUntil(endMs, true)));
     }
-    this.#isServing = false;
+    // Time that was charged during this slice has to be reset in the next turn.
+    if (this.#chargedMs > 0) this.#serveNextTurn();
+    else this.#isServing = false;
   }
 
   #step(queue: Job[]): ReturnType<Job> {

@@ -1,5 +1,7 @@
 import { setImmediate as immediately } from 'node:timers';
+// oxlint-disable-next-line lictor/one-time-slicer -- The applier charges the slicer's budget, and waits only when that is used up.
 import { setImmediate } from 'node:timers/promises';
+import { type TurnBudget, turnBudgetOf } from '@lictor/base/system';
 import type { Clock } from '@lictor/protocol';
 import type { Entry } from '../core/entry.ts';
 import type { NodeMetrics } from './node-metrics.ts';
@@ -22,14 +24,15 @@ interface ApplierDeps {
 }
 
 /**
- * Applies committed entries in order, and yields to the event loop in between. It does not use a `SliceQueue`, whose `turn` always waits
- * for the event loop: every commit would be answered one turn later.
+ * Applies committed entries in order, and yields to the event loop in between. It draws on the process's budget for long work, but waits in
+ * no `SliceQueue`, because every commit would then be answered one turn later.
  */
 export class Applier {
   readonly #machine: StateMachine;
   readonly #clock: Clock;
   readonly #metrics: NodeMetrics;
   readonly #turnMs: number;
+  readonly #budget: TurnBudget;
   readonly #events: ApplierEvents;
   #queue: Entry[] = [];
   #running: Promise<void> | undefined;
@@ -47,6 +50,7 @@ export class Applier {
     this.#clock = clock;
     this.#metrics = metrics;
     this.#turnMs = turnMs;
+    this.#budget = turnBudgetOf(clock);
     this.applied = applied;
     this.#events = events;
   }
@@ -92,6 +96,7 @@ export class Applier {
         this.#done(entries, results instanceof Promise ? await this.#finish(results) : results);
         nowMs = this.#clock.monotonic();
         this.#metrics.applied(nowMs - startMs);
+        if (!(results instanceof Promise)) this.#budget.charge(nowMs - startMs);
         // Under steady load the queue never becomes empty, so remove applied entries now and then.
         if (at >= this.#queue.length || at >= DROP_APPLIED) {
           this.#queue.splice(0, at);
@@ -117,7 +122,7 @@ export class Applier {
         this.#turnStartMs = undefined;
       });
     }
-    return nowMs - this.#turnStartMs >= this.#turnMs;
+    return nowMs - this.#turnStartMs >= this.#turnMs || this.#budget.restMs <= 0;
   }
 
   #apply(entries: readonly Entry[]): readonly unknown[] | Promise<readonly unknown[]> {

@@ -1,3 +1,4 @@
+// oxlint-disable-next-line lictor/one-time-slicer -- Waiting for the end of the turn gathers a batch here. It slices no work.
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { RaftError } from '../core/errors.ts';
 import type { NodeOptions } from './options.ts';

@@ -1,3 +1,4 @@
+import { turnBudgetOf } from '@lictor/base/system';
 import { LictorError, type Clock, type Timer } from '@lictor/protocol';
 import type { Waiter } from '../state/notifier.ts';
 import type { StateStore } from '../state/store.ts';
@@ -29,7 +30,7 @@ const MAX_IDLE_ANSWERS = 512;
 const MAX_IDLE_ROWS = 500_000;
 /** The number of remembered query keys. An answer is cached only from the second call of a query on. */
 const MAX_SEEN_KEYS = 4096;
-/** The time in ms that one turn of the event loop may spend on evaluations, and the number of callers that it may answer. */
+/** The time in ms that one turn of the event loop may spend on evaluations if the process's budget allows, and the number of callers that it may answer. */
 const TURN_MS = 5;
 const TURN_ANSWERS = 512;
 
@@ -207,7 +208,9 @@ export class SharedQueries {
 
   /** Delivers answers first, then evaluates queries. Remaining work is left to the next turn. */
   #turn(): void {
-    const deadlineMs = this.#clock.monotonic() + TURN_MS;
+    const budget = turnBudgetOf(this.#clock);
+    const startMs = this.#clock.monotonic();
+    const deadlineMs = startMs + Math.min(TURN_MS, budget.restMs);
     let answersLeft = TURN_ANSWERS;
     do {
       if (this.#changedWatches.length > 0) this.#collectChanged();
@@ -220,6 +223,7 @@ export class SharedQueries {
       this.#dirty.delete(query);
       this.#reevaluate(query);
     } while (this.#hasWork && this.#clock.monotonic() < deadlineMs);
+    budget.charge(this.#clock.monotonic() - startMs);
     this.#isScheduled = this.#hasWork;
     if (this.#isScheduled) this.#clock.setTimer(0, () => this.#turn());
   }
