@@ -221,8 +221,6 @@ export {
   /** @deprecated Only Lictor's own packages need this. */
   type ProxyResources,
   /** @deprecated Only Lictor's own packages need this. */
-  type ProxySnapshot,
-  /** @deprecated Only Lictor's own packages need this. */
   type ProxySnapshotChange,
   /** @deprecated Only Lictor's own packages need this. */
   proxySnapshotRequest,

@@ -172,4 +172,5 @@ export * as schema from './schema/index.ts';
 export { decode, DecodeError, type DecodeOptions } from './schema/index.ts';
 export { NO_TOKEN, Secret } from './secret.ts';
 export { API_VERSION, LICTOR_VERSION } from './version.ts';
+export type { ProxySnapshot } from './api/proxy-snapshot.ts';
 export * from './deprecated.ts';
