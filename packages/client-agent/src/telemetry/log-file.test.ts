@@ -10,17 +10,32 @@ const HOUR_MS = 3_600_000;
 let folder: string;
 let clock: FakeClock;
 let told: string[];
+const files: RotatingLogFile[] = [];
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'lictor-log-'));
   clock = new FakeClock(Date.now());
   told = [];
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(async () => {
+  await Promise.all(files.splice(0).map((file) => file.close()));
+  rmSync(folder, { recursive: true, force: true });
+});
 
 function createFile(path: string, options: Partial<LogFileOptions> = {}): RotatingLogFile {
   const listener = { onFailed: () => told.push('failed'), onRecovered: (lines: number) => told.push(`recovered, ${lines} lost`) };
   const onRotationFailed = (): void => void told.push('not renamed');
-  return new RotatingLogFile({ path, rotateBytes: 0, rotateDurationMs: 0, maxFiles: 0, clock, listener, onRotationFailed, ...options });
+  const file = new RotatingLogFile({
+    path,
+    rotateBytes: 0,
+    rotateDurationMs: 0,
+    maxFiles: 0,
+    clock,
+    listener,
+    onRotationFailed,
+    ...options,
+  });
+  files.push(file);
+  return file;
 }
 
 async function writeLines(file: RotatingLogFile, ...lines: readonly string[]): Promise<void> {

@@ -67,6 +67,14 @@ export class RotatingLogFile implements LogWriter {
     return this.#queue.flush();
   }
 
+  /** Writes the queued lines and closes the file. A later line opens it again. */
+  async close(): Promise<void> {
+    await this.flush();
+    const file = this.#current;
+    this.#current = undefined;
+    await file?.handle.close();
+  }
+
   async #write(lines: readonly string[]): Promise<void> {
     const { clock } = this.#options;
     if (clock.monotonic() - this.#failedAtMs < RETRY_MS) throw new Error('the log file could not be written a moment ago');
