@@ -1,3 +1,5 @@
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
@@ -15,6 +17,16 @@ const FIRST = ['sim/src/planted/', 'simulation.long', 'new-tokens.long', 'plante
 /** These run before any test creates a network interface, because Chromium may abort requests when the machine's addresses change. */
 const BROWSER = 'test/ui/';
 
+/** A test with one of these calls changes its process, and so do the simulator's tests, which replace the turns of the event loop. */
+const CHANGES_PROCESS = /\bvi\.(?:mock|doMock|resetModules|useFakeTimers|stubGlobal|stubEnv)\b|\bprocess\.chdir\b|\bprocess\.env\S* = /;
+
+/** The quick tests of packages that can run one after the other in one process. Loading the sources anew would take longer than most of them. */
+const SHARING = globSync('packages/*/src/**/*.test.ts', { cwd: import.meta.dirname })
+  .map((path) => path.replaceAll('\\', '/'))
+  .filter((path) => !/\.long\.test\.ts$|^packages\/sim\//.test(path))
+  .filter((path) => !CHANGES_PROCESS.test(readFileSync(join(import.meta.dirname, path), 'utf8')));
+const NEVER = ['**/node_modules/**', '**/dist/**'];
+
 class SlowFirstSequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const first = [BROWSER, ...FIRST].flatMap((part) => files.filter(({ moduleId }) => moduleId.includes(part)));
@@ -27,8 +39,17 @@ export default defineConfig({
   // Node gets these conditions, too. With `import` among them, `require` would load the ES module of a dual package.
   ssr: { resolve: { conditions: ['lictor-source', 'node'] } },
   test: {
-    include: suite === 'long' ? LONG : QUICK,
-    exclude: ['**/node_modules/**', '**/dist/**', ...(suite === 'quick' ? LONG : [])],
+    projects: [
+      { extends: true, test: { name: 'shared', include: suite === 'long' ? [] : SHARING, isolate: false } },
+      {
+        extends: true,
+        test: {
+          name: 'isolated',
+          include: suite === 'long' ? LONG : QUICK,
+          exclude: [...NEVER, ...SHARING, ...(suite === 'quick' ? LONG : [])],
+        },
+      },
+    ],
     pool: 'forks',
     maxWorkers: 2,
     sequence: { sequencer: SlowFirstSequencer },

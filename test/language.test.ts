@@ -81,5 +81,5 @@ function found(find: (comment: string, source: Source) => string | undefined): r
 /** With the titles of tests. */
 function commentsOf(text: string): readonly string[] {
   const titles = text.matchAll(/^\s*(?:\]\)\(|(?:it|describe)(?:\.\w+)*\()(['"`].*)$/gm);
-  return [...text.matchAll(/\/\*[\s\S]*?\*\/|(?<=^|\s)\/\/.*$/gm), ...titles].map(([comment]) => comment);
+  return [...text.matchAll(/(?<=^|[\s({])\/\*[\s\S]*?\*\/|(?<=^|\s)\/\/.*$/gm), ...titles].map(([comment]) => comment);
 }
