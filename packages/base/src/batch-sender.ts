@@ -18,7 +18,7 @@ export interface BatchSource<Item> {
 export interface BatchSenderOptions {
   /** The largest number of items in one batch. */
   readonly maxItems: number;
-  /** The shortest time in ms from a request to its round, in which further items gather. */
+  /** The shortest time in ms from a request to its round, in which further items gather. With 0, it begins in a microtask. */
   readonly gatherMs: number;
   /** The shortest time in ms between the starts of two rounds, after an urgent request. The pause before a retry grows by it with each failure. */
   readonly urgentIntervalMs: number;
@@ -26,6 +26,8 @@ export interface BatchSenderOptions {
   readonly steadyIntervalMs: number;
   /** The time in ms after which the signal of `send` aborts. */
   readonly sendTimeoutMs: number;
+  /** A constant pause in ms before a retry. Default: a pause that grows from `urgentIntervalMs` to `steadyIntervalMs`. */
+  readonly retryMs?: number;
   /** How often a batch is sent before it is dropped. */
   readonly maxAttempts: number;
   /** The pause in ms after the answer `unsupported`. */
@@ -91,7 +93,7 @@ export class BatchSender<Item> {
     if (this.#isStopped || this.#round !== undefined || !Number.isFinite(this.#intervalMs)) return;
     const dueMs = this.#lastRoundMs + Math.max(this.#intervalMs, this.#pauseMs);
     this.#timer?.cancel();
-    this.#timer = this.#clock.setTimer(Math.max(this.#options.gatherMs, dueMs - this.#clock.monotonic()), () => {
+    this.#timer = callAfter(this.#clock, Math.max(this.#options.gatherMs, dueMs - this.#clock.monotonic()), () => {
       this.#timer = undefined;
       this.#intervalMs = Number.POSITIVE_INFINITY;
       this.#round = this.#runRound().finally(() => {
@@ -120,7 +122,7 @@ export class BatchSender<Item> {
     const delivery = await this.#source.send(this.#batch, inFlight.signal).catch(() => undefined);
     timeout.cancel();
     if (delivery === undefined && ++this.#failures < maxAttempts) {
-      this.#pauseMs = Math.min(steadyIntervalMs, this.#failures * urgentIntervalMs);
+      this.#pauseMs = this.#options.retryMs ?? Math.min(steadyIntervalMs, this.#failures * urgentIntervalMs);
       return false;
     }
     if (delivery !== 'taken') this.#source.onLoss();
@@ -129,4 +131,12 @@ export class BatchSender<Item> {
     this.#pauseMs = delivery === 'unsupported' ? unsupportedPauseMs : 0;
     return this.#pauseMs === 0;
   }
+}
+
+/** Uses no timer when there is no delay, so the callback also runs while the clock of a test stands still. */
+function callAfter(clock: Clock, delayMs: number, callback: () => void): Timer {
+  if (delayMs > 0) return clock.setTimer(delayMs, callback);
+  let isCancelled = false;
+  queueMicrotask(() => isCancelled || callback());
+  return { cancel: () => (isCancelled = true) };
 }

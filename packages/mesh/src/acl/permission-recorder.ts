@@ -1,3 +1,4 @@
+import { type BatchDelivery, BatchSender, type BatchSenderOptions } from '@lictor/base';
 import {
   type AclObservation,
   type AclResource,
@@ -7,7 +8,6 @@ import {
   type ResolvedToken,
   type Secret,
   type ServerRpc,
-  sleep,
 } from '@lictor/protocol';
 import type { AclObserver } from './authorizers.ts';
 
@@ -20,8 +20,18 @@ export interface PermissionRecorderDeps {
 /** The limits of a token's record: the number of observations for each resource, and the length of a name. */
 export const MAX_OBSERVATIONS = 1000;
 export const MAX_OBSERVED_NAME = 1024;
-const BATCH_SIZE = 200;
-const RETRY_MS = 5000;
+/** Observations are sent as soon as the current query has been evaluated, and again until the leader has them. */
+const SENDING: BatchSenderOptions = {
+  maxItems: 200,
+  gatherMs: 0,
+  urgentIntervalMs: 0,
+  steadyIntervalMs: 0,
+  retryMs: 5000,
+  maxAttempts: Number.POSITIVE_INFINITY,
+  sendTimeoutMs: 60_000,
+  unsupportedPauseMs: 0,
+  stopTimeoutMs: 0,
+};
 
 /** Returns a key that is equal for observations of the same permission. */
 export function observationKey({ Resource, Access, Prefix, Segment }: AclObservation): string {
@@ -41,19 +51,25 @@ export function createPermissionRecorder(
   const seen = new Map<AclResource, Set<string>>();
   const unsent: AclObservation[] = [];
 
-  async function send(): Promise<void> {
-    while (unsent.length > 0 && !stopped.aborted) {
-      const observations = unsent.slice(0, BATCH_SIZE);
-      try {
-        await deps.server.call('ACL.Observe', { observations }, { token, signal: stopped });
-        unsent.splice(0, observations.length);
-      } catch (thrown) {
-        const { code } = LictorError.from(thrown);
-        if (code === 'permission-denied' || code === 'acl-disabled') unsent.length = 0;
-        else await sleep(deps.clock, RETRY_MS, stopped).catch(() => undefined);
-      }
+  function* takeDue(): Generator<AclObservation> {
+    for (let next = unsent.shift(); next !== undefined; next = unsent.shift()) yield next;
+  }
+
+  async function send(observations: AclObservation[], timeout: AbortSignal): Promise<BatchDelivery> {
+    if (stopped.aborted) return 'refused';
+    try {
+      await deps.server.call('ACL.Observe', { observations }, { token, signal: AbortSignal.any([stopped, timeout]) });
+      return 'taken';
+    } catch (thrown) {
+      const { code } = LictorError.from(thrown);
+      if (code === 'permission-denied' || code === 'acl-disabled' || stopped.aborted) return 'refused';
+      throw thrown;
     }
   }
+
+  // A token that the leader has refused would be refused for the remaining observations too.
+  const onLoss = (): void => void unsent.splice(0);
+  const sender = new BatchSender({ takeDue, send, onLoss, needsRound: () => unsent.length > 0 }, SENDING, deps.clock);
 
   return (whole) => {
     // Both limits are exceeded by one, so that the leader marks the record as truncated.
@@ -65,7 +81,7 @@ export function createPermissionRecorder(
     seen.set(Resource, keys.add(key));
     if (!Allowed)
       deps.logger.warn('ACL token lacks a permission', { accessorID: accessorId, permission: `${Resource}:${Access}`, on: Segment });
-    // Sending waits until the current query has been evaluated, so that one RPC carries all of its observations.
-    if (unsent.push(observation) === 1) queueMicrotask(() => void send());
+    unsent.push(observation);
+    sender.request(true);
   };
 }
