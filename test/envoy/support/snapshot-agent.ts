@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { loadAgentConfig, startProcessAgent } from '../../../packages/agent/src/index.ts';
 import { systemClock } from '../../../packages/base/src/system/index.ts';
-import { LogHub } from '../../../packages/client-agent/src/internal.ts';
+import { LogHub } from '../../../packages/client-agent/src/index.ts';
 import { NOTHING_REQUESTED, systemLoadEnvironment } from '../../../packages/config/src/index.ts';
 import { NO_TOKEN } from '../../../packages/protocol/src/index.ts';
 import type { ProxySnapshot } from '../../../packages/protocol/src/internal.ts';
