@@ -139,6 +139,11 @@ describe('client agents', () => {
   });
 
   it('are removed from the catalog when they leave', async () => {
+    // The servers have just been restarted. A client tells of its leave only those members that it takes to be alive.
+    await until(async () => {
+      const views = await Promise.all([...cluster.servers, other].map((agent) => agent.json<{ Status: number }[]>('/v1/agent/members')));
+      return views.every((members) => members.filter(({ Status }) => Status === 1).length === cluster.servers.length + 2);
+    }, 'all agents know each other again');
     expect(await other.lictor('leave')).toMatchObject({ code: 0 });
     expect(await other.exited()).toBe(0);
     await until(async () => {
