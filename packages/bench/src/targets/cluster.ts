@@ -3,15 +3,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from '@lictor/protocol/testing';
 import { Program, until } from '@lictor/test-kit';
+import { agentFlags, PORTS } from './agent-flags.ts';
 import { processorTimeMs } from './processor-time.ts';
 import type { Target } from './target.ts';
 
-const PORTS = ['http', 'dns', 'grpc', 'server', 'serf-lan', 'serf-wan'] as const;
 const SERVERS = 3;
 const LOG_TAIL = 2000;
 
-/** Both targets use Consul's fastest timing for production and allow more than the default of 200 connections per client. */
-const CONFIG = 'performance { raft_multiplier = 1 } limits { http_max_conns_per_client = 10000 }';
+/** Both targets use Consul's fastest timing for production. */
+const CONFIG = 'performance { raft_multiplier = 1 }';
 
 /** One agent of a cluster, with its own data directory. */
 export class BenchServer extends Program {
@@ -38,7 +38,7 @@ export class BenchServer extends Program {
       '-log-level=warn',
       `-hcl=${CONFIG} ${hcl}`,
       ...joins.map((address) => `-retry-join=${address}`),
-      ...PORTS.map((port, position) => `-${port}-port=${ports[position] ?? 0}`),
+      ...agentFlags(command, ports),
     ];
     super({ name, command, args, folder });
     this.port = ports[0] ?? 0;

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { freePorts } from '@lictor/protocol/testing';
 import { Program } from '@lictor/test-kit';
+import { agentFlags, PORTS } from './agent-flags.ts';
 import { processorTimeMs } from './processor-time.ts';
 
 const ROOT = resolve(import.meta.dirname, '../../../..');
@@ -14,14 +15,12 @@ export interface Target {
 }
 
 export const LICTOR: Target = { name: 'lictor', command: join(ROOT, 'packages/cli/bin/lictor') };
-/** Consul 1.8.7, whose path is in LICTOR_BENCH_CONSUL. docs/benchmarks.md explains how to get it. */
+/** Consul 1.21 or 1.8.7, whose path is in LICTOR_BENCH_CONSUL. */
 export const CONSUL: Target | undefined =
   process.env['LICTOR_BENCH_CONSUL'] === undefined ? undefined : { name: 'consul', command: process.env['LICTOR_BENCH_CONSUL'] };
 /** Another build of Lictor, whose `bin/lictor` is in LICTOR_BENCH_BASELINE. */
 export const BASELINE: Target | undefined =
   process.env['LICTOR_BENCH_BASELINE'] === undefined ? undefined : { name: 'lictor', command: process.env['LICTOR_BENCH_BASELINE'] };
-
-const PORTS = ['http', 'dns', 'grpc', 'server', 'serf-lan', 'serf-wan'] as const;
 
 /** The token that may do everything on an agent with ACLs. */
 export const MANAGEMENT_TOKEN = '5ec2e700-0000-4000-8000-000000000001';
@@ -56,7 +55,7 @@ export class DevAgent {
   static async start(target: Target, { hasAcls = false }: DevAgentOptions = {}): Promise<DevAgent> {
     const ports = await freePorts(PORTS.length);
     const folder = mkdtempSync(join(tmpdir(), 'lictor-bench-'));
-    const flags = PORTS.map((name, position) => `-${name}-port=${ports[position]}`);
+    const flags = agentFlags(target.command, ports);
     const startedMs = performance.now();
     const args = ['agent', '-dev', '-node=bench', '-log-level=error', ...flags, ...(hasAcls ? [`-hcl=${ACL_CONFIG}`] : [])];
     const agent = new Program({ name: 'agent', command: target.command, args, folder });
