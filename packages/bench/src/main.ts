@@ -11,6 +11,7 @@ const HELP = `Usage: npm run bench -- [options]
 
   --rounds=3       how often each row is measured; the table shows medians
   --only=KV,proxy  only the rows whose names contain one of these
+  --size=1         the factor for large states, such as 0.05 to try a row
   --json=FILE      also writes the results to a file
   --page=FILE      also writes them into the tables of a page, such as docs/benchmarks.md
   --list           prints the rows' names
@@ -22,6 +23,7 @@ const { values } = parseArgs({
   options: {
     rounds: { type: 'string', default: '3' },
     only: { type: 'string', default: '' },
+    size: { type: 'string', default: '1' },
     json: { type: 'string', default: '' },
     page: { type: 'string', default: '' },
     list: { type: 'boolean', default: false },
@@ -53,9 +55,9 @@ async function measureRows(): Promise<void> {
 async function measure(row: Row): Promise<RowResult> {
   const samples: Record<Target['name'], (number | Rate)[]> = { lictor: [], consul: [] };
   const bare: number[] = [];
-  for (let round = 0; round < rounds; round++) {
+  for (let round = 0; round < (row.rounds ?? rounds); round++) {
     for (const target of targets.filter(({ name }) => row.only === undefined || row.only === name))
-      samples[target.name].push(await row.measure(target));
+      samples[target.name].push(await row.measure(target, { size: Number(values.size) }));
     if (row.measureBareServer !== undefined) bare.push(await row.measureBareServer());
   }
   return {

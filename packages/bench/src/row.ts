@@ -1,6 +1,12 @@
 import type { Rate } from './load/rate.ts';
 import type { Target } from './targets/target.ts';
 
+/** What the command line says about every row. */
+export interface Settings {
+  /** The factor for the size of large states; 1 is the size that a row states. */
+  readonly size: number;
+}
+
 /** One line of the table: a measurement in one unit. */
 export interface Row {
   readonly name: string;
@@ -11,7 +17,9 @@ export interface Row {
   readonly goal: { readonly ratio: number } | { readonly atMost: number } | { readonly atLeast: number };
   /** Set for a measurement that only one target supports. */
   readonly only?: Target['name'];
-  measure(target: Target): Promise<number | Rate>;
+  /** Set for a measurement that takes too long to repeat. */
+  readonly rounds?: 1;
+  measure(target: Target, settings: Settings): Promise<number | Rate>;
   /** Measures the rate of a bare node:http server that replays Lictor's last response, which shows what Node itself allows. */
   measureBareServer?(): Promise<number>;
 }

@@ -12,6 +12,7 @@ import { raftLargeRows } from './raft-large.ts';
 import { raftLoadRows } from './raft-load.ts';
 import { raftRestartRows } from './raft-restart.ts';
 import { sdkRows } from './sdk.ts';
+import { snapshotRows } from './snapshot.ts';
 
 export const ROWS: readonly Row[] = [
   ...agentRows,
@@ -24,6 +25,7 @@ export const ROWS: readonly Row[] = [
   ...raftLoadRows,
   ...raftLargeRows,
   ...raftFaultRows,
+  ...snapshotRows,
   ...clientRows,
   ...clientWatcherRows,
 ];

@@ -23,8 +23,9 @@ export const raftFaultRows: readonly Row[] = [
     name: `raft catch-up of a follower ${BEHIND_ENTRIES.toLocaleString('en')} entries behind`,
     unit: 'ms',
     better: 'less',
-    goal: { atMost: 10_000 },
-    measure: (target) => withCluster(target, catchUpMs),
+    goal: { atMost: 1000 },
+    rounds: 1,
+    measure: (target, { size }) => withCluster(target, (cluster) => catchUpMs(cluster, Math.ceil(BEHIND_ENTRIES * size))),
   },
 ];
 
@@ -55,20 +56,33 @@ async function firstWrite(server: BenchServer, path: string): Promise<void> {
   clearInterval(timer);
 }
 
-/** Returns the time from a follower's start until it has all missed writes, while further writes arrive. */
-async function catchUpMs(cluster: BenchCluster): Promise<number> {
+/**
+ * Returns the time from a follower's start until it has all missed writes, while further writes arrive. A stale read alone does not show
+ * that, because a server that has not heard from a leader forwards it. The follower's own applied index must have passed those writes too.
+ */
+async function catchUpMs(cluster: BenchCluster, entries: number): Promise<number> {
   const follower = await cluster.follower();
   await follower.kill();
   const { port } = await cluster.ready();
   const load = { host: '127.0.0.1', port, request: (sequence: number) => requestBytes('PUT', `/v1/kv/bench/${sequence % 10_000}`, VALUE) };
-  await sendAll({ ...load, connections: 256 }, BEHIND_ENTRIES);
+  await sendAll({ ...load, connections: 256 }, entries);
   const leader = await cluster.ready();
   await leader.put('/v1/kv/bench/marker', VALUE);
-  const goesOn = loadHttp({ ...load, connections: GOING_ON_CONNECTIONS, durationMs: 15_000 });
+  const missedIndex = await leader.appliedIndex();
+  if (missedIndex < entries) throw new Error(`the leader has applied only ${missedIndex} entries`);
+  let isBehind = true;
+  const write = async (): Promise<void> => {
+    while (isBehind) await loadHttp({ ...load, connections: GOING_ON_CONNECTIONS, durationMs: 500 });
+  };
+  const goesOn = write();
   const startedMs = performance.now();
   follower.start();
-  await until(() => follower.get('/v1/kv/bench/marker?stale'), 'the marker');
-  const elapsedMs = performance.now() - startedMs;
-  await goesOn;
-  return elapsedMs;
+  try {
+    await until(async () => (await follower.appliedIndex()) >= missedIndex, 'the follower has applied the missed entries');
+    await until(() => follower.get('/v1/kv/bench/marker?stale'), 'the marker');
+    return performance.now() - startedMs;
+  } finally {
+    isBehind = false;
+    await goesOn;
+  }
 }

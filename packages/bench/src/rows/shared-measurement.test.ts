@@ -10,7 +10,7 @@ it('a shared measurement runs once for all rows in each round of each target', a
   const consul: Target = { name: 'consul', command: '' };
   const rounds = [lictor, consul, lictor];
   const values: number[] = [];
-  for (const row of [first, second]) for (const target of rounds) values.push(await row(target));
+  for (const row of [first, second]) for (const target of rounds) values.push(await row(target, { size: 1 }));
   expect(values).toEqual([1, 2, 3, 10, 20, 30]);
   expect(measured).toEqual(['lictor', 'consul', 'lictor']);
 });

@@ -10,8 +10,8 @@ import type { Target } from './target.ts';
 const SERVERS = 3;
 const LOG_TAIL = 2000;
 
-/** Both targets use Consul's fastest timing for production. */
-const CONFIG = 'performance { raft_multiplier = 1 }';
+/** Both targets use Consul's fastest timing for production, and keep a server that was killed as a voter. */
+const CONFIG = 'performance { raft_multiplier = 1 } autopilot { cleanup_dead_servers = false }';
 
 /** One agent of a cluster, with its own data directory. */
 export class BenchServer extends Program {
@@ -65,6 +65,12 @@ export class BenchServer extends Program {
     } catch {
       return false;
     }
+  }
+
+  /** The index of the last log entry that this server has applied; 0 while it does not answer. */
+  async appliedIndex(): Promise<number> {
+    const self = JSON.parse((await this.get('/v1/agent/self')) ?? '{}') as { Stats?: { raft?: { applied_index?: string } } };
+    return Number(self.Stats?.raft?.applied_index ?? 0);
   }
 
   /** Resident memory in MiB. */
@@ -129,14 +135,14 @@ export class BenchCluster {
     this.#folder = folder;
   }
 
-  static async start(target: Target): Promise<BenchCluster> {
+  static async start(target: Target, count: number): Promise<BenchCluster> {
     const folder = mkdtempSync(join(tmpdir(), `lictor-bench-${target.name}-`));
-    const ports = await freePorts(SERVERS * PORTS.length);
+    const ports = await freePorts(count * PORTS.length);
     const ofServer = (server: number): number[] => ports.slice(server * PORTS.length, (server + 1) * PORTS.length);
-    const joins = Array.from({ length: SERVERS }, (_, server) => `127.0.0.1:${ofServer(server)[4] ?? 0}`);
+    const joins = Array.from({ length: count }, (_, server) => `127.0.0.1:${ofServer(server)[4] ?? 0}`);
     // LICTOR_BENCH_LICTOR names another build of Lictor for comparisons.
     const command = (target.name === 'lictor' ? process.env['LICTOR_BENCH_LICTOR'] : undefined) ?? target.command;
-    const servers = joins.map((_, server) => new BenchServer(command, folder, `s${server + 1}`, ofServer(server), joins));
+    const servers = joins.map((_, server) => new BenchServer(command, folder, `s${server + 1}`, ofServer(server), joins, count));
     const cluster = new BenchCluster(target, servers, folder);
     for (const server of servers) server.start();
     try {
@@ -179,8 +185,8 @@ export class BenchCluster {
   }
 }
 
-export async function withCluster<T>(target: Target, measure: (cluster: BenchCluster) => Promise<T>): Promise<T> {
-  const cluster = await BenchCluster.start(target);
+export async function withCluster<T>(target: Target, measure: (cluster: BenchCluster) => Promise<T>, servers = SERVERS): Promise<T> {
+  const cluster = await BenchCluster.start(target, servers);
   try {
     return await measure(cluster);
   } finally {
