@@ -1,12 +1,12 @@
 import type { Socket } from 'node:net';
-import { acquireBuffer, releaseBuffer } from './buffer-pool.ts';
+import { acquireBuffer, MAX_BUFFER_BYTES, releaseBuffer } from './buffer-pool.ts';
 
 /** A write of at most this size gets a small buffer of its own when nothing is queued. Most requests and replies take this path. */
 const SMALL_BYTES = 4096;
-/** Node passes on full TLS records (RFC 8446 section 5.1) one by one. Those of one event-loop turn are gathered into one write. */
+/** Node passes on TLS records (RFC 8446 section 5.1) one by one. After a full one, less a few bytes of framing, more are likely to follow. */
 const FULL_RECORD_BYTES = 16 * 1024;
-const GATHER_BYTES = 64 * 1024;
-/** Above this many queued bytes the writer is asked to pause, below half of it to continue. */
+const FRAMING_BYTES = 16;
+/** Above this many unsent bytes the writer is asked to pause, below half of it to continue. */
 const HIGH_WATER_BYTES = 256 * 1024;
 const LOW_WATER_BYTES = HIGH_WATER_BYTES / 2;
 
@@ -22,9 +22,13 @@ interface OutgoingBuffer {
  *    garbage collector. (Buffers count as external memory. At 3 Gbit/s V8 would collect them a dozen times a second, which took a
  *    third of all CPU time.)
  * 2. The socket has one write at a time; bytes that arrive meanwhile are gathered into the next one.
- * 3. Queued bytes are bounded by the high-water mark and one chunk.
+ * 3. The TLS records that one connection delivers in a row are gathered into one write, which waits at most for the end of the
+ *    event-loop turn. Only one outbox gathers at a time, so all streams can use the same few buffers.
+ * 4. Unsent bytes are bounded by the high-water mark and one chunk.
  */
 export class Outbox {
+  static #gathering: Outbox | undefined;
+
   readonly #socket: Socket;
   readonly #onDrain: () => void;
   readonly #onWritten: (error?: Error | null) => void;
@@ -35,7 +39,6 @@ export class Outbox {
   #isWriting = false;
   #waitingBytes = 0;
   #wantsDrain = false;
-  #flushScheduled = false;
   /** Bytes that are sent with the next write, or alone when their delay has passed. */
   #postponed: Uint8Array | undefined;
 
@@ -53,13 +56,12 @@ export class Outbox {
       this.#writeSmall(chunk, head, bytes);
       return true;
     }
-    if (head !== undefined) this.#append(head);
-    this.#append(chunk);
-    if (!this.#isWriting) {
-      if (chunk.length === FULL_RECORD_BYTES && this.#waitingBytes < GATHER_BYTES) this.#scheduleFlush();
-      else this.#flush();
-    }
-    if (this.#waitingBytes < HIGH_WATER_BYTES) return true;
+    if (chunk.length <= FULL_RECORD_BYTES && chunk.length >= FULL_RECORD_BYTES - FRAMING_BYTES) Outbox.#gatherIn(this);
+    const expectedBytes = Outbox.#gathering === this ? MAX_BUFFER_BYTES : this.#waitingBytes + bytes;
+    if (head !== undefined) this.#append(head, expectedBytes);
+    this.#append(chunk, expectedBytes);
+    this.#flush();
+    if (this.#unsentBytes < HIGH_WATER_BYTES) return true;
     this.#wantsDrain = true;
     return false;
   }
@@ -83,6 +85,20 @@ export class Outbox {
     this.#socket.end();
   }
 
+  /** Makes another outbox, or none, the one that gathers, and lets the previous one write. */
+  static #gatherIn(outbox: Outbox | undefined): void {
+    const previous = Outbox.#gathering;
+    if (previous === outbox) return;
+    Outbox.#gathering = outbox;
+    if (previous === undefined) setImmediate(() => Outbox.#gatherIn(undefined));
+    else previous.#flush();
+  }
+
+  /** A write that the kernel has taken at once does not count, although its callback is still to come. */
+  get #unsentBytes(): number {
+    return this.#waitingBytes + Math.min(this.#written?.length ?? 0, this.#socket.writableLength);
+  }
+
   #writeWithPostponed(chunk: Uint8Array, head: Uint8Array | undefined): boolean {
     const postponed = this.#postponed ?? new Uint8Array();
     this.#postponed = undefined;
@@ -103,10 +119,10 @@ export class Outbox {
     this.#socket.write(copy, this.#onWritten);
   }
 
-  #append(bytes: Uint8Array): void {
+  #append(bytes: Uint8Array, expectedBytes: number): void {
     let from = 0;
     while (from < bytes.length) {
-      this.#filling ??= { buffer: acquireBuffer(), length: 0 };
+      this.#filling ??= { buffer: acquireBuffer(expectedBytes), length: 0 };
       const { buffer, length } = this.#filling;
       const take = Math.min(bytes.length - from, buffer.length - length);
       buffer.set(from === 0 && take === bytes.length ? bytes : bytes.subarray(from, from + take), length);
@@ -127,21 +143,12 @@ export class Outbox {
   }
 
   #flush(): void {
-    if (this.#isWriting) return;
+    if (this.#isWriting || (Outbox.#gathering === this && this.#full.length === 0)) return;
     const next = this.#next();
     if (next === undefined) return;
     this.#isWriting = true;
     this.#written = next;
     this.#socket.write(next.buffer.subarray(0, next.length), this.#onWritten);
-  }
-
-  #scheduleFlush(): void {
-    if (this.#flushScheduled) return;
-    this.#flushScheduled = true;
-    setImmediate(() => {
-      this.#flushScheduled = false;
-      this.#flush();
-    });
   }
 
   /** The socket has finished a write. After an error the buffer is not reused, because the kernel may still read it. */
@@ -157,7 +164,7 @@ export class Outbox {
     }
     if (done !== undefined) releaseBuffer(done.buffer);
     if (this.#waitingBytes > 0) this.#flush();
-    if (!this.#wantsDrain || this.#waitingBytes > LOW_WATER_BYTES) return;
+    if (!this.#wantsDrain || this.#unsentBytes > LOW_WATER_BYTES) return;
     this.#wantsDrain = false;
     this.#onDrain();
   }

@@ -1,7 +1,11 @@
 import type { Socket } from 'node:net';
+import { MAX_BUFFER_BYTES } from './buffer-pool.ts';
 
-/** The largest socket read. TLS passes on at most one record of 16 KiB at a time. */
-const READ_BYTES = 128 * 1024;
+/**
+ * The largest socket read. With the 4 bytes of a tunnel's frame header it fills one write of whole TLS records. TLS passes on at most one
+ * record of 16 KiB at a time.
+ */
+const READ_BYTES = MAX_BUFFER_BYTES - 4;
 /** All sockets of the process share this buffer: reads are synchronous, and no handler keeps the bytes. */
 const shared = Buffer.allocUnsafeSlow(READ_BYTES);
 
