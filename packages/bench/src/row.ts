@@ -1,64 +1,86 @@
-import type { Rate } from './load/rate.ts';
+import { type Load, median, type Sample } from './load/sample.ts';
+import type { Scope } from './targets/scope.ts';
 import type { Target } from './targets/target.ts';
 
-/** What the command line says about every row. */
-export interface Settings {
-  /** The factor for the size of large states; 1 is the size that a row states. */
-  readonly size: number;
+/** What Lictor should reach. A goal is met when all its parts are. */
+export interface Goal {
+  /** The lowest acceptable ratio to the peer. */
+  readonly ratio?: number;
+  /** How many times as much processor time the peer must need for a request. */
+  readonly processorRatio?: number;
+  readonly atMost?: number;
+  readonly atLeast?: number;
 }
 
-/** One line of the table: a measurement in one unit. */
-export interface Row {
+interface RowHead {
   readonly name: string;
   readonly unit: string;
   /** Whether more or less is better. Ratios are computed so that above 1 always means that Lictor is better. */
   readonly better: 'more' | 'less';
-  /** The lowest acceptable ratio, or the highest or lowest acceptable value. */
-  readonly goal: { readonly ratio: number } | { readonly atMost: number } | { readonly atLeast: number };
-  /** Set for a measurement that only one target supports. */
-  readonly only?: Target['name'];
-  /** Set for a measurement that takes too long to repeat. */
-  readonly rounds?: 1;
-  measure(target: Target, settings: Settings): Promise<number | Rate>;
-  /** Measures the rate of a bare node:http server that replays Lictor's last response, which shows what Node itself allows. */
-  measureBareServer?(): Promise<number>;
+  readonly goal?: Goal;
+  /** The program that Lictor is compared with. Default: Consul. */
+  readonly peer?: 'envoy' | 'none';
+  /** A program that has to be on the PATH. */
+  readonly needs?: string;
 }
 
-/** The medians of a row's rounds. */
-export interface Figures {
-  readonly value: number;
-  readonly processorUs?: number;
+/** A row that starts its programs again in every round. */
+export interface ValueRow extends RowHead {
+  /** Set for a measurement that takes too long to repeat. */
+  readonly rounds?: 1;
+  measure(target: Target, scope: Scope): Promise<number | Sample>;
+}
+
+/** A row that starts its programs once. Its load is measured in their first seconds, and in rounds after a warm-up. */
+export interface LoadRow extends RowHead {
+  /** How long the load runs between the first seconds and the rounds. Default: 1 s. */
+  readonly warmUpMs?: number;
+  start(target: Target, scope: Scope): Promise<Load>;
+}
+
+/** One line of the table: a measurement in one unit. */
+export type Row = ValueRow | LoadRow;
+
+/** The medians of a row's rounds for one program. */
+export interface Figures extends Sample {
+  readonly firstSeconds?: Sample | undefined;
 }
 
 export interface RowResult {
   readonly row: Row;
   readonly lictor: Figures;
-  readonly consul?: Figures;
-  /** The rate of the bare server. */
-  readonly bare?: number;
+  readonly peer?: Figures & { readonly label: string };
 }
 
-export function median(values: readonly number[]): number {
-  const sorted = values.toSorted((a, b) => a - b);
-  const middle = Math.floor(sorted.length / 2);
-  return sorted.length % 2 === 1 ? (sorted[middle] ?? Number.NaN) : ((sorted[middle - 1] ?? 0) + (sorted[middle] ?? 0)) / 2;
+export function summarize(samples: readonly Sample[]): Sample {
+  const medianOf = (key: keyof Sample): number | undefined => {
+    const values = samples.flatMap((sample) => sample[key] ?? []);
+    return values.length === 0 ? undefined : median(values);
+  };
+  return {
+    value: medianOf('value') ?? Number.NaN,
+    p99Ms: medianOf('p99Ms'),
+    processorUs: medianOf('processorUs'),
+    clientUs: medianOf('clientUs'),
+  };
 }
 
-export function summarize(samples: readonly (number | Rate)[]): Figures {
-  const value = median(samples.map((sample) => (typeof sample === 'number' ? sample : sample.perSecond)));
-  const costs = samples.flatMap((sample) => (typeof sample === 'number' ? [] : [sample.processorUs]));
-  return costs.length === 0 ? { value } : { value, processorUs: median(costs) };
+/** Compares Lictor with its peer; above 1 means that Lictor is better. Undefined when the peer was not measured. */
+export function ratioOf({ row, lictor, peer }: RowResult): number | undefined {
+  if (peer === undefined) return undefined;
+  return row.better === 'more' ? lictor.value / peer.value : peer.value / lictor.value;
 }
 
-/** Compares Lictor with Consul; above 1 means that Lictor is better. Undefined when Consul was not measured. */
-export function ratioOf({ row, lictor, consul }: RowResult): number | undefined {
-  if (consul === undefined) return undefined;
-  return row.better === 'more' ? lictor.value / consul.value : consul.value / lictor.value;
-}
-
+/** Undefined for a row without a goal, and when the goal needs a peer that was not measured. */
 export function meetsGoal(result: RowResult): boolean | undefined {
-  if ('atMost' in result.row.goal) return result.lictor.value <= result.row.goal.atMost;
-  if ('atLeast' in result.row.goal) return result.lictor.value >= result.row.goal.atLeast;
-  const ratio = ratioOf(result);
-  return ratio === undefined ? undefined : ratio >= result.row.goal.ratio;
+  const { row, lictor, peer } = result;
+  if (row.goal === undefined) return undefined;
+  const { ratio, processorRatio, atMost = Infinity, atLeast = -Infinity } = row.goal;
+  if (peer === undefined && (ratio ?? processorRatio) !== undefined) return undefined;
+  return (
+    lictor.value <= atMost &&
+    lictor.value >= atLeast &&
+    (ratio === undefined || (ratioOf(result) ?? 0) >= ratio) &&
+    (processorRatio === undefined || (peer?.processorUs ?? 0) / (lictor.processorUs ?? Infinity) >= processorRatio)
+  );
 }

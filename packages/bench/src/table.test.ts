@@ -1,17 +1,56 @@
 import { describe, expect, it } from 'vitest';
-import type { Row } from './row.ts';
-import { formatRow, updatePage } from './table.ts';
+import { updatePage } from './page.ts';
+import { meetsGoal, type Row, type RowResult } from './row.ts';
+import { formatRow } from './table.ts';
 
 const row: Row = { name: 'KV GET', unit: 'req/s', better: 'more', goal: { ratio: 1.3 }, measure: () => Promise.resolve(0) };
-const result = { row, lictor: { value: 63_812, processorUs: 14.71 }, consul: { value: 37_700, processorUs: 41.2 }, bare: 90_123 };
+const lictor = { value: 63_812, p99Ms: 1.234, processorUs: 14.71, clientUs: 9, firstSeconds: { value: 30_000, p99Ms: 5, processorUs: 40 } };
+const peer = {
+  label: 'Consul 1.21.5',
+  value: 37_700,
+  p99Ms: 4,
+  processorUs: 41.2,
+  firstSeconds: { value: 36_000, p99Ms: 6, processorUs: 42 },
+};
+const result: RowResult = { row, lictor, peer };
 
 describe('a row of the table', () => {
-  it('shows values, their ratio, what a request costs and the bare server', () => {
-    expect(formatRow(result)).toBe('| KV GET | 63,800 req/s | 37,700 req/s | 1.7x | 14.7 us | 41.2 us | 90,100 req/s | 1.3x | yes |');
+  it('shows values, their ratio, the goal and what a request costs, after the warm-up and at first', () => {
+    expect(formatRow(result)).toBe(
+      '| KV GET | 63,800 req/s | 37,700 req/s | Consul 1.21.5 | 1.69x | 1.3x | yes | 1.23 / 4 ms | 14.7 / 41.2 us ' +
+        '| 30,000 / 36,000 req/s | 5 / 6 ms | 40 / 42 us | 9 us |',
+    );
   });
 
-  it('replaces the row of a page, as far as its table has columns', () => {
-    const page = '# Title\n| measurement | Lictor | Consul |\n|---|---|---|\n| KV GET | 1 | 2 |\n| KV GET twice | 1 | 2 |\n';
-    expect(updatePage(page, result)).toBe(page.replace('| KV GET | 1 | 2 |', '| KV GET | 63,800 req/s | 37,700 req/s |'));
+  it.each([
+    [{ ratio: 1.7 }, false],
+    [{ ratio: 1.5, processorRatio: 2.5 }, true],
+    [{ ratio: 1.5, processorRatio: 3 }, false],
+    [{ atMost: 60_000 }, false],
+    [{ atLeast: 60_000 }, true],
+  ])('with the goal %j is met: %s', (goal, isMet) => {
+    expect(meetsGoal({ ...result, row: { ...row, goal } })).toBe(isMet);
+  });
+
+  it('has no verdict on a ratio without the peer', () => {
+    expect(meetsGoal({ row, lictor })).toBeUndefined();
+  });
+});
+
+describe('a page', () => {
+  const pageOf = (heading: string): string =>
+    `# Title\n| measurement | Lictor | ${heading} | met |\n|---|---|---|---|\n| KV GET | 1 | 2 | - |\n| KV GET twice | 1 | 2 | - |\n`;
+
+  it.each(['peer', 'Consul 1.21', 'Consul 1.21.5'])('gets the columns of its table, with the heading %s', (heading) => {
+    const page = pageOf(heading);
+    expect(updatePage(page, result)).toBe(page.replace('| KV GET | 1 | 2 | - |', '| KV GET | 63,800 req/s | 37,700 req/s | yes |'));
+  });
+
+  it.each(['Consul 1.8.7', 'Consul 1.2', 'Envoy 1.40'])('takes no result against Consul 1.21 under the heading %s', (heading) => {
+    expect(updatePage(pageOf(heading), result)).toBeUndefined();
+  });
+
+  it('keeps a comparison when only Lictor was measured', () => {
+    expect(updatePage(pageOf('Consul 1.21'), { row, lictor })).toBeUndefined();
   });
 });

@@ -1,55 +1,70 @@
-import { meetsGoal, ratioOf, type RowResult } from './row.ts';
+import type { Sample } from './load/sample.ts';
+import { meetsGoal, ratioOf, type Row, type RowResult } from './row.ts';
 
-export const TABLE_HEAD = [
-  '| measurement | Lictor | Consul | ratio | processor time: Lictor | Consul | node:http | goal | met |',
-  '|---|---|---|---|---|---|---|---|---|',
-].join('\n');
+/** The columns by their headings. A cell with two figures has Lictor's first. */
+export const COLUMNS: Readonly<Record<string, (result: RowResult) => string>> = {
+  measurement: ({ row }) => row.name,
+  Lictor: ({ row, lictor }) => formatFigures([lictor.value], row.unit),
+  peer: ({ row, peer }) => formatFigures([peer?.value], row.unit),
+  against: ({ peer }) => peer?.label ?? '-',
+  ratio: (result) => formatRatio(ratioOf(result)),
+  goal: ({ row }) => formatGoal(row),
+  met: (result) => formatVerdict(meetsGoal(result)),
+  p99: (result) => formatFigures(warm(result, 'p99Ms'), 'ms'),
+  'processor time': (result) => formatFigures(warm(result, 'processorUs'), 'us'),
+  'at first': (result) => formatFigures(first(result, 'value'), result.row.unit),
+  'p99 at first': (result) => formatFigures(first(result, 'p99Ms'), 'ms'),
+  'processor time at first': (result) => formatFigures(first(result, 'processorUs'), 'us'),
+  client: (result) => formatFigures(warm(result, 'clientUs'), 'us'),
+};
+
+export const TABLE_HEAD = `${formatCells(Object.keys(COLUMNS))}\n${'|---'.repeat(Object.keys(COLUMNS).length)}|`;
 
 export function formatRow(result: RowResult): string {
-  const { goal, unit } = result.row;
-  const isMet = meetsGoal(result);
-  const wanted = 'ratio' in goal ? `${goal.ratio}x` : `${'atMost' in goal ? `<= ${goal.atMost}` : `>= ${goal.atLeast}`} ${unit}`;
-  return formatCells([...cellsOf(result).map((cell) => cell || '-'), wanted, isMet === undefined ? '-' : isMet ? 'yes' : '**no**']);
+  return formatCells(Object.values(COLUMNS).map((cellOf) => cellOf(result)));
 }
 
-/** Replaces the cells of the row with this name in a page's tables. A table may leave out the last columns. */
-export function updatePage(page: string, result: RowResult): string {
-  const begin = `| ${result.row.name} |`;
-  return page
-    .split('\n')
-    .map((line) => (line.startsWith(begin) ? formatCells(cellsOf(result).slice(0, line.split('|').length - 2)) : line))
-    .join('\n');
-}
-
-/** Converts a result to the form that `--json` writes. */
-export function plainResult({ row: { name, unit }, lictor, consul, bare }: RowResult): object {
-  return { name, unit, lictor, consul, bareServer: bare };
-}
-
-/** The name, both values, their ratio, what a request costs each program, and the bare server's rate; empty where nothing was measured. */
-function cellsOf(result: RowResult): string[] {
-  const { row, lictor, consul, bare } = result;
-  const ratio = ratioOf(result);
-  return [
-    row.name,
-    `${round(lictor.value)} ${row.unit}`,
-    consul === undefined ? '' : `${round(consul.value)} ${row.unit}`,
-    ratio === undefined ? '' : `${ratio >= 10 ? Math.round(ratio) : ratio.toPrecision(2)}x`,
-    formatCost(lictor.processorUs),
-    formatCost(consul?.processorUs),
-    bare === undefined ? '' : `${round(bare)} ${row.unit}`,
-  ];
-}
-
-function formatCost(processorUs: number | undefined): string {
-  return processorUs === undefined || Number.isNaN(processorUs) ? '' : `${round(processorUs)} us`;
-}
-
-function formatCells(cells: readonly string[]): string {
+export function formatCells(cells: readonly string[]): string {
   return `| ${cells.join(' | ')} |`;
 }
 
+/** Converts a result to the form that `--json` writes. */
+export function plainResult(result: RowResult): object {
+  const { row, lictor, peer } = result;
+  return { name: row.name, unit: row.unit, lictor, peer, ratio: ratioOf(result), goal: row.goal, isMet: meetsGoal(result) };
+}
+
+function warm({ lictor, peer }: RowResult, key: keyof Sample): (number | undefined)[] {
+  return [lictor[key], peer?.[key]];
+}
+
+function first({ lictor, peer }: RowResult, key: keyof Sample): (number | undefined)[] {
+  return [lictor.firstSeconds?.[key], peer?.firstSeconds?.[key]];
+}
+
+function formatGoal({ goal = {}, unit }: Row): string {
+  const parts = [
+    goal.ratio !== undefined && `${Number(goal.ratio.toFixed(2))}x`,
+    goal.processorRatio !== undefined && `1/${goal.processorRatio} of the processor time`,
+    goal.atMost !== undefined && `<= ${formatFigures([goal.atMost], unit)}`,
+    goal.atLeast !== undefined && `>= ${formatFigures([goal.atLeast], unit)}`,
+  ];
+  return parts.filter(Boolean).join(', ') || '-';
+}
+
+function formatVerdict(isMet: boolean | undefined): string {
+  if (isMet === undefined) return '-';
+  return isMet ? 'yes' : '**no**';
+}
+
+function formatRatio(ratio: number | undefined): string {
+  if (ratio === undefined || !Number.isFinite(ratio)) return '-';
+  return `${ratio.toFixed(ratio >= 10 ? 0 : 2)}x`;
+}
+
 /** Rounds to three significant digits, because further digits differ from run to run. */
-function round(value: number): string {
-  return Number(value.toPrecision(3)).toLocaleString('en');
+function formatFigures(values: readonly (number | undefined)[], unit: string): string {
+  const known = values.filter((value) => value !== undefined).filter(Number.isFinite);
+  if (known.length === 0) return '-';
+  return `${known.map((value) => value.toLocaleString('en', { maximumSignificantDigits: 3 })).join(' / ')} ${unit}`;
 }

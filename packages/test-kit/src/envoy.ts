@@ -1,13 +1,14 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 
-/** One listener of an Envoy that carries HTTP as a sidecar does. All addresses are on loopback. */
+/** One listener of an Envoy that carries HTTP or TCP as a sidecar does. All addresses are on loopback. */
 export interface EnvoySidecar {
   /** `inbound` accepts mutual TLS and calls the application. `upstream` accepts the application and calls with mutual TLS. */
   readonly direction: 'inbound' | 'upstream';
   readonly port: number;
   readonly targetPort: number;
   readonly isHttp2?: boolean;
+  readonly isTcp?: boolean;
   readonly leaf: { readonly CertPEM: string; readonly PrivateKeyPEM?: string };
   readonly rootPem: string;
 }
@@ -21,7 +22,14 @@ export function findEnvoy(): string | undefined {
 }
 
 /** Envoy's arguments for a static configuration, which has no filter for intentions. */
-export function envoyArguments({ direction, port, targetPort, isHttp2, leaf, rootPem }: EnvoySidecar): string[] {
+export function envoyArguments(...sidecars: readonly EnvoySidecar[]): string[] {
+  const resources = sidecars.map(resourcesOf);
+  const static_resources = { listeners: resources.map(({ listener }) => listener), clusters: resources.map(({ cluster }) => cluster) };
+  return ['--disable-hot-restart', '--log-level', 'error', '--cpuset-threads', '--config-yaml', JSON.stringify({ static_resources })];
+}
+
+function resourcesOf({ direction, port, targetPort, isHttp2, isTcp, leaf, rootPem }: EnvoySidecar): { listener: object; cluster: object } {
+  const name = `target-${targetPort}`;
   const common_tls_context = {
     tls_certificates: [{ certificate_chain: { inline_string: leaf.CertPEM }, private_key: { inline_string: leaf.PrivateKeyPEM } }],
     validation_context: { trusted_ca: { inline_string: rootPem } },
@@ -31,19 +39,22 @@ export function envoyArguments({ direction, port, targetPort, isHttp2, leaf, roo
   });
   const manager = extension('filters.network.http_connection_manager.v3.HttpConnectionManager', {
     stat_prefix: direction,
-    route_config: { virtual_hosts: [{ name: 'all', domains: ['*'], routes: [{ match: { prefix: '/' }, route: { cluster: 'target' } }] }] },
+    route_config: { virtual_hosts: [{ name: 'all', domains: ['*'], routes: [{ match: { prefix: '/' }, route: { cluster: name } }] }] },
     http_filters: [extension('filters.http.router.v3.Router')],
   });
-  const chain = { filters: [manager], ...(direction === 'inbound' && tls('DownstreamTlsContext', { require_client_certificate: true })) };
+  const relay = extension('filters.network.tcp_proxy.v3.TcpProxy', { stat_prefix: direction, cluster: name });
+  const chain = {
+    filters: [isTcp === true ? relay : manager],
+    ...(direction === 'inbound' && tls('DownstreamTlsContext', { require_client_certificate: true })),
+  };
   const http2 = extension('upstreams.http.v3.HttpProtocolOptions', { explicit_http_config: { http2_protocol_options: {} } });
   const cluster = {
-    name: 'target',
-    load_assignment: { cluster_name: 'target', endpoints: [{ lb_endpoints: [{ endpoint: onLoopback(targetPort) }] }] },
+    name,
+    load_assignment: { cluster_name: name, endpoints: [{ lb_endpoints: [{ endpoint: onLoopback(targetPort) }] }] },
     ...(isHttp2 === true && { typed_extension_protocol_options: { [http2.name]: http2.typed_config } }),
     ...(direction === 'upstream' && tls('UpstreamTlsContext')),
   };
-  const config = { static_resources: { listeners: [{ ...onLoopback(port), filter_chains: [chain] }], clusters: [cluster] } };
-  return ['--disable-hot-restart', '--log-level', 'error', '--cpuset-threads', '--config-yaml', JSON.stringify(config)];
+  return { listener: { ...onLoopback(port), filter_chains: [chain] }, cluster };
 }
 
 function extension(type: string, fields: object = {}) {

@@ -1,33 +1,51 @@
-import type { Socket } from 'node:net';
-import { type LoadOptions, openHttp } from './http-load.ts';
+import { type HttpCall, httpCall, HttpConnection } from './http-load.ts';
 
-export interface SendAllOptions extends Omit<LoadOptions, 'durationMs'> {
-  /** How many responses with status 5xx are retried, because a cluster may change its leader. Default 0. */
+/** Consul 1.8.7 accepts no more operations in one transaction. */
+const OPERATIONS = 64;
+
+export interface SendAllOptions {
+  /** Default: 32. */
+  readonly connections?: number;
+  /** How many failed calls are sent again, because a cluster may change its leader. Default: 0. */
   readonly repeats?: number;
 }
 
-/** Sends `count` requests over the connections and waits for all responses. @throws Error when one has an error status */
-export async function sendAll({ host, port, connections, request, repeats = 0 }: SendAllOptions, count: number): Promise<void> {
+/** Sends `count` calls and waits for all responses. @throws Error when one is wrong */
+export async function sendAll(
+  port: number,
+  count: number,
+  callOf: (position: number) => HttpCall,
+  options: SendAllOptions = {},
+): Promise<void> {
+  let repeats = options.repeats ?? 0;
   let next = 0;
-  let repeatsLeft = repeats;
-  await Promise.all(
-    Array.from({ length: connections }, async () => {
-      const failed = Promise.withResolvers<never>();
-      let current = 0;
-      const sendNext = (socket: Socket): void => {
-        current = next++;
-        if (current < count) socket.write(request(current));
-        else socket.destroy();
-      };
-      const socket = await openHttp({ host, port }, (status, from) => {
-        if (status >= 500 && repeatsLeft-- > 0) from.write(request(current));
-        else if (status >= 400) failed.reject(new Error(`answered ${status}`));
-        else sendNext(from);
-      });
-      const closed = new Promise<void>((done) => socket.once('close', () => done()));
-      socket.once('error', failed.reject);
-      sendNext(socket);
-      await Promise.race([closed, failed.promise]);
-    }),
-  );
+  const sendOverOneConnection = async (): Promise<void> => {
+    let answered = Promise.withResolvers<Error | undefined>();
+    const open = (): HttpConnection =>
+      new HttpConnection(port, { onAnswer: () => answered.resolve(undefined), onError: (error) => answered.resolve(error) });
+    let connection = open();
+    for (let position = next++; position < count; ) {
+      answered = Promise.withResolvers();
+      connection.send(callOf(position));
+      const error = await answered.promise;
+      if (error === undefined) position = next++;
+      else {
+        connection.close();
+        if (repeats-- <= 0) throw error;
+        connection = open();
+      }
+    }
+    connection.close();
+  };
+  await Promise.all(Array.from({ length: options.connections ?? 32 }, sendOverOneConnection));
+}
+
+/** Applies `count` operations in transactions, which is the fastest way to fill a state. */
+export function transactAll(port: number, count: number, operationOf: (position: number) => object, token?: string): Promise<void> {
+  const callOf = (batch: number): HttpCall => {
+    const first = batch * OPERATIONS;
+    const operations = Array.from({ length: Math.min(OPERATIONS, count - first) }, (_, offset) => operationOf(first + offset));
+    return httpCall('PUT', '/v1/txn', 'Results', { body: JSON.stringify(operations), token });
+  };
+  return sendAll(port, Math.ceil(count / OPERATIONS), callOf, { connections: 8 });
 }

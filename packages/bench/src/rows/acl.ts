@@ -1,52 +1,55 @@
-import { requestBytes } from '../load/http-load.ts';
-import { compareRates, type Rate, type RateOptions } from '../load/rate.ts';
+import { type HttpCall, httpCall, httpLoad } from '../load/http-load.ts';
+import type { Load, Sample } from '../load/sample.ts';
 import { sendAll } from '../load/send-all.ts';
+import { inTurns } from '../measure-row.ts';
 import type { Row } from '../row.ts';
-import { type DevAgent, MANAGEMENT_TOKEN, type Target } from '../targets/target.ts';
-import { withAgent } from './agent.ts';
-import { authorizeBody, registerInstances } from './http.ts';
+import { DevAgent, MANAGEMENT_TOKEN } from '../targets/dev-agent.ts';
+import type { Scope } from '../targets/scope.ts';
+import type { Target } from '../targets/target.ts';
+import { authorizeBody } from './http.ts';
+import { registerInstances, TEN_INSTANCES } from './instances.ts';
+import { getCall, VALUE } from './keys.ts';
 import { shareMeasurement } from './shared-measurement.ts';
 
-const LOAD = { host: '127.0.0.1', connections: 32, warmUpMs: 2000, durationMs: 8000 };
+const WARM_UP_MS = 2000;
+const TURNS = 32;
+const TURN_MS = 250;
 const TOKENS = 10_000;
 const POLICIES = 1000;
 const RULES_EACH = 50;
-const KEY_PATH = '/v1/kv/bench/key';
 /** The least permissions that the measured requests need. A management token is not used, because it could skip the rule evaluation. */
 const NEEDED_RULES = [
   'key_prefix "bench/" { policy = "read" }',
-  'service "bench" { policy = "write" }',
+  'service "svc-0" { policy = "write" }',
   'node_prefix "node-" { policy = "read" }',
 ];
 
 /** Prepares an agent and returns the request to measure. */
-type Prepare = (agent: DevAgent, token: string) => Promise<Buffer>;
+type Prepare = (agent: DevAgent, token: string) => Promise<HttpCall>;
 
 /** Measurements of what ACLs add to a request's cost, and of whether that depends on the number of tokens. */
 export const aclRows: readonly Row[] = [
   ...costRows('KV GET', 1.3, async (agent, token) => {
     await putKey(agent);
-    return requestBytes('GET', KEY_PATH, '', token);
+    return getCall(0, '', token);
   }),
   ...costRows('health', 1.5, async (agent, token) => {
-    await registerInstances(10)(agent);
-    return requestBytes('GET', '/v1/health/service/bench?passing', '', token);
+    await registerInstances(agent.port, TEN_INSTANCES, MANAGEMENT_TOKEN);
+    return httpCall('GET', '/v1/health/service/svc-0?passing', 'check-9', { token });
   }),
   ...costRows('authorize', 1.5, async (agent, token) =>
-    requestBytes('POST', '/v1/agent/connect/authorize', await authorizeBody(agent), token),
+    httpCall('POST', '/v1/agent/connect/authorize', 'Authorized', { body: await authorizeBody(agent), token }),
   ),
   ...manyTokenRows(),
 ];
 
 /** Compares an agent without ACLs and one with them. Both get identical requests, so that both pay for parsing the token header. */
 function costRows(name: string, ratio: number, prepare: Prepare): Row[] {
-  const read = shareMeasurement((target) =>
-    withAgent(target, (open) =>
-      withTokens(target, { policies: 1, tokens: 1 }, async (guarded) =>
-        compareRates(loadOf(open, [await prepare(open, secretOf(0))]), loadOf(guarded, [await prepare(guarded, secretOf(0))])),
-      ),
-    ),
-  );
+  const read = shareMeasurement(async (target, scope) => {
+    const open = await DevAgent.start(target, scope);
+    const guarded = await startWithTokens(target, scope, 1, 1);
+    return compare(scope, loadOf(open, [await prepare(open, secretOf(0))]), loadOf(guarded, [await prepare(guarded, secretOf(0))]));
+  });
   const rate = { unit: 'req/s', better: 'more', goal: { ratio } } as const;
   return [
     { ...rate, name: `ACLs off: ${name}`, measure: read(([off]) => off) },
@@ -62,15 +65,16 @@ function costRows(name: string, ratio: number, prepare: Prepare): Row[] {
 }
 
 function manyTokenRows(): Row[] {
-  const read = shareMeasurement((target) =>
-    withTokens(target, { policies: POLICIES, tokens: TOKENS }, async (agent) => {
-      await putKey(agent);
-      const requests = Array.from({ length: TOKENS }, (_, token) => requestBytes('GET', KEY_PATH, '', secretOf(token)));
-      await sendAll(loadOf(agent, requests), TOKENS);
-      const [one, all] = await compareRates(loadOf(agent, requests.slice(0, 1)), loadOf(agent, requests));
-      return { one, all, rssMib: agent.rssMib() };
-    }),
-  );
+  const read = shareMeasurement(async (target, scope) => {
+    const tokens = scope.sized(TOKENS);
+    const agent = await startWithTokens(target, scope, scope.sized(POLICIES), tokens);
+    await putKey(agent);
+    const callOf = (token: number): HttpCall => getCall(0, '', secretOf(token));
+    await sendAll(agent.port, tokens, callOf);
+    const calls = Array.from({ length: tokens }, (_, token) => callOf(token));
+    const [one, all] = await compare(scope, loadOf(agent, calls.slice(0, 1)), loadOf(agent, calls));
+    return { one, all, rssMib: agent.rssMib() };
+  });
   const name = 'ACLs with 10,000 tokens';
   const goal = { ratio: 1 };
   return [
@@ -80,22 +84,16 @@ function manyTokenRows(): Row[] {
   ];
 }
 
-/** Measures an agent with default deny. Its tokens have up to two policies each, and no two tokens have the same ones. */
-function withTokens<T>(
-  target: Target,
-  { policies, tokens }: { policies: number; tokens: number },
-  measure: (agent: DevAgent) => Promise<T>,
-): Promise<T> {
+/** Starts an agent with default deny. Its tokens have up to two policies each, and no two tokens have the same ones. */
+async function startWithTokens(target: Target, scope: Scope, policies: number, tokens: number): Promise<DevAgent> {
   const tokenOf = (token: number): object => ({
     SecretID: secretOf(token),
     Policies: [token, token + Math.floor(token / policies)].map((policy) => ({ Name: `policy-${policy % policies}` })),
   });
-  const fillAndMeasure = async (agent: DevAgent): Promise<T> => {
-    await putAll(agent, '/v1/acl/policy', policies, policyOf);
-    await putAll(agent, '/v1/acl/token', tokens, tokenOf);
-    return measure(agent);
-  };
-  return withAgent(target, fillAndMeasure, { hasAcls: true });
+  const agent = await DevAgent.start(target, scope, { hasAcls: true });
+  await putAll(agent, '/v1/acl/policy', policies, policyOf);
+  await putAll(agent, '/v1/acl/token', tokens, tokenOf);
+  return agent;
 }
 
 function policyOf(policy: number): object {
@@ -112,20 +110,31 @@ function secretOf(token: number): string {
 }
 
 function putAll({ port }: DevAgent, path: string, count: number, bodyOf: (sequence: number) => object): Promise<void> {
-  const request = (sequence: number): Buffer => requestBytes('PUT', path, JSON.stringify(bodyOf(sequence)), MANAGEMENT_TOKEN);
-  return sendAll({ ...LOAD, port, request }, count);
+  return sendAll(port, count, (sequence) =>
+    httpCall('PUT', path, 'ID', { body: JSON.stringify(bodyOf(sequence)), token: MANAGEMENT_TOKEN }),
+  );
 }
 
 async function putKey(agent: DevAgent): Promise<void> {
-  await agent.api('PUT', KEY_PATH, 'x'.repeat(100));
+  await agent.api('PUT', '/v1/kv/bench/0', VALUE);
 }
 
-/** Sends the requests in turn. Each load continues where the last one ended, so that short loads reach all of them. */
-function loadOf(agent: DevAgent, requests: readonly Buffer[]): RateOptions {
-  let next = 0;
-  return { ...LOAD, port: agent.port, request: () => requests[next++ % requests.length] as Buffer, processorMs: () => agent.processorMs() };
+function loadOf(agent: DevAgent, calls: readonly HttpCall[]): Load {
+  return httpLoad(agent.port, calls, { callers: 32, program: agent });
 }
 
-function relativeCost([off, on]: readonly [Rate, Rate]): number {
-  return (on.processorUs / off.processorUs) * 100;
+/** Measures two loads in many short turns. It returns means, because the system counts processor time too coarsely for one turn. */
+async function compare(scope: Scope, first: Load, second: Load): Promise<[Sample, Sample]> {
+  for (const load of [first, second]) await load(scope.timed(WARM_UP_MS));
+  const [ofFirst = [], ofSecond = []] = await inTurns([first, second], TURNS, (load) => load(scope.timed(TURN_MS)));
+  return [meanOf(ofFirst), meanOf(ofSecond)];
+}
+
+function meanOf(samples: readonly Sample[]): Sample {
+  const mean = (key: keyof Sample): number => samples.reduce((sum, sample) => sum + (sample[key] ?? Number.NaN), 0) / samples.length;
+  return { value: mean('value'), p99Ms: mean('p99Ms'), processorUs: mean('processorUs') };
+}
+
+function relativeCost([off, on]: readonly [Sample, Sample]): number {
+  return ((on.processorUs ?? Number.NaN) / (off.processorUs ?? Number.NaN)) * 100;
 }

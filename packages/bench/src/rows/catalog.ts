@@ -1,48 +1,35 @@
-import { requestBytes } from '../load/http-load.ts';
+import { type HttpCall, httpCall } from '../load/http-load.ts';
 import { sendAll } from '../load/send-all.ts';
 import type { Row } from '../row.ts';
-import type { DevAgent } from '../targets/target.ts';
-import { withAgent } from './agent.ts';
-import { rateRow, registerInstances } from './http.ts';
-import { watchersWoken } from './watchers.ts';
+import { DevAgent } from '../targets/dev-agent.ts';
+import { rateRow } from './http.ts';
 
 const INSTANCES = 20_000;
 const SERVICES = 1000;
 
-/** Measurements of a large catalog and its watchers. */
+/** Measurements of a large catalog. */
 export const catalogRows: readonly Row[] = [
-  rateRow('catalog register', 1.0, { request: (sequence) => registration(sequence % 5000) }),
-  rateRow('catalog/services with 20,000 instances', 20, {
-    prepare: registerMany,
-    request: () => requestBytes('GET', '/v1/catalog/services'),
+  rateRow('catalog register', { ratio: 1 }, () => Promise.resolve(Array.from({ length: 5000 }, (_, position) => registration(position)))),
+  rateRow('catalog/services with 20,000 instances', { ratio: 20 }, async ({ port }, scope) => {
+    await sendAll(port, scope.sized(INSTANCES), registration);
+    return [httpCall('GET', '/v1/catalog/services', '"svc-0"')];
   }),
   {
     name: 'memory for 20,000 instances',
     unit: 'MiB',
     better: 'less',
     goal: { atMost: 160 },
-    measure: (target) =>
-      withAgent(target, async (agent) => {
-        await registerMany(agent, 100);
-        const beforeMib = agent.rssMib();
-        await registerMany(agent);
-        return agent.rssMib() - beforeMib;
-      }),
-  },
-  {
-    name: '2,000 watchers of one service woken, the last after',
-    unit: 'ms',
-    better: 'less',
-    goal: { ratio: 5 },
-    measure: (target) =>
-      withAgent(target, async (agent) => {
-        await registerInstances(10)(agent);
-        return watchersWoken(agent, 2000);
-      }),
+    measure: async (target, scope) => {
+      const agent = await DevAgent.start(target, scope);
+      await sendAll(agent.port, 100, registration);
+      const beforeMib = agent.rssMib();
+      await sendAll(agent.port, scope.sized(INSTANCES), registration);
+      return agent.rssMib() - beforeMib;
+    },
   },
 ];
 
-function registration(position: number): Buffer {
+function registration(position: number): HttpCall {
   const service = `svc-${position % SERVICES}`;
   const id = `${service}-${position}`;
   const body = {
@@ -51,9 +38,5 @@ function registration(position: number): Buffer {
     Service: { ID: id, Service: service, Port: 8000, Tags: ['v1', 'primary'], Meta: { version: '1' } },
     Check: { CheckID: `service:${id}`, Name: 'alive', Status: 'passing', ServiceID: id },
   };
-  return requestBytes('PUT', '/v1/catalog/register', JSON.stringify(body));
-}
-
-async function registerMany(agent: DevAgent, count = INSTANCES): Promise<void> {
-  await sendAll({ host: '127.0.0.1', port: agent.port, connections: 32, request: registration }, count);
+  return httpCall('PUT', '/v1/catalog/register', 'true', { body: JSON.stringify(body) });
 }

@@ -1,17 +1,18 @@
-import type { Socket } from 'node:net';
-import { openHttp, requestBytes } from '../load/http-load.ts';
-import { median, type Row } from '../row.ts';
-import { until } from '@lictor/test-kit';
+import { median } from '../load/sample.ts';
+import { Watchers } from '../load/watchers.ts';
+import type { Goal, Row } from '../row.ts';
 import { BenchPair, type BenchServer } from '../targets/cluster.ts';
+import type { Scope } from '../targets/scope.ts';
 import type { Target } from '../targets/target.ts';
+import { tagChange } from './instances.ts';
 import { shareMeasurement } from './shared-measurement.ts';
 
 const WATCHERS = 2000;
 const WARM_UP_CHANGES = 3;
 const CHANGES = 7;
-/** How long to wait until all queries are blocking again. */
-const SETTLE_MS = 1500;
-const PATH = '/v1/health/service/watched?cached';
+/** How long the agent gets to send its next query to the server. */
+const SETTLE_MS = 500;
+const PATH = '/v1/health/service/svc-0?cached';
 /** Makes the server count its queries. */
 const TELEMETRY = 'telemetry { prometheus_retention_time = "600s" disable_hostname = true }';
 
@@ -33,98 +34,39 @@ export const clientWatcherRows: readonly Row[] = [
   row('memory of each on the client', 'KiB', { ratio: 1 }, ({ kibEach }) => kibEach),
 ];
 
-function row(what: string, unit: string, goal: Row['goal'], pick: (measured: Measured) => number): Row {
+function row(what: string, unit: string, goal: Goal, pick: (measured: Measured) => number): Row {
   const name = `client agent watchers: ${WATCHERS.toLocaleString('en')} blocking ?cached queries, ${what}`;
   return { name, unit, better: 'less', goal, measure: read(pick) };
 }
 
-async function measure(target: Target): Promise<Measured> {
-  const pair = await BenchPair.start(target, TELEMETRY);
-  try {
-    return await watch(pair);
-  } finally {
-    await pair.stop();
-  }
-}
-
-async function watch({ client, server }: BenchPair): Promise<Measured> {
-  await change(server);
-  await until(async () => ((await client.get(PATH))?.includes('watched') ? true : undefined), 'the service is in the cache');
-  const watchers = new Watchers(client.port);
+async function measure(target: Target, scope: Scope): Promise<Measured> {
+  const { client, server } = await BenchPair.start(target, scope, TELEMETRY);
+  const change = async (tag: string): Promise<void> => {
+    if (!(await server.put('/v1/catalog/register', tagChange(tag), 10_000))) throw new Error('not registered');
+  };
+  await change('first');
+  await client.get(PATH);
   const beforeMib = client.rssMib();
-  await watchers.open();
+  const count = scope.sized(WATCHERS);
+  const watchers = new Watchers(client, PATH);
+  scope.defer(() => watchers.close());
+  await watchers.open(count);
   const timings: number[] = [];
   const queries: number[] = [];
   let kibEach = 0;
   for (let round = 0; round < WARM_UP_CHANGES + CHANGES; round++) {
-    await watchers.block(await indexOf(client));
+    const tag = `change-${round}`;
+    await watchers.block(tag);
     // Memory is measured only in the first round, which shows the cost of a waiting query. Later growth depends on the rate of changes.
-    if (round === 0) kibEach = ((client.rssMib() - beforeMib) * 1024) / WATCHERS;
+    if (round === 0) kibEach = ((client.rssMib() - beforeMib) * 1024) / count;
     const queriesBefore = await queriesOf(server);
-    const answered = watchers.answered();
-    const startedMs = performance.now();
-    await change(server);
-    const tookMs = (await answered) - startedMs;
-    await new Promise((wake) => setTimeout(wake, SETTLE_MS));
+    const { value } = await watchers.wake(() => change(tag));
+    await scope.pause(SETTLE_MS);
     if (round < WARM_UP_CHANGES) continue;
-    timings.push(tookMs);
+    timings.push(value);
     queries.push((await queriesOf(server)) - queriesBefore);
   }
-  watchers.close();
   return { lastMs: median(timings), queries: median(queries), kibEach };
-}
-
-/** Connections with one blocking query each. */
-class Watchers {
-  readonly #port: number;
-  #sockets: readonly Socket[] = [];
-  #answers = 0;
-  #onAllAnswered: (atMs: number) => void = () => undefined;
-
-  constructor(port: number) {
-    this.#port = port;
-  }
-
-  async open(): Promise<void> {
-    const onStatus = (status: number): void => {
-      if (status !== 200) throw new Error(`a watcher was answered ${status}`);
-      if (++this.#answers === WATCHERS) this.#onAllAnswered(performance.now());
-    };
-    const target = { host: '127.0.0.1', port: this.#port };
-    this.#sockets = await Promise.all(Array.from({ length: WATCHERS }, () => openHttp(target, onStatus)));
-  }
-
-  /** Sends a blocking query for changes after `index` on every connection. */
-  async block(index: string): Promise<void> {
-    this.#answers = 0;
-    const request = requestBytes('GET', `${PATH}&index=${index}&wait=60s`);
-    for (const socket of this.#sockets) socket.write(request);
-    await new Promise((wake) => setTimeout(wake, SETTLE_MS));
-    if (this.#answers > 0) throw new Error(`${this.#answers} watchers were answered before the change`);
-  }
-
-  /** Returns the time at which the last watcher received its response. */
-  answered(): Promise<number> {
-    return new Promise((resolve) => (this.#onAllAnswered = resolve));
-  }
-
-  close(): void {
-    for (const socket of this.#sockets) socket.destroy();
-  }
-}
-
-async function indexOf(client: BenchServer): Promise<string> {
-  const response = await fetch(`http://127.0.0.1:${client.port}${PATH}`);
-  await response.arrayBuffer();
-  return response.headers.get('x-consul-index') ?? '1';
-}
-
-let changes = 0;
-
-async function change(server: BenchServer): Promise<void> {
-  const Service = { ID: 'watched-1', Service: 'watched', Port: 8000, Tags: [`change-${++changes}`] };
-  const body = JSON.stringify({ Node: 'watched-node', Address: '127.0.0.1', Service });
-  if (!(await server.put('/v1/catalog/register', body, 10_000))) throw new Error('not registered');
 }
 
 /** Returns the number of queries since the server started. */

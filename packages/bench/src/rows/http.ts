@@ -1,98 +1,69 @@
-import { type Answer, answerTo } from '../load/answer.ts';
-import { requestBytes } from '../load/http-load.ts';
-import { measureRate } from '../load/rate.ts';
-import type { Row } from '../row.ts';
-import { withBareServer } from '../targets/bare-target.ts';
-import type { DevAgent } from '../targets/target.ts';
-import { withAgent } from './agent.ts';
+import type { CaRoots } from '@lictor/protocol';
+import { type HttpCall, httpCall, httpLoad } from '../load/http-load.ts';
+import type { Goal, Row } from '../row.ts';
+import { DevAgent } from '../targets/dev-agent.ts';
+import type { Scope } from '../targets/scope.ts';
+import { registerInstances, TEN_INSTANCES } from './instances.ts';
+import { getCall, putCall, putCalls, putKeys, WRITTEN_KEYS } from './keys.ts';
 
-const LOAD = { host: '127.0.0.1', connections: 32, warmUpMs: 1000, durationMs: 3000 };
+const MANY_KEYS = 50_000;
+/** A prime, so that steps of this size reach every key in an order that is not that of the store. */
+const STRIDE = 7919;
+const READS_PER_WRITE = 9;
 
-/** Measurements of common requests over 32 persistent connections. */
+/** Measurements of common requests to a dev agent. */
 export const httpRows: readonly Row[] = [
-  rateRow('KV GET', 1.3, {
-    prepare: (agent) => agent.api('PUT', '/v1/kv/bench/key', 'x'.repeat(100)),
-    request: constant(requestBytes('GET', '/v1/kv/bench/key')),
+  rateRow('KV GET of one key', { ratio: 2, processorRatio: 3 }, async ({ port }) => {
+    await putKeys(port, 1);
+    return [getCall(0)];
   }),
-  rateRow('KV PUT', 1.0, {
-    request: (sequence) => requestBytes('PUT', `/v1/kv/bench/${sequence % 1000}`, 'x'.repeat(100)),
+  rateRow('KV GET over 50,000 keys', { ratio: 1.5 }, async ({ port }, scope) => {
+    const keys = scope.sized(MANY_KEYS);
+    await putKeys(port, keys);
+    return Array.from({ length: keys }, (_, sequence) => getCall((sequence * STRIDE) % keys));
   }),
-  rateRow('health of a service with 10 instances', 1.5, {
-    prepare: registerInstances(10),
-    request: constant(requestBytes('GET', '/v1/health/service/bench?passing')),
+  rateRow('KV, nine reads to one write', { ratio: 1.5 }, async ({ port }) => {
+    await putKeys(port, WRITTEN_KEYS);
+    const readsAfter = (write: number): HttpCall[] =>
+      Array.from({ length: READS_PER_WRITE }, (_, read) => getCall(((write * READS_PER_WRITE + read) * STRIDE) % WRITTEN_KEYS));
+    return Array.from({ length: 2 * WRITTEN_KEYS }, (_, write) => [putCall(write), ...readsAfter(write)]).flat();
   }),
-  rateRow('connect authorize', 1.5, {
-    prepare: prepareAuthorize,
-    request: () => authorizeRequest,
+  rateRow('KV PUT on a dev agent', { ratio: 1.1 }, () => Promise.resolve(putCalls())),
+  rateRow('connect authorize', { ratio: 1.8 }, async (agent) => [
+    httpCall('POST', '/v1/agent/connect/authorize', 'true', { body: await authorizeBody(agent) }),
+  ]),
+  rateRow('connect leaf (cached)', { ratio: 2 }, async (agent) => {
+    await agent.readCa('leaf/bench');
+    return [httpCall('GET', '/v1/agent/connect/ca/leaf/bench', '/svc/bench')];
   }),
-  rateRow('connect leaf (cached)', 1.5, {
-    prepare: (agent) => agent.api('GET', '/v1/agent/connect/ca/leaf/bench'),
-    request: constant(requestBytes('GET', '/v1/agent/connect/ca/leaf/bench')),
-  }),
-  rateRow('connect roots (cached)', 1.5, {
-    prepare: (agent) => agent.api('GET', '/v1/agent/connect/ca/roots'),
-    request: constant(requestBytes('GET', '/v1/agent/connect/ca/roots')),
+  rateRow('health of a service with 10 instances', { ratio: 4 }, async ({ port }) => {
+    await registerInstances(port, TEN_INSTANCES);
+    return [httpCall('GET', '/v1/health/service/svc-0?passing', 'check-9')];
   }),
 ];
 
-let authorizeRequest: Buffer = Buffer.alloc(0);
+export const furtherHttpRows: readonly Row[] = [
+  rateRow('connect roots (cached)', { ratio: 1.5 }, async (agent) => {
+    await agent.readCa('roots');
+    return [httpCall('GET', '/v1/agent/connect/ca/roots', 'CERTIFICATE')];
+  }),
+];
 
-async function prepareAuthorize(agent: DevAgent): Promise<void> {
-  authorizeRequest = requestBytes('POST', '/v1/agent/connect/authorize', await authorizeBody(agent));
-}
-
-export async function authorizeBody(agent: DevAgent): Promise<string> {
-  const roots = (await (await agent.api('GET', '/v1/agent/connect/ca/roots')).json()) as { TrustDomain: string };
-  const body = {
-    Target: 'bench',
-    ClientCertURI: `spiffe://${roots.TrustDomain}/ns/default/dc/dc1/svc/web`,
-    ClientCertSerial: '01',
-  };
-  return JSON.stringify(body);
-}
-
-interface RateRowOptions {
-  readonly prepare?: (agent: DevAgent) => Promise<unknown>;
-  readonly request: (sequence: number) => Buffer;
-}
-
-/** A row of requests per second to one agent. */
-export function rateRow(name: string, ratio: number, { prepare, request }: RateRowOptions): Row {
-  let answer: Answer | undefined;
+/** A row of requests per second to one agent over 32 persistent connections. @param prepare Fills the agent and returns the calls */
+export function rateRow(name: string, goal: Goal, prepare: (agent: DevAgent, scope: Scope) => Promise<readonly HttpCall[]>): Row {
   return {
     name,
     unit: 'req/s',
     better: 'more',
-    goal: { ratio },
-    measure: (target) =>
-      withAgent(target, async (agent) => {
-        await prepare?.(agent);
-        if (target.name === 'lictor') answer = await answerTo(agent.port, request(0));
-        return measureRate({ ...LOAD, port: agent.port, request, processorMs: () => agent.processorMs() });
-      }),
-    measureBareServer: async () => {
-      if (answer === undefined) throw new Error('Lictor is measured first');
-      return withBareServer(answer, async (port) => {
-        const { perSecond } = await measureRate({ ...LOAD, port, request, processorMs: () => 0 });
-        return perSecond;
-      });
+    goal,
+    start: async (target, scope) => {
+      const agent = await DevAgent.start(target, scope);
+      return httpLoad(agent.port, await prepare(agent, scope), { callers: 32, program: agent });
     },
   };
 }
 
-export function registerInstances(count: number, service = 'bench'): (agent: DevAgent) => Promise<void> {
-  return async (agent) => {
-    for (let position = 0; position < count; position++) {
-      await agent.api('PUT', '/v1/catalog/register', {
-        Node: `node-${position % 100}`,
-        Address: `127.1.${Math.floor(position / 250)}.${position % 250}`,
-        Service: { ID: `${service}-${position}`, Service: service, Port: 8000, Tags: ['v1'] },
-        Check: { CheckID: `service:${service}-${position}`, Name: 'alive', Status: 'passing', ServiceID: `${service}-${position}` },
-      });
-    }
-  };
-}
-
-function constant(request: Buffer): () => Buffer {
-  return () => request;
+export async function authorizeBody(agent: DevAgent): Promise<string> {
+  const { TrustDomain } = await agent.readCa<CaRoots>('roots');
+  return JSON.stringify({ Target: 'svc-0', ClientCertURI: `spiffe://${TrustDomain}/ns/default/dc/dc1/svc/web`, ClientCertSerial: '01' });
 }

@@ -2,32 +2,46 @@ import type { Row } from '../row.ts';
 import { aclRows } from './acl.ts';
 import { agentRows } from './agent.ts';
 import { catalogRows } from './catalog.ts';
-import { clientRows } from './clients.ts';
+import { catchUpRows } from './catch-up.ts';
 import { clientWatcherRows } from './client-watchers.ts';
-import { httpRows } from './http.ts';
-import { proxyRows } from './proxy.ts';
-import { proxyHttpRows } from './proxy-http.ts';
+import { clientRows } from './clients.ts';
+import { dnsRows } from './dns.ts';
+import { furtherHttpRows, httpRows } from './http.ts';
+import { nodeProxyRows } from './node-proxy.ts';
 import { raftFaultRows } from './raft-faults.ts';
 import { raftLargeRows } from './raft-large.ts';
-import { raftLoadRows } from './raft-load.ts';
+import { furtherRaftLoadRows, raftLoadRows } from './raft-load.ts';
 import { raftRestartRows } from './raft-restart.ts';
 import { sdkRows } from './sdk.ts';
+import { builtInSidecarRows, sidecarRows } from './sidecars.ts';
 import { snapshotRows } from './snapshot.ts';
+import { watcherRows } from './watchers.ts';
 
+/** The rows of a run without options. The slowest come last, so that a run that is cut short has most rows. */
 export const ROWS: readonly Row[] = [
-  ...agentRows,
   ...httpRows,
-  ...aclRows,
-  ...catalogRows,
-  ...proxyRows,
-  ...proxyHttpRows,
-  ...sdkRows,
+  ...dnsRows,
+  ...watcherRows,
+  ...agentRows,
   ...raftLoadRows,
+  ...sidecarRows,
+  ...nodeProxyRows,
+  ...catchUpRows,
+  ...snapshotRows,
+];
+
+/** The rows of `--further`. */
+export const FURTHER_ROWS: readonly Row[] = [
+  ...furtherHttpRows,
+  ...catalogRows,
+  ...aclRows,
+  ...furtherRaftLoadRows,
   ...raftLargeRows,
   ...raftFaultRows,
-  ...snapshotRows,
   ...clientRows,
   ...clientWatcherRows,
+  ...builtInSidecarRows,
+  ...sdkRows,
 ];
 
 /** Rows that take minutes, and only run when they are named. */

@@ -1,12 +1,10 @@
-import { requestBytes } from '../load/http-load.ts';
-import { sendAll } from '../load/send-all.ts';
-import type { Row } from '../row.ts';
 import { until } from '@lictor/test-kit';
-import { type BenchCluster, type BenchServer, withCluster } from '../targets/cluster.ts';
+import type { Row } from '../row.ts';
+import { BenchCluster, type BenchServer } from '../targets/cluster.ts';
+import { putKeys } from './keys.ts';
 
 const KEYS = 100_000;
-const VALUE = 'x'.repeat(100);
-const LIST = '/v1/kv/bench/list/?recurse';
+const LIST = '/v1/kv/bench/?recurse';
 const ANSWER_MS = 30_000;
 const LISTS = 5;
 
@@ -17,27 +15,27 @@ export const raftLargeRows: readonly Row[] = [
     unit: 'ms',
     better: 'less',
     goal: { ratio: 1 },
-    measure: (target) => withCluster(target, listMs),
+    measure: async (target, scope) => listMs(await BenchCluster.start(target, scope), scope.sized(KEYS)),
   },
   {
     name: `raft longest loop delay of leader and follower, GET of ${KEYS.toLocaleString('en')} keys via follower`,
     unit: 'ms',
     better: 'less',
     goal: { atMost: 50 },
-    only: 'lictor',
-    measure: (target) => withCluster(target, loopDelayMs),
+    peer: 'none',
+    measure: async (target, scope) => loopDelayMs(await BenchCluster.start(target, scope), scope.sized(KEYS)),
   },
 ];
 
-async function listMs(cluster: BenchCluster): Promise<number> {
-  const follower = await fill(cluster);
+async function listMs(cluster: BenchCluster, keys: number): Promise<number> {
+  const follower = await fill(cluster, keys);
   const startedMs = performance.now();
   for (let count = 0; count < LISTS; count++) await list(follower);
   return (performance.now() - startedMs) / LISTS;
 }
 
-async function loopDelayMs(cluster: BenchCluster): Promise<number> {
-  const follower = await fill(cluster);
+async function loopDelayMs(cluster: BenchCluster, keys: number): Promise<number> {
+  const follower = await fill(cluster, keys);
   const leader = await cluster.ready();
   await Promise.all([newReport(leader), newReport(follower)]);
   for (let count = 0; count < LISTS; count++) await list(follower);
@@ -45,10 +43,9 @@ async function loopDelayMs(cluster: BenchCluster): Promise<number> {
   return Math.max(...reports.map(({ Gauges }) => Gauges.find(({ Name }) => Name.endsWith('event_loop_delay.max'))?.Value ?? Number.NaN));
 }
 
-async function fill(cluster: BenchCluster): Promise<BenchServer> {
+async function fill(cluster: BenchCluster, keys: number): Promise<BenchServer> {
   const { port } = await cluster.ready();
-  const request = (key: number): Buffer => requestBytes('PUT', `/v1/kv/bench/list/${key}`, VALUE);
-  await sendAll({ host: '127.0.0.1', port, connections: 64, request }, KEYS);
+  await putKeys(port, keys);
   const follower = await cluster.follower();
   await list(follower);
   return follower;

@@ -1,9 +1,9 @@
 import { seededRandom } from '@lictor/protocol/testing';
-import { requestBytes } from '../load/http-load.ts';
+import { type HttpCall, httpCall } from '../load/http-load.ts';
 import { sendAll } from '../load/send-all.ts';
 import type { Row } from '../row.ts';
 import { until } from '@lictor/test-kit';
-import { type BenchCluster, withCluster } from '../targets/cluster.ts';
+import { BenchCluster } from '../targets/cluster.ts';
 import { shareMeasurement } from './shared-measurement.ts';
 
 const STATE_BYTES = 2 ** 30;
@@ -20,14 +20,15 @@ interface Restart {
   readonly rssMib: number;
 }
 
-const read = shareMeasurement((target) => withCluster(target, restart));
+const read = shareMeasurement(async (target, scope) => restart(await BenchCluster.start(target, scope), scope.sized(VALUES)));
 
-/** Measurements of a cluster that is killed and started again with 1 GB of values. They take minutes and run only with `--only=1 GB --rounds=1`. */
+/** Measurements of a cluster that is killed and started again with 1 GB of values. They take minutes and run only with `--only="1 GB"`. */
 export const raftRestartRows: readonly Row[] = [
   {
     name: 'raft restart with a state of 1 GB: to a value read',
     unit: 'ms',
     better: 'less',
+    rounds: 1,
     goal: { atMost: 60_000 },
     measure: read(({ elapsedMs }) => elapsedMs),
   },
@@ -35,17 +36,18 @@ export const raftRestartRows: readonly Row[] = [
     name: 'raft restart with a state of 1 GB: memory of a server',
     unit: 'MiB',
     better: 'less',
+    rounds: 1,
     goal: { atMost: 4096 },
     measure: read(({ rssMib }) => rssMib),
   },
 ];
 
-async function restart(cluster: BenchCluster): Promise<Restart> {
+async function restart(cluster: BenchCluster, count: number): Promise<Restart> {
   const { port } = await cluster.ready();
   const values = createValues();
-  const request = (key: number): Buffer => requestBytes('PUT', `/v1/kv/big/${key}`, values[key % values.length]);
-  await sendAll({ host: '127.0.0.1', port, connections: CONNECTIONS, request, repeats: REPEATS }, VALUES);
-  const last = `/v1/kv/big/${VALUES - 1}?stale`;
+  const callOf = (key: number): HttpCall => httpCall('PUT', `/v1/kv/big/${key}`, 'true', { body: values[key % values.length] ?? '' });
+  await sendAll(port, count, callOf, { connections: CONNECTIONS, repeats: REPEATS });
+  const last = `/v1/kv/big/${count - 1}?stale`;
   await everywhere(cluster, last);
   await Promise.all(cluster.servers.map((one) => one.kill()));
   const startedMs = performance.now();

@@ -6,8 +6,7 @@ import { createClient } from '@lictor/sdk';
 import { join } from '@lictor/sdk/connect';
 import { Agent } from 'undici';
 import type { Row } from '../row.ts';
-import type { DevAgent } from '../targets/target.ts';
-import { withAgent } from './agent.ts';
+import { DevAgent } from '../targets/dev-agent.ts';
 import { shareMeasurement } from './shared-measurement.ts';
 
 const BODY = 'x'.repeat(256);
@@ -17,13 +16,13 @@ const TURN_MS = 250;
 
 type Call = () => Promise<unknown>;
 
-const read = shareMeasurement((target) => withAgent(target, measure));
+const read = shareMeasurement(async (target, scope) => measure(await DevAgent.start(target, scope)));
 
 /** Measurements of a client and a server in this process, through the SDK and through Node's own mutual TLS with the same certificates. */
 export const sdkRows: readonly Row[] = (['fetch', 'node:http'] as const).flatMap((kind): Row[] => {
-  const row = { only: 'lictor', better: 'more' } as const;
+  const row = { peer: 'none', better: 'more' } as const;
   return [
-    { ...row, name: `SDK: ${kind}`, unit: 'req/s', goal: { ratio: 1 }, measure: read((rates) => rates[kind].mesh) },
+    { ...row, name: `SDK: ${kind}`, unit: 'req/s', measure: read((rates) => rates[kind].mesh) },
     {
       ...row,
       name: `SDK: ${kind} against plain mTLS`,

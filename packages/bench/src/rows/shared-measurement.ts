@@ -1,22 +1,26 @@
-import type { Settings } from '../row.ts';
+import type { Scope } from '../targets/scope.ts';
 import type { Target } from '../targets/target.ts';
 
+type Measure<T> = (target: Target, scope: Scope) => Promise<T>;
+
 /** Builds a row's `measure` function from a function that picks the row's value out of a shared run. */
-export type ReadRow<T> = <Value>(read: (measured: T) => Value) => (target: Target, settings: Settings) => Promise<Value>;
+export type ReadRow<T> = <Value>(read: (measured: T) => Value) => Measure<Value>;
 
 /**
  * Lets several rows share one slow measurement. Rows are measured one after another, so the runs are cached: round n of every row reads run
- * n for the same target.
+ * n for the same target, or fails with it.
  */
-export function shareMeasurement<T>(measure: (target: Target, settings: Settings) => Promise<T>): ReadRow<T> {
-  const runs: Record<Target['name'], T[]> = { lictor: [], consul: [] };
+export function shareMeasurement<T>(measure: Measure<T>): ReadRow<T> {
+  const runs = new Map<string, Promise<T>>();
   return (read) => {
-    const rounds = { lictor: 0, consul: 0 };
-    return async (target, settings) => {
-      const round = rounds[target.name]++;
-      const run = runs[target.name][round] ?? (await measure(target, settings));
-      runs[target.name][round] = run;
-      return read(run);
+    const rounds = new Map<string, number>();
+    return async (target, scope) => {
+      const round = rounds.get(target.label) ?? 0;
+      rounds.set(target.label, round + 1);
+      const key = `${target.label} ${round}`;
+      const run = runs.get(key) ?? measure(target, scope);
+      runs.set(key, run);
+      return read(await run);
     };
   };
 }

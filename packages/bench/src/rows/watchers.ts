@@ -1,47 +1,36 @@
-import { openHttp, requestBytes } from '../load/http-load.ts';
-import { median } from '../row.ts';
-import type { DevAgent } from '../targets/target.ts';
+import type { Sample } from '../load/sample.ts';
+import { Watchers } from '../load/watchers.ts';
+import { type Row, summarize } from '../row.ts';
+import { DevAgent } from '../targets/dev-agent.ts';
+import { registerInstances, TEN_INSTANCES, tagChange } from './instances.ts';
 
-/** This many changes give a warm-up with about as many requests as that of the other HTTP rows. */
-const WARM_UP_CHANGES = 8;
-const CHANGES = 7;
-/** How long to wait until all queries are blocking again. */
-const SETTLE_MS = 1500;
+const WATCHERS = 2000;
 
-/** Returns the time in ms from the write of a change to the last response of `count` blocking queries; the median of several changes. */
-export async function watchersWoken(agent: DevAgent, count: number): Promise<number> {
-  // Consul allows 200 connections per client address by default, so several loopback addresses are used.
-  const addressOf = (position: number): string => `127.0.${1 + Math.floor(position / 150)}.1`;
-  let woken = 0;
-  let onAllWoken: (atMs: number) => void = () => undefined;
-  const onStatus = (): void => {
-    if (++woken === count) onAllWoken(performance.now());
-  };
-  const sockets = await Promise.all(
-    Array.from({ length: count }, (_, position) =>
-      openHttp({ host: '127.0.0.1', port: agent.port, localAddress: addressOf(position) }, onStatus),
-    ),
-  );
-  const timings: number[] = [];
-  for (let change = 0; change < WARM_UP_CHANGES + CHANGES; change++) {
-    const response = await agent.api('GET', '/v1/health/service/bench');
-    const index = response.headers.get('x-consul-index') ?? '1';
-    await response.text();
-    woken = 0;
-    const allWoken = new Promise<number>((done) => (onAllWoken = done));
-    const request = requestBytes('GET', `/v1/health/service/bench?index=${index}&wait=60s`);
-    for (const socket of sockets) socket.write(request);
-    await new Promise((wake) => setTimeout(wake, SETTLE_MS));
-    if (woken > 0) throw new Error(`${woken} watchers woke before the change`);
-    const startedMs = performance.now();
-    await agent.api('PUT', '/v1/catalog/register', {
-      Node: 'node-0',
-      Address: '127.1.0.0',
-      Service: { ID: 'bench-0', Service: 'bench', Port: 8001, Tags: [`changed-${startedMs}`] },
-    });
-    const tookMs = (await allWoken) - startedMs;
-    if (change >= WARM_UP_CHANGES) timings.push(tookMs);
-  }
-  for (const socket of sockets) socket.destroy();
-  return median(timings);
-}
+/** The time from the write of a change to the last response of many blocking queries. */
+export const watcherRows: readonly Row[] = [
+  {
+    name: '2,000 watchers of one service woken, the last after',
+    unit: 'ms',
+    better: 'less',
+    goal: { ratio: 3 },
+    warmUpMs: 2000,
+    start: async (target, scope) => {
+      const agent = await DevAgent.start(target, scope);
+      await registerInstances(agent.port, TEN_INSTANCES);
+      const watchers = new Watchers(agent, '/v1/health/service/svc-0?passing');
+      scope.defer(() => watchers.close());
+      await watchers.open(scope.sized(WATCHERS));
+      let changes = 0;
+      return async (durationMs) => {
+        const endMs = performance.now() + durationMs;
+        const samples: Sample[] = [];
+        do {
+          const tag = `change-${++changes}`;
+          await watchers.block(tag);
+          samples.push(await watchers.wake(() => agent.api('PUT', '/v1/catalog/register', tagChange(tag))));
+        } while (performance.now() < endMs);
+        return summarize(samples);
+      };
+    },
+  },
+];
