@@ -68,7 +68,7 @@ const FOLDER_ORDER: Readonly<Record<string, string>> = {
     auto-encrypt anti-entropy lifecycle`,
   xds: 'proto resources extensions observed-traffic bootstrap ads',
   traffic: 'identity registry balancer relay tls http http1 http2 inbound outbound edge runtime',
-  proxy: 'control-plane config authz tunnel observe upstream inbound runtime gateway expose',
+  proxy: 'sockets control-plane config authz tunnel observe upstream inbound runtime gateway expose node',
   ui: 'text api components views',
   cli: 'framework text completion snapshot commands',
 };

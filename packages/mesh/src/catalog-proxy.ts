@@ -18,6 +18,6 @@ export function catalogProxyOf(answer: NodeServices | null, id: string): Catalog
 }
 
 /** Returns the name of the service whose certificate a proxy or gateway presents. */
-export function representedBy({ Kind, Service, Proxy }: NodeService): string {
+export function representedBy({ Kind, Service, Proxy }: Pick<NodeService, 'Kind' | 'Service' | 'Proxy'>): string {
   return Kind === 'connect-proxy' ? Proxy.DestinationServiceName : Service;
 }

@@ -2,3 +2,7 @@
 export { DEFAULTS } from './config/types.ts';
 export { parsePort } from './config/upstream-flag.ts';
 export { LogFile } from './observe/log-file.ts';
+export { containFault } from './node/faults.ts';
+export { NodeProxy, type NodeProxyStatus } from './node/node-proxy.ts';
+export { type ListedProxy, registrationsAt } from './node/registrations.ts';
+export { createHostedProxy, type HostedProxy } from './proxy.ts';

@@ -3,6 +3,7 @@ import type { ProxyConfig } from './config/types.ts';
 import type { ControlPlane, SelfRegistration } from './control-plane/control-plane.ts';
 import type { AccessLog } from './observe/access-log.ts';
 import type { StandardStreams } from './observe/central-access-log.ts';
+import type { ListeningSockets } from './sockets/listening-sockets.ts';
 import type { PoolLimits } from './tunnel/idle-pool.ts';
 
 /** Where the configuration comes from. */
@@ -55,6 +56,12 @@ export interface ProxyDeps {
   readonly accessLog?: AccessLog;
   /** Where the access log that proxy-defaults configures is written, unless it names a file. Default: its lines are dropped. */
   readonly standardStreams?: StandardStreams;
+}
+
+/** The dependencies of a proxy whose process shares or watches its sockets. */
+export interface HostedProxyDeps extends ProxyDeps {
+  /** Default: the proxy binds its own sockets. */
+  readonly sockets?: ListeningSockets | undefined;
 }
 
 /** @deprecated Use `ProxyDeps`. */

@@ -1,4 +1,4 @@
-import { messageOf } from '@lictor/base';
+import { doneWithin, messageOf } from '@lictor/base';
 import { isSameName, type ProxySnapshot, type ProxySnapshotRequest } from '@lictor/protocol/internal';
 import {
   configFromRegistration,
@@ -11,8 +11,9 @@ import type { ProxyRegistration } from './control-plane/control-plane.ts';
 import { followSnapshots } from './control-plane/follow-snapshots.ts';
 import { SelfRegistrar } from './control-plane/self-registrar.ts';
 import { watch } from './control-plane/watch.ts';
-import { AdminEndpoint } from './observe/admin-endpoint.ts';
-import { type ConfigSource, DEFAULT_DRAIN_TIMEOUT_MS, type ProxyDeps, type ProxyOptions } from './options.ts';
+import { AdminEndpoint, viewOfProxy } from './observe/admin-endpoint.ts';
+import type { ObservedService } from './observe/status.ts';
+import { type ConfigSource, DEFAULT_DRAIN_TIMEOUT_MS, type HostedProxyDeps, type ProxyDeps, type ProxyOptions } from './options.ts';
 import { ServiceProxy } from './service-proxy.ts';
 
 /** A running data plane for one service. */
@@ -33,8 +34,20 @@ export interface Proxy {
   readonly reusedTunnels: number;
 }
 
+/** A proxy as the process that hosts it sees it. */
+export interface HostedProxy extends Proxy {
+  /** Undefined until the proxy knows its service. */
+  readonly observed: ObservedService | undefined;
+  /** Why the proxy cannot listen or gets no snapshots, or empty. The proxy keeps trying. */
+  readonly problem: string;
+}
+
 /** Creates a sidecar or gateway. It opens no listener and calls no agent until `start` is called. */
 export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
+  return createHostedProxy(options, deps);
+}
+
+export function createHostedProxy(options: ProxyOptions, deps: HostedProxyDeps): HostedProxy {
   const ready = Promise.withResolvers<void>();
   // The caller may await `ready` late or never. Its rejection must not end the process.
   ready.promise.catch(() => undefined);
@@ -46,7 +59,8 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
   let stopping: Promise<void> | undefined;
   /** The warnings about the last registration, remembered so that an unrelated change does not log them again. */
   let warned: ReadonlySet<string> = new Set();
-  let skipDrain: (() => void) | undefined;
+  let feedError = '';
+  const drainSkipped = Promise.withResolvers<void>();
 
   const onReady = (): void => {
     ready.resolve();
@@ -56,7 +70,10 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
   /** Starts the admin endpoint at the first address that is given, so the option takes precedence and a new address needs a restart. */
   const serveAdmin = (bindAddr: string | undefined): void => {
     if (bindAddr === undefined || admin !== undefined) return;
-    admin = new AdminEndpoint(() => runtime?.context, deps.logger, deps.clock);
+    admin = new AdminEndpoint(
+      viewOfProxy(() => runtime?.context, deps.clock),
+      deps,
+    );
     admin.start(bindAddr);
   };
   const apply = (config: ProxyConfig): void => {
@@ -83,6 +100,7 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
     }
   };
   const onSnapshot = (snapshot: ProxySnapshot): void => {
+    feedError = '';
     const own = snapshot.Registration;
     const isNew = own !== null && own !== runtime?.context.snapshot?.Registration && stopping === undefined;
     if (isNew && snapshot.Gateway !== undefined) apply(configOfGateway(snapshot.Service, own.Proxy.Config));
@@ -108,6 +126,7 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
       onSnapshot,
       onUnsupported,
       onRefused: (reason) => runtime?.tokenRefused(reason),
+      onError: (error) => (feedError = messageOf(error)),
     });
   };
 
@@ -115,9 +134,7 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
     await registrar?.stop();
     if (runtime !== undefined) {
       runtime.stopAccepting();
-      await waitForStreams(runtime, options, deps, (skip) => {
-        skipDrain = skip;
-      });
+      await waitForStreams(runtime, options, deps, drainSkipped.promise);
       runtime.close();
     }
     // The watches stop only after the drain, so that a changed intention or a refused token still closes draining streams.
@@ -131,9 +148,15 @@ export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
     start,
     ready: ready.promise,
     stop: () => {
-      if (stopping !== undefined) skipDrain?.();
+      if (stopping !== undefined) drainSkipped.resolve();
       stopping ??= drain();
       return stopping;
+    },
+    get observed() {
+      return runtime?.context;
+    },
+    get problem() {
+      return runtime?.listenError || feedError;
     },
     get publicPort() {
       return runtime?.inboundListeners.port;
@@ -164,12 +187,7 @@ async function reportReady(proxyId: string, deps: ProxyDeps): Promise<void> {
   }
 }
 
-async function waitForStreams(
-  runtime: ServiceProxy,
-  options: ProxyOptions,
-  deps: ProxyDeps,
-  onSkip: (skip: () => void) => void,
-): Promise<void> {
+async function waitForStreams(runtime: ServiceProxy, options: ProxyOptions, deps: ProxyDeps, skipped: Promise<void>): Promise<void> {
   const timeoutMs = options.drainTimeoutMs ?? DEFAULT_DRAIN_TIMEOUT_MS;
   const { registry } = runtime.context;
   const { upstreamListeners, gatewayHost, exposedPaths } = runtime;
@@ -177,14 +195,10 @@ async function waitForStreams(
     registry.size + upstreamListeners.httpConnections + gatewayHost.listeners.connections + exposedPaths.listeners.connections;
   if (connections === 0) return;
   deps.logger.info('draining', { connections, timeout: `${timeoutMs / 1000}s` });
-  const skipped = Promise.withResolvers<void>();
-  onSkip(skipped.resolve);
-  const timer = deps.clock.setTimer(timeoutMs, () => skipped.resolve());
   const connectionsClosed = Promise.all([
     upstreamListeners.whenHttpClosed(),
     gatewayHost.listeners.whenDrained(),
     exposedPaths.listeners.whenDrained(),
   ]);
-  await Promise.race([connectionsClosed.then(() => registry.whenEmpty()), skipped.promise]);
-  timer.cancel();
+  await doneWithin(deps.clock, timeoutMs, Promise.race([connectionsClosed.then(() => registry.whenEmpty()), skipped]));
 }

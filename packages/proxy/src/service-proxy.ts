@@ -5,7 +5,7 @@ import { diffConfig } from './config/diff.ts';
 import type { ProxyConfig } from './config/types.ts';
 import { watch } from './control-plane/watch.ts';
 import { GatewayHost } from './gateway/gateway-host.ts';
-import type { ProxyDeps, ProxyOptions } from './options.ts';
+import type { HostedProxyDeps, ProxyOptions } from './options.ts';
 import { ExposedPaths } from './expose/exposed-paths.ts';
 import { InboundListeners } from './runtime/inbound-listeners.ts';
 import { allStats, createServiceContext, type ServiceContext } from './runtime/service-context.ts';
@@ -34,8 +34,9 @@ export class ServiceProxy {
   #applying: Promise<void> = Promise.resolve();
   #tick: Timer | undefined;
   #identityLogged = false;
+  #listenError = '';
 
-  constructor(service: string, options: ProxyOptions, deps: ProxyDeps, events: ServiceProxyEvents) {
+  constructor(service: string, options: ProxyOptions, deps: HostedProxyDeps, events: ServiceProxyEvents) {
     this.context = createServiceContext(service, options, deps);
     this.inboundListeners = new InboundListeners(this.context);
     this.upstreamListeners = new UpstreamListeners(this.context);
@@ -45,6 +46,11 @@ export class ServiceProxy {
     this.#events = events;
     this.context.telemetry.start(this.context);
     this.#scheduleTick();
+  }
+
+  /** Why the listeners for inbound traffic cannot open, or empty. They are tried again at each tick. */
+  get listenError(): string {
+    return this.#listenError;
   }
 
   update(snapshot: ProxySnapshot): void {
@@ -79,7 +85,7 @@ export class ServiceProxy {
 
   /** Applies what has changed in the configuration. Calls run one after another. */
   apply(config: ProxyConfig): void {
-    this.#applying = this.#applying.then(async () => {
+    this.#enqueue(async () => {
       const diff = diffConfig(this.#config, config);
       this.#config = config;
       await this.upstreamListeners.apply(diff.upstreams);
@@ -109,7 +115,17 @@ export class ServiceProxy {
   }
 
   #serveSoon(): void {
-    this.#applying = this.#applying.then(() => this.#serve());
+    this.#enqueue(() => this.#serve());
+  }
+
+  /** Runs a step that may open listeners after the earlier steps. No listener stays open once the proxy drains. */
+  #enqueue(step: () => Promise<void>): void {
+    const isDraining = (): boolean => this.context.isDraining;
+    this.#applying = this.#applying.then(async () => {
+      if (isDraining()) return;
+      await step();
+      if (isDraining()) this.stopAccepting();
+    });
   }
 
   /** Opens the listeners for inbound traffic once there is a certificate. Called after each change of the configuration too. */
@@ -130,6 +146,8 @@ export class ServiceProxy {
       this.#listenFailed(error);
       return;
     }
+    if (this.#listenError !== '') deps.logger.info('the public listener has opened');
+    this.#listenError = '';
     if (this.context.isReady) return;
     this.context.isReady = true;
     this.#events.onReady();
@@ -137,7 +155,9 @@ export class ServiceProxy {
 
   #listenFailed(error: unknown): void {
     const failure = toError(error);
-    this.context.deps.logger.error('failed to start public listener', { error: failure.message });
+    if (failure.message !== this.#listenError)
+      this.context.deps.logger.error('failed to start public listener', { error: failure.message });
+    this.#listenError = failure.message;
     if (!this.context.isReady) this.#events.onFatal(failure);
   }
 
@@ -146,6 +166,7 @@ export class ServiceProxy {
       this.#flush();
       this.inboundListeners.tick();
       this.gatewayHost.tick();
+      if (this.#listenError !== '') this.#serveSoon();
       if (this.context.isReady) void this.exposedPaths.listeners.open();
       this.#scheduleTick();
     });

@@ -17,7 +17,7 @@ import { SessionApi } from './endpoints/session.ts';
 import { SnapshotApi } from './endpoints/snapshot.ts';
 import { StatusApi } from './endpoints/status.ts';
 import { TxnApi } from './endpoints/txn.ts';
-import { HttpClient } from './http.ts';
+import { HttpClient, type HttpClientConfig } from './http.ts';
 import type { TokenSource } from './query.ts';
 import { loadTls, type TlsOptions } from './tls.ts';
 import { createTransport, type Transport } from './transport.ts';
@@ -119,13 +119,19 @@ export class LictorClient {
 
 /** Creates a client, which connects with its first request. @throws ConfigurationError */
 export function createClient(config: ClientConfig = {}): LictorClient {
+  const resolved = resolveClientConfig(config);
+  return new LictorClient(new HttpClient(resolved), resolved.transport);
+}
+
+/** Validates the settings, and creates the transport that they describe. @throws ConfigurationError */
+export function resolveClientConfig(config: ClientConfig): HttpClientConfig {
   const address = parseAddress(config.address || DEFAULT_ADDRESS, config.ssl ?? false);
   // Certificate files are read only for HTTPS.
   const tls = address.origin.startsWith('https:') ? loadTls(config.tls ?? {}, new URL(address.origin).hostname) : {};
   const transport = createTransport(address, tls, config.webProxy ?? true);
   const token = asSecret(config.token);
   const basicAuth = asSecret(config.basicAuth);
-  const http = new HttpClient({
+  return {
     address,
     transport,
     clock: config.clock ?? systemClock,
@@ -136,8 +142,7 @@ export function createClient(config: ClientConfig = {}): LictorClient {
     ...(config.namespace ? { namespace: config.namespace } : {}),
     ...(config.partition ? { partition: config.partition } : {}),
     ...(config.readYourWrites ? { readYourWrites: true } : {}),
-  });
-  return new LictorClient(http, transport);
+  };
 }
 
 function asSecret(value: Secret | string | undefined): Secret | undefined {

@@ -8,6 +8,8 @@ export interface SnapshotEvents {
   readonly onSnapshot: (snapshot: ProxySnapshot) => void;
   /** The agent has begun to refuse the token. */
   readonly onRefused: (reason: string) => void;
+  /** A stream has failed, whatever the cause. */
+  readonly onError: (error: unknown) => void;
   /** The agent has no snapshot stream, because it is a Consul agent or one of Lictor's first release. No snapshot follows. */
   onUnsupported(): void;
 }
@@ -34,7 +36,7 @@ export function followSnapshots(
   };
   const feed = new SnapshotFeed(
     { source: { open, refusalOf: tokenRefusalOf }, clock, random, logger },
-    { request: () => request, onSnapshot: events.onSnapshot, onRefused: events.onRefused },
+    { request: () => request, onSnapshot: events.onSnapshot, onRefused: events.onRefused, onError: events.onError },
   );
   signal.addEventListener('abort', () => feed.close(), { once: true });
   feed.open();

@@ -1,10 +1,11 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { joinHostPort, messageOf } from '@lictor/base';
 import type { Clock, Logger } from '@lictor/protocol';
-import { boundPort, listen } from '@lictor/traffic/internal';
+import { boundPort } from '@lictor/traffic/internal';
 import { countersOf, type ListenerStats } from '../observe/listener-stats.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ListenerReport } from '../observe/status.ts';
+import type { ListeningSockets } from '../sockets/listening-sockets.ts';
 import type { Drainable, ListenerPlan } from './gateway.ts';
 
 export interface GatewayListenerDeps {
@@ -12,6 +13,7 @@ export interface GatewayListenerDeps {
   readonly drainTimeoutMs: number;
   readonly logger: Logger;
   readonly rateLimitedLog: RateLimitedLog;
+  readonly sockets: ListeningSockets;
   readonly stats: ListenerStats;
   /** Returns why a new connection must be refused, or undefined to accept it. */
   reasonToRefuse(openConnections: number): string | undefined;
@@ -83,9 +85,9 @@ export class GatewayListener {
   }
 
   async #listen(): Promise<void> {
-    const { logger } = this.#deps;
+    const { logger, sockets } = this.#deps;
     try {
-      await listen(this.#server, this.#plan, logger);
+      await sockets.listen(this.#server, this.#plan, logger);
       this.#error = '';
       logger.info('Starting listener', { listener: this.#plan.name, bind_addr: this.report().Address });
     } catch (thrown) {

@@ -24,6 +24,7 @@ export class ListenerSet {
       drainTimeoutMs: options.drainTimeoutMs ?? DEFAULT_DRAIN_TIMEOUT_MS,
       logger,
       rateLimitedLog: new RateLimitedLog(logger, clock),
+      sockets: context.sockets,
       stats: context.inboundStats,
       reasonToRefuse: (open) =>
         open >= maxInboundConnections(context.snapshot?.Inbound.Config) ? `${open} connections are open` : suspension?.(),

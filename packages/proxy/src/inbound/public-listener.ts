@@ -7,7 +7,6 @@ import {
   boundPort,
   type HandshakeFailure,
   type IncomingConnection,
-  listen,
   MeshAcceptor,
   type MeshRuntime,
   REFUSAL,
@@ -15,6 +14,7 @@ import {
   VERDICT_PROTOCOL,
 } from '@lictor/traffic/internal';
 import { RateLimitedLog } from '../observe/rate-limited-log.ts';
+import type { ListeningSockets } from '../sockets/listening-sockets.ts';
 import { TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
 import { callerOf, type ListenerContext, serveInbound } from './serve.ts';
 import { refuseTunnel, serveTunnel, type TunnelServer } from './tunnel-server.ts';
@@ -59,8 +59,8 @@ export class PublicListener {
   }
 
   /** Resolves when the listener accepts connections. @throws the error of listen(2) */
-  listen(): Promise<void> {
-    return listen(this.#server, this.#options, this.#context.logger);
+  listen(sockets: ListeningSockets): Promise<void> {
+    return sockets.listen(this.#server, this.#options, this.#context.logger);
   }
 
   get port(): number {

@@ -6,6 +6,8 @@ import type { ObservedExchange } from './observed-exchange.ts';
 
 /** The access log's record of one TCP stream or HTTP request, which is written when the stream or request has ended. */
 export interface AccessRecord {
+  /** The ID of the proxy's registration. Only a node proxy sets it. */
+  readonly proxy?: string;
   /** When the stream or request began, in milliseconds since the Unix epoch. */
   readonly startedMs: number;
   /** How long the stream or request lasted, in milliseconds. */

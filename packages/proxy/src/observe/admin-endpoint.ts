@@ -6,25 +6,49 @@ import { SliceQueue } from '@lictor/base/system';
 import { type Metric, prometheusHeader, prometheusSample } from '@lictor/base/telemetry';
 import type { Clock, Logger } from '@lictor/protocol';
 import { parsePort } from '../config/upstream-flag.ts';
+import { type ListeningSockets, OWN_SOCKETS } from '../sockets/listening-sockets.ts';
 import { type ObservedService, proxyState, proxyStatus } from './status.ts';
 
 const REQUEST_TIMEOUT_MS = 5000;
 const IDLE_TIMEOUT_MS = 30_000;
 const MAX_CONNECTIONS = 64;
 const METRICS_PART_LENGTH = 64 * 1024;
+const NO_SUCH_PROXY = 'this process serves no proxy with this ID';
+
+/**
+ * What an admin endpoint shows. `proxyId` is the request's parameter `proxy`, or empty. The result is undefined when it names no proxy of
+ * this process.
+ */
+export interface AdminView {
+  metrics(): Iterable<Metric> | Promise<Iterable<Metric>>;
+  state(proxyId: string): string | undefined;
+  status(proxyId: string): object | undefined;
+}
+
+export interface AdminEndpointDeps {
+  readonly logger: Logger;
+  readonly clock: Clock;
+  readonly sockets?: ListeningSockets | undefined;
+}
+
+/** @param service Returns the proxy's service, or undefined until the proxy knows it */
+export function viewOfProxy(service: () => ObservedService | undefined, clock: Clock): AdminView {
+  return {
+    metrics: () => service()?.telemetry.metrics() ?? [],
+    state: () => proxyState(service(), clock.now()),
+    status: () => proxyStatus(service(), clock.now()),
+  };
+}
 
 /** Serves `/metrics`, `/ready` and `/status` without TLS or a token. It changes nothing and shows no secrets. */
 export class AdminEndpoint {
-  readonly #service: () => ObservedService | undefined;
-  readonly #logger: Logger;
-  readonly #clock: Clock;
+  readonly #view: AdminView;
+  readonly #deps: AdminEndpointDeps;
   readonly #server: Server;
 
-  /** @param service Returns the proxy's service, or undefined until the proxy knows it */
-  constructor(service: () => ObservedService | undefined, logger: Logger, clock: Clock) {
-    this.#service = service;
-    this.#logger = logger;
-    this.#clock = clock;
+  constructor(view: AdminView, deps: AdminEndpointDeps) {
+    this.#view = view;
+    this.#deps = deps;
     const limits = { requestTimeout: REQUEST_TIMEOUT_MS, headersTimeout: REQUEST_TIMEOUT_MS };
     this.#server = createServer(limits, (request, response) => this.#respond(request, response));
     this.#server.maxConnections = MAX_CONNECTIONS;
@@ -33,18 +57,7 @@ export class AdminEndpoint {
 
   /** Starts to listen. A failure is logged and the proxy runs without the endpoint. */
   start(bindAddr: string): void {
-    const fail = (error: unknown): void => this.#logger.error('admin endpoint failed', { error: messageOf(error) });
-    this.#server.on('error', fail);
-    const parts = splitHostPort(/^\d+$/.test(bindAddr) ? `:${bindAddr}` : bindAddr);
-    if (typeof parts === 'string') return fail(parts);
-    try {
-      this.#server.listen({ host: parts.host || '127.0.0.1', port: parsePort(parts.port) }, () => {
-        const { address, port } = this.#server.address() as AddressInfo;
-        this.#logger.info('Starting listener', { listener: 'admin', bind_addr: joinHostPort(address, port) });
-      });
-    } catch (error) {
-      fail(error);
-    }
+    this.#listen(bindAddr).catch((error: unknown) => this.#deps.logger.error('admin endpoint failed', { error: messageOf(error) }));
   }
 
   stop(): void {
@@ -52,26 +65,42 @@ export class AdminEndpoint {
     this.#server.closeAllConnections();
   }
 
+  async #listen(bindAddr: string): Promise<void> {
+    const { logger, sockets = OWN_SOCKETS } = this.#deps;
+    const parts = splitHostPort(/^\d+$/.test(bindAddr) ? `:${bindAddr}` : bindAddr);
+    if (typeof parts === 'string') throw new Error(parts);
+    await sockets.listen(this.#server, { host: parts.host || '127.0.0.1', port: parsePort(parts.port) }, logger);
+    const { address, port } = this.#server.address() as AddressInfo;
+    logger.info('Starting listener', { listener: 'admin', bind_addr: joinHostPort(address, port) });
+  }
+
   #respond({ method, url = '', socket }: IncomingMessage, response: ServerResponse): void {
-    const service = this.#service();
+    const [path, query] = url.split('?', 2);
+    const proxyId = new URLSearchParams(query).get('proxy') ?? '';
     const reply = (status: number, text: string, type = 'text/plain'): void =>
       void response.writeHead(status, { 'content-type': type }).end(`${text}\n`);
-    switch (method === 'GET' || method === 'HEAD' ? url.split('?', 1)[0] : undefined) {
+    switch (method === 'GET' || method === 'HEAD' ? path : undefined) {
       case '/metrics':
       case '/stats/prometheus':
         response.writeHead(200, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' });
-        return void pipeline(prometheusText(service?.telemetry.metrics() ?? [], this.#clock), response, () => undefined);
+        return void pipeline(this.#metricsText(), response, () => undefined);
       case '/ready': {
-        const state = proxyState(service, this.#clock.now());
-        return reply(state === 'ready' ? 200 : 503, state);
+        const state = this.#view.state(proxyId);
+        return state === undefined ? reply(404, NO_SUCH_PROXY) : reply(state === 'ready' ? 200 : 503, state);
       }
-      case '/status':
+      case '/status': {
         // The endpoint may be open to the network for Prometheus, but the status lists plaintext callers and must stay local.
         if (!isLocal(socket)) return reply(403, "the status is only shown on the proxy's own machine");
-        return reply(200, JSON.stringify(proxyStatus(service, this.#clock.now())), 'application/json');
+        const status = this.#view.status(proxyId);
+        return status === undefined ? reply(404, NO_SUCH_PROXY) : reply(200, JSON.stringify(status), 'application/json');
+      }
       default:
         return reply(404, 'this endpoint serves GET /metrics, /ready and /status');
     }
+  }
+
+  async *#metricsText(): AsyncGenerator<string> {
+    yield* prometheusText(await this.#view.metrics(), this.#deps.clock);
   }
 }
 

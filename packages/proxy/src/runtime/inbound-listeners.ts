@@ -29,6 +29,7 @@ export class InboundListeners {
   readonly #http: HttpService;
   #snapshot: ProxySnapshot | undefined;
   #config: PublicListenerConfig | undefined;
+  #attempted: PublicListenerConfig | undefined;
   #local: ApplicationTarget;
   #listener: PublicListener | undefined;
 
@@ -109,11 +110,13 @@ export class InboundListeners {
     const config = this.#config;
     if (config === undefined || this.#listener !== undefined) return;
     const bind_addr = formatAddress(config);
-    this.#context.deps.logger.info('Starting listener', { listener: 'public listener', bind_addr });
+    // An address that stays in use is tried every few seconds, and only the first attempt is logged.
+    if (config !== this.#attempted) this.#context.deps.logger.info('Starting listener', { listener: 'public listener', bind_addr });
+    this.#attempted = config;
     const listener = this.#createListener(config);
     this.#listener = listener;
     try {
-      await listener.listen();
+      await listener.listen(this.#context.sockets);
     } catch (error) {
       this.#listener = undefined;
       throw error;

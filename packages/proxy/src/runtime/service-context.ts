@@ -5,13 +5,15 @@ import { IntentionAuthorizer } from '../authz/intention-authorizer.ts';
 import { ListenerStats } from '../observe/listener-stats.ts';
 import type { GatewayReport } from '../observe/status.ts';
 import { Telemetry } from '../observe/telemetry.ts';
-import type { ProxyDeps, ProxyOptions } from '../options.ts';
+import type { HostedProxyDeps, ProxyDeps, ProxyOptions } from '../options.ts';
+import { type ListeningSockets, OWN_SOCKETS } from '../sockets/listening-sockets.ts';
 import { TunnelPool } from '../upstream/tunnel-pool.ts';
 
 /** State that the listeners of one service share. */
 export interface ServiceContext {
   readonly service: string;
   readonly deps: ProxyDeps;
+  readonly sockets: ListeningSockets;
   readonly mesh: MeshRuntime;
   /** `credentials`, `registry`, `upstreams` and `snapshot` are shortcuts to the members of `mesh` that most listeners need. */
   readonly credentials: CredentialStore;
@@ -33,7 +35,7 @@ export interface ServiceContext {
   gatewayReport?: () => GatewayReport;
 }
 
-export function createServiceContext(service: string, options: ProxyOptions, deps: ProxyDeps): ServiceContext {
+export function createServiceContext(service: string, options: ProxyOptions, deps: HostedProxyDeps): ServiceContext {
   const { clock, random, logger, controlPlane } = deps;
   const { revocation = 'live', environment } = options;
   const telemetry = new Telemetry(deps, options);
@@ -53,6 +55,7 @@ export function createServiceContext(service: string, options: ProxyOptions, dep
   return {
     service,
     deps,
+    sockets: deps.sockets ?? OWN_SOCKETS,
     telemetry,
     meter,
     mesh,

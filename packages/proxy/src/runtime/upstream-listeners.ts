@@ -197,11 +197,11 @@ export class UpstreamListeners {
     const upstream = describeUpstream(running.config);
     logger.info('Starting listener', { listener: upstream, bind_addr: running.config.socketPath || formatAddress(running.config) });
     try {
-      await running.listener.listen();
+      await running.listener.listen(this.#context.sockets);
     } catch (error) {
       logger.error('failed to start upstream', { upstream, error: messageOf(error) });
       clock.setTimer(RETRY_LISTEN_MS, () => {
-        if (!running.abort.signal.aborted) void this.#listen(running);
+        if (!running.abort.signal.aborted && !this.#context.isDraining) void this.#listen(running);
       });
     }
   }

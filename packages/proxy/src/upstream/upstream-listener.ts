@@ -6,7 +6,6 @@ import {
   boundPort,
   type ChainUpstream,
   type Dialed,
-  listen,
   type ListenAddress,
   type OpenStream,
   REFUSAL,
@@ -21,6 +20,7 @@ import {
 import { type AccessLog, type AccessRecord, startStopwatch } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
 import type { CountedStream } from '../observe/stream-metrics.ts';
+import type { ListeningSockets } from '../sockets/listening-sockets.ts';
 import { type AcceptedStream, Connector, type ConnectorDeps } from './connector.ts';
 import { HttpConnections } from './http-connections.ts';
 import { UpstreamEnd } from './upstream-end.ts';
@@ -68,8 +68,8 @@ export class UpstreamListener {
   }
 
   /** Resolves when the listener accepts connections. @throws the error of listen(2) */
-  listen(): Promise<void> {
-    return listen(this.#server, this.#options, this.#context.logger);
+  listen(sockets: ListeningSockets): Promise<void> {
+    return sockets.listen(this.#server, this.#options, this.#context.logger);
   }
 
   get port(): number {

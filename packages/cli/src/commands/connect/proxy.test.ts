@@ -74,3 +74,12 @@ describe('connect proxy', () => {
     expect(stdout).toContain('    Configuration mode: Agent API\n              Proxy ID: socat-sidecar-proxy\n\n==> Log data');
   });
 });
+
+it.each([
+  ['-all -sidecar-for web', '-sidecar-for cannot be combined with -all'],
+  ['-all -gateway mesh', '-gateway cannot be combined with -all'],
+  ['-sidecar-for web -except db', '-except requires -all'],
+  ['-all -token-dir /no/such/folder', '-token-dir cannot be read'],
+])('connect proxy %s is refused', async (flags, message) => {
+  expect(await run(flags.split(' '))).toMatchObject({ exitCode: 1, stderr: expect.stringContaining(message) });
+});

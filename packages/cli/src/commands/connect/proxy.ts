@@ -1,10 +1,14 @@
 import { CommandFailure, defineApiCommand } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { booleanFlag } from '../../framework/flag-types.ts';
+import { runNodeProxy } from '../proxy/all.ts';
 import { waitForAgent } from '../proxy/config-source.ts';
-import { proxyFlags } from '../proxy/flags.ts';
+import { nodeProxyFlags, proxyFlags } from '../proxy/flags.ts';
 import { runSidecar, stopRequested } from '../proxy/sidecar.ts';
 import { gatewayFlags, gatewayKindOf, registerOrFindGateway } from './gateway-registration.ts';
+
+/** The flags that choose or describe one proxy. */
+const SINGLE_PROXY_FLAGS = ['sidecar-for', 'proxy-id', 'service', 'upstream', 'listen', 'service-addr', 'register', 'register-id'];
 
 export const command = defineApiCommand({
   synopsis: 'Run a sidecar proxy',
@@ -19,6 +23,10 @@ Usage: {program} connect proxy [options]
   The sidecar of a registered service:
 
       $ {program} connect proxy -sidecar-for web
+
+  All sidecars and gateways of the local agent, in one process:
+
+      $ {program} connect proxy -all
 
   A client of "db" on local port 8181, without any registration:
 
@@ -36,11 +44,18 @@ Usage: {program} connect proxy [options]
   outlives: 'its terminal',
   flags: {
     ...proxyFlags,
+    ...nodeProxyFlags,
     ...gatewayFlags,
     register: booleanFlag('Register the gateway at the local agent or, with -service and -listen, the proxy while it runs.'),
   },
-  run: async ({ flags, args, io, client }) => {
+  run: async ({ flags, given, args, io, client }) => {
     if (args.length > 0) throw new CommandFailure('==> Should have no non-flag arguments.');
+    const serve = (): Promise<number> => stopRequested(io).then(() => EXIT.ok);
+    const misplaced = (flags.all ? [...SINGLE_PROXY_FLAGS, ...Object.keys(gatewayFlags)] : ['except', 'token-dir']).find((name) =>
+      given.has(name),
+    );
+    if (misplaced !== undefined) throw new CommandFailure(`==> -${misplaced} ${flags.all ? 'cannot be combined with' : 'requires'} -all.`);
+    if (flags.all) return (await runNodeProxy({ flags, io, client, logTo: 'stdout' }, serve)) ?? EXIT.ok;
     const kind = gatewayKindOf(flags);
     let proxyId = flags['proxy-id'] || (io.env.CONNECT_PROXY_ID ?? '');
     if (kind !== undefined) {
@@ -51,7 +66,6 @@ Usage: {program} connect proxy [options]
       if (io.signal.aborted) return EXIT.ok;
       proxyId = await registerOrFindGateway(client(), kind, { ...flags, 'proxy-id': proxyId });
     }
-    const serve = (): Promise<number> => stopRequested(io).then(() => EXIT.ok);
     return (await runSidecar({ flags: { ...flags, 'proxy-id': proxyId }, io, client, logTo: 'stdout' }, serve)) ?? EXIT.ok;
   },
 });

@@ -141,6 +141,6 @@ export function heading(io: Io, text: string): void {
 }
 
 /** Prints a line of the banner, with the label right-aligned in 18 columns as in Consul. */
-function printInfo(io: Io, label: string, text: string): void {
+export function printInfo(io: Io, label: string, text: string): void {
   print(io, `    ${label.padStart(18)}: ${text}`);
 }

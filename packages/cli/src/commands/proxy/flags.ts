@@ -1,6 +1,6 @@
 import { parseUpstreamFlag, type UpstreamConfig } from '@lictor/proxy';
 import { describeError } from '../../framework/command.ts';
-import { booleanFlag, durationFlag, stringFlag } from '../../framework/flag-types.ts';
+import { booleanFlag, durationFlag, listFlag, stringFlag } from '../../framework/flag-types.ts';
 import { type Flag, FlagError, type FlagValues } from '../../framework/flags.ts';
 import { serverFlags } from '../../framework/http-flags.ts';
 
@@ -49,6 +49,22 @@ export const proxyFlags = {
   ),
   'pprof-addr': stringFlag('This flag has no effect. Use node --inspect instead.', '', 'address'),
   ...serverFlags,
+} as const;
+
+/** The flags with which `connect proxy` is a node proxy. */
+export const nodeProxyFlags = {
+  all: booleanFlag(
+    'Run every sidecar and gateway that is registered at the local agent in this one process, and follow the registrations.',
+  ),
+  except: listFlag(
+    'With -all, leave the service with this name or the proxy with this ID to another proxy. May be given more than once.',
+    'name',
+  ),
+  'token-dir': stringFlag(
+    'With -all, take the ACL token of each service from the file SERVICE.token in this folder, if there is one.',
+    '',
+    'folder',
+  ),
 } as const;
 
 export type ProxyFlagValues = FlagValues<typeof proxyFlags>;

@@ -1,20 +1,12 @@
-import { createStreamWriter } from '@lictor/client-agent/internal';
-import { LOG_LEVELS, type LogLevel, silentMetrics, sleep } from '@lictor/protocol';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
-import { createAgentControlPlane, createProxy, createTextLogger, jsonAccessLog, type Proxy } from '@lictor/proxy';
-import { LogFile } from '@lictor/proxy/internal';
+import { createAgentControlPlane } from '@lictor/proxy';
+import { createHostedProxy } from '@lictor/proxy/internal';
 import type { LictorClient } from '@lictor/sdk';
 import { CommandFailure, describeError } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { type Io, print, printError } from '../../framework/io.ts';
 import { configSource, heading } from './config-source.ts';
 import type { ProxyFlagValues } from './flags.ts';
-
-/** Log lines are indented by four columns, as in Consul. */
-const TEXT_MARGIN = '    ';
-const ACCESS_LOG_FLUSH_MS = 2000;
-
-type StreamName = 'stdout' | 'stderr';
+import { type ProxySetup, setUpProxy, type StreamName } from './setup.ts';
 
 export interface SidecarInvocation {
   readonly flags: ProxyFlagValues;
@@ -24,97 +16,69 @@ export interface SidecarInvocation {
   readonly logTo: StreamName;
 }
 
+/** A single proxy or a node proxy. */
+export interface DataPlane {
+  /** Resolves when the data plane is ready, and rejects when it cannot start. */
+  start(): Promise<void>;
+  /** Drains. A second call ends the drain. */
+  stop(): Promise<void>;
+}
+
+/** Runs the proxy of one service, as `runDataPlane` describes. */
+export function runSidecar(invocation: SidecarInvocation, whileReady: () => Promise<number>): Promise<number | undefined> {
+  const { flags, client } = invocation;
+  const prepare = async ({ options, deps }: ProxySetup, banner: Io): Promise<DataPlane> => {
+    const source = await withPreparationError('Error preparing configuration', () => configSource(flags, client(), banner));
+    const proxy = createHostedProxy({ ...options, source }, { ...deps, controlPlane: createAgentControlPlane(client()) });
+    return {
+      start: () => {
+        proxy.start();
+        return proxy.ready;
+      },
+      stop: () => proxy.stop(),
+    };
+  };
+  return runDataPlane(invocation, prepare, whileReady);
+}
+
 /**
- * Starts the proxy, calls `whileReady` when it is ready, and drains when that has resolved. A signal during the draining ends it at once.
- * @returns the exit code of `whileReady`; undefined when a signal has come before the proxy was ready
+ * Starts the data plane, calls `whileReady` when it is ready, and drains when that has resolved. A signal during the draining ends it at once.
+ * @returns the exit code of `whileReady`; undefined when a signal has come before the data plane was ready
  */
-export async function runSidecar(invocation: SidecarInvocation, whileReady: () => Promise<number>): Promise<number | undefined> {
-  const { io, logTo } = invocation;
+export async function runDataPlane(
+  { flags, io, logTo }: SidecarInvocation,
+  prepare: (setup: ProxySetup, banner: Io) => Promise<DataPlane>,
+  whileReady: () => Promise<number>,
+): Promise<number | undefined> {
   const banner = { ...io, stdout: io[logTo] };
-  const { proxy, accessLogFile } = await prepareProxy(invocation, banner);
+  const setup = setUpProxy(flags, io, logTo);
+  heading(banner, 'Consul Connect proxy starting...');
+  const plane = await prepare(setup, banner);
   print(banner, '');
   heading(banner, 'Log data will now stream in as it occurs:\n');
   let isDraining = false;
   const skipDrain = (): void => {
-    if (isDraining) void proxy.stop();
+    if (isDraining) void plane.stop();
   };
   // The listener is added before the first signal, so that it can tell a duplicate of that signal from a second one.
   const forget = io.onSignal(skipDrain, ['SIGINT', 'SIGTERM']);
-  proxy.start();
   try {
-    const failure = await Promise.race([stopRequested(io), proxy.ready.catch(describeError)]);
+    const failure = await Promise.race([stopRequested(io), plane.start().catch(describeError)]);
     if (failure === undefined) return io.signal.aborted ? undefined : await whileReady();
     printError(io, `==> Failed running proxy: ${failure}`);
     // Consul exits with 0 here, but a supervisor only restarts a program that failed.
     return EXIT.failure;
   } finally {
     isDraining = true;
-    await proxy.stop();
+    await plane.stop();
     forget();
-    if (accessLogFile !== undefined) await Promise.race([accessLogFile.close(), sleep(systemClock, ACCESS_LOG_FLUSH_MS)]);
+    await setup.close();
     heading(banner, 'Consul Connect proxy shutdown');
   }
 }
 
 export function stopRequested({ signal }: Io): Promise<void> {
   return new Promise((resolve) => (signal.aborted ? resolve() : signal.addEventListener('abort', () => resolve(), { once: true })));
-}
-
-async function prepareProxy(
-  { flags, io, client, logTo }: SidecarInvocation,
-  banner: Io,
-): Promise<{ readonly proxy: Proxy; readonly accessLogFile: LogFile | undefined }> {
-  const { revocation, 'log-json': json, 'access-log': accessLog } = flags;
-  const level = logLevel(flags['log-level']);
-  if (revocation !== 'live' && revocation !== 'new-connections') {
-    throw new CommandFailure(`==> -revocation must be live or new-connections, not ${JSON.stringify(revocation)}`);
-  }
-  heading(banner, 'Consul Connect proxy starting...');
-  const source = await withPreparationError('Error preparing configuration', () => configSource(flags, client(), banner));
-  const standardStreams = { stdout: lineWriter(io, 'stdout'), stderr: lineWriter(io, 'stderr') };
-  const writeLine = (line: string): void => standardStreams[logTo](json ? line : `${TEXT_MARGIN}${line}`);
-  const logger = createTextLogger({ name: 'proxy', level, json, clock: systemClock, writeLine });
-  const accessLogFile = accessLog === '' || accessLog === '-' ? undefined : new LogFile(accessLog, systemClock, logger);
-  const adminAddr = flags['admin-addr'] || flags['prometheus-addr'];
-  const proxy = createProxy(
-    {
-      source,
-      revocation,
-      drainTimeoutMs: flags['drain-timeout'],
-      environment: io.env,
-      ...(adminAddr !== '' && { prometheusBindAddr: adminAddr }),
-    },
-    {
-      controlPlane: createAgentControlPlane(client()),
-      clock: systemClock,
-      random: systemRandom,
-      logger,
-      metrics: silentMetrics,
-      standardStreams,
-      ...(accessLog !== '' && { accessLog: jsonAccessLog(accessLogFile?.writeLine ?? standardStreams.stdout) }),
-    },
-  );
-  return { proxy, accessLogFile };
-}
-
-/**
- * Returns a function that writes a line. The stream's writer is created at the first line, because creating it changes a terminal's mode.
- */
-function lineWriter(io: Io, name: StreamName): (line: string) => void {
-  let writer: { write(text: string): void } | undefined;
-  return (line) => {
-    writer ??= io.inheritsProcess ? createStreamWriter(name === 'stdout' ? 1 : 2) : io[name];
-    writer.write(`${line}\n`);
-  };
-}
-
-function logLevel(text: string): LogLevel {
-  const lower = text.toLowerCase();
-  const level = LOG_LEVELS.find((known) => known === lower);
-  if (level === undefined) {
-    throw new CommandFailure(`==> Invalid log level: ${text}. Valid log levels are: [TRACE DEBUG INFO WARN ERROR]`);
-  }
-  return level;
 }
 
 async function withPreparationError<T>(context: string, action: () => Promise<T>): Promise<T> {

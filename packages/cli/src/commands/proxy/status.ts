@@ -3,12 +3,14 @@ import { json } from 'node:stream/consumers';
 import type { ProxyReport } from '@lictor/protocol/internal';
 import { systemClock } from '@lictor/protocol/system';
 import type { ProxyStatus } from '@lictor/proxy';
+import type { NodeProxyStatus } from '@lictor/proxy/internal';
 import { CommandFailure, defineApiCommand, describeError, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { stringFlag } from '../../framework/flag-types.ts';
 import { hiddenOf } from '../../framework/hidden.ts';
 import { type Io, print, printError } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
+import { printable } from '../../text/printable.ts';
 import { parseHostPort } from './config-source.ts';
 import { formatReport, formatReports, fromNow } from './reports.ts';
 
@@ -26,7 +28,8 @@ Usage: {program} proxy status [options] [PROXY_ID | SERVICE]
       $ {program} proxy status web
 
   With -admin-addr it asks a built-in sidecar on this machine for its identity,
-  its upstreams and its callers without TLS.
+  its upstreams and its callers without TLS. A node proxy lists its proxies, or
+  shows the one whose ID is given.
 
       $ {program} connect proxy -sidecar-for web -admin-addr :19000 &
       $ {program} proxy status -admin-addr :19000
@@ -39,8 +42,7 @@ Usage: {program} proxy status [options] [PROXY_ID | SERVICE]
     format: stringFlag('Set the output format: pretty or json. Default: pretty.', 'pretty'),
   },
   run: async ({ flags: { 'admin-addr': address, format }, args, io, client }) => {
-    const allowed = address === '' ? 1 : 0;
-    if (args.length > allowed) throw new CommandFailure(`Too many arguments (expected ${allowed}, got ${args.length})`);
+    if (args.length > 1) throw new CommandFailure(`Too many arguments (expected 1, got ${args.length})`);
     if (format !== 'pretty' && format !== 'json') throw new CommandFailure(`Unknown format: ${format}`);
     if (address === '') {
       const { value, meta } = await withErrorPrefix('Error asking the agent', () =>
@@ -52,10 +54,14 @@ Usage: {program} proxy status [options] [PROXY_ID | SERVICE]
         printError(io, 'WARNING: Proxies for which the ACL token lacks service:write are left out.');
       return showReports(value, args[0], format, io);
     }
-    const status = await readStatus(address).catch((error: unknown) => {
+    const status = await readStatus(address, args[0] ?? '').catch((error: unknown) => {
       const cause = error instanceof Error ? (error.cause ?? error) : error;
       throw new CommandFailure(`Error asking the sidecar at ${address}: ${describeError(cause)}`, EXIT.failure, { cause });
     });
+    if ('Proxies' in status) {
+      print(io, format === 'json' ? JSON.stringify(status, null, 2) : formatNodeStatus(status));
+      return [status, ...status.Proxies].every((each) => each.State === 'ready' && each.Error === '') ? EXIT.ok : EXIT.other;
+    }
     print(io, format === 'json' ? JSON.stringify(status, null, 2) : formatStatus(status, systemClock.now()));
     return status.State === 'ready' ? EXIT.ok : EXIT.other;
   },
@@ -71,14 +77,27 @@ function showReports(all: readonly ProxyReport[], name: string | undefined, form
   return reports.every(({ State }) => State === 'current') ? EXIT.ok : EXIT.other;
 }
 
-async function readStatus(address: string): Promise<ProxyStatus> {
+async function readStatus(address: string, proxyId: string): Promise<ProxyStatus | NodeProxyStatus> {
   const { host, port } = parseHostPort(address);
-  const options = { host: host || '127.0.0.1', port, path: '/status', agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) };
+  const path = proxyId === '' ? '/status' : `/status?proxy=${encodeURIComponent(proxyId)}`;
+  const options = { host: host || '127.0.0.1', port, path, agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) };
   const response = await new Promise<IncomingMessage>((resolve, reject) => get(options, resolve).on('error', reject));
-  const body = (await json(response).catch(() => null)) as Partial<ProxyStatus> | null;
+  const body = (await json(response).catch(() => null)) as (Partial<ProxyStatus> & Pick<Partial<NodeProxyStatus>, 'Proxies'>) | null;
   if (response.statusCode === 403) throw new Error('a sidecar shows its status only on its own machine');
+  if (response.statusCode === 404 && proxyId !== '') throw new Error(`it serves no proxy with the ID ${JSON.stringify(proxyId)}`);
+  if (body?.Proxies !== undefined) return body as NodeProxyStatus;
   if (body?.PlaintextCallers === undefined) throw new Error(`this is not the admin endpoint of a sidecar (status ${response.statusCode})`);
   return body as ProxyStatus;
+}
+
+function formatNodeStatus({ State, Error: error, Proxies, Left }: NodeProxyStatus): string {
+  const proxies = Proxies.map((each) => [each.ID, each.Service, each.State, String(each.Failures), each.Error || '-']);
+  const tables = [
+    [['Proxy', 'Service', 'State', 'Failures', 'Error'], ...proxies],
+    [['Left to another proxy', 'Reason'], ...Left.map(({ ID, Reason }) => [ID, Reason])],
+  ];
+  const head = [['State:', State], ...(error === '' ? [] : [['Error:', error]])];
+  return [head, ...tables.filter((rows) => rows.length > 1)].map((rows) => columnize(rows.map((row) => row.map(printable)))).join('\n\n');
 }
 
 export function formatStatus(status: ProxyStatus, nowMs: number): string {

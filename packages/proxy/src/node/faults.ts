@@ -1,0 +1,47 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import type { Socket } from 'node:net';
+import type { ListeningSockets } from '../sockets/listening-sockets.ts';
+
+// These functions trace an uncaught error to the proxy whose code threw it, so that it ends one proxy and not the process.
+
+/** Node passes the store on to every timer, promise and socket that the work creates. */
+const owners = new AsyncLocalStorage<(error: unknown) => void>();
+
+/** Runs the work. `onFault` gets what it throws, now or in any later callback, provided that the process calls `containFault`. */
+export function runContained(onFault: (error: unknown) => void, work: () => void): void {
+  try {
+    owners.run(onFault, work);
+  } catch (error) {
+    onFault(error);
+  }
+}
+
+/**
+ * Gives an uncaught error to its owner. Call it directly in the listener of `uncaughtException`, where the thrower's store is still set.
+ * @returns false when the error has no owner
+ */
+export function containFault(error: unknown): boolean {
+  const onFault = owners.getStore();
+  onFault?.(error);
+  return onFault !== undefined;
+}
+
+/** Makes accepted connections belong to the owner of their listener. */
+export function containedSockets(sockets: ListeningSockets): ListeningSockets {
+  return {
+    isShared: () => sockets.isShared(),
+    listen: (server, address, logger) => {
+      server.off('connection', adopt).prependListener('connection', adopt);
+      return sockets.listen(server, address, logger);
+    },
+  };
+}
+
+/**
+ * Node creates an accepted socket outside of any store. `asyncReset` binds its handle to the present one, as Node's HTTP agent does for a
+ * reused socket. On a Node version without it, the errors of such a socket have no owner.
+ */
+function adopt(socket: Socket): void {
+  const handle: { asyncReset?(resource: object): void } | null | undefined = Reflect.get(socket, '_handle');
+  handle?.asyncReset?.(handle);
+}

@@ -1,0 +1,187 @@
+import { messageOf } from '@lictor/base';
+import { SliceQueue } from '@lictor/base/system';
+import { representedBy } from '@lictor/mesh/internal';
+import { sleep } from '@lictor/protocol';
+import { AdminEndpoint, type AdminView } from '../observe/admin-endpoint.ts';
+import { nodeMetrics, type ProxySummary } from '../observe/node-metrics.ts';
+import { proxyStatus } from '../observe/status.ts';
+import type { HostedProxyDeps, ProxyDeps, ProxyOptions } from '../options.ts';
+import { type ListeningSockets, OWN_SOCKETS } from '../sockets/listening-sockets.ts';
+import { containedSockets } from './faults.ts';
+import { type ListedProxy, reasonToLeave, type Registrations } from './registrations.ts';
+import { SupervisedProxy } from './supervised-proxy.ts';
+
+/** The agent's list cannot block. Only additions and removals wait for this interval: each proxy's stream brings changes at once. */
+const LIST_INTERVAL_MS = 1000;
+
+export interface NodeProxyOptions extends Omit<ProxyOptions, 'source'> {
+  /** The IDs of proxies and the names of services that are left to other proxies. */
+  readonly except: readonly string[];
+}
+
+export interface NodeProxyDeps extends Omit<ProxyDeps, 'controlPlane'> {
+  readonly registrations: Registrations;
+  /** Returns the sockets of the proxy with this ID, and for an empty ID those of the admin endpoint. Default: each binds its own. */
+  readonly socketsOf?: ((proxyId: string) => ListeningSockets) | undefined;
+}
+
+/** The response of a node proxy's `GET /status`. */
+export interface NodeProxyStatus {
+  /** `ready` means that the process follows the registrations. One proxy's failure does not change it. */
+  readonly State: 'starting' | 'ready' | 'draining';
+  /** Why the registrations cannot be listed, or empty. */
+  readonly Error: string;
+  readonly Proxies: readonly ProxySummary[];
+  /** The registrations that are left to other proxies. */
+  readonly Left: readonly { readonly ID: string; readonly Reason: string }[];
+}
+
+/**
+ * Serves all sidecars and gateways of one agent in this process.
+ *
+ * 1. Each registration gets a whole proxy, with its own certificate, token, stream of snapshots, pools, limits and metrics.
+ * 2. A proxy stops only when the agent confirms that its registration is gone, replaced or excluded. An outage stops nothing.
+ */
+export class NodeProxy {
+  readonly #options: NodeProxyOptions;
+  readonly #deps: NodeProxyDeps;
+  readonly #served = new Map<string, { readonly listed: ListedProxy; readonly proxy: SupervisedProxy }>();
+  /** Removed proxies, each with a promise that resolves when it has drained. */
+  readonly #draining = new Map<SupervisedProxy, Promise<void>>();
+  readonly #admin: AdminEndpoint;
+  readonly #abort = new AbortController();
+  #left: ReadonlyMap<string, string> = new Map();
+  #state: NodeProxyStatus['State'] = 'starting';
+  #listError = '';
+
+  constructor(options: NodeProxyOptions, deps: NodeProxyDeps) {
+    this.#options = options;
+    this.#deps = deps;
+    this.#admin = new AdminEndpoint(this.#view(), { ...deps, sockets: this.#socketsOf('') });
+  }
+
+  /** Starts to follow the registrations and returns at once. */
+  start(): void {
+    const { prometheusBindAddr } = this.#options;
+    if (prometheusBindAddr !== undefined) this.#admin.start(prometheusBindAddr);
+    void this.#follow();
+  }
+
+  /** Drains all proxies. A second call closes their connections at once. */
+  async stop(): Promise<void> {
+    if (this.#state === 'draining') for (const proxy of this.#draining.keys()) void proxy.stop();
+    this.#state = 'draining';
+    this.#abort.abort();
+    for (const id of this.#served.keys()) this.#remove(id);
+    await Promise.all(this.#draining.values());
+    this.#admin.stop();
+  }
+
+  status(): NodeProxyStatus {
+    return {
+      State: this.#state,
+      Error: this.#listError,
+      Proxies: [...this.#served.values()].map(({ proxy }) => proxy.summary()),
+      Left: [...this.#left].map(([ID, Reason]) => ({ ID, Reason })),
+    };
+  }
+
+  async #follow(): Promise<void> {
+    const { clock, logger } = this.#deps;
+    const { signal } = this.#abort;
+    while (!signal.aborted) {
+      try {
+        await this.#reconcile(signal);
+        if (this.#listError !== '') logger.info('agent is back', { watch: 'registrations' });
+        this.#listError = '';
+      } catch (thrown) {
+        const error = messageOf(thrown);
+        if (!signal.aborted && error !== this.#listError) logger.error('Watch errored', { type: 'registrations', error });
+        this.#listError = error;
+      }
+      await sleep(clock, LIST_INTERVAL_MS, signal).catch(() => undefined);
+    }
+  }
+
+  async #reconcile(signal: AbortSignal): Promise<void> {
+    const { registrations, logger } = this.#deps;
+    const all = new Map((await registrations.list(signal)).map((listed) => [listed.ID, listed]));
+    const left = this.#sortOut(all.values());
+    for (const [id, { listed }] of this.#served) {
+      const now = all.get(id);
+      const isOver = now === undefined ? await registrations.isGone(listed, signal) : left.has(id) || !isSameProxy(listed, now);
+      if (!isOver) continue;
+      logger.info('stopping proxy', { proxy: id });
+      this.#remove(id);
+    }
+    signal.throwIfAborted();
+    for (const [id, listed] of all) if (!left.has(id) && !this.#served.has(id)) this.#add(listed);
+    this.#state = 'ready';
+  }
+
+  /** Returns the reasons by the IDs of the registrations that are left to other proxies, and logs the new ones. */
+  #sortOut(all: Iterable<ListedProxy>): ReadonlyMap<string, string> {
+    const left = new Map<string, string>();
+    for (const listed of all) {
+      const reason = reasonToLeave(listed, this.#options.except);
+      if (reason === undefined) continue;
+      if (reason !== this.#left.get(listed.ID))
+        this.#deps.logger.info('leaving a registration to another proxy', { proxy: listed.ID, reason });
+      left.set(listed.ID, reason);
+    }
+    return (this.#left = left);
+  }
+
+  #add(listed: ListedProxy): void {
+    const { prometheusBindAddr: _, environment, ...common } = this.#options;
+    const service = representedBy(listed);
+    // One OTEL_SERVICE_NAME would give the spans of all services the same name.
+    const options = { ...common, environment: { ...environment, OTEL_SERVICE_NAME: undefined } };
+    const proxy = new SupervisedProxy(listed.ID, service, options, this.#depsOf(listed));
+    this.#served.set(listed.ID, { listed, proxy });
+    this.#deps.logger.info('starting proxy', { proxy: listed.ID, service });
+    proxy.start();
+  }
+
+  #remove(id: string): void {
+    const proxy = this.#served.get(id)?.proxy;
+    if (proxy === undefined) return;
+    this.#served.delete(id);
+    const drained = proxy.stop().then(() => void this.#draining.delete(proxy));
+    this.#draining.set(proxy, drained);
+  }
+
+  #depsOf(listed: ListedProxy): HostedProxyDeps {
+    const { registrations, logger, accessLog } = this.#deps;
+    const proxy = listed.ID;
+    return {
+      ...this.#deps,
+      controlPlane: registrations.controlPlaneOf(listed),
+      logger: logger.with({ proxy }),
+      sockets: containedSockets(this.#socketsOf(proxy)),
+      ...(accessLog !== undefined && { accessLog: (record) => accessLog({ proxy, ...record }) }),
+    };
+  }
+
+  #socketsOf(proxyId: string): ListeningSockets {
+    return this.#deps.socketsOf?.(proxyId) ?? OWN_SOCKETS;
+  }
+
+  #view(): AdminView {
+    const { clock } = this.#deps;
+    return {
+      metrics: () => new SliceQueue(clock).run(nodeMetrics([...this.#served.values()].map(({ proxy }) => proxy))),
+      state: (id) => (id === '' ? this.#state : this.#served.get(id)?.proxy.summary().State),
+      status: (id) => {
+        if (id === '') return this.status();
+        const served = this.#served.get(id);
+        return served && proxyStatus(served.proxy.observed, clock.now());
+      },
+    };
+  }
+}
+
+/** A proxy follows every change of its registration, except for one of its kind or of its identity. */
+function isSameProxy(a: ListedProxy, b: ListedProxy): boolean {
+  return a.Kind === b.Kind && representedBy(a) === representedBy(b);
+}
