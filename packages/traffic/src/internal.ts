@@ -24,6 +24,7 @@ export { type OpenStream, StreamRegistry } from './registry/registry.ts';
 export { type ByteEnd, type EndHandler, StreamFailure } from './relay/end.ts';
 export { boundPort, listen, type ListenAddress } from './relay/listen.ts';
 export { Outbox } from './relay/outbox.ts';
+export { ReadPacer } from './relay/read-pacer.ts';
 export { type Refusal, REFUSAL } from './relay/refusal.ts';
 export { type Relay, relay, type RelayCounters } from './relay/relay.ts';
 export { readShared } from './relay/shared-read.ts';

@@ -1,5 +1,6 @@
 import { type Backoff, backoffMs, messageOf } from '@lictor/base';
 import type { Timer } from '@lictor/protocol';
+import { ReadPacer } from '@lictor/traffic/internal';
 import type { ProxySummary } from '../observe/node-metrics.ts';
 import { type ObservedService, proxyState } from '../observe/status.ts';
 import type { HostedProxyDeps, ProxyOptions } from '../options.ts';
@@ -48,7 +49,7 @@ export class SupervisedProxy {
     const proxy = (this.#proxy = createHostedProxy(this.#options, this.#deps));
     runContained(
       (error) => this.#onFault(proxy, startedMs, error),
-      () => proxy.start(),
+      () => new ReadPacer().run(() => proxy.start()),
     );
   }
 

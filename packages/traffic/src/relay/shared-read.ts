@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { MAX_BUFFER_BYTES } from './buffer-pool.ts';
+import { type PacedHandle, ReadPacer } from './read-pacer.ts';
 
 /**
  * The largest socket read. With the 4 bytes of a tunnel's frame header it fills one write of whole TLS records. TLS passes on at most one
@@ -34,8 +35,10 @@ export function readShared(socket: Socket, onData: (chunk: Buffer) => void): voi
   slots ??= readSlotsOf(socket);
   const handle = handleOf(socket);
   if (slots === undefined || handle === undefined) return;
+  const pacer = ReadPacer.current();
   const callback: ReadCallback = (bytes, buffer) => {
     onData(buffer.subarray(0, bytes));
+    pacer?.charge(handle, bytes);
     return true;
   };
   Reflect.set(socket, slots.buffer, shared);
@@ -50,7 +53,7 @@ function readSlotsOf(socket: Socket): ReadSlots | undefined {
   return buffer === undefined || callback === undefined ? undefined : { buffer, callback };
 }
 
-interface Handle {
+interface Handle extends PacedHandle {
   useUserBuffer(buffer: Buffer): void;
 }
 
