@@ -1,10 +1,9 @@
-import { createReadStream } from 'node:fs';
 import { resolve } from 'node:path';
 import { defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { serverFlags } from '../../framework/http-flags.ts';
 import { print } from '../../framework/io.ts';
-import { loadSnapshot } from '../../snapshot/load.ts';
+import { checkArchive, readArchiveFile } from '../../snapshot/load.ts';
 import { fileArgument } from './file-argument.ts';
 
 export const command = defineApiCommand({
@@ -21,8 +20,14 @@ Usage: {program} snapshot restore [options] FILE
     const file = fileArgument(args);
     const path = resolve(io.cwd, file);
     const { snapshot } = client();
-    await loadSnapshot(path, file);
-    await withErrorPrefix('Error restoring snapshot', () => snapshot.restore(createReadStream(path)));
+    const archive = await readArchiveFile(path, file);
+    try {
+      await withErrorPrefix('Error restoring snapshot', () => snapshot.restore(archive));
+    } catch (error) {
+      // The server checks the archive before it changes anything. The check here only reports a damaged file as `snapshot inspect` does.
+      await checkArchive(archive);
+      throw error;
+    }
     print(io, 'Restored snapshot');
     return EXIT.ok;
   },
