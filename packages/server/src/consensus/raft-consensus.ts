@@ -254,7 +254,7 @@ export class RaftConsensus implements Consensus {
   }
 
   restore(state: Uint8Array): Promise<number> {
-    return restoreThroughLog(state, { ...this.#deps, propose: (command) => this.propose(command) });
+    return restoreThroughLog(state, { ...this.#deps, machine: this.#machine, propose: (command) => this.propose(command) });
   }
 
   setServer(id: string, address: string, votes: boolean): Promise<void> {

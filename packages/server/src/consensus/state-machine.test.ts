@@ -15,6 +15,7 @@ import { StateStore } from '../state/store.ts';
 import { kvTable } from '../state/tables/kv.ts';
 import { restoreChunksTable } from '../state/tables/restore-chunks.ts';
 import { systemMetadataTable } from '../state/tables/system.ts';
+import { decodeSnapshotNow } from '../testing/store.ts';
 import { type AppliedCommand, RaftStateMachine } from './state-machine.ts';
 
 class Server {
@@ -135,6 +136,24 @@ describe('a state that is restored through the log', () => {
     expect(await second.snapshot()).toEqual(await first.snapshot());
   });
 
+  it('is not decoded again by the server that has checked it, which reaches the same state as the others', async () => {
+    const state = await otherState();
+    const [leader, follower] = [new Server(), new Server()];
+    const decoded = decodeSnapshotNow(state);
+    leader.machine.expectRestore('r', decoded);
+    for (const server of [leader, follower]) await server.apply([put(1, 'gone'), ...restoring(2, state)]);
+    expect(leader.store.table(kvTable)).toBe(decoded.tables.get(kvTable.name));
+    expect(await leader.snapshot()).toEqual(await follower.snapshot());
+  });
+
+  it('changes nothing on the server that has checked it when a part is missing', async () => {
+    const state = await otherState();
+    const leader = new Server();
+    leader.machine.expectRestore('r', decodeSnapshotNow(state));
+    await leader.apply([put(1, 'kept'), ...restoring(2, state).toSpliced(1, 1)]);
+    expect(leader.keys()).toEqual(['kept']);
+  });
+
   it('gets a higher index than the state that it replaces, even if its own is lower', async () => {
     const server = new Server();
     const state = await otherState();
@@ -159,6 +178,11 @@ describe('a state that is restored through the log', () => {
 
   it.each([
     ['a part is missing', (log: Entry[]) => log.filter((_, at) => at !== 1), /chunks of this one are missing/],
+    [
+      'the checksum differs',
+      (log: Entry[]) => [...log.slice(0, 3), entry(5, RESTORE_COMMIT, { id: 'r', chunks: 2, checksum: 0 })],
+      /checksum of the restored chunks/,
+    ],
     [
       'another has begun',
       (log: Entry[]) => [...log.slice(0, 3), entry(4.5, RESTORE_BEGIN, { id: 's' }), ...log.slice(3)],

@@ -2,7 +2,7 @@ import { SliceQueue } from '@lictor/base/system';
 import { type Clock, LictorError } from '@lictor/protocol';
 import type { Entry, StateMachine } from '@lictor/raft';
 import { decodeCommand, encodeCommand } from '../fsm/codec.ts';
-import { collectChunks, RESTORE_ABANDON, RESTORE_COMMIT, type RestoreCommitBody } from '../fsm/commands/restore.ts';
+import { checksumOfChunks, collectChunks, RESTORE_ABANDON, RESTORE_COMMIT, type RestoreCommitBody } from '../fsm/commands/restore.ts';
 import type { Fsm, Outcome } from '../fsm/fsm.ts';
 import { FEATURE_LEVEL, featureLevelOf, hasFeature } from '../fsm/features.ts';
 import { type DecodedSnapshot, decodeSnapshot, encodeSnapshot, SnapshotDecoder } from '../fsm/snapshot/index.ts';
@@ -32,6 +32,8 @@ const LAST = RESTORE_PREFIX.length - 1;
 export class RaftStateMachine implements StateMachine {
   readonly #fsm: Fsm;
   readonly #slices: SliceQueue;
+  /** The states that this server has decoded in order to check them, by the id of their restore. */
+  readonly #expected = new Map<string, DecodedSnapshot>();
   #offset = 0;
 
   constructor(fsm: Fsm, clock: Clock) {
@@ -67,12 +69,21 @@ export class RaftStateMachine implements StateMachine {
       await feed(head.subarray(OFFSET_BYTES));
     }
     if (offset === undefined) throw new LictorError('internal', 'the snapshot is too short');
-    const decoded = decoder.finish();
+    const decoded = await this.#slices.runNow(decoder.finish());
     this.#offset = offset;
     const { store } = this.#fsm;
     store.replace(decoded.tables, decoded.lastIndex);
     const level = featureLevelOf(store.reader());
     if (level > FEATURE_LEVEL) throw new UnknownToThisVersion(`feature level ${level}`);
+  }
+
+  /**
+   * Hands over the state that the chunks of a restore decode to, so that the server that proposes it does not decode it twice.
+   * @returns A function that releases the state.
+   */
+  expectRestore(id: string, decoded: DecodedSnapshot): () => void {
+    this.#expected.set(id, decoded);
+    return () => void this.#expected.delete(id);
   }
 
   #applyPlain(entries: readonly Entry[]): readonly AppliedCommand[] {
@@ -98,8 +109,9 @@ export class RaftStateMachine implements StateMachine {
     const { store } = this.#fsm;
     const index = entry.index + this.#offset;
     try {
-      const bytes = collectChunks(store.snapshot().reader(), decodeCommand(entry.data).body as RestoreCommitBody);
-      const decoded = await this.#decode(bytes);
+      const commit = decodeCommand(entry.data).body as RestoreCommitBody;
+      const chunks = collectChunks(store.snapshot().reader(), commit);
+      const decoded = this.#expected.get(commit.id) ?? (await this.#decode(chunks, commit.checksum));
       const restoredAt = Math.max(decoded.lastIndex + 1, index);
       this.#offset += restoredAt - index;
       store.replace(withOwnMetadata(decoded.tables, store), restoredAt);
@@ -111,9 +123,12 @@ export class RaftStateMachine implements StateMachine {
     }
   }
 
-  async #decode(state: Uint8Array): Promise<DecodedSnapshot> {
+  async #decode(chunks: readonly Uint8Array[], checksum: number): Promise<DecodedSnapshot> {
+    if ((await this.#slices.runNow(checksumOfChunks(chunks))) !== checksum) {
+      throw new LictorError('rejected', 'the checksum of the restored chunks does not match');
+    }
     try {
-      return await this.#slices.runNow(decodeSnapshot(state, ALL_TABLES));
+      return await this.#slices.runNow(decodeSnapshot(chunks, ALL_TABLES));
     } catch (thrown) {
       if (!hasFeature(this.#fsm.store.reader(), 'restores-are-checked')) throw thrown;
       throw new UnknownToThisVersion(`a restored backup (${LictorError.from(thrown).message})`);

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { OrderedMap } from './ordered-map.ts';
+import { OrderedMap, OrderedMapLoader } from './ordered-map.ts';
 
 const key = fc.string({ unit: fc.constantFrom('a', 'b', '/', '\u0000', '\uffff'), maxLength: 4 });
 
@@ -31,6 +31,37 @@ describe('OrderedMap', () => {
           }
         },
       ),
+    );
+  });
+});
+
+describe('OrderedMapLoader', () => {
+  it('fills a map as `set` would, from long runs and keys out of order, and the map can then be changed', () => {
+    const runs = fc.array(fc.tuple(fc.nat(9000), fc.oneof(fc.nat(40), fc.nat(5000))), { maxLength: 5 });
+    fc.assert(
+      fc.property(runs, fc.integer({ min: 1, max: 5 }), (ranges, stride) => {
+        const map = new OrderedMap<number>();
+        const loader = new OrderedMapLoader(map);
+        const naive = new Map<string, number>();
+        for (const [run, [first, count]] of ranges.entries()) {
+          for (let at = first; at < first + count; at++) {
+            const name = String(at).padStart(5, '0');
+            loader.add(name, run);
+            naive.set(name, run);
+          }
+        }
+        loader.flush();
+        const [clone, loaded] = [map.clone(), new Map(naive)];
+        for (const name of [...naive.keys()].filter((_, at) => at % stride === 0)) {
+          if (map.delete(name)) naive.delete(name);
+          if (stride % 2 === 1) continue;
+          map.set(`${name}+`, -1);
+          naive.set(`${name}+`, -1);
+        }
+        expect([map.size, listed(map, '').join()]).toEqual([naive.size, sorted(naive, '').join()]);
+        expect([clone.size, listed(clone, '').join()]).toEqual([loaded.size, sorted(loaded, '').join()]);
+      }),
+      { numRuns: 25 },
     );
   });
 });

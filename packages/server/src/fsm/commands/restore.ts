@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib';
+import type { Steps } from '@lictor/base';
 import { LictorError } from '@lictor/protocol';
 import { restoreChunksTable } from '../../state/tables/restore-chunks.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
@@ -27,14 +28,23 @@ export const restoreCommands = {
   [RESTORE_ABANDON]: clear,
 } satisfies CommandHandlers;
 
-/** Joins the chunks in order. @throws LictorError `rejected` when their number or checksum differs from the commit command */
-export function collectChunks(reader: StateReader, { id, chunks, checksum }: RestoreCommitBody): Uint8Array {
+/** Returns the chunks in order. @throws LictorError `rejected` when they are not those of the commit command */
+export function collectChunks(reader: StateReader, { id, chunks }: RestoreCommitBody): readonly Uint8Array[] {
   const rows = [...reader.scan(restoreChunksTable)];
   const isWhole = rows.length === chunks && rows.every((row, position) => row.RestoreID === id && row.Number === position);
   if (!isWhole) throw new LictorError('rejected', 'another restore has begun, or chunks of this one are missing');
-  const bytes = Buffer.concat(rows.map((row) => row.Bytes));
-  if (crc32(bytes) !== checksum) throw new LictorError('rejected', 'the checksum of the restored chunks does not match');
-  return bytes;
+  return rows.map((row) => row.Bytes);
+}
+
+/** Computes the checksum of a commit command, with one step for each chunk. */
+export function* checksumOfChunks(chunks: readonly Uint8Array[]): Steps<number> {
+  let checksum = 0;
+  for (const chunk of chunks) {
+    // Node's crc32 forgets the running value when it is given an empty buffer.
+    if (chunk.length > 0) checksum = crc32(chunk, checksum);
+    yield;
+  }
+  return checksum;
 }
 
 function clear(txn: StateTxn): void {

@@ -3,7 +3,7 @@ import { SliceQueue } from '@lictor/base/system';
 import { type Clock, LictorError } from '@lictor/protocol';
 import type { RaftConfiguration } from '@lictor/protocol/internal';
 import { decodeSnapshot } from './decode.ts';
-import { createHash } from 'node:crypto';
+import { createHash, type Hash } from 'node:crypto';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import { extract, pack } from 'tar-stream';
@@ -30,6 +30,11 @@ export interface SnapshotContent {
   readonly state: Uint8Array;
 }
 
+interface UnpackedFile {
+  readonly bytes: Buffer;
+  readonly sha256: string;
+}
+
 const META = 'meta.json';
 const STATE = 'state.bin';
 const SUMS = 'SHA256SUMS';
@@ -44,6 +49,8 @@ const MAX_INFLATION = 100;
 const MAX_SMALL_BYTES = 1024 ** 2;
 const GZIP_HEADER_BYTES = 10;
 const HASH_STEP_BYTES = 512 * 1024;
+/** zlib's thread waits for a turn of the event loop after each piece of output, so its default of 16 KiB is slow on a busy server. */
+const ZLIB_PIECE_BYTES = 512 * 1024;
 
 export interface CheckedSnapshot extends SnapshotContent {
   /** The archive is valid, but its state is in Consul's format, which cannot be restored. */
@@ -63,24 +70,55 @@ export function createMeta(index: number, term: number, nowMs: number, size: num
   };
 }
 
-/** Packs metadata, state and their checksums into a gzipped tar archive. */
-export async function writeArchive({ meta, state }: SnapshotContent, clock: Clock): Promise<Uint8Array> {
-  const files: readonly (readonly [string, Uint8Array])[] = [
-    [META, Buffer.from(JSON.stringify(meta))],
-    [STATE, state],
-  ];
-  let sums = '';
-  for (const [name, bytes] of files) sums += `${await sha256(bytes, clock)}  ${name}\n`;
+/** Packs metadata, state and their checksums into a gzipped tar archive. A large state comes in parts, which are never joined. */
+export async function writeArchive(
+  { meta, state }: { readonly meta: SnapshotMeta; readonly state: Uint8Array | readonly Uint8Array[] },
+  clock: Clock,
+): Promise<Uint8Array> {
   const tar = pack();
-  for (const [name, bytes] of [...files, [SUMS, Buffer.from(sums)] as const]) {
-    tar.entry({ name, size: bytes.length, mode: 0o600 }, Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength));
-  }
-  tar.finalize();
-  const parts: Buffer[] = [];
-  await pipeline(tar, createGzip({ level: 1 }), async (source) => {
-    for await (const part of source) parts.push(part as Buffer);
+  const addFile = async (name: string, parts: readonly Uint8Array[]): Promise<string> => {
+    const hash = createHash('sha256');
+    const entry = tar.entry({ name, size: sizeOf(parts), mode: 0o600 });
+    await pipeline(hashed(parts, hash, new SliceQueue(clock)), entry);
+    return `${hash.digest('hex')}  ${name}\n`;
+  };
+  const addFiles = async (): Promise<void> => {
+    const sums = [await addFile(META, [Buffer.from(JSON.stringify(meta))]), await addFile(STATE, [state].flat())];
+    await addFile(SUMS, [Buffer.from(sums.join(''))]);
+    tar.finalize();
+  };
+  const output: Buffer[] = [];
+  const compressing = pipeline(tar, createGzip({ level: 1, chunkSize: ZLIB_PIECE_BYTES }), async (source) => {
+    for await (const part of source) output.push(part as Buffer);
   });
-  return Buffer.concat(parts);
+  await Promise.all([addFiles(), compressing]);
+  return new SliceQueue(clock).runNow(joinInSteps(output));
+}
+
+/** Passes the parts on in pieces of a size that suits zlib, and adds them to the hash. */
+async function* hashed(parts: readonly Uint8Array[], hash: Hash, slices: SliceQueue): AsyncGenerator<Buffer> {
+  for (let next = 0; next < parts.length; ) {
+    const group: Uint8Array[] = [];
+    while (next < parts.length && sizeOf(group) < ZLIB_PIECE_BYTES) group.push(parts[next++]!);
+    const piece = Buffer.concat(group);
+    await slices.runNow(hashInSteps(piece, hash));
+    yield piece;
+  }
+}
+
+function* joinInSteps(parts: readonly Uint8Array[]): Steps<Buffer> {
+  const joined = Buffer.allocUnsafe(sizeOf(parts));
+  let end = 0;
+  for (const part of parts) {
+    joined.set(part, end);
+    end += part.length;
+    yield;
+  }
+  return joined;
+}
+
+export function sizeOf(parts: readonly Uint8Array[]): number {
+  return parts.reduce((sum, part) => sum + part.length, 0);
 }
 
 /**
@@ -89,10 +127,10 @@ export async function writeArchive({ meta, state }: SnapshotContent, clock: Cloc
  */
 export async function readArchive(archive: Uint8Array, clock: Clock): Promise<SnapshotContent> {
   assertGzip(archive);
-  const files = await unpack(archive);
-  await verify(files, clock);
-  const meta = readMeta(files.get(META)?.toString() ?? '');
-  return { meta, state: files.get(STATE) ?? new Uint8Array(0) };
+  const files = await unpack(archive, new SliceQueue(clock));
+  verify(files);
+  const meta = readMeta(files.get(META)?.bytes.toString() ?? '');
+  return { meta, state: files.get(STATE)?.bytes ?? new Uint8Array(0) };
 }
 
 /** Checks the gzip header. The messages are those of Go's gzip reader, which Consul shows. */
@@ -104,28 +142,23 @@ function assertGzip(archive: Uint8Array): void {
   throw rejected(`failed to decompress snapshot: ${reason}`);
 }
 
-async function unpack(archive: Uint8Array): Promise<Map<string, Buffer>> {
-  const files = new Map<string, Buffer>();
+async function unpack(archive: Uint8Array, slices: SliceQueue): Promise<Map<string, UnpackedFile>> {
+  const files = new Map<string, UnpackedFile>();
   let isTar = false;
   const maxStateBytes = Math.min(MAX_STATE_BYTES, Math.max(UNCHECKED_STATE_BYTES, archive.length * MAX_INFLATION));
   const untar = extract();
   const reading = (async () => {
     for await (const entry of untar) {
       isTar = true;
-      const { name } = entry.header;
+      const { name, size } = entry.header;
       if (name !== META && name !== STATE && name !== SUMS) throw new Error(`unexpected file ${JSON.stringify(name)} in snapshot`);
       if (files.has(name)) throw new Error(`file ${JSON.stringify(name)} twice in snapshot`);
-      const parts: Buffer[] = [];
-      let bytes = 0;
-      for await (const part of entry) {
-        bytes += (part as Buffer).length;
-        if (bytes > (name === STATE ? maxStateBytes : MAX_SMALL_BYTES)) throw new Error(`file ${JSON.stringify(name)} is too large`);
-        parts.push(part as Buffer);
-      }
-      files.set(name, Buffer.concat(parts, bytes));
+      if (size > (name === STATE ? maxStateBytes : MAX_SMALL_BYTES)) throw new Error(`file ${JSON.stringify(name)} is too large`);
+      files.set(name, await readFile(entry as AsyncIterable<Buffer>, size, slices));
     }
   })();
-  const inflating = pipeline([Buffer.from(archive.buffer, archive.byteOffset, archive.byteLength)], createGunzip(), untar);
+  const gunzip = createGunzip({ chunkSize: ZLIB_PIECE_BYTES });
+  const inflating = pipeline([Buffer.from(archive.buffer, archive.byteOffset, archive.byteLength)], gunzip, untar);
   const [read, inflated] = await Promise.allSettled([reading, inflating]);
   const failed = [read, inflated].find((each) => each.status === 'rejected');
   if (failed?.status === 'rejected') {
@@ -136,6 +169,19 @@ async function unpack(archive: Uint8Array): Promise<Map<string, Buffer>> {
   return files;
 }
 
+/** Copies and hashes each part as it arrives, while zlib's thread inflates the next. */
+async function readFile(parts: AsyncIterable<Buffer>, size: number, slices: SliceQueue): Promise<UnpackedFile> {
+  const bytes = Buffer.allocUnsafe(size);
+  const hash = createHash('sha256');
+  let end = 0;
+  for await (const part of parts) {
+    bytes.set(part, end);
+    end += part.length;
+    await slices.runNow(hashInSteps(part, hash));
+  }
+  return { bytes: bytes.subarray(0, end), sha256: hash.digest('hex') };
+}
+
 /** Translates an error of zlib or tar-stream to the message that Go, and so Consul, has for it. */
 function reasonOf(error: unknown): string {
   const message = messageOf(error);
@@ -144,18 +190,18 @@ function reasonOf(error: unknown): string {
 }
 
 /** Checks that the list of checksums has exactly the files of the archive, and that each checksum is right. */
-async function verify(files: ReadonlyMap<string, Buffer>, clock: Clock): Promise<void> {
+function verify(files: ReadonlyMap<string, UnpackedFile>): void {
   const listed = new Map<string, string>();
-  for (const line of (files.get(SUMS)?.toString() ?? '').split('\n')) {
+  for (const line of (files.get(SUMS)?.bytes.toString() ?? '').split('\n')) {
     const [sum, name] = line.split('  ');
     if (sum !== undefined && name !== undefined) listed.set(name, sum);
   }
   for (const name of listed.keys()) if (name === SUMS || !files.has(name)) throw corrupt(`file missing for ${JSON.stringify(name)}`);
   for (const name of [META, STATE]) {
-    const bytes = files.get(name);
+    const file = files.get(name);
     const sum = listed.get(name);
-    if (bytes === undefined || sum === undefined) throw corrupt(`list missing hash for ${JSON.stringify(name)}`);
-    if ((await sha256(bytes, clock)) !== sum) throw corrupt(`hash check failed for ${JSON.stringify(name)}`);
+    if (file === undefined || sum === undefined) throw corrupt(`list missing hash for ${JSON.stringify(name)}`);
+    if (file.sha256 !== sum) throw corrupt(`hash check failed for ${JSON.stringify(name)}`);
   }
 }
 
@@ -170,17 +216,11 @@ function readMeta(text: string): SnapshotMeta {
   return meta as SnapshotMeta;
 }
 
-function sha256(bytes: Uint8Array, clock: Clock): Promise<string> {
-  return new SliceQueue(clock).runNow(hashInSteps(bytes));
-}
-
-function* hashInSteps(bytes: Uint8Array): Steps<string> {
-  const hash = createHash('sha256');
+function* hashInSteps(bytes: Uint8Array, hash: Hash): Steps {
   for (let start = 0; start < bytes.length; start += HASH_STEP_BYTES) {
     hash.update(bytes.subarray(start, start + HASH_STEP_BYTES));
     yield;
   }
-  return hash.digest('hex');
 }
 
 function corrupt(why: string): LictorError {

@@ -1,11 +1,11 @@
-import { isObject, type Steps } from '@lictor/base';
+import type { Steps } from '@lictor/base';
 import { LictorError, type RaftIndex, schema } from '@lictor/protocol';
 import { crc32 } from 'node:zlib';
-import { createTableState, entryKey, type IndexState, type TableState } from '../../state/table-state.ts';
+import { TableLoader } from '../../state/table-loader.ts';
+import type { TableState } from '../../state/table-state.ts';
 import { configEntriesTable } from '../../state/tables/config-entries.ts';
 import type { Table } from '../../state/types.ts';
-import { decodeMsgpack, encodeMsgpack } from '../../msgpack/codec.ts';
-import { measureMsgpack } from '../../msgpack/measure.ts';
+import { encodeMsgpack } from '../../msgpack/codec.ts';
 import { isConfigEntry } from '../config-entries/guards.ts';
 import {
   type BucketsRecord,
@@ -16,6 +16,7 @@ import {
   type TableRecord,
   type TombstoneRecord,
 } from './format.ts';
+import { type DecodedRecord, RecordReader } from './record-reader.ts';
 
 export interface DecodedSnapshot {
   readonly lastIndex: number;
@@ -32,13 +33,13 @@ const NOTHING = Buffer.alloc(0);
 /** Decodes the output of `encodeSnapshot` from pieces of any size. Besides the tables, it buffers at most one record and one piece. */
 export class SnapshotDecoder {
   readonly #byName: ReadonlyMap<string, Table<never>>;
-  readonly #tables = new Map<string, TableState>();
+  readonly #loaders = new Map<string, TableLoader>();
+  readonly #reader = new RecordReader();
   #current: OpenTable | undefined;
   #lastIndex: number | undefined;
-  /** The last bytes received so far. They are the end record when no more bytes follow. */
-  #tail: Buffer = NOTHING;
-  /** The start of a record that is not complete yet. */
-  #partial: Buffer = NOTHING;
+  /** The start of a record that is not complete yet, then the last bytes so far. Those are the end record when no more bytes follow. */
+  #rest: Buffer = NOTHING;
+  /** The checksum of the bytes before `#rest`. */
   #checksum = 0;
 
   constructor(known: readonly Table<never>[]) {
@@ -47,16 +48,14 @@ export class SnapshotDecoder {
 
   /** @throws LictorError `rejected` when the bytes are damaged or not a Lictor snapshot */
   push(bytes: Uint8Array): void {
-    const held = Buffer.concat([this.#tail, bytes]);
-    const end = Math.max(0, held.length - END_BYTES);
-    this.#tail = held.subarray(end);
-    const sure = held.subarray(0, end);
-    this.#checksum = crc32(sure, this.#checksum);
-    const reader = new RecordReader(this.#partial.length === 0 ? sure : Buffer.concat([this.#partial, sure]));
-    this.#readAll(reader);
-    // Copy the rest, so that the whole piece can be freed.
-    this.#partial = Buffer.from(reader.rest);
-    if (this.#partial.length > MAX_RECORD_BYTES) throw damaged('a record is too large');
+    const held = Buffer.concat([this.#rest, bytes]);
+    const sure = held.subarray(0, Math.max(0, held.length - END_BYTES));
+    this.#reader.open(sure);
+    this.#readAll(sure);
+    const { end } = this.#reader;
+    this.#checksum = crc32(held.subarray(0, end), this.#checksum);
+    this.#rest = held.subarray(end);
+    if (this.#rest.length > MAX_RECORD_BYTES + END_BYTES) throw damaged('a record is too large');
   }
 
   /** Like `push`, for input of any length. */
@@ -67,29 +66,46 @@ export class SnapshotDecoder {
     }
   }
 
-  /** @throws LictorError `rejected` */
-  finish(): DecodedSnapshot {
-    if (this.#tail.length < END_BYTES) throw damaged('truncated');
-    if (!encodeEnd(this.#checksum).equals(this.#tail)) throw damaged('checksum mismatch');
-    if (this.#partial.length > 0) throw damaged('truncated');
+  /** Checks the end of the snapshot, and builds the secondary indexes. @throws LictorError `rejected` */
+  *finish(): Steps<DecodedSnapshot> {
+    const partialBytes = this.#rest.length - END_BYTES;
+    if (partialBytes < 0) throw damaged('truncated');
+    const checksum = crc32(this.#rest.subarray(0, partialBytes), this.#checksum);
+    if (!encodeEnd(checksum).equals(this.#rest.subarray(partialBytes))) throw damaged('checksum mismatch');
+    if (partialBytes > 0) throw damaged('truncated');
     if (this.#lastIndex === undefined) throw damaged('no header');
-    return { lastIndex: this.#lastIndex, tables: this.#tables };
+    const tables = new Map<string, TableState>();
+    for (const [name, loader] of this.#loaders) tables.set(name, yield* loader.finish());
+    return { lastIndex: this.#lastIndex, tables };
   }
 
-  #readAll(reader: RecordReader): void {
+  #readAll(bytes: Buffer): void {
     if (this.#lastIndex === undefined) {
-      const header = reader.header();
+      const header = this.#read(0);
       if (header === undefined) return;
       this.#lastIndex = readHeader(header);
     }
-    for (let next = reader.record(); next !== undefined; next = reader.record()) this.#add(next.type, next.value);
+    for (;;) {
+      const type = bytes[this.#reader.end];
+      const record = this.#read(this.#reader.end + 1);
+      if (type === undefined || record === undefined) return;
+      this.#add(type, record);
+    }
   }
 
-  #add(type: number, record: Readonly<Record<string, unknown>>): void {
+  /** Returns undefined when the record is not complete yet. */
+  #read(start: number): DecodedRecord | undefined {
+    const record = this.#reader.read(start);
+    if (typeof record !== 'string') return record;
+    if (record === 'truncated') return undefined;
+    throw damaged(record);
+  }
+
+  #add(type: number, record: DecodedRecord): void {
     if (type === RECORD_TYPES.index && record['Record'] === 'table') {
       if (!isTableRecord(record)) throw damaged('a table without a name or an index');
       this.#current = beginTable(record, this.#byName);
-      this.#tables.set(this.#current.state.name, this.#current.state);
+      this.#loaders.set(this.#current.name, this.#current.loader);
     } else if (this.#current !== undefined) {
       addRecord(this.#current, type, record);
     } else {
@@ -99,20 +115,20 @@ export class SnapshotDecoder {
 }
 
 /**
- * Decodes a complete snapshot in steps.
+ * Decodes a complete snapshot, or all of its parts, in steps.
  * @throws LictorError `rejected` when the bytes are damaged or not a Lictor snapshot
  */
-export function* decodeSnapshot(bytes: Uint8Array, known: readonly Table<never>[]): Steps<DecodedSnapshot> {
+export function* decodeSnapshot(bytes: Uint8Array | readonly Uint8Array[], known: readonly Table<never>[]): Steps<DecodedSnapshot> {
   const decoder = new SnapshotDecoder(known);
-  yield* decoder.pushInSteps(bytes);
-  return decoder.finish();
+  for (const part of [bytes].flat()) yield* decoder.pushInSteps(part);
+  return yield* decoder.finish();
 }
 
 function encodeEnd(checksum: number): Buffer {
   return Buffer.concat([Uint8Array.of(RECORD_TYPES.index), encodeMsgpack(endRecord(checksum))]);
 }
 
-function readHeader(header: Readonly<Record<string, unknown>>): number {
+function readHeader(header: DecodedRecord): number {
   const { LastIndex, Format, Version } = header;
   if (Format !== SNAPSHOT_FORMAT) throw damaged('not a Lictor snapshot');
   if (Version === undefined) throw damaged('no format version');
@@ -123,91 +139,36 @@ function readHeader(header: Readonly<Record<string, unknown>>): number {
 
 /** The table whose records are being read. */
 interface OpenTable {
-  readonly state: TableState;
-  readonly table: Table<never>;
+  readonly name: string;
+  readonly loader: TableLoader;
+  readonly rowType: number;
   readonly isRow: (row: unknown) => boolean;
 }
 
 function beginTable(record: Omit<TableRecord, 'Record'>, known: ReadonlyMap<string, Table<never>>): OpenTable {
   const table = known.get(record.Table);
   if (table === undefined) throw damaged(`table ${JSON.stringify(record.Table)} is not known to this version`);
-  const state = createTableState(table);
-  state.index = record.Index;
-  for (const index of state.indexes) index.extinction = record.Extinctions[index.name] ?? 0;
-  return { state, table, isRow: guardRowsOf(table) };
+  const { name } = table;
+  const loader = new TableLoader(table, record.Index, record.Extinctions);
+  return { name, loader, rowType: RECORD_TYPES.row(name), isRow: guardRowsOf(table) };
 }
 
-function addRecord(open: OpenTable, type: number, record: Readonly<Record<string, unknown>>): void {
-  const { state } = open;
-  if (type === RECORD_TYPES.tombstone && isTombstoneRecord(record)) {
-    state.tombstones.set(record.Tombstone, record.Index);
-  } else if (type === RECORD_TYPES.index && record['Record'] === 'buckets' && isBucketsRecord(record)) {
-    setBuckets(state, record);
-  } else if (type === RECORD_TYPES.row(state.name)) {
+function addRecord(open: OpenTable, type: number, record: DecodedRecord): void {
+  if (type === open.rowType) {
     addRow(open, record as unknown as RaftIndex);
+  } else if (type === RECORD_TYPES.tombstone && isTombstoneRecord(record)) {
+    open.loader.addTombstone(record.Tombstone, record.Index);
+  } else if (type === RECORD_TYPES.index && record['Record'] === 'buckets' && isBucketsRecord(record)) {
+    open.loader.setBuckets(record.Name, record.Buckets);
   } else {
     throw damaged(`unknown record type ${type}`);
   }
 }
 
-function addRow({ state, table, isRow }: OpenTable, row: RaftIndex): void {
+function addRow({ name, loader, isRow }: OpenTable, row: RaftIndex): void {
   if (!Number.isSafeInteger(row.CreateIndex) || !Number.isSafeInteger(row.ModifyIndex)) throw damaged('a row without indexes');
-  if (!isRow(row)) throw damaged(`a row of table ${JSON.stringify(table.name)} is malformed`);
-  const key = table.key(row as never);
-  state.rows.set(key, row);
-  for (const index of state.indexes) for (const value of new Set(index.values(row))) addEntry(index, value, key, row);
-}
-
-function addEntry(index: IndexState, value: string, key: string, row: RaftIndex): void {
-  const bucket = index.buckets.get(value);
-  index.entries.set(entryKey(value, key), row);
-  index.buckets.set(value, { count: (bucket?.count ?? 0) + 1, index: Math.max(bucket?.index ?? 0, row.ModifyIndex) });
-}
-
-function setBuckets(state: TableState, record: Omit<BucketsRecord, 'Record'>): void {
-  const index = state.indexes.find((each) => each.name === record.Name);
-  // Ignore an index that this version does not have: indexes are rebuilt from the rows.
-  if (index === undefined) return;
-  for (const [value, at] of record.Buckets) {
-    const bucket = index.buckets.get(value);
-    if (bucket !== undefined) index.buckets.set(value, { count: bucket.count, index: at });
-  }
-}
-
-/** Reads complete records from the start of some bytes. */
-class RecordReader {
-  #position = 0;
-  readonly #bytes: Uint8Array;
-
-  constructor(bytes: Uint8Array) {
-    this.#bytes = bytes;
-  }
-
-  /** The bytes after the last complete record. */
-  get rest(): Uint8Array {
-    return this.#bytes.subarray(this.#position);
-  }
-
-  header(): Readonly<Record<string, unknown>> | undefined {
-    return this.#map(this.#position);
-  }
-
-  record(): { readonly type: number; readonly value: Readonly<Record<string, unknown>> } | undefined {
-    const type = this.#bytes[this.#position];
-    if (type === undefined) return undefined;
-    const value = this.#map(this.#position + 1);
-    return value === undefined ? undefined : { type, value };
-  }
-
-  #map(start: number): Readonly<Record<string, unknown>> | undefined {
-    const end = measureMsgpack(this.#bytes, start);
-    if (end === 'truncated') return undefined;
-    if (typeof end === 'string') throw damaged(end);
-    const value = decodeMsgpack(this.#bytes.subarray(start, end));
-    if (!isObject(value)) throw damaged('a record is not a map');
-    this.#position = end;
-    return value as Readonly<Record<string, unknown>>;
-  }
+  if (!isRow(row)) throw damaged(`a row of table ${JSON.stringify(name)} is malformed`);
+  loader.addRow(row);
 }
 
 function damaged(why: string): LictorError {

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import type { StateSnapshot } from '../../state/store.ts';
-import type { IndexState, TableState } from '../../state/table-state.ts';
+import { entryPrefix, type IndexState, type TableState } from '../../state/table-state.ts';
 import { encodeMsgpack } from '../../msgpack/codec.ts';
 import {
   type BucketsRecord,
@@ -53,15 +53,19 @@ function* encodeTable(table: TableState, sink: SliceSink): Generator<Uint8Array,
 
 /** Writes the buckets whose index cannot be computed from their rows, because a row was removed after the newest one was written. */
 function* encodeBuckets(index: IndexState, sink: SliceSink): Generator<Uint8Array, void, undefined> {
-  const newest = new Map<string, number>();
+  // Buckets and entries have the same order, so one pass over both finds the rows of each bucket.
+  const entries = index.entries.entries();
+  let entry = entries.next();
   let visited = 0;
-  for (const [, row] of index.entries.entries()) {
-    for (const value of index.values(row)) newest.set(value, Math.max(newest.get(value) ?? 0, row.ModifyIndex));
-    if (++visited % ENTRIES_PER_PAUSE === 0) yield NOTHING;
-  }
   let buckets: (readonly [string, number])[] = [];
   for (const [value, bucket] of index.buckets.entries()) {
-    if (bucket.index !== newest.get(value)) buckets.push([value, bucket.index]);
+    const prefix = entryPrefix(value);
+    let newest = 0;
+    for (; entry.done !== true && entry.value[0].startsWith(prefix); entry = entries.next()) {
+      newest = Math.max(newest, entry.value[1].ModifyIndex);
+      if (++visited % ENTRIES_PER_PAUSE === 0) yield NOTHING;
+    }
+    if (bucket.index !== newest) buckets.push([value, bucket.index]);
     if (buckets.length < BUCKETS_PER_RECORD) continue;
     sink.record(RECORD_TYPES.index, bucketsRecord(index.name, buckets));
     buckets = [];

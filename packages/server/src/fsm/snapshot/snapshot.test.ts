@@ -1,4 +1,5 @@
 import { raftIndex } from '@lictor/protocol/internal';
+import { runToEnd } from '@lictor/base';
 import fc from 'fast-check';
 import { readdirSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
@@ -95,7 +96,7 @@ describe('FSM snapshot', () => {
           decoder.push(bytes.subarray(at, at + size));
           at += size;
         }
-        const { tables, lastIndex } = decoder.finish();
+        const { tables, lastIndex } = runToEnd(decoder.finish());
         const store = new StateStore();
         store.replace(tables, lastIndex);
         expect(encode(store).equals(bytes)).toBe(true);

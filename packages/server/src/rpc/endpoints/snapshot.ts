@@ -2,7 +2,7 @@ import { mapInSteps } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import type { Consensus } from '../../consensus/types.ts';
 import { encodeSnapshot } from '../../fsm/snapshot/index.ts';
-import { createMeta, readArchive, writeArchive } from '../../fsm/snapshot/archive.ts';
+import { createMeta, readArchive, sizeOf, writeArchive } from '../../fsm/snapshot/archive.ts';
 import type { StateSnapshot, StateStore } from '../../state/store.ts';
 import { systemMetadataTable } from '../../state/tables/system.ts';
 import type { AsyncReadEndpoint, AsyncReadEndpoints, WriteEndpoint, WriteEndpoints } from '../types.ts';
@@ -18,9 +18,9 @@ export function createSnapshotAsyncReads({ store, consensus }: SnapshotServices)
   const save: AsyncReadEndpoint<'Snapshot.Save'> = async (_request, { clock }) => {
     const snapshot = store.snapshot();
     const encoding = mapInSteps(encodeSnapshot(withoutMetadata(snapshot)), (slice) => slice);
-    const state = Buffer.concat(await new SliceQueue(clock).runNow(encoding));
+    const state = await new SliceQueue(clock).runNow(encoding);
     const index = snapshot.appliedIndex;
-    const meta = createMeta(index, consensus.term, clock.now(), state.length, consensus.configuration());
+    const meta = createMeta(index, consensus.term, clock.now(), sizeOf(state), consensus.configuration());
     return { index, value: await writeArchive({ meta, state }, clock) };
   };
   return { 'Snapshot.Save': save } satisfies AsyncReadEndpoints;
