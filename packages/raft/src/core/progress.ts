@@ -118,9 +118,9 @@ export class Progress {
   }
 
   /** An answered heartbeat shows that the follower is reachable, so a lost append must not block the next one for ever. */
-  heartbeatAnswered(maxInflight: number): void {
+  heartbeatAnswered(maxInflight: number, maxInflightBytes = Infinity): void {
     this.#awaiting = false;
-    if (this.#state === 'replicate' && this.#inflight.length >= maxInflight) this.#freeFirst();
+    while (this.#inflight.length > 0 && this.isPaused(maxInflight, maxInflightBytes)) this.#freeFirst();
   }
 
   /** @deprecated Renamed to `heartbeatAnswered`. */

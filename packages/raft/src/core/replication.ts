@@ -166,7 +166,7 @@ export function handleHeartbeatReply(state: RaftState, reply: HeartbeatReply): v
   if (progress === undefined || reply.round > leadership.round) return;
   recordRound(leadership, progress, reply.round);
   renewLease(state);
-  progress.heartbeatAnswered(state.options.maxInflight);
+  progress.heartbeatAnswered(state.options.maxInflight, state.options.maxInflightBytes);
   if (progress.match < state.log.lastIndex || progress.state === 'probe') sendAppend(state, reply.from);
   answerReads(state);
 }
