@@ -1,49 +1,56 @@
-// Bundles the command line into packages/cli/dist/bundle: a small entry, and chunks beside it
+// Bundles the command line into packages/cli/dist/bundle: a small entry, and files beside it
 // that each command loads on demand. It also builds the web UI, of which the bundle gets a copy.
 // Sources are read directly (the `lictor-source` condition), so nothing need be built before.
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
+import { chunksAsScripts, SCOPE } from './lib/chunks-as-scripts.mjs';
 
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const PACKAGES = join(ROOT, 'packages');
 /** Another folder may be given, for tests that want a fresh one of their own. */
 const OUTPUT = process.argv[2] === undefined ? join(PACKAGES, 'cli', 'dist', 'bundle') : resolve(process.argv[2]);
 const RAFT_MANIFEST = join(PACKAGES, 'raft', 'package.json');
+const CLI = join(PACKAGES, 'cli', 'src');
+
+/**
+ * The entries of each program, by the names of their files in the bundle. Programs are built separately: one build would cut the agent into
+ * a hundred chunks, because other commands use parts of it, and finding and linking those would take a third of its start. Programs share no
+ * classes and no state, and `cli` knows the others only by their entries.
+ */
+const PROGRAMS = {
+  cli: { process: join(CLI, 'process.ts') },
+  agent: { agent: join(CLI, 'commands', 'agent', 'index.ts') },
+  sidecar: { 'connect-proxy': join(CLI, 'commands', 'connect', 'proxy.ts'), 'proxy-run': join(CLI, 'commands', 'proxy', 'run.ts') },
+  aws: { aws: join(CLI, 'commands', 'login', 'aws.ts') },
+};
+/** Packages that are loaded when their first export is read, each with a package of ours that depends on it. */
+const LAZY_PACKAGES = { '@grpc/grpc-js': 'server', level: 'raft', pino: 'client-agent', 'tar-stream': 'server' };
+/** Built-in modules that are loaded when their first export is read. Each takes from 1 to 15 ms, and most commands use none of them. */
+const LAZY_BUILTINS = /^node:(child_process|crypto|dns|dns\/promises|fs\/promises|http2|https|inspector\/promises|readline|tls|tty|zlib)$/;
+const OUTPUT_OPTIONS = {
+  format: 'esm',
+  entryFileNames: '[name].js',
+  // Unused code goes, lines and names stay: stack traces are for people.
+  minify: 'dce-only',
+  comments: { legal: true, annotation: false, jsdoc: false },
+};
 
 const startedMs = performance.now();
 const staging = `${OUTPUT}.new`;
 rmSync(staging, { recursive: true, force: true });
 mkdirSync(staging, { recursive: true });
 
-const bundle = await rolldown({
-  input: { lictor: join(PACKAGES, 'cli', 'src', 'main.ts') },
-  platform: 'node',
-  // fastify requires these only for schemas and for `inject`, and the web UI uses neither.
-  external: ['@fastify/ajv-compiler', '@fastify/fast-json-stringify-compiler', 'light-my-request'],
-  checks: { pluginTimings: false },
-  resolve: { conditionNames: ['lictor-source', 'node', 'module', 'default'] },
-  plugins: [nativeAddons(), regexEngine(), webUi(), ownModulesHaveNoSideEffects(), builtinsWithoutImports()],
-  onLog: (level, log, handler) => {
-    // A package that is not there must fail the build, not the first command that needs it.
-    if (log.code === 'UNRESOLVED_IMPORT') throw new Error(log.message);
-    if (level === 'warn' && log.code !== 'EVAL' && log.code !== 'CIRCULAR_DEPENDENCY') handler(level, log);
-  },
-});
-const { output } = await bundle.write({
-  dir: staging,
-  format: 'esm',
-  entryFileNames: '[name].js',
-  chunkFileNames: '[name]-[hash].js',
-  // Unused code goes, lines and names stay: stack traces are for people.
-  minify: 'dce-only',
-  // V8 keeps the text of each chunk in memory, and at twice the size if one character of a comment is beyond Latin-1.
-  comments: { legal: true, annotation: false, jsdoc: false },
-});
-await bundle.close();
+copyWebUi();
+copyNativeAddons();
+// RE2 is loaded by `require` when it is first needed, so it lies beside the bundle as a file of its own.
+cpSync(requireFrom('mesh').resolve('re2js'), join(staging, 're2js.cjs'));
+const output = (
+  await Promise.all([buildEntry(), ...Object.keys(PROGRAMS).map(buildProgram), ...Object.keys(LAZY_PACKAGES).map(buildPackage)])
+).flat();
 
 // By renaming, so that a command started meanwhile finds the old bundle or the new one.
 const old = `${OUTPUT}.old`;
@@ -58,74 +65,142 @@ process.stdout.write(
   `bundled ${chunks.length} chunks, ${sizeKb} KiB, into ${relative(ROOT, OUTPUT)} in ${Math.round(performance.now() - startedMs)} ms\n`,
 );
 
-/** LevelDB's addons lie beside the bundle, and what loads them looks there instead of in its own package. */
-function nativeAddons() {
-  return {
-    name: 'native-addons',
-    transform: (code, id) => (id.endsWith(join('node_modules', 'classic-level', 'binding.js')) ? bundleClassicLevel(code) : null),
-  };
+function buildEntry() {
+  return build({ input: { lictor: join(CLI, 'loader', 'main.ts') }, plugins: [builtinsWithoutImports()] }, {});
 }
 
-/** It picks among the platforms by itself, given another folder. */
-function bundleClassicLevel(code) {
+function buildProgram(program) {
+  // All that a program needs before its first `import()` is one chunk. The AWS SDK is not split at all, because its modules assign their
+  // exports late, which the chunk loader does not follow from one chunk to another.
+  const codeSplitting = program === 'aws' ? false : { groups: [{ name: 'core', tags: ['$initial'] }] };
+  return build(
+    {
+      input: PROGRAMS[program],
+      // fastify requires these only for schemas and for `inject`, and the web UI uses neither.
+      external: ['@fastify/ajv-compiler', '@fastify/fast-json-stringify-compiler', 'light-my-request'],
+      preserveEntrySignatures: 'allow-extension',
+      plugins: [filesBesideTheBundle(), lazyImports(), ownModules(program), builtinsWithoutImports(), chunksAsScripts()],
+    },
+    { chunkFileNames: `${program}-[name]-[hash].js`, codeSplitting },
+  );
+}
+
+function buildPackage(name) {
+  const input = { [basename(name)]: requireFrom(LAZY_PACKAGES[name]).resolve(name) };
+  return build(
+    { input, plugins: [filesBesideTheBundle(), builtinsWithoutImports(), chunksAsScripts()] },
+    { chunkFileNames: `${basename(name)}-[hash].js` },
+  );
+}
+
+async function build(inputOptions, outputOptions) {
+  const bundle = await rolldown({
+    platform: 'node',
+    checks: { pluginTimings: false },
+    resolve: { conditionNames: ['lictor-source', 'node', 'module', 'default'] },
+    onLog: (level, log, handler) => {
+      // A package that is not there must fail the build, not the first command that needs it.
+      if (log.code === 'UNRESOLVED_IMPORT') throw new Error(log.message);
+      if (level === 'warn' && log.code !== 'EVAL' && log.code !== 'CIRCULAR_DEPENDENCY') handler(level, log);
+    },
+    ...inputOptions,
+  });
+  const written = await bundle.write({ dir: staging, ...OUTPUT_OPTIONS, ...outputOptions });
+  await bundle.close();
+  return written.output;
+}
+
+function copyWebUi() {
+  const ui = join(PACKAGES, 'ui');
+  const site = join(ui, 'dist', 'site');
+  // A test that bundles for itself must not empty the folder from which the agents of other tests serve.
+  if (process.argv[2] === undefined || !existsSync(site)) {
+    const vite = join(packageFolder('vite', ui), 'bin', 'vite.js');
+    const env = { ...process.env, NODE_ENV: 'production' };
+    execFileSync(process.execPath, [vite, 'build', '--logLevel=warn'], { cwd: ui, env, stdio: 'inherit' });
+  }
+  cpSync(site, join(staging, 'site'), { recursive: true });
+}
+
+/** LevelDB picks among the platforms by itself, given another folder. */
+function copyNativeAddons() {
   const prebuilds = join(packageFolder('classic-level', packageFolder('level', RAFT_MANIFEST)), 'prebuilds');
   for (const platform of readdirSync(prebuilds).filter((name) => /^(linux-(x64|arm64)|darwin|win32-x64)/.test(name))) {
     cpSync(join(prebuilds, platform), join(staging, 'native', 'classic-level', 'prebuilds', platform), { recursive: true });
   }
-  const here = "require('node:path').dirname(require('node:url').fileURLToPath(import.meta.url))";
-  return replaceOnce(code, '(__dirname)', `(require('node:path').join(${here}, 'native', 'classic-level'))`);
 }
 
-/** RE2 is loaded by `require` when it is first needed, so it lies beside the bundle as a file of its own. */
-function regexEngine() {
-  const mesh = join(PACKAGES, 'mesh');
+/** Makes the modules that load LevelDB's addon, RE2 and the web UI look beside the bundle instead of in a package. */
+function filesBesideTheBundle() {
+  const replacements = [
+    [join('classic-level', 'binding.js'), '(__dirname)', "(require('node:path').join(import.meta.dirname, 'native', 'classic-level'))"],
+    [join('mesh', 'src', 'regex.ts'), "('re2js') as", "('./re2js.cjs') as"],
+    [join('http', 'ui', 'site.ts'), '@lictor/ui/site/', './site/'],
+  ];
   return {
-    name: 'regex-engine',
-    buildStart: () => cpSync(createRequire(join(mesh, 'package.json')).resolve('re2js'), join(staging, 're2js.cjs')),
-    transform: (code, id) => (id === join(mesh, 'src', 'regex.ts') ? replaceOnce(code, "('re2js') as", "('./re2js.cjs') as") : null),
-  };
-}
-
-/** The site lies beside the bundle, and the agent looks there instead of in @lictor/ui. */
-function webUi() {
-  const ui = join(PACKAGES, 'ui');
-  const site = join(ui, 'dist', 'site');
-  return {
-    name: 'web-ui',
-    buildStart() {
-      // A test that bundles for itself must not empty the folder from which the agents of other tests serve.
-      if (process.argv[2] === undefined || !existsSync(site)) {
-        const vite = join(packageFolder('vite', ui), 'bin', 'vite.js');
-        const env = { ...process.env, NODE_ENV: 'production' };
-        execFileSync(process.execPath, [vite, 'build', '--logLevel=warn'], { cwd: ui, env, stdio: 'inherit' });
-      }
-      cpSync(site, join(staging, 'site'), { recursive: true });
+    name: 'files-beside-the-bundle',
+    transform: {
+      filter: { id: /(binding\.js|regex\.ts|site\.ts)$/ },
+      handler(code, id) {
+        const [, from, to] = replacements.find(([file]) => id.endsWith(file)) ?? [];
+        return from === undefined ? null : replaceOnce(code, from, to);
+      },
     },
-    transform: (code, id) => (id.endsWith(join('http', 'ui', 'site.ts')) ? replaceOnce(code, '@lictor/ui/site/', './site/') : null),
   };
 }
 
-function packageFolder(name, from) {
-  const manifest = from.endsWith('package.json') ? from : join(from, 'package.json');
-  return realpathSync(dirname(createRequire(manifest).resolve(`${name}/package.json`)));
-}
-
-function replaceOnce(code, from, to) {
-  if (from === '' || code.split(from).length !== 2) throw new Error(`cannot find what to replace: ${from}`);
-  return code.replace(from, () => to);
-}
-
-/** Our packages only define things when loaded: what a command does not use is left out of its chunks. */
-function ownModulesHaveNoSideEffects() {
+/**
+ * Gives our modules a stand-in for each lazy package and built-in module: a CommonJS module with a getter for each export. The bundler reads
+ * an export of CommonJS wherever it is used, so the first use loads the real module. An ES module in between lets all importers share one
+ * copy of the getters.
+ */
+function lazyImports() {
+  const [FACADE, GETTERS] = ['\0lazy:', '\0getters:'];
   return {
-    name: 'own-modules-have-no-side-effects',
+    name: 'lazy-imports',
     resolveId: {
       order: 'pre',
+      filter: { id: { exclude: /^(\.\.?\/.*\.[jt]s$|@lictor\/)/ } },
+      handler(source, importer = '', { kind }) {
+        if (source.startsWith(GETTERS)) return { id: source, moduleSideEffects: false };
+        const isLazy =
+          kind === 'import-statement' && isOurs(importer) && (LAZY_BUILTINS.test(source) || Object.hasOwn(LAZY_PACKAGES, source));
+        return isLazy ? { id: FACADE + source, moduleSideEffects: false } : null;
+      },
+    },
+    load: {
+      filter: { id: /^.(lazy|getters):/ },
+      handler(id) {
+        const source = id.slice(id.indexOf(':') + 1);
+        const isBuiltin = LAZY_BUILTINS.test(source);
+        const names = Object.keys(requireFrom(LAZY_PACKAGES[source] ?? 'cli')(source)).filter((name) => name !== 'default');
+        if (id.startsWith(FACADE)) return `export { ${names.join(', ')} } from ${JSON.stringify(GETTERS + source)};`;
+        const real = isBuiltin ? `process.getBuiltinModule('${source}')` : `${SCOPE}.load('./${basename(source)}.js').default`;
+        return `let loaded;
+          for (const name of '${names.join(' ')}'.split(' '))
+            Object.defineProperty(exports, name, { enumerable: true, get: () => (loaded ??= ${real})[name] });`;
+      },
+    },
+  };
+}
+
+/**
+ * Our packages only define things when loaded: what a program does not use is left out of its chunks. The entries of other programs are
+ * left out too, and imported from their own files.
+ */
+function ownModules(program) {
+  const others = Object.entries(PROGRAMS).flatMap(([name, entries]) => (name === program ? [] : Object.entries(entries)));
+  return {
+    name: 'own-modules',
+    resolveId: {
+      order: 'pre',
+      filter: { id: /^(\.|@lictor\/)/ },
       async handler(source, importer, options) {
-        if (!source.startsWith('.') && !source.startsWith('@lictor/')) return null;
         const resolved = await this.resolve(source, importer, { ...options, skipSelf: true });
-        if (resolved === null || !resolved.id.startsWith(PACKAGES) || resolved.id.includes('node_modules')) return resolved;
-        return { ...resolved, moduleSideEffects: resolved.id.endsWith(`${sep}main.ts`) };
+        if (resolved === null || !isOurs(resolved.id)) return resolved;
+        const [entry] = others.find(([, file]) => file === resolved.id) ?? [];
+        if (entry !== undefined) return { id: `./${entry}.js`, external: true };
+        return { ...resolved, moduleSideEffects: false };
       },
     },
   };
@@ -147,4 +222,22 @@ function builtinsWithoutImports() {
           .join(' '),
       ),
   };
+}
+
+function isOurs(file) {
+  return file.startsWith(PACKAGES) && !file.slice(PACKAGES.length).includes('node_modules');
+}
+
+function requireFrom(ourPackage) {
+  return createRequire(join(PACKAGES, ourPackage, 'package.json'));
+}
+
+function packageFolder(name, from) {
+  const manifest = from.endsWith('package.json') ? from : join(from, 'package.json');
+  return realpathSync(dirname(createRequire(manifest).resolve(`${name}/package.json`)));
+}
+
+function replaceOnce(code, from, to) {
+  if (from === '' || code.split(from).length !== 2) throw new Error(`cannot find what to replace: ${from}`);
+  return code.replace(from, () => to);
 }

@@ -50,7 +50,14 @@ describe('input never becomes a program (CVE-2021-41803, Istio CVE-2026-39350)',
     },
     { what: 'text that a browser reads as HTML', pattern: /(?:inner|outer|insertAdjacent)HTML|document\.write/i },
     { what: 'a pattern of RE2 with input inside', pattern: /compileRegex\(`|RE2JS\.compile\(`/ },
-    { what: 'code', pattern: /\bnew Function\(|(?<![.\w])eval\(|from 'node:vm'/ },
+    {
+      what: 'code',
+      pattern: /\bnew Function\(|(?<![.\w])eval\(|from 'node:vm'/,
+      allowed: {
+        'packages/cli/src/loader/chunk-loader.ts': 'the files of the bundle, whose names the build has written',
+        'packages/cli/src/loader/code-cache.ts': 'the same files, and their bytecode from files that only this user can write',
+      },
+    },
     {
       what: 'a command line for a shell',
       pattern: /\bexecSync\(|from 'node:child_process'/,

@@ -1,10 +1,8 @@
 // Runs the bundle, or the sources in a clone without one, under a Node that is new enough. The shell wrapper `bin/lictor` ends by running this
 // file. Where there is no POSIX shell, users run it themselves: `node bin/lictor.mjs agent -dev`.
-import { spawn } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findPinnedNode, isNodeNewEnough, MINIMUM_VERSION } from './pinned-node.mjs';
+import { existsSync, findPinnedNode, isNodeNewEnough, MINIMUM_VERSION } from './pinned-node.mjs';
 
 const PARENT_POLL_MS = 250;
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR2'];
@@ -20,7 +18,7 @@ if (!runsBundle && !existsSync(join(packageFolder, 'node_modules'))) {
   end(`Lictor is not installed yet. Run this once, then try again:\n\n    cd '${resolve(packageFolder, '../..')}' && npm run prepare\n`);
 } else if (!isNodeNewEnough()) {
   const pinned = process.env.LICTOR_NODE ? undefined : findPinnedNode(packageFolder);
-  if (pinned !== undefined) runUnder(pinned);
+  if (pinned !== undefined) await runUnder(pinned);
   else
     end(
       `Lictor needs Node.js ${MINIMUM_VERSION} or newer, and this is ${process.version}.\n` +
@@ -33,10 +31,11 @@ if (!runsBundle && !existsSync(join(packageFolder, 'node_modules'))) {
   await import(new URL('../src/main.ts', import.meta.url).href);
 } else {
   // Packages resolve to their sources only under a flag that must be there from the start.
-  runUnder(process.execPath);
+  await runUnder(process.execPath);
 }
 
-function runUnder(node) {
+async function runUnder(node) {
+  const { spawn } = await import('node:child_process');
   const child = spawn(node, [...(runsBundle ? [] : SOURCE_FLAGS), self, ...process.argv.slice(2)], { stdio: 'inherit' });
   for (const signal of SIGNALS) process.on(signal, () => child.kill(signal));
   child.on('exit', (code, signal) => {

@@ -1,6 +1,8 @@
 // Decides which Node may run Lictor. This file itself must run on Node 20, with nothing installed.
-import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+
+// An `import` of `node:fs` would load streams, promises and readline with it. Node has `getBuiltinModule` since 20.16.
+export const { existsSync } = process.getBuiltinModule?.('node:fs') ?? (await import('node:fs'));
 
 const MINIMUM = [24, 17];
 export const MINIMUM_VERSION = MINIMUM.join('.');

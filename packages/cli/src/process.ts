@@ -17,8 +17,11 @@ const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR2', 
 /** How long the output of a stopped command may wait for a slow reader. */
 const DRAIN_MS = 1_000;
 
-/** Runs the process's command line, then ends the process. */
-export async function main(): Promise<never> {
+/**
+ * Runs the process's command line, then ends the process.
+ * @param onStarted Is called when a long-running command has started. Default: nothing is called
+ */
+export async function main(onStarted?: () => void): Promise<never> {
   const stop = new AbortController();
   const { signal } = stop;
   let running: Command | undefined;
@@ -32,7 +35,7 @@ export async function main(): Promise<never> {
   const ignoresHangup = process.env.LICTOR_IGNORES_HANGUP === '1';
   if (ignoresHangup) process.on('SIGHUP', () => undefined);
   const keepAlive = setInterval(() => undefined, KEEP_ALIVE_MS);
-  const exitCode = await runCommandLine(process.argv.slice(2), processIo(signal), (command) => {
+  const exitCode = await runCommandLine(process.argv.slice(2), processIo(signal, onStarted), (command) => {
     running = command;
     if (command.handlesSignals) stopOnSignals(stop, command.handlesHangup || ignoresHangup ? ['SIGINT', 'SIGTERM'] : STOP_SIGNALS);
   });
@@ -109,7 +112,7 @@ async function changeCompletion(flag: string, io: Io): Promise<number> {
   return EXIT.ok;
 }
 
-function processIo(signal: AbortSignal): Io {
+function processIo(signal: AbortSignal, onStarted: Io['onStarted']): Io {
   return {
     stdout: outputTo(process.stdout),
     stderr: outputTo(process.stderr),
@@ -132,6 +135,7 @@ function processIo(signal: AbortSignal): Io {
         for (const name of signals) process.removeListener(name, heard);
       };
     },
+    onStarted,
     inheritsProcess: true,
     program: basename(process.env.LICTOR_PROGRAM ?? 'lictor'),
     executable: process.env.LICTOR_EXECUTABLE ?? process.argv[1] ?? 'lictor',

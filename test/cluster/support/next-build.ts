@@ -23,6 +23,6 @@ export function nextBuild(version: string): { readonly folder: string; readonly 
     writeFileSync(file, text.replace(said, `$1${version}$2`));
     return true;
   });
-  if (changed.length !== 1) throw new Error(`the version stands in ${changed.length} chunks`);
+  if (changed.length === 0) throw new Error('the version stands in no chunk');
   return { folder, program: join(folder, 'bin/lictor') };
 }

@@ -37,6 +37,8 @@ export interface Io {
    * without a listener ends the process. @returns a function that removes the listener
    */
   readonly onSignal: (listener: (signal: NodeJS.Signals) => void, signals?: readonly NodeJS.Signals[]) => () => void;
+  /** A long-running command calls this once it has started, so that the process can keep its compiled code. Default: none. */
+  readonly onStarted?: (() => void) | undefined;
   /**
    * Whether child processes inherit the standard output and error of this process. Default: false, which copies their output to `stdout`
    * and `stderr`.

@@ -9,8 +9,6 @@ import { decodePacket, decodeStreamMessage, encodePacket, encodeStreamMessage, M
 const MIN_BYTES = 512;
 /** Member tables shrink to about a twentieth. A much higher ratio means a decompression bomb. */
 const MAX_RATIO = 100;
-const deflateBytes = promisify(deflateRaw);
-const inflateBytes = promisify(inflateRaw);
 
 /** Converts messages to bytes on the network and back. */
 export class PoolCodec {
@@ -57,14 +55,14 @@ const PEER_CANNOT_READ =
 /** Compresses on the thread pool. Returns undefined if this saves nothing. */
 async function deflate(bytes: Uint8Array): Promise<Uint8Array | undefined> {
   if (bytes.length < MIN_BYTES) return undefined;
-  const deflated = await deflateBytes(bytes);
+  const deflated = await promisify(deflateRaw)(bytes);
   return deflated.length < bytes.length ? deflated : undefined;
 }
 
 /** Stops at `maxBytes` or at the maximum ratio. @throws GossipError `malformed` */
 async function inflate(bytes: Uint8Array, maxBytes: number): Promise<Uint8Array> {
   try {
-    return await inflateBytes(bytes, { maxOutputLength: Math.min(maxBytes, MAX_RATIO * bytes.length) });
+    return await promisify(inflateRaw)(bytes, { maxOutputLength: Math.min(maxBytes, MAX_RATIO * bytes.length) });
   } catch {
     throw malformed('cannot be decompressed');
   }

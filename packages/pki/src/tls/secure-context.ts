@@ -4,11 +4,6 @@ import { messageOf } from '@lictor/base';
 import type { TlsMaterial, TlsParameters } from './types.ts';
 
 /**
- * Renegotiation in TLS 1.2 could change the peer, and a session ticket would stay valid after the rotation of a CA (Envoy CVE-2022-21654).
- */
-const SECURE_OPTIONS = constants.SSL_OP_NO_RENEGOTIATION | constants.SSL_OP_NO_TICKET;
-
-/**
  * The options for node:tls. Only the CAs of `material` are trusted; if there are none, no CA is trusted, not even public ones. As in Go,
  * each CA is trusted on its own, so an intermediate CA (Vault's `issuing_ca`) does not need its root.
  */
@@ -24,7 +19,9 @@ export function secureContextOptions(
     // Set explicitly, because NODE_OPTIONS can change Node's defaults (--tls-max-v1.2, --tls-cipher-list).
     maxVersion: 'TLSv1.3',
     ciphers: ciphers === '' ? constants.defaultCoreCipherList : ciphers,
-    secureOptions: SECURE_OPTIONS,
+    // Renegotiation in TLS 1.2 could change the peer, and a session ticket would stay valid after the rotation of a CA (Envoy
+    // CVE-2022-21654).
+    secureOptions: constants.SSL_OP_NO_RENEGOTIATION | constants.SSL_OP_NO_TICKET,
   };
 }
 

@@ -56,7 +56,6 @@ export const command: Command = {
 async function runAgent(request: LoadRequest, io: Io): Promise<number> {
   const config = tryLoad(request, io);
   if (config === undefined) return EXIT.failure;
-  if (io.inheritsProcess) countBuffersWithHeap();
   const logs = io.inheritsProcess ? createLogHub(config, systemClock) : logTo(io, config);
   const logger = logs.logger('agent');
   // As in Consul, nothing but the log is printed when the log is JSON.
@@ -81,6 +80,9 @@ async function runAgent(request: LoadRequest, io: Io): Promise<number> {
       service: createServiceNotifier(io.env['NOTIFY_SOCKET'] ?? '', logger),
     });
     isStarting = false;
+    io.onStarted?.();
+    // V8 refuses cached code, also that of Node's own modules, once a flag has changed. So the flag comes after the start.
+    if (io.inheritsProcess) countBuffersWithHeap();
     io.onSignal(
       (signal) => {
         if (signal === 'SIGUSR1') io.stderr.write(running.describeMetrics());

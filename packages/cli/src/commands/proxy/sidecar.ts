@@ -64,6 +64,7 @@ export async function runDataPlane(
   const forget = io.onSignal(skipDrain, ['SIGINT', 'SIGTERM']);
   try {
     const failure = await Promise.race([stopRequested(io), plane.start().catch(describeError)]);
+    if (failure === undefined) io.onStarted?.();
     if (failure === undefined) return io.signal.aborted ? undefined : await whileReady();
     printError(io, `==> Failed running proxy: ${failure}`);
     // Consul exits with 0 here, but a supervisor only restarts a program that failed.
