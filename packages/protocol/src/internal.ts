@@ -153,6 +153,7 @@ export {
   type RaftConfiguration,
   type ReadMethod,
   type ReadReply,
+  type Validity,
   type RequiredAccess,
   type ResolvedServiceConfig,
   RetryBudget,

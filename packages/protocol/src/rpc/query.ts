@@ -36,4 +36,6 @@ export interface CallOptions {
   readonly datacenter?: string;
   readonly query?: QueryOptions;
   readonly signal?: AbortSignal;
+  /** Asks for the `validity` of a read that does not block. Default: false. */
+  readonly wantsValidity?: boolean;
 }

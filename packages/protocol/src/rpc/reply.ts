@@ -22,6 +22,19 @@ export interface Write<Request, Value> {
 export interface ReadReply<Value> {
   readonly meta: QueryMeta;
   readonly value: Value;
+  /** Present when the caller has asked for it with `wantsValidity`, and a server in the same process can vouch for the answer. */
+  readonly validity?: Validity;
+}
+
+/** Lets the holder of an answer use it in place of the same read, for as long as that read would get the same answer. */
+export interface Validity {
+  /**
+   * Whether the state that was read, the caller's permissions and the server's right to answer are unchanged. The server's metrics count
+   * each `true` as a read. After a `false` the holder drops the answer.
+   */
+  holds(): boolean;
+  /** The present `lastContactMs` of the answer's meta, which is the only part that changes while the answer is valid. */
+  lastContactMs(): number;
 }
 
 export interface WriteReply<Value> {

@@ -34,7 +34,7 @@ export class ConsistencyGate {
   /** Whether a read can be answered without `wait`. */
   isOpen({ consistency, maxStaleMs, appliedIndex }: QueryOptions): boolean {
     if (appliedIndex !== undefined) return false;
-    if (consistency === 'stale') return maxStaleMs === undefined;
+    if (consistency === 'stale') return this.#isRecent(maxStaleMs);
     return consistency !== 'consistent' && this.#deps.consensus.mayAnswerReads;
   }
 
@@ -84,8 +84,12 @@ export class ConsistencyGate {
   }
 
   #checkAge({ maxStaleMs }: QueryOptions): void {
+    if (this.#isRecent(maxStaleMs)) return;
+    throw new LictorError('unavailable', `state is ${this.#deps.consensus.lastContactMs} ms old, more than the ${maxStaleMs} ms asked for`);
+  }
+
+  #isRecent(maxStaleMs: number | undefined): boolean {
     const { consensus } = this.#deps;
-    if (maxStaleMs === undefined || consensus.isLeader || consensus.lastContactMs <= maxStaleMs) return;
-    throw new LictorError('unavailable', `state is ${consensus.lastContactMs} ms old, more than the ${maxStaleMs} ms asked for`);
+    return maxStaleMs === undefined || consensus.isLeader || consensus.lastContactMs <= maxStaleMs;
   }
 }

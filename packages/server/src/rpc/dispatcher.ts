@@ -88,7 +88,15 @@ export class Dispatcher implements ServerRpc {
     const { endpoint } = method;
     switch (endpoint.kind) {
       case 'read':
-        return this.#read({ method, read: endpoint.run, request, token: caller, query, signal });
+        return this.#read({
+          method,
+          read: endpoint.run,
+          request,
+          token: caller,
+          query,
+          signal,
+          wantsValidity: options.wantsValidity === true,
+        });
       case 'async-read':
         return this.#readAsync(method, endpoint.run, request, caller, options);
       case 'write':
@@ -121,9 +129,7 @@ export class Dispatcher implements ServerRpc {
 
   #answer(call: ReadCall): Promise<unknown> {
     const minIndex = call.query.minIndex ?? 0;
-    if (minIndex > 0) return this.#stateReads.block(call, minIndex);
-    const isLookup = call.method.rules.isLookup === true;
-    return Promise.resolve(isLookup ? this.#stateReads.answerUncached(call) : this.#stateReads.answer(call));
+    return minIndex > 0 ? this.#stateReads.block(call, minIndex) : Promise.resolve(this.#stateReads.answer(call));
   }
 
   async #readAsync(

@@ -3,6 +3,7 @@ import { LictorError, type Clock, type Timer } from '@lictor/protocol';
 import type { Waiter } from '../state/notifier.ts';
 import type { StateStore } from '../state/store.ts';
 import type { TableReader } from '../state/reader.ts';
+import type { Dependencies } from '../state/types.ts';
 import type { TokenWatch } from './tokens.ts';
 
 /** The result of one evaluation of a query. */
@@ -10,6 +11,8 @@ export interface Evaluation {
   readonly index: number;
   readonly value: unknown;
   readonly resultsFilteredByAcls: boolean;
+  /** What the query has read. Absent when its reader did not record that. */
+  readonly dependencies?: Dependencies | undefined;
 }
 
 /** Evaluates a query with a reader that records what is read. */

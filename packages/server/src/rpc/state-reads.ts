@@ -8,6 +8,7 @@ import type { StateStore } from '../state/store.ts';
 import type { StateReader } from '../state/types.ts';
 import type { ConsistencyGate } from './consistency.ts';
 import { enforceAclRule, type Method, type Read } from './method.ts';
+import { ReadValidity } from './read-validity.ts';
 import { type Evaluate, type Evaluation, SharedQueries } from './shared-queries.ts';
 import { DeferredAnswer } from './sliced-reads.ts';
 import { type IndexedAuthorizer, resolveAuthorizer, type TokenResolver, TokenWatches } from './tokens.ts';
@@ -31,6 +32,7 @@ export interface ReadCall {
   readonly token: Secret | undefined;
   readonly query: QueryOptions;
   readonly signal: AbortSignal | undefined;
+  readonly wantsValidity: boolean;
 }
 
 /** The reply to a read. It is a promise only for sliced reads. */
@@ -63,15 +65,15 @@ export class StateReads {
     this.#watches = new TokenWatches(deps.store, deps.tokens, (watch) => this.#queries.endWaitsOf(watch));
   }
 
-  /** Answers without the cache of shared queries, for reads that cost less to evaluate than to look up there. */
-  answerUncached(call: ReadCall): PendingReply {
-    const { authorizer, index } = this.#resolve(call);
-    return this.#reply(call, evaluate(call, this.#deps.store.plainReader(), authorizer, this.#datacenter), index);
-  }
-
+  /** Answers at once. */
   answer(call: ReadCall): PendingReply {
     const resolved = this.#resolve(call);
-    return this.#reply(call, this.#evaluate(call, resolved), resolved.index);
+    const evaluation = call.method.rules.isLookup === true ? this.#lookUp(call, resolved) : this.#evaluate(call, resolved);
+    const reply = this.#reply(call, evaluation, resolved.index);
+    // A sliced read answers later, when the state may have changed.
+    if (!call.wantsValidity || evaluation.dependencies === undefined || reply instanceof Promise) return reply;
+    const basis = { dependencies: evaluation.dependencies, token: call.token, query: call.query, knownLeader: reply.meta.knownLeader };
+    return { ...reply, validity: new ReadValidity(basis, this.#deps) };
   }
 
   /** Answers when the index exceeds `minIndex`, when changed permissions change the answer, or at the end of the wait time. */
@@ -130,6 +132,16 @@ export class StateReads {
     return method.rules.hasRowIndex === true ? { authorizer: resolved.authorizer, index: 0 } : resolved;
   }
 
+  /** Evaluates without the cache of shared queries, for reads that cost less to evaluate than to find there. */
+  #lookUp(call: ReadCall, { authorizer }: IndexedAuthorizer): Evaluation {
+    const { store } = this.#deps;
+    if (!call.wantsValidity) return evaluate(call, store.plainReader(), authorizer, this.#datacenter);
+    const reader = store.reader();
+    const evaluation = evaluate(call, reader, authorizer, this.#datacenter);
+    // The index of a missing row is that of its table, which rises with changes that the lookup does not depend on.
+    return evaluation.value === null ? evaluation : { ...evaluation, dependencies: reader.dependencies() };
+  }
+
   #evaluate(call: ReadCall, resolved: IndexedAuthorizer): Evaluation {
     return this.#queries.read(this.#keyOf(call, resolved), this.#evaluation(call, resolved));
   }
@@ -139,7 +151,10 @@ export class StateReads {
    * nor its token.
    */
   #evaluation({ method, read, request }: ReadCall, { authorizer }: IndexedAuthorizer): Evaluate {
-    return (reader) => evaluate({ method, read, request }, reader, authorizer, this.#datacenter);
+    return (reader) => {
+      const { index, value, resultsFilteredByAcls } = evaluate({ method, read, request }, reader, authorizer, this.#datacenter);
+      return { index, value, resultsFilteredByAcls, dependencies: reader.dependencies() };
+    };
   }
 
   #keyOf(call: ReadCall, resolved: IndexedAuthorizer): string {

@@ -1,10 +1,11 @@
 import type { RaftIndex } from '@lictor/protocol';
 import { assert } from '@lictor/protocol/internal';
+import { ChangeClock } from './change-clock.ts';
 import { Notifier } from './notifier.ts';
 import { ReusableReader, TableReader, type TableSource } from './reader.ts';
 import { cloneTableState, createTableState, type TableState } from './table-state.ts';
 import { TableTxn, type WritableTables } from './txn.ts';
-import type { StateReader, Table } from './types.ts';
+import type { RowChange, StateReader, Table } from './types.ts';
 
 /** The state at one moment, unaffected by later writes. Taking one costs O(1). */
 export interface StateSnapshot extends TableSource {
@@ -22,6 +23,7 @@ export interface StateSnapshot extends TableSource {
  */
 export class StateStore implements WritableTables {
   readonly notifier = new Notifier();
+  readonly changeClock = new ChangeClock();
   #tables = new Map<string, TableState>();
   /** Names of tables whose trees a snapshot may share. They are cloned before the next write. */
   readonly #shared = new Set<string>();
@@ -93,7 +95,7 @@ export class StateStore implements WritableTables {
     try {
       isKept = write(txn);
     } finally {
-      if (isKept) this.notifier.collect(txn.changes);
+      if (isKept) this.#noteChanges(txn.changes);
       else txn.rollback();
     }
   }
@@ -110,6 +112,7 @@ export class StateStore implements WritableTables {
   /** Ends a batch: wakes the waits that its changes affect. */
   commit(): void {
     this.notifier.flush();
+    this.changeClock.endBatch();
     for (const listener of this.#commitListeners) listener();
   }
 
@@ -123,8 +126,15 @@ export class StateStore implements WritableTables {
     this.#tables = new Map(tables);
     this.#shared.clear();
     this.#appliedIndex = appliedIndex;
+    this.changeClock.noteReplacement();
     this.notifier.abandonAll();
+    this.changeClock.endBatch();
     for (const listener of this.#commitListeners) listener();
+  }
+
+  #noteChanges(changes: readonly RowChange[]): void {
+    this.notifier.collect(changes);
+    this.changeClock.note(changes);
   }
 
   #unshared(state: TableState): TableState {

@@ -1,0 +1,74 @@
+import type { Metrics, QueryOptions, Secret } from '@lictor/protocol';
+import type { Validity } from '@lictor/protocol/internal';
+import type { Consensus } from '../consensus/types.ts';
+import type { Stamp } from '../state/change-clock.ts';
+import type { StateStore } from '../state/store.ts';
+import type { Dependencies } from '../state/types.ts';
+import type { ConsistencyGate } from './consistency.ts';
+import { type IndexedAuthorizer, resolveAuthorizer, type TokenResolver } from './tokens.ts';
+
+/** What an answer rests on. */
+export interface AnswerBasis {
+  readonly dependencies: Dependencies;
+  /** Undefined for methods that are open to every caller. */
+  readonly token: Secret | undefined;
+  readonly query: QueryOptions;
+  readonly knownLeader: boolean;
+}
+
+export interface ReadValidityDeps {
+  readonly metrics: Metrics;
+  readonly store: StateStore;
+  readonly consensus: Consensus;
+  readonly tokens: TokenResolver;
+  readonly gate: ConsistencyGate;
+}
+
+/**
+ * The validity of an answer that was evaluated in the same turn. It repeats every check of the read, and replaces only the evaluation by
+ * a look at the change clock. A consistent read never passes, because each one needs a quorum of its own.
+ */
+export class ReadValidity implements Validity {
+  readonly #deps: ReadValidityDeps;
+  readonly #stamp: Stamp;
+  readonly #token: Secret | undefined;
+  readonly #rights: IndexedAuthorizer | undefined;
+  readonly #query: QueryOptions;
+  readonly #knownLeader: boolean;
+
+  constructor({ dependencies, token, query, knownLeader }: AnswerBasis, deps: ReadValidityDeps) {
+    this.#deps = deps;
+    this.#stamp = deps.store.changeClock.stamp(dependencies);
+    this.#token = token;
+    this.#rights = token && resolveAuthorizer(token, deps.tokens, deps.store);
+    this.#query = query;
+    this.#knownLeader = knownLeader;
+  }
+
+  holds(): boolean {
+    const { consensus, gate, metrics, store } = this.#deps;
+    if (!store.changeClock.isCurrent(this.#stamp)) return false;
+    if (!gate.isOpen(this.#query)) return false;
+    if (this.#knownLeader !== (consensus.leaderAddress !== '')) return false;
+    if (this.#token !== undefined && !this.#hasSameRights(this.#token)) return false;
+    metrics.incrCounter('rpc.query');
+    return true;
+  }
+
+  lastContactMs(): number {
+    return this.#deps.consensus.lastContactMs;
+  }
+
+  #hasSameRights(token: Secret): boolean {
+    const { store, tokens } = this.#deps;
+    // Errors are left to the read that replaces the answer, which meets them too and reports them.
+    const preparing = tokens.prepare?.(token, undefined)?.catch(() => undefined);
+    if (preparing !== undefined) return false;
+    try {
+      const { authorizer, index } = resolveAuthorizer(token, tokens, store);
+      return authorizer === this.#rights?.authorizer && index === this.#rights.index;
+    } catch {
+      return false;
+    }
+  }
+}
