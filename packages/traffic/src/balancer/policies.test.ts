@@ -1,6 +1,6 @@
+import { hashText } from '@lictor/base';
 import { seededRandom } from '@lictor/protocol/testing';
 import { expect, it } from 'vitest';
-import { hashText } from './hash.ts';
 import { createPicker } from './policies.ts';
 
 const HASHES = Array.from({ length: 5000 }, (_, key) => hashText(`user-${key}`));

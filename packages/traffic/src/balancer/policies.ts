@@ -1,6 +1,5 @@
-import { randomInteger } from '@lictor/base';
+import { HASH_RANGE, hashText, rehash, randomInteger } from '@lictor/base';
 import type { ChainLoadBalancer, Random } from '@lictor/protocol';
-import { HASH_RANGE, hashText, rehash } from './hash.ts';
 
 export interface Candidate {
   readonly address: string;

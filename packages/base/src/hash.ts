@@ -1,6 +1,6 @@
 export const HASH_RANGE = 2 ** 32;
 
-/** Hashes a text by FNV-1a and a final mix. The hash has no secret, because all proxies have to send a given key to the same instance. */
+/** Hashes a text by FNV-1a and a final mix. It has no secret, so that all processes agree, and must not index a table that grows. */
 export function hashText(text: string, seed = 0): number {
   let hash = 0x811c9dc5 ^ seed;
   for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
