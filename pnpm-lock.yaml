@@ -132,6 +132,9 @@ importers:
       fastify:
         specifier: 5.12.10
         version: 5.12.10
+      lru-cache:
+        specifier: 11.6.6
+        version: 11.6.6
     devDependencies:
       '@types/dns-packet':
         specifier: 5.6.5

@@ -1,5 +1,5 @@
-import { isIPv6 } from 'node:net';
-import { CLASS_IN, type DnsRecord, type DnsRequest, type Question, TYPE } from './record.ts';
+import { type DnsRecord, type DnsRequest, type Question, TYPE } from './record.ts';
+import { type WireName, wireQuestionOf, wireRecordOf } from './wire.ts';
 
 export interface ResponseSections {
   readonly answers: readonly DnsRecord[];
@@ -19,7 +19,6 @@ export interface EncodeOptions {
 }
 
 const MAX_POINTER = 0x3fff;
-const MAX_TEXT = 255;
 const OPTION_CLIENT_SUBNET = 8;
 
 /** Encodes the answer to a request. */
@@ -35,7 +34,7 @@ export function encodeResponse(request: DnsRequest, sections: ResponseSections, 
   writer.question(request.question);
   writer.u16(request.question.type);
   writer.u16(request.question.class);
-  for (const record of [...answers, ...authorities, ...additionals]) writeRecord(writer, record);
+  for (const section of [answers, authorities, additionals]) for (const record of section) writeRecord(writer, record);
   if (request.edns !== undefined) writeOpt(writer, request.edns, options.isForSubnet);
   return writer.bytes();
 }
@@ -49,45 +48,16 @@ function flagsOf(request: DnsRequest, options: EncodeOptions): number {
 }
 
 function writeRecord(writer: Writer, record: DnsRecord): void {
-  writer.name(record.name);
-  writer.u16(TYPE[record.type]);
-  writer.u16(CLASS_IN);
-  writer.u32(record.ttlSeconds);
+  const { name, fields, data } = wireRecordOf(record);
+  writer.name(name, true);
+  writer.append(fields);
   const lengthAt = writer.length;
   writer.u16(0);
-  writeData(writer, record);
-  writer.patchU16(lengthAt, writer.length - lengthAt - 2);
-}
-
-function writeData(writer: Writer, record: DnsRecord): void {
-  switch (record.type) {
-    case 'A':
-      for (const octet of record.address.split('.')) writer.u8(Number(octet));
-      return;
-    case 'AAAA':
-      for (const group of ipv6Groups(record.address)) writer.u16(group);
-      return;
-    case 'CNAME':
-    case 'NS':
-    case 'PTR':
-      writer.name(record.target);
-      return;
-    case 'SRV':
-      writer.u16(record.priority);
-      writer.u16(record.weight);
-      writer.u16(record.port);
-      // RFC 2782 forbids compression of the target. c-ares, which Node and curl use, refuses answers with a compressed one.
-      writer.wholeName(record.target);
-      return;
-    case 'TXT':
-      for (const text of record.texts) writer.text(text);
-      return;
-    case 'SOA':
-      writer.name(record.soa.primary);
-      writer.name(record.soa.mailbox);
-      for (const value of [record.soa.serial, record.soa.refresh, record.soa.retry, record.soa.expire, record.soa.minTtl])
-        writer.u32(value);
+  for (const part of data) {
+    if (part instanceof Uint8Array) writer.append(part);
+    else writer.name(part.name, part.mayCompress);
   }
+  writer.patchU16(lengthAt, writer.length - lengthAt - 2);
 }
 
 function writeOpt(writer: Writer, edns: NonNullable<DnsRequest['edns']>, isForSubnet: boolean): void {
@@ -106,22 +76,6 @@ function writeOpt(writer: Writer, edns: NonNullable<DnsRequest['edns']>, isForSu
   writer.u8(edns.subnet.sourcePrefix);
   writer.u8(isForSubnet ? edns.subnet.sourcePrefix : 0);
   for (const octet of edns.subnet.address) writer.u8(octet);
-}
-
-/** The eight groups of an IPv6 address in any of its spellings. */
-export function ipv6Groups(address: string): number[] {
-  if (!isIPv6(address)) return Array.from({ length: 8 }, () => 0);
-  const dotted = /^(.*:)(\d+)\.(\d+)\.(\d+)\.(\d+)$/.exec(address);
-  const text =
-    dotted === null
-      ? address
-      : `${dotted[1]}${((Number(dotted[2]) << 8) | Number(dotted[3])).toString(16)}:${((Number(dotted[4]) << 8) | Number(dotted[5])).toString(16)}`;
-  const [head = '', tail] = text.split('%')[0]?.split('::') ?? [];
-  const parse = (part: string): number[] => (part === '' ? [] : part.split(':').map((group) => Number.parseInt(group, 16)));
-  if (tail === undefined) return parse(head);
-  const left = parse(head);
-  const right = parse(tail);
-  return [...left, ...Array.from({ length: 8 - left.length - right.length }, () => 0), ...right];
 }
 
 /** A growing message with name compression (RFC 1035 4.1.4). */
@@ -162,54 +116,28 @@ class Writer {
     this.#buffer.writeUInt16BE(value, at);
   }
 
-  /** Writes a text as character strings of at most 255 bytes, which readers join again (RFC 1035 section 3.3.14). */
-  text(value: string): void {
-    const bytes = Buffer.from(value);
-    for (let at = 0; at === 0 || at < bytes.length; at += MAX_TEXT) {
-      const part = bytes.subarray(at, at + MAX_TEXT);
-      this.u8(part.length);
-      this.#append(part);
-    }
-  }
-
   /** Writes the question with its bytes unchanged. Later names do not point to a question that is no valid text. */
-  question({ name, encodedName }: Question): void {
-    const start = this.#length;
-    this.#writeName(name, false);
-    if (this.#buffer.subarray(start, this.#length).equals(encodedName)) return;
-    this.#length = start;
-    this.#names.clear();
-    this.#append(encodedName);
+  question(question: Question): void {
+    const name = wireQuestionOf(question);
+    if (name === null) this.append(question.encodedName);
+    else this.name(name, false);
   }
 
-  name(name: string): void {
-    this.#writeName(name, this.#compress);
-  }
-
-  /** Writes a name without compression. Later names may point to it. */
-  wholeName(name: string): void {
-    this.#writeName(name, false);
-  }
-
-  #writeName(name: string, compress: boolean): void {
-    let rest = name.endsWith('.') ? name.slice(0, -1) : name;
-    while (rest !== '') {
-      const known = compress ? this.#names.get(rest.toLowerCase()) : undefined;
-      if (known !== undefined) {
+  /** Writes a name. Later names may point to it, whether it may be compressed itself or not. */
+  name(name: WireName, mayCompress: boolean): void {
+    for (const { bytes, suffix } of name) {
+      const known = this.#names.get(suffix);
+      if (known !== undefined && mayCompress && this.#compress) {
         this.u16(0xc000 | known);
         return;
       }
-      if (this.#length <= MAX_POINTER && !this.#names.has(rest.toLowerCase())) this.#names.set(rest.toLowerCase(), this.#length);
-      const dot = rest.indexOf('.');
-      const label = Buffer.from(dot === -1 ? rest : rest.slice(0, dot)).subarray(0, 63);
-      this.u8(label.length);
-      this.#append(label);
-      rest = dot === -1 ? '' : rest.slice(dot + 1);
+      if (known === undefined && this.#length <= MAX_POINTER) this.#names.set(suffix, this.#length);
+      this.append(bytes);
     }
     this.u8(0);
   }
 
-  #append(bytes: Uint8Array): void {
+  append(bytes: Uint8Array): void {
     this.#reserve(bytes.length);
     this.#buffer.set(bytes, this.#length);
     this.#length += bytes.length;

@@ -1,5 +1,6 @@
-import { encodeResponse, type EncodeOptions, type ResponseSections } from './encode.ts';
+import { encodeResponse, type EncodeOptions } from './encode.ts';
 import { type AnswerRecord, type DnsRecord, type DnsRequest, type Resolution, TYPE } from './record.ts';
+import { memoized } from './wire.ts';
 
 const DEFAULT_UDP_BYTES = 512;
 const MAX_TCP_BYTES = 65_535;
@@ -27,35 +28,34 @@ export function fitResponse(request: DnsRequest, resolution: Resolution, options
   const wanted = wantedAnswers(request, aliasesFirst(distinctBy(resolution.answers, ({ record }) => record)), options);
   const allowed = wanted.slice(0, allowedCount(request, wanted, options));
   const maxBytes = maxBytesOf(request, options.transport);
-  const encode = (answers: readonly AnswerRecord[], rest: Partial<Omit<ResponseSections, 'answers'>> = {}): Buffer => {
+  const encode = (
+    answers: readonly AnswerRecord[],
+    additionals: readonly DnsRecord[] = [],
+    authorities: readonly DnsRecord[] = [],
+  ): Buffer => {
     const encodeOptions: EncodeOptions = {
-      ...options,
+      authoritative: options.authoritative,
+      recursionAvailable: options.recursionAvailable,
+      compress: options.compress,
       rcode: resolution.rcode,
       isForSubnet: resolution.isForSubnet === true,
       truncated: isTruncated(wanted, answers, options),
     };
-    return encodeResponse(
-      request,
-      { answers: answers.map(({ record }) => record), authorities: [], additionals: [], ...rest },
-      encodeOptions,
-    );
+    return encodeResponse(request, { answers: answers.map(({ record }) => record), authorities, additionals }, encodeOptions);
   };
-  const { authorities } = resolution;
-  const additionals = additionalsOf(allowed);
-  const metadata = allowed.flatMap((answer) => answer.metadata ?? []);
-  const whole = encode(allowed, { authorities, additionals: distinctBy([...additionals, ...metadata], (record) => record) });
+  const whole = encode(allowed, additionalsOf(allowed, true), resolution.authorities);
   if (whole.length <= maxBytes) return whole;
-  const withoutMetadata = encode(allowed, { authorities, additionals });
+  const withoutMetadata = encode(allowed, additionalsOf(allowed), resolution.authorities);
   if (withoutMetadata.length <= maxBytes) return withoutMetadata;
   let fitting = 0;
   let tooMany = allowed.length + 1;
   while (tooMany - fitting > 1) {
     const middle = (fitting + tooMany) >> 1;
     const some = allowed.slice(0, middle);
-    if (encode(some, { additionals: additionalsOf(some) }).length <= maxBytes) fitting = middle;
+    if (encode(some, additionalsOf(some)).length <= maxBytes) fitting = middle;
     else tooMany = middle;
   }
-  if (fitting > 0) return encode(allowed.slice(0, fitting), { additionals: additionalsOf(allowed.slice(0, fitting)) });
+  if (fitting > 0) return encode(allowed.slice(0, fitting), additionalsOf(allowed.slice(0, fitting)));
   const single = encode(allowed.slice(0, 1));
   return single.length <= maxBytes ? single : encode([]);
 }
@@ -87,25 +87,24 @@ function aliasCount(answers: readonly AnswerRecord[]): number {
 
 function aliasesFirst(answers: readonly AnswerRecord[]): readonly AnswerRecord[] {
   const isAlias = ({ record }: AnswerRecord): boolean => record.type === 'CNAME';
-  return [...answers.filter(isAlias), ...answers.filter((answer) => !isAlias(answer))];
+  return answers.some(isAlias) ? [...answers.filter(isAlias), ...answers.filter((answer) => !isAlias(answer))] : answers;
 }
 
 /** The additional records of the answers. Instances on one node share its records. */
-function additionalsOf(answers: readonly AnswerRecord[]): readonly DnsRecord[] {
-  return distinctBy(
-    answers.flatMap((answer) => answer.additionals),
-    (record) => record,
-  );
+function additionalsOf(answers: readonly AnswerRecord[], withMetadata = false): readonly DnsRecord[] {
+  const records: DnsRecord[] = [];
+  for (const { additionals } of answers) records.push(...additionals);
+  if (withMetadata) for (const { metadata = [] } of answers) records.push(...metadata);
+  return distinctBy(records, (record) => record);
 }
 
-/** Removes repeated items. */
-function distinctBy<T>(items: readonly T[], identity: (item: T) => unknown): T[] {
-  const seen = new Map<string, T>();
-  for (const item of items) {
-    const key = JSON.stringify(identity(item));
-    if (!seen.has(key)) seen.set(key, item);
-  }
-  return [...seen.values()];
+const identityOf = memoized((record: DnsRecord) => JSON.stringify(record));
+
+/** Removes the items whose records are repeated. */
+function distinctBy<T>(items: readonly T[], recordOf: (item: T) => DnsRecord): readonly T[] {
+  if (items.length < 2) return items;
+  const seen = new Set<string>();
+  return items.filter((item) => seen.size < seen.add(identityOf(recordOf(item))).size);
 }
 
 function maxBytesOf(request: DnsRequest, transport: FitOptions['transport']): number {

@@ -29,7 +29,7 @@ export async function followNames(resolution: Resolution, type: number, find: Fi
   // The first host with an address is used.
   const alias = aliases.find(({ target }) => found.get(target)?.some((record) => record.type !== 'CNAME')) ?? aliases[0];
   const chain = alias === undefined ? [] : [alias, ...(found.get(alias.target) ?? [])];
-  return { ...rest, answers: [...answers, ...chain.map((record) => ({ record, additionals: [] }))] };
+  return { ...rest, order: undefined, answers: [...answers, ...chain.map((record) => ({ record, additionals: [] }))] };
 }
 
 /** An SRV question does not tell the client's address family, so both are looked up. */

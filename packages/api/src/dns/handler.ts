@@ -1,8 +1,9 @@
 import type { RuntimeConfig } from '@lictor/config';
 import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';
 import type { AgentCache } from '../contracts/index.ts';
-import { decodeRequest } from './decode.ts';
-import { fitResponse } from './fit.ts';
+import { type Decoded, decodeRequest } from './decode.ts';
+import { type FitOptions, fitResponse } from './fit.ts';
+import { type Circumstances, type Keeping, KeptResolutions } from './kept-resolutions.ts';
 import { type AliasWalk, resolveWithAliases } from './alias-walk.ts';
 import { cutDomain, isReverse, isReverseNetwork, parseReverse, trimDot } from './lookup.ts';
 import { type ClientSubnet, CLASS_IN, type DnsRequest, RCODE, type Resolution, TYPE } from './record.ts';
@@ -38,46 +39,70 @@ export interface DnsDeps {
 export type DnsHandler = (message: Buffer, transport: DnsTransport, peer?: string) => Promise<Buffer | undefined>;
 
 export function createDnsHandler(deps: DnsDeps): DnsHandler {
-  return async (message, transport, peer = '') => {
-    const decoded = decodeRequest(message);
-    if (decoded.kind === 'malformed') {
-      const { id, echoedFlags, notImplemented } = decoded;
-      return id === undefined ? undefined : bareAnswer(id, echoedFlags, notImplemented ? RCODE.NOTIMP : RCODE.FORMERR);
-    }
-    const startedMs = deps.clock.monotonic();
-    try {
-      return await answer(deps, decoded.request, message, transport, peer);
-    } catch (error) {
-      deps.logger.error('dns: request failed', { name: decoded.request.question.name, error });
-      return bareAnswer(decoded.request.id, decoded.request.echoedFlags, RCODE.SERVFAIL);
-    } finally {
-      const metric = isReverse(decoded.request.question.name) ? 'dns.ptr_query' : 'dns.domain_query';
-      deps.metrics.addSample(metric, deps.clock.monotonic() - startedMs);
-    }
-  };
+  const kept = new KeptResolutions(deps.random);
+  return (message, transport, peer = '') => handleMessage(deps, { message, transport, peer }, kept);
 }
 
-async function answer(deps: DnsDeps, request: DnsRequest, message: Buffer, transport: DnsTransport, peer: string): Promise<Buffer> {
+export interface ReceivedMessage {
+  readonly message: Buffer;
+  readonly transport: DnsTransport;
+  readonly peer: string;
+}
+
+/** Answers one message as a `DnsHandler` does. Without `kept`, every question is resolved anew. */
+export async function handleMessage(deps: DnsDeps, received: ReceivedMessage, kept?: KeptResolutions): Promise<Buffer | undefined> {
+  const startedMs = deps.clock.monotonic();
   const config = deps.config();
+  const circumstances = { config, token: deps.token?.() ?? (config.tokens.dns.isEmpty ? config.tokens.default : config.tokens.dns) };
+  const known = kept?.find(received.message, circumstances);
+  const decoded: Decoded = known === undefined ? decodeRequest(received.message) : { kind: 'request', request: known.request };
+  if (decoded.kind === 'malformed') {
+    const { id, echoedFlags, notImplemented } = decoded;
+    return id === undefined ? undefined : bareAnswer(id, echoedFlags, notImplemented ? RCODE.NOTIMP : RCODE.FORMERR);
+  }
+  const { request } = decoded;
+  try {
+    if (known !== undefined) return fitResponse(request, known.resolution, fitOptions(config, received.transport, true));
+    return await answer(deps, request, received, circumstances, kept?.begin(received.message, circumstances));
+  } catch (error) {
+    deps.logger.error('dns: request failed', { name: request.question.name, error });
+    return bareAnswer(request.id, request.echoedFlags, RCODE.SERVFAIL);
+  } finally {
+    deps.metrics.addSample(isReverse(request.question.name) ? 'dns.ptr_query' : 'dns.domain_query', deps.clock.monotonic() - startedMs);
+  }
+}
+
+async function answer(
+  deps: DnsDeps,
+  request: DnsRequest,
+  { message, transport, peer }: ReceivedMessage,
+  { config, token }: Circumstances,
+  keeping: Keeping | undefined,
+): Promise<Buffer> {
   const { name, type } = request.question;
   const domains = [config.domain, config.altDomain].map((domain) => trimDot(domain.toLowerCase())).filter((domain) => domain !== '');
   const own = cutDomain(name, domains);
-  const context = contextOf(deps, config, own?.domain ?? domains[0] ?? 'consul', sourceOf(request, peer));
+  const context: ResolveContext = {
+    config,
+    token,
+    server: keeping?.reads.server(deps.server) ?? deps.server,
+    cache: deps.cache && (keeping?.reads.cache(deps.cache) ?? deps.cache),
+    clock: deps.clock,
+    random: deps.random,
+    domain: own?.domain ?? domains[0] ?? 'consul',
+    source: sourceOf(request, peer),
+    asked: new Set(),
+    nodeNames: deps.nodeNames ?? (() => []),
+  };
   const fit = (resolution: Resolution, authoritative: boolean): Buffer =>
-    fitResponse(request, resolution, {
-      transport,
-      udpAnswerLimit: config.dns.udpAnswerLimit,
-      aRecordLimit: config.dns.aRecordLimit,
-      enableTruncate: config.dns.enableTruncate,
-      compress: !config.dns.disableCompression,
-      authoritative,
-      recursionAvailable: config.dns.recursors.length > 0,
-    });
+    fitResponse(request, resolution, fitOptions(config, transport, authoritative));
   if (request.question.class !== CLASS_IN && request.question.class !== TYPE.ANY) return fit(withoutAnswers(RCODE.REFUSED), false);
   if (type === TYPE.AXFR) return fit(withoutAnswers(RCODE.NOTIMP), false);
   if (own !== undefined) {
     const walk: AliasWalk = { domains, recursors: recursorsOf(config), deps: deps };
     const found = await resolveWithAliases(context, trimDot(name), type, walk).catch(resolutionOfError);
+    // An answer without records gets an SOA record, which has the time in it.
+    if (found.answers.length > 0) keeping?.keep({ request, resolution: found });
     return fit(withSoa(context, found), true);
   }
   if (isReverse(name)) {
@@ -91,14 +116,14 @@ async function answer(deps: DnsDeps, request: DnsRequest, message: Buffer, trans
   return (await recurse(message, transport, recursorsOf(config), deps)) ?? fit(withoutAnswers(RCODE.SERVFAIL), false);
 }
 
-function recursorsOf({ dns }: RuntimeConfig): RecursorOptions {
-  return { recursors: dns.recursors, strategy: dns.recursorStrategy, timeoutMs: dns.recursorTimeoutMs };
+function fitOptions({ dns }: RuntimeConfig, transport: DnsTransport, authoritative: boolean): FitOptions {
+  const { udpAnswerLimit, aRecordLimit, enableTruncate } = dns;
+  const recursionAvailable = dns.recursors.length > 0;
+  return { transport, udpAnswerLimit, aRecordLimit, enableTruncate, compress: !dns.disableCompression, authoritative, recursionAvailable };
 }
 
-function contextOf(deps: DnsDeps, config: RuntimeConfig, domain: string, source: string): ResolveContext {
-  const { server, cache, clock, random, nodeNames = () => [] } = deps;
-  const token = deps.token?.() ?? (config.tokens.dns.isEmpty ? config.tokens.default : config.tokens.dns);
-  return { config, token, server, cache, clock, random, domain, source, asked: new Set(), nodeNames };
+function recursorsOf({ dns }: RuntimeConfig): RecursorOptions {
+  return { recursors: dns.recursors, strategy: dns.recursorStrategy, timeoutMs: dns.recursorTimeoutMs };
 }
 
 /** The client's address: the subnet that a resolver names (RFC 7871), or else the sender. */

@@ -1,5 +1,6 @@
-import { createSocket, type Socket as UdpSocket } from 'node:dgram';
-import { createServer, isIPv6, type Server, type Socket } from 'node:net';
+import { createSocket, type SocketOptions, type Socket as UdpSocket } from 'node:dgram';
+import { lookup } from 'node:dns';
+import { createServer, isIP, isIPv6, type Server, type Socket } from 'node:net';
 import type { Clock, Logger } from '@lictor/protocol';
 import type { DnsHandler } from './handler.ts';
 
@@ -16,6 +17,13 @@ const MAX_PENDING = 4096;
 const MAX_TCP_CONNECTIONS = 512;
 /** The time after which an idle TCP connection is closed. */
 const TCP_IDLE_MS = 8000;
+
+/** Node looks up the address of every datagram that it sends, and by default waits for the next tick even when it is an IP address. */
+const lookUpAtOnce: SocketOptions['lookup'] = (host, options, done) => {
+  const family = isIP(host);
+  if (family === 0) lookup(host, options, done);
+  else done(null, host, family);
+};
 
 /** Serves DNS over UDP and TCP on the same address and port. */
 export class DnsServer {
@@ -61,13 +69,14 @@ export class DnsServer {
 
   #startUdp(port: number): Promise<UdpSocket> {
     return new Promise((resolve, reject) => {
-      const socket = createSocket(isIPv6(this.#listen.host) ? 'udp6' : 'udp4');
+      const socket = createSocket({ type: isIPv6(this.#listen.host) ? 'udp6' : 'udp4', lookup: lookUpAtOnce });
       socket.once('error', reject);
       socket.bind(port, this.#listen.host, () => {
         socket.off('error', reject);
         socket.on('error', (error) => this.#deps.logger.error('dns: udp socket error', { error: error.message }));
         socket.on('message', (message, peer) => {
-          void this.#answer(message, 'udp', peer.address, (reply) => socket.send(reply, peer.port, peer.address, () => undefined));
+          // Nothing can be sent to port 0, and `send` would throw.
+          if (peer.port !== 0) void this.#answer(message, 'udp', peer.address, (reply) => socket.send(reply, peer.port, peer.address));
         });
         resolve(socket);
       });

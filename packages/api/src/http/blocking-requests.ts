@@ -1,4 +1,4 @@
-import type { ServerResponse } from 'node:http';
+import type { Responder } from './exchange.ts';
 
 /** Cancels blocking requests: one when its client disconnects, and all when the agent stops. */
 export class BlockingRequests {
@@ -6,17 +6,17 @@ export class BlockingRequests {
   #stopping = false;
 
   /** Creates the signal of one request. */
-  signalFor(response: ServerResponse): AbortSignal {
+  signalFor(responder: Responder): AbortSignal {
     const controller = new AbortController();
     if (this.#stopping) {
       controller.abort(stopping());
       return controller.signal;
     }
     this.#controllers.add(controller);
-    response.once('close', () => {
+    responder.onEnd((isAnswered) => {
       this.#controllers.delete(controller);
       // After a complete answer an abort would reach no listener and still cost time.
-      if (!response.writableFinished) controller.abort(GONE);
+      if (!isAnswered) controller.abort(GONE);
     });
     return controller.signal;
   }

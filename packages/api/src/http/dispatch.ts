@@ -1,12 +1,16 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { SliceQueue } from '@lictor/base/system';
 import { LictorError } from '@lictor/protocol';
+import { assert } from '@lictor/protocol/internal';
 import type { BlockingRequests } from './blocking-requests.ts';
 import type { ApiDeps } from './deps.ts';
 import { ReplyHeadersError } from './errors.ts';
+import type { RequestMessage, Responder } from './exchange.ts';
+import { type Keeping, KeptReplies } from './kept-replies.ts';
+import { Answer, encodeReply } from './reply/answer.ts';
+import { NodeResponder, refuseUpload, sendStream } from './reply/node-responder.ts';
 import { JSON_TYPE, type Reply, textReply } from './reply/reply.ts';
-import { refuseUpload, sendReply, sendStream } from './reply/send.ts';
-import { RequestLog } from './request-log.ts';
+import { type LoggedRequest, RequestLog } from './request-log.ts';
 import { ApiRequest, type RequestScope } from './request/api-request.ts';
 import { APPLIED_INDEX_HEADER } from './request/read-options.ts';
 import { isPrintablePath, parseQueryString, parseTarget, type RequestTarget } from './request/target.ts';
@@ -28,6 +32,7 @@ export class Dispatcher {
   readonly #blocking: BlockingRequests;
   readonly #log: RequestLog;
   readonly #scheduler: ResponseScheduler;
+  readonly #kept: KeptReplies;
   readonly #nonApi: NonApiDeps;
   #settings: HttpSettings;
 
@@ -37,6 +42,7 @@ export class Dispatcher {
     this.#blocking = blocking;
     this.#log = new RequestLog(deps.logger);
     this.#scheduler = new ResponseScheduler(new SliceQueue(deps.clock));
+    this.#kept = new KeptReplies(deps);
     this.#nonApi = {
       isPrefix: (path) => this.#router.isPrefixWithoutSlash(path),
       webHandler: deps.webHandler,
@@ -45,45 +51,86 @@ export class Dispatcher {
         clock: deps.clock,
         logger: deps.logger,
         read: (message, url, signal) => this.#read(message, url, signal),
-        signalFor: (response) => blocking.signalFor(response),
+        signalFor: (response) => blocking.signalFor(new NodeResponder(response)),
       }),
       isStopping: () => blocking.isStopping,
     };
     this.#settings = createHttpSettings(deps.config(), deps.logger);
   }
 
-  /** Never throws: an uncaught error would end the process. */
+  /** Serves a request of `node:http`. It never throws, because an uncaught error would end the process. */
   handle(message: IncomingMessage, response: ServerResponse): void {
+    if (!this.serveApi(message, new NodeResponder(response))) this.#guarded(response, () => this.#serveOther(message, response));
+  }
+
+  /**
+   * Serves a request for an endpoint of the API. It never throws.
+   * @returns false, without any effect, for other requests, and for a stream that the responder cannot send
+   */
+  serveApi(message: RequestMessage, responder: Responder): boolean {
+    return this.#guarded(responder, () => this.#serveApi(message, responder)) ?? true;
+  }
+
+  #guarded<Result>(connection: { destroy(): void }, serve: () => Result): Result | undefined {
     try {
-      this.#dispatch(message, response);
+      return serve();
     } catch (error) {
       this.#deps.logger.error('Request could not be dispatched', { error });
-      response.destroy();
+      connection.destroy();
+      return undefined;
     }
   }
 
-  #dispatch(message: IncomingMessage, response: ServerResponse): void {
+  #serveApi(message: RequestMessage, responder: Responder): boolean {
+    const { method = '', url = '' } = message;
+    const startedMs = this.#deps.clock.monotonic();
     const settings = this.#currentSettings();
+    if (settings.hasOwnDate && !(responder instanceof NodeResponder)) return false;
+    const kept = method === 'GET' ? this.#kept.find(message) : undefined;
+    if (kept !== undefined) {
+      responder.send(kept.answer, this.#blocking.isStopping);
+      this.#finish(kept.endpoint, { message, method, target: kept.target }, startedMs);
+      return true;
+    }
+    const target = parseTarget(url);
+    const endpoint = target !== undefined && isPrintablePath(target.path) ? this.#find(target, method) : undefined;
+    if (target === undefined || endpoint === undefined) return false;
+    if (endpoint.routes.get(method)?.streams === true && !(responder instanceof NodeResponder)) return false;
+    const query = parseQueryString(target.rawQuery);
+    if (query === undefined) {
+      responder.send(
+        new Answer(500, [...settings.baseHeaders, 'Content-Type', 'text/plain; charset=utf-8', 'Content-Length', '0'], ''),
+        false,
+      );
+      return true;
+    }
+    const scope: RequestScope = {
+      createSignal: () => this.#signalFor(request, responder),
+      defaultToken: () => this.#deps.tokens.get('default'),
+    };
+    const request = new ApiRequest(message, target, suffixOf(endpoint, target), query, settings.config, scope);
+    if (query.has('token')) this.#log.tokenInQuery(request);
+    void this.#answer(endpoint, request, responder, settings, startedMs);
+    return true;
+  }
+
+  #serveOther(message: IncomingMessage, response: ServerResponse): void {
     const target = parseTarget(message.url ?? '');
     if (target === undefined) {
       response.writeHead(400, [...NOSNIFF, 'Content-Type', 'text/plain; charset=utf-8', 'Connection', 'close']).end('400 Bad Request');
-      return;
-    }
-    if (!isPrintablePath(target.path)) {
+    } else if (isPrintablePath(target.path)) {
+      serveNonApi(message, response, target, this.#currentSettings(), this.#nonApi);
+    } else {
       response.writeHead(400, [...NOSNIFF, 'Content-Length', '0']).end();
-      return;
     }
-    const endpoint = this.#find(target, message.method ?? '');
-    if (endpoint === undefined) {
-      serveNonApi(message, response, target, settings, this.#nonApi);
-      return;
-    }
-    this.#serve(endpoint, target, message, response, settings);
   }
 
   #currentSettings(): HttpSettings {
     const config = this.#deps.config();
-    if (config !== this.#settings.config) this.#settings = createHttpSettings(config, this.#deps.logger);
+    if (config !== this.#settings.config) {
+      this.#settings = createHttpSettings(config, this.#deps.logger);
+      this.#kept.clear();
+    }
     return this.#settings;
   }
 
@@ -96,30 +143,6 @@ export class Dispatcher {
     if (isCleanPath(target.escapedPath)) return endpoint;
     const isTakenAsSent = endpoint?.path === KV_PATH || !isSafeMethod(method);
     return endpoint?.path.endsWith('/') === true && isTakenAsSent ? endpoint : undefined;
-  }
-
-  #serve(endpoint: Endpoint, target: RequestTarget, message: IncomingMessage, response: ServerResponse, settings: HttpSettings): void {
-    const startedMs = this.#deps.clock.monotonic();
-    const method = message.method ?? '';
-    const query = parseQueryString(target.rawQuery);
-    if (query === undefined) {
-      response.writeHead(500, [...settings.baseHeaders, 'Content-Type', 'text/plain; charset=utf-8', 'Content-Length', '0']).end();
-      return;
-    }
-    const scope: RequestScope = {
-      createSignal: () => this.#signalFor(request, response),
-      defaultToken: () => this.#deps.tokens.get('default'),
-    };
-    const request = new ApiRequest(message, target, suffixOf(endpoint, target), query, settings.config, scope);
-    if (query.has('token')) this.#log.tokenInQuery(request);
-    void this.#answer(endpoint, request, response, settings)
-      .catch((thrown: unknown) => this.#answerError(thrown, request, response, settings))
-      .finally(() => {
-        const tookMs = this.#deps.clock.monotonic() - startedMs;
-        const labels = endpoint.labels.get(method);
-        if (labels !== undefined) this.#deps.metrics.addSample('api.http', tookMs, labels);
-        this.#log.finished(request, tookMs, method === 'GET' || endpoint.routes.get(request.method)?.isRead === true);
-      });
   }
 
   /**
@@ -149,10 +172,10 @@ export class Dispatcher {
     }
   }
 
-  #signalFor(request: ApiRequest, response: ServerResponse): AbortSignal {
+  #signalFor(request: ApiRequest, responder: Responder): AbortSignal {
     // The client may have left while its token was resolved.
-    if (response.destroyed) return AbortSignal.abort();
-    return this.#untilRefused(request, this.#blocking.signalFor(response), (unwatch) => response.once('close', unwatch));
+    if (responder.isGone) return AbortSignal.abort();
+    return this.#untilRefused(request, this.#blocking.signalFor(responder), (unwatch) => responder.onEnd(unwatch));
   }
 
   /** Makes the signal also abort when the token loses its access. `atEnd` gets the function to call when the request is over. */
@@ -167,15 +190,38 @@ export class Dispatcher {
     return AbortSignal.any([signal, refused.signal]);
   }
 
-  async #answer(endpoint: Endpoint, request: ApiRequest, response: ServerResponse, settings: HttpSettings): Promise<void> {
-    const reply = await this.#replyTo(endpoint, request, settings);
-    if (response.destroyed) return;
-    if (this.#blocking.isStopping) response.shouldKeepAlive = false;
-    if (reply.stream !== undefined) await sendStream(response, settings.baseHeaders, request, reply, reply.stream);
-    else await sendReply(response, settings.baseHeaders, request, reply);
+  async #answer(endpoint: Endpoint, request: ApiRequest, responder: Responder, settings: HttpSettings, startedMs: number): Promise<void> {
+    try {
+      const keeping = endpoint.routes.get(request.method)?.read === undefined ? undefined : this.#kept.begin(endpoint, request);
+      const reply = await this.#replyTo(endpoint, request, settings, keeping);
+      if (responder.isGone) return;
+      if (reply.stream !== undefined) {
+        assert(responder instanceof NodeResponder, `${endpoint.path} streams, and its route does not say so`);
+        if (this.#blocking.isStopping) responder.response.shouldKeepAlive = false;
+        await sendStream(responder.response, settings.baseHeaders, request, reply, reply.stream);
+        return;
+      }
+      const encoding = encodeReply(settings.baseHeaders, request, reply);
+      const answer = encoding instanceof Promise ? await encoding : encoding;
+      keeping?.keep(answer);
+      responder.send(answer, this.#blocking.isStopping);
+    } catch (thrown) {
+      await this.#answerError(thrown, request, responder, settings).catch(() => responder.destroy());
+    } finally {
+      this.#finish(endpoint, request, startedMs);
+    }
   }
 
-  async #replyTo(endpoint: Endpoint, request: ApiRequest, settings: HttpSettings): Promise<Reply> {
+  /** Measures and logs a request. */
+  #finish(endpoint: Endpoint, request: LoggedRequest, startedMs: number): void {
+    const { method } = request;
+    const tookMs = this.#deps.clock.monotonic() - startedMs;
+    const labels = endpoint.labels.get(method);
+    if (labels !== undefined) this.#deps.metrics.addSample('api.http', tookMs, labels);
+    this.#log.finished(request, tookMs, method === 'GET' || endpoint.routes.get(method)?.isRead === true);
+  }
+
+  async #replyTo(endpoint: Endpoint, request: ApiRequest, settings: HttpSettings, keeping?: Keeping): Promise<Reply> {
     const blocked = settings.config.http.blockEndpoints.some((prefix) => request.target.path.startsWith(prefix));
     if (blocked) throw new LictorError('permission-denied', 'Endpoint is blocked by agent configuration');
     const route = endpoint.routes.get(request.method);
@@ -190,7 +236,9 @@ export class Dispatcher {
       const check = accessCheck(resource, access, () => segment(request, this.#deps));
       await requireThroughout(request, this.#deps, check);
     }
-    const reply = withAppliedIndex(await route.handle(request, this.#deps), request);
+    const { server, cache } = this.#deps;
+    const recorded = keeping && route.read?.(request, { server: keeping.reads.server(server), cache: keeping.reads.cache(cache) });
+    const reply = withAppliedIndex(await (recorded ?? route.handle(request, this.#deps)), request);
     if (request.hasWaited) {
       await this.#scheduler.turn();
       if (request.refusal !== undefined) throw request.refusal;
@@ -199,17 +247,14 @@ export class Dispatcher {
     return reply;
   }
 
-  async #answerError(thrown: unknown, request: ApiRequest, response: ServerResponse, settings: HttpSettings): Promise<void> {
+  async #answerError(thrown: unknown, request: ApiRequest, responder: Responder, { baseHeaders }: HttpSettings): Promise<void> {
     const error = request.refusal ?? LictorError.from(thrown);
     this.#log.failed(request, error);
-    if (response.headersSent || response.destroyed) {
-      response.destroy();
-      return;
-    }
-    if (this.#blocking.isStopping) response.shouldKeepAlive = false;
     const reply = errorReply(error, request);
-    if (request.message.complete || error.code !== 'too-large') await sendReply(response, settings.baseHeaders, request, reply);
-    else refuseUpload(request.message, response, settings.baseHeaders, reply);
+    const response = responder instanceof NodeResponder ? responder.response : undefined;
+    if (responder.isGone || response?.headersSent === true) responder.destroy();
+    else if (error.code === 'too-large' && response?.req.complete === false) refuseUpload(response, baseHeaders, reply);
+    else responder.send(await encodeReply(baseHeaders, request, reply), this.#blocking.isStopping);
   }
 }
 

@@ -1,6 +1,6 @@
 import { createServer as createHttpServer, type RequestListener, type Server as HttpServer, type ServerOptions } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
-import type { Server, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import type { AgentTlsStore, ListenAddress, RuntimeConfig } from '@lictor/config';
 import { secureContextOptions } from '@lictor/pki/tls';
@@ -37,7 +37,7 @@ const KEEP_ALIVE_TIMEOUT_MS = 120_000;
 export async function openListeners(
   config: () => RuntimeConfig,
   onRequest: RequestListener,
-  prepare: (server: Server) => void,
+  prepare: (server: HttpServer) => void,
   certificates: HttpsCertificates,
 ): Promise<Listener[]> {
   const open: Listener[] = [];
@@ -100,9 +100,13 @@ function secureContext({ http }: RuntimeConfig, { files, identity }: HttpsCertif
   return secureContextOptions(http, { certPem, keyPem, caPems: [...own.caPems, ...caPems] });
 }
 
+export function maxHeaderBytesOf({ http }: RuntimeConfig): number {
+  return http.maxHeaderBytes > 0 ? http.maxHeaderBytes : DEFAULT_MAX_HEADER_BYTES;
+}
+
 function serverOptions(config: RuntimeConfig): ServerOptions {
   return {
-    maxHeaderSize: config.http.maxHeaderBytes > 0 ? config.http.maxHeaderBytes : DEFAULT_MAX_HEADER_BYTES,
+    maxHeaderSize: maxHeaderBytesOf(config),
     requestTimeout: REQUEST_TIMEOUT_MS,
     headersTimeout: HEADERS_TIMEOUT_MS,
     keepAliveTimeout: KEEP_ALIVE_TIMEOUT_MS,
@@ -131,7 +135,7 @@ async function listen(
   server: HttpServer,
   scheme: 'http' | 'https',
   address: ListenAddress,
-  prepare: (server: Server) => void,
+  prepare: (server: HttpServer) => void,
 ): Promise<Listener> {
   prepare(server);
   return { server, address: { scheme, ...(await listenOn(server, address)) } };

@@ -2,6 +2,8 @@ import { joinHostPort } from '@lictor/base';
 import type { LictorError, Logger, LogLevel } from '@lictor/protocol';
 import type { ApiRequest } from './request/api-request.ts';
 
+export type LoggedRequest = Pick<ApiRequest, 'message' | 'method' | 'target'>;
+
 /** A logger that can say whether a line would be written: formatting a line for each request costs more than answering it. */
 interface MaybeLevelled {
   isEnabled?(level: LogLevel): boolean;
@@ -20,19 +22,19 @@ export class RequestLog {
     this.#logger = logger;
   }
 
-  finished(request: ApiRequest, tookMs: number, isRead: boolean): void {
+  finished(request: LoggedRequest, tookMs: number, isRead: boolean): void {
     const level = isRead ? 'trace' : 'debug';
     if (this.#logger.isEnabled?.(level) === false) return;
     this.#logger[level]('Request finished', { ...describe(request), latency: `${tookMs.toFixed(3)}ms` });
   }
 
-  tokenInQuery(request: ApiRequest): void {
+  tokenInQuery(request: LoggedRequest): void {
     this.#logger.warn('This request used the token query parameter which is deprecated and will be removed in a future Consul version', {
       logUrl: loggableUrl(request),
     });
   }
 
-  failed(request: ApiRequest, error: LictorError): void {
+  failed(request: LoggedRequest, error: LictorError): void {
     if (error.code === 'cancelled') {
       this.#logger.debug('Request cancelled', describe(request));
       return;
@@ -41,13 +43,13 @@ export class RequestLog {
   }
 }
 
-function describe(request: ApiRequest): Record<string, unknown> {
+function describe(request: LoggedRequest): Record<string, unknown> {
   const from = joinHostPort(request.message.socket.remoteAddress ?? '@', request.message.socket.remotePort ?? 0);
   return { method: request.method, url: loggableUrl(request), from };
 }
 
 /** The URL without tokens, and with accessors shortened. */
-function loggableUrl(request: ApiRequest): string {
+function loggableUrl(request: LoggedRequest): string {
   const path = request.target.escapedPath.replace(ACCESSOR, '$1$2...');
   if (request.target.rawQuery === '') return path;
   const query = request.target.rawQuery

@@ -1,8 +1,9 @@
 import { AgentTlsStore, loadAgentTls } from '@lictor/config';
 import type { ApiDeps } from './deps.ts';
 import { ConnectionCap } from './connection-cap.ts';
+import { DirectConnections } from './direct/connections.ts';
 import { Dispatcher } from './dispatch.ts';
-import { type BoundAddress, openListeners } from './listeners.ts';
+import { type BoundAddress, maxHeaderBytesOf, openListeners } from './listeners.ts';
 import { createRoutes } from './routes.ts';
 import { BlockingRequests } from './blocking-requests.ts';
 
@@ -26,10 +27,15 @@ export async function startHttpApi(deps: ApiDeps): Promise<HttpApi> {
   const blocking = new BlockingRequests();
   const dispatcher = new Dispatcher(deps, createRoutes(), blocking);
   const cap = new ConnectionCap(() => deps.config().http.maxConnectionsPerClient);
+  const direct: DirectConnections[] = [];
   const listeners = await openListeners(
     () => deps.config(),
     (request, response) => dispatcher.handle(request, response),
-    (server) => cap.watch(server),
+    (server) => {
+      const serve = dispatcher.serveApi.bind(dispatcher);
+      direct.push(new DirectConnections(server, { maxHeaderBytes: maxHeaderBytesOf(deps.config()), serve }, deps.clock));
+      cap.watch(server);
+    },
     { files: deps.tls ?? new AgentTlsStore(loadAgentTls(deps.config(), deps.clock.now())), identity: deps.httpsIdentity },
   );
   return {
@@ -41,8 +47,10 @@ export async function startHttpApi(deps: ApiDeps): Promise<HttpApi> {
       const closed = listeners.map(({ server }) => new Promise<void>((resolve) => server.close(() => resolve())));
       blocking.stop();
       for (const { server } of listeners) server.closeIdleConnections();
+      for (const connections of direct) connections.closeIdle();
       const cut = deps.clock.setTimer(drainMs, () => {
         for (const { server } of listeners) server.closeAllConnections();
+        for (const connections of direct) connections.closeAll();
       });
       await Promise.all(closed);
       cut.cancel();

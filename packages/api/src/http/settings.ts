@@ -11,6 +11,8 @@ export interface HttpSettings extends WriteRules {
   readonly baseHeaders: readonly string[];
   /** The headers of answers outside of the API. */
   readonly userHeaders: readonly string[];
+  /** True when the operator sets `Date`. Only `node:http` then leaves out its own. */
+  readonly hasOwnDate: boolean;
 }
 
 export const NOSNIFF = ['X-Content-Type-Options', 'nosniff'];
@@ -34,6 +36,7 @@ export function createHttpSettings(config: RuntimeConfig, logger: Logger): HttpS
     config,
     userHeaders: [...userHeaders, ...NOSNIFF],
     baseHeaders: [...userHeaders, 'Vary', 'Accept-Encoding', ...NOSNIFF, ...policy, ...translation],
+    hasOwnDate: userHeaders.some((text) => text.toLowerCase() === 'date'),
     writeAccess: createWriteAccess(config.http.allowWriteFrom),
     allowsOrigins: userHeaders.some((text) => text.toLowerCase() === 'access-control-allow-origin'),
   };

@@ -19,7 +19,7 @@ export async function resolveNode(
   const texts = metaRecords(name, found.Node, ttlSeconds);
   if (type === TYPE.TXT) return { rcode: RCODE.NOERROR, answers: toAnswers(texts), authorities: [] };
   const { answers, aliases = [] } = resolutionOf(name, type, [nodeAddresses(context.config, found.Node)], ttlSeconds);
-  const resolution = { rcode: RCODE.NOERROR, authorities: [], aliases };
+  const resolution = { rcode: RCODE.NOERROR, authorities: [], aliases, order: 'fixed' as const };
   // A name with a CNAME has no other records.
   if (type === TYPE.ANY) return { ...resolution, answers: aliases.length === 0 ? [...answers, ...toAnswers(texts)] : [] };
   const metadata = context.config.dns.nodeMetaTxt ? texts : [];

@@ -2,9 +2,9 @@ import { isIP } from 'node:net';
 import { shuffled } from '@lictor/base';
 import { type Addresses, nodeAddresses, serviceAddresses, servicePort } from '@lictor/mesh/internal';
 import { type CheckServiceNode, LictorError } from '@lictor/protocol';
-import { ipv6Groups } from '../encode.ts';
 import { type Lookup, trimDot } from '../lookup.ts';
 import { type AnswerRecord, type DnsRecord, isWritableName, RCODE, type Resolution, TYPE } from '../record.ts';
+import { ipv6Groups } from '../wire.ts';
 import { addressRecords, hexOfAddress, resolutionOf, toAnswers, matchesType } from './address-records.ts';
 import { NO_RECORDS, NO_SUCH_NAME, read, type ResolveContext } from './context.ts';
 import { metaRecords } from './node.ts';
@@ -17,7 +17,7 @@ export async function resolveService(context: ResolveContext, name: string, type
   const instances = await healthyInstances(context, lookup);
   if (instances.length === 0) return (await hasNamesBelow(context, lookup)) ? NO_RECORDS : NO_SUCH_NAME;
   const ttlSeconds = serviceTtlSeconds(context.config.dns, lookup.service);
-  return resolveInstances(context, name, type, shuffled(instances, context.random), ttlSeconds);
+  return { ...resolveInstances(context, name, type, shuffled(instances, context.random), ttlSeconds), order: 'random' };
 }
 
 /** True for names with others below them: `_tcp.service` is above RFC 2782's names, and `2.web.service` is above that of the tag `v1.2`. */
@@ -121,7 +121,7 @@ export async function resolveVirtual(context: ResolveContext, name: string, type
   const address = await virtualIpOf(context, lookup);
   if (address === '') return NO_SUCH_NAME;
   const record: DnsRecord = { type: 'A', name, address, ttlSeconds: toSeconds(context.config.dns.nodeTtlMs) };
-  return { rcode: RCODE.NOERROR, answers: toAnswers([record].filter((each) => matchesType(type, each))), authorities: [] };
+  return { rcode: RCODE.NOERROR, answers: toAnswers([record].filter((each) => matchesType(type, each))), authorities: [], order: 'fixed' };
 }
 
 /** In `<svc>.virtual.<name>` the name is that of a datacenter, or else that of a peer. */

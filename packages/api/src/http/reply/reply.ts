@@ -63,6 +63,12 @@ export function streamReply(contentType: string, stream: StreamWriter): Reply {
 
 const EFFECTIVE: Readonly<Record<QueryMeta['consistency'], string>> = { default: 'leader', consistent: 'consistent', stale: 'stale' };
 
+export const LAST_CONTACT_HEADER = 'X-Consul-Lastcontact';
+
+export function lastContactText(lastContactMs: number): string {
+  return String(Math.trunc(Math.max(0, lastContactMs)));
+}
+
 /** The headers of a read. An index of 0 is never sent: clients would repeat the query in a loop. */
 export function metaHeaders(meta: QueryMeta): string[] {
   const headers = [
@@ -70,8 +76,8 @@ export function metaHeaders(meta: QueryMeta): string[] {
     String(Math.max(1, meta.index)),
     'X-Consul-Knownleader',
     meta.knownLeader ? 'true' : 'false',
-    'X-Consul-Lastcontact',
-    String(Math.trunc(Math.max(0, meta.lastContactMs))),
+    LAST_CONTACT_HEADER,
+    lastContactText(meta.lastContactMs),
     'X-Consul-Query-Backend',
     'blocking-query',
   ];

@@ -1,7 +1,7 @@
-import type { IncomingMessage } from 'node:http';
 import type { RuntimeConfig } from '@lictor/config';
 import type { Authorizer } from '@lictor/mesh';
 import { type LictorError, NO_TOKEN, Secret } from '@lictor/protocol';
+import type { RequestMessage } from '../exchange.ts';
 import type { QueryString, RequestTarget } from './target.ts';
 
 /** Per-request resources, created on first use. */
@@ -18,7 +18,7 @@ export type AccessCheck = (authorizer: Authorizer) => void;
 
 /** One matched API request. */
 export class ApiRequest {
-  readonly message: IncomingMessage;
+  readonly message: RequestMessage;
   readonly method: string;
   readonly target: RequestTarget;
   /** The decoded path after the route's prefix; empty when the route is an exact path. */
@@ -34,9 +34,10 @@ export class ApiRequest {
   readonly #scope: RequestScope;
   #token: Secret | undefined;
   #signal: AbortSignal | undefined;
+  #headersRead: Map<string, string> | undefined;
 
   constructor(
-    message: IncomingMessage,
+    message: RequestMessage,
     target: RequestTarget,
     pathSuffix: string,
     query: QueryString,
@@ -59,8 +60,14 @@ export class ApiRequest {
 
   /** The header's value. Names are in lower case. Node joins repeated headers with `, `. */
   header(name: string): string {
-    const value = this.message.headers[name];
-    return typeof value === 'string' ? value : '';
+    const value = headerOf(this.message, name);
+    this.#headersRead?.set(name, value);
+    return value;
+  }
+
+  /** Returns a map that gets every header that is read from now on, with its value. */
+  recordHeaders(): ReadonlyMap<string, string> {
+    return (this.#headersRead ??= new Map());
   }
 
   /** True when JSON is indented: for `?pretty`, and always with -dev. */
@@ -98,6 +105,11 @@ export class ApiRequest {
     const sent = readToken(this);
     return sent.isEmpty ? this.#scope.defaultToken() : sent;
   }
+}
+
+export function headerOf({ headers }: RequestMessage, name: string): string {
+  const value = headers[name];
+  return typeof value === 'string' ? value : '';
 }
 
 function readToken(request: ApiRequest): Secret {

@@ -1,12 +1,12 @@
-import type { IncomingMessage } from 'node:http';
 import { LictorError } from '@lictor/protocol';
+import type { RequestMessage } from '../exchange.ts';
 
 /**
  * Reads a whole body and enforces the limit while it streams: a Content-Length may be missing or wrong (CVE-2025-11374).
  * @throws LictorError `too-large` as soon as the limit is exceeded; the connection cannot be reused then
  */
 export function readBody(
-  message: IncomingMessage,
+  message: RequestMessage,
   limitBytes: number,
   tooLarge: (sizeBytes: number | undefined) => string,
 ): Promise<Buffer> {
@@ -14,6 +14,7 @@ export function readBody(
   if (announced !== undefined && announced > limitBytes) {
     return Promise.reject(new LictorError('too-large', tooLarge(announced)));
   }
+  if ('body' in message) return Promise.resolve(message.body);
   if (announced === 0 || message.readableEnded) return Promise.resolve(Buffer.alloc(0));
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
@@ -40,7 +41,7 @@ export function readBody(
 }
 
 /** Undefined when the body is chunked; 0 when there is none. */
-function announcedLength(message: IncomingMessage): number | undefined {
+function announcedLength(message: RequestMessage): number | undefined {
   const header = message.headers['content-length'];
   if (header !== undefined) return Number(header);
   return message.headers['transfer-encoding'] === undefined ? 0 : undefined;

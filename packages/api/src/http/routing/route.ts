@@ -1,4 +1,5 @@
 import type { AclAccess, AclResource } from '@lictor/mesh/internal';
+import type { ReadSources } from '../../kept/recorded-reads.ts';
 import type { Reply } from '../reply/reply.ts';
 import type { ApiDeps } from '../deps.ts';
 import type { ApiRequest } from '../request/api-request.ts';
@@ -35,10 +36,20 @@ export interface Route {
   readonly methodsOf?: (pathSuffix: string) => readonly HttpMethod[];
   /** True for reads that are no GET: they are logged like reads. */
   readonly isRead?: boolean;
+  /** The handler again, when its answers may be kept. `pureRead` sets both. */
+  readonly read?: PureRead;
 }
 
 /** Answers a request. A thrown LictorError has its own status; other errors become a 500 with their message. */
 export type Handler = (request: ApiRequest, deps: ApiDeps) => Reply | Promise<Reply>;
+
+/** A handler whose answer follows from the request, the configuration and what it reads, and that does nothing else. */
+export type PureRead = (request: ApiRequest, sources: ReadSources) => Promise<Reply>;
+
+/** Declares the handler of a GET whose encoded answers may be kept. The route's rule must be one that the servers enforce. */
+export function pureRead(read: PureRead): { readonly handle: Handler; readonly read: PureRead } {
+  return { handle: read, read };
+}
 
 export const acl = {
   none: { by: 'none' },

@@ -71,6 +71,10 @@ const MEASURED_METHODS: readonly string[] = ['GET', 'PUT', 'POST', 'DELETE', 'OP
 function createEndpoint(path: string, routes: readonly Route[]): Endpoint {
   const byMethod = new Map<HttpMethod, Route>(routes.map((route) => [route.method, route]));
   assert(byMethod.size === routes.length, `two routes for one method of ${path}`);
+  assert(
+    routes.every(({ read, method, acl }) => read === undefined || (method === 'GET' && acl.by === 'server')),
+    `a kept answer of ${path} would skip a check of the agent`,
+  );
   const pathLabel = path.slice(1).replaceAll('/', '_');
   return {
     path,

@@ -1,7 +1,7 @@
-import type { IncomingMessage } from 'node:http';
 import { BlockList, isIPv6 } from 'node:net';
 import { LictorError } from '@lictor/protocol';
 import { badRequest } from '../errors.ts';
+import type { RequestMessage } from '../exchange.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import { KV_PATH } from './router.ts';
 
@@ -57,7 +57,7 @@ export interface WriteRules {
  * Returns the reason to refuse a write from an address or an origin that may not write. A page of another site can make a browser send a
  * simple POST here (CSRF); only browsers send `Sec-Fetch-Site`.
  */
-export function foreignWriteError(message: IncomingMessage, rules: WriteRules): LictorError | undefined {
+export function foreignWriteError(message: RequestMessage, rules: WriteRules): LictorError | undefined {
   if (isSafeMethod(message.method)) return undefined;
   if (!rules.writeAccess.allows(message.socket.remoteAddress)) return new LictorError('permission-denied', 'Access is restricted');
   const isForgedByPage = message.headers['sec-fetch-site'] === 'cross-site' && !rules.allowsOrigins;

@@ -1,5 +1,6 @@
 import { translateInstances, translateNodes, translateNodeServices } from '@lictor/mesh/internal';
 import { deregisterRequest, registerRequest } from '@lictor/protocol/internal';
+import type { ReadSources } from '../../kept/recorded-reads.ts';
 import type { ApiDeps } from '../deps.ts';
 import { badRequest } from '../errors.ts';
 import { encodeJson } from '../reply/encode-json.ts';
@@ -9,7 +10,7 @@ import { refuseNamespace, refusePartition } from '../request/enterprise.ts';
 import { readJsonBody } from '../request/json-body.ts';
 import { parseReadParameters, readOptions } from '../request/read-options.ts';
 import { write } from '../request/write.ts';
-import { acl, type Route } from '../routing/route.ts';
+import { acl, pureRead, type Route } from '../routing/route.ts';
 import {
   serializeNodes,
   serializeNodeServiceList,
@@ -25,22 +26,22 @@ export const catalogRoutes = [
   { method: 'PUT', path: '/v1/catalog/register', acl: acl.server('node', 'write'), handle: register },
   { method: 'PUT', path: '/v1/catalog/deregister', acl: acl.server('node', 'write'), handle: deregister },
   { method: 'GET', path: '/v1/catalog/datacenters', acl: acl.none, handle: datacenters },
-  { method: 'GET', path: '/v1/catalog/nodes', acl: acl.server('node', 'read'), handle: nodes },
-  { method: 'GET', path: '/v1/catalog/services', acl: acl.server('service', 'read'), handle: services },
+  { method: 'GET', path: '/v1/catalog/nodes', acl: acl.server('node', 'read'), ...pureRead(nodes) },
+  { method: 'GET', path: '/v1/catalog/services', acl: acl.server('service', 'read'), ...pureRead(services) },
   {
     method: 'GET',
     path: '/v1/catalog/service/',
     acl: acl.server('service', 'read'),
-    handle: (request, deps) => service(request, deps, false),
+    ...pureRead((request, deps) => service(request, deps, false)),
   },
   {
     method: 'GET',
     path: '/v1/catalog/connect/',
     acl: acl.server('service', 'read'),
-    handle: (request, deps) => service(request, deps, true),
+    ...pureRead((request, deps) => service(request, deps, true)),
   },
-  { method: 'GET', path: '/v1/catalog/node/', acl: acl.server('node', 'read'), handle: node },
-  { method: 'GET', path: '/v1/catalog/node-services/', acl: acl.server('node', 'read'), handle: nodeServices },
+  { method: 'GET', path: '/v1/catalog/node/', acl: acl.server('node', 'read'), ...pureRead(node) },
+  { method: 'GET', path: '/v1/catalog/node-services/', acl: acl.server('node', 'read'), ...pureRead(nodeServices) },
 ] as const satisfies readonly Route[];
 
 /** Fields of Consul's types that this endpoint ignores. Clients send back the fields that they have read. A `Token` in a body grants nothing. */
@@ -81,7 +82,7 @@ async function datacenters(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   return jsonReply(encodeJson(value, request.indent), headers);
 }
 
-async function nodes(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+async function nodes(request: ApiRequest, deps: ReadSources): Promise<Reply> {
   refusePartition(request);
   const options = readOptions(request);
   const { value, meta } = await withFailedMeta(deps.server.call('Catalog.ListNodes', catalogFilter(request), options));
@@ -89,14 +90,14 @@ async function nodes(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   return jsonReply(await serializeNodes(shown, request.indent), catalogMetaHeaders(meta));
 }
 
-async function services(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+async function services(request: ApiRequest, deps: ReadSources): Promise<Reply> {
   refuseNamespace(request);
   const parameters = parseReadParameters(request);
   const result = await withFailedMeta(readThroughCache('Catalog.ListServices', catalogFilter(request), request, deps, parameters));
   return catalogReply(result, await serializeServices(result.value, request.indent));
 }
 
-async function service(request: ApiRequest, deps: ApiDeps, connect: boolean): Promise<Reply> {
+async function service(request: ApiRequest, deps: ReadSources, connect: boolean): Promise<Reply> {
   refuseNamespace(request);
   const parameters = parseReadParameters(request);
   if (request.pathSuffix === '') throw badRequest('Missing service name');
@@ -106,7 +107,7 @@ async function service(request: ApiRequest, deps: ApiDeps, connect: boolean): Pr
   return catalogReply(result, await serializeServiceInstances(shown, request.indent));
 }
 
-async function node(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+async function node(request: ApiRequest, deps: ReadSources): Promise<Reply> {
   refuseNamespace(request);
   const options = readOptions(request);
   if (request.pathSuffix === '') throw badRequest('Missing node name');
@@ -117,7 +118,7 @@ async function node(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   return jsonReply(serializeNodeServices(shown, request.indent), catalogMetaHeaders(meta));
 }
 
-async function nodeServices(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+async function nodeServices(request: ApiRequest, deps: ReadSources): Promise<Reply> {
   refuseNamespace(request);
   const options = readOptions(request);
   if (request.pathSuffix === '') throw badRequest('Missing node name');

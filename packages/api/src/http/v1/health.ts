@@ -1,44 +1,44 @@
 import { translateCheckedInstances } from '@lictor/mesh/internal';
 import type { CheckStatus } from '@lictor/protocol';
 import type { ServiceQuery } from '@lictor/protocol/internal';
-import type { ApiDeps } from '../deps.ts';
+import type { ReadSources } from '../../kept/recorded-reads.ts';
 import { badRequest } from '../errors.ts';
 import { catalogMetaHeaders, jsonReply, type Reply } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import { refuseNamespace } from '../request/enterprise.ts';
 import { parseReadParameters, readOptions } from '../request/read-options.ts';
 import { parseGoBoolean } from '../request/strconv.ts';
-import { acl, type Route } from '../routing/route.ts';
+import { acl, pureRead, type Route } from '../routing/route.ts';
 import { serializeHealthService } from '../serializers/catalog.ts';
 import { serializeChecks } from '../serializers/check.ts';
 import { catalogFilter, catalogReply, readThroughCache, serviceQuery, withFailedMeta } from './read.ts';
 
 /** /v1/health. */
 export const healthRoutes = [
-  { method: 'GET', path: '/v1/health/node/', acl: acl.server('node', 'read'), handle: nodeChecks },
-  { method: 'GET', path: '/v1/health/checks/', acl: acl.server('service', 'read'), handle: serviceChecks },
-  { method: 'GET', path: '/v1/health/state/', acl: acl.server('node', 'read'), handle: checksInState },
+  { method: 'GET', path: '/v1/health/node/', acl: acl.server('node', 'read'), ...pureRead(nodeChecks) },
+  { method: 'GET', path: '/v1/health/checks/', acl: acl.server('service', 'read'), ...pureRead(serviceChecks) },
+  { method: 'GET', path: '/v1/health/state/', acl: acl.server('node', 'read'), ...pureRead(checksInState) },
   {
     method: 'GET',
     path: '/v1/health/service/',
     acl: acl.server('service', 'read'),
-    handle: (request, deps) => instances(request, deps, {}),
+    ...pureRead((request, deps) => instances(request, deps, {})),
   },
   {
     method: 'GET',
     path: '/v1/health/connect/',
     acl: acl.server('service', 'read'),
-    handle: (request, deps) => instances(request, deps, { connect: true }),
+    ...pureRead((request, deps) => instances(request, deps, { connect: true })),
   },
   {
     method: 'GET',
     path: '/v1/health/ingress/',
     acl: acl.server('service', 'read'),
-    handle: (request, deps) => instances(request, deps, { ingress: true }),
+    ...pureRead((request, deps) => instances(request, deps, { ingress: true })),
   },
 ] as const satisfies readonly Route[];
 
-async function nodeChecks(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+async function nodeChecks(request: ApiRequest, deps: ReadSources): Promise<Reply> {
   refuseNamespace(request);
   const options = readOptions(request);
   if (request.pathSuffix === '') throw badRequest('Missing node name');
@@ -48,7 +48,7 @@ async function nodeChecks(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   return jsonReply(await serializeChecks(value, request.indent), catalogMetaHeaders(meta));
 }
 
-async function serviceChecks(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+async function serviceChecks(request: ApiRequest, deps: ReadSources): Promise<Reply> {
   refuseNamespace(request);
   const options = readOptions(request);
   if (request.pathSuffix === '') throw badRequest('Missing service name');
@@ -60,7 +60,7 @@ async function serviceChecks(request: ApiRequest, deps: ApiDeps): Promise<Reply>
   return jsonReply(await serializeChecks(value, request.indent), catalogMetaHeaders(meta));
 }
 
-async function checksInState(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+async function checksInState(request: ApiRequest, deps: ReadSources): Promise<Reply> {
   refuseNamespace(request);
   const options = readOptions(request);
   if (request.pathSuffix === '') throw badRequest('Missing check state');
@@ -70,7 +70,7 @@ async function checksInState(request: ApiRequest, deps: ApiDeps): Promise<Reply>
   return jsonReply(await serializeChecks(value, request.indent), catalogMetaHeaders(meta));
 }
 
-async function instances(request: ApiRequest, deps: ApiDeps, kind: Pick<ServiceQuery, 'connect' | 'ingress'>): Promise<Reply> {
+async function instances(request: ApiRequest, deps: ReadSources, kind: Pick<ServiceQuery, 'connect' | 'ingress'>): Promise<Reply> {
   refuseNamespace(request);
   const parameters = parseReadParameters(request);
   if (request.pathSuffix === '') throw badRequest('Missing service name');

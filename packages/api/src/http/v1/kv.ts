@@ -1,4 +1,5 @@
 import type { CallOptions, KvEntry, KvOperation } from '@lictor/protocol';
+import type { ReadSources } from '../../kept/recorded-reads.ts';
 import type { ApiDeps } from '../deps.ts';
 import { badRequest } from '../errors.ts';
 import { absentReply, booleanReply, jsonReply, metaHeaders, type Reply, TRUE_REPLY } from '../reply/reply.ts';
@@ -9,17 +10,17 @@ import { refuseNamespace } from '../request/enterprise.ts';
 import { readOptions } from '../request/read-options.ts';
 import { parseUint } from '../request/strconv.ts';
 import { write } from '../request/write.ts';
-import { acl, type Route } from '../routing/route.ts';
+import { acl, pureRead, type Route } from '../routing/route.ts';
 import { serializeKvEntries, serializeKvEntry } from '../serializers/kv.ts';
 
 /** /v1/kv/:key. */
 export const kvRoutes = [
-  { method: 'GET', path: '/v1/kv/', acl: acl.server('key', 'read'), handle: get },
+  { method: 'GET', path: '/v1/kv/', acl: acl.server('key', 'read'), ...pureRead(get) },
   { method: 'PUT', path: '/v1/kv/', acl: acl.server('key', 'write'), handle: put },
   { method: 'DELETE', path: '/v1/kv/', acl: acl.server('key', 'write'), handle: remove },
 ] as const satisfies readonly Route[];
 
-async function get(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+async function get(request: ApiRequest, deps: ReadSources): Promise<Reply> {
   const { query, pathSuffix: key } = request;
   const options = readOptions(request);
   if (query.has('keys')) return listKeys(request, deps, options);
@@ -40,14 +41,14 @@ function rawReply(entry: KvEntry, headers: string[]): Reply {
   return { status: 200, contentType: 'text/plain', headers, body };
 }
 
-async function list(request: ApiRequest, deps: ApiDeps, options: CallOptions): Promise<Reply> {
+async function list(request: ApiRequest, deps: ReadSources, options: CallOptions): Promise<Reply> {
   refuseNamespace(request);
   const { meta, value } = await deps.server.call('KVS.List', { prefix: request.pathSuffix }, options);
   if (value.length === 0) return absentReply(metaHeaders(meta));
   return jsonReply(await serializeKvEntries(value, request.indent), metaHeaders(meta));
 }
 
-async function listKeys(request: ApiRequest, deps: ApiDeps, options: CallOptions): Promise<Reply> {
+async function listKeys(request: ApiRequest, deps: ReadSources, options: CallOptions): Promise<Reply> {
   refuseNamespace(request);
   const { query, pathSuffix: prefix } = request;
   // The misspelt parameter is the older one, and clients still send it.

@@ -1,7 +1,7 @@
 import { LictorError, type QueryMeta, type RpcRequest, type RpcValue } from '@lictor/protocol';
 import type { CatalogFilter, ReadMethod, ServiceQuery } from '@lictor/protocol/internal';
 import type { CacheRequest, CacheResult, CacheType } from '../../contracts/index.ts';
-import type { ApiDeps } from '../deps.ts';
+import type { ReadSources } from '../../kept/recorded-reads.ts';
 import { ReplyHeadersError } from '../errors.ts';
 import { catalogMetaHeaders, type Reply } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
@@ -19,7 +19,7 @@ export async function readThroughCache<M extends ReadMethod & CacheType>(
   method: M,
   rpcRequest: RpcRequest<M> & CacheRequest<M>,
   request: ApiRequest,
-  deps: ApiDeps,
+  deps: ReadSources,
   parameters: ReadParameters = parseReadParameters(request),
 ): Promise<ReadResult<RpcValue<M>>> {
   if (!parameters.useCache) {

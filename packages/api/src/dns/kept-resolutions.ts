@@ -1,0 +1,79 @@
+import { shuffled } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config';
+import type { Random, Secret } from '@lictor/protocol';
+import { type KeptAnswer, KeptAnswers } from '../kept/kept-answers.ts';
+import { RecordedReads } from '../kept/recorded-reads.ts';
+import type { DnsRequest, Resolution } from './record.ts';
+
+/** An estimate of the memory of a record with its encoded parts. */
+const RECORD_BYTES = 2048;
+const ID_BYTES = 2;
+
+/** A decoded request with its records. */
+export interface Resolved {
+  readonly request: DnsRequest;
+  readonly resolution: Resolution;
+}
+
+/** What the answers to all questions depend on, besides their reads. */
+export interface Circumstances {
+  readonly config: RuntimeConfig;
+  readonly token: Secret;
+}
+
+/** The resolution of a question whose records may be kept. */
+export interface Keeping {
+  readonly reads: RecordedReads;
+  keep(resolved: Resolved): void;
+}
+
+/**
+ * The kept records of questions, by the bytes of their messages. A message is put together anew for each request, from records that are
+ * already encoded, so that every client gets an order and a choice of its own.
+ */
+export class KeptResolutions {
+  readonly #answers = new KeptAnswers<Resolved & KeptAnswer>();
+  readonly #random: Random;
+  #circumstances: Circumstances | undefined;
+
+  constructor(random: Random) {
+    this.#random = random;
+  }
+
+  find(message: Buffer, circumstances: Circumstances): Resolved | undefined {
+    if (!this.#isFor(circumstances)) {
+      this.#answers.clear();
+      this.#circumstances = circumstances;
+    }
+    const kept = this.#answers.use(keyOf(message));
+    if (kept === undefined) return undefined;
+    const { request, resolution } = kept;
+    return {
+      request: { ...request, id: message.readUInt16BE(0) },
+      resolution: resolution.order === 'random' ? { ...resolution, answers: shuffled(resolution.answers, this.#random) } : resolution,
+    };
+  }
+
+  /** Returns undefined for a message whose records are not worth keeping. */
+  begin(message: Buffer, circumstances: Circumstances): Keeping | undefined {
+    const key = keyOf(message);
+    if (!this.#answers.isRepeated(key)) return undefined;
+    const reads = new RecordedReads();
+    const keep = ({ request, resolution }: Resolved): void => {
+      const { validity } = reads;
+      if (validity === undefined || resolution.order === undefined || !this.#isFor(circumstances)) return;
+      const records = resolution.answers.reduce((sum, { additionals, metadata = [] }) => sum + 1 + additionals.length + metadata.length, 0);
+      // The request refers to the buffer in which the message arrived.
+      this.#answers.keep(key, { request, resolution, validity }, message.buffer.byteLength + records * RECORD_BYTES);
+    };
+    return { reads, keep };
+  }
+
+  #isFor({ config, token }: Circumstances): boolean {
+    return config === this.#circumstances?.config && token === this.#circumstances.token;
+  }
+}
+
+function keyOf(message: Buffer): string {
+  return message.toString('latin1', ID_BYTES);
+}

@@ -1,0 +1,153 @@
+import type { Socket } from 'node:net';
+import type { Responder, WholeMessage } from '../exchange.ts';
+import type { Answer } from '../reply/answer.ts';
+import { RequestReader } from './request-reader.ts';
+
+/** Reading pauses when this many bytes wait behind the request that is being answered. */
+const MAX_UNREAD_BYTES = 64 * 1024;
+const NOTHING = Buffer.alloc(0);
+
+export interface DirectOptions {
+  readonly maxHeaderBytes: number;
+  /** How long a new connection may be silent, and how long one that has been used. */
+  readonly firstRequestMs: number;
+  readonly keepAliveMs: number;
+  /** Begins to answer a request. It returns false, and has had no effect, when the request needs `node:http`. */
+  readonly serve: (message: WholeMessage, responder: Responder) => boolean;
+  /** Gives the socket to `node:http` for the rest of its life. */
+  readonly handOver: (socket: Socket) => void;
+  /** The lines that end the head of an answer, with the empty one. */
+  readonly lastLines: (isLast: boolean) => string;
+}
+
+/**
+ * Serves the plain requests of a connection, one after the other and straight from the socket. With the first request that is not plain,
+ * the connection passes to `node:http`, which reads that request from its first byte.
+ */
+export class DirectConnection {
+  readonly #socket: Socket;
+  readonly #options: DirectOptions;
+  readonly #onGone: () => void;
+  readonly #reader: RequestReader;
+  #unread: Buffer = NOTHING;
+  /** The request that waits for its answer. */
+  #open: DirectResponder | undefined;
+  #isServing = false;
+
+  /** @param onGone is called when the connection has closed or was handed over */
+  constructor(socket: Socket, options: DirectOptions, onGone: () => void) {
+    this.#socket = socket;
+    this.#options = options;
+    this.#onGone = onGone;
+    this.#reader = new RequestReader(socket, options.maxHeaderBytes);
+    for (const [event, listener] of this.#listeners) socket.on(event, listener);
+    socket.setTimeout(options.firstRequestMs);
+  }
+
+  /** Closes the connection after what was written, unless a request waits for its answer. */
+  closeIfIdle(): void {
+    if (this.#open === undefined) this.#socket.destroySoon();
+  }
+
+  destroy(): void {
+    this.#socket.destroy();
+  }
+
+  /** Writes the answer to the open request, and goes on with the next one. */
+  write({ head, body }: Answer, isLast: boolean): void {
+    const socket = this.#socket;
+    const wholeHead = head + this.#options.lastLines(isLast);
+    if (typeof body === 'string') {
+      socket.write(wholeHead + body);
+    } else {
+      socket.cork();
+      socket.write(wholeHead, 'latin1');
+      socket.write(body);
+      socket.uncork();
+    }
+    if (isLast) socket.destroySoon();
+    else if (socket.timeout !== this.#options.keepAliveMs) socket.setTimeout(this.#options.keepAliveMs);
+    this.#open = undefined;
+    if (!this.#isServing && this.#unread.length > 0) this.#serve(this.#unread);
+  }
+
+  readonly #listeners = Object.entries({
+    data: (chunk: Buffer): void => this.#serve(this.#unread.length === 0 ? chunk : Buffer.concat([this.#unread, chunk])),
+    drain: (): void => this.#serve(this.#unread),
+    // A client that has stopped sending has left, as for `node:http`.
+    end: (): void => this.#socket.destroySoon(),
+    timeout: (): void => {
+      if (this.#open === undefined) this.destroy();
+    },
+    error: (): void => this.destroy(),
+    close: (): void => {
+      this.#open?.end(false);
+      this.#onGone();
+    },
+  });
+
+  /** Serves requests until one has to wait, for its answer or for a client that does not read. The rest of `bytes` is kept. */
+  #serve(bytes: Buffer): void {
+    const socket = this.#socket;
+    let start = 0;
+    let isPlain = true;
+    this.#isServing = true;
+    while (isPlain && start < bytes.length && this.#open === undefined && socket.writable && !socket.writableNeedDrain) {
+      const request = this.#reader.read(bytes, start);
+      // The answers to pipelined requests leave in one write.
+      if (request !== undefined && request.end < bytes.length && socket.writableCorked === 0) socket.cork();
+      isPlain = request !== undefined && this.#options.serve(request.message, (this.#open = new DirectResponder(this, socket)));
+      if (isPlain) start = request?.end ?? start;
+    }
+    this.#isServing = false;
+    this.#unread = start === bytes.length || !socket.writable ? NOTHING : bytes.subarray(start);
+    if (socket.writableCorked > 0) socket.uncork();
+    if (!isPlain) this.#handOver();
+    else if (this.#unread.length > MAX_UNREAD_BYTES) socket.pause();
+    else if (socket.isPaused()) socket.resume();
+  }
+
+  #handOver(): void {
+    const socket = this.#socket;
+    socket.pause();
+    socket.setTimeout(0);
+    for (const [event, listener] of this.#listeners) socket.off(event, listener);
+    socket.unshift(this.#unread);
+    this.#onGone();
+    this.#options.handOver(socket);
+    socket.resume();
+  }
+}
+
+class DirectResponder implements Responder {
+  readonly #connection: DirectConnection;
+  readonly #socket: Socket;
+  #listeners: ((isAnswered: boolean) => void)[] | undefined;
+
+  constructor(connection: DirectConnection, socket: Socket) {
+    this.#connection = connection;
+    this.#socket = socket;
+  }
+
+  get isGone(): boolean {
+    return !this.#socket.writable;
+  }
+
+  onEnd(listener: (isAnswered: boolean) => void): void {
+    (this.#listeners ??= []).push(listener);
+  }
+
+  send(answer: Answer, isLast: boolean): void {
+    if (this.isGone) return;
+    this.#connection.write(answer, isLast);
+    this.end(true);
+  }
+
+  destroy(): void {
+    this.#connection.destroy();
+  }
+
+  end(isAnswered: boolean): void {
+    if (this.#listeners !== undefined) for (const listener of this.#listeners.splice(0)) listener(isAnswered);
+  }
+}

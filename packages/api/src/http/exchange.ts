@@ -1,0 +1,26 @@
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import type { Socket } from 'node:net';
+import type { Answer } from './reply/answer.ts';
+
+/** A request that has arrived whole, and that `direct/` has read in place of `node:http`. */
+export interface WholeMessage {
+  readonly method: string;
+  readonly url: string;
+  readonly headers: Readonly<IncomingHttpHeaders>;
+  readonly socket: Socket;
+  readonly body: Buffer;
+}
+
+export type RequestMessage = IncomingMessage | WholeMessage;
+
+/** The way back to the client of one request. */
+export interface Responder {
+  /** True when the client has left. */
+  readonly isGone: boolean;
+  /** Calls `listener` once, when the answer is written or the client has left. */
+  onEnd(listener: (isAnswered: boolean) => void): void;
+  /** @param isLast closes the connection after this answer */
+  send(answer: Answer, isLast: boolean): void;
+  /** Closes the connection at once. */
+  destroy(): void;
+}

@@ -1,0 +1,83 @@
+import type { Secret } from '@lictor/protocol';
+import { type KeptAnswer, KeptAnswers } from '../kept/kept-answers.ts';
+import { RecordedReads } from '../kept/recorded-reads.ts';
+import type { ApiDeps } from './deps.ts';
+import type { RequestMessage } from './exchange.ts';
+import type { Answer } from './reply/answer.ts';
+import { LAST_CONTACT_HEADER, lastContactText } from './reply/reply.ts';
+import { type ApiRequest, headerOf } from './request/api-request.ts';
+import type { RequestTarget } from './request/target.ts';
+import type { Endpoint } from './routing/router.ts';
+
+/** The encoded answer to a GET, with what the metrics and the log say about its request. */
+export interface KeptReply extends KeptAnswer {
+  readonly endpoint: Endpoint;
+  readonly target: RequestTarget;
+  /** The headers that were read for the answer, with their values. It fits no request that differs in one of them. */
+  readonly varies: readonly (readonly [name: string, value: string])[];
+  readonly defaultToken: Secret;
+  answer: Answer;
+  lastContactMs: number;
+}
+
+/** The making of an answer that may be kept. */
+export interface Keeping {
+  readonly reads: RecordedReads;
+  keep(answer: Answer): void;
+}
+
+/** The kept answers of the HTTP API, by token and URL. */
+export class KeptReplies {
+  readonly #answers = new KeptAnswers<KeptReply>();
+  readonly #deps: Pick<ApiDeps, 'config' | 'tokens'>;
+
+  constructor(deps: Pick<ApiDeps, 'config' | 'tokens'>) {
+    this.#deps = deps;
+  }
+
+  /** Returns the reply that the route would make now, if it is kept. */
+  find(message: RequestMessage): KeptReply | undefined {
+    const fits = ({ defaultToken, varies }: KeptReply): boolean =>
+      defaultToken === this.#deps.tokens.get('default') && varies.every(([name, value]) => headerOf(message, name) === value);
+    const kept = this.#answers.use(keyOf(message), fits);
+    if (kept === undefined) return undefined;
+    const lastContactMs = Math.trunc(kept.validity.lastContactMs());
+    if (lastContactMs !== kept.lastContactMs) {
+      kept.lastContactMs = lastContactMs;
+      kept.answer = kept.answer.withHeader(LAST_CONTACT_HEADER, lastContactText(lastContactMs));
+    }
+    return kept;
+  }
+
+  /** Returns undefined for a request whose answer is not worth keeping. */
+  begin(endpoint: Endpoint, request: ApiRequest): Keeping | undefined {
+    const { message, query, target } = request;
+    // The first two wait, and each use of the third is logged.
+    if (query.has('consistent') || query.has('index') || query.has('token')) return undefined;
+    const key = keyOf(message);
+    if (!this.#answers.isRepeated(key)) return undefined;
+    const reads = new RecordedReads();
+    const headersRead = request.recordHeaders();
+    const defaultToken = this.#deps.tokens.get('default');
+    const keep = (answer: Answer): void => {
+      const { validity } = reads;
+      if (validity === undefined || request.hasWaited || request.config !== this.#deps.config()) return;
+      const kept = { validity, endpoint, target, varies: [...headersRead], defaultToken, answer, lastContactMs: Number.NaN };
+      // A Buffer holds all the memory of which it is a part.
+      const bodyBytes = typeof answer.body === 'string' ? Buffer.byteLength(answer.body) : answer.body.buffer.byteLength;
+      this.#answers.keep(key, kept, answer.head.length + bodyBytes + String(kept.varies).length);
+    };
+    return { reads, keep };
+  }
+
+  /** Drops all answers, because they were made with another configuration. */
+  clear(): void {
+    this.#answers.clear();
+  }
+}
+
+/** No header contains a line break, so the parts cannot be mistaken for each other. */
+function keyOf(message: RequestMessage): string {
+  const { headers, url } = message;
+  return `${url ?? ''}\n${headerOf(message, 'x-consul-token')}\n${headers.authorization ?? ''}\n${headers['accept-encoding'] ?? ''}`;
+}

@@ -1,0 +1,57 @@
+import { hashText } from '@lictor/base';
+import type { Validity } from '@lictor/protocol/internal';
+import { LRUCache } from 'lru-cache';
+
+/** The limits of one cache (docs/reference/http.md). Sizes are estimates of the memory that entries hold. */
+const MAX_BYTES = 16 * 1024 * 1024;
+const MAX_ENTRY_BYTES = 1024 * 1024;
+const ENTRY_OVERHEAD_BYTES = 1024;
+const MAX_KEY_LENGTH = 2048;
+/** About this many different requests are remembered in order to recognise the next one of their kind. */
+const RECENT_REQUESTS = 1 << 13;
+
+export interface KeptAnswer {
+  readonly validity: Validity;
+}
+
+/**
+ * Keeps encoded answers for as long as their validity holds. The least recently used ones are dropped when the cache is full.
+ * A key has to contain the caller's token, unless the cache is cleared when that changes.
+ */
+export class KeptAnswers<Answer extends KeptAnswer> {
+  readonly #answers = new LRUCache<string, Answer>({ maxSize: MAX_BYTES, maxEntrySize: MAX_ENTRY_BYTES });
+  readonly #recentHashes = new Uint32Array(RECENT_REQUESTS);
+
+  /**
+   * Returns the answer that may be sent now, and drops one that is outdated.
+   * @param fits tells whether the answer suits the request in ways that the key does not cover
+   */
+  use(key: string, fits?: (answer: Answer) => boolean): Answer | undefined {
+    const answer = this.#answers.get(key);
+    if (answer === undefined || fits?.(answer) === false) return undefined;
+    if (answer.validity.holds()) return answer;
+    this.#answers.delete(key);
+    return undefined;
+  }
+
+  /**
+   * Notes a request without a kept answer, and tells whether it has come before. Only then is its answer worth keeping, so that a scan of
+   * many keys neither pays for the cache nor empties it.
+   */
+  isRepeated(key: string): boolean {
+    if (key.length > MAX_KEY_LENGTH) return false;
+    const hash = hashText(key);
+    const slot = hash % RECENT_REQUESTS;
+    if (this.#recentHashes[slot] === hash) return true;
+    this.#recentHashes[slot] = hash;
+    return false;
+  }
+
+  keep(key: string, answer: Answer, sizeBytes: number): void {
+    this.#answers.set(key, answer, { size: ENTRY_OVERHEAD_BYTES + key.length + sizeBytes });
+  }
+
+  clear(): void {
+    this.#answers.clear();
+  }
+}
