@@ -5,6 +5,7 @@ import { PLANTED_BUGS as GOSSIP_BUGS, PLANTED_SERF_BUGS } from '../packages/goss
 import { PLANTED_DRIVER_BUGS } from '../packages/raft/src/driver/testing/planted-bugs.ts';
 import { PLANTED_BUGS as RAFT_BUGS } from '../packages/raft/src/testing/planted-bugs.ts';
 import { PLANTED_BUGS as SERVER_BUGS } from '../packages/sim/src/planted/planted-bugs.ts';
+import { PLANTED_BUGS as KEPT_ANSWER_BUGS } from './kept-answers/planted-bugs.ts';
 
 const PACKAGES = join(import.meta.dirname, '../packages');
 
@@ -14,7 +15,7 @@ describe.each([
   ['raft/src', PLANTED_DRIVER_BUGS],
   ['gossip/src/swim', GOSSIP_BUGS],
   ['gossip/src/serf', PLANTED_SERF_BUGS],
-  ['.', SERVER_BUGS],
+  ['.', [...SERVER_BUGS, ...KEPT_ANSWER_BUGS]],
 ])('a bug that is planted in %s', (folder, bugs) => {
   it.each(bugs)('replaces text that exists exactly once, so that it $name', ({ file, find, replace }) => {
     const source = readFileSync(join(PACKAGES, folder, file), 'utf8');

@@ -65,6 +65,19 @@ describe('on a client agent with default deny', () => {
   });
 });
 
+describe('on a server, which keeps the answers to repeated reads', () => {
+  it.each(cases.filter(([, , route]) => route.read !== undefined))('%s needs %s', async (_request, _needs, route, trial) => {
+    const path = route.path + (trial.rest ?? '').replace('{id}', (await trial.given?.(manage)) ?? '');
+    const ask: Ask = async (token) => {
+      const once = (): Promise<Answer> => send({ ...route, path }, token, undefined, cluster.servers[0]);
+      await once();
+      await once();
+      return once();
+    };
+    await expectGuarded(ask, trial, trial.needs === 'nothing' ? [] : trial.needs, true);
+  });
+});
+
 describe('the route table', () => {
   it('has literal paths only, without which a missing trial would compile', () => {
     expectTypeOf<Extract<`${Route['method']} /any`, RouteName>>().toBeNever();
@@ -113,9 +126,10 @@ async function send(
   { method, path, streams }: { method: string; path: string; streams?: boolean },
   token: string,
   body?: unknown,
+  agent = cluster.agent,
 ): Promise<Answer> {
   const headers = token === '' ? {} : { 'X-Consul-Token': token };
-  const response = await fetch(cluster.agent.httpAddress + path, {
+  const response = await fetch(agent.httpAddress + path, {
     method,
     headers,
     body: body === undefined ? null : JSON.stringify(body),

@@ -11,6 +11,8 @@ export class TestAgent {
   readonly address: string;
   readonly ports: Readonly<Record<(typeof PORT_FLAGS)[number], number>>;
   process!: TestProcess;
+  /** Variables that only the agent's process gets. */
+  ownEnvironment: NodeJS.ProcessEnv = {};
   readonly #started: TestProcess[] = [];
   readonly sidecarPorts: PortRange;
 
@@ -33,6 +35,7 @@ export class TestAgent {
     const portFlags = PORT_FLAGS.map((name) => `-${name}-port=${this.ports[name]}`);
     this.process = new TestProcess(LICTOR, ['agent', '-grpc-tls-port=-1', ...args, sidecarPortsFlag(this.sidecarPorts), ...portFlags], {
       cwd: this.folder,
+      env: this.ownEnvironment,
     });
     await this.process.waitFor(/Consul agent running!|agent running!/);
     await this.leader();

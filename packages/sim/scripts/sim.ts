@@ -3,7 +3,9 @@
 import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
+import { plant } from '@lictor/test-kit';
 import type { SimulationResult } from '../src/index.ts';
+import { PLANTED_BUGS } from '../src/planted/planted-bugs.ts';
 
 const { values } = parseArgs({
   options: {
@@ -40,7 +42,7 @@ if (process.send === undefined) {
 process.exitCode = failed === 0 ? 0 : 1;
 
 async function runHere(step: number): Promise<void> {
-  if (values.plant !== undefined) (await import('./plant.ts')).plant(values.plant);
+  if (values.plant !== undefined) plant(PLANTED_BUGS, values.plant);
   const { FailedSimulation, Simulation } = await import('../src/index.ts');
   for (let seed = from; seed < from + seeds && !(values['until-failure'] && failed > 0); seed += step) {
     try {

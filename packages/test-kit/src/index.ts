@@ -4,6 +4,7 @@ export { closed } from './closed.ts';
 export { type EnvoySidecar, envoyArguments, findEnvoy } from './envoy.ts';
 export { json, type Responder, type SeenRequest, startServer, type TestServer } from './http-server.ts';
 export { type MutantOptions, Mutants, type PlantedBug } from './mutants.ts';
+export { plant } from './plant.ts';
 export { type ProcessStats, readProcessStats } from './process-stats.ts';
 export { Program, type ProgramPlan } from './program.ts';
 export { type Finished, run, type RunOptions } from './run.ts';

@@ -1,6 +1,7 @@
 import { type CallOptions, LictorError, type RpcMethod, type RpcReply, type RpcRequest } from '@lictor/protocol';
 import type { ServerProcess } from '../cluster/process.ts';
 import type { Scheduler } from '../time/scheduler.ts';
+import { KeptReads } from './kept-reads.ts';
 
 /** The outcome of a call. `refused`: it certainly had no effect. `unknown`: the server died, or reported that the outcome is unknown. */
 export type CallOutcome<Reply> =
@@ -24,6 +25,7 @@ export class Caller {
   readonly #scheduler: Scheduler;
   readonly #onLate: (pending: PendingCall, tookMs: number) => void;
   readonly #caughtUp: () => Promise<void> | undefined;
+  readonly #kept = new KeptReads();
   readonly pending = new Set<PendingCall>();
   calls = 0;
 
@@ -66,7 +68,7 @@ export class Caller {
       if (process.isDead) return gone();
       scheduler.at(0, process, () => {
         before();
-        process.server.port.call(method, request, options).then(
+        this.#kept.call(process.server.port, method, request, options).then(
           (reply) => {
             const answer = { kind: 'ok', reply } as const;
             const catchingUp = this.#caughtUp();

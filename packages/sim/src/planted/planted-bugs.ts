@@ -114,6 +114,24 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     replace: '',
   },
   {
+    name: 'keeps answers after their keys have changed',
+    file: 'server/src/rpc/read-validity.ts',
+    find: '!store.changeClock.isCurrent(this.#stamp)',
+    replace: 'store === undefined',
+  },
+  {
+    name: 'keeps answers after it has lost its lease',
+    file: 'server/src/rpc/read-validity.ts',
+    find: '!gate.isOpen(this.#query)',
+    replace: "gate === undefined || this.#query.consistency === 'consistent'",
+  },
+  {
+    name: 'keeps answers when its state is replaced',
+    file: 'server/src/state/store.ts',
+    find: 'this.changeClock.noteReplacement();',
+    replace: '',
+  },
+  {
     name: 'never wakes blocked queries',
     file: 'server/src/state/store.ts',
     find: 'this.notifier.flush();',

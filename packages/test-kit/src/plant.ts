@@ -1,15 +1,15 @@
 import { registerHooks } from 'node:module';
-import { resolve, sep } from 'node:path';
+import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { PLANTED_BUGS } from '../src/planted/planted-bugs.ts';
+import type { PlantedBug } from './mutants.ts';
 
 const PACKAGES = resolve(import.meta.dirname, '../..');
 
-/** Makes one mistake in a source file while Node loads it. The file on disk does not change. */
-export function plant(name: string): void {
-  const bug = PLANTED_BUGS.find((each) => each.name === name);
+/** Makes the named mistake in a file below `packages` while Node loads it. The file on disk does not change. */
+export function plant(bugs: readonly PlantedBug[], name: string): void {
+  const bug = bugs.find((each) => each.name === name);
   if (bug === undefined) throw new Error(`there is no planted bug "${name}"`);
-  const target = pathToFileURL(resolve(PACKAGES, bug.file.replaceAll('/', sep))).href;
+  const target = pathToFileURL(resolve(PACKAGES, bug.file)).href;
   registerHooks({
     load: (url, context, nextLoad) => {
       const loaded = nextLoad(url, context);
