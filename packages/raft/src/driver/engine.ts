@@ -105,7 +105,7 @@ export class Engine {
   // The methods below serve the callers of `RaftNode`.
 
   propose(data: Uint8Array): Promise<Applied> {
-    return new Promise((resolve, reject) => this.#queue.add(data, { resolve, reject }, this.#writer.isWriting));
+    return new Promise((resolve, reject) => this.#queue.add({ data, resolve, reject }, this.#writer.isWriting));
   }
 
   readIndex(): Promise<number> {
@@ -192,7 +192,7 @@ export class Engine {
   }
 
   #flushProposals(): void {
-    if (this.#stopped) return;
+    if (this.#stopped || this.#queue.isEmpty) return;
     this.input(() => {
       for (const batch of this.#queue.take()) {
         try {

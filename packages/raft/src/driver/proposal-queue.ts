@@ -1,5 +1,4 @@
-// oxlint-disable-next-line lictor/one-time-slicer -- Waiting for the end of the turn gathers a batch here. It slices no work.
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate } from 'node:timers';
 import { RaftError } from '../core/errors.ts';
 import type { NodeOptions } from './options.ts';
 import type { Applied, Waiter } from './waiters.ts';
@@ -10,11 +9,13 @@ export interface QueuedProposal extends Waiter<Applied> {
 
 /** The maximum number of commands that are proposed at once; enough for one append. */
 const BATCH_COMMANDS = 1024;
+/** The number of batches in one turn that a server without peers makes at once, before it takes itself for busy. */
+const EAGER_BATCHES = 4;
 
 /**
  * Joins the commands that arrive during a write, or in one turn of the event loop, into one batch. Every batch costs messages and syncs on
  * all peers, so the queue also waits for commands that this turn still reads from its sockets (8 to 19 % more writes a second with 32
- * clients).
+ * clients). A server without peers waits for them only while it is busy.
  */
 export class ProposalQueue {
   readonly #options: NodeOptions;
@@ -22,7 +23,8 @@ export class ProposalQueue {
   readonly #isAlone: () => boolean;
   #queue: QueuedProposal[] = [];
   #bytes = 0;
-  #scheduled = false;
+  #isWaitingForTurn = false;
+  #eagerBatchesLeft = EAGER_BATCHES;
 
   constructor(options: NodeOptions, flush: () => void, isAlone: () => boolean) {
     this.#options = options;
@@ -31,7 +33,8 @@ export class ProposalQueue {
   }
 
   /** Queues a command. With `later` no flush is scheduled, because a write is under way and its end will flush the queue. */
-  add(data: Uint8Array, { resolve, reject }: Waiter<Applied>, later: boolean): void {
+  add(proposal: QueuedProposal, later: boolean): void {
+    const { data, reject } = proposal;
     const { maxCommandBytes, maxUncommittedBytes } = this.#options;
     if (data.length > maxCommandBytes) {
       reject(new RaftError('too-large', `a command of ${data.length} bytes; at most ${maxCommandBytes}`));
@@ -41,16 +44,27 @@ export class ProposalQueue {
       reject(new RaftError('overloaded', `${this.#bytes} bytes are waiting to be proposed`));
       return;
     }
-    this.#queue.push({ data, resolve, reject });
+    this.#queue.push(proposal);
     this.#bytes += data.length;
-    if (later || this.#scheduled) return;
-    this.#scheduled = true;
-    const flush = (): void => {
-      this.#scheduled = false;
+    if (!later) this.#schedule();
+  }
+
+  #schedule(): void {
+    if (this.#queue.length === 1 && this.#eagerBatchesLeft > 0 && this.#isAlone()) {
+      this.#eagerBatchesLeft--;
+      queueMicrotask(this.#flush);
+    }
+    if (this.#isWaitingForTurn) return;
+    this.#isWaitingForTurn = true;
+    setImmediate(() => {
+      this.#isWaitingForTurn = false;
+      this.#eagerBatchesLeft = this.#queue.length < EAGER_BATCHES ? EAGER_BATCHES : 0;
       this.#flush();
-    };
-    if (this.#isAlone()) queueMicrotask(flush);
-    else void nextTurn().then(flush);
+    });
+  }
+
+  get isEmpty(): boolean {
+    return this.#queue.length === 0;
   }
 
   /** Takes the whole queue, in batches. */
