@@ -14,10 +14,11 @@ import { NodeMetrics } from './node-metrics.ts';
 import { otherAddresses, transferTarget } from './node-status.ts';
 import type { NodeOptions, NodeDeps } from './options.ts';
 import { ProposalQueue } from './proposal-queue.ts';
+import { ReadQueue } from './read-queue.ts';
 import { SnapshotExchange } from './snapshot-exchange.ts';
 import { Snapshotter } from './snapshotter.ts';
 import { StallWatch } from './stall-watch.ts';
-import { type Applied, IndexWaiters, Proposals, type Waiter } from './waiters.ts';
+import { type Applied, IndexWaiters, Proposals } from './waiters.ts';
 
 const ALONE_TICK_MS = 1000;
 
@@ -41,12 +42,11 @@ export class Engine {
   readonly #stalls: StallWatch;
   readonly #proposals = new Proposals();
   readonly #changes = new MembershipChanges();
-  readonly #reads = new Map<number, Waiter<number>>();
+  readonly #reads = new ReadQueue((id) => this.input(() => this.raft.read(id, this.#deps.clock.monotonic())));
   readonly #appliedWaiters = new IndexWaiters();
   #stopped = false;
   #timer: Timer | undefined;
   #membership: Membership | undefined;
-  #nextReadId = 1;
   #draining = false;
 
   constructor(options: NodeOptions, deps: NodeDeps, metrics: NodeMetrics, recovered: Recovered, events: EngineEvents) {
@@ -109,12 +109,8 @@ export class Engine {
   }
 
   readIndex(): Promise<number> {
-    const id = this.#nextReadId++;
     this.#metrics.leaderVerified();
-    return new Promise((resolve, reject) => {
-      this.#reads.set(id, { resolve, reject });
-      this.input(() => this.raft.read(id, this.#deps.clock.monotonic()));
-    });
+    return this.#reads.add(this.#isAlone);
   }
 
   waitApplied(index: number): Promise<void> {
@@ -295,8 +291,7 @@ export class Engine {
   }
 
   #answerRead(id: number, index: number | undefined): void {
-    const waiter = this.#reads.get(id);
-    this.#reads.delete(id);
+    const waiter = this.#reads.take(id);
     if (index === undefined) waiter?.reject(this.notLeader());
     else waiter?.resolve(index);
   }
@@ -347,8 +342,7 @@ export class Engine {
     this.#queue.failAll(stopped);
     this.#proposals.failAll(why);
     this.#changes.failAll(why);
-    for (const { reject } of this.#reads.values()) reject(stopped);
-    this.#reads.clear();
+    this.#reads.failAll(stopped);
     this.#appliedWaiters.failAll(stopped);
   }
 

@@ -67,8 +67,8 @@ export class RaftNode {
   async read(by: 'lease' | 'quorum' = 'lease'): Promise<void> {
     const engine = this.#mustLead();
     const { raft } = engine;
-    const nowMs = this.#deps.clock.monotonic();
-    const index = by === 'lease' && raft.hasLease(nowMs) ? raft.committed : await engine.readIndex();
+    const index = by === 'lease' && raft.hasLease(this.#deps.clock.monotonic()) ? raft.committed : await engine.readIndex();
+    if (engine.applier.applied >= index) return;
     await this.waitApplied(index);
   }
 

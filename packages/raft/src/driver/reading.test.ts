@@ -133,6 +133,25 @@ describe('a read that begins before any entry of the term is committed', () => {
   });
 });
 
+describe('reads by quorum', () => {
+  it('do not share a round that began before them', async () => {
+    const cluster = await start();
+    const leader = await cluster.leader();
+    const node = cluster.node(leader);
+    await cluster.during(Promise.all([node.read('quorum'), node.read('quorum')]));
+    cluster.network.cut(leader);
+    const outcomes = await cluster.during(Promise.allSettled([node.read('quorum'), node.read('quorum')]));
+    expect(outcomes).toMatchObject([{ reason: { code: 'not-leader' } }, { reason: { code: 'not-leader' } }]);
+  });
+
+  it('fail when the server stops before their round has begun', async () => {
+    const cluster = await start();
+    const leader = await cluster.leader();
+    const [outcome] = await Promise.allSettled([cluster.node(leader).read('quorum'), cluster.kill(leader)]);
+    expect(outcome).toMatchObject({ reason: { code: 'stopped' } });
+  });
+});
+
 describe('a slow command', () => {
   it('delays only later commands and snapshots', async () => {
     const cluster = await start(['a']);
