@@ -3,6 +3,7 @@ import type { Clock, Logger, Metrics } from '@lictor/protocol';
 import { entryBytes, type NodeId } from '../core/entry.ts';
 import type { Message, SnapshotRequest } from '../core/message.ts';
 import type { StoredSnapshot } from '../driver/ports.ts';
+import { CommitNotices } from './commit-notices.ts';
 import { encodeFrame } from './codec.ts';
 import { EXCHANGE } from './protocol.ts';
 import { sendSnapshot } from './snapshot-stream.ts';
@@ -32,6 +33,7 @@ export class Peer {
   readonly #options: PeerOptions;
   readonly #deps: { readonly clock: Clock; readonly logger: Logger; readonly metrics: Metrics };
   readonly #client: grpc.Client;
+  readonly #notices: CommitNotices;
   #stream: Stream | undefined;
   #queue: Message[] = [];
   #queuedBytes = 0;
@@ -52,9 +54,14 @@ export class Peer {
     this.#options = options;
     this.#deps = deps;
     this.#client = new grpc.Client(address, options.credentials, options.channel);
+    this.#notices = new CommitNotices(deps.clock, (notice) => this.#enqueue(notice));
   }
 
   send(message: Message): void {
+    if (message.type !== 'append' || !this.#notices.holds(message)) this.#enqueue(message);
+  }
+
+  #enqueue(message: Message): void {
     const bytes = sizeOf(message);
     if (this.#closed || this.#queuedBytes + bytes > MAX_QUEUED_BYTES) {
       this.#deps.metrics.incrCounter('raft.rpc.dropped', 1);
@@ -82,6 +89,7 @@ export class Peer {
 
   close(): void {
     this.#closed = true;
+    this.#notices.drop();
     this.#stream?.cancel();
     this.#client.close();
     this.#drop();
