@@ -1,4 +1,4 @@
-import type { Clock, Metrics } from '@lictor/protocol';
+import type { Clock, MetricLabels, Metrics } from '@lictor/protocol';
 import type { NodeId } from '../core/entry.ts';
 import type { Message } from '../core/message.ts';
 
@@ -17,6 +17,8 @@ export class ReplicationMetrics {
   readonly #metrics: Metrics;
   readonly #appends = new Map<NodeId, Timed>();
   readonly #heartbeats = new Map<NodeId, Timed>();
+  /** One object for each follower, because a registry finds the series of a known object faster. */
+  readonly #labels = new Map<NodeId, MetricLabels>();
 
   constructor(clock: Clock, metrics: Metrics) {
     this.#clock = clock;
@@ -28,7 +30,7 @@ export class ReplicationMetrics {
     if (message.type === 'heartbeat') this.#time(this.#heartbeats, to, message.round);
     if (message.type !== 'append' || message.entries.length === 0) return;
     this.#time(this.#appends, to, message.prevIndex + message.entries.length);
-    this.#metrics.incrCounter('raft.replication.appendEntries.logs', message.entries.length, { peer_id: to });
+    this.#metrics.incrCounter('raft.replication.appendEntries.logs', message.entries.length, this.#labelsOf(to));
   }
 
   received(message: Message): void {
@@ -42,6 +44,13 @@ export class ReplicationMetrics {
   reset(): void {
     this.#appends.clear();
     this.#heartbeats.clear();
+    this.#labels.clear();
+  }
+
+  #labelsOf(id: NodeId): MetricLabels {
+    let labels = this.#labels.get(id);
+    if (labels === undefined) this.#labels.set(id, (labels = { peer_id: id }));
+    return labels;
   }
 
   #time(timed: Map<NodeId, Timed>, to: NodeId, mark: number): void {
@@ -52,6 +61,6 @@ export class ReplicationMetrics {
     const first = timed.get(from);
     if (first === undefined || mark < first.mark) return;
     timed.delete(from);
-    this.#metrics.addSample(name, this.#clock.monotonic() - first.sentMs, { peer_id: from });
+    this.#metrics.addSample(name, this.#clock.monotonic() - first.sentMs, this.#labelsOf(from));
   }
 }

@@ -4,6 +4,7 @@ import { Level } from 'level';
 import { RaftError } from '../core/errors.ts';
 import { ADVICE, repairFiles, type TornWrite } from './leveldb/repair.ts';
 import type { LogDisk, StoredRecord } from './log-disk.ts';
+import { writeCount } from './log-record.ts';
 import { syncFolder } from './system-files.ts';
 
 /** The maximum number of records, and of bytes, that are read at once. */
@@ -138,7 +139,7 @@ async function* readRecords(level: Level<Buffer, Uint8Array>): AsyncGenerator<re
 /** Keys are big-endian, so that LevelDB sorts them by index. */
 function keyOf(index: number): Buffer {
   const key = Buffer.allocUnsafe(KEY_BYTES);
-  key.writeBigUInt64BE(BigInt(index));
+  writeCount(key, index, 0);
   return key;
 }
 

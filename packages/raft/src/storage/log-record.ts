@@ -24,12 +24,18 @@ export function encodeEntry(entry: Entry, previous: number): { readonly bytes: U
   record.writeUInt8(VERSION, 4);
   record.writeUInt8(KINDS.indexOf(entry.kind), 5);
   record.writeUInt32BE(previous, 6);
-  record.writeBigUInt64BE(BigInt(entry.index), 10);
-  record.writeBigUInt64BE(BigInt(entry.term), 18);
+  writeCount(record, entry.index, 10);
+  writeCount(record, entry.term, 18);
   record.set(entry.data, HEADER_BYTES);
   const checksum = crc32(record.subarray(4));
   record.writeUInt32BE(checksum, 0);
   return { bytes: record, checksum };
+}
+
+/** Writes a safe integer as u64, without the cost of a bigint. */
+export function writeCount(into: Buffer, count: number, offset: number): void {
+  into.writeUInt32BE(Math.floor(count / 2 ** 32), offset);
+  into.writeUInt32BE(count >>> 0, offset + 4);
 }
 
 /** Returns undefined for a damaged record. @throws RaftError `newer-format` */

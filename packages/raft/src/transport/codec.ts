@@ -9,7 +9,7 @@ import type { Message, MessageType } from '../core/message.ts';
  * A frame is a list of messages, and each message a list that begins with its type, sender, receiver and term. Lists are shorter than maps,
  * and their fields are checked by position.
  */
-const packr = new Packr(MSGPACK_OPTIONS);
+const packr = new Packr({ ...MSGPACK_OPTIONS, copyBuffers: false });
 
 /** Room for one command of the maximum size (`maxCommandBytes`) and its envelope. */
 export const MAX_FRAME_BYTES = 9 * 1024 * 1024;
@@ -35,9 +35,12 @@ export function encodeFrame(messages: readonly Message[]): Buffer {
 /** @throws RaftError `corrupt`; the caller should then close the connection */
 export function decodeFrame(bytes: Uint8Array): readonly Message[] {
   if (bytes.length > MAX_FRAME_BYTES) throw corrupt(`frame of ${bytes.length} bytes`);
+  // Entries are views of one copy of the frame. The frame itself may be part of a larger buffer, which they would keep in memory.
+  const own = Buffer.allocUnsafeSlow(bytes.length);
+  own.set(bytes);
   let value: unknown;
   try {
-    value = packr.unpack(bytes);
+    value = packr.unpack(own);
   } catch {
     throw corrupt('the frame cannot be decoded');
   }

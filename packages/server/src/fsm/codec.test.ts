@@ -51,10 +51,17 @@ describe('the command codec', () => {
     expect(decoded.value.buffer.byteLength).toBeLessThan(1024);
   });
 
-  it.each([10, 200, 50_000])('returns entries whose buffer holds nothing else, for a value of %i bytes', (length) => {
-    encodeMsgpack(Buffer.alloc(4 * MAX_ENTRY_BYTES));
+  it.each([10, 200, 50_000])('returns entries whose buffer holds nothing but entries, for a value of %i bytes', (length) => {
+    const other = encodeMsgpack(Buffer.alloc(4 * MAX_ENTRY_BYTES));
     const bytes = encodeCommand(command({ value: Buffer.alloc(length) }));
-    expect(bytes.buffer.byteLength).toBe(bytes.length);
+    expect(bytes.buffer.byteLength).toBe(Math.max(bytes.length, 32 * 1024));
+    for (const shared of [other, encodeMsgpack(1), Buffer.allocUnsafe(1)]) expect(bytes.buffer === shared.buffer).toBe(false);
+  });
+
+  it('never overwrites an earlier entry', () => {
+    const bodies = Array.from({ length: 200 }, (_, count) => 'x'.repeat(count * 25));
+    const entries = bodies.map((body) => encodeCommand(command(body)));
+    expect(entries.map((bytes) => decodeCommand(bytes).body)).toEqual(bodies);
   });
 
   it('refuses to encode more than the size limit', () => {

@@ -2,7 +2,15 @@ import { isObject } from '@lictor/base';
 import { LictorError } from '@lictor/protocol';
 import { decodeMsgpack, encodeMsgpack } from '../msgpack/codec.ts';
 import { checkMsgpack, MAX_ENTRY_BYTES } from '../msgpack/measure.ts';
+import { maybeDecodeKvCommand } from './kv-command.ts';
 import type { Command } from './types.ts';
+
+/** Short entries share slabs of this size, because a buffer of its own costs more than encoding a command. */
+const SLAB_BYTES = 32 * 1024;
+const MAX_SHARED_BYTES = SLAB_BYTES / 8;
+
+let slab = Buffer.alloc(0);
+let slabUsedBytes = 0;
 
 /** @throws LictorError `too-large` */
 export function encodeCommand(command: Command): Uint8Array {
@@ -10,16 +18,32 @@ export function encodeCommand(command: Command): Uint8Array {
   if (bytes.length > MAX_ENTRY_BYTES) {
     throw new LictorError('too-large', `command of ${bytes.length} bytes exceeds the limit of ${MAX_ENTRY_BYTES}`);
   }
-  // msgpackr encodes into buffers that the whole process shares, and Buffer.from would copy into Node's shared pool. A log entry lives long
-  // and would keep the whole shared buffer in memory, so it gets a buffer of its own.
-  const own = Buffer.allocUnsafeSlow(bytes.length);
-  own.set(bytes);
-  return own;
+  const entry = allocateEntry(bytes.length);
+  entry.set(bytes);
+  return entry;
+}
+
+/**
+ * msgpackr's buffers and Node's pool are shared by the whole process, and a log entry lives long enough to keep all of such a buffer in memory.
+ * A slab holds only entries, which leave the log in the order in which they came.
+ */
+function allocateEntry(length: number): Buffer {
+  if (length > MAX_SHARED_BYTES) return Buffer.allocUnsafeSlow(length);
+  if (slabUsedBytes + length > slab.length) {
+    slab = Buffer.allocUnsafeSlow(SLAB_BYTES);
+    slabUsedBytes = 0;
+  }
+  slabUsedBytes += length;
+  return slab.subarray(slabUsedBytes - length, slabUsedBytes);
 }
 
 /** @throws LictorError `internal` when the bytes are not a command */
 export function decodeCommand(bytes: Uint8Array): Command {
   if (bytes.length > MAX_ENTRY_BYTES) throw malformed('too large');
+  return maybeDecodeKvCommand(bytes) ?? decodeAnyCommand(bytes);
+}
+
+function decodeAnyCommand(bytes: Uint8Array): Command {
   const fault = checkMsgpack(bytes);
   if (fault !== undefined) throw malformed(fault);
   const value = decodeMsgpack(bytes);
