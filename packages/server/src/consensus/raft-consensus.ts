@@ -194,14 +194,20 @@ export class RaftConsensus implements Consensus {
   }
 
   async propose<Result>(command: Command): Promise<Applied<Result>> {
-    const { result } = await translateErrors(this.#running().propose(encodeCommand(command)));
-    const { index, outcome } = result as AppliedCommand;
+    const proposed = this.#running().propose(encodeCommand(command));
+    let applied: AppliedCommand;
+    try {
+      applied = (await proposed).result as AppliedCommand;
+    } catch (thrown) {
+      throw fromRaft(thrown);
+    }
+    const { index, outcome } = applied;
     if (!outcome.ok) throw outcome.error;
     return { index, result: outcome.result as Result };
   }
 
-  async barrier(): Promise<void> {
-    await translateErrors(this.#running().read('quorum'));
+  barrier(): Promise<void> {
+    return this.#node === undefined ? Promise.reject(noLeader()) : translateErrors(this.#node.read('quorum'));
   }
 
   get mayAnswerReads(): boolean {

@@ -154,7 +154,7 @@ export class Dispatcher implements ServerRpc {
     const { metrics, store, tokens } = this.#deps;
     metrics.incrCounter('rpc.request');
     try {
-      await this.#gate.confirmLeadership();
+      if (!this.#deps.consensus.mayAnswerReads) await this.#gate.confirmLeadership();
       if (needsAcls(method.name) && !hasFeature(store.plainReader(), 'acls')) {
         throw new LictorError('rejected', 'ACLs can be written once all servers run a version that has them');
       }

@@ -4,7 +4,7 @@ import { KV_APPLY } from '../../fsm/commands/kv.ts';
 import { kvTable } from '../../state/tables/kv.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { ReadContext, ReadEndpoints, WriteEndpoints } from '../types.ts';
-import { measure, applyFailure } from './shared/wrappers.ts';
+import { applyFailure } from './shared/wrappers.ts';
 import { keyFilter } from '../../queries/acl.ts';
 
 /** @param hasListPolicy whether listing needs `list` on the prefix (`acl.enable_key_list_policy`) */
@@ -24,11 +24,18 @@ export function createKvReads(hasListPolicy: boolean) {
 }
 
 export const kvWrites = {
-  'KVS.Apply': (request, context) =>
-    measure(context, 'kvs.apply', async () => {
-      const { index, result } = await context.propose<boolean>(KV_APPLY, request).catch(applyFailure('raft apply failed'));
+  // This is the most frequent write, so it does the work of `measure` itself and saves three promises.
+  'KVS.Apply': async (request, context) => {
+    const startMs = context.clock.monotonic();
+    try {
+      const { index, result } = await context.propose<boolean>(KV_APPLY, request);
       return { index, value: result };
-    }),
+    } catch (thrown) {
+      return applyFailure('raft apply failed')(thrown);
+    } finally {
+      context.metrics.addSample('kvs.apply', context.clock.monotonic() - startMs);
+    }
+  },
 } satisfies WriteEndpoints;
 
 /** Cuts keys after the first separator that follows the prefix and removes duplicates. The keys are sorted, so duplicates are adjacent. */
