@@ -101,6 +101,7 @@ const CORES = [
   'packages/client-agent/src/anti-entropy',
   'packages/client-agent/src/cache',
   'packages/traffic/src/balancer',
+  'packages/traffic/src/http2/core',
   'packages/proxy/src/config',
   'packages/traffic/src/registry',
   'packages/xds/src',

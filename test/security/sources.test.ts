@@ -182,7 +182,6 @@ describe('HTTP (Node CVE-2026-21710, CVE-2024-27982; @fastify/http-proxy CVE-202
       pattern: /createSecureServer|performServerHandshake|import (?!type)[^;]*from 'node:http2'/,
       allowed: {
         'packages/client-agent/src/checks/probes/h2ping.ts': 'a client that sends one ping',
-        'packages/traffic/src/http2/server.ts': 'server.test.ts and frames.test.ts beside it test its limits',
         'packages/sdk/src/connect/mesh.ts': "the program's own server with its own options, which only verified callers reach",
       },
     },

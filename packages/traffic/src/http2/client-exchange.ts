@@ -1,11 +1,14 @@
-import type { ClientHttp2Stream } from 'node:http2';
-import type { Clock } from '@lictor/protocol';
+import type { Clock, Timer } from '@lictor/protocol';
 import type { BodySink, HttpFailure, HttpRequest, ResponseSink } from '../http/exchange.ts';
-import type { HeaderList } from '../http/headers.ts';
-import { decodeFields, forbidsBody } from './fields.ts';
-import { CANCEL, END_STREAM_FLAG, endBody, ignoreError, linger, onEndStream, reset, writeBody } from './stream.ts';
-import type { ReceiveWindows } from './windows.ts';
+import { type HeaderList, removeHeader } from '../http/headers.ts';
+import { endsWithHead } from '../http1/syntax.ts';
+import { ByteQueue } from './core/byte-queue.ts';
+import { CANCEL, PROTOCOL_ERROR, REFUSED_STREAM } from './core/frame.ts';
+import type { MessageHead } from './core/message-head.ts';
+import type { Stream, StreamEnd, StreamHandler } from './core/stream.ts';
 
+/** How long a stream whose exchange is over may take to end by itself. */
+const LINGER_MS = 1000;
 /** A refused request is sent again at most this many times, and only while its body fits gRPC's default limit for a message. */
 const MAX_REPEATS = 5;
 const MAX_REPLAY_BYTES = 4 * 1024 * 1024 + 1024;
@@ -23,27 +26,27 @@ export interface ExchangeOwner {
 }
 
 /** One request to a server, and the sink for its body. It exists before its stream does, while the pool connects. */
-export class ClientExchange implements BodySink {
-  readonly fields: HeaderList;
-  readonly hasBody: boolean;
+export class ClientExchange implements BodySink, StreamHandler {
+  readonly #fields: HeaderList;
+  readonly #hasBody: boolean;
   readonly #method: string;
   readonly #owner: ExchangeOwner;
   /** Undefined when the exchange is over. */
   #response: ResponseSink | undefined;
-  #stream: ClientHttp2Stream | undefined;
-  /** The chunks to write first on the next stream: the whole body while the request may be repeated, and otherwise its unsent part. */
-  #chunks: Buffer[] = [];
+  #stream: Stream | undefined;
+  /** The bytes to write first on the next stream: the whole body while the request may be repeated, and otherwise its unsent part. */
+  #kept: ByteQueue | undefined;
   #replayBytes = 0;
   #repeatsLeft: number;
-  #requestTrailers: HeaderList | undefined;
-  #responseTrailers: HeaderList | undefined;
+  #trailers: HeaderList | undefined;
   #isRequestComplete: boolean;
   #hasHead = false;
-  #hasEndStream = false;
+  #followsRest = false;
+  #linger: Timer | undefined;
 
   constructor(request: HttpRequest, fields: HeaderList, response: ResponseSink, owner: ExchangeOwner) {
-    this.fields = fields;
-    this.hasBody = request.hasBody;
+    this.#fields = fields;
+    this.#hasBody = request.hasBody;
     this.#method = request.method;
     this.#isRequestComplete = !request.hasBody;
     this.#response = response;
@@ -51,51 +54,40 @@ export class ClientExchange implements BodySink {
     this.#repeatsLeft = owner.repeatsRefused ? MAX_REPEATS : 0;
   }
 
-  start(stream: ClientHttp2Stream, windows: ReceiveWindows): void {
+  /** `followsRest` says that the connection was idle before this stream, so the server may have closed it meanwhile. */
+  start(stream: Stream, followsRest: boolean): void {
     this.#stream = stream;
-    onEndStream(stream, () => {
-      this.#hasEndStream = true;
-    });
-    stream.on('error', ignoreError);
-    stream.on('response', (head, flags, fields) => this.#readResponse(stream, windows, head[':status'] ?? 0, flags, fields));
-    // An end without END_STREAM is a failure, which `streamClosed` reports.
-    stream.on('end', () =>
-      this.#hasEndStream && this.#hasHead ? this.#complete(stream)?.end(this.#responseTrailers) : reset(stream, CANCEL),
-    );
-    if (!this.hasBody) return;
-
-    stream.on('drain', () => this.#response?.resume());
-    const chunks = this.#chunks;
+    this.#followsRest = followsRest;
+    stream.sendHead(this.#fields, !this.#hasBody);
+    if (!this.#hasBody) return;
+    const kept = this.#kept;
     if (this.#repeatsLeft === 0) this.#commit();
-    for (const chunk of chunks) stream.write(chunk);
-    if (this.#isRequestComplete) endBody(stream, this.#requestTrailers);
-    else if (chunks.length > 0 && !stream.writableNeedDrain) this.#response?.resume();
+    let hasRoom = false;
+    if (kept !== undefined) for (const chunk of kept.peekAll()) hasRoom = stream.write(chunk);
+    if (this.#isRequestComplete) stream.end(this.#trailers);
+    else if (hasRoom) this.#response?.resume();
   }
 
   write(chunk: Buffer): boolean {
-    if (this.#response === undefined) return true;
-    const stream = this.#stream;
+    if (this.#response === undefined || chunk.length === 0) return true;
     if (this.#repeatsLeft > 0) this.#reserveForReplay(chunk.length);
-    if (stream !== undefined && this.#repeatsLeft === 0) return writeBody(stream, chunk);
-    if (chunk.length === 0) return true;
-    const copy = Buffer.from(chunk);
-    this.#chunks.push(copy);
-    return stream?.writable === true && stream.write(copy);
+    if (this.#stream === undefined || this.#repeatsLeft > 0) (this.#kept ??= new ByteQueue()).push(chunk);
+    return this.#stream?.write(chunk) ?? false;
   }
 
   end(trailers?: HeaderList): void {
     if (this.#response === undefined) return;
     this.#isRequestComplete = true;
-    this.#requestTrailers = trailers;
-    if (this.#stream !== undefined) endBody(this.#stream, trailers);
+    this.#trailers = trailers;
+    this.#stream?.end(trailers);
   }
 
   resume(): void {
-    if (this.#stream?.isPaused() === true) this.#stream.resume();
+    this.#stream?.resume();
   }
 
   abort(): void {
-    if (this.#finish() !== undefined && this.#stream !== undefined) reset(this.#stream, CANCEL);
+    if (this.#finish() !== undefined) this.#stream?.reset(CANCEL);
   }
 
   fail(failure: HttpFailure): void {
@@ -104,18 +96,39 @@ export class ClientExchange implements BodySink {
     response?.abort(failure);
   }
 
-  /** Ends the exchange, if it is not over, because its stream has closed. */
-  streamClosed(stream: ClientHttp2Stream, explain: () => HttpFailure): void {
-    if (this.#response === undefined) return;
-    if (!this.#hasHead) return this.#repeatOrFail(explain());
-    if (!this.#hasEndStream) return this.fail({ kind: 'reset', reason: explain().reason });
-    // The server sent the whole response and closed the stream while our reader was paused. The unread rest is at most one window.
-    stream.removeAllListeners('data');
-    for (let chunk: unknown = stream.read(); Buffer.isBuffer(chunk); chunk = stream.read()) this.#deliver(chunk);
-    this.#finish()?.end(this.#responseTrailers);
+  onHead(head: MessageHead, endsStream: boolean): void {
+    const stream = this.#stream;
+    const status = Number(head.status);
+    const hasNoBody = endsWithHead(this.#method, status);
+    // The length of a response to HEAD, or of a 304, is that of the body which a GET would have brought.
+    const isLengthWrong = (head.contentLength ?? 0) > 0 && (status === 204 || (endsStream && !hasNoBody));
+    if (!head.isResponse || isLengthWrong || (status < 200 && endsStream)) return stream?.refuse(PROTOCOL_ERROR);
+    if (status < 200) return;
+    if (status === 204) removeHeader(head.headers, 'content-length');
+    stream?.expectBody(hasNoBody ? 0 : head.contentLength);
+    this.#hasHead = true;
+    this.#commit();
+    if (endsStream || hasNoBody) this.#complete(endsStream)?.head(status, head.headers, false);
+    else this.#response?.head(status, head.headers, true);
   }
 
-  #repeatOrFail(failure: HttpFailure): void {
+  onData(chunk: Buffer): boolean {
+    return this.#response?.write(chunk) ?? true;
+  }
+
+  onEnd(trailers: HeaderList | undefined): void {
+    this.#complete(true)?.end(trailers);
+  }
+
+  onDrain(): void {
+    if (!this.#isRequestComplete) this.#response?.resume();
+  }
+
+  onClose(end: StreamEnd): void {
+    this.#linger?.cancel();
+    if (this.#response === undefined) return;
+    const failure = failureOf(end, this.#followsRest);
+    if (this.#hasHead) return this.fail({ kind: 'reset', reason: failure.reason });
     if (failure.kind !== 'refused' || this.#repeatsLeft === 0) return this.fail(failure);
     this.#repeatsLeft--;
     this.#stream = undefined;
@@ -133,36 +146,17 @@ export class ClientExchange implements BodySink {
     this.#repeatsLeft = 0;
     this.#owner.spareReplayBytes += this.#replayBytes;
     this.#replayBytes = 0;
-    if (this.#stream !== undefined && this.#chunks.length > 0) this.#chunks = [];
-  }
-
-  #readResponse(stream: ClientHttp2Stream, windows: ReceiveWindows, status: number, flags: number, fields: readonly string[]): void {
-    this.#hasHead = true;
-    this.#commit();
-    if ((flags & END_STREAM_FLAG) !== 0 || forbidsBody(this.#method, status)) {
-      stream.resume();
-      this.#complete(stream)?.head(status, decodeFields(fields), false);
-      return;
-    }
-    stream.on('trailers', (_headers, _flags, trailers) => {
-      this.#responseTrailers = decodeFields(trailers);
-    });
-    stream.on('data', (chunk: Buffer) => {
-      if (!this.#deliver(chunk)) windows.pause(stream);
-    });
-    this.#response?.head(status, decodeFields(fields), true);
-  }
-
-  #deliver(chunk: Buffer): boolean {
-    return this.#response?.write(chunk) ?? true;
+    if (this.#stream !== undefined) this.#kept = undefined;
   }
 
   /** Frees the stream of a complete response, and returns the response sink, on which the caller makes the last call. */
-  #complete(stream: ClientHttp2Stream): ResponseSink | undefined {
-    if (this.#response === undefined) return undefined;
-    if (!this.#isRequestComplete) reset(stream, CANCEL);
-    else if (!this.#hasEndStream || (this.hasBody && stream.sentTrailers === undefined)) linger(stream, this.#owner.clock, CANCEL);
-    return this.#finish();
+  #complete(hasStreamEnded: boolean): ResponseSink | undefined {
+    const response = this.#finish();
+    const stream = this.#stream;
+    if (response === undefined || stream === undefined) return response;
+    if (!this.#isRequestComplete) stream.reset(CANCEL);
+    else if (!hasStreamEnded || !stream.hasSentEnd) this.#linger = this.#owner.clock.setTimer(LINGER_MS, () => stream.reset(CANCEL));
+    return response;
   }
 
   #finish(): ResponseSink | undefined {
@@ -172,4 +166,10 @@ export class ClientExchange implements BodySink {
     if (response !== undefined) this.#owner.onOver(this);
     return response;
   }
+}
+
+function failureOf(end: StreamEnd, followsRest: boolean): HttpFailure {
+  if (end === REFUSED_STREAM) return { kind: 'refused', reason: 'the server has refused the stream' };
+  if (end === 'lost') return { kind: followsRest ? 'stale' : 'reset', reason: 'the connection closed before the response was complete' };
+  return { kind: 'reset', reason: `the stream was reset with the HTTP/2 error code ${end}`, isMalformed: end === PROTOCOL_ERROR };
 }

@@ -2,9 +2,8 @@ import { once } from 'node:events';
 import * as grpc from '@grpc/grpc-js';
 import { describe, expect, it } from 'vitest';
 import { serveHttp2 } from './server.ts';
-import { ignoreError } from './stream.ts';
 import { type ChatHandler, connectChat, serveChat } from './testing/grpc.ts';
-import { itemOf, poolFor, serveForTest } from './testing/peers.ts';
+import { ignoreError, itemOf, poolFor, serveForTest } from './testing/peers.ts';
 
 /** Puts a server and a pool, as in a proxy, between a client and a server of grpc-js. */
 async function start(handler: ChatHandler) {

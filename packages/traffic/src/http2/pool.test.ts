@@ -6,8 +6,8 @@ import { FakeClock, freePort } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
 import type { HttpPool, HttpRequest } from '../http/exchange.ts';
 import type { Http2PoolOptions } from './pool.ts';
-import { CANCEL, INTERNAL_ERROR, ignoreError, NO_ERROR, REFUSED_STREAM } from './stream.ts';
-import { closeOf, itemOf, listenForTest, poolFor, Recorder, requestOf } from './testing/peers.ts';
+import { CANCEL, INTERNAL_ERROR, NO_ERROR, REFUSED_STREAM } from './core/frame.ts';
+import { closeOf, ignoreError, itemOf, listenForTest, poolFor, Recorder, requestOf } from './testing/peers.ts';
 
 const POST = { method: 'POST', hasBody: true };
 

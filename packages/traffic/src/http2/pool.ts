@@ -4,7 +4,7 @@ import type { Dial, HttpFailure, HttpHandler, HttpPool } from '../http/exchange.
 import { DISCARD, type LocalReply, replyLocally } from '../http/local-reply.ts';
 import { ClientConnection } from './client-connection.ts';
 import { ClientExchange, type ExchangeOwner } from './client-exchange.ts';
-import { encodeFields } from './fields.ts';
+import { encodeFields } from './core/encode-fields.ts';
 
 export interface Http2PoolOptions {
   readonly clock: Clock;
@@ -20,6 +20,8 @@ export interface Http2PoolOptions {
 
 const DEFAULT_MAX_CONCURRENT_REQUESTS = 16_384;
 const MAX_POOL_REPLAY_BYTES = 64 * 1024 * 1024;
+/** Servers refuse a request without an authority, which a client of HTTP/1.0 may leave out. */
+const DEFAULT_AUTHORITY = 'localhost:80';
 // These are local replies and not failures, because a client's mistake must not count against the server's health.
 const NO_UPGRADE: LocalReply = { status: 400, reason: 'upgrades such as WebSocket need a service with the protocol "http"' };
 const BAD_HEAD: LocalReply = { status: 400, reason: 'the headers of the request are malformed or too large for HTTP/2' };
@@ -57,9 +59,11 @@ class Http2Pool implements HttpPool, ExchangeOwner {
       return DISCARD;
     }
     if (request.upgrade !== '') return replyLocally(request, response, NO_UPGRADE);
-    const pseudoHeaders = [':method', request.method, ':scheme', scheme, ':path', request.target];
-    if (request.authority !== '') pseudoHeaders.push(':authority', request.authority);
-    const fields = encodeFields(pseudoHeaders, request.headers);
+    const authority = request.authority || DEFAULT_AUTHORITY;
+    const fields = encodeFields(
+      [':method', request.method, ':scheme', scheme, ':authority', authority, ':path', request.target],
+      request.headers,
+    );
     if (fields === undefined) return replyLocally(request, response, BAD_HEAD);
 
     const exchange = new ClientExchange(request, fields, response, this);

@@ -2,7 +2,6 @@ import type { Duplex } from 'node:stream';
 import type { Caller, HttpHandler, ServedConnection } from '../http/exchange.ts';
 import { serveHttp1 } from '../http1/index.ts';
 import { DEFAULT_IDLE_TIMEOUT_MS, type Http2ServerOptions, serveHttp2 } from './server.ts';
-import { ignoreError } from './stream.ts';
 
 /** How the preface of HTTP/2 begins. RFC 9113, section 3.4 reserves the method, so no request of HTTP/1 begins like this. */
 const PREFACE_START = 'PRI ';
@@ -32,7 +31,7 @@ export function serveHttp(socket: Duplex, caller: Caller, handler: HttpHandler, 
     served = serve(socket, caller, handler, { ...options, firstBytes });
     if (isDraining) served.drain();
   };
-  socket.on('data', onData).on('end', destroy).on('error', ignoreError);
+  socket.on('data', onData).on('end', destroy).on('error', destroy);
   socket.once('close', () => timer?.cancel()).resume();
 
   return {

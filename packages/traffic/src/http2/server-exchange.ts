@@ -1,188 +1,189 @@
-import type { ServerHttp2Stream, ServerStreamResponseOptions } from 'node:http2';
 import type { Clock } from '@lictor/protocol';
 import { Deadline, NEVER, STALL_MS } from '../http/deadline.ts';
-import type { BodySink, HttpFailure, HttpHandler, HttpRequest, ResponseSink } from '../http/exchange.ts';
-import { MAX_HEADER_BYTES } from '../http/header-limits.ts';
-import type { HeaderList } from '../http/headers.ts';
-import { DISCARD } from '../http/local-reply.ts';
-import { decodeFields, encodeFields, forbidsBody, sizeOf } from './fields.ts';
-import { endBody, INTERNAL_ERROR, isOpen, linger, NO_ERROR, reset, writeBody } from './stream.ts';
-import type { ReceiveWindows } from './windows.ts';
+import {
+  type BodySink,
+  type Caller,
+  type HttpFailure,
+  type HttpHandler,
+  type HttpRequest,
+  RequestNotes,
+  type ResponseSink,
+} from '../http/exchange.ts';
+import { type HeaderLimit, MAX_HEADER_BYTES } from '../http/header-limits.ts';
+import { getHeader, type HeaderList, removeHeader } from '../http/headers.ts';
+import { DISCARD, type LocalReply, replyLocally } from '../http/local-reply.ts';
+import { endsWithHead } from '../http1/syntax.ts';
+import { encodeFields } from './core/encode-fields.ts';
+import { sizeOf } from './core/field-size.ts';
+import { INTERNAL_ERROR, NO_ERROR, PROTOCOL_ERROR } from './core/frame.ts';
+import type { MessageHead } from './core/message-head.ts';
+import type { Stream, StreamHandler } from './core/stream.ts';
 
 const ANSWERED: HttpFailure = { kind: 'cancelled', reason: 'the response was complete before the request' };
 const BAD_HEAD: HttpFailure = { kind: 'reset', reason: 'the status or the headers of the response cannot be sent in HTTP/2' };
 const LARGE_TRAILERS: HttpFailure = { kind: 'reset', reason: 'the trailers of the request are too large' };
 const STALLED: HttpFailure = { kind: 'timeout', reason: 'the client was too slow' };
-const WITH_BODY = { waitForTrailers: true, sendDate: false };
-const WITH_WHOLE_BODY = { waitForTrailers: false, sendDate: false };
-const WITHOUT_BODY = { endStream: true, sendDate: false };
-/** A response is held back only while its body fits into one frame. */
-const MAX_HELD_BYTES = 16 * 1024;
+/** How long the rest of a request is discarded after its response. Some clients lose a response that a reset follows at once. */
+const LINGER_MS = 1000;
 
-/** The beginning of a response, which waits for its end until the event loop has handled all input of its turn. */
-interface HeldResponse {
-  readonly fields: HeaderList;
-  body: Buffer | undefined;
+/** What an exchange needs of its connection. */
+export interface Http2ServerLink {
+  readonly clock: Clock;
+  readonly caller: Caller;
+  readonly handler: HttpHandler;
+  readonly maxHeaderBytes: HeaderLimit | undefined;
+  /** What the handler is told when its stream closes too early. */
+  readonly cancellation: HttpFailure;
 }
 
 /** One request that a client has sent, and the sink for its response. */
-export class ServerExchange implements ResponseSink {
-  readonly #stream: ServerHttp2Stream;
-  readonly #clock: Clock;
-  readonly #method: string;
-  /** Created when the response first has to wait for the client, which most responses never do. */
-  #stall: Deadline | undefined;
+export class ServerExchange implements StreamHandler, ResponseSink {
+  readonly #stream: Stream;
+  readonly #link: Http2ServerLink;
+  #method = '';
+  /** Created when the exchange first has to wait for the client, which most exchanges never do. */
+  #deadline: Deadline | undefined;
   #sink: BodySink = DISCARD;
-  #held: HeldResponse | undefined;
-  #isRequestComplete: boolean;
+  #response: 'awaited' | 'open' | 'discarded' = 'awaited';
+  #isRequestComplete = false;
+  #isBlocked = false;
   #isOver = false;
   /** Kept for the request's sink when the exchange ends before the handler has returned it. */
   #failure: HttpFailure | undefined;
 
-  constructor(stream: ServerHttp2Stream, request: HttpRequest, clock: Clock) {
+  constructor(stream: Stream, link: Http2ServerLink) {
     this.#stream = stream;
-    this.#clock = clock;
-    this.#method = request.method;
-    this.#isRequestComplete = !request.hasBody;
+    this.#link = link;
   }
 
-  start(request: HttpRequest, handler: HttpHandler, windows: ReceiveWindows): void {
-    const sink = handler(request, this);
+  onHead(head: MessageHead, endsStream: boolean): void {
+    if (!head.isRequest || (endsStream && (head.contentLength ?? 0) > 0)) return this.#stream.refuse(PROTOCOL_ERROR);
+    this.#stream.expectBody(head.contentLength);
+    this.#method = head.method;
+    this.#isRequestComplete = endsStream;
+    const request: HttpRequest = {
+      method: head.method,
+      target: head.path,
+      authority: head.authority || head.host,
+      headers: head.headers,
+      hasBody: !endsStream,
+      upgrade: '',
+      version: 'HTTP/2',
+      caller: this.#link.caller,
+      notes: new RequestNotes(),
+    };
+    const refusal = refusalOf(request, head.bytes > (this.#link.maxHeaderBytes?.() ?? MAX_HEADER_BYTES));
+    if (refusal !== undefined) return void replyLocally(request, this, refusal);
+    if (getHeader(request.headers, 'expect')?.toLowerCase() === '100-continue') {
+      removeHeader(request.headers, 'expect');
+      this.#stream.sendHead([':status', '100'], false);
+    }
+    const sink = this.#link.handler(request, this);
     if (this.#failure !== undefined) sink.abort(this.#failure);
-    if (this.#isOver) return;
-    this.#sink = sink;
-    if (request.hasBody) this.#readBody(windows);
+    if (!this.#isOver) this.#sink = sink;
+  }
+
+  onData(chunk: Buffer): boolean {
+    return this.#sink.write(chunk) || this.#isOver;
+  }
+
+  onEnd(trailers: HeaderList | undefined): void {
+    if (trailers !== undefined && sizeOf(trailers) > MAX_HEADER_BYTES) return this.#fail(LARGE_TRAILERS);
+    this.#isRequestComplete = true;
+    this.#sink.end(trailers);
+  }
+
+  onDrain(): void {
+    this.#isBlocked = false;
+    this.#setDeadline(this.#stream.hasSentEnd ? LINGER_MS : NEVER);
+    this.#sink.resume();
+  }
+
+  onClose(): void {
+    this.#deadline?.cancel();
+    this.#finish(this.#link.cancellation);
   }
 
   head(status: number, headers: HeaderList, hasBody: boolean): void {
-    if (this.#isOver || !isOpen(this.#stream)) return;
-    const fields = encodeFields([':status', String(status)], headers);
-    if (fields === undefined) return this.fail(BAD_HEAD);
-    // Node sends no body with a 205 either.
-    const sendsBody = hasBody && status !== 205 && !forbidsBody(this.#method, status);
-    if (sendsBody) {
-      this.#held = { fields, body: undefined };
-      setImmediate(() => this.#endTurn());
-    } else if (this.#respond(fields, WITHOUT_BODY) && !hasBody) this.#complete();
+    if (this.#isOver || this.#response !== 'awaited') return;
+    const isFinal = Number.isInteger(status) && status >= 200 && status <= 599;
+    const fields = isFinal ? encodeFields([':status', String(status)], headers) : undefined;
+    if (fields === undefined) return this.#fail(BAD_HEAD);
+    this.#response = endsWithHead(this.#method, status) ? 'discarded' : 'open';
+    this.#isOver = !hasBody;
+    this.#stream.sendHead(fields, !hasBody);
+    if (!hasBody) this.#complete();
   }
 
   write(chunk: Buffer): boolean {
-    const held = this.#held;
-    if (held !== undefined && held.body === undefined && chunk.length <= MAX_HELD_BYTES) {
-      held.body = Buffer.from(chunk);
-      return true;
-    }
-    this.#release();
-    const wasFull = this.#stream.writableNeedDrain;
-    if (this.#isOver || writeBody(this.#stream, chunk)) return true;
-    if (!wasFull) this.#waitForClient();
+    if (this.#isOver || this.#response !== 'open' || this.#stream.write(chunk)) return true;
+    // The deadline limits the time for which a client that does not read can hold the stream, its buffers and the handler.
+    if (!this.#isBlocked) this.#setDeadline(STALL_MS);
+    this.#isBlocked = true;
     return false;
   }
 
-  /** A response that is complete while it is held and has no trailers ends with its DATA frame, which saves a frame and a write. */
   end(trailers?: HeaderList): void {
-    if (trailers !== undefined) this.#release();
     if (this.#isOver) return;
-    const stream = this.#stream;
-    const held = this.#held;
-    this.#held = undefined;
-    if (held === undefined) {
-      if (!stream.writableNeedDrain) this.#waitForClient();
-      endBody(stream, trailers);
-    } else if (this.#respond(held.fields, WITH_WHOLE_BODY)) stream.end(held.body);
-    if (!this.#isOver) this.#complete();
+    if (this.#response === 'awaited') return this.#fail(BAD_HEAD);
+    this.#isOver = true;
+    this.#stream.end(this.#response === 'open' ? trailers : undefined);
+    this.#complete();
   }
 
   resume(): void {
-    if (this.#stream.isPaused()) this.#stream.resume();
+    this.#stream.resume();
   }
 
   abort(): void {
     this.#sink = DISCARD;
-    this.fail(undefined);
+    this.#fail(undefined);
   }
 
   /** Resets the stream and tells the handler why, unless the exchange is over. */
-  fail(failure: HttpFailure | undefined): void {
-    this.#release();
+  #fail(failure: HttpFailure | undefined): void {
     if (this.#isOver) return;
-    reset(this.#stream, INTERNAL_ERROR);
     this.#finish(failure);
+    this.#stream.reset(INTERNAL_ERROR);
   }
 
-  /** Node has sent a whole response by now, unless the client's window is closed. */
-  #endTurn(): void {
-    if (this.#held !== undefined) this.#release();
-    else if (this.#isOver && isOpen(this.#stream)) this.#waitForClient();
-  }
-
-  /** Limits the time for which a client that does not read can hold the stream, its buffers and the handler. */
-  #waitForClient(): void {
-    const stream = this.#stream;
-    if (stream.destroyed) return;
-    if (this.#stall === undefined) {
-      const stall = new Deadline(this.#clock, () => {
-        reset(stream, INTERNAL_ERROR);
-        this.#finish(STALLED);
-      });
-      stream.once('close', () => stall.cancel());
-      stream.on('drain', () => {
-        stall.set(NEVER);
-        this.#sink.resume();
-      });
-      this.#stall = stall;
-    }
-    this.#stall.set(STALL_MS);
-  }
-
-  /** Sends what is held as the beginning of a response whose end, with or without trailers, comes later. */
-  #release(): void {
-    const held = this.#held;
-    if (held === undefined) return;
-    this.#held = undefined;
-    if (isOpen(this.#stream) && this.#respond(held.fields, WITH_BODY) && held.body !== undefined) this.write(held.body);
-  }
-
-  /** Sends the head. When Node refuses it, the exchange fails and the result is false. */
-  #respond(fields: HeaderList, options: ServerStreamResponseOptions): boolean {
-    try {
-      this.#stream.respond(fields, options);
-      return true;
-    } catch {
-      this.fail(BAD_HEAD);
-      return false;
-    }
-  }
-
-  #readBody(windows: ReceiveWindows): void {
-    const stream = this.#stream;
-    let trailers: HeaderList | undefined;
-    stream.on('data', (chunk: Buffer) => {
-      if (!this.#sink.write(chunk) && !this.#isOver) windows.pause(stream);
-    });
-    stream.on('trailers', (_headers, _flags, fields) => {
-      if (sizeOf(fields) > MAX_HEADER_BYTES) this.fail(LARGE_TRAILERS);
-      else trailers = decodeFields(fields);
-    });
-    stream.on('end', () => {
-      // Node also ends the body of a stream that was reset.
-      if (!isOpen(stream)) return;
-      this.#isRequestComplete = true;
-      this.#sink.end(trailers);
-    });
-  }
-
+  /** Follows the end of the response. The rest of an incomplete request is read and discarded. */
   #complete(): void {
-    if (this.#isRequestComplete) return this.#finish(undefined);
-    linger(this.#stream, this.#clock, NO_ERROR);
-    this.#finish(ANSWERED);
+    if (this.#isRequestComplete) return this.#release(undefined);
+    if (!this.#isBlocked) this.#setDeadline(LINGER_MS);
+    this.#release(ANSWERED);
+    this.#stream.resume();
+  }
+
+  #setDeadline(delayMs: number): void {
+    if (this.#stream.isClosed) return;
+    this.#deadline ??= new Deadline(this.#link.clock, () => {
+      this.#finish(STALLED);
+      // A reset with NO_ERROR tells the client that the response is whole (RFC 9113, section 8.1).
+      this.#stream.reset(this.#stream.hasSentEnd ? NO_ERROR : INTERNAL_ERROR);
+    });
+    this.#deadline.set(delayMs);
   }
 
   #finish(failure: HttpFailure | undefined): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#release(failure);
+  }
+
+  #release(failure: HttpFailure | undefined): void {
     const sink = this.#sink;
     this.#sink = DISCARD;
-    this.#isOver = true;
     this.#failure = failure;
     if (failure !== undefined) sink.abort(failure);
   }
+}
+
+/** Returns the refusal for a request that is well formed, but that no handler should see. */
+function refusalOf({ method, target, authority }: HttpRequest, isTooLarge: boolean): LocalReply | undefined {
+  if (isTooLarge) return { status: 431, reason: 'the headers of the request are too large' };
+  if (method === 'CONNECT') return { status: 405, reason: 'CONNECT is not supported' };
+  if (!target.startsWith('/') && !(target === '*' && method === 'OPTIONS')) return { status: 400, reason: 'the path must begin with "/"' };
+  if (authority.includes('@')) return { status: 400, reason: 'the authority must not name a user' };
+  return undefined;
 }

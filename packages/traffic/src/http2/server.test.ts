@@ -5,9 +5,9 @@ import { describe, expect, it } from 'vitest';
 import type { HttpRequest, ResponseSink } from '../http/exchange.ts';
 import { replyLocally } from '../http/local-reply.ts';
 import { connectRaw } from '../http1/testing/peers.ts';
-import { CANCEL, INTERNAL_ERROR, ignoreError, NO_ERROR } from './stream.ts';
-import { CLIENT_PREFACE, CONTINUATION, frame, GET, GOAWAY, HEADERS, RST_STREAM, WHOLE_MESSAGE } from './testing/frames.ts';
-import { clientFor, closeOf, itemOf, Recorder, serveForTest } from './testing/peers.ts';
+import { CANCEL, INTERNAL_ERROR, NO_ERROR } from './core/frame.ts';
+import { CLIENT_PREFACE, CONTINUATION, frame, GET, GOAWAY, HEADERS, RST_STREAM, streamIds, WHOLE_MESSAGE } from './testing/frames.ts';
+import { clientFor, closeOf, ignoreError, itemOf, Recorder, serveForTest } from './testing/peers.ts';
 
 const POST = { ':method': 'POST' };
 
@@ -158,8 +158,6 @@ describe('the limits of an HTTP/2 server', () => {
     await closeOf(socket);
     return calls.map(({ request }) => request);
   }
-
-  const streamIds = (count: number): number[] => Array.from({ length: count }, (_, position) => 2 * position + 1);
 
   it.each(['write', 'end'])('reset a stream whose client leaves the response unread for five minutes, after its %s', async (last) => {
     const { port, calls, clock } = await start();

@@ -3,8 +3,7 @@ import { createServer, type ServerHttp2Session, type ServerHttp2Stream } from 'n
 import { createServer as createTcpServer, type Socket } from 'node:net';
 import { FakeClock } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
-import { ignoreError } from './stream.ts';
-import { itemOf, listenForTest, poolFor, Recorder, requestOf } from './testing/peers.ts';
+import { ignoreError, itemOf, listenForTest, poolFor, Recorder, requestOf } from './testing/peers.ts';
 
 const MIB = 2 ** 20;
 const BODY = Buffer.alloc(20 * MIB);

@@ -18,9 +18,11 @@ import type { HeaderList } from '../../http/headers.ts';
 import { boundPort } from '../../relay/listen.ts';
 import { createHttp2Pool, type Http2PoolOptions } from '../pool.ts';
 import { serveHttp2 } from '../server.ts';
-import { ignoreError } from '../stream.ts';
 
 const CALLER = { host: '127.0.0.1', port: 1, peer: undefined };
+
+/** A listener for the `error` events of a peer whose failure the test expects, or sees in another way. */
+export const ignoreError = (): void => undefined;
 
 /** A sink that records every call. */
 export class Recorder implements ResponseSink {
