@@ -7,6 +7,7 @@ import { sendRaw } from '../../testing/raw-http.ts';
 import type { Responder } from '../exchange.ts';
 import { Answer } from '../reply/answer.ts';
 import { DirectConnection, type DirectOptions } from './connection.ts';
+import { WriteBatch } from './write-batch.ts';
 
 const get = (path: string, fields = ''): string => `GET /v1/${path} HTTP/1.1\r\nHost: h\r\n${fields}\r\n`;
 const put = (key: string, value: string): string =>
@@ -42,7 +43,7 @@ function connect(serve: DirectOptions['serve']) {
   const duplex = new Duplex({ read: () => undefined, write: (_chunk, _encoding, done) => void unwritten.push(done), highWaterMark: 1024 });
   const socket = Object.assign(duplex, { setTimeout: (ms: number) => timeouts.push(ms), destroySoon: () => duplex.destroy() });
   const limits = { maxHeaderBytes: 65_536, firstRequestMs: 30, keepAliveMs: 120 };
-  const options = { ...limits, serve, handOver: () => expect.unreachable(), lastLines: () => '\r\n' };
+  const options = { ...limits, serve, writes: new WriteBatch(), handOver: () => expect.unreachable(), lastLines: () => '\r\n' };
   const connection = new DirectConnection(socket as unknown as Socket, options, () => undefined);
   const receive = (text: string): Promise<unknown> => {
     socket.push(text);
@@ -63,6 +64,7 @@ describe('a direct connection', () => {
     });
     await receive(get('kv/a').repeat(5000));
     expect([served, socket.isPaused()]).toEqual([1, true]);
+    await expect.poll(() => unwritten.length).toBe(1);
     unwritten.shift()?.();
     await expect.poll(() => served).toBe(2);
   });

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import type { Responder, WholeMessage } from '../exchange.ts';
 import type { Answer } from '../reply/answer.ts';
 import { RequestReader } from './request-reader.ts';
+import type { WriteBatch } from './write-batch.ts';
 
 /** Reading pauses when this many bytes wait behind the request that is being answered. */
 const MAX_UNREAD_BYTES = 64 * 1024;
@@ -12,6 +13,7 @@ export interface DirectOptions {
   /** How long a new connection may be silent, and how long one that has been used. */
   readonly firstRequestMs: number;
   readonly keepAliveMs: number;
+  readonly writes: WriteBatch;
   /** Begins to answer a request. It returns false, and has had no effect, when the request needs `node:http`. */
   readonly serve: (message: WholeMessage, responder: Responder) => boolean;
   /** Gives the socket to `node:http` for the rest of its life. */
@@ -57,13 +59,12 @@ export class DirectConnection {
   write({ head, body }: Answer, isLast: boolean): void {
     const socket = this.#socket;
     const wholeHead = head + this.#options.lastLines(isLast);
+    this.#options.writes.hold(socket);
     if (typeof body === 'string') {
       socket.write(wholeHead + body);
     } else {
-      socket.cork();
       socket.write(wholeHead, 'latin1');
       socket.write(body);
-      socket.uncork();
     }
     if (isLast) socket.destroySoon();
     else if (socket.timeout !== this.#options.keepAliveMs) socket.setTimeout(this.#options.keepAliveMs);
@@ -94,14 +95,11 @@ export class DirectConnection {
     this.#isServing = true;
     while (isPlain && start < bytes.length && this.#open === undefined && socket.writable && !socket.writableNeedDrain) {
       const request = this.#reader.read(bytes, start);
-      // The answers to pipelined requests leave in one write.
-      if (request !== undefined && request.end < bytes.length && socket.writableCorked === 0) socket.cork();
       isPlain = request !== undefined && this.#options.serve(request.message, (this.#open = new DirectResponder(this, socket)));
       if (isPlain) start = request?.end ?? start;
     }
     this.#isServing = false;
     this.#unread = start === bytes.length || !socket.writable ? NOTHING : bytes.subarray(start);
-    if (socket.writableCorked > 0) socket.uncork();
     if (!isPlain) this.#handOver();
     else if (this.#unread.length > MAX_UNREAD_BYTES) socket.pause();
     else if (socket.isPaused()) socket.resume();

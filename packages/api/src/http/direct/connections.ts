@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import { Server as TlsServer } from 'node:tls';
 import type { Clock } from '@lictor/protocol';
 import { DirectConnection, type DirectOptions } from './connection.ts';
+import { WriteBatch } from './write-batch.ts';
 
 /** Takes the connections of an HTTP or HTTPS server before its parser does, and gives back those that need it. */
 export class DirectConnections {
@@ -21,6 +22,7 @@ export class DirectConnections {
     const options: DirectOptions = {
       maxHeaderBytes,
       serve,
+      writes: new WriteBatch(),
       firstRequestMs: server.headersTimeout,
       keepAliveMs: server.keepAliveTimeout,
       handOver: (socket) => parsers.forEach((parser) => parser.call(server, socket)),
