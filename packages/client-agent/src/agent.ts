@@ -14,7 +14,7 @@ import type {
   UserEvents,
 } from '@lictor/api';
 import { type AgentTls, AgentTlsStore, loadAgentTls, type RuntimeConfig } from '@lictor/config';
-import type { Clock, Logger, Metrics, Random, ServerRpc } from '@lictor/protocol';
+import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';
 import { AgentPermissions, type AgentTokenStore } from './acl/index.ts';
 import type { NodeInfo } from './anti-entropy/compare.ts';
 import { Syncer } from './anti-entropy/syncer.ts';
@@ -86,6 +86,8 @@ export interface Agent {
   readonly tls: AgentTlsStore;
   /** The configuration in force; a reload can change it. */
   config(): RuntimeConfig;
+  /** The token with which the agent writes a local service to the catalog. Undefined for an unknown ID. */
+  registrationToken?(serviceId: string): Secret | undefined;
   /** Resolves when all registrations so far are in the catalog, or when writing them has failed for now. */
   synced(): Promise<void>;
   /** Counters for /v1/agent/self and `info`. */
@@ -205,6 +207,10 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     rights: permissions,
     tls,
     config,
+    registrationToken: (serviceId) => {
+      const record = state.services.get(serviceId);
+      return record?.token.isEmpty === true ? tokens.forRegistration(record.source) : record?.token;
+    },
     synced: () => syncer.settled(),
     stats: () => {
       const { monitors, ttls } = checks.countRunners();

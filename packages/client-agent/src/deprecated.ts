@@ -73,7 +73,7 @@ export {
 } from '@lictor/config';
 export {
   /** @deprecated Only Lictor's own packages need this. */
-  ALL_OPTIONS,
+  RELEASED_OPTIONS as ALL_OPTIONS,
   /** @deprecated Only Lictor's own packages need this. */
   checkNodeId,
   /** @deprecated Only Lictor's own packages need this. */

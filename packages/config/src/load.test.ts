@@ -417,3 +417,19 @@ describe('addresses and ports', () => {
     );
   });
 });
+
+describe('node_proxy', () => {
+  const load = (text: string) => loadTexts({ '/a.hcl': text }, { configPaths: ['/a.hcl'] });
+
+  it('is absent unless it is enabled', () => {
+    expect(load('node_proxy { except = ["db"] }').nodeProxy).toBeUndefined();
+    expect(load('node_proxy { enabled = true, except = ["db"] }').nodeProxy).toEqual({ except: ['db'], adminAddress: '' });
+  });
+
+  it.each([
+    ['connect { enabled = false }', 'requires connect.enabled'],
+    ['ports { http = -1 }', 'requires an HTTP or HTTPS endpoint'],
+  ])('is refused with %s', (other, message) => {
+    expect(failure(() => load(`node_proxy { enabled = true }\n${other}`)).message).toContain(message);
+  });
+});

@@ -211,6 +211,8 @@ export interface RuntimeConfig extends FirstReleaseSettings {
     /** The time within which all leaves are renewed after a change of the root. */
     readonly leafRootChangeSpreadMs: number;
   };
+  /** The options of `node_proxy`, which `lictor agent` follows. Absent unless it is enabled. */
+  readonly nodeProxy?: { readonly except: readonly string[]; readonly adminAddress: string };
   /** The options of `telemetry`. An empty address turns its sink off. */
   readonly telemetry: {
     readonly metricsPrefix: string;

@@ -77,6 +77,7 @@ export function buildRuntime(raw: RawReader, origins: Origins, environment: Buil
       caConfig: raw.map('connect.ca_config'),
       leafRootChangeSpreadMs: raw.durationMs('connect.test_ca_leaf_root_change_spread') || 30_000,
     },
+    ...buildNodeProxy(raw),
     sessionTtlMinMs: raw.durationMs('session_ttl_min'),
     services: raw.definitions<ServiceDefinition>('services'),
     checks: raw.definitions<CheckDefinition>('checks'),
@@ -98,6 +99,11 @@ function buildChecks(raw: RawReader) {
     enableLocalScriptChecks: raw.boolean('enable_local_script_checks') || raw.boolean('enable_script_checks'),
     enableCentralServiceConfig: raw.boolean('enable_central_service_config'),
   };
+}
+
+function buildNodeProxy(raw: RawReader): Pick<RuntimeConfig, 'nodeProxy'> {
+  const nodeProxy = { except: raw.strings('node_proxy.except'), adminAddress: raw.string('node_proxy.admin_addr') };
+  return raw.boolean('node_proxy.enabled') ? { nodeProxy } : {};
 }
 
 function readLocality(raw: RawReader): RuntimeConfig['locality'] {

@@ -41,6 +41,7 @@ export function validateRuntime(config: RuntimeConfig, { raw, origins, files, ca
   checkLimits(config);
   checkAddressesUnique(config);
   checkDataDir(config, files);
+  checkNodeProxy(config);
   warnings.push(...validateDefinitions(config, origins), ...validateTelemetry(config));
   warnings.push(
     ...warnOfGossip(raw, config.server),
@@ -55,6 +56,13 @@ export function validateRuntime(config: RuntimeConfig, { raw, origins, files, ca
     warnings.push('client_addr is empty: nothing listens for DNS, HTTP, HTTPS and gRPC');
   }
   return warnings;
+}
+
+function checkNodeProxy({ nodeProxy, connect, httpListen, httpsListen }: RuntimeConfig): void {
+  if (nodeProxy === undefined) return;
+  const key = 'node_proxy.enabled';
+  if (!connect.enabled) throw new ConfigError(`${key} requires connect.enabled`, { key });
+  if (httpListen.length + httpsListen.length === 0) throw new ConfigError(`${key} requires an HTTP or HTTPS endpoint`, { key });
 }
 
 function checkIdentity(config: RuntimeConfig, raw: RawReader, warnings: string[]): void {

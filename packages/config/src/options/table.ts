@@ -3,12 +3,13 @@ import { addressOptions } from './addresses.ts';
 import { agentOptions } from './agent.ts';
 import { clusterOptions } from './cluster.ts';
 import { listenerOptions } from './listeners.ts';
+import { nodeProxyOptions } from './node-proxy.ts';
 import { serviceOptions } from './services.ts';
 import { tlsOptions } from './tls.ts';
 import type { Option, OptionType } from './types.ts';
 
-/** Every option of the agent. Flags, the file schema, defaults and the reference page derive from this list. */
-export const ALL_OPTIONS = [
+/** The options of 0.1.0. That release exported them as a tuple, whose length and order are part of its type, so new options go below. */
+export const RELEASED_OPTIONS = [
   ...agentOptions,
   ...addressOptions,
   ...serviceOptions,
@@ -17,6 +18,9 @@ export const ALL_OPTIONS = [
   ...clusterOptions,
   ...tlsOptions,
 ] as const;
+
+/** Every option of the agent. Flags, the file schema, defaults and the reference page derive from this list. */
+export const ALL_OPTIONS = [...RELEASED_OPTIONS, ...nodeProxyOptions] as const;
 export type KnownOption = (typeof ALL_OPTIONS)[number];
 
 /** The keys whose values have type `T`. */

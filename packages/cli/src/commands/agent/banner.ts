@@ -1,7 +1,7 @@
 import { joinHostPort } from '@lictor/base';
 import type { ListenAddress, RuntimeConfig } from '@lictor/config';
 import { API_VERSION, LICTOR_VERSION } from '@lictor/protocol';
-import { reachableHost } from './watches.ts';
+import { reachableHost } from './own-api.ts';
 
 /** The banner's number for a port on which nothing listens. */
 const OFF = -1;

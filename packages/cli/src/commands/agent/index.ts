@@ -16,6 +16,7 @@ import { autoReload } from './auto-reload.ts';
 import { awaitStop } from './await-stop.ts';
 import { formatBanner } from './banner.ts';
 import { createAgentFlags } from './flags.ts';
+import type { AgentNodeProxy } from './node-proxy.ts';
 import { countBuffersWithHeap, nodeVersionProblem } from './node-runtime.ts';
 import { ConfiguredWatches } from './watches.ts';
 
@@ -70,12 +71,18 @@ async function runAgent(request: LoadRequest, io: Io): Promise<number> {
   try {
     writePidFile(config.pidFile);
     const watches = new ConfiguredWatches({ io, logger });
+    // Only an agent with the setting loads the proxy's code.
+    const proxyModule = config.nodeProxy && (await import('./node-proxy.ts'));
+    let nodeProxy: AgentNodeProxy | undefined;
     const running = await startProcessAgent({
       config,
       logs,
       logger,
       loadConfig: (fetched) => loadAgentConfig({ ...request, fetched }, agentEnvironment, config.nodeId),
-      onReload: (next) => watches.apply(next),
+      onReload: (next) => {
+        watches.apply(next);
+        nodeProxy?.reload(next);
+      },
       signal: io.signal,
       service: createServiceNotifier(io.env['NOTIFY_SOCKET'] ?? '', logger),
     });
@@ -89,6 +96,7 @@ async function runAgent(request: LoadRequest, io: Io): Promise<number> {
       },
       ['SIGUSR1'],
     );
+    nodeProxy = config.nodeProxy && proxyModule?.startNodeProxy(running.agent, config.nodeProxy, io, logger.named('proxy'));
     logger.info('Consul agent running!');
     watches.apply(config);
     const stopAutoReload = config.autoReloadConfig ? autoReload(request, running.agent, systemClock, logger) : undefined;
@@ -96,6 +104,7 @@ async function runAgent(request: LoadRequest, io: Io): Promise<number> {
     logger.info('Requesting shutdown');
     stopAutoReload?.();
     watches.stop();
+    await nodeProxy?.stop();
     if (!(await doneWithin(systemClock, STOP_TIMEOUT_MS, running.stop()))) logger.error('The agent did not stop in time. Exiting');
     logger.info('Exit code', { code: exitCode });
     return exitCode;

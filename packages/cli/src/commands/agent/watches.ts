@@ -1,14 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
-import { joinHostPort } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
 import type { Logger } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
-import { type ClientConfig, createClient, type LictorClient } from '@lictor/sdk';
+import { createClient, type LictorClient } from '@lictor/sdk';
 import { stringifyJson } from '@lictor/sdk/internal';
 import { describeError } from '../../framework/command.ts';
 import type { Io } from '../../framework/io.ts';
 import { watchChanges } from '../watch-loop.ts';
 import { createWatchQuery } from '../watch-plan.ts';
+import { ownApi } from './own-api.ts';
 import { readWatch } from './watch-definition.ts';
 import { nameOf, runHandler } from './watch-handler.ts';
 
@@ -86,22 +86,4 @@ export class ConfiguredWatches {
       await client.close();
     }
   }
-}
-
-/** Returns how to reach the agent's own API: by plain HTTP or a socket if there is one, and otherwise by HTTPS. @throws Error when the API is off */
-function ownApi({ httpListen, httpsListen, http }: RuntimeConfig): ClientConfig {
-  const [listener] = [...httpListen, ...httpsListen];
-  if (listener === undefined) throw new Error('watch plans require an HTTP or HTTPS endpoint');
-  const ssl = httpListen.length === 0;
-  const address = 'socketPath' in listener ? `unix://${listener.socketPath}` : joinHostPort(reachableHost(listener.host), listener.port);
-  // The certificate is not verified, because the listener is in this process. It may name no address of this machine, and the machine may not
-  // trust its CA. If callers need a certificate, the agent uses its own.
-  const { certFile, keyFile } = http;
-  return { address, ssl, webProxy: false, tls: { verify: false, ...(ssl && http.verifyIncoming && { certFile, keyFile }) } };
-}
-
-/** Returns the address at which this machine reaches a listener: loopback for a listener on all addresses. */
-export function reachableHost(host: string): string {
-  if (host === '0.0.0.0') return '127.0.0.1';
-  return host === '::' ? '::1' : host;
 }

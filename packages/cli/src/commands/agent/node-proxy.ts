@@ -1,0 +1,58 @@
+import type { Agent } from '@lictor/client-agent';
+import type { RuntimeConfig } from '@lictor/config';
+import { type Logger, silentMetrics } from '@lictor/protocol';
+import { systemClock, systemRandom } from '@lictor/protocol/system';
+import { NodeProxy, registrationsAt } from '@lictor/proxy/internal';
+import type { ClientConfig } from '@lictor/sdk';
+import { SharedConnections } from '@lictor/sdk/internal';
+import type { Io } from '../../framework/io.ts';
+import { containProxyFaults } from '../proxy/contain-faults.ts';
+import { standardStreamsOf } from '../proxy/setup.ts';
+import { ownApi } from './own-api.ts';
+
+/** The drain follows the agent's leave, and both must fit into the time that a service manager allows for a stop. */
+const DRAIN_TIMEOUT_MS = 5000;
+
+/** The node proxy inside an agent. */
+export interface AgentNodeProxy {
+  /** Reads the agent's own certificate again, which the proxies present to an HTTPS port with `verify_incoming`. */
+  reload(config: RuntimeConfig): void;
+  /** Drains the proxies. They need the agent's API until then. */
+  stop(): Promise<void>;
+}
+
+/**
+ * Serves the agent's sidecars and gateways in its own process. Each proxy asks the agent's HTTP API with the token of its registration, so
+ * it passes the same checks as a proxy outside.
+ */
+export function startNodeProxy(agent: Agent, settings: NonNullable<RuntimeConfig['nodeProxy']>, io: Io, logger: Logger): AgentNodeProxy {
+  const connections = new SharedConnections(apiForProxies(agent.config()));
+  const registrations = {
+    ...registrationsAt(connections, ({ ID }) => agent.registrationToken?.(ID)),
+    list: async () => [...agent.services.list().values()].filter(({ Kind }) => Kind !== ''),
+    isGone: async () => true,
+  };
+  const { except, adminAddress } = settings;
+  const proxy = new NodeProxy(
+    { except, drainTimeoutMs: DRAIN_TIMEOUT_MS, environment: io.env, ...(adminAddress !== '' && { prometheusBindAddr: adminAddress }) },
+    { registrations, clock: systemClock, random: systemRandom, logger, metrics: silentMetrics, standardStreams: standardStreamsOf(io) },
+  );
+  containProxyFaults(io);
+  proxy.start();
+  return {
+    reload: (config) => {
+      const api = apiForProxies(config);
+      if (api.tls?.certFile !== undefined) connections.renew(api);
+    },
+    stop: async () => {
+      await proxy.stop();
+      await connections.close();
+    },
+  };
+}
+
+/** Prefers a Unix socket, whose connections do not count towards `limits.http_max_conns_per_client`. */
+function apiForProxies(config: RuntimeConfig): ClientConfig {
+  const sockets = config.httpListen.filter((address) => 'socketPath' in address);
+  return ownApi(sockets.length > 0 ? { ...config, httpListen: sockets } : config);
+}
