@@ -188,6 +188,14 @@ describe('client-agent', () => {
   });
 });
 
+describe('the command agent', () => {
+  it("loads the proxy's code only on demand", () => {
+    const staticImport = /^import (?!type )[^;]*from '(?:@lictor\/proxy|\.\.\/proxy\/|\.\/node-proxy)/m;
+    const importers = production.filter(({ path, text }) => path.startsWith('packages/cli/src/commands/agent/') && staticImport.test(text));
+    expect(importers.map(({ path }) => path)).toEqual(['packages/cli/src/commands/agent/node-proxy.ts']);
+  });
+});
+
 describe('released internals', () => {
   it('are used by no package, which takes them from `/internal`', () => {
     const deprecated = new Map(

@@ -6,3 +6,4 @@ export { containFault } from './node/faults.ts';
 export { NodeProxy, type NodeProxyStatus } from './node/node-proxy.ts';
 export { type ListedProxy, registrationsAt } from './node/registrations.ts';
 export { createHostedProxy, type HostedProxy } from './proxy.ts';
+export { SocketKeeper } from './sockets/socket-keeper.ts';

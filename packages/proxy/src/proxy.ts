@@ -12,7 +12,7 @@ import { followSnapshots } from './control-plane/follow-snapshots.ts';
 import { SelfRegistrar } from './control-plane/self-registrar.ts';
 import { watch } from './control-plane/watch.ts';
 import { AdminEndpoint, viewOfProxy } from './observe/admin-endpoint.ts';
-import type { ObservedService } from './observe/status.ts';
+import { type ObservedService, proxyState } from './observe/status.ts';
 import { type ConfigSource, DEFAULT_DRAIN_TIMEOUT_MS, type HostedProxyDeps, type ProxyDeps, type ProxyOptions } from './options.ts';
 import { ServiceProxy } from './service-proxy.ts';
 
@@ -40,6 +40,7 @@ export interface HostedProxy extends Proxy {
   readonly observed: ObservedService | undefined;
   /** Why the proxy cannot listen or gets no snapshots, or empty. The proxy keeps trying. */
   readonly problem: string;
+  readonly isServing: boolean;
 }
 
 /** Creates a sidecar or gateway. It opens no listener and calls no agent until `start` is called. */
@@ -62,6 +63,7 @@ export function createHostedProxy(options: ProxyOptions, deps: HostedProxyDeps):
   let feedError = '';
   const drainSkipped = Promise.withResolvers<void>();
 
+  const isShared = (): boolean => deps.sockets?.isShared() === true;
   const onReady = (): void => {
     ready.resolve();
     if (source.kind === 'agent') void reportReady(source.proxyId, deps);
@@ -74,7 +76,9 @@ export function createHostedProxy(options: ProxyOptions, deps: HostedProxyDeps):
       viewOfProxy(() => runtime?.context, deps.clock),
       deps,
     );
-    admin.start(bindAddr);
+    // The predecessor answers until this proxy is ready, so that no probe sees the handover.
+    if (isShared()) void ready.promise.then(() => admin?.start(bindAddr), () => undefined);
+    else admin.start(bindAddr);
   };
   const apply = (config: ProxyConfig): void => {
     serveAdmin(config.prometheusBindAddr);
@@ -131,7 +135,9 @@ export function createHostedProxy(options: ProxyOptions, deps: HostedProxyDeps):
   };
 
   const drain = async (): Promise<void> => {
-    await registrar?.stop();
+    admin?.beginDrain();
+    if (isShared()) registrar?.abandon();
+    else await registrar?.stop();
     if (runtime !== undefined) {
       runtime.stopAccepting();
       await waitForStreams(runtime, options, deps, drainSkipped.promise);
@@ -139,8 +145,7 @@ export function createHostedProxy(options: ProxyOptions, deps: HostedProxyDeps):
     }
     // The watches stop only after the drain, so that a changed intention or a refused token still closes draining streams.
     abort.abort();
-    admin?.stop();
-    await Promise.all([runtime?.context.telemetry.stop(), runtime?.context.meter.stop()]);
+    await Promise.all([admin?.stop(), runtime?.context.telemetry.stop(), runtime?.context.meter.stop()]);
     ready.reject(new Error('proxy stopped'));
   };
 
@@ -154,6 +159,9 @@ export function createHostedProxy(options: ProxyOptions, deps: HostedProxyDeps):
     },
     get observed() {
       return runtime?.context;
+    },
+    get isServing() {
+      return proxyState(runtime?.context, deps.clock.now()) === 'ready';
     },
     get problem() {
       return runtime?.listenError || feedError;
@@ -189,13 +197,16 @@ async function reportReady(proxyId: string, deps: ProxyDeps): Promise<void> {
 
 async function waitForStreams(runtime: ServiceProxy, options: ProxyOptions, deps: ProxyDeps, skipped: Promise<void>): Promise<void> {
   const timeoutMs = options.drainTimeoutMs ?? DEFAULT_DRAIN_TIMEOUT_MS;
-  const { registry } = runtime.context;
-  const { upstreamListeners, gatewayHost, exposedPaths } = runtime;
+  const { registry, sockets } = runtime.context;
+  const { inboundListeners, upstreamListeners, gatewayHost, exposedPaths } = runtime;
   const connections =
     registry.size + upstreamListeners.httpConnections + gatewayHost.listeners.connections + exposedPaths.listeners.connections;
-  if (connections === 0) return;
-  deps.logger.info('draining', { connections, timeout: `${timeoutMs / 1000}s` });
+  // During a handover, a connection that was accepted a moment ago is served too, although it is no stream yet.
+  const accepted = sockets.isShared() ? [inboundListeners.whenIdle(), upstreamListeners.whenIdle()] : [];
+  if (connections === 0 && accepted.length === 0) return;
+  if (connections > 0) deps.logger.info('draining', { connections, timeout: `${timeoutMs / 1000}s` });
   const connectionsClosed = Promise.all([
+    ...accepted,
     upstreamListeners.whenHttpClosed(),
     gatewayHost.listeners.whenDrained(),
     exposedPaths.listeners.whenDrained(),

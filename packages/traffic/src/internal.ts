@@ -22,7 +22,7 @@ export { type Destination, type Handshake, refusedBy, type TlsTransport } from '
 export type { ChainUpstream } from './outbound/upstream.ts';
 export { type OpenStream, StreamRegistry } from './registry/registry.ts';
 export { type ByteEnd, type EndHandler, StreamFailure } from './relay/end.ts';
-export { boundPort, listen, type ListenAddress } from './relay/listen.ts';
+export { boundPort, isAbandonedSocket, listen, type ListenAddress, listenOnHandle } from './relay/listen.ts';
 export { Outbox } from './relay/outbox.ts';
 export { ReadPacer } from './relay/read-pacer.ts';
 export { type Refusal, REFUSAL } from './relay/refusal.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { gatewayFlags } from './connect/gateway-registration.ts';
-import { nodeProxyFlags } from './proxy/flags.ts';
+import { handoverFlags, nodeProxyFlags } from './proxy/flags.ts';
 import { commandTable } from './table.ts';
 
 const REFERENCE = readFileSync(new URL('../../../../docs/reference/cli.md', import.meta.url), 'utf8');
@@ -58,7 +58,7 @@ describe('docs/reference/cli.md', () => {
       const own = (command?.flagNames ?? []).filter((flag) => name === 'dataplane' || !shared.has(flag));
       if (section.includes('config.md')) continue;
       const mentioned = [...section.matchAll(/^\| `-([a-z0-9-]+)/gm)].map((match) => match[1] ?? '');
-      const expected = mentioned.filter((flag) => name !== 'proxy run' || !(flag in gatewayFlags || flag in nodeProxyFlags));
+      const expected = mentioned.filter((flag) => name !== 'proxy run' || !(flag in { ...gatewayFlags, ...nodeProxyFlags, ...handoverFlags }));
       expect([name, expected.toSorted()]).toEqual([name, own.toSorted()]);
     }
   });

@@ -30,6 +30,11 @@ export class SelfRegistrar {
     this.#running ??= this.#run();
   }
 
+  /** Stops, and leaves the registration to the process that shares this proxy's listeners. */
+  abandon(): void {
+    this.#abort.abort();
+  }
+
   /** Deregisters the service, with a few attempts. Never rejects. */
   async stop(): Promise<void> {
     if (this.#running === undefined) return;

@@ -24,6 +24,8 @@ export interface InboundContext {
   accessLog(): AccessLog | undefined;
   application(): ApplicationTarget;
   isDraining(): boolean;
+  /** Whether another process serves the same listener, so that the instance stays available while this one drains. */
+  isShared(): boolean;
   /** Whether callers without TLS are accepted. */
   isPermissive(): boolean;
   reportPlaintextCaller(host: string): void;

@@ -14,6 +14,7 @@ import {
   VERDICT_PROTOCOL,
 } from '@lictor/traffic/internal';
 import { RateLimitedLog } from '../observe/rate-limited-log.ts';
+import { allClosed } from '../sockets/all-closed.ts';
 import type { ListeningSockets } from '../sockets/listening-sockets.ts';
 import { TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
 import { callerOf, type ListenerContext, serveInbound } from './serve.ts';
@@ -89,6 +90,11 @@ export class PublicListener {
     this.retireTunnels();
   }
 
+  /** Resolves when the connections that are open now have closed, unfinished handshakes included. */
+  whenIdle(): Promise<void> {
+    return allClosed(this.#sockets);
+  }
+
   /** Closes the listener and all of its connections at once. */
   close(): void {
     this.#server.close();
@@ -158,6 +164,8 @@ export class PublicListener {
     const credentials = () => this.#mesh.credentials.current;
     const tunnel = serveTunnel(socket, peer, this.#context, credentials, () => this.#tunnels.delete(tunnel));
     this.#tunnels.add(tunnel);
+    // The handshake began before the drain, so the caller has not been told yet.
+    if (this.#context.isDraining()) tunnel.retire();
   }
 
   /** Serves a connection that carries a single stream, as Consul's proxies, Envoy and native applications open them. */

@@ -60,8 +60,8 @@ export function serveInbound(request: InboundRequest, context: ListenerContext):
       ...auditOf(decision),
     });
   // A draining proxy still serves an HTTP connection outside a tunnel: the caller may have sent a request already, and could not tell that
-  // it is safe to retry elsewhere.
-  if (context.isDraining() && (request.transport === 'tunnel' || !context.http.isEnabled)) {
+  // it is safe to retry elsewhere. During a handover it serves every stream, because there may be no other instance.
+  if (context.isDraining() && !context.isShared() && (request.transport === 'tunnel' || !context.http.isEnabled)) {
     request.refuse({ code: REFUSAL.unavailable, reason: 'proxy is shutting down' });
     return;
   }

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { Socket } from 'node:net';
+import type { Server, Socket } from 'node:net';
 import type { ListeningSockets } from '../sockets/listening-sockets.ts';
 
 // These functions trace an uncaught error to the proxy whose code threw it, so that it ends one proxy and not the process.
@@ -26,22 +26,23 @@ export function containFault(error: unknown): boolean {
   return onFault !== undefined;
 }
 
-/** Makes accepted connections belong to the owner of their listener. */
+/** Makes listening sockets, and the connections that they accept, belong to the owner that has opened them. */
 export function containedSockets(sockets: ListeningSockets): ListeningSockets {
   return {
     isShared: () => sockets.isShared(),
-    listen: (server, address, logger) => {
+    listen: async (server, address, logger) => {
       server.off('connection', adopt).prependListener('connection', adopt);
-      return sockets.listen(server, address, logger);
+      await sockets.listen(server, address, logger);
+      adopt(server);
     },
   };
 }
 
 /**
- * Node creates an accepted socket outside of any store. `asyncReset` binds its handle to the present one, as Node's HTTP agent does for a
+ * Node creates an accepted socket, and one that a predecessor has sent, outside of any store. `asyncReset` binds its handle to the present one, as Node's HTTP agent does for a
  * reused socket. On a Node version without it, the errors of such a socket have no owner.
  */
-function adopt(socket: Socket): void {
+function adopt(socket: Server | Socket): void {
   const handle: { asyncReset?(resource: object): void } | null | undefined = Reflect.get(socket, '_handle');
   handle?.asyncReset?.(handle);
 }

@@ -53,6 +53,7 @@ export class NodeProxy {
   #left: ReadonlyMap<string, string> = new Map();
   #state: NodeProxyStatus['State'] = 'starting';
   #listError = '';
+  #hasAdminStarted = false;
 
   constructor(options: NodeProxyOptions, deps: NodeProxyDeps) {
     this.#options = options;
@@ -62,8 +63,8 @@ export class NodeProxy {
 
   /** Starts to follow the registrations and returns at once. */
   start(): void {
-    const { prometheusBindAddr } = this.#options;
-    if (prometheusBindAddr !== undefined) this.#admin.start(prometheusBindAddr);
+    // A predecessor answers until this process is ready, so that no probe sees the handover.
+    if (!this.#socketsOf('').isShared()) this.#startAdmin();
     void this.#follow();
   }
 
@@ -72,9 +73,10 @@ export class NodeProxy {
     if (this.#state === 'draining') for (const proxy of this.#draining.keys()) void proxy.stop();
     this.#state = 'draining';
     this.#abort.abort();
+    this.#admin.beginDrain();
     for (const id of this.#served.keys()) this.#remove(id);
     await Promise.all(this.#draining.values());
-    this.#admin.stop();
+    await this.#admin.stop();
   }
 
   status(): NodeProxyStatus {
@@ -117,6 +119,13 @@ export class NodeProxy {
     signal.throwIfAborted();
     for (const [id, listed] of all) if (!left.has(id) && !this.#served.has(id)) this.#add(listed);
     this.#state = 'ready';
+    this.#startAdmin();
+  }
+
+  #startAdmin(): void {
+    const { prometheusBindAddr } = this.#options;
+    if (prometheusBindAddr !== undefined && !this.#hasAdminStarted) this.#admin.start(prometheusBindAddr);
+    this.#hasAdminStarted = true;
   }
 
   /** Returns the reasons by the IDs of the registrations that are left to other proxies, and logs the new ones. */

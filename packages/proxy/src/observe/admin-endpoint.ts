@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import type { AddressInfo, Socket } from 'node:net';
+import { type AddressInfo, Server as NetServer, type Socket } from 'node:net';
 import { pipeline } from 'node:stream';
-import { joinHostPort, messageOf, splitHostPort } from '@lictor/base';
+import { doneWithin, joinHostPort, messageOf, splitHostPort } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import { type Metric, prometheusHeader, prometheusSample } from '@lictor/base/telemetry';
 import type { Clock, Logger } from '@lictor/protocol';
@@ -11,6 +11,8 @@ import { type ObservedService, proxyState, proxyStatus } from './status.ts';
 
 const REQUEST_TIMEOUT_MS = 5000;
 const IDLE_TIMEOUT_MS = 30_000;
+/** How long an endpoint that has left its socket to another process waits for the next request of its open connections. */
+const LAST_REQUESTS_MS = 1000;
 const MAX_CONNECTIONS = 64;
 const METRICS_PART_LENGTH = 64 * 1024;
 const NO_SUCH_PROXY = 'this process serves no proxy with this ID';
@@ -45,6 +47,8 @@ export class AdminEndpoint {
   readonly #view: AdminView;
   readonly #deps: AdminEndpointDeps;
   readonly #server: Server;
+  /** Set when another process has taken over. It resolves when the last connection has closed. */
+  #handedOver: Promise<unknown> | undefined;
 
   constructor(view: AdminView, deps: AdminEndpointDeps) {
     this.#view = view;
@@ -60,7 +64,15 @@ export class AdminEndpoint {
     this.#listen(bindAddr).catch((error: unknown) => this.#deps.logger.error('admin endpoint failed', { error: messageOf(error) }));
   }
 
-  stop(): void {
+  /** Leaves new requests to the process that shares the socket. Otherwise the endpoint goes on, and reports the drain. */
+  beginDrain(): void {
+    if (this.#deps.sockets?.isShared() !== true) return;
+    // The HTTP server's own `close` also destroys idle connections, on which a request may be under way.
+    this.#handedOver ??= new Promise((resolve) => NetServer.prototype.close.call(this.#server, resolve));
+  }
+
+  async stop(): Promise<void> {
+    if (this.#handedOver !== undefined) await doneWithin(this.#deps.clock, LAST_REQUESTS_MS, this.#handedOver);
     this.#server.close();
     this.#server.closeAllConnections();
   }
@@ -79,6 +91,8 @@ export class AdminEndpoint {
     const proxyId = new URLSearchParams(query).get('proxy') ?? '';
     const reply = (status: number, text: string, type = 'text/plain'): void =>
       void response.writeHead(status, { 'content-type': type }).end(`${text}\n`);
+    // The client's new connection reaches the process that serves now.
+    if (this.#handedOver !== undefined && /^\/\w/.test(url)) return void response.writeHead(307, { location: url, connection: 'close' }).end();
     switch (method === 'GET' || method === 'HEAD' ? path : undefined) {
       case '/metrics':
       case '/stats/prometheus':

@@ -61,6 +61,7 @@ export class InboundListeners {
       accessLog: context.telemetry.enabledAccessLog,
       application: () => linked?.application ?? this.#local,
       isDraining: () => context.isDraining,
+      isShared: () => context.sockets.isShared(),
       isPermissive: () => this.#snapshot?.Inbound.IsPermissive === true,
       reportPlaintextCaller: (host) => context.telemetry.recordPlaintextCaller(host),
     };
@@ -137,6 +138,11 @@ export class InboundListeners {
   stopAccepting(): void {
     this.#listener?.stopAccepting();
     this.#http.drain();
+  }
+
+  /** Resolves when the connections that are open now have closed. */
+  async whenIdle(): Promise<void> {
+    await this.#listener?.whenIdle();
   }
 
   close(): void {

@@ -90,6 +90,11 @@ export class UpstreamListeners {
     await Promise.all(this.#listeners().map(({ http }) => http.whenClosed()));
   }
 
+  /** Resolves when the application's connections that are open now have closed, also those whose destination is still being dialled. */
+  async whenIdle(): Promise<void> {
+    await Promise.all(this.#listeners().map((listener) => listener.whenIdle()));
+  }
+
   close(): void {
     for (const { abort } of this.#running.values()) abort.abort();
     for (const listener of this.#listeners()) listener.close();

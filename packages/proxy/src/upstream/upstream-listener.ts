@@ -20,6 +20,7 @@ import {
 import { type AccessLog, type AccessRecord, startStopwatch } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
 import type { CountedStream } from '../observe/stream-metrics.ts';
+import { allClosed } from '../sockets/all-closed.ts';
 import type { ListeningSockets } from '../sockets/listening-sockets.ts';
 import { type AcceptedStream, Connector, type ConnectorDeps } from './connector.ts';
 import { HttpConnections } from './http-connections.ts';
@@ -90,8 +91,8 @@ export class UpstreamListener {
   }
 
   /** Resolves when the connections that are open now have closed. */
-  async whenIdle(): Promise<void> {
-    await Promise.all(this.#sockets.values().map((socket) => new Promise((resolve) => socket.once('close', resolve))));
+  whenIdle(): Promise<void> {
+    return allClosed(this.#sockets);
   }
 
   close(): void {

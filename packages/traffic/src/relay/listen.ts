@@ -11,6 +11,8 @@ export interface ListenAddress {
   readonly socketMode?: number | undefined;
 }
 
+const BACKLOG = 1024;
+
 /** Resolves when the server accepts connections. Later errors are logged. @throws the error of listen(2) */
 export async function listen(server: Server, { host, port, socketPath = '', socketMode }: ListenAddress, logger: Logger): Promise<void> {
   if (socketPath === '') return bind(server, { host, port }, logger);
@@ -24,7 +26,7 @@ export async function listen(server: Server, { host, port, socketPath = '', sock
  * Whether the path is a socket on which nothing listens, as a killed process leaves it. Any other file, and a socket in use, must not be
  * removed.
  */
-async function isAbandonedSocket(path: string): Promise<boolean> {
+export async function isAbandonedSocket(path: string): Promise<boolean> {
   const file = await lstat(path).catch(() => undefined);
   if (file?.isSocket() !== true) return false;
   const probe = connect(path);
@@ -33,10 +35,15 @@ async function isAbandonedSocket(path: string): Promise<boolean> {
   }).finally(() => probe.destroy());
 }
 
-function bind(server: Server, address: ListenOptions, logger: Logger): Promise<void> {
+/** Makes the server accept connections on a socket that another process has bound and sent. */
+export function listenOnHandle(server: Server, handle: object, logger: Logger): Promise<void> {
+  return bind(server, { handle }, logger);
+}
+
+function bind(server: Server, address: ListenOptions | { readonly handle: object }, logger: Logger): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once('error', reject);
-    server.listen({ ...address, backlog: 1024 }, () => {
+    server.listen(address, BACKLOG, () => {
       server.off('error', reject);
       server.on('error', (error) => logger.error('listener error', { error: error.message }));
       resolve();

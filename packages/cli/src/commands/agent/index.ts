@@ -1,6 +1,5 @@
-import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { agentEnvironment, createServiceNotifier, isGossipEncrypted } from '@lictor/agent/internal';
-import { doneWithin, messageOf } from '@lictor/base';
+import { doneWithin } from '@lictor/base';
 import { loadAgentConfig, startProcessAgent } from '@lictor/agent';
 import { LogHub } from '@lictor/client-agent';
 import { createLogHub } from '@lictor/client-agent/internal';
@@ -12,6 +11,7 @@ import { EXIT } from '../../framework/exit-codes.ts';
 import { parseFlags } from '../../framework/flags.ts';
 import { formatHelp } from '../../framework/help.ts';
 import { type Io, printError } from '../../framework/io.ts';
+import { removePidFile, writePidFile } from '../../framework/pid-file.ts';
 import { autoReload } from './auto-reload.ts';
 import { awaitStop } from './await-stop.ts';
 import { formatBanner } from './banner.ts';
@@ -138,25 +138,4 @@ function tryLoad(request: LoadRequest, io: Io): RuntimeConfig | undefined {
 function fail(io: Io, message: string): number {
   printError(io, `==> ${message}`);
   return EXIT.failure;
-}
-
-/** Writes this process's id to `pid_file`. @throws Error when the path is a folder or cannot be written */
-function writePidFile(path: string): void {
-  if (path === '') return;
-  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) throw new Error(`${path} is a directory`);
-  try {
-    writeFileSync(path, String(process.pid), { mode: 0o644 });
-  } catch (error) {
-    throw new Error(`Could not open pid file: ${messageOf(error)}`, { cause: error });
-  }
-}
-
-/** Removes the file unless a later agent has written its own id to it. */
-function removePidFile(path: string): void {
-  if (path === '') return;
-  try {
-    if (readFileSync(path, 'utf8').trim() === String(process.pid)) rmSync(path, { force: true });
-  } catch {
-    // The file is gone or cannot be read, and the agent is exiting either way.
-  }
 }

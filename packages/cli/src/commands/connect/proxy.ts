@@ -3,7 +3,7 @@ import { EXIT } from '../../framework/exit-codes.ts';
 import { booleanFlag } from '../../framework/flag-types.ts';
 import { runNodeProxy } from '../proxy/all.ts';
 import { waitForAgent } from '../proxy/config-source.ts';
-import { nodeProxyFlags, proxyFlags } from '../proxy/flags.ts';
+import { handoverFlags, nodeProxyFlags, proxyFlags } from '../proxy/flags.ts';
 import { runSidecar, stopRequested } from '../proxy/sidecar.ts';
 import { gatewayFlags, gatewayKindOf, registerOrFindGateway } from './gateway-registration.ts';
 
@@ -18,7 +18,8 @@ Usage: {program} connect proxy [options]
   Runs the built-in sidecar until it is stopped. It accepts mTLS connections for
   a service, connects the service to its upstreams, or both. The service itself
   does not need to support the mesh. The token (-token or CONSUL_HTTP_TOKEN)
-  needs service:write.
+  needs service:write. SIGUSR2 restarts or upgrades the proxy without refusing a
+  connection.
 
   The sidecar of a registered service:
 
@@ -45,6 +46,7 @@ Usage: {program} connect proxy [options]
   flags: {
     ...proxyFlags,
     ...nodeProxyFlags,
+    ...handoverFlags,
     ...gatewayFlags,
     register: booleanFlag('Register the gateway at the local agent or, with -service and -listen, the proxy while it runs.'),
   },
@@ -55,7 +57,8 @@ Usage: {program} connect proxy [options]
       given.has(name),
     );
     if (misplaced !== undefined) throw new CommandFailure(`==> -${misplaced} ${flags.all ? 'cannot be combined with' : 'requires'} -all.`);
-    if (flags.all) return (await runNodeProxy({ flags, io, client, logTo: 'stdout' }, serve)) ?? EXIT.ok;
+    const handover = { pidFile: flags['pid-file'], timeoutMs: flags['handover-timeout'] };
+    if (flags.all) return (await runNodeProxy({ flags, io, client, logTo: 'stdout', handover }, serve)) ?? EXIT.ok;
     const kind = gatewayKindOf(flags);
     let proxyId = flags['proxy-id'] || (io.env.CONNECT_PROXY_ID ?? '');
     if (kind !== undefined) {
@@ -66,6 +69,6 @@ Usage: {program} connect proxy [options]
       if (io.signal.aborted) return EXIT.ok;
       proxyId = await registerOrFindGateway(client(), kind, { ...flags, 'proxy-id': proxyId });
     }
-    return (await runSidecar({ flags: { ...flags, 'proxy-id': proxyId }, io, client, logTo: 'stdout' }, serve)) ?? EXIT.ok;
+    return (await runSidecar({ flags: { ...flags, 'proxy-id': proxyId }, io, client, logTo: 'stdout', handover }, serve)) ?? EXIT.ok;
   },
 });

@@ -1,0 +1,72 @@
+import type { Server } from 'node:net';
+import { joinHostPort } from '@lictor/base';
+import type { Logger } from '@lictor/protocol';
+import { listen, type ListenAddress, listenOnHandle } from '@lictor/traffic/internal';
+import type { ListeningSockets } from './listening-sockets.ts';
+import { listenAtLink, removerOf } from './socket-file.ts';
+
+/** Asks the predecessor for the handle of a listening socket. The result is undefined when it has none under this key. */
+export type TakeSocket = (key: string) => Promise<object | undefined>;
+
+/**
+ * The listening sockets of a process that can take them from a predecessor and give them to a successor. Both processes then hold the same
+ * socket with its one queue, so a connection is accepted by one of them however the two overlap.
+ *
+ * A socket's key names its proxy as well as its address. When two proxies want one address, it stays with the one that has it.
+ */
+export class SocketKeeper {
+  readonly #servers = new Map<string, Server>();
+  #take: TakeSocket | undefined;
+  #isReplaced = false;
+
+  /** @param take Given while a predecessor runs */
+  constructor(take?: TakeSocket) {
+    this.#take = take;
+  }
+
+  socketsOf(proxyId: string): ListeningSockets {
+    return { listen: (server, address, logger) => this.#listen(proxyId, server, address, logger), isShared: () => this.isShared };
+  }
+
+  get isShared(): boolean {
+    return this.#take !== undefined || this.#isReplaced;
+  }
+
+  /**
+   * Returns the handle to send to a successor. The bare handle is sent, because Node would let a received `Server` accept connections before
+   * its proxy has it.
+   */
+  handleOf(key: string): object | undefined {
+    const server = this.#servers.get(key);
+    return server?.listening === true ? Reflect.get(server, '_handle') : undefined;
+  }
+
+  /** The predecessor has stopped accepting connections, or has ended. */
+  predecessorHasLeft(): void {
+    this.#take = undefined;
+  }
+
+  /** A successor serves the sockets from now on. */
+  replaced(): void {
+    this.#isReplaced = true;
+  }
+
+  async #listen(proxyId: string, server: Server, address: ListenAddress, logger: Logger): Promise<void> {
+    const { host, port, socketPath = '' } = address;
+    // The system picks a new port for each listener with port 0, so these have no address by which a successor could ask.
+    if (socketPath === '' && port === 0) return listen(server, address, logger);
+    const key = JSON.stringify([proxyId, socketPath || joinHostPort(host, port)]);
+    const hasFile = socketPath !== '' && !socketPath.startsWith('@');
+    const handle = await this.#take?.(key);
+    if (handle !== undefined) await listenOnHandle(server, handle, logger);
+    else if (!hasFile) await listen(server, address, logger);
+    // The usual way gives the usual error. If it succeeds, the socket's file ends with this server, so the socket is not offered.
+    else if (!(await listenAtLink(server, address, socketPath, logger))) return listen(server, address, logger);
+    const removeFile = hasFile ? removerOf(socketPath) : undefined;
+    this.#servers.set(key, server);
+    server.once('close', () => {
+      if (this.#servers.get(key) === server) this.#servers.delete(key);
+      if (!this.isShared) removeFile?.();
+    });
+  }
+}
