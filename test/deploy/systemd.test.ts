@@ -24,9 +24,12 @@ describe('deploy/systemd', () => {
     expect(valueOf('lictor.service', 'NotifyAccess')).toBe('all');
   });
 
-  it.each(['lictor-node-proxy.service', 'lictor-sidecar@.service'])('reloads %s by a handover, and accepts the new main process', (unit) => {
-    expect([valueOf(unit, 'ExecReload'), valueOf(unit, 'NotifyAccess')]).toEqual(['/bin/kill --signal USR2 $MAINPID', 'all']);
-  });
+  it.each(['lictor-node-proxy.service', 'lictor-sidecar@.service'])(
+    'reloads %s by a handover, and accepts the new main process',
+    (unit) => {
+      expect([valueOf(unit, 'ExecReload'), valueOf(unit, 'NotifyAccess')]).toEqual(['/bin/kill --signal USR2 $MAINPID', 'all']);
+    },
+  );
 
   it('has stop timeouts that exceed the time of a leave and of a drain', () => {
     expect(units).toEqual(['lictor-node-proxy.service', 'lictor-sidecar@.service', 'lictor.service']);

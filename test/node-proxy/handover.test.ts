@@ -59,12 +59,16 @@ describe('SIGUSR2', { timeout: 90_000 }, () => {
     rmSync(pathOf('lictor'), { force: true });
     symlinkSync(LICTOR, pathOf('lictor'));
     load = new Load();
-    return machine.proxy([`-pid-file=${pathOf('pid')}`, ...flags], { CONSUL_HTTP_TOKEN: MANAGEMENT }, pathOf('lictor'));
+    return machine.proxy([`-pid-file=${pathOf('pid')}`, ...flags], { CONSUL_HTTP_TOKEN: MANAGEMENT, NODE_OPTIONS: `--import=${join(import.meta.dirname, 'planted-fault.mjs')}` }, pathOf('lictor'));
   };
   /** Signals the process that serves, and returns the log's line with the outcome. Successors write to the first process's output. */
   const handOver = async (first: TestProcess): Promise<string> => {
     const from = first.output.length;
-    const find = (pattern: RegExp) => until(() => pattern.exec(first.output.slice(from)) ?? undefined, () => `${pattern}:\n${first.output}`);
+    const find = (pattern: RegExp) =>
+      until(
+        () => pattern.exec(first.output.slice(from)) ?? undefined,
+        () => `${pattern}:\n${first.output}`,
+      );
     process.kill(servingPid(), 'SIGUSR2');
     successors.add(Number((await find(/starting a successor: pid=(\d+)/))[1]));
     return (await find(/(?:handover failed|the successor serves).*/))[0];
@@ -78,7 +82,9 @@ describe('SIGUSR2', { timeout: 90_000 }, () => {
     await machine.client.http.write('PUT', '/v1/config', { Kind: 'service-defaults', Name: 'http', Protocol: 'http' });
     for (const name of ['tokens', 'sockets']) mkdirSync(pathOf(name));
     tcp = await machine.add('tcp');
-    http = await machine.add('http', { application: createServer((incoming, response) => incoming.on('end', () => response.end()).resume()) });
+    http = await machine.add('http', {
+      application: createServer((incoming, response) => incoming.on('end', () => response.end()).resume()),
+    });
     await machine.add('unix', { calls: 'tcp', socketPath: pathOf('sockets/tcp') });
   }, 90_000);
   afterEach(async () => {
@@ -117,6 +123,9 @@ describe('SIGUSR2', { timeout: 90_000 }, () => {
     expect(load.failures).toEqual([]);
 
     expect([readdirSync(pathOf('sockets')), statSync(pathOf('sockets/tcp')).mode & 0o777]).toEqual([['tcp'], 0o600]);
+    const faulty = open(tcp);
+    expect([await ask(faulty), await ask(faulty, 'boom')]).toEqual(['tcp:hi', 'closed']);
+    await machine.untilProxy('tcp', ({ State, Failures }) => State === 'ready' && Failures > 0);
     const third = servingPid();
     process.kill(third, 'SIGTERM');
     await untilEnded(third);
@@ -145,7 +154,13 @@ describe('SIGUSR2', { timeout: 90_000 }, () => {
   it('replaces a single proxy, which stays registered', async () => {
     const [publicPort = 0, upstreamPort = 0] = await freePorts(2);
     const application = `127.0.0.1:${(tcp.application.address() as { port: number }).port}`;
-    const first = start('-service=one', `-listen=127.0.0.1:${publicPort}`, `-service-addr=${application}`, '-register', `-upstream=one:${upstreamPort}`);
+    const first = start(
+      '-service=one',
+      `-listen=127.0.0.1:${publicPort}`,
+      `-service-addr=${application}`,
+      '-register',
+      `-upstream=one:${upstreamPort}`,
+    );
     await untilAnswer({ upstreamPort }, 'tcp:hi');
     load.add('tcp:hi', () => call({ upstreamPort }));
     load.add('ready\n', async () => (await machine.admin('/ready')).text());

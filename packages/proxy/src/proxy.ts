@@ -77,7 +77,11 @@ export function createHostedProxy(options: ProxyOptions, deps: HostedProxyDeps):
       deps,
     );
     // The predecessor answers until this proxy is ready, so that no probe sees the handover.
-    if (isShared()) void ready.promise.then(() => admin?.start(bindAddr), () => undefined);
+    if (isShared())
+      void ready.promise.then(
+        () => admin?.start(bindAddr),
+        () => undefined,
+      );
     else admin.start(bindAddr);
   };
   const apply = (config: ProxyConfig): void => {

@@ -44,7 +44,8 @@ export class ServiceProxy {
     this.exposedPaths = new ExposedPaths(this.context, options);
     this.context.mesh.observe({ onCredentials: () => this.#serveSoon() });
     // A successor takes no connection from its predecessor before it can serve it.
-    if (this.context.sockets.isShared()) this.#applying = new Promise((resolve) => this.context.mesh.observe({ onCredentials: () => resolve() }));
+    if (this.context.sockets.isShared())
+      this.#applying = new Promise((resolve) => this.context.mesh.observe({ onCredentials: () => resolve() }));
     this.#events = events;
     this.context.telemetry.start(this.context);
     this.#scheduleTick();

@@ -58,7 +58,9 @@ describe('docs/reference/cli.md', () => {
       const own = (command?.flagNames ?? []).filter((flag) => name === 'dataplane' || !shared.has(flag));
       if (section.includes('config.md')) continue;
       const mentioned = [...section.matchAll(/^\| `-([a-z0-9-]+)/gm)].map((match) => match[1] ?? '');
-      const expected = mentioned.filter((flag) => name !== 'proxy run' || !(flag in { ...gatewayFlags, ...nodeProxyFlags, ...handoverFlags }));
+      const expected = mentioned.filter(
+        (flag) => name !== 'proxy run' || !(flag in { ...gatewayFlags, ...nodeProxyFlags, ...handoverFlags }),
+      );
       expect([name, expected.toSorted()]).toEqual([name, own.toSorted()]);
     }
   });

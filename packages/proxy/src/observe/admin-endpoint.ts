@@ -92,7 +92,8 @@ export class AdminEndpoint {
     const reply = (status: number, text: string, type = 'text/plain'): void =>
       void response.writeHead(status, { 'content-type': type }).end(`${text}\n`);
     // The client's new connection reaches the process that serves now.
-    if (this.#handedOver !== undefined && /^\/\w/.test(url)) return void response.writeHead(307, { location: url, connection: 'close' }).end();
+    if (this.#handedOver !== undefined && /^\/\w/.test(url))
+      return void response.writeHead(307, { location: url, connection: 'close' }).end();
     switch (method === 'GET' || method === 'HEAD' ? path : undefined) {
       case '/metrics':
       case '/stats/prometheus':

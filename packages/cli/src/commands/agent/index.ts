@@ -16,7 +16,6 @@ import { autoReload } from './auto-reload.ts';
 import { awaitStop } from './await-stop.ts';
 import { formatBanner } from './banner.ts';
 import { createAgentFlags } from './flags.ts';
-import type { AgentNodeProxy } from './node-proxy.ts';
 import { countBuffersWithHeap, nodeVersionProblem } from './node-runtime.ts';
 import { ConfiguredWatches } from './watches.ts';
 
@@ -72,8 +71,7 @@ async function runAgent(request: LoadRequest, io: Io): Promise<number> {
     writePidFile(config.pidFile);
     const watches = new ConfiguredWatches({ io, logger });
     // Only an agent with the setting loads the proxy's code.
-    const proxyModule = config.nodeProxy && (await import('./node-proxy.ts'));
-    let nodeProxy: AgentNodeProxy | undefined;
+    const nodeProxy = config.nodeProxy && new (await import('./node-proxy.ts')).AgentNodeProxy(io, logger.named('proxy'));
     const running = await startProcessAgent({
       config,
       logs,
@@ -96,7 +94,7 @@ async function runAgent(request: LoadRequest, io: Io): Promise<number> {
       },
       ['SIGUSR1'],
     );
-    nodeProxy = config.nodeProxy && proxyModule?.startNodeProxy(running.agent, config.nodeProxy, io, logger.named('proxy'));
+    nodeProxy?.start(running.agent);
     logger.info('Consul agent running!');
     watches.apply(config);
     const stopAutoReload = config.autoReloadConfig ? autoReload(request, running.agent, systemClock, logger) : undefined;

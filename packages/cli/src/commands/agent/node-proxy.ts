@@ -13,42 +13,50 @@ import { ownApi } from './own-api.ts';
 /** The drain follows the agent's leave, and both must fit into the time that a service manager allows for a stop. */
 const DRAIN_TIMEOUT_MS = 5000;
 
-/** The node proxy inside an agent. */
-export interface AgentNodeProxy {
-  /** Reads the agent's own certificate again, which the proxies present to an HTTPS port with `verify_incoming`. */
-  reload(config: RuntimeConfig): void;
-  /** Drains the proxies. They need the agent's API until then. */
-  stop(): Promise<void>;
-}
-
 /**
  * Serves the agent's sidecars and gateways in its own process. Each proxy asks the agent's HTTP API with the token of its registration, so
  * it passes the same checks as a proxy outside.
  */
-export function startNodeProxy(agent: Agent, settings: NonNullable<RuntimeConfig['nodeProxy']>, io: Io, logger: Logger): AgentNodeProxy {
-  const connections = new SharedConnections(apiForProxies(agent.config()));
-  const registrations = {
-    ...registrationsAt(connections, ({ ID }) => agent.registrationToken?.(ID)),
-    list: async () => [...agent.services.list().values()].filter(({ Kind }) => Kind !== ''),
-    isGone: async () => true,
-  };
-  const { except, adminAddress } = settings;
-  const proxy = new NodeProxy(
-    { except, drainTimeoutMs: DRAIN_TIMEOUT_MS, environment: io.env, ...(adminAddress !== '' && { prometheusBindAddr: adminAddress }) },
-    { registrations, clock: systemClock, random: systemRandom, logger, metrics: silentMetrics, standardStreams: standardStreamsOf(io) },
-  );
-  containProxyFaults(io);
-  proxy.start();
-  return {
-    reload: (config) => {
-      const api = apiForProxies(config);
-      if (api.tls?.certFile !== undefined) connections.renew(api);
-    },
-    stop: async () => {
-      await proxy.stop();
-      await connections.close();
-    },
-  };
+export class AgentNodeProxy {
+  readonly #io: Io;
+  readonly #logger: Logger;
+  #running: { readonly proxy: NodeProxy; readonly connections: SharedConnections } | undefined;
+
+  constructor(io: Io, logger: Logger) {
+    this.#io = io;
+    this.#logger = logger;
+  }
+
+  start(agent: Agent): void {
+    const io = this.#io;
+    const { except = [], adminAddress = '' } = agent.config().nodeProxy ?? {};
+    const connections = new SharedConnections(apiForProxies(agent.config()));
+    const registrations = {
+      ...registrationsAt(connections, ({ ID }) => agent.registrationToken?.(ID)),
+      list: async () => [...agent.services.list().values()].filter(({ Kind }) => Kind !== ''),
+      isGone: async () => true,
+    };
+    const outputs = { logger: this.#logger, metrics: silentMetrics, standardStreams: standardStreamsOf(io) };
+    const proxy = new NodeProxy(
+      { except, drainTimeoutMs: DRAIN_TIMEOUT_MS, environment: io.env, ...(adminAddress !== '' && { prometheusBindAddr: adminAddress }) },
+      { registrations, clock: systemClock, random: systemRandom, ...outputs },
+    );
+    this.#running = { proxy, connections };
+    containProxyFaults(io);
+    proxy.start();
+  }
+
+  /** Reads the agent's own certificate again, which the proxies present to an HTTPS port with `verify_incoming`. */
+  reload(config: RuntimeConfig): void {
+    const api = apiForProxies(config);
+    if (api.tls?.certFile !== undefined) this.#running?.connections.renew(api);
+  }
+
+  /** Drains the proxies. They need the agent's API until then. */
+  async stop(): Promise<void> {
+    await this.#running?.proxy.stop();
+    await this.#running?.connections.close();
+  }
 }
 
 /** Prefers a Unix socket, whose connections do not count towards `limits.http_max_conns_per_client`. */

@@ -24,7 +24,10 @@ export async function runNodeProxy(invocation: NodeProxyInvocation, whileReady: 
     await waitForAgent(client(), banner);
     connections = new SharedConnections(clientConfig(flags, io));
     const registrations = registrationsAt(connections, (listed) => tokens?.tokenOf(representedBy(listed)));
-    const proxy = new NodeProxy({ ...options, except: flags.except }, { ...deps, registrations, socketsOf: keeper?.socketsOf.bind(keeper) });
+    const proxy = new NodeProxy(
+      { ...options, except: flags.except },
+      { ...deps, registrations, socketsOf: keeper?.socketsOf.bind(keeper) },
+    );
     containProxyFaults(io);
     const serving = (): string[] | undefined => {
       const { State, Proxies } = proxy.status();

@@ -69,7 +69,10 @@ export const nodeProxyFlags = {
 
 /** The flags with which `connect proxy` replaces its process. */
 export const handoverFlags = {
-  'handover-timeout': durationFlag('After SIGUSR2, wait this long for the successor to be ready, and else go on serving. Default: 30s.', 30_000),
+  'handover-timeout': durationFlag(
+    'After SIGUSR2, wait this long for the successor to be ready, and else go on serving. Default: 30s.',
+    30_000,
+  ),
   'pid-file': stringFlag('Keep the ID of the process that serves in this file. A handover changes it.', '', 'file'),
 } as const;
 

@@ -75,7 +75,12 @@ export class Handover {
     if (process.pid === 1) return this.#logger.error('no handover: the container would end with this process');
     let successor: Successor | undefined;
     try {
-      successor = this.#successor = new Successor({ sockets: this.sockets, serving, clock: this.#clock, timeoutMs: this.#settings.timeoutMs });
+      successor = this.#successor = new Successor({
+        sockets: this.sockets,
+        serving,
+        clock: this.#clock,
+        timeoutMs: this.#settings.timeoutMs,
+      });
       this.#logger.info('handover: starting a successor', { pid: successor.pid });
       await successor.ready;
       await this.#giveWayTo(successor);
