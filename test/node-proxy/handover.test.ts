@@ -59,7 +59,11 @@ describe('SIGUSR2', { timeout: 90_000 }, () => {
     rmSync(pathOf('lictor'), { force: true });
     symlinkSync(LICTOR, pathOf('lictor'));
     load = new Load();
-    return machine.proxy([`-pid-file=${pathOf('pid')}`, ...flags], { CONSUL_HTTP_TOKEN: MANAGEMENT, NODE_OPTIONS: `--import=${join(import.meta.dirname, 'planted-fault.mjs')}` }, pathOf('lictor'));
+    return machine.proxy(
+      [`-pid-file=${pathOf('pid')}`, ...flags],
+      { CONSUL_HTTP_TOKEN: MANAGEMENT, NODE_OPTIONS: `--import=${join(import.meta.dirname, 'planted-fault.mjs')}` },
+      pathOf('lictor'),
+    );
   };
   /** Signals the process that serves, and returns the log's line with the outcome. Successors write to the first process's output. */
   const handOver = async (first: TestProcess): Promise<string> => {
