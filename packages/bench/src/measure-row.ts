@@ -5,7 +5,7 @@ import type { Target } from './targets/target.ts';
 
 const FIRST_MS = 2000;
 const WARM_UP_MS = 1000;
-const ROUND_MS = 1500;
+const ROUND_MS = 1200;
 
 /** Measures a row for Lictor, and for its peer when there is one. No program of the row runs any more when this settles. */
 export async function measureRow(row: Row, lictor: Target, peer: Target | undefined, settings: Settings): Promise<RowResult> {

@@ -1,6 +1,8 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { updatePage } from './page.ts';
 import { meetsGoal, type Row, type RowResult } from './row.ts';
+import { ROWS } from './rows/index.ts';
 import { formatRow } from './table.ts';
 
 const row: Row = { name: 'KV GET', unit: 'req/s', better: 'more', goal: { ratio: 1.3 }, measure: () => Promise.resolve(0) };
@@ -48,6 +50,15 @@ describe('a page', () => {
 
   it.each(['Consul 1.8.7', 'Consul 1.2', 'Envoy 1.40'])('takes no result against Consul 1.21 under the heading %s', (heading) => {
     expect(updatePage(pageOf(heading), result)).toBeUndefined();
+  });
+
+  it('of the manual takes every main row', () => {
+    const page = readFileSync(new URL('../../../docs/benchmarks.md', import.meta.url), 'utf8');
+    const isTaken = (main: Row): boolean => {
+      const label = main.peer === 'envoy' ? 'Envoy 1.40.0' : peer.label;
+      return updatePage(page, { row: main, lictor, ...(main.peer !== 'none' && { peer: { ...peer, label } }) }) !== undefined;
+    };
+    expect(ROWS.filter((main) => !isTaken(main)).map(({ name }) => name)).toEqual([]);
   });
 
   it('keeps a comparison when only Lictor was measured', () => {

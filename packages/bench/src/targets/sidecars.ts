@@ -61,8 +61,7 @@ export async function registerService(agent: DevAgent, service: Destination, ups
   await agent.api('PUT', '/v1/agent/service/register', {
     Name: service.name,
     Port: service.applicationPort,
-    // The check that a sidecar gets by default would be critical for up to 10 s after its start.
-    Connect: { SidecarService: { Port: service.publicPort, Proxy: { Upstreams }, Check: { TTL: '1h', Status: 'passing' } } },
+    Connect: { SidecarService: { Port: service.publicPort, Proxy: { Upstreams } } },
   });
 }
 
