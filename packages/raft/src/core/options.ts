@@ -36,6 +36,11 @@ export interface Recovered {
 export interface RaftDeps {
   /** The source of the random part of election timeouts. */
   readonly random: Random;
+  /**
+   * Is asked when a follower has entries only through `index`. It may return a snapshot that does not exist yet and would bring the follower
+   * up to date sooner than the log. The caller then has to write it before it sends the `snapshot` message. Default: there is never one.
+   */
+  readonly shortcutFrom?: (index: number) => SnapshotMeta | undefined;
 }
 
 /** @deprecated Renamed to `RaftDeps`. */

@@ -1,4 +1,4 @@
-import { type Entry, entryBytes, type NodeId } from './entry.ts';
+import { type Entry, entryBytes, type NodeId, type SnapshotMeta } from './entry.ts';
 import { encodeMembership, isJoint, isVoter, leaveJoint, membersOf } from './membership.ts';
 import type { AppendReply, AppendRequest, Heartbeat, HeartbeatReply, SnapshotRequest } from './message.ts';
 import { Progress } from './progress.ts';
@@ -38,7 +38,7 @@ export function sendAppend(state: RaftState, to: NodeId, evenEmpty = true): void
     const prevIndex = progress.next - 1;
     const prevTerm = log.termOf(prevIndex);
     if (prevTerm === undefined || progress.next < log.firstIndex) {
-      sendSnapshot(state, to, progress);
+      sendSnapshot(state, to, progress, state.deps.shortcutFrom?.(progress.next - 1) ?? log.snapshot);
       return;
     }
     const entries = log.slice(progress.next, log.lastIndex, options.maxAppendBytes);
@@ -62,8 +62,7 @@ export function sendAppend(state: RaftState, to: NodeId, evenEmpty = true): void
   }
 }
 
-function sendSnapshot(state: RaftState, to: NodeId, progress: Progress): void {
-  const { snapshot } = state.log;
+function sendSnapshot(state: RaftState, to: NodeId, progress: Progress, snapshot: SnapshotMeta): void {
   progress.becomeSnapshot(snapshot.index);
   const request: SnapshotRequest = { type: 'snapshot', from: state.id, to, term: state.term, snapshot };
   state.sendNow(request);
@@ -146,7 +145,10 @@ export function handleAppendReply(state: RaftState, reply: AppendReply): void {
   if (progress === undefined) return;
   if (reply.rejected) {
     const { index } = reply.hintTerm > 0 ? state.log.findConflict(reply.hintIndex, reply.hintTerm) : { index: reply.hintIndex };
-    if (progress.rejected(reply.index, index)) sendAppend(state, reply.from);
+    if (!progress.rejected(reply.index, index) || progress.state === 'snapshot') return;
+    const shortcut = state.deps.shortcutFrom?.(progress.next - 1);
+    if (shortcut === undefined) sendAppend(state, reply.from);
+    else sendSnapshot(state, reply.from, progress, shortcut);
     return;
   }
   if (reply.index > state.log.lastIndex) return;

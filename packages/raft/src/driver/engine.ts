@@ -4,10 +4,10 @@ import type { Effects, PersistBatch, Status } from '../core/effects.ts';
 import type { Entry, Membership, SnapshotMeta } from '../core/entry.ts';
 import { RaftError } from '../core/errors.ts';
 import { isSoleVoter, membersOf } from '../core/membership.ts';
-import type { Message } from '../core/message.ts';
-import type { Recovered } from '../core/options.ts';
+import type { Message, SnapshotRequest } from '../core/message.ts';
 import { Raft } from '../core/raft.ts';
 import { Applier } from './applier.ts';
+import { Lag } from './lag.ts';
 import { LogWriter, type Written } from './log-writer.ts';
 import { MembershipChanges } from './membership-changes.ts';
 import { NodeMetrics } from './node-metrics.ts';
@@ -15,6 +15,7 @@ import { otherAddresses, transferTarget } from './node-status.ts';
 import type { NodeOptions, NodeDeps } from './options.ts';
 import { ProposalQueue } from './proposal-queue.ts';
 import { ReadQueue } from './read-queue.ts';
+import type { RecoveredNode } from './recover.ts';
 import { SnapshotExchange } from './snapshot-exchange.ts';
 import { Snapshotter } from './snapshotter.ts';
 import { StallWatch } from './stall-watch.ts';
@@ -32,6 +33,7 @@ export class Engine {
   readonly raft: Raft;
   readonly applier: Applier;
   readonly snapshotter: Snapshotter;
+  readonly lag = new Lag();
   readonly #options: NodeOptions;
   readonly #deps: NodeDeps;
   readonly #events: EngineEvents;
@@ -49,7 +51,7 @@ export class Engine {
   #membership: Membership | undefined;
   #draining = false;
 
-  constructor(options: NodeOptions, deps: NodeDeps, metrics: NodeMetrics, recovered: Recovered, events: EngineEvents) {
+  constructor(options: NodeOptions, deps: NodeDeps, metrics: NodeMetrics, recovered: RecoveredNode, events: EngineEvents) {
     this.#options = options;
     this.#deps = deps;
     this.#events = events;
@@ -64,7 +66,8 @@ export class Engine {
     const { log, machine, clock, random } = deps;
     const { snapshot } = recovered;
     const failed = (error: unknown): void => this.fail(error);
-    this.raft = new Raft(options, { random }, recovered, clock.monotonic());
+    this.raft = new Raft(options, { random, shortcutFrom: (index) => this.#shortcutFrom(index) }, recovered, clock.monotonic());
+    this.lag.learn(this.raft.committed, snapshot.index);
     this.#writer = new LogWriter(log, clock, {
       install: (meta) => this.#install(meta),
       written: (written) => this.#written(written),
@@ -74,7 +77,7 @@ export class Engine {
       applied: (entries, results) => this.#applied(entries, results),
       failed,
     });
-    this.snapshotter = new Snapshotter(options, deps, snapshot, {
+    this.snapshotter = new Snapshotter(options, deps, recovered, {
       metaAt: (at) => this.raft.snapshotAt(at),
       saved: (meta, keepFrom, trimThrough) => this.#compact(meta, keepFrom, trimThrough),
     });
@@ -87,7 +90,10 @@ export class Engine {
   async start(): Promise<void> {
     await this.#deps.transport.start({
       receive: (message) => this.#receive(message),
-      receiveSnapshot: (meta) => this.#exchange.receive(meta),
+      receiveSnapshot: (meta) => {
+        this.lag.learn(meta.index, this.applier.applied);
+        return this.#exchange.receive(meta);
+      },
     });
     this.#tick();
     this.#campaignIfSoleVoter();
@@ -178,6 +184,7 @@ export class Engine {
   #receive(message: Message): void {
     if (this.#stopped) return;
     if (message.type === 'snapshot' && !this.#exchange.has(message)) return;
+    if (message.type === 'append') this.lag.learn(message.commit, this.applier.applied);
     const { clock } = this.#deps;
     this.#metrics.replication.received(message);
     this.input(() => {
@@ -249,9 +256,28 @@ export class Engine {
       this.#deps.transport.send(message);
       return;
     }
-    void this.#exchange.send(message).then((delivered) => {
-      if (!this.#stopped) this.input(() => this.raft.snapshotSent(message.to, delivered, this.#deps.clock.monotonic()));
-    });
+    void this.#sendSnapshot(message);
+  }
+
+  async #sendSnapshot(request: SnapshotRequest): Promise<void> {
+    const isWritten = request.snapshot.index <= this.snapshotter.latest.index || (await this.#takeSnapshot());
+    const delivered = isWritten && !this.#stopped && (await this.#exchange.send(request));
+    if (!this.#stopped) this.input(() => this.raft.snapshotSent(request.to, delivered, this.#deps.clock.monotonic()));
+  }
+
+  #shortcutFrom(index: number): SnapshotMeta | undefined {
+    const { applied } = this.applier;
+    return this.snapshotter.isShortcut(index, applied) ? this.raft.snapshotAt(applied) : undefined;
+  }
+
+  /** Returns false after a failure, which the snapshotter has logged. A server that has stopped starts no snapshot. */
+  #takeSnapshot(): Promise<boolean> {
+    return this.snapshotter
+      .take(() => (this.#stopped ? 0 : this.applier.position))
+      .then(
+        () => true,
+        () => false,
+      );
   }
 
   #written(written: Written): void {
@@ -270,9 +296,9 @@ export class Engine {
 
   async #install(meta: SnapshotMeta): Promise<void> {
     await this.applier.idle();
-    await this.#exchange.install(meta);
+    const sizeBytes = await this.#exchange.install(meta);
     this.applier.applied = meta.index;
-    this.snapshotter.installed(meta);
+    this.snapshotter.installed(meta, sizeBytes);
     await this.#deps.log.clear();
     this.#proposals.skippedTo(meta.index);
     this.#appliedWaiters.applied(meta.index);

@@ -124,6 +124,12 @@ export class RaftNode {
     return Number.isFinite(leaderHeardMs) ? this.#deps.clock.monotonic() - leaderHeardMs : undefined;
   }
 
+  /** Whether this server follows, and has not applied a commit index yet that was more than 8,192 entries ahead of it. */
+  get isCatchingUp(): boolean {
+    const engine = this.#engine;
+    return engine?.raft.role === 'follower' && engine.lag.isBehind(engine.applier.applied);
+  }
+
   status(): NodeStatus {
     if (this.#engine === undefined) throw notRunning();
     const { raft, applier, snapshotter } = this.#engine;

@@ -91,6 +91,11 @@ export interface StateMachine {
    * its body runs only at the first slice.
    */
   snapshot(): AsyncIterable<Uint8Array>;
+  /**
+   * Estimates how many commands take as long to apply as the state takes to be saved and restored. A follower that lacks more than that gets
+   * a new snapshot instead of the log. Without this method, only a follower that needs compacted entries gets a snapshot.
+   */
+  snapshotCost?(): number;
   /** Replaces the whole state. If this fails, the state is unchanged. */
   restore(state: AsyncIterable<Uint8Array>, meta: SnapshotMeta): Promise<void>;
 }

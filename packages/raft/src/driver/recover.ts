@@ -5,13 +5,18 @@ import type { Recovered } from '../core/options.ts';
 import type { NodeMetrics } from './node-metrics.ts';
 import type { NodeDeps } from './options.ts';
 
+/** What the driver needs to know of the disk, besides what the core does. */
+export interface RecoveredNode extends Recovered {
+  readonly snapshotBytes: number;
+}
+
 const NOTHING: SnapshotMeta = { index: 0, term: 0, membership: EMPTY_MEMBERSHIP };
 
 /**
  * Restores the state machine from the newest snapshot and joins it with the log.
  * @throws RaftError `corrupt`: acknowledged data is missing
  */
-export async function recover({ log, snapshots, machine, clock }: NodeDeps, metrics: NodeMetrics): Promise<Recovered> {
+export async function recover({ log, snapshots, machine, clock }: NodeDeps, metrics: NodeMetrics): Promise<RecoveredNode> {
   const stored = await log.load();
   const found = await snapshots.latest();
   const snapshot = found?.meta ?? NOTHING;
@@ -37,7 +42,8 @@ export async function recover({ log, snapshots, machine, clock }: NodeDeps, metr
     await machine.restore(found.state(), found.meta);
     metrics.restored(clock.monotonic() - startMs);
   }
-  return { hardState: withTermAtLeast(stored.hardState, snapshot.term), snapshot, entries, applied: index };
+  const hardState = withTermAtLeast(stored.hardState, snapshot.term);
+  return { hardState, snapshot, entries, applied: index, snapshotBytes: found?.sizeBytes ?? 0 };
 }
 
 /**

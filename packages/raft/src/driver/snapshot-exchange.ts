@@ -31,7 +31,8 @@ export class SnapshotExchange {
     this.#installing = true;
   }
 
-  async install(meta: SnapshotMeta): Promise<void> {
+  /** Returns the size of the snapshot in bytes. */
+  async install(meta: SnapshotMeta): Promise<number> {
     const { snapshots, machine, logger, metrics, clock } = this.#deps;
     const startMs = clock.monotonic();
     const snapshot = await snapshots.install(meta);
@@ -42,6 +43,7 @@ export class SnapshotExchange {
     this.#installing = false;
     metrics.addSample('raft.rpc.installSnapshot', clock.monotonic() - startMs);
     logger.info("installed the leader's snapshot", { index: meta.index, sizeBytes: snapshot.sizeBytes });
+    return snapshot.sizeBytes;
   }
 
   async receive(meta: SnapshotMeta): Promise<SnapshotReceiver> {

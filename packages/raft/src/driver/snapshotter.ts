@@ -2,6 +2,7 @@ import { messageOf } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import { type Entry, entryBytes, type SnapshotMeta } from '../core/entry.ts';
 import type { NodeOptions, NodeDeps } from './options.ts';
+import type { RecoveredNode } from './recover.ts';
 
 export interface SnapshotterEvents {
   /** @throws when that index is compacted away */
@@ -19,6 +20,9 @@ interface Mark {
   readonly bytes: number;
 }
 
+/** Sending and restoring this many bytes of a snapshot takes about as long as replicating and applying one small entry. */
+const BYTES_PER_ENTRY = 1024;
+
 /** Decides when to write a snapshot and how much of the log to keep. */
 export class Snapshotter {
   readonly #options: NodeOptions;
@@ -29,15 +33,18 @@ export class Snapshotter {
   #bytes = 0;
   #bytesAtLast = 0;
   #lastMs: number;
+  #latestBytes: number;
+  #hasFailed = false;
   #running: Promise<void> | undefined;
   /** The newest snapshot. */
   latest: Pick<SnapshotMeta, 'index' | 'term'>;
 
-  constructor(options: NodeOptions, deps: NodeDeps, latest: Pick<SnapshotMeta, 'index' | 'term'>, events: SnapshotterEvents) {
+  constructor(options: NodeOptions, deps: NodeDeps, recovered: RecoveredNode, events: SnapshotterEvents) {
     this.#options = options;
     this.#deps = deps;
     this.#events = events;
-    this.latest = latest;
+    this.latest = recovered.snapshot;
+    this.#latestBytes = recovered.snapshotBytes;
     this.#lastMs = deps.clock.monotonic();
   }
 
@@ -55,10 +62,23 @@ export class Snapshotter {
   }
 
   /** A snapshot from another server has been installed. */
-  installed(snapshot: SnapshotMeta): void {
+  installed(snapshot: SnapshotMeta, sizeBytes: number): void {
     this.latest = snapshot;
+    this.#latestBytes = sizeBytes;
     this.#marks = [];
     this.#bytesAtLast = this.#bytes;
+  }
+
+  /**
+   * Whether a new snapshot at `applied` would bring a follower that has entries through `index` up to date sooner than the newest snapshot
+   * and the log. That is so when many writes have changed a small state.
+   */
+  isShortcut(index: number, applied: number): boolean {
+    const missing = applied - Math.max(index, this.latest.index);
+    // After a failure the follower gets the log, or it would wait for a snapshot again and again.
+    if (this.#hasFailed || missing < Math.max(this.#options.snapshotEntries, 1)) return false;
+    const mostBytes = this.#latestBytes + this.#bytes - this.#bytesAtLast;
+    return missing > Math.max(this.#deps.machine.snapshotCost?.() ?? Infinity, mostBytes / BYTES_PER_ENTRY);
   }
 
   /**
@@ -108,6 +128,8 @@ export class Snapshotter {
       const previous = this.latest.index;
       if (index <= previous) return;
       this.latest = meta;
+      this.#latestBytes = sizeBytes;
+      this.#hasFailed = false;
       const keepFrom = this.#keepFrom(index, bytes);
       this.#marks = this.#marks.filter((mark) => mark.index >= keepFrom);
       metrics.addSample('raft.snapshot.persist', clock.monotonic() - recordedMs);
@@ -116,6 +138,7 @@ export class Snapshotter {
       this.#events.saved(meta, keepFrom, Math.min(previous, keepFrom - 1));
     } catch (thrown) {
       // The log still contains everything, so it only grows. The next attempt waits for the usual interval.
+      this.#hasFailed = true;
       metrics.incrCounter('raft.snapshot.failed', 1);
       logger.error('a snapshot could not be written', { index, error: messageOf(thrown) });
       throw thrown;

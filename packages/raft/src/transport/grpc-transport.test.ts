@@ -1,8 +1,8 @@
 import { connect as connectSocket } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
-import { silentMetrics } from '@lictor/protocol';
+import { type Clock, silentMetrics } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
-import { MemoryLogger } from '@lictor/protocol/testing';
+import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
 import { closed, until } from '@lictor/test-kit';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { SnapshotMeta } from '../core/entry.ts';
@@ -16,6 +16,7 @@ import { listening, type Listening } from './testing/listening.ts';
 
 interface ServerOptions extends Partial<Pick<GrpcTransportOptions, 'clusterId' | 'authorize'>> {
   readonly port?: number;
+  readonly clock?: Clock;
 }
 
 class Server {
@@ -30,12 +31,12 @@ class Server {
   failAfterBytes = Infinity;
   closed = 0;
 
-  private constructor(id: string, at: Listening, { clusterId = 'c', ...options }: ServerOptions) {
+  private constructor(id: string, at: Listening, { clusterId = 'c', clock = systemClock, ...options }: ServerOptions) {
     this.#listening = at;
     const incrCounter = (name: string, value = 1): void => void this.counters.set(name, (this.counters.get(name) ?? 0) + value);
     this.transport = new GrpcTransport(
       { id, clusterId, server: at.server, ...options },
-      { clock: systemClock, logger: this.log, metrics: { ...silentMetrics, incrCounter } },
+      { clock, logger: this.log, metrics: { ...silentMetrics, incrCounter } },
     );
     started.push(this);
   }
@@ -169,6 +170,19 @@ describe('messages', () => {
     expect([rounds(a), rounds(b)]).toEqual([all, all]);
   });
 
+  it('reach a server that returns without a pause after the failed attempts, because it calls first', async () => {
+    // This clock stands still, so no pause ever ends.
+    const a = await Server.start('a', { clock: new FakeClock() });
+    const gone = await Server.start('b');
+    await gone.stop();
+    a.transport.setPeers(new Map([['b', gone.address]]));
+    await sendUntil(a, heartbeat('a', 'b', 1), () => a.counters.has('raft.rpc.dropped'));
+    const b = await Server.start('b', { port: portOf(gone) });
+    b.transport.setPeers(new Map([['a', a.address]]));
+    await sendUntil(a, heartbeat('a', 'b', 2), () => b.received.length > 0);
+    expect(rounds(b)).toContain(2);
+  });
+
   it('reach a server that has restarted at the same address', async () => {
     const [a, b] = await pair();
     a.transport.send(heartbeat('a', 'b', 1));
@@ -247,7 +261,9 @@ describe('a caller that is not authorised', () => {
   it('cannot send a snapshot', async () => {
     const [a, b] = await pair({ authorize: () => message });
     expect(await a.transport.sendSnapshot(snapshotMessage, storedSnapshot())).toBe(false);
-    expect([b.counters.get('raft.rpc.denied'), b.kept.length]).toEqual([1, 0]);
+    // The stream for messages is refused as well.
+    await until(() => b.counters.get('raft.rpc.denied') === 2);
+    expect(b.kept).toHaveLength(0);
   });
 
   it('is also refused when the check itself fails', async () => {

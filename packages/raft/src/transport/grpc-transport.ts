@@ -102,7 +102,9 @@ export class GrpcTransport implements Transport {
     }
     for (const [id, address] of addresses) {
       if (id === this.#options.id || this.#peers.has(id)) continue;
-      this.#peers.set(id, new Peer(id, address, this.#peerOptions(id, address), this.#deps));
+      const peer = new Peer(id, address, this.#peerOptions(id, address), this.#deps);
+      this.#peers.set(id, peer);
+      peer.connect();
     }
   }
 
@@ -139,6 +141,7 @@ export class GrpcTransport implements Transport {
       return;
     }
     this.#track(call, () => done(STOPPED));
+    this.#peers.get(String(call.metadata.get(METADATA.from)[0]))?.heardFrom();
     call.on('data', (frame: Buffer) => {
       try {
         for (const message of decodeFrame(frame)) this.#receive(message, call.metadata);

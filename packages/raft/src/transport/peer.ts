@@ -32,8 +32,8 @@ export class Peer {
   readonly address: string;
   readonly #options: PeerOptions;
   readonly #deps: { readonly clock: Clock; readonly logger: Logger; readonly metrics: Metrics };
-  readonly #client: grpc.Client;
   readonly #notices: CommitNotices;
+  #client: grpc.Client;
   #stream: Stream | undefined;
   #queue: Message[] = [];
   #queuedBytes = 0;
@@ -70,6 +70,23 @@ export class Peer {
     this.#queue.push(message);
     this.#queuedBytes += bytes;
     this.#scheduleFlush();
+  }
+
+  /** Opens the stream before there is a message. A peer that could not reach this server so learns that it is back. */
+  connect(): void {
+    this.#openStream();
+  }
+
+  /** The peer has called, so it is running. A channel that waits before its next attempt to connect is replaced by one that does not. */
+  heardFrom(): void {
+    this.#retryAtMs = 0;
+    if (this.#closed || this.#client.getChannel().getConnectivityState(false) !== grpc.connectivityState.TRANSIENT_FAILURE) return;
+    this.#stream?.cancel();
+    this.#stream = undefined;
+    this.#isBlocked = false;
+    this.#client.close();
+    this.#client = new grpc.Client(this.address, this.#options.credentials, this.#options.channel);
+    this.connect();
   }
 
   async sendSnapshot(message: SnapshotRequest, snapshot: StoredSnapshot): Promise<boolean> {

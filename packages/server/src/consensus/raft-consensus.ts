@@ -235,6 +235,10 @@ export class RaftConsensus implements Consensus {
     return (this.#hasStarted ? this.#node?.lastContactMs : undefined) ?? NEVER_MS;
   }
 
+  get isCatchingUp(): boolean {
+    return this.#node?.isCatchingUp === true;
+  }
+
   get appliedIndex(): number {
     return this.#fsm.store.appliedIndex;
   }

@@ -52,6 +52,12 @@ export class RaftStateMachine implements StateMachine {
     return joined(offset, encodeSnapshot(state));
   }
 
+  /** Saving and restoring a row costs about as much as replicating and applying a command, and a factor of two leaves a margin. */
+  snapshotCost(): number {
+    const { rowCount, tombstoneCount } = this.#fsm.store;
+    return 2 * (rowCount + tombstoneCount);
+  }
+
   /** @throws UnknownToThisVersion when the cluster uses features that this version does not know */
   async restore(state: AsyncIterable<Uint8Array>): Promise<void> {
     const decoder = new SnapshotDecoder(ALL_TABLES);

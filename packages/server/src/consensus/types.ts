@@ -36,6 +36,8 @@ export interface Consensus {
   readonly leaderAddress: string;
   /** The time in ms since this server last heard from the leader; 0 on the leader. */
   readonly lastContactMs: number;
+  /** Whether this server is a follower whose state is far behind the leader's, and not only by a batch. */
+  readonly isCatchingUp?: boolean;
   readonly appliedIndex: number;
   /** The current Raft term. */
   readonly term: number;

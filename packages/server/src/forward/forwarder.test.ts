@@ -1,4 +1,4 @@
-import { type CallOptions, LictorError, type ServerRpc, silentLogger, silentMetrics } from '@lictor/protocol';
+import { type CallOptions, LictorError, type ServerRpc, silentLogger, silentMetrics, sleep } from '@lictor/protocol';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
 import { createScriptedConsensus, type ScriptedConsensus } from '../testing/consensus.ts';
@@ -13,16 +13,23 @@ interface RemoteCall {
 
 class Harness {
   readonly clock = new FakeClock();
-  readonly consensus: ScriptedConsensus & { leaderId: string; leaderAddress: string; lastContactMs: number };
+  readonly consensus: ScriptedConsensus & { leaderId: string; leaderAddress: string; lastContactMs: number; isCatchingUp: boolean };
   readonly remotes: RemoteCall[] = [];
   readonly forwarder: Forwarder;
   locals = 0;
+  lastLocal: CallOptions | undefined;
   answer: (attempt: number) => Promise<unknown> = () => Promise.resolve('remote');
   answerLocally: () => Promise<unknown> = () => Promise.resolve('local');
 
   constructor() {
     this.consensus = createScriptedConsensus() as Harness['consensus'];
-    const local = { call: () => (this.locals++, this.answerLocally()) } as unknown as ServerRpc;
+    const local = {
+      call: (_method: string, _request: unknown, options: CallOptions) => {
+        this.locals++;
+        this.lastLocal = options;
+        return this.answerLocally();
+      },
+    } as unknown as ServerRpc;
     this.forwarder = new Forwarder(
       { datacenter: 'dc1', nodeId: 'self', holdMs: HOLD_MS, defaultWaitMs: 300_000, maxWaitMs: 600_000 },
       {
@@ -254,5 +261,95 @@ describe("a follower's refusal of a stale read", () => {
     await harness.clock.advance(0);
     await harness.clock.advance(2 * HOLD_MS);
     expect(await outcome).toMatchObject({ code: 'no-leader' });
+  });
+});
+
+describe('on a follower that is catching up', () => {
+  const STALE = { query: { consistency: 'stale' } } as const;
+  const BLOCKING = { query: { consistency: 'stale', minIndex: 7, maxWaitMs: 2500 } } as const;
+  const replyAt = (index: number): object => ({ value: 'remote', meta: { index } });
+
+  /** Its leader is at index 7, and answers when the wait of a query has run out. */
+  function behind(): Harness {
+    const harness = new Harness();
+    harness.follow('b', 'b:8300');
+    harness.consensus.isCatchingUp = true;
+    harness.answer = async () => {
+      const { query, signal } = harness.remotes.at(-1)?.options ?? {};
+      if (query?.maxWaitMs !== undefined) await sleep(harness.clock, query.maxWaitMs, signal);
+      return replyAt(7);
+    };
+    return harness;
+  }
+
+  it('stale reads are answered by the leader until the follower is current', async () => {
+    const harness = behind();
+    expect(await harness.get(STALE)).toEqual(replyAt(7));
+    harness.consensus.isCatchingUp = false;
+    expect(await harness.get(STALE)).toBe('local');
+  });
+
+  it('stale reads are answered locally without a leader', async () => {
+    const harness = behind();
+    harness.follow('', '');
+    expect([await harness.get(STALE), harness.remotes]).toEqual(['local', []]);
+  });
+
+  it.each(['unavailable', 'outcome-unknown', 'no-leader'] as const)('after %s the leader is not asked for a while', async (code) => {
+    const harness = behind();
+    harness.answer = fail(code);
+    expect([await harness.get(STALE), await harness.get(STALE), harness.remotes.length]).toEqual(['local', 'local', 1]);
+    await harness.clock.advance(5000);
+    expect([await harness.get(STALE), harness.remotes.length]).toEqual(['local', 2]);
+  });
+
+  it('a stale read is answered locally when the leader is silent for a second', async () => {
+    const harness = behind();
+    harness.answer = () => sleep(harness.clock, 60_000, harness.remotes[0]?.options.signal);
+    const answer = harness.get(STALE);
+    await harness.clock.advance(1000);
+    expect(await answer).toBe('local');
+  });
+
+  it("the leader's denial is final, although the old state might allow the read", async () => {
+    const harness = behind();
+    harness.answer = fail('permission-denied');
+    await expect(harness.get(STALE)).rejects.toMatchObject({ code: 'permission-denied' });
+    expect(harness.locals).toBe(0);
+  });
+
+  it("a blocking query waits for its whole time, and ends with the leader's answer", async () => {
+    const harness = behind();
+    const answer = harness.get(BLOCKING);
+    await harness.clock.advance(2500);
+    expect(await answer).toEqual(replyAt(7));
+    expect(harness.remotes.map(({ options }) => options.query)).toEqual(
+      [1000, 1000, 500].map((maxWaitMs) => ({ ...BLOCKING.query, maxWaitMs })),
+    );
+  });
+
+  it('a blocking query is woken by a change at the leader', async () => {
+    const harness = behind();
+    const answer = harness.get(BLOCKING);
+    harness.answer = () => Promise.resolve(replyAt(8));
+    await harness.clock.advance(1000);
+    expect(await answer).toEqual(replyAt(8));
+  });
+
+  it('a blocking query goes on locally, for the rest of its time, once the follower is current', async () => {
+    const harness = behind();
+    const answer = harness.get(BLOCKING);
+    harness.consensus.isCatchingUp = false;
+    await harness.clock.advance(1000);
+    expect([await answer, harness.lastLocal?.query]).toEqual(['local', { ...BLOCKING.query, maxWaitMs: 1500 }]);
+  });
+
+  it('a blocking query ends when its caller goes away', async () => {
+    const harness = behind();
+    const caller = new AbortController();
+    const answer = harness.get({ ...BLOCKING, signal: caller.signal });
+    caller.abort();
+    await expect(answer).rejects.toBeInstanceOf(Error);
+    expect([harness.locals, harness.remotes.length]).toEqual([0, 1]);
   });
 });

@@ -13,6 +13,7 @@ import {
 } from '@lictor/protocol';
 import { mayRepeat, METHODS, pauseBeforeRetry, RetryBudget, type RetryBudgetOptions, rulesOf } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
+import { CatchUpReads, type StaleRead } from './catch-up-reads.ts';
 import type { DatacenterCalls } from './datacenters.ts';
 import { noLeader } from '../consensus/errors.ts';
 
@@ -52,10 +53,12 @@ const NO_OPTIONS: CallOptions = {};
 export class Forwarder implements ServerRpc {
   readonly #config: ForwarderConfig;
   readonly #deps: ForwarderDeps;
+  readonly #catchUp: CatchUpReads;
 
   constructor(config: ForwarderConfig, deps: ForwarderDeps) {
     this.#config = config;
     this.#deps = deps;
+    this.#catchUp = new CatchUpReads(config, deps);
   }
 
   call<M extends RpcMethod>(method: M, request: RpcRequest<M>, options: CallOptions = NO_OPTIONS): Promise<RpcReply<M>> {
@@ -66,17 +69,29 @@ export class Forwarder implements ServerRpc {
     if (rules !== undefined && isForeign) return this.#forwardToDatacenter(options.datacenter ?? '', method, request, options);
     if (rules === undefined || rules.runsOn === 'any-server') return local.call(method, request, options);
     if (rules.runsOn === 'consistent-read' && this.#isFreshEnough(options)) {
-      return local
-        .call(method, request, options)
-        .catch((thrown: unknown) =>
-          this.#mayBeOutdated(thrown) ? this.#forwardToLeader(method, request, options) : Promise.reject(thrown as Error),
-        );
+      return this.#catchUp.shouldForward ? this.#readWhileBehind(method, request, options) : this.#readStale(method, request, options);
     }
     if (!consensus.isLeader) return this.#forwardToLeader(method, request, options);
     // Leadership can be lost while the call is carried out.
     return local
       .call(method, request, options)
       .catch((thrown: unknown) => (isNoLeader(thrown) ? this.#forwardToLeader(method, request, options) : Promise.reject(thrown as Error)));
+  }
+
+  #readStale<M extends RpcMethod>(method: M, request: RpcRequest<M>, options: CallOptions): Promise<RpcReply<M>> {
+    return this.#deps.local
+      .call(method, request, options)
+      .catch((thrown: unknown) =>
+        this.#mayBeOutdated(thrown) ? this.#forwardToLeader(method, request, options) : Promise.reject(thrown as Error),
+      );
+  }
+
+  #readWhileBehind<M extends RpcMethod>(method: M, request: RpcRequest<M>, options: CallOptions): Promise<RpcReply<M>> {
+    const read: StaleRead = {
+      atLeader: (address, attempt) => this.#deps.remote.call(address, method, request, attempt),
+      here: (attempt) => this.#readStale(method, request, attempt),
+    };
+    return this.#catchUp.answer(read, options) as Promise<RpcReply<M>>;
   }
 
   #forwardToDatacenter<M extends RpcMethod>(

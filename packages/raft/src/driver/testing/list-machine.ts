@@ -8,6 +8,11 @@ export class ListMachine implements StateMachine {
   restoredFrom: SnapshotMeta | undefined;
   /** While this is pending, a command is half done: the first of a batch is applied, the others are not. */
   gate: Promise<void> | undefined;
+  cost = Infinity;
+
+  snapshotCost(): number {
+    return this.cost;
+  }
 
   apply(entries: readonly Entry[]): readonly unknown[] | Promise<readonly unknown[]> {
     const [first, ...rest] = entries.map(({ data }) => Buffer.from(data).toString());

@@ -1,0 +1,99 @@
+import { afterEach, describe, expect, it } from 'vitest';
+import { Lag, MAX_LAG_ENTRIES } from './lag.ts';
+import type { NodeOptions } from './options.ts';
+import { Cluster } from './testing/cluster.ts';
+
+const IDS = ['a', 'b', 'c'];
+/** No snapshot becomes due by itself. */
+const LIMITS = { snapshotEntries: 50, snapshotIntervalMs: Infinity, trailingEntries: 10 };
+let cluster: Cluster;
+
+/** Starts a cluster and kills one follower. */
+async function startWithOutage(options: Partial<NodeOptions> = {}): Promise<{ leader: string; slow: string }> {
+  cluster = await Cluster.start(IDS, { ...LIMITS, ...options });
+  const leader = await cluster.leader();
+  await write(leader, 1);
+  await untilCurrent(leader);
+  const slow = IDS.find((id) => id !== leader) ?? '';
+  await cluster.kill(slow);
+  return { leader, slow };
+}
+
+async function write(leader: string, count: number, command = 'c'): Promise<void> {
+  await cluster.during(Promise.all(Array.from({ length: count }, () => cluster.propose(leader, command))));
+}
+
+function untilCurrent(leader: string): Promise<void> {
+  return cluster.untilAllHave(cluster.member(leader).machine.commands);
+}
+
+describe('a follower that returns', () => {
+  afterEach(() => cluster.stop());
+
+  it.each([
+    ['a new snapshot when that costs less than the entries that it lacks', { missed: 200, cost: 100, command: 'c' }, 1],
+    ['the log when the state has too many rows', { missed: 200, cost: 300, command: 'c' }, 0],
+    ['the log when the state may have too many bytes', { missed: 200, cost: 100, command: 'c'.repeat(2000) }, 0],
+    ['the log when it lacks few entries', { missed: 40, cost: 0, command: 'c' }, 0],
+  ])('gets %s', async (_name, { missed, cost, command }, snapshots) => {
+    const { leader, slow } = await startWithOutage();
+    cluster.member(leader).machine.cost = cost;
+    await write(leader, missed, command);
+    await cluster.startNode(slow);
+    await untilCurrent(leader);
+    expect(cluster.network.snapshotsSent).toBe(snapshots);
+  });
+
+  it('gets a new snapshot instead of an old one with a long log', async () => {
+    const { leader, slow } = await startWithOutage();
+    await write(leader, 100);
+    await cluster.node(leader).snapshot();
+    await write(leader, 200);
+    cluster.member(leader).machine.cost = 100;
+    await cluster.startNode(slow);
+    await untilCurrent(leader);
+    expect(cluster.member(slow).machine.restoredFrom?.index).toBe(cluster.node(leader).status().applied);
+  });
+
+  it('gets the log when the leader cannot write a snapshot', async () => {
+    const { leader, slow } = await startWithOutage();
+    await write(leader, 200);
+    cluster.member(leader).machine.cost = 0;
+    cluster.member(leader).files.failure = new Error('ENOSPC: no space left on device');
+    await cluster.startNode(slow);
+    await untilCurrent(leader);
+    expect(cluster.network.snapshotsSent).toBe(0);
+  });
+
+  it('gets entries although a few large ones that were lost have filled its window', async () => {
+    const { leader, slow } = await startWithOutage({ maxInflightBytes: 1000 });
+    await write(leader, 3, 'c'.repeat(2000));
+    await cluster.startNode(slow);
+    await untilCurrent(leader);
+    expect(cluster.member(slow).machine.commands).toHaveLength(4);
+  });
+
+  it.each([
+    [MAX_LAG_ENTRIES + 100, true],
+    [500, false],
+  ])('and lacks %i entries is catching up: %s', async (missed, isCatchingUp) => {
+    const { leader, slow } = await startWithOutage();
+    await write(leader, missed);
+    const gate = Promise.withResolvers<void>();
+    const node = await cluster.startNode(slow, (machine) => void (machine.gate = gate.promise));
+    await cluster.until(() => node.status().committed > missed, 'the follower has the entries');
+    expect([node.isCatchingUp, cluster.node(leader).isCatchingUp]).toEqual([isCatchingUp, false]);
+    gate.resolve();
+    await untilCurrent(leader);
+    expect(node.isCatchingUp).toBe(false);
+  });
+});
+
+describe('a server that was far behind', () => {
+  it('stays behind until it has applied the index that it lacked, however the leader goes on', () => {
+    const lag = new Lag();
+    lag.learn(20_000, 0);
+    lag.learn(21_000, 19_000);
+    expect([lag.isBehind(19_000), lag.isBehind(20_000)]).toEqual([true, false]);
+  });
+});
