@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Lag, MAX_LAG_ENTRIES } from './lag.ts';
 import type { NodeOptions } from './options.ts';
@@ -86,6 +87,31 @@ describe('a follower that returns', () => {
     gate.resolve();
     await untilCurrent(leader);
     expect(node.isCatchingUp).toBe(false);
+  });
+});
+
+describe('the entries that a snapshot has replaced', () => {
+  afterEach(() => cluster.stop());
+
+  it('leave the disk in steps between which new entries are written, also after a restart', async () => {
+    cluster = await Cluster.start(['a'], LIMITS);
+    await write(await cluster.leader(), 5000);
+    await cluster.node('a').snapshot();
+    await cluster.kill('a');
+    const node = await cluster.startNode('a');
+    await write(await cluster.leader(), 20);
+    const { disk } = cluster.member('a');
+    const removeRange = disk.removeRange.bind(disk);
+    const storedAtEachStep: number[] = [];
+    disk.removeRange = async (from, through) => {
+      storedAtEachStep.push(Math.max(...disk.indexes));
+      cluster.propose('a', 'meanwhile').catch(() => undefined);
+      await nextTurn();
+      await removeRange(from, through);
+    };
+    await node.snapshot();
+    await cluster.until(() => disk.indexes.length < 100, 'the log is trimmed');
+    expect(new Set(storedAtEachStep).size).toBeGreaterThanOrEqual(5);
   });
 });
 

@@ -79,7 +79,7 @@ export class Engine {
     });
     this.snapshotter = new Snapshotter(options, deps, recovered, {
       metaAt: (at) => this.raft.snapshotAt(at),
-      saved: (meta, keepFrom, trimThrough) => this.#compact(meta, keepFrom, trimThrough),
+      saved: (meta, keepFrom, trims) => this.#compact(meta, keepFrom, trims),
     });
   }
 
@@ -310,10 +310,10 @@ export class Engine {
     if (!this.#stopped) this.snapshotter.applied(entries);
   }
 
-  #compact(meta: SnapshotMeta, keepFrom: number, trimThrough: number): void {
+  #compact(meta: SnapshotMeta, keepFrom: number, trims: readonly number[]): void {
     if (this.#stopped) return;
     this.input(() => this.raft.compact(meta, keepFrom));
-    this.#writer.run(() => this.#deps.log.trim(trimThrough));
+    for (const through of trims) this.#writer.run(() => this.#deps.log.trim(through));
   }
 
   #answerRead(id: number, index: number | undefined): void {

@@ -8,6 +8,8 @@ import type { NodeDeps } from './options.ts';
 /** What the driver needs to know of the disk, besides what the core does. */
 export interface RecoveredNode extends Recovered {
   readonly snapshotBytes: number;
+  /** The log on the disk has no entry at or before this index. */
+  readonly trimmedThrough: number;
 }
 
 const NOTHING: SnapshotMeta = { index: 0, term: 0, membership: EMPTY_MEMBERSHIP };
@@ -42,8 +44,9 @@ export async function recover({ log, snapshots, machine, clock }: NodeDeps, metr
     await machine.restore(found.state(), found.meta);
     metrics.restored(clock.monotonic() - startMs);
   }
+  const trimmedThrough = first === undefined ? index : first.index - 1;
   const hardState = withTermAtLeast(stored.hardState, snapshot.term);
-  return { hardState, snapshot, entries, applied: index, snapshotBytes: found?.sizeBytes ?? 0 };
+  return { hardState, snapshot, entries, applied: index, snapshotBytes: found?.sizeBytes ?? 0, trimmedThrough };
 }
 
 /**

@@ -8,10 +8,10 @@ export interface SnapshotterEvents {
   /** @throws when that index is compacted away */
   metaAt(index: number): SnapshotMeta;
   /**
-   * The snapshot is durable. Followers may need entries from `keepFrom` on; entries through `trimThrough` are not even needed by the
-   * previous snapshot.
+   * The snapshot is durable. Followers may need entries from `keepFrom` on. Entries through the last of `trims` are not even needed by the
+   * previous snapshot, and are to be removed in these steps.
    */
-  saved(meta: SnapshotMeta, keepFrom: number, trimThrough: number): void;
+  saved(meta: SnapshotMeta, keepFrom: number, trims: readonly number[]): void;
 }
 
 interface Mark {
@@ -22,6 +22,8 @@ interface Mark {
 
 /** Sending and restoring this many bytes of a snapshot takes about as long as replicating and applying one small entry. */
 const BYTES_PER_ENTRY = 1024;
+/** The number of entries that are removed from the disk between two writes. New entries wait while that happens. */
+const TRIM_ENTRIES = 1000;
 
 /** Decides when to write a snapshot and how much of the log to keep. */
 export class Snapshotter {
@@ -34,6 +36,7 @@ export class Snapshotter {
   #bytesAtLast = 0;
   #lastMs: number;
   #latestBytes: number;
+  #trimmedThrough: number;
   #hasFailed = false;
   #running: Promise<void> | undefined;
   /** The newest snapshot. */
@@ -45,6 +48,7 @@ export class Snapshotter {
     this.#events = events;
     this.latest = recovered.snapshot;
     this.#latestBytes = recovered.snapshotBytes;
+    this.#trimmedThrough = recovered.trimmedThrough;
     this.#lastMs = deps.clock.monotonic();
   }
 
@@ -65,6 +69,7 @@ export class Snapshotter {
   installed(snapshot: SnapshotMeta, sizeBytes: number): void {
     this.latest = snapshot;
     this.#latestBytes = sizeBytes;
+    this.#trimmedThrough = snapshot.index;
     this.#marks = [];
     this.#bytesAtLast = this.#bytes;
   }
@@ -135,7 +140,7 @@ export class Snapshotter {
       metrics.addSample('raft.snapshot.persist', clock.monotonic() - recordedMs);
       metrics.addSample('raft.snapshot.takeSnapshot', clock.monotonic() - startMs);
       logger.info('snapshot taken', { index, sizeBytes });
-      this.#events.saved(meta, keepFrom, Math.min(previous, keepFrom - 1));
+      this.#events.saved(meta, keepFrom, this.#trimsThrough(Math.min(previous, keepFrom - 1)));
     } catch (thrown) {
       // The log still contains everything, so it only grows. The next attempt waits for the usual interval.
       this.#hasFailed = true;
@@ -146,6 +151,15 @@ export class Snapshotter {
       this.#bytesAtLast = this.#bytes;
       this.#lastMs = clock.monotonic();
     }
+  }
+
+  #trimsThrough(index: number): readonly number[] {
+    const trims: number[] = [];
+    while (this.#trimmedThrough < index) {
+      this.#trimmedThrough = Math.min(this.#trimmedThrough + TRIM_ENTRIES, index);
+      trims.push(this.#trimmedThrough);
+    }
+    return trims;
   }
 
   #keepFrom(index: number, bytes: number): number {

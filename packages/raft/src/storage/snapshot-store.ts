@@ -10,6 +10,8 @@ import { FileReceiver, partName, receivedName } from './snapshot-receiver.ts';
 const NAME = /^snapshot-(\d{20})-(\d{20})$/;
 const WRITING = 'writing.tmp';
 const KEPT = 2;
+/** A snapshot is synced after this many bytes. One sync of a whole large file would keep the disk from the log's syncs for as long as it takes. */
+const SYNC_BYTES = 4 * 1024 * 1024;
 
 export interface SnapshotStoreOptions {
   /** The maximum size in bytes of a snapshot that another server sends. Default: 16 GiB. */
@@ -60,8 +62,13 @@ export class FileSnapshotStore implements SnapshotStore {
     const file = await this.#files.open(WRITING, 0);
     try {
       await file.append(encoder.header(meta));
+      let unsyncedBytes = 0;
       for await (const bytes of state) {
         for (let at = 0; at < bytes.length; at += MAX_DATA_BYTES) await file.append(encoder.data(bytes.subarray(at, at + MAX_DATA_BYTES)));
+        unsyncedBytes += bytes.length;
+        if (unsyncedBytes < SYNC_BYTES) continue;
+        await file.sync();
+        unsyncedBytes = 0;
       }
       await file.append(encoder.footer());
       await file.sync();
