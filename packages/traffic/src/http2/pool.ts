@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import type { Clock } from '@lictor/protocol';
 import type { Dial, HttpFailure, HttpHandler, HttpPool } from '../http/exchange.ts';
 import { DISCARD, type LocalReply, replyLocally } from '../http/local-reply.ts';
+import { TransientMap } from '../http/transient-map.ts';
 import { ClientConnection } from './client-connection.ts';
 import { ClientExchange, type ExchangeOwner } from './client-exchange.ts';
 import { encodeFields } from './core/encode-fields.ts';
@@ -38,7 +39,7 @@ class Http2Pool implements HttpPool, ExchangeOwner {
   readonly #dial: Dial;
   readonly #options: Http2PoolOptions;
   readonly #connections = new Set<ClientConnection>();
-  readonly #exchanges = new Set<ClientExchange>();
+  readonly #exchanges = new TransientMap<ClientExchange, true>();
   /** The exchanges that have no stream yet, oldest first. */
   readonly #waiting = new Set<ClientExchange>();
   /** The connection that is being opened. There is only one at a time, because it may have room for all waiting requests. */
@@ -67,7 +68,7 @@ class Http2Pool implements HttpPool, ExchangeOwner {
     if (fields === undefined) return replyLocally(request, response, BAD_HEAD);
 
     const exchange = new ClientExchange(request, fields, response, this);
-    this.#exchanges.add(exchange);
+    this.#exchanges.set(exchange, true);
     this.#enqueue(exchange);
     return exchange;
   };
@@ -80,7 +81,7 @@ class Http2Pool implements HttpPool, ExchangeOwner {
   close(reason: string): void {
     this.#closed = { kind: 'connect', reason };
     this.#failWaiting(this.#closed);
-    for (const exchange of this.#exchanges) exchange.fail({ kind: 'reset', reason });
+    for (const [exchange] of this.#exchanges) exchange.fail({ kind: 'reset', reason });
     for (const connection of this.#connections) connection.close();
   }
 
@@ -94,6 +95,7 @@ class Http2Pool implements HttpPool, ExchangeOwner {
   }
 
   #enqueue(exchange: ClientExchange): void {
+    if (this.#waiting.size === 0) for (const connection of this.#connections) if (connection.hasRoom) return connection.send(exchange);
     this.#waiting.add(exchange);
     this.#sendWaiting();
     this.#maybeConnect();

@@ -4,6 +4,7 @@ import type { Clock, Logger, Random } from '@lictor/protocol';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
 import type { HttpLayer, HttpRequest } from '../http/exchange.ts';
 import type { LocalReply } from '../http/local-reply.ts';
+import { TransientMap } from '../http/transient-map.ts';
 import type { AuthenticatedPeer } from '../identity/authenticate.ts';
 import { GuardedExchange } from './guarded-exchange.ts';
 import type { JwtResult } from './jwt/providers.ts';
@@ -40,7 +41,7 @@ export class InboundRules {
   readonly #isLive: boolean;
   readonly #auditLog: AuditLog | undefined;
   readonly #abort = new AbortController();
-  readonly #inProgress = new Map<GuardedExchange, AllowedRequest>();
+  readonly #inProgress = new TransientMap<GuardedExchange, AllowedRequest>();
   readonly #meter: TrafficMeter | undefined;
   #snapshot: ProxySnapshot | undefined;
   #policy: InboundPolicy | undefined;

@@ -64,9 +64,10 @@ export class ClientSession extends Session {
 
   /** The server promises that it has not processed the streams above `lastStreamId` (RFC 9113, section 6.8). */
   override onGoaway(lastStreamId: number, code: number): void {
+    this.chargeForStreams();
     this.#owner.onGoaway();
     this.retire();
-    for (const stream of this.streams.values()) if (stream.id > lastStreamId) this.endStream(stream, REFUSED_STREAM);
+    for (const [, stream] of this.streams) if (stream.id > lastStreamId) this.endStream(stream, REFUSED_STREAM);
     super.onGoaway(lastStreamId, code);
   }
 

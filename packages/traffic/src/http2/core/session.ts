@@ -1,4 +1,5 @@
 import type { Clock } from '@lictor/protocol';
+import { TransientMap } from '../../http/transient-map.ts';
 import { MAX_BLOCK_BYTES } from './field-size.ts';
 import { FloodGuard } from './flood-guard.ts';
 import { ConnectionError, ENHANCE_YOUR_CALM, FLOW_CONTROL_ERROR, MAX_STREAM_ID, NO_ERROR, PREFACE, PROTOCOL_ERROR } from './frame.ts';
@@ -46,7 +47,7 @@ export abstract class Session implements FrameSink, FrameHandler, StreamLink {
   isClosed = false;
   /** How many of our SETTINGS frames the peer has not acknowledged yet. */
   pendingSettings = 0;
-  protected readonly streams = new Map<number, Stream>();
+  protected readonly streams = new TransientMap<number, Stream>();
   /** The highest stream that the client has opened. */
   protected lastStreamId = 0;
   readonly #output: SessionOutput;
@@ -110,7 +111,7 @@ export abstract class Session implements FrameSink, FrameHandler, StreamLink {
   /** Closes all streams, because the connection is gone. */
   close(): void {
     this.isClosed = true;
-    for (const stream of this.streams.values()) this.endStream(stream, 'lost');
+    for (const [, stream] of this.streams) this.endStream(stream, 'lost');
   }
 
   onFrame(bytes: Buffer, start: number, end: number): void {
@@ -156,8 +157,8 @@ export abstract class Session implements FrameSink, FrameHandler, StreamLink {
     }
     this.writer.settingsAck();
     if (this.sendWindows.initialStreamBytes <= formerWindow) return;
-    this.#work += this.streams.size;
-    for (const stream of this.streams.values()) stream.onWindowWidened();
+    this.chargeForStreams();
+    for (const [, stream] of this.streams) stream.onWindowWidened();
   }
 
   onSettingsAck(): void {
@@ -195,6 +196,11 @@ export abstract class Session implements FrameSink, FrameHandler, StreamLink {
 
   /** Closes a stream that the peer has reset, or whose connection is gone. */
   protected abstract endStream(stream: Stream, end: StreamEnd): void;
+
+  /** Counts the work of a frame that concerns every open stream. */
+  protected chargeForStreams(): void {
+    this.#work += this.streams.size;
+  }
 
   protected addStream(streamId: number): Stream {
     const stream = new Stream(streamId, this);
