@@ -1,5 +1,5 @@
 import { type CallOptions, Secret } from '@lictor/protocol';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { aclCaller } from '../testing/acl.ts';
 import { createGuardedServer, MANAGER } from '../testing/guarded-server.ts';
 
@@ -37,6 +37,14 @@ describe('the validity of a read', () => {
   it('never holds for a consistent read', async () => {
     const { validityOf } = await start();
     expect((await validityOf('a', { query: { consistency: 'consistent' } }))?.holds()).toBe(false);
+  });
+
+  it('ends for a stale read when the server finds that it is far behind', async () => {
+    const { server, validityOf } = await start();
+    const validity = await validityOf('a', { query: { consistency: 'stale' } });
+    expect(validity?.holds()).toBe(true);
+    vi.spyOn(server.consensus, 'isCatchingUp', 'get').mockReturnValue(true);
+    expect(validity?.holds()).toBe(false);
   });
 
   it('ends when the token expires', async () => {

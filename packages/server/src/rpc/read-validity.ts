@@ -49,6 +49,8 @@ export class ReadValidity implements Validity {
     const { consensus, gate, metrics, store } = this.#deps;
     if (!store.changeClock.isCurrent(this.#stamp)) return false;
     if (!gate.isOpen(this.#query)) return false;
+    // A follower that is catching up forwards its stale reads.
+    if (consensus.isCatchingUp === true) return false;
     if (this.#knownLeader !== (consensus.leaderAddress !== '')) return false;
     if (this.#token !== undefined && !this.#hasSameRights(this.#token)) return false;
     metrics.incrCounter('rpc.query');
