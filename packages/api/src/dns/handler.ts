@@ -3,7 +3,7 @@ import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/
 import type { AgentCache } from '../contracts/index.ts';
 import { type Decoded, decodeRequest } from './decode.ts';
 import { type FitOptions, fitResponse } from './fit.ts';
-import { type Circumstances, type Keeping, KeptResolutions } from './kept-resolutions.ts';
+import { type Circumstances, type ResolutionRecording, KeptResolutions } from './kept-resolutions.ts';
 import { type AliasWalk, resolveWithAliases } from './alias-walk.ts';
 import { cutDomain, isReverse, isReverseNetwork, parseReverse, trimDot } from './lookup.ts';
 import { type ClientSubnet, CLASS_IN, type DnsRequest, RCODE, type Resolution, TYPE } from './record.ts';
@@ -77,7 +77,7 @@ async function answer(
   request: DnsRequest,
   { message, transport, peer }: ReceivedMessage,
   { config, token }: Circumstances,
-  keeping: Keeping | undefined,
+  recording: ResolutionRecording | undefined,
 ): Promise<Buffer> {
   const { name, type } = request.question;
   const domains = [config.domain, config.altDomain].map((domain) => trimDot(domain.toLowerCase())).filter((domain) => domain !== '');
@@ -85,8 +85,8 @@ async function answer(
   const context: ResolveContext = {
     config,
     token,
-    server: keeping?.reads.server(deps.server) ?? deps.server,
-    cache: deps.cache && (keeping?.reads.cache(deps.cache) ?? deps.cache),
+    server: recording?.reads.server(deps.server) ?? deps.server,
+    cache: deps.cache && (recording?.reads.cache(deps.cache) ?? deps.cache),
     clock: deps.clock,
     random: deps.random,
     domain: own?.domain ?? domains[0] ?? 'consul',
@@ -102,7 +102,7 @@ async function answer(
     const walk: AliasWalk = { domains, recursors: recursorsOf(config), deps: deps };
     const found = await resolveWithAliases(context, trimDot(name), type, walk).catch(resolutionOfError);
     // An answer without records gets an SOA record, which has the time in it.
-    if (found.answers.length > 0) keeping?.keep({ request, resolution: found });
+    if (found.answers.length > 0) recording?.keep({ request, resolution: found });
     return fit(withSoa(context, found), true);
   }
   if (isReverse(name)) {

@@ -22,7 +22,7 @@ export interface Circumstances {
 }
 
 /** The resolution of a question whose records may be kept. */
-export interface Keeping {
+export interface ResolutionRecording {
   readonly reads: RecordedReads;
   keep(resolved: Resolved): void;
 }
@@ -55,7 +55,7 @@ export class KeptResolutions {
   }
 
   /** Returns undefined for a message whose records are not worth keeping. */
-  begin(message: Buffer, circumstances: Circumstances): Keeping | undefined {
+  begin(message: Buffer, circumstances: Circumstances): ResolutionRecording | undefined {
     const key = keyOf(message);
     if (!this.#answers.isRepeated(key)) return undefined;
     const reads = new RecordedReads();

@@ -6,8 +6,9 @@ import type { BlockingRequests } from './blocking-requests.ts';
 import type { ApiDeps } from './deps.ts';
 import { ReplyHeadersError } from './errors.ts';
 import type { RequestMessage, Responder } from './exchange.ts';
-import { type Keeping, KeptReplies } from './kept-replies.ts';
-import { Answer, encodeReply } from './reply/answer.ts';
+import { type ReplyRecording, KeptReplies } from './kept-replies.ts';
+import { Answer } from './reply/answer.ts';
+import { encodeReply } from './reply/encode-reply.ts';
 import { NodeResponder, refuseUpload, sendStream } from './reply/node-responder.ts';
 import { JSON_TYPE, type Reply, textReply } from './reply/reply.ts';
 import { type LoggedRequest, RequestLog } from './request-log.ts';
@@ -192,8 +193,8 @@ export class Dispatcher {
 
   async #answer(endpoint: Endpoint, request: ApiRequest, responder: Responder, settings: HttpSettings, startedMs: number): Promise<void> {
     try {
-      const keeping = endpoint.routes.get(request.method)?.read === undefined ? undefined : this.#kept.begin(endpoint, request);
-      const reply = await this.#replyTo(endpoint, request, settings, keeping);
+      const recording = endpoint.routes.get(request.method)?.read === undefined ? undefined : this.#kept.begin(endpoint, request);
+      const reply = await this.#replyTo(endpoint, request, settings, recording);
       if (responder.isGone) return;
       if (reply.stream !== undefined) {
         assert(responder instanceof NodeResponder, `${endpoint.path} streams, and its route does not say so`);
@@ -203,7 +204,7 @@ export class Dispatcher {
       }
       const encoding = encodeReply(settings.baseHeaders, request, reply);
       const answer = encoding instanceof Promise ? await encoding : encoding;
-      keeping?.keep(answer);
+      recording?.keep(answer);
       responder.send(answer, this.#blocking.isStopping);
     } catch (thrown) {
       await this.#answerError(thrown, request, responder, settings).catch(() => responder.destroy());
@@ -221,7 +222,7 @@ export class Dispatcher {
     this.#log.finished(request, tookMs, method === 'GET' || endpoint.routes.get(method)?.isRead === true);
   }
 
-  async #replyTo(endpoint: Endpoint, request: ApiRequest, settings: HttpSettings, keeping?: Keeping): Promise<Reply> {
+  async #replyTo(endpoint: Endpoint, request: ApiRequest, settings: HttpSettings, recording?: ReplyRecording): Promise<Reply> {
     const blocked = settings.config.http.blockEndpoints.some((prefix) => request.target.path.startsWith(prefix));
     if (blocked) throw new LictorError('permission-denied', 'Endpoint is blocked by agent configuration');
     const route = endpoint.routes.get(request.method);
@@ -237,7 +238,7 @@ export class Dispatcher {
       await requireThroughout(request, this.#deps, check);
     }
     const { server, cache } = this.#deps;
-    const recorded = keeping && route.read?.(request, { server: keeping.reads.server(server), cache: keeping.reads.cache(cache) });
+    const recorded = recording && route.read?.(request, { server: recording.reads.server(server), cache: recording.reads.cache(cache) });
     const reply = withAppliedIndex(await (recorded ?? route.handle(request, this.#deps)), request);
     if (request.hasWaited) {
       await this.#scheduler.turn();

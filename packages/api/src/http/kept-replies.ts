@@ -21,7 +21,7 @@ export interface KeptReply extends KeptAnswer {
 }
 
 /** The making of an answer that may be kept. */
-export interface Keeping {
+export interface ReplyRecording {
   readonly reads: RecordedReads;
   keep(answer: Answer): void;
 }
@@ -50,7 +50,7 @@ export class KeptReplies {
   }
 
   /** Returns undefined for a request whose answer is not worth keeping. */
-  begin(endpoint: Endpoint, request: ApiRequest): Keeping | undefined {
+  begin(endpoint: Endpoint, request: ApiRequest): ReplyRecording | undefined {
     const { message, query, target } = request;
     // The first two wait, and each use of the third is logged.
     if (query.has('consistent') || query.has('index') || query.has('token')) return undefined;
