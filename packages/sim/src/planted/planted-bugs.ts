@@ -80,8 +80,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     name: 'writes snapshots without syncing them',
     file: 'raft/src/storage/snapshot-store.ts',
-    find: 'await file.sync();',
-    replace: '',
+    find: 'encoder.footer());\n      await file.sync();',
+    replace: 'encoder.footer());',
   },
   {
     name: 'keeps old entries after a truncated log',
