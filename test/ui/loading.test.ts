@@ -3,17 +3,15 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { TestAgent } from '../support/agent.ts';
 
-/** The bundle's files have arbitrary names, so the hook knows fastify by its error codes. */
+/** The bundle's loader reads each chunk as text. Their names are arbitrary, so the hook knows fastify by its error codes. */
 const HOOK = `
-import { writeFileSync } from 'node:fs';
-import { registerHooks } from 'node:module';
-registerHooks({
-  load(url, context, next) {
-    const loaded = next(url, context);
-    if (Buffer.from(loaded.source ?? '').includes('FST_ERR_')) writeFileSync('fastify-loaded', url);
-    return loaded;
-  },
-});`;
+import fs from 'node:fs';
+const read = fs.readFileSync;
+fs.readFileSync = (...args) => {
+  const text = read(...args);
+  if (typeof text === 'string' && text.includes('FST_ERR_')) fs.writeFileSync('fastify-loaded', '');
+  return text;
+};`;
 
 it('an agent loads fastify for the first request to the web UI, and not for the API', async () => {
   const agent = await TestAgent.create();
