@@ -1,6 +1,7 @@
 export { type Backoff, backoffMs, longestBackoffMs } from './backoff.ts';
 export { type BatchDelivery, BatchSender, type BatchSenderOptions, type BatchSource } from './batch-sender.ts';
 export { type BlockingQuery, type Cursor, followQuery, type QueryRound } from './blocking-query.ts';
+export { hasAt } from './bytes.ts';
 export { coalesce } from './coalesce.ts';
 export { HASH_RANGE, hashText, rehash } from './hash.ts';
 export { type HostPort, joinHostPort, parseHostPort, parseHostPortOr, splitHostPort } from './host-port.ts';

@@ -1,6 +1,7 @@
 import { closeSync, fstatSync, fsyncSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { Script } from 'node:vm';
+import { hashText } from '@lictor/base';
 
 /** The file of a script begins with this, as a line of JSON. */
 interface Header {
@@ -49,7 +50,8 @@ export class CodeCache {
     // The time of the last status change is used, because installers and `cp -p` set the time of modification.
     const { ino, size, ctimeMs } = statSync(filename);
     const stamp = `${ino} ${size} ${ctimeMs}`;
-    const file = join(this.#folder, `${basename(filename)}-${hashOf(filename)}`);
+    // The hash keeps the files of several installations apart.
+    const file = join(this.#folder, `${basename(filename)}-${hashText(filename).toString(16)}`);
     const found = readCode(file, stamp);
     const script = new Script(readFileSync(filename, 'utf8'), { filename, cachedData: found?.code });
     this.#entries.push({ script, file, stamp, uses: found === undefined || script.cachedDataRejected === true ? [] : found.uses });
@@ -115,11 +117,4 @@ function writeCode({ script, file, ...header }: Entry): void {
 function encodeHeader(header: Header): Buffer {
   const json = JSON.stringify(header);
   return Buffer.from(`${json}${' '.repeat(7 - (Buffer.byteLength(json) % 8))}\n`);
-}
-
-/** Keeps the files of several installations apart (FNV-1a). Loading `node:crypto` for it would take longer than the cache saves. */
-function hashOf(text: string): string {
-  let hash = 0x811c9dc5;
-  for (let position = 0; position < text.length; position++) hash = Math.imul(hash ^ text.charCodeAt(position), 0x01000193);
-  return (hash >>> 0).toString(16);
 }

@@ -1,3 +1,4 @@
+import { hasAt } from '@lictor/base';
 import { encodeMsgpack } from '../msgpack/codec.ts';
 import { readHead } from '../msgpack/walk.ts';
 import { KV_APPLY } from './commands/kv.ts';
@@ -86,11 +87,6 @@ class ValueReader {
     this.#end = head.end;
     return this.isUsual;
   }
-}
-
-function hasAt(bytes: Uint8Array, start: number, expected: Uint8Array): boolean {
-  for (let at = 0; at < expected.length; at++) if (bytes[start + at] !== expected[at]) return false;
-  return true;
 }
 
 function splitAtNil(bytes: Uint8Array): readonly Uint8Array[] {

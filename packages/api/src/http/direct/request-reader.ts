@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
+import { hasAt } from '@lictor/base';
 import type { WholeMessage } from '../exchange.ts';
 
 /** A longer head is left to `node:http`, which enforces the configured limit. */
@@ -77,13 +78,6 @@ function parseFields(bytes: Buffer, start: number): Fields | undefined {
   const { host, connection = 'keep-alive', 'content-length': length = '0' } = headers;
   if (host === undefined || connection.toLowerCase() !== 'keep-alive' || !LENGTH.test(length)) return undefined;
   return { bytes: copyOf(bytes, start, end + END_OF_HEAD.length), headers, bodyBytes: Number(length) };
-}
-
-/** Compares in JavaScript, because a call of `Buffer.compare` costs more than the loop over a few lines. */
-function hasAt(bytes: Buffer, start: number, part: Buffer): boolean {
-  if (start + part.length > bytes.length) return false;
-  for (let at = 0; at < part.length; at++) if (bytes[start + at] !== part[at]) return false;
-  return true;
 }
 
 function copyOf(bytes: Buffer, start: number, end: number): Buffer {
