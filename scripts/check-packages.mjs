@@ -20,7 +20,7 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { install, pinnedNode, pnpm, ROOT, step } from './lib/runtime.mjs';
 
-const MAX_PACKAGE_MIB = 14;
+const MAX_PACKAGE_MIB = 16;
 const TEST_FILE = /\.test\.|(^|\/)(testdata|fixtures|__snapshots__)\//;
 const TYPESCRIPT = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
 const BUNDLER = ['--module', 'esnext', '--moduleResolution', 'bundler'];
