@@ -28,6 +28,12 @@ describe('kept answers', () => {
     expect(keys.filter((key) => kept.use(key))).toEqual(['0', ...keys.slice(85)]);
   });
 
+  it('are replaced for only one in 16 repeated requests once the cache is full', () => {
+    const kept = new KeptAnswers();
+    for (let key = 0; key < 20; key++) kept.keep(String(key), validAnswer(), 1_000_000);
+    expect(Array.from({ length: 33 }, () => kept.isRepeated('new')).filter(Boolean)).toHaveLength(2);
+  });
+
   it('leave out an answer above 1 MiB, and a long key', () => {
     const kept = new KeptAnswers();
     kept.keep('a', validAnswer(), 1024 * 1024);

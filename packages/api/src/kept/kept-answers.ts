@@ -9,6 +9,8 @@ const ENTRY_OVERHEAD_BYTES = 1024;
 const MAX_KEY_LENGTH = 2048;
 /** About this many different requests are remembered in order to recognise the next one of their kind. */
 const RECENT_REQUESTS = 1 << 13;
+/** A full cache takes one in this many repeated requests. Replacing an answer costs more than one use of it saves. */
+const ADMITTED_WHEN_FULL = 16;
 
 export interface KeptAnswer {
   readonly validity: Validity;
@@ -21,6 +23,7 @@ export interface KeptAnswer {
 export class KeptAnswers<Answer extends KeptAnswer> {
   readonly #answers = new LRUCache<string, Answer>({ maxSize: MAX_BYTES, maxEntrySize: MAX_ENTRY_BYTES });
   readonly #recentHashes = new Uint32Array(RECENT_REQUESTS);
+  #repeatsWhileFull = 0;
 
   /**
    * Returns the answer that may be sent now, and drops one that is outdated.
@@ -42,7 +45,8 @@ export class KeptAnswers<Answer extends KeptAnswer> {
     if (key.length > MAX_KEY_LENGTH) return false;
     const hash = hashText(key);
     const slot = hash % RECENT_REQUESTS;
-    if (this.#recentHashes[slot] === hash) return true;
+    const isFull = this.#answers.calculatedSize > MAX_BYTES - MAX_ENTRY_BYTES;
+    if (this.#recentHashes[slot] === hash) return !isFull || ++this.#repeatsWhileFull % ADMITTED_WHEN_FULL === 0;
     this.#recentHashes[slot] = hash;
     return false;
   }
