@@ -16,6 +16,7 @@ import type { Consensus } from '../consensus/types.ts';
 import { CatchUpReads, type StaleRead } from './catch-up-reads.ts';
 import type { DatacenterCalls } from './datacenters.ts';
 import { noLeader } from '../consensus/errors.ts';
+import { isRecentEnough } from '../consensus/staleness.ts';
 
 /** Calls to another server. */
 export interface RemoteCalls {
@@ -107,8 +108,7 @@ export class Forwarder implements ServerRpc {
   /** Whether this server's own state may answer a stale read. */
   #isFreshEnough({ query }: CallOptions): boolean {
     if (query?.consistency !== 'stale') return false;
-    const { consensus } = this.#deps;
-    return query.maxStaleMs === undefined || consensus.isLeader || consensus.lastContactMs <= query.maxStaleMs;
+    return isRecentEnough(this.#deps.consensus, query.maxStaleMs);
   }
 
   /**

@@ -2,6 +2,7 @@ import { type Clock, LictorError, type Metrics, type QueryOptions, type Random }
 import { type WaitLimits, waitTimeMs } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import { noLeader } from '../consensus/errors.ts';
+import { isRecentEnough } from '../consensus/staleness.ts';
 import type { StateStore } from '../state/store.ts';
 import { AppliedIndexWaits } from './applied-index.ts';
 
@@ -34,7 +35,7 @@ export class ConsistencyGate {
   /** Whether a read can be answered without `wait`. */
   isOpen({ consistency, maxStaleMs, appliedIndex }: QueryOptions): boolean {
     if (appliedIndex !== undefined) return false;
-    if (consistency === 'stale') return this.#isRecent(maxStaleMs);
+    if (consistency === 'stale') return isRecentEnough(this.#deps.consensus, maxStaleMs);
     return consistency !== 'consistent' && this.#deps.consensus.mayAnswerReads;
   }
 
@@ -84,12 +85,8 @@ export class ConsistencyGate {
   }
 
   #checkAge({ maxStaleMs }: QueryOptions): void {
-    if (this.#isRecent(maxStaleMs)) return;
-    throw new LictorError('unavailable', `state is ${this.#deps.consensus.lastContactMs} ms old, more than the ${maxStaleMs} ms asked for`);
-  }
-
-  #isRecent(maxStaleMs: number | undefined): boolean {
     const { consensus } = this.#deps;
-    return maxStaleMs === undefined || consensus.isLeader || consensus.lastContactMs <= maxStaleMs;
+    if (isRecentEnough(consensus, maxStaleMs)) return;
+    throw new LictorError('unavailable', `state is ${consensus.lastContactMs} ms old, more than the ${maxStaleMs} ms asked for`);
   }
 }
