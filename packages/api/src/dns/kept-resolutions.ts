@@ -57,7 +57,7 @@ export class KeptResolutions {
   /** Returns undefined for a message whose records are not worth keeping. */
   begin(message: Buffer, circumstances: Circumstances): ResolutionRecording | undefined {
     const key = keyOf(message);
-    if (!this.#answers.isRepeated(key)) return undefined;
+    if (!this.#answers.admits(key)) return undefined;
     const reads = new RecordedReads();
     const keep = ({ request, resolution }: Resolved): void => {
       const { validity } = reads;

@@ -55,7 +55,7 @@ export class KeptReplies {
     // The first two wait, and each use of the third is logged.
     if (query.has('consistent') || query.has('index') || query.has('token')) return undefined;
     const key = keyOf(message);
-    if (!this.#answers.isRepeated(key)) return undefined;
+    if (!this.#answers.admits(key)) return undefined;
     const reads = new RecordedReads();
     const headersRead = request.recordHeaders();
     const defaultToken = this.#deps.tokens.get('default');

@@ -6,7 +6,7 @@ const validAnswer = () => ({ validity: { holds: () => true, lastContactMs: () =>
 describe('kept answers', () => {
   it('are worth keeping from the second request on', () => {
     const kept = new KeptAnswers();
-    expect(['a', 'b', 'a'].map((key) => kept.isRepeated(key))).toEqual([false, false, true]);
+    expect(['a', 'b', 'a'].map((key) => kept.admits(key))).toEqual([false, false, true]);
   });
 
   it('are not used again once their validity has ended', () => {
@@ -31,13 +31,13 @@ describe('kept answers', () => {
   it('are replaced for only one in 16 repeated requests once the cache is full', () => {
     const kept = new KeptAnswers();
     for (let key = 0; key < 20; key++) kept.keep(String(key), validAnswer(), 1_000_000);
-    expect(Array.from({ length: 33 }, () => kept.isRepeated('new')).filter(Boolean)).toHaveLength(2);
+    expect(Array.from({ length: 33 }, () => kept.admits('new')).filter(Boolean)).toHaveLength(2);
   });
 
   it('leave out an answer above 1 MiB, and a long key', () => {
     const kept = new KeptAnswers();
     kept.keep('a', validAnswer(), 1024 * 1024);
     expect(kept.use('a')).toBeUndefined();
-    expect([1, 2].map(() => kept.isRepeated('k'.repeat(2049)))).toEqual([false, false]);
+    expect([1, 2].map(() => kept.admits('k'.repeat(2049)))).toEqual([false, false]);
   });
 });

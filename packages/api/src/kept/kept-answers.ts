@@ -38,17 +38,19 @@ export class KeptAnswers<Answer extends KeptAnswer> {
   }
 
   /**
-   * Notes a request without a kept answer, and tells whether it has come before. Only then is its answer worth keeping, so that a scan of
-   * many keys neither pays for the cache nor empties it.
+   * Notes a request without a kept answer, and tells whether its answer should be kept. Only a request that has come before is admitted,
+   * so that a scan of many keys neither pays for the cache nor empties it.
    */
-  isRepeated(key: string): boolean {
+  admits(key: string): boolean {
     if (key.length > MAX_KEY_LENGTH) return false;
     const hash = hashText(key);
     const slot = hash % RECENT_REQUESTS;
+    if (this.#recentHashes[slot] !== hash) {
+      this.#recentHashes[slot] = hash;
+      return false;
+    }
     const isFull = this.#answers.calculatedSize > MAX_BYTES - MAX_ENTRY_BYTES;
-    if (this.#recentHashes[slot] === hash) return !isFull || ++this.#repeatsWhileFull % ADMITTED_WHEN_FULL === 0;
-    this.#recentHashes[slot] = hash;
-    return false;
+    return !isFull || ++this.#repeatsWhileFull % ADMITTED_WHEN_FULL === 0;
   }
 
   keep(key: string, answer: Answer, sizeBytes: number): void {
