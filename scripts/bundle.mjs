@@ -16,6 +16,8 @@ const OUTPUT = process.argv[2] === undefined ? join(PACKAGES, 'cli', 'dist', 'bu
 const RAFT_MANIFEST = join(PACKAGES, 'raft', 'package.json');
 const CLI = join(PACKAGES, 'cli', 'src');
 
+/** The files that Node itself loads, for the process and for a worker thread. */
+const ENTRIES = { lictor: join(CLI, 'loader', 'main.ts'), 'thread-main': join(CLI, 'loader', 'thread-main.ts') };
 /**
  * The entries of each program, by the names of their files in the bundle. Programs are built separately: one build would cut the agent into
  * a hundred chunks, because other commands use parts of it, and finding and linking those would take a third of its start. Programs share no
@@ -25,12 +27,15 @@ const PROGRAMS = {
   cli: { process: join(CLI, 'process.ts') },
   agent: { agent: join(CLI, 'commands', 'agent', 'index.ts') },
   sidecar: { 'connect-proxy': join(CLI, 'commands', 'connect', 'proxy.ts'), 'proxy-run': join(CLI, 'commands', 'proxy', 'run.ts') },
+  threads: { threads: join(CLI, 'threads', 'programs.ts') },
+  listeners: { listeners: join(CLI, 'threads', 'listeners.ts') },
   aws: { aws: join(CLI, 'commands', 'login', 'aws.ts') },
 };
 /** Packages that are loaded when their first export is read, each with a package of ours that depends on it. */
 const LAZY_PACKAGES = { '@grpc/grpc-js': 'server', level: 'raft', pino: 'client-agent', 'tar-stream': 'server' };
 /** Built-in modules that are loaded when their first export is read. Each takes from 1 to 15 ms, and most commands use none of them. */
-const LAZY_BUILTINS = /^node:(child_process|crypto|dns|dns\/promises|fs\/promises|http2|https|inspector\/promises|readline|tls|tty|zlib)$/;
+const LAZY_BUILTINS =
+  /^node:(child_process|crypto|dns|dns\/promises|fs\/promises|http2|https|inspector\/promises|readline|tls|tty|worker_threads|zlib)$/;
 const OUTPUT_OPTIONS = {
   format: 'esm',
   entryFileNames: '[name].js',
@@ -49,7 +54,11 @@ copyNativeAddons();
 // RE2 is loaded by `require` when it is first needed, so it lies beside the bundle as a file of its own.
 cpSync(requireFrom('mesh').resolve('re2js'), join(staging, 're2js.cjs'));
 const output = (
-  await Promise.all([buildEntry(), ...Object.keys(PROGRAMS).map(buildProgram), ...Object.keys(LAZY_PACKAGES).map(buildPackage)])
+  await Promise.all([
+    ...Object.entries(ENTRIES).map(buildEntry),
+    ...Object.keys(PROGRAMS).map(buildProgram),
+    ...Object.keys(LAZY_PACKAGES).map(buildPackage),
+  ])
 ).flat();
 
 // By renaming, so that a command started meanwhile finds the old bundle or the new one.
@@ -65,8 +74,8 @@ process.stdout.write(
   `bundled ${chunks.length} chunks, ${sizeKb} KiB, into ${relative(ROOT, OUTPUT)} in ${Math.round(performance.now() - startedMs)} ms\n`,
 );
 
-function buildEntry() {
-  return build({ input: { lictor: join(CLI, 'loader', 'main.ts') }, plugins: [builtinsWithoutImports()] }, {});
+function buildEntry([name, file]) {
+  return build({ input: { [name]: file }, plugins: [builtinsWithoutImports()] }, {});
 }
 
 function buildProgram(program) {

@@ -70,7 +70,7 @@ const FOLDER_ORDER: Readonly<Record<string, string>> = {
   traffic: 'identity registry balancer relay tls http http1 http2 inbound outbound edge runtime',
   proxy: 'sockets control-plane config authz tunnel observe upstream inbound runtime gateway expose node',
   ui: 'text api components views',
-  cli: 'framework text completion snapshot commands',
+  cli: 'framework threads loader text completion snapshot commands',
 };
 
 /** What pure code must not use, and what to use instead. */

@@ -3,4 +3,5 @@ export { freePort, freePortRange, freePorts } from './free-ports.ts';
 export { MemoryLogger, type LogLine } from './logger.ts';
 export { seededRandom } from './random.ts';
 export { SteadyClock } from './steady-clock.ts';
+export { type FakeThread, FakeThreads } from './threads.ts';
 export { VirtualTime } from './virtual-time.ts';
