@@ -27,6 +27,17 @@ async function tunnelTo({ harness, port }: Callee): Promise<number> {
 }
 
 describe('an HTTP service', () => {
+  it.each([
+    [['lictor-plain/1', 'lictor-verdict/1'], 'lictor-plain/1'],
+    [['istio', 'lictor-verdict/1'], 'istio'],
+    [['h2', 'http/1.1'], 'http/1.1'],
+    [[], false],
+  ])('answers the ALPN offer %j with %s, and then a request', async (ALPNProtocols, chosen) => {
+    const socket = await (await Callee.start()).connect('web', { ALPNProtocols });
+    expect(socket.alpnProtocol).toBe(chosen);
+    expect((await send(socket, '/')).status).toBe(200);
+  });
+
   it.each(['br', 'gzip', 'zstd'])('gets a body in %s without an attempt to inflate it (CVE-2024-32976, CVE-2026-48044)', async (coding) => {
     const callee = await Callee.start();
     const answer = await callee.call('/', { method: 'POST', headers: { 'content-encoding': coding }, body: 'not compressed' });

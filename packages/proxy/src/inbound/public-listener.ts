@@ -55,6 +55,7 @@ export class PublicListener {
       timeoutMs: () => options.handshakeTimeoutMs(),
       credentials: () => mesh.usableCredentials(),
       chooseProtocol: (offer) => this.#chooseProtocol(offer),
+      acceptsAnyProtocol: true,
       onFailure: (failure) => this.#onHandshakeFailed(failure),
     });
   }

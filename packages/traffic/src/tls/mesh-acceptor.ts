@@ -4,7 +4,7 @@ import { authenticate, type AuthenticatedPeer, type RefusedPeer } from '../ident
 import type { Credentials } from '../identity/credentials.ts';
 import type { Refusal } from '../relay/refusal.ts';
 import { type PlaintextPlan, TlsAcceptor, type TlsAcceptorDeps } from './tls-acceptor.ts';
-import { applicationProtocols, sendAcceptance, sendRefusal, VERDICT_PROTOCOL } from './verdict.ts';
+import { applicationProtocols, PLAIN_PROTOCOL, sendAcceptance, sendRefusal, VERDICT_PROTOCOL } from './verdict.ts';
 
 export interface MeshAcceptorDeps extends TlsAcceptorDeps {
   /** Returns the credentials for a new connection, or the reason why none may be accepted. */
@@ -14,6 +14,11 @@ export interface MeshAcceptorDeps extends TlsAcceptorDeps {
    * a verdict.
    */
   chooseProtocol(offer: readonly string[]): string | undefined;
+  /**
+   * Set when `chooseProtocol` chooses from every offer that has an application protocol. The ClientHello then need not be read beforehand,
+   * which makes bulk data faster. An offer of only unknown protocols of Lictor is refused, and its caller dials again without one.
+   */
+  readonly acceptsAnyProtocol?: boolean;
 }
 
 /** A connection whose handshake is complete. Its owner has to call `accept` or `refuse`, before it reads or writes. */
@@ -34,6 +39,8 @@ export interface IncomingConnection {
 export class MeshAcceptor {
   readonly #deps: MeshAcceptorDeps;
   readonly #tls: TlsAcceptor;
+  /** The offers of callers that await a verdict, which names the application protocol. */
+  readonly #offers = new WeakMap<TLSSocket, readonly string[]>();
   #options: { readonly credentials: Credentials; readonly withAlpn: TlsOptions; readonly withoutAlpn: TlsOptions } | undefined;
 
   constructor(deps: MeshAcceptorDeps) {
@@ -42,10 +49,12 @@ export class MeshAcceptor {
   }
 
   accept(socket: Socket, onConnection: (connection: IncomingConnection) => void, plaintext?: PlaintextPlan): void {
+    const ignoresHello = this.#deps.acceptsAnyProtocol === true && plaintext === undefined;
     this.#tls.accept(socket, {
       plaintext,
-      choose: ({ protocols }) => this.#optionsFor(protocols),
-      onSecure: (secure, { protocols }) => onConnection(this.#authenticate(secure, protocols)),
+      ignoresHello,
+      choose: ({ protocols }) => this.#optionsFor(ignoresHello || this.#deps.chooseProtocol(protocols) !== undefined),
+      onSecure: (secure) => onConnection(this.#authenticate(secure)),
     });
   }
 
@@ -54,29 +63,43 @@ export class MeshAcceptor {
     this.#tls.abortHandshakes();
   }
 
-  #optionsFor(offer: readonly string[]): TlsOptions | string {
+  #optionsFor(answersOffer: boolean): TlsOptions | string {
     const credentials = this.#deps.credentials();
     if (typeof credentials === 'string') return credentials;
     if (this.#options?.credentials !== credentials) {
       // `authenticate` verifies the certificate after the handshake, so that the caller can be told why it is refused. With
       // `rejectUnauthorized` Node would close the connection without a reason.
       const withoutAlpn: TlsOptions = { ...credentials.tls, requestCert: true, rejectUnauthorized: false };
-      const withAlpn: TlsOptions = { ...withoutAlpn, ALPNCallback: ({ protocols }) => this.#deps.chooseProtocol(protocols) };
+      const answer = (socket: TLSSocket, offer: readonly string[]): string | undefined => this.#answerOffer(socket, offer);
+      const withAlpn: TlsOptions = {
+        ...withoutAlpn,
+        ALPNCallback(this: TLSSocket, { protocols }) {
+          return answer(this, protocols);
+        },
+      };
       this.#options = { credentials, withAlpn, withoutAlpn };
     }
-    return this.#deps.chooseProtocol(offer) === undefined ? this.#options.withoutAlpn : this.#options.withAlpn;
+    return answersOffer ? this.#options.withAlpn : this.#options.withoutAlpn;
   }
 
-  #authenticate(socket: TLSSocket, offer: readonly string[]): IncomingConnection {
+  /** Node cannot ignore an offer during the handshake. Choosing the caller's placeholder means the same to both sides. */
+  #answerOffer(socket: TLSSocket, offer: readonly string[]): string | undefined {
+    const protocol = this.#deps.chooseProtocol(offer) ?? offer.find((offered) => offered === PLAIN_PROTOCOL);
+    if (protocol === VERDICT_PROTOCOL) this.#offers.set(socket, offer);
+    return protocol;
+  }
+
+  #authenticate(socket: TLSSocket): IncomingConnection {
     // The credentials are read again, because the roots may have changed during the handshake.
     const credentials = this.#deps.credentials();
     const peer =
       typeof credentials === 'string'
         ? ({ ok: false, reason: credentials } as const)
         : authenticate(socket, credentials, this.#deps.clock.now());
+    if (socket.alpnProtocol === PLAIN_PROTOCOL) socket.alpnProtocol = false;
     if (socket.alpnProtocol !== VERDICT_PROTOCOL)
       return { socket, peer, accept: (onSent) => onSent?.(), refuse: () => void socket.destroy() };
-    const protocol = this.#deps.chooseProtocol(applicationProtocols(offer));
+    const protocol = this.#deps.chooseProtocol(applicationProtocols(this.#offers.get(socket) ?? []));
     socket.alpnProtocol = protocol ?? false;
     return {
       socket,

@@ -30,6 +30,12 @@ export interface HandshakePlan {
    * TLS server of its own.
    */
   choose(hello: ClientHello): TlsOptions | string;
+  /**
+   * Set when every client speaks TLS and gets the same options. `choose` and `onSecure` then get an empty ClientHello, and OpenSSL reads the
+   * real one from the socket. Node sizes a connection's input buffer for good by the bytes that it gets first: after a ClientHello that was
+   * read beforehand it reads 9 KiB at a time on average, and otherwise 40 KiB.
+   */
+  readonly ignoresHello?: boolean;
   /** Takes over the TLS socket, which ignores errors and does not allow half-closes yet. */
   onSecure(socket: TLSSocket, hello: ClientHello): void;
   /** Handles a client that does not begin with a TLS handshake. When it is absent, such a client is refused. */
@@ -60,10 +66,11 @@ const MAX_HANDSHAKES = 1024;
  * reload.
  */
 const NO_TIMEOUT_MS = 2 ** 31 - 1;
+const EMPTY_HELLO: ClientHello = { serverName: '', protocols: [] };
 
 /**
- * Accepts TLS for sidecars, gateways and programs with the SDK. It reads the ClientHello before OpenSSL does, because once the handshake
- * has begun, Node can neither choose a certificate of another key type nor ignore an ALPN offer.
+ * Accepts TLS for sidecars, gateways and programs with the SDK. It can read the ClientHello before OpenSSL does, because once the
+ * handshake has begun, Node can neither choose a certificate of another key type nor ignore an ALPN offer.
  */
 export class TlsAcceptor {
   readonly #deps: TlsAcceptorDeps;
@@ -96,12 +103,7 @@ export class TlsAcceptor {
     const timeoutMs = this.#deps.timeoutMs();
     handshake.timers.push(clock.setTimer(timeoutMs, () => fail('failed', `no handshake within ${timeoutMs} ms`)));
 
-    const serveWithoutTls = (): void => {
-      if (plan.plaintext?.accept() === true) this.#finish(key, handshake);
-      else fail('failed', NOT_TLS);
-    };
-    const stopPeeking = peekClientHello(socket, (hello) => {
-      if ('error' in hello) return hello.error === NOT_TLS ? serveWithoutTls() : fail('failed', hello.error);
+    const begin = (hello: ClientHello): void => {
       const options = plan.choose(hello);
       if (typeof options === 'string') return fail('failed', options);
       handshake.onSecure = (secure) => plan.onSecure(secure, hello);
@@ -110,6 +112,16 @@ export class TlsAcceptor {
       } catch (error) {
         fail('failed', messageOf(error));
       }
+    };
+    if (plan.ignoresHello === true) return begin(EMPTY_HELLO);
+
+    const serveWithoutTls = (): void => {
+      if (plan.plaintext?.accept() === true) this.#finish(key, handshake);
+      else fail('failed', NOT_TLS);
+    };
+    const stopPeeking = peekClientHello(socket, (hello) => {
+      if ('error' in hello) return hello.error === NOT_TLS ? serveWithoutTls() : fail('failed', hello.error);
+      begin(hello);
     });
     const silenceMs = plan.plaintext?.silenceMs;
     if (silenceMs === undefined) return;

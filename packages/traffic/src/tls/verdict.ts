@@ -18,7 +18,7 @@ export const VERDICT_PROTOCOL = 'lictor-verdict/1';
  * A placeholder for an offer without application protocols. Sidecars that predate verdicts choose the first protocol of an unknown offer,
  * so `VERDICT_PROTOCOL` must not come first.
  */
-const PLAIN_PROTOCOL = 'lictor-plain/1';
+export const PLAIN_PROTOCOL = 'lictor-plain/1';
 
 const ACCEPTED = 0;
 const HEAD_BYTES = 3;
