@@ -1,8 +1,10 @@
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { buffer } from 'node:stream/consumers';
 import * as tls from 'node:tls';
 import { until } from '@lictor/test-kit';
-import { readShared } from '@lictor/traffic/internal';
+import { Outbox, readShared } from '@lictor/traffic/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { createAuthority } from '../testing/authority.ts';
 
@@ -101,5 +103,44 @@ describe('a socket that reads into the shared buffer', () => {
     await once(accepted, 'end');
     expect(bytes).toBe(8 * 1024 * 1024);
     expect(paused).toBeGreaterThan(8);
+  });
+});
+
+describe('an outbox on a TLS socket', () => {
+  const BULK = randomBytes(100_000);
+
+  it.each([
+    ['is idle', (): void => undefined, ''],
+    ['has a write of another writer', (socket: Socket): void => void socket.write('first'), 'first'],
+    ['is corked', (socket: Socket): void => socket.cork(), ''],
+  ])('lets the caller reuse a large chunk at once when the socket %s', async (_name, prepare, before) => {
+    const [dialed, accepted] = await secured();
+    const outbox = new Outbox(accepted, () => undefined);
+    prepare(accepted);
+    for (const chunk of [Buffer.from(BULK), Buffer.from(BULK)]) {
+      outbox.write(chunk);
+      chunk.fill(0);
+    }
+    outbox.end();
+    expect((await buffer(dialed)).equals(Buffer.concat([Buffer.from(before), BULK, BULK]))).toBe(true);
+  });
+
+  it.each([
+    [4, 0],
+    [4, 1],
+    [100, 0],
+  ])('puts a head of %i bytes before a chunk that begins at byte %i of the shared buffer', async (headBytes, start) => {
+    const [[client, source], [dialed, accepted]] = [await plain(), await secured()];
+    const outbox = new Outbox(accepted, () => undefined);
+    const sent: Buffer[] = [];
+    readShared(source, (chunk) => {
+      const head = randomBytes(headBytes);
+      sent.push(Buffer.concat([head, chunk.subarray(start)]));
+      outbox.write(chunk.subarray(start), head);
+      chunk.fill(0);
+    });
+    client.end(BULK);
+    source.on('end', () => outbox.end()).resume();
+    expect((await buffer(dialed)).equals(Buffer.concat(sent))).toBe(true);
   });
 });

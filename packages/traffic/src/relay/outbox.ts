@@ -1,5 +1,7 @@
 import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
 import { acquireBuffer, MAX_BUFFER_BYTES, releaseBuffer } from './buffer-pool.ts';
+import { joinInPlace } from './shared-read.ts';
 
 /** A write of at most this size gets a small buffer of its own when nothing is queued. Most requests and replies take this path. */
 const SMALL_BYTES = 4096;
@@ -18,9 +20,9 @@ interface OutgoingBuffer {
 /**
  * The write queue of one socket.
  *
- * 1. Every byte is copied once, into pooled buffers. The caller may reuse its chunk when `write` returns, and nothing is left to the
- *    garbage collector. (Buffers count as external memory. At 3 Gbit/s V8 would collect them a dozen times a second, which took a
- *    third of all CPU time.)
+ * 1. Every byte is copied once, into pooled buffers, unless TLS can encrypt it at once. The caller may reuse its chunk when `write`
+ *    returns, and nothing is left to the garbage collector. (Buffers count as external memory. At 3 Gbit/s V8 would collect them a dozen
+ *    times a second, which took a third of all CPU time.)
  * 2. The socket has one write at a time; bytes that arrive meanwhile are gathered into the next one.
  * 3. The TLS records that one connection delivers in a row are gathered into one write, which waits at most for the end of the
  *    event-loop turn. Only one outbox gathers at a time, so all streams can use the same few buffers.
@@ -35,7 +37,9 @@ export class Outbox {
   readonly #full: OutgoingBuffer[] = [];
   #filling: OutgoingBuffer | undefined;
   /** The pooled buffer that the socket is writing. Small buffers are not pooled. */
-  #written: OutgoingBuffer | undefined;
+  #written: Buffer | undefined;
+  /** The size of the write in progress, unless it is small. */
+  #writtenBytes = 0;
   #isWriting = false;
   #waitingBytes = 0;
   #wantsDrain = false;
@@ -56,11 +60,7 @@ export class Outbox {
       this.#writeSmall(chunk, head, bytes);
       return true;
     }
-    if (chunk.length <= FULL_RECORD_BYTES && chunk.length >= FULL_RECORD_BYTES - FRAMING_BYTES) Outbox.#gatherIn(this);
-    const expectedBytes = Outbox.#gathering === this ? MAX_BUFFER_BYTES : this.#waitingBytes + bytes;
-    if (head !== undefined) this.#append(head, expectedBytes);
-    this.#append(chunk, expectedBytes);
-    this.#flush();
+    if (!this.#writeWithoutCopy(chunk, head)) this.#writeCopy(chunk, head, bytes);
     if (this.#unsentBytes < HIGH_WATER_BYTES) return true;
     this.#wantsDrain = true;
     return false;
@@ -96,7 +96,7 @@ export class Outbox {
 
   /** A write that the kernel has taken at once does not count, although its callback is still to come. */
   get #unsentBytes(): number {
-    return this.#waitingBytes + Math.min(this.#written?.length ?? 0, this.#socket.writableLength);
+    return this.#waitingBytes + Math.min(this.#writtenBytes, this.#socket.writableLength);
   }
 
   #writeWithPostponed(chunk: Uint8Array, head: Uint8Array | undefined): boolean {
@@ -117,6 +117,27 @@ export class Outbox {
     copy.set(chunk, head?.length ?? 0);
     this.#isWriting = true;
     this.#socket.write(copy, this.#onWritten);
+  }
+
+  /**
+   * Node's TLS has encrypted or copied a chunk by the time that `write` returns, provided that the stream passes it on instead of queueing
+   * it. Returns false, and writes nothing, in all other cases and for chunks that are better gathered.
+   */
+  #writeWithoutCopy(chunk: Uint8Array, head: Uint8Array | undefined): boolean {
+    const socket = this.#socket;
+    if (chunk.length <= FULL_RECORD_BYTES || this.#isWriting || this.#waitingBytes > 0 || !(socket instanceof TLSSocket)) return false;
+    if (socket.connecting || socket.writableLength > 0 || socket.writableCorked > 0) return false;
+    const whole = head === undefined ? chunk : joinInPlace(head, chunk);
+    if (whole !== undefined) this.#startWrite(whole);
+    return whole !== undefined;
+  }
+
+  #writeCopy(chunk: Uint8Array, head: Uint8Array | undefined, bytes: number): void {
+    if (chunk.length <= FULL_RECORD_BYTES && chunk.length >= FULL_RECORD_BYTES - FRAMING_BYTES) Outbox.#gatherIn(this);
+    const expectedBytes = Outbox.#gathering === this ? MAX_BUFFER_BYTES : this.#waitingBytes + bytes;
+    if (head !== undefined) this.#append(head, expectedBytes);
+    this.#append(chunk, expectedBytes);
+    this.#flush();
   }
 
   #append(bytes: Uint8Array, expectedBytes: number): void {
@@ -146,15 +167,21 @@ export class Outbox {
     if (this.#isWriting || (Outbox.#gathering === this && this.#full.length === 0)) return;
     const next = this.#next();
     if (next === undefined) return;
+    this.#written = next.buffer;
+    this.#startWrite(next.buffer.subarray(0, next.length));
+  }
+
+  #startWrite(bytes: Uint8Array): void {
     this.#isWriting = true;
-    this.#written = next;
-    this.#socket.write(next.buffer.subarray(0, next.length), this.#onWritten);
+    this.#writtenBytes = bytes.length;
+    this.#socket.write(bytes, this.#onWritten);
   }
 
   /** The socket has finished a write. After an error the buffer is not reused, because the kernel may still read it. */
   #settle(error: Error | null | undefined): void {
     const done = this.#written;
     this.#written = undefined;
+    this.#writtenBytes = 0;
     this.#isWriting = false;
     if (error) {
       this.#full.length = 0;
@@ -162,7 +189,7 @@ export class Outbox {
       this.#waitingBytes = 0;
       return;
     }
-    if (done !== undefined) releaseBuffer(done.buffer);
+    if (done !== undefined) releaseBuffer(done);
     if (this.#waitingBytes > 0) this.#flush();
     if (!this.#wantsDrain || this.#unsentBytes > LOW_WATER_BYTES) return;
     this.#wantsDrain = false;

@@ -7,8 +7,11 @@ import { type PacedHandle, ReadPacer } from './read-pacer.ts';
  * record of 16 KiB at a time.
  */
 const READ_BYTES = MAX_BUFFER_BYTES - 4;
+/** The room before the shared buffer, for a frame's header or the size of a chunk of HTTP/1.1. */
+const HEAD_ROOM_BYTES = 64;
+const memory = Buffer.allocUnsafeSlow(HEAD_ROOM_BYTES + READ_BYTES);
 /** All sockets of the process share this buffer: reads are synchronous, and no handler keeps the bytes. */
-const shared = Buffer.allocUnsafeSlow(READ_BYTES);
+const shared = memory.subarray(HEAD_ROOM_BYTES);
 
 type ReadCallback = (bytes: number, buffer: Buffer) => boolean;
 
@@ -44,6 +47,17 @@ export function readShared(socket: Socket, onData: (chunk: Buffer) => void): voi
   Reflect.set(socket, slots.buffer, shared);
   Reflect.set(socket, slots.callback, callback);
   handle.useUserBuffer(shared);
+}
+
+/**
+ * Returns the head and the chunk as one buffer without copying the chunk, if the chunk begins the shared buffer. The result is valid for as
+ * long as the chunk.
+ */
+export function joinInPlace(head: Uint8Array, chunk: Uint8Array): Buffer | undefined {
+  const start = HEAD_ROOM_BYTES - head.length;
+  if (start < 0 || chunk.buffer !== shared.buffer || chunk.byteOffset !== shared.byteOffset) return undefined;
+  memory.set(head, start);
+  return memory.subarray(start, HEAD_ROOM_BYTES + chunk.length);
 }
 
 function readSlotsOf(socket: Socket): ReadSlots | undefined {
