@@ -83,6 +83,7 @@ export const TRIALS: Readonly<Record<string, (users: Users) => Promise<void>>> =
     for (const value of ['one', 'two']) {
       await users.put('kv/written/a', value);
       await expectAlways(() => users.get('kv/written/a?raw'), new RegExp(`^200 ${value}`));
+      await expectAlways(() => users.get('kv/written/a?raw&consistent'), new RegExp(`^200 ${value}`));
       await expectAlways(() => users.get('kv/writ?recurse'), new RegExp(btoa(value)));
     }
   },
@@ -112,8 +113,10 @@ export const TRIALS: Readonly<Record<string, (users: Users) => Promise<void>>> =
     const { token, policy } = await users.createReader();
     await users.put('kv/permitted', 'x');
     await expectAlways(() => users.get('kv/permitted', token), /^200/);
+    await expectAlways(() => users.get('kv/permitted?consistent', token), /^200/);
     await users.put(`acl/policy/${policy}`, '', 'DELETE');
     await expectAlways(() => users.get('kv/permitted', token), /^403/);
+    await expectAlways(() => users.get('kv/permitted?consistent', token), /^403/);
   },
   'ends with the default token': async (users) => {
     await users.put('kv/default', 'x');

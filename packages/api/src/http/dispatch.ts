@@ -193,7 +193,14 @@ export class Dispatcher {
 
   async #answer(endpoint: Endpoint, request: ApiRequest, responder: Responder, settings: HttpSettings, startedMs: number): Promise<void> {
     try {
-      const recording = endpoint.routes.get(request.method)?.read === undefined ? undefined : this.#kept.begin(endpoint, request);
+      const isPureRead = endpoint.routes.get(request.method)?.read !== undefined;
+      const confirming = isPureRead ? this.#kept.confirm(request) : undefined;
+      const confirmed = confirming && (await confirming);
+      if (confirmed !== undefined) {
+        if (!responder.isGone) responder.send(confirmed.answer, this.#blocking.isStopping);
+        return;
+      }
+      const recording = isPureRead ? this.#kept.begin(endpoint, request) : undefined;
       const reply = await this.#replyTo(endpoint, request, settings, recording);
       if (responder.isGone) return;
       if (reply.stream !== undefined) {

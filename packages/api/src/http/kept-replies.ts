@@ -37,9 +37,7 @@ export class KeptReplies {
 
   /** Returns the reply that the route would make now, if it is kept. */
   find(message: RequestMessage): KeptReply | undefined {
-    const fits = ({ defaultToken, varies }: KeptReply): boolean =>
-      defaultToken === this.#deps.tokens.get('default') && varies.every(([name, value]) => headerOf(message, name) === value);
-    const kept = this.#answers.use(keyOf(message), fits);
+    const kept = this.#answers.use(keyOf(message), (reply) => this.#fits(reply, message));
     if (kept === undefined) return undefined;
     const lastContactMs = Math.trunc(kept.validity.lastContactMs());
     if (lastContactMs !== kept.lastContactMs) {
@@ -49,12 +47,18 @@ export class KeptReplies {
     return kept;
   }
 
+  /** Resolves with the kept reply to a consistent read, once a quorum has confirmed the leader. `find` never returns such a reply. */
+  confirm({ message, query }: ApiRequest): Promise<KeptReply | undefined> | undefined {
+    if (!query.has('consistent')) return undefined;
+    return this.#answers.useConfirmed(consistentKeyOf(message), (reply) => this.#fits(reply, message));
+  }
+
   /** Returns undefined for a request whose answer is not worth keeping. */
   begin(endpoint: Endpoint, request: ApiRequest): ReplyRecording | undefined {
     const { message, query, target } = request;
-    // The first two wait, and each use of the third is logged.
-    if (query.has('consistent') || query.has('index') || query.has('token')) return undefined;
-    const key = keyOf(message);
+    // The first waits for a change, and each use of the second is logged.
+    if (query.has('index') || query.has('token')) return undefined;
+    const key = query.has('consistent') ? consistentKeyOf(message) : keyOf(message);
     if (!this.#answers.admits(key)) return undefined;
     const reads = new RecordedReads();
     const headersRead = request.recordHeaders();
@@ -74,10 +78,18 @@ export class KeptReplies {
   clear(): void {
     this.#answers.clear();
   }
+
+  #fits({ defaultToken, varies }: KeptReply, message: RequestMessage): boolean {
+    return defaultToken === this.#deps.tokens.get('default') && varies.every(([name, value]) => headerOf(message, name) === value);
+  }
 }
 
 /** No header contains a line break, so the parts cannot be mistaken for each other. */
 function keyOf(message: RequestMessage): string {
   const { headers, url } = message;
   return `${url ?? ''}\n${headerOf(message, 'x-consul-token')}\n${headers.authorization ?? ''}\n${headers['accept-encoding'] ?? ''}`;
+}
+
+function consistentKeyOf(message: RequestMessage): string {
+  return `${keyOf(message)}\nconsistent`;
 }

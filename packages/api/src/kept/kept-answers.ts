@@ -37,6 +37,17 @@ export class KeptAnswers<Answer extends KeptAnswer> {
     return undefined;
   }
 
+  /** Like `use`, for a consistent read: the answer is confirmed by a quorum first. Returns undefined at once when there is none. */
+  useConfirmed(key: string, fits: (answer: Answer) => boolean): Promise<Answer | undefined> | undefined {
+    const answer = this.#answers.get(key);
+    if (answer === undefined || !fits(answer)) return undefined;
+    return answer.validity.confirm?.().then((holds) => {
+      if (holds) return answer;
+      if (this.#answers.peek(key) === answer) this.#answers.delete(key);
+      return undefined;
+    });
+  }
+
   /**
    * Notes a request without a kept answer, and tells whether its answer should be kept. Only a request that has come before is admitted,
    * so that a scan of many keys neither pays for the cache nor empties it.

@@ -33,6 +33,11 @@ export interface Validity {
    * each `true` as a read. After a `false` the holder drops the answer.
    */
   holds(): boolean;
+  /**
+   * Takes the place of `holds` for a consistent read, for which that is always false. It has a quorum confirm the leader, as the read itself
+   * would, and then makes the same checks. It never rejects.
+   */
+  confirm?(): Promise<boolean>;
   /** The present `lastContactMs` of the answer's meta, which is the only part that changes while the answer is valid. */
   lastContactMs(): number;
 }

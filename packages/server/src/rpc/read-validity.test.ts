@@ -1,5 +1,6 @@
 import { type CallOptions, Secret } from '@lictor/protocol';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { noLeader } from '../consensus/errors.ts';
 import { aclCaller } from '../testing/acl.ts';
 import { createGuardedServer, MANAGER } from '../testing/guarded-server.ts';
 
@@ -37,6 +38,19 @@ describe('the validity of a read', () => {
   it('never holds for a consistent read', async () => {
     const { validityOf } = await start();
     expect((await validityOf('a', { query: { consistency: 'consistent' } }))?.holds()).toBe(false);
+  });
+
+  it('is confirmed for a consistent read by a quorum, and shows a write that is applied meanwhile', async () => {
+    const { server, put, validityOf } = await start();
+    const validity = await validityOf('a', { query: { consistency: 'consistent' } });
+    const barrier = vi.spyOn(server.consensus, 'barrier');
+    expect(await validity?.confirm?.()).toBe(true);
+    barrier.mockRejectedValueOnce(noLeader());
+    expect(await validity?.confirm?.()).toBe(false);
+    barrier.mockImplementationOnce(async () => void (await put('a', 'new')));
+    expect(await validity?.confirm?.()).toBe(false);
+    expect(await validity?.confirm?.()).toBe(false);
+    expect(barrier).toHaveBeenCalledTimes(3);
   });
 
   it('ends for a stale read when the server finds that it is far behind', async () => {

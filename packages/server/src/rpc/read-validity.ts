@@ -26,7 +26,7 @@ export interface ReadValidityDeps {
 
 /**
  * The validity of an answer that was evaluated in the same turn. It repeats every check of the read, and replaces only the evaluation by
- * a look at the change clock. A consistent read never passes, because each one needs a quorum of its own.
+ * a look at the change clock. A consistent read passes only in `confirm`, because each one needs a quorum.
  */
 export class ReadValidity implements Validity {
   readonly #deps: ReadValidityDeps;
@@ -46,19 +46,36 @@ export class ReadValidity implements Validity {
   }
 
   holds(): boolean {
-    const { consensus, gate, metrics, store } = this.#deps;
-    if (!store.changeClock.isCurrent(this.#stamp)) return false;
+    const { gate } = this.#deps;
     if (!gate.isOpen(this.#query)) return false;
+    return this.#isUnchanged();
+  }
+
+  async confirm(): Promise<boolean> {
+    // The read that replaces an outdated answer asks a quorum too, so this one does not.
+    if (!this.#deps.store.changeClock.isCurrent(this.#stamp)) return false;
+    try {
+      await this.#deps.gate.confirm(this.#query);
+    } catch {
+      // The read that replaces the answer finds the next leader, or reports that there is none.
+      return false;
+    }
+    return this.#isUnchanged();
+  }
+
+  lastContactMs(): number {
+    return this.#deps.consensus.lastContactMs;
+  }
+
+  #isUnchanged(): boolean {
+    const { consensus, metrics, store } = this.#deps;
+    if (!store.changeClock.isCurrent(this.#stamp)) return false;
     // A follower that is catching up forwards its stale reads.
     if (consensus.isCatchingUp === true) return false;
     if (this.#knownLeader !== (consensus.leaderAddress !== '')) return false;
     if (this.#token !== undefined && !this.#hasSameRights(this.#token)) return false;
     metrics.incrCounter('rpc.query');
     return true;
-  }
-
-  lastContactMs(): number {
-    return this.#deps.consensus.lastContactMs;
   }
 
   #hasSameRights(token: Secret): boolean {
