@@ -6,6 +6,7 @@ export { malformedAnswerText, refusedAnswerBytes } from './malformed-answer.ts';
 export { forwardThrough, requestOutside, tunnelThrough } from './outside-request.ts';
 export { systemRandom } from './random.ts';
 export { proxyAuthorization, webProxyFor } from './web-proxy.ts';
+export { WriteBatch } from './write-batch.ts';
 export { SliceQueue, type TurnBudget, turnBudgetOf } from './time-slicer.ts';
 export { attachSocket, canMoveSockets, type DetachedSocket, detachSocket, isMovable } from './threads/move-socket.ts';
 export { systemThreads, type ThreadData } from './threads/system-threads.ts';

@@ -1,13 +1,13 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
+import { WriteBatch } from '@lictor/base/system';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startTestApi } from '../../testing/http.ts';
 import { sendRaw } from '../../testing/raw-http.ts';
 import type { Responder } from '../exchange.ts';
 import { Answer } from '../reply/answer.ts';
 import { DirectConnection, type DirectOptions } from './connection.ts';
-import { WriteBatch } from './write-batch.ts';
 
 const get = (path: string, fields = ''): string => `GET /v1/${path} HTTP/1.1\r\nHost: h\r\n${fields}\r\n`;
 const put = (key: string, value: string): string =>

@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
+import type { WriteBatch } from '@lictor/base/system';
 import type { Responder, WholeMessage } from '../exchange.ts';
 import type { Answer } from '../reply/answer.ts';
 import { RequestReader } from './request-reader.ts';
-import type { WriteBatch } from './write-batch.ts';
 
 /** Reading pauses when this many bytes wait behind the request that is being answered. */
 const MAX_UNREAD_BYTES = 64 * 1024;

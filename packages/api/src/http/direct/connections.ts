@@ -1,9 +1,9 @@
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
 import { Server as TlsServer } from 'node:tls';
+import { WriteBatch } from '@lictor/base/system';
 import type { Clock } from '@lictor/protocol';
 import { DirectConnection, type DirectOptions } from './connection.ts';
-import { WriteBatch } from './write-batch.ts';
 
 /** Takes the connections of an HTTP or HTTPS server before its parser does, and gives back those that need it. */
 export class DirectConnections {

@@ -16,4 +16,15 @@ describe('a batch of writes', () => {
     await endOfTurn();
     expect(reached()).toBe(100);
   });
+
+  it('calls each deferred writer once, in order', async () => {
+    const batch = new WriteBatch(2);
+    const calls: string[] = [];
+    const writerOf = (name: string) => (): void => void calls.push(name);
+    const first = writerOf('first');
+    for (const writer of [first, writerOf('second'), first, writerOf('third')]) batch.defer(writer);
+    expect(calls).toEqual(['first', 'second']);
+    await endOfTurn();
+    expect(calls).toEqual(['first', 'second', 'third']);
+  });
 });
