@@ -5,6 +5,7 @@ export { hasAt } from './bytes.ts';
 export { coalesce } from './coalesce.ts';
 export { HASH_RANGE, hashText, rehash } from './hash.ts';
 export { type HostPort, joinHostPort, parseHostPort, parseHostPortOr, splitHostPort } from './host-port.ts';
+export { lazyValue } from './lazy-value.ts';
 export * from './ports/index.ts';
 export { flatMapInSteps, mapInSteps, runToEnd, type Steps } from './steps.ts';
 export { type BucketRate, TokenBucket } from './token-bucket.ts';

@@ -1,6 +1,7 @@
 import { BlockList, isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { splitHostPort } from '../host-port.ts';
+import { lazyValue } from '../lazy-value.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -8,9 +9,12 @@ type Environment = Readonly<Record<string, string | undefined>>;
 type Exclusion = (host: string, port: string) => boolean;
 
 const DEFAULT_PORTS: Readonly<Record<string, string>> = { 'http:': '80', 'https:': '443' };
-const LOOPBACK = new BlockList();
-LOOPBACK.addSubnet('127.0.0.0', 8, 'ipv4');
-LOOPBACK.addAddress('::1', 'ipv6');
+const loopback = lazyValue(() => {
+  const list = new BlockList();
+  list.addSubnet('127.0.0.0', 8, 'ipv4');
+  list.addAddress('::1', 'ipv6');
+  return list;
+});
 
 /**
  * The web proxy that a request to `url` goes through, by the machine's HTTP_PROXY, HTTPS_PROXY and NO_PROXY (or the same in lower case),
@@ -57,7 +61,7 @@ function parseProxy(name: string, value: string): URL {
 
 function isExcluded(url: URL, environment: Environment): boolean {
   const host = bare(url.hostname);
-  if (host === 'localhost' || contains(LOOPBACK, host)) return true;
+  if (host === 'localhost' || contains(loopback(), host)) return true;
   const port = url.port || (DEFAULT_PORTS[url.protocol] ?? '');
   const noProxy = environment[variableOf(environment, 'NO_PROXY') ?? ''] ?? '';
   return noProxy.split(',').some((entry) => parseExclusion(entry.trim().toLowerCase())(host, port));

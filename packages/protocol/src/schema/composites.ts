@@ -1,4 +1,4 @@
-import { isObject } from '@lictor/base';
+import { isObject, lazyValue } from '@lictor/base';
 import { closestTo } from '../encoding/closest.ts';
 import { foldKey } from '../encoding/fold-key.ts';
 import { type DecodeContext, DecodeError, descend, type Infer, mismatch, type Schema, typeOf } from './schema.ts';
@@ -27,25 +27,32 @@ export interface ObjectOptions {
 
 /** An object with known fields. Its zero value has every required field at its own zero. */
 export function object<F extends Fields>(fields: F, options: ObjectOptions = {}): ObjectSchema<F> {
-  const names = fieldNames(fields, options);
+  const names = lazyValue(() => fieldNames(fields, options));
+  const described = lazyValue(() => describeFields(fields));
   const ignored = options.ignoresUnknownKeys ?? false;
   const ignoresKey = typeof ignored === 'boolean' ? (): boolean => ignored : (key: string): boolean => ignored.includes(key);
-  const required = Object.entries(fields).filter(([, schema]) => !schema.isOptional);
+  const required = lazyValue(() => Object.entries(fields).filter(([, schema]) => !schema.isOptional));
   const zero = (): ObjectOf<F> => {
     const out: Record<string, unknown> = {};
-    for (const [name, schema] of required) out[name] = schema.zero();
+    for (const [name, schema] of required()) out[name] = schema.zero();
     return out as ObjectOf<F>;
   };
   return {
     goType: 'struct',
-    type: { kind: 'object', fields: describeFields(fields), ...(options.json !== undefined && { json: options.json }) },
+    type: {
+      kind: 'object',
+      get fields() {
+        return described();
+      },
+      ...(options.json !== undefined && { json: options.json }),
+    },
     fields,
     zero,
     decode: (value, context) => {
       if (value === null || value === undefined) return zero();
       const source = unwrapBlock(value, context);
       if (!isObject(source)) throw mismatch(context, value, 'struct');
-      const found = readFields(source, { fields, names, ignoresKey }, context);
+      const found = readFields(source, { fields, names: names(), ignoresKey }, context);
       const out: Record<string, unknown> = {};
       for (const [name, schema] of Object.entries(fields)) {
         if (name in found) out[name] = found[name];

@@ -1,4 +1,4 @@
-import { isObject } from '@lictor/base';
+import { isObject, lazyValue } from '@lictor/base';
 import { type Schema, typeOf } from './schema.ts';
 import type { SchemaType } from './type.ts';
 
@@ -11,8 +11,9 @@ import type { SchemaType } from './type.ts';
  *    later version adds to a stored type must be optional.
  */
 export function guard<T>(schema: Schema<T>): (value: unknown) => value is T {
-  const test = compile(typeOf(schema));
-  return (value): value is T => test(value);
+  const type = typeOf(schema);
+  const test = lazyValue(() => compile(type));
+  return (value): value is T => test()(value);
 }
 
 type Test = (value: unknown) => boolean;

@@ -1,3 +1,5 @@
+import { lazyValue } from '@lictor/base';
+
 /** A request target, parsed once. Routing, authorisation, handlers and logs all use these values, so they cannot disagree. */
 export interface RequestTarget {
   /** The decoded path, from which handlers read names and keys. */
@@ -36,13 +38,13 @@ function decodeKeepingSlashes(escapedPath: string): string {
     .join('%2F');
 }
 
-const UNPRINTABLE = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u;
+const unprintablePattern = lazyValue(() => /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u);
 
 /** False for characters outside of Go's `unicode.IsPrint`, with which Consul refuses a path. */
 export function isPrintablePath(path: string): boolean {
   for (let position = 0; position < path.length; position++) {
     const code = path.charCodeAt(position);
-    if (code > 0x7e) return !UNPRINTABLE.test(path);
+    if (code > 0x7e) return !unprintablePattern().test(path);
     if (code < 0x20) return false;
   }
   return true;

@@ -1,4 +1,6 @@
-const INVISIBLE = /[\p{C}\p{Z}]/u;
+import { lazyValue } from '@lictor/base';
+
+const invisiblePattern = lazyValue(() => /[\p{C}\p{Z}]/u);
 const TYPOGRAPHIC_DASHES = '\u2010\u2011\u2012\u2013\u2014\u2212';
 const TYPOGRAPHIC_QUOTES = '\u2018\u2019\u201A\u201C\u201D\u201E\u00AB\u00BB';
 
@@ -7,7 +9,7 @@ export function showCharacter(text: string, offset: number): string {
   const point = text.codePointAt(offset) ?? 0;
   const character = String.fromCodePoint(point);
   if (character === '\n') return 'line end';
-  return INVISIBLE.test(character) ? `U+${point.toString(16).toUpperCase().padStart(4, '0')}` : JSON.stringify(character);
+  return invisiblePattern().test(character) ? `U+${point.toString(16).toUpperCase().padStart(4, '0')}` : JSON.stringify(character);
 }
 
 /** A hint for characters that word processors, web pages or other languages use where HCL and JSON do not allow them. */
@@ -17,7 +19,7 @@ export function characterHint(character: string | undefined): string | undefined
   if (TYPOGRAPHIC_QUOTES.includes(character)) return 'typographic quotation mark, write a straight one (")';
   if (TYPOGRAPHIC_DASHES.includes(character)) return 'typographic dash, write a plain one (-)';
   if (character === ';' || character === '\0') return 'remove it';
-  if (character === ' ' || !INVISIBLE.test(character)) return undefined;
+  if (character === ' ' || !invisiblePattern().test(character)) return undefined;
   if (/\p{Z}/u.test(character)) return 'a special space, write an ordinary one';
   return /\p{Cf}/u.test(character) ? 'an invisible character, remove it' : undefined;
 }

@@ -1,3 +1,4 @@
+import { lazyValue } from '@lictor/base';
 import { characterHint, guessFormat, showCharacter } from './characters.ts';
 import type { Source } from './source.ts';
 import { readHeredoc, readQuoted } from './strings.ts';
@@ -13,11 +14,11 @@ export type Token =
 const SPACE = /[ \t\r\n]+/y;
 /** A lone CR also ends a line. Otherwise a comment in a file with such line ends would extend to the end of the file. */
 const REST_OF_LINE = /[^\r\n]*/y;
-const IDENTIFIER = /[\p{L}_][\p{L}\p{Nd}_.-]*/uy;
+const identifierPattern = lazyValue(() => /[\p{L}_][\p{L}\p{Nd}_.-]*/uy);
 const HEX = /-?0[xX][0-9a-fA-F]+/y;
 const NUMBER = /-?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?/y;
 /** Text that cannot follow a number, as in `10s`, `1.2.3` or `10.0.0.0/8`. */
-const NUMBER_TAIL = /(?:[\p{L}\p{Nd}_.:%-]|\/\p{Nd})+/uy;
+const numberTailPattern = lazyValue(() => /(?:[\p{L}\p{Nd}_.:%-]|\/\p{Nd})+/uy);
 const PUNCTUATION = '{}[],=';
 
 /** Splits a text into HCL 1 tokens. */
@@ -50,7 +51,7 @@ export class Scanner {
     const match = matchAt(HEX, this.#source.text, offset) ?? matchAt(NUMBER, this.#source.text, offset);
     if (match === undefined) return undefined;
     this.#at = offset + match.length;
-    const tail = matchAt(NUMBER_TAIL, this.#source.text, this.#at);
+    const tail = matchAt(numberTailPattern(), this.#source.text, this.#at);
     if (tail !== undefined) throw this.#source.errorAt(offset, `malformed number ${match + tail}: text needs quotation marks`);
     // Number() does not accept a sign before a base prefix.
     const value = match.startsWith('-') ? -Number(match.slice(1)) : Number(match);
@@ -58,7 +59,7 @@ export class Scanner {
   }
 
   #word(offset: number): Token {
-    const word = matchAt(IDENTIFIER, this.#source.text, offset);
+    const word = matchAt(identifierPattern(), this.#source.text, offset);
     if (word === undefined) throw this.#source.errorAt(offset, explainCharacter(this.#source.text, offset));
     this.#at = offset + word.length;
     if (word === 'true' || word === 'false') return { kind: 'boolean', offset, value: word === 'true' };

@@ -1,3 +1,4 @@
+import { lazyValue } from '@lictor/base';
 import type { Source } from './source.ts';
 
 interface Read {
@@ -19,7 +20,7 @@ const ESCAPES: ReadonlyMap<string, string> = new Map([
 ]);
 const ILLEGAL_ESCAPE = 'illegal char escape: a backslash is written twice';
 const NUMERIC_ESCAPE = /\\(?:x([0-9a-fA-F]{2})|u([0-9a-fA-F]{4})|U([0-9a-fA-F]{8})|([0-7]{3}))/y;
-const HEREDOC_START = /<<(-?)([\p{L}\p{Nd}_]+)\r?\n/uy;
+const heredocStartPattern = lazyValue(() => /<<(-?)([\p{L}\p{Nd}_]+)\r?\n/uy);
 
 /** Reads a quoted string. HCL passes `${...}` through, so quotes and newlines inside it need no escape. */
 export function readQuoted(source: Source, offset: number): Read {
@@ -68,15 +69,15 @@ function readEscape(source: Source, offset: number): Read {
  * Reads a heredoc. `<<END` keeps the lines unchanged; `<<-END` removes the end marker's indentation from each line if all lines have it.
  */
 export function readHeredoc(source: Source, offset: number): Read {
-  HEREDOC_START.lastIndex = offset;
-  const start = HEREDOC_START.exec(source.text);
+  heredocStartPattern().lastIndex = offset;
+  const start = heredocStartPattern().exec(source.text);
   if (start === null) {
     const isConflict = source.text.startsWith('<<<<<<<', offset);
     throw source.errorAt(offset, isConflict ? 'a merge conflict was left in the text' : 'heredoc anchor not found');
   }
   const marker = start[2] ?? '';
   const lines: string[] = [];
-  let at = HEREDOC_START.lastIndex;
+  let at = heredocStartPattern().lastIndex;
   for (;;) {
     const newline = source.text.indexOf('\n', at);
     const lineEnd = newline === -1 ? source.text.length : newline;

@@ -1,0 +1,8 @@
+/**
+ * Returns a function that creates a value at its first call and keeps it, so that a start pays only for the values that it uses. A pattern
+ * with a Unicode class such as `\p{L}` takes half a millisecond to create.
+ */
+export function lazyValue<T extends object>(create: () => T): () => T {
+  let value: T | undefined;
+  return () => (value ??= create());
+}
