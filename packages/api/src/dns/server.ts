@@ -1,6 +1,7 @@
 import { createSocket, type SocketOptions, type Socket as UdpSocket } from 'node:dgram';
 import { lookup } from 'node:dns';
 import { createServer, isIP, isIPv6, type Server, type Socket } from 'node:net';
+import { listenTarget } from '@lictor/base/system';
 import type { Clock, Logger } from '@lictor/protocol';
 import type { DnsHandler } from './handler.ts';
 
@@ -88,7 +89,7 @@ export class DnsServer {
       const server = createServer((socket) => this.#serve(socket));
       server.maxConnections = MAX_TCP_CONNECTIONS;
       server.once('error', reject);
-      server.listen({ host: this.#listen.host, port: this.#listen.port }, () => {
+      server.listen(listenTarget(this.#listen), () => {
         server.off('error', reject);
         server.on('error', (error) => this.#deps.logger.error('dns: tcp listener error', { error: error.message }));
         resolve(server);

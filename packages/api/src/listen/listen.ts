@@ -2,13 +2,14 @@ import { once } from 'node:events';
 import { chmodSync, rmSync, statSync } from 'node:fs';
 import type { AddressInfo, Server } from 'node:net';
 import { joinHostPort } from '@lictor/base';
+import { listenTarget } from '@lictor/base/system';
 import type { ListenAddress } from '@lictor/config';
 import { LictorError } from '@lictor/protocol';
 
 /** @returns the address, with the real port in place of 0. @throws LictorError `unavailable` when it cannot be bound */
 export async function listenOn(server: Server, address: ListenAddress): Promise<ListenAddress> {
   if ('socketPath' in address) removeStaleSocket(address.socketPath);
-  server.listen('socketPath' in address ? { path: address.socketPath } : { ...address });
+  server.listen('socketPath' in address ? { path: address.socketPath } : listenTarget(address));
   await once(server, 'listening').catch((error: NodeJS.ErrnoException) => Promise.reject(listenError(error, address)));
   server.on('error', () => undefined);
   if ('host' in address) return { host: address.host, port: (server.address() as AddressInfo).port };
