@@ -5,7 +5,7 @@ set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 tag=${1:-lictor:dev}
 cli=$root/packages/cli
-[ -e "$cli/dist/bundle/lictor.js" ] || "$root/node_modules/.bin/node" "$root/scripts/bundle.mjs"
+[ -e "$cli/dist/bundle/lictor.cjs" ] || "$root/node_modules/.bin/node" "$root/scripts/bundle.mjs"
 
 context=$(mktemp -d)
 trap 'rm -rf "$context"' EXIT

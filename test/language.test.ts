@@ -14,7 +14,7 @@ interface Source {
 const sources: readonly Source[] = ['packages', 'test', 'scripts'].flatMap((folder) =>
   readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' })
     .map((name) => join(folder, name))
-    .filter((path) => /\.(?:tsx?|mjs)$/.test(path) && !/(?:^|\/)(?:node_modules|dist)\//.test(path))
+    .filter((path) => /\.(?:tsx?|[cm]js)$/.test(path) && !/(?:^|\/)(?:node_modules|dist)\//.test(path))
     .map((path) => {
       const text = readFileSync(join(ROOT, path), 'utf8');
       return { path, text, comments: commentsOf(text) };

@@ -6,7 +6,7 @@ import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { findPinnedNode, isNodeNewEnough, MINIMUM_VERSION } from '../../packages/cli/bin/pinned-node.mjs';
+import { findPinnedNode, isNodeNewEnough, MINIMUM_VERSION } from '../../packages/cli/bin/pinned-node.cjs';
 import { onPackageManagerGone } from './processes.mjs';
 
 export const ROOT = fileURLToPath(new URL('../..', import.meta.url));

@@ -47,7 +47,7 @@ describe('bin/lictor', () => {
   it('uses the Node in LICTOR_NODE', () => {
     const fake = join(folder, 'node');
     writeFileSync(fake, '#!/bin/sh\necho "fake node: $*"\n', { mode: 0o755 });
-    expect(start(WRAPPER, ['version'], { env: { ...env, LICTOR_NODE: fake } }).stdout).toMatch(/^fake node: .*lictor\.mjs version\n$/);
+    expect(start(WRAPPER, ['version'], { env: { ...env, LICTOR_NODE: fake } }).stdout).toMatch(/^fake node: .*lictor\.cjs version\n$/);
   });
 
   it('replaces itself by the process that it starts, so that signals reach it', async () => {
@@ -99,7 +99,7 @@ describe('under a Node that is too old', () => {
   const entry = join(folder, 'installed/node_modules/@lictor/cli/bin/lictor.mjs');
   cpSync(fileURLToPath(new URL('../bin', import.meta.url)), join(entry, '..'), { recursive: true });
   mkdirSync(join(entry, '../../dist/bundle'), { recursive: true });
-  writeFileSync(join(entry, '../../dist/bundle/lictor.js'), '');
+  writeFileSync(join(entry, '../../dist/bundle/lictor.cjs'), '');
 
   it('names the required version when npm installed none', () => {
     const { code, stderr } = start(process.execPath, [entry, 'version'], { env: environment });
@@ -116,14 +116,14 @@ describe('under a Node that is too old', () => {
       [join(entry, '../lictor'), ['version']],
       [process.execPath, [entry, 'version']],
     ] as const)
-      expect(start(program, args, { env: environment }).stdout).toMatch(/^pinned node: .*lictor\.mjs version\n$/);
+      expect(start(program, args, { env: environment }).stdout).toMatch(/^pinned node: .*lictor\.cjs version\n$/);
   });
 });
 
 describe('the pinned Node', () => {
   it('is searched for in the same packages by the shell and by Node', () => {
     const packages = (file: string) => [...new Set(readFileSync(file, 'utf8').match(/node-[a-z0-9-]+\/bin\/node(\.exe)?/g))].sort();
-    expect(packages(WRAPPER)).toEqual(packages(join(WRAPPER, '../pinned-node.mjs')));
+    expect(packages(WRAPPER)).toEqual(packages(join(WRAPPER, '../pinned-node.cjs')));
   });
 });
 

@@ -18,7 +18,7 @@ const PORTS = ['http', 'dns', 'grpc', 'grpc-tls', 'server', 'serf-lan', 'serf-wa
 const LONE = ['-hcl=disable_coordinates = true'];
 
 const folder = mkdtempSync(join(tmpdir(), 'lictor-bundle-'));
-const entry = join(folder, 'bundle', 'lictor.js');
+const entry = join(folder, 'bundle', 'lictor.cjs');
 let agent: TestProcess | undefined;
 let httpAddress: string;
 

@@ -1,11 +1,11 @@
 // Decides which Node may run Lictor. This file itself must run on Node 20, with nothing installed.
-import { dirname, join } from 'node:path';
+'use strict';
 
-// An `import` of `node:fs` would load streams, promises and readline with it. Node has `getBuiltinModule` since 20.16.
-export const { existsSync } = process.getBuiltinModule?.('node:fs') ?? (await import('node:fs'));
+const { existsSync } = require('node:fs');
+const { dirname, join } = require('node:path');
 
 const MINIMUM = [24, 17];
-export const MINIMUM_VERSION = MINIMUM.join('.');
+const MINIMUM_VERSION = MINIMUM.join('.');
 
 /** The npm package of each platform that carries the pinned Node, and its binary in it. `bin/lictor` has the same list for shells. */
 const PACKAGES = {
@@ -20,7 +20,7 @@ const PACKAGES = {
 const GLIBC_LOADERS = { 'linux-arm64': '/lib/ld-linux-aarch64.so.1', 'linux-x64': '/lib64/ld-linux-x86-64.so.2' };
 
 /** @returns the pinned Node that is installed for `folder` or a folder above it, if this machine can run it */
-export function findPinnedNode(folder) {
+function findPinnedNode(folder) {
   const platform = `${process.platform}-${process.arch}`;
   const binary = PACKAGES[platform];
   const loader = GLIBC_LOADERS[platform];
@@ -33,7 +33,9 @@ export function findPinnedNode(folder) {
 }
 
 /** Whether the Node that runs this file may run Lictor. */
-export function isNodeNewEnough() {
+function isNodeNewEnough() {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   return major > MINIMUM[0] || (major === MINIMUM[0] && minor >= MINIMUM[1]);
 }
+
+module.exports = { findPinnedNode, isNodeNewEnough, MINIMUM_VERSION };
