@@ -16,8 +16,8 @@ const OUTPUT = process.argv[2] === undefined ? join(PACKAGES, 'cli', 'dist', 'bu
 const RAFT_MANIFEST = join(PACKAGES, 'raft', 'package.json');
 const CLI = join(PACKAGES, 'cli', 'src');
 
-/** The files that Node itself loads, for the process and for a worker thread. */
-const ENTRIES = { lictor: join(CLI, 'loader', 'main.ts'), 'thread-main': join(CLI, 'loader', 'thread-main.ts') };
+/** The files that Node itself loads, for the process and for a worker thread. CommonJS starts sooner, but has no top-level `await`. */
+const ENTRIES = { 'lictor.cjs': join(CLI, 'loader', 'main.ts'), 'thread-main.js': join(CLI, 'loader', 'thread-main.ts') };
 /**
  * The entries of each program, by the names of their files in the bundle. Programs are built separately: one build would cut the agent into
  * a hundred chunks, because other commands use parts of it, and finding and linking those would take a third of its start. Programs share no
@@ -33,6 +33,8 @@ const PROGRAMS = {
 };
 /** Packages that are loaded when their first export is read, each with a package of ours that depends on it. */
 const LAZY_PACKAGES = { '@grpc/grpc-js': 'server', level: 'raft', pino: 'client-agent', 'tar-stream': 'server' };
+/** Exports of lazy packages that are copied into the bundle, so that a table of such constants does not load the package. */
+const COPIED_EXPORTS = { '@grpc/grpc-js': ['status'] };
 /** Built-in modules that are loaded when their first export is read. Each takes from 1 to 15 ms, and most commands use none of them. */
 const LAZY_BUILTINS =
   /^node:(child_process|crypto|dns|dns\/promises|fs\/promises|http2|https|inspector\/promises|readline|tls|tty|worker_threads|zlib)$/;
@@ -75,7 +77,10 @@ process.stdout.write(
 );
 
 function buildEntry([name, file]) {
-  return build({ input: { [name]: file }, plugins: [builtinsWithoutImports()] }, {});
+  return build(
+    { input: file, plugins: [builtinsWithoutImports()] },
+    { entryFileNames: name, format: name.endsWith('.cjs') ? 'cjs' : 'esm', strict: true },
+  );
 }
 
 function buildProgram(program) {
@@ -182,8 +187,11 @@ function lazyImports() {
       handler(id) {
         const source = id.slice(id.indexOf(':') + 1);
         const isBuiltin = LAZY_BUILTINS.test(source);
-        const names = Object.keys(requireFrom(LAZY_PACKAGES[source] ?? 'cli')(source)).filter((name) => name !== 'default');
-        if (id.startsWith(FACADE)) return `export { ${names.join(', ')} } from ${JSON.stringify(GETTERS + source)};`;
+        const exported = requireFrom(LAZY_PACKAGES[source] ?? 'cli')(source);
+        const copied = COPIED_EXPORTS[source] ?? [];
+        const names = Object.keys(exported).filter((name) => name !== 'default' && !copied.includes(name));
+        const copies = copied.map((name) => `export const ${name} = ${JSON.stringify(exported[name])};`).join('');
+        if (id.startsWith(FACADE)) return `export { ${names.join(', ')} } from ${JSON.stringify(GETTERS + source)};${copies}`;
         const real = isBuiltin ? `process.getBuiltinModule('${source}')` : `${SCOPE}.load('./${basename(source)}.js').default`;
         return `let loaded;
           for (const name of '${names.join(' ')}'.split(' '))

@@ -12,6 +12,7 @@ import { Secret, silentMetrics } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
 import { MemoryLogger } from '@lictor/protocol/testing';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { HttpsIdentity } from '../contracts/index.ts';
 import { type GrpcPortsDeps, openGrpcPorts } from './ports.ts';
 
 const host = '127.0.0.1';
@@ -86,6 +87,25 @@ describe('the gRPC ports', () => {
     const httpsIdentity = { current: () => ({ certPem: cert, keyPem: new Secret(key), caPems: [] }), onChange: () => () => undefined };
     const { greeting } = await open({ grpc: { ...DEFAULTS, useAutoCert } }, { httpsIdentity });
     expect(await greeting('issued')).toBe(useAutoCert ? 'agent' : '');
+  });
+
+  it('serve the service that has a name of its own while they have no certificate', async () => {
+    const context = createSecureContext(await pairFor('peering'));
+    const sniService = {
+      secureContextFor: (name: string) => (name === 'peering' ? context : undefined),
+      accept: (socket: Socket) => void socket.end('peering'),
+    };
+    const { greeting } = await open({}, { sniService });
+    expect([await greeting('peering'), await greeting('server')]).toEqual(['peering', '']);
+  });
+
+  it('take a certificate that is issued after they have opened', async () => {
+    const { cert, key } = await pairFor('issued');
+    const httpsIdentity = { current: vi.fn<HttpsIdentity['current']>(), onChange: () => () => undefined };
+    const { greeting, reload } = await open({ grpc: { ...DEFAULTS, useAutoCert: true } }, { httpsIdentity });
+    httpsIdentity.current.mockReturnValue({ certPem: cert, keyPem: new Secret(key), caPems: [] });
+    reload();
+    expect(await greeting('issued')).toBe('agent');
   });
 
   it('let callers without a trusted certificate reach only the service that has a name of its own (CVE-2026-101916)', async () => {

@@ -1,4 +1,11 @@
-import { createServer, type SecureContext, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
+import { createServer, type Server } from 'node:net';
+import {
+  createServer as createTlsServer,
+  type SecureContext,
+  type SecureContextOptions,
+  type Server as TlsServer,
+  type TLSSocket,
+} from 'node:tls';
 import type { AgentTlsStore, RuntimeConfig } from '@lictor/config';
 import { loadTlsFiles, secureContextOptions, type TlsMaterial } from '@lictor/pki/tls';
 import { type Clock, type Logger, Secret } from '@lictor/protocol';
@@ -29,7 +36,7 @@ const HANDSHAKE_TIMEOUT_MS = 10_000;
 
 /** The server of `ports.grpc_tls`. While it has no certificate, only handshakes for the `SniService` succeed. */
 export function createTlsPort(deps: TlsPortDeps, accept: (socket: TLSSocket) => void): Server {
-  const { config, clock, logger, httpsIdentity, sniService } = deps;
+  const { config, clock, logger, httpsIdentity } = deps;
   const { verifyIncoming } = config().grpc.tls;
   let files: TlsMaterial = { caPems: [], certPem: '', keyPem: new Secret('') };
   const loadContext = (): SecureContextOptions => {
@@ -42,15 +49,34 @@ export function createTlsPort(deps: TlsPortDeps, accept: (socket: TLSSocket) => 
     const issued = useAutoCert && files.certPem === '' ? httpsIdentity?.current() : undefined;
     return secureContextOptions(tls, issued === undefined ? files : { ...issued, caPems: [...files.caPems, ...issued.caPems] });
   };
-  const server = createServer({
-    ...loadContext(),
+  let context = loadContext();
+  const open = (): TlsServer => createHandshaker(context, { verifyIncoming, sniService: deps.sniService }, accept);
+  // Most servers have this port open and never use it, so without a certificate TLS is set up for the first connection.
+  let handshaker = context.cert === undefined ? undefined : open();
+  const server = createServer({ noDelay: true }, (socket) => void (handshaker ??= open()).emit('connection', socket));
+  const renew = (): void => {
+    context = loadContext();
+    if (handshaker !== undefined) handshaker.setSecureContext(context);
+    else if (context.cert !== undefined) handshaker = open();
+  };
+  for (const source of [deps.tls, httpsIdentity]) if (source !== undefined) server.once('close', source.onChange(renew));
+  return server;
+}
+
+/** Creates a TLS server that does not listen. It shakes hands on the connections that it is given, and passes the authorised ones on. */
+function createHandshaker(
+  context: SecureContextOptions,
+  { verifyIncoming, sniService }: { readonly verifyIncoming: boolean } & Pick<TlsPortDeps, 'sniService'>,
+  accept: (socket: TLSSocket) => void,
+): TlsServer {
+  const server = createTlsServer({
+    ...context,
     ALPNProtocols: ['h2'],
     SNICallback: (name, done) => done(null, sniService?.secureContextFor(name)),
     requestCert: verifyIncoming,
     // The server name decides whether a certificate is required, so the check follows the handshake.
     rejectUnauthorized: false,
     handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
-    noDelay: true,
   });
   server.on('tlsClientError', (_error, socket) => socket.destroy());
   server.on('secureConnection', (socket) => {
@@ -60,7 +86,5 @@ export function createTlsPort(deps: TlsPortDeps, accept: (socket: TLSSocket) => 
     else if (!verifyIncoming || (socket.authorized && socket.getPeerX509Certificate() !== undefined)) accept(socket);
     else socket.destroy();
   });
-  const renew = (): void => server.setSecureContext(loadContext());
-  for (const source of [deps.tls, httpsIdentity]) if (source !== undefined) server.once('close', source.onChange(renew));
   return server;
 }

@@ -46,6 +46,15 @@ describe('CodeCache', () => {
     expect(readdirSync(folder)).toHaveLength(1);
   });
 
+  it('keeps the code of a script that is loaded after the start in another file', () => {
+    const { script, folder } = savedScript();
+    const cache = new CodeCache(folder);
+    cache.endStart();
+    cache.compile(script);
+    cache.save('agent');
+    expect(readdirSync(folder)).toHaveLength(2);
+  });
+
   it('runs the new text of a script that was replaced by one of the same length', () => {
     const { script, folder } = savedScript();
     writeFileSync(`${script}.new`, '"new"');

@@ -40,6 +40,7 @@ export function codeCacheFolder(env: NodeJS.ProcessEnv): string | undefined {
 export class CodeCache {
   readonly #folder: string;
   readonly #entries: Entry[] = [];
+  #suffix = '';
 
   constructor(folder: string) {
     this.#folder = folder;
@@ -51,11 +52,19 @@ export class CodeCache {
     const { ino, size, ctimeMs } = statSync(filename);
     const stamp = `${ino} ${size} ${ctimeMs}`;
     // The hash keeps the files of several installations apart.
-    const file = join(this.#folder, `${basename(filename)}-${hashText(filename).toString(16)}`);
+    const file = join(this.#folder, `${basename(filename)}-${hashText(filename).toString(16)}${this.#suffix}`);
     const found = readCode(file, stamp);
     const script = new Script(readFileSync(filename, 'utf8'), { filename, cachedData: found?.code });
     this.#entries.push({ script, file, stamp, uses: found === undefined || script.cachedDataRejected === true ? [] : found.uses });
     return script;
+  }
+
+  /**
+   * Gives the scripts that are compiled from now on files of their own. An agent changes a flag of V8 once it has started, and V8 refuses code
+   * that was compiled under other flags. Agents that load one script early and late would otherwise replace each other's file.
+   */
+  endStart(): void {
+    this.#suffix = '-late';
   }
 
   /**

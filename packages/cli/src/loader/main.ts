@@ -11,4 +11,7 @@ process.once('exit', (code) => {
 });
 
 const { main } = new ChunkLoader(import.meta.url, cache).load('./process.js') as typeof import('../process.ts');
-await main(() => cache?.save(`${command} started`));
+void main(() => {
+  cache?.save(`${command} started`);
+  cache?.endStart();
+});

@@ -1,5 +1,5 @@
 import { fstatSync, write } from 'node:fs';
-import { WriteStream as TerminalStream } from 'node:tty';
+import type { WriteStream as TerminalStream } from 'node:tty';
 import { messageOf } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
 import type { Clock } from '@lictor/protocol';
@@ -16,7 +16,7 @@ const NO_LISTENER: LossListener = { onFailed: () => undefined, onRecovered: () =
 export function createStreamWriter(fileDescriptor: 1 | 2, listener: LossListener = NO_LISTENER): LogWriter {
   if (isFile(fileDescriptor)) return new LineQueue((lines) => writeAll(fileDescriptor, lines.join('')), listener);
   const stream = fileDescriptor === 1 ? process.stdout : process.stderr;
-  if (stream instanceof TerminalStream) stopBlocking(stream);
+  if (stream.isTTY) stopBlocking(stream);
   return createBoundedWriter(stream, listener);
 }
 

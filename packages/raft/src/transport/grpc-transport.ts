@@ -26,6 +26,9 @@ export interface GrpcTransportOptions {
   readonly clientCredentials?: (address: string, id: NodeId) => grpc.ChannelCredentials;
 }
 
+/** The transport only adds its service to the server, so the caller may pass one that is not created yet. */
+type Options = Omit<GrpcTransportOptions, 'server'> & { readonly server: Pick<grpc.Server, 'addService'> };
+
 export interface GrpcTransportDeps {
   readonly clock: Clock;
   readonly logger: Logger;
@@ -70,14 +73,14 @@ const CHANNEL_OPTIONS: grpc.ChannelOptions = {
  * not wait behind it. Callers receive UNAVAILABLE before `start` and after `stop`.
  */
 export class GrpcTransport implements Transport {
-  readonly #options: GrpcTransportOptions;
+  readonly #options: Options;
   readonly #deps: GrpcTransportDeps;
   readonly #peers = new Map<NodeId, Peer>();
   /** A function for each open call that ends it. */
   readonly #calls = new Set<() => void>();
   #handler: TransportHandler | undefined;
 
-  constructor(options: GrpcTransportOptions, deps: GrpcTransportDeps) {
+  constructor(options: Options, deps: GrpcTransportDeps) {
     this.#options = options;
     this.#deps = deps;
     options.server.addService(

@@ -67,10 +67,12 @@ export class GrpcNetwork implements ClusterNetwork {
         : new RpcTls(network.tls.options, network.tls.material ?? loadRpcTlsFiles(network.tls.files, deps, network.tls.options));
     if (this.#tls !== undefined) this.admission = this.#tls;
     this.#gateways = deps.federation && createGatewayLinks(deps.federation, this.#tls, deps);
-    const outgoing = this.#tls?.channelCredentials ?? grpc.credentials.createInsecure();
+    const outgoing = (): grpc.ChannelCredentials => this.#tls?.channelCredentials ?? grpc.credentials.createInsecure();
     this.#rpc = new RpcListener({ host: network.rpcHost, port: network.rpcPort, ...incomingOf(this.#tls), ...network.limits }, deps);
+    // Only a server that bootstraps by itself may stay alone. Any other would load grpc-js in the middle of its first election.
+    if (!config.isBootstrap) this.#rpc.server.open();
     this.#heartbeats = new GrpcHeartbeatTransport(deps.clock, outgoing);
-    this.#client = new ServerRpcClient({ credentials: () => outgoing }, deps);
+    this.#client = new ServerRpcClient({ credentials: outgoing }, deps);
     this.remote = this.#routed(this.#client);
     const transport: HeartbeatTransport = {
       exchange: (address, heartbeat) => this.#heartbeats.exchange(this.#routeTo(address), heartbeat),

@@ -35,7 +35,7 @@ type HeartbeatCall = grpc.ServerUnaryCall<Buffer, Buffer>;
 
 /** Answers heartbeats on a server's RPC port. `refusal` returns why a caller may not act as a server, or undefined when it may. */
 export function addHeartbeatService(
-  server: grpc.Server,
+  server: Pick<grpc.Server, 'addService'>,
   answer: (heartbeat: ServerHeartbeat) => ServerHeartbeat,
   refusal: (call: HeartbeatCall) => string | undefined = () => undefined,
 ): void {
@@ -58,10 +58,10 @@ export function addHeartbeatService(
 /** Sends heartbeats over gRPC, with one channel to each address. */
 export class GrpcHeartbeatTransport implements HeartbeatTransport {
   readonly #clock: Clock;
-  readonly #credentials: grpc.ChannelCredentials;
+  readonly #credentials: () => grpc.ChannelCredentials;
   readonly #clients = new LRUCache<string, grpc.Client>({ max: MAX_CLIENTS, dispose: (client) => client.close() });
 
-  constructor(clock: Clock, credentials: grpc.ChannelCredentials) {
+  constructor(clock: Clock, credentials: () => grpc.ChannelCredentials) {
     this.#clock = clock;
     this.#credentials = credentials;
   }
@@ -88,7 +88,7 @@ export class GrpcHeartbeatTransport implements HeartbeatTransport {
   #client(address: string): grpc.Client {
     const known = this.#clients.get(address);
     if (known !== undefined) return known;
-    const client = new grpc.Client(address, this.#credentials, CHANNEL_OPTIONS);
+    const client = new grpc.Client(address, this.#credentials(), CHANNEL_OPTIONS);
     this.#clients.set(address, client);
     return client;
   }

@@ -6,7 +6,7 @@ import type { Clock } from '@lictor/protocol';
 import { peeringServerName } from '@lictor/protocol/internal';
 import { GRPC_CHANNEL_OPTIONS } from '@lictor/raft/internal';
 import type { ClusterIdentity } from '../state/tables/peerings.ts';
-import { RpcChannelCredentials } from '../tls/outgoing.ts';
+import { createRpcChannelCredentials } from '../tls/outgoing.ts';
 import type { DialPeer } from './context.ts';
 import { MAX_MESSAGE_BYTES } from './limits.ts';
 
@@ -31,7 +31,7 @@ export function createGrpcDial(clock: Clock): DialPeer {
       checkServerIdentity: (_host: string, shown: PeerCertificate) => identityError(shown, cluster),
     };
     const context = new Trust({ caPems: cluster.RootPEMs }).secureContext();
-    const credentials = new RpcChannelCredentials(peeringServerName(cluster.Datacenter, cluster.TrustDomain), verify, () => context);
+    const credentials = createRpcChannelCredentials(peeringServerName(cluster.Datacenter, cluster.TrustDomain), verify, () => context);
     // Without `dns:`, grpc-js would read a host named `unix` as a URI scheme.
     const client = new Client(`dns:///${address}`, credentials, CHANNEL_OPTIONS);
     const call = client.makeBidiStreamRequest(

@@ -1,9 +1,12 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { ConnectionInjector } from '@grpc/grpc-js';
 import { joinHostPort } from '@lictor/base';
+import { listenTarget } from '@lictor/base/system';
 import { LictorError } from '@lictor/protocol';
 import { ENROLL_PREFACE } from './protocol.ts';
 import type { ServerRpcDeps } from './types.ts';
+
+export type ConnectionReceiver = Pick<ConnectionInjector, 'injectConnection'>;
 
 export interface ConnectionMuxOptions {
   readonly host: string;
@@ -13,12 +16,12 @@ export interface ConnectionMuxOptions {
   /** The number of connections from one address; 0 for no limit. */
   readonly maxConnectionsPerClient: number;
   /** The receivers of connections that begin with a TLS handshake and with plain text. Without a receiver such connections are refused. */
-  readonly tls: ConnectionInjector | undefined;
-  readonly plain: ConnectionInjector | undefined;
+  readonly tls: ConnectionReceiver | undefined;
+  readonly plain: ConnectionReceiver | undefined;
   /**
    * The receiver of connections that begin with `ENROLL_PREFACE`, which gets them without that byte. Without a receiver they are refused.
    */
-  readonly enroll?: ConnectionInjector | undefined;
+  readonly enroll?: ConnectionReceiver | undefined;
 }
 
 /** The first byte of a TLS handshake record (RFC 8446 section 5.1). HTTP/2 in plain text begins with a `P`. */
@@ -55,7 +58,7 @@ export class ConnectionMux {
       this.#server.once('error', (error) => {
         reject(new LictorError('unavailable', `listen tcp ${joinHostPort(host, port)}: ${error.message}`, { cause: error }));
       });
-      this.#server.listen({ host, port }, () => {
+      this.#server.listen(listenTarget({ host, port }), () => {
         this.#server.removeAllListeners('error');
         this.#server.on('error', (error) => this.#deps.logger.error('the RPC listener failed', { error }));
         const address = this.#server.address();

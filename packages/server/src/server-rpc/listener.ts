@@ -1,6 +1,7 @@
 import * as grpc from '@grpc/grpc-js';
 import { GRPC_SERVER_OPTIONS } from '@lictor/raft';
-import { ConnectionMux } from './connection-mux.ts';
+import { ConnectionMux, type ConnectionReceiver } from './connection-mux.ts';
+import { LazyServer } from './lazy-server.ts';
 import type { ServerRpcDeps } from './types.ts';
 
 export interface RpcListenerOptions {
@@ -31,9 +32,9 @@ const MAX_ENROLL_STREAMS = 2;
 
 /** The RPC port, with one gRPC server for Raft, heartbeats and calls. Services are added before `start`. */
 export class RpcListener {
-  readonly server: grpc.Server;
+  readonly server: LazyServer;
   /** Serves callers without a client certificate. It is a server of its own, so that they can reach only services that were added to it. */
-  readonly enrollServer: grpc.Server;
+  readonly enrollServer: LazyServer;
   readonly #options: RpcListenerOptions;
   readonly #deps: ServerRpcDeps;
   #mux: ConnectionMux | undefined;
@@ -41,8 +42,8 @@ export class RpcListener {
   constructor(options: RpcListenerOptions, deps: ServerRpcDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.server = new grpc.Server({ ...GRPC_SERVER_OPTIONS, 'grpc.max_concurrent_streams': MAX_STREAMS });
-    this.enrollServer = new grpc.Server({ ...GRPC_SERVER_OPTIONS, 'grpc.max_concurrent_streams': MAX_ENROLL_STREAMS });
+    this.server = new LazyServer({ ...GRPC_SERVER_OPTIONS, 'grpc.max_concurrent_streams': MAX_STREAMS });
+    this.enrollServer = new LazyServer({ ...GRPC_SERVER_OPTIONS, 'grpc.max_concurrent_streams': MAX_ENROLL_STREAMS });
   }
 
   /**
@@ -51,16 +52,15 @@ export class RpcListener {
    */
   start(): Promise<number> {
     const { host, port, credentials, enrollCredentials, acceptsPlain = false, handshakeTimeoutMs, maxConnectionsPerClient } = this.#options;
-    const insecure = credentials === undefined || acceptsPlain ? grpc.ServerCredentials.createInsecure() : undefined;
     const mux = new ConnectionMux(
       {
         host,
         port,
         handshakeTimeoutMs: handshakeTimeoutMs ?? HANDSHAKE_TIMEOUT_MS,
         maxConnectionsPerClient: maxConnectionsPerClient ?? MAX_CONNECTIONS_PER_CLIENT,
-        tls: credentials === undefined ? undefined : this.server.createConnectionInjector(credentials),
-        enroll: enrollCredentials === undefined ? undefined : this.enrollServer.createConnectionInjector(enrollCredentials),
-        plain: insecure === undefined ? undefined : this.server.createConnectionInjector(insecure),
+        tls: credentials === undefined ? undefined : this.server.open().createConnectionInjector(credentials),
+        enroll: enrollCredentials === undefined ? undefined : this.enrollServer.open().createConnectionInjector(enrollCredentials),
+        plain: credentials === undefined || acceptsPlain ? plainReceiver(this.server) : undefined,
       },
       this.#deps,
     );
@@ -71,13 +71,24 @@ export class RpcListener {
   /** Accepts no further connection at once; calls in progress have `graceMs` to finish before their connections are closed. */
   async stop(graceMs: number): Promise<void> {
     const timer = this.#deps.clock.setTimer(graceMs, () => {
-      this.server.forceShutdown();
-      this.enrollServer.forceShutdown();
+      this.server.opened?.forceShutdown();
+      this.enrollServer.opened?.forceShutdown();
       this.#mux?.destroyConnections();
     });
     // grpc-js calls back too early for injected connections, and never for some broken ones, so the mux tells when all have closed.
-    for (const server of [this.server, this.enrollServer]) server.tryShutdown(() => undefined);
+    for (const server of [this.server, this.enrollServer]) server.opened?.tryShutdown(() => undefined);
     await this.#mux?.close();
     timer.cancel();
   }
+}
+
+/** Opens the server for its first connection in plain text. */
+function plainReceiver(server: LazyServer): ConnectionReceiver {
+  let injector: ConnectionReceiver | undefined;
+  return {
+    injectConnection: (socket) => {
+      injector ??= server.open().createConnectionInjector(grpc.ServerCredentials.createInsecure());
+      injector.injectConnection(socket);
+    },
+  };
 }

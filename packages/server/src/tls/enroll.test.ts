@@ -33,7 +33,7 @@ async function listen(options = EVERYTHING_VERIFIED): Promise<{ readonly tls: Rp
   const tls = new RpcTls(options, server);
   const { serverCredentials, enrollCredentials } = tls;
   const listener = new RpcListener({ host: '127.0.0.1', port: 0, credentials: serverCredentials, enrollCredentials }, QUIET);
-  const add = (to: grpc.Server, name: string, more: Parameters<typeof createServerRpcService>[0]): void => {
+  const add = (to: RpcListener['server'], name: string, more: Parameters<typeof createServerRpcService>[0]): void => {
     const { definition, implementation } = createServerRpcService(more, () => Promise.resolve(name), QUIET);
     to.addService(definition, implementation);
   };

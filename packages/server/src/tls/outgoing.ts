@@ -21,7 +21,7 @@ export function outgoingCredentials(options: RpcTlsOptions, context: () => Secur
   const checkServerIdentity = (_host: string, certificate: PeerCertificate): Error | undefined =>
     options.verifyServerHostname ? serverNameError(certificate, serverName) : undefined;
   const asked = node === undefined ? serverName : `${node}.${serverName}`;
-  return new RpcChannelCredentials(asked.toLowerCase(), { checkServerIdentity, rejectUnauthorized: true }, context);
+  return createRpcChannelCredentials(asked.toLowerCase(), { checkServerIdentity, rejectUnauthorized: true }, context);
 }
 
 /**
@@ -32,7 +32,7 @@ export function enrollCredentials(options: RpcTlsOptions, context: () => SecureC
   const serverName = serverNameOf(options.datacenter, options.domain);
   const checkServerIdentity = (_host: string, certificate: PeerCertificate): Error | undefined =>
     isVerified && options.verifyServerHostname ? serverNameError(certificate, serverName) : undefined;
-  return new RpcChannelCredentials(serverName, { checkServerIdentity, rejectUnauthorized: isVerified }, context, ENROLL);
+  return createRpcChannelCredentials(serverName, { checkServerIdentity, rejectUnauthorized: isVerified }, context, ENROLL);
 }
 
 /** @throws LictorError `invalid-argument` when there is no CA to verify servers by */
@@ -59,47 +59,43 @@ function serverNameError(certificate: PeerCertificate, serverName: string): Erro
 /**
  * TLS credentials of a gRPC channel that ask for a fixed server name. grpc-js would ask for the address, and Node does not allow an IP address
  * there. Each connection uses the latest certificate and CA, so that existing channels follow a reload.
+ * @param preface is sent in plain text before the TLS handshake
  */
-export class RpcChannelCredentials extends ChannelCredentials {
-  readonly #serverName: string;
-  readonly #verify: VerifyOptions;
-  readonly #context: () => SecureContext;
-  readonly #preface: Uint8Array | undefined;
+export function createRpcChannelCredentials(
+  serverName: string,
+  verify: VerifyOptions,
+  context: () => SecureContext,
+  preface?: Uint8Array,
+): ChannelCredentials {
+  // The class is local, because one at the top of the file would load grpc-js in every server.
+  class RpcChannelCredentials extends ChannelCredentials {
+    override compose(): ChannelCredentials {
+      throw new Error('these credentials cannot be combined with call credentials');
+    }
 
-  /** `preface` is sent in plain text before the TLS handshake. */
-  constructor(serverName: string, verify: VerifyOptions, context: () => SecureContext, preface?: Uint8Array) {
-    super();
-    this.#serverName = serverName;
-    this.#verify = verify;
-    this.#context = context;
-    this.#preface = preface;
-  }
+    override _isSecure(): boolean {
+      return true;
+    }
 
-  override compose(): ChannelCredentials {
-    throw new Error('these credentials cannot be combined with call credentials');
-  }
+    override _equals(other: ChannelCredentials): boolean {
+      return this === other;
+    }
 
-  override _isSecure(): boolean {
-    return true;
+    override _createSecureConnector(target: Target, options: ChannelOptions, callCredentials?: CallCredentials): Connector {
+      const named = { ...options, 'grpc.ssl_target_name_override': serverName };
+      const newest = (): Connector =>
+        ChannelCredentials.createFromSecureContext(context(), verify)._createSecureConnector(target, named, callCredentials);
+      const first = newest();
+      return {
+        connect: (socket) => {
+          if (preface !== undefined) socket.write(preface);
+          return newest().connect(socket);
+        },
+        waitForReady: () => first.waitForReady(),
+        getCallCredentials: () => first.getCallCredentials(),
+        destroy: () => first.destroy(),
+      };
+    }
   }
-
-  override _equals(other: ChannelCredentials): boolean {
-    return this === other;
-  }
-
-  override _createSecureConnector(target: Target, options: ChannelOptions, callCredentials?: CallCredentials): Connector {
-    const named = { ...options, 'grpc.ssl_target_name_override': this.#serverName };
-    const newest = (): Connector =>
-      ChannelCredentials.createFromSecureContext(this.#context(), this.#verify)._createSecureConnector(target, named, callCredentials);
-    const first = newest();
-    return {
-      connect: (socket) => {
-        if (this.#preface !== undefined) socket.write(this.#preface);
-        return newest().connect(socket);
-      },
-      waitForReady: () => first.waitForReady(),
-      getCallCredentials: () => first.getCallCredentials(),
-      destroy: () => first.destroy(),
-    };
-  }
+  return new RpcChannelCredentials();
 }

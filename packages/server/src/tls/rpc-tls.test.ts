@@ -8,8 +8,8 @@ import { closed, until } from '@lictor/test-kit';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { createServerRpcService, ServerRpcClient, RpcListener } from '../server-rpc/index.ts';
 import { counters, QUIET } from '../server-rpc/testing/peers.ts';
-import { RpcChannelCredentials } from './outgoing.ts';
-import { RpcServerCredentials, RpcTls } from './rpc-tls.ts';
+import { createRpcChannelCredentials } from './outgoing.ts';
+import { createRpcServerCredentials, RpcTls } from './rpc-tls.ts';
 import { buildSecureContext, contextOptions, type RpcTlsMaterial, type RpcTlsOptions } from './material.ts';
 import { type AgentCa, createAgentCa, EVERYTHING_VERIFIED } from './testing/certificates.ts';
 
@@ -165,7 +165,7 @@ describe('a reload', () => {
 
 describe('hostile handshakes', () => {
   it('are closed when they do not end in time (CVE-2026-73500 of etcd)', async () => {
-    const { port } = await listen(new RpcServerCredentials(true, contextOptions(EVERYTHING_VERIFIED, server), 50));
+    const { port } = await listen(createRpcServerCredentials(true, contextOptions(EVERYTHING_VERIFIED, server), 50));
     const socket = connectPlain(port, '127.0.0.1');
     socket.resume();
     socket.on('error', () => undefined);
@@ -217,7 +217,7 @@ async function call(port: number, credentials: grpc.ChannelCredentials): Promise
 /** Connects without a client certificate. */
 function anonymous(): grpc.ChannelCredentials {
   const context = buildSecureContext({ ca: ca.pem });
-  return new RpcChannelCredentials(SERVER, {}, () => context);
+  return createRpcChannelCredentials(SERVER, {}, () => context);
 }
 
 function tlsSocket(port: number, { caPems, certPem, keyPem }: RpcTlsMaterial, more: ConnectionOptions): ReturnType<typeof connect> {

@@ -42,8 +42,8 @@ export class RpcTls {
     const context = checkedContext(options, material);
     this.#material = material;
     this.#context = context.secure;
-    this.#server = new RpcServerCredentials(options.verifyIncoming, context.options, options.handshakeTimeoutMs);
-    this.#enroll = new RpcServerCredentials(false, context.options, options.handshakeTimeoutMs);
+    this.#server = createRpcServerCredentials(options.verifyIncoming, context.options, options.handshakeTimeoutMs);
+    this.#enroll = createRpcServerCredentials(false, context.options, options.handshakeTimeoutMs);
     this.#channel = outgoingCredentials(options, () => this.#context);
   }
 
@@ -150,21 +150,29 @@ function checkedContext(options: RpcTlsOptions, material: RpcTlsMaterial) {
 }
 
 /** TLS credentials of a gRPC server. Certificate and CA can be replaced while it runs, for new connections. */
-export class RpcServerCredentials extends ServerCredentials {
-  constructor(isCallerVerified: boolean, context: SecureContextOptions, handshakeTimeoutMs = HANDSHAKE_TIMEOUT_MS) {
-    const options: SecureServerOptions = {
-      requestCert: isCallerVerified,
-      rejectUnauthorized: isCallerVerified,
-      handshakeTimeout: handshakeTimeoutMs,
-    };
-    super(options, context);
-  }
+export interface RpcServerCredentials extends ServerCredentials {
+  replace(context: SecureContextOptions): void;
+}
 
-  replace(context: SecureContextOptions): void {
-    this.updateSecureContextOptions(context);
-  }
+export function createRpcServerCredentials(
+  isCallerVerified: boolean,
+  context: SecureContextOptions,
+  handshakeTimeoutMs = HANDSHAKE_TIMEOUT_MS,
+): RpcServerCredentials {
+  // The class is local, because one at the top of the file would load grpc-js in every server.
+  class ReplaceableCredentials extends ServerCredentials {
+    replace(next: SecureContextOptions): void {
+      this.updateSecureContextOptions(next);
+    }
 
-  override _equals(other: ServerCredentials): boolean {
-    return this === other;
+    override _equals(other: ServerCredentials): boolean {
+      return this === other;
+    }
   }
+  const options: SecureServerOptions = {
+    requestCert: isCallerVerified,
+    rejectUnauthorized: isCallerVerified,
+    handshakeTimeout: handshakeTimeoutMs,
+  };
+  return new ReplaceableCredentials(options, context);
 }

@@ -1,6 +1,5 @@
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
-import { Server as TlsServer } from 'node:tls';
 import { WriteBatch } from '@lictor/base/system';
 import type { Clock } from '@lictor/protocol';
 import { DirectConnection, type DirectOptions } from './connection.ts';
@@ -17,7 +16,8 @@ export class DirectConnections {
   constructor(server: Server, { maxHeaderBytes, serve }: Pick<DirectOptions, 'maxHeaderBytes' | 'serve'>, clock: Clock) {
     this.#clock = clock;
     this.#keepAliveLines = `Connection: keep-alive\r\nKeep-Alive: timeout=${server.keepAliveTimeout / 1000}\r\n\r\n`;
-    const event = server instanceof TlsServer ? 'secureConnection' : 'connection';
+    // A test by `instanceof` would load node:tls, which an agent without HTTPS does not need.
+    const event = 'setSecureContext' in server ? 'secureConnection' : 'connection';
     const parsers = server.listeners(event);
     const options: DirectOptions = {
       maxHeaderBytes,

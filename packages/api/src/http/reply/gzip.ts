@@ -5,7 +5,6 @@ import { constants, gzip, gzipSync } from 'node:zlib';
 export const GZIP_MIN_BYTES = 1_400;
 /** Longer bodies are compressed in a worker thread, so that the event loop does not stall. */
 const GZIP_SYNC_MAX_BYTES = 16_384;
-const GZIP_OPTIONS = { level: constants.Z_BEST_SPEED };
 
 /** True when the header names gzip or `*` with a weight above 0 (RFC 9110 section 12.5.3). */
 export function acceptsGzip(header: string | undefined): boolean {
@@ -23,7 +22,6 @@ export function acceptsGzip(header: string | undefined): boolean {
   return wildcard;
 }
 
-const gzipAsync = promisify(gzip);
 const compressed = new WeakMap<Buffer, Promise<Buffer> | Buffer>();
 
 /** Compresses a body. A body that several answers share is compressed once, by its identity. */
@@ -38,5 +36,6 @@ export function gzipBody(body: string | Buffer): Promise<Buffer> | Buffer {
 }
 
 function compress(bytes: Buffer): Promise<Buffer> | Buffer {
-  return bytes.length <= GZIP_SYNC_MAX_BYTES ? gzipSync(bytes, GZIP_OPTIONS) : gzipAsync(bytes, GZIP_OPTIONS);
+  const options = { level: constants.Z_BEST_SPEED };
+  return bytes.length <= GZIP_SYNC_MAX_BYTES ? gzipSync(bytes, options) : promisify(gzip)(bytes, options);
 }
