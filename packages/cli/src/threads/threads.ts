@@ -1,4 +1,3 @@
-import { extname } from 'node:path';
 import { systemThreads, type Threads } from '@lictor/base/system';
 import type { Io } from '../framework/io.ts';
 import type { ThreadProgram } from './programs.ts';
@@ -12,6 +11,6 @@ const YOUNG_GENERATION_MIB = 12;
  */
 export function threadsFor(program: ThreadProgram, io: Io): Threads | undefined {
   if (!io.inheritsProcess) return undefined;
-  const entry = new URL(`./thread-main${extname(import.meta.url)}`, import.meta.url);
+  const entry = new URL(import.meta.url.endsWith('.ts') ? './thread-main.ts' : './thread-main.js', import.meta.url);
   return systemThreads({ entry, program, setting: io.env.LICTOR_THREADS, limits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB } });
 }
