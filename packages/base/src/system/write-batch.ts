@@ -9,7 +9,7 @@ const MAX_WRITERS = 64;
  */
 export class WriteBatch {
   readonly #maxWriters: number;
-  readonly #writers = new Set<Writable | (() => void)>();
+  #writers = new Set<Writable | (() => void)>();
   #isScheduled = false;
 
   /** @param maxWriters A batch with this many writers leaves before the end of the turn */
@@ -43,8 +43,9 @@ export class WriteBatch {
   };
 
   #flush(): void {
-    const writers = [...this.#writers];
-    this.#writers.clear();
+    const writers = this.#writers;
+    // A set that has reached the old generation would allocate each of its further tables there.
+    this.#writers = new Set();
     for (const writer of writers) {
       if (typeof writer === 'function') writer();
       else writer.uncork();
