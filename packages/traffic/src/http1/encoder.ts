@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { HeaderList } from '../http/headers.ts';
 import { Outbox } from '../relay/outbox.ts';
+import { serviceWrites } from '../relay/service-writes.ts';
 import { type EncodedHead, encodeFieldLines } from './encode-head.ts';
 import { type Framing, InvalidMessage } from './syntax.ts';
 
@@ -10,17 +11,17 @@ const GATHER_BYTES = 4096;
 /**
  * Frames messages and writes them to a socket.
  *
- * 1. A head and small chunks are gathered until the message ends or the current callback returns. A small message therefore takes one
- *    write and one TLS record, and an event of a stream never waits for the next one.
+ * 1. A head and small chunks are gathered until the event loop has read all sockets of its turn. A small message therefore takes one
+ *    write and one TLS record, a peer with many connections is woken once, and an event of a stream never waits for the next one.
  * 2. No byte beyond the announced length is written.
  */
 export class Encoder {
   readonly #socket: Duplex;
   readonly #outbox: Outbox;
+  readonly #batch = serviceWrites();
   /** A number counts the bytes that are still to come. */
   #framing: Framing = 0;
   #gathered = '';
-  #isFlushScheduled = false;
   #isFull = false;
 
   constructor(socket: Duplex, onDrain: () => void) {
@@ -45,8 +46,7 @@ export class Encoder {
   begin({ text, framing }: EncodedHead): void {
     this.#framing = framing;
     this.#gathered += text;
-    if (framing === 0) this.flush();
-    else this.#scheduleFlush();
+    this.#scheduleFlush();
   }
 
   /** @throws InvalidMessage */
@@ -58,10 +58,10 @@ export class Encoder {
       this.#framing -= chunk.length;
     }
     if (this.#framing === 'chunked') this.#gathered += `${chunk.length.toString(16)}\r\n`;
-    if (this.#framing !== 0 && this.#gathered.length + chunk.length <= GATHER_BYTES) this.#gathered += chunk.toString('latin1');
+    if (this.#gathered.length + chunk.length <= GATHER_BYTES) this.#gathered += chunk.toString('latin1');
     else this.#send(chunk, this.#takeGathered());
     if (this.#framing === 'chunked') this.#gathered += '\r\n';
-    if (this.#gathered !== '') this.#scheduleFlush();
+    this.#scheduleFlush();
     return !this.#isFull;
   }
 
@@ -73,7 +73,7 @@ export class Encoder {
     }
     if (this.#framing === 'chunked') this.#gathered += `0\r\n${trailers === undefined ? '' : encodeFieldLines(trailers)}\r\n`;
     else if (this.#framing > 0) throw new InvalidMessage('body shorter than content-length');
-    this.flush();
+    this.#scheduleFlush();
   }
 
   halfClose(): void {
@@ -81,10 +81,14 @@ export class Encoder {
     if (this.#socket.writable) this.#outbox.end();
   }
 
-  flush(): void {
-    const gathered = this.#takeGathered();
-    if (gathered !== undefined) this.#send(gathered, undefined);
-  }
+  readonly flush = (): void => {
+    const text = this.#gathered;
+    this.#gathered = '';
+    if (text === '' || !this.#socket.writable) return;
+    // Text that is written directly needs no buffer, and without a callback it needs no tick.
+    if (this.#outbox.isEmpty) this.#socket.write(text, 'latin1');
+    else this.#send(Buffer.from(text, 'latin1'), undefined);
+  };
 
   #takeGathered(): Buffer | undefined {
     const gathered = this.#gathered;
@@ -97,13 +101,6 @@ export class Encoder {
   }
 
   #scheduleFlush(): void {
-    if (this.#isFlushScheduled) return;
-    this.#isFlushScheduled = true;
-    process.nextTick(this.#flushAsScheduled);
+    if (this.#gathered !== '') this.#batch.defer(this.flush);
   }
-
-  readonly #flushAsScheduled = (): void => {
-    this.#isFlushScheduled = false;
-    this.flush();
-  };
 }

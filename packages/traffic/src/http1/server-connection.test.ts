@@ -74,6 +74,16 @@ describe('a served HTTP/1 connection', () => {
     expect([write.mock.calls.length, setTimer.mock.calls.length]).toEqual([2, 0]);
   });
 
+  it('holds a response until the end of the turn, and sends it before it closes', async () => {
+    const { call, client, socket, connection } = await serveRawClient();
+    const { response } = await call(GET);
+    answerOk(response);
+    await new Promise((resolve) => process.nextTick(resolve));
+    expect(socket.bytesWritten).toBe(0);
+    connection.close('revoked');
+    expect(await client.readAll()).toBe(OK);
+  });
+
   it('ignores calls on the sink of an earlier request', async () => {
     const { call, client } = await serveRawClient();
     const first = await call(GET);

@@ -52,6 +52,11 @@ export class Outbox {
     this.#onWritten = (error) => this.#settle(error);
   }
 
+  /** Whether all bytes have left, so that a small write directly to the socket overtakes none and queues behind none. */
+  get isEmpty(): boolean {
+    return !this.#isWriting && this.#waitingBytes === 0 && this.#postponed === undefined && this.#socket.writableLength === 0;
+  }
+
   /** Writes `head` and the chunk. Returns false when the caller should wait for the drain callback. */
   write(chunk: Uint8Array, head?: Uint8Array): boolean {
     if (this.#postponed !== undefined) return this.#writeWithPostponed(chunk, head);
