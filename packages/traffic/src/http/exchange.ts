@@ -72,6 +72,8 @@ export class RequestNotes {
   hash: number | undefined;
   /** The client's address, when a trusted caller has named one in `x-forwarded-for`. */
   forwardedFor?: string | undefined;
+  /** The value of `x-forwarded-client-cert` that this proxy has encoded. It has only valid characters, so a codec need not check its 2 KiB. */
+  clientCert?: string | undefined;
   /**
    * Envoy's response flags, such as `UH` or `UT`, and the reason in words. They are set when the proxy itself answers or ends the request.
    */

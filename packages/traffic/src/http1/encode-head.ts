@@ -26,9 +26,9 @@ const UPGRADE_LINES = `connection: upgrade\r\nupgrade: ${WEBSOCKET}\r\n`;
 const METHODS_WITH_CONTENT = new Set(['POST', 'PUT', 'PATCH']);
 
 /** @throws InvalidMessage */
-export function encodeRequestHead({ method, target, authority, headers, hasBody, upgrade }: HttpRequest): EncodedHead {
+export function encodeRequestHead({ method, target, authority, headers, hasBody, upgrade, notes }: HttpRequest): EncodedHead {
   validateRequest(method, target, authority);
-  const start = `${method} ${target} HTTP/1.1\r\nhost: ${authority}\r\n${encodeFieldLines(headers)}`;
+  const start = `${method} ${target} HTTP/1.1\r\nhost: ${authority}\r\n${encodeFieldLines(headers, notes.clientCert)}`;
   const length = declaredLength(headers);
   if (upgrade !== '') {
     if (upgrade !== WEBSOCKET) throw new InvalidMessage('unsupported upgrade');
@@ -58,15 +58,19 @@ export function encodeResponseHead(status: number, headers: HeaderList, hasBody:
   return { text: `${text}\r\n`, framing, isPersistent };
 }
 
-/** Leaves out the headers that the codec writes itself, so that no layer can change how a message is framed. @throws InvalidMessage */
-export function encodeFieldLines(headers: HeaderList): string {
+/**
+ * Leaves out the headers that the codec writes itself, so that no layer can change how a message is framed.
+ * @param validValue A value that is known to be valid, and is not checked again
+ * @throws InvalidMessage
+ */
+export function encodeFieldLines(headers: HeaderList, validValue?: string): string {
   let text = '';
   for (let at = 0; at < headers.length; at += 2) {
     const name = headers[at] ?? '';
     const value = headers[at + 1] ?? '';
     if (name === 'content-length' || isCodecHeader(name)) continue;
     if (!NAME.test(name)) throw new InvalidMessage('invalid header name');
-    if (!VALUE.test(value)) throw new InvalidMessage(`invalid value of the header ${name}`);
+    if (value !== validValue && !VALUE.test(value)) throw new InvalidMessage(`invalid value of the header ${name}`);
     text += `${name}: ${value}\r\n`;
   }
   return text;

@@ -6,13 +6,14 @@ import type { RequestFilter } from './request-filter.ts';
 /** Tells the application the caller's identity, in the header `x-forwarded-client-cert` (XFCC) and in Envoy's format. */
 export function forwardClientCert(ownUri: string): RequestFilter {
   const values = new WeakMap<AuthenticatedPeer, string>();
-  return ({ caller: { peer }, headers }) => {
+  return ({ caller: { peer }, headers, notes }) => {
     if (peer === undefined) return undefined;
     let value = peer.relayedCert ?? values.get(peer);
     if (value === undefined) {
       value = encodeClientCert(ownUri, peer);
       values.set(peer, value);
     }
+    if (peer.relayedCert === undefined) notes.clientCert = value;
     headers.push('x-forwarded-client-cert', value);
     return undefined;
   };
