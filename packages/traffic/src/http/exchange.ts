@@ -129,6 +129,11 @@ export interface ServedConnection {
   drain(): void;
   /** Aborts the requests in progress and closes the connection. */
   close(reason: string): void;
+  /**
+   * Calls `take` once, between two requests, when all bytes that were read are served and all responses are written. If it returns true,
+   * the codec leaves the socket alone from then on. Only HTTP/1 has this, because nothing of a request outlasts it there.
+   */
+  readonly offer?: ((take: () => boolean) => void) | undefined;
 }
 
 /** Opens a connection, with TLS and verification of the peer where those apply. It calls `done` once, and never synchronously. */

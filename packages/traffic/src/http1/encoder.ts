@@ -38,6 +38,11 @@ export class Encoder {
     return this.#isFull;
   }
 
+  /** Whether all bytes have left. */
+  get isEmpty(): boolean {
+    return this.#gathered === '' && this.#outbox.isEmpty;
+  }
+
   /** Whether the peer takes the end of the connection for the end of the body. */
   get endsByClose(): boolean {
     return this.#framing === 'close';

@@ -69,6 +69,7 @@ class Http1ServerConnection implements ServedConnection, ServerLink, SocketHandl
   #lastReadAt: number;
   /** How long the response may be silent. This is limited only after the client's FIN. */
   #silenceMs = NEVER;
+  #take: (() => boolean) | undefined;
 
   constructor(socket: Duplex, caller: Caller, handler: HttpHandler, options: Http1ServerOptions) {
     const { clock, idleTimeoutMs = IDLE_MS, maxHeaderBytes, firstBytes } = options;
@@ -94,6 +95,11 @@ class Http1ServerConnection implements ServedConnection, ServerLink, SocketHandl
     if (this.#isDraining) return;
     this.#isDraining = true;
     if (this.#exchange?.response === 'awaited') this.#exchange.isPersistent = false;
+    this.advance();
+  }
+
+  offer(take: () => boolean): void {
+    this.#take = take;
     this.advance();
   }
 
@@ -178,6 +184,19 @@ class Http1ServerConnection implements ServedConnection, ServerLink, SocketHandl
     this.#setPaused(this.decoder.hasBacklog || this.#exchange?.isBlocked === true);
     if (!this.#isHeadTimed) this.#deadline.set(this.#timeLimitMs());
     this.#isHeadTimed = this.decoder.hasPartialHead;
+    // The last response is written by the end of this turn, and no further request is read before the next.
+    if (this.#take !== undefined && this.#exchange === undefined) setImmediate(() => this.#leaveIfIdle());
+  }
+
+  #leaveIfIdle(): void {
+    const take = this.#take;
+    const hasInput = this.decoder.hasBacklog || this.decoder.hasPartialHead || this.#socket.readableLength > 0;
+    const isEnding = !this.#isServing || this.#isDraining || this.#hasClientFinished;
+    if (take === undefined || this.#exchange !== undefined || hasInput || isEnding || !this.encoder.isEmpty) return;
+    this.#take = undefined;
+    if (!take()) return;
+    this.#isServing = false;
+    this.#deadline.cancel();
   }
 
   #decode(input: Buffer | 'backlog'): void {

@@ -42,6 +42,9 @@ export function serveHttp(socket: Duplex, caller: Caller, handler: HttpHandler, 
       timer = clock.setTimer(DRAIN_TIMEOUT_MS, destroy);
     },
     close: (reason) => (served === undefined ? destroy() : served.close(reason)),
+    get offer() {
+      return served?.offer?.bind(served);
+    },
   };
 }
 
