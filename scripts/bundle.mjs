@@ -29,6 +29,7 @@ const PROGRAMS = {
   sidecar: { 'connect-proxy': join(CLI, 'commands', 'connect', 'proxy.ts'), 'proxy-run': join(CLI, 'commands', 'proxy', 'run.ts') },
   threads: { threads: join(CLI, 'threads', 'programs.ts') },
   listeners: { listeners: join(CLI, 'threads', 'listeners.ts') },
+  proxies: { proxies: join(CLI, 'threads', 'proxies.ts') },
   aws: { aws: join(CLI, 'commands', 'login', 'aws.ts') },
 };
 /** Packages that are loaded when their first export is read, each with a package of ours that depends on it. */

@@ -67,8 +67,8 @@ const FOLDER_ORDER: Readonly<Record<string, string>> = {
   'client-agent': `telemetry acl cache leaf local checks services proxy-snapshot observed-traffic events membership coordinates servers
     auto-encrypt anti-entropy lifecycle`,
   xds: 'proto resources extensions observed-traffic bootstrap ads',
-  traffic: 'identity registry balancer relay tls http http1 http2 inbound outbound edge runtime',
-  proxy: 'sockets control-plane config authz tunnel observe upstream inbound runtime gateway expose node',
+  traffic: 'counters identity registry balancer relay tls http http1 http2 inbound outbound edge runtime',
+  proxy: 'sockets control-plane config authz tunnel observe upstream inbound runtime gateway expose threads node',
   ui: 'text api components views',
   cli: 'framework threads loader text completion snapshot commands',
 };

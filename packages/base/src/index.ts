@@ -8,5 +8,5 @@ export { type HostPort, joinHostPort, parseHostPort, parseHostPortOr, splitHostP
 export { lazyValue } from './lazy-value.ts';
 export * from './ports/index.ts';
 export { flatMapInSteps, mapInSteps, runToEnd, type Steps } from './steps.ts';
-export { type BucketRate, TokenBucket } from './token-bucket.ts';
+export { type BucketRate, FULL_BUCKET, TokenBucket } from './token-bucket.ts';
 export { isObject, messageOf, toError } from './unknown.ts';

@@ -2,8 +2,10 @@
 export { DEFAULTS } from './config/types.ts';
 export { parsePort } from './config/upstream-flag.ts';
 export { LogFile } from './observe/log-file.ts';
-export { containFault } from './node/faults.ts';
+export { containFault } from './runtime/faults.ts';
 export { NodeProxy, type NodeProxyStatus } from './node/node-proxy.ts';
 export { type ListedProxy, registrationsAt } from './node/registrations.ts';
 export { createHostedProxy, type HostedProxy } from './proxy.ts';
 export { SocketKeeper } from './sockets/socket-keeper.ts';
+export { ProxyThreads } from './threads/proxy-threads.ts';
+export { serveReplicas } from './threads/serve-replicas.ts';

@@ -1,8 +1,10 @@
 import type { Clock, Logger, Metrics, Random } from '@lictor/protocol';
+import type { Counters } from '@lictor/traffic/internal';
 import type { ProxyConfig } from './config/types.ts';
 import type { ControlPlane, SelfRegistration } from './control-plane/control-plane.ts';
 import type { AccessLog } from './observe/access-log.ts';
 import type { StandardStreams } from './observe/central-access-log.ts';
+import type { ThreadDeps } from './observe/telemetry.ts';
 import type { ListeningSockets } from './sockets/listening-sockets.ts';
 import type { PoolLimits } from './tunnel/idle-pool.ts';
 
@@ -58,10 +60,12 @@ export interface ProxyDeps {
   readonly standardStreams?: StandardStreams;
 }
 
-/** The dependencies of a proxy whose process shares or watches its sockets. */
-export interface HostedProxyDeps extends ProxyDeps {
+/** The dependencies of a proxy whose process shares or watches its sockets, or serves it in several threads. */
+export interface HostedProxyDeps extends ProxyDeps, ThreadDeps {
   /** Default: the proxy binds its own sockets. */
   readonly sockets?: ListeningSockets | undefined;
+  /** Default: counters that no other thread shares. */
+  readonly counters?: Counters | undefined;
 }
 
 /** @deprecated Use `ProxyDeps`. */

@@ -15,6 +15,8 @@ import { AdminEndpoint, viewOfProxy } from './observe/admin-endpoint.ts';
 import { type ObservedService, proxyState } from './observe/status.ts';
 import { type ConfigSource, DEFAULT_DRAIN_TIMEOUT_MS, type HostedProxyDeps, type ProxyDeps, type ProxyOptions } from './options.ts';
 import { ServiceProxy } from './service-proxy.ts';
+import type { ProxyThreads } from './threads/proxy-threads.ts';
+import type { Replicas } from './threads/replicas.ts';
 
 /** A running data plane for one service. */
 export interface Proxy {
@@ -43,18 +45,25 @@ export interface HostedProxy extends Proxy {
   readonly isServing: boolean;
 }
 
+export interface ThreadedProxyDeps extends HostedProxyDeps {
+  /** Default: the calling thread serves all connections. */
+  readonly threads?: ProxyThreads | undefined;
+}
+
 /** Creates a sidecar or gateway. It opens no listener and calls no agent until `start` is called. */
 export function createProxy(options: ProxyOptions, deps: ProxyDeps): Proxy {
   return createHostedProxy(options, deps);
 }
 
-export function createHostedProxy(options: ProxyOptions, deps: HostedProxyDeps): HostedProxy {
+export function createHostedProxy(options: ProxyOptions, deps: ThreadedProxyDeps): HostedProxy {
   const ready = Promise.withResolvers<void>();
   // The caller may await `ready` late or never. Its rejection must not end the process.
   ready.promise.catch(() => undefined);
   const abort = new AbortController();
   const { source } = options;
   let runtime: ServiceProxy | undefined;
+  let replicas: Replicas | undefined;
+  let applied: ProxyConfig | undefined;
   let admin: AdminEndpoint | undefined;
   let registrar: SelfRegistrar | undefined;
   let stopping: Promise<void> | undefined;
@@ -87,13 +96,14 @@ export function createHostedProxy(options: ProxyOptions, deps: HostedProxyDeps):
   const apply = (config: ProxyConfig): void => {
     serveAdmin(config.prometheusBindAddr);
     if (runtime === undefined) {
-      runtime = new ServiceProxy(config.service, options, deps, { onReady, onFatal: ready.reject });
-      runtime.apply(config);
+      replicas = deps.threads?.add(options);
+      runtime = new ServiceProxy(config.service, options, replicas?.share(deps) ?? deps, { onReady, onFatal: ready.reject });
+      runtime.apply((applied = config));
     } else if (!isSameName(runtime.context.service, config.service)) {
       deps.logger.error('destination service changed: restart the proxy', { from: runtime.context.service, to: config.service });
     } else {
       deps.logger.debug('got new config');
-      runtime.apply(config);
+      runtime.apply((applied = config));
     }
   };
 
@@ -113,7 +123,13 @@ export function createHostedProxy(options: ProxyOptions, deps: HostedProxyDeps):
     const isNew = own !== null && own !== runtime?.context.snapshot?.Registration && stopping === undefined;
     if (isNew && snapshot.Gateway !== undefined) apply(configOfGateway(snapshot.Service, own.Proxy.Config));
     else if (isNew) applyRegistration({ id: own.ID, kind: own.Kind, address: own.Address, port: own.Port, proxy: own.Proxy });
-    if (runtime !== undefined && isSameName(runtime.context.service, snapshot.Service)) runtime.update(snapshot);
+    if (runtime === undefined || applied === undefined || !isSameName(runtime.context.service, snapshot.Service)) return;
+    runtime.update(snapshot);
+    replicas?.update(runtime, applied, snapshot);
+  };
+  const onRefused = (reason: string): void => {
+    runtime?.tokenRefused(reason);
+    replicas?.tokenRefused(reason);
   };
   const onUnsupported = (): void => {
     if (source.kind === 'static') return runtime?.watchSeparately();
@@ -133,7 +149,7 @@ export function createHostedProxy(options: ProxyOptions, deps: HostedProxyDeps):
     followSnapshots(snapshotRequestOf(source), deps, abort.signal, {
       onSnapshot,
       onUnsupported,
-      onRefused: (reason) => runtime?.tokenRefused(reason),
+      onRefused,
       onError: (error) => (feedError = messageOf(error)),
     });
   };
@@ -144,8 +160,11 @@ export function createHostedProxy(options: ProxyOptions, deps: HostedProxyDeps):
     else await registrar?.stop();
     if (runtime !== undefined) {
       runtime.stopAccepting();
-      await waitForStreams(runtime, options, deps, drainSkipped.promise);
+      await waitForStreams(runtime, replicas?.drain(isShared()), options, deps, drainSkipped.promise);
+      // The replicas are told first, so that their connections close even if this thread's proxy throws.
+      const closed = replicas?.close();
       runtime.close();
+      await closed;
     }
     // The watches stop only after the drain, so that a changed intention or a refused token still closes draining streams.
     abort.abort();
@@ -199,21 +218,17 @@ async function reportReady(proxyId: string, deps: ProxyDeps): Promise<void> {
   }
 }
 
-async function waitForStreams(runtime: ServiceProxy, options: ProxyOptions, deps: ProxyDeps, skipped: Promise<void>): Promise<void> {
+/** @param inWorkers Resolves when the streams of the worker threads have ended, if there are any threads */
+async function waitForStreams(
+  runtime: ServiceProxy,
+  inWorkers: Promise<unknown> | undefined,
+  options: ProxyOptions,
+  deps: ProxyDeps,
+  skipped: Promise<void>,
+): Promise<void> {
   const timeoutMs = options.drainTimeoutMs ?? DEFAULT_DRAIN_TIMEOUT_MS;
-  const { registry, sockets } = runtime.context;
-  const { inboundListeners, upstreamListeners, gatewayHost, exposedPaths } = runtime;
-  const connections =
-    registry.size + upstreamListeners.httpConnections + gatewayHost.listeners.connections + exposedPaths.listeners.connections;
-  // During a handover, a connection that was accepted a moment ago is served too, although it is no stream yet.
-  const accepted = sockets.isShared() ? [inboundListeners.whenIdle(), upstreamListeners.whenIdle()] : [];
-  if (connections === 0 && accepted.length === 0) return;
+  const { connections } = runtime;
+  if (connections === 0 && inWorkers === undefined && !runtime.context.sockets.isShared()) return;
   if (connections > 0) deps.logger.info('draining', { connections, timeout: `${timeoutMs / 1000}s` });
-  const connectionsClosed = Promise.all([
-    ...accepted,
-    upstreamListeners.whenHttpClosed(),
-    gatewayHost.listeners.whenDrained(),
-    exposedPaths.listeners.whenDrained(),
-  ]);
-  await doneWithin(deps.clock, timeoutMs, Promise.race([connectionsClosed.then(() => registry.whenEmpty()), skipped]));
+  await doneWithin(deps.clock, timeoutMs, Promise.race([Promise.all([runtime.whenDrained(), inWorkers]), skipped]));
 }

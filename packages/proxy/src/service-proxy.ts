@@ -10,6 +10,7 @@ import { ExposedPaths } from './expose/exposed-paths.ts';
 import { InboundListeners } from './runtime/inbound-listeners.ts';
 import { allStats, createServiceContext, type ServiceContext } from './runtime/service-context.ts';
 import { UpstreamListeners } from './runtime/upstream-listeners.ts';
+import type { Shed } from './sockets/shed.ts';
 
 /** Interval at which metrics are flushed and idle connections are checked. */
 const TICK_MS = 5000;
@@ -103,6 +104,36 @@ export class ServiceProxy {
     this.upstreamListeners.stopAccepting();
     this.gatewayHost.listeners.stopAccepting();
     this.exposedPaths.listeners.stopAccepting();
+  }
+
+  /** The connections that a drain waits for. */
+  get connections(): number {
+    const { context, upstreamListeners, gatewayHost, exposedPaths } = this;
+    return (
+      context.registry.size + upstreamListeners.httpConnections + gatewayHost.listeners.connections + exposedPaths.listeners.connections
+    );
+  }
+
+  /** Resolves when the streams have ended, after `stopAccepting`. */
+  async whenDrained(): Promise<void> {
+    const { context, inboundListeners, upstreamListeners, gatewayHost, exposedPaths } = this;
+    // During a handover, a connection that was accepted a moment ago is served too, although it is no stream yet.
+    const accepted = context.sockets.isShared() ? [inboundListeners.whenIdle(), upstreamListeners.whenIdle()] : [];
+    await Promise.all([
+      ...accepted,
+      upstreamListeners.whenHttpClosed(),
+      gatewayHost.listeners.whenDrained(),
+      exposedPaths.listeners.whenDrained(),
+    ]);
+    await context.registry.whenEmpty();
+  }
+
+  /** The connections that another thread can take over. TCP streams and the application's HTTP/2 connections are not among them. */
+  *sheddable(): Generator<Shed> {
+    yield* this.inboundListeners.sheddable();
+    yield* this.upstreamListeners.sheddable();
+    yield* this.gatewayHost.listeners.sheddable();
+    yield* this.exposedPaths.listeners.sheddable();
   }
 
   close(): void {

@@ -1,4 +1,6 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
+export { type Counter, type Counters, OWN_COUNTERS } from './counters/counter.ts';
+export { CounterTable, type TableMemory } from './counters/counter-table.ts';
 export { createEdgeHandler } from './edge/index.ts';
 export { type Caller, type Dial, type HttpPool, RequestNotes } from './http/exchange.ts';
 export { type HeaderLimit, MAX_HEADER_BYTES } from './http/header-limits.ts';
@@ -29,7 +31,7 @@ export { type Refusal, REFUSAL } from './relay/refusal.ts';
 export { type Relay, relay, type RelayCounters } from './relay/relay.ts';
 export { readShared } from './relay/shared-read.ts';
 export { SocketEnd } from './relay/socket-end.ts';
-export { type Admission, MeshRuntime } from './runtime/mesh-runtime.ts';
+export { type Admission, CLOSED_CONNECTIONS, MeshRuntime } from './runtime/mesh-runtime.ts';
 export { SnapshotFeed } from './runtime/snapshot-feed.ts';
 export { peekClientHello } from './tls/client-hello.ts';
 export { type IncomingConnection, MeshAcceptor } from './tls/mesh-acceptor.ts';

@@ -5,6 +5,8 @@ import { boundPort } from '@lictor/traffic/internal';
 import { countersOf, type ListenerStats } from '../observe/listener-stats.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ListenerReport } from '../observe/status.ts';
+import { allClosed } from '../sockets/all-closed.ts';
+import type { Shed } from '../sockets/shed.ts';
 import type { ListeningSockets } from '../sockets/listening-sockets.ts';
 import type { Drainable, ListenerPlan } from './gateway.ts';
 
@@ -28,6 +30,7 @@ export class GatewayListener {
   readonly #connections = new Map<Socket, Drainable | undefined>();
   #plan: ListenerPlan;
   #opening: Promise<void> | undefined;
+  #isOpen = false;
   #error = '';
 
   constructor(plan: ListenerPlan, deps: GatewayListenerDeps) {
@@ -53,7 +56,7 @@ export class GatewayListener {
    * Starts to listen unless the listener is already open. A failure is logged once, and stays in the report until a later call succeeds.
    */
   async open(): Promise<void> {
-    if (!this.#server.listening) this.#opening ??= this.#listen().finally(() => (this.#opening = undefined));
+    if (!this.#isOpen) this.#opening ??= this.#listen().finally(() => (this.#opening = undefined));
     await this.#opening;
   }
 
@@ -63,7 +66,12 @@ export class GatewayListener {
     if (this.#opening !== undefined) await this.#opening;
     this.#deps.logger.info('listener stopped', { listener: this.#plan.name });
     this.#retireConnections();
-    return new Promise((resolve) => this.#server.close(() => resolve()));
+    this.#server.close();
+    await allClosed(this.#connections.keys());
+  }
+
+  *sheddable(): Generator<Shed> {
+    for (const connection of this.#connections.values()) if (connection !== undefined) yield () => connection.drain();
   }
 
   drainConnections(): void {
@@ -88,6 +96,7 @@ export class GatewayListener {
     const { logger, sockets } = this.#deps;
     try {
       await sockets.listen(this.#server, this.#plan, logger);
+      this.#isOpen = true;
       this.#error = '';
       logger.info('Starting listener', { listener: this.#plan.name, bind_addr: this.report().Address });
     } catch (thrown) {
@@ -98,7 +107,7 @@ export class GatewayListener {
   }
 
   #accept(socket: Socket): void {
-    const { stats, rateLimitedLog } = this.#deps;
+    const { stats, rateLimitedLog, sockets } = this.#deps;
     socket.on('error', () => undefined);
     const refusal = this.#deps.reasonToRefuse(this.#connections.size);
     if (refusal !== undefined) {
@@ -106,12 +115,12 @@ export class GatewayListener {
       stats.refused();
       return rateLimitedLog.error('connection refused', { listener: this.#plan.name, error: refusal });
     }
+    this.#connections.set(socket, undefined);
+    socket.once('close', () => this.#connections.delete(socket));
+    if (sockets.handOff?.(this.#plan, socket) === true) return;
     const counters = countersOf(socket);
     stats.opened(counters);
-    socket.once('close', () => {
-      this.#connections.delete(socket);
-      stats.closed(counters);
-    });
+    socket.once('close', () => stats.closed(counters));
     this.#connections.set(socket, this.#plan.accept(socket));
   }
 }

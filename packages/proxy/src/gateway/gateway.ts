@@ -54,9 +54,10 @@ export interface Drainable {
  * Returns the timeout and the failure reporting for a gateway that terminates TLS. A client that hangs up is not logged, because TCP health
  * checks do so all the time.
  */
-export function handshakeDepsOf(context: ServiceContext, log: RateLimitedLog): TlsAcceptorDeps {
+export function handshakeDepsOf(context: ServiceContext, log: RateLimitedLog, listener: string): TlsAcceptorDeps {
   return {
     clock: context.deps.clock,
+    handshakes: context.counters.open(`handshakes at ${listener}`),
     timeoutMs: () => handshakeTimeoutMs(context.snapshot?.Inbound.Config),
     onFailure: ({ kind, reason, from }) => {
       if (kind === 'hung-up') return;

@@ -5,6 +5,7 @@ import { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ListenerReport } from '../observe/status.ts';
 import { DEFAULT_DRAIN_TIMEOUT_MS, type ProxyOptions } from '../options.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
+import type { Shed } from '../sockets/shed.ts';
 import type { ListenerPlan } from './gateway.ts';
 import { GatewayListener, type GatewayListenerDeps } from './gateway-listener.ts';
 
@@ -67,6 +68,10 @@ export class ListenerSet {
 
   async whenDrained(): Promise<void> {
     await Promise.all(this.#draining.values());
+  }
+
+  *sheddable(): Generator<Shed> {
+    for (const listener of this.#all()) yield* listener.sheddable();
   }
 
   drainConnections(): void {

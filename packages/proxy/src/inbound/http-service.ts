@@ -6,6 +6,7 @@ import { type HttpHandler, type HttpLayer, type ServedConnection, serveHttp, sta
 import { type Caller, failureReply, GuardedExchange, type InboundRules, InboundSettings, timeoutLayer } from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../config/header-limit.ts';
 import { countersOf } from '../observe/listener-stats.ts';
+import type { Shed } from '../sockets/shed.ts';
 import { Application } from './application.ts';
 import type { InboundContext } from './context.ts';
 
@@ -111,6 +112,10 @@ export class HttpService {
   /** Ends the open connections gracefully, after their requests in progress have finished. */
   drain(): void {
     for (const { served } of this.#connections) served.drain();
+  }
+
+  *sheddable(): Generator<Shed> {
+    for (const { served } of this.#connections) yield () => served.drain();
   }
 
   close(reason: string): void {

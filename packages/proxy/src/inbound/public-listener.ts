@@ -5,6 +5,7 @@ import {
   applicationProtocols,
   type AuthenticatedPeer,
   boundPort,
+  type Counter,
   type HandshakeFailure,
   type IncomingConnection,
   MeshAcceptor,
@@ -15,16 +16,16 @@ import {
 } from '@lictor/traffic/internal';
 import { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import { allClosed } from '../sockets/all-closed.ts';
-import type { ListeningSockets } from '../sockets/listening-sockets.ts';
+import type { Shed } from '../sockets/shed.ts';
+import type { ListenerAddress, ListeningSockets } from '../sockets/listening-sockets.ts';
 import { TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
 import { callerOf, type ListenerContext, serveInbound } from './serve.ts';
 import { refuseTunnel, serveTunnel, type TunnelServer } from './tunnel-server.ts';
 
-export interface PublicListenerOptions {
-  readonly host: string;
-  readonly port: number;
+export interface PublicListenerOptions extends ListenerAddress {
   /** Limits open TCP connections, tunnels and unfinished handshakes included. */
   readonly maxConnections: number;
+  readonly handshakes: Counter;
   handshakeTimeoutMs(): number;
 }
 
@@ -43,6 +44,7 @@ export class PublicListener {
   readonly #sockets = new Set<Socket>();
   readonly #tunnels = new Set<TunnelServer>();
   readonly #rateLimitedLog: RateLimitedLog;
+  #listening: ListeningSockets | undefined;
 
   constructor(options: PublicListenerOptions, context: ListenerContext, mesh: MeshRuntime) {
     this.#options = options;
@@ -52,6 +54,7 @@ export class PublicListener {
     this.#server = createServer({ noDelay: true }, (socket) => this.accept(socket));
     this.#acceptor = new MeshAcceptor({
       clock: context.clock,
+      handshakes: options.handshakes,
       timeoutMs: () => options.handshakeTimeoutMs(),
       credentials: () => mesh.usableCredentials(),
       chooseProtocol: (offer) => this.#chooseProtocol(offer),
@@ -62,6 +65,7 @@ export class PublicListener {
 
   /** Resolves when the listener accepts connections. @throws the error of listen(2) */
   listen(sockets: ListeningSockets): Promise<void> {
+    this.#listening = sockets;
     return sockets.listen(this.#server, this.#options, this.#context.logger);
   }
 
@@ -72,6 +76,11 @@ export class PublicListener {
   /** Asks callers to open new tunnels for later streams, so that they see the current certificate. Open streams continue. */
   retireTunnels(): void {
     for (const tunnel of this.#tunnels) tunnel.retire();
+  }
+
+  /** A tunnel that is still on its first stream may stay on it for hours, so it is left out. */
+  *sheddable(): Generator<Shed> {
+    for (const tunnel of this.#tunnels) if (tunnel.hasEndedStream()) yield () => tunnel.retire();
   }
 
   /** Closes the idle tunnels of peers that are denied now. Their next stream would be refused anyway. */
@@ -114,6 +123,7 @@ export class PublicListener {
     }
     this.#sockets.add(socket);
     socket.once('close', () => this.#sockets.delete(socket));
+    if (this.#listening?.handOff?.(this.#options, socket) === true) return;
     const { http } = this.#context;
     const plaintext = { silenceMs: http.isEnabled ? undefined : SILENCE_MS, accept: () => this.#servePlaintext(socket) };
     this.#acceptor.accept(socket, (connection) => this.#onConnection(connection), this.#context.isPermissive() ? plaintext : undefined);

@@ -11,6 +11,7 @@ export interface TunnelServer {
   readonly peer: AuthenticatedPeer;
   /** The monotonic time at which the last stream ended; undefined while a stream is open. */
   idleSinceMs(): number | undefined;
+  hasEndedStream(): boolean;
   retire(): void;
   end(): void;
 }
@@ -27,6 +28,7 @@ export function serveTunnel(
   onClosed: (error?: Error) => void,
 ): TunnelServer {
   let idleSinceMs: number | undefined = context.clock.monotonic();
+  let hasEndedStream = false;
   const caller = callerOf(socket, peer);
 
   const onOpen = (service: string): void => {
@@ -61,6 +63,7 @@ export function serveTunnel(
     {
       onOpen,
       onIdle: () => {
+        hasEndedStream = true;
         idleSinceMs = context.clock.monotonic();
       },
       onRetire: () => undefined,
@@ -75,7 +78,13 @@ export function serveTunnel(
     },
     context.clock,
   );
-  return { peer, idleSinceMs: () => idleSinceMs, retire: () => connection.retire(), end: () => connection.end() };
+  return {
+    peer,
+    idleSinceMs: () => idleSinceMs,
+    hasEndedStream: () => hasEndedStream,
+    retire: () => connection.retire(),
+    end: () => connection.end(),
+  };
 }
 
 /** Refuses a tunnel and tells the caller the reason. */

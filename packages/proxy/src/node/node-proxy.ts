@@ -5,9 +5,10 @@ import { sleep } from '@lictor/protocol';
 import { AdminEndpoint, type AdminView } from '../observe/admin-endpoint.ts';
 import { nodeMetrics, type ProxySummary } from '../observe/node-metrics.ts';
 import { proxyStatus } from '../observe/status.ts';
-import type { HostedProxyDeps, ProxyDeps, ProxyOptions } from '../options.ts';
+import type { ProxyDeps, ProxyOptions } from '../options.ts';
+import type { ThreadedProxyDeps } from '../proxy.ts';
 import { type ListeningSockets, OWN_SOCKETS } from '../sockets/listening-sockets.ts';
-import { containedSockets } from './faults.ts';
+import { containedSockets } from '../runtime/faults.ts';
 import { type ListedProxy, reasonToLeave, type Registrations } from './registrations.ts';
 import { SupervisedProxy } from './supervised-proxy.ts';
 
@@ -19,7 +20,7 @@ export interface NodeProxyOptions extends Omit<ProxyOptions, 'source'> {
   readonly except: readonly string[];
 }
 
-export interface NodeProxyDeps extends Omit<ProxyDeps, 'controlPlane'> {
+export interface NodeProxyDeps extends Omit<ProxyDeps, 'controlPlane'>, Pick<ThreadedProxyDeps, 'threads'> {
   readonly registrations: Registrations;
   /** Returns the sockets of the proxy with this ID, and for an empty ID those of the admin endpoint. Default: each binds its own. */
   readonly socketsOf?: ((proxyId: string) => ListeningSockets) | undefined;
@@ -160,7 +161,7 @@ export class NodeProxy {
     this.#draining.set(proxy, drained);
   }
 
-  #depsOf(listed: ListedProxy): HostedProxyDeps {
+  #depsOf(listed: ListedProxy): ThreadedProxyDeps {
     const { registrations, logger, accessLog } = this.#deps;
     const proxy = listed.ID;
     return {
@@ -179,7 +180,11 @@ export class NodeProxy {
   #view(): AdminView {
     const { clock } = this.#deps;
     return {
-      metrics: () => new SliceQueue(clock).run(nodeMetrics([...this.#served.values()].map(({ proxy }) => proxy))),
+      metrics: async () => {
+        const proxies = [...this.#served.values()].map(({ proxy }) => proxy);
+        await Promise.all(proxies.flatMap(({ observed }) => observed?.telemetry.measure() ?? []));
+        return new SliceQueue(clock).run(nodeMetrics(proxies));
+      },
       state: (id) => (id === '' ? this.#state : this.#served.get(id)?.proxy.summary().State),
       status: (id) => {
         if (id === '') return this.status();

@@ -3,9 +3,9 @@ import type { Timer } from '@lictor/protocol';
 import { ReadPacer } from '@lictor/traffic/internal';
 import type { ProxySummary } from '../observe/node-metrics.ts';
 import { type ObservedService, proxyState } from '../observe/status.ts';
-import type { HostedProxyDeps, ProxyOptions } from '../options.ts';
-import { createHostedProxy, type HostedProxy } from '../proxy.ts';
-import { runContained } from './faults.ts';
+import type { ProxyOptions } from '../options.ts';
+import { createHostedProxy, type HostedProxy, type ThreadedProxyDeps } from '../proxy.ts';
+import { runContained } from '../runtime/faults.ts';
 
 const RESTART: Backoff = { firstMs: 250, maxMs: 30_000 };
 /** A proxy that has run for this long is restarted after the shortest pause again. */
@@ -19,7 +19,7 @@ export class SupervisedProxy {
   readonly #id: string;
   readonly #service: string;
   readonly #options: ProxyOptions;
-  readonly #deps: HostedProxyDeps;
+  readonly #deps: ThreadedProxyDeps;
   /** Undefined from a fault until the restart. */
   #proxy: HostedProxy | undefined;
   #restart: Timer | undefined;
@@ -28,7 +28,7 @@ export class SupervisedProxy {
   #failuresInARow = 0;
   #isStopping = false;
 
-  constructor(id: string, service: string, options: Omit<ProxyOptions, 'source'>, deps: HostedProxyDeps) {
+  constructor(id: string, service: string, options: Omit<ProxyOptions, 'source'>, deps: ThreadedProxyDeps) {
     this.#id = id;
     this.#service = service;
     this.#options = { ...options, source: { kind: 'agent', proxyId: id } };

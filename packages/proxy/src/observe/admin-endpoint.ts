@@ -36,7 +36,10 @@ export interface AdminEndpointDeps {
 /** @param service Returns the proxy's service, or undefined until the proxy knows it */
 export function viewOfProxy(service: () => ObservedService | undefined, clock: Clock): AdminView {
   return {
-    metrics: () => service()?.telemetry.metrics() ?? [],
+    metrics: async () => {
+      await service()?.telemetry.measure();
+      return service()?.telemetry.metrics() ?? [];
+    },
     state: () => proxyState(service(), clock.now()),
     status: () => proxyStatus(service(), clock.now()),
   };

@@ -40,10 +40,10 @@ export class ListenerStats {
     this.#open.add(counters);
   }
 
-  closed(counters: RelayCounters): void {
+  closed(counters: RelayCounters, lastCounts = counters): void {
     if (!this.#open.delete(counters)) return;
-    this.#closedRx += counters.forward;
-    this.#closedTx += counters.backward;
+    this.#closedRx += lastCounts.forward;
+    this.#closedTx += lastCounts.backward;
   }
 
   refused(): void {

@@ -16,23 +16,22 @@ interface OtlpDeps {
 export class OtlpExport {
   readonly spans: SpanExporter;
   readonly #deps: OtlpDeps;
-  readonly #collect: () => Iterable<Metric>;
+  readonly #collect: () => Promise<Iterable<Metric>>;
   readonly #abort = new AbortController();
   readonly #metricsClient: OtlpClient;
   readonly #startedMs: number;
-  /** Distinguishes this process's cumulative metrics from those of the service's other proxies. */
   readonly #instanceId: string;
   #settings: OtlpSettings | undefined;
   #producer: Producer = { scope: 'lictor-proxy', resource: {} };
   #timer: Timer | undefined;
   #exporting: Promise<void> | undefined;
 
-  constructor(deps: OtlpDeps, collect: () => Iterable<Metric>) {
-    const { clock, logger, random } = deps;
+  constructor(deps: OtlpDeps, instanceId: string, collect: () => Promise<Iterable<Metric>>) {
+    const { clock, logger } = deps;
     this.#deps = deps;
     this.#collect = collect;
     this.#startedMs = clock.now();
-    this.#instanceId = Buffer.from(random.bytes(16)).toString('hex');
+    this.#instanceId = instanceId;
     this.#metricsClient = new OtlpClient(clock, logger.named('metrics'), this.#abort.signal, tlsOptionsForUrl);
     const tracesClient = new OtlpClient(clock, logger.named('traces'), this.#abort.signal, tlsOptionsForUrl);
     this.spans = new SpanExporter(clock, async (spans) => {
@@ -83,7 +82,7 @@ export class OtlpExport {
   async #exportMetrics(): Promise<void> {
     const collector = this.#settings?.metrics;
     if (collector === undefined) return;
-    for (const body of encodeMetrics(this.#producer, this.#collect(), this.#startedMs, this.#deps.clock.now())) {
+    for (const body of encodeMetrics(this.#producer, await this.#collect(), this.#startedMs, this.#deps.clock.now())) {
       if (!(await this.#metricsClient.post(collector, body))) return;
     }
   }

@@ -19,7 +19,27 @@ import { StreamMetrics } from './stream-metrics.ts';
 /** How long a stopping proxy waits for its last exports and log lines to be written. */
 export const FLUSH_TIMEOUT_MS = 2000;
 
-export interface TelemetryDeps extends CentralAccessLogDeps {
+/** The other threads of a proxy, as its main thread sees them. */
+export interface WorkerThreads {
+  /** Fetches the figures that `addTo` adds. */
+  measure(): Promise<void>;
+  addTo(metrics: Iterable<Metric>): Iterable<Metric>;
+}
+
+/** What a worker thread leaves to the main thread, which also exports the metrics of all. */
+export interface MainThread {
+  readonly instanceId: string;
+  readonly auditLog: AuditLog;
+  recordPlaintextCaller(host: string): void;
+}
+
+/** A proxy with one thread has neither of these. */
+export interface ThreadDeps {
+  readonly workerThreads?: WorkerThreads | undefined;
+  readonly mainThread?: MainThread | undefined;
+}
+
+export interface TelemetryDeps extends CentralAccessLogDeps, ThreadDeps {
   readonly random: Random;
   readonly accessLog?: AccessLog;
 }
@@ -33,6 +53,8 @@ export class Telemetry {
   readonly plaintextCallers = new PlaintextCallers();
   readonly streams = new StreamMetrics();
   readonly auditLog: AuditLog;
+  /** Distinguishes this process's cumulative metrics from those of the service's other proxies. */
+  readonly instanceId: string;
   readonly #deps: TelemetryDeps;
   readonly #environment: Environment;
   readonly #requests = new RequestMetrics();
@@ -46,10 +68,11 @@ export class Telemetry {
 
   constructor(deps: TelemetryDeps, options: { readonly environment?: Environment }) {
     this.#deps = deps;
-    this.auditLog = new AuditLog(deps.logger.named('connect'), deps.clock);
+    this.instanceId = deps.mainThread?.instanceId ?? Buffer.from(deps.random.bytes(16)).toString('hex');
+    this.auditLog = deps.mainThread?.auditLog ?? new AuditLog(deps.logger.named('connect'), deps.clock);
     this.#environment = options.environment ?? {};
     this.#centralLog = new CentralAccessLog({ ...deps, environment: this.#environment });
-    this.#otlp = new OtlpExport(deps, () => this.metrics());
+    this.#otlp = new OtlpExport(deps, this.instanceId, () => this.measure().then(() => this.metrics()));
   }
 
   /** Milliseconds since the agent last sent a snapshot, or null before the first one. */
@@ -100,10 +123,22 @@ export class Telemetry {
   };
 
   recordPlaintextCaller(host: string): void {
-    this.plaintextCallers.add(host, this.#deps.clock.now());
+    const { mainThread, clock } = this.#deps;
+    if (mainThread === undefined) this.plaintextCallers.add(host, clock.now());
+    else mainThread.recordPlaintextCaller(host);
   }
 
+  /** Brings the figures of the worker threads up to date. */
+  async measure(): Promise<void> {
+    await this.#deps.workerThreads?.measure();
+  }
+
+  /** The sums of all threads, with the figures that the workers had at the last `measure`. */
   *metrics(): Generator<Metric> {
+    yield* this.#deps.workerThreads?.addTo(this.#ownMetrics()) ?? this.#ownMetrics();
+  }
+
+  *#ownMetrics(): Generator<Metric> {
     if (this.#measured !== undefined) yield* connectionMetrics(this.#measured, this.#deps.clock.now());
     const source = sourceLabels(this.#snapshot?.Service ?? this.#measured?.service ?? '', this.#snapshot?.Datacenter ?? '');
     if (this.#snapshot !== undefined) yield* this.#requests.collect(source);
@@ -122,7 +157,8 @@ export class Telemetry {
   #configure(service: string): void {
     const problems = new Set<string>();
     const warn = (problem: string): void => void problems.add(problem);
-    this.#otlp.configure(service, parseOtlpSettings(this.#environment, this.#snapshot?.Inbound.Config ?? {}, warn));
+    const otlp = parseOtlpSettings(this.#environment, this.#snapshot?.Inbound.Config ?? {}, warn);
+    this.#otlp.configure(service, this.#deps.mainThread === undefined ? otlp : { ...otlp, metrics: undefined });
     this.#centralLog.configure(this.#snapshot?.ProxyDefaults ?? null, warn);
     for (const problem of problems) if (!this.#problems.has(problem)) this.#deps.logger.warn(problem);
     this.#problems = problems;

@@ -9,6 +9,7 @@ import { dialApplication, formatAddress } from '../inbound/dial-application.ts';
 import type { ApplicationTarget, InboundContext } from '../inbound/context.ts';
 import { HttpService } from '../inbound/http-service.ts';
 import { PublicListener } from '../inbound/public-listener.ts';
+import type { Shed } from '../sockets/shed.ts';
 import type { ServiceContext } from './service-context.ts';
 
 /** A service outside the mesh, for which a terminating gateway accepts calls. */
@@ -140,6 +141,11 @@ export class InboundListeners {
     this.#http.drain();
   }
 
+  *sheddable(): Generator<Shed> {
+    yield* this.#http.sheddable();
+    yield* this.#listener?.sheddable() ?? [];
+  }
+
   /** Resolves when the connections that are open now have closed. */
   async whenIdle(): Promise<void> {
     await this.#listener?.whenIdle();
@@ -153,7 +159,8 @@ export class InboundListeners {
   #createListener({ host, port, maxConnections }: Pick<PublicListenerConfig, 'host' | 'port' | 'maxConnections'>): PublicListener {
     const handshakeTimeoutMs = (): number => this.#config?.handshakeTimeoutMs ?? DEFAULTS.handshakeTimeoutMs;
     const context = { ...this.#inbound, http: this.#http };
-    return new PublicListener({ host, port, maxConnections, handshakeTimeoutMs }, context, this.#mesh);
+    const handshakes = this.#context.counters.open(`handshakes of ${context.service}`);
+    return new PublicListener({ purpose: 'public', host, port, maxConnections, handshakes, handshakeTimeoutMs }, context, this.#mesh);
   }
 }
 

@@ -1,6 +1,13 @@
 import { TrafficMeter } from '@lictor/mesh/internal';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
-import { type CredentialStore, MeshRuntime, type StreamRegistry, type Upstreams } from '@lictor/traffic/internal';
+import {
+  type Counters,
+  type CredentialStore,
+  MeshRuntime,
+  OWN_COUNTERS,
+  type StreamRegistry,
+  type Upstreams,
+} from '@lictor/traffic/internal';
 import { IntentionAuthorizer } from '../authz/intention-authorizer.ts';
 import { ListenerStats } from '../observe/listener-stats.ts';
 import type { GatewayReport } from '../observe/status.ts';
@@ -14,6 +21,7 @@ export interface ServiceContext {
   readonly service: string;
   readonly deps: ProxyDeps;
   readonly sockets: ListeningSockets;
+  readonly counters: Counters;
   readonly mesh: MeshRuntime;
   /** `credentials`, `registry`, `upstreams` and `snapshot` are shortcuts to the members of `mesh` that most listeners need. */
   readonly credentials: CredentialStore;
@@ -36,7 +44,7 @@ export interface ServiceContext {
 }
 
 export function createServiceContext(service: string, options: ProxyOptions, deps: HostedProxyDeps): ServiceContext {
-  const { clock, random, logger, controlPlane } = deps;
+  const { clock, random, logger, controlPlane, counters = OWN_COUNTERS } = deps;
   const { revocation = 'live', environment } = options;
   const telemetry = new Telemetry(deps, options);
   const meter = new TrafficMeter(clock, async (report, signal) => controlPlane.reportTraffic?.(report, signal) ?? 'unsupported');
@@ -48,6 +56,7 @@ export function createServiceContext(service: string, options: ProxyOptions, dep
     logger,
     revocation,
     environment,
+    counters,
     meter,
     auditLog: telemetry.auditLog,
     admitWithoutSnapshot,
@@ -56,6 +65,7 @@ export function createServiceContext(service: string, options: ProxyOptions, dep
     service,
     deps,
     sockets: deps.sockets ?? OWN_SOCKETS,
+    counters,
     telemetry,
     meter,
     mesh,

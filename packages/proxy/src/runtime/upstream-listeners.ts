@@ -11,6 +11,7 @@ import { watch } from '../control-plane/watch.ts';
 import { formatAddress } from '../inbound/dial-application.ts';
 import { ListenerStats } from '../observe/listener-stats.ts';
 import type { ListenerUpstream } from '../observe/stream-metrics.ts';
+import type { Shed } from '../sockets/shed.ts';
 import { pollQuery, type QueryPoll } from '../upstream/query-poll.ts';
 import { UpstreamListener } from '../upstream/upstream-listener.ts';
 import type { ServiceContext } from './service-context.ts';
@@ -84,6 +85,10 @@ export class UpstreamListeners {
   /** The number of the application's open HTTP connections. They have no single peer, so the stream registry does not count them. */
   get httpConnections(): number {
     return this.#listeners().reduce((sum, { http }) => sum + http.size, 0);
+  }
+
+  *sheddable(): Generator<Shed> {
+    for (const listener of this.#listeners()) yield* listener.sheddable();
   }
 
   async whenHttpClosed(): Promise<void> {
@@ -171,6 +176,7 @@ export class UpstreamListeners {
       abort: new AbortController(),
       listener: new UpstreamListener(
         {
+          purpose: upstreamKey(config),
           host: config.host,
           port: config.port,
           socketPath: config.socketPath,

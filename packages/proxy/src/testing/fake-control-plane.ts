@@ -9,7 +9,7 @@ import type {
 } from '../control-plane/control-plane.ts';
 
 /** A value that blocking reads wait for. */
-class Watched<T> {
+export class Watched<T> {
   #value: T | undefined;
   #version = 0;
   #waiting: (() => void)[] = [];

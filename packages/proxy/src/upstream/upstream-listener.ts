@@ -6,7 +6,6 @@ import {
   boundPort,
   type ChainUpstream,
   type Dialed,
-  type ListenAddress,
   type OpenStream,
   REFUSAL,
   type Refusal,
@@ -21,12 +20,13 @@ import { type AccessLog, type AccessRecord, startStopwatch } from '../observe/ac
 import type { ListenerStats } from '../observe/listener-stats.ts';
 import type { CountedStream } from '../observe/stream-metrics.ts';
 import { allClosed } from '../sockets/all-closed.ts';
-import type { ListeningSockets } from '../sockets/listening-sockets.ts';
+import type { ListenerAddress, ListeningSockets } from '../sockets/listening-sockets.ts';
+import type { Shed } from '../sockets/shed.ts';
 import { type AcceptedStream, Connector, type ConnectorDeps } from './connector.ts';
 import { HttpConnections } from './http-connections.ts';
 import { UpstreamEnd } from './upstream-end.ts';
 
-export interface UpstreamListenerOptions extends ListenAddress {
+export interface UpstreamListenerOptions extends ListenerAddress {
   readonly destination: string;
   readonly maxConnections: number;
   /** How long a new connection is held while the listener has no route yet. */
@@ -60,6 +60,8 @@ export class UpstreamListener {
   /** Connections that arrived before the destination's protocol was known, each with the timer that ends its wait. */
   readonly #held = new Map<Socket, Timer>();
   #route: UpstreamRoute | undefined;
+  /** Undefined before `listen` and after `stopAccepting`. */
+  #listening: ListeningSockets | undefined;
 
   constructor(options: UpstreamListenerOptions, context: UpstreamContext) {
     this.#options = options;
@@ -70,6 +72,7 @@ export class UpstreamListener {
 
   /** Resolves when the listener accepts connections. @throws the error of listen(2) */
   listen(sockets: ListeningSockets): Promise<void> {
+    this.#listening = sockets;
     return sockets.listen(this.#server, this.#options, this.#context.logger);
   }
 
@@ -86,8 +89,13 @@ export class UpstreamListener {
   }
 
   stopAccepting(): void {
+    this.#listening = undefined;
     this.#server.close();
     this.http.drain();
+  }
+
+  sheddable(): Iterable<Shed> {
+    return this.http.sheddable((socket) => this.#listening?.moveOn?.(this.#options, socket) === true);
   }
 
   /** Resolves when the connections that are open now have closed. */
@@ -111,6 +119,7 @@ export class UpstreamListener {
     }
     this.#sockets.add(socket);
     socket.once('close', () => this.#sockets.delete(socket));
+    if (this.#listening?.handOff?.(this.#options, socket) === true) return;
     if (this.#route === undefined) this.#hold(socket);
     else this.#serve(socket);
   }
@@ -136,7 +145,7 @@ export class UpstreamListener {
   #serve(socket: Socket): void {
     if (typeof this.#route !== 'function') return this.#relay(new SocketEnd(socket), this.#route, this.#startRecord(socket));
     const served = this.http.serve(socket, this.#route);
-    if (!this.#server.listening) served.drain();
+    if (this.#listening === undefined) served.drain();
   }
 
   #relay(application: SocketEnd, upstream: ChainUpstream | undefined, report: ReportOutcome): void {

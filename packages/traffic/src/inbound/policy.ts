@@ -3,6 +3,7 @@ import { messageOf } from '@lictor/base';
 import { meshSchema, rateLimitsSchema } from '@lictor/mesh/internal';
 import { decode } from '@lictor/protocol';
 import type { InboundSnapshot, ProxySnapshot } from '@lictor/protocol/internal';
+import type { Counters } from '../counters/counter.ts';
 import { completeHeaders, RequestIds } from '../http/forwarded.ts';
 import { forwardClientCert } from './client-cert.ts';
 import { Intentions } from './intentions.ts';
@@ -26,6 +27,7 @@ export interface InboundPolicy {
 
 export interface PolicyDeps extends KeyCacheDeps {
   readonly settings: InboundSettings;
+  readonly counters: Counters;
 }
 
 /**
@@ -61,7 +63,7 @@ function completeRequest(ids: RequestIds): RequestFilter {
 
 function compileRate(
   inbound: InboundSnapshot,
-  { settings, clock, logger }: PolicyDeps,
+  { settings, clock, logger, counters }: PolicyDeps,
   former: InboundPolicy['rate'],
 ): InboundPolicy['rate'] {
   try {
@@ -72,7 +74,8 @@ function compileRate(
         RequestsMaxBurst: settings.number(inbound, 'source_requests_max_burst'),
       },
     };
-    return isDeepStrictEqual(limits, former?.limits) ? former : { limits, filter: limitRate(limits, clock) };
+    if (isDeepStrictEqual(limits, former?.limits)) return former;
+    return { limits, filter: limitRate(limits, clock, counters.within(`rate ${JSON.stringify(limits)}`)) };
   } catch (error) {
     logger.warn('ignoring unusable rate limits', { error: messageOf(error) });
     return former;

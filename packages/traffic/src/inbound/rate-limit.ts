@@ -1,7 +1,8 @@
-import { TokenBucket } from '@lictor/base';
+import { FULL_BUCKET, TokenBucket } from '@lictor/base';
 import { canonicalisePath, compileRegex, type RateLimits, spellRulePath } from '@lictor/mesh/internal';
 import type { Clock } from '@lictor/protocol';
 import { foldName } from '@lictor/protocol/internal';
+import type { Counter, Counters } from '../counters/counter.ts';
 import type { LocalReply } from '../http/local-reply.ts';
 import { qualifiedNameOf } from '../identity/authenticate.ts';
 import { pathOf } from '../http/read-request.ts';
@@ -26,17 +27,22 @@ const MAX_SOURCES = 10_000;
  * A refused request counts towards neither, so a source that exceeds its own limit takes nothing from other sources. Returns undefined when
  * no limit is configured.
  */
-export function limitRate({ InstanceLevel, PerSource }: InboundLimits, clock: Clock): RequestFilter | undefined {
-  const instance = InstanceLevel.RequestsPerSecond > 0 ? new RequestLimit(InstanceLevel, 'this instance') : undefined;
-  const routes = InstanceLevel.Routes.map((route) => ({ matches: compilePath(route), limit: new RequestLimit(route, 'this route') }));
+export function limitRate({ InstanceLevel, PerSource }: InboundLimits, clock: Clock, counters: Counters): RequestFilter | undefined {
+  const limitOf = (key: string, rate: Rate, scope: string): RequestLimit => new RequestLimit(rate, scope, counters.open(key, FULL_BUCKET));
+  const instance = InstanceLevel.RequestsPerSecond > 0 ? limitOf('instance', InstanceLevel, 'this instance') : undefined;
+  const routes = InstanceLevel.Routes.map((route, at) => ({
+    matches: compilePath(route),
+    limit: limitOf(`route ${at}`, route, 'this route'),
+  }));
   if (instance === undefined && routes.length === 0 && PerSource.RequestsPerSecond === 0) return undefined;
   const sources = new Map<string, RequestLimit>();
+  const lock = counters.open('lock');
 
   const limitOfSource = (name: string): RequestLimit => {
     let limit = sources.get(name);
     if (limit !== undefined) return limit;
     if (sources.size >= MAX_SOURCES) sources.delete(sources.keys().next().value ?? '');
-    limit = new RequestLimit(PerSource, 'each source');
+    limit = limitOf(`source ${name}`, PerSource, 'each source');
     sources.set(name, limit);
     return limit;
   };
@@ -45,14 +51,16 @@ export function limitRate({ InstanceLevel, PerSource }: InboundLimits, clock: Cl
     return routes.find(({ matches }) => readings.some(matches))?.limit ?? instance;
   };
   return ({ caller, target }) => {
-    const nowMs = clock.monotonic();
     const own = PerSource.RequestsPerSecond > 0 ? limitOfSource(foldName(caller.peer ? qualifiedNameOf(caller.peer) : '')) : undefined;
     const shared = routes.length > 0 ? limitOfPath(pathOf(target)) : instance;
-    const refusal = own?.refusal(nowMs) ?? shared?.refusal(nowMs);
-    if (refusal !== undefined) return refusal;
-    own?.take(nowMs);
-    shared?.take(nowMs);
-    return undefined;
+    return lock.locked(() => {
+      const nowMs = clock.monotonic();
+      const refusal = own?.refusal(nowMs) ?? shared?.refusal(nowMs);
+      if (refusal !== undefined) return refusal;
+      own?.take(nowMs);
+      shared?.take(nowMs);
+      return undefined;
+    });
   };
 }
 
@@ -72,11 +80,14 @@ function readingsOf(path: string): readonly string[] {
 
 /** One token bucket, with the reply for the requests that exceed it. */
 class RequestLimit {
+  /** Holds the bucket's level, whose memory is reused once the counter has been collected. */
+  readonly counter: Counter;
   readonly #bucket: TokenBucket;
   readonly #reason: string;
 
-  constructor({ RequestsPerSecond: perSecond, RequestsMaxBurst }: Rate, scope: string) {
-    this.#bucket = new TokenBucket({ perSecond, burst: Math.max(1, RequestsMaxBurst > 0 ? RequestsMaxBurst : perSecond) });
+  constructor({ RequestsPerSecond: perSecond, RequestsMaxBurst }: Rate, scope: string, counter: Counter) {
+    this.counter = counter;
+    this.#bucket = new TokenBucket({ perSecond, burst: Math.max(1, RequestsMaxBurst > 0 ? RequestsMaxBurst : perSecond) }, counter.values);
     this.#reason = `local_rate_limited: the limit for ${scope} is ${perSecond} per second`;
   }
 

@@ -2,6 +2,7 @@ import type { Decision } from '@lictor/mesh';
 import { type AuditLog, type EdgeTally, outcomeOf, type TrafficMeter } from '@lictor/mesh/internal';
 import type { Clock, Logger, Random } from '@lictor/protocol';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
+import { type Counters, OWN_COUNTERS } from '../counters/counter.ts';
 import type { HttpLayer, HttpRequest } from '../http/exchange.ts';
 import type { LocalReply } from '../http/local-reply.ts';
 import { TransientMap } from '../http/transient-map.ts';
@@ -21,6 +22,8 @@ export interface InboundRulesDeps {
   readonly revocation?: 'live' | 'new-connections';
   /** Counts the requests by the intentions' decision on them. Default: none. */
   readonly meter?: TrafficMeter;
+  /** Holds what limits read. Default: counters that no other thread shares. */
+  readonly counters?: Counters | undefined;
 }
 
 /** An allowed request as the intentions saw it, before its JWTs were removed. It is kept so that an update can authorise it again. */
@@ -46,9 +49,9 @@ export class InboundRules {
   #snapshot: ProxySnapshot | undefined;
   #policy: InboundPolicy | undefined;
 
-  constructor({ clock, random, logger, revocation, meter, auditLog }: InboundRulesDeps) {
+  constructor({ clock, random, logger, revocation, meter, auditLog, counters = OWN_COUNTERS }: InboundRulesDeps) {
     this.#meter = meter;
-    this.#deps = { clock, random, logger, signal: this.#abort.signal, settings: new InboundSettings(logger) };
+    this.#deps = { clock, random, logger, counters, signal: this.#abort.signal, settings: new InboundSettings(logger) };
     this.#auditLog = auditLog;
     this.#isLive = revocation !== 'new-connections';
   }

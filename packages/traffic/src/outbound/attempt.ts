@@ -33,8 +33,8 @@ export class Attempt implements ResponseSink {
     this.#response = response;
   }
 
+  /** The cluster must have counted the call with `tryStart`. */
   send(request: HttpRequest): void {
-    this.#cluster.started(this.#choice.host);
     const sink = this.#choice.host.pool.handle(request, this);
     if (this.#state === 'aborted') sink.abort(DISCARDED);
     else this.sink = sink;

@@ -2,6 +2,8 @@ import { randomInteger } from '@lictor/base';
 import type { OutlierPolicy } from '@lictor/mesh/internal';
 import type { ChainLoadBalancer, ChainTarget, Clock, Logger, Random } from '@lictor/protocol';
 import { createPicker, type Picker } from '../balancer/policies.ts';
+import type { Counter, Counters } from '../counters/counter.ts';
+import { CallQueue } from './call-queue.ts';
 import type { Host } from './host.ts';
 import type { HttpTransport } from './transport.ts';
 
@@ -44,14 +46,16 @@ export interface ClusterDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly transport: HttpTransport;
-  /** Called when a host begins to be avoided. Clusters share hosts, so every cluster of the upstream has to select its hosts again. */
-  onAvoided(): void;
+  /** Holds the counts of calls and the failures of hosts. */
+  readonly counters: Counters;
 }
 
 interface HostSelection extends Tier {
   readonly picker: Picker;
   /** The time at which the next avoided host returns, which outdates this selection. */
   readonly validUntilMs: number;
+  /** The cluster's `#avoidances` when this selection was made. */
+  readonly avoidances: number | undefined;
 }
 
 /** How long a call waits for a first instance, so that services that start at the same time find each other. */
@@ -64,19 +68,26 @@ export const EMPTY_WAIT_MS = 1000;
 export class Cluster {
   readonly deps: ClusterDeps;
   /** The number of requests and connections in progress, and the number of requests that hold a unit of the retry budget. */
-  active = 0;
-  retrying = 0;
+  readonly active: Counter;
+  readonly retrying: Counter;
+  readonly waiting: CallQueue;
   /**
-   * The callbacks of calls that wait for a first host or a free connection, oldest first. Each is removed and run when the cluster is
-   * ready.
+   * Its value counts how often a host has begun to be avoided, which outdates a selection. The clusters of an upstream share their hosts,
+   * so they share this counter too, and its lock guards the failures of those hosts.
    */
-  readonly waiting = new Set<() => void>();
+  readonly #avoidances: Counter;
   #config: ClusterConfig;
   #selection: HostSelection | undefined;
 
-  constructor(config: ClusterConfig, deps: ClusterDeps) {
+  /** @param name Unique among the clusters of the upstream */
+  constructor(name: string, config: ClusterConfig, deps: ClusterDeps, avoidances: Counter) {
+    const counters = deps.counters.within(name);
     this.#config = config;
     this.deps = deps;
+    this.active = counters.open('active');
+    this.retrying = counters.open('retrying');
+    this.waiting = new CallQueue(counters.open('waiting'), this.active, () => this.isReady);
+    this.#avoidances = avoidances;
   }
 
   get config(): ClusterConfig {
@@ -88,17 +99,13 @@ export class Cluster {
   }
 
   get isReady(): boolean {
-    return !this.isEmpty && this.active < this.#config.maxConnections;
+    return !this.isEmpty && this.active.total < this.#config.maxConnections;
   }
 
   update(config: ClusterConfig): void {
     this.#config = config;
-    this.reselect();
-    this.#wake();
-  }
-
-  reselect(): void {
     this.#selection = undefined;
+    this.waiting.wake();
   }
 
   /** The hosts that get traffic now. */
@@ -118,30 +125,38 @@ export class Cluster {
     return { cluster: this.config.namePrefix + (Name ?? ID), service: Service, subset: ServiceSubset, datacenter: Datacenter };
   }
 
-  started(host: Host): void {
-    this.active++;
+  /** Counts a call to the host, unless `limit` calls are in progress. @returns whether it was counted, so that `finished` must follow */
+  tryStart(host: Host, limit: number): boolean {
+    if (!this.active.tryAdd(limit)) return false;
     host.started();
+    return true;
   }
 
   finished(host: Host): void {
-    this.active--;
+    this.active.add(-1);
     host.finished();
-    this.#wake();
+    this.waiting.wake();
   }
 
   /** Reports a response's status, or the status that stands for a failure, to the passive health check, which may eject the host. */
-  record({ host, target }: HostChoice, status: number, isUnreachable = false): void {
-    const { outlier } = host;
-    if (status < 500) return outlier.succeeded();
-    const { clock, random, logger } = this.deps;
+  record(choice: HostChoice, status: number, isUnreachable = false): void {
+    const { host, target } = choice;
+    if (status < 500) return host.outlier.succeeded();
+    if (this.#avoidances.locked(() => this.#recordFailure(choice, status, isUnreachable)))
+      this.deps.logger.warn('ejected an instance after repeated failures', { target: target.ID, address: host.address });
+  }
+
+  /** @returns whether the host has been ejected */
+  #recordFailure({ host: { outlier }, target }: HostChoice, status: number, isUnreachable: boolean): boolean {
+    const { clock, random } = this.deps;
     const nowMs = clock.monotonic();
     // One outage fails all requests in progress, which must not count as a series of failures.
-    if (outlier.avoidedUntilMs > nowMs) return;
-    if (random.float() * 100 < outlier.failed(status, this.#config.outliers) && this.#mayEject(target, nowMs)) {
-      outlier.eject(nowMs, this.#config.outliers);
-      logger.warn('ejected an instance after repeated failures', { target: target.ID, address: host.address });
-    } else if (isUnreachable) outlier.unreachable(nowMs);
-    if (outlier.avoidedUntilMs > nowMs) this.deps.onAvoided();
+    if (outlier.avoidedUntilMs > nowMs) return false;
+    const ejects = random.float() * 100 < outlier.failed(status, this.#config.outliers) && this.#mayEject(target, nowMs);
+    if (ejects) outlier.eject(nowMs, this.#config.outliers);
+    else if (isUnreachable) outlier.unreachable(nowMs);
+    if (outlier.avoidedUntilMs > nowMs) this.#avoidances.values[0]!++;
+    return ejects;
   }
 
   #mayEject({ ID }: ChainTarget, nowMs: number): boolean {
@@ -151,14 +166,16 @@ export class Cluster {
   }
 
   #select(): HostSelection {
-    const known = this.#selection;
+    const avoidances = this.#avoidances.values[0];
+    const known = this.#selection?.avoidances === avoidances ? this.#selection : undefined;
     if (known?.validUntilMs === Infinity) return known;
     const nowMs = this.deps.clock.monotonic();
     if (known !== undefined && nowMs < known.validUntilMs) return known;
     const { tiers, primary, balancer } = this.#config;
     const tier = this.#firstTier(({ outlier }) => outlier.avoidedUntilMs <= nowMs) ?? tiers[0] ?? { target: primary, hosts: [] };
     const returns = tiers.flatMap(({ hosts }) => hosts.map(({ outlier }) => outlier.avoidedUntilMs)).filter((atMs) => atMs > nowMs);
-    this.#selection = { ...tier, picker: createPicker(tier.hosts, balancer, this.deps.random), validUntilMs: Math.min(...returns) };
+    const picker = createPicker(tier.hosts, balancer, this.deps.random);
+    this.#selection = { ...tier, picker, validUntilMs: Math.min(...returns), avoidances };
     return this.#selection;
   }
 
@@ -176,17 +193,5 @@ export class Cluster {
   #firstTier(accepts: (host: Host) => boolean): Tier | undefined {
     const tier = this.#config.tiers.find(({ hosts }) => hosts.some(accepts));
     return tier === undefined ? undefined : { target: tier.target, hosts: tier.hosts.filter(accepts) };
-  }
-
-  /** Resumes the waiting calls. This is deferred so that the pool has taken the connection back before the next request asks for one. */
-  #wake(): void {
-    if (this.waiting.size === 0) return;
-    queueMicrotask(() => {
-      for (const proceed of this.waiting) {
-        if (!this.isReady) return;
-        this.waiting.delete(proceed);
-        proceed();
-      }
-    });
   }
 }

@@ -2,6 +2,7 @@ import { DEFAULT_CONNECT_TIMEOUT_MS, type UpstreamSettings, usesHttp2 } from '@l
 import { type ChainTarget, parseDuration, type ResolverNode } from '@lictor/protocol';
 import { foldName, type MeshEndpoint, type UpstreamSnapshot } from '@lictor/protocol/internal';
 import { type Instance, type InstanceLoad, instanceOf } from '../balancer/instance.ts';
+import type { Counter } from '../counters/counter.ts';
 import { Cluster, type ClusterConfig, type ClusterDeps, type Tier } from './cluster.ts';
 import { Host } from './host.ts';
 import { endpointTiers, type Origin, emptyReasonOf } from './tiers.ts';
@@ -23,17 +24,16 @@ export class Clusters {
   /** The hosts of all targets, by their `key`. */
   readonly hosts = new Map<string, Host>();
   readonly #deps: ClusterDeps;
+  #avoidances: Counter | undefined;
   #tiersByTarget = new Map<string, readonly Tier[]>();
 
-  constructor({ clock, random, logger, transport }: Omit<ClusterDeps, 'onAvoided'>) {
-    const onAvoided = (): void => {
-      for (const cluster of this.byNode.values()) cluster.reselect();
-    };
-    this.#deps = { clock, random, logger, transport, onAvoided };
+  constructor(deps: ClusterDeps) {
+    this.#deps = deps;
   }
 
   update(snapshot: UpstreamSnapshot, settings: UpstreamSettings, origin: Origin): void {
     const { Nodes, Targets } = snapshot.Chain;
+    this.#avoidances ??= this.#deps.counters.open('avoidances', [0]);
     this.#tiersByTarget = new Map(Object.values(Targets).map((target) => [target.ID, this.#tiersOf(target, snapshot, origin)]));
     this.#drainUnusedHosts();
     for (const key of this.byNode.keys()) if (!Object.hasOwn(Nodes, key)) this.byNode.delete(key);
@@ -41,7 +41,7 @@ export class Clusters {
       const config = node.Type === 'resolver' ? this.#configOf(node, snapshot, settings) : undefined;
       if (config === undefined) continue;
       const known = this.byNode.get(key);
-      if (known === undefined) this.byNode.set(key, new Cluster(config, this.#deps));
+      if (known === undefined) this.byNode.set(key, new Cluster(key, config, this.#deps, this.#avoidances));
       else known.update(config);
     }
   }
@@ -78,7 +78,7 @@ export class Clusters {
       instance.serverName,
       instance.imported,
     ]);
-    const host = this.hosts.get(key) ?? new Host(key, instance, protocol, this.#deps.transport);
+    const host = this.hosts.get(key) ?? new Host(key, instance, protocol, this.#deps.transport, this.#deps.counters);
     host.instance = instance;
     host.connectTimeoutMs = connectTimeoutMs;
     this.hosts.set(key, host);
@@ -90,7 +90,7 @@ export class Clusters {
     for (const [key, host] of this.hosts) {
       if (used.has(host)) continue;
       this.hosts.delete(key);
-      host.drain();
+      host.remove();
     }
   }
 

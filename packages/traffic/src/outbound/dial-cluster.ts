@@ -103,10 +103,10 @@ class DialLoop<T> {
     const choice = this.#tried.length < MAX_ATTEMPTS ? cluster.pick(undefined, this.#tried) : undefined;
     if (choice === undefined || this.#tried.includes(choice.host))
       return this.#fail(this.#lastRefusal ?? unavailable(cluster.config.emptyReason));
-    if (!cluster.isReady) return this.#fail(unavailable('upstream overflow: max_connections is reached'));
     const timeoutMs = this.#timeoutFor(choice.host);
     if (timeoutMs <= 0) return this.#fail(this.#lastRefusal ?? unavailable('the connect timeout has passed'));
-    cluster.started(choice.host);
+    if (!cluster.tryStart(choice.host, cluster.config.maxConnections))
+      return this.#fail(unavailable('upstream overflow: max_connections is reached'));
     this.#dialer.onAttempt?.(cluster.nameOf(choice.target));
     this.#dialer.dialHost(choice.host, timeoutMs, (outcome) =>
       'connection' in outcome ? this.#connected(choice, outcome.connection) : this.#refused(choice, outcome),

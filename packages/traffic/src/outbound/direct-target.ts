@@ -28,7 +28,7 @@ const UNLIMITED = { maxConnections: Infinity, maxPendingRequests: Infinity, maxC
  * The instances behind a mesh or terminating gateway. They get the same balancing, retries and ejection as the instances of an upstream.
  */
 export class DirectTarget {
-  readonly #deps: Omit<ClusterDeps, 'onAvoided'>;
+  readonly #deps: ClusterDeps;
   readonly #clusters: Clusters;
   /**
    * The endpoints that are not applied yet. A gateway can have thousands of targets, of which few are in use, so a target's hosts are
@@ -37,7 +37,7 @@ export class DirectTarget {
   #pending: EndpointList | undefined;
   #handler = noChain;
 
-  constructor(deps: Omit<ClusterDeps, 'onAvoided'>) {
+  constructor(deps: ClusterDeps) {
     this.#deps = deps;
     this.#clusters = new Clusters(deps);
   }

@@ -62,12 +62,8 @@ class Forwarding implements BodySink, AttemptOwner {
 
   start(): void {
     const cluster = this.#cluster;
-    if (cluster.isReady && cluster.waiting.size === 0) return this.#send();
-    noteTarget(this.#request, cluster, cluster.config.primary);
-    if (cluster.waiting.size >= cluster.config.maxPending) return this.#overflow('max_pending_requests');
-    this.#waiter = () => this.#send();
-    cluster.waiting.add(this.#waiter);
-    this.#failWhenEmpty();
+    if (cluster.isReady && cluster.waiting.isEmpty) this.#send();
+    else this.#wait();
   }
 
   write(chunk: Buffer): boolean {
@@ -105,6 +101,14 @@ class Forwarding implements BodySink, AttemptOwner {
     else this.#reply(failureReply(failure));
   }
 
+  #wait(): void {
+    const cluster = this.#cluster;
+    noteTarget(this.#request, cluster, cluster.config.primary);
+    this.#waiter = () => this.#send();
+    if (cluster.waiting.add(this.#waiter, cluster.config.maxPending)) this.#failWhenEmpty();
+    else this.#overflow('max_pending_requests');
+  }
+
   /**
    * Fails a waiting request when the cluster has no hosts. The check repeats, because the last host may leave while the request is queued.
    */
@@ -124,7 +128,10 @@ class Forwarding implements BodySink, AttemptOwner {
     const refusal = cluster.deps.transport.refusal();
     if (refusal !== undefined) return this.#reply({ status: 503, reason: refusal, flags: 'UF' });
     if (choice === undefined) return this.#reply({ status: 503, reason: cluster.config.emptyReason, flags: 'UH' });
-    if (cluster.active >= cluster.config.maxActive) return this.#overflow('max_concurrent_requests');
+    const { maxActive, maxConnections } = cluster.config;
+    // The request waits again when another thread has just taken the free connection.
+    if (!cluster.tryStart(choice.host, Math.min(maxActive, maxConnections)))
+      return maxActive < maxConnections ? this.#overflow('max_concurrent_requests') : this.#wait();
     notes.upstreamAddress = choice.host.address;
     // A synchronous response commits the request and clears `#body`, which this attempt still has to replay.
     const body = this.#body;
@@ -142,11 +149,10 @@ class Forwarding implements BodySink, AttemptOwner {
     const cluster = this.#cluster;
     const isFirst = this.#policyRetries === 0;
     const isExhausted = this.#policyRetries >= this.#policy.maxRetries;
-    if (isExhausted || (isFirst && cluster.retrying >= retryBudget(cluster.active))) {
+    if (isExhausted || (isFirst && !cluster.retrying.tryAdd(retryBudget(cluster.active.total)))) {
       this.#request.notes.flags = isExhausted ? 'URX' : 'UO';
       return false;
     }
-    if (isFirst) cluster.retrying++;
     this.#policyRetries++;
     return true;
   }
@@ -174,6 +180,6 @@ class Forwarding implements BodySink, AttemptOwner {
     this.#body = undefined;
     this.#timer?.cancel();
     if (this.#waiter !== undefined) this.#cluster.waiting.delete(this.#waiter);
-    if (this.#policyRetries > 0) this.#cluster.retrying--;
+    if (this.#policyRetries > 0) this.#cluster.retrying.add(-1);
   }
 }

@@ -1,7 +1,8 @@
 import { joinHostPort } from '@lictor/base';
 import type { Instance } from '../balancer/instance.ts';
-import { OutlierState } from '../balancer/outlier.ts';
+import { NO_FAILURES, OutlierState } from '../balancer/outlier.ts';
 import type { Candidate } from '../balancer/policies.ts';
+import type { Counter, Counters } from '../counters/counter.ts';
 import type { HttpPool } from '../http/exchange.ts';
 import type { Destination, HttpTransport } from './transport.ts';
 
@@ -12,16 +13,21 @@ export class Host implements Candidate, Destination {
    */
   readonly key: string;
   readonly address: string;
-  readonly outlier = new OutlierState();
+  outlier: OutlierState;
   instance: Instance;
   connectTimeoutMs = 0;
-  active = 0;
+  /** Counts the calls of all threads, and holds the failures. */
+  readonly #load: Counter;
   readonly #protocol: string;
   readonly #transport: HttpTransport;
   #pool: HttpPool | undefined;
+  /** The calls of this thread, which are those that use `#pool`. */
+  #calls = 0;
   #isDraining = false;
 
-  constructor(key: string, instance: Instance, protocol: string, transport: HttpTransport) {
+  constructor(key: string, instance: Instance, protocol: string, transport: HttpTransport, counters: Counters) {
+    this.#load = counters.open(key, NO_FAILURES);
+    this.outlier = new OutlierState(this.#load.values);
     this.key = key;
     this.address = joinHostPort(instance.host, instance.port);
     this.instance = instance;
@@ -33,22 +39,35 @@ export class Host implements Candidate, Destination {
     return this.instance.weight;
   }
 
+  get active(): number {
+    return this.#load.total;
+  }
+
   get pool(): HttpPool {
     this.#pool ??= this.#transport.createPool(this, this.#protocol);
     return this.#pool;
   }
 
   started(): void {
-    this.active++;
+    this.#calls++;
+    this.#load.add(1);
   }
 
   finished(): void {
+    this.#load.add(-1);
     // The retirement is deferred, because the pool is still delivering the end of the response.
-    if (--this.active === 0 && this.#isDraining) queueMicrotask(() => this.retire());
+    if (--this.#calls === 0 && this.#isDraining) queueMicrotask(() => this.retire());
   }
 
   retire(): void {
     this.#pool?.retire();
+  }
+
+  /** Drains a host that has left its upstream. If it returns, it begins without failures, also without those of calls that end late. */
+  remove(): void {
+    this.#load.values.set(NO_FAILURES);
+    this.outlier = new OutlierState();
+    this.drain();
   }
 
   /** From now on the host's connections close whenever no request is in progress. */

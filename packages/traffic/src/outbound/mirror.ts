@@ -1,4 +1,5 @@
 import type { Clock, Random, Timer } from '@lictor/protocol';
+import type { Counter } from '../counters/counter.ts';
 import { type BodySink, type HttpHandler, type HttpLayer, type HttpRequest, RequestNotes, type ResponseSink } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';
 import { DISCARD } from '../http/local-reply.ts';
@@ -7,8 +8,8 @@ export interface Mirror {
   readonly percent: number;
   /** The handler of the service that gets the copies, if it is known. */
   readonly target: () => HttpHandler | undefined;
-  /** The copies in progress. The set outlives the layer, so that an update does not reset its limit. */
-  readonly copies: Set<ResponseSink>;
+  /** Counts the copies in progress. It outlives the layer, so that an update does not reset its limit. */
+  readonly copies: Counter;
 }
 
 const MAX_COPIES = 128;
@@ -18,8 +19,8 @@ const MAX_DURATION_MS = 15_000;
 /** Sends copies of a share of the requests to another service, and discards the responses. A copy that falls behind is aborted. */
 export function mirrorLayer({ percent, target, copies }: Mirror, clock: Clock, random: Random): HttpLayer {
   return (next) => (request, response) => {
-    const handler = request.upgrade === '' && copies.size < MAX_COPIES && random.float() * 100 < percent ? target() : undefined;
-    if (handler === undefined) return next(request, response);
+    const handler = request.upgrade === '' && random.float() * 100 < percent ? target() : undefined;
+    if (handler === undefined || !copies.tryAdd(MAX_COPIES)) return next(request, response);
     const shadow = shadowOf(request);
     const sink = next(request, response);
     const copy = new MirroredRequest(copies, clock);
@@ -54,21 +55,23 @@ function tee(sink: BodySink, copy: MirroredRequest): BodySink {
 }
 
 class MirroredRequest implements ResponseSink {
-  readonly #copies: Set<ResponseSink>;
+  readonly #copies: Counter;
   readonly #timer: Timer;
   #sink = DISCARD;
   #isSent = false;
+  #isReleased = false;
   #backlogBytes = 0;
 
-  constructor(copies: Set<ResponseSink>, clock: Clock) {
-    this.#copies = copies.add(this);
+  /** @param copies Has counted this copy already */
+  constructor(copies: Counter, clock: Clock) {
+    this.#copies = copies;
     this.#timer = clock.setTimer(MAX_DURATION_MS, () => this.abort());
   }
 
   send(handler: HttpHandler, request: HttpRequest): void {
     this.#isSent = !request.hasBody;
     this.#sink = handler(request, this);
-    if (!this.#copies.has(this)) this.end();
+    if (this.#isReleased) this.end();
   }
 
   writeRequest(chunk: Buffer): void {
@@ -107,6 +110,7 @@ class MirroredRequest implements ResponseSink {
   #release(): void {
     this.#sink = DISCARD;
     this.#timer.cancel();
-    this.#copies.delete(this);
+    if (!this.#isReleased) this.#copies.add(-1);
+    this.#isReleased = true;
   }
 }

@@ -4,7 +4,8 @@ import { type DiscoveryChain, LictorError } from '@lictor/protocol';
 import type { UpstreamSnapshot } from '@lictor/protocol/internal';
 import type { Instance } from '../balancer/instance.ts';
 import { weightedChoice } from '../balancer/policies.ts';
-import type { HttpHandler, ResponseSink } from '../http/exchange.ts';
+import type { Counter } from '../counters/counter.ts';
+import type { HttpHandler } from '../http/exchange.ts';
 import type { VariableContext } from '../http/variables.ts';
 import { REFUSAL, type Refusal } from '../relay/refusal.ts';
 import type { Cluster, ClusterDeps } from './cluster.ts';
@@ -45,7 +46,7 @@ export interface UpstreamStatus {
   readonly targets: readonly TargetStatus[];
 }
 
-export interface UpstreamDeps extends Omit<ClusterDeps, 'onAvoided'>, VariableContext {
+export interface UpstreamDeps extends ClusterDeps, VariableContext {
   readonly transport: Transport;
   /** Finds the `routed` handler of another upstream. */
   readonly mirrorTarget: (upstreamId: string) => HttpHandler | undefined;
@@ -67,7 +68,7 @@ export class ChainUpstream implements Upstream {
   readonly handle: HttpHandler = (request, response) => this.#handler(request, response);
   readonly #deps: UpstreamDeps;
   readonly #clusters: Clusters;
-  readonly #copies = new Set<ResponseSink>();
+  readonly #copies: Counter;
   #handler = noChain;
   #defaultRoute: readonly { readonly cluster: Cluster | undefined; readonly weight: number }[] = [];
   #chooseSplit = weightedChoice([]);
@@ -76,6 +77,7 @@ export class ChainUpstream implements Upstream {
   constructor(deps: UpstreamDeps) {
     this.#deps = deps;
     this.#clusters = new Clusters(deps);
+    this.#copies = deps.counters.open('mirrored');
   }
 
   update(snapshot: UpstreamSnapshot, origin: Origin): void {

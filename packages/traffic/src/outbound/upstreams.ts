@@ -1,5 +1,6 @@
 import type { Random } from '@lictor/protocol';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
+import { type Counters, OWN_COUNTERS } from '../counters/counter.ts';
 import type { HttpHandler } from '../http/exchange.ts';
 import { noChain } from './layers.ts';
 import { TlsTransport, type TransportDeps } from './transport.ts';
@@ -9,6 +10,8 @@ export interface UpstreamsDeps extends TransportDeps {
   readonly random: Random;
   /** The environment variables that `%ENVIRONMENT(name)%` in a header's value may read. Default: none. */
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
+  /** Holds what limits, retry budgets and ejections read. Default: counters that no other thread shares. */
+  readonly counters?: Counters | undefined;
 }
 
 type OutboundSnapshot = Pick<ProxySnapshot, 'Datacenter' | 'Locality' | 'Upstreams'>;
@@ -82,13 +85,14 @@ export class Upstreams {
   }
 
   #add(id: string): ChainUpstream {
-    const { clock, random, logger, environment } = this.#deps;
+    const { clock, random, logger, environment, counters = OWN_COUNTERS } = this.#deps;
     const upstream = new ChainUpstream({
       clock,
       random,
       environment,
       logger: logger.with({ upstream: id }),
       transport: this.transport,
+      counters: counters.within(`upstream ${id}`),
       mirrorTarget: (other) => this.#byId.get(other)?.routed,
     });
     this.#byId.set(id, upstream);

@@ -35,6 +35,8 @@ export interface RuntimeObserver {
   onResumed?(): void;
 }
 
+/** The log line of a revocation. */
+export const CLOSED_CONNECTIONS = 'closed open connections';
 /** The reason that peers are given. The control plane's own reason names the token, so it goes only to the log. */
 const TOKEN_REFUSED = 'the ACL token is refused';
 /** The leaf's expiry is polled instead of timed, because it is a wall-clock time, and that clock jumps after the machine was suspended. */
@@ -46,7 +48,7 @@ const EXPIRY_CHECK_MS = 5000;
  *
  * 1. A runtime opens no listener and calls no agent. Its owner gives it snapshots, from any source, and tells it when the ACL token is
  *    refused.
- * 2. Runtimes share no state, so one process can hold many.
+ * 2. Runtimes share no state, so one process can hold many. Those that serve one service in several threads share their `counters`.
  * 3. The last snapshot stays in force until the next, through any outage. Only a rule, a removed root or a refused token closes
  *    connections.
  */
@@ -65,12 +67,20 @@ export class MeshRuntime {
   #isClosed = false;
 
   constructor(deps: MeshRuntimeDeps) {
-    const { clock, random, logger, revocation, environment } = deps;
+    const { clock, random, logger, revocation, environment, counters } = deps;
     this.#deps = deps;
     this.#isLive = revocation !== 'new-connections';
     this.rules = new InboundRules({ ...deps, logger: logger.named('inbound') });
     const credentials = (): Credentials | undefined => this.credentials.current;
-    this.upstreams = new Upstreams({ clock, random, environment, logger: logger.named('upstream'), credentials, registry: this.registry });
+    this.upstreams = new Upstreams({
+      clock,
+      random,
+      environment,
+      counters,
+      logger: logger.named('upstream'),
+      credentials,
+      registry: this.registry,
+    });
   }
 
   /** The last snapshot. Undefined before the first one, and with an agent that does not serve snapshots. */
@@ -218,7 +228,7 @@ export class MeshRuntime {
 
   #closeWhere(reasonToClose: (stream: OpenStream) => string | undefined): void {
     for (const { direction, peerUri, reason, count } of this.registry.closeWhere(reasonToClose))
-      this.#deps.logger.named(direction).warn('closed open connections', { client: peerUri, connections: count, reason });
+      this.#deps.logger.named(direction).warn(CLOSED_CONNECTIONS, { client: peerUri, connections: count, reason });
   }
 
   #watchExpiry(): void {

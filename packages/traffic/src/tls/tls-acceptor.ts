@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket, type TlsOptions } from 'node:tls';
 import { messageOf } from '@lictor/base';
 import type { Clock, Timer } from '@lictor/protocol';
+import { type Counter, OWN_COUNTERS } from '../counters/counter.ts';
 import { type ClientHello, NOT_TLS, peekClientHello } from './client-hello.ts';
 
 /** A connection that has ended before its handshake was complete. Its socket is closed already. */
@@ -21,6 +22,8 @@ export interface TlsAcceptorDeps {
   /** Returns how long a whole handshake may take, counted from the moment at which the connection is accepted. */
   timeoutMs(): number;
   onFailure(failure: HandshakeFailure): void;
+  /** Counts the listener's unfinished handshakes in all threads. Default: a counter of its own. */
+  readonly handshakes?: Counter | undefined;
 }
 
 /** Tells the acceptor how to handle one connection. */
@@ -81,9 +84,11 @@ export class TlsAcceptor {
    * socket.
    */
   readonly #unfinished = new Map<string, PendingHandshake>();
+  readonly #handshakes: Counter;
 
   constructor(deps: TlsAcceptorDeps) {
     this.#deps = deps;
+    this.#handshakes = deps.handshakes ?? OWN_COUNTERS.open('handshakes');
   }
 
   accept(socket: Socket, plan: HandshakePlan): void {
@@ -94,9 +99,9 @@ export class TlsAcceptor {
     socket.on('error', () => undefined);
     // A connection that the client has already reset has no address, so its key would not be unique.
     if (handshake.from.port === 0) return void socket.destroy();
-    const isFull = this.#unfinished.size >= MAX_HANDSHAKES;
+    if (!this.#unfinished.has(key)) this.#handshakes.add(1);
     this.#unfinished.set(key, handshake);
-    if (isFull) return fail('limit', `${MAX_HANDSHAKES} handshakes are unfinished`);
+    if (this.#handshakes.total > MAX_HANDSHAKES) return fail('limit', `${MAX_HANDSHAKES} handshakes are unfinished`);
     // The TLS socket copies this setting. A client that closes its half during the handshake has gone.
     socket.allowHalfOpen = false;
     socket.setNoDelay().once('close', () => fail('hung-up', 'the client has hung up during the TLS handshake'));
@@ -174,7 +179,9 @@ export class TlsAcceptor {
   /** Forgets a handshake and cancels its timers. Returns false when it had already ended. */
   #finish(key: string, handshake: PendingHandshake): boolean {
     for (const timer of handshake.timers.splice(0)) timer.cancel();
-    return this.#unfinished.get(key) === handshake && this.#unfinished.delete(key);
+    if (this.#unfinished.get(key) !== handshake) return false;
+    this.#handshakes.add(-1);
+    return this.#unfinished.delete(key);
   }
 }
 

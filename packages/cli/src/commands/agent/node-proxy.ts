@@ -6,7 +6,7 @@ import { NodeProxy, registrationsAt } from '@lictor/proxy/internal';
 import type { ClientConfig } from '@lictor/sdk';
 import { SharedConnections } from '@lictor/sdk/internal';
 import type { Io } from '../../framework/io.ts';
-import { containProxyFaults } from '../proxy/contain-faults.ts';
+import { containProxyFaults } from '../../threads/contain-faults.ts';
 import { standardStreamsOf } from '../proxy/setup.ts';
 import { ownApi } from './own-api.ts';
 

@@ -1,10 +1,12 @@
+import { messageOf } from '@lictor/base';
 import { createStreamWriter } from '@lictor/client-agent/internal';
-import { LOG_LEVELS, type LogLevel, silentMetrics, sleep } from '@lictor/protocol';
+import { LOG_LEVELS, type Logger, type LogLevel, silentMetrics, sleep } from '@lictor/protocol';
 import { systemClock, systemRandom } from '@lictor/protocol/system';
 import { createTextLogger, jsonAccessLog, type ProxyDeps, type ProxyOptions } from '@lictor/proxy';
-import { LogFile } from '@lictor/proxy/internal';
+import { LogFile, ProxyThreads } from '@lictor/proxy/internal';
 import { CommandFailure } from '../../framework/command.ts';
 import type { Io } from '../../framework/io.ts';
+import { threadsFor } from '../../threads/threads.ts';
 import type { ProxyFlagValues } from './flags.ts';
 
 /** Log lines are indented by four columns, as in Consul. */
@@ -16,8 +18,8 @@ export type StreamName = 'stdout' | 'stderr';
 /** The settings and outputs that a single proxy and a node proxy take from the same flags. */
 export interface ProxySetup {
   readonly options: Omit<ProxyOptions, 'source'>;
-  readonly deps: Omit<ProxyDeps, 'controlPlane'>;
-  /** Writes the rest of the access log. */
+  readonly deps: Omit<ProxyDeps, 'controlPlane'> & { readonly threads: ProxyThreads | undefined };
+  /** Ends the worker threads, and writes the rest of the access log. */
   close(): Promise<void>;
 }
 
@@ -31,6 +33,7 @@ export function setUpProxy(flags: ProxyFlagValues, io: Io, logTo: StreamName): P
   const standardStreams = standardStreamsOf(io);
   const writeLine = (line: string): void => standardStreams[logTo](json ? line : `${TEXT_MARGIN}${line}`);
   const logger = createTextLogger({ name: 'proxy', level, json, clock: systemClock, writeLine });
+  const threads = proxyThreads(io, logger);
   const accessLogFile = accessLog === '' || accessLog === '-' ? undefined : new LogFile(accessLog, systemClock, logger);
   const adminAddr = flags['admin-addr'] || flags['prometheus-addr'];
   return {
@@ -46,12 +49,23 @@ export function setUpProxy(flags: ProxyFlagValues, io: Io, logTo: StreamName): P
       logger,
       metrics: silentMetrics,
       standardStreams,
+      threads,
       ...(accessLog !== '' && { accessLog: jsonAccessLog(accessLogFile?.writeLine ?? standardStreams.stdout) }),
     },
     close: async () => {
+      await threads?.stop();
       if (accessLogFile !== undefined) await Promise.race([accessLogFile.close(), sleep(systemClock, ACCESS_LOG_FLUSH_MS)]);
     },
   };
+}
+
+function proxyThreads(io: Io, logger: Logger): ProxyThreads | undefined {
+  try {
+    const threads = threadsFor('proxies', io);
+    return threads && new ProxyThreads(threads, { clock: systemClock, logger });
+  } catch (error) {
+    throw new CommandFailure(`==> ${messageOf(error)}`);
+  }
 }
 
 export function standardStreamsOf(io: Io): NonNullable<ProxyDeps['standardStreams']> {

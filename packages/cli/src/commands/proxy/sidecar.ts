@@ -78,6 +78,7 @@ export async function runDataPlane(
   // The listener is added before the first signal, so that it can tell a duplicate of that signal from a second one.
   const forget = io.onSignal(skipDrain, ['SIGINT', 'SIGTERM']);
   try {
+    setup.deps.threads?.start();
     const failure = await Promise.race([stopRequested(io), plane.start().catch(describeError)]);
     if (failure === undefined) io.onStarted?.();
     if (failure === undefined) return io.signal.aborted ? undefined : await serve();

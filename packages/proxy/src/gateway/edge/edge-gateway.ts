@@ -45,7 +45,7 @@ export class EdgeGateway implements Gateway {
     this.#ports = new Map();
     const listeners = Edge.Listeners.flatMap((listener): ListenerPlan[] => {
       const revision = revisionOf(listener);
-      const port = former.get(revision) ?? new EdgePort(this.#context);
+      const port = former.get(revision) ?? new EdgePort(this.#context, listener.Port);
       try {
         port.update(listener, Edge.Leaf, snapshot, (problem) => void problems.add(problem));
       } catch (error) {

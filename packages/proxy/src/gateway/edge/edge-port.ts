@@ -26,10 +26,10 @@ export class EdgePort {
   #maxHeaderBytes: number | undefined;
   #handler = misdirected;
 
-  constructor(context: ServiceContext) {
+  constructor(context: ServiceContext, port: number) {
     this.#context = context;
     this.#log = new RateLimitedLog(context.deps.logger.named('gateway'), context.deps.clock);
-    this.#acceptor = new TlsAcceptor(handshakeDepsOf(context, this.#log));
+    this.#acceptor = new TlsAcceptor(handshakeDepsOf(context, this.#log, `port ${port}`));
   }
 
   /** @throws Error when the listener has settings that the built-in proxy does not support */

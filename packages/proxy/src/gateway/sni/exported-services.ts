@@ -27,7 +27,7 @@ export class ExportedServices {
     this.#context = context;
     this.#log = log;
     this.#acceptor = new MeshAcceptor({
-      ...handshakeDepsOf(context, log),
+      ...handshakeDepsOf(context, log, 'exports'),
       credentials: () => context.mesh.usableCredentials(),
       chooseProtocol: (offer) => ['h2', 'http/1.1'].find((protocol) => offer.includes(protocol)),
     });

@@ -24,8 +24,8 @@ export class ExternalService implements ApplicationTarget {
   #revision = '';
   #tls: ConnectionOptions | Error | undefined;
 
-  constructor(context: ServiceContext) {
-    this.#dialer = new TargetDialer(context);
+  constructor(context: ServiceContext, serverName: string) {
+    this.#dialer = new TargetDialer(context, serverName);
     this.handle = this.#dialer.handle;
   }
 

@@ -31,7 +31,7 @@ export class MeshGateway implements Gateway {
   update(_snapshot: ProxySnapshot, { Addresses, Passthroughs, Exports = [], Problems = [] }: GatewaySnapshot): GatewayPlan {
     const targets = new Map<string, MeshTarget>();
     for (const target of Passthroughs) {
-      const dialer = this.#router.targets.get(target.ServerName)?.dialer ?? new TargetDialer(this.#context);
+      const dialer = this.#router.targets.get(target.ServerName)?.dialer ?? new TargetDialer(this.#context, target.ServerName);
       dialer.update(target);
       targets.set(target.ServerName, { dialer, accept: (socket) => this.#passThrough(socket, target.ServerName, dialer) });
     }

@@ -24,14 +24,15 @@ export class TargetDialer {
   /** The TLS options that a terminating gateway dials with, or the error that makes them unusable. Undefined for plain TCP. */
   #tls: ConnectionOptions | Error | undefined;
 
-  constructor(context: ServiceContext) {
+  constructor(context: ServiceContext, serverName: string) {
     const { clock, random, logger } = context.deps;
+    const counters = context.counters.within(`target ${serverName}`);
     const transport = {
       refusal: () => (this.#tls instanceof Error ? 'its TLS files are unusable' : undefined),
       createPool: (destination: Destination, protocol: string) => this.#createPool(destination, protocol),
     };
     this.#context = context;
-    this.#target = new DirectTarget({ clock, random, logger: logger.named('gateway'), transport });
+    this.#target = new DirectTarget({ clock, random, logger: logger.named('gateway'), transport, counters });
     this.handle = this.#target.handle;
   }
 

@@ -12,7 +12,7 @@ import { SniRouter, type SniTarget } from './sni-router.ts';
 /** Acts as the inbound sidecar of each linked service outside the mesh. A connection's SNI name selects the service. */
 export class TerminatingGateway implements Gateway {
   readonly #router: SniRouter<LinkedService>;
-  readonly #create: (service: string) => LinkedService;
+  readonly #create: (service: TerminatedService) => LinkedService;
 
   constructor(context: ServiceContext, options: ProxyOptions) {
     this.#router = new SniRouter(context, 'terminating_gateway');
@@ -23,7 +23,7 @@ export class TerminatingGateway implements Gateway {
     const former = this.#router.targets;
     const targets = new Map<string, LinkedService>();
     for (const service of Terminated) {
-      const linked = former.get(service.ServerName) ?? this.#create(service.Service);
+      const linked = former.get(service.ServerName) ?? this.#create(service);
       linked.update(snapshot, service);
       targets.set(service.ServerName, linked);
     }
@@ -51,11 +51,13 @@ class LinkedService implements SniTarget, Drainable {
   #applied: unknown;
   #needsDrain = false;
 
-  constructor(service: string, gateway: ServiceContext, { revocation = 'live' }: ProxyOptions) {
+  constructor({ Service: service, ServerName }: TerminatedService, gateway: ServiceContext, { revocation = 'live' }: ProxyOptions) {
     const { deps, meter, telemetry } = gateway;
     const { clock, random, logger } = deps;
-    this.#mesh = new MeshRuntime({ clock, random, logger: logger.with({ service }), revocation, meter, auditLog: telemetry.auditLog });
-    this.#external = new ExternalService(gateway);
+    const { auditLog } = telemetry;
+    const counters = gateway.counters.within(`linked ${ServerName}`);
+    this.#mesh = new MeshRuntime({ clock, random, logger: logger.with({ service }), revocation, meter, auditLog, counters });
+    this.#external = new ExternalService(gateway, ServerName);
     this.inbound = new InboundListeners(gateway, { service, mesh: this.#mesh, application: this.#external });
   }
 

@@ -1,3 +1,4 @@
+import { OWN_COUNTERS } from '../../counters/counter.ts';
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import {
   type BodySink,
@@ -69,6 +70,7 @@ export class Harness {
   /** Returns how the instance at a port answers: a status, a failure, or `hold` to leave the answer to the test. */
   answer: (port: number) => number | HttpFailure['kind'] | 'hold' = () => 200;
   readonly upstream = new ChainUpstream({
+    counters: OWN_COUNTERS,
     clock: this.clock,
     logger: this.logger,
     random: seededRandom(1),

@@ -16,6 +16,11 @@ export function runContained(onFault: (error: unknown) => void, work: () => void
   }
 }
 
+/** Returns the `onFault` of the work that is running, or undefined when it is not contained. */
+export function currentOwner(): ((error: unknown) => void) | undefined {
+  return owners.getStore();
+}
+
 /**
  * Gives an uncaught error to its owner. Call it directly in the listener of `uncaughtException`, where the thrower's store is still set.
  * @returns false when the error has no owner

@@ -1,0 +1,153 @@
+import type { Server, Socket } from 'node:net';
+import { toError } from '@lictor/base';
+import { attachSocket, detachSocket, SliceQueue } from '@lictor/base/system';
+import type { Clock, Random } from '@lictor/protocol';
+import { applyChange } from '@lictor/protocol/internal';
+import { type Counters, ReadPacer } from '@lictor/traffic/internal';
+import type { Shedder } from '../sockets/shed.ts';
+import { containedSockets, runContained } from '../runtime/faults.ts';
+import { ServiceProxy } from '../service-proxy.ts';
+import { allClosed } from '../sockets/all-closed.ts';
+import { type ListeningSockets, listenerKey } from '../sockets/listening-sockets.ts';
+import type { ReplicaEvent, ReplicaOrder, ReplicaSettings } from './messages.ts';
+import { outputsOf, type ReplicaChannel } from './replica-deps.ts';
+import type { ReportQueue } from './report-queue.ts';
+import { readMetrics } from './thread-metrics.ts';
+
+export interface ReplicaDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly counters: Counters;
+  readonly reports: ReportQueue;
+  readonly shed: Shedder;
+}
+
+/** A whole proxy in a worker thread. Its listeners have no sockets, and get the connections that the main thread has accepted. */
+export class Replica {
+  readonly #proxy: number;
+  readonly #deps: ReplicaDeps;
+  readonly #channel: ReplicaChannel;
+  readonly #enter: (work: () => void) => void;
+  readonly #servers = new Map<string, Server>();
+  /** The open connections, with their IDs in the main thread. */
+  readonly #sockets = new Map<Socket, number>();
+  #runtime!: ServiceProxy;
+  #isRepeating = true;
+  #isShared = false;
+
+  constructor(proxy: number, settings: ReplicaSettings, deps: ReplicaDeps) {
+    const { clock, random, counters, reports } = deps;
+    const { service, options, isContained } = settings;
+    this.#proxy = proxy;
+    this.#deps = deps;
+    this.#channel = {
+      write: (output) => reports.addLine({ ...output, proxy }),
+      tell: (event) => this.#tell(event),
+      isRepeating: () => this.#isRepeating,
+    };
+    const pacer = new ReadPacer();
+    const onFault = (error: unknown): void => this.#tell({ kind: 'fault', error: toError(error) });
+    this.#enter = isContained ? (work) => runContained(onFault, () => pacer.run(work)) : (work) => work();
+    const sockets = isContained ? containedSockets(this.#withoutSockets()) : this.#withoutSockets();
+    const hosted = { ...outputsOf(this.#channel, settings, clock), clock, random, counters, sockets };
+    this.#enter(() => {
+      this.#runtime = new ServiceProxy(service, options, hosted, { onReady: () => this.#announce(), onFatal: () => undefined });
+    });
+  }
+
+  obey(order: ReplicaOrder): void {
+    this.#isRepeating = order.kind === 'update' || order.kind === 'token-refused';
+    this.#enter(() => this.#carryOut(order));
+    this.#isRepeating = false;
+  }
+
+  #carryOut(order: ReplicaOrder): void {
+    const runtime = this.#runtime;
+    switch (order.kind) {
+      case 'update':
+        if (order.config !== undefined) runtime.apply(order.config);
+        return runtime.update(applyChange(runtime.context.snapshot, order.change));
+      case 'token-refused':
+        return runtime.tokenRefused(order.reason);
+      case 'serve':
+        return this.#serve(order.listener, order.id, attachSocket(order.connection));
+      case 'shed':
+        return this.#deps.shed(runtime.sheddable(), order.every);
+      case 'measure':
+        return void this.#measure();
+      case 'drain':
+        this.#isShared = order.isShared;
+        return void this.#drain();
+      case 'close':
+        return void this.#close();
+    }
+  }
+
+  #serve(listener: string, id: number, socket: Socket): void {
+    this.#sockets.set(socket, id);
+    socket.once('close', () => {
+      this.#sockets.delete(socket);
+      this.#deps.reports.add({ kind: 'connection-closed', id });
+    });
+    if (this.#servers.get(listener)?.emit('connection', socket) !== true) socket.destroy();
+  }
+
+  async #measure(): Promise<void> {
+    const metrics = await new SliceQueue(this.#deps.clock).run(readMetrics(this.#runtime.context.telemetry.metrics()));
+    this.#tell({ kind: 'metrics', metrics });
+  }
+
+  async #drain(): Promise<void> {
+    this.#runtime.stopAccepting();
+    const { connections } = this.#runtime;
+    if (connections > 0) this.#channel.write({ kind: 'log', level: 'info', names: [], message: 'draining', fields: { connections } });
+    await this.#runtime.whenDrained();
+    this.#tell({ kind: 'drained' });
+  }
+
+  async #close(): Promise<void> {
+    const { telemetry, meter } = this.#runtime.context;
+    const closed = allClosed(this.#sockets.keys());
+    try {
+      this.#runtime.close();
+    } finally {
+      for (const socket of this.#sockets.keys()) socket.destroy();
+    }
+    await closed;
+    await Promise.all([telemetry.stop(), meter.stop(), this.#measure()]);
+    this.#tell({ kind: 'closed' });
+  }
+
+  #withoutSockets(): ListeningSockets {
+    return {
+      isShared: () => this.#isShared,
+      moveOn: (address, socket) => {
+        this.#tell({
+          kind: 'returned',
+          listener: listenerKey(address),
+          id: this.#sockets.get(socket) ?? 0,
+          connection: detachSocket(socket),
+        });
+        socket.destroy();
+        return true;
+      },
+      listen: async (server, address) => {
+        const key = listenerKey(address);
+        this.#servers.set(key, server);
+        server.once('close', () => {
+          if (this.#servers.get(key) === server) this.#servers.delete(key);
+          this.#announce();
+        });
+        this.#announce();
+      },
+    };
+  }
+
+  #announce(): void {
+    if (this.#runtime.context.isReady) this.#tell({ kind: 'listeners', listeners: [...this.#servers.keys()] });
+  }
+
+  #tell(event: ReplicaEvent): void {
+    this.#deps.reports.add({ ...event, proxy: this.#proxy });
+  }
+}
