@@ -63,7 +63,7 @@ const FOLDER_ORDER: Readonly<Record<string, string>> = {
   raft: 'core driver storage transport',
   gossip: 'swim wire keyring serf driver',
   config: 'tls sockaddr options source build',
-  api: 'contracts kept proxy-streams listen dns grpc xds grpc-api http',
+  api: 'contracts kept threads proxy-streams listen dns grpc xds grpc-api http',
   'client-agent': `telemetry acl cache leaf local checks services proxy-snapshot observed-traffic events membership coordinates servers
     auto-encrypt anti-entropy lifecycle`,
   xds: 'proto resources extensions observed-traffic bootstrap ads',

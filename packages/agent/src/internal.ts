@@ -3,3 +3,4 @@ export { isGossipEncrypted } from './gossip/keyrings.ts';
 export { agentEnvironment } from './load-config.ts';
 export { createServiceNotifier } from './service-manager/notifier.ts';
 export { createNotifySocket } from './service-manager/socket.ts';
+export { runListenerThread } from '@lictor/api/internal';

@@ -1,5 +1,7 @@
-import { type ApiDeps, createDnsHandler, DnsServer, startGrpcApi, startHttpApi } from '@lictor/api';
+import { type ApiDeps, type DnsDeps, startGrpcApi } from '@lictor/api';
+import { ListenerThreads, SharedDns, startSharedHttpApi } from '@lictor/api/internal';
 import { type Clock, joinHostPort, type Logger, type Random } from '@lictor/base';
+import type { Threads } from '@lictor/base/system';
 import type { Agent, LogHub } from '@lictor/client-agent';
 import type { MetricsRegistry } from '@lictor/client-agent/internal';
 import { API_VERSION } from '@lictor/protocol';
@@ -31,10 +33,13 @@ export interface ListenerDeps {
 type GrpcPorts = NonNullable<ApiDeps['grpcPorts']>;
 
 /** Opens the ports for gRPC, HTTP and DNS. gRPC is first, because the HTTP API reports its ports. @throws LictorError */
-export async function startListeners(parts: ServedParts, deps: ListenerDeps): Promise<void> {
+export async function startListeners(parts: ServedParts, deps: ListenerDeps, threads: Threads | undefined): Promise<void> {
+  const shared = threads && new ListenerThreads({ ...deps, threads, logger: deps.logger.named('threads') });
   const grpcPorts = await startGrpc(parts, deps);
-  await startHttp(parts, grpcPorts, deps);
-  await startDns(parts, deps);
+  await startHttp(parts, grpcPorts, deps, shared);
+  await startDns(parts, deps, shared);
+  shared?.start();
+  deps.onStop(() => shared?.stop());
 }
 
 async function startGrpc({ agent, role, gossip }: ServedParts, { onStop, logger, ...deps }: ListenerDeps): Promise<GrpcPorts> {
@@ -58,8 +63,9 @@ async function startHttp(
   { agent, role, logs }: ServedParts,
   grpcPorts: GrpcPorts,
   { onStop, logger, ...deps }: ListenerDeps,
+  threads: ListenerThreads | undefined,
 ): Promise<void> {
-  const http = await startHttpApi({
+  const apiDeps: ApiDeps = {
     ...agent,
     ...deps,
     logger: logger.named('http'),
@@ -70,7 +76,8 @@ async function startHttp(
     metricsView: deps.metrics,
     ...(role.httpsIdentity !== undefined && { httpsIdentity: role.httpsIdentity }),
     stats: () => collectStats(agent, role.stats()),
-  });
+  };
+  const http = await startSharedHttpApi(apiDeps, threads);
   onStop(() => http.close(DRAIN_MS));
   for (const { scheme, host, port, socketPath } of http.addresses) {
     logger.info('Starting server', {
@@ -81,22 +88,25 @@ async function startHttp(
   }
 }
 
-async function startDns({ agent, role, gossip }: ServedParts, { onStop, logger, ...deps }: ListenerDeps): Promise<void> {
+async function startDns(
+  { agent, role, gossip }: ServedParts,
+  { onStop, logger, ...deps }: ListenerDeps,
+  threads: ListenerThreads | undefined,
+): Promise<void> {
   const { nodeName, dnsListen } = agent.config();
-  const dnsLogger = logger.named('dns');
-  const handler = createDnsHandler({
+  const dnsDeps: DnsDeps = {
     ...deps,
-    logger: dnsLogger,
+    logger: logger.named('dns'),
     config: () => agent.config(),
     server: role.rpc,
     cache: agent.cache,
     nodeNames: () => gossip?.pools.lan.members().map(({ name }) => name) ?? [nodeName],
     token: () => agent.tokens.forDns(),
-  });
+  };
+  const dns = new SharedDns(dnsDeps, threads);
   for (const listen of dnsListen) {
-    const dns = new DnsServer(listen, { handler, clock: deps.clock, logger: dnsLogger });
-    await dns.start();
-    onStop(() => dns.stop());
+    const listener = await dns.listen(listen);
+    onStop(() => listener.stop());
     logger.info('Started DNS server', { address: joinHostPort(listen.host, listen.port), network: 'udp+tcp' });
   }
 }

@@ -1,5 +1,5 @@
 import { type Logger, messageOf } from '@lictor/base';
-import { systemRandom } from '@lictor/base/system';
+import { systemRandom, type Threads } from '@lictor/base/system';
 import { type Agent, createAgent, type LogHub } from '@lictor/client-agent';
 import { formatInterval, openAgentTokens, startMetrics } from '@lictor/client-agent/internal';
 import { type AgentTls, type FetchedLayer, loadAgentTls, type RuntimeConfig } from '@lictor/config';
@@ -50,6 +50,8 @@ export interface ProcessAgentOptions {
   readonly service?: ServiceNotifier | undefined;
   /** The clock, the network links and the disks that the agent uses. Default: those of this machine. */
   readonly machine?: SystemAdapters;
+  /** The worker threads of the `lictor` command, which share the ports of HTTP and DNS under load. Default: none. */
+  readonly threads?: Threads | undefined;
   /** Cancels a start that waits for settings or for a first certificate. Default: the start waits without a limit. */
   readonly signal?: AbortSignal;
 }
@@ -109,7 +111,7 @@ async function runPhases(options: ProcessAgentOptions, onStop: Startup['onStop']
   const { agent, left } = await startLocalAgent(startup, gossip, role);
 
   // 7. gRPC, HTTP and DNS.
-  await startListeners({ agent, role, gossip, logs }, { ...deps, onStop });
+  await startListeners({ agent, role, gossip, logs }, { ...deps, onStop }, options.threads);
 
   // 8. Joining, which goes on in the background.
   onStop(() => service?.stopping());

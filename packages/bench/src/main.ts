@@ -8,7 +8,7 @@ import { meetsGoal, type Row, type RowResult } from './row.ts';
 import { FURTHER_ROWS, LONG_ROWS, ROWS } from './rows/index.ts';
 import { formatRow, plainResult, TABLE_HEAD } from './table.ts';
 import { failScopes } from './targets/scope.ts';
-import { findBaseline, findPeer, isOnPath, LICTOR } from './targets/target.ts';
+import { findBaseline, findPeer, isOnPath, LICTOR, ONE_THREAD, type Target } from './targets/target.ts';
 
 const HELP = `Usage: npm run bench -- [options]
 
@@ -87,12 +87,16 @@ async function measureRows(rows: readonly Row[]): Promise<void> {
 async function measureAndReport(row: Row): Promise<void> {
   if (row.needs !== undefined && !isOnPath(row.needs)) return print(`| ${row.name} | not measured: needs ${row.needs} |`);
   try {
-    const peer = row.peer === 'none' ? undefined : (baseline ?? findPeer(row.peer ?? 'consul'));
-    report(await measureRow(row, LICTOR, peer, settings));
+    report(await measureRow(row, LICTOR, peerOf(row), settings));
   } catch (error) {
     print(`| ${row.name} | failed: ${messageOf(error).split('\n')[0]} |`);
     failures.push(`Failed: ${row.name}: ${messageOf(error)}`);
   }
+}
+
+function peerOf({ peer = 'consul' }: Row): Target | undefined {
+  if (peer === 'none') return undefined;
+  return baseline ?? (peer === 'one thread' ? ONE_THREAD : findPeer(peer));
 }
 
 /** Files are written after each row, so that an interrupted run keeps what it has measured. */

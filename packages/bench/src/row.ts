@@ -19,7 +19,7 @@ interface RowHead {
   readonly better: 'more' | 'less';
   readonly goal?: Goal;
   /** The program that Lictor is compared with. Default: Consul. */
-  readonly peer?: 'envoy' | 'none';
+  readonly peer?: 'consul' | 'envoy' | 'one thread' | 'none';
   /** A program that has to be on the PATH. */
   readonly needs?: string;
 }

@@ -51,7 +51,8 @@ function readQuestion(bytes: Buffer): { type: number; class: number; encodedName
     if (length >= 0x40) return undefined;
     offset += length + 1;
   }
-  const encodedName = bytes.subarray(HEADER_BYTES, offset + 1);
+  // A request may be kept, so it gets copies instead of parts of the buffer in which it has arrived.
+  const encodedName = new Uint8Array(bytes.subarray(HEADER_BYTES, offset + 1));
   return { type: bytes.readUInt16BE(offset + 1), class: bytes.readUInt16BE(offset + 3), encodedName };
 }
 
@@ -61,7 +62,7 @@ function readSubnet(options: readonly { readonly data?: Buffer | undefined }[]):
     if ((option as { readonly code?: unknown }).code !== OPTION_CLIENT_SUBNET || option.data === undefined || option.data.length < 4)
       continue;
     const sourcePrefix = option.data.readUInt8(2);
-    const address = option.data.subarray(4);
+    const address = new Uint8Array(option.data.subarray(4));
     if (address.length !== Math.ceil(sourcePrefix / 8)) return undefined;
     return { family: option.data.readUInt16BE(0), sourcePrefix, address };
   }

@@ -3,7 +3,7 @@ import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/
 import type { AgentCache } from '../contracts/index.ts';
 import { type Decoded, decodeRequest } from './decode.ts';
 import { type FitOptions, fitResponse } from './fit.ts';
-import { type Circumstances, type ResolutionRecording, KeptResolutions } from './kept-resolutions.ts';
+import { type Circumstances, encodeKept, KeptResolutions, keyOf, type ResolutionRecording } from './kept-resolutions.ts';
 import { type AliasWalk, resolveWithAliases } from './alias-walk.ts';
 import { cutDomain, isReverse, isReverseNetwork, parseReverse, trimDot } from './lookup.ts';
 import { type ClientSubnet, CLASS_IN, type DnsRequest, RCODE, type Resolution, TYPE } from './record.ts';
@@ -39,7 +39,7 @@ export interface DnsDeps {
 export type DnsHandler = (message: Buffer, transport: DnsTransport, peer?: string) => Promise<Buffer | undefined>;
 
 export function createDnsHandler(deps: DnsDeps): DnsHandler {
-  const kept = new KeptResolutions(deps.random);
+  const kept = new KeptResolutions();
   return (message, transport, peer = '') => handleMessage(deps, { message, transport, peer }, kept);
 }
 
@@ -47,14 +47,15 @@ export interface ReceivedMessage {
   readonly message: Buffer;
   readonly transport: DnsTransport;
   readonly peer: string;
+  /** Is called when the answer comes from kept records. */
+  readonly onKept?: (() => void) | undefined;
 }
 
 /** Answers one message as a `DnsHandler` does. Without `kept`, every question is resolved anew. */
 export async function handleMessage(deps: DnsDeps, received: ReceivedMessage, kept?: KeptResolutions): Promise<Buffer | undefined> {
   const startedMs = deps.clock.monotonic();
-  const config = deps.config();
-  const circumstances = { config, token: deps.token?.() ?? (config.tokens.dns.isEmpty ? config.tokens.default : config.tokens.dns) };
-  const known = kept?.find(received.message, circumstances);
+  const circumstances = circumstancesOf(deps);
+  const known = kept?.find(keyOf(received.message), circumstances);
   const decoded: Decoded = known === undefined ? decodeRequest(received.message) : { kind: 'request', request: known.request };
   if (decoded.kind === 'malformed') {
     const { id, echoedFlags, notImplemented } = decoded;
@@ -62,14 +63,24 @@ export async function handleMessage(deps: DnsDeps, received: ReceivedMessage, ke
   }
   const { request } = decoded;
   try {
-    if (known !== undefined) return fitResponse(request, known.resolution, fitOptions(config, received.transport, true));
-    return await answer(deps, request, received, circumstances, kept?.begin(received.message, circumstances));
+    if (known === undefined) return await answer(deps, request, received, circumstances, kept?.begin(received.message, circumstances));
+    received.onKept?.();
+    return encodeKept(known, received.message, fitOptions(circumstances.config, received.transport, true), deps.random);
   } catch (error) {
     deps.logger.error('dns: request failed', { name: request.question.name, error });
-    return bareAnswer(request.id, request.echoedFlags, RCODE.SERVFAIL);
+    return bareAnswer(received.message.readUInt16BE(0), request.echoedFlags, RCODE.SERVFAIL);
   } finally {
-    deps.metrics.addSample(isReverse(request.question.name) ? 'dns.ptr_query' : 'dns.domain_query', deps.clock.monotonic() - startedMs);
+    deps.metrics.addSample(metricOf(request), deps.clock.monotonic() - startedMs);
   }
+}
+
+export function circumstancesOf(deps: DnsDeps): Circumstances {
+  const config = deps.config();
+  return { config, token: deps.token?.() ?? (config.tokens.dns.isEmpty ? config.tokens.default : config.tokens.dns) };
+}
+
+export function metricOf({ question }: DnsRequest): string {
+  return isReverse(question.name) ? 'dns.ptr_query' : 'dns.domain_query';
 }
 
 async function answer(
@@ -116,7 +127,7 @@ async function answer(
   return (await recurse(message, transport, recursorsOf(config), deps)) ?? fit(withoutAnswers(RCODE.SERVFAIL), false);
 }
 
-function fitOptions({ dns }: RuntimeConfig, transport: DnsTransport, authoritative: boolean): FitOptions {
+export function fitOptions({ dns }: RuntimeConfig, transport: DnsTransport, authoritative: boolean): FitOptions {
   const { udpAnswerLimit, aRecordLimit, enableTruncate } = dns;
   const recursionAvailable = dns.recursors.length > 0;
   return { transport, udpAnswerLimit, aRecordLimit, enableTruncate, compress: !dns.disableCompression, authoritative, recursionAvailable };

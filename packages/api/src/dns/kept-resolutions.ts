@@ -1,8 +1,9 @@
 import { shuffled } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
 import type { Random, Secret } from '@lictor/protocol';
-import { type KeptAnswer, KeptAnswers } from '../kept/kept-answers.ts';
+import { type KeptAnswer, KeptAnswers, type Purpose } from '../kept/kept-answers.ts';
 import { RecordedReads } from '../kept/recorded-reads.ts';
+import { type FitOptions, fitResponse } from './fit.ts';
 import type { DnsRequest, Resolution } from './record.ts';
 
 /** An estimate of the memory of a record with its encoded parts. */
@@ -33,25 +34,14 @@ export interface ResolutionRecording {
  */
 export class KeptResolutions {
   readonly #answers = new KeptAnswers<Resolved & KeptAnswer>();
-  readonly #random: Random;
   #circumstances: Circumstances | undefined;
 
-  constructor(random: Random) {
-    this.#random = random;
-  }
-
-  find(message: Buffer, circumstances: Circumstances): Resolved | undefined {
+  find(key: string, circumstances: Circumstances, purpose: Purpose = 'send'): Resolved | undefined {
     if (!this.#isFor(circumstances)) {
       this.#answers.clear();
       this.#circumstances = circumstances;
     }
-    const kept = this.#answers.use(keyOf(message));
-    if (kept === undefined) return undefined;
-    const { request, resolution } = kept;
-    return {
-      request: { ...request, id: message.readUInt16BE(0) },
-      resolution: resolution.order === 'random' ? { ...resolution, answers: shuffled(resolution.answers, this.#random) } : resolution,
-    };
+    return this.#answers.use(key, purpose);
   }
 
   /** Returns undefined for a message whose records are not worth keeping. */
@@ -62,9 +52,7 @@ export class KeptResolutions {
     const keep = ({ request, resolution }: Resolved): void => {
       const { validity } = reads;
       if (validity === undefined || resolution.order === undefined || !this.#isFor(circumstances)) return;
-      const records = resolution.answers.reduce((sum, { additionals, metadata = [] }) => sum + 1 + additionals.length + metadata.length, 0);
-      // The request refers to the buffer in which the message arrived.
-      this.#answers.keep(key, { request, resolution, validity }, message.buffer.byteLength + records * RECORD_BYTES);
+      this.#answers.keep(key, { request, resolution, validity }, sizeOf(resolution));
     };
     return { reads, keep };
   }
@@ -74,6 +62,18 @@ export class KeptResolutions {
   }
 }
 
-function keyOf(message: Buffer): string {
+/** Puts the answer to one message together from kept records. */
+export function encodeKept({ request, resolution }: Resolved, message: Buffer, options: FitOptions, random: Random): Buffer {
+  const ordered = resolution.order === 'random' ? { ...resolution, answers: shuffled(resolution.answers, random) } : resolution;
+  return fitResponse({ ...request, id: message.readUInt16BE(0) }, ordered, options);
+}
+
+/** An estimate of the memory of kept records. */
+export function sizeOf(resolution: Resolution): number {
+  const records = resolution.answers.reduce((sum, { additionals, metadata = [] }) => sum + 1 + additionals.length + metadata.length, 0);
+  return records * RECORD_BYTES;
+}
+
+export function keyOf(message: Buffer): string {
   return message.toString('latin1', ID_BYTES);
 }

@@ -5,8 +5,8 @@ import { assert } from '@lictor/protocol/internal';
 import type { BlockingRequests } from './blocking-requests.ts';
 import type { ApiDeps } from './deps.ts';
 import { ReplyHeadersError } from './errors.ts';
-import type { RequestMessage, Responder } from './exchange.ts';
-import { type ReplyRecording, KeptReplies } from './kept-replies.ts';
+import type { RequestHead, RequestMessage, Responder } from './exchange.ts';
+import { KeptReplies, type KeptReply, type ReplyRecording } from './kept-replies.ts';
 import { Answer } from './reply/answer.ts';
 import { encodeReply } from './reply/encode-reply.ts';
 import { NodeResponder, refuseUpload, sendStream } from './reply/node-responder.ts';
@@ -70,6 +70,23 @@ export class Dispatcher {
    */
   serveApi(message: RequestMessage, responder: Responder): boolean {
     return this.#guarded(responder, () => this.#serveApi(message, responder)) ?? true;
+  }
+
+  /** Returns the kept reply to a GET, if a worker thread may send it now. It never throws. */
+  keptForThreads(request: RequestHead): KeptReply | undefined {
+    try {
+      // A thread writes its own date, and no log.
+      return this.#currentSettings().hasOwnDate || this.#log.logsReads ? undefined : this.#kept.find(request, 'vouch');
+    } catch {
+      // The request comes back to `serveApi`, which reports the error.
+      return undefined;
+    }
+  }
+
+  /** Measures the GETs of an endpoint that a worker thread has answered. */
+  measureReads(path: string, count: number, meanMs: number): void {
+    const labels = this.#router.find(path)?.labels.get('GET');
+    for (let left = count; left > 0; left--) this.#deps.metrics.addSample('api.http', meanMs, labels);
   }
 
   #guarded<Result>(connection: { destroy(): void }, serve: () => Result): Result | undefined {

@@ -13,6 +13,9 @@ export interface WholeMessage {
 
 export type RequestMessage = IncomingMessage | WholeMessage;
 
+/** The parts of a request that decide which kept answer fits it. */
+export type RequestHead = Pick<RequestMessage, 'url' | 'headers'>;
+
 /** The way back to the client of one request. */
 export interface Responder {
   /** True when the client has left. */

@@ -1,8 +1,8 @@
 import type { Secret } from '@lictor/protocol';
-import { type KeptAnswer, KeptAnswers } from '../kept/kept-answers.ts';
+import { type KeptAnswer, KeptAnswers, type Purpose } from '../kept/kept-answers.ts';
 import { RecordedReads } from '../kept/recorded-reads.ts';
 import type { ApiDeps } from './deps.ts';
-import type { RequestMessage } from './exchange.ts';
+import type { RequestHead } from './exchange.ts';
 import type { Answer } from './reply/answer.ts';
 import { LAST_CONTACT_HEADER, lastContactText } from './reply/reply.ts';
 import { type ApiRequest, headerOf } from './request/api-request.ts';
@@ -36,8 +36,8 @@ export class KeptReplies {
   }
 
   /** Returns the reply that the route would make now, if it is kept. */
-  find(message: RequestMessage): KeptReply | undefined {
-    const kept = this.#answers.use(keyOf(message), (reply) => this.#fits(reply, message));
+  find(message: RequestHead, purpose: Purpose = 'send'): KeptReply | undefined {
+    const kept = this.#answers.use(keyOf(message), purpose, (reply) => this.#fits(reply, message));
     if (kept === undefined) return undefined;
     const lastContactMs = Math.trunc(kept.validity.lastContactMs());
     if (lastContactMs !== kept.lastContactMs) {
@@ -79,17 +79,17 @@ export class KeptReplies {
     this.#answers.clear();
   }
 
-  #fits({ defaultToken, varies }: KeptReply, message: RequestMessage): boolean {
+  #fits({ defaultToken, varies }: KeptReply, message: RequestHead): boolean {
     return defaultToken === this.#deps.tokens.get('default') && varies.every(([name, value]) => headerOf(message, name) === value);
   }
 }
 
 /** No header contains a line break, so the parts cannot be mistaken for each other. */
-function keyOf(message: RequestMessage): string {
+function keyOf(message: RequestHead): string {
   const { headers, url } = message;
   return `${url ?? ''}\n${headerOf(message, 'x-consul-token')}\n${headers.authorization ?? ''}\n${headers['accept-encoding'] ?? ''}`;
 }
 
-function consistentKeyOf(message: RequestMessage): string {
+function consistentKeyOf(message: RequestHead): string {
   return `${keyOf(message)}\nconsistent`;
 }

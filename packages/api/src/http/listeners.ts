@@ -32,7 +32,7 @@ const DEFAULT_MAX_HEADER_BYTES = 65_536;
 const REQUEST_TIMEOUT_MS = 600_000;
 const HEADERS_TIMEOUT_MS = 30_000;
 /** Longer than the 90 s for which Go clients keep an idle connection, so that they never write to one that is being closed. */
-const KEEP_ALIVE_TIMEOUT_MS = 120_000;
+export const KEEP_ALIVE_TIMEOUT_MS = 120_000;
 
 export async function openListeners(
   config: () => RuntimeConfig,

@@ -13,9 +13,9 @@ describe('kept answers', () => {
     const kept = new KeptAnswers();
     let holds = false;
     kept.keep('a', { validity: { holds: () => holds, lastContactMs: () => 0 } }, 1);
-    expect(kept.use('a')).toBeUndefined();
+    expect(kept.use('a', 'send')).toBeUndefined();
     holds = true;
-    expect(kept.use('a')).toBeUndefined();
+    expect(kept.use('a', 'send')).toBeUndefined();
   });
 
   it('stay within 16 MiB, and the least recently used go first', () => {
@@ -23,9 +23,9 @@ describe('kept answers', () => {
     const keys = Array.from({ length: 100 }, (_, at) => String(at));
     for (const key of keys) {
       kept.keep(key, validAnswer(), 1_000_000);
-      kept.use('0');
+      kept.use('0', 'send');
     }
-    expect(keys.filter((key) => kept.use(key))).toEqual(['0', ...keys.slice(85)]);
+    expect(keys.filter((key) => kept.use(key, 'send'))).toEqual(['0', ...keys.slice(85)]);
   });
 
   it('are replaced for only one in 16 repeated requests once the cache is full', () => {
@@ -37,7 +37,7 @@ describe('kept answers', () => {
   it('leave out an answer above 1 MiB, and a long key', () => {
     const kept = new KeptAnswers();
     kept.keep('a', validAnswer(), 1024 * 1024);
-    expect(kept.use('a')).toBeUndefined();
+    expect(kept.use('a', 'send')).toBeUndefined();
     expect([1, 2].map(() => kept.admits('k'.repeat(2049)))).toEqual([false, false]);
   });
 });

@@ -12,16 +12,45 @@ const RECENT_REQUESTS = 1 << 13;
 /** A full cache takes one in this many repeated requests. Replacing an answer costs more than one use of it saves. */
 const ADMITTED_WHEN_FULL = 16;
 
+/** An answer that is sent counts as a query. One for which the main thread vouches is counted when a worker thread has sent it. */
+export type Purpose = 'send' | 'vouch';
+
 export interface KeptAnswer {
   readonly validity: Validity;
 }
 
+/** Holds a limited amount of answers, and drops the least recently used ones. */
+export class AnswerCache<Answer extends object> {
+  readonly #answers = new LRUCache<string, Answer>({ maxSize: MAX_BYTES, maxEntrySize: MAX_ENTRY_BYTES });
+
+  get isFull(): boolean {
+    return this.#answers.calculatedSize > MAX_BYTES - MAX_ENTRY_BYTES;
+  }
+
+  get(key: string): Answer | undefined {
+    return this.#answers.get(key);
+  }
+
+  set(key: string, answer: Answer, sizeBytes: number): void {
+    this.#answers.set(key, answer, { size: ENTRY_OVERHEAD_BYTES + key.length + sizeBytes });
+  }
+
+  /** Drops the answer of a key. With `answer`, it does so only when that has not been replaced. */
+  delete(key: string, answer?: Answer): void {
+    if (answer === undefined || this.#answers.peek(key) === answer) this.#answers.delete(key);
+  }
+
+  clear(): void {
+    this.#answers.clear();
+  }
+}
+
 /**
- * Keeps encoded answers for as long as their validity holds. The least recently used ones are dropped when the cache is full.
- * A key has to contain the caller's token, unless the cache is cleared when that changes.
+ * Keeps encoded answers for as long as their validity holds. A key has to contain the caller's token, unless the cache is cleared when that
+ * changes.
  */
 export class KeptAnswers<Answer extends KeptAnswer> {
-  readonly #answers = new LRUCache<string, Answer>({ maxSize: MAX_BYTES, maxEntrySize: MAX_ENTRY_BYTES });
+  readonly #answers = new AnswerCache<Answer>();
   readonly #recentHashes = new Uint32Array(RECENT_REQUESTS);
   #repeatsWhileFull = 0;
 
@@ -29,10 +58,10 @@ export class KeptAnswers<Answer extends KeptAnswer> {
    * Returns the answer that may be sent now, and drops one that is outdated.
    * @param fits tells whether the answer suits the request in ways that the key does not cover
    */
-  use(key: string, fits?: (answer: Answer) => boolean): Answer | undefined {
+  use(key: string, purpose: Purpose, fits?: (answer: Answer) => boolean): Answer | undefined {
     const answer = this.#answers.get(key);
     if (answer === undefined || fits?.(answer) === false) return undefined;
-    if (answer.validity.holds()) return answer;
+    if (answer.validity.holds(purpose === 'send')) return answer;
     this.#answers.delete(key);
     return undefined;
   }
@@ -43,7 +72,7 @@ export class KeptAnswers<Answer extends KeptAnswer> {
     if (answer === undefined || !fits(answer)) return undefined;
     return answer.validity.confirm?.().then((holds) => {
       if (holds) return answer;
-      if (this.#answers.peek(key) === answer) this.#answers.delete(key);
+      this.#answers.delete(key, answer);
       return undefined;
     });
   }
@@ -60,12 +89,11 @@ export class KeptAnswers<Answer extends KeptAnswer> {
       this.#recentHashes[slot] = hash;
       return false;
     }
-    const isFull = this.#answers.calculatedSize > MAX_BYTES - MAX_ENTRY_BYTES;
-    return !isFull || ++this.#repeatsWhileFull % ADMITTED_WHEN_FULL === 0;
+    return !this.#answers.isFull || ++this.#repeatsWhileFull % ADMITTED_WHEN_FULL === 0;
   }
 
   keep(key: string, answer: Answer, sizeBytes: number): void {
-    this.#answers.set(key, answer, { size: ENTRY_OVERHEAD_BYTES + key.length + sizeBytes });
+    this.#answers.set(key, answer, sizeBytes);
   }
 
   clear(): void {

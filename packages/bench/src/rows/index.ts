@@ -15,6 +15,7 @@ import { raftRestartRows } from './raft-restart.ts';
 import { sdkRows } from './sdk.ts';
 import { builtInSidecarRows, sidecarRows } from './sidecars.ts';
 import { snapshotRows } from './snapshot.ts';
+import { threadRows } from './threads.ts';
 import { watcherRows } from './watchers.ts';
 
 /** The rows of a run without options. The slowest come last, so that a run that is cut short has most rows. */
@@ -23,6 +24,7 @@ export const ROWS: readonly Row[] = [
   ...dnsRows,
   ...watcherRows,
   ...agentRows,
+  ...threadRows,
   ...raftLoadRows,
   ...sidecarRows,
   ...nodeProxyRows,

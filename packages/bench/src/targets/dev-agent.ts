@@ -22,7 +22,7 @@ export class DevAgent extends BenchProgram {
   readonly #headers: Record<string, string>;
 
   private constructor(target: Target, scope: Scope, ports: readonly number[], hasAcls: boolean) {
-    const { command } = target;
+    const { command, environment = {} } = target;
     const args = [
       'agent',
       '-dev',
@@ -31,7 +31,7 @@ export class DevAgent extends BenchProgram {
       ...agentFlags(command, ports),
       ...(hasAcls ? [`-hcl=${ACL_CONFIG}`] : []),
     ];
-    super(scope, { name: target.name, command, args, folder: scope.createFolder() });
+    super(scope, { name: target.name, command, args, environment, folder: scope.createFolder() });
     this.target = target;
     this.port = ports[0] ?? 0;
     this.dnsPort = ports[1] ?? 0;

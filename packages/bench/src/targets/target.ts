@@ -11,6 +11,7 @@ export interface Target {
   /** The name for tables, which for a peer has its version. */
   readonly label: string;
   readonly command: string;
+  readonly environment?: Readonly<Record<string, string>>;
 }
 
 export const LICTOR: Target = {
@@ -18,6 +19,9 @@ export const LICTOR: Target = {
   label: 'Lictor',
   command: process.env['LICTOR_BENCH_LICTOR'] || join(ROOT, 'packages/cli/bin/lictor'),
 };
+
+/** This build without worker threads. */
+export const ONE_THREAD: Target = { ...LICTOR, label: 'one thread', environment: { LICTOR_THREADS: '1' } };
 
 /** Another build of Lictor, whose `bin/lictor` is in LICTOR_BENCH_BASELINE. */
 export function findBaseline(): Target | undefined {

@@ -1,6 +1,2 @@
-import type { MessagePort } from 'node:worker_threads';
-
-/** The program of an agent's worker threads. */
-export function run(port: MessagePort): void {
-  port.on('message', (message) => port.postMessage(message));
-}
+// The program of an agent's worker threads. It is a file of its own, so that the bundle gives it no more of the agent than it needs.
+export { runListenerThread as run } from '@lictor/agent/internal';

@@ -34,10 +34,11 @@ const AGENT_METRICS = [
     'client.rpc.exceeded',
     'client.rpc.failed',
     'leaf-certs.generated',
+    'runtime.worker_answers',
     'xds.server.rejected',
     'xds.server.streamDrained',
   ]),
-  ...metrics('level', ['cache.entries_count']),
+  ...metrics('level', ['cache.entries_count', 'runtime.worker_threads']),
   ...metrics('reading', [
     'agent.tls.cert.expiry',
     'runtime.alloc_bytes',

@@ -30,9 +30,9 @@ export interface ReadReply<Value> {
 export interface Validity {
   /**
    * Whether the state that was read, the caller's permissions and the server's right to answer are unchanged. The server's metrics count
-   * each `true` as a read. After a `false` the holder drops the answer.
+   * each `true` as a read, unless `isCounted` is false. After a `false` the holder drops the answer.
    */
-  holds(): boolean;
+  holds(isCounted?: boolean): boolean;
   /**
    * Takes the place of `holds` for a consistent read, for which that is always false. It has a quorum confirm the leader, as the read itself
    * would, and then makes the same checks. It never rejects.

@@ -45,10 +45,10 @@ export class ReadValidity implements Validity {
     this.#knownLeader = knownLeader;
   }
 
-  holds(): boolean {
+  holds(isCounted = true): boolean {
     const { gate } = this.#deps;
     if (!gate.isOpen(this.#query)) return false;
-    return this.#isUnchanged();
+    return this.#isUnchanged(isCounted);
   }
 
   async confirm(): Promise<boolean> {
@@ -60,21 +60,21 @@ export class ReadValidity implements Validity {
       // The read that replaces the answer finds the next leader, or reports that there is none.
       return false;
     }
-    return this.#isUnchanged();
+    return this.#isUnchanged(true);
   }
 
   lastContactMs(): number {
     return this.#deps.consensus.lastContactMs;
   }
 
-  #isUnchanged(): boolean {
+  #isUnchanged(isCounted: boolean): boolean {
     const { consensus, metrics, store } = this.#deps;
     if (!store.changeClock.isCurrent(this.#stamp)) return false;
     // A follower that is catching up forwards its stale reads.
     if (consensus.isCatchingUp === true) return false;
     if (this.#knownLeader !== (consensus.leaderAddress !== '')) return false;
     if (this.#token !== undefined && !this.#hasSameRights(this.#token)) return false;
-    metrics.incrCounter('rpc.query');
+    if (isCounted) metrics.incrCounter('rpc.query');
     return true;
   }
 

@@ -1,11 +1,9 @@
 import type { Socket } from 'node:net';
-import type { WriteBatch } from '@lictor/base/system';
+import { isMovable, type WriteBatch } from '@lictor/base/system';
 import type { Responder, WholeMessage } from '../exchange.ts';
 import type { Answer } from '../reply/answer.ts';
-import { RequestReader } from './request-reader.ts';
+import { MAX_UNREAD_BYTES, type ReadRequest, RequestReader } from './request-reader.ts';
 
-/** Reading pauses when this many bytes wait behind the request that is being answered. */
-const MAX_UNREAD_BYTES = 64 * 1024;
 const NOTHING = Buffer.alloc(0);
 
 export interface DirectOptions {
@@ -20,6 +18,8 @@ export interface DirectOptions {
   readonly handOver: (socket: Socket) => void;
   /** The lines that end the head of an answer, with the empty one. */
   readonly lastLines: (isLast: boolean) => string;
+  /** Is told when the connection's last `streak` requests all had kept answers, of which `count` are new. */
+  readonly onStreak?: ((connection: DirectConnection, streak: number, count: number) => void) | undefined;
 }
 
 /**
@@ -27,7 +27,7 @@ export interface DirectOptions {
  * the connection passes to `node:http`, which reads that request from its first byte.
  */
 export class DirectConnection {
-  readonly #socket: Socket;
+  readonly socket: Socket;
   readonly #options: DirectOptions;
   readonly #onGone: () => void;
   readonly #reader: RequestReader;
@@ -35,29 +35,45 @@ export class DirectConnection {
   /** The request that waits for its answer. */
   #open: DirectResponder | undefined;
   #isServing = false;
+  /** How many requests in a row were answered at once, which only kept answers are. */
+  #streak = 0;
 
-  /** @param onGone is called when the connection has closed or was handed over */
+  /** @param onGone is called when the connection has closed or has left this thread's direct path */
   constructor(socket: Socket, options: DirectOptions, onGone: () => void) {
-    this.#socket = socket;
+    this.socket = socket;
     this.#options = options;
     this.#onGone = onGone;
-    this.#reader = new RequestReader(socket, options.maxHeaderBytes);
+    this.#reader = new RequestReader(options.maxHeaderBytes);
     for (const [event, listener] of this.#listeners) socket.on(event, listener);
     socket.setTimeout(options.firstRequestMs);
   }
 
+  /** Goes on with a connection that a worker thread has served so far, and with the bytes that it has read. */
+  continueWith(unread: Buffer): void {
+    this.socket.setTimeout(this.#options.keepAliveMs);
+    this.#serve(unread);
+  }
+
+  /** Lets go of the socket, so that it can move to a worker thread. Returns false, without any effect, unless it is between two requests. */
+  release(): boolean {
+    const isIdle = this.#open === undefined && this.#unread.length === 0 && this.socket.readableLength === 0;
+    if (this.#streak === 0 || !isIdle || !isMovable(this.socket)) return false;
+    this.#leave();
+    return true;
+  }
+
   /** Closes the connection after what was written, unless a request waits for its answer. */
   closeIfIdle(): void {
-    if (this.#open === undefined) this.#socket.destroySoon();
+    if (this.#open === undefined) this.socket.destroySoon();
   }
 
   destroy(): void {
-    this.#socket.destroy();
+    this.socket.destroy();
   }
 
   /** Writes the answer to the open request, and goes on with the next one. */
   write({ head, body }: Answer, isLast: boolean): void {
-    const socket = this.#socket;
+    const socket = this.socket;
     const wholeHead = head + this.#options.lastLines(isLast);
     this.#options.writes.hold(socket);
     if (typeof body === 'string') {
@@ -76,7 +92,7 @@ export class DirectConnection {
     data: (chunk: Buffer): void => this.#serve(this.#unread.length === 0 ? chunk : Buffer.concat([this.#unread, chunk])),
     drain: (): void => this.#serve(this.#unread),
     // A client that has stopped sending has left, as for `node:http`.
-    end: (): void => this.#socket.destroySoon(),
+    end: (): void => this.socket.destroySoon(),
     timeout: (): void => {
       if (this.#open === undefined) this.destroy();
     },
@@ -89,31 +105,42 @@ export class DirectConnection {
 
   /** Serves requests until one has to wait, for its answer or for a client that does not read. The rest of `bytes` is kept. */
   #serve(bytes: Buffer): void {
-    const socket = this.#socket;
+    const socket = this.socket;
     let start = 0;
     let isPlain = true;
+    const streakBefore = this.#streak;
     this.#isServing = true;
     while (isPlain && start < bytes.length && this.#open === undefined && socket.writable && !socket.writableNeedDrain) {
       const request = this.#reader.read(bytes, start);
-      isPlain = request !== undefined && this.#options.serve(request.message, (this.#open = new DirectResponder(this, socket)));
+      isPlain = request !== undefined && this.#begin(request);
       if (isPlain) start = request?.end ?? start;
+      this.#streak = isPlain && this.#open === undefined ? this.#streak + 1 : 0;
     }
     this.#isServing = false;
     this.#unread = start === bytes.length || !socket.writable ? NOTHING : bytes.subarray(start);
     if (!isPlain) this.#handOver();
     else if (this.#unread.length > MAX_UNREAD_BYTES) socket.pause();
     else if (socket.isPaused()) socket.resume();
+    if (this.#streak > streakBefore) this.#options.onStreak?.(this, this.#streak, this.#streak - streakBefore);
+  }
+
+  #begin({ method, url, headers, body }: ReadRequest): boolean {
+    const { socket } = this;
+    return this.#options.serve({ method, url, headers, socket, body }, (this.#open = new DirectResponder(this, socket)));
   }
 
   #handOver(): void {
-    const socket = this.#socket;
-    socket.pause();
-    socket.setTimeout(0);
-    for (const [event, listener] of this.#listeners) socket.off(event, listener);
-    socket.unshift(this.#unread);
+    this.#leave();
+    this.socket.unshift(this.#unread);
+    this.#options.handOver(this.socket);
+    this.socket.resume();
+  }
+
+  #leave(): void {
+    this.#streak = 0;
+    this.socket.pause().setTimeout(0);
+    for (const [event, listener] of this.#listeners) this.socket.off(event, listener);
     this.#onGone();
-    this.#options.handOver(socket);
-    socket.resume();
   }
 }
 

@@ -3,22 +3,35 @@ import type { Socket } from 'node:net';
 import { WriteBatch } from '@lictor/base/system';
 import type { Clock } from '@lictor/protocol';
 import { DirectConnection, type DirectOptions } from './connection.ts';
+import { LastLines } from './last-lines.ts';
+
+/** Takes the connections that only ask for kept answers. */
+export interface ReaderLender {
+  /**
+   * Hears that the last `streak` requests of a connection all had kept answers, of which `count` are new.
+   * @param readmit serves a connection that comes back
+   */
+  offer(connection: DirectConnection, streak: number, count: number, readmit: Readmit): void;
+}
+
+export type Readmit = (socket: Socket, unread: Buffer) => void;
+
+export interface DirectDeps extends Pick<DirectOptions, 'maxHeaderBytes' | 'serve'> {
+  readonly clock: Clock;
+  readonly lender: ReaderLender | undefined;
+}
 
 /** Takes the connections of an HTTP or HTTPS server before its parser does, and gives back those that need it. */
 export class DirectConnections {
   readonly #connections = new Set<DirectConnection>();
-  readonly #clock: Clock;
-  readonly #keepAliveLines: string;
-  #second = Number.NaN;
-  #dateLine = '';
 
   /** The server must have no other listener for new connections yet than its parser's. */
-  constructor(server: Server, { maxHeaderBytes, serve }: Pick<DirectOptions, 'maxHeaderBytes' | 'serve'>, clock: Clock) {
-    this.#clock = clock;
-    this.#keepAliveLines = `Connection: keep-alive\r\nKeep-Alive: timeout=${server.keepAliveTimeout / 1000}\r\n\r\n`;
+  constructor(server: Server, { maxHeaderBytes, serve, clock, lender }: DirectDeps) {
     // A test by `instanceof` would load node:tls, which an agent without HTTPS does not need.
-    const event = 'setSecureContext' in server ? 'secureConnection' : 'connection';
+    const isTls = 'setSecureContext' in server;
+    const event = isTls ? 'secureConnection' : 'connection';
     const parsers = server.listeners(event);
+    const lastLines = new LastLines(clock, server.keepAliveTimeout);
     const options: DirectOptions = {
       maxHeaderBytes,
       serve,
@@ -26,12 +39,14 @@ export class DirectConnections {
       firstRequestMs: server.headersTimeout,
       keepAliveMs: server.keepAliveTimeout,
       handOver: (socket) => parsers.forEach((parser) => parser.call(server, socket)),
-      lastLines: (isLast) => this.#date() + (isLast ? 'Connection: close\r\n\r\n' : this.#keepAliveLines),
+      lastLines: (isLast) => lastLines.of(isLast),
     };
-    server.removeAllListeners(event).on(event, (socket: Socket) => {
-      const connection: DirectConnection = new DirectConnection(socket, options, () => this.#connections.delete(connection));
-      this.#connections.add(connection);
-    });
+    const readmit: Readmit = (socket, unread) => this.#add(socket, lending).continueWith(unread);
+    const lending: DirectOptions = { ...options, onStreak: lender && ((...streak) => lender.offer(...streak, readmit)) };
+    // Node can move neither the state of TLS nor a Unix socket to another thread.
+    server
+      .removeAllListeners(event)
+      .on(event, (socket: Socket) => this.#add(socket, isTls || socket.remoteAddress === undefined ? options : lending));
   }
 
   closeIdle(): void {
@@ -42,12 +57,9 @@ export class DirectConnections {
     for (const connection of this.#connections) connection.destroy();
   }
 
-  #date(): string {
-    const second = Math.floor(this.#clock.now() / 1000);
-    if (second !== this.#second) {
-      this.#second = second;
-      this.#dateLine = `Date: ${new Date(second * 1000).toUTCString()}\r\n`;
-    }
-    return this.#dateLine;
+  #add(socket: Socket, options: DirectOptions): DirectConnection {
+    const connection: DirectConnection = new DirectConnection(socket, options, () => this.#connections.delete(connection));
+    this.#connections.add(connection);
+    return connection;
   }
 }

@@ -1,12 +1,11 @@
 import { createServer } from 'node:http';
-import { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { RequestReader } from './request-reader.ts';
 
-const read = (text: string, reader = new RequestReader(new Socket(), 65_536)) => reader.read(Buffer.from(text, 'latin1'), 0);
+const read = (text: string, reader = new RequestReader(65_536)) => reader.read(Buffer.from(text, 'latin1'), 0);
 const request = (fields: string, line = 'PUT /v1/kv/a HTTP/1.1'): string => `${line}\r\nHost: h\r\n${fields}\r\n`;
 
 /** Returns what `node:http` makes of the bytes, or rejects with its error. */
@@ -52,7 +51,7 @@ describe('the reader of plain requests', () => {
         const found = read(text);
         if (found === undefined) return;
         accepted++;
-        const { socket: _socket, ...message } = found.message;
+        const { end: _end, ...message } = found;
         expect(await readByNode(text.slice(0, found.end))).toEqual(message);
       }),
       { numRuns: 3000 },
@@ -82,9 +81,9 @@ describe('the reader of plain requests', () => {
   });
 
   it('takes the fields of the previous request only when every byte is the same', () => {
-    const reader = new RequestReader(new Socket(), 65_536);
+    const reader = new RequestReader(65_536);
     const tokens = ['X-Consul-Token: a\r\n', 'X-Consul-Token: a\r\n', 'X-Consul-Token: b\r\n', '', 'X-Consul-Token: ab\r\n'].map(
-      (fields) => read(request(fields), reader)?.message.headers['x-consul-token'],
+      (fields) => read(request(fields), reader)?.headers['x-consul-token'],
     );
     expect(tokens).toEqual(['a', 'a', 'b', undefined, 'ab']);
   });

@@ -1,10 +1,11 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import type { Socket } from 'node:net';
 import { hasAt } from '@lictor/base';
 import type { WholeMessage } from '../exchange.ts';
 
 /** A longer head is left to `node:http`, which enforces the configured limit. */
-const MAX_HEAD_BYTES = 8192;
+export const MAX_HEAD_BYTES = 8192;
+/** Reading pauses when this many bytes wait behind the request that is being answered. */
+export const MAX_UNREAD_BYTES = 64 * 1024;
 
 const REQUEST_LINE = /^(GET|PUT|POST|DELETE) (\/v1\/[\w\-.~!$&'()*+,;=:@/?%]*) HTTP\/1\.1\r$/;
 const FIELD_LINE = /^([A-Za-z][\dA-Za-z-]*):([\t -~]*)$/;
@@ -13,7 +14,7 @@ const LENGTH = /^(?:0|[1-9]\d{0,5})$/;
 const SPECIAL_FIELDS: ReadonlySet<string> = new Set(['transfer-encoding', 'expect', 'upgrade', 'proxy-connection', 'set-cookie']);
 
 const LINE_FEED = 0x0a;
-const END_OF_HEAD = Buffer.from('\r\n\r\n');
+export const END_OF_HEAD = Buffer.from('\r\n\r\n');
 const NO_BODY = Buffer.alloc(0);
 
 /** The fields of a request. */
@@ -24,8 +25,7 @@ interface Fields {
   readonly bodyBytes: number;
 }
 
-export interface ReadRequest {
-  readonly message: WholeMessage;
+export interface ReadRequest extends Omit<WholeMessage, 'socket'> {
   /** The offset of the first byte after the request. */
   readonly end: number;
 }
@@ -35,13 +35,11 @@ export interface ReadRequest {
  * ways. It refuses no request and waits for none. Whatever it does not read is for `node:http` to judge.
  */
 export class RequestReader {
-  readonly #socket: Socket;
   readonly #maxHeadBytes: number;
   /** A client sends the same fields with most of its requests, so the last ones are compared before any are parsed. */
   #last: Fields | undefined;
 
-  constructor(socket: Socket, maxHeaderBytes: number) {
-    this.#socket = socket;
+  constructor(maxHeaderBytes: number) {
     this.#maxHeadBytes = Math.min(maxHeaderBytes, MAX_HEAD_BYTES);
   }
 
@@ -58,7 +56,7 @@ export class RequestReader {
     const end = bodyStart + fields.bodyBytes;
     if (bodyStart - start >= this.#maxHeadBytes || end > bytes.length) return undefined;
     const body = end === bodyStart ? NO_BODY : copyOf(bytes, bodyStart, end);
-    return { message: { method, url, headers: fields.headers, socket: this.#socket, body }, end };
+    return { method, url, headers: fields.headers, body, end };
   }
 }
 

@@ -1,7 +1,7 @@
 import type { RuntimeConfig } from '@lictor/config';
 import type { Authorizer } from '@lictor/mesh';
 import { type LictorError, NO_TOKEN, Secret } from '@lictor/protocol';
-import type { RequestMessage } from '../exchange.ts';
+import type { RequestHead, RequestMessage } from '../exchange.ts';
 import type { QueryString, RequestTarget } from './target.ts';
 
 /** Per-request resources, created on first use. */
@@ -107,7 +107,7 @@ export class ApiRequest {
   }
 }
 
-export function headerOf({ headers }: RequestMessage, name: string): string {
+export function headerOf({ headers }: RequestHead, name: string): string {
   const value = headers[name];
   return typeof value === 'string' ? value : '';
 }

@@ -42,6 +42,8 @@ describe('ThreadPool', () => {
 
   it('does not count a main thread that gives all serving away', async () => {
     const { pool, run } = startPool({ max: 2, mainServes: false });
+    await run(1, 2 * THREAD_SAMPLE_MS);
+    expect(pool.workers).toHaveLength(2);
     await run(1, 10_000);
     expect(pool.workers).toHaveLength(2);
   });

@@ -9,7 +9,7 @@ export const THREAD_SAMPLE_MS = 250;
 const IDLE_SAMPLE_MS = 1_000;
 /** A thread is added when the serving threads are busy for this share of their time, and the machine has this share of a core to spare. */
 const BUSY_SHARE = 0.8;
-const SPARE_SHARE = 0.4;
+const SPARE_SHARE = 0.7;
 /** A thread is retired when the others could have done its work for a minute, and would have been busy for less than this share. */
 const CALM_SHARE = 0.3;
 export const THREAD_CALM_MS = 60_000;
@@ -78,8 +78,9 @@ export class ThreadPool<Work extends ThreadWork> {
 
   /** Starts the threads that are always to run, and begins to watch the load. */
   start(): void {
-    if (this.#options.threads.count.max === 1) return;
-    this.#startMinimum();
+    const { threads } = this.#options;
+    if (threads.count.max === 1) return;
+    this.#growTo(threads.count.min);
     this.#schedule(THREAD_SAMPLE_MS);
   }
 
@@ -111,9 +112,9 @@ export class ThreadPool<Work extends ThreadWork> {
     this.#calmMs = !isWanted || load < CALM_SHARE * this.#servingWith(this.#workers.length - 1) ? this.#calmMs + elapsedMs : 0;
     this.#schedule(load < CALM_SHARE && this.#members.size === 0 ? IDLE_SAMPLE_MS : THREAD_SAMPLE_MS);
     if (nowMs < this.#mayStartAtMs) return;
-    if (hasSpareCore) this.#add();
+    if (hasSpareCore) this.#growTo(serving + 1);
     else if (this.#calmMs >= THREAD_CALM_MS) this.#retire();
-    this.#startMinimum();
+    this.#growTo(threads.count.min);
   }
 
   /** Returns the load of all threads together, where 1 is one thread that was always busy. */
@@ -139,8 +140,8 @@ export class ThreadPool<Work extends ThreadWork> {
     return this.#options.mainServes || serving === 1 ? serving - 1 : serving;
   }
 
-  #startMinimum(): void {
-    for (let missing = this.#workersFor(this.#options.threads.count.min) - this.#workers.length; missing > 0; missing--) this.#add();
+  #growTo(serving: number): void {
+    for (let missing = this.#workersFor(serving) - this.#workers.length; missing > 0; missing--) this.#add();
   }
 
   #add(): void {

@@ -12,6 +12,7 @@ import { parseFlags } from '../../framework/flags.ts';
 import { formatHelp } from '../../framework/help.ts';
 import { type Io, printError } from '../../framework/io.ts';
 import { removePidFile, writePidFile } from '../../framework/pid-file.ts';
+import { threadsFor } from '../../threads/threads.ts';
 import { autoReload } from './auto-reload.ts';
 import { awaitStop } from './await-stop.ts';
 import { formatBanner } from './banner.ts';
@@ -82,6 +83,7 @@ async function runAgent(request: LoadRequest, io: Io): Promise<number> {
         nodeProxy?.reload(next);
       },
       signal: io.signal,
+      threads: threadsFor('listeners', io),
       service: createServiceNotifier(io.env['NOTIFY_SOCKET'] ?? '', logger),
     });
     isStarting = false;

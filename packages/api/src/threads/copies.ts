@@ -1,0 +1,112 @@
+import type { MessagePort } from 'node:worker_threads';
+import type { Clock, Timer } from '@lictor/base';
+import { AnswerCache } from '../kept/kept-answers.ts';
+import type { Inquiry, Tally, Verdicts } from './originals.ts';
+
+/** The main thread adds one sample for each answer of a tally, so a tally has to stay small. */
+const TALLY_MS = 20;
+
+interface Held<Copy> {
+  readonly version: number;
+  readonly copy: Copy;
+}
+
+/** One key of a round. */
+export interface CopyLookup<Copy> {
+  /** After the round, the copy that may be sent. It stays undefined when the main thread has to answer. */
+  confirmed: Copy | undefined;
+}
+
+/** The requests that one inquiry covers. */
+interface Round<Copy> {
+  readonly startedMs: number;
+  readonly lookups: Map<string, CopyLookup<Copy> & { held?: Held<Copy> | undefined }>;
+  readonly callbacks: ((tookMs: number) => void)[];
+}
+
+/**
+ * A thread's copies of kept answers. The thread knows nothing of the state, the lease or tokens. It sends a copy only when the main thread has
+ * confirmed it after the request had arrived, so its answer is exactly as new as the main thread's would be. One inquiry is open at a time,
+ * and the next one covers all requests that arrive meanwhile.
+ */
+export class Copies<Copy> {
+  readonly #port: MessagePort;
+  readonly #clock: Clock;
+  readonly #held = new AnswerCache<Held<Copy>>();
+  #gathering: Round<Copy> | undefined;
+  #asked: Round<Copy> | undefined;
+  readonly #served = new Map<string, { count: number; totalMs: number }>();
+  #tallyTimer: Timer | undefined;
+
+  constructor(port: MessagePort, clock: Clock) {
+    this.#port = port;
+    this.#clock = clock;
+    port.on('message', (message: Verdicts<Copy>) => {
+      if (message.kind === 'verdicts') this.#finishRound(message);
+    });
+  }
+
+  /** Adds a request to the next round. */
+  lookUp(key: string): CopyLookup<Copy> {
+    const { lookups } = this.#round();
+    let lookup = lookups.get(key);
+    if (lookup === undefined) lookups.set(key, (lookup = { held: undefined, confirmed: undefined }));
+    return lookup;
+  }
+
+  /** Calls back when the next round has its verdicts, with the time since its first request. */
+  afterRound(callback: (tookMs: number) => void): void {
+    this.#round().callbacks.push(callback);
+  }
+
+  /** Counts an answer that was sent. */
+  count(series: string, tookMs: number): void {
+    let served = this.#served.get(series);
+    if (served === undefined) this.#served.set(series, (served = { count: 0, totalMs: 0 }));
+    served.count++;
+    served.totalMs += tookMs;
+    this.#tallyTimer ??= this.#clock.setTimer(TALLY_MS, () => this.sendTally());
+  }
+
+  sendTally(): void {
+    if (this.#tallyTimer === undefined) return;
+    this.#tallyTimer.cancel();
+    this.#tallyTimer = undefined;
+    this.#port.postMessage({ kind: 'tally', series: this.#served } satisfies Tally);
+    this.#served.clear();
+  }
+
+  #round(): Round<Copy> {
+    if (this.#gathering === undefined && this.#asked === undefined) setImmediate(() => this.#ask());
+    return (this.#gathering ??= { startedMs: this.#clock.monotonic(), lookups: new Map(), callbacks: [] });
+  }
+
+  #ask(): void {
+    const round = this.#gathering;
+    this.#asked = round;
+    this.#gathering = undefined;
+    if (round === undefined) return;
+    const versions: number[] = [];
+    for (const [key, lookup] of round.lookups) versions.push((lookup.held = this.#held.get(key))?.version ?? 0);
+    this.#port.postMessage({ kind: 'inquiry', keys: [...round.lookups.keys()], versions } satisfies Inquiry);
+  }
+
+  #finishRound({ verdicts }: Verdicts<Copy>): void {
+    const round = this.#asked;
+    if (round === undefined) return;
+    let at = 0;
+    for (const [key, lookup] of round.lookups) {
+      const verdict = verdicts[at++] ?? false;
+      if (verdict === false) this.#held.delete(key);
+      else if (verdict === true) lookup.confirmed = lookup.held?.copy;
+      else {
+        lookup.confirmed = verdict.copy;
+        this.#held.set(key, verdict, verdict.sizeBytes);
+      }
+    }
+    // The main thread judges the next round while this one is written.
+    this.#ask();
+    const tookMs = this.#clock.monotonic() - round.startedMs;
+    for (const callback of round.callbacks) callback(tookMs);
+  }
+}
