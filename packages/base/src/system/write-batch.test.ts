@@ -18,12 +18,12 @@ describe('a batch of writes', () => {
   });
 
   it('calls each deferred writer once, in order', async () => {
-    const batch = new WriteBatch(2);
+    const batch = new WriteBatch();
     const calls: string[] = [];
     const writerOf = (name: string) => (): void => void calls.push(name);
     const first = writerOf('first');
     for (const writer of [first, writerOf('second'), first, writerOf('third')]) batch.defer(writer);
-    expect(calls).toEqual(['first', 'second']);
+    expect(calls).toEqual([]);
     await endOfTurn();
     expect(calls).toEqual(['first', 'second', 'third']);
   });

@@ -8,14 +8,8 @@ const MAX_WRITERS = 64;
  * answering. A peer that gets its messages together is woken once, and answers to pipelined requests leave in one system call.
  */
 export class WriteBatch {
-  readonly #maxWriters: number;
   #writers = new Set<Writable | (() => void)>();
   #isScheduled = false;
-
-  /** @param maxWriters A batch with this many writers leaves before the end of the turn */
-  constructor(maxWriters = MAX_WRITERS) {
-    this.#maxWriters = maxWriters;
-  }
 
   /** To be called before a write. */
   hold(socket: Writable): void {
@@ -30,7 +24,7 @@ export class WriteBatch {
   /** Returns false when the batch has the writer already. */
   #add(writer: Writable | (() => void)): boolean {
     if (this.#writers.has(writer)) return false;
-    if (this.#writers.size >= this.#maxWriters) this.#flush();
+    if (this.#writers.size >= MAX_WRITERS) this.#flush();
     this.#writers.add(writer);
     if (!this.#isScheduled) setImmediate(this.#endTurn);
     this.#isScheduled = true;
