@@ -1,6 +1,30 @@
 import { STATUS_CODES, validateHeaderValue } from 'node:http';
 import type { HeaderList } from './reply.ts';
 
+/** The last head that was made: its status line, and for each header the text up to the end of that header's line. */
+const lastHead = { status: 0, statusLine: '', lines: [] as { readonly name: string; readonly value: string; readonly text: string }[] };
+
+/** Most answers begin with the same headers as the one before, so the lines up to the first difference are neither checked nor made again. */
+function headOf(status: number, headers: HeaderList): string {
+  if (status !== lastHead.status) {
+    Object.assign(lastHead, { status, statusLine: `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'unknown'}\r\n`, lines: [] });
+  }
+  const { lines } = lastHead;
+  let text = lastHead.statusLine;
+  for (let at = 0; 2 * at < headers.length; at++) {
+    const name = headers[2 * at] ?? '';
+    const value = headers[2 * at + 1] ?? '';
+    let line = lines[at];
+    if (line?.name !== name || line.value !== value) {
+      validateHeaderValue(name, value);
+      while (lines.length > at) lines.pop();
+      lines.push((line = { name, value, text: `${text}${name}: ${value}\r\n` }));
+    }
+    text = line.text;
+  }
+  return text;
+}
+
 /** A whole answer in the form in which it is sent. It can be sent many times. */
 export class Answer {
   readonly status: number;
@@ -17,16 +41,7 @@ export class Answer {
 
   /** The status line and the lines of the headers. @throws TypeError for a value that HTTP cannot carry, as `node:http` does */
   get head(): string {
-    if (this.#head !== undefined) return this.#head;
-    const lines = [`HTTP/1.1 ${this.status} ${STATUS_CODES[this.status] ?? 'unknown'}`];
-    for (let at = 0; at < this.headers.length; at += 2) {
-      const name = this.headers[at] ?? '';
-      const value = this.headers[at + 1] ?? '';
-      validateHeaderValue(name, value);
-      lines.push(`${name}: ${value}`);
-    }
-    lines.push('');
-    return (this.#head = lines.join('\r\n'));
+    return (this.#head ??= headOf(this.status, this.headers));
   }
 
   /** Returns the answer with another value of a header. Without that header it is returned as it is. */
