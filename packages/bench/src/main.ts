@@ -60,7 +60,8 @@ function refusalOf(): string | undefined {
 }
 
 function chooseRows(): readonly Row[] {
-  const wanted = values.only.split(',').filter((word) => word !== '');
+  // A comma before a digit or a blank is part of a name, as in "50,000 keys".
+  const wanted = values.only.split(/,(?![\d ])/).filter((word) => word !== '');
   if (wanted.length === 0) return values.further ? FURTHER_ROWS : ROWS;
   return [...ROWS, ...FURTHER_ROWS, ...LONG_ROWS].filter((row) => wanted.some((word) => row.name.includes(word)));
 }
