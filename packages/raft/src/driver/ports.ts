@@ -22,7 +22,7 @@ export interface LogStore {
   write(batch: { readonly hardState: HardState | undefined; readonly entries: readonly Entry[] }): Promise<void>;
   /** Removes entries through `index`. This need not be synced. */
   trim(index: number): Promise<void>;
-  /** Removes all entries because a snapshot replaces them. Synced before later entries are written. */
+  /** Removes all entries because a snapshot replaces them. Synced before later entries are written. A crash may leave the first ones. */
   clear(): Promise<void>;
   close(): Promise<void>;
 }

@@ -334,3 +334,21 @@ describe('a flipped bit in the files of LevelDB', () => {
     }
   });
 });
+
+describe('a long log', () => {
+  it('is cleared in steps, after each of which its beginning can be loaded', async () => {
+    const disk = new MemoryDisk();
+    const store = new DiskLogStore(disk);
+    await store.load();
+    await store.write({ hardState: hardState(3), entries: entriesOf(1, 9100, 3) });
+    await store.trim(100);
+    const write = disk.write.bind(disk);
+    const ends: (number | undefined)[] = [];
+    disk.write = async (batch) => {
+      await write(batch);
+      ends.push((await new DiskLogStore(disk).load()).entries.at(-1)?.index);
+    };
+    await store.clear();
+    expect(ends).toEqual([7100, 5100, 3100, 1100, undefined]);
+  });
+});

@@ -5,6 +5,8 @@ import type { LogDisk, RecordBatch, StoredRecord } from './log-disk.ts';
 import { decodeEntry, decodeLogState, encodeEntry, encodeLogState, type LogState } from './log-record.ts';
 
 const STATE_INDEX = 0;
+/** The number of entries that one batch of `clear` removes, so that it is built in less than 10 ms. */
+const CLEARED_AT_ONCE = 2000;
 const FRESH: LogState = { hardState: { term: 0, vote: undefined, commit: 0 }, lastIndex: 0, lastChecksum: 0 };
 
 /**
@@ -78,8 +80,15 @@ export class DiskLogStore implements LogStore {
   }
 
   async clear(): Promise<void> {
-    const { hardState, lastIndex } = this.#loaded();
-    await this.#commit({ hardState, lastIndex: 0, lastChecksum: 0 }, [], indexes(this.#firstIndex, lastIndex));
+    const { hardState } = this.#loaded();
+    // The steps begin at the end, so a crash leaves a log that ends before its snapshot or still disagrees with it. The next start clears that.
+    while (this.#checksums.length > CLEARED_AT_ONCE) {
+      const kept = this.#checksums.length - CLEARED_AT_ONCE;
+      const state = { hardState, lastIndex: this.#firstIndex + kept - 1, lastChecksum: this.#checksums[kept - 1] ?? 0 };
+      await this.#commit(state, [], indexes(state.lastIndex + 1, this.#loaded().lastIndex));
+      this.#checksums.length = kept;
+    }
+    await this.#commit({ hardState, lastIndex: 0, lastChecksum: 0 }, [], indexes(this.#firstIndex, this.#loaded().lastIndex));
     this.#firstIndex = 0;
     this.#checksums = [];
   }
