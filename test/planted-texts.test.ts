@@ -5,7 +5,7 @@ import { PLANTED_BUGS as GOSSIP_BUGS, PLANTED_SERF_BUGS } from '../packages/goss
 import { PLANTED_DRIVER_BUGS } from '../packages/raft/src/driver/testing/planted-bugs.ts';
 import { PLANTED_BUGS as RAFT_BUGS } from '../packages/raft/src/testing/planted-bugs.ts';
 import { PLANTED_BUGS as SERVER_BUGS } from '../packages/sim/src/planted/planted-bugs.ts';
-import { PLANTED_BUGS as KEPT_ANSWER_BUGS } from './kept-answers/planted-bugs.ts';
+import { ALL_BUGS as KEPT_ANSWER_BUGS } from './kept-answers/planted-bugs.ts';
 
 const PACKAGES = join(import.meta.dirname, '../packages');
 

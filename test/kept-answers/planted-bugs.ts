@@ -40,6 +40,49 @@ export const PLANTED_BUGS: readonly (PlantedBug & { readonly trial: string })[] 
   },
 ];
 
+/** Mistakes that the ACL matrix must find, each with the step at which it fails. */
+export const MATRIX_BUGS: readonly (PlantedBug & { readonly failure: string })[] = [
+  {
+    name: 'shares a kept evaluation between tokens with different permissions',
+    file: 'server/src/rpc/state-reads.ts',
+    find: 'const permissions = permissionsOf(call, resolved);',
+    replace: 'const permissions = OPEN;',
+    failure: 'without a token',
+  },
+  {
+    name: 'keeps an answer past a change of a policy',
+    file: 'server/src/rpc/read-validity.ts',
+    find: 'authorizer === this.#rights?.authorizer && index === this.#rights.index',
+    replace: 'true',
+    failure: 'after a change of the policy',
+  },
+];
+
+/** Mistakes that the check of linearizability must find in the histories of clients that read in this mode. */
+export const HISTORY_BUGS: readonly (PlantedBug & { readonly readMode: '' | '?consistent' })[] = [
+  {
+    name: 'keeps an answer past a write',
+    file: 'server/src/rpc/read-validity.ts',
+    find: '!store.changeClock.isCurrent(this.#stamp)',
+    replace: 'false',
+    readMode: '',
+  },
+  {
+    name: 'gives a consistent read an answer that was not confirmed',
+    file: 'api/src/kept/kept-answers.ts',
+    find: 'if (holds) return answer;',
+    replace: 'return answer;',
+    readMode: '?consistent',
+  },
+];
+
+export const ALL_BUGS: readonly PlantedBug[] = [...PLANTED_BUGS, ...MATRIX_BUGS, ...HISTORY_BUGS];
+
+/** Returns the variables with which an agent runs from its sources and has this bug. */
+export function environmentWith(name: string): NodeJS.ProcessEnv {
+  return { LICTOR_SOURCE: '1', LICTOR_PLANTED_BUG: name, NODE_OPTIONS: `--import=${import.meta.url}` };
+}
+
 // The agent under test imports this file before its own sources.
 const planted = process.env['LICTOR_PLANTED_BUG'];
-if (planted !== undefined) plant(PLANTED_BUGS, planted);
+if (planted !== undefined) plant(ALL_BUGS, planted);

@@ -6,7 +6,7 @@ import { expect } from 'vitest';
 import { TestAgent } from '../support/agent.ts';
 import { until } from '../support/process.ts';
 
-const ROOT_TOKEN = '7d3a1c52-0b6e-4f0a-9c1d-2e5f8a7b6c4d';
+export const ROOT_TOKEN = '7d3a1c52-0b6e-4f0a-9c1d-2e5f8a7b6c4d';
 const READ_ALL = 'key_prefix "" { policy = "read" } service_prefix "" { policy = "read" } node_prefix "" { policy = "read" }';
 /** The second request is kept, so the later ones are answered from the cache. */
 const REPEATS = 4;

@@ -18,6 +18,8 @@ export interface ClusterOptions {
   readonly clients?: number;
   readonly network?: ClusterNetwork;
   readonly args?: readonly string[];
+  /** Additional variables for all processes. */
+  readonly environment?: NodeJS.ProcessEnv;
 }
 
 /** Servers as processes, with a temporary folder. */
@@ -32,12 +34,12 @@ export class TestCluster {
 
   private constructor(network: ClusterNetwork, options: ClusterOptions) {
     this.network = network;
-    const { servers = 3, spare = 0, clients = 0, args = [] } = options;
+    const { servers = 3, spare = 0, clients = 0, args = [], environment = {} } = options;
     const places = Array.from({ length: servers + spare + clients }, (_, number) => network.placeOf(number));
     const joins = places.slice(0, servers).map((place) => `-retry-join=${advertisedHost(place)}:${place.ports['serf-lan']}`);
     const all = places.map((place, number) => {
       const role = number < servers ? ['-server', `-bootstrap-expect=${servers}`] : number < servers + spare ? ['-server'] : [];
-      return new ClusterServer(number, place, join(this.folder, `s${number + 1}`), [...role, ...joins, FAST_TIMING, ...args]);
+      return new ClusterServer(number, place, join(this.folder, `s${number + 1}`), [...role, ...joins, FAST_TIMING, ...args], environment);
     });
     this.servers = all.slice(0, servers);
     this.spares = all.slice(servers, servers + spare);

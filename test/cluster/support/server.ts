@@ -13,14 +13,16 @@ export class ClusterServer {
   readonly place: ServerPlace;
   readonly folder: string;
   readonly #args: readonly string[];
+  readonly #environment: NodeJS.ProcessEnv;
   #process: TestProcess | undefined;
 
-  constructor(number: number, place: ServerPlace, folder: string, args: readonly string[]) {
+  constructor(number: number, place: ServerPlace, folder: string, args: readonly string[], environment: NodeJS.ProcessEnv = {}) {
     this.number = number;
     this.name = `s${number + 1}`;
     this.place = place;
     this.folder = folder;
     this.#args = args;
+    this.#environment = environment;
     mkdirSync(folder, { recursive: true });
   }
 
@@ -56,7 +58,7 @@ export class ClusterServer {
   /** Starts the process with another build of the program. */
   async startAs(build: string, ...more: readonly string[]): Promise<void> {
     const [program = '', ...args] = [...this.place.prefix, build, 'agent', ...this.#args, ...this.#portFlags(), ...more];
-    this.#process = new TestProcess(program, args, { cwd: this.folder });
+    this.#process = new TestProcess(program, args, { cwd: this.folder, env: this.#environment });
     this.place.onStart?.(this.#process.pid);
     await this.#process.waitFor(/agent running!/);
   }

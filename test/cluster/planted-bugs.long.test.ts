@@ -1,0 +1,24 @@
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { seededRandom } from '../../packages/base/src/testing/index.ts';
+import { checkHistory } from '../../packages/conformance/src/linearizability/index.ts';
+import { environmentWith, HISTORY_BUGS } from '../kept-answers/planted-bugs.ts';
+import { until } from '../support/process.ts';
+import { TestCluster } from './support/cluster.ts';
+import { HistoryLoad } from './support/load.ts';
+
+const OPERATIONS = 200;
+
+describe('the check of linearizability finds a planted bug:', () => {
+  it.each(HISTORY_BUGS)('a server that $name', async ({ name, readMode }) => {
+    const cluster = await TestCluster.create({ servers: 1, environment: environmentWith(name) });
+    onTestFinished(() => cluster.stop());
+    await cluster.start();
+    const random = seededRandom(1);
+    // The checker tries every order of a wrong history, so there are few clients.
+    const load = new HistoryLoad({ servers: cluster.servers, clients: 4, prefix: 'planted', keys: 2, random, readModes: [readMode] });
+    await until(() => load.operations.filter(({ outcome }) => outcome.status === 'ok').length >= OPERATIONS, 'the history is long enough');
+    await load.stop();
+    expect(checkHistory(load.operations).failures).not.toHaveLength(0);
+    expect(checkHistory(load.operations.filter(({ call }) => call.kind !== 'get')).failures).toEqual([]);
+  });
+});
