@@ -131,6 +131,7 @@ function becomeLeader(state: RaftState): void {
     leaseInvalidated: false,
     round: 0,
     rounds: [],
+    answeredBy: [],
     reads: [],
     transfer: undefined,
     uncommittedBytes: 0,

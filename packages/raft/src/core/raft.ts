@@ -124,7 +124,7 @@ export class Raft {
     );
     // Check-quorum: a leader that cannot reach a majority steps down (thesis 6.2).
     if (nowMs - heardMs >= options.electionTimeoutMs) becomeFollower(state, state.term, undefined);
-    else if (nowMs >= leadership.nextHeartbeatMs) broadcastHeartbeat(state);
+    else if (nowMs >= leadership.nextHeartbeatMs || leadership.reads.length > 0) broadcastHeartbeat(state);
   }
 
   step(message: Message, nowMs: number): void {

@@ -1,4 +1,4 @@
-import { broadcastHeartbeat } from './heartbeat.ts';
+import { startReadRound } from './heartbeat.ts';
 import { quorumValue } from './quorum.ts';
 import { type Leadership, mustLead, type RaftState } from './state.ts';
 
@@ -15,7 +15,7 @@ export function startRead(state: RaftState, id: number): void {
   const inFlight = confirmedRound(state) < leadership.round;
   const index = isTermCommitted(state) ? state.log.committed : 0;
   leadership.reads.push({ id, index, round: leadership.round + 1 });
-  if (!inFlight) broadcastHeartbeat(state);
+  if (!inFlight) startReadRound(state);
   answerReads(state);
 }
 
@@ -49,7 +49,7 @@ export function answerReads(state: RaftState): void {
   const needNextRound = leadership.reads.some((read) => read.round > leadership.round);
   // Start the next round even if nothing of this term is committed yet, so that the reads then wait only for that commit.
   if (!needNextRound || confirmedRound(state) < leadership.round) return;
-  broadcastHeartbeat(state);
+  startReadRound(state);
   // A sole voter gets no replies, so its round is confirmed at once.
   answerConfirmed(state, leadership);
 }

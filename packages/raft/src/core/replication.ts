@@ -166,18 +166,19 @@ export function handleHeartbeatReply(state: RaftState, reply: HeartbeatReply): v
   const leadership = mustLead(state);
   const progress = leadership.progress.get(reply.from);
   if (progress === undefined || reply.round > leadership.round) return;
-  recordRound(leadership, progress, reply.round);
+  recordRound(leadership, progress, reply);
   renewLease(state);
   progress.heartbeatAnswered(state.options.maxInflight, state.options.maxInflightBytes);
   if (progress.match < state.log.lastIndex || progress.state === 'probe') sendAppend(state, reply.from);
   answerReads(state);
 }
 
-function recordRound({ rounds }: Leadership, progress: Progress, round: number): void {
+function recordRound(leadership: Leadership, progress: Progress, { from, round }: HeartbeatReply): void {
   if (round <= progress.round) return;
   progress.round = round;
+  if (round === leadership.round) leadership.answeredBy.push(from);
   // The send time of a round that is no longer kept is older than all that are, so the last known one remains.
-  progress.roundSentMs = rounds.findLast((sent) => sent.round === round)?.sentMs ?? progress.roundSentMs;
+  progress.roundSentMs = leadership.rounds.findLast((sent) => sent.round === round)?.sentMs ?? progress.roundSentMs;
 }
 
 /** Counts the leader's own log towards a commit as far as it is durable. */

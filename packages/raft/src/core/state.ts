@@ -22,6 +22,8 @@ export interface Leadership {
   /** The number of the latest heartbeat round, and the send times of recent ones. */
   round: number;
   readonly rounds: { readonly round: number; readonly sentMs: number }[];
+  /** The followers that have answered the latest round, the first one first. */
+  answeredBy: NodeId[];
   reads: PendingRead[];
   /** The leadership transfer in progress. `called` is true once the target has been told to campaign. */
   transfer: { readonly to: NodeId; readonly deadlineMs: number; called: boolean } | undefined;
