@@ -28,6 +28,7 @@ import {
   handleSnapshot,
   maybeTransfer,
   countOwnEntries,
+  reportLogEnd,
   sendAppend,
 } from './replication.ts';
 import { type Leadership, RaftState } from './state.ts';
@@ -304,6 +305,11 @@ export class Raft {
   /** Starts an election now instead of at the timeout. */
   campaign(nowMs: number): void {
     startPreVote(this.#at(nowMs));
+  }
+
+  /** Asks the leader for an append now. A heartbeat does not tell how far behind this server is, and an idle leader sends nothing else. */
+  requestAppend(nowMs: number): void {
+    reportLogEnd(this.#at(nowMs));
   }
 
   /** Reports that the whole batch with this token is durable. Call it in the order of the batches. */

@@ -124,6 +124,26 @@ export function handleSnapshot(state: RaftState, request: SnapshotRequest): void
   replyMatched(state, request.from, log.committed);
 }
 
+/**
+ * Rejects an append that was never sent: the one after the next entry. A leader answers any rejection with a probe, which carries its commit
+ * index, or with a snapshot. Other servers ignore it.
+ */
+export function reportLogEnd(state: RaftState): void {
+  const { id: from, term, leader, log } = state;
+  const rejection = {
+    type: 'append-reply',
+    from,
+    term,
+    index: log.lastIndex + 1,
+    rejected: true,
+    hintIndex: log.lastIndex,
+    hintTerm: 0,
+  } as const;
+  for (const to of leader === undefined ? membersOf(log.membership) : [leader]) {
+    if (to !== from) state.sendWhenDurable({ ...rejection, to });
+  }
+}
+
 function replyMatched(state: RaftState, to: NodeId, index: number): void {
   const reply: AppendReply = {
     type: 'append-reply',

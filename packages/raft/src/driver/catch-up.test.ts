@@ -74,14 +74,43 @@ describe('a follower that returns', () => {
     expect(cluster.member(slow).machine.commands).toHaveLength(4);
   });
 
+  it.each([0, 200])('and lacks %i entries is catching up from its start, and current before the next heartbeat', async (missed) => {
+    const { leader, slow } = await startWithOutage();
+    await write(leader, missed);
+    const held: (() => void)[] = [];
+    const { carry } = cluster.network;
+    cluster.network.carry = (_message, deliver) => void held.push(deliver);
+    const node = await cluster.startNode(slow);
+    await cluster.clock.advance(0);
+    expect(node.isCatchingUp).toBe(true);
+    cluster.network.carry = carry;
+    for (const deliver of held) deliver();
+    while (node.isCatchingUp) await nextTurn();
+    expect(cluster.member(slow).machine.commands).toHaveLength(missed + 1);
+  });
+
+  it('asks an idle leader again when its first request was lost', async () => {
+    const { slow } = await startWithOutage();
+    cluster.network.cut(slow);
+    const node = await cluster.startNode(slow);
+    await cluster.clock.advance(100);
+    expect(node.isCatchingUp).toBe(true);
+    cluster.network.heal();
+    await cluster.until(() => node.status().leader !== undefined && !node.isCatchingUp, 'the follower is current');
+  });
+
   it.each([
     [MAX_LAG_ENTRIES + 100, true],
     [500, false],
-  ])('and lacks %i entries is catching up: %s', async (missed, isCatchingUp) => {
+  ])('without a restart and lacks %i entries is catching up: %s', async (missed, isCatchingUp) => {
     const { leader, slow } = await startWithOutage();
-    await write(leader, missed);
+    const node = await cluster.startNode(slow);
+    await cluster.until(() => !node.isCatchingUp, 'the follower is current');
     const gate = Promise.withResolvers<void>();
-    const node = await cluster.startNode(slow, (machine) => void (machine.gate = gate.promise));
+    cluster.member(slow).machine.gate = gate.promise;
+    cluster.network.cut(slow);
+    await write(leader, missed);
+    cluster.network.heal();
     await cluster.until(() => node.status().committed > missed, 'the follower has the entries');
     expect([node.isCatchingUp, cluster.node(leader).isCatchingUp]).toEqual([isCatchingUp, false]);
     gate.resolve();
@@ -117,9 +146,17 @@ describe('the entries that a snapshot has replaced', () => {
 
 describe('a server that was far behind', () => {
   it('stays behind until it has applied the index that it lacked, however the leader goes on', () => {
-    const lag = new Lag();
+    const lag = new Lag(false);
     lag.learn(20_000, 0);
     lag.learn(21_000, 19_000);
     expect([lag.isBehind(19_000), lag.isBehind(20_000)]).toEqual([true, false]);
+  });
+
+  it("does not take a snapshot's index for the leader's after a restart", () => {
+    const lag = new Lag(true);
+    lag.learn(20_000, 0);
+    expect(lag.isBehind(20_000)).toBe(true);
+    lag.learnFromLeader(20_100, 20_000);
+    expect([lag.isBehind(20_000), lag.isBehind(20_100)]).toEqual([true, false]);
   });
 });

@@ -33,7 +33,7 @@ export class Engine {
   readonly raft: Raft;
   readonly applier: Applier;
   readonly snapshotter: Snapshotter;
-  readonly lag = new Lag();
+  readonly lag: Lag;
   readonly #options: NodeOptions;
   readonly #deps: NodeDeps;
   readonly #events: EngineEvents;
@@ -67,6 +67,8 @@ export class Engine {
     const { snapshot } = recovered;
     const failed = (error: unknown): void => this.fail(error);
     this.raft = new Raft(options, { random, shortcutFrom: (index) => this.#shortcutFrom(index) }, recovered, clock.monotonic());
+    // A log that was only bootstrapped has one entry.
+    this.lag = new Lag(this.raft.lastIndex > 1);
     this.lag.learn(this.raft.committed, snapshot.index);
     this.#writer = new LogWriter(log, clock, {
       install: (meta) => this.#install(meta),
@@ -97,6 +99,7 @@ export class Engine {
     });
     this.#tick();
     this.#campaignIfSoleVoter();
+    this.#askForLag();
   }
 
   async stop(): Promise<void> {
@@ -150,6 +153,11 @@ export class Engine {
     this.input(() => this.raft.campaign(this.#deps.clock.monotonic()));
   }
 
+  /** The request also lets the leader start on a snapshot before its next heartbeat has found this server. */
+  #askForLag(): void {
+    if (this.lag.isUnknown) this.input(() => this.raft.requestAppend(this.#deps.clock.monotonic()));
+  }
+
   #tick(): void {
     if (this.#stopped) return;
     const { clock } = this.#deps;
@@ -184,7 +192,7 @@ export class Engine {
   #receive(message: Message): void {
     if (this.#stopped) return;
     if (message.type === 'snapshot' && !this.#exchange.has(message)) return;
-    if (message.type === 'append') this.lag.learn(message.commit, this.applier.applied);
+    if (message.type === 'append') this.lag.learnFromLeader(message.commit, this.applier.applied);
     const { clock } = this.#deps;
     this.#metrics.replication.received(message);
     this.input(() => {
@@ -192,6 +200,7 @@ export class Engine {
       this.raft.step(message, startMs);
       this.#metrics.handled(message.type, clock.monotonic() - startMs);
     });
+    if (message.type === 'heartbeat') this.#askForLag();
   }
 
   #flushProposals(): void {
@@ -326,6 +335,7 @@ export class Engine {
     const { role, term, leader } = status;
     this.#deps.logger.info('raft status', { role, term, ...(leader !== undefined && { leader }) });
     this.#metrics.status(status);
+    if (role === 'leader') this.lag.learnFromLeader(this.raft.committed, this.applier.applied);
     const ledTerm = role === 'leader' ? term : undefined;
     this.#proposals.leadershipLost(ledTerm, this.raft.committed);
     this.#changes.leadershipLost(ledTerm);

@@ -124,10 +124,13 @@ export class RaftNode {
     return Number.isFinite(leaderHeardMs) ? this.#deps.clock.monotonic() - leaderHeardMs : undefined;
   }
 
-  /** Whether this server follows, and has not applied a commit index yet that was more than 8,192 entries ahead of it. */
+  /**
+   * Whether this server follows, and has not yet applied a commit index that was more than 8,192 entries ahead of it, or the first one that a
+   * leader tells it after a restart.
+   */
   get isCatchingUp(): boolean {
     const engine = this.#engine;
-    return engine?.raft.role === 'follower' && engine.lag.isBehind(engine.applier.applied);
+    return engine?.raft.role === 'follower' && !engine.isStopped && engine.lag.isBehind(engine.applier.applied);
   }
 
   status(): NodeStatus {

@@ -1,9 +1,10 @@
-import { type CallOptions, type Clock, LictorError, type Metrics } from '@lictor/protocol';
-import { mayRepeat, type ReadReply, RetryBudget, type RetryBudgetOptions } from '@lictor/protocol/internal';
+import { type CallOptions, type Clock, LictorError, type Metrics, type Random } from '@lictor/protocol';
+import { mayRepeat, pauseBeforeRetry, type ReadReply, RetryBudget, type RetryBudgetOptions } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 
 export interface CatchUpReadsDeps {
   readonly clock: Clock;
+  readonly random: Random;
   readonly metrics: Metrics;
   readonly consensus: Consensus;
 }
@@ -20,15 +21,19 @@ const ROUND_MS = 1000;
 const ANSWER_MS = 1000;
 /** How long the leader is not asked after it has failed to answer, so that not every read waits for it. */
 const PAUSE_MS = 5000;
+/** How long reads wait for a leader that a server which has just started does not know yet. It is spent once in the life of a process. */
+const FIND_LEADER_MS = 1000;
 
 /**
  * Forwards the stale reads of a follower that is catching up, because its own state is much older than its last contact suggests. Stale
- * reads must work without a leader, so the follower answers them itself when the leader is unknown, unreachable or slow.
+ * reads must work without a leader, so the follower answers them itself when the leader is not found, unreachable or slow.
  */
 export class CatchUpReads {
   readonly #config: RetryBudgetOptions;
   readonly #deps: CatchUpReadsDeps;
   #pausedUntilMs = -Infinity;
+  /** When reads stop waiting for a leader; undefined until the first one has waited. */
+  #findLeaderUntilMs: number | undefined;
 
   constructor(config: RetryBudgetOptions, deps: CatchUpReadsDeps) {
     this.#config = config;
@@ -37,14 +42,20 @@ export class CatchUpReads {
 
   get shouldForward(): boolean {
     const { consensus, clock } = this.#deps;
-    return consensus.isCatchingUp === true && consensus.leaderAddress !== '' && clock.monotonic() >= this.#pausedUntilMs;
+    if (consensus.isCatchingUp !== true) return false;
+    const nowMs = clock.monotonic();
+    return consensus.leaderAddress === '' ? nowMs < (this.#findLeaderUntilMs ?? Infinity) : nowMs >= this.#pausedUntilMs;
   }
 
   async answer(read: StaleRead, options: CallOptions): Promise<unknown> {
-    const { clock } = this.#deps;
+    const { clock, consensus } = this.#deps;
     const budget = new RetryBudget(clock, this.#config, options.query);
     const minIndex = options.query?.minIndex ?? 0;
     while (this.shouldForward) {
+      if (consensus.leaderAddress === '') {
+        await this.#waitForLeader(options.signal);
+        continue;
+      }
       const restMs = minIndex > 0 ? (budget.attempt(options).query?.maxWaitMs ?? 0) : 0;
       const startMs = clock.monotonic();
       const reply = await this.#askLeader(read, options, Math.min(restMs, ROUND_MS));
@@ -54,6 +65,18 @@ export class CatchUpReads {
       if (!hasRoundRunOut || restMs <= ROUND_MS) return reply;
     }
     return read.here(budget.attempt(options));
+  }
+
+  #waitForLeader(signal: AbortSignal | undefined): Promise<void> {
+    const { clock, random, consensus } = this.#deps;
+    this.#findLeaderUntilMs ??= clock.monotonic() + FIND_LEADER_MS;
+    const atMostMs = this.#findLeaderUntilMs - clock.monotonic();
+    return pauseBeforeRetry(clock, random, {
+      atMostMs,
+      meanMs: FIND_LEADER_MS,
+      onChange: consensus.onLeaderChange.bind(consensus),
+      signal,
+    });
   }
 
   /** Returns undefined when the leader has not answered. A refusal, such as `permission-denied`, is an answer. */

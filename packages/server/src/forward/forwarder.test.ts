@@ -289,10 +289,24 @@ describe('on a follower that is catching up', () => {
     expect(await harness.get(STALE)).toBe('local');
   });
 
-  it('stale reads are answered locally without a leader', async () => {
+  it('a stale read waits for a leader that is not known yet', async () => {
     const harness = behind();
     harness.follow('', '');
-    expect([await harness.get(STALE), harness.remotes]).toEqual(['local', []]);
+    const answer = harness.get(STALE);
+    await harness.clock.advance(100);
+    harness.follow('b', 'b:8300');
+    await harness.clock.advance(900);
+    expect([await answer, harness.locals]).toEqual([replyAt(7), 0]);
+  });
+
+  it('stale reads are answered locally when no leader is found in a second, and later ones do not wait', async () => {
+    const harness = behind();
+    harness.follow('', '');
+    const first = harness.get(STALE);
+    await harness.clock.advance(600);
+    const second = harness.get(STALE);
+    await harness.clock.advance(400);
+    expect([await first, await second, await harness.get(STALE), harness.remotes]).toEqual(['local', 'local', 'local', []]);
   });
 
   it.each(['unavailable', 'outcome-unknown', 'no-leader'] as const)('after %s the leader is not asked for a while', async (code) => {
