@@ -137,9 +137,12 @@ export class KvClient {
     const { caller, answers, counts, report, heardLeaderAgoMs } = this.#world;
     const { consistency = 'default', maxStaleMs } = options.query ?? {};
     let floor = 0;
+    // A server that is catching up forwards stale reads, whose answers then describe its leader.
+    let isBehind = false;
     const before = (): void => {
-      const here = consistency === STALE ? server.server.store.appliedIndex : answers.acknowledged;
-      floor = Math.max(ownIndex, here);
+      isBehind = server.server.consensus.isCatchingUp === true;
+      const applied = isBehind ? 0 : server.server.store.appliedIndex;
+      floor = Math.max(ownIndex, consistency === STALE ? applied : answers.acknowledged);
     };
     const after = (answer: CallOutcome<ReadReply<KvEntry | null>>): void => {
       if (answer.kind !== 'ok') return;
@@ -154,7 +157,7 @@ export class KvClient {
       }
       if (maxStaleMs === undefined && reply.meta.consistency !== STALE)
         report(`label: a stale read is answered as ${reply.meta.consistency}`);
-      if (reply.meta.consistency !== STALE || server.server.consensus.stats().state === 'Leader') return;
+      if (reply.meta.consistency !== STALE || isBehind || server.server.consensus.stats().state === 'Leader') return;
       const agoMs = heardLeaderAgoMs(server);
       if (reply.meta.lastContactMs < agoMs - CONTACT_SLACK_MS) {
         report(

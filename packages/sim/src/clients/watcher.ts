@@ -12,12 +12,16 @@ const PREFIX = 'k/';
 const WATCHED = [...KEYS, ...LOCKS, PREFIX, PREFIX];
 /** The time that a blocking query may take beyond its wait: a jitter of a sixteenth, and clock drift. */
 const OVERTIME = 1.25;
+/** The time for which a server that is catching up may look for its leader and wait for its answer, before it answers a stale read itself. */
+const CATCH_UP_MS = 3000;
 
 interface WatchState {
   readonly minIndex: number;
   /** When the previous answer arrived. */
   readonly shownMs: number;
   readonly waitMs: number;
+  /** Whether the server is catching up, so that its leader may answer a stale read instead. */
+  readonly isBehind: boolean;
 }
 
 /** Follows a key by blocking queries to one server as long as that runs. */
@@ -48,43 +52,46 @@ export class Watcher {
     while (server.isUp && !this.#world.isOver && random.float() > 0.05) {
       this.#world.counts.operations++;
       const waitMs = pick(random, [300, 1000, 3000]) ?? 1000;
-      const answer = await this.#block(server, { minIndex, shownMs, waitMs });
+      const isBehind = server.server.consensus.isCatchingUp === true;
+      const answer = await this.#block(server, { minIndex, shownMs, waitMs, isBehind });
       const answeredMs = this.#world.scheduler.nowMs;
       if (answer.kind !== 'ok') {
         await think(this.#world);
         continue;
       }
-      // An index that decreases means that the state was replaced, so start again.
+      // An index that decreases means that the state was replaced, so start again. The leader's index may be ahead of this server's.
       const { index } = answer.reply.meta;
-      minIndex = index < minIndex ? 0 : index;
+      minIndex = index < minIndex || isBehind ? 0 : index;
       shownMs = answeredMs;
     }
   }
 
-  #block(server: ServerProcess, { minIndex, shownMs, waitMs }: WatchState): Promise<CallOutcome<ReadReply<unknown>>> {
+  #block(server: ServerProcess, { minIndex, shownMs, waitMs, isBehind }: WatchState): Promise<CallOutcome<ReadReply<unknown>>> {
     const { caller, answers, counts, scheduler } = this.#world;
     const isStale = this.#consistency === 'stale';
+    const isOwnState = isStale && !isBehind;
     const key = this.#key;
     let floor = 0;
     let sinceMs = 0;
     const before = (): void => {
       sinceMs = scheduler.nowMs;
-      floor = isStale ? server.server.store.appliedIndex : answers.acknowledged;
+      if (isOwnState) floor = server.server.store.appliedIndex;
+      else if (!isStale) floor = answers.acknowledged;
     };
     const after = (answer: CallOutcome<ReadReply<KvEntry | null | readonly KvEntry[]>>): void => {
       if (answer.kind !== 'ok') return;
       counts.blockingReads++;
       const { reply } = answer;
       const pausedMs = this.#world.pausedSince(server, sinceMs);
-      if (isStale && pausedMs === 0) floor = Math.max(floor, answers.appliedLately(server));
+      if (isOwnState && pausedMs === 0) floor = Math.max(floor, answers.appliedLately(server));
       const describe = `${this.#consistency} blocking read from ${minIndex} at ${server.machine.name}`;
       const shown = this.#check(reply, { key, floor, describe });
-      if (isStale) answers.woken(server, key, { minIndex, shownMs, sinceMs, pausedMs });
-      else answers.acknowledged = Math.max(answers.acknowledged, shown ?? 0);
+      if (isOwnState) answers.woken(server, key, { minIndex, shownMs, sinceMs, pausedMs });
+      else if (!isStale) answers.acknowledged = Math.max(answers.acknowledged, shown ?? 0);
       this.#checkOrder(server, minIndex, reply.meta.index);
     };
     const options = { query: { consistency: this.#consistency, minIndex, maxWaitMs: waitMs } };
-    const withinMs = isStale ? waitMs * OVERTIME : waitMs * OVERTIME + CALL_MS;
+    const withinMs = isStale ? (waitMs + (isBehind ? CATCH_UP_MS : 0)) * OVERTIME : waitMs * OVERTIME + CALL_MS;
     if (key === PREFIX) return caller.call(server, 'KVS.List', { prefix: key }, options, { before, after, withinMs });
     return caller.call(server, 'KVS.Get', { key }, options, { before, after, withinMs });
   }
