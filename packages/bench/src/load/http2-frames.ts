@@ -11,6 +11,7 @@ export const STATUS_200 = 0x88;
 const ACK = 1;
 const HEAD_BYTES = 9;
 const WINDOW_BYTES = 2 ** 24;
+const OUTPUT_BYTES = 64 * 1024;
 const FIRST_DYNAMIC_INDEX = 62;
 
 export interface Frame {
@@ -53,7 +54,8 @@ export class FrameConnection {
   readonly #socket: Socket;
   readonly #onFrame: (frame: Frame) => void;
   #partial: Buffer | undefined;
-  #output: Buffer[] = [];
+  readonly #output = Buffer.allocUnsafe(OUTPUT_BYTES);
+  #outputBytes = 0;
   #unacknowledgedBytes = 0;
 
   constructor(socket: Socket, onFrame: (frame: Frame) => void) {
@@ -64,11 +66,14 @@ export class FrameConnection {
   }
 
   send(type: number, flags: number, stream: number, payload: Buffer): void {
-    const head = Buffer.allocUnsafe(HEAD_BYTES);
-    head.writeUInt32BE(payload.length * 256 + type, 0);
-    head[4] = flags;
-    head.writeUInt32BE(stream, 5);
-    if (this.#output.push(head, payload) === 2) queueMicrotask(this.#flush);
+    if (this.#outputBytes + HEAD_BYTES + payload.length > OUTPUT_BYTES) this.#flush();
+    const at = this.#outputBytes;
+    this.#output.writeUInt32BE(payload.length * 256 + type, at);
+    this.#output[at + 4] = flags;
+    this.#output.writeUInt32BE(stream, at + 5);
+    this.#output.set(payload, at + HEAD_BYTES);
+    this.#outputBytes += HEAD_BYTES + payload.length;
+    if (at === 0) queueMicrotask(this.#flush);
   }
 
   /** The caller may reuse the chunk when this returns. */
@@ -106,7 +111,8 @@ export class FrameConnection {
   }
 
   readonly #flush = (): void => {
-    this.#socket.write(Buffer.concat(this.#output));
-    this.#output = [];
+    if (this.#outputBytes === 0) return;
+    this.#socket.write(Buffer.from(this.#output.subarray(0, this.#outputBytes)));
+    this.#outputBytes = 0;
   };
 }

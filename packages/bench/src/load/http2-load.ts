@@ -1,4 +1,5 @@
 import { createServer, type Server, type Socket } from 'node:net';
+import type { ConnectionOptions } from 'node:tls';
 import { type Caller, type CallerEvents, type CallersOptions, callersLoad } from './callers.ts';
 import { openConnection } from './connection.ts';
 import {
@@ -28,11 +29,19 @@ export interface Http2Exchange {
   readonly response: Message & { readonly body: Buffer };
 }
 
-/** A load of streams without TLS, eight on each connection. A response must have the status 200, the body, and trailers if it was sent with them. */
-export function http2Load(port: number, exchange: Http2Exchange, options: CallersOptions): Load {
+export interface Http2Options extends CallersOptions {
+  /** Default: eight. */
+  readonly streamsPerConnection?: number;
+  /** Default: no TLS. */
+  readonly tls?: ConnectionOptions;
+}
+
+/** A load with a stream for each caller. A response must have the status 200, the body, and trailers if it was sent with them. */
+export function http2Load(port: number, exchange: Http2Exchange, options: Http2Options): Load {
+  const { streamsPerConnection = STREAMS_PER_CONNECTION, tls } = options;
   let client: Http2Client;
   return callersLoad(options, (events, position) => {
-    if (position % STREAMS_PER_CONNECTION === 0) client = new Http2Client(port, exchange, (error) => events.onError(error));
+    if (position % streamsPerConnection === 0) client = new Http2Client(port, exchange, (error) => events.onError(error), tls);
     return client.createCaller(events);
   });
 }
@@ -65,28 +74,47 @@ class Http2Client {
   readonly #onError: (error: Error) => void;
   readonly #sendRequest: (stream: number) => void;
   readonly #streams = new Map<number, OpenStream>();
+  readonly #connectAgain: () => Http2Client;
   #nextStream = 1;
+  /** Takes the further calls after a graceful GOAWAY, which a sidecar sends when it has started a thread. */
+  #successor: Http2Client | undefined;
 
-  constructor(port: number, { request, response }: Http2Exchange, onError: (error: Error) => void) {
-    this.#response = response;
+  constructor(port: number, exchange: Http2Exchange, onError: (error: Error) => void, tls: ConnectionOptions | undefined) {
+    const onEnd = (error: Error): void => {
+      if (this.#successor === undefined || this.#streams.size > 0) onError(error);
+    };
+    this.#response = exchange.response;
     this.#onError = onError;
-    this.#socket = openConnection(port, (chunk) => connection.receive(chunk), onError);
+    this.#connectAgain = () => new Http2Client(port, exchange, onError, tls);
+    this.#socket = openConnection(port, (chunk) => connection.receive(chunk), onEnd, tls);
     this.#socket.write(PREFACE);
     const connection = new FrameConnection(this.#socket, (frame) => this.#onFrame(frame));
-    this.#sendRequest = createSender(connection, request);
+    this.#sendRequest = createSender(connection, exchange.request);
   }
 
   createCaller(events: CallerEvents): Caller {
-    const call = (): void => {
-      this.#streams.set(this.#nextStream, { events, isOk: false, receivedBytes: 0 });
-      this.#sendRequest(this.#nextStream);
-      this.#nextStream += 2;
-    };
-    return { call, close: () => this.#socket.destroy() };
+    return { call: () => this.#call(events), close: () => this.#close() };
+  }
+
+  #call(events: CallerEvents): void {
+    if (this.#successor !== undefined) return this.#successor.#call(events);
+    this.#streams.set(this.#nextStream, { events, isOk: false, receivedBytes: 0 });
+    this.#sendRequest(this.#nextStream);
+    this.#nextStream += 2;
+  }
+
+  #close(): void {
+    this.#socket.destroy();
+    if (this.#successor !== undefined) this.#successor.#close();
   }
 
   #onFrame({ type, flags, stream, payload }: Frame): void {
-    if (type === FRAME.goAway) return this.#onError(new Error(`the server ended a connection with code ${payload.readUInt32BE(4)}`));
+    if (type === FRAME.goAway) {
+      const code = payload.readUInt32BE(4);
+      if (code === 0) this.#successor ??= this.#connectAgain();
+      else this.#onError(new Error(`the server ended a connection with code ${code}`));
+      return;
+    }
     const open = this.#streams.get(stream);
     if (open === undefined) return;
     if (type === FRAME.reset) return this.#onError(new Error(`the server reset a stream with code ${payload.readUInt32BE(0)}`));

@@ -32,10 +32,12 @@ export const HTTP1: Protocol = {
 
 const ORIGIN = { ':scheme': 'http', ':authority': '127.0.0.1' };
 
-export const HTTP2: Protocol = overHttp2('http2', {
+export const HTTP2_GET: Http2Exchange = {
   request: { headers: { ':method': 'GET', ...ORIGIN, ':path': PATH } },
   response: { headers: { ':status': '200', 'content-type': 'text/plain' }, body: Buffer.from(BODY) },
-});
+};
+
+export const HTTP2: Protocol = overHttp2('http2', HTTP2_GET);
 
 const GRPC_CALL: Http2Exchange = {
   request: {

@@ -13,6 +13,7 @@ import { raftLargeRows } from './raft-large.ts';
 import { furtherRaftLoadRows, raftLoadRows } from './raft-load.ts';
 import { raftRestartRows } from './raft-restart.ts';
 import { sdkRows } from './sdk.ts';
+import { sidecarThreadRows } from './sidecar-threads.ts';
 import { builtInSidecarRows, sidecarRows } from './sidecars.ts';
 import { snapshotRows } from './snapshot.ts';
 import { threadRows } from './threads.ts';
@@ -25,6 +26,7 @@ export const ROWS: readonly Row[] = [
   ...watcherRows,
   ...agentRows,
   ...threadRows,
+  ...sidecarThreadRows,
   ...raftLoadRows,
   ...sidecarRows,
   ...nodeProxyRows,

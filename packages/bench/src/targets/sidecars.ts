@@ -72,7 +72,7 @@ export function createProxy(scope: Scope, agent: DevAgent, flags: readonly strin
     command: agent.target.command,
     args: ['connect', 'proxy', ...flags, '-log-level', 'error'],
     folder: scope.createFolder(),
-    environment: { CONSUL_HTTP_ADDR: `127.0.0.1:${agent.port}` },
+    environment: { ...agent.target.environment, CONSUL_HTTP_ADDR: `127.0.0.1:${agent.port}` },
     // Node writes its compile cache only at a regular exit. Otherwise the next start would be measured with whatever other runs have left.
     signal: 'SIGTERM',
   });
