@@ -255,8 +255,6 @@ export {
   /** @deprecated Only Lictor's own packages need this. */
   signedAgentCert,
   /** @deprecated Only Lictor's own packages need this. */
-  SNAPSHOT_HEARTBEAT_MS,
-  /** @deprecated Only Lictor's own packages need this. */
   sourceIntention,
   /** @deprecated Only Lictor's own packages need this. */
   storedCheckDefinition,
@@ -299,6 +297,10 @@ export {
 } from './api/index.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
+  SNAPSHOT_HEARTBEAT_MS,
+} from './api/proxy-snapshot-change.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
   closestTo,
 } from './encoding/closest.ts';
 export {
@@ -327,8 +329,6 @@ export {
 } from './encoding/input-error.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
-  decodeInputText,
-  /** @deprecated Only Lictor's own packages need this. */
   type InputFormat,
   /** @deprecated Only Lictor's own packages need this. */
   parseInput,
@@ -348,6 +348,8 @@ export {
   decodeText,
   /** @deprecated Only Lictor's own packages need this. */
   TextEncodingError,
+  /** @deprecated Only Lictor's own packages need this. */
+  decodeInputText,
 } from './encoding/text.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */

@@ -102,7 +102,6 @@ export {
   session,
   sessionCreateRequest,
   type SidecarSnapshot,
-  SNAPSHOT_HEARTBEAT_MS,
   type TerminatedService,
   TOPOLOGY_KINDS,
   type TopologyKind,
@@ -121,7 +120,7 @@ export {
   type UpstreamSnapshot,
   weights,
 } from './api/index.ts';
-export { applyChange, changeBetween } from './api/proxy-snapshot-change.ts';
+export { applyChange, changeBetween, SNAPSHOT_HEARTBEAT_MS } from './api/proxy-snapshot-change.ts';
 export { closestTo } from './encoding/closest.ts';
 export { adviseDuration, explainDuration } from './encoding/duration.ts';
 export { foldKey } from './encoding/fold-key.ts';
@@ -129,10 +128,10 @@ export { RepeatedValues } from './encoding/hcl/document.ts';
 export type { InputDocument } from './encoding/hcl/index.ts';
 export { HTTP_TOKEN } from './encoding/http-token.ts';
 export { joinInputErrors } from './encoding/input-error.ts';
-export { decodeInputText, type InputFormat, parseInput, parseInputJson, parseTolerantInput } from './encoding/input-text.ts';
+export { type InputFormat, parseInput, parseInputJson, parseTolerantInput } from './encoding/input-text.ts';
 export { jsonInteger } from './encoding/json-integer.ts';
 export { MSGPACK_OPTIONS } from './encoding/msgpack-options.ts';
-export { decodeText, TextEncodingError } from './encoding/text.ts';
+export { decodeInputText, decodeText, TextEncodingError } from './encoding/text.ts';
 export { ENVOY_VERSIONS, envoyVersionWarning } from './envoy-versions.ts';
 export { assert } from './errors.ts';
 export { hostOfMember, isServerMember, portOfMember } from './member.ts';

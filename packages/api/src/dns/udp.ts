@@ -1,6 +1,6 @@
 import { createSocket, type RemoteInfo, type Socket, type SocketOptions } from 'node:dgram';
 import { lookup } from 'node:dns';
-import { isIP, isIPv6 } from 'node:net';
+import { isIP } from 'node:net';
 
 /** The most questions that one thread answers at a time. Further ones are dropped, as by a full socket buffer. */
 export const MAX_PENDING = 4096;
@@ -29,7 +29,7 @@ const lookUpAtOnce: SocketOptions['lookup'] = (host, options, done) => {
 /** Opens a socket for DNS over UDP. @throws the error of bind(2) */
 export function openUdp({ host, port, isShared }: UdpAddress, listener: UdpListener): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    const socket = createSocket({ type: isIPv6(host) ? 'udp6' : 'udp4', lookup: lookUpAtOnce, reusePort: isShared });
+    const socket = createSocket({ type: isIP(host) === 6 ? 'udp6' : 'udp4', lookup: lookUpAtOnce, reusePort: isShared });
     const onBindError = (error: Error): void => void socket.close(() => reject(error));
     socket.once('error', onBindError);
     socket.bind(port, host, () => {

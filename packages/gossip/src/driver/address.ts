@@ -1,4 +1,4 @@
-import { isIP } from 'node:net';
+import { isIPv4, isIPv6 } from 'node:net';
 import type { HostPort } from '@lictor/base';
 import { GossipError } from '../errors.ts';
 
@@ -7,7 +7,8 @@ import { GossipError } from '../errors.ts';
  * @throws GossipError `invalid`
  */
 export function parseAddress(text: string, defaultPort: number): HostPort {
-  if (isIP(text) !== 0) return { host: text, port: defaultPort };
+  // An IPv6 address has at least two colons. Testing for them first spares most starts the compilation of Node's long pattern.
+  if (isIPv4(text) || (/:.*:/.test(text) && isIPv6(text))) return { host: text, port: defaultPort };
   const match = /^(?:\[([^\]]+)\]|([^:]+))(?::(\d{1,5}))?$/.exec(text);
   const host = match?.[1] ?? match?.[2];
   const port = match?.[3] === undefined ? defaultPort : Number(match[3]);

@@ -15,6 +15,7 @@ export * from './intention.ts';
 export * from './internal.ts';
 export * from './keyring.ts';
 export * from './kv.ts';
+export * from './names.ts';
 export * from './peering.ts';
 export * from './prepared-query.ts';
 export type * from './proxy-report.ts';

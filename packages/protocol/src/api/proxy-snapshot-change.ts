@@ -1,5 +1,8 @@
 import type { ProxySnapshot, ProxySnapshotChange } from './proxy-snapshot.ts';
 
+/** The longest time between two lines of a stream of changes. */
+export const SNAPSHOT_HEARTBEAT_MS = 30_000;
+
 // A snapshot crosses to another thread or process as a series of changes in plain JSON. Unlike a copy, applying a change keeps the identity
 // of unchanged parts, which readers compare in order to skip them.
 

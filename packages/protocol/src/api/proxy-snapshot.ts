@@ -179,6 +179,3 @@ export interface MeshLocality {
 export interface ProxySnapshotChange extends Partial<Omit<ProxySnapshot, 'Upstreams'>> {
   readonly Upstreams?: Readonly<Record<string, UpstreamSnapshot | null>>;
 }
-
-/** The longest time between two lines of the stream. */
-export const SNAPSHOT_HEARTBEAT_MS = 30_000;

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { InputError, joinInputErrors } from './input-error.ts';
-import { decodeInputText, parseInput, parseInputJson } from './input-text.ts';
+import { parseInput, parseInputJson } from './input-text.ts';
+import { decodeInputText } from './text.ts';
 
 describe('an InputError', () => {
   it.each([

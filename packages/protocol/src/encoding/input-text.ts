@@ -1,18 +1,7 @@
 import { HclError, type HclDocument, type InputDocument, parseHcl, parseJsonValue, parseJsonWithPositions } from './hcl/index.ts';
 import { InputError } from './input-error.ts';
-import { decodeText, TextEncodingError } from './text.ts';
 
 export type InputFormat = 'hcl' | 'json';
-
-/** Decodes a user's file from any supported encoding. @throws InputError with the file and the line */
-export function decodeInputText(bytes: Uint8Array, file: string): string {
-  try {
-    return decodeText(bytes);
-  } catch (error) {
-    if (!(error instanceof TextEncodingError)) throw error;
-    throw new InputError(error.message, { file, line: error.line }, { cause: error });
-  }
-}
 
 /**
  * Parses a configuration, a service or a config entry. The format `hcl` also accepts JSON, as in HCL 1.

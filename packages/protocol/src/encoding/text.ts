@@ -1,3 +1,5 @@
+import { InputError } from './input-error.ts';
+
 /** A file's bytes are not text in a supported encoding. The message names the encoding, the line and the remedy. */
 export class TextEncodingError extends Error {
   override readonly name = 'TextEncodingError';
@@ -7,6 +9,16 @@ export class TextEncodingError extends Error {
   constructor(message: string, line: number) {
     super(message);
     this.line = line;
+  }
+}
+
+/** Decodes a user's file from any supported encoding. @throws InputError with the file and the line */
+export function decodeInputText(bytes: Uint8Array, file: string): string {
+  try {
+    return decodeText(bytes);
+  } catch (error) {
+    if (!(error instanceof TextEncodingError)) throw error;
+    throw new InputError(error.message, { file, line: error.line }, { cause: error });
   }
 }
 
