@@ -55,7 +55,7 @@ describe('a page', () => {
   it('of the manual takes every main row', () => {
     const page = readFileSync(new URL('../../../docs/benchmarks.md', import.meta.url), 'utf8');
     const isTaken = (main: Row): boolean => {
-      const label = main.peer === 'envoy' ? 'Envoy 1.40.0' : peer.label;
+      const label = { consul: peer.label, envoy: 'Envoy 1.40.0', 'one thread': 'one thread', none: '' }[main.peer ?? 'consul'];
       return updatePage(page, { row: main, lictor, ...(main.peer !== 'none' && { peer: { ...peer, label } }) }) !== undefined;
     };
     expect(ROWS.filter((main) => !isTaken(main)).map(({ name }) => name)).toEqual([]);
