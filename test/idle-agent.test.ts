@@ -6,7 +6,7 @@ import { TestAgent } from './support/agent.ts';
 /** Node lists the built-in modules that a process has loaded. grpc-js shows by HTTP/2. */
 const HOOK = `process.once('exit', () => require('node:fs').writeFileSync('modules.txt', process.moduleLoadList.join('\\n')));`;
 
-it('a development agent that nobody has called by gRPC or TLS has loaded neither', async () => {
+it('a development agent without a connection by gRPC or TLS has loaded neither', async () => {
   const agent = await TestAgent.create();
   onTestFinished(() => agent.stop());
   const hook = join(agent.folder, 'hook.cjs');

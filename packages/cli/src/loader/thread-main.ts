@@ -1,5 +1,5 @@
-// The entry of a worker thread in the bundle, as `../threads/thread-main.ts` is in the sources. It has no code cache, because nobody waits
-// for a thread's start.
+// The entry of a worker thread in the bundle, as `../threads/thread-main.ts` is in the sources. It has no code cache, because the main
+// thread goes on serving while a thread starts.
 import { workerData } from 'node:worker_threads';
 import type { ThreadData } from '@lictor/base/system';
 import { ChunkLoader } from './chunk-loader.ts';

@@ -1,4 +1,5 @@
 import * as grpc from '@grpc/grpc-js';
+import { lazyValue } from '@lictor/base';
 import { GRPC_SERVER_OPTIONS } from '@lictor/raft';
 import { ConnectionMux, type ConnectionReceiver } from './connection-mux.ts';
 import { LazyServer } from './lazy-server.ts';
@@ -84,11 +85,6 @@ export class RpcListener {
 
 /** Opens the server for its first connection in plain text. */
 function plainReceiver(server: LazyServer): ConnectionReceiver {
-  let injector: ConnectionReceiver | undefined;
-  return {
-    injectConnection: (socket) => {
-      injector ??= server.open().createConnectionInjector(grpc.ServerCredentials.createInsecure());
-      injector.injectConnection(socket);
-    },
-  };
+  const injector = lazyValue(() => server.open().createConnectionInjector(grpc.ServerCredentials.createInsecure()));
+  return { injectConnection: (socket) => injector().injectConnection(socket) };
 }

@@ -24,7 +24,7 @@ export function isMovable(socket: Socket): boolean {
 
 /**
  * Takes the connection out of a movable socket. Bytes that the socket has read stay with it. Node's own transfer refuses a socket that was
- * ever used, and closes it. Here the socket stays behind, silent and open: its server and whoever waits for its `close` go on counting it
+ * ever used, and closes it. Here the socket stays behind, silent and open: its server and the listeners for its `close` go on counting it
  * until the caller destroys it.
  */
 export function detachSocket(socket: Socket): DetachedSocket {

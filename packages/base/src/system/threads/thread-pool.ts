@@ -32,8 +32,8 @@ export interface ThreadPoolOptions<Work extends ThreadWork> {
   readonly mainServes: boolean;
   /** Connects to the program of a new thread. */
   open(port: MessagePort): Work;
-  /** Is asked at each look at the load: could threads have taken much of the work since the last one? Default: they could. */
-  hasWorkForThreads?(elapsedMs: number): boolean;
+  /** Is asked at each look at the load: could threads have taken much of the work since the last one? */
+  hasWorkForThreads(elapsedMs: number): boolean;
   /** Is called after `workers` has changed. */
   onChange?(): void;
 }
@@ -104,7 +104,7 @@ export class ThreadPool<Work extends ThreadWork> {
     this.#sampledAtMs = nowMs;
     const load = this.#measure(elapsedMs);
     const serving = this.#servingWith(this.#workers.length);
-    const isWanted = this.#options.hasWorkForThreads?.(elapsedMs) ?? true;
+    const isWanted = this.#options.hasWorkForThreads(elapsedMs);
     const isBusy = isWanted && load >= BUSY_SHARE * serving && this.#workers.length < this.#workersFor(threads.count.max);
     const idleMs = isBusy ? threads.idleMs() : undefined;
     const hasSpareCore = idleMs !== undefined && this.#idleMs !== undefined && idleMs - this.#idleMs >= SPARE_SHARE * elapsedMs;
