@@ -30,6 +30,10 @@ export function maxInboundConnections(config: ConfigBlock): number {
   return positive(config, 'max_inbound_connections') ?? DEFAULTS.maxConnections;
 }
 
+export function allowsLanes(config: ConfigBlock): boolean {
+  return String(config?.['disable_lanes']) !== 'true';
+}
+
 export function handshakeTimeoutMs(config: ConfigBlock): number {
   return positive(config, 'handshake_timeout_ms') ?? DEFAULTS.handshakeTimeoutMs;
 }

@@ -1,5 +1,5 @@
 import type { AuditLog, TrafficMeter } from '@lictor/mesh/internal';
-import type { Clock, Logger } from '@lictor/protocol';
+import type { Clock, Logger, Random } from '@lictor/protocol';
 import type { HttpHandler } from '@lictor/traffic';
 import type { Admission, AuthenticatedPeer, CancelDial, ClusterName, StreamRegistry } from '@lictor/traffic/internal';
 import type { AccessLog } from '../observe/access-log.ts';
@@ -14,6 +14,7 @@ export interface InboundContext {
   readonly stats: ListenerStats;
   readonly meter: TrafficMeter;
   readonly clock: Clock;
+  readonly random: Random;
   readonly logger: Logger;
   readonly authzLogger: Logger;
   readonly auditLog: AuditLog;
@@ -28,6 +29,8 @@ export interface InboundContext {
   isShared(): boolean;
   /** Whether callers without TLS are accepted. */
   isPermissive(): boolean;
+  /** Whether new tunnels are invited to share a lane. */
+  allowsLanes(): boolean;
   reportPlaintextCaller(host: string): void;
 }
 

@@ -18,9 +18,10 @@ import { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import { allClosed } from '../sockets/all-closed.ts';
 import type { Shed } from '../sockets/shed.ts';
 import type { ListenerAddress, ListeningSockets } from '../sockets/listening-sockets.ts';
-import { TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
+import { LANE_PROTOCOL, TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
+import { CalleeLanes } from './callee-lanes.ts';
 import { callerOf, type ListenerContext, serveInbound } from './serve.ts';
-import { refuseTunnel, serveTunnel, type TunnelServer } from './tunnel-server.ts';
+import { refuseTunnel, serveLane, serveTunnel, type TunnelContext, type TunnelServer } from './tunnel-server.ts';
 
 export interface PublicListenerOptions extends ListenerAddress {
   /** Limits open TCP connections, tunnels and unfinished handshakes included. */
@@ -37,7 +38,7 @@ const SILENCE_MS = 1000;
 /** Accepts mTLS connections for the local service. A failure closes only the connection that it happened on. */
 export class PublicListener {
   readonly #options: PublicListenerOptions;
-  readonly #context: ListenerContext;
+  readonly #context: TunnelContext;
   readonly #mesh: MeshRuntime;
   readonly #server: Server;
   readonly #acceptor: MeshAcceptor;
@@ -48,7 +49,7 @@ export class PublicListener {
 
   constructor(options: PublicListenerOptions, context: ListenerContext, mesh: MeshRuntime) {
     this.#options = options;
-    this.#context = context;
+    this.#context = { ...context, lanes: new CalleeLanes(context), credentials: () => mesh.credentials.current };
     this.#mesh = mesh;
     this.#rateLimitedLog = new RateLimitedLog(context.logger, context.clock);
     this.#server = createServer({ noDelay: true }, (socket) => this.accept(socket));
@@ -139,13 +140,13 @@ export class PublicListener {
   /**
    * Chooses the ALPN protocol from the caller's offer, in this order:
    *
-   * 1. The tunnel protocol, which Lictor's sidecars offer.
+   * 1. The protocols of lanes and tunnels, which Lictor's sidecars offer.
    * 2. The verdict protocol, which Lictor's other callers offer. An HTTP service skips it, because it authorises each request instead.
    * 3. The service's own HTTP version, then HTTP/1.1, then the first application protocol that the caller offers.
    */
   #chooseProtocol(offer: readonly string[]): string | undefined {
     const { http } = this.#context;
-    const preferred = [TUNNEL_PROTOCOL, ...(http.isEnabled ? [] : [VERDICT_PROTOCOL]), http.alpn, 'http/1.1'];
+    const preferred = [LANE_PROTOCOL, TUNNEL_PROTOCOL, ...(http.isEnabled ? [] : [VERDICT_PROTOCOL]), http.alpn, 'http/1.1'];
     return preferred.find((protocol) => offer.includes(protocol)) ?? applicationProtocols(offer)[0];
   }
 
@@ -162,7 +163,8 @@ export class PublicListener {
   #onConnection(connection: IncomingConnection): void {
     const { socket, peer } = connection;
     const isTunnel = socket.alpnProtocol === TUNNEL_PROTOCOL;
-    if (peer.ok) return isTunnel ? this.#serveTunnel(socket, peer) : this.#serveConnection(socket, peer, connection);
+    if (peer.ok && socket.alpnProtocol === LANE_PROTOCOL) return this.#keep(serveLane, socket, peer);
+    if (peer.ok) return isTunnel ? this.#keep(serveTunnel, socket, peer) : this.#serveConnection(socket, peer, connection);
     const from = joinHostPort(socket.remoteAddress ?? '', socket.remotePort ?? 0);
     this.#context.stats.refused();
     this.#rateLimitedLog.error('failed TLS verification', { error: peer.reason, from });
@@ -170,10 +172,9 @@ export class PublicListener {
     else connection.refuse({ code: REFUSAL.unauthenticated, reason: peer.reason });
   }
 
-  #serveTunnel(socket: TLSSocket, peer: AuthenticatedPeer): void {
+  #keep(serve: typeof serveTunnel, socket: TLSSocket, peer: AuthenticatedPeer): void {
     socket.allowHalfOpen = true;
-    const credentials = () => this.#mesh.credentials.current;
-    const tunnel = serveTunnel(socket, peer, this.#context, credentials, () => this.#tunnels.delete(tunnel));
+    const tunnel = serve(socket, peer, this.#context, () => this.#tunnels.delete(tunnel));
     this.#tunnels.add(tunnel);
     // The handshake began before the drain, so the caller has not been told yet.
     if (this.#context.isDraining()) tunnel.retire();

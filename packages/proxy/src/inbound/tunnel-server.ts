@@ -3,10 +3,12 @@ import { isSameName } from '@lictor/protocol/internal';
 import { type AuthenticatedPeer, type Credentials, reauthenticate, REFUSAL } from '@lictor/traffic/internal';
 import { TunnelConnection } from '../tunnel/connection.ts';
 import { FrameError } from '../tunnel/frame.ts';
+import type { TunnelStream } from '../tunnel/stream.ts';
+import type { CalleeLanes, IssuedInvitation } from './callee-lanes.ts';
 import { EndDuplex } from './end-duplex.ts';
 import { callerOf, type ListenerContext, serveInbound } from './serve.ts';
 
-/** The callee's side of one tunnel. */
+/** The callee's side of one tunnel or lane. */
 export interface TunnelServer {
   readonly peer: AuthenticatedPeer;
   /** The monotonic time at which the last stream ended; undefined while a stream is open. */
@@ -16,24 +18,29 @@ export interface TunnelServer {
   end(): void;
 }
 
+export interface TunnelContext extends ListenerContext {
+  readonly lanes: CalleeLanes;
+  credentials(): Credentials | undefined;
+}
+
 /**
  * Serves one stream after another. For each stream the peer is authorised again and its certificate is verified again with the present
  * roots and time, because both may have changed since the handshake.
  */
-export function serveTunnel(
-  socket: TLSSocket,
-  peer: AuthenticatedPeer,
-  context: ListenerContext,
-  credentials: () => Credentials | undefined,
-  onClosed: (error?: Error) => void,
-): TunnelServer {
+export function serveTunnel(socket: TLSSocket, peer: AuthenticatedPeer, context: TunnelContext, onClosed: () => void): TunnelServer {
   let idleSinceMs: number | undefined = context.clock.monotonic();
   let hasEndedStream = false;
+  let invitation: IssuedInvitation | undefined;
   const caller = callerOf(socket, peer);
 
+  const accept = (): TunnelStream => {
+    if (invitation !== undefined || connection.isClosed || !context.allowsLanes()) return connection.accept();
+    invitation = context.lanes.invite(connection.wire, peer);
+    return connection.accept(invitation);
+  };
   const onOpen = (service: string): void => {
     idleSinceMs = undefined;
-    const present = credentials();
+    const present = context.credentials();
     const verdict = present === undefined ? undefined : reauthenticate(peer, present, context.clock.now());
     if (verdict === undefined || !verdict.ok) {
       const reason = verdict?.reason ?? 'proxy has no certificate';
@@ -50,8 +57,8 @@ export function serveTunnel(
       {
         transport: 'tunnel',
         caller,
-        accept: () => (connection.isClosed ? undefined : connection.accept()),
-        acceptHttp: () => new EndDuplex(connection.accept()),
+        accept: () => (connection.isClosed ? undefined : accept()),
+        acceptHttp: () => new EndDuplex(accept()),
         refuse: (refusal) => connection.refuse(refusal),
       },
       context,
@@ -69,11 +76,9 @@ export function serveTunnel(
       onRetire: () => undefined,
       onRefuse: (refusal) => context.logger.error('refused by caller', { error: refusal.reason, client: peer.uri }),
       onClosed: (error) => {
-        if (error instanceof FrameError) {
-          context.stats.protocolError();
-          context.logger.warn('tunnel closed: protocol error', { error: error.message, client: peer.uri });
-        }
-        onClosed(error);
+        invitation?.withdraw();
+        reportProtocolError(error, peer, context);
+        onClosed();
       },
     },
     context.clock,
@@ -85,6 +90,28 @@ export function serveTunnel(
     retire: () => connection.retire(),
     end: () => connection.end(),
   };
+}
+
+/** Serves a lane. It counts as idle while no tunnel has joined it, and otherwise ends with its last tunnel. */
+export function serveLane(socket: TLSSocket, peer: AuthenticatedPeer, context: TunnelContext, onClosed: () => void): TunnelServer {
+  const openedMs = context.clock.monotonic();
+  const lane = context.lanes.serve(socket, peer, (error) => {
+    reportProtocolError(error, peer, context);
+    onClosed();
+  });
+  return {
+    peer,
+    idleSinceMs: () => (lane.isEmpty ? openedMs : undefined),
+    hasEndedStream: () => false,
+    retire: () => void (lane.isEmpty && lane.end()),
+    end: () => lane.end(),
+  };
+}
+
+function reportProtocolError(error: Error | undefined, peer: AuthenticatedPeer, context: ListenerContext): void {
+  if (!(error instanceof FrameError)) return;
+  context.stats.protocolError();
+  context.logger.warn('tunnel closed: protocol error', { error: error.message, client: peer.uri });
 }
 
 /** Refuses a tunnel and tells the caller the reason. */

@@ -30,15 +30,18 @@ export interface MeasuredService {
   /** The counters of the upstream listeners, by destination. */
   readonly upstreamStats: ReadonlyMap<string, ListenerStats>;
   readonly pool: { readonly idleCount: number; readonly reusedCount: number };
+  readonly lanes: { readonly openCount: number };
   readonly credentials: { readonly current: { readonly notAfterMs: number } | undefined };
 }
 
 /** The metrics of TCP streams, tunnels and the certificate. */
-export function* connectionMetrics({ inboundStats, upstreamStats, pool, credentials }: MeasuredService, nowMs: number): Generator<Metric> {
+export function* connectionMetrics(service: MeasuredService, nowMs: number): Generator<Metric> {
+  const { inboundStats, upstreamStats, pool, lanes, credentials } = service;
   yield* sideMetrics('inbound', [inboundStats]);
   yield* sideMetrics('upstream', [...upstreamStats.values()]);
   yield singleMetric('lictor_proxy_idle_tunnels', 'gauge', 'Kept connections to other sidecars.', pool.idleCount);
   yield singleMetric('lictor_proxy_reused_tunnels_total', 'counter', 'Streams that needed no handshake.', pool.reusedCount);
+  yield singleMetric('lictor_proxy_lanes', 'gauge', 'Connections that the busy streams to one sidecar share.', lanes.openCount);
   if (credentials.current === undefined) return;
   const seconds = Math.round((credentials.current.notAfterMs - nowMs) / 1000);
   yield singleMetric('lictor_proxy_leaf_expiry_seconds', 'gauge', 'Time until the certificate runs out.', seconds);

@@ -3,7 +3,7 @@ import type { Clock } from '@lictor/protocol';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
 import type { MeshRuntime } from '@lictor/traffic/internal';
 import type { PublicListenerChange } from '../config/diff.ts';
-import { maxInboundConnections } from '../config/from-registration.ts';
+import { allowsLanes, maxInboundConnections } from '../config/from-registration.ts';
 import { DEFAULTS, type PublicListenerConfig } from '../config/types.ts';
 import { dialApplication, formatAddress } from '../inbound/dial-application.ts';
 import type { ApplicationTarget, InboundContext } from '../inbound/context.ts';
@@ -52,6 +52,7 @@ export class InboundListeners {
       stats: context.inboundStats,
       meter: context.meter,
       clock,
+      random,
       logger: logger.named('inbound'),
       authzLogger: logger.named('connect'),
       auditLog: context.telemetry.auditLog,
@@ -64,6 +65,7 @@ export class InboundListeners {
       isDraining: () => context.isDraining,
       isShared: () => context.sockets.isShared(),
       isPermissive: () => this.#snapshot?.Inbound.IsPermissive === true,
+      allowsLanes: () => allowsLanes(this.#snapshot?.Inbound.Config),
       reportPlaintextCaller: (host) => context.telemetry.recordPlaintextCaller(host),
     };
     const observe = context.telemetry.layer('inbound', service);

@@ -14,6 +14,7 @@ import type { GatewayReport } from '../observe/status.ts';
 import { Telemetry } from '../observe/telemetry.ts';
 import type { HostedProxyDeps, ProxyDeps, ProxyOptions } from '../options.ts';
 import { type ListeningSockets, OWN_SOCKETS } from '../sockets/listening-sockets.ts';
+import { CallerLanes } from '../upstream/caller-lanes.ts';
 import { TunnelPool } from '../upstream/tunnel-pool.ts';
 
 /** State that the listeners of one service share. */
@@ -29,6 +30,7 @@ export interface ServiceContext {
   readonly upstreams: Upstreams;
   readonly authorizer: IntentionAuthorizer;
   readonly pool: TunnelPool;
+  readonly lanes: CallerLanes;
   readonly telemetry: Telemetry;
   readonly meter: TrafficMeter;
   readonly inboundStats: ListenerStats;
@@ -74,6 +76,7 @@ export function createServiceContext(service: string, options: ProxyOptions, dep
     upstreams: mesh.upstreams,
     authorizer,
     pool: new TunnelPool(deps.clock, options.poolLimits),
+    lanes: new CallerLanes(clock, mesh.upstreams.transport),
     inboundStats: new ListenerStats(`proxy.${service}.inbound`, { dst: service }),
     upstreamStats: new Map(),
     get snapshot() {

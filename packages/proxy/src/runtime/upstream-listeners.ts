@@ -168,7 +168,7 @@ export class UpstreamListeners {
   }
 
   #create(config: UpstreamConfig): RunningUpstream {
-    const { deps, upstreams, pool, registry, telemetry } = this.#context;
+    const { deps, upstreams, pool, lanes, registry, telemetry } = this.#context;
     const logger = deps.logger.named('upstream');
     const { transport } = upstreams;
     const running: RunningUpstream = {
@@ -190,6 +190,7 @@ export class UpstreamListeners {
         {
           transport,
           pool,
+          lanes,
           registry,
           stats: this.#statsOf(config),
           clock: deps.clock,

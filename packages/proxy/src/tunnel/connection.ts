@@ -1,15 +1,26 @@
 import type { TLSSocket } from 'node:tls';
 import type { Clock } from '@lictor/protocol';
-import { Outbox, readShared, type Refusal } from '@lictor/traffic/internal';
-import { decodeRefusal, encodeFrame, encodeRefusal, FRAME, FrameDecoder, FrameError, type FrameType } from './frame.ts';
+import type { Refusal } from '@lictor/traffic/internal';
+import {
+  decodeInvitation,
+  decodeRefusal,
+  encodeAccept,
+  encodeFrame,
+  encodeRefusal,
+  FRAME,
+  FrameError,
+  type FrameType,
+  type Invitation,
+} from './frame.ts';
 import { TunnelStream } from './stream.ts';
+import { TunnelWire } from './wire.ts';
 
 /** Events for the owner of a tunnel. */
 export interface TunnelEvents {
   /** Callee only: the peer requests a stream to this service. Answer with `accept` or `refuse`. */
   onOpen?(service: string): void;
   /** Caller only: the answer to `open`. */
-  onAccept?(): void;
+  onAccept?(invitation: Invitation | undefined): void;
   onRefuse?(refusal: Refusal): void;
   /** The stream has finished in both directions, and the connection can carry another one. */
   onIdle(): void;
@@ -22,7 +33,6 @@ export interface TunnelEvents {
 /** `opening`: an `open` frame was sent or received and is not answered yet. `closed` is final. */
 type State = 'idle' | 'opening' | 'streaming' | 'closed';
 
-const KEEP_ALIVE_MS = 30_000;
 /** How long the connection stays open after a refusal, so that the peer can read the reason. */
 const LINGER_MS = 2000;
 /**
@@ -34,14 +44,12 @@ const ACCEPT_DELAY_MS = 1;
 /** One mTLS connection that carries streams one after another, for both sides. Only the caller may open streams. */
 export class TunnelConnection {
   readonly socket: TLSSocket;
+  readonly wire: TunnelWire;
   readonly #role: 'caller' | 'callee';
   readonly #events: TunnelEvents;
   readonly #clock: Clock;
-  readonly #decoder: FrameDecoder;
-  readonly #outbox: Outbox;
   #state: State = 'idle';
   #stream: TunnelStream | undefined;
-  #error: Error | undefined;
   #retired = false;
 
   constructor(socket: TLSSocket, role: 'caller' | 'callee', events: TunnelEvents, clock: Clock) {
@@ -49,19 +57,12 @@ export class TunnelConnection {
     this.#role = role;
     this.#events = events;
     this.#clock = clock;
-    this.#outbox = new Outbox(socket, () => this.#stream?.drained());
-    this.#decoder = new FrameDecoder({
+    this.wire = new TunnelWire(socket, {
       onData: (piece) => this.#onData(piece),
       onControl: (type, payload) => this.#onControl(type, payload),
+      onDrain: () => this.#stream?.drained(),
+      onEnd: (error) => this.#close(error),
     });
-    socket.setNoDelay(true);
-    socket.setKeepAlive(true, KEEP_ALIVE_MS);
-    socket.on('error', (error) => {
-      this.#error ??= error;
-    });
-    readShared(socket, (chunk) => this.#push(chunk));
-    socket.on('end', () => this.#close(undefined));
-    socket.on('close', () => this.#close(undefined));
   }
 
   get isIdle(): boolean {
@@ -83,15 +84,15 @@ export class TunnelConnection {
    */
   open(service: string): TunnelStream {
     this.#state = 'opening';
-    this.#outbox.writeLater(encodeFrame(FRAME.open, service), afterNextPoll);
+    this.wire.writeFrameLater(encodeFrame(FRAME.open, service), afterNextPoll);
     return this.#createStream();
   }
 
   /** Callee: accepts the stream that `onOpen` announced. */
-  accept(): TunnelStream {
+  accept(invitation?: Invitation): TunnelStream {
     const stream = this.#stream ?? this.#createStream();
     this.#state = 'streaming';
-    this.#outbox.writeLater(encodeFrame(FRAME.accept), (flush) => void this.#clock.setTimer(ACCEPT_DELAY_MS, flush));
+    this.wire.writeFrameLater(encodeAccept(invitation), (flush) => void this.#clock.setTimer(ACCEPT_DELAY_MS, flush));
     return stream;
   }
 
@@ -103,13 +104,11 @@ export class TunnelConnection {
 
   /** Asks the peer to open no further streams. The peer closes the connection when the present stream has ended. */
   retire(): void {
-    if (this.#state !== 'closed') this.#outbox.write(encodeFrame(FRAME.retire));
+    if (this.#state !== 'closed') this.wire.writeFrame(encodeFrame(FRAME.retire));
   }
 
   /** Closes an idle connection. */
   end(): void {
-    if (this.#state === 'closed') return;
-    this.#outbox.end();
     this.#close(undefined);
   }
 
@@ -119,7 +118,7 @@ export class TunnelConnection {
   }
 
   #createStream(): TunnelStream {
-    this.#stream = new TunnelStream(this.socket, this.#outbox, {
+    this.#stream = new TunnelStream(this.wire, {
       finished: () => this.#onStreamFinished(),
       reset: (refusal) => this.#reset(refusal),
     });
@@ -130,7 +129,7 @@ export class TunnelConnection {
     if (this.#state !== 'streaming') return;
     this.#stream = undefined;
     this.#state = 'idle';
-    this.socket.resume();
+    this.wire.resume();
     this.#events.onIdle();
   }
 
@@ -143,22 +142,11 @@ export class TunnelConnection {
   /** Sends a last frame and keeps reading for a while: closing with unread bytes would reset the connection and could lose the frame. */
   #lastFrame(frame: Buffer): void {
     this.#state = 'closed';
-    this.#outbox.write(frame);
-    this.#outbox.end();
-    this.socket.resume();
+    this.wire.writeFrame(frame);
+    this.wire.close();
     const timer = this.#clock.setTimer(LINGER_MS, () => this.socket.destroy());
     this.socket.once('close', () => timer.cancel());
     this.#events.onClosed();
-  }
-
-  #push(chunk: Buffer): void {
-    if (this.#state === 'closed') return;
-    try {
-      this.#decoder.push(chunk);
-    } catch (error) {
-      this.socket.destroy();
-      this.#close(error instanceof Error ? error : new FrameError(String(error)));
-    }
   }
 
   /** Whether the peer may send a stream's bytes. A caller may send them before its `open` is answered. */
@@ -183,7 +171,7 @@ export class TunnelConnection {
       case FRAME.accept:
         this.#expect(this.#role === 'caller' && this.#state === 'opening', 'accept');
         this.#state = 'streaming';
-        this.#events.onAccept?.();
+        this.#events.onAccept?.(decodeInvitation(payload));
         return;
       case FRAME.refuse:
         this.#refused(decodeRefusal(payload));
@@ -197,9 +185,12 @@ export class TunnelConnection {
         this.#stream?.peerReset(decodeRefusal(payload));
         this.destroy();
         return;
-      default:
+      case FRAME.retire:
         this.#retired = true;
         this.#events.onRetire();
+        return;
+      default:
+        throw new FrameError(`frame of type ${type} outside a lane`);
     }
   }
 
@@ -217,11 +208,10 @@ export class TunnelConnection {
   #close(error: Error | undefined): void {
     if (this.#state === 'closed') return;
     this.#state = 'closed';
-    const cause = error ?? this.#error;
-    this.#stream?.connectionClosed(cause ?? new Error('tunnel closed by peer'));
+    this.#stream?.connectionClosed(error ?? new Error('tunnel closed by peer'));
     this.#stream = undefined;
-    if (!this.socket.writableEnded) this.#outbox.end();
-    this.#events.onClosed(cause);
+    this.wire.close();
+    this.#events.onClosed(error);
   }
 }
 

@@ -34,7 +34,7 @@ function decodeAll(chunks: readonly Buffer[]): Decoded[] {
 }
 
 const frame = fc.record({
-  type: fc.constantFrom(...Object.values(FRAME)),
+  type: fc.constantFrom(...Object.values(FRAME).filter((type) => type !== FRAME.detour)),
   payload: fc.uint8Array({ maxLength: 300 }),
 });
 
@@ -65,7 +65,8 @@ describe('tunnel frames', () => {
   });
 
   it.each([
-    ['an unknown type', Buffer.from([9, 0, 0, 0])],
+    ['an unknown type', Buffer.from([15, 0, 0, 0])],
+    ['a detour with a payload', encodeFrame(FRAME.detour, 'x')],
     ['type 0', Buffer.from([0, 0, 0, 0])],
     ['data over the limit', Buffer.from([FRAME.data, ...size(MAX_DATA_BYTES + 1)])],
     ['a control frame over the limit', Buffer.from([FRAME.open, ...size(MAX_CONTROL_BYTES + 1)])],

@@ -9,17 +9,22 @@ import { REFUSAL, type Refusal } from '@lictor/traffic/internal';
  * ```
  */
 export const TUNNEL_PROTOCOL = 'lictor-tunnel/1';
+/** The ALPN name of a lane, which has frames of the same form. */
+export const LANE_PROTOCOL = 'lictor-lane/1';
 
 export const FRAME_HEADER_BYTES = 4;
 /** Limits a data frame's payload. */
 export const MAX_DATA_BYTES = 256 * 1024;
-/** Limits the payload of every other frame, which is a service name or a reason. */
+/** Limits the payload of every other frame, such as a service name, a reason or a piece in a lane. */
 export const MAX_CONTROL_BYTES = 4096;
 
 export const FRAME = {
   /** Caller to callee: requests a stream. The payload is the name of the destination service. */
   open: 1,
-  /** Callee to caller: the caller is authorised, and the local application has accepted the connection. */
+  /**
+   * Callee to caller: the caller is authorised, and the local application has accepted the connection. The first one
+   * of a tunnel may carry an `Invitation`, which older callers ignore.
+   */
   accept: 2,
   /** Both directions: refuses a stream. The payload is a code byte and the reason in UTF-8. No byte of the stream has been delivered. */
   refuse: 3,
@@ -30,18 +35,34 @@ export const FRAME = {
   reset: 6,
   /** Asks for no further streams after the present one. */
   retire: 7,
+  /** The next data comes through the lane, until its `leave`. Only a tunnel that has joined a lane gets this frame. It has no payload. */
+  detour: 8,
+
+  // The frames of a lane. Each payload begins with the number of a seat.
+
+  /** Callee to caller: the id of the listener. */
+  hello: 9,
+  /** Caller to callee: a tunnel's ticket, for a new seat. */
+  join: 10,
+  joined: 11,
+  /** Data of the seat's tunnel. */
+  piece: 12,
+  /** The next frames come through the tunnel's own connection. */
+  leave: 13,
+  /** The number of further bytes that the peer may send as pieces (4 bytes, big endian). */
+  credit: 14,
 } as const;
 export type FrameType = (typeof FRAME)[keyof typeof FRAME];
 
 const FIRST_TYPE = FRAME.open;
-const LAST_TYPE = FRAME.retire;
+const LAST_TYPE = FRAME.credit;
 const encoder = new TextEncoder();
 
-export function encodeHeader(target: Uint8Array, type: FrameType, payloadBytes: number): void {
-  target[0] = type;
-  target[1] = payloadBytes >>> 16;
-  target[2] = (payloadBytes >>> 8) & 0xff;
-  target[3] = payloadBytes & 0xff;
+export function encodeHeader(target: Uint8Array, type: FrameType, payloadBytes: number, offset = 0): void {
+  target[offset] = type;
+  target[offset + 1] = payloadBytes >>> 16;
+  target[offset + 2] = (payloadBytes >>> 8) & 0xff;
+  target[offset + 3] = payloadBytes & 0xff;
 }
 
 export function encodeFrame(type: FrameType, payload: Uint8Array | string = ''): Buffer {
@@ -67,8 +88,34 @@ export function decodeRefusal(payload: Uint8Array): Refusal {
   return { code, reason };
 }
 
+/** What a tunnel needs to join a lane, in hexadecimal digits. */
+export interface Invitation {
+  /** Tunnels with the same id end in the same thread of the same proxy. */
+  readonly listenerId: string;
+  /** The secret by which a lane proves that it may carry the tunnel's bytes. */
+  readonly ticket: string;
+}
+
+export const LISTENER_ID_BYTES = 8;
+export const TICKET_BYTES = 16;
+
+export function encodeAccept(invitation: Invitation | undefined): Buffer {
+  return encodeFrame(FRAME.accept, invitation && Buffer.from(invitation.listenerId + invitation.ticket, 'hex'));
+}
+
+/** Further bytes are ignored, so that a later version can add some. */
+export function decodeInvitation(payload: Buffer): Invitation | undefined {
+  const end = LISTENER_ID_BYTES + TICKET_BYTES;
+  if (payload.length < end) return undefined;
+  return { listenerId: payload.toString('hex', 0, LISTENER_ID_BYTES), ticket: payload.toString('hex', LISTENER_ID_BYTES, end) };
+}
+
 export class FrameError extends Error {
   override readonly name = 'FrameError';
+}
+
+export function asFrameError(thrown: unknown): Error {
+  return thrown instanceof Error ? thrown : new FrameError(String(thrown));
 }
 
 export interface FrameHandler {
@@ -97,13 +144,17 @@ export class FrameDecoder {
     this.#handler = handler;
   }
 
-  /** @throws FrameError on an unknown type or an oversized payload; the connection must be closed */
-  push(chunk: Buffer): void {
+  /**
+   * Stops after a `detour` frame and returns the rest of the chunk, which must be pushed again when the lane has had its turn.
+   * @throws FrameError on an unknown type or an oversized payload; the connection must be closed
+   */
+  push(chunk: Buffer): Buffer | undefined {
     if (this.#broken) throw new FrameError('frame after a protocol error');
     let position = 0;
     while (position < chunk.length) {
       if (this.#headerBytes < FRAME_HEADER_BYTES) {
         position = this.#readHeader(chunk, position);
+        if (this.#headerBytes === 0 && this.#type === FRAME.detour) return chunk.subarray(position);
         continue;
       }
       const end = Math.min(position + this.#remaining, chunk.length);
@@ -112,6 +163,7 @@ export class FrameDecoder {
       position = end;
       this.#readPayload(piece);
     }
+    return undefined;
   }
 
   #readHeader(chunk: Buffer, from: number): number {
@@ -122,7 +174,7 @@ export class FrameDecoder {
     if (this.#headerBytes < FRAME_HEADER_BYTES) return position;
     this.#type = this.#checkedType(this.#header[0] ?? 0);
     this.#remaining = this.#header.readUIntBE(1, 3);
-    const limit = this.#type === FRAME.data ? MAX_DATA_BYTES : MAX_CONTROL_BYTES;
+    const limit = this.#type === FRAME.data ? MAX_DATA_BYTES : this.#type === FRAME.detour ? 0 : MAX_CONTROL_BYTES;
     if (this.#remaining > limit) this.#fail(`frame of ${this.#remaining} bytes exceeds ${limit}`);
     if (this.#remaining === 0) this.#endFrame();
     return position;
@@ -141,7 +193,7 @@ export class FrameDecoder {
 
   #endFrame(): void {
     this.#headerBytes = 0;
-    if (this.#type === FRAME.data) return;
+    if (this.#type === FRAME.data || this.#type === FRAME.detour) return;
     const payload = this.#control.length === 1 ? (this.#control[0] ?? Buffer.alloc(0)) : Buffer.concat(this.#control);
     this.#control = [];
     this.#handler.onControl(this.#type, payload);

@@ -1,6 +1,6 @@
-import type { TLSSocket } from 'node:tls';
-import { type ByteEnd, type EndHandler, type Outbox, type Refusal, StreamFailure } from '@lictor/traffic/internal';
-import { encodeFrame, encodeHeader, FRAME, FRAME_HEADER_BYTES, FrameError, MAX_DATA_BYTES } from './frame.ts';
+import { type ByteEnd, type EndHandler, type Refusal, StreamFailure } from '@lictor/traffic/internal';
+import { encodeFrame, FRAME, FrameError } from './frame.ts';
+import type { TunnelWire } from './wire.ts';
 
 export interface StreamOwner {
   /** The stream has finished in both directions. */
@@ -10,15 +10,12 @@ export interface StreamOwner {
 }
 
 const FINISH = encodeFrame(FRAME.finish);
-/** All streams share this buffer, because the outbox copies it before it returns. */
-const header = Buffer.alloc(FRAME_HEADER_BYTES);
 /** Bytes that are buffered until a handler reads the stream. The connection is paused beyond that. */
 const EARLY_BYTES = 64 * 1024;
 
 /** The stream that a tunnel carries at present, as one end of a relay. */
 export class TunnelStream implements ByteEnd {
-  readonly #socket: TLSSocket;
-  readonly #outbox: Outbox;
+  readonly #wire: TunnelWire;
   readonly #owner: StreamOwner;
   #handler: EndHandler | undefined;
   /** Data that arrived before the relay resumed this end. */
@@ -29,9 +26,8 @@ export class TunnelStream implements ByteEnd {
   #receivedFinish = false;
   #closed = false;
 
-  constructor(socket: TLSSocket, outbox: Outbox, owner: StreamOwner) {
-    this.#socket = socket;
-    this.#outbox = outbox;
+  constructor(wire: TunnelWire, owner: StreamOwner) {
+    this.#wire = wire;
     this.#owner = owner;
   }
 
@@ -41,19 +37,13 @@ export class TunnelStream implements ByteEnd {
   }
 
   write(chunk: Buffer): boolean {
-    if (this.#closed) return true;
-    if (chunk.length > MAX_DATA_BYTES) {
-      this.write(chunk.subarray(0, MAX_DATA_BYTES));
-      return this.write(chunk.subarray(MAX_DATA_BYTES));
-    }
-    encodeHeader(header, FRAME.data, chunk.length);
-    return this.#outbox.write(chunk, header);
+    return this.#closed || this.#wire.writeData(chunk);
   }
 
   finish(): void {
     if (this.#closed || this.#sentFinish) return;
     this.#sentFinish = true;
-    this.#outbox.write(FINISH);
+    this.#wire.writeFrame(FINISH);
     this.#closeIfFinished();
   }
 
@@ -65,13 +55,13 @@ export class TunnelStream implements ByteEnd {
   }
 
   pause(): void {
-    if (!this.#closed) this.#socket.pause();
+    if (!this.#closed) this.#wire.pause();
   }
 
   resume(): void {
     if (this.#closed) return;
     this.#deliverEarly();
-    this.#socket.resume();
+    this.#wire.resume();
   }
 
   // The tunnel's connection calls the following methods.
@@ -85,7 +75,7 @@ export class TunnelStream implements ByteEnd {
     }
     this.#early.push(Buffer.from(piece));
     this.#earlyBytes += piece.length;
-    if (this.#earlyBytes >= EARLY_BYTES) this.#socket.pause();
+    if (this.#earlyBytes >= EARLY_BYTES) this.#wire.pause();
   }
 
   drained(): void {

@@ -1,13 +1,19 @@
-import type { TLSSocket } from 'node:tls';
 import type { Clock } from '@lictor/protocol';
-import { type AuthenticatedPeer, REFUSAL, type Refusal } from '@lictor/traffic/internal';
+import { type AuthenticatedPeer, type Handshake, type Host, REFUSAL, type Refusal } from '@lictor/traffic/internal';
 import { TunnelConnection } from '../tunnel/connection.ts';
 import type { TunnelStream } from '../tunnel/stream.ts';
+import type { CallerLanes } from './caller-lanes.ts';
 
 /** Receives a tunnel's events. The pool implements it. */
 export interface CallerTunnelOwner {
   idle(tunnel: CallerTunnel): void;
   closed(tunnel: CallerTunnel): void;
+}
+
+export interface CallerTunnelDeps {
+  readonly clock: Clock;
+  readonly pool: CallerTunnelOwner;
+  readonly lanes: CallerLanes;
 }
 
 export interface OpenHandler {
@@ -27,9 +33,10 @@ export class CallerTunnel {
   readonly #connection: TunnelConnection;
   readonly #clock: Clock;
   #pending: OpenHandler | undefined;
+  #leaveGroup: (() => void) | undefined;
 
-  constructor(socket: TLSSocket, key: string, peer: AuthenticatedPeer, generation: number, owner: CallerTunnelOwner, clock: Clock) {
-    this.key = key;
+  constructor({ socket, peer, generation }: Handshake, host: Host, { clock, pool, lanes }: CallerTunnelDeps) {
+    this.key = host.key;
     this.peer = peer;
     this.generation = generation;
     this.#clock = clock;
@@ -38,14 +45,18 @@ export class CallerTunnel {
       socket,
       'caller',
       {
-        onAccept: () => this.#takePending()?.onAccepted(),
+        onAccept: (invitation) => {
+          if (invitation !== undefined) this.#leaveGroup ??= lanes.add(this.#connection.wire, invitation, host, peer);
+          this.#takePending()?.onAccepted();
+        },
         onRefuse: (refusal) => this.#takePending()?.onRefused(refusal),
-        onIdle: () => owner.idle(this),
+        onIdle: () => pool.idle(this),
         onRetire: () => {
           if (this.#connection.isIdle) this.#connection.end();
         },
         onClosed: (error) => {
-          owner.closed(this);
+          this.#leaveGroup?.();
+          pool.closed(this);
           this.#takePending()?.onRefused({ code: REFUSAL.stale, reason: error?.message ?? 'tunnel closed by peer' });
         },
       },

@@ -17,6 +17,7 @@ import {
 import type { CountedStream } from '../observe/stream-metrics.ts';
 import { TunnelConnection } from '../tunnel/connection.ts';
 import { TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
+import type { CallerLanes } from './caller-lanes.ts';
 import { CallerTunnel } from './caller-tunnel.ts';
 import type { TunnelPool } from './tunnel-pool.ts';
 import type { UpstreamEnd } from './upstream-end.ts';
@@ -24,6 +25,7 @@ import type { UpstreamEnd } from './upstream-end.ts';
 export interface ConnectorDeps {
   readonly clock: Clock;
   readonly pool: TunnelPool;
+  readonly lanes: CallerLanes;
   readonly transport: TlsTransport;
 }
 
@@ -80,11 +82,10 @@ export class Connector implements Dialer<AcceptedStream> {
   /** There is nothing to discard: a dial is cancelled only when the `UpstreamEnd` has closed, which has closed its connection too. */
   discard(): void {}
 
-  #useTunnel({ socket, peer, generation }: Handshake, host: Host, timeoutMs: number, done: AttemptDone): void {
-    const { clock, pool } = this.#deps;
-    const tunnel = new CallerTunnel(socket, host.key, peer, generation, pool, clock);
+  #useTunnel(handshake: Handshake, host: Host, timeoutMs: number, done: AttemptDone): void {
+    const tunnel = new CallerTunnel(handshake, host, this.#deps);
     if (!this.#end.isClosed) return this.#openStream(tunnel, host, timeoutMs, done);
-    pool.idle(tunnel);
+    this.#deps.pool.idle(tunnel);
     done(ABANDONED);
   }
 
