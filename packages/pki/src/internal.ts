@@ -15,5 +15,6 @@ export { keyIdOfSpki, keyInfo, publicKeyOf } from './keys/index.ts';
 export { type JwtKey, readKeySet } from './keys/key-set.ts';
 export { decodePem, encodePem, splitPemBundle } from './pem/index.ts';
 export { BUILTIN_PROVIDER, COMMON_CA_CONFIG_KEYS, parseBuiltinCaConfig } from './provider/index.ts';
+export { lazyCaProvider } from './provider/lazy.ts';
 export { DEFAULT_PARTITION, maybeParseSpiffeId, sameSpiffeId, trustDomainOf } from './spiffe/index.ts';
 export { MACHINE_TRUST, machineCas, type OutgoingTlsOptions, tlsOptionsForUrl, Trust } from './tls/trust.ts';

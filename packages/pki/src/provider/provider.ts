@@ -45,6 +45,10 @@ export interface LeafSigningRequest {
  * 7. A server passes a signal to every asynchronous method. It aborts when the server loses leadership or stops, and after `callTimeoutMs`.
  *    The server no longer waits for the call from then on, so the provider must end its I/O and must not change anything afterwards.
  * 8. Calls of `sign` run at the same time as each other and as the other methods, `cleanup` included.
+ * 9. An intermediate stays the same for the same options and state on every server, until `renewIntermediate` replaces it or it expires.
+ *    A server calls `activeLeafSigningCert` whenever it has configured an instance, and adds the result to the chain of the active root.
+ * 10. While `renewIntermediate` runs, either intermediate may sign a leaf. Once it has resolved, only the new one signs, even if the server
+ *    fails to store it. Leaves of the earlier one stay valid, and the root does not change.
  *
  * `caProviderContract` in `@lictor/pki/testing` tests these rules for every provider.
  */
@@ -67,6 +71,18 @@ export interface CaProvider {
    * chain.
    */
   activeLeafSigningCert(signal?: AbortSignal): Promise<string>;
+  /**
+   * Returns the certificates (PEM) above a root that an outside CA has signed: its issuer first, and a self-signed certificate last. The
+   * text is empty for a self-signed root. It is called after `generateRoot`. As in Consul, the mesh trusts these certificates together with
+   * the root. Default: none.
+   */
+  rootChain?(signal?: AbortSignal): Promise<string>;
+  /**
+   * Replaces the intermediate that signs leaves by one with a new key, which the same root signs for `IntermediateCertTTL` or for the rest of
+   * its own lifetime. Returns the new certificate (PEM), or null when this configuration has no intermediate that the provider can replace.
+   * `state` does not change. Default: null.
+   */
+  renewIntermediate?(signal?: AbortSignal): Promise<string | null>;
   /** Returns the leaf certificate (PEM) without its chain. @throws PkiError not-initialized, signer-expired, rate-limited */
   sign(request: LeafSigningRequest, signal?: AbortSignal): Promise<string>;
   /**

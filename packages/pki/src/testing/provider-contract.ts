@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
+import { systemClock } from '@lictor/protocol/system';
 import { FakeClock } from '@lictor/protocol/testing';
 import { parseCertificate } from '../certificate/index.ts';
 import { createCsr, parseCsr } from '../csr/index.ts';
 import { PkiError } from '../errors.ts';
 import { generatePrivateKey } from '../keys/index.ts';
 import type { CaProvider, CaProviderState, RawCaConfig } from '../provider/index.ts';
-import { splitPemBundle } from '../pem/index.ts';
+import { decodePem, splitPemBundle } from '../pem/index.ts';
 import { formatSpiffeId, type SpiffeId, trustDomainOf } from '../spiffe/index.ts';
 import { TrustBundle, verifyPeer } from '../verify/index.ts';
 import { TEST_CLUSTER_ID } from './test-ca.ts';
@@ -18,6 +20,11 @@ export interface ProviderHarness {
   readonly otherConfig: RawCaConfig;
   /** False for a provider that rejects the deprecated `signIntermediate`, which is then not tested. Default: true. */
   readonly signsIntermediates?: boolean;
+  /**
+   * True for a CA that reads the machine's time instead of the clock of the test, as another process does. Its certificates are then verified
+   * at the present time, and the expiry of its signer is not tested. Default: false.
+   */
+  readonly usesSystemTime?: boolean;
   /** Creates another instance. Instances with the same clock share the provider's storage. */
   create(clock: FakeClock): CaProvider;
 }
@@ -46,7 +53,14 @@ const SIGNING: SpiffeId = { kind: 'signing', trustDomain: TRUST_DOMAIN };
 export function caProviderContract(makeHarness: () => ProviderHarness): readonly ContractCase[] {
   const inHarness = (name: string, body: (setup: Setup) => Promise<void>): ContractCase => ({
     name,
-    run: () => body(new Setup(makeHarness())),
+    run: async () => {
+      const setup = new Setup(makeHarness());
+      try {
+        await body(setup);
+      } finally {
+        setup.stop();
+      }
+    },
   });
   return [
     inHarness('answers the same root for the same configuration, on another instance too', sameRoot),
@@ -57,6 +71,9 @@ export function caProviderContract(makeHarness: () => ProviderHarness): readonly
     inHarness('signs no intermediate of another trust domain, and one of its own with path length 0', signsIntermediates),
     inHarness('lets peers that know only the old root follow a rotation by cross-signing', crossSigns),
     inHarness('makes a fresh root from its renewal state', renews),
+    inHarness('answers the same intermediate on another instance, if it can renew intermediates', sameSigner),
+    inHarness('renews its intermediate under the same root, for another instance too', renewsIntermediate),
+    inHarness('hands over the chain from its root to a self-signed certificate', handsOverChain),
     inHarness('puts no private key into its state', keepsSecrets),
     inHarness('refuses to sign before it has a root and after cleanup', refusesWithoutRoot),
   ];
@@ -65,13 +82,24 @@ export function caProviderContract(makeHarness: () => ProviderHarness): readonly
 class Setup {
   readonly clock = new FakeClock();
   readonly harness: ProviderHarness;
+  readonly #providers: CaProvider[] = [];
 
   constructor(harness: ProviderHarness) {
     this.harness = harness;
+    this.clock.jumpWallClock(this.now() - this.clock.now());
+  }
+
+  now(): number {
+    return this.harness.usesSystemTime === true ? systemClock.now() : this.clock.now();
+  }
+
+  stop(): void {
+    for (const provider of this.#providers) provider.stop();
   }
 
   async configured(config: RawCaConfig = this.harness.config, state: CaProviderState | null = null): Promise<CaProvider> {
     const provider = this.harness.create(this.clock);
+    this.#providers.push(provider);
     await provider.configure({ clusterId: TEST_CLUSTER_ID, datacenter: 'dc1', config, state });
     return provider;
   }
@@ -106,6 +134,7 @@ async function distinctSerials(setup: Setup): Promise<void> {
 }
 
 async function endsWithSigner(setup: Setup): Promise<void> {
+  if (setup.harness.usesSystemTime === true) return;
   const provider = await setup.configured();
   await provider.generateRoot();
   const { notAfterMs } = parseCertificate(await provider.activeLeafSigningCert());
@@ -135,8 +164,9 @@ async function crossSigns(setup: Setup): Promise<void> {
   const nextRoot = await next.generateRoot();
   if (!old.supportsCrossSigning()) return;
   const bridge = await old.crossSign(parseCertificate(nextRoot));
-  assertTrusted(setup, oldRoot, [await setup.leaf(next), bridge]);
-  assertTrusted(setup, nextRoot, [await setup.leaf(next), bridge]);
+  const chain = [await setup.leaf(next), bridge, await next.activeLeafSigningCert()];
+  assertTrusted(setup, oldRoot, chain);
+  assertTrusted(setup, nextRoot, chain);
 }
 
 async function renews(setup: Setup): Promise<void> {
@@ -149,6 +179,47 @@ async function renews(setup: Setup): Promise<void> {
   const freshRoot = await renewed.generateRoot();
   assert.notEqual(freshRoot, root);
   assertTrusted(setup, freshRoot, [await setup.leaf(renewed), await renewed.activeLeafSigningCert()]);
+}
+
+async function sameSigner(setup: Setup): Promise<void> {
+  const provider = await setup.configured();
+  if (provider.renewIntermediate === undefined) return;
+  await provider.generateRoot();
+  const signer = await provider.activeLeafSigningCert();
+  const next = await setup.configured(setup.harness.config, provider.state());
+  await next.generateRoot();
+  assertSameCertificate(await next.activeLeafSigningCert(), signer);
+}
+
+async function renewsIntermediate(setup: Setup): Promise<void> {
+  const provider = await setup.configured();
+  const root = await provider.generateRoot();
+  const earlier = await provider.activeLeafSigningCert();
+  const earlierLeaf = await setup.leaf(provider);
+  const state = provider.state();
+  const renewed = (await provider.renewIntermediate?.()) ?? null;
+  if (renewed === null) return;
+  assert.notDeepEqual(parseCertificate(renewed).spki, parseCertificate(earlier).spki);
+  assert.deepEqual(provider.state(), state);
+  assertTrusted(setup, root, [earlierLeaf, earlier]);
+  for (const instance of [provider, await setup.configured(setup.harness.config, state)]) {
+    assertSameCertificate(await instance.generateRoot(), root);
+    assertSameCertificate(await instance.activeLeafSigningCert(), renewed);
+    assertTrusted(setup, root, [await setup.leaf(instance), renewed]);
+  }
+}
+
+async function handsOverChain(setup: Setup): Promise<void> {
+  const provider = await setup.configured();
+  const root = await provider.generateRoot();
+  if (provider.rootChain === undefined) return;
+  const chain = [parseCertificate(root).raw, ...decodePem(await provider.rootChain()).map(({ der }) => der)].map(
+    (der) => new X509Certificate(der),
+  );
+  for (const [position, certificate] of chain.entries()) {
+    const issuer = chain[position + 1] ?? certificate;
+    assert.ok(certificate.verify(issuer.publicKey), `${certificate.subject} is not signed by ${issuer.subject}`);
+  }
 }
 
 async function keepsSecrets(setup: Setup): Promise<void> {
@@ -165,9 +236,13 @@ async function refusesWithoutRoot(setup: Setup): Promise<void> {
   await assert.rejects(setup.leaf(provider), PkiError);
 }
 
+function assertSameCertificate(actual: string, expected: string): void {
+  assert.deepEqual(parseCertificate(actual).raw, parseCertificate(expected).raw);
+}
+
 function assertTrusted(setup: Setup, root: string, chain: readonly string[]): void {
   const [leafDer = Buffer.alloc(0), ...intermediatesDer] = chain.flatMap(splitPemBundle);
   const roots = new TrustBundle([{ trustDomain: TRUST_DOMAIN, rootPems: [root] }]);
-  const verification = verifyPeer({ leafDer, intermediatesDer, roots, nowMs: setup.clock.now(), expected: WEB });
+  const verification = verifyPeer({ leafDer, intermediatesDer, roots, nowMs: setup.now(), expected: WEB });
   assert.equal(verification.ok ? 'trusted' : verification.reason, 'trusted');
 }
