@@ -5,6 +5,7 @@ import { type CallOptions, type RpcMethod, type RpcReply, type RpcRequest, type 
 import { createServer, createServerConfig } from '@lictor/server';
 import { countProxies, type DatacenterDirectory, PEERING_GRPC, type PeeringPort } from '@lictor/server/internal';
 import { candidatesOf } from '../gossip/servers.ts';
+import { createCaProviders } from './ca-providers.ts';
 import type { NodeRole, RoleDeps } from './role.ts';
 import { rpcTlsIfUsed } from './rpc-tls.ts';
 import { serverStats } from './stats.ts';
@@ -25,6 +26,7 @@ export function createServerRole(
     : null;
   const server = createServer(createServerConfig({ ...config, ...serverSettings, network, acl, ...serverTiming }), {
     ...deps,
+    caProviders: createCaProviders(deps),
     routeTo: machine.routeTo,
     wrapStorage: machine.wrapStorage,
     ...(lan !== undefined && { candidates: candidatesOf(lan), pool: lan, fireEvent: (event) => fireInPool(lan, event) }),
