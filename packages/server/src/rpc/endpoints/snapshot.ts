@@ -1,10 +1,7 @@
-import { mapInSteps } from '@lictor/base';
-import { SliceQueue } from '@lictor/base/system';
+import { createBackup } from '../../consensus/backup.ts';
 import type { Consensus } from '../../consensus/types.ts';
-import { encodeSnapshot } from '../../fsm/snapshot/index.ts';
-import { createMeta, readArchive, sizeOf, writeArchive } from '../../fsm/snapshot/archive.ts';
-import type { StateSnapshot, StateStore } from '../../state/store.ts';
-import { systemMetadataTable } from '../../state/tables/system.ts';
+import { readArchive } from '../../fsm/snapshot/archive.ts';
+import type { StateStore } from '../../state/store.ts';
 import type { AsyncReadEndpoint, AsyncReadEndpoints, WriteEndpoint, WriteEndpoints } from '../types.ts';
 
 export interface SnapshotServices {
@@ -16,19 +13,10 @@ export interface SnapshotServices {
 
 export function createSnapshotAsyncReads({ store, consensus }: SnapshotServices) {
   const save: AsyncReadEndpoint<'Snapshot.Save'> = async (_request, { clock }) => {
-    const snapshot = store.snapshot();
-    const encoding = mapInSteps(encodeSnapshot(withoutMetadata(snapshot)), (slice) => slice);
-    const state = await new SliceQueue(clock).runNow(encoding);
-    const index = snapshot.appliedIndex;
-    const meta = createMeta(index, consensus.term, clock.now(), sizeOf(state), consensus.configuration());
-    return { index, value: await writeArchive({ meta, state }, clock) };
+    const { meta, archive } = await createBackup(store, consensus, clock);
+    return { index: meta.Index, value: archive };
   };
   return { 'Snapshot.Save': save } satisfies AsyncReadEndpoints;
-}
-
-/** Leaves out the system metadata, such as the feature level. A backup may be restored into another cluster, whose servers are older. */
-function withoutMetadata(snapshot: StateSnapshot): StateSnapshot {
-  return { ...snapshot, tables: new Map([...snapshot.tables].filter(([name]) => name !== systemMetadataTable.name)) };
 }
 
 export function createSnapshotWrites({ consensus, reassertLeadership }: SnapshotServices) {
