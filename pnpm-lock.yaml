@@ -72,6 +72,9 @@ importers:
       '@lictor/client-agent':
         specifier: workspace:*
         version: link:../client-agent
+      '@lictor/cloud':
+        specifier: workspace:*
+        version: link:../cloud
       '@lictor/config':
         specifier: workspace:*
         version: link:../config
@@ -162,9 +165,6 @@ importers:
 
   packages/cli:
     dependencies:
-      '@aws-sdk/credential-provider-node':
-        specifier: 3.973.2
-        version: 3.973.2
       '@lictor/agent':
         specifier: workspace:*
         version: link:../agent
@@ -174,6 +174,9 @@ importers:
       '@lictor/client-agent':
         specifier: workspace:*
         version: link:../client-agent
+      '@lictor/cloud':
+        specifier: workspace:*
+        version: link:../cloud
       '@lictor/config':
         specifier: workspace:*
         version: link:../config
@@ -204,12 +207,6 @@ importers:
       '@lictor/xds':
         specifier: workspace:*
         version: link:../xds
-      '@smithy/core':
-        specifier: 3.43.3
-        version: 3.43.3
-      aws4:
-        specifier: 1.13.2
-        version: 1.13.2
       tar-stream:
         specifier: 3.2.2
         version: 3.2.2(bare-buffer@3.7.1)
@@ -217,9 +214,6 @@ importers:
       '@lictor/test-kit':
         specifier: workspace:*
         version: link:../test-kit
-      '@types/aws4':
-        specifier: 1.11.6
-        version: 1.11.6
       '@types/tar-stream':
         specifier: 3.1.5
         version: 3.1.5
@@ -270,6 +264,43 @@ importers:
       '@lictor/test-kit':
         specifier: workspace:*
         version: link:../test-kit
+
+  packages/cloud:
+    dependencies:
+      '@aws-sdk/client-acm-pca':
+        specifier: 3.1188.0
+        version: 3.1188.0
+      '@aws-sdk/client-s3':
+        specifier: 3.1194.0
+        version: 3.1194.0
+      '@aws-sdk/credential-provider-node':
+        specifier: 3.973.2
+        version: 3.973.2
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
+      '@lictor/pki':
+        specifier: workspace:*
+        version: link:../pki
+      '@lictor/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@rgrove/parse-xml':
+        specifier: 5.0.0
+        version: 5.0.0
+      '@smithy/core':
+        specifier: 3.43.3
+        version: 3.43.3
+      aws4:
+        specifier: 1.13.2
+        version: 1.13.2
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
+    devDependencies:
+      '@types/aws4':
+        specifier: 1.11.6
+        version: 1.11.6
 
   packages/config:
     dependencies:
@@ -648,6 +679,18 @@ importers:
 
 packages:
 
+  '@aws-sdk/checksums@3.1003.0':
+    resolution: {integrity: sha512-W8qHobioYECJiH7Z6VvkFhkvpFKvN0Uup4MMYvSdWypZvHyd2bmeRwjpI/UWPHOUbYgU6RzoW39pr5YTkloj5Q==}
+    engines: {node: '>=20.0.0'}
+
+  '@aws-sdk/client-acm-pca@3.1188.0':
+    resolution: {integrity: sha512-JkDRoi8963S32gMZhEiOGOChKc7iATfNcVJKmZXfxxiqssXvWkaImaUP7td4lJxVADC5DAgLxlxHNVccS1WrTg==}
+    engines: {node: '>=20.0.0'}
+
+  '@aws-sdk/client-s3@3.1194.0':
+    resolution: {integrity: sha512-scABXLy7luUoFY8c7hDxul38lhfheavePbECFINiLfPQENA22aThyR8dAE5KL6P+p6XrlsO1Tu4uWRCuWsgY/Q==}
+    engines: {node: '>=20.0.0'}
+
   '@aws-sdk/core@3.982.2':
     resolution: {integrity: sha512-HfR8wRRXRAXC1/baKX3oLhTd9oky9ZRaDLSRFx8wufNH0eiOgLBbiaaJ6cInbNePQ5Udl4dlP8KqX7f4wScFQg==}
     engines: {node: '>=20.0.0'}
@@ -682,6 +725,10 @@ packages:
 
   '@aws-sdk/credential-provider-web-identity@3.973.2':
     resolution: {integrity: sha512-bZLZZxkuDh0hmBQPKl+1PQTCMV+FhAo7zKt3VNQ1aJuKb6NN5kZUJMVK/LQgo9KEtBbRj7b4ISky3PGqPcd6bA==}
+    engines: {node: '>=20.0.0'}
+
+  '@aws-sdk/middleware-sdk-s3@3.972.98':
+    resolution: {integrity: sha512-EQoNB4sJF5Wst/fPVLP3yct/p/DjpAi2VuqiNTT++XaXT+B1qRRnmx8xHvqaE7pWNnMe/mOnsVCxBhnBevJlZA==}
     engines: {node: '>=20.0.0'}
 
   '@aws-sdk/nested-clients@3.998.10':
@@ -2681,6 +2728,39 @@ packages:
 
 snapshots:
 
+  '@aws-sdk/checksums@3.1003.0':
+    dependencies:
+      '@aws-sdk/core': 3.982.2
+      '@aws-sdk/types': 3.975.2
+      '@smithy/core': 3.43.3
+      '@smithy/types': 4.21.0
+      tslib: 2.9.1
+
+  '@aws-sdk/client-acm-pca@3.1188.0':
+    dependencies:
+      '@aws-sdk/core': 3.982.2
+      '@aws-sdk/credential-provider-node': 3.973.2
+      '@aws-sdk/types': 3.975.2
+      '@smithy/core': 3.43.3
+      '@smithy/fetch-http-handler': 5.8.1
+      '@smithy/node-http-handler': 4.14.2
+      '@smithy/types': 4.21.0
+      tslib: 2.9.1
+
+  '@aws-sdk/client-s3@3.1194.0':
+    dependencies:
+      '@aws-sdk/checksums': 3.1003.0
+      '@aws-sdk/core': 3.982.2
+      '@aws-sdk/credential-provider-node': 3.973.2
+      '@aws-sdk/middleware-sdk-s3': 3.972.98
+      '@aws-sdk/signature-v4-multi-region': 3.996.53
+      '@aws-sdk/types': 3.975.2
+      '@smithy/core': 3.43.3
+      '@smithy/fetch-http-handler': 5.8.1
+      '@smithy/node-http-handler': 4.14.2
+      '@smithy/types': 4.21.0
+      tslib: 2.9.1
+
   '@aws-sdk/core@3.982.2':
     dependencies:
       '@aws-sdk/types': 3.975.2
@@ -2772,6 +2852,15 @@ snapshots:
     dependencies:
       '@aws-sdk/core': 3.982.2
       '@aws-sdk/nested-clients': 3.998.10
+      '@aws-sdk/types': 3.975.2
+      '@smithy/core': 3.43.3
+      '@smithy/types': 4.21.0
+      tslib: 2.9.1
+
+  '@aws-sdk/middleware-sdk-s3@3.972.98':
+    dependencies:
+      '@aws-sdk/core': 3.982.2
+      '@aws-sdk/signature-v4-multi-region': 3.996.53
       '@aws-sdk/types': 3.975.2
       '@smithy/core': 3.43.3
       '@smithy/types': 4.21.0

@@ -30,7 +30,7 @@ const PROGRAMS = {
   threads: { threads: join(CLI, 'threads', 'programs.ts') },
   listeners: { listeners: join(CLI, 'threads', 'listeners.ts') },
   proxies: { proxies: join(CLI, 'threads', 'proxies.ts') },
-  aws: { aws: join(CLI, 'commands', 'login', 'aws.ts') },
+  aws: { 'aws-sdk': join(PACKAGES, 'cloud', 'src', 'aws', 'sdk.ts') },
 };
 /** Packages that are loaded when their first export is read, each with a package of ours that depends on it. */
 const LAZY_PACKAGES = { '@grpc/grpc-js': 'server', level: 'raft', pino: 'client-agent', 'tar-stream': 'server' };

@@ -10,6 +10,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   base: [],
   protocol: [],
   pki: ['protocol'],
+  cloud: ['protocol', 'pki'],
   mesh: ['protocol'],
   raft: ['protocol'],
   gossip: ['protocol'],
@@ -22,9 +23,9 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   traffic: ['protocol', 'pki', 'mesh'],
   sdk: ['protocol', 'pki', 'mesh', 'traffic'],
   proxy: ['protocol', 'pki', 'mesh', 'traffic', 'sdk'],
-  agent: ['protocol', 'pki', 'mesh', 'gossip', 'server', 'xds', 'config', 'api', 'client-agent'],
+  agent: ['protocol', 'pki', 'cloud', 'mesh', 'gossip', 'server', 'xds', 'config', 'api', 'client-agent'],
   dataplane: ['protocol', 'pki', 'xds', 'api', 'client-agent'],
-  cli: ['protocol', 'pki', 'mesh', 'server', 'xds', 'config', 'client-agent', 'agent', 'dataplane', 'proxy', 'sdk'],
+  cli: ['protocol', 'pki', 'cloud', 'mesh', 'server', 'xds', 'config', 'client-agent', 'agent', 'dataplane', 'proxy', 'sdk'],
   conformance: ['test-kit', 'protocol', 'sdk'],
   bench: ['test-kit', 'protocol', 'sdk', 'pki', 'proxy'],
   sim: ['protocol', 'raft', 'server', 'test-kit'],
@@ -60,6 +61,7 @@ const LAYERS: Readonly<Record<string, Readonly<Record<string, readonly string[]>
 
 /** The folders of other packages from the bottom up. A folder may import those before it. */
 const FOLDER_ORDER: Readonly<Record<string, string>> = {
+  cloud: 'aws s3 aws-pca discover',
   raft: 'core driver storage transport',
   gossip: 'swim wire keyring serf driver',
   config: 'tls sockaddr options source build',
@@ -193,6 +195,14 @@ describe('the command agent', () => {
     const staticImport = /^import (?!type )[^;]*from '(?:@lictor\/proxy|\.\.\/proxy\/|\.\/node-proxy)/m;
     const importers = production.filter(({ path, text }) => path.startsWith('packages/cli/src/commands/agent/') && staticImport.test(text));
     expect(importers.map(({ path }) => path)).toEqual(['packages/cli/src/commands/agent/node-proxy.ts']);
+  });
+});
+
+describe('cloud', () => {
+  it('loads the AWS SDK only on demand', () => {
+    const staticImport = /^(?:import|export) (?!type )[^;]*from '(?:@aws-sdk\/|@smithy\/|aws4'|\.[^']*\/sdk\.ts')/m;
+    const importers = production.filter(({ packageName, text }) => packageName === 'cloud' && staticImport.test(text));
+    expect(importers.map(({ path }) => path)).toEqual(['packages/cloud/src/aws/sdk.ts']);
   });
 });
 

@@ -118,7 +118,7 @@ describe('outgoing TLS has one description of trust', () => {
   /** A file that makes a TLS connection or an HTTPS request, or gives a gRPC channel its certificates. */
   const CONNECTS =
     /requestOutside\(|new OtlpClient\(|createFromSecureContext\(|\bcreateSsl\(|\b(?:connect|request|get)\b[^;]*\} from 'node:(?:tls|https|http2)'|\([^()]*'node:https'/;
-  const TAKES_TRUST = /\btlsOptionsForUrl\b|\bnew Trust\(|\bprobeTlsOptions\(|\.optionsFor\(/;
+  const TAKES_TRUST = /\btlsOptionsForUrl\b|\bnew Trust\(|\bprobeTlsOptions\(|\.(?:loadO|o)ptionsFor\(/;
   /** Files that connect without asking for the options themselves, each with the reason. */
   const EXCEPTIONS: Readonly<Record<string, string>> = {
     'packages/base/src/system/outside-request.ts': 'its callers pass the options',

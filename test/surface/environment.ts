@@ -6,6 +6,7 @@ const PRODUCT = [
   'agent/src',
   'api/src',
   'client-agent/src',
+  'cloud/src',
   'config/src',
   'server/src',
   'proxy/src',

@@ -15,8 +15,8 @@ export function exportEntries(): string[] {
       readonly private?: boolean;
       readonly exports: Readonly<Record<string, { readonly 'lictor-source': string }>>;
     };
-    // `@lictor/base` is installed with the other packages, but all of it is internal.
-    if (manifest.private === true || folder === 'base') return [];
+    // `@lictor/base` and `@lictor/cloud` are installed with the other packages, but are wholly internal.
+    if (manifest.private === true || folder === 'base' || folder === 'cloud') return [];
     // A pattern stands for files that are no modules.
     const modules = Object.entries(manifest.exports).filter(([entry]) => !entry.includes('*'));
     return modules.flatMap(([entry, { 'lictor-source': source }]) =>

@@ -1,0 +1,84 @@
+import { readFile } from 'node:fs/promises';
+import type { AwsAccess, AwsCredentials, AwsEndpoint, AwsIdentity } from './access.ts';
+import { regionalEndpoint } from './endpoints.ts';
+import { sendQuery, textAt } from './query.ts';
+import { createRequestHandler } from './request-handler.ts';
+import { signRequest } from './signed-request.ts';
+
+type CredentialSource = AwsIdentity['credentials'];
+
+/** Without a logger, the SDK writes advice to the console, between the lines of the agent's log. */
+const SILENT = { debug() {}, info() {}, warn() {}, error() {} };
+
+/**
+ * Finds the region as other AWS tools do. Credentials are looked for when they are first needed.
+ * @param regionSetting what the user calls `access.region`
+ * @throws Error when there is no region
+ */
+export async function findAwsIdentity(access: AwsAccess, regionSetting = 'the region'): Promise<AwsIdentity> {
+  const region = access.region || (await findConfiguredRegion(access)) || access.defaultRegion;
+  if (!region) throw new Error(`AWS region not found: set ${regionSetting} or AWS_REGION`);
+  // The region becomes part of host names.
+  if (!/^[\w-]+$/.test(region)) throw new Error(`invalid AWS region ${JSON.stringify(region)}`);
+  const sts = regionalEndpoint('sts', region, access.stsEndpoint);
+  const own = await ownCredentials(access, region);
+  return { region, sts, credentials: access.roleArn ? () => assumeRole(access, sts, own) : own };
+}
+
+/** Returns the region of the environment or the profile, which is empty when they name none. */
+export async function findConfiguredRegion({ profile }: AwsAccess): Promise<string> {
+  const { loadConfig } = await import('./sdk.ts');
+  return loadConfig(
+    {
+      environmentVariableSelector: (env) => env['AWS_REGION'] || env['AWS_DEFAULT_REGION'] || undefined,
+      configFileSelector: (section) => section['region'],
+      default: '',
+    },
+    profile ? { profile } : {},
+  )();
+}
+
+async function ownCredentials({ keys, profile, credentialsFile, stsEndpoint }: AwsAccess, region: string): Promise<CredentialSource> {
+  if (keys?.accessKeyId) {
+    const { accessKeyId, secretAccessKey, sessionToken } = keys;
+    const session = sessionToken === undefined || sessionToken.isEmpty ? {} : { sessionToken: sessionToken.reveal() };
+    return () => Promise.resolve({ accessKeyId, secretAccessKey: secretAccessKey.reveal(), ...session });
+  }
+  const { defaultProvider } = await import('./sdk.ts');
+  return defaultProvider({
+    ...(profile && { profile }),
+    ...(credentialsFile && { filepath: credentialsFile }),
+    // A process runs for longer than the keys in a file are valid.
+    ignoreCache: true,
+    logger: SILENT,
+    clientConfig: { region, requestHandler: createRequestHandler(), ...(stsEndpoint && { endpoint: stsEndpoint }) },
+  });
+}
+
+async function assumeRole(access: AwsAccess, sts: AwsEndpoint, own: CredentialSource): Promise<AwsCredentials> {
+  const { roleArn = '', roleSessionName, webIdentityTokenFile } = access;
+  const action = webIdentityTokenFile ? 'AssumeRoleWithWebIdentity' : 'AssumeRole';
+  const form = new URLSearchParams({
+    Action: action,
+    Version: '2011-06-15',
+    RoleArn: roleArn,
+    RoleSessionName: roleSessionName || 'lictor',
+  });
+  if (webIdentityTokenFile) form.set('WebIdentityToken', (await readFile(webIdentityTokenFile, 'utf8')).trim());
+  const answer = await sendQuery(
+    webIdentityTokenFile
+      ? { url: sts.url, headers: { 'content-type': 'application/x-www-form-urlencoded' }, body: form.toString() }
+      : await signRequest(sts, await own(), form.toString()),
+  );
+  const field = (name: string): string => {
+    const text = textAt(answer, `${action}Result`, 'Credentials', name);
+    if (text === '') throw new Error(`the answer of ${sts.url.host} to ${action} has no ${name}`);
+    return text;
+  };
+  return {
+    accessKeyId: field('AccessKeyId'),
+    secretAccessKey: field('SecretAccessKey'),
+    sessionToken: field('SessionToken'),
+    expiration: new Date(field('Expiration')),
+  };
+}

@@ -1,0 +1,95 @@
+import { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { inspect } from 'node:util';
+import { describe, expect, it } from 'vitest';
+import { signerOf, stubAwsEnvironment } from '../testing/aws.ts';
+import { type Answer, type Received, serve } from '../testing/server.ts';
+import { partsOf } from './parts.ts';
+import { openS3Store, type S3Settings } from './s3-store.ts';
+
+const MIB = 1024 * 1024;
+
+async function start(answer: (request: Received) => Answer, settings: Partial<S3Settings> = {}) {
+  stubAwsEnvironment();
+  const { url, received } = await serve((request) => (signerOf(request) === 'AKIDTEST us-east-1 s3' ? answer(request) : [403, '']));
+  return { received, store: await openS3Store({ bucket: 'backups', endpoint: url, isPathStyle: true, ...settings }) };
+}
+
+function multipart({ url, method }: Received): Answer {
+  if (url.searchParams.has('uploads')) return [200, '<Result><UploadId>u1</UploadId></Result>'];
+  return method === 'POST' ? [200, '<Result/>'] : [200, '', { etag: `tag${url.searchParams.get('partNumber')}` }];
+}
+
+describe('the S3 store', () => {
+  it.each([
+    [{}, undefined, undefined],
+    [{ isEncrypted: true }, 'AES256', undefined],
+    [{ kmsKeyId: 'k1' }, 'aws:kms', 'k1'],
+  ])('writes a small object in one request, with %j', async (settings, encryption, kmsKey) => {
+    const { store, received } = await start(() => [200, ''], settings);
+    await store.put('dc1/a b.snap', Readable.from([Buffer.from('one '), Buffer.from('two')]));
+    expect(received.map(({ method, url, body }) => `${method} ${url.pathname} ${String(body)}`)).toEqual([
+      'PUT /backups/dc1/a%20b.snap one two',
+    ]);
+    expect(received[0]?.headers['x-amz-server-side-encryption']).toBe(encryption);
+    expect(received[0]?.headers['x-amz-server-side-encryption-aws-kms-key-id']).toBe(kmsKey);
+  });
+
+  it('writes a large object in parts', async () => {
+    const { store, received } = await start(multipart);
+    await store.put('large', Readable.from([Buffer.alloc(9 * MIB)]));
+    expect(received.filter(({ method }) => method === 'PUT').map(({ body }) => body.length)).toEqual([8 * MIB, MIB]);
+    expect(String(received.at(-1)?.body)).toMatch(/tag1.*tag2/);
+  });
+
+  it('abandons the parts of an object whose content fails', async () => {
+    const { store, received } = await start(multipart);
+    const content = async function* () {
+      yield Buffer.alloc(9 * MIB);
+      throw new Error('the disk has failed');
+    };
+    await expect(store.put('large', content())).rejects.toThrow('cannot write s3://backups/large: the disk has failed');
+    expect(received.map(({ method }) => method)).toEqual(['POST', 'PUT', 'DELETE']);
+  });
+
+  it('reads and deletes an object', async () => {
+    const { store, received } = await start(({ method }) => (method === 'GET' ? [200, 'content'] : [204, '']));
+    expect(await text(await store.get('a'))).toBe('content');
+    await store.delete('a');
+    expect(received.map(({ method, url }) => `${method} ${url.pathname}`)).toEqual(['GET /backups/a', 'DELETE /backups/a']);
+  });
+
+  it('lists all pages', async () => {
+    const { store } = await start(({ url: { searchParams } }) => {
+      const token = searchParams.get('continuation-token');
+      const object = `<Key>${searchParams.get('prefix')}${token ?? 'a'}</Key><Size>3</Size><LastModified>1970-01-01T00:00:01Z</LastModified>`;
+      return [200, `<R><Contents>${object}</Contents>${token === null ? '<NextContinuationToken>b+=</NextContinuationToken>' : ''}</R>`];
+    });
+    expect(await store.list('dc1/')).toEqual(['dc1/a', 'dc1/b+='].map((key) => ({ key, sizeBytes: 3, modifiedAtMs: 1000 })));
+  });
+
+  it.each([
+    ['NoSuchKey', 'gone', 'NoSuchKey: gone'],
+    ['SignatureDoesNotMatch', 'x-amz-security-token:canary', 'SignatureDoesNotMatch'],
+  ])('reports %s without credentials', async (code, message, expected) => {
+    const { store } = await start(() => [403, `<Error><Code>${code}</Code><Message>${message}</Message></Error>`]);
+    const error: unknown = await store.get('a').catch((thrown: unknown) => thrown);
+    expect(error).toHaveProperty('message', `cannot read s3://backups/a: ${expected}`);
+    expect(inspect(error)).not.toContain('canary');
+  });
+});
+
+it.each([
+  [[], ['.']],
+  [['ab', 'c'], ['abc.']],
+  [
+    ['a', 'bcdefg', ''],
+    ['abc', 'def', 'g.'],
+  ],
+])('cuts %j into the parts %j', async (chunks, expected) => {
+  const parts: string[] = [];
+  for await (const { bytes, isLast } of partsOf(Readable.from(chunks.map((chunk) => Buffer.from(chunk))), 3)) {
+    parts.push(Buffer.from(bytes).toString() + (isLast ? '.' : ''));
+  }
+  expect(parts).toEqual(expected);
+});

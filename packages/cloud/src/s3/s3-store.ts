@@ -1,0 +1,155 @@
+import { subtle } from 'node:crypto';
+import type { Readable } from 'node:stream';
+import type { CompletedPart, S3Client, ServerSideEncryption } from '@aws-sdk/client-s3';
+import type { HttpRequest } from '@smithy/core/protocols';
+import type { AwsAccess } from '../aws/access.ts';
+import { describeSdkError } from '../aws/errors.ts';
+import { findAwsIdentity } from '../aws/identity.ts';
+import { createRequestHandler } from '../aws/request-handler.ts';
+import type * as Sdk from '../aws/sdk.ts';
+import { parseEndpoint } from '../http.ts';
+import type { ObjectStore, StoredObject } from './object-store.ts';
+import { partsOf } from './parts.ts';
+
+/** S3 takes 10,000 parts, so an object can have 78 GiB. One part is in memory at a time. */
+const PART_BYTES = 8 * 1024 * 1024;
+/** A page has up to 1,000 objects. */
+const MAX_LIST_PAGES = 100;
+const ABANDON_TIMEOUT_MS = 5000;
+
+export interface S3Settings extends AwsAccess {
+  readonly bucket: string;
+  /** The address of another store that speaks S3. Default: AWS. */
+  readonly endpoint?: string | undefined;
+  /** Whether the bucket is named in the path instead of the host. */
+  readonly isPathStyle?: boolean | undefined;
+  /** The only certificates to trust for the store. Default: the CAs of the machine. */
+  readonly caPem?: string | undefined;
+  /** Whether the store encrypts with keys of its own (SSE-S3). Default: as the bucket says. */
+  readonly isEncrypted?: boolean | undefined;
+  /** The key of KMS with which the store encrypts (SSE-KMS). It takes precedence over `isEncrypted`. */
+  readonly kmsKeyId?: string | undefined;
+}
+
+/**
+ * Loads the AWS SDK, and makes no request. The store holds no connections, so it needs no closing.
+ * @throws Error when there is no region, or the endpoint is invalid
+ */
+export async function openS3Store(settings: S3Settings): Promise<ObjectStore> {
+  const { endpoint, isPathStyle = false, caPem } = settings;
+  // Most other stores have no regions, and accept signatures for this one.
+  const { region, credentials } = await findAwsIdentity({ ...(endpoint && { defaultRegion: 'us-east-1' }), ...settings });
+  const sdk = await import('../aws/sdk.ts');
+  const client = new sdk.S3Client({
+    region,
+    credentials,
+    ...(endpoint && { endpoint: parseEndpoint(endpoint, 'S3 endpoint').href }),
+    forcePathStyle: isPathStyle,
+    requestHandler: createRequestHandler(caPem),
+    expectContinueHeader: false,
+    // Many other stores refuse the SDK's newer checksums. The signature covers the SHA-256 of each body.
+    requestChecksumCalculation: 'WHEN_REQUIRED',
+    responseChecksumValidation: 'WHEN_REQUIRED',
+  });
+  return new S3Store(sdk, client, settings);
+}
+
+class S3Store implements ObjectStore {
+  readonly #sdk: typeof Sdk;
+  readonly #client: S3Client;
+  readonly #bucket: string;
+  readonly #encryption: { readonly ServerSideEncryption?: ServerSideEncryption; readonly SSEKMSKeyId?: string } = {};
+
+  constructor(sdk: typeof Sdk, client: S3Client, { bucket, isEncrypted, kmsKeyId }: S3Settings) {
+    this.#sdk = sdk;
+    this.#client = client;
+    this.#bucket = bucket;
+    if (kmsKeyId) this.#encryption = { ServerSideEncryption: 'aws:kms', SSEKMSKeyId: kmsKeyId };
+    else if (isEncrypted) this.#encryption = { ServerSideEncryption: 'AES256' };
+  }
+
+  put(key: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {
+    const [sdk, client, target, options] = [this.#sdk, this.#client, { Bucket: this.#bucket, Key: key }, optionsOf(signal)];
+    return this.#explaining('write', key, async () => {
+      let UploadId: string | undefined;
+      const Parts: CompletedPart[] = [];
+      try {
+        for await (const { bytes: Body, isLast } of partsOf(content, PART_BYTES)) {
+          if (isLast && UploadId === undefined) {
+            await client.send(await withDigest(new sdk.PutObjectCommand({ ...target, ...this.#encryption, Body }), Body), options);
+            return;
+          }
+          UploadId ??= (await client.send(new sdk.CreateMultipartUploadCommand({ ...target, ...this.#encryption }), options)).UploadId;
+          const PartNumber = Parts.length + 1;
+          const command = await withDigest(new sdk.UploadPartCommand({ ...target, UploadId, PartNumber, Body }), Body);
+          Parts.push({ PartNumber, ETag: (await client.send(command, options)).ETag });
+        }
+        await client.send(new sdk.CompleteMultipartUploadCommand({ ...target, UploadId, MultipartUpload: { Parts } }), options);
+      } catch (error) {
+        // S3 keeps and bills the parts of an unfinished upload. The first error is the one to report.
+        const abandon = new sdk.AbortMultipartUploadCommand({ ...target, UploadId });
+        if (UploadId !== undefined) await client.send(abandon, optionsOf(AbortSignal.timeout(ABANDON_TIMEOUT_MS))).catch(() => {});
+        throw error;
+      }
+    });
+  }
+
+  get(key: string, signal?: AbortSignal): Promise<Readable> {
+    return this.#explaining('read', key, async () => {
+      const { Body } = await this.#client.send(new this.#sdk.GetObjectCommand({ Bucket: this.#bucket, Key: key }), optionsOf(signal));
+      return Body as Readable;
+    });
+  }
+
+  list(prefix: string, signal?: AbortSignal): Promise<StoredObject[]> {
+    return this.#explaining('list', prefix, async () => {
+      const objects: StoredObject[] = [];
+      let ContinuationToken: string | undefined;
+      for (let pages = 0; pages < MAX_LIST_PAGES; pages++) {
+        const command = new this.#sdk.ListObjectsV2Command({ Bucket: this.#bucket, Prefix: prefix, ContinuationToken });
+        const { Contents = [], NextContinuationToken } = await this.#client.send(command, optionsOf(signal));
+        for (const { Key = '', Size = 0, LastModified } of Contents) {
+          objects.push({ key: Key, sizeBytes: Size, modifiedAtMs: LastModified?.getTime() ?? 0 });
+        }
+        if (!NextContinuationToken) return objects;
+        ContinuationToken = NextContinuationToken;
+      }
+      throw new Error(`the list has more than ${MAX_LIST_PAGES} pages`);
+    });
+  }
+
+  delete(key: string, signal?: AbortSignal): Promise<void> {
+    return this.#explaining('delete', key, async () => {
+      await this.#client.send(new this.#sdk.DeleteObjectCommand({ Bucket: this.#bucket, Key: key }), optionsOf(signal));
+    });
+  }
+
+  async #explaining<T>(action: string, key: string, work: () => Promise<T>): Promise<T> {
+    try {
+      return await work();
+    } catch (error) {
+      // oxlint-disable-next-line preserve-caught-error -- The SDK's error holds the refused request with its session token.
+      throw new Error(`cannot ${action} s3://${this.#bucket}/${key}: ${describeSdkError(error)}`);
+    }
+  }
+}
+
+function optionsOf(signal: AbortSignal | undefined): { readonly abortSignal?: AbortSignal } {
+  return signal === undefined ? {} : { abortSignal: signal };
+}
+
+/** Hashes the body in another thread. The SDK's signer takes the digest from this header, and would otherwise block the event loop for it. */
+async function withDigest<Command extends Sdk.PutObjectCommand | Sdk.UploadPartCommand>(
+  command: Command,
+  body: Uint8Array<ArrayBuffer>,
+): Promise<Command> {
+  const digest = Buffer.from(await subtle.digest('SHA-256', body)).toString('hex');
+  (command as Sdk.PutObjectCommand).middlewareStack.add(
+    (next) => (call) => {
+      (call.request as HttpRequest).headers['x-amz-content-sha256'] = digest;
+      return next(call);
+    },
+    { step: 'build' },
+  );
+  return command;
+}
