@@ -3,7 +3,7 @@ import { ListenerThreads, SharedDns, startSharedHttpApi } from '@lictor/api/inte
 import { type Clock, joinHostPort, type Logger, type Random } from '@lictor/base';
 import type { Threads } from '@lictor/base/system';
 import type { Agent, LogHub } from '@lictor/client-agent';
-import type { MetricsRegistry } from '@lictor/client-agent/internal';
+import { ApiAuditLog, type MetricsRegistry } from '@lictor/client-agent/internal';
 import { API_VERSION } from '@lictor/protocol';
 import type { Gossip } from './gossip/index.ts';
 import type { NodeRole } from './role/role.ts';
@@ -30,19 +30,29 @@ export interface ListenerDeps {
   readonly onStop: (step: () => Promise<void> | void) => void;
 }
 
+type ApiListenerDeps = ListenerDeps & Pick<ApiDeps, 'audit'>;
 type GrpcPorts = NonNullable<ApiDeps['grpcPorts']>;
 
 /** Opens the ports for gRPC, HTTP and DNS. gRPC is first, because the HTTP API reports its ports. @throws LictorError */
 export async function startListeners(parts: ServedParts, deps: ListenerDeps, threads: Threads | undefined): Promise<void> {
   const shared = threads && new ListenerThreads({ ...deps, threads, logger: deps.logger.named('threads') });
-  const grpcPorts = await startGrpc(parts, deps);
-  await startHttp(parts, grpcPorts, deps, shared);
+  const apiDeps = { ...deps, audit: startAudit(parts.agent, deps) };
+  const grpcPorts = await startGrpc(parts, apiDeps);
+  await startHttp(parts, grpcPorts, apiDeps, shared);
   await startDns(parts, deps, shared);
   shared?.start();
   deps.onStop(() => shared?.stop());
 }
 
-async function startGrpc({ agent, role, gossip }: ServedParts, { onStop, logger, ...deps }: ListenerDeps): Promise<GrpcPorts> {
+function startAudit(agent: Agent, { onStop, logger, ...deps }: ListenerDeps): ApiAuditLog | undefined {
+  const config = agent.config();
+  if (config.auditSinks === undefined) return undefined;
+  const audit = new ApiAuditLog(config, { ...deps, logger: logger.named('audit'), rights: config.aclEnabled ? agent.rights : undefined });
+  onStop(() => audit.close());
+  return audit;
+}
+
+async function startGrpc({ agent, role, gossip }: ServedParts, { onStop, logger, ...deps }: ApiListenerDeps): Promise<GrpcPorts> {
   const grpc = await startGrpcApi({
     ...agent,
     ...deps,
@@ -62,7 +72,7 @@ async function startGrpc({ agent, role, gossip }: ServedParts, { onStop, logger,
 async function startHttp(
   { agent, role, logs }: ServedParts,
   grpcPorts: GrpcPorts,
-  { onStop, logger, ...deps }: ListenerDeps,
+  { onStop, logger, ...deps }: ApiListenerDeps,
   threads: ListenerThreads | undefined,
 ): Promise<void> {
   const apiDeps: ApiDeps = {

@@ -8,6 +8,7 @@ export { type KnownServer, ServerList, ServerRouter, type ServerSource } from '.
 export {
   createLogHub,
   createStreamWriter,
+  ApiAuditLog,
   formatInterval,
   MetricsRegistry,
   type MetricsSink,

@@ -211,6 +211,15 @@ export interface RuntimeConfig extends FirstReleaseSettings {
     /** The time within which all leaves are renewed after a change of the root. */
     readonly leafRootChangeSpreadMs: number;
   };
+  /** The files of the audit log, with sizes in bytes and 0 for no limit. Absent unless it is enabled. */
+  readonly auditSinks?: readonly {
+    readonly name: string;
+    readonly path: string;
+    readonly mode: number;
+    readonly rotateBytes: number;
+    readonly rotateDurationMs: number;
+    readonly maxFiles: number;
+  }[];
   /** The options of `node_proxy`, which `lictor agent` follows. Absent unless it is enabled. */
   readonly nodeProxy?: { readonly except: readonly string[]; readonly adminAddress: string };
   /** The options of `telemetry`. An empty address turns its sink off. */

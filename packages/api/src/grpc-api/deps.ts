@@ -1,5 +1,5 @@
 import type { Random, Secret } from '@lictor/protocol';
-import type { AgentCache, AgentPools, Membership, TrafficMeters } from '../contracts/index.ts';
+import type { AgentCache, AgentPools, ApiAudit, Membership, TrafficMeters } from '../contracts/index.ts';
 import type { LeaderView } from '../grpc/leader-guard.ts';
 import type { GrpcPortsDeps } from '../grpc/ports.ts';
 import type { AdsDeps } from '../xds/service.ts';
@@ -16,6 +16,8 @@ export interface GrpcApiDeps extends GrpcPortsDeps, Omit<AdsDeps, 'slices' | 'co
   readonly leader?: LeaderView | undefined;
   /** Gets the calls that Envoys report in their access logs. */
   readonly traffic: TrafficMeters;
+  /** Records every call, when present. */
+  readonly audit?: ApiAudit | undefined;
   readonly random: Random;
   /** The token of calls that have none in `x-consul-token`. */
   readonly defaultToken: () => Secret;

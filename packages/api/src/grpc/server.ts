@@ -4,6 +4,7 @@ import * as grpc from '@grpc/grpc-js';
 import type { SliceQueue } from '@lictor/base/system';
 import type { GrpcSettings } from '@lictor/config';
 import { type Clock, LictorError, type Logger, type Metrics, Secret } from '@lictor/protocol';
+import type { ApiAudit, AuditEntry } from '../contracts/index.ts';
 import type { GrpcMethod, GrpcServices } from './call.ts';
 import { assertCallInternals } from './call-internals.ts';
 import { type CallAccount, CallMemoryLimiter } from './call-memory-limiter.ts';
@@ -15,6 +16,7 @@ export interface GrpcServerDeps {
   readonly metrics: Metrics;
   readonly slices: SliceQueue;
   readonly defaultToken: () => Secret;
+  readonly audit?: ApiAudit | undefined;
   /** Options of grpc-js that override the default limits on messages, streams and idle time. */
   readonly limits?: grpc.ChannelOptions;
 }
@@ -80,6 +82,9 @@ export class GrpcServer {
 
   #serve(stream: Stream, method: GrpcMethod): void {
     const { clock, logger, metrics, slices, defaultToken } = this.#deps;
+    const given = metadataOf(stream, 'x-consul-token');
+    const token = given === '' ? defaultToken() : new Secret(given);
+    const audited = this.#audit(stream, token);
     const ended = new AbortController();
     const { signal } = ended;
     const end = (thrown?: unknown): void => {
@@ -87,8 +92,9 @@ export class GrpcServer {
       ended.abort();
       timeout.cancel();
       metrics.setGauge('grpc.server.streams', --this.#streamCount, LABELS);
-      if (thrown === undefined) return void stream.end();
-      const error = LictorError.from(thrown);
+      const error = thrown === undefined ? undefined : LictorError.from(thrown);
+      audited?.complete({ status: statusNameOf(stream, error), error });
+      if (error === undefined) return void stream.end();
       logger[error.code === 'internal' ? 'error' : 'debug']('call failed', { method: stream.getPath(), error });
       stream.emit('error', grpcStatusOf(error));
     };
@@ -115,9 +121,8 @@ export class GrpcServer {
       timeout.cancel();
       if (message === undefined) throw new LictorError('invalid-argument', 'the call has no request');
       let first: Uint8Array | undefined = message;
-      const given = String(stream.metadata.get('x-consul-token')[0] ?? '');
       return method({
-        token: given === '' ? defaultToken() : new Secret(given),
+        token,
         peer: stream.getPeer().replace(/^unknown$|:\d+$/, ''),
         signal,
         peek: () => first ?? assert.fail('the first message has been read'),
@@ -135,6 +140,27 @@ export class GrpcServer {
       .then(start)
       .then(() => end(), end);
   }
+
+  #audit(stream: Stream, token: Secret): AuditEntry | undefined {
+    return this.#deps.audit?.begin({
+      protocol: 'grpc',
+      operation: 'CALL',
+      endpoint: stream.getPath(),
+      remoteAddress: stream.getPeer(),
+      userAgent: metadataOf(stream, 'user-agent'),
+      host: stream.getHost(),
+      token,
+    });
+  }
+}
+
+function metadataOf(stream: Stream, name: string): string {
+  return String(stream.metadata.get(name)[0] ?? '');
+}
+
+function statusNameOf(stream: Stream, error: LictorError | undefined): string {
+  if (error !== undefined) return grpc.status[grpcStatusOf(error).code];
+  return stream.cancelled ? 'CANCELLED' : 'OK';
 }
 
 function refuse(call: grpc.ServerInterceptingCallInterface, code: grpc.status, details: string): grpc.ServerInterceptingCall {

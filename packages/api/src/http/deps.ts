@@ -5,6 +5,7 @@ import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/
 import type {
   AgentCache,
   AgentLifecycle,
+  ApiAudit,
   HttpsIdentity,
   LocalChecks,
   LocalServices,
@@ -57,6 +58,8 @@ export interface ApiDeps {
   readonly proxyStreams?: ProxyStreams | undefined;
   /** Gets the calls that proxies report. When absent, reports of traffic are refused. */
   readonly traffic?: TrafficMeters | undefined;
+  /** Records every request. When present, no answer is kept, so that each request passes here. */
+  readonly audit?: ApiAudit | undefined;
   /** The gRPC ports that are open. When absent, the configured ones are shown. */
   readonly grpcPorts?: Pick<RuntimeConfig['ports'], 'grpc' | 'grpcTls'>;
   readonly services: LocalServices;

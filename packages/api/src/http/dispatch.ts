@@ -11,7 +11,7 @@ import { Answer } from './reply/answer.ts';
 import { encodeReply } from './reply/encode-reply.ts';
 import { NodeResponder, refuseUpload, sendStream } from './reply/node-responder.ts';
 import { JSON_TYPE, type Reply, textReply } from './reply/reply.ts';
-import { type LoggedRequest, RequestLog } from './request-log.ts';
+import { describeForAudit, type LoggedRequest, RequestLog } from './request-log.ts';
 import { ApiRequest, type RequestScope } from './request/api-request.ts';
 import { APPLIED_INDEX_HEADER } from './request/read-options.ts';
 import { isPrintablePath, parseQueryString, parseTarget, type RequestTarget } from './request/target.ts';
@@ -165,7 +165,7 @@ export class Dispatcher {
 
   /**
    * Answers a GET of `url` with the token of `message`, under the same rules as a direct request. The UI's event stream repeats these
-   * reads, so they are not logged.
+   * reads, so only the audit log has them.
    */
   async #read(message: IncomingMessage, url: string, signal: AbortSignal): Promise<Reply> {
     const target = parseTarget(url);
@@ -181,10 +181,15 @@ export class Dispatcher {
       defaultToken: () => this.#deps.tokens.get('default'),
       isCompact: true,
     });
+    const audited = this.#deps.audit?.begin(describeForAudit(request));
     try {
-      return await this.#replyTo(endpoint, request, settings);
+      const reply = await this.#replyTo(endpoint, request, settings);
+      audited?.complete({ status: String(reply.status) });
+      return reply;
     } catch (thrown) {
-      return errorReply(request.refusal ?? LictorError.from(thrown), request);
+      const error = request.refusal ?? LictorError.from(thrown);
+      audited?.complete({ status: String(statusOf(error)), error });
+      return errorReply(error, request);
     } finally {
       unwatch?.();
     }
@@ -209,8 +214,12 @@ export class Dispatcher {
   }
 
   async #answer(endpoint: Endpoint, request: ApiRequest, responder: Responder, settings: HttpSettings, startedMs: number): Promise<void> {
+    const audited = this.#deps.audit?.begin(describeForAudit(request));
+    let status = 0;
+    let failure: LictorError | undefined;
     try {
-      const isPureRead = endpoint.routes.get(request.method)?.read !== undefined;
+      if (audited !== undefined && !isSafeMethod(request.method)) await audited.identified;
+      const isPureRead = audited === undefined && endpoint.routes.get(request.method)?.read !== undefined;
       const confirming = isPureRead ? this.#kept.confirm(request) : undefined;
       const confirmed = confirming && (await confirming);
       if (confirmed !== undefined) {
@@ -219,6 +228,7 @@ export class Dispatcher {
       }
       const recording = isPureRead ? this.#kept.begin(endpoint, request) : undefined;
       const reply = await this.#replyTo(endpoint, request, settings, recording);
+      status = reply.status;
       if (responder.isGone) return;
       if (reply.stream !== undefined) {
         assert(responder instanceof NodeResponder, `${endpoint.path} streams, and its route does not say so`);
@@ -231,8 +241,11 @@ export class Dispatcher {
       recording?.keep(answer);
       responder.send(answer, this.#blocking.isStopping);
     } catch (thrown) {
-      await this.#answerError(thrown, request, responder, settings).catch(() => responder.destroy());
+      failure = request.refusal ?? LictorError.from(thrown);
+      status = statusOf(failure);
+      await this.#answerError(failure, request, responder, settings).catch(() => responder.destroy());
     } finally {
+      audited?.complete({ status: String(status), error: failure, appliedIndex: request.appliedIndex });
       this.#finish(endpoint, request, startedMs);
     }
   }
@@ -272,8 +285,7 @@ export class Dispatcher {
     return reply;
   }
 
-  async #answerError(thrown: unknown, request: ApiRequest, responder: Responder, { baseHeaders }: HttpSettings): Promise<void> {
-    const error = request.refusal ?? LictorError.from(thrown);
+  async #answerError(error: LictorError, request: ApiRequest, responder: Responder, { baseHeaders }: HttpSettings): Promise<void> {
     this.#log.failed(request, error);
     const reply = errorReply(error, request);
     const response = responder instanceof NodeResponder ? responder.response : undefined;
@@ -290,7 +302,12 @@ function suffixOf({ path }: Endpoint, target: RequestTarget): string {
 function errorReply(error: LictorError, request: ApiRequest): Reply {
   const headers = error instanceof ReplyHeadersError ? error.headers : [];
   if (isAclDenial(error)) return denialReply(error, request, headers);
-  return textReply(error.code === 'cancelled' ? 500 : error.httpStatus, error.message, headers);
+  return textReply(statusOf(error), error.message, headers);
+}
+
+function statusOf(error: LictorError): number {
+  if (isAclDenial(error)) return 403;
+  return error.code === 'cancelled' ? 500 : error.httpStatus;
 }
 
 function withAppliedIndex(reply: Reply, { appliedIndex }: ApiRequest): Reply {

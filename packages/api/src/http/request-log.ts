@@ -1,5 +1,6 @@
 import { joinHostPort } from '@lictor/base';
 import type { LictorError, Logger, LogLevel } from '@lictor/protocol';
+import type { AuditedCall } from '../contracts/index.ts';
 import type { ApiRequest } from './request/api-request.ts';
 
 export type LoggedRequest = Pick<ApiRequest, 'message' | 'method' | 'target'>;
@@ -49,8 +50,23 @@ export class RequestLog {
 }
 
 function describe(request: LoggedRequest): Record<string, unknown> {
-  const from = joinHostPort(request.message.socket.remoteAddress ?? '@', request.message.socket.remotePort ?? 0);
-  return { method: request.method, url: loggableUrl(request), from };
+  return { method: request.method, url: loggableUrl(request), from: remoteAddressOf(request) };
+}
+
+export function describeForAudit(request: ApiRequest): AuditedCall {
+  return {
+    protocol: 'http',
+    operation: request.method,
+    endpoint: loggableUrl(request),
+    remoteAddress: remoteAddressOf(request),
+    userAgent: request.header('user-agent'),
+    host: request.header('host'),
+    token: request.token,
+  };
+}
+
+function remoteAddressOf({ message: { socket } }: LoggedRequest): string {
+  return joinHostPort(socket.remoteAddress ?? '@', socket.remotePort ?? 0);
 }
 
 /** The URL without tokens, and with accessors shortened. */

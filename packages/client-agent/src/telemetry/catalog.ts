@@ -25,6 +25,8 @@ export interface KnownMetric {
 const AGENT_METRICS = [
   ...metrics('counter', [
     'acl.blocked.registration',
+    'audit.failures',
+    'audit.lost',
     'cache.evict_expired',
     'cache.fetch_error',
     'cache.fetch_success',

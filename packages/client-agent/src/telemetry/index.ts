@@ -1,3 +1,4 @@
+export { ApiAuditLog } from './audit-log.ts';
 export { formatInterval } from './interval.ts';
 export { LogHub } from './log-hub.ts';
 export { createLogHub, createStreamWriter } from './log-output.ts';

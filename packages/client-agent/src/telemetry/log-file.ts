@@ -14,6 +14,8 @@ export interface LogFileOptions {
   readonly rotateDurationMs: number;
   /** The number of old files to keep; 0 means all, -1 none. */
   readonly maxFiles: number;
+  /** The permissions of a new file. Default: 0o640. */
+  readonly mode?: number;
   readonly clock: Clock;
   readonly listener: LossListener;
   /** Called once when a file that is due for rotation cannot be renamed. The file then continues to grow. */
@@ -22,6 +24,7 @@ export interface LogFileOptions {
 
 const DEFAULT_NAME = 'consul.log';
 const DEFAULT_EXTENSION = '.log';
+const DEFAULT_MODE = 0o640;
 const DEFAULT_ROTATE_MS = 24 * 3_600_000;
 /** The pause after a failed write, during which lines are lost, so that a full disk is not tried for each of them. */
 const RETRY_MS = 1_000;
@@ -115,12 +118,12 @@ export class RotatingLogFile implements LogWriter {
 
   /** Opens the file to append to it. */
   async #open(isFirst: boolean): Promise<CurrentFile> {
-    const { clock } = this.#options;
+    const { clock, mode = DEFAULT_MODE } = this.#options;
     if (isFirst) {
       await mkdir(this.#folder, { recursive: true });
       await this.#prune();
     }
-    const handle = await open(join(this.#folder, this.#name), 'a', 0o640);
+    const handle = await open(join(this.#folder, this.#name), 'a', mode);
     const { size, birthtimeMs } = await handle.stat();
     return { handle, sizeBytes: size, startedMs: size > 0 && birthtimeMs > 0 ? birthtimeMs : clock.now() };
   }

@@ -5,6 +5,7 @@ import type { ListInterfaces } from '../sockaddr/index.ts';
 import type { Origins, RawReader } from '../source/index.ts';
 import { buildAcl } from './acl.ts';
 import { buildAddresses } from './addresses.ts';
+import { buildAudit } from './audit.ts';
 import { AddressExpander } from './expand.ts';
 import { buildListeners } from './listeners.ts';
 import { buildUi } from './ui.ts';
@@ -30,6 +31,7 @@ export function buildRuntime(raw: RawReader, origins: Origins, environment: Buil
   const datacenter = raw.string('datacenter').toLowerCase();
   const expander = new AddressExpander(environment.listInterfaces, environment.onMachineProblem);
   const addresses = buildAddresses(raw, expander, environment.isDevMode);
+  const [ui, audit] = [buildUi(raw), buildAudit(raw)];
   const config: CommonSettings = {
     ...addresses,
     gossip: buildGossip(raw, expander, addresses, isServer),
@@ -82,7 +84,9 @@ export function buildRuntime(raw: RawReader, origins: Origins, environment: Buil
     services: raw.definitions<ServiceDefinition>('services'),
     checks: raw.definitions<CheckDefinition>('checks'),
     watches: raw.maps('watches'),
-    ...buildUi(raw),
+    ...ui,
+    ...audit,
+    warnings: [...ui.warnings, ...audit.warnings],
   };
   const serverSettings = buildServerSettings(raw, origins, config);
   return { ...config, serverSettings, ...buildFirstReleaseSettings(raw, serverSettings) };

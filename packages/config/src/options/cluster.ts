@@ -159,7 +159,7 @@ export const clusterOptions = [
   option('segments', 'maps', 'This option belongs to Consul Enterprise.', { status: 'enterprise' }),
   option('segment_limit', 'int', 'This option belongs to Consul Enterprise.', { default: 64, status: 'enterprise' }),
   option('partition', 'string', 'This option belongs to Consul Enterprise.', { status: 'enterprise' }),
-  option('audit', 'map', 'This option belongs to Consul Enterprise.', { status: 'enterprise' }),
+  option('audit', 'map', 'Record the calls of the API in an [audit log](audit-log.md).'),
   option('license_path', 'string', 'This option belongs to Consul Enterprise.', { status: 'enterprise' }),
   option('reporting.license.enabled', 'bool', 'This option belongs to Consul Enterprise.', { status: 'enterprise' }),
   option('snapshot_agent', 'map', 'This option belongs to Consul Enterprise.', { status: 'enterprise' }),
