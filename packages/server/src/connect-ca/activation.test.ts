@@ -138,6 +138,7 @@ describe('a root that expires soon', () => {
   it('signs no leaf that outlives it, and none after it has expired', async () => {
     mesh.ca = mesh.harness.createCa({ caConfig: caRequest({ RootCertTTL: '8760h', CSRMaxPerSecond: 0 }) });
     await mesh.ca.start();
+    await mesh.harness.clock.advance(0);
     mesh.harness.clock.jumpWallClock(364 * DAY_MS);
     const [leaf = Buffer.alloc(0)] = await mesh.leafFor('web');
     expect(parseCertificate(leaf).notAfterMs).toBe(Date.parse(mesh.harness.activeRoot().NotAfter));
@@ -148,6 +149,7 @@ describe('a root that expires soon', () => {
   it('can still be rotated by an operator after it has expired', async () => {
     mesh.ca = mesh.harness.createCa({ caConfig: caRequest({ RootCertTTL: '8760h' }) });
     await mesh.ca.start();
+    await mesh.harness.clock.advance(0);
     mesh.harness.clock.jumpWallClock(366 * DAY_MS);
     await mesh.ca.configure(caRequest({ PrivateKeyBits: 384 }));
     expect(mesh.isTrusted(await mesh.leafFor('web'))).toBe(true);
@@ -180,6 +182,7 @@ describe('a provider that signs with an intermediate', () => {
   });
 
   it('does not sign once the root has expired', async () => {
+    await mesh.harness.clock.advance(0);
     mesh.harness.clock.jumpWallClock(3651 * DAY_MS);
     await expect(mesh.leafFor('web')).rejects.toThrow('root expired: certificate expired');
   });

@@ -1,5 +1,4 @@
 import { type CommonCaConfig, parseCertificate, parseCommonCaConfig, trustDomainOf } from '@lictor/pki';
-import { colonHex } from '@lictor/pki/internal';
 import { type CaRoot, LictorError } from '@lictor/protocol';
 import {
   CA_SET_CONFIG,
@@ -12,6 +11,7 @@ import {
 } from '../fsm/commands/connect-ca.ts';
 import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { createCaRoot, readActiveRoot, readCaConfig, readCaRoots, rotateRoots, withNewline } from './roots.ts';
+import { withCrossSigned, withSigningCert } from './chain.ts';
 import { fromPkiError } from './errors.ts';
 import type { GuardedProvider } from './guarded-provider.ts';
 import type { CaProviders } from './providers.ts';
@@ -46,30 +46,30 @@ export interface ActivationOptions {
 }
 
 /**
- * Makes a candidate the active CA. If it has the active root, only its configuration is stored. Otherwise the old provider cross-signs the new
- * root, and one command stores roots and configuration.
+ * Makes a candidate the active CA. If it has the active root, its configuration and its signing certificate are stored. Otherwise the old
+ * provider cross-signs the new root, and one command stores roots and configuration.
  * @throws LictorError or PkiError, after which only the provider's own records may have changed
  */
 export async function activateCa(candidate: CandidateCa, options: ActivationOptions, deps: LeaderTaskDeps): Promise<Activation> {
   const { provider, config, common } = candidate;
   const trustDomain = trustDomainOf(config.ClusterID);
-  const rootPem = await provider.generateRoot();
+  const rootPem = await rootBundleOf(provider);
   const signingPem = await provider.activeLeafSigningCert();
   const reader = deps.reader();
   const configIndex = readCaConfig(reader)?.ModifyIndex ?? 0;
   const activeRow = readActiveRoot(reader);
-  const fresh = withSigningCert(createCaRoot(rootPem, config.Provider, config.ClusterID), rootPem, signingPem);
-  if (activeRow?.ID === fresh.ID) {
+  const fresh = createCaRoot(rootPem, config.Provider, config.ClusterID);
+  const isRotated = activeRow?.ID !== fresh.ID;
+  const crossSigned = activeRow !== undefined && isRotated ? await crossSign(rootPem, activeRow, options, deps) : [];
+  const root = withSigningCert(isRotated ? withCrossSigned(fresh, crossSigned) : activeRow, signingPem);
+  const ca = { provider, root, common, trustDomain };
+  if (root === activeRow) {
     const body: SetConfigBody = { config, configIndex };
-    const { index } = await deps.propose(CA_SET_CONFIG, body);
-    return { index, ca: { provider, root: activeRow, common, trustDomain }, isRotated: false };
+    return { index: (await deps.propose(CA_SET_CONFIG, body)).index, ca, isRotated };
   }
-  const crossSigned = activeRow === undefined ? [] : await crossSign(rootPem, activeRow, options, deps);
-  const root = withCrossSigned(fresh, crossSigned);
   const roots = rotateRoots(readCaRoots(reader), root, deps.clock.now());
   const body: SetRootsAndConfigBody = { config, configIndex, roots, rootsIndex: caRootsIndex(reader) };
-  const { index } = await deps.propose(CA_SET_ROOTS_AND_CONFIG, body);
-  return { index, ca: { provider, root, common, trustDomain }, isRotated: true };
+  return { index: (await deps.propose(CA_SET_ROOTS_AND_CONFIG, body)).index, ca, isRotated };
 }
 
 async function crossSign(
@@ -98,17 +98,11 @@ async function crossSign(
   return [await old.crossSign(parseCertificate(rootPem))];
 }
 
-/** Adds the provider's signing certificate when that is an intermediate: it belongs to every leaf's chain, and leaves name its key. */
-function withSigningCert(root: CaRootFields, rootPem: string, signingPem: string): CaRootFields {
-  const signing = parseCertificate(signingPem);
-  if (signing.raw.equals(parseCertificate(rootPem).raw)) return root;
-  return { ...root, IntermediateCerts: [withNewline(signingPem)], SigningKeyID: colonHex(signing.subjectKeyId ?? Buffer.alloc(0)) };
-}
-
-/** Adds cross-signed certificates to the chain, before the signing certificate, as Consul does. */
-function withCrossSigned(root: CaRootFields, crossSigned: readonly string[]): CaRootFields {
-  const certs = [...crossSigned.map(withNewline), ...(root.IntermediateCerts ?? [])];
-  return certs.length === 0 ? root : { ...root, IntermediateCerts: certs };
+/** The provider's root, followed by the certificates above it. */
+async function rootBundleOf(provider: GuardedProvider): Promise<string> {
+  const rootPem = withNewline(await provider.generateRoot());
+  const chain = (await provider.rootChain()).trim();
+  return chain === '' ? rootPem : rootPem + withNewline(chain);
 }
 
 /**

@@ -65,6 +65,16 @@ export class GuardedProvider {
     return this.#call('activeLeafSigningCert', (signal) => this.#provider.activeLeafSigningCert(signal));
   }
 
+  async rootChain(): Promise<string> {
+    const chainOf = this.#provider.rootChain?.bind(this.#provider);
+    return chainOf === undefined ? '' : this.#call('rootChain', chainOf);
+  }
+
+  async renewIntermediate(): Promise<string | null> {
+    const renew = this.#provider.renewIntermediate?.bind(this.#provider);
+    return renew === undefined ? null : this.#call('renewIntermediate', renew);
+  }
+
   sign(request: LeafSigningRequest): Promise<string> {
     return this.#call('sign', (signal) => this.#provider.sign(request, signal));
   }

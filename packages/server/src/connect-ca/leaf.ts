@@ -5,6 +5,7 @@ import {
   formatSpiffeId,
   verifyCsr,
   parseCertificate,
+  type ParsedCertificate,
   PkiError,
   type SpiffeId,
 } from '@lictor/pki';
@@ -13,6 +14,8 @@ import { type IssuedCert, LictorError } from '@lictor/protocol';
 import { CA_LEAF_ISSUED } from '../fsm/commands/connect-ca.ts';
 import type { ActiveCa } from './activation.ts';
 import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
+import { hasOtherIssuer, withSigningCert } from './chain.ts';
+import { keepRootUntil } from './pruning.ts';
 import { rfc3339, withNewline } from './roots.ts';
 import type { Authorizer } from '@lictor/mesh';
 
@@ -41,7 +44,8 @@ export async function issueLeaf(ca: ActiveCa, csr: CertificateRequest, id: Spiff
   if (leaf.isCa || leaf.uris.length !== 1 || leaf.uris[0] !== uri) {
     throw new LictorError('rejected', `the CA provider returned a certificate that is not a leaf for ${uri}`);
   }
-  const chain = [leafPem, ...(ca.root.IntermediateCerts ?? [])].map(withNewline).join('');
+  const chain = [leafPem, ...(await intermediatesOf(leaf, ca))].map(withNewline).join('');
+  await keepRootUntil(ca.root.ID, leaf.notAfterMs, deps);
   return {
     index,
     value: {
@@ -54,6 +58,14 @@ export async function issueLeaf(ca: ActiveCa, csr: CertificateRequest, id: Spiff
       ModifyIndex: index,
     },
   };
+}
+
+/** A provider may sign with a new intermediate before the root's row has it: during a renewal, and after one that could not be stored. */
+async function intermediatesOf(leaf: ParsedCertificate, { root, provider }: ActiveCa): Promise<readonly string[]> {
+  if (!hasOtherIssuer(leaf, root)) return root.IntermediateCerts ?? [];
+  const current = withSigningCert(root, await provider.activeLeafSigningCert());
+  if (!hasOtherIssuer(leaf, current)) return current.IntermediateCerts ?? [];
+  throw new LictorError('unavailable', 'the CA provider has signed with another key than that of its signing certificate');
 }
 
 function ownerFields(id: SpiffeId, uri: string): Partial<IssuedCert> {

@@ -12,7 +12,10 @@ import { dnsNamesOf } from '../queries/edge-gateways.ts';
 import { activateCa, type Activation, type ActiveCa, type CandidateCa, createCandidate } from './activation.ts';
 import { bootstrapCaConfig } from './config.ts';
 import { fromPkiError } from './errors.ts';
-import { clearExpiry, isRenewalDue, isSameCertificate, pruneCaRoots, readActiveRoot, readCaConfig, reportExpiry } from './roots.ts';
+import { clearExpiry, intermediateRenewalAtMs, reportExpiry, rootLifeOf, rootRenewalAtMs, setExpiryGauges } from './expiry.ts';
+import { renewIntermediateIfDue, storeSigningCert } from './intermediate.ts';
+import { keepRootUntil, pruneCaRoots } from './pruning.ts';
+import { isSameCertificate, readActiveRoot, readCaConfig } from './roots.ts';
 import { authorizeIdentity, type IssuedLeaf, issueLeaf } from './leaf.ts';
 import type { GuardedProvider } from './guarded-provider.ts';
 import { CaProviders, type CaProvidersDeps } from './providers.ts';
@@ -26,6 +29,7 @@ export interface ConnectCaConfig extends IngressPlace {
 }
 
 const MAINTENANCE_INTERVAL_MS = 3600_000;
+const MAINTENANCE_BACKOFF: Backoff = { firstMs: 5000, maxMs: 600_000 };
 const INITIALIZE_BACKOFF: Backoff = { firstMs: 1000, maxMs: 256_000 };
 /** How long the leader's later tasks, and the start of a single server, wait for a provider other than the built-in one. */
 const START_WAIT_MS = 2000;
@@ -115,10 +119,12 @@ export class ConnectCa implements LeaderTask {
   async #initialize(leadership: AbortSignal, failures: number): Promise<void> {
     try {
       await this.#exclusive(leadership, () => this.#bootstrap(leadership));
-      this.#schedule(leadership, MAINTENANCE_INTERVAL_MS, () => this.#runMaintenance(leadership));
+      // The first run does not wait, because the cluster may have been down, or may change its leader more often than once an hour.
+      void this.#runMaintenance(leadership, 0);
     } catch (error) {
       if (leadership.aborted) return;
       this.#deps.logger.error('Failed to initialize Connect CA', { error: fromPkiError(error) });
+      reportExpiry(this.#deps);
       const pauseMs = backoffMs(INITIALIZE_BACKOFF, failures + 1, this.#deps.random);
       this.#schedule(leadership, pauseMs, () => this.#initialize(leadership, failures + 1));
     }
@@ -152,7 +158,9 @@ export class ConnectCa implements LeaderTask {
       throw new LictorError('rejected', `stored CA root ${JSON.stringify(root.ID)} is not the root of its provider`);
     }
     if (!sameValue(candidate.config.State, stored.State)) await this.#storeConfig(candidate.config);
-    return { provider: candidate.provider, root, common: candidate.common, trustDomain: trustDomainOf(stored.ClusterID) };
+    const { provider, common } = candidate;
+    const ca = { provider, root, common, trustDomain: trustDomainOf(stored.ClusterID) };
+    return storeSigningCert(ca, await provider.activeLeafSigningCert(), this.#deps);
   }
 
   async #storeConfig(config: CaConfigFields): Promise<void> {
@@ -184,6 +192,8 @@ export class ConnectCa implements LeaderTask {
     this.#deps.logger.info(isRotated ? 'CA rotated to new root under provider' : 'CA provider config updated', {
       provider: config.Provider,
     });
+    // Other lifetimes or a root near its end can make a renewal due.
+    void this.#runMaintenance(leadership, 0);
     return index;
   }
 
@@ -193,6 +203,7 @@ export class ConnectCa implements LeaderTask {
     let activation: Activation;
     try {
       if (readCaConfig(this.#deps.reader()) === undefined) await this.#storeConfig(candidate.config);
+      await this.#keepRootForEarlierLeaves();
       activation = await activateCa(candidate, { old, withoutCrossSigning }, this.#deps);
     } catch (thrown) {
       const error = fromPkiError(thrown);
@@ -204,6 +215,12 @@ export class ConnectCa implements LeaderTask {
     this.#adopt(leadership, activation.ca);
     if (old !== undefined) await this.#dispose(old, leadership);
     return activation;
+  }
+
+  /** Covers the leaves that Consul or an earlier version has signed, before a new configuration replaces their lifetime. */
+  async #keepRootForEarlierLeaves(): Promise<void> {
+    if (this.#active === undefined) return;
+    await keepRootUntil(this.#active.root.ID, this.#deps.clock.now() + this.#active.common.leafCertTtlMs, this.#deps);
   }
 
   #candidate(config: CaConfigFields, leadership: AbortSignal): Promise<CandidateCa> {
@@ -228,30 +245,50 @@ export class ConnectCa implements LeaderTask {
       return;
     }
     this.#active = ca;
-    reportExpiry(ca.root, this.#deps);
+    setExpiryGauges(ca.root, this.#deps);
   }
 
-  async #runMaintenance(leadership: AbortSignal): Promise<void> {
+  /** Runs once an hour, and sooner when a renewal is due or has failed. `failures` counts the runs in a row that have failed. */
+  async #runMaintenance(leadership: AbortSignal, failures: number): Promise<void> {
     try {
-      await this.#exclusive(leadership, async () => {
-        if (this.#active !== undefined) await this.#maintain(this.#active, leadership);
-      });
+      await this.#exclusive(leadership, () => this.#maintain(leadership));
+      this.#scheduleMaintenance(leadership);
     } catch (error) {
-      if (!leadership.aborted) this.#deps.logger.error('error pruning CA roots', { error });
+      if (leadership.aborted) return;
+      this.#deps.logger.error('failed to renew or prune the certificates of the CA', { error: fromPkiError(error) });
+      const pauseMs = backoffMs(MAINTENANCE_BACKOFF, failures + 1, this.#deps.random);
+      this.#schedule(leadership, pauseMs, () => this.#runMaintenance(leadership, failures + 1));
     }
-    this.#schedule(leadership, MAINTENANCE_INTERVAL_MS, () => this.#runMaintenance(leadership));
+    if (!leadership.aborted) reportExpiry(this.#deps);
   }
 
-  async #maintain(ca: ActiveCa, leadership: AbortSignal): Promise<void> {
-    const root = (await pruneCaRoots(ca.common.leafCertTtlMs, this.#deps)) ?? ca.root;
-    this.#adopt(leadership, { ...ca, root });
-    const notAfterMs = Date.parse(root.NotAfter);
-    const lifetimeMs = notAfterMs - Date.parse(root.NotBefore);
-    if (isRenewalDue(lifetimeMs, notAfterMs - this.#deps.clock.now(), ca.common.leafCertTtlMs)) await this.#renew(ca, leadership);
+  /** A renewal that is overdue after a run is one that the provider cannot make, so it does not bring the next run forward. */
+  #scheduleMaintenance(leadership: AbortSignal): void {
+    const nowMs = this.#deps.clock.now();
+    const delaysMs = this.#renewalTimesMs().map((atMs) => Math.ceil(atMs - nowMs));
+    const delayMs = Math.min(MAINTENANCE_INTERVAL_MS, ...delaysMs.filter((each) => each > 0));
+    this.#schedule(leadership, delayMs, () => this.#runMaintenance(leadership, 0));
+  }
+
+  #renewalTimesMs(): readonly number[] {
+    if (this.#active === undefined) return [];
+    const { root, common } = this.#active;
+    return [rootRenewalAtMs(rootLifeOf(root), common.leafCertTtlMs), intermediateRenewalAtMs(root, common.leafCertTtlMs)];
+  }
+
+  /** The intermediate comes first: it expires sooner, and so must not wait for a root whose renewal fails. */
+  async #maintain(leadership: AbortSignal): Promise<void> {
+    const before = this.#requireActive();
+    const { leafCertTtlMs } = before.common;
+    const pruned = { ...before, root: (await pruneCaRoots(leafCertTtlMs, this.#deps)) ?? before.root };
+    this.#adopt(leadership, pruned);
+    const ca = await renewIntermediateIfDue(pruned, this.#deps);
+    this.#adopt(leadership, ca);
+    if (this.#deps.clock.now() >= rootRenewalAtMs(rootLifeOf(ca.root), leafCertTtlMs)) await this.#renewRoot(ca, leadership);
   }
 
   /** Rotates to a new root with the same configuration. */
-  async #renew(ca: ActiveCa, leadership: AbortSignal): Promise<void> {
+  async #renewRoot(ca: ActiveCa, leadership: AbortSignal): Promise<void> {
     const state = ca.provider.renewalState();
     const config = readCaConfig(this.#deps.reader());
     // Without cross-signing, services with the old and the new root would refuse each other, so an operator has to rotate such a root.
@@ -279,8 +316,11 @@ export class ConnectCa implements LeaderTask {
     throw new LictorError('unavailable', 'CA is uninitialized and unable to sign certificates yet: provider is nil');
   }
 
+  /** Replaces the one task that waits for its time. */
   #schedule(leadership: AbortSignal, delayMs: number, run: () => Promise<void>): void {
-    if (!leadership.aborted) this.#timer = this.#deps.clock.setTimer(delayMs, () => void run());
+    if (leadership.aborted) return;
+    this.#timer?.cancel();
+    this.#timer = this.#deps.clock.setTimer(delayMs, () => void run());
   }
 }
 

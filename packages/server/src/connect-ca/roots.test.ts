@@ -2,11 +2,12 @@ import { createTestCa, TEST_CLUSTER_ID } from '@lictor/pki/testing';
 import type { CaRoot } from '@lictor/protocol';
 import { describe, expect, it } from 'vitest';
 import type { CaRootFields } from '../fsm/commands/connect-ca.ts';
-import { createCaRoot, expiresSoon, isRenewalDue, pruneRoots, rotateRoots } from './roots.ts';
-import fc from 'fast-check';
+import { pruneRoots } from './pruning.ts';
+import { createCaRoot, rotateRoots } from './roots.ts';
 
 const NOW_MS = Date.UTC(2026, 0, 1);
 const HOUR_MS = 3600_000;
+const LEAVES = { ttlMs: HOUR_MS, expireAtMs: () => 0 };
 const row = (fields: CaRootFields): CaRoot => ({ ...fields, CreateIndex: 1, ModifyIndex: 1 });
 
 async function rootRow(): Promise<CaRootFields> {
@@ -27,8 +28,8 @@ describe('retired roots', () => {
   it('are kept for twice the lifetime of a leaf', async () => {
     const [old, next] = [await rootRow(), await rootRow()];
     const roots = rotateRoots([row(old)], next, NOW_MS).map(row);
-    expect(pruneRoots(roots, HOUR_MS, NOW_MS + 2 * HOUR_MS).length).toBe(2);
-    expect(pruneRoots(roots, HOUR_MS, NOW_MS + 2 * HOUR_MS + 1).map((root) => root.ID)).toEqual([next.ID]);
+    expect(pruneRoots(roots, LEAVES, NOW_MS + 2 * HOUR_MS).length).toBe(2);
+    expect(pruneRoots(roots, LEAVES, NOW_MS + 2 * HOUR_MS + 1).map((root) => root.ID)).toEqual([next.ID]);
   });
 
   it('keep the time of their retirement, and remain one row when they become active again', async () => {
@@ -43,37 +44,6 @@ describe('retired roots', () => {
 
   it('do not include the active root, which is kept at any age', async () => {
     const root = row(await rootRow());
-    expect(pruneRoots([root], HOUR_MS, NOW_MS + 1e12)).toEqual([root]);
-  });
-});
-
-const DAY_MS = 24 * 3600_000;
-
-describe('the warning of expiry', () => {
-  it('comes 28 days before, or after 60 % of a shorter lifetime', () => {
-    expect([expiresSoon(3650 * DAY_MS, 29 * DAY_MS), expiresSoon(3650 * DAY_MS, 27 * DAY_MS)]).toEqual([false, true]);
-    expect([expiresSoon(10 * DAY_MS, 4 * DAY_MS), expiresSoon(10 * DAY_MS, 3.9 * DAY_MS)]).toEqual([false, true]);
-  });
-});
-
-describe('the renewal of a root', () => {
-  it('is due in the last tenth of its lifetime', () => {
-    expect([isRenewalDue(3650 * DAY_MS, 366 * DAY_MS, 3 * DAY_MS), isRenewalDue(3650 * DAY_MS, 364 * DAY_MS, 3 * DAY_MS)]).toEqual([
-      false,
-      true,
-    ]);
-  });
-
-  it('is due earlier when leaves have a long lifetime', () => {
-    expect(isRenewalDue(1000 * DAY_MS, 350 * DAY_MS, 90 * DAY_MS)).toBe(true);
-  });
-
-  it('is never due in the first half of its lifetime, so that renewals cannot follow each other', () => {
-    const days = fc.double({ min: 0.1, max: 10_000, noNaN: true });
-    fc.assert(
-      fc.property(days, days, (lifetime, leafTtl) => {
-        expect(isRenewalDue(lifetime * DAY_MS, (lifetime * DAY_MS) / 2, leafTtl * DAY_MS)).toBe(false);
-      }),
-    );
+    expect(pruneRoots([root], LEAVES, NOW_MS + 1e12)).toEqual([root]);
   });
 });

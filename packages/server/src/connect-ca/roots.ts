@@ -13,13 +13,6 @@ const PRETTY_NAMES: ReadonlyMap<string, string> = new Map([
   ['aws-pca', 'Aws-Pca'],
 ]);
 
-const DAY_MS = 24 * 3600_000;
-const WARN_BEFORE_MS = 28 * DAY_MS;
-const WARN_FRACTION = 0.4;
-const RENEW_FRACTION = 0.1;
-const ROOT_EXPIRY_GAUGE = 'mesh.active-root-ca.expiry';
-const SIGNING_EXPIRY_GAUGE = 'mesh.active-signing-ca.expiry';
-
 export function readCaConfig(reader: StateReader): CaConfiguration | undefined {
   return reader.get(caConfigTable, CA_CONFIG_KEY);
 }
@@ -32,7 +25,10 @@ export function readActiveRoot(reader: StateReader): CaRoot | undefined {
   return readCaRoots(reader).find((root) => root.Active);
 }
 
-/** The row of a provider's root certificate. @throws PkiError when it is not a certificate or has an unknown type of key */
+/**
+ * The row of a provider's root certificate, which the certificates above it may follow.
+ * @throws PkiError when it is not a certificate or has an unknown type of key
+ */
 export function createCaRoot(rootPem: string, provider: string, clusterId: string): CaRootFields {
   const certificate = parseCertificate(rootPem);
   const { type, bits } = keyInfo(createPublicKey({ key: certificate.spki, format: 'der', type: 'spki' }));
@@ -58,16 +54,6 @@ export function rotateRoots(roots: readonly CaRoot[], next: CaRootFields, nowMs:
   return [...others.map((root) => (root.Active ? { ...root, Active: false, RotatedOutAt: rfc3339(nowMs) } : root)), next];
 }
 
-/**
- * The roots that are still needed. A retired root is kept for twice the lifetime of a leaf, as in Consul, so that every leaf that it signed has
- * expired. The active root loses its expired intermediates.
- */
-export function pruneRoots(roots: readonly CaRoot[], leafTtlMs: number, nowMs: number): readonly CaRootFields[] {
-  const isNeeded = (root: CaRoot): boolean =>
-    root.Active || root.RotatedOutAt === undefined || nowMs - Date.parse(root.RotatedOutAt) <= 2 * leafTtlMs;
-  return roots.filter(isNeeded).map((root) => (root.Active ? withoutExpired(root, nowMs) : root));
-}
-
 /** Compares the certificates instead of their text, because an external CA may wrap the same PEM differently. @throws PkiError */
 export function isSameCertificate(pem: string, otherPem: string): boolean {
   return parseCertificate(pem).raw.equals(parseCertificate(otherPem).raw);
@@ -82,58 +68,8 @@ export function rfc3339(atMs: number): string {
   return new Date(atMs).toISOString().replace(/\.\d+Z$/, 'Z');
 }
 
-function withoutExpired(root: CaRoot, nowMs: number): CaRootFields {
-  const certs = root.IntermediateCerts ?? [];
-  const valid = certs.filter((pem) => parseCertificate(pem).notAfterMs >= nowMs);
-  if (valid.length === certs.length) return root;
-  return { ...root, IntermediateCerts: valid.length === 0 ? null : valid };
-}
-
-/** Whether to warn of the expiry: in the last 28 days or the last 40 % of the certificate's lifetime, whichever is shorter. Consul warns then, too. */
-export function expiresSoon(lifetimeMs: number, remainingMs: number): boolean {
-  return remainingMs < Math.min(WARN_BEFORE_MS, lifetimeMs * WARN_FRACTION);
-}
-
-/**
- * Whether to replace a root now: in the last tenth of its lifetime, or earlier when less than four lifetimes of a leaf remain, so that all
- * services have the new root in time. It is never replaced in the first half of its lifetime. Consul only warns, and its mesh stops working
- * when the root expires.
- */
-export function isRenewalDue(lifetimeMs: number, remainingMs: number, leafTtlMs: number): boolean {
-  return remainingMs < Math.min(lifetimeMs / 2, Math.max(lifetimeMs * RENEW_FRACTION, 4 * leafTtlMs));
-}
-
-/** Removes roots that no leaf needs any more. @returns The active root after that. */
-export async function pruneCaRoots(leafTtlMs: number, deps: LeaderTaskDeps): Promise<CaRootFields | undefined> {
-  const reader = deps.reader();
-  const roots = readCaRoots(reader);
-  const needed = pruneRoots(roots, leafTtlMs, deps.clock.now());
-  const isUnchanged = needed.length === roots.length && needed.every((root, position) => root === roots[position]);
-  if (!isUnchanged) {
-    const keptIds = new Set(needed.map((root) => root.ID));
-    for (const root of roots) if (!keptIds.has(root.ID)) deps.logger.info('pruning old unused root CA', { id: root.ID });
-    const body: SetRootsBody = { roots: needed, rootsIndex: caRootsIndex(reader) };
-    await deps.propose(CA_SET_ROOTS, body);
-  }
-  return needed.find((root) => root.Active);
-}
-
-/** Sets the gauges of the time until expiry, in seconds, and logs a warning when the root expires soon. */
-export function reportExpiry(root: Pick<CaRoot, 'NotBefore' | 'NotAfter'>, deps: LeaderTaskDeps): void {
-  const remainingMs = Date.parse(root.NotAfter) - deps.clock.now();
-  const seconds = Math.trunc(remainingMs / 1000);
-  deps.metrics.setGauge(ROOT_EXPIRY_GAUGE, seconds);
-  deps.metrics.setGauge(SIGNING_EXPIRY_GAUGE, seconds);
-  if (!expiresSoon(Date.parse(root.NotAfter) - Date.parse(root.NotBefore), remainingMs)) return;
-  deps.logger.warn('root certificate will expire soon', {
-    time_to_expiry_seconds: seconds,
-    expiration: root.NotAfter,
-    suggested_action: 'manually rotate the root certificate',
-  });
-}
-
-/** Clears the gauges when leadership is lost, because this server no longer updates them. */
-export function clearExpiry(deps: LeaderTaskDeps): void {
-  deps.metrics.setGauge(ROOT_EXPIRY_GAUGE, Number.NaN);
-  deps.metrics.setGauge(SIGNING_EXPIRY_GAUGE, Number.NaN);
+/** Replaces the stored roots. The command is rejected when another one changes them first. */
+export async function storeRoots(roots: readonly CaRootFields[], deps: LeaderTaskDeps): Promise<void> {
+  const body: SetRootsBody = { roots, rootsIndex: caRootsIndex(deps.reader()) };
+  await deps.propose(CA_SET_ROOTS, body);
 }

@@ -30,6 +30,8 @@ const FEATURES = {
   'audit-mode': 3,
   /** Policies may have parts that are skipped with a warning. Earlier servers cannot resolve a token that has such a policy. */
   'tolerant-policies': 4,
+  /** The CA records for each root until when its leaves are valid. */
+  'roots-outlive-leaves': 4,
 } as const;
 
 /** The highest feature level that this version knows. The first release knows none and has level 0. */

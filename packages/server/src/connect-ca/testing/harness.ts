@@ -14,6 +14,8 @@ import { type CaConfigurationRequest, type CaRoot, silentMetrics } from '@lictor
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import { afterEach, beforeEach, expect } from 'vitest';
 import { connectCaCommands } from '../../fsm/commands/connect-ca.ts';
+import { FEATURE_LEVEL_RAISE, featureLevelCommands } from '../../fsm/commands/feature-level.ts';
+import { FEATURE_LEVEL } from '../../fsm/features.ts';
 import { caProviderTable } from '../../state/tables/connect-ca.ts';
 import { createTestStore, type TestStore } from '../../testing/store.ts';
 import { ConnectCa, type ConnectCaConfig } from '../manager.ts';
@@ -33,6 +35,8 @@ export interface CaHarness extends TestStore {
   readonly before: Map<string, () => void>;
   /** The CA of another leader with the same state. */
   createCa(config?: Partial<ConnectCaConfig>, providers?: (dependencies: BuiltinCaDependencies) => Providers): ConnectCa;
+  /** Lets the CA use the commands of this version. The store begins at the level of the first release. */
+  raiseFeatureLevel(): void;
   roots(): readonly CaRoot[];
   activeRoot(): CaRoot;
   trustDomain(): string;
@@ -43,7 +47,7 @@ export interface CaHarness extends TestStore {
 
 /** A CA with a store but without consensus: each proposal is applied at once. */
 export function createCaHarness(): CaHarness {
-  const testStore = createTestStore(connectCaCommands);
+  const testStore = createTestStore({ ...connectCaCommands, ...featureLevelCommands });
   const clock = new FakeClock();
   const logger = new MemoryLogger();
   const gauges = new Map<string, number>();
@@ -81,6 +85,7 @@ export function createCaHarness(): CaHarness {
       const dependencies = { ...deps, store: createReplicatedCaStore(deps) };
       return new ConnectCa({ datacenter: 'dc1', caConfig: null, ...config }, { ...deps, caProviders: providers?.(dependencies) });
     },
+    raiseFeatureLevel: () => void testStore.apply(FEATURE_LEVEL_RAISE, { level: FEATURE_LEVEL }),
     roots: () => readCaRoots(testStore.reader()),
     activeRoot,
     trustDomain,

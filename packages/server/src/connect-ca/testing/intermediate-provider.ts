@@ -1,36 +1,69 @@
 import {
   buildLeaf,
+  type BuiltinCaDependencies,
   BuiltinCaProvider,
+  type CaProviderOptions,
   createCsr,
   generatePrivateKey,
   type LeafSigningRequest,
   parseCertificate,
+  parseCommonCaConfig,
   parseCsr,
-  type PrivateKey,
+  PkiError,
+  type Signer,
 } from '@lictor/pki';
-import { keyIdOfSpki } from '@lictor/pki/internal';
+import type { Clock } from '@lictor/protocol';
 
-const HOUR_MS = 3600_000;
+/** What an `IntermediateProvider` keeps outside of the cluster, so that the providers of all leaders find it. */
+export class IntermediateStore {
+  /** The intermediates by the PEM of their root. */
+  readonly signers = new Map<string, Signer & { readonly pem: string }>();
+  isDown = false;
+  lastSerial = 0;
+}
 
-/** Signs leaves with an intermediate that has its own key, as the Vault provider does. It does not check for expiry. */
+/** Signs leaves with an intermediate that has its own key. Like Vault, it refuses a leaf that would outlive the intermediate. */
 export class IntermediateProvider extends BuiltinCaProvider {
-  #signing: { readonly pem: string; readonly key: PrivateKey } | undefined;
+  readonly #clock: Clock;
+  readonly #store: IntermediateStore;
+  #options: CaProviderOptions | undefined;
+
+  constructor(dependencies: BuiltinCaDependencies, store = new IntermediateStore()) {
+    super(dependencies);
+    this.#clock = dependencies.clock;
+    this.#store = store;
+  }
+
+  override configure(options: CaProviderOptions): Promise<void> {
+    this.#options = options;
+    return super.configure(options);
+  }
 
   override async activeLeafSigningCert(): Promise<string> {
-    if (this.#signing === undefined) {
-      const [uri = ''] = parseCertificate(await super.activeLeafSigningCert()).uris;
-      const key = await generatePrivateKey();
-      const id = { kind: 'signing', trustDomain: uri.slice('spiffe://'.length) } as const;
-      this.#signing = { pem: await this.signIntermediate(parseCsr(createCsr({ id, key }))), key };
-    }
-    return this.#signing.pem;
+    return this.#store.signers.get(await this.#rootPem())?.pem ?? this.renewIntermediate();
+  }
+
+  async renewIntermediate(): Promise<string> {
+    const rootPem = await this.#rootPem();
+    const [uri = ''] = parseCertificate(rootPem).uris;
+    const key = await generatePrivateKey();
+    const id = { kind: 'signing', trustDomain: uri.slice('spiffe://'.length) } as const;
+    const pem = await this.signIntermediate(parseCsr(createCsr({ id, key })));
+    this.#store.signers.set(rootPem, { pem, key, certificate: parseCertificate(pem) });
+    return pem;
   }
 
   override async sign({ csr, id }: LeafSigningRequest): Promise<string> {
-    const certificate = parseCertificate(await this.activeLeafSigningCert());
-    const key = this.#signing?.key ?? (await generatePrivateKey());
-    const serial = BigInt(`0x${keyIdOfSpki(csr.spki).subarray(0, 8).toString('hex')}`);
-    const { notBeforeMs } = certificate;
-    return buildLeaf({ signer: { certificate, key }, serial, id, spki: csr.spki, notBeforeMs, notAfterMs: notBeforeMs + HOUR_MS });
+    const signer = this.#store.signers.get(await this.#rootPem());
+    if (signer === undefined) throw new PkiError('not-initialized', 'provider not initialized');
+    const notBeforeMs = this.#clock.now();
+    const notAfterMs = notBeforeMs + parseCommonCaConfig(this.#options?.config ?? {}).leafCertTtlMs;
+    if (notAfterMs > signer.certificate.notAfterMs) throw new PkiError('signer-expired', 'the leaf would outlive the intermediate');
+    return buildLeaf({ signer, serial: ++this.#store.lastSerial, id, spki: csr.spki, notBeforeMs, notAfterMs });
+  }
+
+  async #rootPem(): Promise<string> {
+    if (this.#store.isDown) throw new Error('the external CA is down');
+    return super.activeLeafSigningCert();
   }
 }

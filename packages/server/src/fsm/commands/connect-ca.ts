@@ -8,6 +8,7 @@ import {
   caProviderTable,
   caRootsTable,
   LEAVES_COUNTER,
+  leavesExpireCounter,
   SERIAL_COUNTER,
 } from '../../state/tables/connect-ca.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
@@ -22,6 +23,7 @@ export const CA_SET_PROVIDER_RECORD = 'connect-ca.set-provider-record';
 export const CA_DELETE_PROVIDER_RECORD = 'connect-ca.delete-provider-record';
 export const CA_NEXT_SERIAL = 'connect-ca.next-serial';
 export const CA_LEAF_ISSUED = 'connect-ca.leaf-issued';
+export const CA_KEEP_ROOT = 'connect-ca.keep-root';
 
 export type CaRootFields = Omit<CaRoot, 'CreateIndex' | 'ModifyIndex'>;
 export type CaConfigFields = Omit<CaConfiguration, 'CreateIndex' | 'ModifyIndex'>;
@@ -48,6 +50,12 @@ export interface ProviderRecordId {
   readonly id: string;
 }
 
+export interface KeepRootBody {
+  readonly id: string;
+  /** In ms since the Unix epoch. */
+  readonly untilMs: number;
+}
+
 export const connectCaCommands = {
   [CA_SET_CONFIG]: nonThrowingHandler(CA_SET_CONFIG, isSetConfig, (txn, body) => putConfig(txn, body)),
   [CA_SET_ROOTS]: nonThrowingHandler(CA_SET_ROOTS, isSetRoots, (txn, body) => putRoots(txn, body)),
@@ -62,6 +70,7 @@ export const connectCaCommands = {
   ),
   [CA_NEXT_SERIAL]: nextSerial,
   [CA_LEAF_ISSUED]: leafIssued,
+  [CA_KEEP_ROOT]: nonThrowingHandler(CA_KEEP_ROOT, isKeepRoot, keepRoot),
 } satisfies CommandHandlers;
 
 /** The index that `rootsIndex` is compared with. Every change of the roots writes all of them. */
@@ -69,6 +78,11 @@ export function caRootsIndex(reader: StateReader): number {
   let index = 0;
   for (const root of reader.scan(caRootsTable)) index = Math.max(index, root.ModifyIndex);
   return index;
+}
+
+/** The time, in ms since the Unix epoch, after which no leaf of a root is valid; 0 when none was recorded. */
+export function leavesExpireAtMs(reader: StateReader, rootId: string): number {
+  return reader.peek(caCountersTable, leavesExpireCounter(rootId))?.Value ?? 0;
 }
 
 const RACED = 'could not atomically update roots and config';
@@ -88,7 +102,10 @@ function putRoots(txn: StateTxn, { roots, rootsIndex }: SetRootsBody): CommandFa
   if (caRootsIndex(txn) !== rootsIndex) return new CommandFailure('rejected', RACED);
   const kept = new Set(roots.map((root) => root.ID));
   const dropped = [...txn.scan(caRootsTable)].filter((root) => !kept.has(root.ID));
-  for (const root of dropped) txn.remove(caRootsTable, root.ID);
+  for (const { ID } of dropped) {
+    txn.remove(caRootsTable, ID);
+    txn.remove(caCountersTable, leavesExpireCounter(ID));
+  }
   for (const root of roots) txn.put(caRootsTable, { ...root, CreateIndex: 0, ModifyIndex: 0 });
   return undefined;
 }
@@ -111,6 +128,14 @@ function leafIssued(txn: StateTxn): number {
   return txn.put(caCountersTable, { Name: LEAVES_COUNTER, Value: count + 1, CreateIndex: 0, ModifyIndex: 0 }).Value;
 }
 
+/** The time is not in the root's row, because every change of that row wakes all agents. */
+function keepRoot(txn: StateTxn, { id, untilMs }: KeepRootBody): CommandFailure | undefined {
+  if (txn.peek(caRootsTable, id) === undefined) return new CommandFailure('rejected', 'the CA root no longer exists');
+  if (untilMs <= leavesExpireAtMs(txn, id)) return undefined;
+  txn.put(caCountersTable, { Name: leavesExpireCounter(id), Value: untilMs, CreateIndex: 0, ModifyIndex: 0 });
+  return undefined;
+}
+
 function isSetConfig(value: unknown): value is SetConfigBody {
   return isObject(value) && isConfig(value.config) && isIndex(value.configIndex);
 }
@@ -129,6 +154,10 @@ function isProviderRecord(value: unknown): value is ProviderRecordBody {
 
 function isProviderRecordId(value: unknown): value is ProviderRecordId {
   return isObject(value) && typeof value.id === 'string' && value.id !== '';
+}
+
+function isKeepRoot(value: unknown): value is KeepRootBody {
+  return isObject(value) && typeof value.id === 'string' && isIndex(value.untilMs);
 }
 
 const isConfig = schema.guard(schema.object(withoutIndexes(caConfiguration)));

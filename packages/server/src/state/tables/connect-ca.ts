@@ -40,3 +40,8 @@ export const caCountersTable: Table<CaCounter> = { name: 'connect-ca-counters', 
 export const SERIAL_COUNTER = 'serial';
 /** The number of issued leaf certificates. Its ModifyIndex is the index of the last one. */
 export const LEAVES_COUNTER = 'leaves';
+
+/** The name of the counter with the time, in ms since the Unix epoch, after which no leaf of a root is valid. */
+export function leavesExpireCounter(rootId: string): string {
+  return `leaves-expire/${rootId}`;
+}
