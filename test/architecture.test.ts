@@ -55,7 +55,21 @@ const LAYERS: Readonly<Record<string, Readonly<Record<string, readonly string[]>
     peering: ['msgpack', 'state', 'fsm', 'queries', 'consensus', 'connect-ca', 'tls'],
     'observed-traffic': ['state', 'queries', 'forward', 'rpc', 'server-rpc', 'cluster'],
     autopilot: ['state', 'fsm', 'consensus', 'cluster'],
-    leader: ['state', 'fsm', 'queries', 'consensus', 'connect-ca', 'forward', 'acl', 'rpc', 'cluster', 'autopilot', 'peering'],
+    'snapshot-schedule': ['state', 'fsm', 'consensus'],
+    leader: [
+      'state',
+      'fsm',
+      'queries',
+      'consensus',
+      'connect-ca',
+      'forward',
+      'acl',
+      'rpc',
+      'cluster',
+      'autopilot',
+      'peering',
+      'snapshot-schedule',
+    ],
   },
 };
 

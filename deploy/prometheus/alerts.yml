@@ -44,3 +44,14 @@ groups:
         expr: lictor_proxy_leaf_expiry_seconds < 3600
         labels: { severity: critical }
         annotations: { summary: "A sidecar's certificate ends in {{ $value }} s and was not renewed" }
+      - alert: LictorSnapshotOld
+        # Servers without a schedule report NaN, which is not greater than anything.
+        expr: min(consul_snapshot_scheduled_age) > 2 * max(consul_snapshot_scheduled_interval)
+        for: 5m
+        labels: { severity: critical }
+        annotations: { summary: "The last verified snapshot is {{ $value }} s old" }
+      - alert: LictorSnapshotsFail
+        expr: max(consul_snapshot_scheduled_failures) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "{{ $value }} scheduled snapshots in a row have failed: lictor doctor shows the error" }

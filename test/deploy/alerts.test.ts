@@ -30,6 +30,11 @@ const CASES: Readonly<Record<string, readonly [firing: Input, quiet: Input]>> = 
   LictorApplyFault: [{ consul_fsm_apply_fault: '0x9 1' }, { consul_fsm_apply_fault: '0x10' }],
   LictorClientWithoutServers: [{ consul_client_rpc_failed: '0x6 1x3' }, { consul_client_rpc_failed: '0x10' }],
   LictorLeafExpires: [{ lictor_proxy_leaf_expiry_seconds: '4000-60x10' }, { lictor_proxy_leaf_expiry_seconds: '90000-60x10' }],
+  LictorSnapshotOld: [
+    { consul_snapshot_scheduled_age: '7200+60x10', consul_snapshot_scheduled_interval: '3600x10' },
+    { consul_snapshot_scheduled_age: '3000+60x10', consul_snapshot_scheduled_interval: '3600x10' },
+  ],
+  LictorSnapshotsFail: [{ consul_snapshot_scheduled_failures: '0 1+1x9' }, { consul_snapshot_scheduled_failures: '0x6 1 2 0 0' }],
 };
 
 /** Lets Prometheus evaluate the shipped rules, and checks that exactly these alerts fire in the tenth minute. */

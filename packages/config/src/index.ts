@@ -17,6 +17,7 @@ export type {
   ServerSettings,
   TlsSettings,
 } from './runtime-config.ts';
+export type { S3SnapshotStorage, SnapshotsConfig } from './snapshots-config.ts';
 export type { FetchedLayer } from './source/fetched.ts';
 export type { FlagValues } from './source/flags.ts';
 export { systemLoadEnvironment } from './system.ts';

@@ -9,6 +9,7 @@ import type {
   Secret,
   ServiceDefinition,
 } from '@lictor/protocol';
+import type { SnapshotsConfig } from './snapshots-config.ts';
 
 /** An address to listen on: a host and port, or a Unix socket. */
 export type ListenAddress = { readonly host: string; readonly port: number } | { readonly socketPath: string; readonly mode?: number };
@@ -255,6 +256,8 @@ export interface RuntimeConfig extends FirstReleaseSettings {
   readonly watches: readonly Readonly<Record<string, unknown>>[];
   readonly gossip: GossipConfig;
   readonly serverSettings: ServerSettings;
+  /** The schedule of snapshots, which a server follows while it leads. Undefined when there is none. */
+  readonly snapshots?: SnapshotsConfig | undefined;
   /** Warnings, which are logged at start and after a reload. */
   readonly warnings: readonly string[];
   /** The values of the options as `loadConfig` has read them. A reload compares them to name the keys that it ignores. */

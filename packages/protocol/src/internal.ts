@@ -98,6 +98,8 @@ export {
   registerRequest,
   registerService,
   serviceAddress,
+  type ScheduleStatus,
+  scheduleStatus,
   type ServiceSummary,
   type ServiceTopology,
   session,

@@ -10,4 +10,5 @@ export type { Applied, Consensus, RaftStorage, SnapshotLimits } from './consensu
 export type { DatacenterDirectory, WanServer } from './forward/datacenters.ts';
 export type { TokenAuthorizer, TokenResolver } from './rpc/tokens.ts';
 export { createServer, type Server, type ServerDeps } from './server.ts';
+export type { SnapshotDestination, SnapshotPlan } from './snapshot-schedule/types.ts';
 export * from './deprecated.ts';

@@ -24,6 +24,7 @@ import { createCalls } from './rpc/calls.ts';
 import type { FireEvent } from './rpc/endpoints/event.ts';
 import { type GossipKeyrings, singleServerKeyrings } from './rpc/endpoints/operator-keyring.ts';
 import type { TokenResolver } from './rpc/tokens.ts';
+import type { SnapshotPlan } from './snapshot-schedule/types.ts';
 import { StateStore } from './state/store.ts';
 import type { RpcTlsMaterial } from './tls/index.ts';
 
@@ -70,6 +71,8 @@ export interface ServerDeps {
    * Returns the token with which a secondary datacenter reads the primary's ACLs. It may change while the server runs. Default: no token.
    */
   readonly replicationToken?: () => Secret;
+  /** The schedule by which this server takes snapshots while it leads. Default: none. */
+  readonly snapshotPlan?: SnapshotPlan | undefined;
   /** Resolves tokens to their permissions. Default: the ACL system; while that is disabled, every token has all permissions. */
   readonly tokens?: TokenResolver;
   /** @deprecated Use `tokens`, whose changes also reach blocked queries. */
@@ -141,6 +144,8 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     server,
     replicationToken: given.replicationToken ?? (() => NO_TOKEN),
     dial: given.dialPeer ?? createGrpcDial(clock),
+    snapshotPlan: given.snapshotPlan,
+    clusterId: () => consensus.clusterId,
   });
   const resolver = config.acl
     ? new AclResolver(config.acl, config.datacenter, { clock, logger: logger.named('acl'), store, server })
@@ -182,6 +187,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     start: async () => {
       await (opened = open());
       leader.autopilot.watch();
+      leader.snapshots?.watch();
       usage.start();
       await leader.established();
     },
@@ -195,6 +201,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
       resolver?.stop();
       await cluster.drain(consensus);
       leader.autopilot.close();
+      leader.snapshots?.close();
       usage.stop();
       traffic.stop();
       leader.stop();

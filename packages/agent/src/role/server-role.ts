@@ -5,6 +5,7 @@ import { type CallOptions, type RpcMethod, type RpcReply, type RpcRequest, type 
 import { createServer, createServerConfig } from '@lictor/server';
 import { countProxies, type DatacenterDirectory, PEERING_GRPC, type PeeringPort } from '@lictor/server/internal';
 import { candidatesOf } from '../gossip/servers.ts';
+import { snapshotPlanOf } from '../snapshots/plan.ts';
 import { createCaProviders } from './ca-providers.ts';
 import type { NodeRole, RoleDeps } from './role.ts';
 import { rpcTlsIfUsed } from './rpc-tls.ts';
@@ -27,6 +28,7 @@ export function createServerRole(
   const server = createServer(createServerConfig({ ...config, ...serverSettings, network, acl, ...serverTiming }), {
     ...deps,
     caProviders: createCaProviders(deps),
+    snapshotPlan: snapshotPlanOf(config),
     routeTo: machine.routeTo,
     wrapStorage: machine.wrapStorage,
     ...(lan !== undefined && { candidates: candidatesOf(lan), pool: lan, fireEvent: (event) => fireInPool(lan, event) }),

@@ -12,6 +12,7 @@ import { buildUi } from './ui.ts';
 import { buildGossip } from './gossip.ts';
 import { buildAutoEncrypt } from './auto-encrypt.ts';
 import { buildFirstReleaseSettings, buildServerSettings, type CommonSettings } from './server-settings.ts';
+import { buildSnapshots } from './snapshots.ts';
 import { buildInternalRpcTls } from './tls.ts';
 
 export interface BuildEnvironment {
@@ -87,6 +88,7 @@ export function buildRuntime(raw: RawReader, origins: Origins, environment: Buil
     ...ui,
     ...audit,
     warnings: [...ui.warnings, ...audit.warnings],
+    snapshots: buildSnapshots(raw, origins),
   };
   const serverSettings = buildServerSettings(raw, origins, config);
   return { ...config, serverSettings, ...buildFirstReleaseSettings(raw, serverSettings) };

@@ -52,6 +52,7 @@ export function validateRuntime(config: RuntimeConfig, { raw, origins, files, ca
   );
   if (config.enableScriptChecks && (!config.aclEnabled || config.aclOptions.isLogOnly) && config.http.allowWriteFrom.length === 0)
     warnings.push(SCRIPTS_WARNING);
+  if (config.snapshots !== undefined && !config.server) warnings.push('snapshots has no effect on a client agent: only servers take them');
   if (config.clientAddresses.length === 0) {
     warnings.push('client_addr is empty: nothing listens for DNS, HTTP, HTTPS and gRPC');
   }

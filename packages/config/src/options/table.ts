@@ -5,6 +5,7 @@ import { clusterOptions } from './cluster.ts';
 import { listenerOptions } from './listeners.ts';
 import { nodeProxyOptions } from './node-proxy.ts';
 import { serviceOptions } from './services.ts';
+import { snapshotOptions } from './snapshots.ts';
 import { tlsOptions } from './tls.ts';
 import type { Option, OptionType } from './types.ts';
 
@@ -20,7 +21,7 @@ export const RELEASED_OPTIONS = [
 ] as const;
 
 /** Every option of the agent. Flags, the file schema, defaults and the reference page derive from this list. */
-export const ALL_OPTIONS = [...RELEASED_OPTIONS, ...nodeProxyOptions] as const;
+export const ALL_OPTIONS = [...RELEASED_OPTIONS, ...nodeProxyOptions, ...snapshotOptions] as const;
 export type KnownOption = (typeof ALL_OPTIONS)[number];
 
 /** The keys whose values have type `T`. */

@@ -28,3 +28,4 @@ export * from './traffic-report.ts';
 export * from './txn.ts';
 export type * from './ui.ts';
 export * from './sidecar-snapshot.ts';
+export * from './snapshot-schedule.ts';

@@ -32,6 +32,8 @@ const FEATURES = {
   'tolerant-policies': 4,
   /** The CA records for each root until when its leaves are valid. */
   'roots-outlive-leaves': 4,
+  /** The leader records the outcome of each scheduled snapshot. */
+  'snapshot-schedule': 4,
 } as const;
 
 /** The highest feature level that this version knows. The first release knows none and has level 0. */

@@ -19,11 +19,14 @@ import { type Autopilot, createAutopilot } from '../autopilot/autopilot.ts';
 import type { ProbeTarget } from '../autopilot/probes.ts';
 import type { MemberPool, ServerDirectory } from '../cluster/directory.ts';
 import { ConnectCa } from '../connect-ca/manager.ts';
+import { createBackup } from '../consensus/backup.ts';
 import { type LeaderTaskDeps, RetriedTask } from '../consensus/leader-task.ts';
 import type { Consensus } from '../consensus/types.ts';
 import type { RemoteCalls } from '../forward/forwarder.ts';
 import type { DialPeer } from '../peering/context.ts';
 import { PeeringManager } from '../peering/manager.ts';
+import { SnapshotSchedule } from '../snapshot-schedule/schedule.ts';
+import type { SnapshotPlan } from '../snapshot-schedule/types.ts';
 import type { StateStore } from '../state/store.ts';
 import { bootstrapConfigEntries } from './bootstrap-config-entries.ts';
 import { CoordinateBatch } from './coordinate-batch.ts';
@@ -89,6 +92,9 @@ export interface LeaderDeps {
   readonly server: ServerRpc;
   readonly replicationToken: () => Secret;
   readonly dial: DialPeer;
+  readonly snapshotPlan: SnapshotPlan | undefined;
+  /** Returns the identity that all servers of this cluster share. */
+  readonly clusterId: () => string;
 }
 
 /** The tasks that this server runs while it leads. */
@@ -103,9 +109,14 @@ export interface Leader extends LeaderTasks {
   readonly acl: AclLeader | undefined;
   /** Null when peering is disabled. */
   readonly peering: PeeringManager | null;
+  /** Undefined when this server has no schedule. */
+  readonly snapshots: SnapshotSchedule | undefined;
 }
 
-export function createLeader(config: LeaderConfig, { caLogger, caProviders, remote, ...deps }: LeaderDeps): Leader {
+export function createLeader(
+  config: LeaderConfig,
+  { caLogger, caProviders, remote, snapshotPlan, clusterId, ...deps }: LeaderDeps,
+): Leader {
   const { clock, random, metrics, store, consensus, directory, pool } = deps;
   const logger = deps.logger.named('leader');
   const taskDeps: LeaderTaskDeps = {
@@ -140,6 +151,12 @@ export function createLeader(config: LeaderConfig, { caLogger, caProviders, remo
   const peering = peeringEnabled
     ? new PeeringManager({ ...deps, ...taskDeps, logger: deps.logger.named('peering'), datacenter, nodeName, connectCa })
     : null;
+  const snapshots =
+    snapshotPlan &&
+    new SnapshotSchedule(
+      { ...snapshotPlan, datacenter, nodeName },
+      { ...taskDeps, logger: deps.logger.named('snapshots'), clusterId, createBackup: () => createBackup(store, consensus, clock) },
+    );
   const tasks = [
     // The feature level comes first, because the commands of the other tasks depend on it.
     featureLevel,
@@ -153,6 +170,7 @@ export function createLeader(config: LeaderConfig, { caLogger, caProviders, remo
     autopilot,
     ...(connectCa === null ? [] : [connectCa]),
     ...(peering === null ? [] : [peering]),
+    ...(snapshots === undefined ? [] : [snapshots]),
   ];
   return {
     ...runWhileLeading(tasks, { logger, metrics, consensus }),
@@ -163,6 +181,7 @@ export function createLeader(config: LeaderConfig, { caLogger, caProviders, remo
     connectCa,
     acl,
     peering,
+    snapshots,
   };
 }
 

@@ -17,6 +17,7 @@ import { peeringCommands } from './peering.ts';
 import { preparedQueryCommands } from './prepared-query.ts';
 import { restoreCommands } from './restore.ts';
 import { sessionCommands } from './session.ts';
+import { snapshotScheduleCommands } from './snapshot-schedule.ts';
 import { tombstoneCommands } from './tombstone.ts';
 import { txnCommands } from './txn.ts';
 import { virtualIpCommands } from './virtual-ip.ts';
@@ -41,6 +42,7 @@ export const COMMAND_HANDLERS: CommandHandlers = {
   ...preparedQueryCommands,
   ...restoreCommands,
   ...sessionCommands,
+  ...snapshotScheduleCommands,
   ...tombstoneCommands,
   ...txnCommands,
   ...virtualIpCommands,

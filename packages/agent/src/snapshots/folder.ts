@@ -1,0 +1,36 @@
+import { createReadStream } from 'node:fs';
+import { mkdir, open, readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { SnapshotDestination } from '@lictor/server';
+
+/** Keeps snapshots as files that only the agent's user can read, because they hold the secrets of tokens and the CA's keys. */
+export function folderDestination(folder: string): SnapshotDestination {
+  const locate = (name: string): string => join(folder, name);
+  return {
+    locate,
+    put: async (name, archive, signal) => {
+      const partial = locate(`${name}.partial`);
+      await mkdir(folder, { recursive: true, mode: 0o700 });
+      try {
+        await writeFile(partial, archive, { mode: 0o600, flush: true, signal });
+        await rename(partial, locate(name));
+      } catch (error) {
+        // On a full disk the part would take the space that the next attempt needs.
+        await rm(partial, { force: true }).catch(() => undefined);
+        throw error;
+      }
+      await syncFolder(folder);
+    },
+    get: async (name, signal) => createReadStream(locate(name), { signal }),
+    list: async (prefix) => (await readdir(folder)).filter((name) => name.startsWith(prefix)),
+    delete: (name) => rm(locate(name), { force: true }),
+  };
+}
+
+/** Makes the new name durable before older snapshots are deleted. Some network file systems cannot sync a folder, and do not need to. */
+async function syncFolder(folder: string): Promise<void> {
+  await using handle = await open(folder, 'r');
+  await handle.sync().catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EINVAL' && error.code !== 'ENOTSUP') throw error;
+  });
+}

@@ -1,0 +1,182 @@
+import { doneWithin, longestBackoffMs, messageOf, sleep } from '@lictor/base';
+import { formatDuration, type Timer } from '@lictor/protocol';
+import type { ScheduleStatus } from '@lictor/protocol/internal';
+import type { Backup } from '../consensus/backup.ts';
+import type { LeaderTask, LeaderTaskDeps } from '../consensus/leader-task.ts';
+import { readScheduleStatus, SNAPSHOT_SCHEDULE_RECORD } from '../fsm/commands/snapshot-schedule.ts';
+import { hasFeature } from '../fsm/features.ts';
+import { findOwnFiles, nameOf, type OwnFile, prefixOf, selectExpired } from './names.ts';
+import { storeVerified } from './store-verified.ts';
+import type { SnapshotPlan } from './types.ts';
+
+export interface ScheduleConfig extends SnapshotPlan {
+  readonly datacenter: string;
+  readonly nodeName: string;
+}
+
+export interface ScheduleDeps extends LeaderTaskDeps {
+  readonly clusterId: () => string;
+  readonly createBackup: () => Promise<Backup>;
+}
+
+/** Ends an attempt whose destination hangs, so that the failure shows and later attempts are made. */
+export const ATTEMPT_TIMEOUT_MS = 15 * 60_000;
+const RETRY = { firstMs: 10_000, maxMs: 10 * 60_000 };
+/** The time between two reports of the gauges, which equals the interval over which metrics are aggregated. */
+const REPORT_INTERVAL_MS = 10_000;
+/** The error is replicated, and a destination chooses its text. */
+const MAX_ERROR_LENGTH = 1024;
+
+/**
+ * Takes snapshots at intervals while this server leads.
+ *
+ * 1. The outcome of each attempt is replicated, so a new leader continues the schedule, and every server knows the age of the last snapshot.
+ *    While servers of earlier versions prevent that, a new leader takes the time from the newest file in its destination.
+ * 2. Old snapshots are deleted only after a new one has been verified.
+ */
+export class SnapshotSchedule implements LeaderTask {
+  readonly #config: ScheduleConfig;
+  readonly #deps: ScheduleDeps;
+  #leading: AbortController | undefined;
+  /** The status as the leader knows it, which is newer than the replicated one while that cannot be written. */
+  #own: ScheduleStatus | undefined;
+  #reportTimer: Timer | undefined;
+
+  constructor(config: ScheduleConfig, deps: ScheduleDeps) {
+    this.#config = config;
+    this.#deps = deps;
+  }
+
+  status(): ScheduleStatus {
+    return this.#own ?? readScheduleStatus(this.#deps.reader());
+  }
+
+  /** Starts to report the gauges, on a leader or follower. Before the first snapshot its age counts from now, so that an alert can fire. */
+  watch(): void {
+    const { clock, metrics } = this.#deps;
+    const sinceMs = clock.now();
+    const report = (): void => {
+      const { last, failures } = this.status();
+      metrics.setGauge('snapshot.scheduled.age', Math.max(0, clock.now() - (last?.takenAtMs ?? sinceMs)) / 1000);
+      metrics.setGauge('snapshot.scheduled.interval', this.#config.intervalMs / 1000);
+      metrics.setGauge('snapshot.scheduled.failures', failures);
+      this.#reportTimer = clock.setTimer(REPORT_INTERVAL_MS, report);
+    };
+    report();
+  }
+
+  start(): void {
+    if (this.#leading !== undefined) return;
+    this.#leading = new AbortController();
+    // The loop rejects only with the abort of its wait.
+    this.#lead(this.#leading.signal).catch(() => undefined);
+  }
+
+  stop(): void {
+    this.#leading?.abort();
+    this.#leading = undefined;
+    this.#own = undefined;
+  }
+
+  /** Stops watching and leading. */
+  close(): void {
+    this.#reportTimer?.cancel();
+    this.stop();
+  }
+
+  async #lead(signal: AbortSignal): Promise<never> {
+    const { intervalMs } = this.#config;
+    const { clock } = this.#deps;
+    await this.#learnFromDestination(signal);
+    const ageMs = clock.now() - (this.status().last?.takenAtMs ?? -Infinity);
+    // A time in the future comes from a wrong clock, and must not postpone the next snapshot.
+    let waitMs = ageMs < 0 ? 0 : intervalMs - ageMs;
+    for (;;) {
+      await sleep(clock, Math.max(0, waitMs), signal);
+      const startMs = clock.monotonic();
+      const before = this.status().last;
+      await this.#attempt(signal);
+      const { last, failures } = this.status();
+      // Only a missing snapshot is repeated early. After a failure to delete, that would only fill the destination.
+      const isTaken = last?.location !== before?.location;
+      waitMs = isTaken ? startMs + intervalMs - clock.monotonic() : Math.min(intervalMs, longestBackoffMs(RETRY, failures));
+    }
+  }
+
+  async #learnFromDestination(signal: AbortSignal): Promise<void> {
+    if (this.status().last !== null) return;
+    // When the destination cannot be listed, a snapshot is due, and its attempt reports the cause.
+    const files = await this.#withinTimeout(signal, (limited) => this.#listOwn(limited)).catch(() => []);
+    const newest = files.find(({ isPartial }) => !isPartial);
+    if (newest === undefined || signal.aborted) return;
+    this.#own = { ...this.status(), last: { location: this.#config.destination.locate(newest.name), takenAtMs: newest.takenAtMs } };
+  }
+
+  /** Takes one snapshot and records the outcome. A snapshot counts as the last good one even when older ones cannot be deleted. */
+  async #attempt(signal: AbortSignal): Promise<void> {
+    const { logger } = this.#deps;
+    let { last } = this.status();
+    let outcome = { failures: 0, error: '' };
+    try {
+      await this.#withinTimeout(signal, async (limited) => {
+        const { name, takenAtMs } = await this.#take(limited);
+        last = { location: this.#config.destination.locate(name), takenAtMs };
+        await this.#deleteExpired(name, limited);
+      });
+    } catch (error) {
+      if (signal.aborted) return;
+      logger.error('a scheduled snapshot failed', { error: messageOf(error) });
+      outcome = { failures: this.status().failures + 1, error: `${this.#config.nodeName}: ${messageOf(error)}`.slice(0, MAX_ERROR_LENGTH) };
+    }
+    if (signal.aborted) return;
+    this.#own = { last, ...outcome };
+    if (!hasFeature(this.#deps.reader(), 'snapshot-schedule')) return;
+    try {
+      await this.#deps.propose(SNAPSHOT_SCHEDULE_RECORD, this.#own);
+    } catch (error) {
+      logger.warn('the outcome of a scheduled snapshot was not recorded, so the next leader may repeat it', { error: messageOf(error) });
+    }
+  }
+
+  async #take(signal: AbortSignal): Promise<Pick<OwnFile, 'name' | 'takenAtMs'>> {
+    const { destination } = this.#config;
+    const { clock, logger, metrics, createBackup } = this.#deps;
+    const [takenAtMs, startMs] = [Math.trunc(clock.now()), clock.monotonic()];
+    const { meta, archive } = await createBackup();
+    signal.throwIfAborted();
+    const name = nameOf(this.#prefix(), takenAtMs, meta.Index);
+    await storeVerified(destination, name, archive, clock, signal);
+    metrics.addSample('snapshot.scheduled.save', clock.monotonic() - startMs);
+    logger.info('saved and verified a snapshot', { location: destination.locate(name), index: meta.Index, bytes: archive.length });
+    return { name, takenAtMs };
+  }
+
+  async #deleteExpired(verified: string, signal: AbortSignal): Promise<void> {
+    const { destination, retain } = this.#config;
+    // A schedule that keeps everything needs no permission to list or delete.
+    if (retain === 0) return;
+    for (const name of selectExpired(await this.#listOwn(signal), verified, retain)) {
+      signal.throwIfAborted();
+      await destination.delete(name, signal);
+      this.#deps.logger.debug('deleted an old snapshot', { location: destination.locate(name) });
+    }
+  }
+
+  async #listOwn(signal: AbortSignal): Promise<readonly OwnFile[]> {
+    const prefix = this.#prefix();
+    return findOwnFiles(prefix, await this.#config.destination.list(prefix, signal));
+  }
+
+  #prefix(): string {
+    return prefixOf(this.#config.datacenter, this.#deps.clusterId());
+  }
+
+  /** Does not wait for `work` to notice its signal, because a call to a hung file system never does. */
+  async #withinTimeout<T>(signal: AbortSignal, work: (limited: AbortSignal) => Promise<T>): Promise<T> {
+    const timeout = new AbortController();
+    const working = work(AbortSignal.any([signal, timeout.signal]));
+    if (await doneWithin(this.#deps.clock, ATTEMPT_TIMEOUT_MS, working)) return working;
+    timeout.abort();
+    throw new Error(`${this.#config.destination.locate('')} did not answer within ${formatDuration(ATTEMPT_TIMEOUT_MS)}`);
+  }
+}

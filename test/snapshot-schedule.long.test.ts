@@ -1,0 +1,118 @@
+import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { run } from '../packages/cli/src/testing/run.ts';
+import { until } from '../packages/test-kit/src/index.ts';
+import { type ClusterOptions, startCluster, type TestAgent } from '../packages/testing/src/cluster/index.ts';
+import { missingPrograms } from './support/process.ts';
+import { S3_KEYS, startSeaweedFs, WEED } from './support/seaweedfs.ts';
+
+const HOUR_MS = 3_600_000;
+
+async function startScheduled(options: ClusterOptions) {
+  const log: string[] = [];
+  const cluster = await startCluster({ ...options, onLog: (agent, line) => log.push(`${agent} ${line}`) });
+  onTestFinished(() => cluster.stop());
+  const saved = (): string[] => log.flatMap((line) => /saved and verified a snapshot: location=(\S+)/.exec(line)?.[1] ?? []);
+  return { cluster, log, saved };
+}
+
+function scratchFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'lictor-snapshots-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+async function lictor({ httpAddress }: TestAgent, ...words: string[]): Promise<string> {
+  const { exitCode, stdout, stderr } = await run(words, { agent: httpAddress });
+  expect(exitCode, stderr).toBe(0);
+  return stdout.trim();
+}
+
+/** Restores the file into a new cluster, and returns the key `color` of that. */
+async function colorIn(file: string): Promise<string> {
+  await using fresh = await startCluster();
+  await lictor(fresh.agent, 'snapshot', 'restore', file);
+  return await lictor(fresh.agent, 'kv', 'get', 'color');
+}
+
+describe('scheduled snapshots', { timeout: 180_000 }, () => {
+  it('keep their schedule over changes of leader and restarts, with a folder on each server', async () => {
+    const root = scratchFolder();
+    const hclOf = (name: string): string => `
+      snapshots { interval = "1h" local_storage { path = "${join(root, name)}" } }
+      telemetry { prometheus_retention_time = "1m" disable_hostname = true }`;
+    const { cluster, saved } = await startScheduled({ servers: 3, clock: 'manual', hclOf });
+    const ageOn = async ({ httpAddress }: TestAgent): Promise<number> => {
+      const text = await (await fetch(`${httpAddress}/v1/agent/metrics?format=prometheus`)).text();
+      return Number(/^consul_snapshot_scheduled_age (\S+)$/m.exec(text)?.[1]);
+    };
+    const changeLeader = async (): Promise<void> => {
+      await lictor(await cluster.leader(), 'operator', 'raft', 'transfer-leader');
+      await lictor(await cluster.leader(), 'kv', 'put', 'color', 'blue');
+    };
+    await until(async () => (await lictor(cluster.agent, 'operator', 'raft', 'list-peers')).match(/ true /g)?.length === 3);
+    await until(() => saved().length === 1);
+
+    cluster.clock.jumpWallClock(HOUR_MS / 2);
+    await changeLeader();
+    await Promise.all(cluster.servers.map((server) => server.kill()));
+    await Promise.all(cluster.servers.map((server) => server.start()));
+    await lictor(await cluster.leader(), 'kv', 'put', 'color', 'blue');
+    await cluster.clock.advance(10_000);
+    for (const server of cluster.servers) await until(async () => (await ageOn(server)) > 1800, `${server.name} knows the age`);
+    expect(saved()).toHaveLength(1);
+
+    cluster.clock.jumpWallClock(HOUR_MS / 2);
+    await changeLeader();
+    const file = await until(() => saved()[1]);
+    expect(statSync(file).mode & 0o777).toBe(0o600);
+    expect(await colorIn(file)).toBe('blue');
+  });
+
+  it('recover when their folder does, and delete only their own files', async () => {
+    const folder = join(scratchFolder(), 'backup');
+    writeFileSync(folder, 'not a folder');
+    const { log, saved } = await startScheduled({ hcl: `snapshots { interval = "1s" retain = 1 local_storage { path = "${folder}" } }` });
+    await until(() => log.some((line) => line.includes('a scheduled snapshot failed') && line.includes(folder)));
+    rmSync(folder);
+    const first = await until(() => saved()[0]);
+    writeFileSync(`${first}.keep`, 'mine');
+    await until(() => !readdirSync(folder).some((name) => join(folder, name) === first));
+    expect(statSync(`${first}.keep`).size).toBe(4);
+  });
+
+  it.skipIf(missingPrograms(WEED).length > 0)('go to S3, where retention applies, and can be restored from there', async () => {
+    vi.stubEnv('AWS_EC2_METADATA_DISABLED', 'true');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { endpoint, folder } = await startSeaweedFs('backups');
+    const hclWith = (secret: string): string => `snapshots {
+      interval = "1s"
+      retain = 2
+      aws_storage {
+        s3_bucket = "backups" s3_key_prefix = "dc1" s3_region = "us-east-1" s3_endpoint = "${endpoint}" s3_force_path_style = true
+        access_key_id = "${S3_KEYS.accessKey}" secret_access_key = "${secret}"
+      }
+    }`;
+    const urlOf = (location: string): string => location.replace('s3://backups', folder);
+    const { cluster, saved } = await startScheduled({ hcl: hclWith(S3_KEYS.secretKey) });
+    const refused = await startScheduled({ hcl: hclWith('a-wrong-secret') });
+    await lictor(cluster.agent, 'kv', 'put', 'color', 'green');
+    const before = saved().length;
+    const first = await until(() => saved()[0]);
+    expect((await fetch(`${urlOf(first)}.keep`, { method: 'PUT', body: 'mine' })).ok).toBe(true);
+
+    // The snapshot that was under way during the write may lack it.
+    await until(async () => saved().length > before + 1 && (await fetch(urlOf(first))).status === 404);
+    await cluster.agent.kill();
+    expect(await (await fetch(`${urlOf(first)}.keep`)).text()).toBe('mine');
+    const file = join(scratchFolder(), 'downloaded.snap');
+    writeFileSync(file, await (await fetch(urlOf(saved().at(-1) ?? ''))).bytes());
+    expect(await colorIn(file)).toBe('green');
+
+    const failure = await until(() => refused.log.find((line) => line.includes('a scheduled snapshot failed')));
+    expect(failure).toMatch(/cannot write s3:\/\/backups\/dc1\/lictor-dc1-.*SignatureDoesNotMatch/);
+    expect(refused.log.join('')).not.toContain('a-wrong-secret');
+  });
+});
