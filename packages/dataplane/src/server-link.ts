@@ -1,9 +1,8 @@
-import { execFile } from 'node:child_process';
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { promisify } from 'node:util';
 import { status } from '@grpc/grpc-js';
 import { type Backoff, backoffMs, messageOf, shuffled } from '@lictor/base';
+import { outputOf } from '@lictor/base/system';
 import { type Clock, type Logger, type Metrics, type Random, Secret, sleep } from '@lictor/protocol';
 import { ServerClient, statusOf } from './server-client.ts';
 import { type DataplaneSettings, valueOrFile } from './settings.ts';
@@ -17,7 +16,6 @@ export interface DataplaneDeps {
 }
 
 const RECONNECT_BACKOFF: Backoff = { firstMs: 100, maxMs: 10_000, jitter: 0.5 };
-const EXEC_TIMEOUT_MS = 30_000;
 
 /** Keeps the dataplane connected to one server, with a token. After a failure it tries each other server before the same one again. */
 export class ServerLink {
@@ -173,13 +171,7 @@ export class ServerLink {
 async function findHosts(addresses: string, signal: AbortSignal): Promise<readonly string[]> {
   if (!addresses.startsWith('exec=')) return (await lookup(addresses, { all: true })).map(({ address }) => address);
   const [program = '', ...args] = addresses.slice('exec='.length).trim().split(/\s+/);
-  // Node's own error is dropped, because it quotes the arguments, which may contain cloud credentials.
-  const { stdout } = await promisify(execFile)(program, args, { signal, timeout: EXEC_TIMEOUT_MS }).catch(
-    ({ code }: NodeJS.ErrnoException) => {
-      throw new Error(`${program} has failed: ${code ?? 'killed'}`);
-    },
-  );
-  const hosts = stdout.trim().split(/\s+/);
+  const hosts = (await outputOf(program, args, { signal })).trim().split(/\s+/);
   if (hosts.some((host) => isIP(host) === 0)) throw new Error(`${program} must print IP addresses, and nothing else`);
   return hosts;
 }

@@ -5,6 +5,7 @@ export { systemClock } from './clock.ts';
 export { listenTarget } from './listen-target.ts';
 export { malformedAnswerText, refusedAnswerBytes } from './malformed-answer.ts';
 export { forwardThrough, requestOutside, tunnelThrough } from './outside-request.ts';
+export { outputOf } from './program-output.ts';
 export { systemRandom } from './random.ts';
 export { proxyAuthorization, webProxyFor } from './web-proxy.ts';
 export { WriteBatch } from './write-batch.ts';
