@@ -9,12 +9,15 @@ export {
   permittedDomainsOf,
 } from './certificate/index.ts';
 export { formatIp, parseIp } from './certificate/ip.ts';
+export { caCommonName } from './certificate/names.ts';
 export { verifyCsr } from './csr/index.ts';
+export { hasSubject } from './csr/parse.ts';
 export { colonHex } from './hex.ts';
 export { keyIdOfSpki, keyInfo, publicKeyOf } from './keys/index.ts';
 export { type JwtKey, readKeySet } from './keys/key-set.ts';
 export { decodePem, encodePem, splitPemBundle } from './pem/index.ts';
 export { BUILTIN_PROVIDER, COMMON_CA_CONFIG_KEYS, parseBuiltinCaConfig } from './provider/index.ts';
+export { decodeCaConfig } from './provider/config.ts';
 export { lazyCaProvider } from './provider/lazy.ts';
 export { DEFAULT_PARTITION, maybeParseSpiffeId, sameSpiffeId, trustDomainOf } from './spiffe/index.ts';
 export { MACHINE_TRUST, machineCas, type OutgoingTlsOptions, tlsOptionsForUrl, Trust } from './tls/trust.ts';

@@ -1,4 +1,5 @@
 import type { CaProviderFactory } from '@lictor/pki';
+import { awsPcaProvider } from './aws-pca.ts';
 import type { RoleDeps } from './role.ts';
 
 export type CaProviderDeps = Pick<RoleDeps, 'clock' | 'random' | 'logger' | 'caProviders'>;
@@ -12,6 +13,6 @@ export function createCaProviders(deps: CaProviderDeps): ReadonlyMap<string, CaP
 }
 
 /** The providers that come with Lictor. Each is a `lazyCaProvider`, whose code is loaded when a leader first configures it. */
-function bundledProviders(_deps: CaProviderDeps): ReadonlyMap<string, CaProviderFactory> {
-  return new Map();
+function bundledProviders(deps: CaProviderDeps): ReadonlyMap<string, CaProviderFactory> {
+  return new Map([['aws-pca', awsPcaProvider(deps)]]);
 }

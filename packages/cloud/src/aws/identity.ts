@@ -48,7 +48,7 @@ async function ownCredentials({ keys, profile, credentialsFile, stsEndpoint }: A
   return defaultProvider({
     ...(profile && { profile }),
     ...(credentialsFile && { filepath: credentialsFile }),
-    // A process runs for longer than the keys in a file are valid.
+    // The SDK would read each file once for the whole process, which runs for longer than the keys in a file are valid.
     ignoreCache: true,
     logger: SILENT,
     clientConfig: { region, requestHandler: createRequestHandler(), ...(stsEndpoint && { endpoint: stsEndpoint }) },

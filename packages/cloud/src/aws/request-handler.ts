@@ -36,3 +36,8 @@ export function createRequestHandler(caPem = ''): RequestHandler {
     httpHandlerConfigs: () => ({}),
   };
 }
+
+/** The options for one call of the SDK. */
+export function optionsOf(signal: AbortSignal | undefined): { readonly abortSignal?: AbortSignal } {
+  return signal === undefined ? {} : { abortSignal: signal };
+}

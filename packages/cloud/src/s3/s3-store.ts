@@ -5,7 +5,7 @@ import type { HttpRequest } from '@smithy/core/protocols';
 import type { AwsAccess } from '../aws/access.ts';
 import { describeSdkError } from '../aws/errors.ts';
 import { findAwsIdentity } from '../aws/identity.ts';
-import { createRequestHandler } from '../aws/request-handler.ts';
+import { createRequestHandler, optionsOf } from '../aws/request-handler.ts';
 import type * as Sdk from '../aws/sdk.ts';
 import { parseEndpoint } from '../http.ts';
 import type { ObjectStore, StoredObject } from './object-store.ts';
@@ -132,10 +132,6 @@ class S3Store implements ObjectStore {
       throw new Error(`cannot ${action} s3://${this.#bucket}/${key}: ${describeSdkError(error)}`);
     }
   }
-}
-
-function optionsOf(signal: AbortSignal | undefined): { readonly abortSignal?: AbortSignal } {
-  return signal === undefined ? {} : { abortSignal: signal };
 }
 
 /** Hashes the body in another thread. The SDK's signer takes the digest from this header, and would otherwise block the event loop for it. */

@@ -14,6 +14,7 @@ export function validateConnectCa({ connect, server }: RuntimeConfig, passedProv
   // A provider that the program passes checks its own settings, when the leader configures it.
   if (passedProviders.includes(caProvider)) return [];
   if (!PROVIDERS.includes(caProvider)) throw new ConfigError(`${caProvider} is not a valid CA provider`, { key: 'connect.ca_provider' });
+  if (caProvider === 'aws-pca') return [];
   if (caProvider !== '' && caProvider !== BUILTIN_PROVIDER) {
     return [
       `connect.ca_provider: ${JSON.stringify(caProvider)} is not available in this version of Lictor: the mesh will have no certificates`,

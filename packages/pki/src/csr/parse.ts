@@ -50,6 +50,13 @@ export function parseCsr(pem: string): CertificateRequest {
   }
 }
 
+/** Whether a request has a subject, which an external CA may copy into the certificate although nobody has checked it. */
+export function hasSubject({ signedBytes }: CertificateRequest): boolean {
+  const body = enterSingle(signedBytes);
+  body.read(Tag.integer);
+  return body.read(Tag.sequence).content.length > 0;
+}
+
 function readRequest(raw: Buffer): CertificateRequest {
   const request = enterSingle(raw);
   const info = request.read(Tag.sequence);
