@@ -58,5 +58,7 @@ export default defineConfig({
     hookTimeout: 120_000,
     expect: { poll: { timeout: 60_000 } },
     restoreMocks: true,
+    // A test that lacks a region or credentials of its own must not get those of the machine on which it runs.
+    env: { AWS_EC2_METADATA_DISABLED: 'true' },
   },
 });

@@ -52,9 +52,11 @@ describe.each(PROXIES)('WAN federation through %s mesh gateways', (kind) => {
 
   const startServers = () => {
     const common = [...SERVER, '-bootstrap', meshCa];
+    // One secondary discovers the primary's gateway, and the other has its address.
+    const gateway = `${kind === 'built-in' ? 'exec=echo ' : ''}127.0.0.1:${primaryPort}`;
     return Promise.all([
       dc1.agent.start(...common, '-node=One'),
-      dc2.agent.start(...common, '-node=two', '-datacenter=dc2', `-primary-gateway=127.0.0.1:${primaryPort}`),
+      dc2.agent.start(...common, '-node=two', '-datacenter=dc2', `-primary-gateway=${gateway}`),
     ]);
   };
   const paths = () => Promise.all([reaches(dc1, 'dc2'), reaches(dc2, 'dc1')]);

@@ -90,7 +90,8 @@ beforeAll(async () => {
     enable_debug: true,
     enable_script_checks: true,
     encrypt: Buffer.from(canary('encrypt').padEnd(32, '0').slice(-32)).toString('base64'),
-    retry_join: [`provider=aws tag_key=a secret_access_key=${canary('retry_join')}`],
+    // The entry has its region and keys, and the agent's own API as its endpoint, so that no request leaves the machine.
+    retry_join: [`provider=aws region=a endpoint=http://${address} tag_key=a access_key_id=a secret_access_key=${canary('retry_join')}`],
     telemetry: { prometheus_retention_time: '60s', circonus_api_token: canary('telemetry.circonus_api_token') },
     connect: { ca_config: { root_cert: ca.rootPem, private_key: caKey } },
     acl: {

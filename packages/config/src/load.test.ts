@@ -311,7 +311,7 @@ describe('deprecated, Enterprise and inert options', () => {
   });
 
   it.each([
-    ['retry_join = ["provider=aws tag_key=a tag_value=b"]', 'retry_join: this version of Lictor finds no members by a cloud provider'],
+    ['retry_join = ["a", "provider=linode api_token=a"]', 'retry_join: entry 2 is ignored: the provider linode is not supported'],
     ['telemetry { prefix_filter = ["consul.raft"] }', 'telemetry.prefix_filter: "consul.raft" is ignored'],
     ['connect { ca_provider = "vault" }', '"vault" is not available in this version'],
   ])('get a warning: %s', (hcl, warning) => {

@@ -199,3 +199,4 @@ export {
   validateServiceMeta,
   validateWeights,
 } from './service/index.ts';
+export { unquote } from './filter/parse-value.ts';

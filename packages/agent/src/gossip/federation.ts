@@ -1,9 +1,11 @@
-import { joinHostPort, parseHostPort } from '@lictor/base';
+import { joinHostPort, parseHostPort, parseHostPortOr } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
+import { plainAddresses } from '@lictor/config/internal';
 import type { GossipPool, Transport } from '@lictor/gossip';
-import { type Clock, LictorError, type Logger, type Member, sleep } from '@lictor/protocol';
+import { LictorError, type Member, sleep } from '@lictor/protocol';
 import type { FederatedServer, GatewayFederation, GossipMessage, SendGossip } from '@lictor/server/internal';
 import { createPool, type PoolDeps } from './create-pool.ts';
+import { discoverAddresses, type DiscoverDeps } from './discover.ts';
 import { GatewayTransport } from './gateway-transport.ts';
 import { nodeOf } from './servers.ts';
 import { wanAddressOf } from './wan-flood.ts';
@@ -13,6 +15,9 @@ type FederationConfig = NonNullable<RuntimeConfig['gossip']['federation']>;
 
 /** Matches `server.DATACENTER:PORT`, the join address that stands for any server of that datacenter. */
 const ANY_SERVER = /^server\.(.+):\d+$/;
+
+/** The port of a discovered gateway that comes without one. It is the default port of mesh gateways. */
+const GATEWAY_PORT = 8443;
 
 /**
  * The WAN pool of a server that federates through mesh gateways.
@@ -26,7 +31,9 @@ export class Federation implements GatewayFederation {
   readonly #config: RuntimeConfig;
   readonly #settings: FederationConfig;
   readonly #lan: GossipPool;
-  readonly #deps: { readonly clock: Clock; readonly logger: Logger };
+  readonly #deps: DiscoverDeps;
+  /** The addresses of `primary_gateways`, with those that its discovery entries stood for at the last search. */
+  #primaryGateways: readonly string[];
   #transport: GatewayTransport | undefined;
   #send: SendGossip = () => Promise.reject(new LictorError('unavailable', 'the server has not started'));
 
@@ -35,6 +42,7 @@ export class Federation implements GatewayFederation {
     this.#settings = settings;
     this.#lan = lan;
     this.#deps = deps;
+    this.#primaryGateways = plainAddresses(settings.primaryGateways);
     const wrapTransport = (direct: Transport): Transport => {
       this.#transport = new GatewayTransport(joinHostPort(settings.advertiseAddress, settings.port), {
         clock: deps.clock,
@@ -48,7 +56,7 @@ export class Federation implements GatewayFederation {
   }
 
   gatewaysOf(datacenter: string): readonly string[] {
-    const configured = datacenter === this.#config.primaryDatacenter ? this.#settings.primaryGateways : [];
+    const configured = datacenter === this.#config.primaryDatacenter ? this.#primaryGateways : [];
     return [...new Set([...announcedGateways(this.pool.members(), datacenter), ...configured])];
   }
 
@@ -78,9 +86,22 @@ export class Federation implements GatewayFederation {
     const { primaryGateways, intervalMs } = this.#settings;
     if (primaryGateways.length === 0) return;
     while (!signal.aborted) {
+      await this.#discoverPrimaryGateways(signal);
+      if (signal.aborted) return;
       await this.#join(this.#config.primaryDatacenter);
       await sleep(this.#deps.clock, intervalMs, signal).catch(() => undefined);
     }
+  }
+
+  /** A cloud is asked only while no server of the primary is alive, because those announce their gateways themselves. */
+  async #discoverPrimaryGateways(signal: AbortSignal): Promise<void> {
+    const { primaryDatacenter } = this.#config;
+    if (this.pool.members().some((member) => member.status === 'alive' && datacenterOf(member) === primaryDatacenter)) return;
+    const found = await discoverAddresses(this.#settings.primaryGateways, this.#deps, signal);
+    if (found.length === 0) return;
+    this.#primaryGateways = found
+      .map((address) => parseHostPortOr(address, GATEWAY_PORT))
+      .map(({ host, port }) => joinHostPort(host, port));
   }
 
   async #join(datacenter: string): Promise<void> {

@@ -3,6 +3,7 @@ import type { JoinConfig, RuntimeConfig } from '@lictor/config';
 import type { GossipPool } from '@lictor/gossip';
 import type { DatacenterDirectory, GatewayFederation, GossipKeyrings } from '@lictor/server/internal';
 import { createPool, type PoolDeps } from './create-pool.ts';
+import { discoverAddresses } from './discover.ts';
 import { Federation } from './federation.ts';
 import { keyringsOf } from './keyrings.ts';
 import { MemberSnapshotStore } from './member-snapshot-store.ts';
@@ -44,6 +45,7 @@ export async function startGossip(config: RuntimeConfig, { logger, ...deps }: Po
     for (const { snapshotStore } of started) snapshotStore?.stop();
     await Promise.all(started.map(({ pool }) => pool.stop()));
   };
+  const discover = (addresses: readonly string[]) => discoverAddresses(addresses, { ...deps, logger }, stopping.signal);
   const depsOf = (isWan: boolean): PoolDeps => ({ ...deps, logger: logger.named(isWan ? 'serf.wan' : 'serf.lan') });
   const start = async (isWan: boolean, given?: GossipPool): Promise<GossipPool> => {
     const poolConfig = isWan && wan !== null ? wan : lan;
@@ -75,14 +77,14 @@ export async function startGossip(config: RuntimeConfig, { logger, ...deps }: Po
         for (const { snapshotStore } of started) void snapshotStore?.rejoin(config.gossip.rejoinsAfterLeave, stopping.signal);
         void federation?.followPrimary(stopping.signal);
         const joined = started.map(async ({ pool, join, port }) => {
-          const hasJoined = await retryJoin(join, { ...deps, logger, pool, defaultPort: port }, stopping.signal);
+          const hasJoined = await retryJoin(join, { ...deps, logger, pool, discover, defaultPort: port }, stopping.signal);
           if (hasJoined && pool === lanPool) inPool.resolve();
           return hasJoined;
         });
         const hasJoined = (await Promise.all(joined)).every(Boolean);
         if (hasJoined && !config.server && !stopping.signal.aborted) {
           const { addresses, intervalMs } = lan.join;
-          const end = findServers({ ...deps, logger, pool: lanPool, addresses, defaultPort: lan.port, intervalMs });
+          const end = findServers({ ...deps, logger, pool: lanPool, addresses, discover, defaultPort: lan.port, intervalMs });
           stopping.signal.addEventListener('abort', end, { once: true });
         }
         return hasJoined;

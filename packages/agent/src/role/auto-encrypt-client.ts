@@ -5,6 +5,7 @@ import type { RuntimeConfig } from '@lictor/config';
 import type { GossipPool } from '@lictor/gossip';
 import { LictorError, type ServerRpc } from '@lictor/protocol';
 import { createEnrolledCalls, type EnrolledCalls } from '@lictor/server/agent-rpc';
+import { discoverAddresses } from '../gossip/discover.ts';
 import { serverSourceOf } from '../gossip/servers.ts';
 import type { RoleDeps } from './role.ts';
 import { rpcTlsOf } from './rpc-tls.ts';
@@ -26,13 +27,19 @@ export function createAutoEncryptClient(config: RuntimeConfig, lan: GossipPool, 
   const calls = createEnrolledCalls(rpcTlsOf(config, deps.rpcTls), deps);
   const source = serverSourceOf(lan);
   const listeners = new Set<() => void>();
+  const stopping = new AbortController();
   let identity: EnrolledIdentity | undefined;
   let autoEncrypt: AutoEncrypt | undefined;
 
   const addresses = async (): Promise<readonly string[]> => {
     const known = source.servers().map(({ address }) => address);
     if (known.length > 0) return known;
-    return enrollAddresses({ join: config.gossip.lan.join.addresses, serverPort: config.ports.server, resolve: resolveHost });
+    const join = await discoverAddresses(config.gossip.lan.join.addresses, deps, stopping.signal);
+    return enrollAddresses({ join, serverPort: config.ports.server, resolve: resolveHost });
+  };
+  const stop = (): void => {
+    autoEncrypt?.stop();
+    stopping.abort();
   };
   const use = (next: EnrolledIdentity): void => {
     calls.use(next);
@@ -67,14 +74,13 @@ export function createAutoEncryptClient(config: RuntimeConfig, lan: GossipPool, 
           onServersFound: (listener) => source.onChange(listener),
         },
       );
-      const onAbort = (): void => autoEncrypt?.stop();
-      signal?.addEventListener('abort', onAbort, { once: true });
+      signal?.addEventListener('abort', stop, { once: true });
       const started = autoEncrypt.start();
       // A signal that has already aborted fires no event.
-      if (signal?.aborted) onAbort();
-      await started.finally(() => signal?.removeEventListener('abort', onAbort));
+      if (signal?.aborted) stop();
+      await started.finally(() => signal?.removeEventListener('abort', stop));
     },
-    stop: () => autoEncrypt?.stop(),
+    stop,
   };
 }
 

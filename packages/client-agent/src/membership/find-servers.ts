@@ -1,11 +1,11 @@
 import type { AgentPool } from '@lictor/api';
-import { backoffMs, joinHostPort, parseHostPortOr, type Random } from '@lictor/base';
+import { backoffMs, type Random } from '@lictor/base';
 import { systemRandom } from '@lictor/base/system';
-import { plainAddresses } from '@lictor/config/internal';
 import type { Clock, Logger, Timer } from '@lictor/protocol';
 import { isServerMember } from '@lictor/protocol/internal';
+import { joinTargets, type JoinTargetsDeps } from './join-targets.ts';
 
-export interface FindServersDeps {
+export interface FindServersDeps extends JoinTargetsDeps {
   readonly clock: Clock;
   /** The source of the jitter of pauses. Default: that of the operating system. */
   readonly random?: Random;
@@ -13,7 +13,6 @@ export interface FindServersDeps {
   readonly pool: Pick<AgentPool, 'members' | 'onChange' | 'join'>;
   /** The configured members' addresses, `host[:port]`. */
   readonly addresses: readonly string[];
-  readonly defaultPort: number;
   /** The longest pause between two attempts, ms. */
   readonly intervalMs: number;
 }
@@ -26,16 +25,15 @@ const FIRST_RETRY_MS = 1000;
  * @returns a function that stops the search
  */
 export function findServers(deps: FindServersDeps): () => void {
-  const { clock, random = systemRandom, logger, pool, addresses, defaultPort, intervalMs } = deps;
+  const { clock, random = systemRandom, logger, pool, addresses, intervalMs } = deps;
   const backoff = { firstMs: FIRST_RETRY_MS, maxMs: intervalMs };
-  const named = plainAddresses(addresses)
-    .map((address) => parseHostPortOr(address, defaultPort))
-    .map(({ host, port }) => joinHostPort(host, port));
   let timer: Timer | undefined;
   let attempts = 0;
   let isStopped = false;
   const search = async (): Promise<void> => {
     attempts += 1;
+    const named = await joinTargets(addresses, deps);
+    if (isStopped) return;
     const targets = new Set([
       ...named,
       ...pool

@@ -2,9 +2,9 @@ import type { PoolJoin } from '@lictor/api';
 import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
 import { NO_JITTER } from '../testing/random.ts';
-import { retryJoin } from './retry-join.ts';
+import { retryJoin, type RetryJoinDeps } from './retry-join.ts';
 
-function setUp(answers: readonly PoolJoin[]) {
+function setUp(answers: readonly PoolJoin[], more: Pick<RetryJoinDeps, 'discover'> = {}) {
   const asked: (readonly string[])[] = [];
   const pool = {
     join: (addresses: readonly string[]) => {
@@ -14,7 +14,11 @@ function setUp(answers: readonly PoolJoin[]) {
   };
   const [clock, logger, aborter] = [new FakeClock(), new MemoryLogger(), new AbortController()];
   const run = (addresses: readonly string[], max = 0): Promise<boolean> =>
-    retryJoin({ addresses, intervalMs: 30_000, max }, { clock, random: NO_JITTER, logger, pool, defaultPort: 8301 }, aborter.signal);
+    retryJoin(
+      { addresses, intervalMs: 30_000, max },
+      { clock, random: NO_JITTER, logger, pool, defaultPort: 8301, ...more },
+      aborter.signal,
+    );
   return { run, asked, clock, logger, aborter };
 }
 
@@ -62,6 +66,17 @@ describe('retry_join', () => {
     aborter.abort();
     expect(await joined).toBe(true);
     expect(clock.pendingTimers).toBe(0);
+  });
+
+  it('discovers addresses again for each attempt, and counts an empty result as a failure', async () => {
+    const results = [[], ['10.0.0.1'], ['10.0.0.2', '10.0.0.2:8301', '::1']];
+    const { run, asked, clock, logger } = setUp([NO_ANSWER, ONE], { discover: () => Promise.resolve(results.shift() ?? []) });
+    const joined = run(['provider=aws']);
+    await clock.advance(3000);
+    expect(await joined).toBe(true);
+    expect(asked).toEqual([['10.0.0.1:8301'], ['10.0.0.2:8301', '[::1]:8301']]);
+    expect(await run(['provider=aws'], 1)).toBe(false);
+    expect(JSON.stringify(logger.lines.at(-1))).toContain('No servers to join');
   });
 
   it('never looks up an address with a cloud provider, and never logs its credentials', async () => {

@@ -1,18 +1,17 @@
 import type { AgentPool } from '@lictor/api';
-import { backoffMs, joinHostPort, parseHostPortOr, type Random } from '@lictor/base';
+import { backoffMs, type Random } from '@lictor/base';
 import { systemRandom } from '@lictor/base/system';
 import type { JoinConfig } from '@lictor/config';
 import { plainAddresses } from '@lictor/config/internal';
 import { type Clock, type Logger, sleep } from '@lictor/protocol';
+import { joinTargets, type JoinTargetsDeps } from './join-targets.ts';
 
-export interface RetryJoinDeps {
+export interface RetryJoinDeps extends JoinTargetsDeps {
   readonly clock: Clock;
   /** The source of the jitter of pauses. Default: that of the operating system. */
   readonly random?: Random;
   readonly logger: Logger;
   readonly pool: Pick<AgentPool, 'join'>;
-  /** The port of addresses without one. */
-  readonly defaultPort: number;
 }
 
 /** The first pause, which doubles up to the interval: agents that start together find no member at first. */
@@ -23,21 +22,22 @@ const FIRST_RETRY_MS = 1000;
  * @returns false after the last attempt
  */
 export async function retryJoin({ addresses, intervalMs, max }: JoinConfig, deps: RetryJoinDeps, signal: AbortSignal): Promise<boolean> {
-  const { clock, random = systemRandom, logger, pool, defaultPort } = deps;
-  const plain = plainAddresses(addresses);
-  if (plain.length < addresses.length)
-    logger.error('addresses with a cloud provider are not supported and are ignored', { count: addresses.length - plain.length });
-  if (plain.length === 0) return true;
-  const targets = plain.map((address) => withPort(address, defaultPort));
-  logger.info('Joining cluster...', { addresses: targets.join(' ') });
+  const { clock, random = systemRandom, logger, pool, discover } = deps;
+  const usable = discover === undefined ? plainAddresses(addresses) : addresses;
+  if (usable.length < addresses.length)
+    logger.error('addresses with a cloud provider are not supported and are ignored', { count: addresses.length - usable.length });
+  if (usable.length === 0) return true;
   for (let attempt = 1; !signal.aborted; attempt++) {
-    const { joined, failures } = await pool.join(targets);
+    const targets = await joinTargets(usable, deps);
+    if (signal.aborted) break;
+    if (attempt === 1) logger.info('Joining cluster...', { addresses: targets.join(' ') });
+    const { joined, failures } = targets.length === 0 ? { joined: 0, failures: [] } : await pool.join(targets);
     // Without failures the only address was this agent's own.
-    if (joined > 0 || failures.length === 0) {
+    if (joined > 0 || (targets.length > 0 && failures.length === 0)) {
       logger.info('Join cluster completed. Synced with initial agents', { num_agents: joined });
       return true;
     }
-    const reasons = failures.map(({ address, error }) => `${address}: ${error.message}`).join('; ');
+    const reasons = failures.map(({ address, error }) => `${address}: ${error.message}`).join('; ') || 'No servers to join';
     if (max > 0 && attempt >= max) {
       logger.error('max join retry exhausted, exiting', { error: reasons });
       return false;
@@ -48,9 +48,4 @@ export async function retryJoin({ addresses, intervalMs, max }: JoinConfig, deps
     await sleep(clock, delayMs, signal).catch(() => undefined);
   }
   return true;
-}
-
-function withPort(address: string, defaultPort: number): string {
-  const { host, port } = parseHostPortOr(address, defaultPort);
-  return joinHostPort(host, port);
 }

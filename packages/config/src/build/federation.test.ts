@@ -12,6 +12,11 @@ describe('WAN federation through mesh gateways', () => {
     expect(load().gossip.federation).toEqual({ primaryGateways: ['gateway.example.com:8443'], intervalMs: 30_000 });
   });
 
+  it('keeps a discovery entry whole, which is no template', () => {
+    const entry = 'exec=docker inspect -f {{.IP}} gateway';
+    expect(load(`primary_gateways = ["${entry}"]`).gossip.federation?.primaryGateways).toContain(entry);
+  });
+
   it('only warns of gateways while it is off', () => {
     const { gossip, warnings } = load('connect { enable_mesh_gateway_wan_federation = false }');
     expect(gossip.federation).toBeUndefined();

@@ -1,7 +1,9 @@
 import { parseHostPort } from '@lictor/base';
+import { plainAddresses } from '../discovery-entry.ts';
 import type { GossipConfig, RuntimeConfig } from '../runtime-config.ts';
 import type { RawReader } from '../source/index.ts';
 import type { AddressExpander } from './expand.ts';
+import { readJoinAddresses } from './join-addresses.ts';
 
 const ENABLE = 'connect.enable_mesh_gateway_wan_federation';
 const GATEWAYS = 'primary_gateways';
@@ -10,7 +12,7 @@ const INTERVAL = 'primary_gateways_interval';
 /** @throws ConfigError */
 export function buildFederation(raw: RawReader, expander: AddressExpander): Pick<GossipConfig, 'federation'> {
   if (!raw.boolean(ENABLE)) return {};
-  const primaryGateways = raw.strings(GATEWAYS).flatMap((written) => expander.words(GATEWAYS, written));
+  const primaryGateways = readJoinAddresses(GATEWAYS, raw, expander);
   return { federation: { primaryGateways, intervalMs: raw.durationMs(INTERVAL) } };
 }
 
@@ -37,8 +39,10 @@ export function disableInvalidFederation(config: RuntimeConfig, raw: RawReader, 
     [config.gossip.wan !== null, `${requires} 'ports.serf_wan'`],
     [verifyIncoming && verifyServerHostname, `${requires} 'verify_incoming' and 'verify_server_hostname' in 'tls.internal_rpc'`],
     [!hasGateways || !isPrimary, `'${GATEWAYS}' should only be configured in a secondary datacenter`],
-    // The entry is not quoted, because that of a cloud provider may hold a secret.
-    [federation.primaryGateways.every((gateway) => parseHostPort(gateway)?.port), `each of '${GATEWAYS}' must be host:port`],
+    [
+      plainAddresses(federation.primaryGateways).every((gateway) => parseHostPort(gateway)?.port),
+      `each of '${GATEWAYS}' must be host:port`,
+    ],
     [federation.intervalMs > 0, `'${INTERVAL}' must be positive`],
   ] as const;
   const broken = rules.filter(([holds]) => !holds);

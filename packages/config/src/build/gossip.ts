@@ -1,10 +1,10 @@
 import { Secret } from '@lictor/protocol';
 import type { GossipConfig, GossipPoolConfig, RuntimeConfig } from '../runtime-config.ts';
-import { plainAddresses } from '../plain-addresses.ts';
 import { ConfigError } from '../config-error.ts';
 import type { KeyOf } from '../options/index.ts';
 import type { RawReader } from '../source/index.ts';
 import { buildFederation } from './federation.ts';
+import { readJoinAddresses, warnOfJoinAddresses } from './join-addresses.ts';
 import { isNetwork } from './network.ts';
 import type { AddressExpander } from './expand.ts';
 
@@ -17,14 +17,16 @@ const MIN_RECONNECT_MS = 8 * 3_600_000;
 
 /** @throws ConfigError */
 export function buildGossip(raw: RawReader, expander: AddressExpander, addresses: Addresses, isServer: boolean): GossipConfig {
-  const membersOf = (key: 'retry_join' | 'retry_join_wan'): readonly string[] =>
-    raw.strings(key).flatMap((written) => expander.words(key, written));
   const { bindAddress, advertiseAddress, advertiseAddressWan, ports } = addresses;
   const lan = {
     bindAddress: expander.address('serf_lan', raw.string('serf_lan')) ?? bindAddress,
     advertiseAddress,
     port: ports.serfLan,
-    join: { addresses: membersOf('retry_join'), intervalMs: raw.durationMs('retry_interval'), max: raw.integer('retry_max') },
+    join: {
+      addresses: readJoinAddresses('retry_join', raw, expander),
+      intervalMs: raw.durationMs('retry_interval'),
+      max: raw.integer('retry_max'),
+    },
     ...readPool(raw, 'lan'),
   };
   const wan = {
@@ -32,7 +34,7 @@ export function buildGossip(raw: RawReader, expander: AddressExpander, addresses
     advertiseAddress: advertiseAddressWan,
     port: ports.serfWan,
     join: {
-      addresses: membersOf('retry_join_wan'),
+      addresses: readJoinAddresses('retry_join_wan', raw, expander),
       intervalMs: raw.durationMs('retry_interval_wan'),
       max: raw.integer('retry_max_wan'),
     },
@@ -113,10 +115,7 @@ export function warnOfGossip(raw: RawReader, isServer: boolean): readonly string
   if (raw.strings('retry_join_wan').length > 0 && !(isServer && raw.integer('ports.serf_wan') > 0)) {
     warnings.push(`retry_join_wan has no effect: ${isServer ? 'ports.serf_wan is off' : 'only servers join the WAN pool'}`);
   }
-  for (const key of ['retry_join', 'retry_join_wan'] as const) {
-    if (plainAddresses(raw.strings(key)).length < raw.strings(key).length)
-      warnings.push(`${key}: this version of Lictor finds no members by a cloud provider ("provider=..."): write their addresses`);
-  }
+  warnings.push(...warnOfJoinAddresses(raw));
   for (const key of ['reconnect_timeout', 'reconnect_timeout_wan'] as const) {
     const timeoutMs = readReconnect(key, raw) ?? MIN_RECONNECT_MS;
     if (timeoutMs < MIN_RECONNECT_MS)

@@ -105,7 +105,7 @@ const ESCAPE = /\\(?:([abfnrtv\\"])|x([0-9a-fA-F]{2})|u([0-9a-fA-F]{4})|U([0-9a-
 const SIMPLE: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v', '\\': '\\', '"': '"' };
 
 /** Decodes the content of double quotes like Go's `strconv.Unquote`; undefined when it is invalid. */
-function unquote(body: string): string | undefined {
+export function unquote(body: string): string | undefined {
   if (!body.includes('\\')) return body.includes('\n') ? undefined : body;
   if (body.includes('\n') || body.replaceAll(ESCAPE, '').includes('\\')) return undefined;
   const points = [...body.matchAll(/\\U([0-9a-fA-F]{8})/g)].map((match) => Number.parseInt(match[1] ?? '', 16));

@@ -1,5 +1,6 @@
 import { joinHostPort } from '@lictor/base';
 import type { ListenAddress, RuntimeConfig } from '@lictor/config';
+import { hideDiscoverySecrets } from '@lictor/config/internal';
 import { formatDuration, Secret } from '@lictor/protocol';
 import type { BuildInfo } from '../deps.ts';
 
@@ -83,7 +84,7 @@ function network(config: RuntimeConfig): object {
     HTTPUseCache: config.http.useCache,
     RPCAdvertiseAddr: tcp(config.advertiseAddress, ports.server),
     RPCBindAddr: tcp(config.bindAddress, ports.server),
-    RetryJoinLAN: config.gossip.lan.join.addresses.map(hideJoinSecrets),
+    RetryJoinLAN: config.gossip.lan.join.addresses.map(hideDiscoverySecrets),
     SerfAdvertiseAddrLAN: tcp(config.advertiseAddress, ports.serfLan),
     SerfAdvertiseAddrWAN: tcp(config.taggedAddresses['wan'] ?? config.advertiseAddress, ports.serfWan),
     SerfBindAddrLAN: tcp(config.bindAddress, ports.serfLan),
@@ -170,11 +171,6 @@ function features(config: RuntimeConfig): object {
     },
     UIConfig: { ContentPath: config.ui.contentPath, Dir: config.ui.dir, Enabled: config.ui.enabled },
   };
-}
-
-/** Hides the credentials in an address such as `provider=aws secret_access_key=x`. `tag_key` is hidden too, as in Consul. */
-function hideJoinSecrets(address: string): string {
-  return address.replace(/(\S*(?:key|token|secret|password)[^\s=]*)=\S*/gi, `$1=${HIDDEN}`);
 }
 
 function tcp(host: string, port: number): string {

@@ -1,0 +1,35 @@
+import { messageOf, shuffled } from '@lictor/base';
+import { hideDiscoverySecrets, isDiscoveryEntry, parseDiscoveryEntry } from '@lictor/config/internal';
+import type { Clock, Logger, Random } from '@lictor/protocol';
+
+/** An agent dials all its addresses at once, and a tag may match thousands of machines. */
+export const MAX_DISCOVERED = 64;
+
+export interface DiscoverDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/**
+ * Replaces each discovery entry (`provider=...`, `exec=...`) by the addresses that it stands for now, or by a random choice of them. An entry
+ * that fails is logged and left out, so that the others still count.
+ */
+export async function discoverAddresses(addresses: readonly string[], deps: DiscoverDeps, signal: AbortSignal): Promise<readonly string[]> {
+  const found = addresses.map(async (address) => (isDiscoveryEntry(address) ? discoverEntry(address, deps, signal) : [address]));
+  return (await Promise.all(found)).flat();
+}
+
+async function discoverEntry(entry: string, { clock, random, logger }: DiscoverDeps, signal: AbortSignal): Promise<readonly string[]> {
+  const address = hideDiscoverySecrets(entry);
+  try {
+    const { discover } = await import('@lictor/cloud');
+    const found = await discover(parseDiscoveryEntry(entry), { clock, env: process.env }, signal);
+    const chosen = found.length > MAX_DISCOVERED ? shuffled(found, random).slice(0, MAX_DISCOVERED) : found;
+    logger.info('Discovered servers', { address, servers: chosen.join(' ') });
+    return chosen;
+  } catch (error) {
+    if (!signal.aborted) logger.error('Cannot discover address', { address, error: messageOf(error) });
+    return [];
+  }
+}

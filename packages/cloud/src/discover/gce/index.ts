@@ -1,0 +1,46 @@
+import { schema } from '@lictor/protocol';
+import { parseEndpoint } from '../../http.ts';
+import { during } from '../during.ts';
+import { fields, requestJson, requestText } from '../json.ts';
+import { readPages } from '../pages.ts';
+import type { Search } from '../search.ts';
+import { urlBelow } from '../url.ts';
+import { logInToGoogle } from './credentials.ts';
+import { metadataRequest } from './metadata.ts';
+
+/** A project has more than a hundred zones, and each takes a request. */
+const ZONES_AT_ONCE = 8;
+
+const { list, string } = schema;
+const zone = fields({ name: string() });
+const instance = fields({ tags: fields({ items: list(string()) }), networkInterfaces: list(fields({ networkIP: string() })) });
+
+/** Finds the instances of Compute Engine that have a network tag, and returns the private address of each one's first interface. */
+export async function discoverGce(search: Search): Promise<readonly string[]> {
+  const { args, signal } = search;
+  const { zone_pattern: pattern, tag_value: tag = '' } = args;
+  const api = parseEndpoint(args['endpoint'] || 'compute.googleapis.com', 'endpoint');
+  const project =
+    args['project_name'] || (await during('cannot find the project', requestText(metadataRequest(search, 'project', 'project-id'))));
+  const headers = { authorization: await during('cannot log in', logInToGoogle(search)) };
+  const listAll = <Item>(name: string, item: schema.Schema<Item>, path: readonly string[], query: Record<string, string | undefined>) =>
+    readPages(name, async (pageToken) => {
+      const url = urlBelow(api, ['compute', 'v1', 'projects', project, ...path], { ...query, pageToken });
+      const page = await requestJson(fields({ items: list(item), nextPageToken: string() }), { url, headers, signal });
+      return { items: page.items, next: page.nextPageToken };
+    });
+
+  const zones = await listAll('compute.zones.list', zone, ['zones'], { filter: pattern && `name eq ${pattern}` });
+  const addresses: string[] = [];
+  // Whole instances would make a page a hundred times as large.
+  const query = { fields: 'nextPageToken,items(tags/items,networkInterfaces/networkIP)' };
+  while (zones.length > 0) {
+    const lists = zones
+      .splice(0, ZONES_AT_ONCE)
+      .map(({ name }) => listAll('compute.instances.list', instance, ['zones', name, 'instances'], query));
+    for (const { tags, networkInterfaces } of (await Promise.all(lists)).flat()) {
+      if (tags.items.includes(tag)) addresses.push(networkInterfaces[0]?.networkIP ?? '');
+    }
+  }
+  return addresses;
+}
