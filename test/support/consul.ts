@@ -12,20 +12,30 @@ export class ConsulAgent {
   readonly address: string;
   readonly #process: TestProcess;
 
-  private constructor(program: string, ports: readonly number[], sidecarPorts: PortRange) {
+  private constructor(program: string, ports: readonly number[], sidecarPorts: PortRange, more: readonly string[]) {
     const flags = PORT_FLAGS.map((name, position) => `-${name}-port=${ports[position] ?? 0}`);
     this.address = `127.0.0.1:${ports[0] ?? 0}`;
     this.#process = new TestProcess(
       program,
-      ['agent', '-dev', '-bind=127.0.0.1', '-node=real', '-log-level=err', sidecarPortsFlag(sidecarPorts), ...flags],
+      [
+        'agent',
+        '-dev',
+        '-bind=127.0.0.1',
+        '-node=real',
+        '-log-level=err',
+        '-hcl=disable_update_check = true',
+        sidecarPortsFlag(sidecarPorts),
+        ...flags,
+        ...more,
+      ],
       {
         cwd: this.folder,
       },
     );
   }
 
-  static async start(program: string): Promise<ConsulAgent> {
-    const agent = new ConsulAgent(program, await freePorts(PORT_FLAGS.length), await freePortRange());
+  static async start(program: string, ...flags: readonly string[]): Promise<ConsulAgent> {
+    const agent = new ConsulAgent(program, await freePorts(PORT_FLAGS.length), await freePortRange(), flags);
     await until(async () => {
       const answer = await fetch(`http://${agent.address}/v1/connect/ca/roots`).then(
         (response) => response.text(),

@@ -57,6 +57,8 @@ export {
   type JwtProvider,
   jwtProviderSchema,
   mergeServiceConfig,
+  adoptConfigEntry,
+  configEntryTypeOf,
   type Mesh,
   meshSchema,
   parseWrittenConfigEntry,

@@ -16,7 +16,7 @@ export { colonHex } from './hex.ts';
 export { keyIdOfSpki, keyInfo, publicKeyOf } from './keys/index.ts';
 export { type JwtKey, readKeySet } from './keys/key-set.ts';
 export { decodePem, encodePem, splitPemBundle } from './pem/index.ts';
-export { BUILTIN_PROVIDER, COMMON_CA_CONFIG_KEYS, parseBuiltinCaConfig } from './provider/index.ts';
+export { BUILTIN_PROVIDER, builtinRecordIdOf, COMMON_CA_CONFIG_KEYS, parseBuiltinCaConfig } from './provider/index.ts';
 export { decodeCaConfig } from './provider/config.ts';
 export { lazyCaProvider } from './provider/lazy.ts';
 export { DEFAULT_PARTITION, maybeParseSpiffeId, sameSpiffeId, trustDomainOf } from './spiffe/index.ts';

@@ -1,6 +1,8 @@
 export { type AclRequirement, type ConfigEntryAcl, configEntryAcl, isAuthorised } from './acl.ts';
 export {
+  adoptConfigEntry,
   type ConfigEntrySource,
+  configEntryTypeOf,
   checkConfigEntryKind,
   encodeConfigEntry,
   isReadableConfigEntry,

@@ -17,6 +17,10 @@ export interface KindRules<T> {
 export interface KindDefinition {
   readonly kind: ConfigEntryKind;
   readonly fixedName?: string;
+  /** What the kind's schema decodes to. */
+  readonly type: schema.SchemaType;
+  /** Converts a value of `type` to the stored form, without normalising or validating it. */
+  store(entry: unknown): Readonly<Record<string, unknown>>;
   /**
    * Decodes, normalises and validates.
    * @throws DecodeError when `decodeWith` does; LictorError `rejected`
@@ -29,16 +33,19 @@ export interface KindDefinition {
 export function defineKind<T>(rules: KindRules<T>): KindDefinition {
   const encode = schema.encoder(rules.schema);
   const type = schema.typeOf(rules.schema);
+  const store = (entry: unknown): Record<string, unknown> =>
+    encode(withoutEmptyBlocks(type, entry, ({ isToggle = false }) => isToggle) as schema.Immutable<T>) as Record<string, unknown>;
   return {
     kind: rules.kind,
+    type,
+    store,
     ...(rules.fixedName !== undefined && { fixedName: rules.fixedName }),
     read: (decodeWith) => void decodeWith(rules.schema),
     parse: (decodeWith) => {
       const entry = decodeWith(rules.schema);
       rules.normalise?.(entry);
       rules.validate(withoutEmptyBlocks(type, entry, () => true));
-      const stored = withoutEmptyBlocks(type, entry, ({ isToggle = false }) => isToggle);
-      return encode(stored as schema.Immutable<T>) as Record<string, unknown>;
+      return store(entry);
     },
   };
 }

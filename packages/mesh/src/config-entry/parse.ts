@@ -14,6 +14,7 @@ import { closestTo, joinInputErrors, locateFaults, withHint } from '@lictor/prot
 import { contentHash } from '../content-hash.ts';
 import { joinProblems, quote, rejected } from '../problems.ts';
 import { isAbsentMember } from './empty-values.ts';
+import type { KindDefinition } from './kind.ts';
 import { KINDS } from './kinds/index.ts';
 
 /** Fields that clients send back after a read. They are ignored and computed again. */
@@ -64,11 +65,32 @@ function readNamedField(message: string): readonly string[] {
 }
 
 function parseEntry(input: Readonly<Record<string, unknown>>, options: DecodeOptions): ConfigEntry {
-  const kind = readKind(input);
+  const definition = definitionOf(readKind(input));
+  return toEntry(
+    definition,
+    definition.parse((as) => decodeStrictly(as, input, options)),
+  );
+}
+
+/** Describes the fields of a kind. @throws LictorError for an unknown kind */
+export function configEntryTypeOf(kind: string): schema.SchemaType {
+  return definitionOf(kind).type;
+}
+
+/** Converts a value of `configEntryTypeOf(kind)` to the stored form. It is for entries that Consul has accepted, so no rule is checked. */
+export function adoptConfigEntry(kind: string, fields: unknown): ConfigEntry {
+  const definition = definitionOf(kind);
+  return toEntry(definition, definition.store(fields));
+}
+
+function definitionOf(kind: string): KindDefinition {
   if (kind === 'sameness-group') throw rejected('sameness-groups are an enterprise-only feature');
   const definition = KINDS.get(kind);
   if (definition === undefined) throw new LictorError('invalid-argument', `invalid config entry kind: ${kind}`);
-  const fields = definition.parse((as) => decodeStrictly(as, input, options));
+  return definition;
+}
+
+function toEntry(definition: KindDefinition, fields: Readonly<Record<string, unknown>>): ConfigEntry {
   const content: Record<string, unknown> = { ...fields, Kind: definition.kind };
   for (const field of DERIVED_FIELDS) delete content[field];
   const name = definition.fixedName ?? (typeof content.Name === 'string' ? content.Name : '');

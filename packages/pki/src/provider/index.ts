@@ -1,5 +1,5 @@
 export { type BuiltinCaConfig, parseBuiltinCaConfig } from './builtin/config.ts';
-export { BUILTIN_PROVIDER, type BuiltinCaDependencies, BuiltinCaProvider } from './builtin/provider.ts';
+export { BUILTIN_PROVIDER, type BuiltinCaDependencies, BuiltinCaProvider, builtinRecordIdOf } from './builtin/provider.ts';
 export type { BuiltinCaRecord, BuiltinCaStore } from './builtin/store.ts';
 export { COMMON_CA_CONFIG_KEYS, type CommonCaConfig, parseCommonCaConfig, type RawCaConfig } from './config.ts';
 export {

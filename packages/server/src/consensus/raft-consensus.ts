@@ -25,6 +25,7 @@ import { isSoleVoter } from '@lictor/raft/internal';
 import { encodeCommand } from '../fsm/codec.ts';
 import { featureLevelOf } from '../fsm/features.ts';
 import type { Fsm } from '../fsm/fsm.ts';
+import type { DecodedSnapshot } from '../fsm/snapshot/index.ts';
 import type { Command } from '../fsm/types.ts';
 import type { Applied, Consensus } from './types.ts';
 import { fromRaft, noLeader, translateErrors } from './errors.ts';
@@ -263,8 +264,8 @@ export class RaftConsensus implements Consensus {
     return this.#leadership.onLeaderChange(listener);
   }
 
-  restore(state: Uint8Array): Promise<number> {
-    return restoreThroughLog(state, { ...this.#deps, machine: this.#machine, propose: (command) => this.propose(command) });
+  restore(state: Uint8Array, decoded?: DecodedSnapshot): Promise<number> {
+    return restoreThroughLog(state, { ...this.#deps, machine: this.#machine, propose: (command) => this.propose(command) }, decoded);
   }
 
   setServer(id: string, address: string, votes: boolean): Promise<void> {

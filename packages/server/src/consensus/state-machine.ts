@@ -2,6 +2,7 @@ import { SliceQueue } from '@lictor/base/system';
 import { type Clock, LictorError } from '@lictor/protocol';
 import type { Entry, StateMachine } from '@lictor/raft';
 import { decodeCommand, encodeCommand } from '../fsm/codec.ts';
+import { BOOTSTRAP_KEY } from '../fsm/commands/acl.ts';
 import { checksumOfChunks, collectChunks, RESTORE_ABANDON, RESTORE_COMMIT, type RestoreCommitBody } from '../fsm/commands/restore.ts';
 import type { Fsm, Outcome } from '../fsm/fsm.ts';
 import { FEATURE_LEVEL, featureLevelOf, hasFeature } from '../fsm/features.ts';
@@ -144,11 +145,14 @@ export class RaftStateMachine implements StateMachine {
 
 /**
  * Returns the restored tables with this cluster's own system metadata. The feature level of the cluster that made the backup does not apply
- * to these servers.
+ * to these servers. Only the bootstrap of the ACL system comes with the tokens, because otherwise anybody could repeat it.
  */
 function withOwnMetadata(restored: ReadonlyMap<string, TableState>, store: StateStore): ReadonlyMap<string, TableState> {
   const tables = new Map(restored);
-  tables.set(systemMetadataTable.name, cloneTableState(store.table(systemMetadataTable)));
+  const metadata = cloneTableState(store.table(systemMetadataTable));
+  const bootstrap = restored.get(systemMetadataTable.name)?.rows.get(BOOTSTRAP_KEY);
+  if (bootstrap !== undefined && hasFeature(store.reader(), 'consul-archives')) metadata.rows.set(BOOTSTRAP_KEY, bootstrap);
+  tables.set(systemMetadataTable.name, metadata);
   return tables;
 }
 

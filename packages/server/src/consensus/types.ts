@@ -1,5 +1,6 @@
 import type { RaftStats } from '@lictor/protocol';
 import type { RaftConfiguration } from '@lictor/protocol/internal';
+import type { DecodedSnapshot } from '../fsm/snapshot/index.ts';
 import type { Command } from '../fsm/types.ts';
 
 /** The outcome of a proposal: the index at which it was applied, and the handler's result. */
@@ -48,8 +49,12 @@ export interface Consensus {
   onLeadershipChange(listener: (isLeader: boolean) => void): () => void;
   /** Calls the listener when the leader has changed or was lost. Returns a function that unsubscribes. */
   onLeaderChange(listener: () => void): () => void;
-  /** Replaces the whole state through the log. `state` has the FSM's snapshot encoding. @returns The index of the restored state. */
-  restore(state: Uint8Array): Promise<number>;
+  /**
+   * Replaces the whole state through the log. `state` has the FSM's snapshot encoding.
+   * @param decoded What `state` decodes to, if the caller has encoded it itself
+   * @returns The index of the restored state.
+   */
+  restore(state: Uint8Array, decoded?: DecodedSnapshot): Promise<number>;
   /** Adds a server, or changes its address or whether it votes. @throws LictorError */
   setServer(id: string, address: string, isVoter: boolean): Promise<void>;
   /** Removes a server from the membership. @throws LictorError `rejected` when the remaining servers could not elect a leader */

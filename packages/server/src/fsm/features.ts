@@ -34,6 +34,8 @@ const FEATURES = {
   'roots-outlive-leaves': 4,
   /** The leader records the outcome of each scheduled snapshot. */
   'snapshot-schedule': 4,
+  /** A restored state may come from Consul, and then says whether its ACL system was bootstrapped. */
+  'consul-archives': 4,
 } as const;
 
 /** The highest feature level that this version knows. The first release knows none and has level 0. */

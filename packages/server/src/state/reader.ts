@@ -37,7 +37,7 @@ export class TableReader implements StateReader {
     const state = this.source.table(table);
     const row = state.rows.get(key) as Row | undefined;
     this.#rows++;
-    this.#note(row === undefined ? state.index : row.ModifyIndex);
+    this.#note(state, row === undefined ? state.index : row.ModifyIndex);
     if (this.#track) addName((this.#keys ??= new Map()), state.name, key);
     return row;
   }
@@ -61,7 +61,7 @@ export class TableReader implements StateReader {
       if (removedAt > highest && isVisible?.(key) !== false) highest = removedAt;
     });
     this.#rows += rows.length;
-    this.#note(highest === 0 && isVisible === undefined ? state.index : highest);
+    this.#note(state, highest === 0 && isVisible === undefined ? state.index : highest);
     if (this.#track && prefix === '') (this.#tables ??= new Set()).add(state.name);
     else if (this.#track) addName((this.#prefixes ??= new Map()), state.name, prefix);
     return rows;
@@ -71,7 +71,7 @@ export class TableReader implements StateReader {
     const state = this.source.table(table);
     const secondary = indexNamed(state, index);
     const bucket = secondary.buckets.get(value);
-    this.#note(bucket === undefined ? secondary.extinction : bucket.index);
+    this.#note(state, bucket === undefined ? secondary.extinction : bucket.index);
     if (this.#track) addName((this.#values ??= new Map()), secondary.group, value);
     const rows: Row[] = [];
     if (bucket !== undefined) secondary.entries.forEach(entryPrefix(value), (row) => rows.push(row as Row));
@@ -112,12 +112,12 @@ export class TableReader implements StateReader {
     this.#prefixes = undefined;
   }
 
-  #note(index: number): void {
-    if (index > this.#index) this.#index = index;
+  #note({ floor }: TableState, index: number): void {
+    this.#index = Math.max(this.#index, index, floor);
   }
 
   #noteTable(state: TableState): void {
-    this.#note(state.index);
+    this.#note(state, state.index);
     if (this.#track) (this.#tables ??= new Set()).add(state.name);
   }
 }

@@ -16,9 +16,9 @@ export class TableLoader {
   readonly #indexes: readonly IndexLoader[];
 
   /** @param extinctions The `extinction` of each secondary index, by name */
-  constructor(table: Table<never>, index: number, extinctions: Readonly<Record<string, number>>) {
+  constructor(table: Table<never>, index: number, extinctions: Readonly<Record<string, number>>, floor = 0) {
     this.#table = table;
-    this.#state = { ...createTableState(table), index };
+    this.#state = { ...createTableState(table), index, floor };
     for (const each of this.#state.indexes) each.extinction = extinctions[each.name] ?? 0;
     this.#rows = new OrderedMapLoader(this.#state.rows);
     this.#tombstones = new OrderedMapLoader(this.#state.tombstones);

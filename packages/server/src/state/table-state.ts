@@ -29,6 +29,7 @@ export interface IndexState {
  *
  * 1. `index` is the highest log index at which a row was written or removed.
  * 2. `tombstones` maps removed keys to the index of their removal, until they are reaped; a key is never in both maps.
+ * 3. No read of the table has an index below `floor`. It is 0 unless the rows were imported from Consul, whose answers had higher indexes.
  */
 export interface TableState {
   readonly name: string;
@@ -36,6 +37,7 @@ export interface TableState {
   readonly tombstones: OrderedMap<number>;
   readonly indexes: readonly IndexState[];
   index: number;
+  readonly floor: number;
 }
 
 export function createTableState(table: Table<never>): TableState {
@@ -49,7 +51,7 @@ export function createTableState(table: Table<never>): TableState {
       extinction: 0,
     }),
   );
-  return { name: table.name, rows: new OrderedMap<RaftIndex>(), tombstones: new OrderedMap<number>(), indexes, index: 0 };
+  return { name: table.name, rows: new OrderedMap<RaftIndex>(), tombstones: new OrderedMap<number>(), indexes, index: 0, floor: 0 };
 }
 
 /** Copies in O(1): both states share tree nodes until one of them is written. */
@@ -60,6 +62,7 @@ export function cloneTableState(state: TableState): TableState {
     tombstones: state.tombstones.clone(),
     indexes: state.indexes.map((index) => ({ ...index, entries: index.entries.clone(), buckets: index.buckets.clone() })),
     index: state.index,
+    floor: state.floor,
   };
 }
 

@@ -4,7 +4,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { CommandFailure, defineCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { booleanFlag, integerFlag, stringFlag } from '../../framework/flag-types.ts';
-import { type Io, print, printError } from '../../framework/io.ts';
+import { print } from '../../framework/io.ts';
 import { loadSnapshot } from '../../snapshot/load.ts';
 import { type KeyBreakdown, readStatistics, type SnapshotStatistics, type TypeStatistics } from '../../snapshot/statistics.ts';
 import { tabulate } from '../../text/columns.ts';
@@ -44,7 +44,7 @@ Usage: {program} snapshot inspect [options] FILE
     const file = fileArgument(args);
     const path = resolve(io.cwd, file);
     const breakdown = flags.kvdetails ? { depth: flags.kvdepth, prefix: flags.kvfilter } : undefined;
-    const inspection = await inspect(path, file, breakdown, io);
+    const inspection = await inspect(path, file, breakdown);
     if (flags.format !== 'pretty' && flags.format !== 'json') {
       throw new CommandFailure(`Error outputting enhanced snapshot data: Unknown format: ${flags.format}`);
     }
@@ -53,11 +53,10 @@ Usage: {program} snapshot inspect [options] FILE
   },
 });
 
-async function inspect(path: string, file: string, breakdown: KeyBreakdown | undefined, io: Io): Promise<Inspection> {
+async function inspect(path: string, file: string, breakdown: KeyBreakdown | undefined): Promise<Inspection> {
   if (basename(path).toLowerCase() === 'state.bin') return inspectRaw(path, breakdown);
-  const { meta, state, isConsul } = await loadSnapshot(path, file);
+  const { meta, state } = await loadSnapshot(path, file);
   const statistics = await withErrorPrefix('Error reading snapshot', () => readStatistics(slicesOf(state), breakdown));
-  if (isConsul) printError(io, 'This snapshot comes from Consul. Lictor can show its contents but cannot restore it.');
   return { meta: shownMeta(meta), statistics };
 }
 

@@ -181,6 +181,11 @@ export class BuiltinCaProvider implements CaProvider {
   }
 }
 
+/** The id under which the provider looks for its key and root with this configuration and state. @throws PkiError invalid-config */
+export function builtinRecordIdOf(config: CaProviderOptions['config'], state: CaProviderState | null): string {
+  return recordIdOf(parseBuiltinCaConfig(config), generationOf(state));
+}
+
 /**
  * The id of the record for a configuration. Settings that require a new root change it. For generation 0 it equals Consul's digest, so that
  * imported state is found.

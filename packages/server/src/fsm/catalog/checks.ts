@@ -79,7 +79,7 @@ function leaveGroup(txn: StateTxn, check: HealthCheck): void {
   txn.put(checkGroupsTable, makeCheckGroup(group.Node, group.ServiceID, checkIds));
 }
 
-function byKeyOrder(left: string, right: string): number {
+export function byKeyOrder(left: string, right: string): number {
   const a = rowKey(left);
   const b = rowKey(right);
   if (a === b) return 0;

@@ -34,7 +34,8 @@ export function ensureService(txn: StateTxn, nodeName: string, service: ServiceF
   return written;
 }
 
-function withVirtualIp(txn: StateTxn, service: ServiceFields): ServiceFields | CommandFailure {
+/** Adds the virtual IP of its service to an instance in the mesh, and assigns one if the service has none. */
+export function withVirtualIp(txn: StateTxn, service: ServiceFields): ServiceFields | CommandFailure {
   const name = meshServiceOf({ ...service, Proxy: service.Proxy ?? NO_PROXY });
   if (name === '') return service;
   const address = assignVirtualIp(txn, name);

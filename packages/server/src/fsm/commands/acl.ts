@@ -2,7 +2,7 @@ import { type AclLink, type AclPolicy, type AclRole, type AclToken, schema } fro
 import { aclPolicy, aclRole, aclToken } from '@lictor/protocol/internal';
 import { aclAuthMethodsTable, aclPoliciesTable, aclRolesTable, aclTokensTable, HIDDEN_SECRET } from '../../state/tables/acl.ts';
 import { rowKey } from '../../state/tables/keys.ts';
-import { systemMetadataTable } from '../../state/tables/system.ts';
+import { type SystemMetadata, systemMetadataTable } from '../../state/tables/system.ts';
 import type { StateReader, StateTxn, Table } from '../../state/types.ts';
 import { CommandFailure, type CommandHandlers } from '../types.ts';
 import { removeLearning } from './acl-learning.ts';
@@ -19,7 +19,7 @@ export const ACL_POLICY_DELETE = 'acl.policy.delete';
 export const ACL_ROLE_SET = 'acl.role.set';
 export const ACL_ROLE_DELETE = 'acl.role.delete';
 
-const BOOTSTRAP_KEY = 'acl-bootstrap';
+export const BOOTSTRAP_KEY = 'acl-bootstrap';
 
 export interface AclSetBody<Row> {
   readonly row: Row;
@@ -57,6 +57,10 @@ export function bootstrapIndexOf(reader: StateReader): number {
   return reader.peek(systemMetadataTable, BOOTSTRAP_KEY)?.ModifyIndex ?? 0;
 }
 
+export function bootstrapRow(accessorId: string, index: number): SystemMetadata {
+  return { Key: BOOTSTRAP_KEY, Value: accessorId, CreateIndex: index, ModifyIndex: index };
+}
+
 /** Whether a token has this id as its AccessorID or SecretID. Both count, because accessors are public and so no secret may equal one. */
 export function isTokenIdInUse(reader: StateReader, id: string): boolean {
   return reader.peek(aclTokensTable, rowKey(id)) !== undefined || [...reader.find(aclTokensTable, 'secret', id)].length > 0;
@@ -80,7 +84,7 @@ export function removeToken(txn: StateTxn, accessorId: string): boolean {
 /** Returns null when another bootstrap came first. */
 function bootstrap(txn: StateTxn, { row, resetIndex }: AclBootstrapBody): AclToken | null | CommandFailure {
   if (bootstrapIndexOf(txn) !== resetIndex) return null;
-  txn.put(systemMetadataTable, { Key: BOOTSTRAP_KEY, Value: row.AccessorID, CreateIndex: 0, ModifyIndex: 0 });
+  txn.put(systemMetadataTable, bootstrapRow(row.AccessorID, txn.index));
   return setToken(txn, { row, isUpdate: false });
 }
 

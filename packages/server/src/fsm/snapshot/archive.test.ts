@@ -86,7 +86,7 @@ describe('checkSnapshot', () => {
   });
 
   it('recognises a state of Consul, which is not damaged', async () => {
-    const consul = Buffer.concat([encodeMsgpack({ LastIndex: 7 }), Buffer.of(2), encodeMsgpack({ Key: 'a' })]);
+    const consul = Buffer.concat([Buffer.from('\x81\xa9LastIndex\x07', 'latin1'), Buffer.of(2), encodeMsgpack({ Key: 'a' })]);
     expect(await checkSnapshot(await archiveOfState(consul), clock)).toMatchObject({ isConsul: true });
   });
 });

@@ -1,4 +1,4 @@
-import { isObject, messageOf, type Steps } from '@lictor/base';
+import { messageOf, type Steps } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import { type Clock, LictorError } from '@lictor/protocol';
 import type { RaftConfiguration } from '@lictor/protocol/internal';
@@ -7,8 +7,6 @@ import { createHash, type Hash } from 'node:crypto';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import { extract, pack } from 'tar-stream';
-import { decodeMsgpack } from '../../msgpack/codec.ts';
-import { measureMsgpack } from '../../msgpack/measure.ts';
 import { ALL_TABLES } from '../../state/tables/index.ts';
 
 /** The metadata of an archive, with the names that `consul snapshot inspect` reads. */
@@ -33,7 +31,11 @@ export interface SnapshotContent {
 interface UnpackedFile {
   readonly bytes: Buffer;
   readonly sha256: string;
+  readonly isConsul: boolean;
 }
+
+/** Takes the pieces of a state in order. */
+export type StateSink = (piece: Uint8Array) => Steps;
 
 const META = 'meta.json';
 const STATE = 'state.bin';
@@ -46,6 +48,10 @@ const MAX_STATE_BYTES = 1024 ** 3;
  */
 const UNCHECKED_STATE_BYTES = 32 * 1024 ** 2;
 const MAX_INFLATION = 100;
+/** Consul repeats the whole node in the record of each instance and check, so its state is longer and inflates more. */
+const CONSUL_ALLOWANCE = 4;
+/** Both formats begin with a map. Consul's has only `LastIndex`. */
+const CONSUL_HEADER = Buffer.from('\x81\xa9LastIndex', 'latin1');
 const MAX_SMALL_BYTES = 1024 ** 2;
 const GZIP_HEADER_BYTES = 10;
 const HASH_STEP_BYTES = 512 * 1024;
@@ -53,7 +59,7 @@ const HASH_STEP_BYTES = 512 * 1024;
 const ZLIB_PIECE_BYTES = 512 * 1024;
 
 export interface CheckedSnapshot extends SnapshotContent {
-  /** The archive is valid, but its state is in Consul's format, which cannot be restored. */
+  /** The state is in Consul's format. Its records have not been checked. */
   readonly isConsul: boolean;
 }
 
@@ -106,7 +112,7 @@ async function* hashed(parts: readonly Uint8Array[], hash: Hash, slices: SliceQu
   }
 }
 
-function* joinInSteps(parts: readonly Uint8Array[]): Steps<Buffer> {
+export function* joinInSteps(parts: readonly Uint8Array[]): Steps<Buffer> {
   const joined = Buffer.allocUnsafe(sizeOf(parts));
   let end = 0;
   for (const part of parts) {
@@ -123,14 +129,16 @@ export function sizeOf(parts: readonly Uint8Array[]): number {
 
 /**
  * Unpacks an archive and verifies every checksum in it.
+ * @param consulSink Gets a state of Consul while it is unpacked, which is before it is verified. The result's state is then empty.
  * @throws LictorError `rejected` with Consul's message
  */
-export async function readArchive(archive: Uint8Array, clock: Clock): Promise<SnapshotContent> {
+export async function readArchive(archive: Uint8Array, clock: Clock, consulSink?: StateSink): Promise<CheckedSnapshot> {
   assertGzip(archive);
-  const files = await unpack(archive, new SliceQueue(clock));
+  const files = await unpack(archive, new SliceQueue(clock), consulSink);
   verify(files);
   const meta = readMeta(files.get(META)?.bytes.toString() ?? '');
-  return { meta, state: files.get(STATE)?.bytes ?? new Uint8Array(0) };
+  const { bytes: state = new Uint8Array(0), isConsul = false } = files.get(STATE) ?? {};
+  return { meta, state, isConsul };
 }
 
 /** Checks the gzip header. The messages are those of Go's gzip reader, which Consul shows. */
@@ -142,7 +150,7 @@ function assertGzip(archive: Uint8Array): void {
   throw rejected(`failed to decompress snapshot: ${reason}`);
 }
 
-async function unpack(archive: Uint8Array, slices: SliceQueue): Promise<Map<string, UnpackedFile>> {
+async function unpack(archive: Uint8Array, slices: SliceQueue, consulSink: StateSink | undefined): Promise<Map<string, UnpackedFile>> {
   const files = new Map<string, UnpackedFile>();
   let isTar = false;
   const maxStateBytes = Math.min(MAX_STATE_BYTES, Math.max(UNCHECKED_STATE_BYTES, archive.length * MAX_INFLATION));
@@ -153,8 +161,8 @@ async function unpack(archive: Uint8Array, slices: SliceQueue): Promise<Map<stri
       const { name, size } = entry.header;
       if (name !== META && name !== STATE && name !== SUMS) throw new Error(`unexpected file ${JSON.stringify(name)} in snapshot`);
       if (files.has(name)) throw new Error(`file ${JSON.stringify(name)} twice in snapshot`);
-      if (size > (name === STATE ? maxStateBytes : MAX_SMALL_BYTES)) throw new Error(`file ${JSON.stringify(name)} is too large`);
-      files.set(name, await readFile(entry as AsyncIterable<Buffer>, size, slices));
+      const file = { name, size, maxBytes: name === STATE ? maxStateBytes : MAX_SMALL_BYTES };
+      files.set(name, await readFile(entry as AsyncIterable<Buffer>, file, slices, consulSink));
     }
   })();
   const gunzip = createGunzip({ chunkSize: ZLIB_PIECE_BYTES });
@@ -170,16 +178,27 @@ async function unpack(archive: Uint8Array, slices: SliceQueue): Promise<Map<stri
 }
 
 /** Copies and hashes each part as it arrives, while zlib's thread inflates the next. */
-async function readFile(parts: AsyncIterable<Buffer>, size: number, slices: SliceQueue): Promise<UnpackedFile> {
-  const bytes = Buffer.allocUnsafe(size);
+async function readFile(
+  parts: AsyncIterable<Buffer>,
+  { name, size, maxBytes }: { readonly name: string; readonly size: number; readonly maxBytes: number },
+  slices: SliceQueue,
+  consulSink: StateSink | undefined,
+): Promise<UnpackedFile> {
+  let bytes: Buffer | undefined;
+  let isConsul = false;
   const hash = createHash('sha256');
   let end = 0;
   for await (const part of parts) {
-    bytes.set(part, end);
+    if (end === 0) {
+      isConsul = name === STATE && isConsulState(part);
+      if (size > maxBytes * (isConsul ? CONSUL_ALLOWANCE : 1)) throw new Error(`file ${JSON.stringify(name)} is too large`);
+    }
+    if (isConsul && consulSink !== undefined) await slices.runNow(consulSink(part));
+    else (bytes ??= Buffer.allocUnsafe(size)).set(part, end);
     end += part.length;
     await slices.runNow(hashInSteps(part, hash));
   }
-  return { bytes: bytes.subarray(0, end), sha256: hash.digest('hex') };
+  return { bytes: bytes?.subarray(0, end) ?? Buffer.alloc(0), sha256: hash.digest('hex'), isConsul };
 }
 
 /** Translates an error of zlib or tar-stream to the message that Go, and so Consul, has for it. */
@@ -237,15 +256,11 @@ function rejected(message: string, cause?: unknown): LictorError {
  */
 export async function checkSnapshot(archive: Uint8Array, clock: Clock): Promise<CheckedSnapshot> {
   const content = await readArchive(archive, clock);
-  const isConsul = isConsulState(content.state);
-  if (!isConsul) await new SliceQueue(clock).runNow(decodeSnapshot(content.state, ALL_TABLES));
-  return { ...content, isConsul };
+  if (!content.isConsul) await new SliceQueue(clock).runNow(decodeSnapshot(content.state, ALL_TABLES));
+  return content;
 }
 
-/** Whether Consul wrote the state. Both formats begin with a map that has `LastIndex`, and only Lictor's also has `Format`. */
-function isConsulState(state: Uint8Array): boolean {
-  const end = measureMsgpack(state, 0);
-  if (typeof end === 'string') return false;
-  const header = decodeMsgpack(state.subarray(0, end));
-  return isObject(header) && 'LastIndex' in header && !('Format' in header);
+/** Whether Consul wrote the state that begins with these bytes. */
+export function isConsulState(start: Uint8Array): boolean {
+  return CONSUL_HEADER.equals(start.subarray(0, CONSUL_HEADER.length));
 }

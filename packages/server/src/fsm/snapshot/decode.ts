@@ -10,6 +10,7 @@ import { isConfigEntry } from '../config-entries/guards.ts';
 import {
   type BucketsRecord,
   endRecord,
+  MAX_RECORD_BYTES,
   RECORD_TYPES,
   SNAPSHOT_FORMAT,
   SNAPSHOT_VERSION,
@@ -26,8 +27,6 @@ export interface DecodedSnapshot {
 /** The number of bytes that one step decodes, which takes about a millisecond. */
 const STEP_BYTES = 64 * 1024;
 const END_BYTES = encodeEnd(0).length;
-/** Larger than any valid row. Without this limit, a forged length could make the decoder buffer the whole input. */
-const MAX_RECORD_BYTES = 8 * 1024 * 1024;
 const NOTHING = Buffer.alloc(0);
 
 /** Decodes the output of `encodeSnapshot` from pieces of any size. Besides the tables, it buffers at most one record and one piece. */
@@ -149,7 +148,7 @@ function beginTable(record: Omit<TableRecord, 'Record'>, known: ReadonlyMap<stri
   const table = known.get(record.Table);
   if (table === undefined) throw damaged(`table ${JSON.stringify(record.Table)} is not known to this version`);
   const { name } = table;
-  const loader = new TableLoader(table, record.Index, record.Extinctions);
+  const loader = new TableLoader(table, record.Index, record.Extinctions, record.Floor);
   return { name, loader, rowType: RECORD_TYPES.row(name), isRow: guardRowsOf(table) };
 }
 
@@ -175,7 +174,7 @@ function damaged(why: string): LictorError {
   return new LictorError('rejected', `failed to restore snapshot: ${why}`);
 }
 
-const { guard, integer, list, object, record: recordOf, string, unknown } = schema;
+const { guard, integer, list, object, optional, record: recordOf, string, unknown } = schema;
 
 /**
  * Checks the types of a snapshot's rows before they become state. Readers and leader tasks rely on these types, and a state that makes them
@@ -189,7 +188,7 @@ export function guardRowsOf(table: Table<never>): (row: unknown) => boolean {
 }
 
 const isTableRecord: (value: unknown) => value is Omit<TableRecord, 'Record'> = guard(
-  object({ Table: string(), Index: integer(), Extinctions: recordOf(integer()) }),
+  object({ Table: string(), Index: integer(), Extinctions: recordOf(integer()), Floor: optional(integer()) }),
 );
 
 const isTombstoneRecord: (value: unknown) => value is TombstoneRecord = guard(object({ Tombstone: string(), Index: integer() }));

@@ -22,7 +22,7 @@ const ENTRIES_PER_PAUSE = 2048;
  * Encodes the state in slices. Equal states give equal bytes on every server. An empty slice is only an opportunity for the caller to let
  * the event loop run.
  */
-export function* encodeSnapshot(snapshot: StateSnapshot): Generator<Uint8Array, void, undefined> {
+export function* encodeSnapshot(snapshot: Pick<StateSnapshot, 'appliedIndex' | 'tables'>): Generator<Uint8Array, void, undefined> {
   const sink = new SliceSink();
   const header: SnapshotHeader = { LastIndex: snapshot.appliedIndex, Format: SNAPSHOT_FORMAT, Version: SNAPSHOT_VERSION };
   sink.raw(encodeMsgpack(header));
@@ -37,7 +37,13 @@ function* encodeTable(table: TableState, sink: SliceSink): Generator<Uint8Array,
   const Extinctions = Object.fromEntries(
     table.indexes.filter((index) => index.extinction > 0).map((index) => [index.name, index.extinction]),
   );
-  const begin: TableRecord = { Record: 'table', Table: table.name, Index: table.index, Extinctions };
+  const begin: TableRecord = {
+    Record: 'table',
+    Table: table.name,
+    Index: table.index,
+    Extinctions,
+    ...(table.floor > 0 && { Floor: table.floor }),
+  };
   sink.record(RECORD_TYPES.index, begin);
   const rowType = RECORD_TYPES.row(table.name);
   for (const [, row] of table.rows.entries()) {

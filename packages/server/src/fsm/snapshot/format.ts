@@ -8,6 +8,9 @@
 export const SNAPSHOT_FORMAT = 'lictor';
 export const SNAPSHOT_VERSION = 1;
 
+/** Larger than any valid row. Without this limit, a forged length could make a decoder buffer the whole input. */
+export const MAX_RECORD_BYTES = 8 * 1024 * 1024;
+
 export interface SnapshotHeader {
   /** The applied index of the state, under Consul's name for the field. */
   readonly LastIndex: number;
@@ -48,6 +51,8 @@ export interface TableRecord {
   readonly Index: number;
   /** For each secondary index, by name, the last log index at which one of its buckets became empty. */
   readonly Extinctions: Readonly<Record<string, number>>;
+  /** The lowest index of a read, if the table has one. Earlier versions skip it, and then answer with the indexes of the rows. */
+  readonly Floor?: number;
 }
 
 /** Buckets of one secondary index of the current table, by value. */

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { extract, pack } from 'tar-stream';
@@ -118,22 +117,5 @@ describe('Snapshot.Restore', () => {
     for (const length of [10, 11, 50, archive.length - 9, archive.length - 1]) {
       await expect(restore(archive.subarray(0, length)), `${length} bytes`).rejects.toMatchObject({ code: 'rejected' });
     }
-  });
-
-  it('names the problem when the archive contains Consul’s state', async () => {
-    const files = await unpack(await save());
-    const state = Buffer.from('\x81\xa9LastIndex\x01', 'latin1');
-    const meta = files.get('meta.json') ?? Buffer.alloc(0);
-    const sum = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex');
-    const sums = Buffer.from(`${sum(meta)}  meta.json\n${sum(state)}  state.bin\n`);
-    const archive = await repack([
-      ['meta.json', meta],
-      ['state.bin', state],
-      ['SHA256SUMS', sums],
-    ]);
-    await expect(restore(archive)).rejects.toMatchObject({
-      code: 'rejected',
-      message: expect.stringMatching(/^failed to restore snapshot/),
-    });
   });
 });

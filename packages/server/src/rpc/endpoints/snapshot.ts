@@ -1,8 +1,12 @@
+import { SliceQueue } from '@lictor/base/system';
+import { LictorError } from '@lictor/protocol';
 import { createBackup } from '../../consensus/backup.ts';
 import type { Consensus } from '../../consensus/types.ts';
-import { readArchive } from '../../fsm/snapshot/archive.ts';
+import type { ImportedState } from '../../consul-archive/import/importer.ts';
+import { encodeImported, openArchive } from '../../consul-archive/open.ts';
+import { hasFeature } from '../../fsm/features.ts';
 import type { StateStore } from '../../state/store.ts';
-import type { AsyncReadEndpoint, AsyncReadEndpoints, WriteEndpoint, WriteEndpoints } from '../types.ts';
+import type { AsyncReadEndpoint, AsyncReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
 
 export interface SnapshotServices {
   readonly store: StateStore;
@@ -19,11 +23,20 @@ export function createSnapshotAsyncReads({ store, consensus }: SnapshotServices)
   return { 'Snapshot.Save': save } satisfies AsyncReadEndpoints;
 }
 
-export function createSnapshotWrites({ consensus, reassertLeadership }: SnapshotServices) {
-  const restore: WriteEndpoint<'Snapshot.Restore'> = async ({ archive }, { logger, clock }) => {
-    const { meta, state } = await readArchive(archive, clock);
-    const index = await consensus.restore(state);
-    logger.warn('state restored from a snapshot', { snapshot: meta.ID, index });
+export function createSnapshotWrites({ store, consensus, reassertLeadership }: SnapshotServices) {
+  const restoreImported = async (imported: ImportedState, { logger, clock }: WriteContext): Promise<number> => {
+    if (!hasFeature(store.reader(), 'consul-archives')) {
+      throw new LictorError('rejected', 'a snapshot of Consul can be restored once all servers run a version that supports it');
+    }
+    const state = await new SliceQueue(clock).runNow(encodeImported(imported));
+    for (const note of imported.notes) logger.warn('restoring a snapshot of Consul', { note });
+    return consensus.restore(state, imported);
+  };
+  const restore: WriteEndpoint<'Snapshot.Restore'> = async ({ archive }, context) => {
+    const { logger, clock, random } = context;
+    const opened = await openArchive(archive, { clock, random, present: () => store.snapshot().reader() });
+    const index = await (opened.format === 'consul' ? restoreImported(opened.imported, context) : consensus.restore(opened.state));
+    logger.warn('state restored from a snapshot', { snapshot: opened.meta.ID, index });
     await reassertLeadership();
     return { index, value: undefined };
   };
