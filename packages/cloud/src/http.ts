@@ -1,7 +1,7 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { messageOf } from '@lictor/base';
-import { requestOutside } from '@lictor/base/system';
+import { readAnswer, requestOutside } from '@lictor/base/system';
 import { MACHINE_TRUST, type Trust } from '@lictor/pki/internal';
 
 /** A connection on which nothing moves for this long is closed. */
@@ -53,21 +53,10 @@ export async function send(request: CloudRequest): Promise<IncomingMessage> {
 export async function exchange(request: CloudRequest): Promise<CloudAnswer> {
   try {
     const response = await send(request);
-    return { status: response.statusCode ?? 0, text: (await readAnswer(response)).toString() };
+    return { status: response.statusCode ?? 0, text: (await readAnswer(response, MAX_ANSWER_BYTES)).toString() };
   } catch (error) {
     throw new Error(`${request.url.host}: ${messageOf(request.signal?.aborted ? request.signal.reason : error)}`, { cause: error });
   }
-}
-
-/** @throws Error when the answer has more than `MAX_ANSWER_BYTES` */
-export async function readAnswer(body: AsyncIterable<Uint8Array>): Promise<Buffer> {
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of body) {
-    if ((bytes += chunk.length) > MAX_ANSWER_BYTES) throw new Error(`the answer is larger than ${MAX_ANSWER_BYTES} bytes`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
 }
 
 /** Parses the address of a service, which means HTTPS when it has no scheme. The error omits the address, which may contain a password. */

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { type HostPort, messageOf } from '@lictor/base';
+import { readAnswer } from '@lictor/base/system';
 import { tlsOptionsForUrl } from '@lictor/pki/internal';
 
 const READ_TIMEOUT_MS = 10_000;
@@ -30,13 +31,8 @@ export async function readPage(address: string, method: 'GET' | 'POST' = 'GET'):
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, options, resolve).on('error', reject).end();
   });
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of response as AsyncIterable<Uint8Array>) {
-    if ((bytes += chunk.length) > MAX_PAGE_BYTES) throw new Error(`the answer has more than ${MAX_PAGE_BYTES} bytes`);
-    chunks.push(chunk);
-  }
+  const page = await readAnswer(response, MAX_PAGE_BYTES);
   const { statusCode = 0 } = response;
   if (statusCode < 200 || statusCode > 299) throw new Error(`status ${statusCode}`);
-  return Buffer.concat(chunks).toString();
+  return page.toString();
 }

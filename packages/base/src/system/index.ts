@@ -7,6 +7,7 @@ export { malformedAnswerText, refusedAnswerBytes } from './malformed-answer.ts';
 export { forwardThrough, requestOutside, tunnelThrough } from './outside-request.ts';
 export { outputOf } from './program-output.ts';
 export { systemRandom } from './random.ts';
+export { readAnswer } from './read-answer.ts';
 export { proxyAuthorization, webProxyFor } from './web-proxy.ts';
 export { WriteBatch } from './write-batch.ts';
 export { SliceQueue, type TurnBudget, turnBudgetOf } from './time-slicer.ts';

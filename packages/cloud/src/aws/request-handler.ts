@@ -1,7 +1,8 @@
 import { Readable } from 'node:stream';
+import { readAnswer } from '@lictor/base/system';
 import { Trust } from '@lictor/pki/internal';
 import type { HttpRequest, HttpResponse } from '@smithy/core/protocols';
-import { readAnswer, send } from '../http.ts';
+import { MAX_ANSWER_BYTES, send } from '../http.ts';
 
 export interface RequestHandler {
   handle(request: HttpRequest, options?: { readonly abortSignal?: unknown }): Promise<{ response: HttpResponse }>;
@@ -28,7 +29,7 @@ export function createRequestHandler(caPem = ''): RequestHandler {
       const response = new sdk.HttpResponse({
         statusCode,
         headers: Object.fromEntries(Object.entries(answer.headers).map(([name, value]) => [name, String(value)])),
-        body: isObject ? answer : Readable.from([await readAnswer(answer)]),
+        body: isObject ? answer : Readable.from([await readAnswer(answer, MAX_ANSWER_BYTES)]),
       });
       return { response };
     },

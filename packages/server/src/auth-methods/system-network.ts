@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import type { IncomingMessage } from 'node:http';
 import { isIP, type LookupFunction } from 'node:net';
-import { requestOutside, webProxyFor } from '@lictor/base/system';
+import { readAnswer, requestOutside, webProxyFor } from '@lictor/base/system';
 import { tlsOptionsForUrl } from '@lictor/pki/internal';
 import { bareHost, type OutboundNetwork } from './outbound.ts';
 
@@ -36,7 +36,8 @@ export const systemNetwork: OutboundNetwork = {
         .on('close', () => reject(new Error('the connection was closed without an answer')))
         .end(body);
     });
-    return { status: response.statusCode ?? 0, headers: response.headers, body: await readBody(response) };
+    const answer = await readAnswer(response, MAX_PROVIDER_ANSWER_BYTES);
+    return { status: response.statusCode ?? 0, headers: response.headers, body: answer.toString() };
   },
 };
 
@@ -45,15 +46,4 @@ function fixedLookup(addresses: readonly string[]): LookupFunction {
   const [first = ''] = addresses;
   // Sockets expect an asynchronous answer: an immediate failure to connect would find no listener.
   return (_host, { all }, callback) => void setImmediate(() => callback(null, all === true ? entries : first, isIP(first)));
-}
-
-async function readBody(response: AsyncIterable<Buffer>): Promise<string> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of response) {
-    size += chunk.length;
-    if (size > MAX_PROVIDER_ANSWER_BYTES) throw new Error(`the answer is larger than ${MAX_PROVIDER_ANSWER_BYTES} bytes`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString();
 }
