@@ -3,7 +3,7 @@ export { AutoEncrypt, enrollAddresses, type EnrolledIdentity } from './auto-encr
 export { CheckTls } from './checks/index.ts';
 export { fireInPool } from './events/events.ts';
 export { openAgentTokens } from './local/index.ts';
-export { findServers, memberName, memberTags, retryJoin, toApiCoordinate } from './membership/index.ts';
+export { findServers, joinTargets, memberName, memberTags, retryJoin, toApiCoordinate } from './membership/index.ts';
 export { type KnownServer, ServerList, ServerRouter, type ServerSource } from './servers/index.ts';
 export {
   createLogHub,

@@ -1,3 +1,4 @@
+/// <reference types="node" preserve="true" />
 export type { AwsAccess, AwsIdentity, AwsKeys } from './aws/access.ts';
 export { signCallerIdentity, signOwnEntity } from './aws/caller-identity.ts';
 export { findAwsIdentity } from './aws/identity.ts';

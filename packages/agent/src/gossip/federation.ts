@@ -1,4 +1,5 @@
-import { joinHostPort, parseHostPort, parseHostPortOr } from '@lictor/base';
+import { joinHostPort, parseHostPort } from '@lictor/base';
+import { joinTargets } from '@lictor/client-agent/internal';
 import type { RuntimeConfig } from '@lictor/config';
 import { plainAddresses } from '@lictor/config/internal';
 import type { GossipPool, Transport } from '@lictor/gossip';
@@ -97,11 +98,9 @@ export class Federation implements GatewayFederation {
   async #discoverPrimaryGateways(signal: AbortSignal): Promise<void> {
     const { primaryDatacenter } = this.#config;
     if (this.pool.members().some((member) => member.status === 'alive' && datacenterOf(member) === primaryDatacenter)) return;
-    const found = await discoverAddresses(this.#settings.primaryGateways, this.#deps, signal);
-    if (found.length === 0) return;
-    this.#primaryGateways = found
-      .map((address) => parseHostPortOr(address, GATEWAY_PORT))
-      .map(({ host, port }) => joinHostPort(host, port));
+    const discover = (addresses: readonly string[]) => discoverAddresses(addresses, this.#deps, signal);
+    const found = await joinTargets(this.#settings.primaryGateways, { discover, defaultPort: GATEWAY_PORT });
+    if (found.length > 0) this.#primaryGateways = found;
   }
 
   async #join(datacenter: string): Promise<void> {

@@ -9,9 +9,9 @@ import { createRequestHandler, optionsOf } from '../aws/request-handler.ts';
 import type * as Sdk from '../aws/sdk.ts';
 import { parseEndpoint } from '../http.ts';
 import type { ObjectStore, StoredObject } from './object-store.ts';
-import { partsOf } from './parts.ts';
+import { type Part, partsOf } from './parts.ts';
 
-/** S3 takes 10,000 parts, so an object can have 78 GiB. One part is in memory at a time. */
+/** S3 takes 10,000 parts, so an object can have 78 GiB. A few parts are in memory at a time. */
 const PART_BYTES = 8 * 1024 * 1024;
 /** A page has up to 1,000 objects. */
 const MAX_LIST_PAGES = 100;
@@ -69,27 +69,10 @@ class S3Store implements ObjectStore {
   }
 
   put(key: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {
-    const [sdk, client, target, options] = [this.#sdk, this.#client, { Bucket: this.#bucket, Key: key }, optionsOf(signal)];
     return this.#explaining('write', key, async () => {
-      let UploadId: string | undefined;
-      const Parts: CompletedPart[] = [];
-      try {
-        for await (const { bytes: Body, isLast } of partsOf(content, PART_BYTES)) {
-          if (isLast && UploadId === undefined) {
-            await client.send(await withDigest(new sdk.PutObjectCommand({ ...target, ...this.#encryption, Body }), Body), options);
-            return;
-          }
-          UploadId ??= (await client.send(new sdk.CreateMultipartUploadCommand({ ...target, ...this.#encryption }), options)).UploadId;
-          const PartNumber = Parts.length + 1;
-          const command = await withDigest(new sdk.UploadPartCommand({ ...target, UploadId, PartNumber, Body }), Body);
-          Parts.push({ PartNumber, ETag: (await client.send(command, options)).ETag });
-        }
-        await client.send(new sdk.CompleteMultipartUploadCommand({ ...target, UploadId, MultipartUpload: { Parts } }), options);
-      } catch (error) {
-        // S3 keeps and bills the parts of an unfinished upload. The first error is the one to report.
-        const abandon = new sdk.AbortMultipartUploadCommand({ ...target, UploadId });
-        if (UploadId !== undefined) await client.send(abandon, optionsOf(AbortSignal.timeout(ABANDON_TIMEOUT_MS))).catch(() => {});
-        throw error;
+      const parts = partsOf(content, PART_BYTES);
+      for await (const first of parts) {
+        await (first.isLast ? this.#putWhole(key, first, signal) : this.#putInParts(key, first, parts, signal));
       }
     });
   }
@@ -122,6 +105,33 @@ class S3Store implements ObjectStore {
     return this.#explaining('delete', key, async () => {
       await this.#client.send(new this.#sdk.DeleteObjectCommand({ Bucket: this.#bucket, Key: key }), optionsOf(signal));
     });
+  }
+
+  async #putWhole(key: string, { bytes }: Part, signal: AbortSignal | undefined): Promise<void> {
+    const command = new this.#sdk.PutObjectCommand({ Bucket: this.#bucket, Key: key, ...this.#encryption, Body: bytes });
+    await this.#client.send(await withDigest(command, bytes), optionsOf(signal));
+  }
+
+  async #putInParts(key: string, first: Part, rest: AsyncIterable<Part>, signal: AbortSignal | undefined): Promise<void> {
+    const [sdk, client, options] = [this.#sdk, this.#client, optionsOf(signal)];
+    const object = { Bucket: this.#bucket, Key: key };
+    const { UploadId } = await client.send(new sdk.CreateMultipartUploadCommand({ ...object, ...this.#encryption }), options);
+    const upload = { ...object, UploadId };
+    const Parts: CompletedPart[] = [];
+    const sendPart = async ({ bytes }: Part): Promise<void> => {
+      const PartNumber = Parts.length + 1;
+      const command = await withDigest(new sdk.UploadPartCommand({ ...upload, PartNumber, Body: bytes }), bytes);
+      Parts.push({ PartNumber, ETag: (await client.send(command, options)).ETag });
+    };
+    try {
+      await sendPart(first);
+      for await (const part of rest) await sendPart(part);
+      await client.send(new sdk.CompleteMultipartUploadCommand({ ...upload, MultipartUpload: { Parts } }), options);
+    } catch (error) {
+      // S3 keeps and bills the parts of an unfinished upload. The first error is the one to report.
+      await client.send(new sdk.AbortMultipartUploadCommand(upload), optionsOf(AbortSignal.timeout(ABANDON_TIMEOUT_MS))).catch(() => {});
+      throw error;
+    }
   }
 
   async #explaining<T>(action: string, key: string, work: () => Promise<T>): Promise<T> {
