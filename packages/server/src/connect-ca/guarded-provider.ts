@@ -157,11 +157,19 @@ export class GuardedProvider {
 
   /** Returns a new error with the same code. It has no `cause`, because a cause such as a failed request may hold secrets in any field. */
   #withoutSecrets(thrown: unknown): Error {
-    if (thrown instanceof PkiError) return new PkiError(thrown.code, redactSecrets(thrown.message, this.#secrets));
+    if (isPkiError(thrown)) return new PkiError(thrown.code, redactSecrets(thrown.message, this.#secrets));
     if (thrown instanceof LictorError) return new LictorError(thrown.code, redactSecrets(thrown.message, this.#secrets));
     const reason = redactSecrets(messageWithCauses(thrown), this.#secrets);
     return new LictorError('internal', `CA provider ${JSON.stringify(this.#name)} failed: ${reason}`);
   }
+}
+
+/** A provider in a module has its own copy of the class, which `instanceof` does not recognise. */
+function isPkiError(thrown: unknown): thrown is PkiError {
+  return (
+    thrown instanceof PkiError ||
+    (thrown instanceof Error && thrown.name === 'PkiError' && 'code' in thrown && typeof thrown.code === 'string')
+  );
 }
 
 /** Joins the messages of an error and its causes, because `fetch` only says "fetch failed" and keeps the reason in the cause. */

@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import type { RawCaConfig } from '@lictor/pki';
 import { COMMON_CA_CONFIG_KEYS } from '@lictor/pki/internal';
 import { foldKey } from '@lictor/protocol/internal';
@@ -11,14 +12,13 @@ const COMMON_KEYS: ReadonlySet<string> = new Set(COMMON_CA_CONFIG_KEYS.map(foldK
 
 /** Returns the configuration for API responses, with `<hidden>` in place of each secret (CVE-2020-28053). */
 export function hideCaSecrets(config: RawCaConfig, secretKeys: SecretKeys): RawCaConfig {
-  return mapValues(config, (key, value) => (value !== '' && isSecret(key, secretKeys) ? HIDDEN : value));
+  return mapSecrets(config, secretKeys, (_path, value) => (value === '' ? value : HIDDEN));
 }
 
 /** Puts the stored secrets back into a configuration that was read through the API, changed and written back. */
 export function restoreCaSecrets(config: RawCaConfig, stored: RawCaConfig, secretKeys: SecretKeys): RawCaConfig {
-  const storedValues = new Map(Object.entries(stored).map(([key, value]) => [foldKey(key), value]));
-  const isRestorable = (key: string): boolean => isSecret(key, secretKeys) && storedValues.has(foldKey(key));
-  return mapValues(config, (key, value) => (value === HIDDEN && isRestorable(key) ? storedValues.get(foldKey(key)) : value));
+  const storedSecrets = new Map(secretsOf(stored, secretKeys));
+  return mapSecrets(config, secretKeys, (path, value) => (value === HIDDEN && storedSecrets.has(path) ? storedSecrets.get(path) : value));
 }
 
 /**
@@ -26,7 +26,7 @@ export function restoreCaSecrets(config: RawCaConfig, stored: RawCaConfig, secre
  * which contains another one is redacted as a whole.
  */
 export function secretValuesOf(config: RawCaConfig, secretKeys: SecretKeys): readonly string[] {
-  const texts = Object.entries(config).flatMap(([key, value]) => (isSecret(key, secretKeys) ? textsIn(value) : []));
+  const texts = secretsOf(config, secretKeys).flatMap(([, value]) => textsIn(value));
   const forms = texts.flatMap((text) => [text, JSON.stringify(text).slice(1, -1), encodeURIComponent(text.toWellFormed())]);
   return [...new Set(forms)].toSorted((a, b) => b.length - a.length);
 }
@@ -36,11 +36,24 @@ export function redactSecrets(message: string, secretValues: readonly string[]):
   return secretValues.reduce((text, secret) => text.replaceAll(secret, HIDDEN), message);
 }
 
-function isSecret(key: string, secretKeys: SecretKeys): boolean {
-  const folded = foldKey(key);
-  if (secretKeys === undefined) return !COMMON_KEYS.has(folded);
+function secretsOf(config: RawCaConfig, secretKeys: SecretKeys): readonly (readonly [path: string, value: unknown])[] {
+  const found: [string, unknown][] = [];
+  mapSecrets(config, secretKeys, (path, value) => found.push([path, value]));
+  return found;
+}
+
+/** Replaces the value of each secret key. `replace` gets the key's folded path, such as `login.password`. */
+function mapSecrets(config: RawCaConfig, secretKeys: SecretKeys, replace: (path: string, value: unknown) => unknown): RawCaConfig {
   // A private key can be left over in the configuration of any provider, when an operator has changed only the provider's name.
-  return folded === PRIVATE_KEY || secretKeys.some((secretKey) => foldKey(secretKey) === folded);
+  const paths = secretKeys && [PRIVATE_KEY, ...secretKeys.map(foldKey)];
+  const visit = (path: string, value: unknown): unknown => {
+    if (paths === undefined ? !COMMON_KEYS.has(path) : paths.includes(path)) return replace(path, value);
+    if (paths?.some((secret) => secret.startsWith(`${path}.`)) !== true) return value;
+    // HCL writes a block as a list with one object.
+    if (Array.isArray(value)) return value.map((item: unknown) => visit(path, item));
+    return isObject(value) ? mapValues(value, (key, member) => visit(`${path}.${foldKey(key)}`, member)) : value;
+  };
+  return mapValues(config, (key, value) => visit(foldKey(key), value));
 }
 
 function textsIn(value: unknown): readonly string[] {
