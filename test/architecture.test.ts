@@ -132,6 +132,7 @@ const ADAPTERS = [
   'packages/base/src/system/',
   'packages/base/src/telemetry/otlp-client.ts',
   'packages/base/src/testing/',
+  'packages/pki/src/provider/system/',
   'packages/pki/src/tls/',
 ];
 

@@ -72,6 +72,7 @@ describe('input never becomes a program (CVE-2021-41803, Istio CVE-2026-39350)',
         'packages/agent/src/service-manager/socket.ts': 'execFile of systemd-notify, where Node has no datagram sockets',
         'packages/config/src/system-interfaces.ts': "execFile of the machine's route command with fixed arguments",
         'packages/client-agent/src/checks/probes/script.ts': 'script checks: spawn with arguments, only when enabled',
+        'packages/pki/src/provider/system/command.ts': "spawn of a CA plug-in, which only the server's files name",
       },
     },
   ])('no $what', check);

@@ -313,7 +313,7 @@ describe('deprecated, Enterprise and inert options', () => {
   it.each([
     ['retry_join = ["a", "provider=linode api_token=a"]', 'retry_join: entry 2 is ignored: the provider linode is not supported'],
     ['telemetry { prefix_filter = ["consul.raft"] }', 'telemetry.prefix_filter: "consul.raft" is ignored'],
-    ['connect { ca_provider = "vault" }', '"vault" is not available in this version'],
+    ['connect { ca_provider = "vault" }', 'connect.ca_config: must provide a Vault token or configure a Vault auth method'],
   ])('get a warning: %s', (hcl, warning) => {
     expect(loadTexts({ '/a.hcl': hcl }).warnings).toContainEqual(expect.stringContaining(warning));
   });

@@ -32,6 +32,7 @@ const SAMPLES: readonly (readonly [RegExp, unknown])[] = [
   [/metrics_proxy$/, { base_url: 'http://prometheus' }],
   [/^config_entries\.bootstrap$/, [{ kind: 'service-defaults', name: 'web' }]],
   [/ca_provider$/, 'vault'],
+  [/ca_plugins$/, [{ name: 'acme', args: ['/opt/acme'] }]],
   [/ca_config$/, { leaf_cert_ttl: '9h' }],
   [/tls_min_version$/, 'TLSv1_3'],
   [/tls_cipher_suites$/, 'TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256'],

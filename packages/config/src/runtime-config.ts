@@ -1,3 +1,4 @@
+import type { CaPlugin } from '@lictor/pki/internal';
 import type { TlsFiles, TlsParameters } from '@lictor/pki/tls';
 import type {
   AclSettings,
@@ -209,6 +210,10 @@ export interface RuntimeConfig extends FirstReleaseSettings {
     readonly enabled: boolean;
     readonly caProvider: string;
     readonly caConfig: Readonly<Record<string, unknown>>;
+    /** The providers of `connect.ca_plugins`. Absent when there are none. */
+    readonly caPlugins?: readonly CaPlugin[];
+    /** The folders from which a login of a CA provider may read credentials. Default: none. */
+    readonly caCredentialDirs?: readonly string[];
     /** The time within which all leaves are renewed after a change of the root. */
     readonly leafRootChangeSpreadMs: number;
   };

@@ -27,8 +27,8 @@ export function createServerRole(
     : null;
   const server = createServer(createServerConfig({ ...config, ...serverSettings, network, acl, ...serverTiming }), {
     ...deps,
-    caProviders: createCaProviders(deps),
     snapshotPlan: snapshotPlanOf(config),
+    caProviders: createCaProviders(config.connect, deps),
     routeTo: machine.routeTo,
     wrapStorage: machine.wrapStorage,
     ...(lan !== undefined && { candidates: candidatesOf(lan), pool: lan, fireEvent: (event) => fireInPool(lan, event) }),

@@ -1,25 +1,22 @@
 import { PkiError } from '@lictor/pki';
-import { BUILTIN_PROVIDER, parseBuiltinCaConfig } from '@lictor/pki/internal';
+import { BUILTIN_PROVIDER, parseBuiltinCaConfig, parseVaultCaConfig, VAULT_PROVIDER } from '@lictor/pki/internal';
 import { decode, DecodeError } from '@lictor/protocol';
 import { caConfigurationRequest, caLifetimes } from '@lictor/protocol/internal';
 import type { RuntimeConfig, ServerSettings } from '../runtime-config.ts';
 import { ConfigError } from '../config-error.ts';
 
 const KEY = 'connect.ca_config';
-const PROVIDERS = ['', BUILTIN_PROVIDER, 'vault', 'aws-pca'];
+/** The providers that come with Lictor. */
+export const PROVIDERS = ['', BUILTIN_PROVIDER, VAULT_PROVIDER, 'aws-pca'];
 
 /** Checks the settings with which the leader would configure the mesh's certificate authority. @throws ConfigError @returns the warnings */
 export function validateConnectCa({ connect, server }: RuntimeConfig, passedProviders: readonly string[]): readonly string[] {
-  const { caProvider, caConfig } = connect;
-  // A provider that the program passes checks its own settings, when the leader configures it.
-  if (passedProviders.includes(caProvider)) return [];
+  const { caProvider, caConfig, caPlugins = [] } = connect;
+  // A plug-in, or a provider that the program passes, checks its own settings when the leader configures it.
+  if (passedProviders.includes(caProvider) || caPlugins.some(({ name }) => name === caProvider)) return [];
   if (!PROVIDERS.includes(caProvider)) throw new ConfigError(`${caProvider} is not a valid CA provider`, { key: 'connect.ca_provider' });
   if (caProvider === 'aws-pca') return [];
-  if (caProvider !== '' && caProvider !== BUILTIN_PROVIDER) {
-    return [
-      `connect.ca_provider: ${JSON.stringify(caProvider)} is not available in this version of Lictor: the mesh will have no certificates`,
-    ];
-  }
+  if (caProvider === VAULT_PROVIDER) return server ? warnOfVaultConfig(caConfig) : [];
   if (!server) return [];
   try {
     decode(caLifetimes, caConfig, { source: { literalOf: () => undefined } });
@@ -28,6 +25,17 @@ export function validateConnectCa({ connect, server }: RuntimeConfig, passedProv
   } catch (error) {
     if (error instanceof DecodeError) throw new ConfigError(error.message, { key: [KEY, ...error.steps].join('.') }, { cause: error });
     if (error instanceof PkiError) throw new ConfigError(error.message, { key: KEY }, { cause: error });
+    throw error;
+  }
+}
+
+/** A mistake does not stop the server, because a cluster that has a CA never reads these settings. */
+function warnOfVaultConfig(caConfig: RuntimeConfig['connect']['caConfig']): readonly string[] {
+  try {
+    parseVaultCaConfig(caConfig, {});
+    return [];
+  } catch (error) {
+    if (error instanceof PkiError) return [`${KEY}: ${error.message}: a new cluster will have no certificates`];
     throw error;
   }
 }

@@ -3,6 +3,7 @@ import type { RuntimeConfig } from '../runtime-config.ts';
 import { ConfigError } from '../config-error.ts';
 import type { ListInterfaces } from '../sockaddr/index.ts';
 import type { Origins, RawReader } from '../source/index.ts';
+import { buildCaPlugins } from './ca-plugins.ts';
 import { buildAcl } from './acl.ts';
 import { buildAddresses } from './addresses.ts';
 import { buildAudit } from './audit.ts';
@@ -78,6 +79,8 @@ export function buildRuntime(raw: RawReader, origins: Origins, environment: Buil
       enabled: raw.boolean('connect.enabled') || raw.boolean('auto_encrypt.allow_tls'),
       caProvider: raw.string('connect.ca_provider') || 'consul',
       caConfig: raw.map('connect.ca_config'),
+      caCredentialDirs: raw.strings('connect.ca_credential_dirs'),
+      ...buildCaPlugins(raw, origins),
       leafRootChangeSpreadMs: raw.durationMs('connect.test_ca_leaf_root_change_spread') || 30_000,
     },
     ...buildNodeProxy(raw),

@@ -54,7 +54,7 @@ export const serviceOptions = [
   option(
     'connect.ca_provider',
     'string',
-    'Set the provider of the certificate authority: `consul`, or one that an embedding program passes as `caProviders`.',
+    'Set the provider of the certificate authority: `consul`, `vault`, or the name of a plug-in. See [CA providers](ca-providers.md).',
     { default: '' },
   ),
   option('connect.ca_config', 'map', 'Configure the CA provider. This applies only while the cluster has no CA.'),

@@ -54,8 +54,9 @@ export interface LeafSigningRequest {
  */
 export interface CaProvider {
   /**
-   * The top-level keys of the configuration whose values are secret, in any casing. The API shows their values as `<hidden>`, and servers
-   * remove them from the provider's errors. Default: all keys but those that `parseCommonCaConfig` reads.
+   * The keys of the configuration whose values are secret, in any casing. A key inside another is written `Login.Password`. The API shows
+   * their values as `<hidden>`, and servers remove them from the provider's errors. Default: all keys but those that `parseCommonCaConfig`
+   * reads.
    */
   readonly secretConfigKeys?: readonly string[];
   /** The time limit of each asynchronous call in ms, or `Infinity` for none. Default: 30 seconds. */

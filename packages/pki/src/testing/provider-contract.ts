@@ -12,7 +12,7 @@ import { formatSpiffeId, type SpiffeId, trustDomainOf } from '../spiffe/index.ts
 import { TrustBundle, verifyPeer } from '../verify/index.ts';
 import { TEST_CLUSTER_ID } from './test-ca.ts';
 
-/** Creates the providers under test. */
+/** Creates the providers under test. Each case gets a new harness, whose CA should have no root yet. */
 export interface ProviderHarness {
   /** A valid configuration. */
   readonly config: RawCaConfig;

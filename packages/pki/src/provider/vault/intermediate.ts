@@ -1,0 +1,146 @@
+import type { Clock, Logger } from '@lictor/protocol';
+import { type ParsedCertificate, parseCertificate } from '../../certificate/index.ts';
+import { PkiError } from '../../errors.ts';
+import { hasStatus } from './client.ts';
+import { deleteIssuer, importIssuer, type Issuer, makeDefault, readIssuer } from './issuers.ts';
+import { lifetimeUnder } from './lifetime.ts';
+import type { PkiMount } from './pki-mount.ts';
+import { type CaFields, isIssuedBy, isSelfIssued } from './root.ts';
+
+interface IntermediateOptions {
+  readonly mount: PkiMount;
+  readonly rootMount: PkiMount;
+  readonly root: ParsedCertificate;
+  /** The SPIFFE ID of the trust domain. */
+  readonly uri: string;
+  readonly ttlMs: number;
+  readonly newCaFields: () => CaFields;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/**
+ * The issuer that signs leaves under one root.
+ *
+ * 1. It is the mount's default issuer whenever the root has signed that for this trust domain, so a new leader and a cluster that comes from
+ *    Consul go on with what is there.
+ * 2. Leaves are signed by its ID. During a rotation within one mount, the old root's instance is therefore not affected by the new default.
+ * 3. Only an issuer that this instance has used is ever deleted.
+ * 4. Changes run one at a time.
+ */
+export class Intermediate {
+  readonly #options: IntermediateOptions;
+  #issuer: Issuer | undefined;
+  /** The default issuer of another root or trust domain, which becomes the default again if this instance is removed. */
+  #displaced: Issuer | undefined;
+  #isRemoved = false;
+  #changes: Promise<unknown> = Promise.resolve();
+
+  constructor(options: IntermediateOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the issuer in use, and asks Vault only when there is none yet or it is `gone`. */
+  async current(signal: AbortSignal | undefined, gone?: Issuer): Promise<Issuer> {
+    const known = (): Issuer | undefined => (this.#issuer === gone ? undefined : this.#issuer);
+    return known() ?? this.#change(async () => known() ?? this.#findOrCreate(signal));
+  }
+
+  /** Reads the issuer from Vault again, and creates one if none can be used. */
+  refresh(signal: AbortSignal | undefined): Promise<Issuer> {
+    return this.#change(() => this.#findOrCreate(signal));
+  }
+
+  renew(signal: AbortSignal | undefined): Promise<Issuer> {
+    return this.#change(() => this.#create(signal));
+  }
+
+  /** Deletes the issuer with its key. */
+  remove(signal: AbortSignal | undefined): Promise<void> {
+    return this.#change(async () => {
+      const { mount } = this.#options;
+      const issuer = this.#issuer;
+      this.#isRemoved = true;
+      this.#issuer = undefined;
+      if (issuer === undefined) return;
+      if (this.#displaced !== undefined && (await readIssuer(mount, 'default', signal))?.id === issuer.id) {
+        await mount.attempt('restore the default issuer', makeDefault(mount, this.#displaced, signal));
+      }
+      await deleteIssuer(mount, issuer, signal);
+    });
+  }
+
+  #change<Value>(run: () => Promise<Value>): Promise<Value> {
+    const result = this.#changes.then(() => {
+      if (this.#isRemoved) throw new PkiError('not-initialized', 'provider not initialized');
+      return run();
+    });
+    this.#changes = result.catch(() => undefined);
+    return result;
+  }
+
+  async #findOrCreate(signal: AbortSignal | undefined): Promise<Issuer> {
+    const { mount, clock } = this.#options;
+    for (const reference of this.#issuer === undefined ? ['default'] : ['default', this.#issuer.id]) {
+      const found = await readIssuer(mount, reference, signal);
+      if (found === undefined || !this.#isOwn(found)) continue;
+      this.#issuer = found;
+      if (clock.now() <= found.certificate.notAfterMs) return found;
+    }
+    return this.#create(signal);
+  }
+
+  #isOwn({ keyId, certificate }: Issuer): boolean {
+    return keyId !== '' && isIssuedBy(certificate, this.#options.root) && certificate.uris.includes(this.#options.uri);
+  }
+
+  async #create(signal: AbortSignal | undefined): Promise<Issuer> {
+    const { mount, logger } = this.#options;
+    const standing = await readIssuer(mount, 'default', signal);
+    if (standing !== undefined && standing.keyId !== '' && isSelfIssued(standing.certificate)) {
+      throw new PkiError('invalid-config', `IntermediatePKIPath ${mount.path} holds a root CA: the intermediate needs a mount of its own`);
+    }
+    const issuer = await this.#issue(signal);
+    await makeDefault(mount, issuer, signal);
+    const replaced = this.#issuer;
+    this.#issuer = issuer;
+    if (standing !== undefined && !this.#isOwn(standing)) this.#displaced = standing;
+    logger.info('created an intermediate in Vault', {
+      path: mount.path,
+      expiration: new Date(issuer.certificate.notAfterMs).toISOString(),
+    });
+    if (replaced !== undefined) await mount.attempt('delete the previous intermediate', deleteIssuer(mount, replaced, signal));
+    return issuer;
+  }
+
+  async #issue(signal: AbortSignal | undefined): Promise<Issuer> {
+    const { mount, root, ttlMs, newCaFields, clock } = this.#options;
+    const lifetime = lifetimeUnder(root, ttlMs, clock.now());
+    const generated = await mount.send('write', 'intermediate/generate/internal', signal, newCaFields());
+    const keyId = generated.textAt('data', 'key_id');
+    try {
+      const bundlePem = await this.#signByRoot({ csr: generated.textAt('data', 'csr'), ...lifetime }, signal);
+      return await importIssuer(mount, bundlePem, keyId, signal);
+    } catch (error) {
+      // The server retries for as long as a rule is missing, and each attempt would leave a key behind.
+      if (!hasStatus(error, 0) && signal?.aborted !== true) {
+        await mount.attempt('delete an unused key', mount.send('delete', `key/${keyId}`, signal));
+      }
+      throw error;
+    }
+  }
+
+  async #signByRoot(fields: CaFields, signal: AbortSignal | undefined): Promise<string> {
+    const { rootMount, root } = this.#options;
+    const answer = await rootMount.send('write', 'root/sign-intermediate', signal, {
+      ...fields,
+      use_csr_values: true,
+      format: 'pem_bundle',
+    });
+    const bundlePem = answer.textAt('data', 'certificate');
+    if (isIssuedBy(parseCertificate(bundlePem), root)) return bundlePem;
+    throw new Error(
+      `the default issuer of ${rootMount.path} is no longer the root of the mesh: restore it, and rotate with a new RootPKIPath`,
+    );
+  }
+}
