@@ -27,5 +27,8 @@ function bundledProviders(settings: CaProviderSettings, deps: CaProviderDeps): R
     credentialFiles: { caConfig: settings.caConfig, folders: settings.caCredentialDirs ?? [] },
     signStsRequest: async (params, headers) => (await import('./vault-aws-login.ts')).signStsRequest(params, headers),
   });
-  return new Map([[VAULT_PROVIDER, vault], ['aws-pca', awsPcaProvider(deps)]]);
+  return new Map([
+    [VAULT_PROVIDER, vault],
+    ['aws-pca', awsPcaProvider(deps)],
+  ]);
 }
