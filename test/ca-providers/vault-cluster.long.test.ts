@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { type EmbeddedAgent, startEmbeddedAgent } from '../../packages/agent/src/index.ts';
 import { parseCertificate } from '../../packages/pki/src/index.ts';
+import { TEST_CLUSTER_ID } from '../../packages/pki/src/testing/index.ts';
 import type { IssuedCert } from '../../packages/protocol/src/index.ts';
 import { ConsulAgent, findConsul } from '../support/consul.ts';
 import { freePorts, until } from '../support/process.ts';
@@ -9,6 +10,7 @@ import { ask } from '../traffic/support/apps.ts';
 import { PROXIES, TestMesh } from '../traffic/support/mesh.ts';
 import { CaApi } from './support/api.ts';
 import { blockWith } from './support/page.ts';
+import { startProvider } from './support/provider.ts';
 import { CREATING_POLICY, HAS_VAULT, type Mounts, TestVault } from './support/vault.ts';
 
 const CONSUL = findConsul();
@@ -154,6 +156,20 @@ describe.skipIf(!HAS_VAULT)('a cluster with real Vault', () => {
     expect((await api.config()).Config).toMatchObject({ Token: '<hidden>', RootPKIPath: config.RootPKIPath });
   });
 
+  it('renews an intermediate that is past half of its lifetime, under the same root', async () => {
+    const config = await vault.config();
+    // Vault dates a certificate back by 30 seconds, so this one is due at once.
+    const { provider, rootPem } = await startProvider({ ...config, IntermediateCertTTL: '28s', SkipValidate: true });
+    const due = parseCertificate(await provider.activeLeafSigningCert());
+    const api = apiOf((await startServers(1, hclOf(config, `cluster_id = "${TEST_CLUSTER_ID}"`)))[0]);
+    await until(
+      async () => parseCertificate((await api.activeRoot()).IntermediateCerts?.at(-1) ?? '').notAfterMs > due.notAfterMs + 3600_000,
+    );
+    expect((await api.roots()).Roots.map(({ RootCert }) => RootCert)).toEqual([rootPem]);
+    await api.expectLeafFor(await api.activeRoot());
+    expect(await vault.keys(config.IntermediatePKIPath)).toHaveLength(1);
+  });
+
   it.skipIf(CONSUL === undefined)('takes over the mounts of real Consul without a rotation, and Consul goes on signing', async () => {
     const everything = ['sys/mounts', 'sys/mounts/*', 'connect-root/*', 'connect-intermediate/*'];
     const rules = everything.map((path) => `path "${path}" { capabilities = ["create", "read", "update", "delete", "list"] }\n`).join('');
@@ -169,5 +185,14 @@ describe.skipIf(!HAS_VAULT)('a cluster with real Vault', () => {
     expect((await api.roots()).Roots.map(({ ID }) => ID)).toEqual([root.ID]);
     expect(parseCertificate((await api.newLeaf()).CertPEM).issuer).toEqual(signer);
     await theirs.expectLeafFor(await api.activeRoot());
+
+    // A restore brings the same CA, with its settings, to a cluster that began with the built-in one.
+    const [restored] = await startServers(1, '');
+    await apiOf(restored).activeRoot();
+    const body = await (await fetch(`http://${consul.address}/v1/snapshot`)).arrayBuffer();
+    expect((await fetch(`${restored?.httpAddress}/v1/snapshot`, { method: 'PUT', body })).status).toBe(200);
+    await expect.poll(async () => (await apiOf(restored).roots()).Roots.map(({ ID }) => ID)).toEqual([root.ID]);
+    await expect.poll(async () => parseCertificate((await apiOf(restored).newLeaf()).CertPEM).issuer).toEqual(signer);
+    await apiOf(restored).expectLeafFor(root);
   });
 });

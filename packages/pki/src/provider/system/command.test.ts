@@ -32,7 +32,7 @@ describe('a command', () => {
     ['kill -TERM $$', { name: 'Error', message: 'configure: the command ended with SIGTERM' }],
     ['echo "PRIVATE KEY"', { message: "configure: the command's output is not a JSON object" }],
     [`echo '{"CrossSigns": "yes"}'`, { message: "configure: the command's output has a wrong type in CrossSigns" }],
-    ['head -c 2000000 /dev/zero', { message: "the command's output is larger than 1048576 bytes" }],
+    ['head -c 2000000 /dev/zero', { message: 'the answer is larger than 1048576 bytes' }],
     ['printf "%05000d\\nlast\\n" 0 >&2; exit 1', { message: 'configure: the command ended with exit code 1: ...\nlast' }],
   ])('fails clearly: %s', async (script, error) => {
     await expect(configure(script)).rejects.toMatchObject(error);

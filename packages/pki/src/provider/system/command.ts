@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';
+import { readAnswer } from '@lictor/base/system';
 import { CommandCaProvider, type CommandResult } from '../plugin/command.ts';
 import type { CaProvider } from '../provider.ts';
-import { readText } from './read-text.ts';
 
 const MAX_OUTPUT_BYTES = 1024 * 1024;
 const MAX_ERROR_LENGTH = 1024;
@@ -25,11 +25,11 @@ async function run([program = '', ...args]: readonly string[], input: string, si
   try {
     await once(child, 'spawn');
     const [stdout, stderr] = await Promise.all([
-      readText(child.stdout, MAX_OUTPUT_BYTES, "the command's output"),
+      readAnswer(child.stdout, MAX_OUTPUT_BYTES),
       readEnd(child.stderr),
       once(child, 'close', { signal }),
     ]);
-    return { exit: child.exitCode ?? child.signalCode ?? '', stdout, stderr };
+    return { exit: child.exitCode ?? child.signalCode ?? '', stdout: stdout.toString(), stderr };
   } catch (error) {
     killGroup(child);
     signal?.throwIfAborted();

@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
-import { requestOutside } from '@lictor/base/system';
+import { readAnswer, requestOutside } from '@lictor/base/system';
 import type { Clock } from '@lictor/protocol';
 import { loadTlsFiles } from '../../tls/load.ts';
 import { unreadable } from '../../tls/read-file.ts';
@@ -9,7 +9,6 @@ import type { CaProvider } from '../provider.ts';
 import type { VaultTls } from '../vault/config.ts';
 import type { HttpAnswer, HttpRequest, HttpTransport, VaultDependencies } from '../vault/ports.ts';
 import { VaultCaProvider } from '../vault/provider.ts';
-import { readText } from './read-text.ts';
 
 export type VaultProviderOptions = Omit<VaultDependencies, 'connect' | 'readCredential'>;
 
@@ -63,13 +62,13 @@ async function exchange(
   return {
     status: response.statusCode ?? 0,
     location: response.headers.location,
-    body: await readText(response, MAX_ANSWER_BYTES, 'the answer'),
+    body: (await readAnswer(response, MAX_ANSWER_BYTES)).toString(),
   };
 }
 
 async function readCredential(file: string): Promise<string> {
   try {
-    return await readText(createReadStream(file), MAX_CREDENTIAL_BYTES, 'it');
+    return (await readAnswer(createReadStream(file), MAX_CREDENTIAL_BYTES)).toString();
   } catch (error) {
     throw unreadable(file, error);
   }
