@@ -4,7 +4,7 @@ import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { CA_KEEP_ROOT, type CaRootFields, type KeepRootBody, leavesExpireAtMs } from '../fsm/commands/connect-ca.ts';
 import { hasFeature } from '../fsm/features.ts';
 import { signingIntermediateOf } from './chain.ts';
-import { readCaRoots, storeRoots } from './roots.ts';
+import { readCaConfig, readCaRoots, storeRoots } from './roots.ts';
 
 /** The recorded time is this much later than the leaf's expiry, so that one log entry covers the leaves of the next hour. */
 const RECORD_AHEAD_MS = 3600_000;
@@ -35,11 +35,17 @@ export function pruneRoots(roots: readonly CaRoot[], leaves: LeafLifetimes, nowM
   return roots.filter(isNeeded).map((root) => (root.Active ? withoutExpired(root, nowMs) : root));
 }
 
-/** Removes roots that no leaf needs any more. @returns The active root after that. */
+/**
+ * Removes roots that no leaf needs any more. While the configuration has `ForceWithoutCrossSigning`, by which an operator accepts failed
+ * connections, recorded leaves do not count: a short `LeafCertTTL` then ends the trust in a stolen key within hours.
+ * @returns The active root after that.
+ */
 export async function pruneCaRoots(leafTtlMs: number, deps: LeaderTaskDeps): Promise<CaRootFields | undefined> {
   const reader = deps.reader();
   const roots = readCaRoots(reader);
-  const needed = pruneRoots(roots, { ttlMs: leafTtlMs, expireAtMs: (id) => leavesExpireAtMs(reader, id) }, deps.clock.now());
+  const isForced = readCaConfig(reader)?.ForceWithoutCrossSigning === true;
+  const expireAtMs = (id: string): number => (isForced ? 0 : leavesExpireAtMs(reader, id));
+  const needed = pruneRoots(roots, { ttlMs: leafTtlMs, expireAtMs }, deps.clock.now());
   const isUnchanged = needed.length === roots.length && needed.every((root, position) => root === roots[position]);
   if (!isUnchanged) {
     const keptIds = new Set(needed.map((root) => root.ID));

@@ -145,6 +145,16 @@ describe('a retired root', () => {
     expect([mesh.harness.roots().length, counters()]).toEqual([1, before - 1]);
   });
 
+  it('whose key was stolen goes within three hours when a short LeafCertTTL is forced', async () => {
+    mesh.harness.raiseFeatureLevel();
+    await mesh.ca.start();
+    await mesh.leafFor('web');
+    await mesh.ca.configure(caRequest({ PrivateKeyBits: 384 }));
+    await mesh.ca.configure({ ...shorter, ForceWithoutCrossSigning: true });
+    await mesh.harness.clock.advance(3 * HOUR_MS);
+    expect(mesh.harness.roots().length).toBe(1);
+  });
+
   it('stays for the leaves that an earlier version has signed without a record', async () => {
     await mesh.ca.start();
     await mesh.leafFor('web');
