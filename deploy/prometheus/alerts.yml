@@ -55,3 +55,23 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations: { summary: "{{ $value }} scheduled snapshots in a row have failed: lictor doctor shows the error" }
+      # The gauges of expiry are 0 or NaN on agents that have no such certificate or do not lead.
+      - alert: LictorRootExpires
+        expr: consul_mesh_active_root_ca_expiry != 0 and consul_mesh_active_root_ca_expiry < 28 * 86400
+        for: 5m
+        labels: { severity: critical }
+        annotations: { summary: "The mesh's root ends in {{ $value | humanizeDuration }}: rotate it" }
+      - alert: LictorSigningCertificateExpires
+        # Without an intermediate both gauges show the root, which has its own alert.
+        expr: consul_mesh_active_signing_ca_expiry < 14 * 86400 and consul_mesh_active_signing_ca_expiry < consul_mesh_active_root_ca_expiry
+        for: 5m
+        labels: { severity: critical }
+        annotations: { summary: "The certificate that signs leaves ends in {{ $value | humanizeDuration }} and was not renewed" }
+      - alert: LictorAgentCertificateExpires
+        # A certificate from the servers never has more than three days left by default, and is renewed before its last seven hours.
+        expr: >-
+          consul_agent_tls_cert_expiry != 0 and (consul_agent_tls_cert_expiry < 3600 or
+          (consul_agent_tls_cert_expiry < 28 * 86400 and max_over_time(consul_agent_tls_cert_expiry[14d]) > 4 * 86400))
+        for: 5m
+        labels: { severity: critical }
+        annotations: { summary: "The certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}" }

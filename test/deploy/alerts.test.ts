@@ -35,6 +35,12 @@ const CASES: Readonly<Record<string, readonly [firing: Input, quiet: Input]>> = 
     { consul_snapshot_scheduled_age: '3000+60x10', consul_snapshot_scheduled_interval: '3600x10' },
   ],
   LictorSnapshotsFail: [{ consul_snapshot_scheduled_failures: '0 1+1x9' }, { consul_snapshot_scheduled_failures: '0x6 1 2 0 0' }],
+  LictorRootExpires: [{ consul_mesh_active_root_ca_expiry: '2000000-60x10' }, { consul_mesh_active_root_ca_expiry: '0x10' }],
+  LictorSigningCertificateExpires: [
+    { consul_mesh_active_signing_ca_expiry: '-100x10', consul_mesh_active_root_ca_expiry: '90000000x10' },
+    { consul_mesh_active_signing_ca_expiry: '0x10', consul_mesh_active_root_ca_expiry: '0x10' },
+  ],
+  LictorAgentCertificateExpires: [{ consul_agent_tls_cert_expiry: '2000000-60x10' }, { consul_agent_tls_cert_expiry: '200000-60x10' }],
 };
 
 /** Lets Prometheus evaluate the shipped rules, and checks that exactly these alerts fire in the tenth minute. */

@@ -208,6 +208,7 @@ describe.skipIf(findChromium() === undefined)('the web UI of a mesh with traffic
   it('rotates the root', async () => {
     await tab.visit('ca');
     await tab.row(/active ec 256 in 10 years/).waitFor();
+    await tab.row(/Active root valid in 10 years/).waitFor();
     await tab.act('Rotate root');
     await tab.row(/active ec 384/).waitFor();
     await tab.row(/retired.* ec 256/).waitFor();

@@ -6,9 +6,9 @@ import { formatRelative } from '../text/format.ts';
 export type Tone = 'good' | 'warn' | 'bad' | 'plain';
 
 const WORDS_BY_TONE: readonly (readonly [Tone, readonly string[]])[] = [
-  ['good', ['passing', 'allow', 'allowed', 'alive', 'healthy', 'active', 'leader']],
-  ['warn', ['warning', 'audit', 'audited', 'leaving', 'pending', 'establishing']],
-  ['bad', ['critical', 'deny', 'denied', 'failed', 'failing', 'unhealthy', 'terminated']],
+  ['good', ['passing', 'allow', 'allowed', 'alive', 'healthy', 'active', 'leader', 'valid']],
+  ['warn', ['warning', 'audit', 'audited', 'leaving', 'pending', 'establishing', 'expiring']],
+  ['bad', ['critical', 'deny', 'denied', 'failed', 'failing', 'unhealthy', 'terminated', 'expired']],
 ];
 
 const nowMs = signal(Date.now());

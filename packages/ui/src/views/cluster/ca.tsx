@@ -9,9 +9,9 @@ import { Live, Loaded } from '../../components/loaded.tsx';
 import { Page, Section } from '../../components/page.tsx';
 import { type Column, Table } from '../../components/table.tsx';
 import { Facts, Notice, Status, Time } from '../../components/values.tsx';
+import { Expiry, ExpiryDate } from './expiry.tsx';
 
 const CONFIGURATION = '/v1/connect/ca/configuration';
-const EXPIRY_WARNING_MS = 30 * 86_400_000;
 const KEYS = ['ec 256', 'ec 384', 'rsa 2048', 'rsa 4096'];
 
 const keyOf = (root: CaRoot): string => `${root.PrivateKeyType} ${root.PrivateKeyBits}`;
@@ -39,12 +39,7 @@ const COLUMNS: readonly Column<CaRoot>[] = [
   {
     name: 'Expires',
     value: ({ NotAfter }) => NotAfter,
-    cell: ({ NotAfter }) => (
-      <>
-        <Time at={NotAfter} />
-        <div class="muted">{NotAfter.slice(0, 10)}</div>
-      </>
-    ),
+    cell: ({ NotAfter }) => <ExpiryDate at={NotAfter} />,
   },
   { name: 'Certificate', cell: ({ RootCert }) => <CopyButton label="Copy PEM" text={RootCert} /> },
 ];
@@ -54,11 +49,6 @@ export function CaPage() {
   const active = roots.value?.Roots.find(({ Active }) => Active);
   return (
     <Page title="Certificate authority">
-      {active && Date.parse(active.NotAfter) - Date.now() < EXPIRY_WARNING_MS && (
-        <Notice tone="bad">
-          Expiry of the active root: <Time at={active.NotAfter} />.
-        </Notice>
-      )}
       <Loaded answer={roots} what="roots">
         {({ TrustDomain, Roots }) => (
           <>
@@ -72,6 +62,11 @@ export function CaPage() {
           </>
         )}
       </Loaded>
+      {active && (
+        <Section title="Expiry">
+          <Expiry root={active} />
+        </Section>
+      )}
       <Section title="Configuration">
         <Live<CaConfiguration> from={CONFIGURATION} what="settings">
           {(configuration) => active && <Rotation key={active.ID} active={active} {...configuration} />}
