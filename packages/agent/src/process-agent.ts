@@ -4,7 +4,8 @@ import { type Agent, createAgent, type LogHub } from '@lictor/client-agent';
 import { formatInterval, openAgentTokens, startMetrics } from '@lictor/client-agent/internal';
 import { type AgentTls, type FetchedLayer, loadAgentTls, type RuntimeConfig } from '@lictor/config';
 import type { CaProviderFactory } from '@lictor/pki';
-import { API_VERSION } from '@lictor/protocol';
+import { API_VERSION, LictorError } from '@lictor/protocol';
+import { reportCertificateExpiry } from './certificate-expiry.ts';
 import { type Gossip, startGossip } from './gossip/index.ts';
 import { type ListenerDeps, startListeners } from './listeners.ts';
 import type { NodeRole, RoleDeps, ServerTiming } from './role/role.ts';
@@ -88,7 +89,9 @@ async function runPhases(options: ProcessAgentOptions, onStop: Startup['onStop']
   const random = systemRandom;
 
   // 1. Settings. A source can add the gossip key, the CA and the tokens, so nothing has read them yet.
-  const { config, loadConfig } = await resolveConfig(options, { clock, random, logger: logger.named('settings') });
+  const settingsSource = await settingsSourceOf(options, machine);
+  const resolved = await resolveConfig({ ...options, settingsSource }, { clock, random, logger: logger.named('settings') });
+  const { config } = resolved;
 
   // 2. TLS files and tokens. An unusable file must stop the agent before other agents hear of it.
   const tls = loadAgentTls(config, clock.now());
@@ -98,13 +101,13 @@ async function runPhases(options: ProcessAgentOptions, onStop: Startup['onStop']
   const telemetry = startMetrics(config, clock, logger.named('telemetry'));
   onStop(() => telemetry.stop());
   const deps = { clock, random, logger, metrics: telemetry.registry };
-  const startup: Startup = { options, machine, config, loadConfig, tls, tokens, deps, onStop };
+  const startup: Startup = { ...resolved, options, machine, tls, tokens, deps, onStop };
 
-  // 4. Gossip. A client with auto_encrypt joins at once, because only the pool knows the ports of the servers that sign its certificate.
+  // 4. Gossip. A client whose certificate the servers sign joins at once, because only the pool knows their ports.
   const gossip = await startPools(startup);
-  const joinedEarly = config.autoEncrypt.tls ? gossip?.join() : undefined;
+  const joinedEarly = config.autoEncrypt.tls || config.autoConfig !== undefined ? gossip?.join() : undefined;
 
-  // 5. The role: a server opens its Raft log, and a client with auto_encrypt waits for its certificate.
+  // 5. The role: a server opens its Raft log, and such a client waits for its certificate.
   const role = await startRole(startup, gossip);
 
   // 6. The node's services and checks, anti-entropy and the cache.
@@ -119,6 +122,16 @@ async function runPhases(options: ProcessAgentOptions, onStop: Startup['onStop']
   const joined = joinedEarly ?? gossip?.join() ?? Promise.resolve(true);
 
   return { agent, left, joined, describeMetrics: () => formatInterval(telemetry.registry.json()) };
+}
+
+/** The code of `auto_config` is loaded only for a client that uses it. @throws LictorError */
+async function settingsSourceOf(options: ProcessAgentOptions, { clock, routeTo }: SystemAdapters): Promise<SettingsSource | undefined> {
+  const { config, settingsSource, logger } = options;
+  if (config.autoConfig === undefined) return settingsSource;
+  if (settingsSource !== undefined)
+    throw new LictorError('invalid-argument', 'auto_config.enabled cannot be combined with a settingsSource');
+  const { createAutoConfigSource } = await import('./role/auto-config/introduction.ts');
+  return createAutoConfigSource(config.autoConfig, { clock, random: systemRandom, routeTo, logger: logger.named('auto_config') });
 }
 
 /** A development server runs without gossip when the port is disabled or taken by another agent. @throws LictorError, GossipError */
@@ -136,7 +149,8 @@ async function startPools({ config, machine, deps, onStop }: Startup): Promise<G
   }
 }
 
-async function startRole({ options, config, machine, tls, tokens, deps, onStop }: Startup, gossip: Gossip | undefined): Promise<NodeRole> {
+async function startRole(startup: Startup, gossip: Gossip | undefined): Promise<NodeRole> {
+  const { options, config, storedSettings: stored, machine, tls, tokens, deps, onStop } = startup;
   const role = await createRole(config, {
     ...deps,
     lan: gossip?.pools.lan,
@@ -145,6 +159,7 @@ async function startRole({ options, config, machine, tls, tokens, deps, onStop }
     keyrings: gossip?.keyrings,
     agentToken: () => tokens.forAgent(),
     replicationToken: () => tokens.get('replication'),
+    fetched: stored && { stored, useAgentToken: (token) => tokens.reloadAgentToken(token) },
     serverTiming: options.serverTiming,
     caProviders: options.caProviders,
     machine,
@@ -197,5 +212,6 @@ async function startLocalAgent(
   });
   startup.onStop(() => agent.stop());
   await agent.start();
+  startup.onStop(reportCertificateExpiry(agent, role.httpsIdentity !== undefined, deps));
   return { agent, left: left.promise };
 }

@@ -1,5 +1,12 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
-export { AutoEncrypt, enrollAddresses, type EnrolledIdentity } from './auto-encrypt/auto-encrypt.ts';
+export { askServers, type EnrollmentKind } from './auto-encrypt/ask-servers.ts';
+export {
+  AutoEncrypt,
+  type AutoEncryptDeps,
+  enrollAddresses,
+  type EnrollAddressesOptions,
+  type EnrolledIdentity,
+} from './auto-encrypt/auto-encrypt.ts';
 export { CheckTls } from './checks/index.ts';
 export { fireInPool } from './events/events.ts';
 export { openAgentTokens } from './local/index.ts';

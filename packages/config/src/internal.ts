@@ -6,5 +6,6 @@ export { ALL_OPTIONS, OPTIONS_BY_FLAG, RELEASED_OPTIONS } from './options/table.
 export type { Option } from './options/types.ts';
 export { findIgnoredKeys, mergeReloaded } from './reloadable.ts';
 export type { FirstReleaseSettings } from './runtime-config.ts';
+export { FETCHABLE_KEYS } from './source/fetched.ts';
 export { expandTemplate } from './sockaddr/template.ts';
 export { listSystemInterfaces } from './system-interfaces.ts';

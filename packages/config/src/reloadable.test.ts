@@ -37,6 +37,12 @@ const SAMPLES: readonly (readonly [RegExp, unknown])[] = [
   [/tls_min_version$/, 'TLSv1_3'],
   [/tls_cipher_suites$/, 'TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256'],
 ];
+/** What an option needs besides `SERVER` before it can be switched on. */
+const PREREQUISITES: Readonly<Record<string, string>> = {
+  'auto_encrypt.tls': 'server = false',
+  'auto_config.enabled': 'server = false verify_outgoing = true auto_config { intro_token = "jwt" server_addresses = ["a"] }',
+  'auto_config.authorization.enabled': 'auto_config { authorization { static { jwks_url = "https://issuer" } } }',
+};
 const BY_TYPE: Readonly<Record<Option['type'], unknown>> = {
   string: 'other',
   bool: true,
@@ -64,7 +70,7 @@ function ignoredAfter(first: string, ...later: readonly string[]): string[] {
 
 /** Loads `SERVER`, and then `SERVER` with another value of one option. */
 function change({ key, type, replacedBy }: Option): readonly [RuntimeConfig, RuntimeConfig] {
-  const base = [SERVER, key === 'auto_encrypt.tls' ? 'server = false' : ''];
+  const base = [SERVER, PREREQUISITES[key] ?? ''];
   const running = load(...base);
   const sample = SAMPLES.find(([pattern]) => pattern.test(key))?.[1] ?? BY_TYPE[type];
   const value = type === 'bool' ? running.optionSources?.get(replacedBy ?? key) !== true : sample;

@@ -124,6 +124,16 @@ export interface RuntimeConfig extends FirstReleaseSettings {
     readonly dnsSans: readonly string[];
     readonly ipSans: readonly string[];
   };
+  /** How a client gets its settings and its certificate with a JWT. Absent unless `auto_config.enabled` is set. */
+  readonly autoConfig?: {
+    /** Empty when the JWT is in `introTokenFile`. */
+    readonly introToken: Secret;
+    readonly introTokenFile: string;
+    /** Entries as in `retry_join`, whose port defaults to `ports.server`. */
+    readonly serverAddresses: readonly string[];
+    readonly dnsSans: readonly string[];
+    readonly ipSans: readonly string[];
+  };
   /** The options of `limits` that do not concern HTTP connections. */
   readonly limits: {
     readonly kvMaxValueBytes: number;
@@ -293,6 +303,8 @@ export interface ServerSettings {
   readonly connectEnabled: boolean;
   readonly peeringEnabled: boolean;
   readonly autoEncryptAllowTls: boolean;
+  /** Absent unless `auto_config.authorization.enabled` is set. `jwtConfig` is the `Config` of an auth method of the type `jwt`. */
+  readonly autoConfigAuthorization?: { readonly jwtConfig: Readonly<Record<string, unknown>>; readonly claimAssertions: readonly string[] };
   readonly caConfig: CaConfigurationRequest | null;
   readonly defaultIntentionPolicy: 'allow' | 'deny';
   readonly bootstrapConfigEntries: readonly Readonly<Record<string, unknown>>[];

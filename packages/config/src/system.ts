@@ -19,6 +19,9 @@ export const systemLoadEnvironment: LoadEnvironment = {
   get hostname() {
     return hostname();
   },
+  get introToken() {
+    return process.env['CONSUL_INTRO_TOKEN'];
+  },
   listInterfaces: listSystemInterfaces,
   files: createSystemFiles(),
   checkTls: (config, context) => checkAgentTls(config, systemClock.now(), context),

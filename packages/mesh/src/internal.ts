@@ -15,6 +15,7 @@ export {
   globalRules,
   hasNames,
   isExpired,
+  isHostLikeName,
   isIdentityName,
   isTokenNotFound,
   leastPolicy,

@@ -1,14 +1,17 @@
 import * as grpc from '@grpc/grpc-js';
 import {
+  type CallOptions,
   type Clock,
   LictorError,
   type Logger,
   type Metrics,
   type Random,
+  type RpcMethod,
   type RpcReply,
   type RpcRequest,
   type Secret,
 } from '@lictor/protocol';
+import type { AutoConfigReply, AutoConfigRequest } from '@lictor/protocol/internal';
 import type { RemoteCalls } from './forward/forwarder.ts';
 import { AGENT_CALLS, ENROLL_CALLS, ENROLL_LIMITS, ServerRpcClient } from './server-rpc/index.ts';
 import { AgentTls, enrollTls, loadRpcTlsFiles, type RpcTlsConfig, type RpcTlsMaterial } from './tls/index.ts';
@@ -59,6 +62,12 @@ export interface EnrolledCalls extends AgentCalls {
   use(identity: AgentIdentity): void;
 }
 
+/** The call of a client agent with `auto_config`. */
+interface IntroducingCalls {
+  /** Presents an intro token to the server at `address`, without a certificate. @throws LictorError as `enroll` */
+  introduce(address: string, request: AutoConfigRequest, signal: AbortSignal): Promise<AutoConfigReply>;
+}
+
 /** @throws LictorError when the TLS files cannot be used */
 export function createAgentCalls(tls: RpcTlsConfig | null, deps: AgentCallsDeps): AgentCalls {
   const secured = tls === null ? undefined : new AgentTls(tls.options, tls.material ?? loadRpcTlsFiles(tls.files, deps, tls.options));
@@ -78,7 +87,10 @@ export function createAgentCalls(tls: RpcTlsConfig | null, deps: AgentCallsDeps)
  * the mesh's CA, which issues certificates only for services and agents.
  * @throws LictorError when the TLS files cannot be used
  */
-export function createEnrolledCalls({ options, files, material: given }: RpcTlsConfig, deps: AgentCallsDeps): EnrolledCalls {
+export function createEnrolledCalls(
+  { options, files, material: given }: RpcTlsConfig,
+  deps: AgentCallsDeps,
+): EnrolledCalls & IntroducingCalls {
   let own = given ?? loadRpcTlsFiles(files, deps, options);
   let enrollChannel = enrollTls(options, own);
   let identity: AgentIdentity | undefined;
@@ -101,19 +113,23 @@ export function createEnrolledCalls({ options, files, material: given }: RpcTlsC
     identity = next;
   };
 
+  const callWithoutCertificate = async <M extends RpcMethod>(address: string, method: M, request: RpcRequest<M>, given: CallOptions) => {
+    const enrollClient = new ServerRpcClient({ calls: ENROLL_CALLS, credentials: () => enrollChannel, limits: ENROLL_LIMITS }, deps);
+    try {
+      return (await enrollClient.call(address, method, request, given)) as RpcReply<M>;
+    } finally {
+      enrollClient.close();
+    }
+  };
+
   return {
     call: async (address, method, request, callOptions) => {
       if (client === undefined) throw new LictorError('unavailable', 'rpc error getting client: the agent has no certificate yet');
       return client.call(address, method, request, callOptions);
     },
-    enroll: async (address, request, callOptions) => {
-      const enrollClient = new ServerRpcClient({ calls: ENROLL_CALLS, credentials: () => enrollChannel, limits: ENROLL_LIMITS }, deps);
-      try {
-        return (await enrollClient.call(address, 'AutoEncrypt.Sign', request, callOptions)) as RpcReply<'AutoEncrypt.Sign'>;
-      } finally {
-        enrollClient.close();
-      }
-    },
+    enroll: (address, request, callOptions) => callWithoutCertificate(address, 'AutoEncrypt.Sign', request, callOptions),
+    introduce: async (address, request, signal) =>
+      (await callWithoutCertificate(address, 'AutoConfig.InitialConfiguration', request, { signal })).value,
     use: (next) => apply(next, materialOf(own, next)),
     reloadTls: (material) => {
       const read = material ?? loadRpcTlsFiles(files, deps, options);

@@ -36,6 +36,7 @@ export const DEFAULT_SERVER_CONFIG: ServerConfig = {
   connectEnabled: true,
   peeringEnabled: true,
   autoEncryptAllowTls: false,
+  autoConfigAuthorization: null,
   acl: null,
   caConfig: null,
   defaultIntentionPolicy: 'allow',

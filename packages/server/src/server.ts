@@ -21,6 +21,7 @@ import type { DialPeer } from './peering/context.ts';
 import { createGrpcDial } from './peering/grpc.ts';
 import type { PeeringPort } from './peering/manager.ts';
 import { createCalls } from './rpc/calls.ts';
+import type { ClientSettings } from './rpc/endpoints/auto-config/index.ts';
 import type { FireEvent } from './rpc/endpoints/event.ts';
 import { type GossipKeyrings, singleServerKeyrings } from './rpc/endpoints/operator-keyring.ts';
 import type { TokenResolver } from './rpc/tokens.ts';
@@ -65,6 +66,8 @@ export interface ServerDeps {
   readonly federation?: GatewayFederation | undefined;
   /** The encryption keys of the gossip pools. Default: those of an agent without gossip. */
   readonly keyrings?: GossipKeyrings;
+  /** Returns the options that client agents get by `auto_config`. Default: none. */
+  readonly clientSettings?: () => ClientSettings;
   /** Sends a user event to the agents of this datacenter. Default: none, as for a server without gossip. */
   readonly fireEvent?: FireEvent;
   /**
@@ -151,7 +154,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     ? new AclResolver(config.acl, config.datacenter, { clock, logger: logger.named('acl'), store, server })
     : undefined;
   const traffic = new TrafficObserver({ clock, logger, nodeId: config.nodeId, remote: cluster.remote, directory: cluster.directory });
-  const { dispatcher, forwarder } = createCalls(config, {
+  const { dispatcher, forwarder, validate } = createCalls(config, {
     ...ports,
     ...leader,
     store,
@@ -164,6 +167,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     datacenters: given.datacenters ?? singleDatacenterDirectory(config.datacenter, config.nodeName, config.rpcAddress),
     keyrings: given.keyrings ?? singleServerKeyrings(config.nodeName, config.datacenter),
     fireEvent: given.fireEvent,
+    clientSettings: given.clientSettings ?? (() => ({ Settings: {}, Secrets: {} })),
     traffic,
     tokens: given.tokens ?? resolver ?? { resolve: given.resolveToken ?? (() => allowAll) },
   });
@@ -172,6 +176,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
 
   let opened = Promise.resolve();
   const open = async (): Promise<void> => {
+    if (config.autoConfigAuthorization) await validate();
     await consensus.start();
     await cluster.join(consensus, () => leader.featureLevel.required);
     traffic.start();

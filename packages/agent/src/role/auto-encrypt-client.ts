@@ -1,14 +1,29 @@
-import { lookup } from 'node:dns/promises';
 import type { HttpsIdentity } from '@lictor/api';
-import { AutoEncrypt, enrollAddresses, type EnrolledIdentity } from '@lictor/client-agent/internal';
+import { AutoEncrypt, type AutoEncryptDeps, type EnrolledIdentity, type EnrollmentKind } from '@lictor/client-agent/internal';
 import type { RuntimeConfig } from '@lictor/config';
 import type { GossipPool } from '@lictor/gossip';
 import { LictorError, type ServerRpc } from '@lictor/protocol';
 import { createEnrolledCalls, type EnrolledCalls } from '@lictor/server/agent-rpc';
-import { discoverAddresses } from '../gossip/discover.ts';
 import { serverSourceOf } from '../gossip/servers.ts';
 import type { RoleDeps } from './role.ts';
 import { rpcTlsOf } from './rpc-tls.ts';
+import { resolveServers, type ServerAddresses } from './server-addresses.ts';
+
+type Enroll = AutoEncryptDeps['enroll'];
+
+/** What differs between `auto_encrypt` and `auto_config`: how a client gets a certificate while it has none that the servers accept. */
+export interface Enrollment {
+  readonly kind: EnrollmentKind;
+  readonly dnsSans: readonly string[];
+  readonly ipSans: readonly string[];
+  /** The servers to ask while gossip knows none. */
+  readonly servers: ServerAddresses;
+  /** Keeps the identity for the next start. Without it the key stays in memory. */
+  readonly store?: { read(): EnrolledIdentity | undefined; write(identity: EnrolledIdentity): void };
+  enroll(calls: ReturnType<typeof createEnrolledCalls>, ...request: Parameters<Enroll>): ReturnType<Enroll>;
+  /** Runs from the first certificate until the signal aborts. */
+  follow?(server: ServerRpc, reenroll: (reason: string) => Promise<void>, signal: AbortSignal): Promise<void>;
+}
 
 /** The calls and the certificate of a client that gets its certificate from the servers. */
 export interface AutoEncryptClient {
@@ -23,7 +38,7 @@ export interface AutoEncryptClient {
 }
 
 /** @throws LictorError for TLS files that cannot be used */
-export function createAutoEncryptClient(config: RuntimeConfig, lan: GossipPool, deps: RoleDeps): AutoEncryptClient {
+export function createAutoEncryptClient(config: RuntimeConfig, lan: GossipPool, enrollment: Enrollment, deps: RoleDeps): AutoEncryptClient {
   const calls = createEnrolledCalls(rpcTlsOf(config, deps.rpcTls), deps);
   const source = serverSourceOf(lan);
   const listeners = new Set<() => void>();
@@ -33,9 +48,7 @@ export function createAutoEncryptClient(config: RuntimeConfig, lan: GossipPool, 
 
   const addresses = async (): Promise<readonly string[]> => {
     const known = source.servers().map(({ address }) => address);
-    if (known.length > 0) return known;
-    const join = await discoverAddresses(config.gossip.lan.join.addresses, deps, stopping.signal);
-    return enrollAddresses({ join, serverPort: config.ports.server, resolve: resolveHost });
+    return known.length > 0 ? known : resolveServers(enrollment.servers, deps, stopping.signal);
   };
   const stop = (): void => {
     autoEncrypt?.stop();
@@ -44,6 +57,7 @@ export function createAutoEncryptClient(config: RuntimeConfig, lan: GossipPool, 
   const use = (next: EnrolledIdentity): void => {
     calls.use(next);
     identity = next;
+    enrollment.store?.write(next);
     for (const listener of listeners) listener();
   };
   return {
@@ -60,30 +74,39 @@ export function createAutoEncryptClient(config: RuntimeConfig, lan: GossipPool, 
       },
     },
     start: async (server, signal) => {
-      const { datacenter, nodeName, autoEncrypt: options, connect } = config;
-      const { dnsSans, ipSans } = options;
+      const { datacenter, nodeName, connect } = config;
+      const { kind, dnsSans, ipSans, store } = enrollment;
       autoEncrypt = new AutoEncrypt(
-        { datacenter, nodeName, dnsSans, ipSans, rootChangeSpreadMs: connect.leafRootChangeSpreadMs },
+        { kind, datacenter, nodeName, dnsSans, ipSans, rootChangeSpreadMs: connect.leafRootChangeSpreadMs },
         {
           ...deps,
           server,
           addresses,
           use,
           token: deps.agentToken,
-          enroll: (address, request, callOptions) => calls.enroll(deps.machine.routeTo(address), request, callOptions),
+          enroll: (address, request, callOptions) => enrollment.enroll(calls, deps.machine.routeTo(address), request, callOptions),
           onServersFound: (listener) => source.onChange(listener),
         },
       );
       signal?.addEventListener('abort', stop, { once: true });
-      const started = autoEncrypt.start();
+      const started = autoEncrypt.start(store?.read());
       // A signal that has already aborted fires no event.
       if (signal?.aborted) stop();
       await started.finally(() => signal?.removeEventListener('abort', stop));
+      void enrollment.follow?.(server, autoEncrypt.reenroll.bind(autoEncrypt), stopping.signal);
     },
     stop,
   };
 }
 
-async function resolveHost(host: string): Promise<readonly string[]> {
-  return (await lookup(host, { all: true })).map(({ address }) => address);
+/** Returns undefined without `auto_encrypt.tls`. */
+export function createAutoEncryptEnrollment({ autoEncrypt, gossip, ports }: RuntimeConfig): Enrollment | undefined {
+  if (!autoEncrypt.tls) return undefined;
+  return {
+    kind: 'auto-encrypt',
+    dnsSans: autoEncrypt.dnsSans,
+    ipSans: autoEncrypt.ipSans,
+    servers: { join: gossip.lan.join.addresses, serverPort: ports.server },
+    enroll: (calls, ...request) => calls.enroll(...request),
+  };
 }

@@ -2,7 +2,8 @@ import { ServerList, ServerRouter } from '@lictor/client-agent/internal';
 import type { RuntimeConfig } from '@lictor/config';
 import type { GossipPool } from '@lictor/gossip';
 import { createAgentCalls } from '@lictor/server/agent-rpc';
-import { createAutoEncryptClient } from './auto-encrypt-client.ts';
+import { createAutoConfigEnrollment } from './auto-config/enrollment.ts';
+import { createAutoEncryptClient, createAutoEncryptEnrollment } from './auto-encrypt-client.ts';
 import { serverSourceOf } from '../gossip/servers.ts';
 import type { NodeRole, RoleDeps } from './role.ts';
 import { rpcTlsIfUsed } from './rpc-tls.ts';
@@ -12,9 +13,9 @@ import { clientStats } from './stats.ts';
 export function createClientRole(config: RuntimeConfig, lan: GossipPool, { logger: parent, machine, ...deps }: RoleDeps): NodeRole {
   const logger = parent.named('client');
   const servers = new ServerList({ ...deps, logger, source: serverSourceOf(lan) });
-  const enrolled = config.autoEncrypt.tls
-    ? createAutoEncryptClient(config, lan, { ...deps, machine, logger: parent.named('auto_config') })
-    : undefined;
+  const enrollDeps = { ...deps, machine, logger: parent.named('auto_config') };
+  const enrollment = createAutoEncryptEnrollment(config) ?? createAutoConfigEnrollment(config, lan, enrollDeps);
+  const enrolled = enrollment && createAutoEncryptClient(config, lan, enrollment, enrollDeps);
   const calls = enrolled?.calls ?? createAgentCalls(rpcTlsIfUsed(config, deps.rpcTls), { ...deps, logger });
   const { rpcHoldMs: holdMs, defaultQueryTimeMs: defaultWaitMs, maxQueryTimeMs: maxWaitMs } = config;
   const limit = { rate: config.limits.rpcRate, burst: config.limits.rpcMaxBurst };

@@ -7,6 +7,7 @@ import type { TlsMaterial } from '@lictor/pki/tls';
 import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';
 import type { ServerConfig, ServerConfigOverrides } from '@lictor/server';
 import type { Consensus, DatacenterDirectory, GatewayFederation, GossipKeyrings } from '@lictor/server/internal';
+import type { StoredSettings } from '../settings/resolve-config.ts';
 import type { SystemAdapters } from '../system-adapters.ts';
 
 /** How fast servers find each other and elect a leader. */
@@ -28,6 +29,8 @@ export interface RoleDeps {
   readonly agentToken: () => Secret;
   /** Returns the token with which a server reads from the primary datacenter. */
   readonly replicationToken: () => Secret;
+  /** The settings that this agent has fetched, and the way to put a renewed token among them into use. */
+  readonly fetched?: { readonly stored: StoredSettings; readonly useAgentToken: (token: Secret) => void } | undefined;
   /** Undefined keeps the timing of the configuration. */
   readonly serverTiming: ServerTiming | undefined;
   /** A server's CA providers besides the built-in one. */

@@ -4,6 +4,7 @@ import type { RuntimeConfig } from '@lictor/config';
 import { type CallOptions, type RpcMethod, type RpcReply, type RpcRequest, type ServerRpc, silentMetrics } from '@lictor/protocol';
 import { createServer, createServerConfig } from '@lictor/server';
 import { countProxies, type DatacenterDirectory, PEERING_GRPC, type PeeringPort } from '@lictor/server/internal';
+import { clientSettingsOf } from './auto-config/client-settings.ts';
 import { candidatesOf } from '../gossip/servers.ts';
 import { snapshotPlanOf } from '../snapshots/plan.ts';
 import { createCaProviders } from './ca-providers.ts';
@@ -32,6 +33,7 @@ export function createServerRole(
     routeTo: machine.routeTo,
     wrapStorage: machine.wrapStorage,
     ...(lan !== undefined && { candidates: candidatesOf(lan), pool: lan, fireEvent: (event) => fireInPool(lan, event) }),
+    ...(lan !== undefined && { clientSettings: () => clientSettingsOf(config, lan) }),
     ...(datacenters !== undefined && { datacenters }),
     ...(keyrings !== undefined && { keyrings }),
   });

@@ -20,6 +20,21 @@ export interface ResolvedConfig {
   readonly config: RuntimeConfig;
   /** Reads files and flags again, and merges them with the same fetched settings. @throws ConfigError */
   readonly loadConfig: () => RuntimeConfig;
+  /** Absent without a source. */
+  readonly storedSettings?: StoredSettings;
+}
+
+/** The fetched settings that reloads and the next start use. */
+export interface StoredSettings {
+  get(): FetchedSettings;
+  /** @returns the configuration with the new settings @throws ConfigError, and keeps the old ones */
+  replace(settings: FetchedSettings): RuntimeConfig;
+}
+
+interface Merged {
+  readonly settings: FetchedSettings;
+  readonly layer: FetchedLayer;
+  readonly config: RuntimeConfig;
 }
 
 interface ResolveDeps {
@@ -40,24 +55,29 @@ export async function resolveConfig(inputs: ConfigInputs, deps: ResolveDeps): Pr
   if (own.dataDir === null) throw new LictorError('invalid-argument', 'a source of settings needs a data_dir, which -dev does not have');
 
   const file = new SettingsFile(own.dataDir, logger);
-  const merge = (settings: FetchedSettings): ResolvedConfig => {
+  const merge = (settings: FetchedSettings): Merged => {
     const layer = file.toLayer(settings);
     const config = loadConfig(layer);
     for (const warning of config.warnings) if (!own.warnings.includes(warning)) logger.warn(warning);
-    return { config, loadConfig: () => loadConfig(layer) };
+    return { settings, layer, config };
+  };
+  const fetchAndStore = async (): Promise<Merged> => {
+    const fetchAndMerge = async (): Promise<Merged> => merge(await fetchWithinTimeout(source, own, deps.clock, signal));
+    const fetched = await keepProcessAlive(retry(fetchAndMerge, deps, signal));
+    file.write(fetched.settings);
+    logger.info('fetched and stored the settings of this agent');
+    return fetched;
   };
 
   const stored = file.read();
-  if (stored !== undefined) return merge(stored);
-
-  const fetchAndMerge = async (): Promise<readonly [FetchedSettings, ResolvedConfig]> => {
-    const settings = await fetchWithinTimeout(source, own, deps.clock, signal);
-    return [settings, merge(settings)];
+  let current = stored === undefined ? await fetchAndStore() : merge(stored);
+  const replace = (settings: FetchedSettings): RuntimeConfig => {
+    const next = merge(settings);
+    file.write(settings);
+    current = next;
+    return next.config;
   };
-  const [settings, resolved] = await keepProcessAlive(retry(fetchAndMerge, deps, signal));
-  file.write(settings);
-  logger.info('fetched and stored the settings of this agent');
-  return resolved;
+  return { config: current.config, loadConfig: () => loadConfig(current.layer), storedSettings: { get: () => current.settings, replace } };
 }
 
 async function retry<T>(attempt: () => Promise<T>, { clock, random, logger }: ResolveDeps, signal: AbortSignal | undefined): Promise<T> {

@@ -1,41 +1,33 @@
-import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { isObject, type Logger } from '@lictor/base';
 import { writeFileAtomic } from '@lictor/base/system';
 import type { FetchedLayer } from '@lictor/config';
-import { LictorError } from '@lictor/protocol';
 import type { FetchedSettings } from './source.ts';
+import { type FileFormat, VersionedFile } from './versioned-file.ts';
 
-const VERSION = 1;
+const FORMAT: FileFormat<FetchedSettings> = {
+  version: 1,
+  whenDamaged: 'the stored settings are damaged, and are fetched again',
+  parse: ({ options, caPems }) => (isObject(options) && isListOfTexts(caPems) ? { options, caPems } : undefined),
+};
 
 /** Keeps fetched settings in `data_dir` for the agent's next start. They contain secrets, so only the owner can read the files. */
 export class SettingsFile {
-  readonly #path: string;
+  readonly #file: VersionedFile<FetchedSettings>;
   readonly #caPath: string;
-  readonly #logger: Logger;
 
   constructor(dataDir: string, logger: Logger) {
-    this.#path = join(dataDir, 'fetched-settings.json');
+    this.#file = new VersionedFile(join(dataDir, 'fetched-settings.json'), FORMAT, logger);
     this.#caPath = join(dataDir, 'fetched-ca.pem');
-    this.#logger = logger;
   }
 
-  /** Returns undefined when nothing is stored. A damaged file is renamed and reported. @throws LictorError for a file of a newer version */
+  /** Returns undefined when nothing usable is stored. @throws LictorError for a file of a newer version */
   read(): FetchedSettings | undefined {
-    if (!existsSync(this.#path)) return undefined;
-    const { version, options, caPems } = parseObject(readFileSync(this.#path, 'utf8'));
-    if (version === VERSION && isObject(options) && isListOfTexts(caPems)) return { options, caPems };
-    if (typeof version === 'number' && version > VERSION) {
-      throw new LictorError('internal', `${this.#path} was written by a newer version (format ${version}, this one knows ${VERSION})`);
-    }
-    const aside = `${this.#path}.damaged`;
-    renameSync(this.#path, aside);
-    this.#logger.error('the stored settings are damaged, and are fetched again', { file: aside });
-    return undefined;
+    return this.#file.read();
   }
 
   write({ options, caPems = [] }: FetchedSettings): void {
-    writeFileAtomic(this.#path, JSON.stringify({ version: VERSION, options, caPems }));
+    this.#file.write({ options, caPems });
   }
 
   /** Turns settings into a layer of the configuration. A configuration names its CA by a path, so the certificates are written to a file. */
@@ -44,16 +36,6 @@ export class SettingsFile {
     if (caPems.length === 0) return layer;
     writeFileAtomic(this.#caPath, caPems.join('\n'));
     return { ...layer, caFile: this.#caPath };
-  }
-}
-
-/** Returns an empty object for any text that is no JSON object. The parser's error is dropped, because it would quote the secrets. */
-function parseObject(text: string): Readonly<Record<string, unknown>> {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isObject(value) ? value : {};
-  } catch {
-    return {};
   }
 }
 

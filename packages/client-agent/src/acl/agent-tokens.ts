@@ -53,6 +53,11 @@ export class AgentTokenStore {
     if (changed.length > 0) this.#notify();
   }
 
+  /** Takes a new value of `acl.tokens.agent` as a reload would, and leaves the other tokens as they are. */
+  reloadAgentToken(agent: Secret): void {
+    this.reload({ ...this.#configured, agent });
+  }
+
   /** @returns the unsubscriber */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);

@@ -1,5 +1,5 @@
 import { FakeServerRpc, readReply, writeReply } from '@lictor/api/internal/testing';
-import { parseCsr } from '@lictor/pki';
+import { buildRoot, generatePrivateKey, parseCsr } from '@lictor/pki';
 import { verifyCsr } from '@lictor/pki/internal';
 import { type CaRoots, type IssuedCert, LictorError, Secret, type SignedAgentCert, silentMetrics } from '@lictor/protocol';
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
@@ -113,6 +113,41 @@ class FakeServers {
 
 let world: FakeServers;
 afterEach(() => world.autoEncrypt.stop());
+
+describe('the certificate of an earlier run', () => {
+  async function resume(hoursLeft: number, rootId = 'root-1'): Promise<void> {
+    world = new FakeServers();
+    const key = await generatePrivateKey();
+    const notAfterMs = world.clock.now() + hoursLeft * HOUR_MS;
+    const certPem = buildRoot({ key, serial: 1, commonName: 'n1', clusterId: 'c', notBeforeMs: notAfterMs - 72 * HOUR_MS, notAfterMs });
+    await world.autoEncrypt.start({
+      certPem,
+      keyPem: key.pem,
+      manualCaPems: [],
+      meshCaPems: ['root-1'],
+      verifiesServerHostname: true,
+      rootId,
+    });
+    expect(world.used[0]?.certPem).toBe(certPem);
+  }
+
+  it('is used without a request', async () => {
+    await resume(70);
+    await world.clock.advance(60_000);
+    expect(world.asked).toEqual([]);
+  });
+
+  it.each([
+    ['renewed with itself when it is old', 5, 'root-1', 'sign t'],
+    ['renewed with itself when the root has changed meanwhile', 70, 'root-0', 'sign t'],
+    ['replaced as a first one when it has expired', -1, 'root-1', 'enroll a:8300 dc1 t'],
+  ])('is %s', async (_what, hoursLeft, rootId, request) => {
+    await resume(hoursLeft, rootId);
+    await world.clock.advance(35_000);
+    await expect.poll(() => world.used.at(-1)?.certPem).toBe('cert 1');
+    expect(world.asked).toEqual([request]);
+  });
+});
 
 describe('the first certificate', () => {
   it('is requested without one, with the names of the agent, and its key is never sent', async () => {
@@ -313,4 +348,8 @@ it('enrollAddresses returns all addresses of retry_join with the servers’ port
   };
   const join = ['servers.example:8301', '192.0.2.2', 'gone.example', '[::1]:8301', 'servers.example', 'provider=aws secret_access_key=x'];
   expect(await enrollAddresses({ join, serverPort: 8300, resolve })).toEqual(['192.0.2.1:8300', '192.0.2.2:8300', '[::1]:8300']);
+  expect(await enrollAddresses({ join: join.slice(1, 4), hasRpcPorts: true, serverPort: 8300, resolve })).toEqual([
+    '192.0.2.2:8300',
+    '[::1]:8301',
+  ]);
 });

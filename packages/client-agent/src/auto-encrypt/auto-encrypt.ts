@@ -1,6 +1,6 @@
 import { type Backoff, backoffMs, type BlockingQuery, followQuery, joinHostPort, longestBackoffMs, parseHostPortOr } from '@lictor/base';
 import { plainAddresses } from '@lictor/config/internal';
-import { createCsr, generatePrivateKey, PkiError, type PrivateKey } from '@lictor/pki';
+import { createCsr, generatePrivateKey, parseCertificate, PkiError, type PrivateKey } from '@lictor/pki';
 import { DEFAULT_PARTITION } from '@lictor/pki/internal';
 import {
   type CaRoots,
@@ -20,10 +20,13 @@ import {
 } from '@lictor/protocol';
 import { pauseBeforeRetry } from '@lictor/protocol/internal';
 import { LeafMachine } from '../leaf/machine.ts';
+import { askServers, type EnrollmentKind } from './ask-servers.ts';
 
 export interface AutoEncryptOptions extends AgentCsrOptions {
   /** The time over which agents spread their renewals after a change of the root, ms. */
   readonly rootChangeSpreadMs: number;
+  /** Names the requests of `enroll` in the log. Default: `auto-encrypt`. */
+  readonly kind?: EnrollmentKind;
 }
 
 /** The agent's identity towards servers and HTTPS clients. */
@@ -35,6 +38,8 @@ export interface EnrolledIdentity {
   /** PEM certificates of the mesh's CA: the root that signed this certificate, and earlier ones. */
   readonly meshCaPems: readonly string[];
   readonly verifiesServerHostname: boolean;
+  /** The ID of the root that was active when the certificate was signed. */
+  readonly rootId?: string;
 }
 
 export interface AutoEncryptDeps {
@@ -71,13 +76,11 @@ const ROOTS_RETRY: Backoff = { firstMs: 5_000, maxMs: 5_000 };
 const ROOTS_IDLE_INTERVAL_MS = 1_000;
 /** After this time without a successful call the agent enrols again: the servers may have been set up anew with another CA. */
 const REENROLL_AFTER_MS = 60_000;
-/** Limits the time for one server, so that an unreachable one does not delay the next. */
-const ENROLL_TIMEOUT_MS = 10_000;
 
 /**
- * Keeps the certificate of a client agent that gets it from the servers (`auto_encrypt.tls`).
+ * Keeps the certificate of a client agent that gets it from the servers (`auto_encrypt.tls`, `auto_config`).
  *
- * 1. The private key is created here, stays in memory and is never sent. Each certificate has a new key.
+ * 1. The private key is created here and is never sent. Each certificate has a new key.
  * 2. The agent requests its first certificate without one, and also the next one after an expired certificate. All other requests use the
  * current certificate.
  * 3. After a minute without a successful call it enrols again, because the servers may have been set up anew with another CA.
@@ -102,8 +105,30 @@ export class AutoEncrypt {
     this.#machine = new LeafMachine(deps.random, options.rootChangeSpreadMs);
   }
 
-  /** Resolves when the first certificate is in use, without a time limit. @throws LictorError `cancelled` when stopped */
-  async start(): Promise<void> {
+  /**
+   * Resolves when the first certificate is in use, without a time limit. That is at once with the identity of an earlier run.
+   * @throws LictorError `cancelled` when stopped
+   */
+  async start(earlier?: EnrolledIdentity): Promise<void> {
+    if (earlier === undefined || !this.#resume(earlier)) await this.#enrollFirst();
+    this.#tick();
+    void this.#watchRoots();
+  }
+
+  /** An expired certificate is resumed too, so that the agent serves its node while the servers are away. */
+  #resume(earlier: EnrolledIdentity): boolean {
+    try {
+      const { notBeforeMs, notAfterMs } = parseCertificate(earlier.certPem);
+      this.#rootId = earlier.rootId ?? '';
+      this.#use(earlier, { ValidAfter: new Date(notBeforeMs).toISOString(), ValidBefore: new Date(notAfterMs).toISOString() });
+      return true;
+    } catch (thrown) {
+      this.#deps.logger.warn('the stored certificate cannot be used', { error: LictorError.from(thrown).message });
+      return false;
+    }
+  }
+
+  async #enrollFirst(): Promise<void> {
     const { clock, random, logger, onServersFound } = this.#deps;
     const { signal } = this.#stopped;
     for (let attempt = 1; ; attempt++) {
@@ -121,8 +146,6 @@ export class AutoEncrypt {
       }
       await pauseBeforeRetry(clock, random, { atMostMs: 1.5 * retryMs, meanMs: retryMs, onChange: onServersFound, signal });
     }
-    this.#tick();
-    void this.#watchRoots();
   }
 
   stop(): void {
@@ -179,29 +202,14 @@ export class AutoEncrypt {
   }
 
   async #requestFromServers(request: RpcRequest<'AutoEncrypt.Sign'>): Promise<SignedAgentCert> {
-    const { logger, enroll, token } = this.#deps;
-    for (const address of await this.#deps.addresses()) {
-      const timeout = this.#timeout();
-      try {
-        const { value } = await enroll(address, request, { token: token(), signal: timeout.signal });
-        return value;
-      } catch (thrown) {
-        if (this.#stopped.signal.aborted) throw thrown;
-        logger.error('AutoEncrypt.Sign RPC failed', { addr: address, error: LictorError.from(thrown).message });
-      } finally {
-        timeout.end();
-      }
-    }
-    throw new LictorError('unavailable', 'No servers successfully responded to the auto-encrypt request');
+    const { enroll, token, addresses } = this.#deps;
+    const { kind = 'auto-encrypt' } = this.#options;
+    const ask = (address: string, signal: AbortSignal) => enroll(address, request, { token: token(), signal });
+    return (await askServers({ kind, addresses: await addresses(), ask }, this.#deps, this.#stopped.signal)).value;
   }
 
-  #timeout(): { readonly signal: AbortSignal; readonly end: () => void } {
-    const controller = new AbortController();
-    const timer = this.#deps.clock.setTimer(ENROLL_TIMEOUT_MS, () => controller.abort());
-    return { signal: AbortSignal.any([controller.signal, this.#stopped.signal]), end: () => timer.cancel() };
-  }
-
-  #use(identity: EnrolledIdentity, { ValidAfter, ValidBefore }: IssuedCert): void {
+  #use(signed: EnrolledIdentity, { ValidAfter, ValidBefore }: Pick<IssuedCert, 'ValidAfter' | 'ValidBefore'>): void {
+    const identity = { ...signed, rootId: this.#rootId };
     this.#deps.use(identity);
     this.#identity = identity;
     this.#validUntilMs = Date.parse(ValidBefore);
@@ -230,19 +238,20 @@ export class AutoEncrypt {
       this.#failingSinceMs ??= clock.monotonic();
       if (clock.monotonic() - this.#failingSinceMs >= REENROLL_AFTER_MS) {
         this.#failingSinceMs = undefined;
-        await this.#reenroll();
+        await this.reenroll('no server accepted the current one');
       }
       throw thrown;
     }
   }
 
-  async #reenroll(): Promise<void> {
+  /** Requests a new certificate as if the agent had none. A failure is logged, and the current one stays. */
+  async reenroll(reason: string): Promise<void> {
     // A renewal that is under way is left to finish, so that two requests do not race.
     if (this.#machine.state.kind !== 'valid' || this.#stopped.signal.aborted) return;
     const { logger } = this.#deps;
     try {
       await this.#enroll();
-      logger.info('requested a new certificate, because no server accepted the current one');
+      logger.info(`requested a new certificate, because ${reason}`);
     } catch (thrown) {
       logger.debug('no server could be reached for a new certificate', { error: LictorError.from(thrown).message });
     }
@@ -303,6 +312,8 @@ async function createAgentCsr(
 export interface EnrollAddressesOptions {
   /** The addresses of `retry_join`: `host[:port]`, with the port of gossip. */
   readonly join: readonly string[];
+  /** Whether the ports in `join` are those of RPC, as in `auto_config.server_addresses`. Default: false. */
+  readonly hasRpcPorts?: boolean;
   /** This agent's `ports.server`; the servers should have the same. */
   readonly serverPort: number;
   /** Resolves a name to all of its addresses. */
@@ -315,8 +326,11 @@ const MAX_ADDRESSES = 64;
  * The servers from which a certificate is requested while gossip knows none: those of `retry_join`, as in Consul. Names that do not resolve
  * are left out.
  */
-export async function enrollAddresses({ join, serverPort, resolve }: EnrollAddressesOptions): Promise<readonly string[]> {
-  const hosts = [...new Set(plainAddresses(join).map((address) => parseHostPortOr(address, 0).host))].slice(0, MAX_ADDRESSES);
-  const resolved = await Promise.all(hosts.map((host) => resolve(host).catch(() => [])));
-  return [...new Set(resolved.flat())].slice(0, MAX_ADDRESSES).map((host) => joinHostPort(host, serverPort));
+export async function enrollAddresses({ join, hasRpcPorts, serverPort, resolve }: EnrollAddressesOptions): Promise<readonly string[]> {
+  const resolved = [...new Set(plainAddresses(join))].slice(0, MAX_ADDRESSES).map(async (address) => {
+    const { host, port } = parseHostPortOr(address, serverPort);
+    const ips = await resolve(host).catch(() => []);
+    return ips.map((ip) => joinHostPort(ip, hasRpcPorts === true ? port : serverPort));
+  });
+  return [...new Set((await Promise.all(resolved)).flat())].slice(0, MAX_ADDRESSES);
 }

@@ -41,6 +41,6 @@ export function validateAutoEncrypt(
   return warnings;
 }
 
-function isAddress(text: string): boolean {
+export function isAddress(text: string): boolean {
   return isIP(text) !== 0 && !text.includes('%');
 }

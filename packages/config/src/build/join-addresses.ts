@@ -2,7 +2,7 @@ import { isDiscoveryEntry, problemOfAddress } from '../discovery-entry.ts';
 import type { RawReader } from '../source/index.ts';
 import type { AddressExpander } from './expand.ts';
 
-const KEYS = ['retry_join', 'retry_join_wan', 'primary_gateways'] as const;
+const KEYS = ['retry_join', 'retry_join_wan', 'primary_gateways', 'auto_config.server_addresses'] as const;
 
 /**
  * Reads addresses, templates and discovery entries. An entry is no template, because expanding it would split it into words, of which one may

@@ -11,6 +11,7 @@ import { AddressExpander } from './expand.ts';
 import { buildListeners } from './listeners.ts';
 import { buildUi } from './ui.ts';
 import { buildGossip } from './gossip.ts';
+import { buildAutoConfig, usesAutoConfig } from './auto-config.ts';
 import { buildAutoEncrypt } from './auto-encrypt.ts';
 import { buildFirstReleaseSettings, buildServerSettings, type CommonSettings } from './server-settings.ts';
 import { buildSnapshots } from './snapshots.ts';
@@ -20,6 +21,8 @@ export interface BuildEnvironment {
   readonly isDevMode: boolean;
   /** The machine's host name, which is the default of `node_name`. */
   readonly hostname: string;
+  /** The value of the environment variable `CONSUL_INTRO_TOKEN`. Default: none. */
+  readonly introToken?: string | undefined;
   /** Lists the machine's network addresses, for templates and for the default of `advertise_addr`. */
   readonly listInterfaces: ListInterfaces;
   /** Receives problems that concern only this machine's network, when the configuration may be for another machine. */
@@ -41,6 +44,7 @@ export function buildRuntime(raw: RawReader, origins: Origins, environment: Buil
     ...buildChecks(raw),
     internalRpcTls: buildInternalRpcTls(raw),
     autoEncrypt: buildAutoEncrypt(raw),
+    ...buildAutoConfig(raw, expander, environment.introToken),
     devMode: environment.isDevMode,
     server: isServer,
     bootstrap: raw.boolean('bootstrap') || raw.integer('bootstrap_expect') === 1,
@@ -76,7 +80,7 @@ export function buildRuntime(raw: RawReader, origins: Origins, environment: Buil
     ...buildAcl(raw),
     connect: {
       // The mesh's CA signs the certificates of client agents.
-      enabled: raw.boolean('connect.enabled') || raw.boolean('auto_encrypt.allow_tls'),
+      enabled: raw.boolean('connect.enabled') || raw.boolean('auto_encrypt.allow_tls') || usesAutoConfig(raw),
       caProvider: raw.string('connect.ca_provider') || 'consul',
       caConfig: raw.map('connect.ca_config'),
       caCredentialDirs: raw.strings('connect.ca_credential_dirs'),

@@ -4,6 +4,7 @@ import { type ConfigEntry, DEV_RAFT_TIMING, type InputPlace, raftTiming } from '
 import { DEFAULT_AUTOPILOT } from '@lictor/protocol/internal';
 import type { FirstReleaseSettings, RuntimeConfig, ServerSettings } from '../runtime-config.ts';
 import type { Origins, RawReader } from '../source/index.ts';
+import { buildAutoConfigAuthorization } from './auto-config.ts';
 import { buildCaConfig } from './connect-ca.ts';
 import { enforcedDefaultPolicy } from './acl.ts';
 
@@ -44,6 +45,7 @@ export function buildServerSettings(raw: RawReader, origins: Origins, config: Co
     connectEnabled: config.connect.enabled,
     peeringEnabled: raw.boolean('peering.enabled'),
     autoEncryptAllowTls: config.autoEncrypt.allowTls,
+    ...buildAutoConfigAuthorization(raw),
     caConfig: buildCaConfig(config.connect),
     defaultIntentionPolicy: config.defaultIntentionPolicy || enforcedDefaultPolicy(config),
     bootstrapConfigEntries: readBootstrapEntries(raw, origins),

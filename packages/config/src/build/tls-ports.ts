@@ -2,6 +2,7 @@ import { joinHostPort } from '@lictor/base';
 import type { ListenAddress, RuntimeConfig, TlsSettings } from '../runtime-config.ts';
 import { isLoopbackAddress } from '../sockaddr/index.ts';
 import type { RawReader } from '../source/index.ts';
+import { hasIssuedCertificate } from './auto-config.ts';
 
 /** An API that has one port with TLS and another without. */
 interface Api {
@@ -20,14 +21,14 @@ export function warnOfTlsPorts(config: RuntimeConfig, raw: RawReader): readonly 
   const http: Api = {
     stanza: 'https',
     settings: config.http,
-    hasCertificate: hasKeyPair(config.http) || config.autoEncrypt.tls,
+    hasCertificate: hasKeyPair(config.http) || hasIssuedCertificate(raw),
     plain: { name: 'http', addresses: config.httpListen },
     secure: { name: 'https', addresses: config.httpsListen },
   };
   const grpc: Api = {
     stanza: 'grpc',
     settings: config.grpc.tls,
-    hasCertificate: hasKeyPair(config.grpc.tls) || (config.grpc.useAutoCert && config.autoEncrypt.tls),
+    hasCertificate: hasKeyPair(config.grpc.tls) || (config.grpc.useAutoCert && hasIssuedCertificate(raw)),
     plain: { name: 'grpc', addresses: config.grpcListen },
     secure: { name: 'grpc_tls', addresses: config.grpcTlsListen },
   };
@@ -41,7 +42,7 @@ export function warnOfTlsPorts(config: RuntimeConfig, raw: RawReader): readonly 
   if (config.grpcTlsListen.length > 0 && !grpc.hasCertificate && !config.server) {
     warnings.push('ports.grpc_tls is on and has no certificate, so every connection to it fails: set tls.grpc.cert_file and key_file');
   }
-  if (config.grpc.useAutoCert && !config.autoEncrypt.tls && !config.server) {
+  if (config.grpc.useAutoCert && !hasIssuedCertificate(raw) && !config.server) {
     warnings.push('tls.grpc.use_auto_cert has no effect without auto_encrypt.tls');
   }
   return warnings;

@@ -3,6 +3,7 @@ import type { TlsParameters } from '@lictor/pki/tls';
 import { ConfigError } from '../config-error.ts';
 import type { KeyOf } from '../options/index.ts';
 import type { RawReader } from '../source/index.ts';
+import { hasIssuedCertificate } from './auto-config.ts';
 import { warnOfTlsPorts } from './tls-ports.ts';
 
 type Protocol = 'https' | 'grpc' | 'internal_rpc';
@@ -103,7 +104,7 @@ function checkStanzas(raw: RawReader): void {
 function checkMaterial(raw: RawReader, protocol: Protocol): void {
   const hasCa = text(raw, protocol, 'ca_file') !== '' || text(raw, protocol, 'ca_path') !== '';
   const hasPair = text(raw, protocol, 'cert_file') !== '' && text(raw, protocol, 'key_file') !== '';
-  const isAutomatic = raw.boolean('auto_encrypt.tls');
+  const isAutomatic = hasIssuedCertificate(raw);
   const key = `tls.${protocol}.ca_file`;
   if (flag(raw, protocol, 'verify_incoming')) {
     if (!hasCa) throw new ConfigError('VerifyIncoming set but no CA certificates were provided', { key });

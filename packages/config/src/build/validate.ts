@@ -6,6 +6,7 @@ import { ConfigError } from '../config-error.ts';
 import { type ConfigFiles, ConfigFileError } from '../files.ts';
 import type { Origins, RawReader } from '../source/index.ts';
 import { validateAcl } from './acl.ts';
+import { validateAutoConfig } from './auto-config.ts';
 import { validateAutoEncrypt } from './auto-encrypt.ts';
 import { validateDefinitions } from './definitions.ts';
 import { isNetwork } from './network.ts';
@@ -47,6 +48,7 @@ export function validateRuntime(config: RuntimeConfig, { raw, origins, files, ca
     ...warnOfGossip(raw, config.server),
     ...validateTls(config, raw),
     ...validateAutoEncrypt(config, raw),
+    ...validateAutoConfig(config, raw),
     ...validateConnectCa(config, caProviderNames),
     ...validateAcl(config),
   );

@@ -2,6 +2,7 @@ import { aclOptions } from './acl.ts';
 import { addressOptions } from './addresses.ts';
 import { agentOptions } from './agent.ts';
 import { caProviderOptions } from './ca-providers.ts';
+import { autoConfigOptions } from './auto-config.ts';
 import { clusterOptions } from './cluster.ts';
 import { listenerOptions } from './listeners.ts';
 import { nodeProxyOptions } from './node-proxy.ts';
@@ -22,7 +23,13 @@ export const RELEASED_OPTIONS = [
 ] as const;
 
 /** Every option of the agent. Flags, the file schema, defaults and the reference page derive from this list. */
-export const ALL_OPTIONS = [...RELEASED_OPTIONS, ...nodeProxyOptions, ...snapshotOptions, ...caProviderOptions] as const;
+export const ALL_OPTIONS = [
+  ...RELEASED_OPTIONS,
+  ...nodeProxyOptions,
+  ...snapshotOptions,
+  ...caProviderOptions,
+  ...autoConfigOptions,
+] as const;
 export type KnownOption = (typeof ALL_OPTIONS)[number];
 
 /** The keys whose values have type `T`. */

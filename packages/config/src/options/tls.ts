@@ -106,5 +106,5 @@ export const tlsOptions = [
     'strings',
     'Add these IP addresses to the certificate of `auto_encrypt.tls`, besides the loopback addresses.',
   ),
-  option('auto_config', 'map', 'Let client agents fetch their settings from the servers with a JWT.', { status: 'inert' }),
+  option('auto_config', 'map', 'Let client agents [get their settings](auto-config.md) from the servers with a JWT.'),
 ] as const;

@@ -28,6 +28,7 @@ const GROUPS: ReadonlySet<string> = new Set(
     return steps.slice(1).map((_, count) => steps.slice(0, count + 1).join('.'));
   }),
 );
+const AUTO_CONFIG = 'auto_config';
 /** `service` merges into `services`, `check` into `checks`. */
 const PLURAL: Readonly<Record<string, string>> = { service: 'services', check: 'checks' };
 
@@ -83,11 +84,24 @@ class TextReader {
       const key = prefix + rawKey.toLowerCase();
       const here = [...path, rawKey];
       const option = OPTIONS_BY_KEY.get(key);
-      if (option !== undefined) this.#readOption(option, value, here);
+      if (key === AUTO_CONFIG) this.#readAutoConfig(value, here);
+      else if (option !== undefined) this.#readOption(option, value, here);
       else if (GROUPS.has(key)) this.readGroup(value, here, `${key}.`);
       // Keys that imitate comments in JSON, such as `_note`, are unknown keys too, as in Consul.
       else this.#reportUnknown(here, prefix);
     }
+  }
+
+  /**
+   * Releases accepted any content in this block, so its errors are warnings here. They are also kept under the block's own key, because they
+   * stop the agent when any file enables the feature: a misspelt restriction would otherwise restrict nothing.
+   */
+  #readAutoConfig(block: unknown, path: readonly string[]): void {
+    const known = this.problems.length;
+    this.readGroup(block, path, `${AUTO_CONFIG}.`);
+    const problems = this.problems.splice(known);
+    this.warnings.push(...problems.map(({ detail }) => detail));
+    if (problems.length > 0) this.values.set(AUTO_CONFIG, { problem: problems[0] });
   }
 
   #readOption(option: Option, value: unknown, path: readonly string[]): void {

@@ -98,6 +98,19 @@ export class KeyManager {
     return this.#change('remove', key, options);
   }
 
+  /**
+   * Makes `key` the only key of this member alone, which has missed a rotation and so cannot be told by the others. It does nothing on a member
+   * without encryption.
+   * @throws GossipError `invalid` (not a key)
+   */
+  replaceOwn(key: Secret): void {
+    if (!this.isEncrypted) return;
+    this.#ring.install(key);
+    this.#ring.use(key);
+    for (const other of this.#ring.keys().slice(1)) this.#ring.remove(other);
+    this.#onChanged?.(this.#ring.keys());
+  }
+
   handles(name: string): boolean {
     return name.startsWith(PREFIX);
   }

@@ -17,6 +17,7 @@ export { Permissions } from './permissions.ts';
 export { type AclLevel, formatRule, hasNames, type PolicyRule } from './rule.ts';
 export {
   globalRules,
+  isHostLikeName,
   isIdentityName,
   POLICY_TEMPLATES,
   type PolicyTemplate,

@@ -72,9 +72,18 @@ export function isIdentityName(name: string): boolean {
   return name.length <= 256 && /^[a-z0-9](?:[a-z0-9_-]*[a-z0-9])?$/.test(name);
 }
 
-/** Returns the rules of a template. They are empty for a name that `isIdentityName` refuses, because it could change their meaning. */
-export function renderTemplate({ Template: text, Schema }: PolicyTemplate, name: string): string {
-  return Schema === '' || isIdentityName(name) ? text.replaceAll(NAME, name) : '';
+/**
+ * Whether `auto_config` accepts this name of a node. Host names have dots and capitals, so the identities that it issues may have them, as in
+ * Consul. Such a name can neither end a string nor begin an operator, in rules or in filters (CVE-2021-41803).
+ */
+export function isHostLikeName(name: string): boolean {
+  return /^[\w.-]{1,128}$/.test(name);
+}
+
+/** Returns the rules of a template. They are empty for a name that could change their meaning. */
+export function renderTemplate({ TemplateID, Template: text, Schema }: PolicyTemplate, name: string): string {
+  const isSafe = Schema === '' || isIdentityName(name) || (TemplateID === NODE.TemplateID && isHostLikeName(name));
+  return isSafe ? text.replaceAll(NAME, name) : '';
 }
 
 /** The rules that an identity or a templated policy stands for. */

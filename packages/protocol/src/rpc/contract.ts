@@ -50,6 +50,7 @@ import type {
 } from '../api/index.ts';
 import type { AllowedUpstream } from '../api/sidecar-snapshot.ts';
 import type { AclContract } from './acl-contract.ts';
+import type { AutoConfigContract } from './auto-config-contract.ts';
 import type { InternalContract } from './internal-contract.ts';
 import type { PeeringContract } from './peering-contract.ts';
 import type { CallOptions } from './query.ts';
@@ -123,7 +124,7 @@ export interface IntentionCheckReply {
  * return the applied index. In-process servers, connections to other servers and test doubles implement `ServerRpc` with them. `METHODS` says
  * who may call each method, and where it runs.
  */
-export interface RpcContract extends AclContract, InternalContract, PeeringContract {
+export interface RpcContract extends AclContract, AutoConfigContract, InternalContract, PeeringContract {
   // catalog
   'Catalog.Register': Write<RegisterRequest, void>;
   'Catalog.Deregister': Write<DeregisterRequest, void>;
@@ -251,8 +252,7 @@ export interface RpcContract extends AclContract, InternalContract, PeeringContr
   'ConnectCA.Sign': Write<{ readonly csr: string }, IssuedCert>;
 
   /**
-   * Signs the certificate of a client agent that has no valid one. It is the only method that servers accept from callers without a
-   * certificate.
+   * Signs the certificate of a client agent that has no valid one. Servers accept it from callers without a certificate.
    */
   'AutoEncrypt.Sign': Write<{ readonly csr: string; readonly datacenter: string }, SignedAgentCert>;
 

@@ -306,6 +306,17 @@ export const METHODS: MethodTable = {
     isRequest: guard(object({ csr: string() })),
     acl: checked('write permission for the identity in the request'),
   },
+  'AutoConfig.InitialConfiguration': {
+    ...WRITE,
+    isRequest: guard(object({ node: string(), datacenter: string(), jwt: string(), csr: optional(string()) })),
+    // The intro token in the request takes the place of an ACL token.
+    acl: open,
+  },
+  'AutoConfig.Settings': {
+    ...READ,
+    isRequest: guard(object({ node: string() })),
+    acl: required(({ node }) => accessTo('node', 'write', node)),
+  },
   'AutoEncrypt.Sign': {
     ...WRITE,
     isRequest: guard(object({ csr: string(), datacenter: string() })),

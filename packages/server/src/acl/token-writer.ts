@@ -29,6 +29,17 @@ export function createToken(fields: Partial<AclTokenRequest>, deps: AclWriterDep
   return writeToken({ row: newTokenRow(fields, deps), isUpdate: false }, deps);
 }
 
+/** Writes a local token with one node identity, whose name the caller has checked. The API allows fewer names. @throws LictorError */
+export function createNodeToken(
+  fields: Pick<AclToken, 'AccessorID' | 'Description'>,
+  identity: AclToken['NodeIdentities'][number],
+  deps: AclWriterDeps,
+): Promise<WriteReply<AclToken>> {
+  const { AccessorID, SecretID, Hash: _hash, CreateIndex: _created, ModifyIndex: _modified, ...content } = newTokenRow(fields, deps);
+  const row = { AccessorID, SecretID, ...toRow({ ...content, Local: true, NodeIdentities: [identity] }) };
+  return writeToken({ row, isUpdate: false }, deps);
+}
+
 /** Replaces a token's description, policies, roles and identities. Its other fields are fixed at its creation. @throws LictorError */
 export function updateToken(request: AclTokenRequest, deps: AclWriterDeps): Promise<WriteReply<AclToken>> {
   if (!isUuid(request.AccessorID)) throw rejected('AccessorID is not a valid UUID');

@@ -1,8 +1,10 @@
 import { isObject } from '@lictor/base';
 import { trustDomainOf } from '@lictor/pki/internal';
-import { type Clock, LictorError, type Logger, type Metrics, type RpcRequest, type ServerRpc } from '@lictor/protocol';
+import { type CallOptions, type Clock, LictorError, type Logger, type Metrics, type RpcRequest, type ServerRpc } from '@lictor/protocol';
+import { METHODS } from '@lictor/protocol/internal';
 import type { AgentAdmission, ServedCall } from './network.ts';
 import { SigningLimiter } from '../connect-ca/signing-limiter.ts';
+import { requireAutoConfig } from '../rpc/endpoints/auto-config/index.ts';
 import { requireAllowed } from '../rpc/endpoints/auto-encrypt.ts';
 import { readCaConfig, readCaRoots } from '../connect-ca/roots.ts';
 import type { StateStore } from '../state/store.ts';
@@ -11,6 +13,8 @@ export interface EnrollmentOptions {
   readonly datacenter: string;
   /** Whether agents may request certificates (`auto_encrypt.allow_tls`). */
   readonly isAllowed: boolean;
+  /** Whether agents may request their configuration with an intro token (`auto_config.authorization.enabled`). Default: false. */
+  readonly hasAutoConfig?: boolean;
 }
 
 export interface EnrollmentDeps {
@@ -37,17 +41,25 @@ export interface FollowRootsDeps {
  * ignored.
  * @returns The handler, which throws LictorError with Consul's messages.
  */
-export function createEnrollment({ datacenter, isAllowed }: EnrollmentOptions, { clock, metrics, server }: EnrollmentDeps): ServedCall {
+export function createEnrollment(options: EnrollmentOptions, { clock, metrics, server }: EnrollmentDeps): ServedCall {
   const limiter = new SigningLimiter(clock);
-  return async ({ method, request, options }) => {
-    if (method !== 'AutoEncrypt.Sign') throw new LictorError('rejected', `rpc: can't find method ${JSON.stringify(method.slice(0, 80))}`);
-    const signRequest = parseSignRequest(request);
-    requireAllowed(isAllowed, signRequest.datacenter, datacenter);
+  const admit = (method: string, request: unknown): ((given: CallOptions) => Promise<unknown>) => {
+    if (method === 'AutoEncrypt.Sign') {
+      const signRequest = parseSignRequest(request);
+      requireAllowed(options.isAllowed, signRequest.datacenter, options.datacenter);
+      return (given) => server.call(method, signRequest, given);
+    }
+    if (method === 'AutoConfig.InitialConfiguration') {
+      requireAutoConfig(options.hasAutoConfig === true);
+      if (!METHODS[method].isRequest(request)) throw new LictorError('invalid-argument', `malformed request: ${method}`);
+      return (given) => server.call(method, request, given);
+    }
+    throw new LictorError('rejected', `rpc: can't find method ${JSON.stringify(method.slice(0, 80))}`);
+  };
+  return async ({ method, request, options: { token, signal } }) => {
+    const call = admit(method, request);
     metrics.incrCounter('rpc.enroll');
-    const { token, signal } = options;
-    return limiter.run(ENROLL_LIMITS, () =>
-      server.call('AutoEncrypt.Sign', signRequest, { ...(token !== undefined && { token }), ...(signal !== undefined && { signal }) }),
-    );
+    return limiter.run(ENROLL_LIMITS, () => call({ ...(token !== undefined && { token }), ...(signal !== undefined && { signal }) }));
   };
 }
 

@@ -94,11 +94,12 @@ export class Cluster {
    */
   serve({ servers, agents, serversOnly }: ClusterHandlers): void {
     const ofServers = servedBy(servers);
-    const { datacenter, autoEncryptAllowTls: isAllowed } = this.#config;
+    const { datacenter, autoEncryptAllowTls: isAllowed, autoConfigAuthorization } = this.#config;
+    const enrollment = { datacenter, isAllowed, hasAutoConfig: Boolean(autoConfigAuthorization) };
     this.#network?.serve({
       ofServers: (call) => serversOnly(call.method, call.request) ?? ofServers(call),
       ofAgents: servedBy(agents),
-      ofUnauthenticated: createEnrollment({ datacenter, isAllowed }, { ...this.#deps, server: agents }),
+      ofUnauthenticated: createEnrollment(enrollment, { ...this.#deps, server: agents }),
     });
   }
 
@@ -108,13 +109,13 @@ export class Cluster {
    * @throws LictorError when a port is taken
    */
   async join(log: RaftConsensus, requiredFeatureLevel: () => number): Promise<void> {
-    const { datacenter, nodeId, autoEncryptAllowTls, serverHeartbeatIntervalMs } = this.#config;
+    const { datacenter, nodeId, autoEncryptAllowTls, autoConfigAuthorization, serverHeartbeatIntervalMs } = this.#config;
     if (this.#network === null) return;
     const { discovery, admission } = this.#network;
     // The cluster id is set before the first heartbeat, so that other servers never see this one without its cluster.
     discovery.setCluster(log.clusterId);
     discovery.useLog({ ...clusterLog(log), requiredFeatureLevel });
-    if (autoEncryptAllowTls && admission !== undefined) {
+    if ((autoEncryptAllowTls || autoConfigAuthorization) && admission !== undefined) {
       this.#stopFollowingRoots = followMeshRoots(datacenter, { ...this.#deps, admission });
     }
     await this.#network.listen();

@@ -1,3 +1,4 @@
+import type { AutoConfigAuthorization } from '../rpc/endpoints/auto-config/authorizer.ts';
 import type { RpcTlsConfig } from '../tls/index.ts';
 
 /** How a server describes itself to the others, and how it reaches them. Durations are in ms. */
@@ -34,6 +35,8 @@ export interface ClusterConfig {
    * Whether client agents can request certificates of the mesh's CA and call servers with them (`auto_encrypt.allow_tls`). Default: false.
    */
   readonly autoEncryptAllowTls: boolean;
+  /** How the intro tokens of client agents are checked (`auto_config.authorization`). Default: null, which refuses them all. */
+  readonly autoConfigAuthorization?: AutoConfigAuthorization | null;
   /** The time in ms for which a leaving server still answers calls, so that clients can move to another one. Default: 5,000. */
   readonly leaveDrainMs: number;
 }

@@ -5,6 +5,7 @@ import { withPrimaryTokenReads } from '../acl/token-reads.ts';
 import { DatacenterCalls } from '../forward/datacenters.ts';
 import { Forwarder, type RemoteCalls } from '../forward/forwarder.ts';
 import { Dispatcher } from './dispatcher.ts';
+import { type AutoConfigAuthorization, IntroTokenAuthorizer } from './endpoints/auto-config/authorizer.ts';
 import { createEndpoints, type EndpointServices } from './endpoints/index.ts';
 import type { TokenResolver } from './tokens.ts';
 
@@ -31,6 +32,8 @@ export interface CallsConfig {
    * Whether client agents can request certificates of the mesh's CA and call servers with them (`auto_encrypt.allow_tls`). Default: false.
    */
   readonly autoEncryptAllowTls: boolean;
+  /** How the intro tokens of client agents are checked (`auto_config.authorization`). Default: null, which refuses them all. */
+  readonly autoConfigAuthorization?: AutoConfigAuthorization | null;
   /** The settings of the ACL system. Default: null, which disables ACLs. */
   readonly acl?: ServerAclConfig | null;
 }
@@ -38,6 +41,7 @@ export interface CallsConfig {
 type FromConfig =
   | 'aclConfig'
   | 'verifierOf'
+  | 'introTokens'
   | 'remoteDatacenters'
   | 'sessionTtlMinMs'
   | 'ingressPlace'
@@ -62,6 +66,8 @@ export interface Calls {
   readonly dispatcher: Dispatcher;
   /** Answers calls itself, or forwards them to the leader or to another datacenter. */
   readonly forwarder: ServerRpc;
+  /** Checks `autoConfigAuthorization`, with code that is loaded on demand. @throws LictorError */
+  readonly validate: () => Promise<void>;
 }
 
 /** Creates the dispatcher and the forwarder, which answer the calls of servers and agents. */
@@ -75,10 +81,14 @@ export function createCalls(config: CallsConfig, deps: CallsDeps): Calls {
     directory: deps.datacenters,
     call: (server, method, request, options) => toDatacenter(server.datacenter).call(server.address, method, request, options),
   });
+  const { autoConfigAuthorization: authorization } = config;
+  // `acl.auth_method_allowed_hosts` restricts what the API can make a server call. This issuer is in the server's own files.
+  const introTokens = authorization ? new IntroTokenAuthorizer(authorization, createVerifiers([], { ...deps, logger })) : undefined;
   const endpoints = createEndpoints({
     ...deps,
     aclConfig: config.acl ?? undefined,
     verifierOf: createVerifiers(config.acl?.authMethodAllowedHosts ?? [], { ...deps, logger: deps.logger.named('acl') }),
+    introTokens,
     remoteDatacenters: datacenters,
     ingressPlace: config,
     sessionTtlMinMs: config.sessionTtlMinMs,
@@ -91,5 +101,9 @@ export function createCalls(config: CallsConfig, deps: CallsDeps): Calls {
   });
   const dispatcher = new Dispatcher({ datacenter, defaultWaitMs, maxWaitMs, hasAcls: Boolean(config.acl) }, endpoints, { ...deps, logger });
   const forwarder = new Forwarder({ datacenter, nodeId, ...retryLimits }, { ...deps, logger, local: dispatcher, remote, datacenters });
-  return { dispatcher, forwarder: config.acl ? withPrimaryTokenReads(forwarder, config.acl, datacenter) : forwarder };
+  return {
+    dispatcher,
+    forwarder: config.acl ? withPrimaryTokenReads(forwarder, config.acl, datacenter) : forwarder,
+    validate: async () => introTokens?.validate(),
+  };
 }

@@ -27,7 +27,11 @@ export interface GuardedServer extends TestServer {
 }
 
 export async function createGuardedServer(): Promise<GuardedServer> {
-  const server = await createTestServer({ acl: TEST_ACL_CONFIG, autoEncryptAllowTls: true }, { fireEvent: () => undefined });
+  const autoConfigAuthorization = { jwtConfig: CANARY_METHOD.Config, claimAssertions: [] };
+  const server = await createTestServer(
+    { acl: TEST_ACL_CONFIG, autoEncryptAllowTls: true, autoConfigAuthorization },
+    { fireEvent: () => undefined },
+  );
   const port: ServerRpc = { call: (method, request) => server.port.call(method, request, { token: MANAGER }) };
   const manager = aclCaller(server);
   let count = 0;

@@ -133,6 +133,8 @@ export function samplesFor(ids: GuardedIds, csr: string): Samples {
       needs: ['operator:write'],
     },
     'ConnectCA.Sign': { request: { csr }, needs: ['node:write'] },
+    'AutoConfig.InitialConfiguration': { request: { node: CANARY, datacenter: 'dc1', jwt: 'invalid' }, needs: [] },
+    'AutoConfig.Settings': { request: { node: CANARY }, needs: ['node:write'] },
     'AutoEncrypt.Sign': { request: { csr, datacenter: 'dc1' }, needs: ['node:write'] },
     'Status.Leader': OPEN,
     'Status.Peers': OPEN,

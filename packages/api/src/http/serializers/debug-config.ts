@@ -60,6 +60,10 @@ function network(config: RuntimeConfig): object {
     AdvertiseAddrLAN: config.advertiseAddress,
     AdvertiseAddrWAN: config.taggedAddresses['wan'] ?? config.advertiseAddress,
     AllowWriteHTTPFrom: config.http.allowWriteFrom,
+    AutoConfig: {
+      Authorizer: { Enabled: config.serverSettings.autoConfigAuthorization !== undefined },
+      Enabled: config.autoConfig !== undefined,
+    },
     AutoEncryptAllowTLS: config.autoEncrypt.allowTls,
     AutoEncryptDNSSAN: config.autoEncrypt.dnsSans,
     AutoEncryptIPSAN: config.autoEncrypt.ipSans,

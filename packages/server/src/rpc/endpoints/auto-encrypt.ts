@@ -1,7 +1,8 @@
 import { parseCsr } from '@lictor/pki';
 import { maybeParseSpiffeId } from '@lictor/pki/internal';
-import { LictorError } from '@lictor/protocol';
+import { type IssuedCert, LictorError, type SignedAgentCert } from '@lictor/protocol';
 import { fromPkiError } from '../../connect-ca/errors.ts';
+import type { StateReader } from '../../state/types.ts';
 import type { WriteEndpoint, WriteEndpoints } from '../types.ts';
 import { liveAuthorizerOf, type CaOperations, readPublicRoots, requireEnabled } from './connect-ca.ts';
 
@@ -19,29 +20,33 @@ export function createAutoEncryptWrites(ca: CaOperations | null, services: AutoE
   const sign: WriteEndpoint<'AutoEncrypt.Sign'> = async ({ csr, datacenter }, context) => {
     requireEnabled(ca !== null);
     requireAllowed(services.isAllowed, datacenter, context.datacenter);
-    requireAgent(csr);
+    requireAgents(csr);
     const { index, value } = await ca.sign(csr, liveAuthorizerOf(context));
-    return {
-      index,
-      value: {
-        IssuedCert: value,
-        ConnectCARoots: readPublicRoots(context.reader()),
-        ManualCARoots: services.manualCaPems(),
-        VerifyServerHostname: services.verifiesServerHostname,
-      },
-    };
+    return { index, value: toSignedAgentCert(value, context.reader(), services) };
   };
   return { 'AutoEncrypt.Sign': sign } satisfies WriteEndpoints;
 }
 
+export function toSignedAgentCert(issued: IssuedCert, reader: StateReader, services: AutoEncryptServices): SignedAgentCert {
+  return {
+    IssuedCert: issued,
+    ConnectCARoots: readPublicRoots(reader),
+    ManualCARoots: services.manualCaPems(),
+    VerifyServerHostname: services.verifiesServerHostname,
+  };
+}
+
 /**
- * Rejects requests for service certificates: this method needs no certificate, so it issues only agent certificates.
+ * Rejects requests for service certificates, because callers without a certificate get only those of agents.
+ * @returns The nodes that the request names.
  * @throws LictorError
  */
-function requireAgent(csr: string): void {
-  if (!urisOf(csr).every((uri) => maybeParseSpiffeId(uri)?.kind === 'agent')) {
-    throw new LictorError('invalid-argument', 'SPIFFE ID in CSR must be an agent ID');
-  }
+export function requireAgents(csr: string): readonly string[] {
+  return urisOf(csr).map((uri) => {
+    const id = maybeParseSpiffeId(uri);
+    if (id?.kind !== 'agent') throw new LictorError('invalid-argument', 'SPIFFE ID in CSR must be an agent ID');
+    return id.node;
+  });
 }
 
 function urisOf(csr: string): readonly string[] {
@@ -55,6 +60,11 @@ function urisOf(csr: string): readonly string[] {
 /** @throws LictorError with Consul's message */
 export function requireAllowed(isAllowed: boolean, theirs: string, own: string): void {
   if (!isAllowed) throw new LictorError('rejected', 'AutoEncrypt.AllowTLS must be enabled in order to use this endpoint');
+  requireDatacenter(theirs, own);
+}
+
+/** @throws LictorError with Consul's message */
+export function requireDatacenter(theirs: string, own: string): void {
   if (theirs === own) return;
   // A certificate is valid in one datacenter only, so the client's configuration must be wrong.
   throw new LictorError(

@@ -29,6 +29,7 @@ function rows(filter: string, nodeFilter: string): Rows {
     'ACL.ResolveToken': [{ datacenter: 'dc1' }],
     'ACL.Explain': [{ id: '', resource: 'operator', segment: '' }],
     'ACL.LearnList': [{ id: '' }],
+    'AutoConfig.Settings': [{ node: CANARY }],
     'Catalog.ListDatacenters': [{}],
     'Catalog.ListNodes': [{}, { peer: CANARY }, { filter: nodeFilter }, { nodeMeta: { canary: CANARY } }, { near: CANARY }],
     'Catalog.ListServices': [{}, { peer: CANARY }, { nodeMeta: { canary: CANARY } }],
@@ -172,6 +173,7 @@ const PUBLIC: ReadonlySet<ReadMethod> = new Set<ReadMethod>([
 
 /** Methods whose answers contain no names. */
 const NAMELESS: ReadonlySet<ReadMethod> = new Set<ReadMethod>([
+  'AutoConfig.Settings',
   ...PUBLIC,
   'ACL.ReplicaList',
   'ACL.ReplicationStatus',

@@ -15,6 +15,7 @@ import { aclPolicyReads, createAclPolicyWrites } from './acl/policy.ts';
 import { aclReplicationReads, createAclReplicationAsyncReads } from './acl/replication.ts';
 import { aclRoleReads, createAclRoleWrites } from './acl/role.ts';
 import { createAclTokenReads, createAclTokenWrites } from './acl/token.ts';
+import { type AutoConfigServices, createAutoConfigReads, createAutoConfigWrites } from './auto-config/index.ts';
 import { type AutoEncryptServices, createAutoEncryptWrites } from './auto-encrypt.ts';
 import { catalogReads, catalogWrites } from './catalog.ts';
 import { catalogAddressReads, catalogAddressWrites } from './catalog-address.ts';
@@ -50,7 +51,7 @@ import { createTrafficAsyncReads, type TrafficOperations } from './traffic.ts';
 import { txnReads, txnWrites } from './txn.ts';
 
 /** The parts of a running server that endpoints use besides the state and the log. */
-export interface EndpointServices extends SnapshotServices, PreparedQueryServices {
+export interface EndpointServices extends AutoConfigServices, SnapshotServices, PreparedQueryServices {
   /** Undefined while ACLs are disabled. */
   readonly aclConfig: ServerAclConfig | undefined;
   readonly verifierOf: VerifierOf;
@@ -88,6 +89,7 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...aclPolicyReads,
       ...aclReplicationReads,
       ...aclRoleReads,
+      ...createAutoConfigReads(services),
       ...catalogReads,
       ...catalogAddressReads,
       ...healthReads,
@@ -135,6 +137,7 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...configEntryWrites,
       ...createConfigEntryBatchWrites(services.store),
       ...createConnectCaWrites(services.connectCa),
+      ...createAutoConfigWrites(services),
       ...createAutoEncryptWrites(services.connectCa, services.autoEncrypt),
       ...intentionWrites,
       ...kvWrites,

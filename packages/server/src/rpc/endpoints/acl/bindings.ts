@@ -1,12 +1,11 @@
 import { compileFilter, type Filter } from '@lictor/mesh';
 import { isIdentityName, POLICY_TEMPLATES } from '@lictor/mesh/internal';
 import type { AclBindingRule, AclGrants, AclLink, AclPolicy, AclRole, AclToken } from '@lictor/protocol';
-import { refuse, refuseWithin, type VerifiedIdentity, type Verifier } from '../../../auth-methods/verifier.ts';
-import { checkNames, evaluateText } from '../../../fsm/prepared-query/evaluate-text.ts';
-import { parseInterpolation } from '../../../fsm/prepared-query/parse-text.ts';
+import { refuse, type VerifiedIdentity, type Verifier } from '../../../auth-methods/verifier.ts';
 import { aclBindingRulesTable, aclPoliciesTable, aclRolesTable } from '../../../state/tables/acl.ts';
 import { rowKey } from '../../../state/tables/keys.ts';
 import type { StateReader, Table } from '../../../state/types.ts';
+import { interpolate, within } from './interpolate.ts';
 
 type Variables = VerifiedIdentity['variables'];
 
@@ -89,21 +88,4 @@ function boundTemplate({ BindName, BindVars }: AclBindingRule, variables: Variab
   const name = within('failed to interpret templated policy variables', () => interpolate(BindVars?.name ?? '', variables));
   if (!isIdentityName(name)) refuse(`templated policy failed validation: invalid variable name=${JSON.stringify(name)}`);
   return { ...policy, TemplateVariables: { name } };
-}
-
-function interpolate(text: string, variables: Variables): string {
-  // Only ASCII is lowered: Unicode's rules turn the Kelvin sign into `k`, which would let one user bind another's name.
-  const lower = (value: string): string => value.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
-  const scope = { variables: new Map([...variables].map(([name, value]) => [name, lower(value)])), functions: new Map<string, never>() };
-  const expression = parseInterpolation(text);
-  checkNames(expression, scope);
-  return evaluateText(expression, scope);
-}
-
-function within<T>(context: string, run: () => T): T {
-  try {
-    return run();
-  } catch (thrown) {
-    return refuseWithin(context)(thrown);
-  }
 }
