@@ -12,13 +12,14 @@ export function signingIntermediateOf(root: CaRootFields): string | undefined {
 }
 
 /**
- * The root with the provider's signing certificate in its chain; the same object when it has that one already. Earlier intermediates are
- * left out, because their leaves carry them.
+ * The root with the provider's signing certificate in its chain; the same object when nothing changes. Earlier intermediates are left out,
+ * because their leaves carry them. Consul keeps one for each leader that Vault's CA has had, which can be more than peers accept in a chain.
  */
 export function withSigningCert(root: CaRootFields, signingPem: string): CaRootFields {
-  if (isSameCertificate(signingPem, signingIntermediateOf(root) ?? root.RootCert)) return root;
   const crossSigned = (root.IntermediateCerts ?? []).filter((pem) => isCopyOf(root, pem));
   const certs = isCopyOf(root, signingPem) ? crossSigned : [...crossSigned, withNewline(signingPem)];
+  const isSigning = isSameCertificate(signingPem, signingIntermediateOf(root) ?? root.RootCert);
+  if (isSigning && certs.length === (root.IntermediateCerts?.length ?? 0)) return root;
   return { ...root, IntermediateCerts: certs.length === 0 ? null : certs, SigningKeyID: keyIdOf(parseCertificate(signingPem)) };
 }
 
