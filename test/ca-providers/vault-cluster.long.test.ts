@@ -1,9 +1,11 @@
+import { once } from 'node:events';
 import { join } from 'node:path';
+import { connect } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { type EmbeddedAgent, startEmbeddedAgent } from '../../packages/agent/src/index.ts';
+import { SteadyClock } from '../../packages/base/src/testing/index.ts';
 import { parseCertificate } from '../../packages/pki/src/index.ts';
 import { TEST_CLUSTER_ID } from '../../packages/pki/src/testing/index.ts';
-import type { IssuedCert } from '../../packages/protocol/src/index.ts';
 import { ConsulAgent, findConsul } from '../support/consul.ts';
 import { freePorts, until } from '../support/process.ts';
 import { ask } from '../traffic/support/apps.ts';
@@ -20,6 +22,15 @@ function hclOf({ Address, Token, RootPKIPath, IntermediatePKIPath }: Mounts & { 
   return `connect { enabled = true ca_provider = "vault" ca_config { address = "${Address}" token = "${Token}" ${paths} ${more} } }`;
 }
 
+/** The ID of the key that has signed the certificate of a sidecar. With TLS 1.3 a client sees it before it is refused. */
+async function signingKeyIdAt(port: number): Promise<string | undefined> {
+  const socket = connect({ host: '127.0.0.1', port, rejectUnauthorized: false, minVersion: 'TLSv1.3' });
+  await once(socket, 'secureConnect');
+  const certificate = socket.getPeerX509Certificate();
+  socket.on('error', () => undefined).destroy();
+  return certificate && parseCertificate(certificate.raw).authorityKeyId?.toString('hex');
+}
+
 describe.skipIf(!HAS_VAULT)('a cluster with real Vault', () => {
   let vault: TestVault;
   beforeAll(async () => {
@@ -29,12 +40,13 @@ describe.skipIf(!HAS_VAULT)('a cluster with real Vault', () => {
 
   async function startServers(count: number, hcl: string, log: string[] = []): Promise<readonly EmbeddedAgent[]> {
     const ports = await freePorts(3 * count);
+    const clock = new SteadyClock();
     const started = Array.from({ length: count }, async (_, at) => {
       const [http, serf, server] = ports.slice(3 * at);
       const own = `server = true bootstrap_expect = ${count} node_name = "s${at}" data_dir = "${join(vault.folder, `agent-${http}`)}"
         bind_addr = "127.0.0.1" retry_join = ["127.0.0.1:${ports[1]}"] retry_interval = "100ms" performance { raft_multiplier = 1 leave_drain_time = "1ms" }
         ports { http = ${http} serf_lan = ${serf} serf_wan = -1 server = ${server} dns = -1 grpc_tls = -1 } log_level = "debug"`;
-      return startEmbeddedAgent({ hcl: [own, hcl], onLog: (line) => log.push(line) });
+      return startEmbeddedAgent({ hcl: [own, hcl], machine: { clock }, onLog: (line) => log.push(line) });
     });
     const agents = await Promise.all(started);
     onTestFinished(async () => void (await Promise.all(agents.map((agent) => agent.stop()))));
@@ -54,7 +66,7 @@ describe.skipIf(!HAS_VAULT)('a cluster with real Vault', () => {
     };
     await until(() => call().then(() => true), 'the first calls', { retryErrors: true });
 
-    /** Calls go on until every service has a leaf of the new root. */
+    /** Calls go on until every sidecar presents a leaf of the new root. */
     const rotate = async (provider: string, config: object): Promise<void> => {
       const old = await api.activeRoot();
       await api.configure(provider, config);
@@ -62,10 +74,10 @@ describe.skipIf(!HAS_VAULT)('a cluster with real Vault', () => {
       expect(next.ID).not.toBe(old.ID);
       await api.expectLeafFor(old, next);
       for (const service of ['web', ...PROXIES.map((kind) => `api-${kind.toLowerCase()}`)]) {
+        const { Port } = await api.send<{ Port: number }>(`agent/service/${service}-sidecar-proxy`);
         await until(async () => {
           await call();
-          const { CertPEM } = await api.send<IssuedCert>(`agent/connect/ca/leaf/${service}`);
-          return parseCertificate(CertPEM).authorityKeyId?.toString('hex') === next.SigningKeyID.replaceAll(':', '');
+          return (await signingKeyIdAt(Port)) === next.SigningKeyID.replaceAll(':', '');
         });
       }
       await call();

@@ -71,11 +71,9 @@ describe.skipIf(!HAS_VAULT)('the provider with real Vault', () => {
       },
     );
 
-    it('leave no key behind when the root may not sign', async () => {
+    it.each(['root/sign-intermediate', 'config/issuers'])('leave no key behind when they lack %s', async (path) => {
       const mounts = await vault.existingMounts();
-      await expect(startProvider(await vault.config(mounts, USING_POLICY.replace(/.*sign-intermediate.*/, '')))).rejects.toThrow(
-        'permission denied',
-      );
+      await expect(startProvider(await vault.config(mounts, USING_POLICY.replace(path, 'other')))).rejects.toThrow('permission denied');
       await expect(vault.keys(mounts.IntermediatePKIPath)).rejects.toThrow('404');
     });
   });

@@ -101,7 +101,7 @@ export class Intermediate {
       throw new PkiError('invalid-config', `IntermediatePKIPath ${mount.path} holds a root CA: the intermediate needs a mount of its own`);
     }
     const issuer = await this.#issue(signal);
-    await makeDefault(mount, issuer, signal);
+    await this.#undoIfRefused(makeDefault(mount, issuer, signal), () => deleteIssuer(mount, issuer, signal));
     const replaced = this.#issuer;
     this.#issuer = issuer;
     if (standing !== undefined && !this.#isOwn(standing)) this.#displaced = standing;
@@ -118,14 +118,17 @@ export class Intermediate {
     const lifetime = lifetimeUnder(root, ttlMs, clock.now());
     const generated = await mount.send('write', 'intermediate/generate/internal', signal, newCaFields());
     const keyId = generated.textAt('data', 'key_id');
+    const signing = this.#signByRoot({ csr: generated.textAt('data', 'csr'), ...lifetime }, signal);
+    const importing = signing.then((bundlePem) => importIssuer(mount, bundlePem, keyId, signal));
+    return this.#undoIfRefused(importing, () => mount.send('delete', `key/${keyId}`, signal));
+  }
+
+  /** The server retries for as long as a rule is missing, and each attempt would leave a key behind. A step without an answer may have worked. */
+  async #undoIfRefused<Value>(step: Promise<Value>, undo: () => Promise<unknown>): Promise<Value> {
     try {
-      const bundlePem = await this.#signByRoot({ csr: generated.textAt('data', 'csr'), ...lifetime }, signal);
-      return await importIssuer(mount, bundlePem, keyId, signal);
+      return await step;
     } catch (error) {
-      // The server retries for as long as a rule is missing, and each attempt would leave a key behind.
-      if (!hasStatus(error, 0) && signal?.aborted !== true) {
-        await mount.attempt('delete an unused key', mount.send('delete', `key/${keyId}`, signal));
-      }
+      if (!hasStatus(error, 0)) await this.#options.mount.attempt('delete an unused key', undo());
       throw error;
     }
   }
