@@ -318,12 +318,12 @@ describe('deprecated, Enterprise and inert options', () => {
     expect(loadTexts({ '/a.hcl': hcl }).warnings).toContainEqual(expect.stringContaining(warning));
   });
 
-  it('get a warning when they have no effect yet', () => {
-    const warning = '"enable_syslog" is accepted for compatibility and has no effect in this version of Lictor';
-    expect(loadTexts({ '/a.hcl': 'enable_syslog = true' }).warnings).toContain(warning);
-    expect(loadTexts({}, { flags: new Map([['syslog', ['true']]]) }).warnings).toContain(warning);
+  it('get a warning when they have no effect', () => {
+    const warning = '"protocol" is accepted and ignored, because Lictor has a gossip protocol of its own';
+    expect(loadTexts({ '/a.hcl': 'protocol = 3' }).warnings).toContain(warning);
+    expect(loadTexts({}, { flags: new Map([['protocol', ['3']]]) }).warnings).toContain(warning);
     expect(loadTexts({}).warnings).toEqual([]);
-    const unchanged = 'enable_syslog = false disable_remote_exec = true primary_gateways = [] telemetry { dogstatsd_addr = "" }';
+    const unchanged = 'protocol = 2 disable_remote_exec = true primary_gateways = [] telemetry { dogstatsd_addr = "" }';
     expect(loadTexts({ '/a.hcl': unchanged }).warnings).toEqual([]);
     expect(loadTexts({ '/a.hcl': 'disable_remote_exec = false' }).warnings).toHaveLength(1);
   });

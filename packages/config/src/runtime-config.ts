@@ -94,6 +94,8 @@ export interface RuntimeConfig extends FirstReleaseSettings {
     readonly rotateBytes: number;
     readonly rotateDurationMs: number;
     readonly rotateMaxFiles: number;
+    /** The number of the facility, and the paths at which the daemon may listen. Absent unless `enable_syslog` is set. */
+    readonly syslog?: { readonly facility: number; readonly sockets: readonly string[] };
   };
   /** The options of `http_config` and `tls.https`, and the limits of the HTTP listeners. */
   readonly http: {

@@ -8,6 +8,7 @@ export { forwardThrough, requestOutside, tunnelThrough } from './outside-request
 export { outputOf } from './program-output.ts';
 export { systemRandom } from './random.ts';
 export { readAnswer } from './read-answer.ts';
+export { MAX_SOCKET_NAME_BYTES, UnixDatagramSocket } from './unix-datagram.ts';
 export { proxyAuthorization, webProxyFor } from './web-proxy.ts';
 export { WriteBatch } from './write-batch.ts';
 export { SliceQueue, type TurnBudget, turnBudgetOf } from './time-slicer.ts';

@@ -6,6 +6,7 @@ import type { Clock } from '@lictor/protocol';
 import { LineQueue, type LossListener, MAX_WAITING_BYTES } from './line-queue.ts';
 import { RotatingLogFile } from './log-file.ts';
 import { LogHub, type LogWriter } from './log-hub.ts';
+import { createSyslogWriter } from './syslog.ts';
 
 const NO_LISTENER: LossListener = { onFailed: () => undefined, onRecovered: () => undefined };
 
@@ -80,7 +81,7 @@ function stopBlocking(stream: TerminalStream): void {
   handle?.setBlocking?.(false);
 }
 
-/** Creates the configured log: standard output, and an optional file. Each reports the failures of the other. */
+/** Creates the configured log: standard output, and optionally a file and syslog. Each reports the failures of the others. */
 export function createLogHub(config: Pick<RuntimeConfig, 'log'>, clock: Clock): LogHub {
   const { log } = config;
   const writers: LogWriter[] = [];
@@ -99,5 +100,6 @@ export function createLogHub(config: Pick<RuntimeConfig, 'log'>, clock: Clock): 
     const listener = reportLosses('the log file');
     writers.push(new RotatingLogFile({ path, rotateBytes, rotateDurationMs, maxFiles, clock, listener, onRotationFailed }));
   }
+  if (log.syslog !== undefined) writers.push(createSyslogWriter(log.syslog, clock, reportLosses('syslog')));
   return hub;
 }

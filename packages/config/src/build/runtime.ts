@@ -15,6 +15,7 @@ import { buildAutoConfig, usesAutoConfig } from './auto-config.ts';
 import { buildAutoEncrypt } from './auto-encrypt.ts';
 import { buildFirstReleaseSettings, buildServerSettings, type CommonSettings } from './server-settings.ts';
 import { buildSnapshots } from './snapshots.ts';
+import { buildSyslog } from './syslog.ts';
 import { buildInternalRpcTls } from './tls.ts';
 
 export interface BuildEnvironment {
@@ -65,6 +66,7 @@ export function buildRuntime(raw: RawReader, origins: Origins, environment: Buil
       rotateBytes: raw.integer('log_rotate_bytes'),
       rotateDurationMs: raw.durationMs('log_rotate_duration'),
       rotateMaxFiles: raw.integer('log_rotate_max_files'),
+      ...buildSyslog(raw),
     },
     defaultQueryTimeMs: raw.durationMs('default_query_time'),
     maxQueryTimeMs: raw.durationMs('max_query_time'),

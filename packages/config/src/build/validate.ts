@@ -231,10 +231,15 @@ function validateTelemetry({ telemetry }: RuntimeConfig): readonly string[] {
     });
   }
   validateOtlp(telemetry.otlp);
-  // Consul also takes a Unix datagram socket for DogStatsD, which Node lacks. Such a configuration must still start.
-  const ignoredSinks = Object.entries({ statsite_address: telemetry.statsiteAddress, dogstatsd_addr: telemetry.dogstatsdAddress })
-    .filter(([, address]) => address !== '' && !parseHostPort(address)?.port)
-    .map(([key, address]) => `telemetry.${key}: ${JSON.stringify(address)} is ignored: only host:port is supported`);
+  const ignoredSinks = [
+    { key: 'statsite_address', address: telemetry.statsiteAddress, takesSocket: false },
+    { key: 'dogstatsd_addr', address: telemetry.dogstatsdAddress, takesSocket: true },
+  ]
+    .filter(({ address, takesSocket }) => address !== '' && !parseHostPort(address)?.port && !(takesSocket && address.startsWith('unix://')))
+    .map(({ key, address, takesSocket }) => {
+      const supported = takesSocket ? 'host:port and unix://PATH are' : 'host:port is';
+      return `telemetry.${key}: ${JSON.stringify(address)} is ignored: only ${supported} supported`;
+    });
   const ignoredRules = prefixFilter
     .filter((rule) => !/^[+-]./.test(rule))
     .map((rule) => `telemetry.prefix_filter: ${JSON.stringify(rule)} is ignored: a rule begins with + or -`);

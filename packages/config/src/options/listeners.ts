@@ -93,7 +93,7 @@ export const listenerOptions = [
   option('telemetry.disable_hostname', 'bool', 'Omit the host name from the names of gauges.', { default: false }),
   option('telemetry.statsd_address', 'string', 'Send metrics to statsd at this host:port.', { default: '' }),
   option('telemetry.statsite_address', 'string', 'Send metrics to statsite at this host:port.', { default: '' }),
-  option('telemetry.dogstatsd_addr', 'string', 'Send metrics to DogStatsD at this host:port.', { default: '' }),
+  option('telemetry.dogstatsd_addr', 'string', 'Send metrics to DogStatsD at this host:port or `unix://PATH`.', { default: '' }),
   option('telemetry.dogstatsd_tags', 'strings', 'Add these tags to DogStatsD metrics.'),
   option('telemetry.otlp_endpoint', 'string', 'Send metrics to the OpenTelemetry collector at this URL, by OTLP over HTTP.', {
     default: '',

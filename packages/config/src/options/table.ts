@@ -8,6 +8,7 @@ import { listenerOptions } from './listeners.ts';
 import { nodeProxyOptions } from './node-proxy.ts';
 import { serviceOptions } from './services.ts';
 import { snapshotOptions } from './snapshots.ts';
+import { syslogOptions } from './syslog.ts';
 import { tlsOptions } from './tls.ts';
 import type { Option, OptionType } from './types.ts';
 
@@ -29,6 +30,7 @@ export const ALL_OPTIONS = [
   ...snapshotOptions,
   ...caProviderOptions,
   ...autoConfigOptions,
+  ...syslogOptions,
 ] as const;
 export type KnownOption = (typeof ALL_OPTIONS)[number];
 

@@ -181,7 +181,7 @@ function isEmpty(value: unknown): boolean {
   return typeof value === 'object' && Object.keys(value as object).length === 0;
 }
 
-/** Whether a value is empty or equals the default, as `enable_syslog = false` does. Such a value needs no warning. */
+/** Whether a value is empty or equals the default, as `protocol = 2` does. Such a value needs no warning. */
 function isUnchanged({ default: standard }: Option, value: unknown): boolean {
   return isEmpty(value) || (standard !== undefined && value === standard);
 }

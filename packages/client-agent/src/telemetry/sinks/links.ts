@@ -3,6 +3,7 @@ import { lookup } from 'node:dns/promises';
 import { connect } from 'node:net';
 import { Writable } from 'node:stream';
 import { callbackify } from 'node:util';
+import { messageOf } from '@lictor/base';
 import type { Clock, Logger } from '@lictor/protocol';
 
 export const RECONNECT_MS = 5_000;
@@ -34,7 +35,11 @@ export class Link {
     if (!this.#stream?.writable && this.#clock.monotonic() - this.#openedMs >= RECONNECT_MS) {
       this.#stream?.destroy();
       this.#openedMs = this.#clock.monotonic();
-      this.#stream = this.#open().on('error', (error) => this.#failed(error.message));
+      try {
+        this.#stream = this.#open().on('error', (error) => this.#failed(error.message));
+      } catch (error) {
+        this.#failed(messageOf(error));
+      }
     }
     const stream = this.#stream;
     if (!stream?.writable) return;

@@ -1,22 +1,32 @@
+import type { Writable } from 'node:stream';
 import { type HostPort, parseHostPort } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
 import type { Clock, Logger } from '@lictor/protocol';
+import { openUnixDatagrams } from '../unix-datagrams.ts';
 import { Link, openTcp, openUdp } from './links.ts';
 import { OtlpSink } from './otlp.ts';
 import { combineSinks, type MetricsSink } from './sink.ts';
 import { dogstatsdDialect, PLAIN_DIALECT, StatsdSink } from './statsd.ts';
 
+const UNIX = 'unix://';
+
 /** Opens all configured sinks as one; undefined when there is none. */
 export function openSinks(config: RuntimeConfig, hostname: string, clock: Clock, logger: Logger): MetricsSink | undefined {
   const { statsdAddress, statsiteAddress, dogstatsdAddress, dogstatsdTags, otlp } = config.telemetry;
   const sinks: MetricsSink[] = [];
-  for (const { name, address, open, dialect } of [
-    { name: 'statsd', address: statsdAddress, open: openUdp, dialect: PLAIN_DIALECT },
-    { name: 'statsite', address: statsiteAddress, open: openTcp, dialect: PLAIN_DIALECT },
-    { name: 'dogstatsd', address: dogstatsdAddress, open: openUdp, dialect: dogstatsdDialect(dogstatsdTags) },
-  ]) {
+  const overNetwork = (address: string, open: typeof openUdp): (() => Writable) | undefined => {
     const { host = '', port } = parseHostPort(address) ?? {};
-    if (port) sinks.push(new StatsdSink(new Link(() => open({ host, port }, clock), clock, logger.named(name)), dialect, clock));
+    return port ? () => open({ host, port }, clock) : undefined;
+  };
+  const openDogstatsd = dogstatsdAddress.startsWith(UNIX)
+    ? () => openUnixDatagrams(dogstatsdAddress.slice(UNIX.length), clock)
+    : overNetwork(dogstatsdAddress, openUdp);
+  for (const { name, open, dialect } of [
+    { name: 'statsd', open: overNetwork(statsdAddress, openUdp), dialect: PLAIN_DIALECT },
+    { name: 'statsite', open: overNetwork(statsiteAddress, openTcp), dialect: PLAIN_DIALECT },
+    { name: 'dogstatsd', open: openDogstatsd, dialect: dogstatsdDialect(dogstatsdTags) },
+  ]) {
+    if (open !== undefined) sinks.push(new StatsdSink(new Link(open, clock, logger.named(name)), dialect, clock));
   }
   if (!otlp.endpoint.isEmpty) {
     const url = new URL(otlp.endpoint.reveal());

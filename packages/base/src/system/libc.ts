@@ -1,0 +1,61 @@
+import { getSystemErrorMessage, getSystemErrorName } from 'node:util';
+
+/** The calls of Linux that Node has no API for. Each throws an error with the `code` of its errno, as Node's own calls do. */
+export interface Libc {
+  /** @returns the file descriptor */
+  socket(domain: number, type: number): number;
+  connect(socket: number, address: Buffer): void;
+  send(socket: number, bytes: Uint8Array, flags: number): void;
+  close(socket: number): void;
+}
+
+type ForeignFunction = (...args: readonly unknown[]) => number | bigint;
+type Signature = { readonly arguments: readonly string[]; readonly return: string };
+
+/** The part of https://nodejs.org/api/ffi.html that is used here. The oldest supported Node has no types for it. */
+interface Ffi {
+  dlopen<Name extends string>(path: null, signatures: Record<Name, Signature>): { readonly functions: Record<Name, ForeignFunction> };
+  getInt32(pointer: number | bigint): number;
+}
+
+/**
+ * Binds the C library that Node itself is linked with, which takes about 10 ms.
+ * @throws Error on another system than Linux, and with a Node that has no `node:ffi`
+ */
+export function loadLibc(): Libc {
+  if (process.platform !== 'linux') throw new Error(`Unix datagram sockets are supported only on Linux, not on ${process.platform}`);
+  const ffi = loadFfi();
+  const { functions } = ffi.dlopen(null, {
+    socket: { arguments: ['i32', 'i32', 'i32'], return: 'i32' },
+    connect: { arguments: ['i32', 'buffer', 'u32'], return: 'i32' },
+    send: { arguments: ['i32', 'buffer', 'u64', 'i32'], return: 'i64' },
+    close: { arguments: ['i32'], return: 'i32' },
+    __errno_location: { arguments: [], return: 'pointer' },
+  });
+  const errnoAddress = functions['__errno_location']();
+  const checked = (syscall: string, result: number | bigint): number => {
+    if (result >= 0) return Number(result);
+    // Node numbers the errors of Linux as their negative errno.
+    const errno = -ffi.getInt32(errnoAddress);
+    throw Object.assign(new Error(`${syscall}: ${getSystemErrorMessage(errno)}`), { code: getSystemErrorName(errno), syscall });
+  };
+  return {
+    socket: (domain, type) => checked('socket', functions.socket(domain, type, 0)),
+    connect: (socket, address) => void checked('connect', functions.connect(socket, address, address.length)),
+    send: (socket, bytes, flags) => void checked('send', functions.send(socket, bytes, BigInt(bytes.length), flags)),
+    close: (socket) => void functions.close(socket),
+  };
+}
+
+function loadFfi(): Ffi {
+  const warn = Object.getOwnPropertyDescriptor(process, 'emitWarning');
+  // Node warns that the module is experimental. The warning is hidden because an operator can do nothing about it.
+  process.emitWarning = () => undefined;
+  try {
+    const ffi = process.getBuiltinModule('node:ffi') as Ffi | undefined;
+    if (ffi === undefined) throw new Error(`Unix datagram sockets need node:ffi of Node 26.1 or newer, and this is ${process.version}`);
+    return ffi;
+  } finally {
+    if (warn !== undefined) Object.defineProperty(process, 'emitWarning', warn);
+  }
+}
