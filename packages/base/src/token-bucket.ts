@@ -31,6 +31,11 @@ export class TokenBucket {
     return true;
   }
 
+  /** Returns the tokens that the bucket holds now. It takes none. */
+  available(nowMs: number): number {
+    return this.#refill(nowMs);
+  }
+
   /** Returns the time in ms until there is a token, or 0 when there is one now. It takes none. */
   waitMs(nowMs: number): number {
     const tokens = this.#refill(nowMs);

@@ -26,6 +26,7 @@ const SAMPLES: readonly (readonly [RegExp, unknown])[] = [
   [/^log_level$/, 'error'],
   [/^encrypt$/, GOSSIP_KEY],
   [/^unix_sockets\.mode$/, '600'],
+  [/request_limits\.mode$/, 'enforcing'],
   [/recursor_strategy$/, 'random'],
   [/service_ttl$/, { web: '9s' }],
   [/dashboard_url_templates$/, { service: 'https://dashboard' }],

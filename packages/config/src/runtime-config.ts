@@ -10,6 +10,7 @@ import type {
   Secret,
   ServiceDefinition,
 } from '@lictor/protocol';
+import type { RequestLimits } from '@lictor/protocol/internal';
 import type { SnapshotsConfig } from './snapshots-config.ts';
 
 /** An address to listen on: a host and port, or a Unix socket. */
@@ -311,6 +312,7 @@ export interface ServerSettings {
   readonly defaultIntentionPolicy: 'allow' | 'deny';
   readonly bootstrapConfigEntries: readonly Readonly<Record<string, unknown>>[];
   readonly coordinatePeriodMs: number;
+  readonly requestLimits?: RequestLimits;
 }
 
 /** Fields that programs written for the first release may read. `serverSettings` has taken their place. */

@@ -5,6 +5,7 @@ import type { RaftConsensusConfig } from './consensus/index.ts';
 import { FEATURE_LEVEL } from './fsm/features.ts';
 import type { LeaderConfig } from './leader/leader.ts';
 import type { CallsConfig } from './rpc/calls.ts';
+import { NO_REQUEST_LIMITS } from './rpc/request-limiter.ts';
 
 /** The complete, frozen configuration of a server. Durations are in ms. */
 export interface ServerConfig extends ClusterConfig, RaftConsensusConfig, LeaderConfig, CallsConfig {
@@ -38,6 +39,7 @@ export const DEFAULT_SERVER_CONFIG: ServerConfig = {
   autoEncryptAllowTls: false,
   autoConfigAuthorization: null,
   acl: null,
+  requestLimits: NO_REQUEST_LIMITS,
   caConfig: null,
   defaultIntentionPolicy: 'allow',
   bootstrapConfigEntries: [],

@@ -2,6 +2,7 @@ import type { Authorizer } from '@lictor/mesh';
 import { allowAll } from '@lictor/mesh/internal';
 import type { CaProviderFactory } from '@lictor/pki';
 import { type Clock, LictorError, type Logger, type Metrics, NO_TOKEN, type Random, type Secret, type ServerRpc } from '@lictor/protocol';
+import type { RequestLimits } from '@lictor/protocol/internal';
 import { AclResolver } from './acl/resolver.ts';
 import { Cluster } from './cluster/cluster.ts';
 import { type MemberPool, type NodeDirectory, poolOfNodes, poolOfServers, type ServerDirectory } from './cluster/directory.ts';
@@ -105,6 +106,8 @@ export interface Server {
   reloadTls(material?: RpcTlsMaterial): void;
   /** Changes when Raft takes snapshots and how many log entries it keeps. */
   setSnapshotLimits(limits: SnapshotLimits): void;
+  /** Changes the rates at which this server takes reads and writes. */
+  setRequestLimits?(limits: RequestLimits): void;
   /** Leaves the cluster: transfers leadership, and waits until the other servers have removed this one. */
   leave(): Promise<void>;
   /** Ends running calls and leader tasks, and closes ports and files. The server stays a member of its cluster unless it has left. */
@@ -154,7 +157,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     ? new AclResolver(config.acl, config.datacenter, { clock, logger: logger.named('acl'), store, server })
     : undefined;
   const traffic = new TrafficObserver({ clock, logger, nodeId: config.nodeId, remote: cluster.remote, directory: cluster.directory });
-  const { dispatcher, forwarder, validate } = createCalls(config, {
+  const { dispatcher, forwarder, forServers, forAgents, limiter, validate } = createCalls(config, {
     ...ports,
     ...leader,
     store,
@@ -171,7 +174,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     traffic,
     tokens: given.tokens ?? resolver ?? { resolve: given.resolveToken ?? (() => allowAll) },
   });
-  cluster.serve({ servers: dispatcher, agents: forwarder, serversOnly: (method, request) => traffic.answer(method, request) });
+  cluster.serve({ servers: forServers, agents: forAgents, serversOnly: (method, request) => traffic.answer(method, request) });
   const usage = new UsageReporter({ ...ports, store, consensus });
 
   let opened = Promise.resolve();
@@ -183,8 +186,8 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
   };
 
   return {
-    port: forwarder,
-    direct: dispatcher,
+    port: forAgents,
+    direct: forServers,
     consensus,
     store,
     directory: cluster.directory,
@@ -198,6 +201,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     },
     reloadTls: (material) => cluster.reloadTls(material),
     setSnapshotLimits: (limits) => consensus.setSnapshotLimits(limits),
+    setRequestLimits: (limits) => limiter.setLimits(limits),
     leave: () => cluster.leave(consensus),
     stop: async () => {
       // A start in progress must finish first. Otherwise it would open the port after the stop, and wait for leadership forever.

@@ -72,11 +72,11 @@ export class Dispatcher {
     return this.#guarded(responder, () => this.#serveApi(message, responder)) ?? true;
   }
 
-  /** Returns the kept reply to a GET, if a worker thread may send it now. It never throws. */
-  keptForThreads(request: RequestHead): KeptReply | undefined {
+  /** Returns the kept reply to a GET, if a worker thread may send it to so many requests now. It never throws. */
+  keptForThreads(request: RequestHead, vouchesFor: number): KeptReply | undefined {
     try {
       // A thread writes its own date, and no log.
-      return this.#currentSettings().hasOwnDate || this.#log.logsReads ? undefined : this.#kept.find(request, 'vouch');
+      return this.#currentSettings().hasOwnDate || this.#log.logsReads ? undefined : this.#kept.find(request, { vouchesFor });
     } catch {
       // The request comes back to `serveApi`, which reports the error.
       return undefined;

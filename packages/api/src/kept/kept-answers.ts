@@ -12,8 +12,11 @@ const RECENT_REQUESTS = 1 << 13;
 /** A full cache takes one in this many repeated requests. Replacing an answer costs more than one use of it saves. */
 const ADMITTED_WHEN_FULL = 16;
 
-/** An answer that is sent counts as a query. One for which the main thread vouches is counted when a worker thread has sent it. */
-export type Purpose = 'send' | 'vouch';
+/**
+ * An answer that is sent counts as a query. One for which the main thread vouches, for some requests at a worker thread,
+ * is counted when that has sent it.
+ */
+export type Purpose = 'send' | { readonly vouchesFor: number };
 
 export interface KeptAnswer {
   readonly validity: Validity;
@@ -61,7 +64,7 @@ export class KeptAnswers<Answer extends KeptAnswer> {
   use(key: string, purpose: Purpose, fits?: (answer: Answer) => boolean): Answer | undefined {
     const answer = this.#answers.get(key);
     if (answer === undefined || fits?.(answer) === false) return undefined;
-    if (answer.validity.holds(purpose === 'send')) return answer;
+    if (purpose === 'send' ? answer.validity.holds() : answer.validity.holds(false, purpose.vouchesFor)) return answer;
     this.#answers.delete(key);
     return undefined;
   }

@@ -20,7 +20,7 @@ export interface CopyLookup<Copy> {
 /** The requests that one inquiry covers. */
 interface Round<Copy> {
   readonly startedMs: number;
-  readonly lookups: Map<string, CopyLookup<Copy> & { held?: Held<Copy> | undefined }>;
+  readonly lookups: Map<string, CopyLookup<Copy> & { held?: Held<Copy> | undefined; requests: number }>;
   readonly callbacks: ((tookMs: number) => void)[];
 }
 
@@ -50,7 +50,8 @@ export class Copies<Copy> {
   lookUp(key: string): CopyLookup<Copy> {
     const { lookups } = this.#round();
     let lookup = lookups.get(key);
-    if (lookup === undefined) lookups.set(key, (lookup = { held: undefined, confirmed: undefined }));
+    if (lookup === undefined) lookups.set(key, (lookup = { held: undefined, confirmed: undefined, requests: 0 }));
+    lookup.requests++;
     return lookup;
   }
 
@@ -87,8 +88,12 @@ export class Copies<Copy> {
     this.#gathering = undefined;
     if (round === undefined) return;
     const versions: number[] = [];
-    for (const [key, lookup] of round.lookups) versions.push((lookup.held = this.#held.get(key))?.version ?? 0);
-    this.#port.postMessage({ kind: 'inquiry', keys: [...round.lookups.keys()], versions } satisfies Inquiry);
+    const requests: number[] = [];
+    for (const [key, lookup] of round.lookups) {
+      versions.push((lookup.held = this.#held.get(key))?.version ?? 0);
+      requests.push(lookup.requests);
+    }
+    this.#port.postMessage({ kind: 'inquiry', keys: [...round.lookups.keys()], versions, requests } satisfies Inquiry);
   }
 
   #finishRound({ verdicts }: Verdicts<Copy>): void {

@@ -5,6 +5,8 @@ export interface Inquiry {
   readonly kind: 'inquiry';
   readonly keys: readonly string[];
   readonly versions: readonly number[];
+  /** How many requests wait for each copy. */
+  readonly requests: readonly number[];
 }
 
 /** The thread's copy holds, or no answer is kept, or here is the one that is. */
@@ -23,8 +25,8 @@ export interface Tally {
 
 /** The kept answers of one listener, of which threads hold copies. */
 export interface Originals<Answer extends object, Copy> {
-  /** Returns the answer that the main thread would send now, if it is kept. A changed answer is another object. It must not throw. */
-  find(key: string): Answer | undefined;
+  /** Returns the kept answer that the main thread would send to so many requests now. A changed one is another object. It must not throw. */
+  find(key: string, requests: number): Answer | undefined;
   copyOf(answer: Answer): { readonly copy: Copy; readonly sizeBytes: number };
   /** Measures answers that a thread has sent, with the mean of their times. */
   onServed(series: string, count: number, meanMs: number): void;
@@ -34,8 +36,8 @@ export interface Originals<Answer extends object, Copy> {
 export function vouchFor<Answer extends object, Copy>(port: MessagePort, originals: Originals<Answer, Copy>): void {
   const versionsOfAnswers = new WeakMap<Answer, number>();
   let lastVersion = 0;
-  const judge = (key: string, heldVersion: number | undefined): Verdict<Copy> => {
-    const answer = originals.find(key);
+  const judge = (key: string, heldVersion: number | undefined, requests = 1): Verdict<Copy> => {
+    const answer = originals.find(key, requests);
     if (answer === undefined) return false;
     let version = versionsOfAnswers.get(answer);
     if (version === undefined) versionsOfAnswers.set(answer, (version = ++lastVersion));
@@ -43,7 +45,7 @@ export function vouchFor<Answer extends object, Copy>(port: MessagePort, origina
   };
   port.on('message', (message: Inquiry | Tally) => {
     if (message.kind === 'inquiry') {
-      const verdicts = message.keys.map((key, at) => judge(key, message.versions[at]));
+      const verdicts = message.keys.map((key, at) => judge(key, message.versions[at], message.requests[at]));
       port.postMessage({ kind: 'verdicts', verdicts } satisfies Verdicts<Copy>);
     } else if (message.kind === 'tally') {
       for (const [series, { count, totalMs }] of message.series) originals.onServed(series, count, totalMs / count);

@@ -11,7 +11,7 @@ import {
   type RpcRequest,
   type ServerRpc,
 } from '@lictor/protocol';
-import { mayRepeat, METHODS, pauseBeforeRetry, RetryBudget, type RetryBudgetOptions } from '@lictor/protocol/internal';
+import { isRetryElsewhere, isRetryLater, mayRepeat, METHODS, pauseAfterRefusalsMs, pauseBeforeRetry, RetryBudget, type RetryBudgetOptions } from '@lictor/protocol/internal';
 import { answerTimeoutMs, callWithin } from './answer-timeout.ts';
 import type { ServerList } from './server-list.ts';
 
@@ -53,7 +53,8 @@ const NO_OPTIONS: CallOptions = {};
 
 /**
  * Calls the servers for a client agent: the first one of its list, and the others when that one does not answer, until the caller's
- * retry budget is used up. A write with an unknown outcome is not repeated.
+ * retry budget is used up. A write with an unknown outcome is not repeated. After a refusal by a server's request limits it pauses before
+ * it asks the next one.
  */
 export class ServerRouter implements ServerRpc {
   readonly #options: ServerRouterOptions;
@@ -81,6 +82,7 @@ export class ServerRouter implements ServerRpc {
       metrics.incrCounter('client.rpc.exceeded');
       throw new LictorError('rate-limited', 'RPC rate limit exceeded');
     }
+    let refusals = 0;
     for (let tried = 1; ; tried++) {
       const server = servers.first;
       let failure: LictorError | undefined;
@@ -95,8 +97,8 @@ export class ServerRouter implements ServerRpc {
           failure = LictorError.from(thrown);
           // A server that did not answer is called last from now on.
           if (failure.code === 'deadline-exceeded') servers.demote(server);
-          if (!mayRepeat(failure, METHODS[method].isRepeatable)) {
-            if (failure.code === 'deadline-exceeded' || failure.code === 'outcome-unknown') metrics.incrCounter('client.rpc.failed');
+          if (!mayAskAnother(failure, method)) {
+            if (failure.code === 'deadline-exceeded' || failure.code === 'outcome-unknown' || isRetryLater(failure)) metrics.incrCounter('client.rpc.failed');
             throw failure;
           }
           this.#deps.logger.debug('RPC failed to server', { method, server: server.address, error: failure.message });
@@ -110,12 +112,19 @@ export class ServerRouter implements ServerRpc {
         // Consul's clients repeat calls after its 500 for a missing leader.
         throw failure.code === 'unavailable' ? new LictorError('no-leader', failure.message, { cause: failure }) : failure;
       }
-      if (tried % Math.max(1, servers.size) === 0) {
+      const isRefused = isRetryElsewhere(failure);
+      if (isRefused || tried % Math.max(1, servers.size) === 0) {
         const onChange = servers.onArrival.bind(servers);
-        await pauseBeforeRetry(clock, random, { atMostMs: remainingMs, meanMs: RETRY_MS, onChange, signal: options.signal });
+        const meanMs = isRefused ? pauseAfterRefusalsMs(++refusals, this.#options.holdMs) : RETRY_MS;
+        await pauseBeforeRetry(clock, random, { atMostMs: remainingMs, meanMs, onChange, signal: options.signal });
       }
     }
   }
+}
+
+/** A server refuses a call above its limits before it does anything for it. A write that the leader has refused would reach it again. */
+function mayAskAnother(failure: LictorError, method: RpcMethod): boolean {
+  return isRetryElsewhere(failure) || (!isRetryLater(failure) && mayRepeat(failure, METHODS[method].isRepeatable));
 }
 
 function noServers(): LictorError {

@@ -186,6 +186,7 @@ const SERVER_METRICS = [
     ['state.config_entries'],
     CONFIG_ENTRY_KINDS.map((kind) => ({ kind })),
   ),
+  ...metrics('counter', ['rpc.rate_limit.exceeded'], []),
   ...metrics('reading', ['state.connect_instances'], []),
   ...metrics('sample', ['raft.replication.appendEntries.rpc', 'raft.replication.heartbeat'], 'per-peer'),
 ];

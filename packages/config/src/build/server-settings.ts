@@ -1,7 +1,8 @@
 import { joinHostPort } from '@lictor/base';
 import { parseWrittenConfigEntry } from '@lictor/mesh/internal';
 import { type ConfigEntry, DEV_RAFT_TIMING, type InputPlace, raftTiming } from '@lictor/protocol';
-import { DEFAULT_AUTOPILOT } from '@lictor/protocol/internal';
+import { DEFAULT_AUTOPILOT, REQUEST_LIMIT_MODES, type RequestLimits } from '@lictor/protocol/internal';
+import { ConfigError } from '../config-error.ts';
 import type { FirstReleaseSettings, RuntimeConfig, ServerSettings } from '../runtime-config.ts';
 import type { Origins, RawReader } from '../source/index.ts';
 import { buildAutoConfigAuthorization } from './auto-config.ts';
@@ -50,7 +51,19 @@ export function buildServerSettings(raw: RawReader, origins: Origins, config: Co
     defaultIntentionPolicy: config.defaultIntentionPolicy || enforcedDefaultPolicy(config),
     bootstrapConfigEntries: readBootstrapEntries(raw, origins),
     coordinatePeriodMs: devMode ? DEV_COORDINATE_PERIOD_MS : COORDINATE_PERIOD_MS,
+    requestLimits: readRequestLimits(raw),
   };
+}
+
+/** @throws ConfigError */
+function readRequestLimits(raw: RawReader): RequestLimits {
+  const key = 'limits.request_limits.mode';
+  const written = raw.string(key) || 'disabled';
+  const mode = REQUEST_LIMIT_MODES.find((known) => known === written);
+  if (mode === undefined) {
+    throw new ConfigError(`${key}: invalid mode: ${JSON.stringify(written)}: expected ${REQUEST_LIMIT_MODES.join(', ')}`, { key });
+  }
+  return { mode, readRate: raw.float('limits.request_limits.read_rate'), writeRate: raw.float('limits.request_limits.write_rate') };
 }
 
 const BOOTSTRAP = 'config_entries.bootstrap';

@@ -147,12 +147,18 @@ export const clusterOptions = [
   }),
   option('limits.kv_max_value_size', 'int', 'Allow KV values of at most this many bytes.', { default: 524_288 }),
   option('limits.txn_max_req_len', 'int', 'Allow transactions of at most this many bytes.', { default: 524_288 }),
-  option('limits.request_limits.mode', 'string', 'Set how request limits apply: `disabled`, `permissive` or `enforcing`.', {
+  option('limits.request_limits.mode', 'string', 'Set how the request limits of a server apply: `disabled`, `permissive` or `enforcing`.', {
     default: 'disabled',
-    ...inert,
+    reloads: ['serverSettings.requestLimits'],
   }),
-  option('limits.request_limits.read_rate', 'float', 'Allow at most this many reads per second.', { default: -1, ...inert }),
-  option('limits.request_limits.write_rate', 'float', 'Allow at most this many writes per second.', { default: -1, ...inert }),
+  option('limits.request_limits.read_rate', 'float', 'Let a server take at most this many reads per second; -1 means no limit.', {
+    default: -1,
+    reloads: ['serverSettings.requestLimits'],
+  }),
+  option('limits.request_limits.write_rate', 'float', 'Let a server take at most this many writes per second; -1 means no limit.', {
+    default: -1,
+    reloads: ['serverSettings.requestLimits'],
+  }),
   option('read_replica', 'bool', 'This option belongs to Consul Enterprise.', { flag: 'read-replica', status: 'enterprise' }),
   option('non_voting_server', 'bool', 'This option belongs to Consul Enterprise.', { flag: 'non-voting-server', status: 'enterprise' }),
   option('segment', 'string', 'This option belongs to Consul Enterprise.', { flag: 'segment', status: 'enterprise' }),

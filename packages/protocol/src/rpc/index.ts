@@ -5,6 +5,7 @@ export type { InternalContract, JsonText } from './internal-contract.ts';
 export { METHOD_KINDS, METHODS, rulesOf } from './methods.ts';
 export type { CallTarget, MethodRules } from './method-rules.ts';
 export * from './reply.ts';
+export * from './request-limits.ts';
 export * from './retry-budget.ts';
 export * from './retry.ts';
 export * from './query.ts';

@@ -31,8 +31,9 @@ export interface Validity {
   /**
    * Whether the state that was read, the caller's permissions and the server's right to answer are unchanged. The server's metrics count
    * each `true` as a read, unless `isCounted` is false. After a `false` the holder drops the answer.
+   * @param answers how many requests get the answer after a `true`. Each counts against the server's request limits. Default: 1
    */
-  holds(isCounted?: boolean): boolean;
+  holds(isCounted?: boolean, answers?: number): boolean;
   /**
    * Takes the place of `holds` for a consistent read, for which that is always false. It has a quorum confirm the leader, as the read itself
    * would, and then makes the same checks. It never rejects.

@@ -1,6 +1,6 @@
 import { randomInteger } from '@lictor/base';
 import { type CallOptions, type Clock, type Coordinate, LictorError, type Random, type RpcMethod, sleep } from '@lictor/protocol';
-import { mayRepeat, METHODS, RetryBudget, type RetryBudgetOptions } from '@lictor/protocol/internal';
+import { isRetryLater, mayRepeat, METHODS, RetryBudget, type RetryBudgetOptions } from '@lictor/protocol/internal';
 
 /** A server of any datacenter, as the WAN gossip pool knows it. */
 export interface WanServer {
@@ -79,6 +79,8 @@ export class DatacenterCalls {
         return await this.#deps.call(server, method, request, budget.attempt(options));
       } catch (thrown) {
         const failure = LictorError.from(thrown);
+        // All servers of that datacenter would ask the same leader.
+        if (isRetryLater(failure)) throw failure;
         if (!mayRepeat(failure, METHODS[method].isRepeatable) || budget.remainingMs(failure) === 0) throw failure;
       }
       await sleep(clock, RETRY_MS * (0.5 + random.float()), options.signal).catch(() => {

@@ -11,7 +11,7 @@ import {
   type RpcRequest,
   type ServerRpc,
 } from '@lictor/protocol';
-import { mayRepeat, METHODS, pauseBeforeRetry, RetryBudget, type RetryBudgetOptions, rulesOf } from '@lictor/protocol/internal';
+import { isRetryLater, mayRepeat, METHODS, pauseAfterRefusalsMs, pauseBeforeRetry, RetryBudget, type RetryBudgetOptions, rulesOf } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import { CatchUpReads, type StaleRead } from './catch-up-reads.ts';
 import type { DatacenterCalls } from './datacenters.ts';
@@ -125,6 +125,7 @@ export class Forwarder implements ServerRpc {
     const { clock, random, consensus, metrics, logger } = this.#deps;
     const budget = new RetryBudget(clock, this.#config, options.query);
     const leaderOptions = withoutStale(options);
+    let refusals = 0;
     for (;;) {
       let failure: LictorError | undefined;
       const attempt = budget.attempt(leaderOptions);
@@ -143,11 +144,12 @@ export class Forwarder implements ServerRpc {
       const remainingMs = budget.remainingMs(failure);
       if (remainingMs === 0) {
         failure ??= noLeader();
-        logger.warn('no leader found within rpc_hold_timeout', { method, error: failure.message });
+        if (!isRetryLater(failure)) logger.warn('no leader found within rpc_hold_timeout', { method, error: failure.message });
         throw failure;
       }
       const onChange = consensus.onLeaderChange.bind(consensus);
-      await pauseBeforeRetry(clock, random, { atMostMs: remainingMs, meanMs: RETRY_MS, onChange, signal: options.signal });
+      const meanMs = isRetryLater(failure) ? pauseAfterRefusalsMs(++refusals, this.#config.holdMs) : RETRY_MS;
+      await pauseBeforeRetry(clock, random, { atMostMs: remainingMs, meanMs, onChange, signal: options.signal });
     }
   }
 }

@@ -1,4 +1,5 @@
 import type { Clock, Logger, Metrics, Random, ServerRpc } from '@lictor/protocol';
+import type { RequestLimits } from '@lictor/protocol/internal';
 import type { ServerAclConfig } from '../acl/config.ts';
 import { createVerifiers } from '../auth-methods/verifiers.ts';
 import { withPrimaryTokenReads } from '../acl/token-reads.ts';
@@ -7,6 +8,7 @@ import { Forwarder, type RemoteCalls } from '../forward/forwarder.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { type AutoConfigAuthorization, IntroTokenAuthorizer } from './endpoints/auto-config/authorizer.ts';
 import { createEndpoints, type EndpointServices } from './endpoints/index.ts';
+import { NO_REQUEST_LIMITS, RequestLimiter } from './request-limiter.ts';
 import type { TokenResolver } from './tokens.ts';
 
 export interface CallsConfig {
@@ -36,6 +38,8 @@ export interface CallsConfig {
   readonly autoConfigAuthorization?: AutoConfigAuthorization | null;
   /** The settings of the ACL system. Default: null, which disables ACLs. */
   readonly acl?: ServerAclConfig | null;
+  /** The rates at which this server takes reads and writes (`limits.request_limits`). Default: no limits. */
+  readonly requestLimits?: RequestLimits;
 }
 
 type FromConfig =
@@ -68,6 +72,11 @@ export interface Calls {
   readonly forwarder: ServerRpc;
   /** Checks `autoConfigAuthorization`, with code that is loaded on demand. @throws LictorError */
   readonly validate: () => Promise<void>;
+  /** The dispatcher as other servers reach it, within the request limits. */
+  readonly forServers: ServerRpc;
+  /** The forwarder as agents reach it, within the request limits. */
+  readonly forAgents: ServerRpc;
+  readonly limiter: RequestLimiter;
 }
 
 /** Creates the dispatcher and the forwarder, which answer the calls of servers and agents. */
@@ -100,10 +109,9 @@ export function createCalls(config: CallsConfig, deps: CallsDeps): Calls {
     },
   });
   const dispatcher = new Dispatcher({ datacenter, defaultWaitMs, maxWaitMs, hasAcls: Boolean(config.acl) }, endpoints, { ...deps, logger });
-  const forwarder = new Forwarder({ datacenter, nodeId, ...retryLimits }, { ...deps, logger, local: dispatcher, remote, datacenters });
-  return {
-    dispatcher,
-    forwarder: config.acl ? withPrimaryTokenReads(forwarder, config.acl, datacenter) : forwarder,
-    validate: async () => introTokens?.validate(),
-  };
+  const routed = new Forwarder({ datacenter, nodeId, ...retryLimits }, { ...deps, logger, local: dispatcher, remote, datacenters });
+  const forwarder = config.acl ? withPrimaryTokenReads(routed, config.acl, datacenter) : routed;
+  const limiter = new RequestLimiter(config.requestLimits ?? NO_REQUEST_LIMITS, { ...deps, logger: deps.logger.named('rpc-rate-limit') });
+  const validate = async (): Promise<void> => introTokens?.validate();
+  return { dispatcher, forwarder, limiter, validate, forServers: limiter.guard(dispatcher), forAgents: limiter.guard(forwarder) };
 }

@@ -54,7 +54,7 @@ export class SharedDns {
   #originals(): Originals<Resolved, DnsCopy> {
     const deps = this.#deps;
     return {
-      find: (key) => this.#kept.find(key, circumstancesOf(deps), 'vouch'),
+      find: (key, requests) => this.#kept.find(key, circumstancesOf(deps), { vouchesFor: requests }),
       copyOf: ({ request, resolution }) => ({
         copy: { request, resolution, options: fitOptions(deps.config(), 'udp', true), metric: metricOf(request) },
         sizeBytes: sizeOf(resolution),

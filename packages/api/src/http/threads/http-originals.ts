@@ -9,10 +9,10 @@ export function httpOriginals(dispatcher: Dispatcher, maxHeaderBytes: number): O
   const reader = new RequestReader(maxHeaderBytes);
   const paths = new WeakMap<Answer, string>();
   return {
-    find: (key) => {
+    find: (key, requests) => {
       // The reader refuses a request whose body is missing, so the key is exactly one whole request.
       const request = reader.read(Buffer.from(key, 'latin1'), 0);
-      const kept = request?.method === 'GET' && request.end === key.length ? dispatcher.keptForThreads(request) : undefined;
+      const kept = request?.method === 'GET' && request.end === key.length ? dispatcher.keptForThreads(request, requests) : undefined;
       if (kept !== undefined && !paths.has(kept.answer)) paths.set(kept.answer, kept.endpoint.path);
       return kept?.answer;
     },

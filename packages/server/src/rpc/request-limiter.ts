@@ -1,0 +1,118 @@
+import { TokenBucket } from '@lictor/base';
+import type { CallOptions, Clock, Logger, Metrics, RpcMethod, ServerRpc } from '@lictor/protocol';
+import { type RequestLimits, retryElsewhere, retryLater, rulesOf } from '@lictor/protocol/internal';
+import type { Consensus } from '../consensus/types.ts';
+import { consulNameOf } from './consul-names.ts';
+import { chargeKeptAnswers } from './kept-answer-charge.ts';
+
+export interface RequestLimiterDeps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  readonly consensus: Pick<Consensus, 'isLeader'>;
+}
+
+type Operation = 'read' | 'write';
+
+export const NO_REQUEST_LIMITS: RequestLimits = { mode: 'disabled', readRate: -1, writeRate: -1 };
+/** After a pause, the calls of this many seconds may come at once, as in Consul. */
+const BURST_SECONDS = 10;
+
+/**
+ * Operators need these methods to see and repair a cluster that is overloaded, and Consul exempts them too. The last two carry reports that
+ * Consul's agents do not send, and that must not use up limits which were chosen for Consul.
+ */
+const EXEMPT: ReadonlySet<RpcMethod> = new Set<RpcMethod>([
+  'Operator.AutopilotGetConfiguration',
+  'Operator.AutopilotSetConfiguration',
+  'Operator.AutopilotState',
+  'Operator.RaftGetConfiguration',
+  'Operator.RaftRemovePeer',
+  'Operator.RaftTransferLeader',
+  'Snapshot.Restore',
+  'Snapshot.Save',
+  'Status.Leader',
+  'Status.Peers',
+  'Status.RaftStats',
+  'ACL.Observe',
+  'Traffic.Report',
+]);
+
+/** Limits the rates of the reads and writes that reach one server, from its own agent, from other agents and from other servers together. */
+export class RequestLimiter {
+  readonly #deps: RequestLimiterDeps;
+  #limits = NO_REQUEST_LIMITS;
+  /** A bucket is undefined while its operation has no limit. */
+  readonly #buckets: Record<Operation, TokenBucket | undefined> = { read: undefined, write: undefined };
+
+  constructor(limits: RequestLimits, deps: RequestLimiterDeps) {
+    this.#deps = deps;
+    this.setLimits(limits);
+  }
+
+  /** A rate that stays the same keeps its bucket, so that a reload does not grant another burst. */
+  setLimits(limits: RequestLimits): void {
+    for (const operation of ['read', 'write'] as const) {
+      const rate = rateOf(limits, operation);
+      if (rate !== rateOf(this.#limits, operation)) this.#buckets[operation] = createBucket(rate);
+    }
+    this.#limits = limits;
+  }
+
+  /** Returns an entry to `server` that refuses calls above the limits, before anything else is done for them. */
+  guard(server: ServerRpc): ServerRpc {
+    return {
+      call: (method, request, options) => {
+        const operation = this.#limits.mode === 'disabled' ? undefined : operationOf(method, options);
+        if (operation !== undefined && !this.#admit(method, operation)) {
+          return Promise.reject(operation === 'write' && this.#deps.consensus.isLeader ? retryLater() : retryElsewhere());
+        }
+        const answer = server.call(method, request, options);
+        return options?.wantsValidity === true ? answer.then((reply) => this.#chargeKept(method, reply)) : answer;
+      },
+    };
+  }
+
+  /** Kept answers are charged also while there is no limit, because they outlive a change of the limits. */
+  #chargeKept<Reply extends object>(method: RpcMethod, reply: Reply): Reply {
+    if (EXEMPT.has(method)) return reply;
+    return chargeKeptAnswers(reply, {
+      hasRoomFor: (answers) =>
+        this.#limits.mode !== 'enforcing' || (this.#buckets.read?.available(this.#deps.clock.monotonic()) ?? Infinity) >= answers,
+      onSent: (answers) => {
+        if (this.#buckets.read === undefined) return;
+        for (let left = answers; left > 0; left--) this.#admit(method, 'read');
+      },
+    });
+  }
+
+  /** Takes a token, or reports that there is none. @returns whether the call goes on */
+  #admit(method: RpcMethod, operation: Operation): boolean {
+    const { clock, logger, metrics } = this.#deps;
+    if (this.#buckets[operation]?.take(clock.monotonic()) !== false) return true;
+    const { mode } = this.#limits;
+    const labels = { limit_type: `global/${operation}`, op: consulNameOf(method), mode };
+    metrics.incrCounter('rpc.rate_limit.exceeded', 1, labels);
+    logger.debug('RPC exceeded allowed rate limit', { rpc: labels.op, limit_type: labels.limit_type, limit_enforced: mode === 'enforcing' });
+    return mode !== 'enforcing';
+  }
+}
+
+/** Returns undefined for a call that is exempt, and for an unknown method, which the server refuses anyway. */
+function operationOf(method: RpcMethod, options: CallOptions | undefined): Operation | undefined {
+  const rules = rulesOf(method);
+  if (rules === undefined || EXEMPT.has(method)) return undefined;
+  // Agents learn by these queries that a token was revoked, which a flood of reads must not delay.
+  if (method === 'ACL.ResolveToken' && (options?.query?.minIndex ?? 0) > 0) return undefined;
+  return rules.kind === 'write' || method === 'Event.Fire' ? 'write' : 'read';
+}
+
+function rateOf({ mode, readRate, writeRate }: RequestLimits, operation: Operation): number {
+  if (mode === 'disabled') return -1;
+  return operation === 'read' ? readRate : writeRate;
+}
+
+/** A rate of 0 admits nothing. Any higher one has room for at least one call. */
+function createBucket(perSecond: number): TokenBucket | undefined {
+  return perSecond < 0 ? undefined : new TokenBucket({ perSecond, burst: Math.ceil(perSecond * BURST_SECONDS) });
+}
