@@ -248,6 +248,8 @@ export interface RuntimeConfig extends FirstReleaseSettings {
     readonly filterDefault: boolean;
     readonly prometheusRetentionMs: number;
     readonly disableHostname: boolean;
+    /** Whether the gauges `host.*` are set. Default: false. */
+    readonly hasHostMetrics?: boolean;
     readonly statsdAddress: string;
     readonly statsiteAddress: string;
     readonly dogstatsdAddress: string;

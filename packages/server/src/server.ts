@@ -138,6 +138,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
   });
   // The ACL system needs the forwarder, which is created later. It makes no call before `start`.
   const server: ServerRpc = { call: (...call) => forwarder.call(...call) };
+  const pool = given.pool ?? (given.nodes === undefined ? poolOfServers(cluster.directory) : poolOfNodes(given.nodes));
   const leader = createLeader(config, {
     ...ports,
     caLogger: given.logger.named('connect.ca'),
@@ -145,7 +146,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     store,
     consensus,
     directory: cluster.directory,
-    pool: given.pool ?? (given.nodes === undefined ? poolOfServers(cluster.directory) : poolOfNodes(given.nodes)),
+    pool,
     remote: cluster.remote,
     server,
     replicationToken: given.replicationToken ?? (() => NO_TOKEN),
@@ -154,7 +155,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     clusterId: () => consensus.clusterId,
   });
   const resolver = config.acl
-    ? new AclResolver(config.acl, config.datacenter, { clock, logger: logger.named('acl'), store, server })
+    ? new AclResolver(config.acl, config.datacenter, { clock, metrics, logger: logger.named('acl'), store, server })
     : undefined;
   const traffic = new TrafficObserver({ clock, logger, nodeId: config.nodeId, remote: cluster.remote, directory: cluster.directory });
   const { dispatcher, forwarder, forServers, forAgents, limiter, validate } = createCalls(config, {
@@ -175,7 +176,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     tokens: given.tokens ?? resolver ?? { resolve: given.resolveToken ?? (() => allowAll) },
   });
   cluster.serve({ servers: forServers, agents: forAgents, serversOnly: (method, request) => traffic.answer(method, request) });
-  const usage = new UsageReporter({ ...ports, store, consensus });
+  const usage = new UsageReporter(config.datacenter, { ...ports, store, consensus, pool });
 
   let opened = Promise.resolve();
   const open = async (): Promise<void> => {

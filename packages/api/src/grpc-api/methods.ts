@@ -19,7 +19,8 @@ export function unary<Pair extends MessagePair>(
   pair: Pair,
   answer: (request: Request<Pair>, call: GrpcCall) => Promise<Response<Pair>>,
 ): GrpcMethod {
-  return async (call) => respond(pair, call, await answer(readRequest(pair, call.peek()), call));
+  const method: GrpcMethod = async (call) => respond(pair, call, await answer(readRequest(pair, call.peek()), call));
+  return Object.assign(method, { isUnary: true });
 }
 
 /** A server-streaming method. The call stays open after `start` has resolved, so `start` only has to subscribe to changes. */

@@ -21,7 +21,10 @@ export interface GrpcCall {
 }
 
 /** The call ends when the promise settles. */
-export type GrpcMethod = (call: GrpcCall) => Promise<void>;
+export type GrpcMethod = ((call: GrpcCall) => Promise<void>) & {
+  /** True for a method with one request and one response. Metrics count the calls of all others as streams. */
+  readonly isUnary?: boolean;
+};
 
 /** Methods by their name. */
 export type GrpcService = Readonly<Record<string, GrpcMethod>>;

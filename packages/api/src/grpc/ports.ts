@@ -43,6 +43,7 @@ export async function openGrpcPorts(deps: GrpcPortsDeps, load: () => Promise<Con
   const report = (): void => metrics.setGauge('grpc.server.connections', sockets.size, { server_type: 'external' });
   const track = (socket: Socket): void => {
     sockets.add(socket);
+    metrics.incrCounter('grpc.server.connection.count', 1, { server_type: 'external' });
     report();
     socket.on('error', () => socket.destroy());
     socket.once('close', () => {

@@ -101,6 +101,7 @@ export class GrpcServer {
     const timeout = clock.setTimer(FIRST_MESSAGE_TIMEOUT_MS, () => end(new LictorError('deadline-exceeded', 'no request has arrived')));
     stream.once('cancelled', () => end());
     metrics.incrCounter('grpc.server.request.count', 1, LABELS);
+    if (method.isUnary !== true) metrics.incrCounter('grpc.server.stream.count', 1, LABELS);
     metrics.setGauge('grpc.server.streams', ++this.#streamCount, LABELS);
 
     let account: CallAccount;

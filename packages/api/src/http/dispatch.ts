@@ -3,6 +3,7 @@ import { SliceQueue } from '@lictor/base/system';
 import { LictorError } from '@lictor/protocol';
 import { assert } from '@lictor/protocol/internal';
 import type { BlockingRequests } from './blocking-requests.ts';
+import { createRouteCounters, type RouteCounters } from './catalog-counters.ts';
 import type { ApiDeps } from './deps.ts';
 import { ReplyHeadersError } from './errors.ts';
 import type { RequestHead, RequestMessage, Responder } from './exchange.ts';
@@ -34,6 +35,7 @@ export class Dispatcher {
   readonly #log: RequestLog;
   readonly #scheduler: ResponseScheduler;
   readonly #kept: KeptReplies;
+  readonly #counters: ReadonlyMap<Route | undefined, RouteCounters>;
   readonly #nonApi: NonApiDeps;
   #settings: HttpSettings;
 
@@ -44,6 +46,7 @@ export class Dispatcher {
     this.#log = new RequestLog(deps.logger);
     this.#scheduler = new ResponseScheduler(new SliceQueue(deps.clock));
     this.#kept = new KeptReplies(deps);
+    this.#counters = createRouteCounters(routes, () => deps.config().nodeName, deps.metrics);
     this.#nonApi = {
       isPrefix: (path) => this.#router.isPrefixWithoutSlash(path),
       webHandler: deps.webHandler,
@@ -85,8 +88,15 @@ export class Dispatcher {
 
   /** Measures the GETs of an endpoint that a worker thread has answered. */
   measureReads(path: string, count: number, meanMs: number): void {
-    const labels = this.#router.find(path)?.labels.get('GET');
+    const endpoint = this.#router.find(path);
+    if (endpoint === undefined) return;
+    this.#countKept(endpoint, count);
+    const labels = endpoint.labels.get('GET');
     for (let left = count; left > 0; left--) this.#deps.metrics.addSample('api.http', meanMs, labels);
+  }
+
+  #countKept(endpoint: Endpoint, requests: number): void {
+    this.#counters.get(endpoint.routes.get('GET'))?.countKept(requests);
   }
 
   #guarded<Result>(connection: { destroy(): void }, serve: () => Result): Result | undefined {
@@ -107,6 +117,7 @@ export class Dispatcher {
     const kept = method === 'GET' ? this.#kept.find(message) : undefined;
     if (kept !== undefined) {
       responder.send(kept.answer, this.#blocking.isStopping);
+      this.#countKept(kept.endpoint, 1);
       this.#finish(kept.endpoint, { message, method, target: kept.target }, startedMs);
       return true;
     }
@@ -219,15 +230,18 @@ export class Dispatcher {
     let failure: LictorError | undefined;
     try {
       if (audited !== undefined && !isSafeMethod(request.method)) await audited.identified;
-      const isPureRead = audited === undefined && endpoint.routes.get(request.method)?.read !== undefined;
+      const route = endpoint.routes.get(request.method);
+      const isPureRead = audited === undefined && route?.read !== undefined;
       const confirming = isPureRead ? this.#kept.confirm(request) : undefined;
       const confirmed = confirming && (await confirming);
       if (confirmed !== undefined) {
+        this.#countKept(endpoint, 1);
         if (!responder.isGone) responder.send(confirmed.answer, this.#blocking.isStopping);
         return;
       }
       const recording = isPureRead ? this.#kept.begin(endpoint, request) : undefined;
-      const reply = await this.#replyTo(endpoint, request, settings, recording);
+      const replying = this.#replyTo(endpoint, request, settings, recording);
+      const reply = await (this.#counters.get(route)?.count(replying) ?? replying);
       status = reply.status;
       if (responder.isGone) return;
       if (reply.stream !== undefined) {

@@ -7,6 +7,8 @@ export interface Metrics {
   incrCounter(name: string, value?: number, labels?: MetricLabels): void;
   /** Durations are samples in milliseconds. */
   addSample(name: string, value: number, labels?: MetricLabels): void;
+  /** Whether the metric is kept. A metric that is costly to measure is measured only after a `true`. */
+  isEnabled?(name: string): boolean;
 }
 
 const nothing = (): void => undefined;

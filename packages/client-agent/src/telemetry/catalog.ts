@@ -16,15 +16,20 @@ export interface KnownMetric {
   readonly kind: MetricKind;
   /**
    * The labels of each series that exists from the start; empty when only an event shows their values. Series `per-peer` also begin with
-   * their first event, and they expire, because peers come and go.
+   * their first event, and they expire, because peers and services come and go.
    */
   readonly series: readonly MetricLabels[] | 'per-peer';
 }
+
+const CATALOG_ROUTES = ['datacenters', 'deregister', 'gateway_services', 'node_service_list', 'node_services', 'nodes', 'register', 'service_nodes', 'services'].map((route) => `catalog_${route}`);
+const SERVICE_QUERIES = ['catalog.connect', 'catalog.service', 'health.connect', 'health.ingress', 'health.service'];
 
 /** The metrics of every agent. */
 const AGENT_METRICS = [
   ...metrics('counter', [
     'acl.blocked.registration',
+    'acl.token.cache_hit',
+    'acl.token.cache_miss',
     'audit.failures',
     'audit.lost',
     'cache.evict_expired',
@@ -51,13 +56,20 @@ const AGENT_METRICS = [
     'runtime.external_bytes',
     'runtime.resident_bytes',
     'runtime.sys_bytes',
+    'runtime.total_gc_pause_ns',
     'xds.server.idealStreamsMax',
   ]),
-  ...metrics('sample', ['dns.domain_query', 'dns.ptr_query', 'xds.server.streamStart']),
-  ...metrics('counter', ['grpc.server.request.count'], [{ server_type: 'external' }]),
+  ...metrics('sample', ['acl.ResolveToken', 'dns.domain_query', 'dns.ptr_query', 'xds.server.streamStart']),
+  ...metrics('counter', ['grpc.server.connection.count', 'grpc.server.request.count', 'grpc.server.stream.count'], [{ server_type: 'external' }]),
   ...metrics('level', ['grpc.server.connections', 'grpc.server.streams'], [{ server_type: 'external' }]),
   ...metrics('level', ['xds.server.streams'], [{ version: 'v3' }]),
+  ...metrics('counter', ['grpc.client.connection.count', 'grpc.client.request.count'], [{ server_type: 'internal' }]),
+  ...metrics('level', ['grpc.client.connections'], [{ server_type: 'internal' }]),
   ...metrics('sample', ['api.http'], []),
+  ...metrics('counter', CATALOG_ROUTES.flatMap((route) => [`client.api.${route}`, `client.api.success.${route}`, `client.rpc.error.${route}`]), []),
+  ...metrics('counter', ['client.api.catalog_connect_service_nodes'], []),
+  ...metrics('reading', ['version'], []),
+  ...metrics('reading', ['host.cpu.idle', 'host.cpu.iowait', 'host.cpu.system', 'host.cpu.total', 'host.cpu.user', 'host.disk.available', 'host.disk.inodes_percent', 'host.disk.size', 'host.disk.used', 'host.disk.used_percent', 'host.memory.available', 'host.memory.free', 'host.memory.total', 'host.memory.used', 'host.memory.used_percent', 'host.uptime'], []),
 ];
 
 /** The metrics of servers, with those of Raft. */
@@ -65,6 +77,7 @@ const SERVER_METRICS = [
   ...metrics('counter', [
     'fsm.apply_fault',
     'raft.apply',
+    'raft.barrier',
     'raft.leader.stalled',
     'raft.rpc.denied',
     'raft.rpc.dropped',
@@ -76,6 +89,11 @@ const SERVER_METRICS = [
     'raft.transition.heartbeat_timeout',
     'raft.transition.leader_lease_timeout',
     'raft.verify_leader',
+    'raft.wal.log_appends',
+    'raft.wal.log_entries_written',
+    'raft.wal.log_entry_bytes_written',
+    'raft.wal.stable_sets',
+    'rpc.accept_conn',
     'rpc.consistentRead',
     'rpc.cross-dc',
     'rpc.enroll',
@@ -138,11 +156,13 @@ const SERVER_METRICS = [
     'fsm.acl.policy',
     'fsm.acl.role',
     'fsm.acl.token',
+    'fsm.autopilot',
     'fsm.config_entry',
     'fsm.coordinate.batch-update',
     'fsm.deregister',
     'fsm.intention',
     'fsm.kvs',
+    'fsm.persist',
     'fsm.prepared-query',
     'fsm.register',
     'fsm.session',
@@ -150,6 +170,9 @@ const SERVER_METRICS = [
     'fsm.txn',
     'intention.apply',
     'kvs.apply',
+    'leader.barrier',
+    'leader.reconcile',
+    'leader.reconcileMember',
     'prepared-query.apply',
     'prepared-query.execute',
     'prepared-query.execute_remote',
@@ -178,6 +201,7 @@ const SERVER_METRICS = [
     'session_ttl.invalidate',
     'snapshot.scheduled.save',
     'txn.apply',
+    'txn.read',
   ]),
   ...metrics('counter', ['raft.replication.appendEntries.logs'], 'per-peer'),
   ...metrics('reading', ['peering.healthy'], 'per-peer'),
@@ -187,7 +211,9 @@ const SERVER_METRICS = [
     CONFIG_ENTRY_KINDS.map((kind) => ({ kind })),
   ),
   ...metrics('counter', ['rpc.rate_limit.exceeded'], []),
-  ...metrics('reading', ['state.connect_instances'], []),
+  ...metrics('counter', SERVICE_QUERIES.flatMap((kind) => [`${kind}.not-found`, `${kind}.query`, `${kind}.query-tags`]), 'per-peer'),
+  ...metrics('sample', ['fsm.acl.authmethod', 'fsm.acl.bindingrule', 'fsm.ca', 'fsm.ca.leaf', 'fsm.peering', 'fsm.system_metadata', 'rpc.server.call'], []),
+  ...metrics('reading', ['members.clients', 'state.connect_instances', 'state.peerings'], []),
   ...metrics('sample', ['raft.replication.appendEntries.rpc', 'raft.replication.heartbeat'], 'per-peer'),
 ];
 
@@ -234,6 +260,7 @@ const GOSSIP_METRICS = [
     'serf.queue.Query',
   ]),
   ...metrics('reading', ['memberlist.node.instances'], []),
+  ...metrics('reading', ['memberlist.size.local']),
 ];
 
 /** The metrics of an agent with this role and these gossip pools. */

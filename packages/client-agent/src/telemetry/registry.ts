@@ -43,7 +43,7 @@ export class MetricsRegistry implements Metrics, MetricsView {
 
   constructor(options: RegistryOptions) {
     this.#options = options;
-    this.#filter = createPrefixFilter(options.prefixFilter, options.filterDefault);
+    this.#filter = createPrefixFilter(withOptInRules(options.prefixFilter, options.prefix), options.filterDefault);
     this.#prometheus = options.prometheusRetentionMs > 0 ? new PrometheusStore() : undefined;
     this.#intervals = [new Interval(intervalStart(options.clock.now()))];
     this.#declareKnown();
@@ -51,7 +51,7 @@ export class MetricsRegistry implements Metrics, MetricsView {
 
   /** Replaces the rules of `telemetry.prefix_filter` after a reload, and drops the series that the new rules exclude. */
   setFilter(prefixFilter: readonly string[], filterDefault: boolean): void {
-    this.#filter = createPrefixFilter(prefixFilter, filterDefault);
+    this.#filter = createPrefixFilter(withOptInRules(prefixFilter, this.#options.prefix), filterDefault);
     this.#names.clear();
     this.#prometheus?.retain(this.#filter);
     this.#declareKnown();
@@ -68,6 +68,10 @@ export class MetricsRegistry implements Metrics, MetricsView {
 
   stop(): void {
     this.#timer?.cancel();
+  }
+
+  isEnabled(name: string): boolean {
+    return this.#nameOf(name) !== '';
   }
 
   setGauge(name: string, value: number, labels?: MetricLabels): void {
@@ -157,6 +161,11 @@ export class MetricsRegistry implements Metrics, MetricsView {
 
 function intervalStart(nowMs: number): number {
   return nowMs - (nowMs % INTERVAL_MS);
+}
+
+/** As in Consul, `rpc.server.call` is dropped unless a rule has exactly its name. Such a rule comes first, and so wins over this one. */
+function withOptInRules(rules: readonly string[], prefix: string): readonly string[] {
+  return [...rules, `-${prefix}.rpc.server.call`];
 }
 
 /** Returns true when a metric is kept. */

@@ -1,23 +1,29 @@
 import { availableParallelism, hostname } from 'node:os';
-import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { monitorEventLoopDelay, PerformanceObserver } from 'node:perf_hooks';
 import { doneWithin } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
-import { type Clock, type Logger, type Metrics, silentLogger, type Timer } from '@lictor/protocol';
+import { API_VERSION, type Clock, type Logger, type Metrics, silentLogger, type Timer } from '@lictor/protocol';
 import { listKnownMetrics } from './catalog.ts';
+import { HostMetrics } from './host.ts';
 import { MetricsRegistry } from './registry.ts';
 import { openSinks } from './sinks/open.ts';
 
 const REPORT_MS = 10_000;
 const FLUSH_TIMEOUT_MS = 2_000;
 const NS_PER_MS = 1e6;
+const VERSION_LABELS = { version: API_VERSION, pre_release: '' };
 
-/** Measures the process: memory, CPU time and the delay of the event loop. */
+/** Measures the process: memory, CPU time, the pauses of the garbage collector and the delay of the event loop. */
 export class RuntimeMetrics {
   readonly #metrics: Metrics;
   readonly #clock: Clock;
   readonly #delay: ReturnType<typeof monitorEventLoopDelay>;
   #timer: Timer | undefined;
   #lastCpu = process.cpuUsage();
+  #gcPauseMs = 0;
+  readonly #collections = new PerformanceObserver((list) => {
+    for (const { duration } of list.getEntries()) this.#gcPauseMs += duration;
+  });
 
   constructor(metrics: Metrics, clock: Clock) {
     this.#metrics = metrics;
@@ -27,16 +33,20 @@ export class RuntimeMetrics {
 
   start(): void {
     this.#delay.enable();
+    this.#collections.observe({ type: 'gc' });
     this.#report();
   }
 
   stop(): void {
     this.#timer?.cancel();
     this.#delay.disable();
+    this.#collections.disconnect();
   }
 
   #report(): void {
     const { rss, heapUsed, heapTotal, external } = process.memoryUsage();
+    this.#metrics.setGauge('version', 1, VERSION_LABELS);
+    this.#metrics.setGauge('runtime.total_gc_pause_ns', Math.round(this.#gcPauseMs * NS_PER_MS));
     this.#metrics.setGauge('runtime.alloc_bytes', heapUsed);
     this.#metrics.setGauge('runtime.sys_bytes', heapTotal);
     this.#metrics.setGauge('runtime.external_bytes', external);
@@ -79,9 +89,12 @@ export function startMetrics(config: RuntimeConfig, clock: Clock, logger: Logger
   registry.start();
   const runtime = new RuntimeMetrics(registry, clock);
   runtime.start();
+  const host = telemetry.hasHostMetrics === true ? new HostMetrics(config.dataDir, { clock, logger, metrics: registry }) : undefined;
+  void host?.start();
   return {
     registry,
     stop: async () => {
+      host?.stop();
       runtime.stop();
       registry.stop();
       if (sinks === undefined) return;

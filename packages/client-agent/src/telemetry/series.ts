@@ -11,20 +11,26 @@ export interface SeriesId {
 export const MAX_SERIES = 20_000;
 
 const NO_LABELS: MetricLabels = {};
-const suffixes = new WeakMap<MetricLabels, string>();
+const lastKeys = new WeakMap<MetricLabels, { readonly suffix: string; name: string; key: string }>();
 
-/** The same key for the same name and labels. The text of a label object is cached, because many live as long as a route. */
+/**
+ * The same key for the same name and labels. Many label objects live as long as a route and serve one metric, so their last key is cached:
+ * a new text would have to be hashed again in every table.
+ */
 export function seriesKey(name: string, labels: MetricLabels | undefined): string {
   if (labels === undefined) return name;
-  let suffix = suffixes.get(labels);
-  if (suffix === undefined) {
-    suffix = Object.keys(labels)
+  let last = lastKeys.get(labels);
+  if (last === undefined) {
+    const suffix = Object.keys(labels)
       .sort()
       .map((key) => `;${key}=${labels[key]}`)
       .join('');
-    suffixes.set(labels, suffix);
+    lastKeys.set(labels, (last = { suffix, name, key: name + suffix }));
+  } else if (last.name !== name) {
+    last.name = name;
+    last.key = name + last.suffix;
   }
-  return name + suffix;
+  return last.key;
 }
 
 export function seriesId(name: string, labels: MetricLabels | undefined): SeriesId {

@@ -34,6 +34,7 @@ export function buildListeners(raw: RawReader, expander: AddressExpander): Liste
       filterDefault: raw.boolean('telemetry.filter_default'),
       prometheusRetentionMs: raw.durationMs('telemetry.prometheus_retention_time'),
       disableHostname: raw.boolean('telemetry.disable_hostname'),
+      hasHostMetrics: raw.boolean('telemetry.enable_host_metrics'),
       statsdAddress: raw.string('telemetry.statsd_address'),
       statsiteAddress: raw.string('telemetry.statsite_address'),
       dogstatsdAddress: raw.string('telemetry.dogstatsd_addr'),

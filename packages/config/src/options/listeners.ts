@@ -100,7 +100,7 @@ export const listenerOptions = [
   }),
   option('telemetry.otlp_headers', 'stringMap', 'Add these headers to requests to the collector.'),
   option('telemetry.otlp_interval', 'duration', 'Wait this long between exports to the collector, at least 1s.', { default: '1m' }),
-  option('telemetry.enable_host_metrics', 'bool', 'Report metrics of the host.', { default: false, status: 'inert' }),
+  option('telemetry.enable_host_metrics', 'bool', "Report the host's processors, memory and uptime, and the disk of data_dir.", { default: false }),
   option('telemetry.retry_failed_connection', 'bool', 'Start the agent even if a metrics sink cannot be reached.', {
     default: true,
     ...ignoredBecause('the agent always starts, and keeps trying to reach its sinks'),

@@ -197,6 +197,7 @@ export class Engine {
       const frame = await this.#codec.stream(message);
       this.metrics.count('memberlist.tcp.connect');
       this.metrics.count('memberlist.tcp.sent', frame.length);
+      if (message.type === 'push-pull') this.metrics.gauge('memberlist.size.local', frame.length);
       const answer = await this.#codec.openStream(await this.#deps.transport.exchange(to, frame, timeoutMs));
       const reason = this.run((serf, nowMs) => serf.streamAnswered(id, answer, nowMs));
       if (reason !== undefined) throw new GossipError('refused', reason);

@@ -35,7 +35,9 @@ export class TokenCache {
    */
   peek(token: Secret): Authorizer | undefined {
     const resolved = this.#tokens.peek(token);
-    return resolved === undefined ? undefined : this.#authorizerOf(token, resolved);
+    if (resolved === undefined) return undefined;
+    this.#deps.metrics.incrCounter('acl.token.cache_hit');
+    return this.#authorizerOf(token, resolved);
   }
 
   /** @throws LictorError `permission-denied`, or why the servers cannot be reached when the token was never seen */
@@ -45,8 +47,14 @@ export class TokenCache {
 
   /** Like `resolve`, but asks the leader even for a cached token, because a permission granted a moment ago may not have arrived yet. */
   async confirm(token: Secret): Promise<Authorizer> {
-    this.#deps.metrics.incrCounter('acl.token.cache_miss');
-    return this.#authorizerOf(token, await this.#tokens.refresh(token));
+    const { clock, metrics } = this.#deps;
+    const startMs = clock.monotonic();
+    metrics.incrCounter('acl.token.cache_miss');
+    try {
+      return this.#authorizerOf(token, await this.#tokens.refresh(token));
+    } finally {
+      metrics.addSample('acl.ResolveToken', clock.monotonic() - startMs);
+    }
   }
 
   /**

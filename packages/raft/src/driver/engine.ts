@@ -292,8 +292,8 @@ export class Engine {
   #written(written: Written): void {
     if (this.#stopped) return;
     const nowMs = this.#deps.clock.monotonic();
-    const { batches, entries, tookMs, waitedMs } = written;
-    this.#metrics.written(entries, tookMs, waitedMs, batches.some(hasAcknowledgement));
+    const { batches } = written;
+    this.#metrics.written(written, batches.some(hasAcknowledgement));
     this.input(() => {
       for (const { messages, token } of batches) {
         for (const message of messages) this.#send(message);

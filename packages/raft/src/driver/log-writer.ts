@@ -7,6 +7,10 @@ import type { LogStore } from './ports.ts';
 export interface Written {
   readonly batches: readonly PersistBatch[];
   readonly entries: number;
+  /** The size of the entries' data. */
+  readonly entryBytes: number;
+  /** Whether the term and the vote were written too. */
+  readonly hasHardState: boolean;
   /**
    * The durations of the write in ms. `waitedMs` counts from the arrival of the oldest batch, and `tookMs` covers only the write itself.
    */
@@ -114,7 +118,8 @@ export class LogWriter {
     if (hardState !== undefined || entries.length > 0) await this.#log.write({ hardState, entries });
     const endMs = this.#clock.monotonic();
     this.sinceMs = this.#waitingSinceMs;
-    return { batches, entries: entries.length, tookMs: endMs - startMs, waitedMs: endMs - sinceMs };
+    const entryBytes = entries.reduce((sum, { data }) => sum + data.length, 0);
+    return { batches, entries: entries.length, entryBytes, hasHardState: hardState !== undefined, tookMs: endMs - startMs, waitedMs: endMs - sinceMs };
   }
 }
 

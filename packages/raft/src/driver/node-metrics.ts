@@ -4,6 +4,7 @@ import type { Entry } from '../core/entry.ts';
 import type { Message } from '../core/message.ts';
 import { quorumValue } from '../core/quorum.ts';
 import type { Raft } from '../core/raft.ts';
+import type { Written } from './log-writer.ts';
 import { ReplicationMetrics } from './replication-metrics.ts';
 
 /** A batch of proposals that is not committed yet. */
@@ -65,8 +66,14 @@ export class NodeMetrics {
     this.#proposed.splice(0, done);
   }
 
-  /** Reports a write of the log. `waitedMs` counts from the arrival of the oldest batch, and `tookMs` covers only the write itself. */
-  written(entries: number, tookMs: number, waitedMs: number, hasAcknowledgement: boolean): void {
+  /** Reports a write of the log. */
+  written({ entries, entryBytes, hasHardState, tookMs, waitedMs }: Written, hasAcknowledgement: boolean): void {
+    if (hasHardState) this.#metrics.incrCounter('raft.wal.stable_sets', 1);
+    if (entries > 0) {
+      this.#metrics.incrCounter('raft.wal.log_appends', 1);
+      this.#metrics.incrCounter('raft.wal.log_entries_written', entries);
+      this.#metrics.incrCounter('raft.wal.log_entry_bytes_written', entryBytes);
+    }
     if (this.#role === 'leader') {
       this.#metrics.addSample('raft.leader.dispatchLog', tookMs);
       this.#metrics.setGauge('raft.leader.dispatchNumLogs', entries);

@@ -12,6 +12,7 @@ import {
   type AclToken,
   type Clock,
   type Logger,
+  type Metrics,
   NO_TOKEN,
   type RaftIndex,
   type ResolvedToken,
@@ -30,6 +31,7 @@ import { learningModeOf, resolveStoredToken, type RowReader } from './token-rule
 export interface AclResolverDeps {
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly metrics: Metrics;
   readonly store: StateStore;
   /** Reaches the leader and the primary datacenter. */
   readonly server: ServerRpc;
@@ -122,11 +124,13 @@ export class AclResolver {
   }
 
   rightsOf(token: Secret): IndexedAuthorizer {
-    const { clock, store } = this.#deps;
+    const { clock, metrics, store } = this.#deps;
     const known = this.#recent.get(token.reveal());
     if (known !== undefined && !isExpired(known.authorizer.token, clock)) return known;
+    const startMs = clock.monotonic();
     const reader = store.plainReader();
     const resolved = { authorizer: this.resolve(token, reader), index: reader.resultIndex() };
+    metrics.addSample('acl.ResolveToken', clock.monotonic() - startMs);
     if (this.#stored(token, reader)?.AccessorID !== resolved.authorizer.accessorId) return resolved;
     if (this.#recent.size === 0) this.#forgetAtNextChange();
     this.#recent.set(token.reveal(), resolved);

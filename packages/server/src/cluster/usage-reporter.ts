@@ -1,31 +1,37 @@
 import { type Clock, CONFIG_ENTRY_KINDS, type Metrics, type Timer } from '@lictor/protocol';
+import { isServerMember } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import { countUsage } from '../queries/usage.ts';
 import type { StateStore } from '../state/store.ts';
 import { configEntriesTable } from '../state/tables/config-entries.ts';
 import { kvTable } from '../state/tables/kv.ts';
 import { nodesTable } from '../state/tables/nodes.ts';
+import { peeringsTable } from '../state/tables/peerings.ts';
 import { servicesTable } from '../state/tables/services.ts';
 import { sessionsTable } from '../state/tables/sessions.ts';
+import type { MemberPool } from './directory.ts';
 
 export interface UsageDeps {
   readonly clock: Clock;
   readonly metrics: Metrics;
   readonly store: StateStore;
   readonly consensus: Consensus;
+  readonly pool: MemberPool;
 }
 
 /** The time between two reports, which equals the interval over which metrics are aggregated. */
 const PERIOD_MS = 10_000;
 
-/** Sets the gauges `state.*` and `members.servers` on every server. */
+/** Sets the gauges `state.*` and `members.*` on every server. */
 export class UsageReporter {
+  readonly #datacenter: string;
   readonly #deps: UsageDeps;
   #timer: Timer | undefined;
   #servicesIndex = -1;
   #usage: ReturnType<typeof countUsage> | undefined;
 
-  constructor(deps: UsageDeps) {
+  constructor(datacenter: string, deps: UsageDeps) {
+    this.#datacenter = datacenter;
     this.#deps = deps;
   }
 
@@ -39,7 +45,7 @@ export class UsageReporter {
   }
 
   #tick(): void {
-    const { clock, metrics, store, consensus } = this.#deps;
+    const { clock, metrics, store, consensus, pool } = this.#deps;
     this.#timer = clock.setTimer(PERIOD_MS, () => this.#tick());
     const reader = store.plainReader();
     const usage = this.#countUsage();
@@ -54,6 +60,10 @@ export class UsageReporter {
     for (const entry of reader.scan(configEntriesTable)) byKind.set(entry.Kind, (byKind.get(entry.Kind) ?? 0) + 1);
     for (const [kind, count] of byKind) metrics.setGauge('state.config_entries', count, { kind });
     metrics.setGauge('members.servers', consensus.configuration().Servers.length);
+    const labels = { datacenter: this.#datacenter };
+    const clients = pool.members().filter((member) => member.status === 'alive' && !isServerMember(member));
+    metrics.setGauge('members.clients', clients.length, labels);
+    metrics.setGauge('state.peerings', reader.count(peeringsTable), labels);
   }
 
   /** Counting scans all instances, so the last count is reused until the table of services changes. */

@@ -110,7 +110,7 @@ export class RaftConsensus implements Consensus {
   readonly #directory: RaftDirectory | undefined;
   readonly #lastSeen: LastSeen | undefined;
   readonly #nodeOptions: NodeOptions;
-  readonly #leadership = new Leadership(async () => await this.#node?.read('quorum'));
+  readonly #leadership = new Leadership(() => this.#barrier());
   #node: RaftNode | undefined;
   #hasStarted = false;
   #clusterId = '';
@@ -127,7 +127,7 @@ export class RaftConsensus implements Consensus {
     this.#nodeOptions = { id, ...raftTiming, ...DEFAULT_LIMITS, ...DEFAULT_NODE_LIMITS, ...toNodeLimits(config) };
     this.#fsm = fsm;
     this.#deps = deps;
-    this.#machine = new RaftStateMachine(fsm, deps.clock);
+    this.#machine = new RaftStateMachine(fsm, deps.clock, deps.metrics);
     this.#directory = deps.storage.files === null ? undefined : new RaftDirectory(deps.storage.files, config.nodeId);
     fsm.store.onCommit(() => this.#protectLog());
     this.#lastSeen = deps.storage.dataDir && new LastSeen(config.rejoinAgeMaxMs, { ...deps, files: deps.storage.dataDir });
@@ -374,6 +374,15 @@ export class RaftConsensus implements Consensus {
 
   #requireNoCluster(): void {
     if (this.#clusterId !== '') throw new LictorError('rejected', `this server already belongs to cluster ${this.#clusterId}`);
+  }
+
+  /** Resolves when a new leader has applied all entries that earlier leaders committed. */
+  async #barrier(): Promise<void> {
+    const { clock, metrics } = this.#deps;
+    const startMs = clock.monotonic();
+    metrics.incrCounter('raft.barrier');
+    await this.#node?.read('quorum');
+    metrics.addSample('leader.barrier', clock.monotonic() - startMs);
   }
 }
 

@@ -1,5 +1,5 @@
 import { SliceQueue } from '@lictor/base/system';
-import { type Clock, LictorError } from '@lictor/protocol';
+import { type Clock, LictorError, type Metrics, silentMetrics } from '@lictor/protocol';
 import type { Entry, StateMachine } from '@lictor/raft';
 import { decodeCommand, encodeCommand } from '../fsm/codec.ts';
 import { BOOTSTRAP_KEY } from '../fsm/commands/acl.ts';
@@ -32,13 +32,17 @@ const LAST = RESTORE_PREFIX.length - 1;
  */
 export class RaftStateMachine implements StateMachine {
   readonly #fsm: Fsm;
+  readonly #clock: Clock;
+  readonly #metrics: Metrics;
   readonly #slices: SliceQueue;
   /** The states that this server has decoded in order to check them, by the id of their restore. */
   readonly #expected = new Map<string, DecodedSnapshot>();
   #offset = 0;
 
-  constructor(fsm: Fsm, clock: Clock) {
+  constructor(fsm: Fsm, clock: Clock, metrics: Metrics = silentMetrics) {
     this.#fsm = fsm;
+    this.#clock = clock;
+    this.#metrics = metrics;
     this.#slices = new SliceQueue(clock);
   }
 
@@ -50,7 +54,14 @@ export class RaftStateMachine implements StateMachine {
     const state = this.#fsm.store.snapshot();
     const offset = Buffer.alloc(OFFSET_BYTES);
     offset.writeBigInt64BE(BigInt(this.#offset));
-    return joined(offset, encodeSnapshot(state));
+    return this.#persist(offset, encodeSnapshot(state));
+  }
+
+  async *#persist(offset: Uint8Array, records: Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    const startMs = this.#clock.monotonic();
+    yield offset;
+    yield* records;
+    this.#metrics.addSample('fsm.persist', this.#clock.monotonic() - startMs);
   }
 
   /** Saving and restoring a row costs about as much as replicating and applying a command, and a factor of two leaves a margin. */
@@ -164,9 +175,4 @@ function isRestore({ data }: Entry): boolean {
 function commandPrefix(type: string): Buffer {
   const bytes = Buffer.from(encodeCommand({ type, version: 1, timeMs: 0, body: 0 }));
   return bytes.subarray(0, bytes.indexOf(type) + type.length);
-}
-
-async function* joined(first: Uint8Array, rest: Generator<Uint8Array, void, undefined>): AsyncGenerator<Uint8Array> {
-  yield first;
-  yield* rest;
 }

@@ -2,6 +2,7 @@ import type { Clock, Logger, Metrics } from '@lictor/protocol';
 import { LictorError } from '@lictor/protocol';
 import type { StateStore } from '../state/store.ts';
 import { decodeCommand } from './codec.ts';
+import { COMMAND_METRICS } from './command-metrics.ts';
 import { type Command, CommandFailure, type CommandHandler, type CommandHandlers, Rollback, UnknownToThisVersion } from './types.ts';
 
 /** A committed log entry; `bytes` is an encoded `Command`. */
@@ -19,31 +20,6 @@ export interface FsmDeps {
   readonly logger: Logger;
   readonly metrics: Metrics;
 }
-
-/** Consul's metric names by command type. A fixed table, so that a log entry can never create a metric. */
-const COMMAND_METRICS: ReadonlyMap<string, string> = new Map([
-  ['acl.bootstrap', 'fsm.acl.token'],
-  ['acl.policy.delete', 'fsm.acl.policy'],
-  ['acl.policy.set', 'fsm.acl.policy'],
-  ['acl.role.delete', 'fsm.acl.role'],
-  ['acl.role.set', 'fsm.acl.role'],
-  ['acl.token.delete', 'fsm.acl.token'],
-  ['acl.token.reap', 'fsm.acl.token'],
-  ['acl.token.set', 'fsm.acl.token'],
-  ['catalog.register', 'fsm.register'],
-  ['catalog.deregister', 'fsm.deregister'],
-  ['config-entry.apply', 'fsm.config_entry'],
-  ['config-entry.delete', 'fsm.config_entry'],
-  ['coordinate.batch-update', 'fsm.coordinate.batch-update'],
-  ['intention.apply', 'fsm.intention'],
-  ['kv.apply', 'fsm.kvs'],
-  ['prepared-query.delete', 'fsm.prepared-query'],
-  ['prepared-query.set', 'fsm.prepared-query'],
-  ['session.create', 'fsm.session'],
-  ['session.destroy', 'fsm.session'],
-  ['tombstone.reap', 'fsm.tombstone'],
-  ['txn.apply', 'fsm.txn'],
-]);
 
 /**
  * The replicated state machine: applies committed log entries to the state.
@@ -98,7 +74,7 @@ export class Fsm {
       outcome = { ok: false, error: this.#fault(entry, thrown) };
     }
     const metric = COMMAND_METRICS.get(command.type);
-    if (metric !== undefined) this.#metrics.addSample(metric, this.#clock.monotonic() - startMs);
+    if (metric !== undefined) this.#metrics.addSample(metric.name, this.#clock.monotonic() - startMs, metric.labels);
     return outcome ?? { ok: true, result: undefined };
   }
 

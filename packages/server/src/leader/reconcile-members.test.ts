@@ -1,5 +1,5 @@
 import { parseConfigEntry } from '@lictor/mesh';
-import { type Member, silentLogger } from '@lictor/protocol';
+import { type Member, silentLogger, silentMetrics } from '@lictor/protocol';
 import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { CONFIG_ENTRY_APPLY } from '../fsm/commands/config-entry.ts';
@@ -45,6 +45,7 @@ beforeEach(() => {
   reconciler = new MemberReconciler(SELF.id, {
     clock,
     logger: silentLogger,
+    metrics: silentMetrics,
     pool: {
       members: () => members,
       onChange: (listener) => {

@@ -1,5 +1,5 @@
 import { type Backoff, longestBackoffMs } from '@lictor/base';
-import type { Clock, Logger, Member, Timer } from '@lictor/protocol';
+import type { Clock, Logger, Member, Metrics, Timer } from '@lictor/protocol';
 import type { MemberPool } from '../cluster/directory.ts';
 import type { StateReader } from '../state/types.ts';
 import type { LeaderTask } from '../consensus/leader-task.ts';
@@ -17,6 +17,7 @@ const MISSING_AFTER_MS = 300_000;
 export interface ReconcileDeps {
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly metrics: Metrics;
   readonly pool: MemberPool;
   readonly reader: () => StateReader;
   readonly propose: (type: string, body: unknown) => Promise<unknown>;
@@ -71,11 +72,14 @@ export class MemberReconciler implements LeaderTask {
   }
 
   async #rounds(): Promise<void> {
+    const { clock, metrics } = this.#deps;
     let isComplete = true;
     try {
       do {
         this.#mustRunAgain = false;
+        const startMs = clock.monotonic();
         isComplete = await this.#reconcileAll();
+        metrics.addSample('leader.reconcile', clock.monotonic() - startMs);
       } while (this.#mustRunAgain && this.#isRunning);
     } finally {
       // The round is cleared in the same tick as the last check of `#mustRunAgain`. Otherwise a change in between would wait for the next
@@ -85,7 +89,7 @@ export class MemberReconciler implements LeaderTask {
     if (!this.#isRunning) return;
     this.#failures = isComplete ? 0 : this.#failures + 1;
     this.#timer?.cancel();
-    this.#timer = this.#deps.clock.setTimer(isComplete ? PERIOD_MS : longestBackoffMs(RETRY, this.#failures), () => void this.#run());
+    this.#timer = clock.setTimer(isComplete ? PERIOD_MS : longestBackoffMs(RETRY, this.#failures), () => void this.#run());
   }
 
   /** Reconciles every member. Returns false when a change has failed and has to be retried soon. */
@@ -121,11 +125,15 @@ export class MemberReconciler implements LeaderTask {
   }
 
   async #reconcile(member: Member): Promise<void> {
-    const { pool, reader, propose, logger } = this.#deps;
-    for (const { type, body } of correctionsFor(reader(), member, pool, this.#selfId)) {
+    const { clock, metrics, pool, reader, propose, logger } = this.#deps;
+    const startMs = clock.monotonic();
+    const corrections = correctionsFor(reader(), member, pool, this.#selfId);
+    for (const { type, body } of corrections) {
       await propose(type, body);
       logger.info('updated the catalog for a member', { member: member.name, status: member.status });
     }
+    // Every change of the pool has all members looked at, and those without a correction would drown the others.
+    if (corrections.length > 0) metrics.addSample('leader.reconcileMember', clock.monotonic() - startMs);
   }
 }
 

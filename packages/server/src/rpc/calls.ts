@@ -5,9 +5,11 @@ import { createVerifiers } from '../auth-methods/verifiers.ts';
 import { withPrimaryTokenReads } from '../acl/token-reads.ts';
 import { DatacenterCalls } from '../forward/datacenters.ts';
 import { Forwarder, type RemoteCalls } from '../forward/forwarder.ts';
+import { withCallTimes } from './call-times.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { type AutoConfigAuthorization, IntroTokenAuthorizer } from './endpoints/auto-config/authorizer.ts';
 import { createEndpoints, type EndpointServices } from './endpoints/index.ts';
+import { withQueryMetrics } from './query-metrics.ts';
 import { NO_REQUEST_LIMITS, RequestLimiter } from './request-limiter.ts';
 import type { TokenResolver } from './tokens.ts';
 
@@ -109,9 +111,11 @@ export function createCalls(config: CallsConfig, deps: CallsDeps): Calls {
     },
   });
   const dispatcher = new Dispatcher({ datacenter, defaultWaitMs, maxWaitMs, hasAcls: Boolean(config.acl) }, endpoints, { ...deps, logger });
-  const routed = new Forwarder({ datacenter, nodeId, ...retryLimits }, { ...deps, logger, local: dispatcher, remote, datacenters });
+  const local = withQueryMetrics(dispatcher, deps);
+  const routed = new Forwarder({ datacenter, nodeId, ...retryLimits }, { ...deps, logger, local, remote, datacenters });
   const forwarder = config.acl ? withPrimaryTokenReads(routed, config.acl, datacenter) : routed;
   const limiter = new RequestLimiter(config.requestLimits ?? NO_REQUEST_LIMITS, { ...deps, logger: deps.logger.named('rpc-rate-limit') });
+  const entryTo = (server: ServerRpc): ServerRpc => limiter.guard(withCallTimes(server, datacenter, deps));
   const validate = async (): Promise<void> => introTokens?.validate();
-  return { dispatcher, forwarder, limiter, validate, forServers: limiter.guard(dispatcher), forAgents: limiter.guard(forwarder) };
+  return { dispatcher, forwarder, limiter, validate, forServers: entryTo(local), forAgents: entryTo(forwarder) };
 }

@@ -4,6 +4,7 @@ import { systemRandom } from '@lictor/base/system';
 import { type CallOptions, LictorError } from '@lictor/protocol';
 import { GRPC_CHANNEL_OPTIONS } from '@lictor/raft/internal';
 import { PartialValueBudget } from './assembler.ts';
+import { countCall, countConnection } from './client-metrics.ts';
 import { ServerConnection } from './connection.ts';
 import { DEFAULT_SERVER_RPC_LIMITS, type ServerRpcLimits } from './limits.ts';
 import type { ServerRpcDeps } from './types.ts';
@@ -57,6 +58,7 @@ export class ServerRpcClient {
    */
   async call(address: string, method: string, request: unknown, options: CallOptions): Promise<unknown> {
     if (options.signal?.aborted === true) throw new LictorError('cancelled', 'request cancelled');
+    countCall(this.#deps.metrics);
     try {
       return await this.#connection(address).call(method, request, options);
     } catch (thrown) {
@@ -77,6 +79,7 @@ export class ServerRpcClient {
     if (route.connection !== undefined) return route.connection;
     if (this.#deps.clock.monotonic() < route.retryAtMs) throw new LictorError('unavailable', route.lastFailure);
     const { calls = CALLS, credentials, channelOptions, metadata } = this.#options;
+    let countEnd: (() => void) | undefined;
     const connection = new ServerConnection(
       {
         address,
@@ -89,8 +92,12 @@ export class ServerRpcClient {
         codec: this.#codec,
         onOpen: () => {
           route.failures = 0;
+          countEnd = countConnection(this.#deps.metrics);
         },
-        onEnd: (failure) => this.#ended(address, route, failure),
+        onEnd: (failure) => {
+          countEnd?.();
+          this.#ended(address, route, failure);
+        },
       },
       this.#deps,
     );

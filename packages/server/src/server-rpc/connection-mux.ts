@@ -88,6 +88,7 @@ export class ConnectionMux {
       socket.destroy();
       return;
     }
+    this.#deps.metrics.incrCounter('rpc.accept_conn');
     this.#perClient.set(client, count + 1);
     this.#sockets.add(socket);
     socket.once('close', () => this.#forget(socket, client));
