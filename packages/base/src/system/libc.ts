@@ -1,4 +1,4 @@
-import { getSystemErrorMessage, getSystemErrorName } from 'node:util';
+import { getSystemErrorMap } from 'node:util';
 
 /** The calls of Linux that Node has no API for. Each throws an error with the `code` of its errno, as Node's own calls do. */
 export interface Libc {
@@ -33,11 +33,13 @@ export function loadLibc(): Libc {
     __errno_location: { arguments: [], return: 'pointer' },
   });
   const errnoAddress = functions['__errno_location']();
+  const systemErrors = getSystemErrorMap();
   const checked = (syscall: string, result: number | bigint): number => {
     if (result >= 0) return Number(result);
     // Node numbers the errors of Linux as their negative errno.
     const errno = -ffi.getInt32(errnoAddress);
-    throw Object.assign(new Error(`${syscall}: ${getSystemErrorMessage(errno)}`), { code: getSystemErrorName(errno), syscall });
+    const [code, message] = systemErrors.get(errno) ?? ['UNKNOWN', `error ${-errno}`];
+    throw Object.assign(new Error(`${syscall}: ${message}`), { code, syscall });
   };
   return {
     socket: (domain, type) => checked('socket', functions.socket(domain, type, 0)),
