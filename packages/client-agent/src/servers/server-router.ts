@@ -11,7 +11,16 @@ import {
   type RpcRequest,
   type ServerRpc,
 } from '@lictor/protocol';
-import { isRetryElsewhere, isRetryLater, mayRepeat, METHODS, pauseAfterRefusalsMs, pauseBeforeRetry, RetryBudget, type RetryBudgetOptions } from '@lictor/protocol/internal';
+import {
+  isRetryElsewhere,
+  isRetryLater,
+  mayRepeat,
+  METHODS,
+  pauseAfterRefusalsMs,
+  pauseBeforeRetry,
+  RetryBudget,
+  type RetryBudgetOptions,
+} from '@lictor/protocol/internal';
 import { answerTimeoutMs, callWithin } from './answer-timeout.ts';
 import type { ServerList } from './server-list.ts';
 
@@ -98,7 +107,8 @@ export class ServerRouter implements ServerRpc {
           // A server that did not answer is called last from now on.
           if (failure.code === 'deadline-exceeded') servers.demote(server);
           if (!mayAskAnother(failure, method)) {
-            if (failure.code === 'deadline-exceeded' || failure.code === 'outcome-unknown' || isRetryLater(failure)) metrics.incrCounter('client.rpc.failed');
+            if (failure.code === 'deadline-exceeded' || failure.code === 'outcome-unknown' || isRetryLater(failure))
+              metrics.incrCounter('client.rpc.failed');
             throw failure;
           }
           this.#deps.logger.debug('RPC failed to server', { method, server: server.address, error: failure.message });

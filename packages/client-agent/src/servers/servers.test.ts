@@ -1,4 +1,5 @@
 import { LictorError, silentLogger, silentMetrics } from '@lictor/protocol';
+import { retryElsewhere, retryLater } from '@lictor/protocol/internal';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
 import { type KnownServer, ServerList } from './server-list.ts';
@@ -68,6 +69,31 @@ function fail(code: ConstructorParameters<typeof LictorError>[0]): Promise<never
 }
 
 describe('a client agent’s calls', () => {
+  it('go to another server when one is above its request limits, writes too', async () => {
+    const world = new World(['a', 'b', 'c']);
+    world.answer = (address, attempt) => (attempt === 1 ? Promise.reject(retryElsewhere()) : Promise.resolve(address));
+    const written = world.put();
+    await world.clock.advance(1000);
+    await written;
+    expect(new Set(world.asked).size).toBe(2);
+  });
+
+  it('are repeated only a few times when all servers are above their limits, and then fail with 429', async () => {
+    const world = new World(['a', 'b', 'c']);
+    world.answer = () => Promise.reject(retryElsewhere());
+    const failure = world.get().catch((error: unknown) => error);
+    await world.clock.advance(HOLD_MS);
+    expect(await failure).toMatchObject({ httpStatus: 429 });
+    expect(world.asked.length).toBeLessThanOrEqual(7);
+  });
+
+  it('fail with 503 at once when the leader is above its limit of writes', async () => {
+    const world = new World(['a', 'b', 'c']);
+    world.answer = () => Promise.reject(retryLater());
+    await expect(world.put()).rejects.toMatchObject({ httpStatus: 503 });
+    expect(world.asked).toHaveLength(1);
+  });
+
   it('use one server as long as it answers', async () => {
     const world = new World(['a', 'b', 'c']);
     for (let round = 0; round < 5; round++) await world.get();

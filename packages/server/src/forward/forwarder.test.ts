@@ -1,4 +1,5 @@
 import { type CallOptions, LictorError, type ServerRpc, silentLogger, silentMetrics, sleep } from '@lictor/protocol';
+import { retryLater } from '@lictor/protocol/internal';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
 import { createScriptedConsensus, type ScriptedConsensus } from '../testing/consensus.ts';
@@ -92,6 +93,16 @@ describe('on the leader', () => {
 });
 
 describe('on a follower', () => {
+  it("a write above the leader's request limits is repeated a few times, and then fails as the leader has refused it", async () => {
+    const harness = new Harness();
+    harness.follow('b', 'b:8300');
+    harness.answer = () => Promise.reject(retryLater());
+    const failure = harness.put().catch((error: unknown) => error);
+    await harness.clock.advance(HOLD_MS);
+    expect(await failure).toEqual(retryLater());
+    expect(harness.remotes.length).toBeOneOf([5, 6, 7]);
+  });
+
   it('writes, default reads and consistent reads are forwarded to the leader', async () => {
     const harness = new Harness();
     harness.follow('b', 'b:8300');

@@ -11,7 +11,16 @@ import {
   type RpcRequest,
   type ServerRpc,
 } from '@lictor/protocol';
-import { isRetryLater, mayRepeat, METHODS, pauseAfterRefusalsMs, pauseBeforeRetry, RetryBudget, type RetryBudgetOptions, rulesOf } from '@lictor/protocol/internal';
+import {
+  isRetryLater,
+  mayRepeat,
+  METHODS,
+  pauseAfterRefusalsMs,
+  pauseBeforeRetry,
+  RetryBudget,
+  type RetryBudgetOptions,
+  rulesOf,
+} from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import { CatchUpReads, type StaleRead } from './catch-up-reads.ts';
 import type { DatacenterCalls } from './datacenters.ts';

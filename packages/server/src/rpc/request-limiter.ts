@@ -1,5 +1,5 @@
 import { TokenBucket } from '@lictor/base';
-import type { CallOptions, Clock, Logger, Metrics, RpcMethod, ServerRpc } from '@lictor/protocol';
+import type { Clock, Logger, Metrics, RpcMethod, ServerRpc } from '@lictor/protocol';
 import { type RequestLimits, retryElsewhere, retryLater, rulesOf } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import { consulNameOf } from './consul-names.ts';
@@ -18,11 +18,8 @@ export const NO_REQUEST_LIMITS: RequestLimits = { mode: 'disabled', readRate: -1
 /** After a pause, the calls of this many seconds may come at once, as in Consul. */
 const BURST_SECONDS = 10;
 
-/**
- * Operators need these methods to see and repair a cluster that is overloaded, and Consul exempts them too. The last two carry reports that
- * Consul's agents do not send, and that must not use up limits which were chosen for Consul.
- */
 const EXEMPT: ReadonlySet<RpcMethod> = new Set<RpcMethod>([
+  // Operators need these methods to see and repair a cluster that is overloaded, and Consul exempts them too.
   'Operator.AutopilotGetConfiguration',
   'Operator.AutopilotSetConfiguration',
   'Operator.AutopilotState',
@@ -34,6 +31,9 @@ const EXEMPT: ReadonlySet<RpcMethod> = new Set<RpcMethod>([
   'Status.Leader',
   'Status.Peers',
   'Status.RaftStats',
+  // Agents learn by this method that a token was revoked, and check the operator's own. It costs little more than a refusal would.
+  'ACL.ResolveToken',
+  // Consul's agents do not send these reports, which must not use up limits that were chosen for Consul.
   'ACL.Observe',
   'Traffic.Report',
 ]);
@@ -63,7 +63,7 @@ export class RequestLimiter {
   guard(server: ServerRpc): ServerRpc {
     return {
       call: (method, request, options) => {
-        const operation = this.#limits.mode === 'disabled' ? undefined : operationOf(method, options);
+        const operation = this.#limits.mode === 'disabled' ? undefined : operationOf(method);
         if (operation !== undefined && !this.#admit(method, operation)) {
           return Promise.reject(operation === 'write' && this.#deps.consensus.isLeader ? retryLater() : retryElsewhere());
         }
@@ -93,17 +93,19 @@ export class RequestLimiter {
     const { mode } = this.#limits;
     const labels = { limit_type: `global/${operation}`, op: consulNameOf(method), mode };
     metrics.incrCounter('rpc.rate_limit.exceeded', 1, labels);
-    logger.debug('RPC exceeded allowed rate limit', { rpc: labels.op, limit_type: labels.limit_type, limit_enforced: mode === 'enforcing' });
+    logger.debug('RPC exceeded allowed rate limit', {
+      rpc: labels.op,
+      limit_type: labels.limit_type,
+      limit_enforced: mode === 'enforcing',
+    });
     return mode !== 'enforcing';
   }
 }
 
 /** Returns undefined for a call that is exempt, and for an unknown method, which the server refuses anyway. */
-function operationOf(method: RpcMethod, options: CallOptions | undefined): Operation | undefined {
+function operationOf(method: RpcMethod): Operation | undefined {
   const rules = rulesOf(method);
   if (rules === undefined || EXEMPT.has(method)) return undefined;
-  // Agents learn by these queries that a token was revoked, which a flood of reads must not delay.
-  if (method === 'ACL.ResolveToken' && (options?.query?.minIndex ?? 0) > 0) return undefined;
   return rules.kind === 'write' || method === 'Event.Fire' ? 'write' : 'read';
 }
 
