@@ -25,8 +25,11 @@ function rowsOf(text: string): string[] {
 describe('docs/reference/metrics.md', () => {
   it('lists every metric of the server, and no other', () => {
     const CALL = /(?:(?:setGauge|incrCounter|addSample)\(|timed<[^>]+>\(|measure\(context,)\s*'([\w.-]+)'/g;
-    const measured = sources('packages/server/src').flatMap((text) => [...text.matchAll(CALL)].map(([, name = '']) => name));
-    expect(rowsOf(section(page('metrics'), 'Of the server')).toSorted()).toEqual([...new Set(measured)].toSorted());
+    const measured = [...sources('packages/server/src'), ...sources('packages/mesh/src')].flatMap((text) =>
+      [...text.matchAll(CALL)].map(([, name = '']) => name),
+    );
+    const listed = ['Of the server', 'Of tokens and calls to servers'].flatMap((title) => rowsOf(section(page('metrics'), title)));
+    expect(listed.toSorted()).toEqual([...new Set(measured)].toSorted());
   });
 });
 

@@ -54,7 +54,11 @@ export class RouteCounters {
 }
 
 /** Returns the counters of the routes that have some. */
-export function createRouteCounters(routes: readonly Route[], nodeName: () => string, metrics: Metrics): ReadonlyMap<Route | undefined, RouteCounters> {
+export function createRouteCounters(
+  routes: readonly Route[],
+  nodeName: () => string,
+  metrics: Metrics,
+): ReadonlyMap<Route | undefined, RouteCounters> {
   return new Map(
     routes.flatMap((route) => {
       const names = NAMES[`${route.method} ${route.path}`];

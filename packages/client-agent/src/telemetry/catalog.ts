@@ -21,8 +21,17 @@ export interface KnownMetric {
   readonly series: readonly MetricLabels[] | 'per-peer';
 }
 
-const CATALOG_ROUTES = ['datacenters', 'deregister', 'gateway_services', 'node_service_list', 'node_services', 'nodes', 'register', 'service_nodes', 'services'].map((route) => `catalog_${route}`);
-const SERVICE_QUERIES = ['catalog.connect', 'catalog.service', 'health.connect', 'health.ingress', 'health.service'];
+const CATALOG_ROUTES = [
+  'datacenters',
+  'deregister',
+  'gateway_services',
+  'node_service_list',
+  'node_services',
+  'nodes',
+  'register',
+  'service_nodes',
+  'services',
+].map((route) => `catalog_${route}`);
 
 /** The metrics of every agent. */
 const AGENT_METRICS = [
@@ -60,16 +69,45 @@ const AGENT_METRICS = [
     'xds.server.idealStreamsMax',
   ]),
   ...metrics('sample', ['acl.ResolveToken', 'dns.domain_query', 'dns.ptr_query', 'xds.server.streamStart']),
-  ...metrics('counter', ['grpc.server.connection.count', 'grpc.server.request.count', 'grpc.server.stream.count'], [{ server_type: 'external' }]),
+  ...metrics(
+    'counter',
+    ['grpc.server.connection.count', 'grpc.server.request.count', 'grpc.server.stream.count'],
+    [{ server_type: 'external' }],
+  ),
   ...metrics('level', ['grpc.server.connections', 'grpc.server.streams'], [{ server_type: 'external' }]),
   ...metrics('level', ['xds.server.streams'], [{ version: 'v3' }]),
   ...metrics('counter', ['grpc.client.connection.count', 'grpc.client.request.count'], [{ server_type: 'internal' }]),
   ...metrics('level', ['grpc.client.connections'], [{ server_type: 'internal' }]),
   ...metrics('sample', ['api.http'], []),
-  ...metrics('counter', CATALOG_ROUTES.flatMap((route) => [`client.api.${route}`, `client.api.success.${route}`, `client.rpc.error.${route}`]), []),
+  ...metrics(
+    'counter',
+    CATALOG_ROUTES.flatMap((route) => [`client.api.${route}`, `client.api.success.${route}`, `client.rpc.error.${route}`]),
+    [],
+  ),
   ...metrics('counter', ['client.api.catalog_connect_service_nodes'], []),
   ...metrics('reading', ['version'], []),
-  ...metrics('reading', ['host.cpu.idle', 'host.cpu.iowait', 'host.cpu.system', 'host.cpu.total', 'host.cpu.user', 'host.disk.available', 'host.disk.inodes_percent', 'host.disk.size', 'host.disk.used', 'host.disk.used_percent', 'host.memory.available', 'host.memory.free', 'host.memory.total', 'host.memory.used', 'host.memory.used_percent', 'host.uptime'], []),
+  ...metrics(
+    'reading',
+    [
+      'host.cpu.idle',
+      'host.cpu.iowait',
+      'host.cpu.system',
+      'host.cpu.total',
+      'host.cpu.user',
+      'host.disk.available',
+      'host.disk.inodes_percent',
+      'host.disk.size',
+      'host.disk.used',
+      'host.disk.used_percent',
+      'host.memory.available',
+      'host.memory.free',
+      'host.memory.total',
+      'host.memory.used',
+      'host.memory.used_percent',
+      'host.uptime',
+    ],
+    [],
+  ),
 ];
 
 /** The metrics of servers, with those of Raft. */
@@ -211,8 +249,32 @@ const SERVER_METRICS = [
     CONFIG_ENTRY_KINDS.map((kind) => ({ kind })),
   ),
   ...metrics('counter', ['rpc.rate_limit.exceeded'], []),
-  ...metrics('counter', SERVICE_QUERIES.flatMap((kind) => [`${kind}.not-found`, `${kind}.query`, `${kind}.query-tags`]), 'per-peer'),
-  ...metrics('sample', ['fsm.acl.authmethod', 'fsm.acl.bindingrule', 'fsm.ca', 'fsm.ca.leaf', 'fsm.peering', 'fsm.system_metadata', 'rpc.server.call'], []),
+  ...metrics(
+    'counter',
+    [
+      'catalog.connect.not-found',
+      'catalog.connect.query',
+      'catalog.connect.query-tags',
+      'catalog.service.not-found',
+      'catalog.service.query',
+      'catalog.service.query-tags',
+      'health.connect.not-found',
+      'health.connect.query',
+      'health.connect.query-tags',
+      'health.ingress.not-found',
+      'health.ingress.query',
+      'health.ingress.query-tags',
+      'health.service.not-found',
+      'health.service.query',
+      'health.service.query-tags',
+    ],
+    'per-peer',
+  ),
+  ...metrics(
+    'sample',
+    ['fsm.acl.authmethod', 'fsm.acl.bindingrule', 'fsm.ca', 'fsm.ca.leaf', 'fsm.peering', 'fsm.system_metadata', 'rpc.server.call'],
+    [],
+  ),
   ...metrics('reading', ['members.clients', 'state.connect_instances', 'state.peerings'], []),
   ...metrics('sample', ['raft.replication.appendEntries.rpc', 'raft.replication.heartbeat'], 'per-peer'),
 ];
@@ -255,6 +317,7 @@ const GOSSIP_METRICS = [
     'memberlist.pushPullNode',
     'memberlist.queue.broadcasts',
     'serf.coordinate.adjustment-ms',
+    'serf.msgs.sent',
     'serf.queue.Event',
     'serf.queue.Intent',
     'serf.queue.Query',

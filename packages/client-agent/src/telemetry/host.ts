@@ -23,7 +23,10 @@ export interface HostMetricsDeps {
 
 const REPORT_MS = 10_000;
 const BOOT: CpuTimes = { user: 0, system: 0, idle: 0, iowait: 0, total: 0 };
-const THIS_HOST: HostReader = { proc: (name) => readFile(`/proc/${name}`, 'latin1').catch(() => undefined), statfs: (path) => statfs(path) };
+const THIS_HOST: HostReader = {
+  proc: (name) => readFile(`/proc/${name}`, 'latin1').catch(() => undefined),
+  statfs: (path) => statfs(path),
+};
 
 /** Sets the gauges `host.*` (`telemetry.enable_host_metrics`). A figure that the system does not have is left out. */
 export class HostMetrics {
@@ -42,8 +45,8 @@ export class HostMetrics {
 
   /** Resolves after the first report. The next one is planned only then, so a disk that hangs does not collect waiting calls. */
   async start(): Promise<void> {
-    const { clock, logger, metrics } = this.#deps;
-    metrics.setGauge('host.uptime', Math.floor(uptime()));
+    const { clock, logger } = this.#deps;
+    this.#set('host', { uptime: Math.floor(uptime()) });
     for (const outcome of await Promise.allSettled([this.#reportMemory(), this.#reportProcessors(), this.#reportDisk()])) {
       if (outcome.status === 'rejected') logger.debug('a figure of the host cannot be read', { error: messageOf(outcome.reason) });
     }
@@ -58,7 +61,7 @@ export class HostMetrics {
   async #reportMemory(): Promise<void> {
     const meminfo = await this.#host.proc('meminfo');
     const { total, available, free, used } = meminfo === undefined ? memoryOfNode() : parseMeminfo(meminfo);
-    this.#set('memory', { total, available, free, used, used_percent: percent(used, total) });
+    this.#set('host.memory', { total, available, free, used, used_percent: percent(used, total) });
   }
 
   /** The shares cover the time since the last report, or at first since the host started. */
@@ -69,7 +72,7 @@ export class HostMetrics {
       const last = this.#lastTimes.get(cpu) ?? BOOT;
       const share = (state: keyof CpuTimes): number => percent(now[state] - last[state], now.total - last.total);
       const idle = share('idle');
-      this.#set('cpu', { total: 100 - idle, idle, user: share('user'), system: share('system'), iowait: share('iowait') }, { cpu });
+      this.#set('host.cpu', { total: 100 - idle, idle, user: share('user'), system: share('system'), iowait: share('iowait') }, { cpu });
     }
     this.#lastTimes = times;
   }
@@ -81,12 +84,12 @@ export class HostMetrics {
     const [used, available] = [(blocks - bfree) * bsize, bavail * bsize];
     // As in df(1), the blocks that are reserved for root count neither as used nor as available.
     const shares = { used_percent: percent(used, used + available), inodes_percent: percent(files - ffree, files) };
-    this.#set('disk', { size: blocks * bsize, used, available, ...shares }, { path });
+    this.#set('host.disk', { size: blocks * bsize, used, available, ...shares }, { path });
   }
 
   #set(group: string, values: Readonly<Record<string, number>>, labels?: Readonly<Record<string, string>>): void {
     for (const [name, value] of Object.entries(values)) {
-      if (Number.isFinite(value)) this.#deps.metrics.setGauge(`host.${group}.${name}`, value, labels);
+      if (Number.isFinite(value)) this.#deps.metrics.setGauge(`${group}.${name}`, value, labels);
     }
   }
 }

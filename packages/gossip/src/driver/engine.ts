@@ -159,7 +159,10 @@ export class Engine {
 
   #settle(): void {
     const { datagrams, streams, replies, notices, serf: events } = this.serf.takeEffects();
-    for (const { to, messages } of datagrams) this.#send(to, this.#codec.packet(messages));
+    for (const { to, messages } of datagrams) {
+      this.metrics.sent(messages);
+      this.#send(to, this.#codec.packet(messages));
+    }
     for (const { exchange, message } of replies) this.#replies.get(exchange)?.(message);
     for (const stream of streams) void this.#exchangeWith(stream);
     for (const notice of notices) this.metrics.notice(notice);

@@ -55,6 +55,10 @@ export class PoolMetrics {
     for (const { type } of messages) if (type === 'alive' || type === 'suspect' || type === 'dead') this.count(`memberlist.msg.${type}`);
   }
 
+  sent(messages: readonly Message[]): void {
+    for (const message of messages) if (message.type === 'app') this.sample('serf.msgs.sent', message.payload.length);
+  }
+
   /** Reports slowly changing values at an interval. */
   report(serf: Serf, nowMs: number): void {
     if (nowMs - this.#reportedMs < REPORT_MS) return;

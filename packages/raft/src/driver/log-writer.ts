@@ -119,7 +119,14 @@ export class LogWriter {
     const endMs = this.#clock.monotonic();
     this.sinceMs = this.#waitingSinceMs;
     const entryBytes = entries.reduce((sum, { data }) => sum + data.length, 0);
-    return { batches, entries: entries.length, entryBytes, hasHardState: hardState !== undefined, tookMs: endMs - startMs, waitedMs: endMs - sinceMs };
+    return {
+      batches,
+      entries: entries.length,
+      entryBytes,
+      hasHardState: hardState !== undefined,
+      tookMs: endMs - startMs,
+      waitedMs: endMs - sinceMs,
+    };
   }
 }
 

@@ -1,4 +1,4 @@
-import type { CallOptions, Clock, MetricLabels, Metrics, RpcMethod, ServerRpc } from '@lictor/protocol';
+import type { Clock, MetricLabels, Metrics, QueryOptions, RpcMethod, ServerRpc } from '@lictor/protocol';
 import { rulesOf } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import type { DatacenterDirectory } from '../forward/datacenters.ts';
@@ -12,32 +12,25 @@ export interface CallTimesDeps {
   readonly datacenters: DatacenterDirectory;
 }
 
-const METRIC = 'rpc.server.call';
-
 /** Measures every call of `server` in `rpc.server.call`, while an operator has asked for that metric. */
 export function withCallTimes(server: ServerRpc, datacenter: string, deps: CallTimesDeps): ServerRpc {
   const { clock, metrics } = deps;
+  const measure = (call: Call, isErrored: boolean, tookMs: number, count = 1): void => {
+    const labels = labelsOf(call, isErrored, datacenter, deps);
+    for (let left = count; left > 0; left--) metrics.addSample('rpc.server.call', tookMs, labels);
+  };
   return {
     call: (method, request, options) => {
-      if (metrics.isEnabled?.(METRIC) !== true || rulesOf(method) === undefined) return server.call(method, request, options);
+      if (metrics.isEnabled?.('rpc.server.call') !== true || rulesOf(method) === undefined) return server.call(method, request, options);
+      const call = { method, datacenter: options?.datacenter, query: options?.query };
       const startMs = clock.monotonic();
-      const measure = (isErrored: boolean): MetricLabels => {
-        const labels = labelsOf({ method, options: options ?? {}, isErrored }, datacenter, deps);
-        metrics.addSample(METRIC, clock.monotonic() - startMs, labels);
-        return labels;
-      };
       return server.call(method, request, options).then(
         (reply) => {
-          const labels = measure(false);
-          const byRole = options?.wantsValidity === true && [{ ...labels, leader: 'false' }, { ...labels, leader: 'true' }];
-          if (byRole === false) return reply;
-          const onSent = (answers: number, tookMs: number): void => {
-            for (let left = answers; left > 0; left--) metrics.addSample(METRIC, tookMs, byRole[Number(deps.consensus.isLeader)]);
-          };
-          return chargeKeptAnswers(reply, { clock, onSent });
+          measure(call, false, clock.monotonic() - startMs);
+          return chargeKeptAnswers(reply, { clock, onSent: (answers, tookMs) => measure(call, false, tookMs, answers) });
         },
         (error: unknown) => {
-          measure(true);
+          measure(call, true, clock.monotonic() - startMs);
           throw error;
         },
       );
@@ -45,24 +38,24 @@ export function withCallTimes(server: ServerRpc, datacenter: string, deps: CallT
   };
 }
 
-interface EndedCall {
+interface Call {
   readonly method: RpcMethod;
-  readonly options: CallOptions;
-  readonly isErrored: boolean;
+  readonly datacenter: string | undefined;
+  readonly query: QueryOptions | undefined;
 }
 
-function labelsOf({ method, options, isErrored }: EndedCall, own: string, { consensus, datacenters }: CallTimesDeps): MetricLabels {
+function labelsOf({ method, datacenter, query }: Call, isErrored: boolean, own: string, deps: CallTimesDeps): MetricLabels {
   const isRead = rulesOf(method)?.kind === 'read';
-  const target = options.datacenter || own;
+  const target = datacenter || own;
   // Callers can name any datacenter, and each name would make new series.
-  const isKnown = target === own || datacenters.servers().some(({ datacenter }) => datacenter === target);
+  const isKnown = target === own || deps.datacenters.servers().some((server) => server.datacenter === target);
   return {
     method: consulNameOf(method),
     errored: String(isErrored),
     request_type: isRead ? 'read' : 'write',
     rpc_type: 'net/rpc',
-    leader: String(consensus.isLeader),
-    ...(isRead && { allow_stale: String(options.query?.consistency === 'stale'), blocking: String((options.query?.minIndex ?? 0) > 0) }),
+    leader: String(deps.consensus.isLeader),
+    ...(isRead && { allow_stale: String(query?.consistency === 'stale'), blocking: String((query?.minIndex ?? 0) > 0) }),
     target_datacenter: isKnown ? target : 'unknown',
     locality: target === own ? 'local' : 'forwarded',
   };

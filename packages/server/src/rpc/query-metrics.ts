@@ -65,7 +65,8 @@ class ServiceSeries {
     const known = this.#found.get(key) ?? this.#others.get(key);
     if (known !== undefined) return known;
     const [table, maxSize] = isFound && tag === undefined ? [this.#found, MAX_SERIES_OF_FOUND] : [this.#others, MAX_SERIES_OF_OTHERS];
-    if (table.size >= maxSize || key.length > MAX_KEY_LENGTH) return { name, labels: { service: OTHER, ...(tag !== undefined && { tag: OTHER }) } };
+    if (table.size >= maxSize || key.length > MAX_KEY_LENGTH)
+      return { name, labels: { service: OTHER, ...(tag !== undefined && { tag: OTHER }) } };
     const series = { name, labels: { service, ...(tag !== undefined && { tag }) } };
     table.set(key, series);
     return series;
