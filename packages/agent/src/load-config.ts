@@ -8,7 +8,7 @@ import {
   type RuntimeConfig,
   systemLoadEnvironment,
 } from '@lictor/config';
-import { checkNodeId } from '@lictor/config/internal';
+import { checkNodeId, deriveHostNodeId } from '@lictor/config/internal';
 import { LictorError } from '@lictor/protocol';
 import { systemRandom } from '@lictor/protocol/system';
 import { checkKeyrings } from './gossip/keyrings.ts';
@@ -22,7 +22,8 @@ export const agentEnvironment: LoadEnvironment = { ...systemLoadEnvironment, che
  */
 export function loadAgentConfig(request: LoadRequest, environment: LoadEnvironment, runningNodeId?: string): RuntimeConfig {
   const config = loadConfig(request, environment);
-  return Object.freeze({ ...config, nodeId: runningNodeId ?? resolveNodeId(config.nodeId, config.dataDir, systemRandom) });
+  const ofHost = config.usesHostNodeId === true ? deriveHostNodeId() : undefined;
+  return Object.freeze({ ...config, nodeId: runningNodeId ?? resolveNodeId(config.nodeId, config.dataDir, systemRandom, ofHost) });
 }
 
 /**

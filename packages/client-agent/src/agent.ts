@@ -115,7 +115,14 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
   const permissions = initial.aclEnabled ? new AgentPermissions(initial, tokens, deps) : undefined;
   const tls = new AgentTlsStore(deps.tls ?? loadAgentTls(initial, clock.now()));
   const checkTls = new CheckTls(() => (running.enableAgentTlsForChecks ? checkTlsMaterialOf(running, tls, deps.httpsIdentity) : undefined));
-  const cache = new Cache({ server, clock, random, metrics, acl: permissions && { permissions, datacenter: initial.datacenter } });
+  const cache = new Cache({
+    server,
+    clock,
+    random,
+    metrics,
+    fetchRate: () => running.cacheFetchRate,
+    acl: permissions && { permissions, datacenter: initial.datacenter },
+  });
   const endTls = deps.httpsIdentity?.onChange(() => checkTls.reset());
   const unsubscribe = deps.onServersFound?.(() => cache.serversFound());
   if (initial.connect.enabled) {

@@ -1,6 +1,7 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
 export { enforcedDefaultPolicy } from './build/acl.ts';
 export { hideDiscoverySecrets, isDiscoveryEntry, parseDiscoveryEntry, plainAddresses } from './discovery-entry.ts';
+export { deriveHostNodeId } from './host-id.ts';
 export { checkNodeId } from './node-id.ts';
 export { ALL_OPTIONS, OPTIONS_BY_FLAG, RELEASED_OPTIONS } from './options/table.ts';
 export type { Option } from './options/types.ts';

@@ -312,10 +312,28 @@ describe('deprecated, Enterprise and inert options', () => {
 
   it.each([
     ['retry_join = ["a", "provider=linode api_token=a"]', 'retry_join: entry 2 is ignored: the provider linode is not supported'],
+    ['advertise_reconnect_timeout = "1m"', 'only client agents'],
     ['telemetry { prefix_filter = ["consul.raft"] }', 'telemetry.prefix_filter: "consul.raft" is ignored'],
     ['connect { ca_provider = "vault" }', 'connect.ca_config: must provide a Vault token or configure a Vault auth method'],
   ])('get a warning: %s', (hcl, warning) => {
     expect(loadTexts({ '/a.hcl': hcl }).warnings).toContainEqual(expect.stringContaining(warning));
+  });
+
+  it.each([
+    ['enable_syslog = true syslog_facility = "LOCAL9"', 'invalid syslog facility "LOCAL9"'],
+    ['limits { request_limits { mode = "enforce" } }', 'invalid mode: "enforce"'],
+    ['cache { entry_fetch_rate = 0 }', 'must be strictly positive'],
+    ['cache { entry_fetch_rate = 1 entry_fetch_max_burst = 0 }', 'must be strictly positive'],
+  ])('are refused with their place when they cannot work: %s', (hcl, message) => {
+    const expected = { file: '/a.hcl', line: 1, message: expect.stringContaining(message) as string };
+    expect(() => loadTexts({ '/a.hcl': hcl })).toThrow(expect.objectContaining(expected) as Error);
+  });
+
+  it("may have Consul's unused proxy.expose.port", () => {
+    const proxy = 'proxy { destination_service_name = "web" expose { port = 21500 checks = true } }';
+    const { services, warnings } = loadTexts({ '/a.hcl': `service { name = "p" kind = "connect-proxy" port = 1 ${proxy} }` });
+    expect(services).toMatchObject([{ Proxy: { Expose: { Checks: true } } }]);
+    expect(warnings).toEqual([expect.stringContaining('"proxy.expose.port" is accepted and ignored')]);
   });
 
   it('get a warning when they have no effect', () => {

@@ -8,15 +8,16 @@ import { ConfigError } from './config-error.ts';
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 /**
- * The node's UUID: the configured one, or the one stored in data_dir, or a new one, which is stored there. Without data_dir it is random.
+ * The node's UUID: the configured one, or the one stored in data_dir, or a new one, which is stored there. Without data_dir it is new.
+ * @param ofHost the new ID. Default: a random one
  * @throws ConfigError when the stored file is invalid
  */
-export function resolveNodeId(configured: string, dataDir: string | null, random: Random): string {
-  if (dataDir === null) return configured === '' ? randomUuid(random) : configured;
+export function resolveNodeId(configured: string, dataDir: string | null, random: Random, ofHost?: string): string {
+  if (dataDir === null) return configured || (ofHost ?? randomUuid(random));
   const file = join(dataDir, 'node-id');
   const kept = configured === '' ? readKept(file) : undefined;
   if (kept !== undefined) return kept;
-  const nodeId = configured === '' ? randomUuid(random) : configured;
+  const nodeId = configured || (ofHost ?? randomUuid(random));
   mkdirSync(dataDir, { recursive: true, mode: 0o755 });
   writeFileAtomic(file, nodeId, 0o600);
   return nodeId;

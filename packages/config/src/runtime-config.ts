@@ -13,8 +13,10 @@ import type {
 import type { RequestLimits } from '@lictor/protocol/internal';
 import type { SnapshotsConfig } from './snapshots-config.ts';
 
-/** An address to listen on: a host and port, or a Unix socket. */
-export type ListenAddress = { readonly host: string; readonly port: number } | { readonly socketPath: string; readonly mode?: number };
+/** An address to listen on: a host and port, or a Unix socket. The `user` and `group` of a socket are names or numbers. */
+export type ListenAddress =
+  | { readonly host: string; readonly port: number }
+  | { readonly socketPath: string; readonly mode?: number; readonly user?: string; readonly group?: string };
 
 /** The TLS settings of a listener (`tls.https`, `tls.internal_rpc`). Paths are as written, or empty. */
 export interface TlsSettings extends TlsFiles, TlsParameters {
@@ -59,6 +61,8 @@ export interface RuntimeConfig extends FirstReleaseSettings {
   readonly nodeName: string;
   /** The node's UUID. `loadConfig` leaves it empty unless it is configured, and `resolveNodeId` supplies it. */
   readonly nodeId: string;
+  /** Whether a new node ID is derived from the host's ID instead of being random. Default: false. */
+  readonly usesHostNodeId?: boolean;
   /** The node's metadata in the catalog. Default: none. */
   readonly nodeMeta: Readonly<Record<string, string>>;
   /** The node's `region` and `zone`. */
@@ -104,6 +108,8 @@ export interface RuntimeConfig extends FirstReleaseSettings {
     readonly responseHeaders: Readonly<Record<string, string>>;
     readonly allowWriteFrom: readonly string[];
     readonly useCache: boolean;
+    /** Whether paths may have unprintable characters. Default: false. */
+    readonly allowsUnprintablePaths?: boolean;
     readonly maxHeaderBytes: number;
     readonly maxConnectionsPerClient: number;
     readonly handshakeTimeoutMs: number;
@@ -171,6 +177,8 @@ export interface RuntimeConfig extends FirstReleaseSettings {
     readonly useCache: boolean;
     readonly cacheMaxAgeMs: number;
   };
+  /** How often each entry of the agent's cache is fetched: in a second, and without a pause. Default: no limit, an infinite `perSecond`. */
+  readonly cacheFetchRate?: { readonly perSecond: number; readonly burst: number };
   /** The wait time of a blocking query that names none, in ms. Default: 5 minutes. */
   readonly defaultQueryTimeMs: number;
   /** The longest wait time of a blocking query, in ms. Default: 10 minutes. */
@@ -357,6 +365,8 @@ export interface GossipConfig {
   readonly hasCoordinates: boolean;
   /** True when an agent that left joins the members it knew again at the next start. */
   readonly rejoinsAfterLeave: boolean;
+  /** How long other members keep this client agent after it has failed or left, in ms. Default: as long as they keep any member. */
+  readonly advertisedReconnectTimeoutMs?: number;
 }
 
 export interface GossipPoolConfig {

@@ -57,7 +57,7 @@ export async function openGrpcPorts(deps: GrpcPortsDeps, load: () => Promise<Con
     listeners.push(listener.on('connection', track));
     try {
       if (isForOtherUse(address, deps.config())) throw new Error('the same address is configured for HTTP, HTTPS or DNS');
-      const bound = await listenOn(listener, address);
+      const bound = await listenOn(listener, address, logger);
       if ('port' in bound) ports[port] = bound.port;
       const where =
         'port' in bound

@@ -122,7 +122,7 @@ export class Dispatcher {
       return true;
     }
     const target = parseTarget(url);
-    const endpoint = target !== undefined && isPrintablePath(target.path) ? this.#find(target, method) : undefined;
+    const endpoint = target !== undefined && this.#isAllowed(target) ? this.#find(target, method) : undefined;
     if (target === undefined || endpoint === undefined) return false;
     if (endpoint.routes.get(method)?.streams === true && !(responder instanceof NodeResponder)) return false;
     const query = parseQueryString(target.rawQuery);
@@ -147,11 +147,15 @@ export class Dispatcher {
     const target = parseTarget(message.url ?? '');
     if (target === undefined) {
       response.writeHead(400, [...NOSNIFF, 'Content-Type', 'text/plain; charset=utf-8', 'Connection', 'close']).end('400 Bad Request');
-    } else if (isPrintablePath(target.path)) {
+    } else if (this.#isAllowed(target)) {
       serveNonApi(message, response, target, this.#currentSettings(), this.#nonApi);
     } else {
       response.writeHead(400, [...NOSNIFF, 'Content-Length', '0']).end();
     }
+  }
+
+  #isAllowed({ path }: RequestTarget): boolean {
+    return isPrintablePath(path) || this.#deps.config().http.allowsUnprintablePaths === true;
   }
 
   #currentSettings(): HttpSettings {
@@ -181,7 +185,7 @@ export class Dispatcher {
   async #read(message: IncomingMessage, url: string, signal: AbortSignal): Promise<Reply> {
     const target = parseTarget(url);
     const query = target && parseQueryString(target.rawQuery);
-    if (target === undefined || query === undefined || !isPrintablePath(target.path)) return textReply(400, 'Invalid URL');
+    if (target === undefined || query === undefined || !this.#isAllowed(target)) return textReply(400, 'Invalid URL');
     const endpoint = this.#find(target, 'GET');
     const route = endpoint?.routes.get('GET');
     if (endpoint === undefined || route === undefined || !isWatchable(route)) return textReply(400, 'This path cannot be watched');

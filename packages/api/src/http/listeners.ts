@@ -2,6 +2,7 @@ import { createServer as createHttpServer, type RequestListener, type Server as 
 import { createServer as createHttpsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
+import type { Logger } from '@lictor/base';
 import type { AgentTlsStore, ListenAddress, RuntimeConfig } from '@lictor/config';
 import { secureContextOptions } from '@lictor/pki/tls';
 import { listenOn } from '../listen/listen.ts';
@@ -39,15 +40,16 @@ export async function openListeners(
   onRequest: RequestListener,
   prepare: (server: HttpServer) => void,
   certificates: HttpsCertificates,
+  logger: Logger,
 ): Promise<Listener[]> {
   const open: Listener[] = [];
+  const listen = async (server: HttpServer, scheme: 'http' | 'https', address: ListenAddress): Promise<void> => {
+    prepare(server);
+    open.push({ server, address: { scheme, ...(await listenOn(server, address, logger)) } });
+  };
   try {
-    for (const address of config().httpListen) {
-      open.push(await listen(createPlain(config(), onRequest), 'http', address, prepare));
-    }
-    for (const address of config().httpsListen) {
-      open.push(await listen(createTls(config, onRequest, certificates), 'https', address, prepare));
-    }
+    for (const address of config().httpListen) await listen(createPlain(config(), onRequest), 'http', address);
+    for (const address of config().httpsListen) await listen(createTls(config, onRequest, certificates), 'https', address);
   } catch (error) {
     for (const { server } of open) server.close();
     throw error;
@@ -129,14 +131,4 @@ function configure<S extends HttpServer>(server: S): S {
     socket.end(`HTTP/1.1 ${status}\r\n${head}\r\n\r\n${status}`);
   });
   return server;
-}
-
-async function listen(
-  server: HttpServer,
-  scheme: 'http' | 'https',
-  address: ListenAddress,
-  prepare: (server: HttpServer) => void,
-): Promise<Listener> {
-  prepare(server);
-  return { server, address: { scheme, ...(await listenOn(server, address)) } };
 }

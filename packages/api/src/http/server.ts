@@ -47,6 +47,7 @@ export async function startSharedHttpApi(deps: ApiDeps, threads: ListenerThreads
       cap.watch(server);
     },
     { files: deps.tls ?? new AgentTlsStore(loadAgentTls(deps.config(), deps.clock.now())), identity: deps.httpsIdentity },
+    deps.logger,
   );
   return {
     addresses: listeners.map((listener) => listener.address),

@@ -1,18 +1,25 @@
 import { once } from 'node:events';
 import { chmodSync, rmSync, statSync } from 'node:fs';
 import type { AddressInfo, Server } from 'node:net';
-import { joinHostPort } from '@lictor/base';
+import { joinHostPort, type Logger, messageOf } from '@lictor/base';
 import { listenTarget } from '@lictor/base/system';
 import type { ListenAddress } from '@lictor/config';
 import { LictorError } from '@lictor/protocol';
+import { setSocketOwner } from './socket-owner.ts';
 
 /** @returns the address, with the real port in place of 0. @throws LictorError `unavailable` when it cannot be bound */
-export async function listenOn(server: Server, address: ListenAddress): Promise<ListenAddress> {
+export async function listenOn(server: Server, address: ListenAddress, logger: Logger): Promise<ListenAddress> {
   if ('socketPath' in address) removeStaleSocket(address.socketPath);
   server.listen('socketPath' in address ? { path: address.socketPath } : listenTarget(address));
   await once(server, 'listening').catch((error: NodeJS.ErrnoException) => Promise.reject(listenError(error, address)));
   server.on('error', () => undefined);
   if ('host' in address) return { host: address.host, port: (server.address() as AddressInfo).port };
+  try {
+    setSocketOwner(address.socketPath, address.user, address.group);
+  } catch (error) {
+    // The socket stays with the agent's own user and group, and serves them.
+    logger.error('unix_sockets.user and .group cannot be applied', { socket: address.socketPath, error: messageOf(error) });
+  }
   if (address.mode !== undefined) chmodSync(address.socketPath, address.mode);
   return { socketPath: address.socketPath };
 }

@@ -52,6 +52,21 @@ describe('the agent cache', () => {
     cache.stop();
   });
 
+  it('fetches a busy entry no more often than cache.entry_fetch_rate allows, and still gets its last value', async () => {
+    const { handlers, change } = counter();
+    const [clock, server, rate] = [new FakeClock(), new FakeServerRpc(handlers), { perSecond: 0.5, burst: 2 }];
+    const cache = new Cache({ server, clock, random: NO_JITTER, metrics: silentMetrics, fetchRate: () => rate });
+    await cache.get('Catalog.ListServices', {}, options);
+    for (let count = 0; count < 99; count++) {
+      change();
+      await clock.advance(100);
+    }
+    expect(server.calls).toHaveLength(2 + 4);
+    await clock.advance(2000);
+    expect((await cache.get('Catalog.ListServices', {}, options)).value).toEqual({ v100: [] });
+    cache.stop();
+  });
+
   it('fetches once for simultaneous callers', async () => {
     const { cache, server } = setUp(counter().handlers);
     const results = await Promise.all(Array.from({ length: 50 }, () => cache.get('Catalog.ListServices', {}, options)));

@@ -10,7 +10,7 @@ import type {
   TokenRights,
   WatchOptions,
 } from '@lictor/api';
-import { coalesce, type Random } from '@lictor/base';
+import { type BucketRate, coalesce, type Random, sleep, TokenBucket } from '@lictor/base';
 import type { Authorizer } from '@lictor/mesh';
 import { type Clock, LictorError, type Metrics, type RpcRequest, type RpcValue, type ServerRpc, type Timer } from '@lictor/protocol';
 import type { ReadMethod } from '@lictor/protocol/internal';
@@ -56,6 +56,8 @@ export interface CacheDeps {
   /** Resolves tokens in the agent's own datacenter. Undefined while ACLs are disabled. */
   readonly acl?: { readonly permissions: TokenRights; readonly datacenter: string } | undefined;
   readonly maxEntries?: number;
+  /** Returns how often each entry may be fetched, which a reload can change. Default: without a limit. */
+  readonly fetchRate?: () => BucketRate | undefined;
 }
 
 type EntryOptions = Pick<CacheOptions, 'token' | 'datacenter'>;
@@ -68,6 +70,8 @@ interface Slot {
   readonly machine: CacheEntry;
   readonly listeners: EntryListeners;
   readonly cancelled: AbortController;
+  /** Undefined until the entry is fetched under a limit. */
+  fetches: { readonly rate: BucketRate; readonly bucket: TokenBucket } | undefined;
   timer: Timer | undefined;
   lastUsedMs: number;
 }
@@ -203,6 +207,7 @@ export class Cache implements AgentCache {
         machine: new CacheEntry(isBackgroundType(type), this.#deps.random, type === 'PreparedQuery.Execute' ? QUERY_POLL_MS : POLL_MS),
         listeners: new EntryListeners(),
         cancelled: new AbortController(),
+        fetches: undefined,
         timer: undefined,
         lastUsedMs: nowMs,
       };
@@ -232,7 +237,10 @@ export class Cache implements AgentCache {
   #fetch(slot: Slot, minIndex: number, isProbe: boolean): void {
     const { server, clock, metrics } = this.#deps;
     const query = minIndex > 0 ? { minIndex, maxWaitMs: isProbe ? PROBE_WAIT_MS : REFRESH_WAIT_MS } : {};
-    const call = server.call(slot.type, slot.request as RpcRequest<ReadMethod>, { ...slot.options, query, signal: slot.cancelled.signal });
+    const { signal } = slot.cancelled;
+    const ask = () => server.call(slot.type, slot.request as RpcRequest<ReadMethod>, { ...slot.options, query, signal });
+    const pauseMs = this.#reserveFetch(slot);
+    const call = pauseMs === 0 ? ask() : sleep(clock, pauseMs, signal).then(ask);
     void call.then(
       ({ value, meta }) => {
         metrics.incrCounter('cache.fetch_success', 1);
@@ -243,6 +251,14 @@ export class Cache implements AgentCache {
         this.#finish(slot, () => slot.machine.error(clock.monotonic(), LictorError.from(thrown)));
       },
     );
+  }
+
+  /** Returns the time in ms for which the next fetch of the entry has to wait. */
+  #reserveFetch(slot: Slot): number {
+    const rate = this.#deps.fetchRate?.();
+    if (rate === undefined || rate.perSecond === Infinity) return 0;
+    if (slot.fetches?.rate !== rate) slot.fetches = { rate, bucket: new TokenBucket(rate) };
+    return slot.fetches.bucket.reserve(this.#deps.clock.monotonic());
   }
 
   /** Handles the end of a fetch, and notifies the watches when the value or the error has changed. */

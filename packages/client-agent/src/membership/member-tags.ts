@@ -1,4 +1,5 @@
 import type { RuntimeConfig } from '@lictor/config';
+import { formatDuration } from '@lictor/protocol';
 
 /** This agent's Serf tags in the LAN or the WAN pool, as in Consul. `buildTag` has the form `1.21.0dev:`. */
 export function memberTags(config: RuntimeConfig, wan: boolean, buildTag: string): Readonly<Record<string, string>> {
@@ -11,7 +12,8 @@ export function memberTags(config: RuntimeConfig, wan: boolean, buildTag: string
     vsn_min: '2',
     vsn_max: '3',
   };
-  if (!config.server) return { ...common, role: 'node' };
+  const { advertisedReconnectTimeoutMs: reconnectMs } = config.gossip;
+  if (!config.server) return { ...common, role: 'node', ...(reconnectMs !== undefined && { rc_tm: formatDuration(reconnectMs) }) };
   return {
     ...common,
     role: 'consul',

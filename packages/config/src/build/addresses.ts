@@ -161,7 +161,10 @@ function listenAddress(raw: RawReader, address: string, port: number): ListenAdd
     const mode = raw.string('unix_sockets.mode');
     if (mode !== '' && !/^[0-7]{1,4}$/.test(mode)) throw new ConfigError(`unix_sockets.mode: invalid mode: ${mode}`);
     const socketPath = address.slice('unix://'.length);
-    return [mode === '' ? { socketPath } : { socketPath, mode: Number.parseInt(mode, 8) }];
+    const [user, group] = [raw.string('unix_sockets.user'), raw.string('unix_sockets.group')];
+    return [
+      { socketPath, ...(mode !== '' && { mode: Number.parseInt(mode, 8) }), ...(user !== '' && { user }), ...(group !== '' && { group }) },
+    ];
   }
   return port <= 0 ? [] : [{ host: address, port }];
 }

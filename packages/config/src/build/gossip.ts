@@ -40,6 +40,7 @@ export function buildGossip(raw: RawReader, expander: AddressExpander, addresses
     },
     ...readPool(raw, 'wan'),
   };
+  const advertisedMs = raw.durationMs('advertise_reconnect_timeout');
   const hasWan = isServer && ports.serfWan > 0;
   return {
     lan,
@@ -49,6 +50,7 @@ export function buildGossip(raw: RawReader, expander: AddressExpander, addresses
     verifyIncoming: raw.boolean('encrypt_verify_incoming'),
     verifyOutgoing: raw.boolean('encrypt_verify_outgoing'),
     keepsKeysInMemory: raw.boolean('disable_keyring_file'),
+    ...(!isServer && advertisedMs > 0 && { advertisedReconnectTimeoutMs: advertisedMs }),
     hasCoordinates: !raw.boolean('disable_coordinates'),
     rejoinsAfterLeave: raw.boolean('rejoin_after_leave'),
   };
@@ -116,6 +118,9 @@ export function warnOfGossip(raw: RawReader, isServer: boolean): readonly string
     warnings.push(`retry_join_wan has no effect: ${isServer ? 'ports.serf_wan is off' : 'only servers join the WAN pool'}`);
   }
   warnings.push(...warnOfJoinAddresses(raw));
+  if (isServer && raw.durationMs('advertise_reconnect_timeout') > 0) {
+    warnings.push('advertise_reconnect_timeout has no effect: only client agents can ask to be forgotten early');
+  }
   for (const key of ['reconnect_timeout', 'reconnect_timeout_wan'] as const) {
     const timeoutMs = readReconnect(key, raw) ?? MIN_RECONNECT_MS;
     if (timeoutMs < MIN_RECONNECT_MS)

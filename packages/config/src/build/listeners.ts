@@ -64,6 +64,7 @@ function buildHttp(raw: RawReader): RuntimeConfig['http'] {
     responseHeaders: raw.stringMap('http_config.response_headers'),
     allowWriteFrom: raw.strings('http_config.allow_write_http_from'),
     useCache: raw.boolean('http_config.use_cache'),
+    allowsUnprintablePaths: raw.boolean('disable_http_unprintable_char_filter'),
     maxHeaderBytes: raw.integer('http_config.max_header_bytes'),
     maxConnectionsPerClient: raw.integer('limits.http_max_conns_per_client'),
     handshakeTimeoutMs: raw.durationMs('limits.https_handshake_timeout'),

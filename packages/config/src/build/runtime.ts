@@ -56,6 +56,7 @@ export function buildRuntime(raw: RawReader, origins: Origins, environment: Buil
     altDomain: raw.string('alt_domain'),
     nodeName: (raw.string('node_name') || environment.hostname).trim(),
     nodeId: raw.string('node_id').toLowerCase(),
+    usesHostNodeId: !raw.boolean('disable_host_node_id'),
     nodeMeta: raw.stringMap('node_meta'),
     locality: readLocality(raw),
     dataDir: environment.isDevMode || dataDir === '' ? null : dataDir,
@@ -68,6 +69,7 @@ export function buildRuntime(raw: RawReader, origins: Origins, environment: Buil
       rotateMaxFiles: raw.integer('log_rotate_max_files'),
       ...buildSyslog(raw),
     },
+    cacheFetchRate: readCacheFetchRate(raw),
     defaultQueryTimeMs: raw.durationMs('default_query_time'),
     maxQueryTimeMs: raw.durationMs('max_query_time'),
     discoveryMaxStaleMs: raw.durationMs('discovery_max_stale'),
@@ -119,6 +121,15 @@ function buildChecks(raw: RawReader) {
 function buildNodeProxy(raw: RawReader): Pick<RuntimeConfig, 'nodeProxy'> {
   const nodeProxy = { except: raw.strings('node_proxy.except'), adminAddress: raw.string('node_proxy.admin_addr') };
   return raw.boolean('node_proxy.enabled') ? { nodeProxy } : {};
+}
+
+/** @throws ConfigError for a limit that would allow no fetch */
+function readCacheFetchRate(raw: RawReader): NonNullable<RuntimeConfig['cacheFetchRate']> {
+  const [rateKey, burstKey] = ['cache.entry_fetch_rate', 'cache.entry_fetch_max_burst'] as const;
+  const [rate, burst] = [raw.isSet(rateKey) ? raw.float(rateKey) : -1, raw.integer(burstKey)];
+  if (rate === 0) throw new ConfigError(`${rateKey} must be strictly positive, was: 0`, { key: rateKey });
+  if (rate > 0 && burst <= 0) throw new ConfigError(`${burstKey} must be strictly positive, was: ${burst}`, { key: burstKey });
+  return { perSecond: rate < 0 ? Infinity : rate, burst };
 }
 
 function readLocality(raw: RawReader): RuntimeConfig['locality'] {

@@ -235,7 +235,9 @@ function validateTelemetry({ telemetry }: RuntimeConfig): readonly string[] {
     { key: 'statsite_address', address: telemetry.statsiteAddress, takesSocket: false },
     { key: 'dogstatsd_addr', address: telemetry.dogstatsdAddress, takesSocket: true },
   ]
-    .filter(({ address, takesSocket }) => address !== '' && !parseHostPort(address)?.port && !(takesSocket && address.startsWith('unix://')))
+    .filter(
+      ({ address, takesSocket }) => address !== '' && !parseHostPort(address)?.port && !(takesSocket && address.startsWith('unix://')),
+    )
     .map(({ key, address, takesSocket }) => {
       const supported = takesSocket ? 'host:port and unix://PATH are' : 'host:port is';
       return `telemetry.${key}: ${JSON.stringify(address)} is ignored: only ${supported} supported`;

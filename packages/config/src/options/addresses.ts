@@ -52,7 +52,7 @@ export const addressOptions = [
   option('ports.expose_max_port', 'int', 'Set the last port for checks that are exposed through a proxy.', { default: 21755 }),
   option('serf_lan', 'string', 'Listen on this address for gossip in the datacenter.', { flag: 'serf-lan-bind' }),
   option('serf_wan', 'string', 'Listen on this address for gossip between datacenters.', { flag: 'serf-wan-bind' }),
-  option('unix_sockets.user', 'string', 'Set the owner of the Unix sockets for HTTP.', { status: 'inert' }),
-  option('unix_sockets.group', 'string', 'Set the group of the Unix sockets for HTTP.', { status: 'inert' }),
+  option('unix_sockets.user', 'string', 'Set the owner of the Unix sockets for HTTP and gRPC: a number, or a name in /etc/passwd.'),
+  option('unix_sockets.group', 'string', 'Set the group of the Unix sockets for HTTP and gRPC: a number, or a name in /etc/group.'),
   option('unix_sockets.mode', 'string', 'Set the mode of the Unix sockets for HTTP and gRPC, in octal.'),
 ] as const;

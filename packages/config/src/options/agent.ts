@@ -52,7 +52,6 @@ export const agentOptions = [
   option('disable_host_node_id', 'bool', 'Create a random node ID instead of deriving it from the host.', {
     flag: 'disable-host-node-id',
     default: true,
-    status: 'inert',
   }),
   option('disable_update_check', 'bool', 'Disable the check for updates.', ignoredBecause('the agent never checks for updates')),
   option('disable_anonymous_signature', 'bool', 'Send no signature with the check for updates.', {

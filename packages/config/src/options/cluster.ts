@@ -1,6 +1,5 @@
 import { ignoredBecause, option } from './types.ts';
 
-const inert = { status: 'inert' } as const;
 const gossipTiming = [
   ['gossip_nodes', 'int', 'Send each gossip message to this many members at a time'],
   ['gossip_interval', 'duration', 'Wait this long between two gossip messages'],
@@ -50,9 +49,14 @@ export const clusterOptions = [
     'duration',
     'Forget failed servers of other datacenters after this time. Default: 72h. Less than 8h is not advisable.',
   ),
-  option('advertise_reconnect_timeout', 'duration', 'Ask other nodes to forget this node after it has been gone for this long.', inert),
+  option('advertise_reconnect_timeout', 'duration', 'Ask other nodes to forget this client agent after it has been gone for this long.'),
   option('disable_coordinates', 'bool', 'Disable network coordinates.', { default: false }),
-  option('server_name', 'string', 'Expect this name in server certificates.', inert),
+  option(
+    'server_name',
+    'string',
+    'Expect this name in server certificates.',
+    ignoredBecause('that name is `server.DATACENTER.DOMAIN`, and Consul 1.21 ignores the option too'),
+  ),
   option('server_rejoin_age_max', 'duration', 'Refuse to start a server that was stopped for longer than this. At least 6h.', {
     flag: 'server-rejoin-age-max',
     default: '168h',

@@ -9,7 +9,7 @@ export const listenerOptions = [
   }),
   option('http_config.use_cache', 'bool', 'Allow the query parameter `cached`.', { default: true }),
   option('http_config.max_header_bytes', 'int', 'Allow request headers of at most this many bytes; 0 means the default.', { default: 0 }),
-  option('disable_http_unprintable_char_filter', 'bool', 'Accept unprintable characters in URLs.', { default: false, status: 'inert' }),
+  option('disable_http_unprintable_char_filter', 'bool', 'Accept unprintable characters in URLs.', { default: false }),
   option('domain', 'string', 'Answer DNS queries for names in this domain.', { flag: 'domain', default: 'consul.' }),
   option('alt_domain', 'string', 'Answer DNS queries for names in this second domain as well.', { flag: 'alt-domain', default: '' }),
   option('recursors', 'strings', 'Forward DNS queries for other domains to these servers.', { flag: 'recursor', reloads: ['dns'] }),
@@ -100,7 +100,9 @@ export const listenerOptions = [
   }),
   option('telemetry.otlp_headers', 'stringMap', 'Add these headers to requests to the collector.'),
   option('telemetry.otlp_interval', 'duration', 'Wait this long between exports to the collector, at least 1s.', { default: '1m' }),
-  option('telemetry.enable_host_metrics', 'bool', "Report the host's processors, memory and uptime, and the disk of data_dir.", { default: false }),
+  option('telemetry.enable_host_metrics', 'bool', "Report the host's processors, memory and uptime, and the disk of data_dir.", {
+    default: false,
+  }),
   option('telemetry.retry_failed_connection', 'bool', 'Start the agent even if a metrics sink cannot be reached.', {
     default: true,
     ...ignoredBecause('the agent always starts, and keeps trying to reach its sinks'),

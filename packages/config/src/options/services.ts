@@ -70,6 +70,11 @@ export const serviceOptions = [
     default: false,
     ...ignoredBecause("it serves only Consul's own tests"),
   }),
-  option('cache.entry_fetch_rate', 'float', 'Refresh a cache entry at most this many times per second.', { status: 'inert' }),
-  option('cache.entry_fetch_max_burst', 'int', 'Refresh a cache entry this many times without a pause.', { default: 2, status: 'inert' }),
+  option('cache.entry_fetch_rate', 'float', 'Fetch each entry of the cache at most this many times per second. Default: no limit.', {
+    reloads: ['cacheFetchRate'],
+  }),
+  option('cache.entry_fetch_max_burst', 'int', 'Fetch an entry this many times without a pause, above cache.entry_fetch_rate.', {
+    default: 2,
+    reloads: ['cacheFetchRate'],
+  }),
 ] as const;

@@ -18,6 +18,8 @@ const SCHEMAS: Readonly<Record<OptionType, schema.Schema<unknown>>> = {
   checks: schema.list(checkDefinition),
 };
 const SCALARS: ReadonlySet<OptionType> = new Set(['string', 'bool', 'int', 'float', 'duration']);
+/** Consul's files may have this field in a service, where nothing reads it. */
+const IGNORED_FIELD = /(?:^|\.)expose(?:\.0)?\.port$/i;
 const AS_TYPED: schema.DecodeSource = { literalOf: () => undefined };
 
 /**
@@ -26,9 +28,14 @@ const AS_TYPED: schema.DecodeSource = { literalOf: () => undefined };
  * @returns the decoded value; `service` and `check` become a list with one item, so that they merge with `services` and `checks`
  * @throws DecodeError whose path begins after the option's key
  */
-export function decodeOption(option: Option, value: unknown): unknown {
+export function decodeOption(option: Option, value: unknown, warn?: (warning: string) => void): unknown {
   const single: unknown = SCALARS.has(option.type) && Array.isArray(value) && value.length === 1 ? value[0] : value;
-  const decoded = decode(SCHEMAS[option.type], single, { unknownKeys: 'error', source: AS_TYPED });
+  const isAbsent = (key: string, _value: unknown, _type: unknown, path: readonly string[]): boolean => {
+    const isIgnored = IGNORED_FIELD.test([...path, key].join('.'));
+    if (isIgnored) warn?.('"proxy.expose.port" is accepted and ignored, because each path has its own listener_port, as in Consul');
+    return isIgnored;
+  };
+  const decoded = decode(SCHEMAS[option.type], single, { unknownKeys: 'error', source: AS_TYPED, isAbsent });
   if (option.type === 'duration' && (decoded as number) < 0) throw new DecodeError([], 'a duration cannot be negative here');
   return option.type === 'service' || option.type === 'check' ? [decoded] : decoded;
 }

@@ -111,7 +111,11 @@ class TextReader {
       return;
     }
     try {
-      this.#keep(option, decodeOption(option, value), path);
+      this.#keep(
+        option,
+        decodeOption(option, value, (warning) => this.warnings.push(warning)),
+        path,
+      );
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
       this.problems.push(...locateFaults(error, new Origin(this.#document, path)));

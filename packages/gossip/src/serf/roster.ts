@@ -1,5 +1,5 @@
 import { randomInteger } from '@lictor/base';
-import type { Random } from '@lictor/protocol';
+import { parseDuration, type Random } from '@lictor/protocol';
 import type { NodeView } from '../swim/index.ts';
 import type { Member, MembershipEvent, MemberStatus } from '../types.ts';
 import type { Intent, LeaveIntent } from '../wire/serf-message.ts';
@@ -111,7 +111,8 @@ export class Roster {
     const reaped: string[] = [];
     for (const [name, { member, goneMs }] of this.#entries) {
       const { status } = member;
-      const timeoutMs = status === 'failed' ? reconnectTimeoutMs : status === 'left' ? tombstoneTimeoutMs : Infinity;
+      if (status !== 'failed' && status !== 'left') continue;
+      const timeoutMs = advertisedTimeoutMs(member) ?? (status === 'failed' ? reconnectTimeoutMs : tombstoneTimeoutMs);
       if (nowMs - goneMs > timeoutMs && this.erase(name)) reaped.push(name);
     }
     return reaped;
@@ -145,6 +146,12 @@ export class Roster {
     // Remember the intent: older intents about this member still circulate and must not count as new.
     this.#intents.add({ type: 'leave-intent', time: statusTime, node: name, prune: true }, nowMs);
   }
+}
+
+/** A member can say in the tag `rc_tm` how long it wants to be kept after it has gone, as Consul's short-lived clients do. */
+function advertisedTimeoutMs({ tags }: Member): number | undefined {
+  const timeoutMs = parseDuration(tags['rc_tm'] ?? '0s') ?? 0;
+  return timeoutMs > 0 ? timeoutMs : undefined;
 }
 
 function memberOf({ name, id, address, tags, versions }: NodeView, status: MemberStatus): Member {

@@ -55,6 +55,18 @@ describe('statuses', () => {
 });
 
 describe('reaping', () => {
+  it('removes a member after the time in its tag rc_tm, if that is a duration', () => {
+    const cluster = new SerfCluster({ seed: 5, nodes: 3 }).formed();
+    cluster.do('n2', (core, nowMs) => core.setTags({ rc_tm: '2m' }, nowMs));
+    cluster.do('n3', (core, nowMs) => core.setTags({ rc_tm: 'soon' }, nowMs));
+    cluster.pass(5000).sim.kill('n2');
+    cluster.sim.kill('n3');
+    cluster.pass(110_000);
+    expect(cluster.core('n1').member('n2')?.status).toBe('failed');
+    cluster.pass(120_000);
+    expect([cluster.core('n1').member('n2'), cluster.core('n1').member('n3')?.status]).toEqual([undefined, 'failed']);
+  });
+
   it('removes failed members after 72 hours and those that left after 24', () => {
     const cluster = new SerfCluster({
       seed: 5,

@@ -100,7 +100,7 @@ function readFields(source: object, { fields, names, ignoresKey }: Reading, cont
   for (const [key, value] of Object.entries(source)) {
     const name = names.get(foldKey(key));
     const schema = name === undefined ? undefined : fields[name];
-    if (context.options.isAbsent?.(key, value, schema && typeOf(schema))) continue;
+    if (context.options.isAbsent?.(key, value, schema && typeOf(schema), context.path)) continue;
     if (name === undefined || schema === undefined) {
       const steps = [...context.path, key];
       if (isTyped)

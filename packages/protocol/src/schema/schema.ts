@@ -51,9 +51,9 @@ export interface DecodeOptions {
   readonly source?: DecodeSource;
   /**
    * Whether a member of an object, at any depth, is read as if it were absent. `type` is that of its field, or undefined for an unknown key.
-   * Default: none is.
+   * `path` leads to the object. Default: none is.
    */
-  readonly isAbsent?: (key: string, value: unknown, type: SchemaType | undefined) => boolean;
+  readonly isAbsent?: (key: string, value: unknown, type: SchemaType | undefined, path: readonly string[]) => boolean;
 }
 
 /** The parts of a parsed text that decoding needs. */
