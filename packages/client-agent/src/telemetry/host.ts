@@ -98,7 +98,8 @@ type Memory = Readonly<Record<'total' | 'available' | 'free' | 'used', number>>;
 
 /** Buffers and caches do not count as used, as in Consul. */
 function parseMeminfo(text: string): Memory {
-  const bytes = (field: string): number => Number(new RegExp(`^${field}: +(\\d+) kB`, 'm').exec(text)?.[1]) * 1024;
+  const fields = new Map([...text.matchAll(/^(\w+): +(\d+) kB$/gm)].map(([, name, kibibytes]) => [name, Number(kibibytes) * 1024]));
+  const bytes = (field: string): number => fields.get(field) ?? Number.NaN;
   const [total, free] = [bytes('MemTotal'), bytes('MemFree')];
   const used = total - free - bytes('Buffers') - bytes('Cached') - (bytes('SReclaimable') || 0);
   return { total, available: bytes('MemAvailable'), free, used };
