@@ -49,11 +49,14 @@ describe('scheduled snapshots', { timeout: 180_000 }, () => {
       return Number(/^consul_snapshot_scheduled_age (\S+)$/m.exec(text)?.[1]);
     };
     const changeLeader = async (): Promise<void> => {
-      await lictor(await cluster.leader(), 'operator', 'raft', 'transfer-leader');
+      await until(async () => (await cluster.leader()).client.operator.transferLeader(), 'another server leads', { retryErrors: true });
       await lictor(await cluster.leader(), 'kv', 'put', 'color', 'blue');
     };
     await until(async () => (await lictor(cluster.agent, 'operator', 'raft', 'list-peers')).match(/ true /g)?.length === 3);
-    await until(() => saved().length === 1);
+    await until(() => saved().length > 0);
+    // A snapshot that has preceded the cluster's feature level is recorded within this time.
+    await cluster.clock.advance(10_000);
+    const first = saved().length;
 
     cluster.clock.jumpWallClock(HOUR_MS / 2);
     await changeLeader();
@@ -62,11 +65,11 @@ describe('scheduled snapshots', { timeout: 180_000 }, () => {
     await lictor(await cluster.leader(), 'kv', 'put', 'color', 'blue');
     await cluster.clock.advance(10_000);
     for (const server of cluster.servers) await until(async () => (await ageOn(server)) > 1800, `${server.name} knows the age`);
-    expect(saved()).toHaveLength(1);
+    expect(saved()).toHaveLength(first);
 
     cluster.clock.jumpWallClock(HOUR_MS / 2);
     await changeLeader();
-    const file = await until(() => saved()[1]);
+    const file = await until(() => saved()[first]);
     expect(statSync(file).mode & 0o777).toBe(0o600);
     expect(await colorIn(file)).toBe('blue');
   });

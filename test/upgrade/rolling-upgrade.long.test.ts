@@ -9,6 +9,7 @@ import { KEY_WRITES, SteadyLoad, type SteadyRequest } from '../cluster/support/s
 import { Sample } from '../stored/sample.ts';
 import { LICTOR, until } from '../support/process.ts';
 import { RELEASES, type Release } from '../surface/lists.ts';
+import { expectDoctorCopesWith } from './support/doctor.ts';
 import { earlierProgram } from './support/earlier-program.ts';
 import { readEveryKind } from './support/reads.ts';
 import { restoreSnapshot, saveSnapshot, statesAtOneIndex } from './support/replicated-state.ts';
@@ -229,5 +230,12 @@ describe.each(RELEASES)('a cluster of release %s that is upgraded server by serv
     await restoreSnapshot(await cluster.agreed(), backup);
     expect(await servers[0].json('/v1/kv/?keys')).toEqual(keys);
     await expectEqualStates(0);
+  });
+});
+
+// It is in this file because two files would build the same release at the same time.
+describe('lictor doctor beside the last release', () => {
+  it('finds the older version, and says what it cannot check', { timeout: BUILD_MS }, async () => {
+    await expectDoctorCopesWith(await earlierProgram('59c8247d'));
   });
 });

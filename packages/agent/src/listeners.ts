@@ -19,6 +19,7 @@ export interface ServedParts {
   readonly role: NodeRole;
   readonly gossip: Gossip | undefined;
   readonly logs: LogHub;
+  readonly surveyAgents: ApiDeps['surveyAgents'];
 }
 
 export interface ListenerDeps {
@@ -70,7 +71,7 @@ async function startGrpc({ agent, role, gossip }: ServedParts, { onStop, logger,
 }
 
 async function startHttp(
-  { agent, role, logs }: ServedParts,
+  { agent, role, logs, surveyAgents }: ServedParts,
   grpcPorts: GrpcPorts,
   { onStop, logger, ...deps }: ApiListenerDeps,
   threads: ListenerThreads | undefined,
@@ -83,6 +84,7 @@ async function startHttp(
     grpcPorts,
     server: role.rpc,
     logs,
+    surveyAgents,
     metricsView: deps.metrics,
     ...(role.httpsIdentity !== undefined && { httpsIdentity: role.httpsIdentity }),
     stats: () => collectStats(agent, role.stats()),

@@ -6,6 +6,8 @@ import { type AgentTls, type FetchedLayer, loadAgentTls, type RuntimeConfig } fr
 import type { CaProviderFactory } from '@lictor/pki';
 import { API_VERSION, LictorError } from '@lictor/protocol';
 import { reportCertificateExpiry } from './certificate-expiry.ts';
+import { measureDisk } from './doctor/disk-usage.ts';
+import { startSurveys } from './doctor/index.ts';
 import { type Gossip, startGossip } from './gossip/index.ts';
 import { type ListenerDeps, startListeners } from './listeners.ts';
 import type { NodeRole, RoleDeps, ServerTiming } from './role/role.ts';
@@ -110,11 +112,14 @@ async function runPhases(options: ProcessAgentOptions, onStop: Startup['onStop']
   // 5. The role: a server opens its Raft log, and such a client waits for its certificate.
   const role = await startRole(startup, gossip);
 
-  // 6. The node's services and checks, anti-entropy and the cache.
+  // 6. The node's services and checks, anti-entropy, the cache, and the answers to `lictor doctor`.
   const { agent, left } = await startLocalAgent(startup, gossip, role);
+  const surveyDeps = { ...deps, httpsIdentity: role.httpsIdentity, measureDisk: machine.measureDisk ?? measureDisk };
+  const surveys = startSurveys(agent, gossip?.pools.lan, surveyDeps);
+  onStop(surveys.stop);
 
   // 7. gRPC, HTTP and DNS.
-  await startListeners({ agent, role, gossip, logs }, { ...deps, onStop }, options.threads);
+  await startListeners({ agent, role, gossip, logs, surveyAgents: surveys.survey }, { ...deps, onStop }, options.threads);
 
   // 8. Joining, which goes on in the background.
   onStop(() => service?.stopping());

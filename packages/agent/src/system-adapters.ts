@@ -1,5 +1,6 @@
 import type { Transport as GossipTransport } from '@lictor/gossip';
 import type { Clock } from '@lictor/protocol';
+import type { DiskUsage } from '@lictor/protocol/internal';
 import { systemClock } from '@lictor/protocol/system';
 import type { RaftStorage } from '@lictor/server';
 import type { RouteTo } from '@lictor/server/internal';
@@ -14,6 +15,8 @@ export interface SystemAdapters {
   readonly wrapGossip: (transport: GossipTransport) => GossipTransport;
   /** Wraps the storage of the Raft log. Only servers have one. */
   readonly wrapStorage: (storage: RaftStorage) => RaftStorage;
+  /** Measures the file system of `data_dir`, for `lictor doctor`. Default: the operating system is asked. */
+  readonly measureDisk?: (folder: string) => Promise<DiskUsage>;
 }
 
 /** The clock, links and disks of this machine. */

@@ -17,7 +17,7 @@ import { type AgentTls, AgentTlsStore, loadAgentTls, type RuntimeConfig } from '
 import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';
 import { AgentPermissions, type AgentTokenStore } from './acl/index.ts';
 import type { NodeInfo } from './anti-entropy/compare.ts';
-import { Syncer } from './anti-entropy/syncer.ts';
+import { type SyncOutcome, Syncer } from './anti-entropy/syncer.ts';
 import { Cache } from './cache/index.ts';
 import { CheckManager, type CheckTlsMaterial, CheckTls, CriticalServiceReaper } from './checks/index.ts';
 import { CoordinateSender } from './coordinates/coordinate-sender.ts';
@@ -90,6 +90,8 @@ export interface Agent {
   registrationToken?(serviceId: string): Secret | undefined;
   /** Resolves when all registrations so far are in the catalog, or when writing them has failed for now. */
   synced(): Promise<void>;
+  /** How the last sync with the catalog has ended. Undefined before that of the first. */
+  lastSync?(): SyncOutcome | undefined;
   /** Counters for /v1/agent/self and `info`. */
   stats(): { readonly check_monitors: string; readonly check_ttls: string; readonly checks: string; readonly services: string };
   /**
@@ -219,6 +221,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
       return record?.token.isEmpty === true ? tokens.forRegistration(record.source) : record?.token;
     },
     synced: () => syncer.settled(),
+    lastSync: () => syncer.lastOutcome,
     stats: () => {
       const { monitors, ttls } = checks.countRunners();
       return {

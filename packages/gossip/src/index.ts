@@ -13,6 +13,7 @@ export {
   type PoolDeps,
   type PoolOptions,
   type PoolProfile,
+  type QueryOptions,
   type ReceivedQuery,
   type Transport,
   type TransportHandlers,

@@ -29,3 +29,8 @@ export function emptyCheckRow(nodeName: string, checkId: string, service: NodeSe
     ModifyIndex: 0,
   };
 }
+
+/** Whether a check shows that its service runs. An alias repeats the health of another service, and maintenance is an operator's wish. */
+export function probesItsService({ ServiceID, Type }: { readonly ServiceID: string; readonly Type: string }): boolean {
+  return ServiceID !== '' && Type !== 'alias' && Type !== 'maintenance';
+}

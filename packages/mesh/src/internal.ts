@@ -47,7 +47,10 @@ export { translateCheckedInstances, translateInstances, translateNodes, translat
 export { type Addresses, nodeAddresses, serviceAddresses, servicePort } from './addresses/translate.ts';
 export { canonicalisePath, spellRulePath } from './canonical-request/index.ts';
 export { catalogProxyOf, representedBy } from './catalog-proxy.ts';
-export { emptyCheckRow, LIVENESS_CHECK_ID, NODE_MAINTENANCE_ID, serviceMaintenanceId } from './check-rows.ts';
+export { emptyCheckRow, LIVENESS_CHECK_ID, NODE_MAINTENANCE_ID, serviceMaintenanceId, probesItsService } from './check-rows.ts';
+export { diagnose } from './doctor/diagnose.ts';
+export type { Fact, Facts } from './doctor/facts.ts';
+export { factOf, memberFactOf, readAuthorities } from './doctor/read-facts.ts';
 export {
   type AclRequirement,
   checkConfigEntryKind,

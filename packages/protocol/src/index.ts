@@ -172,5 +172,6 @@ export * as schema from './schema/index.ts';
 export { decode, DecodeError, type DecodeOptions } from './schema/index.ts';
 export { NO_TOKEN, Secret } from './secret.ts';
 export { API_VERSION, LICTOR_VERSION } from './version.ts';
+export type { DoctorCheck, DoctorFinding, DoctorReport } from './api/doctor.ts';
 export type { ProxySnapshot } from './api/proxy-snapshot.ts';
 export * from './deprecated.ts';

@@ -124,6 +124,18 @@ export {
   type UpstreamSnapshot,
   weights,
 } from './api/index.ts';
+export {
+  type AgentSurvey,
+  type AgentVitals,
+  agentVitals,
+  type DeniedUpstream,
+  type DiskUsage,
+  type Excerpt,
+  MAX_FINDINGS,
+  type StoppedProxy,
+  type SurveyAnswer,
+  type UnusedEntry,
+} from './api/doctor-facts.ts';
 export { applyChange, changeBetween, SNAPSHOT_HEARTBEAT_MS } from './api/proxy-snapshot-change.ts';
 export { closestTo } from './encoding/closest.ts';
 export { adviseDuration, explainDuration } from './encoding/duration.ts';

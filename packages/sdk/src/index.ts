@@ -1,5 +1,5 @@
 /// <reference types="node" preserve="true" />
-export { type ExportedService, type Peering, type PeeringState, Secret } from '@lictor/protocol';
+export { type DoctorReport, type ExportedService, type Peering, type PeeringState, Secret } from '@lictor/protocol';
 export { type Address, parseAddress } from './address.ts';
 export { type ClientConfig, createClient, LictorClient } from './client.ts';
 export type { TokenListOptions } from './endpoints/acl-collections.ts';

@@ -2,6 +2,7 @@ import type { RequestListener } from 'node:http';
 import type { AgentTlsStore, RuntimeConfig } from '@lictor/config';
 import type { Authorizer } from '@lictor/mesh';
 import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';
+import type { AgentSurvey } from '@lictor/protocol/internal';
 import type {
   AgentCache,
   AgentLifecycle,
@@ -56,6 +57,8 @@ export interface ApiDeps {
   readonly proxySnapshots?: ProxySnapshots | undefined;
   /** The open streams of proxies, for /v1/agent/lictor/proxies. When absent, all proxies are shown as disconnected. */
   readonly proxyStreams?: ProxyStreams | undefined;
+  /** Asks all agents of the datacenter about themselves, for /v1/agent/lictor/doctor. When absent, the checks of agents are incomplete. */
+  readonly surveyAgents?: (() => Promise<AgentSurvey>) | undefined;
   /** Gets the calls that proxies report. When absent, reports of traffic are refused. */
   readonly traffic?: TrafficMeters | undefined;
   /** Records every request. When present, no answer is kept, so that each request passes here. */

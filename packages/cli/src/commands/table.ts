@@ -88,6 +88,7 @@ export const commandTable: CommandTable = {
   },
   dataplane: { synopsis: 'Run Envoy without a client agent', load: () => import('./dataplane/index.ts') },
   debug: { synopsis: 'Record the state, log and profiles of an agent in an archive', load: () => import('./debug/index.ts') },
+  doctor: { synopsis: 'Check the cluster, and say how to repair it', load: () => import('./doctor/index.ts') },
   event: { synopsis: 'Send a user event to the agents', load: () => import('./event.ts') },
   'force-leave': { synopsis: 'Make a failed member count as left', load: () => import('./force-leave.ts') },
   info: { synopsis: 'Show internal figures of the agent', load: () => import('./info.ts') },

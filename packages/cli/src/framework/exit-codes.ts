@@ -5,5 +5,7 @@ export const EXIT = {
   failure: 1,
   /** `members` and `intention list` without results, errors of `intention check`, and a failed child of `lock -child-exit-code`. */
   other: 2,
+  /** `doctor` has found nothing, but could not complete a check. */
+  incomplete: 3,
   unknownCommand: 127,
 } as const;

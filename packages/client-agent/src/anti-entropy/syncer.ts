@@ -1,5 +1,5 @@
 import { type Backoff, backoffMs, messageOf } from '@lictor/base';
-import type { Clock, Random, Timer } from '@lictor/protocol';
+import { type Clock, type ErrorCode, LictorError, type Random, type Timer } from '@lictor/protocol';
 import { type SyncEffects, SyncSchedule } from './schedule.ts';
 import { isDenied, syncChanges, syncFull, type SyncDeps } from './sync.ts';
 
@@ -14,6 +14,14 @@ export interface SyncerDeps extends SyncDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly clusterSize: () => number;
+}
+
+/** How a sync has ended. */
+export interface SyncOutcome {
+  /** Undefined when it has not failed. */
+  readonly error?: ErrorCode;
+  /** The number of rows whose write ACLs have denied since the last full sync began. */
+  readonly deniedWrites: number;
 }
 
 /** Runs anti-entropy: writes each local change at once, and compares everything in intervals. */
@@ -32,10 +40,16 @@ export class Syncer {
   readonly #denied: (() => void)[] = [];
   #denialRetries = 0;
   #denialTimer: Timer | undefined;
+  #lastOutcome: SyncOutcome | undefined;
 
   constructor(deps: SyncerDeps) {
     this.#deps = { ...deps, onDenied: (markAgain) => this.#denied.push(markAgain) };
     this.#schedule = new SyncSchedule(deps.random, deps.clusterSize);
+  }
+
+  /** Undefined until the first sync has ended. */
+  get lastOutcome(): SyncOutcome | undefined {
+    return this.#lastOutcome;
   }
 
   start(): void {
@@ -117,6 +131,7 @@ export class Syncer {
     if (kind === 'full') for (const markAgain of this.#denied.splice(0)) markAgain();
     try {
       await (kind === 'full' ? syncFull(this.#deps, signal) : syncChanges(this.#deps, signal));
+      this.#lastOutcome = { deniedWrites: this.#denied.length };
       if (this.#denied.length > 0) this.#retryDenied();
       else this.#denialRetries = 0;
       const effects = this.#schedule.done(clock.monotonic(), kind === 'full' ? undefined : this.#fullAtMs);
@@ -124,6 +139,7 @@ export class Syncer {
       this.#apply(effects);
     } catch (error) {
       if (signal.aborted) return;
+      this.#lastOutcome = { error: LictorError.from(error).code, deniedWrites: this.#denied.length };
       if (isDenied(error)) this.#retryDenied();
       logger.error('failed to sync remote state', { error: messageOf(error) });
       this.#apply(this.#schedule.failed(clock.monotonic(), error));

@@ -10,5 +10,5 @@ export {
   type PoolProfile,
   WAN_PROFILE,
 } from './options.ts';
-export { GossipPool, type ReceivedQuery } from './pool.ts';
+export { GossipPool, type QueryOptions, type ReceivedQuery } from './pool.ts';
 export type { Transport, TransportHandlers, TransportTrouble } from './ports.ts';

@@ -6,6 +6,7 @@ import type { Engine } from './engine.ts';
 interface Pending {
   readonly responses: QueryResponse[];
   readonly onResponse: ((response: QueryResponse) => void) | undefined;
+  readonly onAck: ((from: string) => void) | undefined;
   /** The query ends after this many answers. */
   readonly enough: number;
   readonly done: PromiseWithResolvers<readonly QueryResponse[]>;
@@ -13,6 +14,7 @@ interface Pending {
 
 export interface AskOptions {
   readonly onResponse?: (response: QueryResponse) => void;
+  readonly onAck?: (from: string) => void;
   readonly enough?: number;
 }
 
@@ -28,7 +30,7 @@ export class PendingQueries {
   }
 
   /** @throws GossipError as `Serf.query` */
-  ask(request: SerfQuery, { onResponse, enough = Infinity }: AskOptions = {}): Promise<readonly QueryResponse[]> {
+  ask(request: SerfQuery, { onResponse, onAck, enough = Infinity }: AskOptions = {}): Promise<readonly QueryResponse[]> {
     const early: SerfEvent[] = [];
     this.#early = early;
     let id: number;
@@ -37,7 +39,7 @@ export class PendingQueries {
     } finally {
       this.#early = undefined;
     }
-    const pending: Pending = { responses: [], onResponse, enough, done: Promise.withResolvers() };
+    const pending: Pending = { responses: [], onResponse, onAck, enough, done: Promise.withResolvers() };
     this.#byId.set(id, pending);
     for (const event of early) this.handle(event);
     return pending.done.promise;
@@ -46,6 +48,7 @@ export class PendingQueries {
   handle(event: SerfEvent): void {
     if (this.#early !== undefined) return void this.#early.push(event);
     if (event.type === 'response') this.#response(event.id, event.response);
+    if (event.type === 'ack') this.#byId.get(event.id)?.onAck?.(event.from);
     if (event.type === 'query-done') this.#finish(event.id);
   }
 

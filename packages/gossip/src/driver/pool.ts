@@ -18,6 +18,13 @@ export interface ReceivedQuery {
   respond(payload: Uint8Array): void;
 }
 
+export interface QueryOptions {
+  /** Ends the query before its timeout, once this many members have answered. Default: it lasts until the timeout. */
+  readonly enough?: number;
+  /** Asks each member to acknowledge the query at once, whether or not it answers, and is called for each that does. Default: none. */
+  readonly onAck?: (from: string) => void;
+}
+
 const DEFAULT_PORT = 8301;
 const MAX_JOIN_ADDRESSES = 64;
 
@@ -156,10 +163,19 @@ export class GossipPool {
    * Asks all members, or those that are named or whose tags match. Resolves with their answers after the timeout.
    * @throws GossipError `too-large`, `overloaded`, `invalid`
    */
-  query(request: QueryRequest, onResponse?: (response: QueryResponse) => void): Promise<readonly QueryResponse[]> {
+  query(
+    request: QueryRequest,
+    onResponse?: (response: QueryResponse) => void,
+    options: QueryOptions = {},
+  ): Promise<readonly QueryResponse[]> {
     if (request.name.startsWith(INTERNAL_QUERY_PREFIX))
       throw new GossipError('invalid', `Queries cannot contain the '${INTERNAL_QUERY_PREFIX}' prefix`);
-    return this.#queries.ask(request, onResponse === undefined ? {} : { onResponse });
+    return this.#queries.ask({ ...request, wantsAck: options.onAck !== undefined }, { ...options, ...(onResponse && { onResponse }) });
+  }
+
+  /** The timeout of a query that names none, in ms. It grows with the pool. */
+  get queryTimeoutMs(): number {
+    return this.#engine.serf.queryTimeoutMs;
   }
 
   /** This member's network coordinate. */

@@ -193,6 +193,10 @@ export class Serf {
     this.#queries.close(id);
   }
 
+  get queryTimeoutMs(): number {
+    return this.#queries.timeoutMs;
+  }
+
   /** @throws GossipError `invalid` (already answered, or past the deadline), `too-large` */
   respond(token: number, payload: Uint8Array, nowMs: number): void {
     this.#run(nowMs, () => this.#queries.respond(token, payload, this.#nowMs));

@@ -8,6 +8,8 @@ export * from './config-entry.ts';
 export * from './connect-ca.ts';
 export * from './coordinate.ts';
 export * from './discovery-chain.ts';
+export type * from './doctor.ts';
+export * from './doctor-facts.ts';
 export * from './event.ts';
 export * from './edge-gateway.ts';
 export * from './gateway.ts';

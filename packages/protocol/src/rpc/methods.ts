@@ -24,6 +24,7 @@ import { boolean, bytes, guard, integer, list, object, oneOf, optional, record, 
 import { ACL_METHODS } from './acl-methods.ts';
 import { accessBelow, accessTo, checked, filtered, named, open, required } from './acl-rule.ts';
 import type { RpcContract, RpcMethod, RpcRequest } from './contract.ts';
+import { DOCTOR_METHODS } from './doctor-methods.ts';
 import { INTERNAL_METHODS } from './internal-methods.ts';
 import { byId, IDEMPOTENT, LOOKUP, type MethodRules, type MethodTable, nothing, READ, SERVER_READ, WRITE } from './method-rules.ts';
 import { PEERING_METHODS } from './peering-methods.ts';
@@ -78,6 +79,7 @@ function isTxnRequest(value: unknown): value is RpcRequest<'Txn.Apply'> {
 /** Who may call each method, what it does, and where it runs. Dispatcher, forwarding and the agents' routing all follow this table. */
 export const METHODS: MethodTable = {
   ...ACL_METHODS,
+  ...DOCTOR_METHODS,
   ...INTERNAL_METHODS,
   ...PEERING_METHODS,
 

@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream';
-import type { CaRoots, ConnectAuthorizeRequest, IssuedCert } from '@lictor/protocol';
+import type { CaRoots, ConnectAuthorizeRequest, DoctorReport, IssuedCert } from '@lictor/protocol';
 import type { ProxyReport, ProxySnapshot, ProxySnapshotRequest } from '@lictor/protocol/internal';
 import { apiPath, type HttpClient, type Parameters } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
@@ -54,6 +54,11 @@ export class AgentApi {
   /** Returns the state of the proxies that this agent configures. Consul's agents do not have this endpoint. */
   async proxies(options: QueryOptions = {}): Promise<readonly ProxyReport[]> {
     return (await this.#http.list<ProxyReport>(apiPath('agent', 'lictor', 'proxies'), options)).value;
+  }
+
+  /** Checks the agent's datacenter, as `lictor doctor` does. It takes some seconds when agents do not answer. */
+  async doctor(options: QueryOptions = {}): Promise<DoctorReport> {
+    return (await this.#http.query<DoctorReport>(apiPath('agent', 'lictor', 'doctor'), options)).value;
   }
 
   /** Returns the agent's checks by their id. */

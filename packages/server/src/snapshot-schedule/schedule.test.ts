@@ -3,6 +3,7 @@ import { silentMetrics } from '@lictor/protocol';
 import { until } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { ServerConfig } from '../config.ts';
+import { FEATURE_LEVEL_RAISE } from '../fsm/commands/feature-level.ts';
 import { readScheduleStatus } from '../fsm/commands/snapshot-schedule.ts';
 import { createTestServer } from '../testing/server.ts';
 import { findOwnFiles, nameOf, prefixOf, selectExpired } from './names.ts';
@@ -126,6 +127,13 @@ describe('the schedule of snapshots', () => {
     await attemptsReach(2);
     expect(names()).toEqual([expect.stringContaining('T000000Z'), expect.stringContaining('T000100Z')]);
     expect(status().last === null).toBe('featureLevel' in config);
+  });
+
+  it('records a snapshot later when the feature level has come after it', async () => {
+    const { server, status } = await startScheduled(5, { featureLevel: 3 });
+    await server.consensus.propose({ type: FEATURE_LEVEL_RAISE, version: 1, timeMs: 0, body: { level: 4 } });
+    await server.clock.advance(10_000);
+    await until(() => status().last !== null);
   });
 
   it('is not postponed by a record from the future', async () => {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { doneWithin, longestBackoffMs, messageOf, sleep } from '@lictor/base';
 import { formatDuration, type Timer } from '@lictor/protocol';
 import type { ScheduleStatus } from '@lictor/protocol/internal';
@@ -60,6 +61,7 @@ export class SnapshotSchedule implements LeaderTask {
       metrics.setGauge('snapshot.scheduled.age', Math.max(0, clock.now() - (last?.takenAtMs ?? sinceMs)) / 1000);
       metrics.setGauge('snapshot.scheduled.interval', this.#config.intervalMs / 1000);
       metrics.setGauge('snapshot.scheduled.failures', failures);
+      void this.#record();
       this.#reportTimer = clock.setTimer(REPORT_INTERVAL_MS, report);
     };
     report();
@@ -130,11 +132,18 @@ export class SnapshotSchedule implements LeaderTask {
     }
     if (signal.aborted) return;
     this.#own = { last, ...outcome };
-    if (!hasFeature(this.#deps.reader(), 'snapshot-schedule')) return;
+    await this.#record();
+  }
+
+  /** Replicates what only this leader knows. Each report repeats it, because a new cluster's first snapshot can precede its feature level. */
+  async #record(): Promise<void> {
+    const reader = this.#deps.reader();
+    if (this.#own === undefined || !hasFeature(reader, 'snapshot-schedule') || isDeepStrictEqual(this.#own, readScheduleStatus(reader)))
+      return;
     try {
       await this.#deps.propose(SNAPSHOT_SCHEDULE_RECORD, this.#own);
     } catch (error) {
-      logger.warn('the outcome of a scheduled snapshot was not recorded, so the next leader may repeat it', { error: messageOf(error) });
+      this.#deps.logger.warn('the outcome of a scheduled snapshot was not recorded; retrying', { error: messageOf(error) });
     }
   }
 

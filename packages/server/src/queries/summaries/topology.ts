@@ -72,7 +72,8 @@ function* findCallers(reader: StateReader, datacenter: string): Steps<ReadonlyMa
   return callers;
 }
 
-function localUpstreams({ Proxy }: ServiceRow, datacenter: string): readonly string[] {
+/** The names of a sidecar's upstreams that are services of this datacenter. */
+export function localUpstreams({ Proxy }: ServiceRow, datacenter: string): readonly string[] {
   return Proxy.Upstreams.flatMap(({ DestinationType, DestinationPeer, DestinationName, Datacenter }) =>
     DestinationType === 'prepared_query' || DestinationPeer || (Datacenter || datacenter) !== datacenter ? [] : DestinationName,
   );

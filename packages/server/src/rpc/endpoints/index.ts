@@ -25,6 +25,7 @@ import { type CaOperations, createConnectCaReads, createConnectCaWrites } from '
 import { type CoordinateSink, coordinateReads, createCoordinateWrites } from './coordinate.ts';
 import { createDatacentersAsyncReads } from './datacenters.ts';
 import { createDiscoveryChainReads } from './discovery-chain.ts';
+import { createDoctorAsyncReads, createDoctorReads, type ScheduleOperations } from './doctor.ts';
 import { createEdgeGatewayReads } from './edge-gateway.ts';
 import { createEventAsyncReads, type FireEvent } from './event.ts';
 import { healthReads } from './health.ts';
@@ -74,11 +75,14 @@ export interface EndpointServices extends AutoConfigServices, SnapshotServices, 
   readonly autopilot: AutopilotOperations;
   readonly peering: PeeringOperations | null;
   readonly traffic: TrafficOperations;
+  /** Undefined when this server has no schedule of snapshots. */
+  readonly snapshots: ScheduleOperations | undefined;
 }
 
 /** Collects the endpoints of all groups. */
 export function createEndpoints(services: EndpointServices): EndpointTable {
   const { acl, aclConfig, autopilot, consensus } = services;
+  const sliced = new SlicedReads(services.store, services.clock);
   return {
     reads: {
       'ACL.ResolveToken': resolveToken,
@@ -97,9 +101,10 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...configEntryReads,
       ...createConnectCaReads(services.connectCa),
       ...createDiscoveryChainReads(services.connectCa !== null),
+      ...createDoctorReads(sliced, services.defaultIntentionPolicy),
       ...createEdgeGatewayReads(services.ingressPlace),
       ...createIntentionReads(services.defaultIntentionPolicy),
-      ...createInternalReads(new SlicedReads(services.store, services.clock), services.ingressPlace, services.defaultIntentionPolicy),
+      ...createInternalReads(sliced, services.ingressPlace, services.defaultIntentionPolicy),
       ...createKvReads(aclConfig?.hasKeyListPolicy ?? false),
       ...operatorAutopilotReads,
       ...operatorReads,
@@ -112,6 +117,7 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
     asyncReads: {
       ...(acl && createAclReplicationAsyncReads(acl)),
       ...createDatacentersAsyncReads(services.datacenters),
+      ...createDoctorAsyncReads(services.snapshots),
       ...createEventAsyncReads(services.fireEvent),
       ...createOperatorAutopilotAsyncReads(autopilot),
       ...createOperatorKeyringAsyncReads(services.keyrings),

@@ -75,6 +75,7 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
     summary: 'Run the checks of a sidecar whose listeners have opened',
     parameters: [segment('id', 'The service ID of the sidecar.')],
   },
+  checkCluster: { route: 'GET /v1/agent/lictor/doctor', summary: "Check the agent's datacenter", answer: named('DoctorReport') },
   listProxies: {
     route: 'GET /v1/agent/lictor/proxies',
     summary: "Show the state of the agent's proxies",

@@ -105,6 +105,22 @@ export const SCHEMAS = {
     },
     hidden,
   ),
+  DoctorReport: objectOf<api.DoctorReport>({
+    Datacenter: text,
+    Node: text,
+    Checks: listOf(
+      objectOf<api.DoctorCheck>({
+        ID: text,
+        Status: enumOf('passed', 'findings', 'incomplete'),
+        Summary: text,
+        Findings: listOf(
+          objectOf<api.DoctorFinding>({ Severity: enumOf('critical', 'warning', 'info'), Subject: text, Problem: text, Remedy: text }),
+        ),
+        Omitted: integer,
+        Unchecked: texts,
+      }),
+    ),
+  }),
   ObservedTraffic: objectOf<api.ObservedTraffic>({ ...period, Edges: listOf(trafficEdge) }, hidden),
   ProxyReport: objectOf<api.ProxyReport>({
     ProxyID: text,

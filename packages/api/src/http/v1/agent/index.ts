@@ -1,5 +1,6 @@
 import { agentChecksRoutes } from './checks.ts';
 import { createAgentConnectRoutes } from './connect.ts';
+import { agentDoctorRoutes } from './doctor/index.ts';
 import { agentHealthRoutes } from './health.ts';
 import { agentHostRoutes } from './host.ts';
 import { agentLifecycleRoutes } from './lifecycle.ts';
@@ -28,6 +29,7 @@ export const createAgentRoutes = () => [
   ...agentHealthRoutes,
   ...agentChecksRoutes,
   ...createAgentConnectRoutes(),
+  ...agentDoctorRoutes,
   ...agentProxiesRoutes,
   ...proxySnapshotRoutes,
   ...agentTrafficRoutes,

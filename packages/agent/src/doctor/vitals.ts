@@ -1,0 +1,57 @@
+import type { HttpsIdentity } from '@lictor/api';
+import { type Clock, doneWithin, isObject } from '@lictor/base';
+import type { Agent } from '@lictor/client-agent';
+import { probesItsService } from '@lictor/mesh/internal';
+import { LICTOR_VERSION } from '@lictor/protocol';
+import type { AgentVitals, DiskUsage } from '@lictor/protocol/internal';
+import { OwnCertificates } from './own-certificates.ts';
+import { shared } from './shared.ts';
+
+export interface VitalsDeps {
+  readonly clock: Clock;
+  readonly httpsIdentity: HttpsIdentity | undefined;
+  readonly measureDisk: (folder: string) => Promise<DiskUsage>;
+}
+
+/** The vitals without the times, which are those of sending them. */
+export type Readings = Omit<AgentVitals, 'nowMs' | 'heldMs'>;
+type DiskReading = Pick<Readings, 'disk' | 'diskError'>;
+
+/** It leaves half of the shortest survey for the network. */
+const DISK_TIMEOUT_MS = 1000;
+
+/** Returns the function that examines this agent. Calls that overlap share one examination, so that a flood of queries costs little. */
+export function createVitalsReader(agent: Agent, { clock, httpsIdentity, measureDisk }: VitalsDeps): () => Promise<Readings> {
+  const certificates = new OwnCertificates(agent, httpsIdentity, clock);
+  // A call to a hung file system holds a thread of the pool for good, so no second one is made while it lasts.
+  const measure = shared(measureDisk);
+  const readDisk = async (folder: string | null): Promise<DiskReading> => {
+    if (folder === null) return { disk: null, diskError: '' };
+    const reading = measure(folder).then(
+      (disk) => ({ disk, diskError: '' }),
+      (error: unknown) => ({ disk: null, diskError: isObject(error) && typeof error['code'] === 'string' ? error['code'] : 'EIO' }),
+    );
+    return (await doneWithin(clock, DISK_TIMEOUT_MS, reading)) ? reading : { disk: null, diskError: 'ETIMEDOUT' };
+  };
+  return shared(async () => {
+    const { dataDir, server, snapshots } = agent.config();
+    const { error = '', deniedWrites = 0 } = agent.lastSync?.() ?? {};
+    return {
+      version: LICTOR_VERSION,
+      ...(await readDisk(dataDir)),
+      certificates: await certificates.list(),
+      syncError: error,
+      deniedWrites,
+      absentProxies: countAbsentProxies(agent),
+      snapshotIntervalMs: server ? Math.round(snapshots?.intervalMs ?? 0) : 0,
+    };
+  });
+}
+
+function countAbsentProxies({ services, checks, proxyStreams }: Agent): number {
+  const probed = new Set([...checks.list().values()].filter(probesItsService).map(({ ServiceID }) => ServiceID));
+  const unprobed = [...services.list().values()].filter(({ Kind, ID }) => Kind !== '' && !probed.has(ID));
+  if (unprobed.length === 0) return 0;
+  const connected = new Set(Array.from(proxyStreams, (report) => report().ProxyID));
+  return unprobed.filter(({ ID }) => !connected.has(ID)).length;
+}

@@ -1,0 +1,131 @@
+import { doneWithin, messageOf } from '@lictor/base';
+import type { Authorizer } from '@lictor/mesh';
+import {
+  allowAll,
+  Authorizers,
+  type Fact,
+  factOf,
+  type Facts,
+  isTokenNotFound,
+  memberFactOf,
+  readAuthorities,
+  requireAccess,
+  requireAccessBelow,
+} from '@lictor/mesh/internal';
+import { parseCertificate } from '@lictor/pki';
+import { type Consistency, formatDuration, LictorError, type RpcMethod, type RpcRequest, type RpcValue } from '@lictor/protocol';
+import type { ApiDeps } from '../../../deps.ts';
+import type { ApiRequest } from '../../../request/api-request.ts';
+import { confirmToken } from '../../../routing/authorize.ts';
+
+/** It is longer than the default `rpc_hold_timeout`, so that a call usually ends with its own, more telling error. */
+const CALL_TIMEOUT_MS = 10_000;
+
+/**
+ * Gathers what the request's token may know about this datacenter. A fact that cannot be had comes with the reason.
+ * @throws LictorError `permission-denied` for a token that does not exist
+ */
+export async function gatherFacts(request: ApiRequest, deps: ApiDeps): Promise<Facts> {
+  const { datacenter, nodeName: node } = request.config;
+  const leader = await factOf(callOnce('Status.Leader', {}, 'stale', request, deps));
+  const reads = new ServerReads(leader, request, deps);
+  const permissions = resolvePermissions(reads, request, deps);
+  const readMembers = async () => {
+    requireAccessBelow(await permissions, 'node', '', 'read');
+    return deps.membership.members(false).map(memberFactOf);
+  };
+  const readSurvey = async () => {
+    requireAccess(await permissions, 'operator', '', 'read');
+    requireAccessBelow(await permissions, 'node', '', 'read');
+    if (deps.surveyAgents === undefined) throw new Error('this agent cannot ask the others');
+    return deps.surveyAgents();
+  };
+  const [servers, members, survey, authorities, stoppedProxies, deniedUpstreams, unusedEntries, schedule] = await Promise.all([
+    factOf(reads.read('Operator.AutopilotState', {}).then(({ Servers }) => Object.values(Servers))),
+    factOf(readMembers()),
+    factOf(readSurvey()),
+    factOf(readAuthorities(reads.read('ConnectCA.Roots', {}), parseCertificate)),
+    factOf(reads.read('Doctor.StoppedProxies', {})),
+    factOf(reads.read('Doctor.DeniedUpstreams', {})),
+    factOf(reads.read('Doctor.UnusedEntries', {})),
+    factOf(reads.read('Doctor.SnapshotSchedule', {})),
+    permissions.catch((error: unknown) => (isTokenNotFound(error) ? Promise.reject(error) : undefined)),
+  ]);
+  const nowMs = deps.clock.now();
+  return {
+    datacenter,
+    node,
+    nowMs,
+    leader,
+    servers,
+    members,
+    survey,
+    authorities,
+    stoppedProxies,
+    deniedUpstreams,
+    unusedEntries,
+    schedule,
+  };
+}
+
+/** Reads from the leader, or else from any server: old facts help more than none when the cluster is broken. */
+class ServerReads {
+  readonly hasLeader: boolean;
+  readonly #hasServer: boolean;
+  readonly #request: ApiRequest;
+  readonly #deps: ApiDeps;
+
+  constructor(leader: Fact<string>, request: ApiRequest, deps: ApiDeps) {
+    this.#hasServer = 'value' in leader;
+    this.hasLeader = 'value' in leader && leader.value !== '';
+    this.#request = request;
+    this.#deps = deps;
+  }
+
+  async read<M extends RpcMethod>(method: M, body: RpcRequest<M>): Promise<RpcValue<M>> {
+    if (!this.#hasServer) throw new LictorError('unavailable', 'no server answers');
+    const call = (consistency: Consistency) => callOnce(method, body, consistency, this.#request, this.#deps);
+    try {
+      return await (this.hasLeader
+        ? call('default').catch((error: unknown) => (isDenial(error) ? Promise.reject(error) : call('stale')))
+        : call('stale'));
+    } catch (error) {
+      if (!messageOf(error).includes('unknown RPC method')) throw error;
+      throw new LictorError('rejected', 'the server that answers runs an earlier version, which lacks this check', { cause: error });
+    }
+  }
+}
+
+/** The agent resolves a new token only through the leader, so without one it asks any server. */
+async function resolvePermissions(reads: ServerReads, request: ApiRequest, deps: ApiDeps): Promise<Authorizer> {
+  const { token, config } = request;
+  if (!config.aclEnabled) return allowAll;
+  const known = reads.hasLeader
+    ? await confirmToken(token, deps).catch((error: unknown) => (isDenial(error) ? Promise.reject(error) : undefined))
+    : deps.rights?.peek(token);
+  if (known !== undefined) return known;
+  const resolved = await reads.read('ACL.ResolveToken', { datacenter: config.datacenter }).catch((error: unknown) => {
+    if (isDenial(error)) throw error;
+    throw new LictorError('unavailable', `the token cannot be resolved: ${messageOf(error)}`, { cause: error });
+  });
+  return resolved === null ? allowAll : new Authorizers({ defaultPolicy: config.aclDefaultPolicy, isLogOnly: false }).create(resolved);
+}
+
+async function callOnce<M extends RpcMethod>(
+  method: M,
+  body: RpcRequest<M>,
+  consistency: Consistency,
+  request: ApiRequest,
+  { server, clock }: ApiDeps,
+): Promise<RpcValue<M>> {
+  const timeout = new AbortController();
+  const signal = AbortSignal.any([request.signal, timeout.signal]);
+  const calling = server.call(method, body, { token: request.token, query: { consistency }, signal });
+  if (await doneWithin(clock, CALL_TIMEOUT_MS, calling)) return (await calling).value;
+  timeout.abort();
+  throw new LictorError('deadline-exceeded', `no answer within ${formatDuration(CALL_TIMEOUT_MS)}`);
+}
+
+function isDenial(error: unknown): boolean {
+  return LictorError.from(error).code === 'permission-denied';
+}

@@ -1,0 +1,92 @@
+import { type Check, countOf, type Examination, listOf, shellWord } from '../examination.ts';
+import type { Facts, ServerFact } from '../facts.ts';
+
+const RECOVER = 'If a majority is lost for good, stop the others and run `lictor operator recover`.';
+
+export const checkQuorum: Check = (facts, examination) => {
+  if ('missing' in facts.leader) {
+    const problem = `No server answers ${facts.node}: ${facts.leader.missing}.${describeGossip(facts)}`;
+    examination.add(
+      'critical',
+      'cluster',
+      problem,
+      "Start the servers. If they run, check this agent's `retry_join`, TLS files and way to their RPC port.",
+    );
+    return '';
+  }
+  const servers = examination.read(facts.servers);
+  if (facts.leader.value === '') explainNoLeader(facts, servers, examination);
+  else if (servers !== undefined) return checkMargin(servers, examination);
+  return '';
+};
+
+function explainNoLeader(facts: Facts, servers: readonly ServerFact[] | undefined, examination: Examination): void {
+  const add = (cause: string, remedy: string): void =>
+    examination.add('critical', 'cluster', `There is no leader, so writes and default reads fail.${cause}`, remedy);
+  if (servers === undefined) return add(describeGossip(facts), `Start the servers that are down. ${RECOVER}`);
+  const voters = servers.filter(isVoter);
+  if (voters.length === 0) {
+    return add(
+      ' The cluster has not formed yet.',
+      'Start and join as many servers as `bootstrap_expect` says, with the same value on each.',
+    );
+  }
+  const down = voters.filter(({ NodeStatus }) => NodeStatus !== 'alive').map(({ Name }) => Name);
+  const running = voters.length - down.length;
+  const cause = ` ${running} of ${countOf(voters.length, 'voter')} can be reached, and an election needs ${quorumOf(voters)}.`;
+  if (running < quorumOf(voters)) return add(cause, `Start ${listOf(down)}, or repair the network. ${RECOVER}`);
+  add(
+    cause,
+    'An election takes seconds. If this lasts, read the logs of the servers, and check their TLS files and the ways between their RPC ports.',
+  );
+}
+
+function checkMargin(servers: readonly ServerFact[], examination: Examination): string {
+  for (const { Name, Address, Healthy, NodeStatus } of servers) {
+    if (Healthy) continue;
+    if (NodeStatus === 'alive') {
+      const problem = 'The server is unhealthy: it lags behind the leader, or has no contact with it.';
+      examination.add(
+        'warning',
+        Name,
+        problem,
+        'Check its disk, load and network. `lictor operator autopilot state` shows how far it lags.',
+      );
+    } else {
+      const remedy = `Start it. If it does not return, run \`lictor operator raft remove-peer -address ${shellWord(Address)}\`.`;
+      examination.add('warning', Name, 'The server is down, or cannot be reached.', remedy);
+    }
+  }
+  // Whoever runs a single server has chosen to tolerate no failure.
+  if (servers.length === 1) return 'the only server leads, and cannot fail without an outage';
+  const voters = servers.filter(isVoter);
+  const healthy = voters.filter(({ Healthy }) => Healthy).length;
+  const state = `${healthy} of ${countOf(voters.length, 'voter')} ${healthy === 1 ? 'is' : 'are'} healthy`;
+  const margin = healthy - quorumOf(voters);
+  if (margin <= 0) {
+    const problem = `${state}, and the quorum is ${quorumOf(voters)}: the next failure stops all writes.`;
+    examination.add(
+      'warning',
+      'cluster',
+      problem,
+      'Repair or add servers until three or five are healthy voters. Restart none before that.',
+    );
+  }
+  return `${state}, and ${margin} can fail`;
+}
+
+/** Gossip still knows the servers when they cannot tell about themselves. */
+function describeGossip({ members }: Facts): string {
+  if ('missing' in members) return '';
+  const servers = members.value.filter(({ isServer, status }) => isServer && status !== 'left');
+  if (servers.length === 0) return ' Gossip knows no server.';
+  return ` Gossip sees ${servers.filter(({ status }) => status === 'alive').length} of ${countOf(servers.length, 'server')} alive.`;
+}
+
+function isVoter({ Status }: ServerFact): boolean {
+  return Status === 'leader' || Status === 'voter';
+}
+
+function quorumOf(voters: readonly ServerFact[]): number {
+  return Math.floor(voters.length / 2) + 1;
+}

@@ -1,0 +1,37 @@
+import type { DoctorReport } from '@lictor/protocol';
+import { checkCertificates } from './checks/certificates.ts';
+import { checkClocks } from './checks/clocks.ts';
+import { checkDisks } from './checks/disks.ts';
+import { checkEntries } from './checks/entries.ts';
+import { checkGossip } from './checks/gossip.ts';
+import { checkQuorum } from './checks/quorum.ts';
+import { checkSidecars } from './checks/sidecars.ts';
+import { checkSnapshots } from './checks/snapshots.ts';
+import { checkSync } from './checks/sync.ts';
+import { checkUpstreams } from './checks/upstreams.ts';
+import { checkVersions } from './checks/versions.ts';
+import { type Check, Examination } from './examination.ts';
+import type { Facts } from './facts.ts';
+
+/** The checks by their IDs. A fault that an early one finds is often the cause of later findings. */
+const CHECKS: Readonly<Record<string, Check>> = {
+  quorum: checkQuorum,
+  gossip: checkGossip,
+  clocks: checkClocks,
+  disks: checkDisks,
+  versions: checkVersions,
+  certificates: checkCertificates,
+  sync: checkSync,
+  sidecars: checkSidecars,
+  upstreams: checkUpstreams,
+  entries: checkEntries,
+  snapshots: checkSnapshots,
+};
+
+export function diagnose(facts: Facts): DoctorReport {
+  const Checks = Object.entries(CHECKS).map(([id, check]) => {
+    const examination = new Examination();
+    return examination.conclude(id, check(facts, examination));
+  });
+  return { Datacenter: facts.datacenter, Node: facts.node, Checks };
+}
