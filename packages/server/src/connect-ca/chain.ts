@@ -28,15 +28,15 @@ export function withCrossSigned(root: CaRootFields, crossSigned: readonly string
   return certs.length === 0 ? root : { ...root, IntermediateCerts: certs };
 }
 
-/** Whether a leaf names another key as its issuer than the one that signs for this root. Certificates without key ids cannot be told apart. */
-export function hasOtherIssuer({ authorityKeyId }: ParsedCertificate, { SigningKeyID }: CaRootFields): boolean {
-  return authorityKeyId !== undefined && SigningKeyID !== '' && colonHex(authorityKeyId) !== SigningKeyID;
+/** Whether a leaf names another key than this one as its issuer. Certificates without key ids cannot be told apart. */
+export function hasOtherIssuer({ authorityKeyId }: ParsedCertificate, keyId: string): boolean {
+  return authorityKeyId !== undefined && keyId !== '' && colonHex(authorityKeyId) !== keyId;
 }
 
 function isCopyOf(root: CaRootFields, pem: string): boolean {
   return parseCertificate(pem).spki.equals(parseCertificate(root.RootCert).spki);
 }
 
-function keyIdOf({ subjectKeyId }: ParsedCertificate): string {
+export function keyIdOf({ subjectKeyId }: ParsedCertificate): string {
   return colonHex(subjectKeyId ?? Buffer.alloc(0));
 }

@@ -14,7 +14,7 @@ import { type IssuedCert, LictorError } from '@lictor/protocol';
 import { CA_LEAF_ISSUED } from '../fsm/commands/connect-ca.ts';
 import type { ActiveCa } from './activation.ts';
 import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
-import { hasOtherIssuer, withSigningCert } from './chain.ts';
+import { hasOtherIssuer, keyIdOf, withSigningCert } from './chain.ts';
 import { keepRootUntil } from './pruning.ts';
 import { rfc3339, withNewline } from './roots.ts';
 import type { Authorizer } from '@lictor/mesh';
@@ -62,9 +62,9 @@ export async function issueLeaf(ca: ActiveCa, csr: CertificateRequest, id: Spiff
 
 /** A provider may sign with a new intermediate before the root's row has it: during a renewal, and after one that could not be stored. */
 async function intermediatesOf(leaf: ParsedCertificate, { root, provider }: ActiveCa): Promise<readonly string[]> {
-  if (!hasOtherIssuer(leaf, root)) return root.IntermediateCerts ?? [];
-  const current = withSigningCert(root, await provider.activeLeafSigningCert());
-  if (!hasOtherIssuer(leaf, current)) return current.IntermediateCerts ?? [];
+  if (!hasOtherIssuer(leaf, root.SigningKeyID)) return root.IntermediateCerts ?? [];
+  const signingPem = await provider.activeLeafSigningCert();
+  if (!hasOtherIssuer(leaf, keyIdOf(parseCertificate(signingPem)))) return withSigningCert(root, signingPem).IntermediateCerts ?? [];
   throw new LictorError('unavailable', 'the CA provider has signed with another key than that of its signing certificate');
 }
 

@@ -5,6 +5,7 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { CA_KEEP_ROOT, CA_SET_ROOTS } from '../fsm/commands/connect-ca.ts';
 import { caCountersTable } from '../state/tables/connect-ca.ts';
 import { signingIntermediateOf } from './chain.ts';
+import { storeRoots } from './roots.ts';
 import { caRequest, useTestCa } from './testing/harness.ts';
 import { IntermediateProvider, IntermediateStore } from './testing/intermediate-provider.ts';
 
@@ -19,7 +20,7 @@ describe('an intermediate', () => {
   let store: IntermediateStore;
   const signingKeyId = (): string => mesh.harness.activeRoot().SigningKeyID;
   // Keys are generated on other threads, which the fake clock does not control.
-  const replaced = (old: string): Promise<void> => vi.waitFor(() => expect(signingKeyId()).not.toBe(old));
+  const replaced = async (old: string): Promise<void> => await expect.poll(signingKeyId).not.toBe(old);
   const lead = async (): Promise<void> => {
     mesh.ca.stop();
     mesh.ca = mesh.harness.createCa(
@@ -69,7 +70,7 @@ describe('an intermediate', () => {
     const old = signingKeyId();
     mesh.harness.failing.add(CA_SET_ROOTS);
     await mesh.harness.clock.advance(10 * HOUR_MS);
-    await vi.waitFor(() => expect(messages()).toContain('failed to renew or prune the certificates of the CA'));
+    await expect.poll(messages).toContain('failed to renew or prune the certificates of the CA');
     const chain = await mesh.leafFor('web');
     expect([signingKeyId(), mesh.isTrusted(chain)]).toEqual([old, true]);
     mesh.harness.failing.clear();
@@ -121,6 +122,16 @@ describe('a root that an outside CA has signed', () => {
       expect(splitPemBundle(mesh.harness.activeRoot().RootCert).slice(1)).toEqual(splitPemBundle(rootPem));
       expect([mesh.harness.roots().length, mesh.isTrusted(await mesh.leafFor('web'))]).toEqual([1, true]);
     }
+  });
+});
+
+describe('a root whose stored SigningKeyID is not that of its certificate', () => {
+  it('still signs', async () => {
+    await mesh.ca.start();
+    mesh.ca.stop();
+    await storeRoots([{ ...mesh.harness.activeRoot(), SigningKeyID: '00:01' }], mesh.harness.deps);
+    await mesh.ca.start();
+    expect(mesh.isTrusted(await mesh.leafFor('web'))).toBe(true);
   });
 });
 
