@@ -14,6 +14,7 @@ export interface AutoConfigAuthorization {
   readonly claimAssertions: readonly string[];
 }
 
+const MAX_JWT_LENGTH = 64 * 1024;
 const KEY = 'auto_config.authorization.static';
 
 /** Decides whether an intro token entitles its bearer to a node's name. */
@@ -44,6 +45,7 @@ export class IntroTokenAuthorizer {
         'Invalid request field: node must be 1 to 128 letters, digits, dots, dashes or underscores',
       );
     }
+    if (jwt.length > MAX_JWT_LENGTH) throw denied(`the JWT is longer than ${MAX_JWT_LENGTH} characters`);
     const verifier = await this.#verifier();
     const { fields } = await verifier.verify(jwt.trim(), signal).catch((thrown: unknown) => {
       throw denied(`Failed JWT authorization: ${LictorError.from(thrown).message}`);

@@ -107,6 +107,7 @@ describe('a request gets nothing and writes nothing', () => {
     ['with an expired JWT', { jwt: signer.sign({ ...CLAIMS, exp: NOW_SECONDS - 120 }) }, 'token is expired'],
     ['with a JWT for another audience', { jwt: signer.sign({ ...CLAIMS, aud: 'other' }) }, 'aud claim does not match'],
     ['with a JWT of another key', { jwt: new JwtSigner().sign(CLAIMS) }, 'Failed JWT authorization'],
+    ['with an oversized JWT', { jwt: 'x'.repeat(65_537) }, 'the JWT is longer than'],
     ['for another datacenter', { datacenter: 'dc2' }, 'mismatched datacenter'],
     ["for another node's certificate", { csr: csrFor('agent/client/dc/dc1/id/web-2') }, 'is not for the node web-1'],
     ["for a service's certificate", { csr: csrFor('ns/default/dc/dc1/svc/web-1') }, 'must be an agent ID'],
