@@ -150,6 +150,18 @@ export { MSGPACK_OPTIONS } from './encoding/msgpack-options.ts';
 export { decodeInputText, decodeText, TextEncodingError } from './encoding/text.ts';
 export { ENVOY_VERSIONS, envoyVersionWarning } from './envoy-versions.ts';
 export { assert } from './errors.ts';
+export {
+  EXEC_EVENT,
+  EXEC_KEYS,
+  type ExecEvent,
+  type ExecJob,
+  type ExecReport,
+  execEvent,
+  execFolder,
+  execJob,
+  parseExecKey,
+} from './remote-exec.ts';
+export { NO_RESOURCE_API } from './resource-api.ts';
 export { hostOfMember, isServerMember, portOfMember } from './member.ts';
 export {
   type AclRule,
@@ -189,5 +201,6 @@ export {
   type WriteMethod,
   type WriteReply,
 } from './rpc/index.ts';
+export type { ConfigEntryHash, ConfigEntryId, ConfigReplicationStatus } from './rpc/federation-contract.ts';
 export { locateFaults, withHint } from './schema/locate-faults.ts';
 export { foldName, isSameName } from './service-name.ts';

@@ -52,6 +52,7 @@ import type { AllowedUpstream } from '../api/sidecar-snapshot.ts';
 import type { AclContract } from './acl-contract.ts';
 import type { AutoConfigContract } from './auto-config-contract.ts';
 import type { DoctorContract } from './doctor-contract.ts';
+import type { FederationContract } from './federation-contract.ts';
 import type { InternalContract } from './internal-contract.ts';
 import type { PeeringContract } from './peering-contract.ts';
 import type { CallOptions } from './query.ts';
@@ -125,7 +126,7 @@ export interface IntentionCheckReply {
  * return the applied index. In-process servers, connections to other servers and test doubles implement `ServerRpc` with them. `METHODS` says
  * who may call each method, and where it runs.
  */
-export interface RpcContract extends AclContract, AutoConfigContract, DoctorContract, InternalContract, PeeringContract {
+export interface RpcContract extends AclContract, AutoConfigContract, DoctorContract, FederationContract, InternalContract, PeeringContract {
   // catalog
   'Catalog.Register': Write<RegisterRequest, void>;
   'Catalog.Deregister': Write<DeregisterRequest, void>;

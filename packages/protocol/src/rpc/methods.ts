@@ -25,6 +25,7 @@ import { ACL_METHODS } from './acl-methods.ts';
 import { accessBelow, accessTo, checked, filtered, named, open, required } from './acl-rule.ts';
 import type { RpcContract, RpcMethod, RpcRequest } from './contract.ts';
 import { DOCTOR_METHODS } from './doctor-methods.ts';
+import { FEDERATION_METHODS } from './federation-methods.ts';
 import { INTERNAL_METHODS } from './internal-methods.ts';
 import { byId, IDEMPOTENT, LOOKUP, type MethodRules, type MethodTable, nothing, READ, SERVER_READ, WRITE } from './method-rules.ts';
 import { PEERING_METHODS } from './peering-methods.ts';
@@ -80,6 +81,7 @@ function isTxnRequest(value: unknown): value is RpcRequest<'Txn.Apply'> {
 export const METHODS: MethodTable = {
   ...ACL_METHODS,
   ...DOCTOR_METHODS,
+  ...FEDERATION_METHODS,
   ...INTERNAL_METHODS,
   ...PEERING_METHODS,
 
