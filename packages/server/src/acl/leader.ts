@@ -2,10 +2,11 @@ import type { AclReplicationStatus, CallOptions, RpcRequest, RpcValue } from '@l
 import type { WriteMethod, WriteReply } from '@lictor/protocol/internal';
 import { type LeaderTask, RetriedTask } from '../consensus/leader-task.ts';
 import { hasFeature } from '../fsm/features.ts';
+import { NO_PROGRESS, ReplicationLoop, type ReplicatorDeps } from '../replication/loop.ts';
 import type { StateStore } from '../state/store.ts';
 import { writeBuiltIns } from './built-ins.ts';
 import type { ServerAclConfig } from './config.ts';
-import { AclReplicator, NO_REPLICATION, type ReplicatorDeps } from './replication/replicator.ts';
+import { AclReplicator, aclReplicationStatus } from './replication/replicator.ts';
 import { TokenReaper } from './token-reaper.ts';
 
 export interface AclLeaderDeps extends ReplicatorDeps {
@@ -20,7 +21,7 @@ export class AclLeader implements LeaderTask {
   readonly config: ServerAclConfig;
   readonly isPrimary: boolean;
   readonly #deps: AclLeaderDeps;
-  readonly #replicator: AclReplicator | undefined;
+  readonly #replicator: ReplicationLoop | undefined;
   readonly #tasks: readonly LeaderTask[];
   #awaitsFeature = false;
   #initializing: Promise<void> | undefined;
@@ -29,7 +30,7 @@ export class AclLeader implements LeaderTask {
     this.config = config;
     this.isPrimary = config.primaryDatacenter === datacenter;
     this.#deps = deps;
-    this.#replicator = this.isPrimary ? undefined : new AclReplicator(config, deps);
+    this.#replicator = this.isPrimary ? undefined : new ReplicationLoop(new AclReplicator(config, deps), deps);
     this.#tasks = [
       this.#replicator ?? new RetriedTask('initializing ACLs', () => this.initialize(), deps),
       new TokenReaper(this.isPrimary ? 'all' : 'local', deps),
@@ -46,7 +47,7 @@ export class AclLeader implements LeaderTask {
   }
 
   get replicationStatus(): AclReplicationStatus {
-    return this.#replicator?.status ?? NO_REPLICATION;
+    return aclReplicationStatus(this.isPrimary ? undefined : this.config, this.#replicator?.progress ?? NO_PROGRESS);
   }
 
   start(): Promise<void> {

@@ -1,6 +1,7 @@
 import type { SliceQueue } from '@lictor/base/system';
 import type { AclLink, AclPolicy, AclReplicaHashes, AclReplicaKind, AclRole, AclToken } from '@lictor/protocol';
 import type { ReplicatedChange } from '../../fsm/commands/acl-replication.ts';
+import { fetchRows, inBatches, readBatch } from '../../replication/batches.ts';
 import { aclPoliciesTable, aclRolesTable, aclTokensTable } from '../../state/tables/acl.ts';
 import { rowKey } from '../../state/tables/keys.ts';
 import type { StateReader } from '../../state/types.ts';
@@ -10,10 +11,6 @@ type Hashes = Readonly<Record<AclReplicaKind, Map<string, string>>>;
 
 /** Calls `ACL.ReplicaRead` of the primary datacenter. */
 export type FetchReplicas = (kind: AclReplicaKind, ids: readonly string[]) => Promise<readonly (Replica | null)[]>;
-
-/** A reply of the primary and a log entry of a secondary each hold one batch, which ends with the row that reaches one of these limits. */
-const BATCH_ROWS = 128;
-const BATCH_BYTES = 256 * 1024;
 
 /** The hashes of all policies and roles, and of the global tokens when they are asked for. */
 export function listReplicas(reader: StateReader, hasTokens: boolean): AclReplicaHashes {
@@ -27,15 +24,7 @@ export function listReplicas(reader: StateReader, hasTokens: boolean): AclReplic
 
 /** Returns the stored rows for as many of the IDs as fit into one batch, with null for rows that have been deleted. */
 export function readReplicas(reader: StateReader, kind: AclReplicaKind, ids: readonly string[]): (Replica | null)[] {
-  const rows: (Replica | null)[] = [];
-  let bytes = 0;
-  for (const id of ids.slice(0, BATCH_ROWS)) {
-    const row = readReplica(reader, kind, rowKey(id)) ?? null;
-    rows.push(row);
-    bytes += sizeOf(row);
-    if (bytes >= BATCH_BYTES) break;
-  }
-  return rows;
+  return readBatch(ids, (id) => readReplica(reader, kind, rowKey(id)));
 }
 
 /**
@@ -64,15 +53,10 @@ function* deletions(kind: AclReplicaKind, have: Hashes, want: Hashes): Generator
 async function* writes(have: Hashes, want: Hashes, readRows: FetchReplicas): AsyncGenerator<ReplicatedChange> {
   for (const kind of ['policy', 'role', 'token'] as const) {
     const ids = [...want[kind].keys()].filter((id) => have[kind].get(id) !== want[kind].get(id));
-    while (ids.length > 0) {
-      const rows = await readRows(kind, ids.slice(0, BATCH_ROWS));
-      if (rows.length === 0) throw new Error('the primary datacenter answered without rows');
-      for (const [position, id] of ids.splice(0, rows.length).entries()) {
-        const row = rows[position];
-        if (!row || isPremature(row, row.Hash === want[kind].get(id), have, want)) continue;
-        have[kind].set(id, row.Hash);
-        yield { [kind]: row };
-      }
+    for await (const [id, row] of fetchRows(ids, (batch) => readRows(kind, batch))) {
+      if (isPremature(row, row.Hash === want[kind].get(id), have, want)) continue;
+      have[kind].set(id, row.Hash);
+      yield { [kind]: row };
     }
   }
 }
@@ -88,23 +72,6 @@ function isPremature(row: Replica, isAsListed: boolean, have: Hashes, want: Hash
   return ('Policies' in row && lacks('policy', row.Policies)) || ('Roles' in row && lacks('role', row.Roles));
 }
 
-async function* inBatches(
-  ...sources: (Iterable<ReplicatedChange> | AsyncIterable<ReplicatedChange>)[]
-): AsyncGenerator<ReplicatedChange[]> {
-  const batch: ReplicatedChange[] = [];
-  let bytes = 0;
-  for (const source of sources) {
-    for await (const change of source) {
-      batch.push(change);
-      bytes += sizeOf(change);
-      if (batch.length < BATCH_ROWS && bytes < BATCH_BYTES) continue;
-      yield batch.splice(0);
-      bytes = 0;
-    }
-  }
-  if (batch.length > 0) yield batch;
-}
-
 function readReplica(reader: StateReader, kind: AclReplicaKind, key: string): Replica | undefined {
   if (kind === 'policy') return reader.get(aclPoliciesTable, key);
   if (kind === 'role') return reader.get(aclRolesTable, key);
@@ -116,8 +83,4 @@ function readReplica(reader: StateReader, kind: AclReplicaKind, key: string): Re
 async function toMaps({ policy, role, token }: AclReplicaHashes, slices: SliceQueue): Promise<Hashes> {
   await slices.turn();
   return { policy: new Map(policy), role: new Map(role), token: new Map(token) };
-}
-
-function sizeOf(value: object | null): number {
-  return Buffer.byteLength(JSON.stringify(value));
 }

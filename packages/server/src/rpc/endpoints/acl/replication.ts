@@ -1,13 +1,12 @@
 import type { AclLeader } from '../../../acl/leader.ts';
 import { listReplicas, readReplicas } from '../../../acl/replication/changes.ts';
-import { rejected } from '../../../acl/rows.ts';
+import { requireReachedIndex } from '../../../replication/batches.ts';
 import type { AsyncReadEndpoints, ReadEndpoints } from '../../types.ts';
 
 /** The reads by which secondary datacenters replicate ACLs from the primary. */
 export const aclReplicationReads = {
   'ACL.ReplicaList': (reader, { hasTokens, knownIndex }) => {
-    // The query would otherwise wait for an index that a rebuilt primary may not reach for a long time.
-    if (knownIndex > reader.appliedIndex) throw rejected('the index of the primary datacenter went backwards');
+    requireReachedIndex(reader, knownIndex);
     return listReplicas(reader, hasTokens);
   },
   'ACL.ReplicaRead': (reader, { kind, ids }) => readReplicas(reader, kind, ids),
