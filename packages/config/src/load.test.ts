@@ -343,7 +343,6 @@ describe('deprecated, Enterprise and inert options', () => {
     expect(loadTexts({}).warnings).toEqual([]);
     const unchanged = 'protocol = 2 disable_remote_exec = true primary_gateways = [] telemetry { dogstatsd_addr = "" }';
     expect(loadTexts({ '/a.hcl': unchanged }).warnings).toEqual([]);
-    expect(loadTexts({ '/a.hcl': 'disable_remote_exec = false' }).warnings).toHaveLength(1);
   });
 
   it('get a warning with the reason when they are ignored for good', () => {

@@ -199,6 +199,8 @@ export interface RuntimeConfig extends FirstReleaseSettings {
   readonly enableScriptChecks: boolean;
   /** Whether configuration files may define script checks. `enableScriptChecks` implies it. Default: false. */
   readonly enableLocalScriptChecks: boolean;
+  /** Whether the agent runs the jobs of `exec`, which is the opposite of `disable_remote_exec`. Default: false. */
+  readonly enableRemoteExec?: boolean;
   /** Checks over TLS use the certificate of `internalRpcTls` and trust its CA. */
   readonly enableAgentTlsForChecks: boolean;
   /** Whether the debugging endpoints are served. Default: false. */
@@ -321,6 +323,8 @@ export interface ServerSettings {
   readonly caConfig: CaConfigurationRequest | null;
   readonly defaultIntentionPolicy: 'allow' | 'deny';
   readonly bootstrapConfigEntries: readonly Readonly<Record<string, unknown>>[];
+  /** The datacenter whose config entries this one copies. Default: none. */
+  readonly configEntrySource?: string;
   readonly coordinatePeriodMs: number;
   readonly requestLimits?: RequestLimits;
 }

@@ -43,6 +43,7 @@ export const DEFAULT_SERVER_CONFIG: ServerConfig = {
   caConfig: null,
   defaultIntentionPolicy: 'allow',
   bootstrapConfigEntries: [],
+  configEntrySource: '',
   sessionTtlMinMs: 10_000,
   coordinatePeriodMs: 5000,
   tombstoneTtlMs: 15 * 60_000,

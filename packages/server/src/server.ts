@@ -161,6 +161,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
   const { dispatcher, forwarder, forServers, forAgents, limiter, validate } = createCalls(config, {
     ...ports,
     ...leader,
+    server,
     store,
     consensus,
     remote: cluster.remote,

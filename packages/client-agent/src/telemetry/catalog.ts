@@ -151,6 +151,8 @@ const SERVER_METRICS = [
     'leader.replication.acl-roles.status',
     'leader.replication.acl-tokens.index',
     'leader.replication.acl-tokens.status',
+    'leader.replication.config-entries.index',
+    'leader.replication.config-entries.status',
     'raft.leader.oldestLogAge',
   ]),
   ...metrics('level', [

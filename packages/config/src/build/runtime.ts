@@ -113,6 +113,7 @@ function buildChecks(raw: RawReader) {
     checkRefuseLinkLocal: raw.boolean('check_refuse_link_local'),
     enableAgentTlsForChecks: raw.boolean('enable_agent_tls_for_checks'),
     enableScriptChecks: raw.boolean('enable_script_checks'),
+    enableRemoteExec: !raw.boolean('disable_remote_exec'),
     enableLocalScriptChecks: raw.boolean('enable_local_script_checks') || raw.boolean('enable_script_checks'),
     enableCentralServiceConfig: raw.boolean('enable_central_service_config'),
   };

@@ -18,7 +18,7 @@ export type CommonSettings = Omit<RuntimeConfig, 'serverSettings' | keyof FirstR
 
 /** Builds the settings that only a server has. `config` has those that all agents have. @throws ConfigError */
 export function buildServerSettings(raw: RawReader, origins: Origins, config: CommonSettings): ServerSettings {
-  const { devMode, advertiseAddress, bindAddress, ports, limits } = config;
+  const { devMode, advertiseAddress, bindAddress, ports, limits, datacenter, primaryDatacenter } = config;
   return {
     rpcAddress: joinHostPort(advertiseAddress, ports.server),
     grpcPort: Math.max(0, ports.grpc),
@@ -50,6 +50,7 @@ export function buildServerSettings(raw: RawReader, origins: Origins, config: Co
     caConfig: buildCaConfig(config.connect),
     defaultIntentionPolicy: config.defaultIntentionPolicy || enforcedDefaultPolicy(config),
     bootstrapConfigEntries: readBootstrapEntries(raw, origins),
+    ...(raw.boolean('config_entries.replicate') && primaryDatacenter !== datacenter && { configEntrySource: primaryDatacenter }),
     coordinatePeriodMs: devMode ? DEV_COORDINATE_PERIOD_MS : COORDINATE_PERIOD_MS,
     requestLimits: readRequestLimits(raw),
   };

@@ -8,7 +8,7 @@ describe('an agent of a secondary datacenter', () => {
   it('says what is not shared, what follows from that, and the way across', () => {
     expect(warningsOf('datacenter = "dc2"')).toEqual([
       'primary_datacenter is "dc1". Shared with dc2: nothing, because ACLs are off. ' +
-        "Not shared, unlike in Consul: the mesh's CA, intentions and all other config entries. " +
+        "Not shared, unlike in Consul: the mesh's CA, intentions and, without config_entries.replicate on the servers, all other config entries. " +
         'So dc2 allows calls that dc1 denies, unless its own intentions or its default policy deny them too. ' +
         'To connect the services of both datacenters, use cluster peering (lictor peering generate-token).',
     ]);
@@ -22,7 +22,23 @@ describe('an agent of a secondary datacenter', () => {
     expect(warningsOf(`datacenter = "dc2" ${hcl}`)).toEqual([expect.stringContaining(`Shared with dc2: ${shared}. Not shared`)]);
   });
 
+  it('says that intentions stay local when config entries are replicated', () => {
+    expect(warningsOf('datacenter = "dc2" server = true config_entries { replicate = true }')).toEqual([
+      expect.stringContaining("Shared with dc2: config entries. Not shared, unlike in Consul: the mesh's CA and intentions. So"),
+    ]);
+  });
+
   it('differs from one of the primary, which says nothing', () => {
     expect(warningsOf('datacenter = "DC1"')).toEqual([]);
+  });
+});
+
+describe('disable_remote_exec = false', () => {
+  it.each([
+    ['', 1],
+    ['acl { enabled = true }', 1],
+    ['acl { enabled = true default_policy = "deny" }', 0],
+  ])('with "%s" gives %i warnings that everybody can run commands', (hcl, count) => {
+    expect(warningsOf(`disable_remote_exec = false ${hcl}`).filter((each) => each.includes('can run commands'))).toHaveLength(count);
   });
 });

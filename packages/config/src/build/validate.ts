@@ -5,7 +5,7 @@ import type { RuntimeConfig } from '../runtime-config.ts';
 import { ConfigError } from '../config-error.ts';
 import { type ConfigFiles, ConfigFileError } from '../files.ts';
 import type { Origins, RawReader } from '../source/index.ts';
-import { validateAcl } from './acl.ts';
+import { enforcedDefaultPolicy, validateAcl } from './acl.ts';
 import { validateAutoConfig } from './auto-config.ts';
 import { validateAutoEncrypt } from './auto-encrypt.ts';
 import { validateDefinitions } from './definitions.ts';
@@ -26,6 +26,8 @@ const MAX_META_VALUE = 512;
 const MIN_REJOIN_AGE_MS = 6 * 3_600_000;
 const SCRIPTS_WARNING =
   'enable_script_checks without ACLs and without allow_write_http_from: any program that reaches the HTTP API can run commands on this machine. Use enable_local_script_checks, which runs only the scripts of configuration files.';
+const EXEC_WARNING =
+  'disable_remote_exec = false without ACLs that deny by default: any program that reaches the HTTP API of any agent can run commands on this machine.';
 
 export interface Validation {
   readonly raw: RawReader;
@@ -55,6 +57,7 @@ export function validateRuntime(config: RuntimeConfig, { raw, origins, files, ca
   if (config.enableScriptChecks && (!config.aclEnabled || config.aclOptions.isLogOnly) && config.http.allowWriteFrom.length === 0)
     warnings.push(SCRIPTS_WARNING);
   if (config.snapshots !== undefined && !config.server) warnings.push('snapshots has no effect on a client agent: only servers take them');
+  if (config.enableRemoteExec === true && enforcedDefaultPolicy(config) !== 'deny') warnings.push(EXEC_WARNING);
   if (config.clientAddresses.length === 0) {
     warnings.push('client_addr is empty: nothing listens for DNS, HTTP, HTTPS and gRPC');
   }
@@ -276,9 +279,14 @@ function checkDataDir({ dataDir }: RuntimeConfig, files: Pick<ConfigFiles, 'isDi
 function warnOfSecondary(config: RuntimeConfig): readonly string[] {
   const { datacenter, primaryDatacenter: primary } = config;
   if (primary === datacenter) return [];
+  const isReplicating = config.serverSettings.configEntrySource !== undefined;
+  const shared = isReplicating ? `config entries${config.aclEnabled ? `, and ${describeShared(config)}` : ''}` : describeShared(config);
+  const local = isReplicating
+    ? ' and intentions'
+    : ', intentions and, without config_entries.replicate on the servers, all other config entries';
   return [
-    `primary_datacenter is "${primary}". Shared with ${datacenter}: ${describeShared(config)}. ` +
-      `Not shared, unlike in Consul: the mesh's CA, intentions and all other config entries. ` +
+    `primary_datacenter is "${primary}". Shared with ${datacenter}: ${shared}. ` +
+      `Not shared, unlike in Consul: the mesh's CA${local}. ` +
       `So ${datacenter} allows calls that ${primary} denies, unless its own intentions or its default policy deny them too. ` +
       'To connect the services of both datacenters, use cluster peering (lictor peering generate-token).',
   ];

@@ -14,7 +14,7 @@ export const agentOptions = [
   option(
     'primary_datacenter',
     'string',
-    'Set the datacenter that manages ACLs. Its CA, intentions and config entries are not shared. Default: this datacenter.',
+    'Set the datacenter that manages ACLs. Its CA and intentions are not shared, and its other config entries only with `config_entries.replicate`. Default: this datacenter.',
   ),
   option('data_dir', 'string', 'Store data that must survive a restart in this directory. Required unless -dev is set.', {
     flag: 'data-dir',
@@ -58,10 +58,7 @@ export const agentOptions = [
     dev: true,
     ...ignoredBecause('the agent never checks for updates'),
   }),
-  option('disable_remote_exec', 'bool', 'Refuse `exec` from other nodes. This version always refuses it.', {
-    default: true,
-    status: 'inert',
-  }),
+  option('disable_remote_exec', 'bool', 'Ignore the jobs of [`exec`](exec.md).', { default: true }),
   option(
     'version',
     'string',

@@ -6,6 +6,7 @@ import { autoConfigOptions } from './auto-config.ts';
 import { clusterOptions } from './cluster.ts';
 import { listenerOptions } from './listeners.ts';
 import { nodeProxyOptions } from './node-proxy.ts';
+import { replicationOptions } from './replication.ts';
 import { serviceOptions } from './services.ts';
 import { snapshotOptions } from './snapshots.ts';
 import { syslogOptions } from './syslog.ts';
@@ -27,6 +28,7 @@ export const RELEASED_OPTIONS = [
 export const ALL_OPTIONS = [
   ...RELEASED_OPTIONS,
   ...nodeProxyOptions,
+  ...replicationOptions,
   ...snapshotOptions,
   ...caProviderOptions,
   ...autoConfigOptions,

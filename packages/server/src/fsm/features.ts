@@ -36,6 +36,8 @@ const FEATURES = {
   'snapshot-schedule': 4,
   /** A restored state may come from Consul, and then says whether its ACL system was bootstrapped. */
   'consul-archives': 4,
+  /** One command can write and delete the config entries that come from the primary datacenter. */
+  'config-entry-replication': 4,
 } as const;
 
 /** The highest feature level that this version knows. The first release knows none and has level 0. */

@@ -4,10 +4,13 @@ import { CONFIG_ENTRY_APPLY, type ConfigEntryApplyBody } from '../fsm/commands/c
 import { currentNameRule } from '../fsm/config-entries/name-rule.ts';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { requireFeaturesOf } from '../queries/audit-mode.ts';
+import { isReplicatedKind } from '../replication/config-entries/entries.ts';
 import type { StateReader } from '../state/types.ts';
 
 export interface BootstrapDeps {
   readonly logger: Logger;
+  /** Whether the entries of the replicated kinds come from the primary datacenter, which skips them here. Default: false. */
+  readonly isReplicating?: boolean;
   reader(): StateReader;
   propose(type: string, body: unknown): Promise<unknown>;
 }
@@ -19,6 +22,7 @@ export interface BootstrapDeps {
  */
 export async function bootstrapConfigEntries(entries: readonly Readonly<Record<string, unknown>>[], deps: BootstrapDeps): Promise<void> {
   for (const entry of entries.map(parseBootstrapEntry)) {
+    if (deps.isReplicating === true && isReplicatedKind(entry.Kind)) continue;
     const reader = deps.reader();
     if (readConfigEntry(reader, entry.Kind, entry.Name) !== undefined) continue;
     requireFeaturesOf(entry, reader);

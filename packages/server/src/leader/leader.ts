@@ -27,6 +27,7 @@ import type { DialPeer } from '../peering/context.ts';
 import { PeeringManager } from '../peering/manager.ts';
 import { SnapshotSchedule } from '../snapshot-schedule/schedule.ts';
 import type { SnapshotPlan } from '../snapshot-schedule/types.ts';
+import { type ConfigReplication, createConfigReplication } from '../replication/config-entries/replicator.ts';
 import type { StateStore } from '../state/store.ts';
 import { bootstrapConfigEntries } from './bootstrap-config-entries.ts';
 import { CoordinateBatch } from './coordinate-batch.ts';
@@ -66,6 +67,8 @@ export interface LeaderConfig extends IngressPlace {
    * Default: none.
    */
   readonly bootstrapConfigEntries: readonly Readonly<Record<string, unknown>>[];
+  /** The datacenter whose config entries this one copies (`config_entries.replicate`). Default: empty, for none. */
+  readonly configEntrySource?: string;
   /** The time in ms for which the leader collects updates of network coordinates before it writes them. Default: 5,000. */
   readonly coordinatePeriodMs: number;
   /** The time in ms for which a removed row leaves a tombstone, by which blocking queries see the removal. Default: 15 minutes. */
@@ -107,6 +110,8 @@ export interface Leader extends LeaderTasks {
   readonly connectCa: ConnectCa | null;
   /** Undefined while ACLs are disabled. */
   readonly acl: AclLeader | undefined;
+  /** Undefined unless this datacenter copies the config entries of the primary. */
+  readonly configReplication: ConfigReplication | undefined;
   /** Null when peering is disabled. */
   readonly peering: PeeringManager | null;
   /** Undefined when this server has no schedule. */
@@ -157,6 +162,10 @@ export function createLeader(
       { ...snapshotPlan, datacenter, nodeName },
       { ...taskDeps, logger: deps.logger.named('snapshots'), clusterId, createBackup: () => createBackup(store, consensus, clock) },
     );
+  const { configEntrySource = '' } = config;
+  const configReplication =
+    configEntrySource === '' ? undefined : createConfigReplication(configEntrySource, { ...deps, ...taskDeps, datacenter });
+  const bootstrapDeps = { ...taskDeps, isReplicating: configReplication !== undefined };
   const tasks = [
     // The feature level comes first, because the commands of the other tasks depend on it.
     featureLevel,
@@ -165,7 +174,8 @@ export function createLeader(
     new TombstoneGc(tombstones, { ...deps, logger }),
     coordinates,
     new MemberReconciler(config.nodeId, { ...taskDeps, pool }),
-    new RetriedTask('bootstrapping config entries', () => bootstrapConfigEntries(config.bootstrapConfigEntries, taskDeps), taskDeps),
+    new RetriedTask('bootstrapping config entries', () => bootstrapConfigEntries(config.bootstrapConfigEntries, bootstrapDeps), taskDeps),
+    ...(configReplication === undefined ? [] : [configReplication.loop]),
     new GatewayController({ ...taskDeps, store }),
     autopilot,
     ...(connectCa === null ? [] : [connectCa]),
@@ -180,6 +190,7 @@ export function createLeader(
     autopilot,
     connectCa,
     acl,
+    configReplication,
     peering,
     snapshots,
   };

@@ -4,7 +4,7 @@ import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import type { ServerAclConfig } from '../acl/config.ts';
 import { GrpcNetwork } from '../cluster/grpc-network.ts';
 import type { ClusterNetwork } from '../cluster/network.ts';
-import { createServerConfig } from '../config.ts';
+import { createServerConfig, type ServerConfigOverrides } from '../config.ts';
 import { singleDatacenterDirectory } from '../forward/datacenters.ts';
 import type { RemoteCalls } from '../forward/forwarder.ts';
 import { createServer, type Server } from '../server.ts';
@@ -23,13 +23,14 @@ export class TestDatacenters {
   readonly #known = new Set<string>();
   readonly #servers = new Map<string, Server>();
 
-  async start(datacenter: string, acl: Partial<ServerAclConfig> = {}): Promise<void> {
+  async start(datacenter: string, acl: Partial<ServerAclConfig> = {}, overrides: ServerConfigOverrides = {}): Promise<void> {
     const config = createServerConfig({
       datacenter,
       nodeId: '00000000-0000-0000-0000-000000000001',
       connectEnabled: false,
       rpcHoldMs: 0,
       acl: { ...TEST_ACL_CONFIG, ...acl },
+      ...overrides,
     });
     const ports = { clock: this.clock, random: this.#random, logger: silentLogger, metrics: silentMetrics };
     const candidates = { addresses: () => [], onChange: () => () => undefined };

@@ -7,6 +7,7 @@ import { autopilotCommands } from './autopilot.ts';
 import { catalogCommands } from './catalog.ts';
 import { configEntryCommands } from './config-entry.ts';
 import { configEntryBatchCommands } from './config-entry-batch.ts';
+import { configEntryReplicationCommands } from './config-entry-replication.ts';
 import { connectCaCommands } from './connect-ca.ts';
 import { coordinateCommands } from './coordinate.ts';
 import { featureLevelCommands } from './feature-level.ts';
@@ -32,6 +33,7 @@ export const COMMAND_HANDLERS: CommandHandlers = {
   ...catalogCommands,
   ...configEntryCommands,
   ...configEntryBatchCommands,
+  ...configEntryReplicationCommands,
   ...connectCaCommands,
   ...coordinateCommands,
   ...featureLevelCommands,

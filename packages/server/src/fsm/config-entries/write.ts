@@ -41,7 +41,7 @@ export function storeConfigEntry(txn: StateTxn, entry: ConfigEntry, existing: Co
   }
   txn.put(configEntriesTable, entry);
   const isRenamed = existing !== undefined && configEntryKey(existing.Kind, existing.Name) !== configEntryKey(entry.Kind, entry.Name);
-  if (isRenamed) removeRow(txn, existing);
+  if (isRenamed) removeStoredEntry(txn, existing);
   return undefined;
 }
 
@@ -51,11 +51,12 @@ export function removeConfigEntry(txn: StateTxn, kind: string, name: string, key
   if (existing === undefined) return undefined;
   const problem = findGraphProblem(txn, { kind: existing.Kind, name: existing.Name, next: undefined, keyOf });
   if (problem !== undefined) return new CommandFailure('rejected', problem);
-  removeRow(txn, existing);
+  removeStoredEntry(txn, existing);
   return undefined;
 }
 
-function removeRow(txn: StateTxn, entry: ConfigEntry): void {
+/** Removes a stored entry, without checking whether others need it. */
+export function removeStoredEntry(txn: StateTxn, entry: ConfigEntry): void {
   txn.remove(configEntriesTable, configEntryKey(entry.Kind, entry.Name));
   if (holdsVirtualIp(entry.Kind, entry.Name)) releaseVirtualIp(txn, entry.Name);
 }

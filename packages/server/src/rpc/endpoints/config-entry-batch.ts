@@ -16,7 +16,7 @@ export function createConfigEntryBatchWrites(store: StateStore) {
       const reader = context.reader();
       if (!hasFeature(reader, 'config-entry-batches'))
         throw new LictorError('rejected', 'Batches can be written once all servers run a version that has them');
-      const value: ConfigEntryChange[] = parseAll(entries, context).map((After) => {
+      const value: ConfigEntryChange[] = parseBatch(entries, context).map((After) => {
         requireFeaturesOf(After, reader);
         const Before = readConfigEntry(reader, After.Kind, After.Name) ?? null;
         if (Before === null) return { Action: 'create', Before, After };
@@ -38,7 +38,8 @@ export function createConfigEntryBatchWrites(store: StateStore) {
   } satisfies WriteEndpoints;
 }
 
-function parseAll(inputs: readonly Readonly<Record<string, unknown>>[], { authorizer }: WriteContext): readonly ConfigEntry[] {
+/** @throws LictorError when an entry is invalid or repeated, or the caller may not write it */
+export function parseBatch(inputs: readonly Readonly<Record<string, unknown>>[], { authorizer }: WriteContext): readonly ConfigEntry[] {
   if (inputs.length > MAX_ENTRIES)
     throw new LictorError('too-large', `A batch has at most ${MAX_ENTRIES} entries, and this one has ${inputs.length}`);
   const entries = new Map<string, ConfigEntry>();

@@ -39,7 +39,7 @@ const apply: WriteEndpoint<'ConfigEntry.Apply'> = async (request, context) => {
   const existing = readConfigEntry(reader, entry.Kind, entry.Name);
   // The write may replace an entry whose name differs in case. A custom authorizer may distinguish the two names, so the stored one is
   // checked too.
-  if (existing !== undefined) authorizeAny(context.authorizer, configEntryAcl(existing.Kind, existing.Name).write);
+  if (existing !== undefined) authorizeEntryWrite(context.authorizer, existing);
   if (existing !== undefined && isSameEntry(existing, entry)) return { index: reader.appliedIndex, value: true };
   if (matchesCas(existing, request.cas)) refuseBrokenChains([{ kind: entry.Kind, name: entry.Name, next: entry }], context);
   const body: ConfigEntryApplyBody = { ...currentNameRule(reader), entry, ...(request.cas === undefined ? {} : { cas: request.cas }) };
@@ -50,11 +50,11 @@ const apply: WriteEndpoint<'ConfigEntry.Apply'> = async (request, context) => {
 /** Idempotent. Returns false only when a compare-and-set does not match. */
 const remove: WriteEndpoint<'ConfigEntry.Delete'> = async (request, context) => {
   const kind = checkConfigEntryKind(request.kind);
-  authorizeAny(context.authorizer, configEntryAcl(kind, request.name).write);
+  authorizeEntryWrite(context.authorizer, { Kind: kind, Name: request.name });
   const reader = context.reader();
   const existing = readConfigEntry(reader, kind, request.name);
   if (existing === undefined) return { index: reader.appliedIndex, value: true };
-  authorizeAny(context.authorizer, configEntryAcl(existing.Kind, existing.Name).write);
+  authorizeEntryWrite(context.authorizer, existing);
   if (matchesCas(existing, request.cas)) refuseBrokenChains([{ kind, name: existing.Name, next: undefined }], context);
   const body: ConfigEntryDeleteBody = {
     ...currentNameRule(reader),
@@ -102,7 +102,7 @@ export function parseAuthorizedEntry(input: Readonly<Record<string, unknown>>, a
   const entry = parseConfigEntry(input);
   if (!isName(entry.Name))
     throw new LictorError('invalid-argument', `Invalid name ${JSON.stringify(entry.Name)}: control characters are not allowed`);
-  authorizeAny(authorizer, configEntryAcl(entry.Kind, entry.Name).write);
+  authorizeEntryWrite(authorizer, entry);
   // Mesh-wide audit mode suspends the denials of every service's intentions, so it needs write permission for all of them.
   if (entry.AuditIntentions === true) requireAccess(authorizer, 'intention', WILDCARD, 'write');
   validateExtensions(entry);
@@ -113,6 +113,10 @@ export function parseAuthorizedEntry(input: Readonly<Record<string, unknown>>, a
 
 export function authorizeEntryRead(authorizer: Authorizer, { Kind, Name }: Pick<ConfigEntry, 'Kind' | 'Name'>): void {
   authorizeAny(authorizer, configEntryAcl(Kind, Name).read);
+}
+
+export function authorizeEntryWrite(authorizer: Authorizer, { Kind, Name }: Pick<ConfigEntry, 'Kind' | 'Name'>): void {
+  authorizeAny(authorizer, configEntryAcl(Kind, Name).write);
 }
 
 /**

@@ -92,6 +92,11 @@ function rows(filter: string, nodeFilter: string): Rows {
     'Coordinate.ListDatacenters': [{}],
     'ConfigEntry.Get': [{ kind: 'service-defaults', name: CANARY }],
     'ConfigEntry.List': [{ kind: '' }, { kind: 'service-defaults' }, { kind: 'service-defaults', filter: `Name == ${CANARY}` }],
+    'ConfigEntry.ReplicationStatus': [{}],
+    'ConfigEntry.ReplicaList': [{ knownIndex: 0 }],
+    'ConfigEntry.ReplicaRead': [{ ids: [{ kind: 'service-defaults', name: CANARY }] }],
+    'FederationState.Get': [{}],
+    'FederationState.MeshGateways': [{}],
     'ConfigEntry.ResolveServiceConfig': [{ service: CANARY, upstreams: [CANARY] }],
     'ConfigEntry.ResolveEdgeGateway': [
       { kind: 'api-gateway', name: CANARY },
@@ -178,6 +183,9 @@ const PUBLIC: ReadonlySet<ReadMethod> = new Set<ReadMethod>([
 /** Methods whose answers contain no names. */
 const NAMELESS: ReadonlySet<ReadMethod> = new Set<ReadMethod>([
   'AutoConfig.Settings',
+  'ConfigEntry.ReplicationStatus',
+  'FederationState.Get',
+  'FederationState.MeshGateways',
   ...PUBLIC,
   'ACL.ReplicaList',
   'ACL.ReplicationStatus',

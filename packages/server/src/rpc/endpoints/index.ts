@@ -1,9 +1,10 @@
 import type { IngressPlace } from '@lictor/mesh/internal';
-import type { Clock } from '@lictor/protocol';
+import type { Clock, ServerRpc } from '@lictor/protocol';
 import type { SnapshotFiles } from '@lictor/raft';
 import type { ServerAclConfig } from '../../acl/config.ts';
 import type { VerifierOf } from '../../auth-methods/verifiers.ts';
 import type { AclLeader } from '../../acl/leader.ts';
+import type { ConfigReplication } from '../../replication/config-entries/replicator.ts';
 import { SlicedReads } from '../sliced-reads.ts';
 import type { EndpointTable } from '../types.ts';
 import { createAclAccessReads, createAclAccessWrites, resolveToken } from './acl/access.ts';
@@ -21,6 +22,7 @@ import { catalogReads, catalogWrites } from './catalog.ts';
 import { catalogAddressReads, catalogAddressWrites } from './catalog-address.ts';
 import { configEntryReads, configEntryWrites } from './config-entry.ts';
 import { createConfigEntryBatchWrites } from './config-entry-batch.ts';
+import { configReplicationReads, createConfigReplicationAsyncReads, withWritesInPrimary } from './config-entry-replication.ts';
 import { type CaOperations, createConnectCaReads, createConnectCaWrites } from './connect-ca.ts';
 import { type CoordinateSink, coordinateReads, createCoordinateWrites } from './coordinate.ts';
 import { createDatacentersAsyncReads } from './datacenters.ts';
@@ -28,6 +30,7 @@ import { createDiscoveryChainReads } from './discovery-chain.ts';
 import { createDoctorAsyncReads, createDoctorReads, type ScheduleOperations } from './doctor.ts';
 import { createEdgeGatewayReads } from './edge-gateway.ts';
 import { createEventAsyncReads, type FireEvent } from './event.ts';
+import { federationStateReads } from './federation-state.ts';
 import { healthReads } from './health.ts';
 import { createIntentionReads, intentionWrites } from './intention.ts';
 import { createInternalReads } from './internal.ts';
@@ -57,6 +60,10 @@ export interface EndpointServices extends AutoConfigServices, SnapshotServices, 
   readonly aclConfig: ServerAclConfig | undefined;
   readonly verifierOf: VerifierOf;
   readonly acl: AclLeader | undefined;
+  /** Undefined unless this datacenter copies the config entries of the primary. */
+  readonly configReplication: ConfigReplication | undefined;
+  /** Carries writes to the primary datacenter. */
+  readonly server: ServerRpc;
   readonly clock: Clock;
   readonly nodeName: string;
   /** Undefined when everything is in memory. */
@@ -83,6 +90,7 @@ export interface EndpointServices extends AutoConfigServices, SnapshotServices, 
 export function createEndpoints(services: EndpointServices): EndpointTable {
   const { acl, aclConfig, autopilot, consensus } = services;
   const sliced = new SlicedReads(services.store, services.clock);
+  const localConfigWrites = { ...configEntryWrites, ...createConfigEntryBatchWrites(services.store) };
   return {
     reads: {
       'ACL.ResolveToken': resolveToken,
@@ -99,6 +107,8 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...healthReads,
       ...coordinateReads,
       ...configEntryReads,
+      ...configReplicationReads,
+      ...federationStateReads,
       ...createConnectCaReads(services.connectCa),
       ...createDiscoveryChainReads(services.connectCa !== null),
       ...createDoctorReads(sliced, services.defaultIntentionPolicy),
@@ -116,6 +126,7 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
     },
     asyncReads: {
       ...(acl && createAclReplicationAsyncReads(acl)),
+      ...createConfigReplicationAsyncReads(services.configReplication),
       ...createDatacentersAsyncReads(services.datacenters),
       ...createDoctorAsyncReads(services.snapshots),
       ...createEventAsyncReads(services.fireEvent),
@@ -140,8 +151,7 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...catalogWrites,
       ...catalogAddressWrites,
       ...createCoordinateWrites(services.coordinates),
-      ...configEntryWrites,
-      ...createConfigEntryBatchWrites(services.store),
+      ...withWritesInPrimary(localConfigWrites, services.configReplication, services.server),
       ...createConnectCaWrites(services.connectCa),
       ...createAutoConfigWrites(services),
       ...createAutoEncryptWrites(services.connectCa, services.autoEncrypt),

@@ -1,0 +1,108 @@
+import { SliceQueue } from '@lictor/base/system';
+import { type CallOptions, LictorError, type Secret } from '@lictor/protocol';
+import type { ConfigEntryId } from '@lictor/protocol/internal';
+import {
+  applyReplicatedEntries,
+  CONFIG_ENTRY_REPLICATE,
+  type ConfigEntryReplicateBody,
+} from '../../fsm/commands/config-entry-replication.ts';
+import { hasFeature } from '../../fsm/features.ts';
+import { type EntryChange, findChainConflict } from '../../queries/config-changes.ts';
+import type { StateStore } from '../../state/store.ts';
+import { createBatchPacer, fetchRows } from '../batches.ts';
+import { MAX_ROUND_WAIT_MS, type Replication, ReplicationLoop, type ReplicatorDeps, type RoundResult } from '../loop.ts';
+import { applyAccepted, type RefusedChange } from './apply-changes.ts';
+import { compareEntries, copyOfEntry, replicatedEntries } from './entries.ts';
+
+export interface ConfigReplicatorDeps extends ReplicatorDeps {
+  readonly datacenter: string;
+  readonly store: Pick<StateStore, 'rehearse'>;
+}
+
+/** The replication of config entries in a secondary datacenter. */
+export interface ConfigReplication {
+  readonly primaryDatacenter: string;
+  readonly loop: ReplicationLoop;
+}
+
+/** How soon refused changes are tried again. The primary's answer cannot tell that the local entry which blocked them has changed. */
+const REFUSED_RETRY_MS = 10_000;
+const MAX_NAMED_REFUSALS = 5;
+
+export function createConfigReplication(primaryDatacenter: string, deps: ConfigReplicatorDeps): ConfigReplication {
+  return { primaryDatacenter, loop: new ReplicationLoop(new ConfigReplicator(primaryDatacenter, deps), deps) };
+}
+
+/** Makes this datacenter's entries of the replicated kinds equal to the primary's. Each round compares the hashes of all of them. */
+class ConfigReplicator implements Replication {
+  readonly name = 'config entry';
+  readonly #primary: string;
+  readonly #deps: ConfigReplicatorDeps;
+  readonly #slices: SliceQueue;
+  #maxWaitMs = MAX_ROUND_WAIT_MS;
+
+  constructor(primaryDatacenter: string, deps: ConfigReplicatorDeps) {
+    this.#primary = primaryDatacenter;
+    this.#deps = deps;
+    this.#slices = new SliceQueue(deps.clock);
+  }
+
+  async round(knownIndex: number, token: Secret, signal: AbortSignal): Promise<RoundResult> {
+    const { clock, server } = this.#deps;
+    if (!hasFeature(this.#deps.reader(), 'config-entry-replication'))
+      throw new LictorError('rejected', 'Config entries are replicated once all servers run a version that can do it');
+    const options = { token, signal, datacenter: this.#primary };
+    const query = { minIndex: knownIndex, maxWaitMs: this.#maxWaitMs };
+    const remote = await server.call('ConfigEntry.ReplicaList', { knownIndex }, { ...options, query }).catch(explainOldPrimary);
+    const { outdated, deletions } = await this.#slices.run(compareEntries(replicatedEntries(this.#deps.reader()), remote.value));
+    const pace = createBatchPacer(clock, signal);
+    // Writes come before deletions, so that a replaced route is not missing in between.
+    const refused = await applyAccepted([...(await this.#fetch(outdated, options)), ...deletions], (changes) => this.#try(changes, pace));
+    this.#maxWaitMs = refused.length === 0 ? MAX_ROUND_WAIT_MS : REFUSED_RETRY_MS;
+    return { index: remote.meta.index, ...(refused.length > 0 && { omission: describeRefusals(refused) }) };
+  }
+
+  measure(isHealthy: boolean, index: number): void {
+    const { metrics } = this.#deps;
+    metrics.setGauge('leader.replication.config-entries.status', Number(isHealthy));
+    metrics.setGauge('leader.replication.config-entries.index', index);
+  }
+
+  async #fetch(outdated: readonly ConfigEntryId[], options: CallOptions): Promise<EntryChange[]> {
+    const read = async (ids: readonly ConfigEntryId[]) => (await this.#deps.server.call('ConfigEntry.ReplicaRead', { ids }, options)).value;
+    const writes: EntryChange[] = [];
+    for await (const [, entry] of fetchRows(outdated, read)) writes.push({ kind: entry.Kind, name: entry.Name, next: copyOfEntry(entry) });
+    return writes;
+  }
+
+  /** Rehearses the changes before it proposes them, so that a lasting conflict does not fill the log with refused commands. */
+  async #try(changes: readonly EntryChange[], pace: () => Promise<void>): Promise<string | undefined> {
+    const { datacenter, logger, store } = this.#deps;
+    const body: ConfigEntryReplicateBody = {
+      writes: changes.flatMap(({ next }) => next ?? []),
+      deletions: changes.flatMap(({ kind, name, next }) => (next === undefined ? { kind, name } : [])),
+    };
+    await this.#slices.turn();
+    const problem =
+      findChainConflict(this.#deps.reader(), changes, datacenter)?.problem ??
+      store.rehearse((txn) => applyReplicatedEntries(txn, body))?.message;
+    if (problem !== undefined) return problem;
+    await pace();
+    await this.#deps.propose(CONFIG_ENTRY_REPLICATE, body);
+    for (const { kind, name } of body.deletions) logger.info('deleted a config entry that the primary datacenter lacks', { kind, name });
+    return undefined;
+  }
+}
+
+function explainOldPrimary(thrown: unknown): never {
+  if (!LictorError.from(thrown).message.startsWith('unknown RPC method')) throw thrown;
+  throw new LictorError('rejected', 'the servers of the primary datacenter run a version that cannot replicate config entries');
+}
+
+function describeRefusals(refused: readonly RefusedChange[]): LictorError {
+  const named = refused
+    .slice(0, MAX_NAMED_REFUSALS)
+    .map(({ change: { kind, name, next }, problem }) => `cannot ${next === undefined ? 'delete' : 'write'} ${kind}/${name}: ${problem}`);
+  const more = refused.length > named.length ? [`and ${refused.length - named.length} more`] : [];
+  return new LictorError('rejected', [...named, ...more].join('; '));
+}
