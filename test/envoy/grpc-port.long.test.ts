@@ -197,6 +197,14 @@ describe('the gRPC port', () => {
     expect(await call.ended).toEqual({ code: GRPC.unimplemented, details: expect.stringContaining('/v1/operator/raft/transfer-leader') });
   });
 
+  it.each(['Read', 'WatchList'])('says that %s of the resource service is absent', async (method) => {
+    const call = new RawCall(session, `/hashicorp.consul.resource.ResourceService/${method}`).write(EMPTY);
+    expect(await call.ended).toEqual({
+      code: GRPC.unimplemented,
+      details: expect.stringContaining('v2 resource API is not part of Lictor'),
+    });
+  });
+
   it('matches paths exactly (CVE-2026-101914)', async () => {
     for (const path of [`${HEALTH_CHECK}x`, `${HEALTH_CHECK}/`, HEALTH_CHECK.slice(0, -1)]) {
       expect((await new RawCall(session, path).write(EMPTY).ended).code).toBe(GRPC.unimplemented);

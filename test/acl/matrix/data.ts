@@ -67,6 +67,7 @@ const INTENTION_WRITE: Trial = { ...INTENTION_READ, needs: ['intention:write web
 const WRITE_BY_ID: Trial = { needs: ['intention:write old'], given: intentionWithId, rest: '{id}', changes: INTENTIONS };
 
 export const meshTrials: Trials<'/v1/config' | '/v1/connect/' | '/v1/discovery-chain/' | '/v1/internal/service-virtual-ip'> = {
+  'GET /v1/config-replication': { needs: ['operator:read'] },
   'PUT /v1/config-batch': {
     needs: ['service:write batched', 'mesh:write'],
     body: [{ Kind: 'service-defaults', Name: 'batched' }, { Kind: 'mesh' }],

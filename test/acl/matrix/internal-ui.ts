@@ -7,8 +7,20 @@ const exported = all(
   (manage) => manage('POST', '/v1/peering/token', { PeerName: 'south', ServerExternalAddresses: ['127.0.0.1:1'] }),
   put('/v1/config', { Kind: 'exported-services', Name: 'default', Services: [{ Name: 'shop', Consumers: [{ Peer: 'south' }] }] }),
 );
+const meshGateway = put('/v1/catalog/register', {
+  Node: 'rim',
+  Address: '127.0.0.1',
+  Service: { Kind: 'mesh-gateway', Service: 'bridge', Port: 4 },
+});
 
-export const internalUiTrials: Trials<'/v1/internal/ui/'> = {
+export const internalUiTrials: Trials<'/v1/internal/ui/' | '/v1/internal/federation-state'> = {
+  'GET /v1/internal/federation-state/': { needs: ['operator:read'], rest: 'dc1' },
+  'GET /v1/internal/federation-states': { needs: ['operator:read'] },
+  'GET /v1/internal/federation-states/mesh-gateways': {
+    needs: ['node:read rim', 'service:read bridge'],
+    given: meshGateway,
+    shows: '"bridge"',
+  },
   'GET /v1/internal/ui/nodes': INSTANCE,
   'GET /v1/internal/ui/node/': { needs: ['node:read far'], given: instance, rest: 'far', refusal: 404, shows: CANARY },
   'GET /v1/internal/ui/services': INSTANCE,

@@ -1,5 +1,6 @@
 import { SliceQueue } from '@lictor/base/system';
 import { LictorError } from '@lictor/protocol';
+import { NO_RESOURCE_API } from '@lictor/protocol/internal';
 import { ACCESS_LOG_SERVICE, ADS_SERVICE, loadProtoType } from '@lictor/xds/internal';
 import type { GrpcMethod, GrpcServices } from '../grpc/call.ts';
 import { LeaderGuard } from '../grpc/leader-guard.ts';
@@ -21,6 +22,11 @@ import { serverDiscoveryService } from './server-discovery.ts';
 const HTTP_ONLY_SERVICES: GrpcServices = {
   'hashicorp.consul.internal.configentry.ConfigEntryService': { GetResolvedExportedServices: referTo('GET /v1/exported-services') },
   'hashicorp.consul.internal.operator.OperatorService': { TransferLeader: referTo('POST /v1/operator/raft/transfer-leader') },
+};
+
+const RESOURCE_METHODS = ['Read', 'Write', 'WriteStatus', 'List', 'ListByOwner', 'Delete', 'WatchList', 'MutateAndValidate'];
+const ABSENT_SERVICES: GrpcServices = {
+  'hashicorp.consul.resource.ResourceService': Object.fromEntries(RESOURCE_METHODS.map((name) => [name, unimplemented(NO_RESOURCE_API)])),
 };
 
 /** All services of the gRPC ports. */
@@ -58,9 +64,13 @@ export async function createGrpcServices(deps: GrpcApiDeps): Promise<ConnectionS
     }),
   };
   for (const name of names()) await slices.run(loadProtoType(name));
-  return new GrpcServer({ ...services, ...HTTP_ONLY_SERVICES }, config.grpc, { ...deps, slices });
+  return new GrpcServer({ ...services, ...HTTP_ONLY_SERVICES, ...ABSENT_SERVICES }, config.grpc, { ...deps, slices });
 }
 
 function referTo(route: string): GrpcMethod {
-  return () => Promise.reject(new LictorError('method-not-allowed', `this method is not served by gRPC: use ${route}`));
+  return unimplemented(`this method is not served by gRPC: use ${route}`);
+}
+
+function unimplemented(message: string): GrpcMethod {
+  return () => Promise.reject(new LictorError('method-not-allowed', message));
 }

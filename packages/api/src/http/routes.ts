@@ -13,6 +13,7 @@ import { coordinateRoutes } from './v1/coordinate.ts';
 import { discoveryChainRoutes } from './v1/discovery-chain.ts';
 import { eventRoutes } from './v1/event.ts';
 import { healthRoutes } from './v1/health.ts';
+import { federationStateRoutes } from './v1/internal/federation-state.ts';
 import { metricsProxyRoutes } from './v1/internal/metrics-proxy.ts';
 import { internalUiRoutes } from './v1/internal/ui.ts';
 import { kvRoutes } from './v1/kv.ts';
@@ -42,6 +43,7 @@ const listApiRoutes = () => [
   ...coordinateRoutes,
   ...discoveryChainRoutes,
   ...eventRoutes,
+  ...federationStateRoutes,
   ...healthRoutes,
   ...internalUiRoutes,
   ...metricsProxyRoutes,

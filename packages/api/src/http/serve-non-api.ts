@@ -1,4 +1,5 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
+import { NO_RESOURCE_API } from '@lictor/protocol/internal';
 import type { RequestTarget } from './request/target.ts';
 import { cleanPath } from './routing/router.ts';
 import { foreignWriteError, isSafeMethod } from './routing/write-access.ts';
@@ -8,6 +9,8 @@ import type { HttpSettings } from './settings.ts';
 const API_PATH = /^\/v1(?:\/|$)/i;
 /** The paths of Consul's legacy ACL API. Some of them end in a secret, so they are no routes, and are neither logged nor measured. */
 const LEGACY_ACL_PATH = /^\/v1\/acl\/(?:create|update|destroy|info|clone|list|rules\/translate)(?:\/|$)/;
+/** The paths of Consul's v2 resource API: `/api/GROUP/VERSION/KIND`. */
+const RESOURCE_PATH = /^\/api\/[^/]+\/v\d\w*\/[^/]/;
 const HTML = 'text/html; charset=utf-8';
 const TEXT = 'text/plain; charset=utf-8';
 
@@ -89,6 +92,7 @@ function notRedirectedText(path: string, location: string): string {
 function notFoundText(path: string): string {
   if (LEGACY_ACL_PATH.test(path))
     return 'Invalid URL path: the legacy ACL API was removed in Consul 1.11. Use /v1/acl/token and /v1/acl/policy\n';
+  if (RESOURCE_PATH.test(path)) return `Invalid URL path: ${NO_RESOURCE_API}\n`;
   if (path.includes('/v1/')) return 'Invalid URL path: not a recognized HTTP API endpoint\n';
   return "Invalid URL path: if attempting to use the HTTP API, ensure the path starts with '/v1/'\n";
 }

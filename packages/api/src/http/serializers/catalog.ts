@@ -8,7 +8,7 @@ import {
   type Serializer,
 } from '../reply/serializer.ts';
 import { checkJson } from './check.ts';
-import { instanceJson, nodeJson, serviceJson } from './rows.ts';
+import { instanceJson, nodeJson, serviceJson, storedCheckJson } from './rows.ts';
 
 export const serializeNodes: SlicedSerializer<readonly Node[]> = sharedListSerializer(nodeJson);
 export const serializeServices: SlicedSerializer<Readonly<Record<string, readonly string[]>>> = sharedRecordSerializer(sortedRecord);
@@ -27,6 +27,12 @@ export const serializeNodeServiceList: Serializer<NodeServices> = sharedSerializ
 /** In the results of a transaction, missing tags are `null` instead of an empty list. */
 export function txnServiceJson(service: NodeService): object {
   return { ...serviceJson(service), Tags: service.Tags.length === 0 ? null : service.Tags };
+}
+
+/** An instance as Consul stores it, without the empty lists that /v1/health puts in place of `null`. */
+export function storedInstanceJson({ Node, Service, Checks }: CheckServiceNode): object {
+  const checks = Checks.map((check) => ({ ...storedCheckJson(check), ...(check.ServiceTags.length === 0 && { ServiceTags: null }) }));
+  return { Node: nodeJson(Node), Service: txnServiceJson(Service), Checks: checks.length === 0 ? null : checks };
 }
 
 function checkServiceNodeJson(entry: CheckServiceNode): object {

@@ -18,6 +18,7 @@ import { acl, type Route } from '../routing/route.ts';
 export const configRoutes = [
   { method: 'PUT', path: '/v1/config', acl: acl.server('service', 'write'), handle: apply },
   { method: 'PUT', path: '/v1/config-batch', acl: acl.server('service', 'write'), handle: applyBatch },
+  { method: 'GET', path: '/v1/config-replication', acl: acl.server('operator', 'read'), handle: replicationStatus },
   { method: 'GET', path: '/v1/config/', acl: acl.server('service', 'read'), handle: get },
   { method: 'DELETE', path: '/v1/config/', acl: acl.server('service', 'write'), handle: remove },
 ] as const satisfies readonly Route[];
@@ -55,6 +56,12 @@ async function applyBatch(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   for (const entry of entries) await refuseUnknownEnvoyFields(entry);
   const changes = await write('ConfigEntry.ApplyBatch', { entries, isPlan: request.query.has('plan') }, request, deps);
   return jsonReply(encodeJson(changes, request.indent));
+}
+
+/** GET /v1/config-replication, Lictor's own endpoint. */
+async function replicationStatus(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+  const { value } = await deps.server.call('ConfigEntry.ReplicationStatus', {}, readOptions(request));
+  return jsonReply(encodeJson(value, request.indent));
 }
 
 async function get(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
