@@ -27,6 +27,8 @@ import { checkDefinitions, Lifecycle } from './lifecycle/reload.ts';
 import { createFileStore, LocalState, memoryStore, openAgentTokens } from './local/index.ts';
 import { TrafficForwarder } from './observed-traffic/forwarder.ts';
 import { ProxySnapshotSource } from './proxy-snapshot/source.ts';
+import { startJobProgram } from './remote-exec/program.ts';
+import { RemoteExec } from './remote-exec/remote-exec.ts';
 import { ConfigRegistrations, EffectiveServices, ExposedChecks, ServiceRegistry } from './services/index.ts';
 import { AgentMembership } from './membership/index.ts';
 
@@ -144,6 +146,15 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     buildTag: `${deps.version}:`,
     pools,
   });
+  const remoteExec = new RemoteExec({
+    isEnabled: initial.enableRemoteExec === true,
+    nodeName: initial.nodeName,
+    server,
+    clock,
+    logger,
+    token: () => tokens.forAgent(),
+    startProgram: startJobProgram,
+  });
   const events = new AgentUserEvents({
     pool: pools.lan,
     server,
@@ -153,6 +164,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     logger,
     nodeName: () => running.nodeName,
     services: () => state.liveServices.values(),
+    onExec: (event) => void remoteExec.handle(event),
   });
   const registrations = new ConfigRegistrations({ services, checks, logger });
   const reaper = new CriticalServiceReaper({ state, clock, logger, deregister: (id) => services.deregister(id) });
@@ -253,7 +265,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
       endTls?.();
       cache.stop();
       permissions?.stop();
-      await Promise.all([traffic.stop(), store.settled()]);
+      await Promise.all([remoteExec.stop(), traffic.stop(), store.settled()]);
     },
   };
 }

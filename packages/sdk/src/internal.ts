@@ -4,5 +4,6 @@ export { parseBool, readTokenFile } from './environment.ts';
 export { tokenRefusalOf } from './errors.ts';
 export { apiPath } from './http.ts';
 export { stringifyJson } from './json.ts';
+export { HeldSession } from './locks/held-session.ts';
 export { SharedConnections } from './shared-connections.ts';
 export { indexCursorOf } from './watch.ts';

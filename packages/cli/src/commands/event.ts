@@ -2,7 +2,7 @@ import { CommandFailure, defineApiCommand, withErrorPrefix } from '../framework/
 import { EXIT } from '../framework/exit-codes.ts';
 import { stringFlag } from '../framework/flag-types.ts';
 import { print } from '../framework/io.ts';
-import { compileRegExp } from '../text/regexp.ts';
+import { eventFilterFlags, parseEventFilters } from './event-filters.ts';
 
 export const command = defineApiCommand({
   synopsis: 'Send a user event to the agents',
@@ -16,22 +16,16 @@ Usage: {program} event [options] -name=NAME [PAYLOAD]
 `,
   flags: {
     name: stringFlag('Set the name of the event.'),
-    node: stringFlag('Send only to nodes whose name matches.', '', 'regexp'),
-    service: stringFlag('Send only to nodes with an instance of a matching service.', '', 'regexp'),
-    tag: stringFlag('Send only to nodes where an instance of -service has a matching tag.', '', 'regexp'),
+    ...eventFilterFlags,
   },
   run: async ({ flags, args, io, help, client }) => {
     if (flags.name === '') throw new CommandFailure(`Event name must be specified\n\n${help}`);
-    for (const kind of ['node', 'service', 'tag'] as const) {
-      if (flags[kind] !== '')
-        await compileRegExp(flags[kind], (reason) => new CommandFailure(`Failed to compile ${kind} filter regexp: ${reason}`));
-    }
-    if (flags.tag !== '' && flags.service === '') throw new CommandFailure('Cannot provide tag filter without service filter.');
+    const filters = await parseEventFilters(flags);
     if (args.length > 1) throw new CommandFailure(`Too many command line arguments.\n\n${help}`);
     const [payload] = args;
     const { agent, event } = client();
     await withErrorPrefix('Error querying Consul agent', () => agent.self());
-    const options = { node: flags.node, service: flags.service, tag: flags.tag, ...(payload === undefined ? {} : { payload }) };
+    const options = { ...filters, ...(payload === undefined ? {} : { payload }) };
     const id = await withErrorPrefix('Error firing event', () => event.fire(flags.name, options));
     print(io, `Event ID: ${id}`);
     return EXIT.ok;

@@ -12,6 +12,7 @@ import {
   randomUuid,
   type ServerRpc,
 } from '@lictor/protocol';
+import { EXEC_EVENT } from '@lictor/protocol/internal';
 import { decodeEvent, encodeEvent } from './event-codec.ts';
 
 /** The number of events that are kept. */
@@ -33,6 +34,8 @@ export interface EventDeps {
   readonly random: Random;
   readonly nodeName: () => string;
   readonly services: () => Iterable<NodeService>;
+  /** Gets the events of `exec`, which are not listed. Default: they are dropped. */
+  readonly onExec?: (event: UserEvent) => void;
 }
 
 type FireRequest = Parameters<UserEvents['fire']>[0];
@@ -81,8 +84,10 @@ export class AgentUserEvents implements UserEvents {
   }
 
   #deliver(event: UserEvent, filters: Filters): void {
+    if (!this.#concerns(filters)) return;
+    if (event.Name === EXEC_EVENT) return this.#deps.onExec?.(event);
     // Events are deduplicated by ID, because a retried RPC fires the same event twice.
-    if (!this.#concerns(filters) || this.#ring.some(({ ID }) => ID === event.ID)) return;
+    if (this.#ring.some(({ ID }) => ID === event.ID)) return;
     this.#ring = [...this.#ring.slice(-(RING_SIZE - 1)), event];
     for (const wake of this.#waiting) wake();
   }
