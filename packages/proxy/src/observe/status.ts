@@ -49,6 +49,10 @@ export interface UpstreamReport {
   readonly Targets: readonly { readonly ID: string; readonly Endpoints: number; readonly Ejected: number; readonly Active: number }[];
   /** Why the agent could not load the upstream's discovery chain or some of its endpoints, or empty. */
   readonly Error: string;
+  /** The IDs of the targets to which a target fails over, for those that have any. */
+  readonly Failovers?: Readonly<Record<string, readonly string[]>>;
+  /** The services of this cluster that the targets belong to, without those of peers and outside of the mesh. */
+  readonly Destinations?: readonly { readonly Service: string; readonly Datacenter: string }[];
 }
 
 /** The parts of a proxy's state that the admin endpoint reads. */
@@ -102,6 +106,14 @@ function upstreamReports({ snapshot, upstreams }: ObservedService): UpstreamRepo
       Protocol: upstream.Chain.Protocol,
       Targets: targets.map((each) => ({ ID: each.id, Endpoints: each.endpoints, Ejected: each.ejected, Active: each.activeRequests })),
       Error: upstream.Error,
+      Failovers: Object.fromEntries(
+        Object.values(upstream.Chain.Nodes).flatMap((node) =>
+          node.Type === 'resolver' && node.Resolver.Failover ? [[node.Resolver.Target, node.Resolver.Failover.Targets]] : [],
+        ),
+      ),
+      Destinations: Object.values(upstream.Chain.Targets)
+        .filter(({ Peer, External }) => !Peer && External !== true)
+        .map(({ Service, Datacenter = '' }) => ({ Service, Datacenter })),
     };
   });
 }

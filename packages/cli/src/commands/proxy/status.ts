@@ -1,5 +1,3 @@
-import { get, type IncomingMessage } from 'node:http';
-import { json } from 'node:stream/consumers';
 import type { ProxyReport } from '@lictor/protocol/internal';
 import { systemClock } from '@lictor/protocol/system';
 import type { ProxyStatus } from '@lictor/proxy';
@@ -11,10 +9,8 @@ import { hiddenOf } from '../../framework/hidden.ts';
 import { type Io, print, printError } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
 import { printable } from '../../text/printable.ts';
-import { parseHostPort } from './config-source.ts';
+import { readProxyStatus } from './admin.ts';
 import { formatReport, formatReports, fromNow } from './reports.ts';
-
-const TIMEOUT_MS = 10_000;
 
 export const command = defineApiCommand({
   synopsis: 'Show the state of running proxies',
@@ -54,7 +50,7 @@ Usage: {program} proxy status [options] [PROXY_ID | SERVICE]
         printError(io, 'WARNING: Proxies for which the ACL token lacks service:write are left out.');
       return showReports(value, args[0], format, io);
     }
-    const status = await readStatus(address, args[0] ?? '').catch((error: unknown) => {
+    const status = await readProxyStatus(address, args[0] ?? '').catch((error: unknown) => {
       const cause = error instanceof Error ? (error.cause ?? error) : error;
       throw new CommandFailure(`Error asking the sidecar at ${address}: ${describeError(cause)}`, EXIT.failure, { cause });
     });
@@ -75,19 +71,6 @@ function showReports(all: readonly ProxyReport[], name: string | undefined, form
   if (format === 'json') print(io, JSON.stringify(reports, null, 2));
   else print(io, name === undefined ? formatReports(reports, nowMs) : reports.map((report) => formatReport(report, nowMs)).join('\n\n'));
   return reports.every(({ State }) => State === 'current') ? EXIT.ok : EXIT.other;
-}
-
-async function readStatus(address: string, proxyId: string): Promise<ProxyStatus | NodeProxyStatus> {
-  const { host, port } = parseHostPort(address);
-  const path = proxyId === '' ? '/status' : `/status?proxy=${encodeURIComponent(proxyId)}`;
-  const options = { host: host || '127.0.0.1', port, path, agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) };
-  const response = await new Promise<IncomingMessage>((resolve, reject) => get(options, resolve).on('error', reject));
-  const body = (await json(response).catch(() => null)) as (Partial<ProxyStatus> & Pick<Partial<NodeProxyStatus>, 'Proxies'>) | null;
-  if (response.statusCode === 403) throw new Error('a sidecar shows its status only on its own machine');
-  if (response.statusCode === 404 && proxyId !== '') throw new Error(`it serves no proxy with the ID ${JSON.stringify(proxyId)}`);
-  if (body?.Proxies !== undefined) return body as NodeProxyStatus;
-  if (body?.PlaintextCallers === undefined) throw new Error(`this is not the admin endpoint of a sidecar (status ${response.statusCode})`);
-  return body as ProxyStatus;
 }
 
 function formatNodeStatus({ State, Error: error, Proxies, Left }: NodeProxyStatus): string {
