@@ -17,6 +17,7 @@ export {
   createStreamWriter,
   ApiAuditLog,
   formatInterval,
+  LogFileNames,
   MetricsRegistry,
   type MetricsSink,
   openStatsdSink,

@@ -164,6 +164,12 @@ Usage: {program} operator raft <subcommand> [options] [args]
       $ {program} operator raft transfer-leader
 `,
 
+  'operator usage': `
+Usage: {program} operator usage <subcommand> [options]
+
+      $ {program} operator usage instances
+`,
+
   peering: `
 Usage: {program} peering <subcommand> [options]
 
@@ -221,6 +227,17 @@ Usage: {program} tls cert <subcommand> [options]
 
       $ {program} tls cert create -server
       $ {program} tls cert create -client
+`,
+
+  troubleshoot: `
+Usage: {program} troubleshoot <subcommand> [options]
+
+  Examines a running Envoy or built-in proxy by its admin endpoint, or the ports
+  of an agent.
+
+      $ {program} troubleshoot upstreams
+      $ {program} troubleshoot proxy -upstream-envoy-id db
+      $ {program} troubleshoot ports -host server-1
 `,
 };
 

@@ -26,11 +26,14 @@ const IDLE_INTERVAL_MS = 1_000;
  */
 export async function* watchChanges(ask: WatchQuery, options: WatchLoopOptions): AsyncGenerator<Answer<unknown>, void, void> {
   const { type, query, signal, clock, onError } = options;
+  // A service of the agent is no replicated state, so it has a hash and no index.
+  const isByHash = type === 'agent_service';
   let lastIndex = '';
   let lastText: string | undefined;
   const blockingQuery: BlockingQuery<Answer<unknown>> = {
-    ask: (index) => ask({ ...query, signal, ...(index !== undefined && { index }) }, lastIndex),
-    cursorOf: ({ meta }) => indexCursorOf(meta),
+    ask: (cursor) =>
+      ask({ ...query, signal, ...(cursor !== undefined && (isByHash ? { hash: String(cursor) } : { index: cursor })) }, lastIndex),
+    cursorOf: ({ meta }) => (isByHash ? meta.contentHash : indexCursorOf(meta)),
     onFailure(error, failures) {
       const retryMs = longestBackoffMs(RETRY_BACKOFF, failures);
       onError(error, retryMs);

@@ -3,12 +3,13 @@ import type { KvEntry } from '@lictor/protocol';
 import { type Answer, eventIndex, type LictorClient, type QueryOptions, type UserEvent } from '@lictor/sdk';
 import { CommandFailure } from '../framework/command.ts';
 
-/** The flags of `watch`. */
+/** The flags of `watch`, or the keys of a watch in an agent's configuration. */
 export interface WatchParameters {
   readonly type: string;
   readonly key: string;
   readonly prefix: string;
   readonly service: string;
+  readonly serviceId: string;
   readonly tags: readonly string[];
   readonly passingOnly: boolean;
   readonly state: string;
@@ -30,13 +31,16 @@ const TYPES: Readonly<Record<string, readonly Parameter[]>> = {
   service: ['service', 'tags', 'passingOnly', 'filter'],
   checks: ['service', 'state', 'filter'],
   event: ['name'],
+  agent_service: ['serviceId'],
+  connect_roots: [],
+  connect_leaf: ['service'],
 };
-const AGENT_TYPES = ['connect_roots', 'connect_leaf', 'agent_service'];
+/** The names that users write, where they are not the parameter's own in lower case. */
+const WRITTEN_NAMES: Readonly<Partial<Record<keyof WatchParameters, string>>> = { tags: 'tag', serviceId: 'service_id' };
 
 /** Checks the parameters and creates the query. @throws CommandFailure with Consul's text */
 export function createWatchQuery(parameters: WatchParameters, client: () => LictorClient): WatchQuery {
   const { type } = parameters;
-  if (AGENT_TYPES.includes(type)) throw new CommandFailure(`Type ${type} is not supported in the CLI tool`);
   const taken = Object.hasOwn(TYPES, type) ? TYPES[type] : undefined;
   if (taken === undefined) throw new CommandFailure(`Unsupported watch type: ${type}`);
   const query = queryFor(parameters, client);
@@ -44,12 +48,12 @@ export function createWatchQuery(parameters: WatchParameters, client: () => Lict
     (name) => name !== 'type' && !taken.includes(name) && isSet(parameters[name]),
   );
   if (refused.length > 0)
-    throw new CommandFailure(`Invalid parameters: [${refused.map((name) => (name === 'tags' ? 'tag' : name.toLowerCase())).join(' ')}]`);
+    throw new CommandFailure(`Invalid parameters: [${refused.map((name) => WRITTEN_NAMES[name] ?? name.toLowerCase()).join(' ')}]`);
   return query;
 }
 
 function queryFor(
-  { type, key, prefix, service, tags, passingOnly, state, name, filter }: WatchParameters,
+  { type, key, prefix, service, serviceId, tags, passingOnly, state, name, filter }: WatchParameters,
   client: () => LictorClient,
 ): WatchQuery {
   switch (type) {
@@ -73,6 +77,14 @@ function queryFor(
         service === ''
           ? client().health.state(state || 'any', { ...options, filter })
           : client().health.checks(service, { ...options, filter });
+    case 'agent_service':
+      if (serviceId === '') throw new CommandFailure('Must specify a single service_id to watch');
+      return (options) => client().agent.service(serviceId, options);
+    case 'connect_roots':
+      return (options) => client().agent.connectRoots(options);
+    case 'connect_leaf':
+      if (service === '') throw new CommandFailure('Must specify a single service to watch');
+      return (options) => client().agent.connectLeaf(service, options);
     default:
       return async (options, lastIndex) => mapped(await client().event.list(name, options), (events) => onlyNew(events, lastIndex));
   }

@@ -10,6 +10,9 @@ import { type Io, print, printError } from '../framework/io.ts';
 import { watchChanges } from './watch-loop.ts';
 import { createWatchQuery } from './watch-plan.ts';
 
+/** The types that only an agent's configuration can watch, as in Consul. */
+const AGENT_TYPES = ['connect_roots', 'connect_leaf', 'agent_service'];
+
 export const command = defineApiCommand({
   synopsis: 'Watch for changes',
   usage: `
@@ -44,7 +47,8 @@ Usage: {program} watch [options] -type=TYPE [PROGRAM...]
       throw new CommandFailure(`Failed to parse passingonly flag: strconv.ParseBool: parsing ${quoted}: invalid syntax`);
     }
     const { type, key, prefix, service, tag: tags, state, name, filter } = flags;
-    const query = createWatchQuery({ type, key, prefix, service, tags, passingOnly, state, name, filter }, client);
+    if (AGENT_TYPES.includes(type)) throw new CommandFailure(`Type ${type} is not supported in the CLI tool`);
+    const query = createWatchQuery({ type, key, prefix, service, serviceId: '', tags, passingOnly, state, name, filter }, client);
     // This request needs no token, and fails at once without an agent.
     await withErrorPrefix('Error querying Consul agent', () => client().status.leader());
     const handle = args.length === 0 ? printOnce(io) : runHandler(args, flags.shell, io);

@@ -58,13 +58,13 @@ describe('a command line', () => {
     ['memebrs', 'There is no command "memebrs". Did you mean "members"?'],
     ['intentions list', 'There is no command "intentions". Did you mean "intention"?'],
     ['bogus', 'There is no command "bogus".'],
-    ['resource list', 'Consul\'s command "resource" is not in this version of Lictor.'],
+    ['resource list', expect.stringContaining("Consul's v2 resource API is not part of Lictor")],
     ['kv gte foo', 'There is no command "gte". Did you mean "get"?'],
     ['connect ca set-confg', 'There is no command "set-confg". Did you mean "set-config"?'],
     ['agent -data_dir=x', 'There is no flag -data_dir. Did you mean -data-dir?'],
     ['members -stauts=alive', 'There is no flag -stauts. Did you mean -status?'],
   ])('%s gets a hint at the end', async (line, hint) => {
-    expect((await run(line)).stderr.split('\n').at(-2)).toBe(hint);
+    expect((await run(line)).stderr.split('\n').at(-2)).toEqual(hint);
   });
 
   it('gets no hint for a short unknown word or without a command', async () => {

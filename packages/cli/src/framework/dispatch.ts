@@ -1,4 +1,4 @@
-import { closestTo } from '@lictor/protocol/internal';
+import { closestTo, NO_RESOURCE_API } from '@lictor/protocol/internal';
 import type { Command } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { type Io, print, printError } from './io.ts';
@@ -6,9 +6,6 @@ import { type CommandTable, childrenOf, findCommand } from './table.ts';
 
 const HELP_FLAGS = new Set(['-h', '-help', '--help']);
 const VERSION_FLAGS = new Set(['-v', '-version', '--version']);
-
-/** Commands and subcommands of Consul 1.21 that Lictor lacks. They get no spelling hint. */
-const ABSENT = new Set(['exec', 'resource', 'troubleshoot']);
 
 /** The decision about a command line: run `command` with `args`, or end with an exit code. */
 export type Dispatch =
@@ -25,6 +22,10 @@ export async function dispatch(table: CommandTable, argv: readonly string[], io:
   const first = argv[0] ?? '';
   if (first === 'help') return dispatch(table, [...argv.slice(1), '--help'], io);
   if (VERSION_FLAGS.has(first)) return dispatch(table, ['version'], io);
+  if (first === 'resource') {
+    printError(io, `There is no command "resource". ${NO_RESOURCE_API}`);
+    return { kind: 'done', exitCode: EXIT.unknownCommand };
+  }
   const words = argv.filter((argument) => !HELP_FLAGS.has(argument));
   const match = findCommand(table, wantsHelp && HELP_FLAGS.has(first) ? words : argv);
   if (match === undefined) {
@@ -70,10 +71,6 @@ export function formatListing(table: CommandTable, program: string): string {
 function printSuggestion(io: Io, word: string | undefined, children: readonly (readonly [string, string])[]): void {
   if (word === undefined || word === '' || word.startsWith('-')) return;
   const quoted = JSON.stringify(word);
-  if (ABSENT.has(word)) {
-    printError(io, `\nConsul's command ${quoted} is not in this version of Lictor.`);
-    return;
-  }
   const meant = closestTo(
     word,
     children.map(([name]) => name),

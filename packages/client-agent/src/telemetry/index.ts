@@ -1,5 +1,6 @@
 export { ApiAuditLog } from './audit-log.ts';
 export { formatInterval } from './interval.ts';
+export { LogFileNames } from './log-file-names.ts';
 export { LogHub } from './log-hub.ts';
 export { createLogHub, createStreamWriter } from './log-output.ts';
 export { MetricsRegistry } from './registry.ts';

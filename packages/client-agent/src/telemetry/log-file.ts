@@ -1,8 +1,7 @@
-import { statSync } from 'node:fs';
-import { type FileHandle, mkdir, open, readdir, rename, rm } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { type FileHandle, mkdir, open, rename, rm } from 'node:fs/promises';
 import type { Clock } from '@lictor/protocol';
 import { LineQueue, type LossListener } from './line-queue.ts';
+import { LogFileNames } from './log-file-names.ts';
 import type { LogWriter } from './log-hub.ts';
 
 export interface LogFileOptions {
@@ -22,8 +21,6 @@ export interface LogFileOptions {
   readonly onRotationFailed: (error: unknown) => void;
 }
 
-const DEFAULT_NAME = 'consul.log';
-const DEFAULT_EXTENSION = '.log';
 const DEFAULT_MODE = 0o640;
 const DEFAULT_ROTATE_MS = 24 * 3_600_000;
 /** The pause after a failed write, during which lines are lost, so that a full disk is not tried for each of them. */
@@ -41,10 +38,7 @@ interface CurrentFile {
  */
 export class RotatingLogFile implements LogWriter {
   readonly #options: LogFileOptions;
-  readonly #folder: string;
-  readonly #name: string;
-  readonly #stem: string;
-  readonly #extension: string;
+  readonly #names: LogFileNames;
   readonly #queue: LineQueue;
   #current: CurrentFile | undefined;
   #failedAtMs = Number.NEGATIVE_INFINITY;
@@ -53,12 +47,7 @@ export class RotatingLogFile implements LogWriter {
 
   constructor(options: LogFileOptions) {
     this.#options = options;
-    const isFolder = options.path.endsWith('/') || statSync(options.path, { throwIfNoEntry: false })?.isDirectory() === true;
-    this.#folder = isFolder ? options.path : dirname(options.path);
-    this.#name = isFolder ? DEFAULT_NAME : basename(options.path);
-    const dot = this.#name.lastIndexOf('.');
-    this.#stem = dot < 0 ? this.#name : this.#name.slice(0, dot);
-    this.#extension = dot < 0 ? DEFAULT_EXTENSION : this.#name.slice(dot);
+    this.#names = new LogFileNames(options.path);
     this.#queue = new LineQueue((lines) => this.#write(lines), options.listener);
   }
 
@@ -120,10 +109,10 @@ export class RotatingLogFile implements LogWriter {
   async #open(isFirst: boolean): Promise<CurrentFile> {
     const { clock, mode = DEFAULT_MODE } = this.#options;
     if (isFirst) {
-      await mkdir(this.#folder, { recursive: true });
+      await mkdir(this.#names.folder, { recursive: true });
       await this.#prune();
     }
-    const handle = await open(join(this.#folder, this.#name), 'a', mode);
+    const handle = await open(this.#names.current, 'a', mode);
     const { size, birthtimeMs } = await handle.stat();
     return { handle, sizeBytes: size, startedMs: size > 0 && birthtimeMs > 0 ? birthtimeMs : clock.now() };
   }
@@ -146,18 +135,14 @@ export class RotatingLogFile implements LogWriter {
   async #archive(): Promise<void> {
     // Two files in one millisecond need different names.
     this.#lastArchiveMs = Math.max(Math.round(this.#options.clock.now()), this.#lastArchiveMs + 1);
-    await rename(join(this.#folder, this.#name), join(this.#folder, `${this.#stem}-${this.#lastArchiveMs}000000${this.#extension}`));
+    await rename(this.#names.current, this.#names.archiveAt(this.#lastArchiveMs));
   }
 
   async #prune(): Promise<void> {
     const { maxFiles } = this.#options;
     if (maxFiles === 0) return;
-    const isArchive = (name: string): boolean =>
-      name.startsWith(`${this.#stem}-`) &&
-      name.endsWith(this.#extension) &&
-      /^\d{13,}$/.test(name.slice(this.#stem.length + 1, name.length - this.#extension.length));
-    const archives = (await readdir(this.#folder)).filter(isArchive).sort();
+    const archives = await this.#names.listArchives();
     const surplus = archives.slice(0, Math.max(0, archives.length - Math.max(0, maxFiles)));
-    await Promise.all(surplus.map((name) => rm(join(this.#folder, name), { force: true })));
+    await Promise.all(surplus.map((path) => rm(path, { force: true })));
   }
 }

@@ -47,6 +47,7 @@ export function readWatch(entry: Readonly<Record<string, unknown>>): WatchDefini
       key: fields.text('key'),
       prefix: fields.text('prefix'),
       service: fields.text('service'),
+      serviceId: fields.text('service_id'),
       tags: fields.texts('tag'),
       passingOnly: fields.flag('passingonly'),
       state: fields.text('state'),

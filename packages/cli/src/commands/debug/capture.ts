@@ -21,6 +21,8 @@ export interface Capture {
   readonly durationMs: number;
   readonly intervalMs: number;
   readonly ownToken: string;
+  /** The agent's earlier log, in batches of whole lines. Default: none. */
+  readonly pastLog?: AsyncIterable<string> | undefined;
   /** Ends the capture early. */
   readonly signal: AbortSignal;
   readonly onInterval: (position: number) => void;
@@ -39,6 +41,7 @@ export async function runCapture(capture: Capture): Promise<void> {
     saveStream({ ...capture, signal }, 'metrics', 'metrics.json', async () =>
       client.http.expectOk(await client.http.stream('GET', '/v1/agent/metrics/stream', { signal })),
     ),
+    savePastLog(capture),
     saveIntervals(capture).finally(() => ended.abort()),
   ]);
 }
@@ -84,6 +87,12 @@ function saveProfiles(capture: Capture, folder: string, lengthMs: number): Promi
   return attempt(capture, 'pprof', async () => {
     await save('heap', 'heap.heapprofile', HEAP_SHARE);
     await save('profile', 'profile.cpuprofile', 1 - HEAP_SHARE);
+  });
+}
+
+function savePastLog(capture: Capture): Promise<void> {
+  return attempt(capture, 'logs', async () => {
+    for await (const lines of capture.pastLog ?? []) await capture.bundle.append('past.log', redact(lines, capture.ownToken));
   });
 }
 

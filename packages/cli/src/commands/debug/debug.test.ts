@@ -88,7 +88,7 @@ describe('debug', () => {
     ['-interval=4s', 'interval must be at least 5s'],
     ['-duration=10s -interval=11s', 'duration (10s) must be longer than interval (11s)'],
     ['-capture=all', 'target not found: all'],
-    ['-since=1h', '-since is not supported'],
+    ['-since=-1h', 'since must not be negative'],
     ['-token=unknown', 'ACL not found'],
     ['-output=.', 'output directory already exists'],
     ['-output=older', 'archive already exists'],

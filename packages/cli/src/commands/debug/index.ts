@@ -10,6 +10,7 @@ import { type Io, print, printError } from '../../framework/io.ts';
 import { printable } from '../../text/printable.ts';
 import { ARCHIVE_EXTENSION, Bundle, timeInName } from './bundle.ts';
 import { ANSWER_TIMEOUT_MS, type Capture, runCapture } from './capture.ts';
+import { readPastLog } from './past-log.ts';
 import { redactedJson } from './redact.ts';
 import { parseTargets, TARGETS } from './targets.ts';
 
@@ -38,11 +39,13 @@ Usage: {program} debug [options]
     duration: durationFlag('Record for this long, at least 10s. Default: 5m.', 300_000),
     interval: durationFlag('Take profiles and states this often, at least 5s. Default: 30s.', 30_000),
     output: stringFlag("Write to this path, without .tar.gz. Default: the program's name, -debug- and the time.", '', 'path'),
-    since: stringFlag('This flag is refused, because Consul runs hcdiag for it.'),
+    since: durationFlag(
+      "Add the log of this past time, from the agent's log file or the journal of this machine. -duration then defaults to 10s.",
+    ),
   },
   run: async ({ flags, given, args, io, client }) => {
     if (args.length > 0) throw new CommandFailure('==> debug: Too many arguments provided, expected 0');
-    const durationMs = flags.duration;
+    const durationMs = flags.since > 0 && !given.has('duration') ? MIN_DURATION_MS : flags.duration;
     const intervalMs = given.has('interval') ? flags.interval : Math.min(flags.interval, durationMs);
     const folder = flags.output.replace(/(?<=.)\/+$/, '') || `${io.program}-debug-${timeInName(client().clock.now())}`;
     const { targets, version, bundle } = await withErrorPrefix('==> Capture validation failed', async () => {
@@ -62,7 +65,8 @@ Usage: {program} debug [options]
 
     const { token = '' } = clientConfig(flags, io);
     const ownToken = token instanceof Secret ? token.reveal() : token;
-    const failures = await record({ client: client(), bundle, targets, durationMs, intervalMs, ownToken, signal: io.signal }, io);
+    const pastLog = flags.since > 0 ? readPastLog(client(), client().clock.now() - flags.since, io, io.signal) : undefined;
+    const failures = await record({ client: client(), bundle, targets, durationMs, intervalMs, ownToken, pastLog, signal: io.signal }, io);
     const exitCode = bundle.isEmpty ? EXIT.failure : EXIT.ok;
     const index = { Version: 1, AgentVersion: version, ...times, Targets: targets, Interrupted: io.signal.aborted, Failures: failures };
     await withErrorPrefix(`==> Archive creation failed, and the files stay in ${folder}`, async () => {
@@ -74,8 +78,8 @@ Usage: {program} debug [options]
   },
 });
 
-function validateTimes(durationMs: number, intervalMs: number, since: string): void {
-  if (since !== '') throw new Error("-since is not supported: the past is in the agent's log file or journal");
+function validateTimes(durationMs: number, intervalMs: number, sinceMs: number): void {
+  if (sinceMs < 0) throw new Error('since must not be negative');
   if (durationMs < MIN_DURATION_MS) throw new Error(`duration must be at least ${formatDuration(MIN_DURATION_MS)}`);
   if (intervalMs < MIN_INTERVAL_MS) throw new Error(`interval must be at least ${formatDuration(MIN_INTERVAL_MS)}`);
   if (durationMs < intervalMs)

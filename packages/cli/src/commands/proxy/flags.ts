@@ -47,7 +47,7 @@ export const proxyFlags = {
     'live',
     'mode',
   ),
-  'pprof-addr': stringFlag('This flag has no effect. Use node --inspect instead.', '', 'address'),
+  'pprof-addr': stringFlag("Serve V8's profiles below /debug/pprof/ at this host:port, without a token.", '', 'address'),
   ...serverFlags,
 } as const;
 

@@ -8,6 +8,7 @@ import { configSource, heading } from './config-source.ts';
 import type { ProxyFlagValues } from './flags.ts';
 import { Handover, type HandoverSettings } from './handover/handover.ts';
 import type { ServingIds } from './handover/messages.ts';
+import { serveProfiles } from './pprof.ts';
 import { type ProxySetup, setUpProxy, type StreamName } from './setup.ts';
 
 export interface SidecarInvocation {
@@ -71,6 +72,7 @@ export async function runDataPlane(
     handover === undefined ? whileReady() : Promise.race([whileReady(), handover.untilReplaced(plane.serving).then(() => EXIT.ok)]);
   print(banner, '');
   heading(banner, 'Log data will now stream in as it occurs:\n');
+  const closeProfiles = flags['pprof-addr'] === '' ? undefined : serveProfiles(flags['pprof-addr'], setup.deps);
   let isDraining = false;
   const skipDrain = (): void => {
     if (isDraining) void plane.stop();
@@ -90,6 +92,7 @@ export async function runDataPlane(
     handover?.close();
     await plane.stop();
     forget();
+    closeProfiles?.();
     await setup.close();
     heading(banner, 'Consul Connect proxy shutdown');
   }

@@ -2,6 +2,7 @@ import type { ExportedService } from '@lictor/sdk';
 import { defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { stringFlag } from '../../framework/flag-types.ts';
+import { consistencyOf, serverFlags } from '../../framework/http-flags.ts';
 import { columnize } from '../../text/columns.ts';
 import { formatFlags } from '../acl/shared/output.ts';
 import { printAs } from '../peering/shared.ts';
@@ -13,9 +14,11 @@ Usage: {program} services exported-services [options]
 
   Lists the exported services with the peers that get them.
 `,
-  flags: { filter: stringFlag('Show only what matches this expression over Service and Consumers.Peers.'), ...formatFlags },
+  flags: { filter: stringFlag('Show only what matches this expression over Service and Consumers.Peers.'), ...formatFlags, ...serverFlags },
   run: async ({ flags, io, client }) => {
-    const { value } = await withErrorPrefix('Error reading exported services', () => client().peering.exportedServices());
+    const { value } = await withErrorPrefix('Error reading exported services', () =>
+      client().peering.exportedServices(consistencyOf(flags)),
+    );
     const shown = flags.filter === '' ? value : await withErrorPrefix('Error while creating filter', () => filtered(value, flags.filter));
     const table = columnize([
       ['Service', 'Consumer Peers'],

@@ -35,6 +35,10 @@ export async function checkEnvoyBinary(binary: string, io: Io): Promise<void> {
   const { stdout } = await withErrorPrefix("Couldn't get envoy version for compatibility check", () =>
     promisify(execFile)(binary, ['--version'], { env: io.env, timeout: VERSION_TIMEOUT_MS }),
   );
-  const warning = envoyVersionWarning(/version: \w*\/(\d+\.\d+\.\d+)/.exec(stdout)?.[1] ?? 'of an unknown version');
+  warnOfEnvoyVersion(/version: \w*\/(\d+\.\d+\.\d+)/.exec(stdout)?.[1] ?? 'of an unknown version', io);
+}
+
+export function warnOfEnvoyVersion(version: string, io: Io): void {
+  const warning = envoyVersionWarning(version);
   if (warning !== undefined) printError(io, `Warning: ${warning}`);
 }

@@ -40,6 +40,15 @@ afterAll(async () => {
 });
 
 describe('connect envoy -bootstrap', () => {
+  it.each([
+    ['-envoy-version=1.20.2', true],
+    ['-envoy-version=v1.38.5', false],
+    ['-envoy-version=1.20.2 -ignore-envoy-compatibility', false],
+  ])('checks the version of %s, and prints the bootstrap in any case', async (flags, isWarned) => {
+    const { exitCode, stderr } = await envoy(`-sidecar-for web-1 ${flags}`);
+    expect([exitCode, stderr.includes('is not among the supported versions')]).toEqual([0, isWarned]);
+  });
+
   it('finds the sidecar, and adds the token and central configuration', async () => {
     expect(await bootstrap('-sidecar-for web-1 -token abc')).toMatchObject({
       node: { id: 'web-1-sidecar-proxy', cluster: 'web' },

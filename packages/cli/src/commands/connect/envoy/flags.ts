@@ -13,7 +13,11 @@ export const envoyFlags = {
   service: stringFlag("Set the gateway's service name. Default: its kind, such as mesh-gateway.", '', 'name'),
   bootstrap: booleanFlag('Print the bootstrap, which contains the token, instead of running Envoy.'),
   'envoy-binary': stringFlag('Run this program. Default: envoy in PATH.', '', 'path'),
-  'envoy-version': stringFlag('This flag has no effect.', '', 'version'),
+  'envoy-version': stringFlag(
+    "Warn if this version of Envoy is not supported, also with -bootstrap. Default: the program's own.",
+    '',
+    'version',
+  ),
   'ignore-envoy-compatibility': booleanFlag("Do not check Envoy's version."),
   'admin-bind': stringFlag(
     "Serve Envoy's admin interface here. It gives full control of the proxy. Default: localhost:19000.",

@@ -7,7 +7,7 @@ import { findSidecar, waitForAgent } from '../../proxy/config-source.ts';
 import { gatewayKindOf, registerOrFindGateway } from '../gateway-registration.ts';
 import { fetchProxy } from '../registered-proxy.ts';
 import { resolveAddress, warnOfTakenAdminPort } from './addresses.ts';
-import { checkEnvoyBinary, findEnvoyBinary } from './binary.ts';
+import { checkEnvoyBinary, findEnvoyBinary, warnOfEnvoyVersion } from './binary.ts';
 import { generalOptions, proxyOptions } from './bootstrap-options.ts';
 import { type EnvoyFlagValues, envoyFlags } from './flags.ts';
 import { execEnvoy } from './launch.ts';
@@ -30,12 +30,15 @@ Usage: {program} connect envoy [options] [-- ENVOY OPTIONS]
   flags: envoyFlags,
   run: async ({ flags: given, args, io, client }) => {
     const flags = completeFlags(given, io);
+    const checksVersion = !flags['ignore-envoy-compatibility'];
+    const statedVersion = flags['envoy-version'];
+    if (checksVersion && statedVersion !== '') warnOfEnvoyVersion(statedVersion.replace(/^v/, ''), io);
     if (flags.bootstrap) {
       print(io, await prepareBootstrap(flags, client(), io));
       return EXIT.ok;
     }
     const binary = findEnvoyBinary(flags['envoy-binary'], io);
-    if (!flags['ignore-envoy-compatibility']) await checkEnvoyBinary(binary, io);
+    if (checksVersion && statedVersion === '') await checkEnvoyBinary(binary, io);
     await waitForAgent(client(), io);
     const bootstrap = await prepareBootstrap(flags, client(), io);
     await warnOfTakenAdminPort(await resolveAddress('-admin-bind', flags['admin-bind']), io);
