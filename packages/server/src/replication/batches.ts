@@ -23,11 +23,11 @@ export function readBatch<Key, Row extends object>(keys: readonly Key[], read: (
 /** Fetches the rows of all keys from an endpoint that answers with `readBatch`, and yields those that still exist. */
 export async function* fetchRows<Key, Row>(
   keys: readonly Key[],
-  fetch: (keys: readonly Key[]) => Promise<readonly (Row | null)[]>,
+  read: (keys: readonly Key[]) => Promise<readonly (Row | null)[]>,
 ): AsyncGenerator<readonly [Key, Row]> {
   const rest = [...keys];
   while (rest.length > 0) {
-    const rows = await fetch(rest.slice(0, BATCH_ROWS));
+    const rows = await read(rest.slice(0, BATCH_ROWS));
     if (rows.length === 0) throw new Error('the primary datacenter answered without rows');
     for (const [position, key] of rest.splice(0, rows.length).entries()) {
       const row = rows[position];

@@ -4,6 +4,7 @@ import { LictorError, NO_TOKEN, type RpcMethod, type Secret } from '@lictor/prot
 import { METHODS } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { CANARY } from '../../testing/canary-state.ts';
+import { registration } from '../../testing/endpoints.ts';
 import { createGuardedServer, type GuardedServer, MANAGER, UNKNOWN_TOKEN } from '../../testing/guarded-server.ts';
 import { rulesWith, rulesWithout } from '../../testing/needed-rules.ts';
 import { type Samples, samplesFor } from '../../testing/rpc-samples.ts';
@@ -16,7 +17,10 @@ async function start(): Promise<{ readonly server: GuardedServer; readonly sampl
   onTestFinished(() => server.stop());
   const id = parseSpiffeId(`spiffe://any.consul/agent/client/dc/dc1/id/${CANARY}`);
   const csr = createCsr({ id, key: await generatePrivateKey() });
-  return { server, samples: samplesFor(await server.populate(), csr) };
+  const ids = await server.populate();
+  const gateway = { Node: 'edge', Address: '127.0.0.1', Service: { Kind: 'mesh-gateway', ID: 'gateway', Service: 'gateway', Port: 1 } };
+  await server.port.call('Catalog.Register', registration(gateway), { token: MANAGER });
+  return { server, samples: samplesFor(ids, csr) };
 }
 
 /** What the caller sees: the answer, or that it lacks a permission or a valid token. Any other error shows that the method let the caller in. */
