@@ -96,6 +96,12 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
     body: listOf(named('ConfigEntry')),
     answer: listOf(named('ConfigEntryChange')),
   },
+  getConfigReplication: {
+    route: 'GET /v1/config-replication',
+    summary: 'Show how far the config entries of the primary datacenter have been copied',
+    parameters: [dc],
+    answer: named('ConfigReplicationStatus'),
+  },
   explainIntention: {
     route: 'GET /v1/connect/intentions/explain',
     summary: 'Explain whether one service may connect to another',

@@ -1,7 +1,7 @@
 import type { Decision } from '@lictor/mesh';
 import type { ExplainedDecision } from '@lictor/mesh/internal';
 import type * as api from '@lictor/protocol';
-import { ACL_ACCESSES, ACL_RESOURCES } from '@lictor/protocol/internal';
+import { ACL_ACCESSES, ACL_RESOURCES, type ConfigReplicationStatus } from '@lictor/protocol/internal';
 import { boolean, enumOf, integer, listOf, number, objectOf, orNull, text, time } from './json-schema.ts';
 
 const texts = listOf(text);
@@ -74,6 +74,15 @@ export const SCHEMAS = {
     MissingRules: text,
   }),
   ConfigEntry,
+  ConfigReplicationStatus: objectOf<ConfigReplicationStatus>({
+    Enabled: boolean,
+    SourceDatacenter: text,
+    Running: boolean,
+    ReplicatedIndex: integer,
+    LastSuccess: time,
+    LastError: time,
+    LastErrorMessage: text,
+  }),
   ConfigEntryChange: objectOf<api.ConfigEntryChange>({
     Action: enumOf('create', 'update', 'none'),
     Before: orNull(ConfigEntry),
