@@ -44,6 +44,8 @@ const PREREQUISITES: Readonly<Record<string, string>> = {
   'auto_config.enabled': 'server = false verify_outgoing = true auto_config { intro_token = "jwt" server_addresses = ["a"] }',
   'auto_config.authorization.enabled': 'auto_config { authorization { static { jwks_url = "https://issuer" } } }',
 };
+/** The options of snapshots need a destination, and those of its keys each other. */
+const S3 = 'snapshots { aws_storage { s3_bucket = "b" access_key_id = "id" secret_access_key = "secret" } }';
 const BY_TYPE: Readonly<Record<Option['type'], unknown>> = {
   string: 'other',
   bool: true,
@@ -71,7 +73,7 @@ function ignoredAfter(first: string, ...later: readonly string[]): string[] {
 
 /** Loads `SERVER`, and then `SERVER` with another value of one option. */
 function change({ key, type, replacedBy }: Option): readonly [RuntimeConfig, RuntimeConfig] {
-  const base = [SERVER, PREREQUISITES[key] ?? ''];
+  const base = [SERVER, PREREQUISITES[key] ?? (/^snapshots\.(?!local_storage)/.test(key) ? S3 : '')];
   const running = load(...base);
   const sample = SAMPLES.find(([pattern]) => pattern.test(key))?.[1] ?? BY_TYPE[type];
   const value = type === 'bool' ? running.optionSources?.get(replacedBy ?? key) !== true : sample;
