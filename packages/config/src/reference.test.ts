@@ -25,6 +25,10 @@ describe('docs/reference/config.md', () => {
     expect(formatReferenceRows().filter((row) => !rows.includes(row))).toEqual([]);
   });
 
+  it('gives a reason for every option that has no effect', () => {
+    expect(options.filter(({ status, whyIgnored }) => status === 'inert' && whyIgnored === undefined)).toEqual([]);
+  });
+
   it('lists the keys that a source of settings can set', () => {
     const table = /^\| group \| keys \|\n(?:\|.*\n)+/m.exec(readFileSync(PAGE, 'utf8'))?.[0] ?? '';
     expect(Array.from(table.matchAll(/`(.+?)`/g), ([, key]) => key)).toEqual([...FETCHABLE_KEYS]);

@@ -19,7 +19,7 @@ export interface OptionValues {
 export type OptionType = keyof OptionValues;
 
 /**
- * - `inert`: accepted with a warning, so that Consul's files load. An effect is planned unless the option has `whyIgnored`
+ * - `inert`: accepted with a warning, so that Consul's files load. `whyIgnored` says why it has no effect
  * - `enterprise`: accepted with Consul's warning, without effect
  * - `deprecated`: an old name; its value moves to `replacedBy`
  */
