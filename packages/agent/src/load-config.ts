@@ -12,18 +12,23 @@ import { checkNodeId, deriveHostNodeId } from '@lictor/config/internal';
 import { LictorError } from '@lictor/protocol';
 import { systemRandom } from '@lictor/protocol/system';
 import { checkKeyrings } from './gossip/keyrings.ts';
+import { ownFolderOf, takeOver } from './takeover.ts';
 
 /** The environment in which `agent` and `validate` load a configuration, so that both refuse the same ones. */
 export const agentEnvironment: LoadEnvironment = { ...systemLoadEnvironment, checkStart };
 
 /**
  * Loads the configuration with the node's id, which the first start of an agent creates. A reload keeps the id of the running agent.
+ * In a `data_dir` of Consul, a start takes over what Consul's agent has left, and `dataDir` is the folder with Lictor's own files.
  * @throws ConfigError
  */
 export function loadAgentConfig(request: LoadRequest, environment: LoadEnvironment, runningNodeId?: string): RuntimeConfig {
   const config = loadConfig(request, environment);
+  const dataDir = config.dataDir === null ? null : ownFolderOf(config.dataDir);
+  const notes = config.dataDir !== null && runningNodeId === undefined ? takeOver(config.dataDir) : [];
   const ofHost = config.usesHostNodeId === true ? deriveHostNodeId() : undefined;
-  return Object.freeze({ ...config, nodeId: runningNodeId ?? resolveNodeId(config.nodeId, config.dataDir, systemRandom, ofHost) });
+  const nodeId = runningNodeId ?? resolveNodeId(config.nodeId, dataDir, systemRandom, ofHost);
+  return Object.freeze({ ...config, dataDir, nodeId, warnings: Object.freeze([...config.warnings, ...notes]) });
 }
 
 /**

@@ -23,3 +23,5 @@ export {
   openStatsdSink,
   startMetrics,
 } from './telemetry/index.ts';
+export { CONSUL_FILE_NAME, CONSUL_FOLDERS, type ConsulFile, parseConsulFiles } from './local/consul-files.ts';
+export { replaceStoredRows } from './local/persistence.ts';

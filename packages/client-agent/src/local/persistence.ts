@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CheckUpdateStatus } from '@lictor/api';
 import { isObject, messageOf } from '@lictor/base';
+import { writeFileAtomic } from '@lictor/base/system';
 import { type CheckDefinition, type HealthCheck, LictorError, type Logger, type NodeService } from '@lictor/protocol';
 import { DurableFiles } from './durable-files.ts';
 
@@ -25,6 +26,12 @@ export interface StoredCheckState {
   readonly output: string;
   /** The wall-clock time at which the TTL expires, ms. */
   readonly expiresAtMs: number;
+}
+
+export interface StoredRows {
+  readonly services: readonly StoredService[];
+  readonly checks: readonly StoredCheck[];
+  readonly checkStates: readonly StoredCheckState[];
 }
 
 /**
@@ -78,9 +85,7 @@ const MAX_VERSION = 1000;
  * starts. A file of a newer version is left alone, and loading it throws, because the agent would otherwise deregister its services.
  */
 export function createFileStore(dataDir: string, logger: Logger): LocalStore {
-  const folders = { services: join(dataDir, 'services'), checks: join(dataDir, 'checks'), states: join(dataDir, 'checks', 'state') };
-  const portsFile = join(dataDir, 'services', 'sidecar-ports.json');
-  const exposedPortsFile = join(dataDir, 'checks', 'exposed-ports.json');
+  const { folders, portsFile, exposedPortsFile } = pathsIn(dataDir);
   for (const folder of Object.values(folders)) mkdirSync(folder, { recursive: true, mode: 0o700 });
   const loadAll = <T>(folder: string, isValid: (value: unknown) => value is T): T[] =>
     readdirSync(folder)
@@ -88,7 +93,7 @@ export function createFileStore(dataDir: string, logger: Logger): LocalStore {
       .sort()
       .flatMap((name) => readRow(join(folder, name), isValid, logger) ?? []);
   const files = new DurableFiles();
-  const write = (file: string, value: object): void => files.put(file, JSON.stringify({ version: VERSION, ...value }));
+  const write = (file: string, value: object): void => files.put(file, encodeRow(value));
   const state = (checkId: string): string => join(folders.states, fileName(checkId));
   return {
     loadServices: () => loadAll(folders.services, isStoredService),
@@ -116,6 +121,33 @@ export function createFileStore(dataDir: string, logger: Logger): LocalStore {
         throw new LictorError('internal', `failed to persist registration: ${reason}`, { cause: error });
       }),
   };
+}
+
+/** Replaces all stored registrations, before an agent opens its store. Sidecars keep the ports that they have in `rows`. */
+export function replaceStoredRows(dataDir: string, { services, checks, checkStates }: StoredRows): void {
+  const { folders, portsFile } = pathsIn(dataDir);
+  for (const folder of Object.values(folders)) {
+    rmSync(folder, { recursive: true, force: true });
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+  }
+  const write = (file: string, value: object): void => writeFileAtomic(file, encodeRow(value), 0o600);
+  for (const stored of services) write(join(folders.services, fileName(stored.service.ID)), stored);
+  for (const stored of checks) write(join(folders.checks, fileName(stored.check.CheckID)), stored);
+  for (const stored of checkStates) write(join(folders.states, fileName(stored.checkId)), stored);
+  const sidecars = services.map(({ service }) => service).filter((service) => service.LocallyRegisteredAsSidecar);
+  write(portsFile, { ports: Object.fromEntries(sidecars.map(({ ID, Port }) => [ID, Port])) });
+}
+
+function pathsIn(dataDir: string) {
+  return {
+    folders: { services: join(dataDir, 'services'), checks: join(dataDir, 'checks'), states: join(dataDir, 'checks', 'state') },
+    portsFile: join(dataDir, 'services', 'sidecar-ports.json'),
+    exposedPortsFile: join(dataDir, 'checks', 'exposed-ports.json'),
+  };
+}
+
+function encodeRow(value: object): string {
+  return JSON.stringify({ version: VERSION, ...value });
 }
 
 /** The file name of a row: a hash, because IDs may contain any text. */

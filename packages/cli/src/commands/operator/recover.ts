@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { ownFolderOf } from '@lictor/agent/internal';
 import { silentLogger } from '@lictor/protocol';
 import { inspectDataDir, planRecovery, type RecoveryPlan, type Survivor, writePeers } from '@lictor/server/internal';
 import { CommandFailure, defineCommand, withErrorPrefix } from '../../framework/command.ts';
@@ -51,7 +52,9 @@ Usage: {program} operator recover [options] DATA-DIR ...
 async function inspect(dataDirs: readonly string[], io: Io): Promise<readonly Survivor[]> {
   const survivors: Survivor[] = [];
   for (const dataDir of dataDirs) {
-    survivors.push(await withErrorPrefix('Error reading a data directory', () => inspectDataDir(resolve(io.cwd, dataDir), silentLogger)));
+    survivors.push(
+      await withErrorPrefix('Error reading a data directory', () => inspectDataDir(ownFolderOf(resolve(io.cwd, dataDir)), silentLogger)),
+    );
   }
   return survivors;
 }
