@@ -7,6 +7,7 @@ export {
   ACL_RESOURCES,
   aclAuthMethod,
   aclBindingRule,
+  aclImportRequest,
   aclLoginRequest,
   aclObservation,
   aclPolicy,

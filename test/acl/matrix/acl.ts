@@ -58,6 +58,10 @@ export const aclTrials: Trials<'/v1/acl/' | '/v1/internal/acl/'> = {
   'POST /v1/acl/logout': { needs: [], fails: /wasn't created via login/ },
   'POST /v1/acl/oidc/auth-url': LOGIN,
   'POST /v1/acl/oidc/callback': LOGIN,
+  'PUT /v1/internal/acl/import': {
+    ...writeTo('policies'),
+    body: { Policy: { ID: '1a9047ed-0000-4000-8000-000000000001', Name: 'imported' } },
+  },
   'GET /v1/acl/replication': OPEN,
   'POST /v1/acl/rules/translate': { ...READ, body: { operator: 'read' } },
   'POST /v1/internal/acl/authorize': { needs: ['key:write a'], body: [{ Resource: 'key', Segment: 'a', Access: 'write' }], shows: 'true' },

@@ -1,5 +1,5 @@
 import { always, duration, type Immutable, type Infer, object, optional, record, string, unknown } from '../schema/index.ts';
-import { aclTemplateVariables } from './acl.ts';
+import { aclPolicy, aclRole, aclTemplateVariables, aclToken } from './acl.ts';
 import { raftIndex } from './common.ts';
 
 export const aclAuthMethod = object({
@@ -29,6 +29,15 @@ export const aclBindingRule = object({
   ...raftIndex,
 });
 export type AclBindingRule = Immutable<Infer<typeof aclBindingRule>>;
+
+/** Body of PUT /v1/internal/acl/import: exactly one row of another cluster, with the IDs and the secret that it has there. */
+export const aclImportRequest = object({
+  Policy: optional(aclPolicy),
+  Role: optional(aclRole),
+  BindingRule: optional(aclBindingRule),
+  Token: optional(aclToken),
+});
+export type AclImportRequest = Immutable<Infer<typeof aclImportRequest>>;
 
 /** Body of POST /v1/acl/login. */
 export const aclLoginRequest = object({ AuthMethod: string(), BearerToken: string(), Meta: record(string()) });

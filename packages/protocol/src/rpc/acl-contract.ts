@@ -3,6 +3,7 @@ import type {
   AclBindingRule,
   AclExplanation,
   AclLearning,
+  AclImportRequest,
   AclLoginRequest,
   AclObservation,
   AclPolicy,
@@ -60,6 +61,9 @@ export interface AclContract {
   'ACL.RoleDelete': Write<ById, void>;
   'ACL.RoleRead': Read<ById & ByName, AclRole | null>;
   'ACL.RoleList': Read<{ readonly policy: string }, readonly AclRole[]>;
+
+  /** Creates or replaces a row under the ID that another cluster gave it. */
+  'ACL.Import': Write<AclImportRequest, void>;
 
   'ACL.ReplicationStatus': Read<object, AclReplicationStatus>;
   /** `knownIndex` is the index of the caller's last answer. The call fails when the server has not reached it. */

@@ -2,6 +2,7 @@ import {
   ACL_RESOURCES,
   aclAuthMethod,
   aclBindingRule,
+  aclImportRequest,
   aclLoginRequest,
   aclObservation,
   aclPolicy,
@@ -44,6 +45,8 @@ export const ACL_METHODS: Pick<MethodTable, keyof AclContract> = {
   'ACL.RoleDelete': { ...WRITE, isRequest: byId, acl: aclWrite },
   'ACL.RoleRead': { ...LOOKUP, isRequest: byIdOrName, acl: aclRead },
   'ACL.RoleList': { ...READ, isRequest: guard(object({ policy: string() })), acl: aclRead },
+
+  'ACL.Import': { ...WRITE, isRequest: guard(aclImportRequest), acl: aclWrite },
 
   'ACL.ReplicationStatus': { ...READ, runsOn: 'leader', isRequest: nothing, acl: open },
   'ACL.ReplicaList': {

@@ -1,6 +1,6 @@
 import { type AclToken, type AclTokenRequest, formatDuration, LictorError, randomUuid } from '@lictor/protocol';
 import { aclTokenRequest, type WriteReply } from '@lictor/protocol/internal';
-import { ACL_TOKEN_SET, type AclSetBody, hasExpired } from '../fsm/commands/acl.ts';
+import { ACL_TOKEN_DELETE, ACL_TOKEN_SET, type AclSetBody, hasExpired, hasUsableSecret } from '../fsm/commands/acl.ts';
 import { isUuid } from '../fsm/prepared-query/guards.ts';
 import { aclRolesTable, aclTokensTable } from '../state/tables/acl.ts';
 import { rowKey } from '../state/tables/keys.ts';
@@ -56,6 +56,24 @@ export function updateToken(request: AclTokenRequest, deps: AclWriterDeps): Prom
   }
   const row = tokenRow(reader, { ...request, AccessorID, SecretID, AuthMethod, ExpirationTime, CreateTime });
   return writeToken({ row, isUpdate: true }, deps);
+}
+
+/**
+ * Writes a token of another cluster as it is there. Its secret may have any form, because configured and legacy tokens of Consul do.
+ * @throws LictorError
+ */
+export async function importToken(token: AclToken, deps: AclWriterDeps): Promise<WriteReply<AclToken>> {
+  const reader = deps.reader();
+  const stored = reader.peek(aclTokensTable, rowKey(token.AccessorID));
+  const isUpdate = stored?.SecretID === token.SecretID;
+  if (!isUpdate) checkChosenId('AccessorID', token.AccessorID);
+  if (!hasUsableSecret(token)) throw rejected('Invalid Token: this SecretID is reserved');
+  const ExpirationTime = parseExpirationTime(token.ExpirationTime) === undefined ? '' : token.ExpirationTime;
+  if (!RFC_3339.test(token.CreateTime)) throw rejected('CreateTime must be a time in RFC 3339');
+  const row = tokenRow(reader, { ...token, ExpirationTime, CreateTime: isUpdate ? stored.CreateTime : token.CreateTime });
+  // The other cluster has deleted the stored token, and given its accessor to a new one.
+  if (stored !== undefined && !isUpdate) await deps.propose(ACL_TOKEN_DELETE, { id: stored.AccessorID });
+  return writeToken({ row, isUpdate }, deps);
 }
 
 /** The row of a token that is created now. Its ids may have any form, as those of built-in and configured tokens do. */

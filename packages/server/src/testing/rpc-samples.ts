@@ -184,6 +184,8 @@ function aclSamples(ids: GuardedIds): Pick<Samples, Extract<RpcMethod, `ACL.${st
     'ACL.RoleDelete': writing({ id: ids['ACL.RoleRead'] }),
     'ACL.RoleRead': reading({ id: '', name: CANARY }),
     'ACL.RoleList': reading({ policy: '' }),
+    'ACL.Import': writing({ Policy: decode(aclPolicy, { ID: '1a9047ed-0000-4000-8000-000000000001', Name: 'imported' }) }),
+
     'ACL.ReplicationStatus': OPEN,
     'ACL.ReplicaList': reading({ hasTokens: false, knownIndex: 0 }),
     'ACL.ReplicaRead': writing({ kind: 'token', ids: [token.id] }),

@@ -11,6 +11,7 @@ import { createAclAccessReads, createAclAccessWrites, resolveToken } from './acl
 import { createAuthMethodReads, createAuthMethodWrites } from './acl/auth-method.ts';
 import { createBindingRuleReads, createBindingRuleWrites } from './acl/binding-rule.ts';
 import { createAclBootstrapWrites } from './acl/bootstrap.ts';
+import { createAclImportWrites } from './acl/import.ts';
 import { createLoginWrites } from './acl/login.ts';
 import { aclPolicyReads, createAclPolicyWrites } from './acl/policy.ts';
 import { aclReplicationReads, createAclReplicationAsyncReads } from './acl/replication.ts';
@@ -145,6 +146,7 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...(aclConfig && createBindingRuleWrites(aclConfig, services.verifierOf)),
       ...(aclConfig && acl && createLoginWrites(aclConfig, acl, services.verifierOf)),
       ...(acl && createAclBootstrapWrites(acl, services.dataDir)),
+      ...(aclConfig && acl && createAclImportWrites(aclConfig, acl, services.verifierOf)),
       ...(acl && createAclPolicyWrites(acl)),
       ...(acl && createAclRoleWrites(acl)),
       ...(acl && createAclTokenWrites(acl)),

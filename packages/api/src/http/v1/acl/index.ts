@@ -6,6 +6,7 @@ import type { Route } from '../../routing/route.ts';
 import { aclAuthMethodRoutes } from './auth-method.ts';
 import { aclAuthorizeRoutes } from './authorize.ts';
 import { aclBindingRuleRoutes } from './binding-rule.ts';
+import { aclImportRoutes } from './import.ts';
 import { aclLearnRoutes } from './learn.ts';
 import { aclLoginRoutes } from './login.ts';
 import { aclPolicyRoutes } from './policy.ts';
@@ -24,6 +25,7 @@ export const aclRoutes = requiringAcls([
   ...aclAuthMethodRoutes,
   ...aclBindingRuleRoutes,
   ...aclLoginRoutes,
+  ...aclImportRoutes,
   ...aclReplicationRoutes,
   ...aclRulesRoutes,
   ...aclAuthorizeRoutes,

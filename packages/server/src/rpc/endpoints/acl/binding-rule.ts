@@ -1,4 +1,5 @@
 import { type AclBindingRule, LictorError, randomUuid } from '@lictor/protocol';
+import type { WriteReply } from '@lictor/protocol/internal';
 import type { ServerAclConfig } from '../../../acl/config.ts';
 import { refuse } from '../../../auth-methods/verifier.ts';
 import type { VerifierOf } from '../../../auth-methods/verifiers.ts';
@@ -6,7 +7,7 @@ import { ACL_BINDING_RULE_DELETE, ACL_BINDING_RULE_SET } from '../../../fsm/comm
 import { aclAuthMethodsTable, aclBindingRulesTable } from '../../../state/tables/acl.ts';
 import { rowKey } from '../../../state/tables/keys.ts';
 import type { StateReader } from '../../../state/types.ts';
-import type { ReadEndpoints, WriteEndpoints } from '../../types.ts';
+import type { ReadEndpoints, WriteContext, WriteEndpoints } from '../../types.ts';
 import { requireAuthMethods } from './auth-method.ts';
 import { validateBindingRule } from './bindings.ts';
 
@@ -29,15 +30,9 @@ export function createBindingRuleWrites(config: ServerAclConfig, verifierOf: Ver
   return {
     'ACL.BindingRuleSet': async (request, context) => {
       requireAuthMethods(config, context);
-      const reader = context.reader();
       const isCreate = request.ID === '';
-      const rule = isCreate ? { ...request, ID: randomUuid(context.random) } : updatedRule(reader, request);
-      if (rule.AuthMethod === '') refuse('Invalid Binding Rule: no AuthMethod is set');
-      const method = reader.get(aclAuthMethodsTable, rowKey(rule.AuthMethod));
-      if (method === undefined) refuse(`cannot find auth method with name ${JSON.stringify(rule.AuthMethod)}`);
-      validateBindingRule(rule, await verifierOf(method));
-      const { index, result } = await context.propose<AclBindingRule>(ACL_BINDING_RULE_SET, { rule, isCreate, methodType: method.Type });
-      return { index, value: result };
+      const rule = isCreate ? { ...request, ID: randomUuid(context.random) } : updatedRule(context.reader(), request);
+      return writeBindingRule(rule, isCreate, verifierOf, context);
     },
     'ACL.BindingRuleDelete': async ({ id }, context) => {
       requireAuthMethods(config, context);
@@ -48,6 +43,21 @@ export function createBindingRuleWrites(config: ServerAclConfig, verifierOf: Ver
       return { index, value: undefined };
     },
   };
+}
+
+/** Validates a rule against its auth method, and writes it. @throws LictorError */
+export async function writeBindingRule(
+  rule: AclBindingRule,
+  isCreate: boolean,
+  verifierOf: VerifierOf,
+  context: WriteContext,
+): Promise<WriteReply<AclBindingRule>> {
+  if (rule.AuthMethod === '') refuse('Invalid Binding Rule: no AuthMethod is set');
+  const method = context.reader().get(aclAuthMethodsTable, rowKey(rule.AuthMethod));
+  if (method === undefined) refuse(`cannot find auth method with name ${JSON.stringify(rule.AuthMethod)}`);
+  validateBindingRule(rule, await verifierOf(method));
+  const { index, result } = await context.propose<AclBindingRule>(ACL_BINDING_RULE_SET, { rule, isCreate, methodType: method.Type });
+  return { index, value: result };
 }
 
 function updatedRule(reader: StateReader, request: AclBindingRule): AclBindingRule {

@@ -3,7 +3,7 @@ import { type AclPolicy, InputError, LictorError, randomUuid } from '@lictor/pro
 import { BUILT_IN_POLICIES } from '../../../acl/built-ins.ts';
 import type { AclLeader } from '../../../acl/leader.ts';
 import { findLinked } from '../../../acl/links.ts';
-import { checkDatacenters, checkSize, rejected, toRow } from '../../../acl/rows.ts';
+import { type AclWriterDeps, checkDatacenters, checkSize, rejected, toRow } from '../../../acl/rows.ts';
 import { ACL_POLICY_DELETE, ACL_POLICY_SET } from '../../../fsm/commands/acl.ts';
 import { hasFeature } from '../../../fsm/features.ts';
 import { isUuid } from '../../../fsm/prepared-query/guards.ts';
@@ -28,11 +28,8 @@ export function createAclPolicyWrites(acl: AclLeader) {
   return {
     'ACL.PolicySet': timed<'ACL.PolicySet'>('acl.policy.upsert', async (policy, context) => {
       if (!acl.isPrimary) return acl.passOn('ACL.PolicySet', policy, context.options);
-      checkPolicy(policy);
-      checkRules(policy.Rules, context.reader());
-      const { ID, Name, Description, Rules, Datacenters } = policy;
-      const row: AclPolicy = { ID: rowKey(ID) || randomUuid(context.random), ...toRow({ Name, Description, Rules, Datacenters }) };
-      const { index, result } = await context.propose<AclPolicy>(ACL_POLICY_SET, { row, isUpdate: ID !== '' });
+      const row = policyRow(policy, context);
+      const { index, result } = await context.propose<AclPolicy>(ACL_POLICY_SET, { row, isUpdate: policy.ID !== '' });
       return { index, value: result };
     }),
     'ACL.PolicyDelete': timed<'ACL.PolicyDelete'>('acl.policy.delete', async ({ id }, context) => {
@@ -44,6 +41,14 @@ export function createAclPolicyWrites(acl: AclLeader) {
       return { index, value: undefined };
     }),
   } satisfies WriteEndpoints;
+}
+
+/** Validates a policy and returns its row, with a new ID unless it has one. @throws LictorError */
+export function policyRow(policy: AclPolicy, deps: AclWriterDeps): AclPolicy {
+  checkPolicy(policy);
+  checkRules(policy.Rules, deps.reader());
+  const { ID, Name, Description, Rules, Datacenters } = policy;
+  return { ID: rowKey(ID) || randomUuid(deps.random), ...toRow({ Name, Description, Rules, Datacenters }) };
 }
 
 function checkPolicy({ ID, Name, Rules, Datacenters }: AclPolicy): void {

@@ -2,7 +2,7 @@ import { type AclRole, LictorError, randomUuid } from '@lictor/protocol';
 import { normalizeGrants } from '../../../acl/grants.ts';
 import type { AclLeader } from '../../../acl/leader.ts';
 import { findLinked, linksTo, presentRole } from '../../../acl/links.ts';
-import { rejected, toRow } from '../../../acl/rows.ts';
+import { type AclWriterDeps, rejected, toRow } from '../../../acl/rows.ts';
 import { ACL_ROLE_DELETE, ACL_ROLE_SET } from '../../../fsm/commands/acl.ts';
 import { isUuid } from '../../../fsm/prepared-query/guards.ts';
 import { aclRolesTable } from '../../../state/tables/acl.ts';
@@ -25,13 +25,8 @@ export function createAclRoleWrites(acl: AclLeader) {
   return {
     'ACL.RoleSet': timed<'ACL.RoleSet'>('acl.role.upsert', async (role, context) => {
       if (!acl.isPrimary) return acl.passOn('ACL.RoleSet', role, context.options);
-      const { ID, Name, Description } = role;
-      if (Name === '') throw rejected('Invalid Role: no Name is set');
-      if (!/^[\w-]{1,256}$/.test(Name)) throw rejected("Invalid Role: invalid Name. Only alphanumeric characters, '-' and '_' are allowed");
-      if (ID !== '' && !isUuid(ID)) throw rejected('Role ID invalid UUID');
-      const grants = normalizeGrants(context.reader(), role, 'role');
-      const row: AclRole = { ID: rowKey(ID) || randomUuid(context.random), ...toRow({ Name, Description, ...grants }) };
-      const { index, result } = await context.propose<AclRole>(ACL_ROLE_SET, { row, isUpdate: ID !== '' });
+      const row = roleRow(role, context);
+      const { index, result } = await context.propose<AclRole>(ACL_ROLE_SET, { row, isUpdate: role.ID !== '' });
       return { index, value: presentRole(context.reader(), result) };
     }),
     'ACL.RoleDelete': timed<'ACL.RoleDelete'>('acl.role.delete', async ({ id }, context) => {
@@ -41,4 +36,14 @@ export function createAclRoleWrites(acl: AclLeader) {
       return { index, value: undefined };
     }),
   } satisfies WriteEndpoints;
+}
+
+/** Validates a role and returns its row, with a new ID unless it has one. @throws LictorError */
+export function roleRow(role: AclRole, deps: AclWriterDeps): AclRole {
+  const { ID, Name, Description } = role;
+  if (Name === '') throw rejected('Invalid Role: no Name is set');
+  if (!/^[\w-]{1,256}$/.test(Name)) throw rejected("Invalid Role: invalid Name. Only alphanumeric characters, '-' and '_' are allowed");
+  if (ID !== '' && !isUuid(ID)) throw rejected('Role ID invalid UUID');
+  const grants = normalizeGrants(deps.reader(), role, 'role');
+  return { ID: rowKey(ID) || randomUuid(deps.random), ...toRow({ Name, Description, ...grants }) };
 }
