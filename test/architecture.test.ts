@@ -89,7 +89,7 @@ const FOLDER_ORDER: Readonly<Record<string, string>> = {
   traffic: 'counters identity registry balancer relay tls http http1 http2 inbound outbound edge runtime',
   proxy: 'sockets control-plane config authz tunnel observe upstream inbound runtime gateway expose threads node',
   ui: 'text api components views',
-  cli: 'framework threads loader text completion snapshot commands',
+  cli: 'framework threads loader text completion snapshot migrate commands',
 };
 
 /** What pure code must not use, and what to use instead. */

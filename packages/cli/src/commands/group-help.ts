@@ -139,6 +139,15 @@ Usage: {program} kv <subcommand> [options] [args]
       $ {program} kv delete redis/config/connections
 `,
 
+  migrate: `
+Usage: {program} migrate <subcommand> [options] [args]
+
+  Moves a datacenter from Consul to Lictor while its services run.
+  docs/guides/migration.md has the steps.
+
+      $ {program} migrate plan -consul-http-addr 10.0.0.1:8500 /etc/consul.d
+`,
+
   operator: `
 Usage: {program} operator <subcommand> [options] [args]
 
