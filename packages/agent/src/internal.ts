@@ -4,4 +4,4 @@ export { agentEnvironment } from './load-config.ts';
 export { createServiceNotifier } from './service-manager/notifier.ts';
 export { createNotifySocket } from './service-manager/socket.ts';
 export { runListenerThread } from '@lictor/api/internal';
-export { ownFolderOf } from './takeover.ts';
+export { usedFolderOf } from './takeover.ts';

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { ownFolderOf, takeOver } from './takeover.ts';
+import { ownFolderOf, takeOver, usedFolderOf } from './takeover.ts';
 
 const SERVICE = { [`services/${'a'.repeat(64)}`]: '{"Token":"t","Service":{"ID":"web","Service":"web"},"Source":"remote"}' };
 const MEMBERS = { 'serf/local.snapshot': 'alive: a 10.0.0.1:8301\nclock: 1\n' };
@@ -20,7 +20,9 @@ function dataDirWith(files: Readonly<Record<string, string>>): string {
 describe("Consul's data_dir", () => {
   it.each([SERVICE, MEMBERS, { 'raft/raft.db': '' }, { 'raft/wal/wal-meta.db': '' }])('is known by %j', (files) => {
     const dataDir = dataDirWith(files);
-    expect(ownFolderOf(dataDir)).toBe(join(dataDir, 'lictor'));
+    expect([ownFolderOf(dataDir), usedFolderOf(dataDir)]).toEqual([join(dataDir, 'lictor'), dataDir]);
+    takeOver(dataDir);
+    expect(usedFolderOf(dataDir)).toBe(join(dataDir, 'lictor'));
   });
 
   it.each([{ 'raft/cluster.json': '{}' }, { 'services/sidecar-ports.json': '{}' }, { 'serf/local.snapshot': '{"type":"alive"}\n' }])(

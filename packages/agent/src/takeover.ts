@@ -25,8 +25,13 @@ const LICTOR_RAFT = ['raft/cluster.json', 'raft/log'];
 
 /** The folder of Lictor's files: `data_dir` itself, or its subfolder when it is Consul's. @throws ConfigError */
 export function ownFolderOf(dataDir: string): string {
+  return explaining(dataDir, () => isConsuls(dataDir)) ? join(dataDir, OWN_FOLDER) : usedFolderOf(dataDir);
+}
+
+/** The folder in which an agent has stored its files so far: the subfolder once it has taken over, and otherwise `data_dir` itself. */
+export function usedFolderOf(dataDir: string): string {
   const own = join(dataDir, OWN_FOLDER);
-  return existsSync(join(own, RECORD)) || explaining(dataDir, () => isConsuls(dataDir)) ? own : dataDir;
+  return existsSync(join(own, RECORD)) ? own : dataDir;
 }
 
 /**

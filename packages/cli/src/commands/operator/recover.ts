@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { ownFolderOf } from '@lictor/agent/internal';
+import { usedFolderOf } from '@lictor/agent/internal';
 import { silentLogger } from '@lictor/protocol';
 import { inspectDataDir, planRecovery, type RecoveryPlan, type Survivor, writePeers } from '@lictor/server/internal';
 import { CommandFailure, defineCommand, withErrorPrefix } from '../../framework/command.ts';
@@ -53,7 +53,7 @@ async function inspect(dataDirs: readonly string[], io: Io): Promise<readonly Su
   const survivors: Survivor[] = [];
   for (const dataDir of dataDirs) {
     survivors.push(
-      await withErrorPrefix('Error reading a data directory', () => inspectDataDir(ownFolderOf(resolve(io.cwd, dataDir)), silentLogger)),
+      await withErrorPrefix('Error reading a data directory', () => inspectDataDir(usedFolderOf(resolve(io.cwd, dataDir)), silentLogger)),
     );
   }
   return survivors;
