@@ -74,6 +74,7 @@ export async function findTypeBreaks(names: readonly string[], released: Declara
 
 /** Takes a new variant out of today's union, so that the rest can be compared. Leaving the union out would hide its other changes. */
 export function withoutVariant(today: Declarations, { packageName, type, member, variant }: NewVariant): Declarations {
+  if (type === 'RpcMethod') return withoutRpcMethod(today, variant);
   const union =
     member === undefined
       ? new RegExp(`^((?:export )?type ${type} = )([^]*?);$(?!\\n[ }])`, 'm')
@@ -81,6 +82,14 @@ export function withoutVariant(today: Declarations, { packageName, type, member,
   const [file, text] = [...today].find(([file, text]) => file.startsWith(`${packageName}/`) && union.test(text)) ?? [];
   if (file === undefined || text === undefined) throw new Error(`types.txt: ${packageName} does not declare the union of ${type}`);
   return new Map(today).set(file, text.replace(union, `$1Exclude<$2, ${variant}>;`));
+}
+
+/** The union `RpcMethod` consists of the keys of the contract, so a new method is taken out of the interface that declares it. */
+function withoutRpcMethod(today: Declarations, quotedName: string): Declarations {
+  const declaration = new RegExp(`^ {4}${quotedName.replaceAll('.', '\\.')}: [^]*?;\\n(?! {5}| {4}[}\\]>])`, 'm');
+  const [file, text] = [...today].find(([file, text]) => /^@lictor\/protocol\/.*contract\./.test(file) && declaration.test(text)) ?? [];
+  if (file === undefined || text === undefined) throw new Error(`types.txt: the RPC contract does not declare ${quotedName}`);
+  return new Map(today).set(file, text.replace(declaration, ''));
 }
 
 function writeSides(folder: string, released: Declarations, today: Declarations): void {

@@ -112,7 +112,7 @@ export class TableReader implements StateReader {
     this.#prefixes = undefined;
   }
 
-  #note({ floor }: TableState, index: number): void {
+  #note({ floor = 0 }: TableState, index: number): void {
     this.#index = Math.max(this.#index, index, floor);
   }
 

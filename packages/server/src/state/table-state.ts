@@ -37,7 +37,7 @@ export interface TableState {
   readonly tombstones: OrderedMap<number>;
   readonly indexes: readonly IndexState[];
   index: number;
-  readonly floor: number;
+  readonly floor?: number | undefined;
 }
 
 export function createTableState(table: Table<never>): TableState {

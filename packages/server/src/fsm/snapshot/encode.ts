@@ -42,7 +42,7 @@ function* encodeTable(table: TableState, sink: SliceSink): Generator<Uint8Array,
     Table: table.name,
     Index: table.index,
     Extinctions,
-    ...(table.floor > 0 && { Floor: table.floor }),
+    ...(table.floor !== undefined && table.floor > 0 && { Floor: table.floor }),
   };
   sink.record(RECORD_TYPES.index, begin);
   const rowType = RECORD_TYPES.row(table.name);
