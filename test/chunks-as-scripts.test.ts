@@ -30,6 +30,14 @@ describe('the chunks of the bundle', () => {
     expect(await isSame).toBe(true);
   });
 
+  it('import an export that has the short name `as`', () => {
+    const a = loadConverted({
+      'a.js': 'import { ar as one, as as two } from "./b.js";\nconst sum = one + two;\nexport { sum };',
+      'b.js': 'const one = 1;\nconst two = 2;\nexport { one as ar, two as as };',
+    });
+    expect(a).toMatchObject({ sum: 3 });
+  });
+
   it('keep characters beyond ASCII, and show the present value of an exported variable', () => {
     const a = loadConverted({ 'a.js': 'let unit = "";\nconst set = () => { unit = /μ/.exec("μs")[0]; };\nexport { set, unit };' });
     (a as { set(): void }).set();

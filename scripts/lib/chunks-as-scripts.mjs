@@ -59,7 +59,7 @@ function refuseImportsOfVariables({ code, fileName }, exportsByFile) {
 
 function asScript({ code, fileName }, exported) {
   const body = code
-    .replace(IMPORT, (_line, list = '', file) => `const {${list.replaceAll(' as ', ': ')}} = ${load(file)};`)
+    .replace(IMPORT, (_line, list = '', file) => `const { ${patternOf(list)} } = ${load(file)};`)
     .replace(EXPORT, '')
     .replace(/^export default /m, () => 'const $default = ')
     .replace(/(?<![\w$.])import\((?="(\.\/|node:))/g, () => `${SCOPE}.import(`)
@@ -82,6 +82,11 @@ function asAscii(code, fileName) {
 /** Splits `a as b, c` into `[a, b]` and `[c, c]`. */
 function namesOf(list) {
   return list.matchAll(/([\w$]+)(?: as ([\w$]+))?/g).map(([, first, second = first]) => [first, second]);
+}
+
+/** Turns `a as b, c` into `a: b, c: c`. The list is parsed, because rolldown may give an export the short name `as`. */
+function patternOf(list) {
+  return Array.from(namesOf(list), ([exported, local]) => `${exported}: ${local}`).join(', ');
 }
 
 function load(file) {
