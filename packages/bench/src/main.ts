@@ -87,6 +87,7 @@ async function measureRows(rows: readonly Row[]): Promise<void> {
 
 async function measureAndReport(row: Row): Promise<void> {
   if (row.needs !== undefined && !isOnPath(row.needs)) return print(`| ${row.name} | not measured: needs ${row.needs} |`);
+  if (row.needsConsul && findPeer('consul') === undefined) return print(`| ${row.name} | not measured: needs Consul |`);
   try {
     report(await measureRow(row, LICTOR, peerOf(row), settings));
   } catch (error) {

@@ -22,6 +22,8 @@ interface RowHead {
   readonly peer?: 'consul' | 'envoy' | 'one thread' | 'none';
   /** A program that has to be on the PATH. */
   readonly needs?: string;
+  /** Set when Lictor cannot be measured without Consul, which makes its input. */
+  readonly needsConsul?: true;
 }
 
 /** A row that starts its programs again in every round. */

@@ -50,3 +50,7 @@ export { PEERING_GRPC } from './peering/grpc.ts';
 export type { PeeringPort } from './peering/manager.ts';
 export { countProxies } from './queries/usage.ts';
 export type { GossipKeyrings, PoolKeyring } from './rpc/endpoints/operator-keyring.ts';
+export { openArchive } from './consul-archive/open.ts';
+export { type PlannedChanges, planRestore, type RestorePlan } from './consul-archive/plan.ts';
+export { recordNameOf } from './consul-archive/read/records.ts';
+export { recordsAsJson } from './consul-archive/record-json.ts';

@@ -1,8 +1,10 @@
+import { existsSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
 import { until } from '@lictor/test-kit';
 import type { Row } from '../row.ts';
 import { BenchCluster, type BenchServer } from '../targets/cluster.ts';
 import type { Scope } from '../targets/scope.ts';
-import type { Target } from '../targets/target.ts';
+import { findPeer, type Target } from '../targets/target.ts';
 import { type CatalogShape, registerInstances } from './instances.ts';
 import { putKeys, VALUE } from './keys.ts';
 import { shareMeasurement } from './shared-measurement.ts';
@@ -20,12 +22,14 @@ interface Measured {
   readonly restoreMs: number;
 }
 
+let consulArchive: Blob | undefined;
 const read = shareMeasurement(measure);
 const row = { better: 'less', rounds: 1 } as const;
 
 /** Measurements of one server with 500,000 keys and 100,000 instances with a check each. */
 export const snapshotRows: readonly Row[] = [
   { ...row, name: 'snapshot: restore', unit: 's', goal: { ratio: 2 }, measure: read(({ restoreMs }) => restoreMs / 1000) },
+  { ...row, name: "snapshot: restore of Consul's archive", unit: 's', goal: { ratio: 1 }, needsConsul: true, measure: measureImport },
   { ...row, name: 'snapshot: save', unit: 's', measure: read(({ saveMs }) => saveMs / 1000) },
   {
     ...row,
@@ -37,15 +41,44 @@ export const snapshotRows: readonly Row[] = [
 ];
 
 async function measure(target: Target, scope: Scope): Promise<Measured> {
-  const startServer = async (): Promise<BenchServer> => (await BenchCluster.start(target, scope, 1)).ready();
-  const keys = scope.sized(KEYS);
-  const catalog = { instances: scope.sized(INSTANCES), nodes: scope.sized(NODES), services: SERVICES };
-  const server = await startServer();
-  await putKeys(server.port, keys);
-  await registerInstances(server.port, catalog);
+  const server = await startFilledServer(target, scope);
   const { archive, ...saved } = await saveWhileWriting(server);
   await server.kill();
-  return { ...saved, restoreMs: await restore(await startServer(), archive, keys, catalog) };
+  return { ...saved, restoreMs: await restore(await startServer(target, scope), archive, scope) };
+}
+
+/** Both programs restore the same archive, which Consul has saved. */
+async function measureImport(target: Target, scope: Scope): Promise<number> {
+  consulArchive ??= await loadConsulArchive(scope);
+  return (await restore(await startServer(target, scope), consulArchive, scope)) / 1000;
+}
+
+/** Filling Consul takes longer than the measurement, so LICTOR_BENCH_ARCHIVE can name a file that keeps the archive between runs. */
+async function loadConsulArchive(scope: Scope): Promise<Blob> {
+  const file = process.env['LICTOR_BENCH_ARCHIVE'];
+  if (file && existsSync(file)) return new Blob([await readFile(file)]);
+  const consul = findPeer('consul');
+  if (consul === undefined) throw new Error('LICTOR_BENCH_CONSUL is not set');
+  const server = await startFilledServer(consul, scope);
+  const archive = await callSnapshot(server, { method: 'GET' });
+  await server.kill();
+  if (file) await writeFile(file, await archive.bytes());
+  return archive;
+}
+
+async function startServer(target: Target, scope: Scope): Promise<BenchServer> {
+  return (await BenchCluster.start(target, scope, 1)).ready();
+}
+
+async function startFilledServer(target: Target, scope: Scope): Promise<BenchServer> {
+  const server = await startServer(target, scope);
+  await putKeys(server.port, scope.sized(KEYS));
+  await registerInstances(server.port, catalogOf(scope));
+  return server;
+}
+
+function catalogOf(scope: Scope): CatalogShape {
+  return { instances: scope.sized(INSTANCES), nodes: scope.sized(NODES), services: SERVICES };
 }
 
 /** Downloads a snapshot while one client writes a key again and again. */
@@ -69,7 +102,9 @@ async function saveWhileWriting(server: BenchServer): Promise<{ archive: Blob; s
 }
 
 /** Returns the time from the upload of the archive to an empty server until the server answers with its last key and its last check. */
-async function restore(server: BenchServer, archive: Blob, keys: number, { instances, nodes }: CatalogShape): Promise<number> {
+async function restore(server: BenchServer, archive: Blob, scope: Scope): Promise<number> {
+  const keys = scope.sized(KEYS);
+  const { instances, nodes } = catalogOf(scope);
   const startedMs = performance.now();
   await callSnapshot(server, { method: 'PUT', body: archive });
   const hasLastRows = async (): Promise<boolean> =>

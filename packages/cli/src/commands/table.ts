@@ -175,6 +175,7 @@ export const commandTable: CommandTable = {
   'services exported-services': { synopsis: 'List the exported services', load: () => import('./services/exported-services.ts') },
   'services register': { synopsis: 'Add services to the agent', load: () => import('./services/register.ts') },
   snapshot: group('snapshot', "Saves, restores and inspects snapshots of the servers' state"),
+  'snapshot decode': { synopsis: 'Print the records of a backup as JSON', load: () => import('./snapshot/decode.ts') },
   'snapshot inspect': { synopsis: 'Show what a backup contains', load: () => import('./snapshot/inspect.ts') },
   'snapshot restore': { synopsis: "Restores a snapshot of the servers' state", load: () => import('./snapshot/restore.ts') },
   'snapshot save': { synopsis: "Saves a snapshot of the servers' state", load: () => import('./snapshot/save.ts') },

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { readMsgpackText, skipMsgpack } from '@lictor/server/internal';
+import { readMsgpackText, recordNameOf, skipMsgpack } from '@lictor/server/internal';
 
 export interface TypeStatistics {
   readonly Name: string;
@@ -26,38 +26,6 @@ export interface KeyBreakdown {
 /** The largest record. Reading a state needs at most twice this memory. */
 const MAX_RECORD_BYTES = 64 * 1024 * 1024;
 const KV_RECORD = 2;
-/** The names of Consul's message types by number. */
-const TYPE_NAMES: Readonly<Record<number, string>> = {
-  0: 'Register',
-  1: 'Deregister',
-  2: 'KVS',
-  3: 'Session',
-  4: 'ACL',
-  5: 'Tombstone',
-  6: 'CoordinateBatchUpdate',
-  7: 'PreparedQuery',
-  8: 'Txn',
-  9: 'Autopilot',
-  10: 'Area',
-  11: 'ACLBootstrap',
-  12: 'Intention',
-  13: 'ConnectCA',
-  14: 'ConnectCAProviderState',
-  15: 'ConnectCAConfig',
-  16: 'Index',
-  17: 'ACLToken',
-  19: 'ACLPolicy',
-  21: 'ConnectCALeaf',
-  22: 'ConfigEntry',
-  23: 'ACLRole',
-  25: 'ACLBindingRule',
-  27: 'ACLAuthMethod',
-  29: 'ChunkingState',
-  30: 'FederationState',
-  31: 'SystemMetadata',
-  32: 'ServiceVirtualIP',
-  33: 'FreeVirtualIP',
-};
 
 /** Counts the records of a state.bin, Lictor's or Consul's: a msgpack header, then records of a type byte and a msgpack value. */
 export async function readStatistics(chunks: AsyncIterable<Uint8Array>, breakdown?: KeyBreakdown): Promise<SnapshotStatistics> {
@@ -68,7 +36,7 @@ export async function readStatistics(chunks: AsyncIterable<Uint8Array>, breakdow
   for await (const record of readRecords(chunks)) {
     totalBytes += record.length;
     const type = record[0] ?? 0;
-    add(types, TYPE_NAMES[type] ?? `Unknown(${type})`, record.length);
+    add(types, recordNameOf(type), record.length);
     if (breakdown === undefined || type !== KV_RECORD) continue;
     const key = readMsgpackText(record, 1, 'Key');
     if (key === undefined || !key.startsWith(breakdown.prefix)) continue;

@@ -1,11 +1,10 @@
 import { createReadStream } from 'node:fs';
-import { readFile } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { CommandFailure, defineCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { booleanFlag, integerFlag, stringFlag } from '../../framework/flag-types.ts';
 import { print } from '../../framework/io.ts';
-import { loadSnapshot } from '../../snapshot/load.ts';
+import { isRawState, loadSnapshot, readRawMeta } from '../../snapshot/load.ts';
 import { type KeyBreakdown, readStatistics, type SnapshotStatistics, type TypeStatistics } from '../../snapshot/statistics.ts';
 import { tabulate } from '../../text/columns.ts';
 import { fileArgument } from './file-argument.ts';
@@ -28,8 +27,8 @@ export const command = defineCommand({
   usage: `
 Usage: {program} snapshot inspect [options] FILE
 
-  Checks a snapshot. Shows when it was saved, and the number and size of the
-  records of each type.
+  Checks a snapshot of Lictor or Consul. Shows when it was saved, and the number
+  and size of the records of each type.
 
       $ {program} snapshot inspect backup.snap
       $ {program} snapshot inspect -kvdetails -kvdepth=1 backup.snap
@@ -54,7 +53,7 @@ Usage: {program} snapshot inspect [options] FILE
 });
 
 async function inspect(path: string, file: string, breakdown: KeyBreakdown | undefined): Promise<Inspection> {
-  if (basename(path).toLowerCase() === 'state.bin') return inspectRaw(path, breakdown);
+  if (isRawState(path)) return inspectRaw(path, breakdown);
   const { meta, state } = await loadSnapshot(path, file);
   const statistics = await withErrorPrefix('Error reading snapshot', () => readStatistics(slicesOf(state), breakdown));
   return { meta: shownMeta(meta), statistics };
@@ -62,10 +61,7 @@ async function inspect(path: string, file: string, breakdown: KeyBreakdown | und
 
 /** Inspects a server's own snapshot folder, which has an uncompressed state and a meta.json. */
 async function inspectRaw(path: string, breakdown: KeyBreakdown | undefined): Promise<Inspection> {
-  const metaText = await withErrorPrefix('Error reading meta.json from internal snapshot dir', () =>
-    readFile(join(dirname(path), 'meta.json'), 'utf8'),
-  );
-  const meta = await withErrorPrefix('Error parsing meta.json from internal snapshot dir', async () => JSON.parse(metaText) as object);
+  const meta = await readRawMeta(path);
   const statistics = await withErrorPrefix('Error extracting snapshot data', () => readStatistics(createReadStream(path), breakdown));
   return { meta: shownMeta(meta), statistics };
 }

@@ -1,10 +1,18 @@
 import { resolve } from 'node:path';
-import { defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
+import { buffer } from 'node:stream/consumers';
+import { systemClock, systemRandom } from '@lictor/protocol/system';
+import { openArchive, planRestore, StateStore } from '@lictor/server/internal';
+import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
-import { serverFlags } from '../../framework/http-flags.ts';
-import { print } from '../../framework/io.ts';
+import { booleanFlag } from '../../framework/flag-types.ts';
+import { consistencyOf, serverFlags } from '../../framework/http-flags.ts';
+import { type Io, print, printError } from '../../framework/io.ts';
+import { formatNotes, formatPlan } from '../../snapshot/format-plan.ts';
 import { checkArchive, readArchiveFile } from '../../snapshot/load.ts';
 import { fileArgument } from './file-argument.ts';
+
+const SHOWN_NAMES = 10;
+const SYSTEM = { clock: systemClock, random: systemRandom };
 
 export const command = defineApiCommand({
   synopsis: "Restores a snapshot of the servers' state",
@@ -12,15 +20,35 @@ export const command = defineApiCommand({
 Usage: {program} snapshot restore [options] FILE
 
   Replaces all data of the servers (KV, catalog, sessions, intentions, config
-  entries and the CA) with the data of a snapshot. Use it after a disaster or to
-  fill a new cluster. It needs a management token if ACLs are enabled.
+  entries, ACLs and the CA) with the data of a snapshot. Use it after a disaster
+  or to fill a new cluster. It needs a management token if ACLs are enabled.
+
+  FILE may also be a snapshot of Consul 1.8 to 1.21. What does not carry over
+  from it is listed before anything is written.
+
+      $ {program} snapshot restore -plan backup.snap
+      $ {program} snapshot restore backup.snap
 `,
-  flags: serverFlags,
-  run: async ({ args, io, client }) => {
+  flags: {
+    ...serverFlags,
+    plan: booleanFlag('Show what would be added, changed and removed, and write nothing.'),
+    all: booleanFlag(`Use with -plan: show every name. Default: ${SHOWN_NAMES} for each kind of change.`),
+  },
+  run: async ({ flags, args, io, client }) => {
+    if (flags.all && !flags.plan) throw new CommandFailure('-all can be used only with -plan');
     const file = fileArgument(args);
-    const path = resolve(io.cwd, file);
     const { snapshot } = client();
-    const archive = await readArchiveFile(path, file);
+    const archive = await readArchiveFile(resolve(io.cwd, file), file);
+    if (flags.plan) {
+      // The plan compares with a snapshot of the cluster, so no server of any version can take it for a restore.
+      const running = await withErrorPrefix('Error reading the state of the cluster', async () =>
+        buffer((await snapshot.save(consistencyOf(flags))).body),
+      );
+      const plan = await withErrorPrefix('Error reading snapshot', () => planRestore(archive, running, SYSTEM));
+      print(io, formatPlan(plan, flags.all ? Number.POSITIVE_INFINITY : SHOWN_NAMES));
+      return EXIT.ok;
+    }
+    await listNotes(archive, io);
     try {
       await withErrorPrefix('Error restoring snapshot', () => snapshot.restore(archive));
     } catch (error) {
@@ -32,3 +60,9 @@ Usage: {program} snapshot restore [options] FILE
     return EXIT.ok;
   },
 });
+
+/** Refusing an archive is left to the server, which may be of another version, or Consul's. */
+async function listNotes(archive: Uint8Array, io: Io): Promise<void> {
+  const opened = await openArchive(archive, { ...SYSTEM, present: () => new StateStore().reader() }).catch(() => undefined);
+  if (opened?.format === 'consul' && opened.imported.notes.length > 0) printError(io, formatNotes(opened.imported.notes));
+}
