@@ -4,7 +4,7 @@ import { seededRandom } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
 import { StateStore } from '../../state/store.ts';
 import { aclTokensTable } from '../../state/tables/acl.ts';
-import { caConfigTable } from '../../state/tables/connect-ca.ts';
+import { caConfigTable, caRootsTable } from '../../state/tables/connect-ca.ts';
 import { configEntriesTable } from '../../state/tables/config-entries.ts';
 import { kvTable } from '../../state/tables/kv.ts';
 import { nodesTable } from '../../state/tables/nodes.ts';
@@ -126,6 +126,17 @@ describe('an imported state', () => {
     const { reader, notes } = importRecords([17, { SecretID: 's', Type: 'management' }], [17, { AccessorID: 'a', SecretID: '<hidden>' }]);
     expect(reader.scan(aclTokensTable)).toMatchObject([{ AccessorID: expect.stringMatching(/^.{36}$/), Policies: [{ Name: 'global-management' }] }]);
     expect(notes).toContain('without a secret of their own are left out: "a".');
+  });
+
+  it('keeps the settings and the state of another CA provider, and the trust domain', async () => {
+    const server = await createTestServer();
+    const [{ ID, RootCert } = {}] = server.store.reader().scan(caRootsTable);
+    await server.stop();
+    const config = { Provider: 'aws-pca', ClusterID: 'c', Config: { DeleteOnExit: true }, State: { CA_ARN: 'arn' } };
+    const { reader, notes } = importRecords([13, { ID, RootCert, Active: true }], [15, config]);
+    expect([reader.scan(caConfigTable), reader.scan(caRootsTable)]).toMatchObject([[config], [{ ID, RootCert }]]);
+    expect(notes).toContain('can use its provider with the stored settings: "aws-pca"');
+    expect(() => importRecords([13, { ID, RootCert, Active: true }], [15, { Provider: 'consul' }])).toThrow('the key of the active root');
   });
 
   it('has no CA when Consul stored an empty configuration', () => {
