@@ -54,7 +54,8 @@ export async function startLictor(...flags: readonly string[]): Promise<TestAgen
 export function comparable(value: unknown, ignoredFields: readonly string[] = []): unknown {
   if (Array.isArray(value)) {
     const items = value.filter((item) => !isOwnRow(item)).map((item) => comparable(item, ignoredFields));
-    return items.length === 0 ? undefined : items;
+    // Consul lists tokens in the order of their secrets.
+    return items.length === 0 ? undefined : items.toSorted((left, right) => accessorOf(left).localeCompare(accessorOf(right)));
   }
   if (!isObject(value)) return value || undefined;
   // The hash of a config entry is Lictor's own, so that writing the same entry again changes nothing.
@@ -64,6 +65,10 @@ export function comparable(value: unknown, ignoredFields: readonly string[] = []
     return kept === undefined ? [] : [[name, kept] as const];
   });
   return fields.length === 0 ? undefined : Object.fromEntries(fields);
+}
+
+function accessorOf(item: unknown): string {
+  return isObject(item) && typeof item['AccessorID'] === 'string' ? item['AccessorID'] : '';
 }
 
 function isOwnRow(row: unknown): boolean {

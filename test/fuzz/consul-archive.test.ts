@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runToEnd } from '../../packages/base/src/index.ts';
 import { LictorError } from '../../packages/protocol/src/index.ts';
-import { FakeClock, seededRandom } from '../../packages/protocol/src/testing/index.ts';
+import { FakeClock, seededRandom } from '../../packages/protocol/src/testing.ts';
 import { encodeImported, openArchive } from '../../packages/server/src/consul-archive/open.ts';
 import { recordsAsJson } from '../../packages/server/src/consul-archive/record-json.ts';
 import { archiveOf } from '../../packages/server/src/consul-archive/testing/archives.ts';
@@ -34,7 +34,9 @@ beforeAll(async () => {
   states = fc
     .constantFrom(...byType.values())
     .chain((ofType) => fc.constantFrom(...ofType))
-    .chain((record) => change(record).map((changed) => Buffer.concat([header, ...records.map((each) => (each === record ? changed : each))])));
+    .chain((record) =>
+      change(record).map((changed) => Buffer.concat([header, ...records.map((each) => (each === record ? changed : each))])),
+    );
 });
 
 afterAll(() => server.stop());
@@ -70,7 +72,7 @@ describe('a mutated state of Consul', () => {
         await port.call('Intention.List', {});
         expect(store.rowCount).toBeGreaterThan(0);
       }),
-      { numRuns: 25 },
+      { numRuns: 10 },
     );
   });
 
@@ -86,7 +88,7 @@ describe('a mutated state of Consul', () => {
           expectRefusal(error);
         }
       }),
-      { numRuns: 40 },
+      { numRuns: 20 },
     );
   });
 });

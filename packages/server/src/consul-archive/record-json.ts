@@ -18,9 +18,7 @@ export interface RecordJson {
 }
 
 const PIECE_BYTES = 256 * 1024;
-const ENCODERS = new Map(
-  Object.entries(MSGPACK_RECORDS).map(([name, as]) => [name, schema.encoder<unknown>(as, 'catalog')] as const),
-);
+const ENCODERS = new Map(Object.entries(MSGPACK_RECORDS).map(([name, as]) => [name, schema.encoder<unknown>(as, 'catalog')] as const));
 
 /**
  * Yields the records of a state of either format, with all their secrets. It blocks the event loop, and is for the command line.

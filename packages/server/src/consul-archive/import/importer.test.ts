@@ -75,7 +75,12 @@ describe('an imported state', () => {
   });
 
   it('answers with no index below the last one, also on the servers that decode it', () => {
-    const imported = importState(consulState([[0, { ...NODE, CreateIndex: 5, ModifyIndex: 6 }], [16, { Key: 'nodes', Value: 120 }]]));
+    const imported = importState(
+      consulState([
+        [0, { ...NODE, CreateIndex: 5, ModifyIndex: 6 }],
+        [16, { Key: 'nodes', Value: 120 }],
+      ]),
+    );
     const reader = storeOf(decodeSnapshotNow(runToEnd(encodeImported(imported)))).reader();
     expect(reader.get(nodesTable, 'n1')).toMatchObject({ CreateIndex: 5, ModifyIndex: 6 });
     expect(reader.resultIndex()).toBe(120);
@@ -83,7 +88,11 @@ describe('an imported state', () => {
 
   it('has the indexes of keys and of their tombstones, but no tombstone of a key that exists', () => {
     const key = (Key: string, ModifyIndex: number): object => ({ Key, CreateIndex: 1, ModifyIndex });
-    const state = consulState([[2, key('a/1', 9)], [5, key('a/1', 7)], [5, key('a/2', 12)]]);
+    const state = consulState([
+      [2, key('a/1', 9)],
+      [5, key('a/1', 7)],
+      [5, key('a/2', 12)],
+    ]);
     const store = storeOf(importState(state));
     const reader = store.reader();
     expect(reader.scan(kvTable, 'a/')).toHaveLength(1);
@@ -113,9 +122,23 @@ describe('an imported state', () => {
   it('prefers the old intention that names the namespace, and leaves out those of other namespaces', () => {
     const intention = (ID: string, SourceNS: string, Action: string, Precedence: number): TestRecord => [
       12,
-      { ID, SourceNS, SourceName: '*', DestinationNS: 'default', DestinationName: 'db', Action, Precedence, CreatedAt: TIME, UpdatedAt: TIME },
+      {
+        ID,
+        SourceNS,
+        SourceName: '*',
+        DestinationNS: 'default',
+        DestinationName: 'db',
+        Action,
+        Precedence,
+        CreatedAt: TIME,
+        UpdatedAt: TIME,
+      },
     ];
-    const { reader, notes } = importRecords(intention('1', '*', 'allow', 7), intention('2', 'default', 'deny', 8), intention('3', 'x', 'allow', 8));
+    const { reader, notes } = importRecords(
+      intention('1', '*', 'allow', 7),
+      intention('2', 'default', 'deny', 8),
+      intention('3', 'x', 'allow', 8),
+    );
     expect(reader.scan(configEntriesTable)).toMatchObject([
       { Name: 'db', Sources: [{ LegacyID: '2', Action: 'deny', LegacyCreateTime: '2026-12-25T22:26:07.752042331Z' }] },
     ]);
@@ -124,7 +147,9 @@ describe('an imported state', () => {
 
   it('gives a legacy token an accessor, and leaves out one with the placeholder for a secret', () => {
     const { reader, notes } = importRecords([17, { SecretID: 's', Type: 'management' }], [17, { AccessorID: 'a', SecretID: '<hidden>' }]);
-    expect(reader.scan(aclTokensTable)).toMatchObject([{ AccessorID: expect.stringMatching(/^.{36}$/), Policies: [{ Name: 'global-management' }] }]);
+    expect(reader.scan(aclTokensTable)).toMatchObject([
+      { AccessorID: expect.stringMatching(/^.{36}$/), Policies: [{ Name: 'global-management' }] },
+    ]);
     expect(notes).toContain('without a secret of their own are left out: "a".');
   });
 
@@ -172,7 +197,7 @@ describe('a state that cannot be imported', () => {
     ['record 1 (Peering) at byte 12 of state.bin: a field of protobuf is longer', [35, Buffer.of(0x0a, 9)]],
     ['the CA: ', [13, { ID: 'r', Active: true, RootCert: 'x' }], [15, { Provider: 'consul' }]],
   ])('is refused with "%s"', (message, ...records) => {
-    expect(() => importRecords(...records)).toThrow(message);
+    expect(() => importRecords(...(records as TestRecord[]))).toThrow(message);
   });
 
   it('is refused when it ends within a record', () => {

@@ -30,6 +30,7 @@ export interface ImportedState extends DecodedSnapshot {
 type LeftOutName =
   | 'ChunkingState'
   | 'FederationState'
+  | 'KindServiceName'
   | 'Peering'
   | 'PeeringSecret'
   | 'PeeringTrustBundle'
@@ -155,7 +156,8 @@ export class ConsulImporter {
           'What Consul knew of other datacenters is left out, and learned again when they join',
           record.data.State.Datacenter,
         );
-      // The first two belong to a peering, and the last has the switches of Consul's own upgrades.
+      // These follow from the catalog, belong to a peering, or hold the switches of Consul's own upgrades.
+      case 'KindServiceName':
       case 'PeeringSecret':
       case 'PeeringTrustBundle':
       case 'SystemMetadata':

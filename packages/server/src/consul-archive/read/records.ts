@@ -104,6 +104,8 @@ export const MSGPACK_RECORDS = {
     ...raftIndex,
   }),
   FreeVirtualIP: completeObject({ IP: string(), IsCounter: boolean() }),
+  /** An index of the catalog's names. */
+  KindServiceName: unknown(),
 };
 
 const timestamp: Message = { 1: ['seconds', 'number'], 2: ['nanos', 'number'] };
