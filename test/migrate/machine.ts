@@ -59,12 +59,20 @@ export class Machine {
   /** Starts an agent. Resolves when it has a leader and a CA, and is in the catalog. */
   async start(program: string, ...flags: readonly string[]): Promise<void> {
     this.program = program;
-    this.agent = this.spawn('agent', `-config-dir=${this.configDir}`, ...flags);
+    // The files cannot turn this port off, because Consul 1.8 does not know it.
+    const ports = program === LICTOR ? ['-grpc-tls-port=-1'] : [];
+    this.agent = this.spawn('agent', `-config-dir=${this.configDir}`, ...ports, ...flags);
     const isReady = async (): Promise<boolean> =>
       (await this.api.connect.caRoots()).value.ActiveRootID !== '' &&
       (await this.api.http.list('/v1/acl/policies')).value.length > 0 &&
       (await this.api.health.node(this.name)).value.some(({ CheckID, Status }) => CheckID === 'serfHealth' && Status === 'passing');
-    await until(isReady, () => `${this.name} is ready:\n${this.agent.output}`, { retryErrors: true });
+    const { agent } = this;
+    await until(
+      async () => !agent.running || isReady(),
+      () => `${this.name} is ready:\n${agent.output}`,
+      { retryErrors: true },
+    );
+    if (!agent.running) throw new Error(`the agent of ${this.name} has ended:\n${agent.output}`);
   }
 
   /** Starts a command of the present program, which ends with the machine. */
