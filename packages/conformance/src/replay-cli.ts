@@ -54,7 +54,8 @@ export async function replayCli({
 }: CliReplayOptions): Promise<RowResult[]> {
   const cwd = mkdtempSync(join(tmpdir(), 'lictor-replay-'));
   cpSync(fileURLToPath(INPUT_FILES), cwd, { recursive: true });
-  const env = { CONSUL_HTTP_ADDR: httpAddress, SHELL: '/bin/sh' };
+  // `troubleshoot` would otherwise ask port 19000, at which a proxy of this machine may listen.
+  const env = { CONSUL_HTTP_ADDR: httpAddress, ENVOY_ADMIN_ENDPOINT: httpAddress, SHELL: '/bin/sh' };
   try {
     const results: RowResult[] = [];
     for (const [row, recorded] of commands.entries()) {
