@@ -187,8 +187,8 @@ describe('a mutated SPIFFE ID', () => {
 });
 
 describe('a mutated command line', () => {
-  /** These commands are left out, because they run until they are stopped or change this machine. */
-  const UNTRIED = /^(?:agent|monitor|watch|lock|connect proxy|connect envoy|completion|tls)/;
+  /** These commands are left out, because they run until they are stopped, change this machine, or dial other addresses than the agent's. */
+  const UNTRIED = /^(?:agent|monitor|watch|lock|connect proxy|connect envoy|completion|tls|troubleshoot)/;
   const COMMANDS = Object.keys(commandTable).filter((name) => !UNTRIED.test(name));
   const WORDS = [
     '-',
