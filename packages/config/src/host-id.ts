@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { formatUuid } from '@lictor/base';
 
 /**
  * Derives a node ID from the host, as Consul does: from the first of the board's UUID, which only root can read, the machine's ID and the ID
@@ -10,14 +11,9 @@ export function deriveHostNodeId(read: (file: string) => string = readOrEmpty): 
   const machineId = read('/etc/machine-id').trim();
   const hostId =
     read('/sys/class/dmi/id/product_uuid').trim() ||
-    (machineId.length === 32 ? withDashes(machineId) : read('/proc/sys/kernel/random/boot_id').trim());
+    (machineId.length === 32 ? formatUuid(machineId) : read('/proc/sys/kernel/random/boot_id').trim());
   // The boards of one batch have similar IDs, which the hash spreads.
-  return hostId === '' ? undefined : withDashes(createHash('sha512').update(hostId.toLowerCase()).digest('hex'));
-}
-
-/** Writes the first 32 digits as a UUID. */
-function withDashes(hex: string): string {
-  return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20, 32)].join('-');
+  return hostId === '' ? undefined : formatUuid(createHash('sha512').update(hostId.toLowerCase()).digest('hex'));
 }
 
 function readOrEmpty(file: string): string {

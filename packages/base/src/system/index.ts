@@ -5,6 +5,7 @@ export { systemClock } from './clock.ts';
 export { listenTarget } from './listen-target.ts';
 export { malformedAnswerText, refusedAnswerBytes } from './malformed-answer.ts';
 export { forwardThrough, requestOutside, tunnelThrough } from './outside-request.ts';
+export { killGroup } from './kill-group.ts';
 export { outputOf } from './program-output.ts';
 export { PROFILE_NAMES, ProfileError, type ProfileName, takeProfile } from './profiles.ts';
 export { systemRandom } from './random.ts';

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { messageOf } from '@lictor/base';
+import { killGroup } from '@lictor/base/system';
 import { formatDuration } from '@lictor/protocol';
 import { OutputBuffer } from '../output-buffer.ts';
 import type { Probe } from '../runner.ts';
@@ -46,15 +47,6 @@ function run(command: string, args: readonly string[], output: OutputBuffer, sig
       setImmediate(() => resolve(code));
     });
   });
-}
-
-function killGroup(pid: number | undefined): void {
-  if (pid === undefined) return;
-  try {
-    process.kill(-pid, 'SIGKILL');
-  } catch {
-    // The group is gone already.
-  }
 }
 
 function spawnErrorText(command: string, error: unknown): string {

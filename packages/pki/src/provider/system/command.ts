@@ -1,7 +1,7 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';
-import { readAnswer } from '@lictor/base/system';
+import { killGroup, readAnswer } from '@lictor/base/system';
 import { CommandCaProvider, type CommandResult } from '../plugin/command.ts';
 import type { CaProvider } from '../provider.ts';
 
@@ -31,7 +31,9 @@ async function run([program = '', ...args]: readonly string[], input: string, si
     ]);
     return { exit: child.exitCode ?? child.signalCode ?? '', stdout: stdout.toString(), stderr };
   } catch (error) {
-    killGroup(child);
+    child.stdout.destroy();
+    child.stderr.destroy();
+    killGroup(child.pid);
     signal?.throwIfAborted();
     throw error;
   }
@@ -47,14 +49,4 @@ async function readEnd(stream: Readable): Promise<string> {
     end = end.slice(-MAX_ERROR_LENGTH);
   }
   return (isCut ? end.replace(/^.*/, '...') : end).trim();
-}
-
-function killGroup({ pid, stdout, stderr }: ChildProcess): void {
-  stdout?.destroy();
-  stderr?.destroy();
-  try {
-    if (pid !== undefined) process.kill(-pid, 'SIGKILL');
-  } catch {
-    // The group is gone already.
-  }
 }

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { formatUuid } from '@lictor/base';
 import { type AclToken, LictorError } from '@lictor/protocol';
 import { createNodeToken } from '../../../acl/token-writer.ts';
 import { hasFeature } from '../../../fsm/features.ts';
@@ -33,8 +34,5 @@ function isOnlyOfNode(token: AclToken, node: string, datacenter: string): boolea
 }
 
 function uuidOf(text: string): string {
-  return createHash('sha256')
-    .update(text)
-    .digest('hex')
-    .replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');
+  return formatUuid(createHash('sha256').update(text).digest('hex'));
 }

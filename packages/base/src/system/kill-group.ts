@@ -1,0 +1,9 @@
+/** Ends a program that was started with `detached`, and all that it has started. A program that could not start has no `pid`. */
+export function killGroup(pid: number | undefined): void {
+  if (pid === undefined) return;
+  try {
+    process.kill(-pid, 'SIGKILL');
+  } catch {
+    // The group is gone already.
+  }
+}
