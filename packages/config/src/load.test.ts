@@ -315,18 +315,12 @@ describe('deprecated, Enterprise and inert options', () => {
     ['advertise_reconnect_timeout = "1m"', 'only client agents'],
     ['telemetry { prefix_filter = ["consul.raft"] }', 'telemetry.prefix_filter: "consul.raft" is ignored'],
     ['connect { ca_provider = "vault" }', 'connect.ca_config: must provide a Vault token or configure a Vault auth method'],
+    ['enable_syslog = true syslog_facility = "LOCAL9"', 'syslog is off: syslog_facility is "LOCAL9"'],
+    ['limits { request_limits { mode = "enforce" } }', 'request limits are off: limits.request_limits.mode is "enforce"'],
+    ['cache { entry_fetch_rate = 0 }', 'the cache fetches without a limit'],
+    ['cache { entry_fetch_rate = 1 entry_fetch_max_burst = 0 }', 'the cache fetches without a limit'],
   ])('get a warning: %s', (hcl, warning) => {
     expect(loadTexts({ '/a.hcl': hcl }).warnings).toContainEqual(expect.stringContaining(warning));
-  });
-
-  it.each([
-    ['enable_syslog = true syslog_facility = "LOCAL9"', 'invalid syslog facility "LOCAL9"'],
-    ['limits { request_limits { mode = "enforce" } }', 'invalid mode: "enforce"'],
-    ['cache { entry_fetch_rate = 0 }', 'must be strictly positive'],
-    ['cache { entry_fetch_rate = 1 entry_fetch_max_burst = 0 }', 'must be strictly positive'],
-  ])('are refused with their place when they cannot work: %s', (hcl, message) => {
-    const expected = { file: '/a.hcl', line: 1, message: expect.stringContaining(message) as string };
-    expect(() => loadTexts({ '/a.hcl': hcl })).toThrow(expect.objectContaining(expected) as Error);
   });
 
   it("may have Consul's unused proxy.expose.port", () => {

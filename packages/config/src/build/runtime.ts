@@ -38,6 +38,8 @@ export function buildRuntime(raw: RawReader, origins: Origins, environment: Buil
   const expander = new AddressExpander(environment.listInterfaces, environment.onMachineProblem);
   const addresses = buildAddresses(raw, expander, environment.isDevMode);
   const [ui, audit] = [buildUi(raw), buildAudit(raw)];
+  // Releases started with any value of a setting that had no effect yet, so an unusable value of such a setting gives only a warning.
+  const warnings = [...ui.warnings, ...audit.warnings];
   const config: CommonSettings = {
     ...addresses,
     gossip: buildGossip(raw, expander, addresses, isServer),
@@ -67,9 +69,9 @@ export function buildRuntime(raw: RawReader, origins: Origins, environment: Buil
       rotateBytes: raw.integer('log_rotate_bytes'),
       rotateDurationMs: raw.durationMs('log_rotate_duration'),
       rotateMaxFiles: raw.integer('log_rotate_max_files'),
-      ...buildSyslog(raw),
+      ...buildSyslog(raw, warnings),
     },
-    cacheFetchRate: readCacheFetchRate(raw),
+    cacheFetchRate: readCacheFetchRate(raw, warnings),
     defaultQueryTimeMs: raw.durationMs('default_query_time'),
     maxQueryTimeMs: raw.durationMs('max_query_time'),
     discoveryMaxStaleMs: raw.durationMs('discovery_max_stale'),
@@ -98,10 +100,10 @@ export function buildRuntime(raw: RawReader, origins: Origins, environment: Buil
     watches: raw.maps('watches'),
     ...ui,
     ...audit,
-    warnings: [...ui.warnings, ...audit.warnings],
+    warnings,
     snapshots: buildSnapshots(raw, origins),
   };
-  const serverSettings = buildServerSettings(raw, origins, config);
+  const serverSettings = buildServerSettings(raw, origins, config, warnings);
   return { ...config, serverSettings, ...buildFirstReleaseSettings(raw, serverSettings) };
 }
 
@@ -124,13 +126,12 @@ function buildNodeProxy(raw: RawReader): Pick<RuntimeConfig, 'nodeProxy'> {
   return raw.boolean('node_proxy.enabled') ? { nodeProxy } : {};
 }
 
-/** @throws ConfigError for a limit that would allow no fetch */
-function readCacheFetchRate(raw: RawReader): NonNullable<RuntimeConfig['cacheFetchRate']> {
+function readCacheFetchRate(raw: RawReader, warnings: string[]): NonNullable<RuntimeConfig['cacheFetchRate']> {
   const [rateKey, burstKey] = ['cache.entry_fetch_rate', 'cache.entry_fetch_max_burst'] as const;
   const [rate, burst] = [raw.isSet(rateKey) ? raw.float(rateKey) : -1, raw.integer(burstKey)];
-  if (rate === 0) throw new ConfigError(`${rateKey} must be strictly positive, was: 0`, { key: rateKey });
-  if (rate > 0 && burst <= 0) throw new ConfigError(`${burstKey} must be strictly positive, was: ${burst}`, { key: burstKey });
-  return { perSecond: rate < 0 ? Infinity : rate, burst };
+  const isUsable = rate > 0 && burst > 0;
+  if (rate >= 0 && !isUsable) warnings.push(`the cache fetches without a limit: ${rateKey} and ${burstKey} must both be above 0`);
+  return { perSecond: isUsable ? rate : Infinity, burst };
 }
 
 function readLocality(raw: RawReader): RuntimeConfig['locality'] {

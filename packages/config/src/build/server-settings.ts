@@ -2,7 +2,6 @@ import { joinHostPort } from '@lictor/base';
 import { parseWrittenConfigEntry } from '@lictor/mesh/internal';
 import { type ConfigEntry, DEV_RAFT_TIMING, type InputPlace, raftTiming } from '@lictor/protocol';
 import { DEFAULT_AUTOPILOT, REQUEST_LIMIT_MODES, type RequestLimits } from '@lictor/protocol/internal';
-import { ConfigError } from '../config-error.ts';
 import type { FirstReleaseSettings, RuntimeConfig, ServerSettings } from '../runtime-config.ts';
 import type { Origins, RawReader } from '../source/index.ts';
 import { buildAutoConfigAuthorization } from './auto-config.ts';
@@ -17,7 +16,7 @@ const DEV_COORDINATE_PERIOD_MS = 100;
 export type CommonSettings = Omit<RuntimeConfig, 'serverSettings' | keyof FirstReleaseSettings>;
 
 /** Builds the settings that only a server has. `config` has those that all agents have. @throws ConfigError */
-export function buildServerSettings(raw: RawReader, origins: Origins, config: CommonSettings): ServerSettings {
+export function buildServerSettings(raw: RawReader, origins: Origins, config: CommonSettings, warnings: string[]): ServerSettings {
   const { devMode, advertiseAddress, bindAddress, ports, limits, datacenter, primaryDatacenter } = config;
   return {
     rpcAddress: joinHostPort(advertiseAddress, ports.server),
@@ -52,18 +51,16 @@ export function buildServerSettings(raw: RawReader, origins: Origins, config: Co
     bootstrapConfigEntries: readBootstrapEntries(raw, origins),
     ...(raw.boolean('config_entries.replicate') && primaryDatacenter !== datacenter && { configEntrySource: primaryDatacenter }),
     coordinatePeriodMs: devMode ? DEV_COORDINATE_PERIOD_MS : COORDINATE_PERIOD_MS,
-    requestLimits: readRequestLimits(raw),
+    requestLimits: readRequestLimits(raw, warnings),
   };
 }
 
-/** @throws ConfigError */
-function readRequestLimits(raw: RawReader): RequestLimits {
+function readRequestLimits(raw: RawReader, warnings: string[]): RequestLimits {
   const key = 'limits.request_limits.mode';
   const written = raw.string(key) || 'disabled';
-  const mode = REQUEST_LIMIT_MODES.find((known) => known === written);
-  if (mode === undefined) {
-    throw new ConfigError(`${key}: invalid mode: ${JSON.stringify(written)}: expected ${REQUEST_LIMIT_MODES.join(', ')}`, { key });
-  }
+  const mode = REQUEST_LIMIT_MODES.find((known) => known === written) ?? 'disabled';
+  if (mode !== written)
+    warnings.push(`request limits are off: ${key} is ${JSON.stringify(written)}, and must be one of ${REQUEST_LIMIT_MODES.join(', ')}`);
   return { mode, readRate: raw.float('limits.request_limits.read_rate'), writeRate: raw.float('limits.request_limits.write_rate') };
 }
 

@@ -1,4 +1,3 @@
-import { ConfigError } from '../config-error.ts';
 import type { RuntimeConfig } from '../runtime-config.ts';
 import type { RawReader } from '../source/index.ts';
 
@@ -10,14 +9,13 @@ const FACILITIES: ReadonlyMap<string, number> = new Map([
 /** The places where Go's programs, and so Consul, look for the daemon. */
 const USUAL_SOCKETS = ['/dev/log', '/var/run/syslog', '/var/run/log'];
 
-/** @throws ConfigError */
-export function buildSyslog(raw: RawReader): Pick<RuntimeConfig['log'], 'syslog'> {
+export function buildSyslog(raw: RawReader, warnings: string[]): Pick<RuntimeConfig['log'], 'syslog'> {
   if (!raw.boolean('enable_syslog')) return {};
   const name = raw.string('syslog_facility');
   const facility = FACILITIES.get(name.toUpperCase());
   if (facility === undefined) {
-    const message = `invalid syslog facility ${JSON.stringify(name)}: expected one of ${[...FACILITIES.keys()].join(', ')}`;
-    throw new ConfigError(message, { key: 'syslog_facility' });
+    warnings.push(`syslog is off: syslog_facility is ${JSON.stringify(name)}, and must be one of ${[...FACILITIES.keys()].join(', ')}`);
+    return {};
   }
   const socket = raw.string('syslog_socket');
   return { syslog: { facility, sockets: socket === '' ? USUAL_SOCKETS : [socket] } };
