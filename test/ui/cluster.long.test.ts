@@ -1,6 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import type { AclToken } from '../../packages/protocol/src/index.ts';
 import { TestAgent } from '../support/agent.ts';
 import { findChromium, Tab } from './support/browser.ts';
 import { browser, paste, report, setUpUi, shop, tab } from './support/fixture.ts';
@@ -128,6 +129,9 @@ describe.skipIf(findChromium() === undefined)('the web UI of a cluster (needs Ch
       await visitor.menu(section);
       await visitor.sees(text);
     }
+    await visitor.menu('Peers');
+    for (const name of ['Generate token', 'Establish peering'])
+      await expect.poll(() => visitor.button(name).getAttribute('title')).toBe('Your token lacks peering:write.');
     await visitor.visit('kv/teams/on-call/edit');
     await expect.poll(() => visitor.button('Edit').getAttribute('title')).toBe('Your token lacks key:write on "teams/on-call".');
     await visitor.check();
@@ -137,6 +141,23 @@ describe.skipIf(findChromium() === undefined)('the web UI of a cluster (needs Ch
     await visitor.button('Sign out').click();
     expect(await visitor.page.evaluate('sessionStorage.length')).toBe(0);
     expect(visitor.problems).toEqual([]);
+  });
+
+  it('clones a token, and opens the clone with its own secret', async () => {
+    const grants = { ServiceIdentities: [{ ServiceName: 'web' }] };
+    const original = await shop.api<AclToken>('PUT', '/v1/acl/token', { Description: 'deploy', ...grants });
+    await tab.visit(`acls/tokens/${original.AccessorID}`);
+    await tab.button('Clone').click();
+    await tab.sees(`lictor acl token clone -accessor-id=${original.AccessorID} -description='Clone of deploy'`, tab.dialog);
+    await tab.fill({ 'Description of the clone': 'next deploy' });
+    await tab.check();
+    await tab.confirm('Clone');
+    await tab.sees(/next deploy.*service web/);
+    const SecretID = await tab.copy('Copy secret');
+    expect(SecretID).not.toBe(original.SecretID);
+    const clone = await shop.api('GET', `/v1/acl/token/${tab.page.url().split('/').at(-1)}`);
+    expect(clone).toMatchObject({ Description: 'next deploy', SecretID, ...grants });
+    expect(await tab.traces()).not.toContain(SecretID);
   });
 
   it('keeps the token out of addresses, cookies and lasting storage', async () => {
@@ -182,20 +203,47 @@ describe.skipIf(findChromium() === undefined)('the web UI of a cluster (needs Ch
     await tab.check();
   });
 
-  it('shows a peer and what it exports', async () => {
+  it('peers with another cluster, shows what that exports, and deletes the peering', async () => {
     const west = await TestAgent.create();
     onTestFinished(() => west.stop());
     await west.start('-dev');
-    const { PeeringToken } = await shop.api<{ PeeringToken: string }>('POST', '/v1/peering/token', { PeerName: 'west' });
+    await tab.visit('peers');
+    await tab.button('Generate token').click();
+    await tab.fill({ 'Name of the peer': 'west', 'Addresses to dial (optional)': 'a.example:8503, b.example:8503' });
+    await tab.sees('generate-token -name=west -server-external-addresses=a.example:8503,b.example:8503', tab.dialog);
+    await tab.check();
+    await tab.confirm('Generate token');
+    expect(JSON.parse(atob(await tab.copy('Copy token')))).toMatchObject({ ManualServerAddresses: ['a.example:8503', 'b.example:8503'] });
+    await tab.button('Generate token').click();
+    await tab.fill({ 'Name of the peer': 'west' });
+    await tab.confirm('Generate token');
+    const secret = await tab.copy('Copy token');
+    await tab.row('west pending').waitFor();
+    await tab.check();
+
+    const dialer = await Tab.open(browser, `127.0.0.1:${west.ports.http}`);
+    onTestFinished(() => dialer.page.close());
+    await dialer.menu('Peers');
+    await dialer.button('Establish peering').click();
+    await dialer.fill({ 'Name of the peer': 'east', 'Peering token': 'not a token' });
+    await dialer.button('Establish peering', dialer.dialog).click();
+    await dialer.sees('failed to decode token', dialer.dialog);
+    expect(dialer.problems.splice(0)).toEqual([expect.stringContaining('/v1/peering/establish')]);
+    await dialer.fill({ 'Peering token': ` ${secret} ` });
+    await dialer.sees('lictor peering establish -name=east -peering-token="$PEERING_TOKEN"', dialer.dialog);
+    await dialer.check();
+    for (const each of [tab, dialer]) expect(await each.traces()).not.toContain(secret.replace(/=+$/, ''));
+    await dialer.confirm('Establish peering');
+    await dialer.row('east active').waitFor();
+    await tab.row('west active').waitFor();
+    expect(await dialer.traces()).not.toContain(secret.replace(/=+$/, ''));
+    expect(dialer.problems).toEqual([]);
+
     await west.json('/v1/catalog/register', {
       method: 'PUT',
       body: JSON.stringify({ Node: 'n1', Address: '127.0.3.1', Service: { Service: 'stock', Port: 80 } }),
     });
-    await west.lictor('peering', 'establish', '-name=east', `-peering-token=${PeeringToken}`);
     await west.lictor('services', 'export', '-name=stock', '-consumer-peers=east');
-    await tab.visit('peers');
-    await tab.row('west active').waitFor();
-    await tab.check();
     await tab.follow('west');
     await tab.follow('stock');
     await tab.sees('127.0.3.1:80');

@@ -148,6 +148,12 @@ export class Tab {
     return this.page.evaluate('navigator.clipboard.readText()');
   }
 
+  /** Collects the places where a secret must not be: the requested addresses, the page's markup, cookies and storage. */
+  async traces(): Promise<string> {
+    const session = await this.page.evaluate('JSON.stringify(sessionStorage)');
+    return JSON.stringify([this.urls, await this.page.content(), await this.page.context().storageState(), session]);
+  }
+
   /** Runs all default rules of axe on the loaded page, and checks that it fits the width of the window. */
   async check(): Promise<void> {
     await this.page.locator('h1').waitFor();

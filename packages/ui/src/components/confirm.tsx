@@ -6,7 +6,7 @@ import type { Operation } from '../api/request.ts';
 import { type WritePermission, useMissingPermission } from '../api/permissions.ts';
 import { CopyButton } from './copy.tsx';
 import { Dialog } from './dialog.tsx';
-import { TextField } from './fields.tsx';
+import { type InputProps, TextField } from './fields.tsx';
 import { Code } from './values.tsx';
 
 /** A change that waits for the user's confirmation. Every write of the UI is proposed first. */
@@ -16,10 +16,13 @@ export interface Proposal extends Operation {
   /** A description of the change's effect. */
   readonly effect?: ComponentChildren;
   readonly isDangerous?: boolean;
-  /** The label of a text that the user may add, and the operation with that text. */
-  readonly input?: { readonly label: string; readonly apply: (text: string) => Operation };
+  /** The fields that the user fills in, and the operation with their texts in the same order. */
+  readonly input?: { readonly fields: readonly ProposalField[]; readonly apply: (...texts: string[]) => Operation };
   readonly onDone?: (() => void) | undefined;
 }
+
+/** A field of the confirmation. Its `value` is the text that it starts with. */
+type ProposalField = Omit<InputProps, 'value' | 'onChange'> & { readonly value?: string };
 
 const proposed = signal<Proposal | undefined>(undefined);
 
@@ -35,12 +38,14 @@ export function Confirmation() {
 
 function ProposalDialog(proposal: Proposal) {
   const { effect, input, onDone } = proposal;
-  const [text, setText] = useState('');
-  const { command, run } = input?.apply(text) ?? proposal;
+  const [texts, setTexts] = useState(input?.fields.map(({ value = '' }) => value) ?? []);
+  const { command, run } = input?.apply(...texts) ?? proposal;
   return (
     <Dialog {...proposal} run={run && (() => run().then(refresh).then(onDone))} onClose={() => (proposed.value = undefined)}>
       {effect && <div class="stack">{effect}</div>}
-      {input && <TextField label={input.label} value={text} onChange={setText} />}
+      {input?.fields.map((field, at) => (
+        <TextField {...field} value={texts[at] ?? ''} onChange={(text) => setTexts(texts.with(at, text))} />
+      ))}
       <div class="heading">
         <h3>On the command line</h3>
         <CopyButton label="Copy command" text={command} />

@@ -7,11 +7,13 @@ interface Props<Value> {
   readonly onChange: (value: Value) => void;
 }
 
-interface InputProps extends Props<string> {
+export interface InputProps extends Props<string> {
   readonly required?: boolean;
   readonly readOnly?: boolean;
   readonly placeholder?: string;
   readonly suggestions?: readonly string[];
+  /** Masks the text, and marks it as a one-time code, so that the browser does not take it for a password to store. */
+  readonly isSecret?: boolean;
 }
 
 const MAX_SUGGESTIONS = 20;
@@ -39,7 +41,7 @@ export function Field({ label, children }: { label: string; children: (id: strin
   );
 }
 
-export function TextField({ label, onChange, suggestions, ...input }: InputProps) {
+export function TextField({ label, onChange, suggestions, isSecret, ...input }: InputProps) {
   const listId = useId();
   const offered = suggestions?.filter((each) => each.includes(input.value)).slice(0, MAX_SUGGESTIONS);
   return (
@@ -49,8 +51,7 @@ export function TextField({ label, onChange, suggestions, ...input }: InputProps
           <input
             {...input}
             id={id}
-            list={offered && listId}
-            autocomplete="off"
+            {...(isSecret ? { type: 'password', autocomplete: 'one-time-code' } : { list: offered && listId, autocomplete: 'off' })}
             autocapitalize="off"
             spellcheck={false}
             onInput={(event) => onChange(event.currentTarget.value)}

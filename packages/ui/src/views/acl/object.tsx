@@ -1,9 +1,9 @@
 import type { AclPolicy, AclToken } from '@lictor/protocol';
 import { useState } from 'preact/hooks';
-import { useDraftGuard } from '../../api/draft.ts';
+import { mayLeavePage, useDraftGuard } from '../../api/draft.ts';
 import { useLive } from '../../api/live.ts';
 import { link, navigate } from '../../api/location.ts';
-import { lictor, operation, requireIndex } from '../../api/request.ts';
+import { call, lictor, type Operation, operation, requireIndex } from '../../api/request.ts';
 import { token } from '../../api/session.ts';
 import { Action, propose, WriteButton } from '../../components/confirm.tsx';
 import { Conflict } from '../../components/conflict.tsx';
@@ -52,6 +52,7 @@ function StoredObject({ tab, id, parents }: { tab: Tab; id: string; parents: rea
   const actions = answer.value && (
     <>
       {secret !== undefined && secret !== '<hidden>' && <CopyButton label="Copy secret" text={secret} />}
+      {tab === 'tokens' && <CloneToken id={id} name={title} />}
       <Action
         needs={['acl']}
         verb="Delete"
@@ -90,6 +91,27 @@ function StoredObject({ tab, id, parents }: { tab: Tab; id: string; parents: rea
         )}
       </Loaded>
     </Page>
+  );
+}
+
+/** Opens the clone afterwards, because its page has the button that copies the new secret. */
+function CloneToken({ id, name }: { id: string; name: string }) {
+  const clone = (Description = ''): Operation => ({
+    command: lictor('acl token clone', { 'accessor-id': id, description: Description || undefined }),
+    run: async () => {
+      const { AccessorID } = await call<AclToken>('PUT', path`/v1/acl/token/${id}/clone`, { Description });
+      if (mayLeavePage()) navigate(link('acls', 'tokens', AccessorID));
+    },
+  });
+  return (
+    <Action
+      needs={['acl']}
+      verb="Clone"
+      title={`Clone the token ${name}`}
+      effect="The clone has the same permissions and a new secret. The original stays valid."
+      {...clone()}
+      input={{ fields: [{ label: 'Description of the clone', value: `Clone of ${name}` }], apply: clone }}
+    />
   );
 }
 

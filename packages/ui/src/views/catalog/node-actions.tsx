@@ -54,7 +54,7 @@ export function NodeActions({ node, service, checks }: Props) {
         verb={verb}
         title={`${verb} of ${subject}`}
         {...maintain('')}
-        {...(enable && { input: { label: 'Reason', apply: maintain } })}
+        {...(enable && { input: { fields: [{ label: 'Reason' }], apply: maintain } })}
         effect={
           <>
             <p>During maintenance it is critical, so DNS and proxies send it no new traffic.</p>

@@ -1,4 +1,5 @@
 import type { CheckServiceNode, Peering } from '@lictor/protocol';
+import { useState } from 'preact/hooks';
 import { link, navigate, remoteDatacenter } from '../../api/location.ts';
 import { operation } from '../../api/request.ts';
 import { Action } from '../../components/confirm.tsx';
@@ -11,6 +12,7 @@ import { formatCommand } from '../../text/shell.ts';
 import { InstanceTable } from '../catalog/instances.tsx';
 import { ServiceTable } from '../catalog/services.tsx';
 import { SERVICES } from '../catalog/summaries.ts';
+import { EstablishPeering, type GeneratedToken, GenerateToken, TokenNotice } from './new-peering.tsx';
 
 const COLUMNS: readonly Column<Peering>[] = [
   { name: 'Peer', value: ({ Name }) => Name, cell: ({ Name }) => <a href={link('peers', Name)}>{Name}</a> },
@@ -21,8 +23,16 @@ const COLUMNS: readonly Column<Peering>[] = [
 ];
 
 export function PeersPage() {
+  const [generated, setGenerated] = useState<GeneratedToken>();
+  const actions = (
+    <>
+      <GenerateToken onGenerated={setGenerated} />
+      <EstablishPeering />
+    </>
+  );
   return (
-    <Page title="Peers">
+    <Page title="Peers" actions={remoteDatacenter.value === undefined && actions}>
+      {generated && <TokenNotice {...generated} />}
       <LiveTable from="/v1/peerings" what="peers" columns={COLUMNS} id={({ ID }) => ID} />
     </Page>
   );
