@@ -119,8 +119,9 @@ export class ConnectCa implements LeaderTask {
   async #initialize(leadership: AbortSignal, failures: number): Promise<void> {
     try {
       await this.#exclusive(leadership, () => this.#bootstrap(leadership));
-      // The first run does not wait, because the cluster may have been down, or may change its leader more often than once an hour.
-      void this.#runMaintenance(leadership, 0);
+      // Renewals do not wait, because the cluster may have been down, or may change its leader more often than once an hour. Nothing is pruned
+      // yet, so that stored or restored roots open as they were, and a wrong clock at the start removes none.
+      void this.#runMaintenance(leadership, 0, 'keep');
     } catch (error) {
       if (leadership.aborted) return;
       this.#deps.logger.error('Failed to initialize Connect CA', { error: fromPkiError(error) });
@@ -249,15 +250,15 @@ export class ConnectCa implements LeaderTask {
   }
 
   /** Runs once an hour, and sooner when a renewal is due or has failed. `failures` counts the runs in a row that have failed. */
-  async #runMaintenance(leadership: AbortSignal, failures: number): Promise<void> {
+  async #runMaintenance(leadership: AbortSignal, failures: number, oldRoots: 'keep' | 'prune' = 'prune'): Promise<void> {
     try {
-      await this.#exclusive(leadership, () => this.#maintain(leadership));
+      await this.#exclusive(leadership, () => this.#maintain(leadership, oldRoots));
       this.#scheduleMaintenance(leadership);
     } catch (error) {
       if (leadership.aborted) return;
       this.#deps.logger.error('failed to renew or prune the certificates of the CA', { error: fromPkiError(error) });
       const pauseMs = backoffMs(MAINTENANCE_BACKOFF, failures + 1, this.#deps.random);
-      this.#schedule(leadership, pauseMs, () => this.#runMaintenance(leadership, failures + 1));
+      this.#schedule(leadership, pauseMs, () => this.#runMaintenance(leadership, failures + 1, oldRoots));
     }
     if (!leadership.aborted) reportExpiry(this.#deps);
   }
@@ -277,10 +278,11 @@ export class ConnectCa implements LeaderTask {
   }
 
   /** The intermediate comes first: it expires sooner, and so must not wait for a root whose renewal fails. */
-  async #maintain(leadership: AbortSignal): Promise<void> {
+  async #maintain(leadership: AbortSignal, oldRoots: 'keep' | 'prune'): Promise<void> {
     const before = this.#requireActive();
     const { leafCertTtlMs } = before.common;
-    const pruned = { ...before, root: (await pruneCaRoots(leafCertTtlMs, this.#deps)) ?? before.root };
+    const root = oldRoots === 'prune' ? await pruneCaRoots(leafCertTtlMs, this.#deps) : undefined;
+    const pruned = { ...before, root: root ?? before.root };
     this.#adopt(leadership, pruned);
     const ca = await renewIntermediateIfDue(pruned, this.#deps);
     this.#adopt(leadership, ca);
