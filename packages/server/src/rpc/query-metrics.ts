@@ -12,14 +12,11 @@ interface Series {
   readonly labels: MetricLabels;
 }
 
-/**
- * Callers choose the names and tags that they ask for, so the series are limited. Those of services with instances have room of their own,
- * which questions for made-up names cannot fill.
- */
-const MAX_SERIES_OF_FOUND = 4096;
-const MAX_SERIES_OF_OTHERS = 1024;
+/** Callers choose which tags of an instance they combine, so those series have a limit of their own, and cannot crowd out the services. */
+const MAX_SERVICE_SERIES = 4096;
+const MAX_TAG_SERIES = 1024;
 const MAX_KEY_LENGTH = 512;
-/** The value of the labels of all queries for which there is no room. */
+/** The value of a label that may not be shown, or for which there is no room. */
 const OTHER = '(other)';
 
 /** Counts the queries for services that `server` answers (`catalog.service.query` and its kin), and measures read transactions. */
@@ -46,25 +43,37 @@ export function withQueryMetrics(server: ServerRpc, { clock, metrics }: QueryMet
   };
 }
 
-/** The series that a query counts in. They are kept, because the registry is quickest with labels that it has seen. */
+/**
+ * The series that a query counts in. They are kept, because the registry is quickest with labels that it has seen. A name or a tag becomes
+ * a label only when an answer has shown that the catalog has it, so that no caller can write a text of its own into the metrics.
+ */
 class ServiceSeries {
-  readonly #found = new Map<string, Series>();
-  readonly #others = new Map<string, Series>();
+  readonly #ofServices = new Map<string, Series>();
+  readonly #ofTags = new Map<string, Series>();
+  /** The names in lower case for which instances have been found, so that a service that has lost all of them is still named. */
+  readonly #knownNames = new Set<string>();
 
   of(endpoint: 'catalog' | 'health', { service, tags = [], connect, ingress }: ServiceQuery, isFound: boolean): Series[] {
     const stem = `${endpoint}.${ingress === true && endpoint === 'health' ? 'ingress' : connect === true ? 'connect' : 'service'}`;
-    const series = [this.#find(`${stem}.query`, isFound, service)];
-    if (tags.length > 0) series.push(this.#find(`${stem}.query-tags`, isFound, service, tags.toSorted().join(',')));
-    if (!isFound) series.push(this.#find(`${stem}.not-found`, false, service));
+    const name = this.#isKnown(service, isFound) ? service : OTHER;
+    const series = [this.#find(`${stem}.query`, name)];
+    if (tags.length > 0) series.push(this.#find(`${stem}.query-tags`, name, isFound ? tags.toSorted().join(',') : OTHER));
+    if (!isFound) series.push(this.#find(`${stem}.not-found`, name));
     return series;
   }
 
-  #find(name: string, isFound: boolean, service: string, tag?: string): Series {
+  #isKnown(service: string, isFound: boolean): boolean {
+    const key = service.toLowerCase();
+    if (isFound && this.#knownNames.size < MAX_SERVICE_SERIES && key.length <= MAX_KEY_LENGTH) this.#knownNames.add(key);
+    return this.#knownNames.has(key);
+  }
+
+  #find(name: string, service: string, tag?: string): Series {
     // The catalog ignores the case of names and tags, which resolvers of DNS choose at random.
     const key = `${name}\n${service}\n${tag ?? ''}`.toLowerCase();
-    const known = this.#found.get(key) ?? this.#others.get(key);
+    const [table, maxSize] = tag === undefined ? [this.#ofServices, MAX_SERVICE_SERIES] : [this.#ofTags, MAX_TAG_SERIES];
+    const known = table.get(key);
     if (known !== undefined) return known;
-    const [table, maxSize] = isFound && tag === undefined ? [this.#found, MAX_SERIES_OF_FOUND] : [this.#others, MAX_SERIES_OF_OTHERS];
     if (table.size >= maxSize || key.length > MAX_KEY_LENGTH)
       return { name, labels: { service: OTHER, ...(tag !== undefined && { tag: OTHER }) } };
     const series = { name, labels: { service, ...(tag !== undefined && { tag }) } };
