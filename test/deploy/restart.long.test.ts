@@ -33,8 +33,7 @@ beforeAll(async () => {
     const [http, raft] = await freePorts(2);
     const dataDir = join(folder, String(at));
     const ports = `ports { http = ${http} server = ${raft} serf_lan = ${gossip} serf_wan = -1 dns = -1 grpc_tls = -1 }`;
-    // No server is promoted during the test, so one that lost its vote would never be ready again.
-    const timing = 'performance { raft_multiplier = 1 } autopilot { server_stabilization_time = "1h" } retry_interval = "1s"';
+    const timing = 'performance { raft_multiplier = 1 leave_drain_time = "1ms" } retry_interval = "1s"';
     const joins = gossipPorts.slice(0, 3).map((port) => `-retry-join=127.0.0.1:${port}`);
     const hcl = [SETTINGS, ports, timing].map((fragment) => `-hcl=${fragment}`);
     const args = ['agent', `-node=server-${at}`, '-bind=127.0.0.1', `-data-dir=${dataDir}`, ...joins, ...hcl];
@@ -92,10 +91,19 @@ describe('servers with the settings of deploy/kubernetes', { timeout: 240_000 },
 
   it('are not ready without a vote', async () => {
     const added = servers[3] ?? expect.unreachable();
-    start(added);
-    await expect.poll(() => call(added, 'status/peers').catch(String), PATIENT).toContain(added.raft);
-    await expect.poll(() => probe(added), PATIENT).toBe(`${added.raft} is not a voter\n`);
-    await stop(added);
+    const voter = voters[0] ?? expect.unreachable();
+    const probeNewServer = async (): Promise<string> => {
+      rmSync(added.dataDir, { recursive: true, force: true });
+      start(added);
+      await expect.poll(() => call(added, 'status/peers').catch(String), PATIENT).toContain(added.raft);
+      const verdict = probe(added);
+      await call(added, 'agent/leave', { method: 'PUT' });
+      await expect.poll(() => call(voter, 'status/peers'), PATIENT).not.toContain(added.raft);
+      await stop(added);
+      return verdict;
+    };
+    // Autopilot promotes a new server in its next round, which may come before the probe. The server then joins again as a new one.
+    await expect.poll(probeNewServer, { timeout: 200_000 }).toBe(`${added.raft} is not a voter\n`);
   });
 
   it.each(['a plain process', 'compose'])('start after a month with the command for %s that their error gives', async (kind) => {
