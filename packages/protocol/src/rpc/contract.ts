@@ -126,7 +126,13 @@ export interface IntentionCheckReply {
  * return the applied index. In-process servers, connections to other servers and test doubles implement `ServerRpc` with them. `METHODS` says
  * who may call each method, and where it runs.
  */
-export interface RpcContract extends AclContract, AutoConfigContract, DoctorContract, FederationContract, InternalContract, PeeringContract {
+export interface RpcContract
+  extends AclContract,
+    AutoConfigContract,
+    DoctorContract,
+    FederationContract,
+    InternalContract,
+    PeeringContract {
   // catalog
   'Catalog.Register': Write<RegisterRequest, void>;
   'Catalog.Deregister': Write<DeregisterRequest, void>;
