@@ -24,6 +24,8 @@ class Client {
   readonly machine: Machine;
   /** The answer to each allowed call: the name of the machine that has served it, or nothing. */
   readonly answers: string[] = [];
+  /** The logs at each allowed call that has failed. They are taken at once, because a later move replaces the processes. */
+  readonly failures: string[] = [];
   deniedCalls = 0;
   /** The calls whose bytes have reached `web`, which no service may call. Consul's proxy connects to it before it decides. */
   intrusions = 0;
@@ -82,6 +84,7 @@ class Client {
       while (this.#isCalling) {
         const [answer] = await Promise.all([call(this.#ports.web), call(this.#ports.api)]);
         this.answers.push(answer);
+        if (answer === '') this.failures.push(`${this.machine.program}\n${this.log}\n${this.machine.agent.output.slice(-2000)}`);
         this.deniedCalls++;
         await new Promise((resolve) => setTimeout(resolve, CALL_INTERVAL_MS));
       }
@@ -107,7 +110,7 @@ class Client {
       .map(({ output }) =>
         output
           .split('\n')
-          .filter((line) => !/denied|authz/i.test(line))
+          .filter((line) => !/denied|authz|Default behavior/i.test(line))
           .slice(-30)
           .join('\n'),
       )
@@ -122,7 +125,9 @@ describe.skipIf(CONSUL === '')('the move of a real Consul', () => {
       onTestFinished(() => machine.destroy());
       return machine;
     };
-    const servers = await Promise.all(['s1', 's2', 's3'].map((name) => create(name, { server: true })));
+    // A server that leaves keeps its default time to drain, in which the clients learn by gossip that they must ask another one.
+    const serverSettings = { server: true, performance: { raft_multiplier: 2 } };
+    const servers = await Promise.all(['s1', 's2', 's3'].map((name) => create(name, serverSettings)));
     const machines = await Promise.all(['a', 'b'].map((name) => create(name)));
     const joinAll = (others: readonly Machine[]): string[] => [
       ...others.map(({ gossipAddress }) => `-retry-join=${gossipAddress}`),
@@ -214,10 +219,7 @@ describe.skipIf(CONSUL === '')('the move of a real Consul', () => {
     expect((await last.api.catalog.nodes()).value.map(({ Node }) => Node)).toEqual(['a', 'b', 's1', 's2', 's3']);
     expect(first.consulFiles()).toEqual(raftOfConsul);
     for (const client of [a, b]) {
-      expect(
-        client.answers.filter((answer) => answer === ''),
-        client.log,
-      ).toEqual([]);
+      expect(client.failures).toEqual([]);
       expect(client.deniedCalls).toBeGreaterThan(0);
       expect(client.intrusions).toBe(0);
     }
