@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
+import { readAnswer } from '@lictor/base/system';
 import type { JwtProvider } from '@lictor/mesh/internal';
 import { type JwtKey, readKeySet, tlsOptionsForUrl } from '@lictor/pki/internal';
 import type { Clock } from '@lictor/protocol';
@@ -60,13 +61,6 @@ async function readFile(path: string): Promise<Buffer> {
   return readLimited(createReadStream(path));
 }
 
-async function readLimited(stream: AsyncIterable<Buffer>): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of stream) {
-    size += chunk.length;
-    if (size > MAX_BYTES) throw new Error(`the content is larger than ${MAX_BYTES} bytes`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
+function readLimited(stream: AsyncIterable<Buffer>): Promise<Buffer> {
+  return readAnswer(stream, MAX_BYTES, 'the content');
 }
