@@ -18,7 +18,7 @@ export interface SeaweedFs {
   readonly folder: string;
 }
 
-/** Starts SeaweedFS with one bucket for the present test. All its ports are on loopback, and it reports to nobody. */
+/** Starts SeaweedFS with one bucket for the present test. All its ports are on loopback, and its telemetry is off. */
 export async function startSeaweedFs(bucket: string): Promise<SeaweedFs> {
   const folder = mkdtempSync(join(tmpdir(), 'weed-'));
   const ports = await freePorts(PORT_FLAGS.length);

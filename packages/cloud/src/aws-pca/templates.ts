@@ -14,7 +14,7 @@ export function rootContent(caArn: string, csrPem: string): CertificateContent {
 
 /**
  * Consul's template copies the subject and the names from the request. It is used wherever that is right, because IAM policies may allow no
- * other. Otherwise the call replaces both: an agent's first request has a placeholder for the trust domain, and nobody has checked a subject,
+ * other. Otherwise the call replaces both: an agent's first request has a placeholder for the trust domain, and servers do not check a subject,
  * whose common name some TLS clients accept as a host name.
  */
 export function leafContent(caArn: string, { csr, id }: LeafSigningRequest): CertificateContent {

@@ -2,7 +2,7 @@ import type { AwsCredentials, AwsEndpoint } from './access.ts';
 
 export type HeaderValues = Readonly<Record<string, string>>;
 
-/** A request with Signature Version 4. Whoever has it can send it for 15 minutes, so it is a credential. */
+/** A request with Signature Version 4. AWS accepts it from any sender for 15 minutes, so it is a credential. */
 export interface SignedRequest {
   readonly method: 'POST';
   readonly url: URL;

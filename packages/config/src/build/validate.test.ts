@@ -38,7 +38,7 @@ describe('disable_remote_exec = false', () => {
     ['', 1],
     ['acl { enabled = true }', 1],
     ['acl { enabled = true default_policy = "deny" }', 0],
-  ])('with "%s" gives %i warnings that everybody can run commands', (hcl, count) => {
+  ])('with "%s" gives %i warnings that any client of the API can run commands', (hcl, count) => {
     expect(warningsOf(`disable_remote_exec = false ${hcl}`).filter((each) => each.includes('can run commands'))).toHaveLength(count);
   });
 });

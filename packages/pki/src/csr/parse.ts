@@ -50,7 +50,7 @@ export function parseCsr(pem: string): CertificateRequest {
   }
 }
 
-/** Whether a request has a subject, which an external CA may copy into the certificate although nobody has checked it. */
+/** Whether a request has a subject, which an external CA may copy into the certificate although servers do not check it. */
 export function hasSubject({ signedBytes }: CertificateRequest): boolean {
   const body = enterSingle(signedBytes);
   body.read(Tag.integer);

@@ -44,7 +44,7 @@ const COMPARED: readonly Compare[] = [
   comparing('Instances', servicesTable, ({ Node, ID }) => `${Node}/${ID}`),
   comparing('Checks', checksTable, ({ Node, CheckID }) => `${Node}/${CheckID}`),
   comparing('Sessions', sessionsTable, ({ Node, Name }) => `${Node}/${Name}`),
-  // Whoever knows the id of a query can execute it.
+  // The id of a query is enough to execute it.
   comparing('Prepared queries', preparedQueriesTable, ({ Name, Service }) => Name || `(for ${Service.Service})`),
   comparing('Config entries', configEntriesTable, ({ Kind, Name }) => `${Kind}/${Name}`),
   comparing('Virtual IPs', virtualIpsTable, ({ Service }) => Service),

@@ -57,7 +57,7 @@ function checkMargin(servers: readonly ServerFact[], examination: Examination): 
       examination.add('warning', Name, 'The server is down, or cannot be reached.', remedy);
     }
   }
-  // Whoever runs a single server has chosen to tolerate no failure.
+  // An operator who runs a single server has chosen to tolerate no failure.
   if (servers.length === 1) return 'the only server leads, and cannot fail without an outage';
   const voters = servers.filter(isVoter);
   const healthy = voters.filter(({ Healthy }) => Healthy).length;

@@ -79,7 +79,7 @@ export class CatalogImport {
     checkName('instance', service.ID);
     checkName('service', service.Service);
     if (service.ID === SERVER_SERVICE && service.Service === SERVER_SERVICE) {
-      // Whoever looks up the servers must find those of this cluster, which the leader registers after the restore.
+      // A lookup of the servers must find those of this cluster, which the leader registers after the restore.
       this.#notes.add('The service "consul" lists the servers of this cluster in place of those of Consul', node);
       this.#owners.set(SERVER_SERVICE, null);
       return;
