@@ -3,7 +3,7 @@
 // Sources are read directly (the `lictor-source` condition), so nothing need be built before.
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { createRequire, isBuiltin } from 'node:module';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
@@ -30,6 +30,7 @@ const PROGRAMS = {
   threads: { threads: join(CLI, 'threads', 'programs.ts') },
   listeners: { listeners: join(CLI, 'threads', 'listeners.ts') },
   proxies: { proxies: join(CLI, 'threads', 'proxies.ts') },
+  kubernetes: { 'kubernetes-controller': join(CLI, 'commands', 'kubernetes', 'controller.ts') },
   aws: { 'aws-sdk': join(PACKAGES, 'cloud', 'src', 'aws', 'sdk.ts') },
 };
 /** Packages that are loaded when their first export is read, each with a package of ours that depends on it. */
@@ -187,13 +188,12 @@ function lazyImports() {
       filter: { id: /^.(lazy|getters):/ },
       handler(id) {
         const source = id.slice(id.indexOf(':') + 1);
-        const isBuiltin = LAZY_BUILTINS.test(source);
         const exported = requireFrom(LAZY_PACKAGES[source] ?? 'cli')(source);
         const copied = COPIED_EXPORTS[source] ?? [];
         const names = Object.keys(exported).filter((name) => name !== 'default' && !copied.includes(name));
         const copies = copied.map((name) => `export const ${name} = ${JSON.stringify(exported[name])};`).join('');
         if (id.startsWith(FACADE)) return `export { ${names.join(', ')} } from ${JSON.stringify(GETTERS + source)};${copies}`;
-        const real = isBuiltin ? `process.getBuiltinModule('${source}')` : `${SCOPE}.load('./${basename(source)}.js').default`;
+        const real = isBuiltin(source) ? `process.getBuiltinModule('${source}')` : `${SCOPE}.load('./${basename(source)}.js').default`;
         return `let loaded;
           for (const name of '${names.join(' ')}'.split(' '))
             Object.defineProperty(exports, name, { enumerable: true, get: () => (loaded ??= ${real})[name] });`;
@@ -229,16 +229,17 @@ function ownModules(program) {
  * undici with HTTP/2, zlib and web streams. `process.getBuiltinModule` reads only what the chunk names.
  */
 function builtinsWithoutImports() {
-  const declaration = /^import (?:\* as )?([\w$]+)?(?:, )?(\{[^}]*\})? from ("node:[^"]+");$/gm;
+  const declaration = /^import (?:\* as )?([\w$]+)?(?:, )?(\{[^}]*\})? from "([^"]+)";$/gm;
   return {
     name: 'builtins-without-imports',
     renderChunk: (code) =>
-      code.replace(declaration, (_line, whole, members, name) =>
-        [whole, members?.replaceAll(' as ', ': ')]
+      code.replace(declaration, (line, whole, members, name) => {
+        if (!isBuiltin(name)) return line;
+        return [whole, members?.replaceAll(' as ', ': ')]
           .filter((pattern) => pattern !== undefined)
-          .map((pattern) => `const ${pattern} = process.getBuiltinModule(${name});`)
-          .join(' '),
-      ),
+          .map((pattern) => `const ${pattern} = process.getBuiltinModule("${name}");`)
+          .join(' ');
+      }),
   };
 }
 

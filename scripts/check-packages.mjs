@@ -20,8 +20,8 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { install, pinnedNode, pnpm, ROOT, step } from './lib/runtime.mjs';
 
-// The command is the largest package. Its bundle has its dependencies, among them 1.3 MiB of the AWS SDK.
-const MAX_PACKAGE_MIB = 18;
+// The command is the largest package. Its bundle has its dependencies, among them 1.3 MiB of the AWS SDK and 2.2 MiB of Kubernetes' client.
+const MAX_PACKAGE_MIB = 22;
 const TEST_FILE = /\.test\.|(^|\/)(testdata|fixtures|__snapshots__)\//;
 const TYPESCRIPT = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
 const BUNDLER = ['--module', 'esnext', '--moduleResolution', 'bundler'];

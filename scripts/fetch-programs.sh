@@ -1,13 +1,17 @@
 #!/usr/bin/env bash
 # fetch-programs.sh [FOLDER]: puts the real Nomad, Vault, Traefik and Terraform, with which the guides are tested, SeaweedFS as a store
-# that speaks S3, and Kubernetes' API server with etcd into FOLDER/bin and Terraform's Consul provider into FOLDER/plugins, and prints FOLDER.
+# that speaks S3, and Kubernetes with etcd, CoreDNS and Helm into FOLDER/bin and Terraform's Consul provider into FOLDER/plugins, and prints FOLDER.
 # Without the argument it is node_modules/.cache/programs, where the tests look unless LICTOR_PROGRAMS names another folder. All come from
 # conda-forge, by micromamba.
 set -euo pipefail
 
 # The pages in docs/guides name these versions, and their tests fail with others.
 PACKAGES=(
+  coredns=1.8.4
   etcd=3.4.16
+  kubernetes-client=1.34.3
+  kubernetes-helm=4.2.0
+  kubernetes-node=1.34.3
   kubernetes-server=1.34.3
   nomad=1.11.3
   seaweedfs=4.18

@@ -25,7 +25,8 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   proxy: ['protocol', 'pki', 'mesh', 'traffic', 'sdk'],
   agent: ['protocol', 'pki', 'cloud', 'mesh', 'gossip', 'server', 'xds', 'config', 'api', 'client-agent'],
   dataplane: ['protocol', 'pki', 'xds', 'api', 'client-agent'],
-  cli: ['protocol', 'pki', 'cloud', 'mesh', 'server', 'xds', 'config', 'client-agent', 'agent', 'dataplane', 'proxy', 'sdk'],
+  kubernetes: ['protocol', 'pki', 'mesh', 'sdk'],
+  cli: ['protocol', 'pki', 'cloud', 'mesh', 'server', 'xds', 'config', 'client-agent', 'agent', 'dataplane', 'proxy', 'sdk', 'kubernetes'],
   conformance: ['test-kit', 'protocol', 'sdk'],
   bench: ['test-kit', 'protocol', 'sdk', 'pki', 'proxy'],
   sim: ['protocol', 'raft', 'server', 'test-kit'],
@@ -88,6 +89,7 @@ const FOLDER_ORDER: Readonly<Record<string, string>> = {
   xds: 'proto resources extensions observed-traffic bootstrap ads',
   traffic: 'counters identity registry balancer relay tls http http1 http2 inbound outbound edge runtime',
   proxy: 'sockets control-plane config authz tunnel observe upstream inbound runtime gateway expose threads node',
+  kubernetes: 'api common certificates webhook inject identity pods resources gateway sync install',
   ui: 'text api components views',
   cli: 'framework threads loader text completion snapshot migrate commands',
 };

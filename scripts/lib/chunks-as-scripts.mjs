@@ -63,7 +63,7 @@ function asScript({ code, fileName }, exported) {
     .replace(EXPORT, '')
     .replace(/^export default /m, () => 'const $default = ')
     .replace(/(?<![\w$.])import\((?="(\.\/|node:))/g, () => `${SCOPE}.import(`)
-    .replace(/(?<![\w$.])import\.meta\.(?=(url|dirname|resolve)\b)/g, () => `${SCOPE}.meta.`);
+    .replace(/(?<![\w$.])import\.meta\.(?=(url|filename|dirname|resolve)\b)/g, () => `${SCOPE}.meta.`);
   const [left] = MODULE_SYNTAX.exec(body) ?? [];
   if (left !== undefined) throw new Error(`${fileName} has module syntax that the chunk loader lacks: ${left}`);
   const members = [...exported].map(([name, { value, isVariable }]) =>

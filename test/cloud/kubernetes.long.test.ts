@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { systemClock } from '../../packages/base/src/system/index.ts';
 import { discover } from '../../packages/cloud/src/index.ts';
 import { TestAgent } from '../support/agent.ts';
-import { ControlPlane, hasKubernetes } from './kubernetes.ts';
+import { ControlPlane, hasKubernetes } from '../support/control-plane.ts';
 
 describe.runIf(hasKubernetes())('provider=k8s with a real API server', () => {
   let kubernetes: ControlPlane;

@@ -128,6 +128,13 @@ Usage: {program} intention <subcommand> [options] [args]
       $ {program} intention list
 `,
 
+  kubernetes: `
+Usage: {program} kubernetes <subcommand> [options]
+
+  The Helm chart runs these commands in its pods. docs/guides/kubernetes.md
+  shows how to install it.
+`,
+
   kv: `
 Usage: {program} kv <subcommand> [options] [args]
 

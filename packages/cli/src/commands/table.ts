@@ -112,6 +112,11 @@ export const commandTable: CommandTable = {
   join: { synopsis: 'Join the agent to a cluster', load: () => import('./join.ts') },
   keygen: { synopsis: 'Print a new gossip key', load: () => import('./keygen.ts') },
   keyring: { synopsis: 'List, add, change and remove gossip keys', load: () => import('./keyring.ts') },
+  kubernetes: group('kubernetes', 'Run the parts of the Helm chart'),
+  'kubernetes controller': {
+    synopsis: 'Inject sidecars, and keep the mesh current from Kubernetes',
+    load: () => import('./kubernetes/controller.ts'),
+  },
   kv: group('kv', 'Read and change keys'),
   'kv delete': { synopsis: 'Delete a key, or all keys with a prefix', load: () => import('./kv/delete.ts') },
   'kv export': { synopsis: 'Print all keys with a prefix as JSON', load: () => import('./kv/export.ts') },

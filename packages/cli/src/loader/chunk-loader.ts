@@ -8,7 +8,7 @@ import type { CodeCache } from './code-cache.ts';
 export interface ChunkScope {
   load(specifier: string): unknown;
   import(specifier: string): Promise<unknown>;
-  readonly meta: Pick<ImportMeta, 'url' | 'dirname' | 'resolve'>;
+  readonly meta: Pick<ImportMeta, 'url' | 'filename' | 'dirname' | 'resolve'>;
 }
 
 /** The value of a chunk's script. It runs the chunk and returns its exports. */
@@ -26,7 +26,8 @@ export class ChunkLoader implements ChunkScope {
 
   /** @param url the URL of any file in the bundle's folder */
   constructor(url: string, cache: CodeCache | undefined) {
-    this.meta = { url, dirname: dirname(fileURLToPath(url)), resolve: (specifier) => new URL(specifier, url).href };
+    const filename = fileURLToPath(url);
+    this.meta = { url, filename, dirname: dirname(filename), resolve: (specifier) => new URL(specifier, url).href };
     this.#cache = cache;
   }
 

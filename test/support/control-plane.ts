@@ -5,9 +5,9 @@ import { setTimeout } from 'node:timers/promises';
 import { exchange } from '../../packages/cloud/src/http.ts';
 import { Trust } from '../../packages/pki/src/internal.ts';
 import { Secret } from '../../packages/protocol/src/index.ts';
-import { freePorts, missingPrograms, ROOT, run, TestProcess, until } from '../support/process.ts';
+import { freePorts, missingPrograms, ROOT, run, TestProcess, until } from './process.ts';
 
-const BIN = join(process.env['LICTOR_PROGRAMS'] ?? join(ROOT, 'node_modules/.cache/programs'), 'bin');
+export const BIN = join(process.env['LICTOR_PROGRAMS'] ?? join(ROOT, 'node_modules/.cache/programs'), 'bin');
 const NEW_KEY = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 30';
 const SIGNED = `${NEW_KEY} -CA ca.pem -CAkey ca.key -addext basicConstraints=CA:FALSE`;
 /** Each look costs the starting server two handshakes. */
@@ -41,7 +41,7 @@ export class ControlPlane {
       `--etcd-servers=${clients} --bind-address=127.0.0.1 --secure-port=${port} --advertise-address=127.0.0.1 --endpoint-reconciler-type=none
        --tls-cert-file=api.pem --tls-private-key-file=api.key --client-ca-file=ca.pem --authorization-mode=RBAC
        --service-account-key-file=api.pem --service-account-signing-key-file=api.key --service-account-issuer=${this.url}
-       --service-cluster-ip-range=10.96.0.0/16 --disable-admission-plugins=ServiceAccount`,
+       --service-cluster-ip-range=10.96.0.0/16 --disable-admission-plugins=ServiceAccount --allow-privileged`,
     );
     const isReady = async (): Promise<boolean> => {
       if (!server.running) throw new Error(`the API server has ended:\n${server.output.slice(-3000)}`);

@@ -1,0 +1,45 @@
+import { setMaxListeners } from 'node:events';
+import { EventRecorder } from './api/events.ts';
+import { Informers } from './api/informer.ts';
+import { contend } from './api/lease.ts';
+import type { ControllerContext, LeaderTask } from './common/context.ts';
+import { namesOf } from './common/names.ts';
+import type { Settings } from './common/settings.ts';
+
+export interface ControllerDeps extends Omit<ControllerContext, 'informers' | 'events'> {
+  /** What tells this replica from the others, usually the name of its pod. */
+  readonly identity: string;
+}
+
+/** Returns the parts that the leader runs with these settings, by the names of their loggers. */
+function leaderTasks(_settings: Settings): Readonly<Record<string, LeaderTask>> {
+  return {};
+}
+
+/**
+ * Runs one replica of the controller until the signal aborts. Every replica serves the webhooks, and the one that holds the lease reconciles.
+ * @throws Error when a part has failed for good
+ */
+export async function runController(deps: ControllerDeps): Promise<void> {
+  const { settings, identity } = deps;
+  const failed = new AbortController();
+  const replica = contextUntil(AbortSignal.any([deps.signal, failed.signal]), deps);
+  const lead = (term: AbortSignal): void => {
+    const context = contextUntil(term, deps);
+    for (const [name, task] of Object.entries(leaderTasks(settings))) {
+      task({ ...context, logger: context.logger.named(name) }).catch((error: unknown) => {
+        if (!term.aborted) failed.abort(error);
+      });
+    }
+  };
+  await contend({ namespace: settings.release.namespace, name: namesOf(settings).controller, identity }, replica, lead);
+  failed.signal.throwIfAborted();
+}
+
+/** Returns a context whose informers and queues end with `signal`. */
+export function contextUntil(signal: AbortSignal, deps: Omit<ControllerDeps, 'signal' | 'identity'>): ControllerContext {
+  // Every informer, queue and pause listens to this one signal.
+  setMaxListeners(0, signal);
+  const ports = { ...deps, signal };
+  return { ...ports, informers: new Informers(ports), events: new EventRecorder(ports) };
+}

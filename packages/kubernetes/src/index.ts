@@ -1,0 +1,4 @@
+export { connectToKubernetes } from './api/client.ts';
+export type { KubeDeps } from './api/informer.ts';
+export { type Settings, settingsSchema } from './common/settings.ts';
+export { type ControllerDeps, runController } from './controller.ts';
