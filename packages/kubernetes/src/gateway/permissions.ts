@@ -1,0 +1,27 @@
+import { GROUP } from '../common/names.ts';
+
+const GATEWAY_API = ['gateway.networking.k8s.io'];
+const FOLLOW = ['list', 'watch'];
+
+/** What the controller of the Gateway API may do. It asks only for Secrets of the type `kubernetes.io/tls`, which a role cannot express. */
+export const PERMISSIONS = {
+  cluster: [
+    { apiGroups: GATEWAY_API, resources: ['gatewayclasses'], verbs: [...FOLLOW, 'create'] },
+    { apiGroups: GATEWAY_API, resources: ['gateways', 'httproutes', 'tcproutes', 'referencegrants'], verbs: FOLLOW },
+    {
+      apiGroups: GATEWAY_API,
+      resources: ['gatewayclasses/status', 'gateways/status', 'httproutes/status', 'tcproutes/status'],
+      verbs: ['patch'],
+    },
+    {
+      apiGroups: [GROUP],
+      resources: ['gatewayclassconfigs', 'gatewaypolicies', 'meshservices', 'routeauthfilters', 'routeretryfilters', 'routetimeoutfilters'],
+      verbs: FOLLOW,
+    },
+    { apiGroups: [GROUP], resources: ['gatewaypolicies/status', 'routeauthfilters/status'], verbs: ['patch'] },
+    { apiGroups: [''], resources: ['namespaces', 'secrets'], verbs: FOLLOW },
+    { apiGroups: [''], resources: ['services', 'serviceaccounts'], verbs: [...FOLLOW, 'get', 'create', 'patch', 'delete'] },
+    { apiGroups: ['apps'], resources: ['deployments'], verbs: [...FOLLOW, 'get', 'create', 'patch', 'delete'] },
+  ],
+  namespace: [],
+};
