@@ -10,6 +10,7 @@ export {
 } from './certificate/index.ts';
 export { formatIp, parseIp } from './certificate/ip.ts';
 export { caCommonName } from './certificate/names.ts';
+export { createSerial } from './certificate/random-serial.ts';
 export { verifyCsr } from './csr/index.ts';
 export { hasSubject } from './csr/parse.ts';
 export { colonHex } from './hex.ts';

@@ -1,11 +1,11 @@
 import { generatePrivateKey, PkiError } from '@lictor/pki';
-import { buildAgentCa } from '@lictor/pki/internal';
+import { buildAgentCa, createSerial } from '@lictor/pki/internal';
 import { systemClock, systemRandom } from '@lictor/protocol/system';
 import { CommandFailure, defineCommand } from '../../../framework/command.ts';
 import { EXIT } from '../../../framework/exit-codes.ts';
 import { booleanFlag, integerFlag, listFlag, stringFlag } from '../../../framework/flag-types.ts';
 import { CERTIFICATE_MODE, exists, KEY_MODE, saveNew } from '../files.ts';
-import { createSerial, validityOf } from '../validity.ts';
+import { validityOf } from '../validity.ts';
 
 const FIVE_YEARS_DAYS = 1825;
 /** The limit `ub-common-name` of RFC 5280. */

@@ -1,12 +1,12 @@
 import { generatePrivateKey } from '@lictor/pki';
-import { buildHostCertificate } from '@lictor/pki/internal';
+import { buildHostCertificate, createSerial } from '@lictor/pki/internal';
 import { systemClock, systemRandom } from '@lictor/protocol/system';
 import { CommandFailure, defineCommand } from '../../../framework/command.ts';
 import { EXIT } from '../../../framework/exit-codes.ts';
 import { booleanFlag, integerFlag, listFlag, stringFlag } from '../../../framework/flag-types.ts';
 import { type Io, print } from '../../../framework/io.ts';
 import { CERTIFICATE_MODE, exists, KEY_MODE, saveNew } from '../files.ts';
-import { createSerial, validityOf } from '../validity.ts';
+import { validityOf } from '../validity.ts';
 import { checkPermitted, parseSigner, readSignerFiles, withPkiErrors } from './signer.ts';
 import { subjectOf } from './subject.ts';
 
