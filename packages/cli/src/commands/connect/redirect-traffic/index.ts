@@ -23,7 +23,9 @@ const redirectFlags = {
   'exclude-outbound-cidr': listFlag('Let outbound connections to this address or network pass. May be given more than once.', 'cidr'),
   'exclude-uid': listFlag('Let outbound connections of this user pass. May be given more than once.', 'number'),
   'consul-dns-ip': stringFlag('Send DNS queries to this address.', '', 'ip'),
-  'consul-dns-port': portFlag('Send only the DNS queries for -consul-dns-ip, by default 127.0.0.1, to this port of it.'),
+  'consul-dns-port': portFlag(
+    "Send DNS queries to this port: those for -consul-dns-ip, or else those of all users but the proxy's, to 127.0.0.1.",
+  ),
   netns: stringFlag('Apply the rules in the network namespace with this path. Requires nsenter.', '', 'path'),
   'dry-run': booleanFlag('Print the rules instead of applying them.'),
   ...tenancyFlags,
@@ -60,7 +62,8 @@ Usage: {program} connect redirect-traffic [options]
       excludedInboundPorts: [...ports.excludedInboundPorts, ...flags['exclude-inbound-port']],
       excludedOutboundPorts: flags['exclude-outbound-port'],
       excludedNetworks: flags['exclude-outbound-cidr'],
-      excludedUsers: [flags['proxy-uid'], ...flags['exclude-uid']],
+      proxyUser: flags['proxy-uid'],
+      excludedUsers: flags['exclude-uid'],
       dnsAddress: flags['consul-dns-ip'],
       dnsPort: flags['consul-dns-port'],
     });

@@ -34,14 +34,26 @@ describe('connect redirect-traffic', () => {
           type nat hook output priority -100;
           ip daddr 127.0.0.1 udp dport 53 dnat ip to 127.0.0.1:8600
           ip daddr 127.0.0.1 tcp dport 53 dnat ip to 127.0.0.1:8600
+          meta nfproto ipv4 meta skuid != 1234 udp dport 53 dnat ip to 127.0.0.1:8600
+          meta nfproto ipv4 meta skuid != 1234 tcp dport 53 dnat ip to 127.0.0.1:8600
           meta skuid 1234 return
-          ip daddr 127.0.0.0/8 return
-          ip6 daddr ::1 return
+          oifname "lo" return
           meta l4proto tcp redirect to :15002
         }
       }
       "
     `);
+  });
+
+  it('needs no agent when flags name the ports', async () => {
+    const { exitCode, stdout } = await run(`${COMMAND} -proxy-inbound-port 20000 -exclude-inbound-port 20000-20015`);
+    expect(exitCode).toBe(0);
+    expect(stdout).toContain('tcp dport 20000-20015 return');
+  });
+
+  it('redirects only the queries for -consul-dns-ip when that has a port', async () => {
+    const { stdout } = await run(`${COMMAND} -proxy-inbound-port 20000 -consul-dns-ip 127.0.0.1 -consul-dns-port 8600`);
+    expect(stdout.match(/\S.* dport 53/g)).toEqual(['ip daddr 127.0.0.1 udp dport 53', 'ip daddr 127.0.0.1 tcp dport 53']);
   });
 
   it.each([

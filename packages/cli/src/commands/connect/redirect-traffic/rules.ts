@@ -14,7 +14,9 @@ export interface Redirection {
   readonly excludedOutboundPorts: readonly string[];
   /** IP addresses or CIDRs. */
   readonly excludedNetworks: readonly string[];
-  /** The numeric IDs of the users whose outbound connections are not redirected, including the proxy's user. */
+  /** The numeric ID of the user as which the proxy runs. */
+  readonly proxyUser: string;
+  /** The numeric IDs of further users whose outbound connections are not redirected. */
   readonly excludedUsers: readonly string[];
   /** The destination of DNS queries. With an empty address and a `dnsPort` of 0, they are not redirected. */
   readonly dnsAddress: string;
@@ -27,15 +29,18 @@ export interface Redirection {
  * @throws CommandFailure
  */
 export function redirectionScript(redirection: Redirection): string {
-  const { inboundPort, outboundPort, excludedInboundPorts, excludedOutboundPorts, excludedNetworks, excludedUsers } = redirection;
+  const { inboundPort, outboundPort, excludedInboundPorts, excludedOutboundPorts, excludedNetworks, proxyUser, excludedUsers } =
+    redirection;
   const inbound = [
     ...excludedInboundPorts.map((text) => `tcp dport ${portRange(text)} return`),
     `meta l4proto tcp redirect to :${portRange(String(inboundPort))}`,
   ];
   const outbound = [
     ...dnsRules(redirection),
-    ...excludedUsers.map((text) => `meta skuid ${userId(text)} return`),
-    ...['127.0.0.0/8', '::1', ...excludedNetworks].map((text) => `${familyOf(text)} daddr ${text} return`),
+    ...[proxyUser, ...excludedUsers].map((text) => `meta skuid ${userId(text)} return`),
+    // The kernel routes all of the namespace's own addresses through this device, and not only those of loopback.
+    'oifname "lo" return',
+    ...excludedNetworks.map((text) => `${familyOf(text)} daddr ${text} return`),
     ...excludedOutboundPorts.map((text) => `tcp dport ${portRange(text)} return`),
     `meta l4proto tcp redirect to :${portRange(String(outboundPort))}`,
   ];
@@ -48,17 +53,21 @@ function chain(name: string, hook: string, rules: readonly string[]): readonly s
   return [`  chain ${name} {`, `    type nat hook ${hook} priority -100;`, ...rules.map((rule) => `    ${rule}`), '  }'];
 }
 
-/**
- * Returns the rules for DNS. With a port, only queries to `dnsAddress` are redirected, so that the resolver there can still ask other
- * resolvers.
- */
-function dnsRules({ dnsAddress, dnsPort }: Redirection): readonly string[] {
+function dnsRules(redirection: Redirection): readonly string[] {
+  const { dnsAddress, dnsPort } = redirection;
   if (dnsAddress === '' && dnsPort === 0) return [];
   const address = dnsAddress || '127.0.0.1';
   if (isIP(address) === 0) throw invalid(address, 'an IP address');
-  const family = familyOf(address);
-  const scope = dnsPort === 0 ? `meta nfproto ipv${isIP(address)}` : `${family} daddr ${address}`;
-  return ['udp', 'tcp'].map((protocol) => `${scope} ${protocol} dport 53 dnat ${family} to ${joinHostPort(address, dnsPort || 53)}`);
+  const action = `dnat ${familyOf(address)} to ${joinHostPort(address, dnsPort || 53)}`;
+  return dnsScopes(redirection, address).flatMap((scope) => ['udp', 'tcp'].map((protocol) => `${scope} ${protocol} dport 53 ${action}`));
+}
+
+/** Selects the queries that go to the resolver at `address`. A resolver in this namespace must still be able to ask other resolvers. */
+function dnsScopes({ dnsAddress, dnsPort, proxyUser }: Redirection, address: string): readonly string[] {
+  const all = `meta nfproto ipv${isIP(address)}`;
+  if (dnsPort === 0) return [all];
+  const forResolver = `${familyOf(address)} daddr ${address}`;
+  return dnsAddress === '' ? [forResolver, `${all} meta skuid != ${userId(proxyUser)}`] : [forResolver];
 }
 
 function portRange(text: string): string {
