@@ -1,5 +1,6 @@
 # The one image: `lictor agent`, `lictor connect proxy`, and every other command. docker/build.sh gathers what is copied here.
-# BASE: any glibc Linux with Node >= 24.17 on PATH and a POSIX shell; docker/base.sh makes one without a registry.
+# BASE: any glibc Linux with Node >= 24.17 on PATH and a POSIX shell; docker/base.Dockerfile and docker/base.sh make one that
+# also has what Kubernetes needs.
 ARG BASE=node:26.10.0-trixie-slim
 FROM ${BASE}
 ARG VERSION=unknown
@@ -15,7 +16,8 @@ RUN echo 'lictor:x:8500:8500::/lictor:/bin/sh' >> /etc/passwd && \
     chown -R 8500:8500 /lictor /consul
 
 COPY lictor /opt/lictor
-RUN ln -s /opt/lictor/bin/lictor /usr/local/bin/lictor && ln -s lictor /usr/local/bin/consul
+RUN ln -s /opt/lictor/bin/lictor /usr/local/bin/lictor && ln -s lictor /usr/local/bin/consul && \
+    ln -sf /opt/lictor/entrypoint.sh /usr/local/bin/docker-entrypoint.sh
 
 USER 8500:8500
 WORKDIR /lictor

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the image out of packages/cli/dist/bundle. Usage: docker/build.sh [TAG]
-#   BASE   the image to build on; without it docker/Dockerfile's default, which comes from a registry
+#   BASE   the image to build on; without it one is built by docker/base.Dockerfile, which needs a registry
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 tag=${1:-lictor:dev}
@@ -18,4 +18,5 @@ cp "$root"/docker/{entrypoint.sh,healthcheck.mjs} "$context/lictor/"
 cp "$root/docker/Dockerfile" "$context/"
 cp "$root/LICENSE" "$context/lictor/"
 version=$(sed -n 's/^  "version": "\(.*\)",$/\1/p' "$cli/package.json")
-docker build --build-arg "VERSION=$version" ${BASE:+--build-arg "BASE=$BASE"} --tag "$tag" "$context"
+base=${BASE:-$(docker build --quiet - <"$root/docker/base.Dockerfile")}
+docker build --build-arg "VERSION=$version" --build-arg "BASE=$base" --tag "$tag" "$context"

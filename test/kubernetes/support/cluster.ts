@@ -1,0 +1,76 @@
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { must, prepareImage } from '../../compose/support/engine.ts';
+import { BIN } from '../../support/control-plane.ts';
+import { type Finished, missingPrograms, ROOT, run } from '../../support/process.ts';
+
+const SCRIPT = join(import.meta.dirname, 'cluster.sh');
+const PATH = `${BIN}:${process.env['PATH']}:/usr/sbin`;
+
+/** The image that the chart and the plain manifests get in tests. */
+export const IMAGE = 'lictor:dev';
+
+/** Whether this machine can run nodes. In CI a missing requirement is an error. */
+export function canRunNodes(): boolean {
+  const programs = ['kubelet', 'kubectl', 'helm', 'coredns'].map((name) => join(BIN, name));
+  if (missingPrograms(...programs, 'containerd', 'ctr', 'busybox', 'docker', 'jq', 'curl').length > 0) return false;
+  const isAble = process.getuid?.() === 0 && existsSync('/sys/fs/cgroup/memory/tasks');
+  if (!isAble && process.env['CI'] === 'true')
+    throw new Error('CI must run as root on a machine with cgroup v1, for the nodes of Kubernetes');
+  if (!isAble) process.stderr.write('skipped: the nodes of Kubernetes need root and cgroup v1\n');
+  return isAble;
+}
+
+/** A real Kubernetes with nodes, in namespaces of its own and without a route out. Its nodes have `IMAGE`, built from the present bundle. */
+export class KubernetesCluster {
+  readonly #folder = mkdtempSync(join(tmpdir(), 'lictor-nodes-'));
+  /** The working folder of commands. It has a link to `deploy`, so that they find the chart as they do in a clone. */
+  readonly home = join(this.#folder, 'home');
+  /** A command that runs another one in the cluster's network, where the addresses of pods and Services can be reached. */
+  readonly enter = ['env', `PATH=${PATH}`, `HOME=${this.home}`, SCRIPT, 'run', this.#folder] as const;
+
+  async start(nodes: number): Promise<void> {
+    mkdirSync(this.home);
+    symlinkSync(join(ROOT, 'deploy'), join(this.home, 'deploy'));
+    const archive = join(this.#folder, 'image.tar');
+    const up = this.#script('up', String(nodes));
+    try {
+      const problem = prepareImage(IMAGE);
+      if (problem !== undefined) throw new Error(problem);
+      must('docker', ['save', '--output', archive, IMAGE]);
+    } finally {
+      await up;
+    }
+    await this.#script('load-image', archive);
+    rmSync(archive);
+  }
+
+  /** Runs a script of bash, which ends at the first command that fails. */
+  attempt(script: string, input = ''): Promise<Finished> {
+    const [command, ...args] = this.enter;
+    return run(command, [...args, 'bash', '-euo', 'pipefail', '-c', script], { cwd: this.home, input });
+  }
+
+  /** Runs a script, and returns its output without the last newline. @throws Error with all output when it fails */
+  async sh(script: string, input = ''): Promise<string> {
+    const { code, stdout, stderr } = await this.attempt(script, input);
+    if (code !== 0) throw new Error(`${script}\nended with ${code}:\n${stdout}${stderr}`);
+    return stdout.trimEnd();
+  }
+
+  /** Cuts the power of the node `nodeN`. */
+  async killNode(name: string): Promise<void> {
+    await this.#script('kill-node', name.replace('node', ''));
+  }
+
+  async stop(): Promise<void> {
+    await this.#script('down');
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+
+  async #script(verb: string, ...args: readonly string[]): Promise<void> {
+    const { code, stdout, stderr } = await run(SCRIPT, [verb, this.#folder, ...args], { env: { PATH } });
+    if (code !== 0) throw new Error(`cluster.sh ${verb}: ${stdout}${stderr}`);
+  }
+}
