@@ -1,0 +1,9 @@
+/** What the controller needs to register pods. */
+export const PERMISSIONS = {
+  cluster: [
+    { apiGroups: [''], resources: ['pods', 'services', 'nodes'], verbs: ['list', 'watch'] },
+    { apiGroups: [''], resources: ['namespaces'], verbs: ['get'] },
+    { apiGroups: [''], resources: ['events'], verbs: ['create', 'patch'] },
+  ],
+  namespace: [],
+};
