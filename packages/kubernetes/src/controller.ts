@@ -1,19 +1,33 @@
 import { setMaxListeners } from 'node:events';
+import type { HostPort } from '@lictor/base';
 import { EventRecorder } from './api/events.ts';
 import { Informers } from './api/informer.ts';
 import { contend } from './api/lease.ts';
+import type { AdmissionHandler } from './common/admission.ts';
 import type { ControllerContext, LeaderTask } from './common/context.ts';
 import { namesOf } from './common/names.ts';
 import type { Settings } from './common/settings.ts';
+import { injectionHandlers } from './inject/handlers.ts';
+import { labelNamespaces } from './inject/namespaces.ts';
+import { keepCaBundles } from './webhook/ca-bundle.ts';
+import { serveWebhooks } from './webhook/serve.ts';
 
 export interface ControllerDeps extends Omit<ControllerContext, 'informers' | 'events'> {
   /** What tells this replica from the others, usually the name of its pod. */
   readonly identity: string;
+  readonly webhookAddress: HostPort;
+}
+
+/** Returns the webhooks that every replica serves, by their paths. */
+function admissionHandlers(context: ControllerContext): Readonly<Record<string, AdmissionHandler>> {
+  return { ...injectionHandlers(context) };
 }
 
 /** Returns the parts that the leader runs with these settings, by the names of their loggers. */
-function leaderTasks(_settings: Settings): Readonly<Record<string, LeaderTask>> {
-  return {};
+function leaderTasks(settings: Settings): Readonly<Record<string, LeaderTask>> {
+  return {
+    ...(settings.connectInject.enabled && { webhook: keepCaBundles, namespaces: labelNamespaces }),
+  };
 }
 
 /**
@@ -32,12 +46,16 @@ export async function runController(deps: ControllerDeps): Promise<void> {
       });
     }
   };
-  await contend({ namespace: settings.release.namespace, name: namesOf(settings).controller, identity }, replica, lead);
+  const webhook = { ...replica, logger: replica.logger.named('webhook') };
+  await Promise.all([
+    serveWebhooks(webhook, deps.webhookAddress, admissionHandlers(webhook)).catch((error: unknown) => failed.abort(error)),
+    contend({ namespace: settings.release.namespace, name: namesOf(settings).controller, identity }, replica, lead),
+  ]);
   failed.signal.throwIfAborted();
 }
 
 /** Returns a context whose informers and queues end with `signal`. */
-export function contextUntil(signal: AbortSignal, deps: Omit<ControllerDeps, 'signal' | 'identity'>): ControllerContext {
+export function contextUntil(signal: AbortSignal, deps: Omit<ControllerDeps, 'signal' | 'identity' | 'webhookAddress'>): ControllerContext {
   // Every informer, queue and pause listens to this one signal.
   setMaxListeners(0, signal);
   const ports = { ...deps, signal };

@@ -34,10 +34,15 @@ export async function createAuthority(deps: IssueDeps): Promise<KeyPair> {
  * Issues a certificate for DNS names and 127.0.0.1, with a new key. It serves for both ends of a connection, because servers call each other.
  * @throws Error when `authority` is no CA with its key
  */
-export async function issueCertificate(authority: KeyPair, dnsNames: readonly string[], deps: IssueDeps): Promise<KeyPair> {
+export async function issueCertificate(
+  authority: KeyPair,
+  dnsNames: readonly string[],
+  deps: IssueDeps,
+  lifetimeMs = CERTIFICATE_LIFETIME_MS,
+): Promise<KeyPair> {
   const key = await generatePrivateKey();
   const certificatePem = buildHostCertificate({
-    ...freshFields(CERTIFICATE_LIFETIME_MS, deps),
+    ...freshFields(lifetimeMs, deps),
     signer: signerOf(authority),
     key,
     commonName: (dnsNames[0] ?? 'localhost').slice(0, MAX_COMMON_NAME),
@@ -48,7 +53,7 @@ export async function issueCertificate(authority: KeyPair, dnsNames: readonly st
   return { certificatePem, keyPem: key.pem };
 }
 
-/** Returns the time at which a certificate is due: after two thirds of its life, which leaves months to notice a failing renewal. */
+/** Returns the time at which a certificate is due: after two thirds of its life, which leaves time to notice a failing renewal. */
 export function renewalTimeMs(certificatePem: string): number {
   const { notBeforeMs, notAfterMs } = parseCertificate(certificatePem);
   return Math.floor(notBeforeMs + ((notAfterMs - notBeforeMs) * 2) / 3);

@@ -10,7 +10,11 @@ import type { KeyPair } from './authority.ts';
  * @throws Error when its Secret is missing or incomplete
  */
 export async function readAuthority(kube: KubeApi, settings: Settings): Promise<KeyPair> {
-  const secret = await mustGetSecret(kube, { namespace: settings.release.namespace, name: namesOf(settings).caSecret });
+  return authorityOf(await mustGetSecret(kube, { namespace: settings.release.namespace, name: namesOf(settings).caSecret }));
+}
+
+/** @throws Error when the Secret is incomplete */
+export function authorityOf(secret: KubeSecret): KeyPair {
   return { certificatePem: mustGetText(secret, 'tls.crt'), keyPem: new Secret(mustGetText(secret, 'tls.key')) };
 }
 

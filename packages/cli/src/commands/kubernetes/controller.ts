@@ -1,8 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
+import { parseHostPort } from '@lictor/base';
 import { runController } from '@lictor/kubernetes';
-import { defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
+import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
+import { stringFlag } from '../../framework/flag-types.ts';
 import { openRelease, releaseFlags } from './release.ts';
 
 export const command = defineApiCommand({
@@ -14,14 +16,19 @@ Usage: {program} kubernetes controller -settings FILE [options]
   replica that holds the lease also registers pods, writes config entries and
   runs gateways. The Helm chart starts this command.
 `,
-  flags: releaseFlags,
+  flags: {
+    ...releaseFlags,
+    'webhook-addr': stringFlag('Serve the webhooks and /ready at this address. Default: :8443.', ':8443', 'address'),
+  },
   handlesSignals: true,
   run: ({ flags, io, client }) =>
     withErrorPrefix('Error running the controller', async () => {
+      const webhookAddress = parseHostPort(flags['webhook-addr']);
+      if (webhookAddress === undefined) throw new CommandFailure('-webhook-addr must be HOST:PORT or :PORT');
       using release = await openRelease(flags, io);
       const caFile = flags['ca-file'] || io.env['CONSUL_CACERT'];
       const serverCaPem = caFile ? await readFile(caFile, 'utf8') : '';
-      await runController({ ...release, servers: client(), serverCaPem, identity: `${hostname()}-${process.pid}` });
+      await runController({ ...release, servers: client(), serverCaPem, webhookAddress, identity: `${hostname()}-${process.pid}` });
       return EXIT.ok;
     }),
 });

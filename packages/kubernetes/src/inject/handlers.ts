@@ -1,0 +1,18 @@
+import { NAMESPACES } from '../api/resources.ts';
+import type { AdmissionHandler } from '../common/admission.ts';
+import type { ControllerContext } from '../common/context.ts';
+import { admitNamespace } from './namespaces.ts';
+import { admitPod } from './pod.ts';
+
+/** Returns the mutating webhooks by their paths. */
+export function injectionHandlers(context: ControllerContext): Record<string, AdmissionHandler> {
+  return {
+    '/namespaces': admitNamespace,
+    '/pods': async ({ object, namespace: name }) => {
+      // An informer could still lack the label for which the API server has sent this pod, and the pod would start unprotected.
+      const namespace = await context.kube.get(NAMESPACES, { name });
+      if (namespace?.kind !== NAMESPACES.kind) throw new Error(`the namespace ${JSON.stringify(name)} does not exist`);
+      return admitPod(object, namespace, context);
+    },
+  };
+}
