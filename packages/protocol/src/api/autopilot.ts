@@ -68,6 +68,8 @@ export interface RaftStats {
   /** The time since the last contact with the leader; 0 on the leader, undefined for never. */
   readonly lastContactMs: number | undefined;
   readonly numPeers: number;
+  /** Whether the server knows a leader, has a vote and is not far behind. Only `Status.RaftStats` sets it. */
+  readonly isReady?: boolean;
 }
 
 const autopilotServer = object({

@@ -1,6 +1,6 @@
 import type { ApiDeps } from '../deps.ts';
 import { encodeJson } from '../reply/encode-json.ts';
-import { jsonReply, type Reply } from '../reply/reply.ts';
+import { jsonReply, type Reply, textReply, TRUE_REPLY } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import { readOptions } from '../request/read-options.ts';
 import { acl, type Route } from '../routing/route.ts';
@@ -9,6 +9,7 @@ import { acl, type Route } from '../routing/route.ts';
 export const statusRoutes = [
   { method: 'GET', path: '/v1/status/leader', acl: acl.none, handle: leader },
   { method: 'GET', path: '/v1/status/peers', acl: acl.none, handle: peers },
+  { method: 'GET', path: '/v1/status/lictor/ready', acl: acl.none, handle: ready },
 ] as const satisfies readonly Route[];
 
 async function leader(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
@@ -19,4 +20,11 @@ async function leader(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 async function peers(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { value } = await deps.server.call('Status.Peers', {}, readOptions(request));
   return jsonReply(encodeJson(value, request.indent));
+}
+
+/** Answers a readiness probe. While every server is ready, any one of them can stop without ending the quorum. */
+async function ready(_request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+  if (!deps.config().server) return textReply(404, 'Only a server answers at this path');
+  const { value } = await deps.server.call('Status.RaftStats', {});
+  return value.isReady === true ? TRUE_REPLY : textReply(503, 'This server knows no leader, has no vote, or is catching up');
 }

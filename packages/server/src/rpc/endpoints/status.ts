@@ -8,6 +8,10 @@ export function createStatusAsyncReads(consensus: Consensus) {
     index: 1,
     value: consensus.configuration().Servers.map((server) => server.Address),
   });
-  const raftStats: AsyncReadEndpoint<'Status.RaftStats'> = async () => ({ index: 1, value: consensus.stats() });
+  const raftStats: AsyncReadEndpoint<'Status.RaftStats'> = async () => {
+    const stats = consensus.stats();
+    const votes = consensus.configuration().Servers.some(({ ID, Voter }) => ID === stats.id && Voter);
+    return { index: 1, value: { ...stats, isReady: votes && consensus.leaderId !== '' && consensus.isCatchingUp !== true } };
+  };
   return { 'Status.Leader': leader, 'Status.Peers': peers, 'Status.RaftStats': raftStats } satisfies AsyncReadEndpoints;
 }
