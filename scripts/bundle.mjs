@@ -30,7 +30,11 @@ const PROGRAMS = {
   threads: { threads: join(CLI, 'threads', 'programs.ts') },
   listeners: { listeners: join(CLI, 'threads', 'listeners.ts') },
   proxies: { proxies: join(CLI, 'threads', 'proxies.ts') },
-  kubernetes: { 'kubernetes-controller': join(CLI, 'commands', 'kubernetes', 'controller.ts') },
+  kubernetes: {
+    'kubernetes-cleanup': join(CLI, 'commands', 'kubernetes', 'cleanup.ts'),
+    'kubernetes-controller': join(CLI, 'commands', 'kubernetes', 'controller.ts'),
+    'kubernetes-setup': join(CLI, 'commands', 'kubernetes', 'setup.ts'),
+  },
   aws: { 'aws-sdk': join(PACKAGES, 'cloud', 'src', 'aws', 'sdk.ts') },
 };
 /** Packages that are loaded when their first export is read, each with a package of ours that depends on it. */

@@ -1,4 +1,6 @@
 # The defaults are secure and complete. A value has the name that it has in Consul's chart when it means the same.
+# Where Consul's chart takes YAML in a string (affinity, tolerations, annotations and the like), both that and plain YAML work.
+# After a change of this file, `LICTOR_REWRITE=1` with test/kubernetes/chart.test.ts writes values.schema.json.
 
 global:
   # The prefix of the names of all objects. Default: the release's name, followed by "-lictor" unless it contains that.
@@ -6,29 +8,138 @@ global:
   # The one image of the servers, the controller, the sidecars and the gateways.
   image: lictor:0.2.0
   imagePullPolicy: IfNotPresent
+  # Secrets of the release's namespace, as `- name: NAME`. Injected pods need their own.
+  imagePullSecrets: []
   datacenter: dc1
   # The domain of Lictor's DNS names.
   domain: consul
   # One of trace, debug, info, warn and error.
   logLevel: info
   logJSON: false
+  # The DNS servers to which the servers pass names outside of the domain.
+  recursors: []
+  # Labels for the pods of the servers, the controller and the hooks.
+  extraLabels: {}
+  gossipEncryption:
+    # Makes a key, unless secretName names one.
+    autoGenerate: true
+    # Your own Secret with a key from `lictor keygen`.
+    secretName: ""
+    secretKey: ""
   tls:
     # Encrypts all connections to the servers, with certificates that the release makes and renews.
     enabled: true
+    # Keeps the HTTP port 8500 on each server's loopback address.
+    httpsOnly: true
+    # Further names and addresses in the servers' certificate.
+    serverAdditionalDNSSANs: []
+    serverAdditionalIPSANs: []
+    # Your own CA for the servers' certificate. It needs either caKey or server.serverCert. The keys default to tls.crt and tls.key.
+    caCert:
+      secretName: ""
+      secretKey: ""
+    caKey:
+      secretName: ""
+      secretKey: ""
   acls:
     # Turns ACLs on with default deny. Pods log in with their service accounts.
     manageSystemACLs: true
+    # Your own Secret with a management token, which is a UUID. It is created when it does not exist. The key defaults to token.
+    bootstrapToken:
+      secretName: ""
+      secretKey: ""
+  metrics:
+    # With both, the servers serve /v1/agent/metrics to Prometheus, and have its annotations. A scrape needs a token with agent:read.
+    enabled: false
+    enableAgentMetrics: false
+    agentMetricsRetentionTime: 1m
   peering:
     # Follows PeeringAcceptor and PeeringDialer resources.
     enabled: false
 
+server:
+  # Three servers survive the loss of one, and five that of two.
+  replicas: 3
+  # The volume of each server. Kubernetes refuses a later change of these two.
+  storage: 10Gi
+  storageClass: null
+  # The StatefulSet's field of that name. By default the volumes outlive the release.
+  persistentVolumeClaimRetentionPolicy: {}
+  serverCert:
+    # Your own Secret with tls.crt and tls.key, signed by global.tls.caCert for server.DATACENTER.DOMAIN and NAME-server.NAMESPACE.svc.
+    secretName: ""
+  resources:
+    requests: { cpu: 100m, memory: 256Mi }
+    limits: { memory: 1Gi }
+  disruptionBudget:
+    enabled: true
+    # Default: 1, which keeps the quorum and, with a single server, still lets its node be drained.
+    maxUnavailable: null
+  networkPolicy:
+    # Lets only the servers reach each other's ports of Raft and gossip. Turn it off for agents outside of the release.
+    enabled: true
+  # Configuration of the agent, which wins over the chart's: JSON in a string, or plain YAML. It is kept in a ConfigMap.
+  extraConfig: null
+  # Each `{ type: secret | configMap, name: NAME, load: false }` is mounted at /consul/userconfig/NAME. With load it is read as
+  # configuration, which is the place for settings that are secret.
+  extraVolumes: []
+  extraEnvironmentVars: {}
+  # Default: the servers prefer different nodes and zones.
+  affinity: null
+  tolerations: null
+  topologySpreadConstraints: null
+  nodeSelector: null
+  priorityClassName: ""
+  # Labels and annotations of the pods.
+  extraLabels: {}
+  annotations: null
+
+ui:
+  enabled: true
+  service:
+    enabled: true
+    type: ClusterIP
+    port:
+      http: 80
+      https: 443
+    nodePort:
+      http: null
+      https: null
+    annotations: null
+    # Further fields of the Service's spec.
+    additionalSpec: null
+
 dns:
+  # Opens the servers' DNS port to all pods behind the Service NAME-dns, for a stub domain in the cluster's DNS. It needs no token.
+  enabled: false
+  type: ClusterIP
+  clusterIP: null
+  annotations: null
+  additionalSpec: null
   # Lets pods with a transparent proxy resolve the names under global.domain.
   enableRedirection: true
 
 connectInject:
   # Gives pods sidecars, and follows the custom resources.
   enabled: true
+  # These values, up to annotations, are those of the controller's pods. The hooks' Jobs take its tolerations and nodeSelector.
+  replicas: 2
+  resources:
+    requests: { cpu: 50m, memory: 128Mi }
+    limits: { memory: 1Gi }
+  disruptionBudget:
+    enabled: true
+    # Default: 1, unless minAvailable is set.
+    maxUnavailable: null
+    minAvailable: null
+  # Default: the replicas prefer different nodes and zones.
+  affinity: null
+  tolerations: null
+  topologySpreadConstraints: null
+  nodeSelector: null
+  priorityClassName: ""
+  extraLabels: {}
+  annotations: null
   # Injects pods without an annotation too.
   default: false
   # The sidecar of pods that name none: builtin or envoy.

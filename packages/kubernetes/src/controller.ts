@@ -3,6 +3,7 @@ import type { HostPort } from '@lictor/base';
 import { EventRecorder } from './api/events.ts';
 import { Informers } from './api/informer.ts';
 import { contend } from './api/lease.ts';
+import { renewServerCertificate } from './certificates/renewal.ts';
 import type { AdmissionHandler } from './common/admission.ts';
 import type { ControllerContext, LeaderTask } from './common/context.ts';
 import { namesOf } from './common/names.ts';
@@ -26,6 +27,7 @@ function admissionHandlers(context: ControllerContext): Readonly<Record<string, 
 /** Returns the parts that the leader runs with these settings, by the names of their loggers. */
 function leaderTasks(settings: Settings): Readonly<Record<string, LeaderTask>> {
   return {
+    certificates: renewServerCertificate,
     ...(settings.connectInject.enabled && { webhook: keepCaBundles, namespaces: labelNamespaces }),
   };
 }

@@ -113,10 +113,12 @@ export const commandTable: CommandTable = {
   keygen: { synopsis: 'Print a new gossip key', load: () => import('./keygen.ts') },
   keyring: { synopsis: 'List, add, change and remove gossip keys', load: () => import('./keyring.ts') },
   kubernetes: group('kubernetes', 'Run the parts of the Helm chart'),
+  'kubernetes cleanup': { synopsis: 'Remove what a release has created at run time', load: () => import('./kubernetes/cleanup.ts') },
   'kubernetes controller': {
     synopsis: 'Inject sidecars, and keep the mesh current from Kubernetes',
     load: () => import('./kubernetes/controller.ts'),
   },
+  'kubernetes setup': { synopsis: 'Create the Secrets of a release that do not exist', load: () => import('./kubernetes/setup.ts') },
   kv: group('kv', 'Read and change keys'),
   'kv delete': { synopsis: 'Delete a key, or all keys with a prefix', load: () => import('./kv/delete.ts') },
   'kv export': { synopsis: 'Print all keys with a prefix as JSON', load: () => import('./kv/export.ts') },

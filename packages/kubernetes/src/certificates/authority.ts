@@ -1,6 +1,6 @@
 import type { Clock, Random } from '@lictor/base';
 import { generatePrivateKey, parseCertificate, parsePrivateKey, type Signer } from '@lictor/pki';
-import { buildAgentCa, buildHostCertificate, createSerial, publicKeyOf } from '@lictor/pki/internal';
+import { buildAgentCa, buildHostCertificate, createSerial, parseIp, publicKeyOf } from '@lictor/pki/internal';
 import type { Secret } from '@lictor/protocol';
 
 const DAY_MS = 24 * 3_600_000;
@@ -31,12 +31,13 @@ export async function createAuthority(deps: IssueDeps): Promise<KeyPair> {
 }
 
 /**
- * Issues a certificate for DNS names and 127.0.0.1, with a new key. It serves for both ends of a connection, because servers call each other.
+ * Issues a certificate with a new key for DNS names, IP addresses and 127.0.0.1. It serves for both ends of a connection, because servers
+ * call each other.
  * @throws Error when `authority` is no CA with its key
  */
 export async function issueCertificate(
   authority: KeyPair,
-  dnsNames: readonly string[],
+  names: readonly string[],
   deps: IssueDeps,
   lifetimeMs = CERTIFICATE_LIFETIME_MS,
 ): Promise<KeyPair> {
@@ -45,9 +46,9 @@ export async function issueCertificate(
     ...freshFields(lifetimeMs, deps),
     signer: signerOf(authority),
     key,
-    commonName: (dnsNames[0] ?? 'localhost').slice(0, MAX_COMMON_NAME),
-    dnsNames,
-    ips: ['127.0.0.1'],
+    commonName: (names[0] ?? 'localhost').slice(0, MAX_COMMON_NAME),
+    dnsNames: names.filter((name) => parseIp(name) === undefined),
+    ips: [...new Set(['127.0.0.1', ...names.filter((name) => parseIp(name) !== undefined)])],
     extKeyUsage: ['serverAuth', 'clientAuth'],
   });
   return { certificatePem, keyPem: key.pem };

@@ -34,6 +34,8 @@ export function namesOf({ release: { name, namespace }, global }: Settings) {
     /** The StatefulSet, and its headless Service. */
     server: `${name}-server`,
     serverHost: `${name}-server.${namespace}.svc`,
+    /** The Service with a ClusterIP in front of the servers that are ready. */
+    api: `${name}-api`,
     serverTlsName: `server.${global.datacenter}.${global.domain}`,
     /** The Deployment, its ServiceAccount, ConfigMap and Lease, the Service of its webhooks, and both webhook configurations. */
     controller: `${name}-controller`,

@@ -5,6 +5,9 @@ const { boolean, integer, list, object, oneOf, record, string } = schema;
 /** Quantities by resource, such as `{ cpu: '100m' }`. */
 const resources = object({ requests: record(string()), limits: record(string()) });
 
+/** A key of a Secret of the user's in the release's namespace. An empty name means that there is none. */
+const secretRef = object({ secretName: string(), secretKey: string() });
+
 /** What the chart knows of its release. */
 const release = object({
   /** The prefix of all objects of the release, which `names.ts` completes. */
@@ -21,10 +24,19 @@ const global = object({
   domain: string(),
   logLevel: oneOf('info', 'trace', 'debug', 'warn', 'error'),
   logJSON: boolean(),
-  tls: object({ enabled: boolean() }),
-  acls: object({ manageSystemACLs: boolean() }),
+  gossipEncryption: object({ autoGenerate: boolean(), secretName: string(), secretKey: string() }),
+  tls: object({
+    enabled: boolean(),
+    serverAdditionalDNSSANs: list(string()),
+    serverAdditionalIPSANs: list(string()),
+    caCert: secretRef,
+    caKey: secretRef,
+  }),
+  acls: object({ manageSystemACLs: boolean(), bootstrapToken: secretRef }),
   peering: object({ enabled: boolean() }),
 });
+
+const server = object({ serverCert: object({ secretName: string() }) });
 
 const connectInject = object({
   enabled: boolean(),
@@ -70,6 +82,13 @@ const syncCatalog = object({
 });
 
 /** The values of the chart that the controller reads. Their meanings and defaults are in deploy/helm/lictor/values.yaml. */
-export const settingsSchema = object({ release, global, connectInject, syncCatalog, dns: object({ enableRedirection: boolean() }) });
+export const settingsSchema = object({
+  release,
+  global,
+  server,
+  connectInject,
+  syncCatalog,
+  dns: object({ enableRedirection: boolean() }),
+});
 
 export type Settings = schema.Immutable<schema.Infer<typeof settingsSchema>>;

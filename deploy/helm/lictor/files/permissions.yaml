@@ -1,0 +1,380 @@
+# test/kubernetes/chart.test.ts writes this file from packages/kubernetes/src/*/permissions.ts.
+api:
+  cluster:
+    - apiGroups:
+        - ""
+      resources:
+        - events
+      verbs:
+        - create
+        - patch
+  namespace:
+    - apiGroups:
+        - coordination.k8s.io
+      resources:
+        - leases
+      verbs:
+        - get
+        - create
+        - update
+certificates:
+  cluster: []
+  namespace:
+    - apiGroups:
+        - ""
+      resources:
+        - secrets
+      verbs:
+        - get
+        - create
+        - patch
+gateway:
+  cluster:
+    - apiGroups:
+        - gateway.networking.k8s.io
+      resources:
+        - gatewayclasses
+      verbs:
+        - list
+        - watch
+        - create
+    - apiGroups:
+        - gateway.networking.k8s.io
+      resources:
+        - gateways
+        - httproutes
+        - tcproutes
+        - referencegrants
+      verbs:
+        - list
+        - watch
+    - apiGroups:
+        - gateway.networking.k8s.io
+      resources:
+        - gatewayclasses/status
+        - gateways/status
+        - httproutes/status
+        - tcproutes/status
+      verbs:
+        - patch
+    - apiGroups:
+        - consul.hashicorp.com
+      resources:
+        - gatewayclassconfigs
+        - gatewaypolicies
+        - meshservices
+        - routeauthfilters
+        - routeretryfilters
+        - routetimeoutfilters
+      verbs:
+        - list
+        - watch
+    - apiGroups:
+        - consul.hashicorp.com
+      resources:
+        - gatewaypolicies/status
+        - routeauthfilters/status
+      verbs:
+        - patch
+    - apiGroups:
+        - ""
+      resources:
+        - namespaces
+        - secrets
+      verbs:
+        - list
+        - watch
+    - apiGroups:
+        - ""
+      resources:
+        - services
+        - serviceaccounts
+      verbs:
+        - list
+        - watch
+        - get
+        - create
+        - patch
+        - delete
+    - apiGroups:
+        - apps
+      resources:
+        - deployments
+      verbs:
+        - list
+        - watch
+        - get
+        - create
+        - patch
+        - delete
+  namespace: []
+identity:
+  cluster:
+    - apiGroups:
+        - ""
+      resources:
+        - serviceaccounts
+      verbs:
+        - list
+        - watch
+    - apiGroups:
+        - ""
+      resources:
+        - pods
+      verbs:
+        - get
+  namespace:
+    - apiGroups:
+        - ""
+      resources:
+        - secrets
+      verbs:
+        - list
+        - watch
+inject:
+  cluster:
+    - apiGroups:
+        - ""
+      resources:
+        - namespaces
+      verbs:
+        - get
+        - list
+        - watch
+        - patch
+  namespace: []
+install.setup:
+  cluster: []
+  namespace:
+    - apiGroups:
+        - ""
+      resources:
+        - secrets
+      verbs:
+        - get
+        - create
+install.cleanup:
+  cluster:
+    - apiGroups:
+        - admissionregistration.k8s.io
+      resources:
+        - mutatingwebhookconfigurations
+        - validatingwebhookconfigurations
+      verbs:
+        - delete
+    - apiGroups:
+        - apiextensions.k8s.io
+      resources:
+        - customresourcedefinitions
+      verbs:
+        - list
+        - delete
+    - apiGroups:
+        - consul.hashicorp.com
+      resources:
+        - "*"
+      verbs:
+        - get
+        - list
+        - patch
+    - apiGroups:
+        - gateway.networking.k8s.io
+      resources:
+        - gatewayclasses
+      verbs:
+        - list
+        - delete
+    - apiGroups:
+        - apps
+      resources:
+        - deployments
+      verbs:
+        - list
+        - delete
+    - apiGroups:
+        - ""
+      resources:
+        - services
+        - serviceaccounts
+        - secrets
+      verbs:
+        - list
+        - delete
+  namespace:
+    - apiGroups:
+        - ""
+      resources:
+        - pods
+      verbs:
+        - list
+    - apiGroups:
+        - coordination.k8s.io
+      resources:
+        - leases
+      verbs:
+        - delete
+    - apiGroups:
+        - batch
+      resources:
+        - jobs
+      verbs:
+        - delete
+install.reviewer:
+  cluster:
+    - apiGroups:
+        - authentication.k8s.io
+      resources:
+        - tokenreviews
+      verbs:
+        - create
+    - apiGroups:
+        - ""
+      resources:
+        - serviceaccounts
+      verbs:
+        - get
+  namespace: []
+pods:
+  cluster:
+    - apiGroups:
+        - ""
+      resources:
+        - pods
+        - services
+        - nodes
+      verbs:
+        - list
+        - watch
+    - apiGroups:
+        - ""
+      resources:
+        - namespaces
+      verbs:
+        - get
+    - apiGroups:
+        - ""
+      resources:
+        - events
+      verbs:
+        - create
+        - patch
+  namespace: []
+resources:
+  cluster:
+    - apiGroups:
+        - consul.hashicorp.com
+      resources:
+        - exportedservices
+        - ingressgateways
+        - jwtproviders
+        - meshes
+        - peeringacceptors
+        - peeringdialers
+        - proxydefaults
+        - registrations
+        - servicedefaults
+        - serviceintentions
+        - serviceresolvers
+        - servicerouters
+        - servicesplitters
+        - terminatinggateways
+      verbs:
+        - list
+        - watch
+        - patch
+    - apiGroups:
+        - consul.hashicorp.com
+      resources:
+        - exportedservices/status
+        - ingressgateways/status
+        - jwtproviders/status
+        - meshes/status
+        - peeringacceptors/status
+        - peeringdialers/status
+        - proxydefaults/status
+        - registrations/status
+        - servicedefaults/status
+        - serviceintentions/status
+        - serviceresolvers/status
+        - servicerouters/status
+        - servicesplitters/status
+        - terminatinggateways/status
+      verbs:
+        - patch
+    - apiGroups:
+        - ""
+      resources:
+        - namespaces
+      verbs:
+        - get
+  namespace: []
+resources.peering:
+  cluster:
+    - apiGroups:
+        - ""
+      resources:
+        - secrets
+      verbs:
+        - get
+        - create
+        - patch
+        - delete
+  namespace: []
+sync:
+  cluster:
+    - apiGroups:
+        - ""
+      resources:
+        - services
+        - nodes
+      verbs:
+        - list
+        - watch
+    - apiGroups:
+        - discovery.k8s.io
+      resources:
+        - endpointslices
+      verbs:
+        - list
+        - watch
+    - apiGroups:
+        - ""
+      resources:
+        - namespaces
+      verbs:
+        - get
+    - apiGroups:
+        - ""
+      resources:
+        - events
+      verbs:
+        - create
+        - patch
+  namespace:
+    - apiGroups:
+        - ""
+      resources:
+        - services
+      verbs:
+        - create
+        - patch
+        - delete
+webhook:
+  cluster:
+    - apiGroups:
+        - admissionregistration.k8s.io
+      resources:
+        - mutatingwebhookconfigurations
+        - validatingwebhookconfigurations
+      verbs:
+        - list
+        - watch
+        - update
+  namespace:
+    - apiGroups:
+        - ""
+      resources:
+        - secrets
+      verbs:
+        - list
+        - watch

@@ -1,0 +1,62 @@
+import { Secret } from '@lictor/protocol';
+import type { KubeApi } from '../api/kube-api.ts';
+import type { KubeSecret } from '../api/resources.ts';
+import { GROUP, namesOf, releaseLabels } from '../common/names.ts';
+import type { Settings } from '../common/settings.ts';
+import { type IssueDeps, issueCertificate, type KeyPair, renewalTimeMs } from './authority.ts';
+import { encodeData, mustGetSecret, mustGetText, readAuthority } from './secrets.ts';
+
+/** The annotation with the names for which the certificate in a Secret was issued, as they were written. */
+const ISSUED_FOR = `${GROUP}/issued-for`;
+
+/** Whether the servers need a certificate that the user does not supply. */
+export function issuesServerCertificate({ global, server }: Settings): boolean {
+  return global.tls.enabled && server.serverCert.secretName === '';
+}
+
+/** Reads the CA that signs the servers' certificate: the user's, or else the release's own. */
+export async function readServerAuthority(kube: KubeApi, settings: Settings): Promise<KeyPair> {
+  const { caCert, caKey } = settings.global.tls;
+  if (caCert.secretName === '') return readAuthority(kube, settings);
+  const read = async (name: string, key: string): Promise<string> =>
+    mustGetText(await mustGetSecret(kube, { namespace: settings.release.namespace, name }), key);
+  return {
+    certificatePem: await read(caCert.secretName, caCert.secretKey || 'tls.crt'),
+    keyPem: new Secret(await read(caKey.secretName, caKey.secretKey || 'tls.key')),
+  };
+}
+
+/** Returns the Secret of the servers with a new certificate. */
+export async function createServerSecret(authority: KeyPair, settings: Settings, deps: IssueDeps): Promise<KubeSecret> {
+  const names = serverNames(settings);
+  const { certificatePem, keyPem } = await issueCertificate(authority, names, deps);
+  return {
+    metadata: {
+      namespace: settings.release.namespace,
+      name: namesOf(settings).serverCertSecret,
+      labels: releaseLabels(settings),
+      annotations: { [ISSUED_FOR]: names.join(',') },
+    },
+    type: 'kubernetes.io/tls',
+    data: encodeData({ 'tls.crt': certificatePem, 'tls.key': keyPem.reveal(), 'ca.crt': authority.certificatePem }),
+  };
+}
+
+/** Returns why the certificate in the servers' Secret must be replaced, or undefined. One that Lictor has not issued never is. */
+export function reasonToRenew(secret: KubeSecret, authority: KeyPair, settings: Settings, nowMs: number): string | undefined {
+  const issuedFor = secret.metadata.annotations?.[ISSUED_FOR];
+  if (issuedFor === undefined) return undefined;
+  if (issuedFor !== serverNames(settings).join(',')) return 'its names have changed';
+  if (mustGetText(secret, 'ca.crt') !== authority.certificatePem) return 'the CA has changed';
+  return nowMs >= renewalTimeMs(mustGetText(secret, 'tls.crt')) ? 'it is due' : undefined;
+}
+
+function serverNames(settings: Settings): string[] {
+  const { release, global } = settings;
+  const { server, api, serverTlsName } = namesOf(settings);
+  const services = [server, `*.${server}`, api, `${release.name}-ui`].flatMap((service) =>
+    ['', `.${release.namespace}`, `.${release.namespace}.svc`, `.${release.namespace}.svc.cluster.local`].map((suffix) => service + suffix),
+  );
+  const { serverAdditionalDNSSANs, serverAdditionalIPSANs } = global.tls;
+  return [...new Set([serverTlsName, 'localhost', ...services, ...serverAdditionalDNSSANs, ...serverAdditionalIPSANs])];
+}
