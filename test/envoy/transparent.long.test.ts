@@ -12,7 +12,8 @@ const intention = (Name: string, Action: string, source = 'web'): object => ({
 });
 const defaults = (Name: string, fields: object): object => ({ Kind: 'service-defaults', Name, ...fields });
 
-describe.skipIf(!canRunPods())('transparent proxies', () => {
+describe.skipIf(!canRunPods()).each(['Envoy', 'built-in'])('transparent proxies (%s)', (kind) => {
+  const isEnvoy = kind === 'Envoy';
   let network: PodNetwork;
   let web: Pod;
   let api: Pod;
@@ -35,8 +36,12 @@ describe.skipIf(!canRunPods())('transparent proxies', () => {
       Connect: { SidecarService: { Check: { TTL: '1h', Status: 'passing' }, ...sidecar } },
     });
     await redirect(pod, Name);
-    await pod.envoy(`-sidecar-for=${Name}`);
+    await (isEnvoy ? pod.envoy(`-sidecar-for=${Name}`) : pod.builtIn(`-sidecar-for=${Name}`));
     return pod;
+  }
+
+  async function portOfSidecar(name: string): Promise<number> {
+    return (JSON.parse(await network.api(`/v1/agent/service/${name}-sidecar-proxy`)) as { Port: number }).Port;
   }
 
   beforeAll(async () => {
@@ -47,7 +52,7 @@ describe.skipIf(!canRunPods())('transparent proxies', () => {
     await Promise.all([80, 443, 5432].map((port) => network.hub.app('outside', port)));
     [web, api, db] = await Promise.all([
       addService('web'),
-      addService('api', { TaggedAddresses: { virtual: { Address: '10.96.0.10' } } }),
+      addService('api', { TaggedAddresses: { virtual: { Address: '10.96.0.10', Port: 80 } } }),
       addService('db', { TaggedAddresses: { virtual: { Address: 'FD00:0::DB' } } }),
     ]);
   });
@@ -61,12 +66,35 @@ describe.skipIf(!canRunPods())('transparent proxies', () => {
       await expect.poll(() => web.call(host)).toMatchObject(BY_MESH);
   });
 
+  const clusters = (): Promise<string> => web.run('curl', '-s', `127.0.0.1:19000/${isEnvoy ? 'clusters' : 'status'}`);
+
   it('have the upstreams that the intentions allow, with the defaults of UpstreamConfig', async () => {
-    const clusters = (): Promise<string> => web.run('curl', '-s', '127.0.0.1:19000/clusters');
     expect(await clusters()).not.toContain('db.default');
     await network.write(defaults('web', { UpstreamConfig: { Defaults: { Limits: { MaxConnections: 77 } } } }), intention('db', 'allow'));
-    await expect.poll(clusters).toMatch(/^db\.default.*max_connections::77$/m);
+    await expect.poll(clusters).toMatch(isEnvoy ? /^db\.default.*max_connections::77$/m : 'db.default');
     await expect.poll(() => web.call('db.virtual.consul:5432', '--max-time', '2')).toMatchObject({ app: 'db', from: '127.0.0.1' });
+  });
+
+  it('tell the services of one address apart by the port', async () => {
+    const shared = { TaggedAddresses: { virtual: { Address: '10.96.0.11', Port: 9090 } }, Meta: { 'k8s-extra-port': 'true' } };
+    // The sidecar of `db` stands in for one in the pod of `api`: only the address that leads to it matters here.
+    await network.api('/v1/agent/service/register', {
+      ...shared,
+      Kind: 'connect-proxy',
+      Name: 'db-second-proxy',
+      Address: db.address,
+      Port: await portOfSidecar('db'),
+      Proxy: { DestinationServiceName: 'db' },
+    });
+    await expect.poll(() => web.call('10.96.0.11:9090', '--max-time', '2')).toMatchObject({ app: 'db' });
+    expect(await web.call('10.96.0.11:9091')).toMatchObject(BY_MESH);
+    await network.api('/v1/agent/service/deregister/db-second-proxy', {});
+  });
+
+  it('follow the routes of an implied upstream', async () => {
+    const route = { Match: { HTTP: { PathPrefix: '/old' } }, Destination: { PrefixRewrite: '/new' } };
+    await network.write({ Kind: 'service-router', Name: 'api', Routes: [route] });
+    await expect.poll(() => web.call('api.virtual.consul/old')).toMatchObject({ ...BY_MESH, target: '/new' });
   });
 
   it('refuse plain connections, except for the checks of the agent', async () => {
@@ -87,6 +115,7 @@ describe.skipIf(!canRunPods())('transparent proxies', () => {
   it("accept plain connections at the service's port while they are permissive", async () => {
     await network.write({ Kind: 'mesh', AllowEnablingPermissiveMutualTLS: true }, defaults('db', { MutualTLSMode: 'permissive' }));
     await expect.poll(() => network.hub.call(`${db.address}:8080`)).toMatchObject({ app: 'db', from: '127.0.0.1' });
+    expect(await network.hub.call(`${db.address}:8081`)).toEqual(REFUSED);
     expect(await web.call('db.virtual.consul')).toMatchObject({ app: 'db' });
     await network.write(defaults('db', { MutualTLSMode: 'strict' }));
     await expect.poll(() => network.hub.call(`${db.address}:8080`)).toEqual(REFUSED);
@@ -101,7 +130,7 @@ describe.skipIf(!canRunPods())('transparent proxies', () => {
 
   it('close a connection to the outbound listener itself', async () => {
     expect(await web.call('127.0.0.1:15001')).toEqual(REFUSED);
-    expect(await web.run('curl', '-s', '127.0.0.1:19000/clusters')).not.toContain(':15001');
+    expect(await clusters()).not.toContain(':15001');
   });
 
   it('send destinations through a terminating gateway, and other hosts at their ports as before', async () => {
@@ -125,7 +154,22 @@ describe.skipIf(!canRunPods())('transparent proxies', () => {
     for (const url of ['shop.test', 'api.virtual.consul']) expect(await web.call(url)).toHaveProperty('app');
   });
 
-  it.each(['-exclude-outbound-port=70:90', `-exclude-outbound-cidr=${HUB}/24`, '-exclude-uid=65534'])(
+  // The remaining cases concern only the firewall, so one kind of proxy is enough.
+  it.skipIf(isEnvoy)('leave calls to the own address local, and get all DNS queries but their own at a port', async () => {
+    for (const [listen, connect] of [
+      ['UDP4-RECVFROM', 'UDP4'],
+      ['TCP4-LISTEN', 'TCP4'],
+    ])
+      await web.start(/receiving|listening/, 'socat', '-d', '-d', `${listen}:8600,bind=127.0.0.1,fork`, `${connect}:${HUB}:53`);
+    const flags = ['-proxy-uid=0', '-proxy-inbound-port=20000', '-exclude-inbound-port=20000-20015', '-consul-dns-port=8600'];
+    await web.run('env', 'CONSUL_HTTP_ADDR=127.0.0.1:1', LICTOR, 'connect', 'redirect-traffic', ...flags);
+    expect(await web.call(`${web.address}:8080`)).toMatchObject({ app: 'web', from: web.address });
+    await expect.poll(() => web.call('api.virtual.consul')).toMatchObject(BY_MESH);
+    const byTcp = ['env', 'RES_OPTIONS=use-vc', 'setpriv', '--reuid=65534', 'getent', 'ahostsv4', 'api.virtual.consul'];
+    await expect.poll(() => web.run(...byTcp)).toMatch(/^240\./);
+  });
+
+  it.skipIf(isEnvoy).each(['-exclude-outbound-port=70:90', `-exclude-outbound-cidr=${HUB}/24`, '-exclude-uid=65534'])(
     'are left out with %s, until the next run',
     async (flag) => {
       await redirect(web, 'web', flag, '-exclude-outbound-cidr=fd00::/8');

@@ -26,7 +26,7 @@ describe.each(PROXIES)('troubleshoot with the %s proxy', (kind) => {
     for (const Name of ['db', 'spare']) await mesh.put('/v1/agent/service/register', { Name, Port: admin, Connect: { Native: true } });
     const Upstreams = Object.entries({ db, api, gone }).map(([DestinationName, LocalBindPort]) => ({ DestinationName, LocalBindPort }));
     // The listener of a transparent proxy needs no firewall as long as nothing is sent through it.
-    const transparent = kind === 'Envoy' && { Mode: 'transparent', TransparentProxy: { OutboundListenerPort: outbound } };
+    const transparent = { Mode: 'transparent', TransparentProxy: { OutboundListenerPort: outbound } };
     if (kind === 'built-in') mesh.flags.set(WEB, [`-admin-addr=127.0.0.1:${admin}`]);
     await mesh.service('web', { proxy: { Upstreams, ...transparent } });
     endpoint = `127.0.0.1:${mesh.adminPorts.get(WEB) ?? admin}`;
@@ -52,7 +52,7 @@ describe.each(PROXIES)('troubleshoot with the %s proxy', (kind) => {
     ]);
   });
 
-  it.runIf(kind === 'Envoy')('finds the upstreams of a transparent proxy by their virtual IPs', async () => {
+  it('finds the upstreams of a transparent proxy by their virtual IPs', async () => {
     const row = /^(240\.[\d.]+).*\ttrue +\tdb\.default\./m;
     await expect.poll(() => troubleshoot('upstreams')).toMatch(row);
     const [, ip] = row.exec(await troubleshoot('upstreams')) ?? [];

@@ -205,4 +205,12 @@ export {
   validateServiceMeta,
   validateWeights,
 } from './service/index.ts';
+export {
+  canonicalHost,
+  findDestinations,
+  findInterceptedAddresses,
+  type InterceptedAddress,
+  type InterceptedDestination,
+  type Interceptor,
+} from './service/interception.ts';
 export { unquote } from './filter/parse-value.ts';

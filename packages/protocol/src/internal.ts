@@ -68,6 +68,7 @@ export {
   intentionPermission,
   intentionRequest,
   type InterceptedAddresses,
+  type InterceptedPort,
   issuedCert,
   keyringRequest,
   kvEntry,

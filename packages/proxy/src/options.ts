@@ -1,3 +1,4 @@
+import type { ReadOriginalDestination } from '@lictor/base/system';
 import type { Clock, Logger, Metrics, Random } from '@lictor/protocol';
 import type { Counters } from '@lictor/traffic/internal';
 import type { ProxyConfig } from './config/types.ts';
@@ -66,6 +67,8 @@ export interface HostedProxyDeps extends ProxyDeps, ThreadDeps {
   readonly sockets?: ListeningSockets | undefined;
   /** Default: counters that no other thread shares. */
   readonly counters?: Counters | undefined;
+  /** Called in transparent mode only. Default: the firewall of Linux is asked. */
+  readonly loadOriginalDestination?: (() => ReadOriginalDestination) | undefined;
 }
 
 /** @deprecated Use `ProxyDeps`. */

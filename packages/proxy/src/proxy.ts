@@ -135,6 +135,7 @@ export function createHostedProxy(options: ProxyOptions, deps: ThreadedProxyDeps
     if (source.kind === 'static') return runtime?.watchSeparately();
     watch('agent_service', deps.controlPlane.readRegistration(source.proxyId), deps, abort.signal, (registration) => {
       const isFirst = runtime === undefined;
+      if (isFirst && registration.proxy.Mode === 'transparent') deps.logger.error('transparent mode needs an agent that sends snapshots');
       if (stopping === undefined) applyRegistration(registration);
       if (isFirst) runtime?.watchSeparately();
     });

@@ -11,6 +11,7 @@ import { InboundListeners } from './runtime/inbound-listeners.ts';
 import { allStats, createServiceContext, type ServiceContext } from './runtime/service-context.ts';
 import { UpstreamListeners } from './runtime/upstream-listeners.ts';
 import type { Shed } from './sockets/shed.ts';
+import { TransparentMode } from './transparent/transparent-mode.ts';
 
 /** Interval at which metrics are flushed and idle connections are checked. */
 const TICK_MS = 5000;
@@ -29,6 +30,7 @@ export class ServiceProxy {
   readonly upstreamListeners: UpstreamListeners;
   readonly gatewayHost: GatewayHost;
   readonly exposedPaths: ExposedPaths;
+  readonly #transparent: TransparentMode;
   readonly #events: ServiceProxyEvents;
   readonly #abort = new AbortController();
   #config: ProxyConfig | undefined;
@@ -43,6 +45,8 @@ export class ServiceProxy {
     this.upstreamListeners = new UpstreamListeners(this.context);
     this.gatewayHost = new GatewayHost(this.context, options);
     this.exposedPaths = new ExposedPaths(this.context, options);
+    this.#transparent = new TransparentMode(this.context);
+    this.context.outboundError = () => this.#transparent.error;
     this.context.mesh.observe({ onCredentials: () => this.#serveSoon() });
     // A successor takes no connection from its predecessor before it can serve it.
     if (this.context.sockets.isShared())
@@ -64,7 +68,8 @@ export class ServiceProxy {
     this.upstreamListeners.update(snapshot);
     this.gatewayHost.update(snapshot);
     const hasNewPaths = this.exposedPaths.update(snapshot);
-    if (hasNewPaths || snapshot.Gateway !== undefined) this.#serveSoon();
+    const hasNewOutbound = this.#transparent.update(snapshot);
+    if (hasNewPaths || hasNewOutbound || snapshot.Gateway !== undefined) this.#serveSoon();
   }
 
   tokenRefused(reason: string): void {
@@ -102,6 +107,7 @@ export class ServiceProxy {
     this.context.isDraining = true;
     this.inboundListeners.stopAccepting();
     this.upstreamListeners.stopAccepting();
+    this.#transparent.stopAccepting();
     this.gatewayHost.listeners.stopAccepting();
     this.exposedPaths.listeners.stopAccepting();
   }
@@ -109,9 +115,8 @@ export class ServiceProxy {
   /** The connections that a drain waits for. */
   get connections(): number {
     const { context, upstreamListeners, gatewayHost, exposedPaths } = this;
-    return (
-      context.registry.size + upstreamListeners.httpConnections + gatewayHost.listeners.connections + exposedPaths.listeners.connections
-    );
+    const others = [gatewayHost.listeners, exposedPaths.listeners, this.#transparent].reduce((sum, each) => sum + each.connections, 0);
+    return context.registry.size + upstreamListeners.httpConnections + others;
   }
 
   /** Resolves when the streams have ended, after `stopAccepting`. */
@@ -122,6 +127,7 @@ export class ServiceProxy {
     await Promise.all([
       ...accepted,
       upstreamListeners.whenHttpClosed(),
+      this.#transparent.whenIdle(),
       gatewayHost.listeners.whenDrained(),
       exposedPaths.listeners.whenDrained(),
     ]);
@@ -132,6 +138,7 @@ export class ServiceProxy {
   *sheddable(): Generator<Shed> {
     yield* this.inboundListeners.sheddable();
     yield* this.upstreamListeners.sheddable();
+    yield* this.#transparent.sheddable();
     yield* this.gatewayHost.listeners.sheddable();
     yield* this.exposedPaths.listeners.sheddable();
   }
@@ -144,6 +151,7 @@ export class ServiceProxy {
     this.context.pool.stop();
     this.inboundListeners.close();
     this.upstreamListeners.close();
+    this.#transparent.close();
     this.gatewayHost.close();
     this.exposedPaths.close();
   }
@@ -173,6 +181,7 @@ export class ServiceProxy {
       deps.logger.info('Parsed TLS identity', { uri: current.uri, roots: `[${current.rootNames.join(' ')}]` });
     }
     try {
+      await this.#transparent.open();
       await this.inboundListeners.open();
       await this.exposedPaths.listeners.open();
       await this.gatewayHost.open();
@@ -201,7 +210,7 @@ export class ServiceProxy {
       this.inboundListeners.tick();
       this.gatewayHost.tick();
       if (this.#listenError !== '') this.#serveSoon();
-      if (this.context.isReady) void this.exposedPaths.listeners.open();
+      if (this.context.isReady) void Promise.all([this.exposedPaths.listeners.open(), this.#transparent.open()]);
       this.#scheduleTick();
     });
   }

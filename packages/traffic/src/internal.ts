@@ -33,7 +33,7 @@ export { readShared } from './relay/shared-read.ts';
 export { SocketEnd } from './relay/socket-end.ts';
 export { type Admission, CLOSED_CONNECTIONS, MeshRuntime } from './runtime/mesh-runtime.ts';
 export { SnapshotFeed } from './runtime/snapshot-feed.ts';
-export { peekClientHello } from './tls/client-hello.ts';
+export { NOT_TLS, peekClientHello } from './tls/client-hello.ts';
 export { type IncomingConnection, MeshAcceptor } from './tls/mesh-acceptor.ts';
 export { connectionKey, type HandshakeFailure, TlsAcceptor, type TlsAcceptorDeps } from './tls/tls-acceptor.ts';
 export { applicationProtocols, readVerdict, VERDICT_PROTOCOL } from './tls/verdict.ts';

@@ -11,7 +11,7 @@ export const HUB = '10.77.0.1';
 const AS_CLIENT = ['setpriv', '--reuid=65534'];
 
 export function canRunPods(): boolean {
-  const isAble = ENVOY !== undefined && missingPrograms('nft', 'nsenter', 'setpriv', 'curl').length === 0 && canUseNamespaces();
+  const isAble = ENVOY !== undefined && missingPrograms('nft', 'nsenter', 'setpriv', 'curl', 'socat').length === 0 && canUseNamespaces();
   if (!isAble && process.env['CI'] === 'true') throw new Error('CI must run as root, for network namespaces');
   return isAble;
 }
@@ -60,6 +60,11 @@ export class Pod {
   envoy(...flags: readonly string[]): Promise<TestProcess> {
     const own = ['--concurrency', '1', '--disable-hot-restart', '--drain-time-s', '1'];
     return this.start(/starting workers/, LICTOR, 'connect', 'envoy', `-envoy-binary=${ENVOY}`, ...flags, '--', ...own);
+  }
+
+  /** Starts the built-in proxy, with its admin endpoint at the port of Envoy's. */
+  builtIn(...flags: readonly string[]): Promise<TestProcess> {
+    return this.start(/listener="?public listener/, LICTOR, 'connect', 'proxy', '-admin-addr=127.0.0.1:19000', ...flags);
   }
 
   /** Returns what an application answers, or else `{ refused }` with the proxy's answer or curl's error. */

@@ -91,7 +91,7 @@ export interface AgentCache {
 export interface SnapshotOptions extends Omit<WatchOptions, 'mustRevalidate'> {
   /** Whether the token may have a service's private key now. The cache keeps a leaf after the token has lost that permission. */
   readonly mayRepresent: (service: string) => boolean;
-  /** Adds the parts that only Envoy uses: unhealthy endpoints, and the upstreams and addresses of transparent mode. Default: false. */
+  /** Adds the parts that only Envoy uses: unhealthy endpoints, the telemetry collector, and what its extensions need. Default: false. */
   readonly isEnvoy?: boolean | undefined;
   /** The node in the catalog on which the proxy is registered. Default: the proxy is registered with this agent. */
   readonly catalogNode?: string | undefined;

@@ -6,6 +6,7 @@ export { listenTarget } from './listen-target.ts';
 export { malformedAnswerText, refusedAnswerBytes } from './malformed-answer.ts';
 export { forwardThrough, requestOutside, tunnelThrough } from './outside-request.ts';
 export { killGroup } from './kill-group.ts';
+export { loadOriginalDestination, type OriginalDestination, type ReadOriginalDestination } from './original-destination.ts';
 export { outputOf } from './program-output.ts';
 export { PROFILE_NAMES, ProfileError, type ProfileName, takeProfile } from './profiles.ts';
 export { systemRandom } from './random.ts';

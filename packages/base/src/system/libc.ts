@@ -6,6 +6,8 @@ export interface Libc {
   socket(domain: number, type: number): number;
   connect(socket: number, address: Buffer): void;
   send(socket: number, bytes: Uint8Array, flags: number): void;
+  /** Fills `value` with an option of the socket. */
+  getsockopt(socket: number, level: number, option: number, value: Buffer): void;
   close(socket: number): void;
 }
 
@@ -20,20 +22,23 @@ interface Ffi {
 
 /**
  * Binds the C library that Node itself is linked with, which takes about 10 ms.
+ * @param subject what needs the calls, in the plural, for the error
  * @throws Error on another system than Linux, and with a Node that has no `node:ffi`
  */
-export function loadLibc(): Libc {
-  if (process.platform !== 'linux') throw new Error(`Unix datagram sockets are supported only on Linux, not on ${process.platform}`);
-  const ffi = loadFfi();
+export function loadLibc(subject: string): Libc {
+  if (process.platform !== 'linux') throw new Error(`${subject} are supported only on Linux, not on ${process.platform}`);
+  const ffi = loadFfi(subject);
   const { functions } = ffi.dlopen(null, {
     socket: { arguments: ['i32', 'i32', 'i32'], return: 'i32' },
     connect: { arguments: ['i32', 'buffer', 'u32'], return: 'i32' },
     send: { arguments: ['i32', 'buffer', 'u64', 'i32'], return: 'i64' },
+    getsockopt: { arguments: ['i32', 'i32', 'i32', 'buffer', 'buffer'], return: 'i32' },
     close: { arguments: ['i32'], return: 'i32' },
     __errno_location: { arguments: [], return: 'pointer' },
   });
   const errnoAddress = functions['__errno_location']();
   const systemErrors = getSystemErrorMap();
+  const length = new Uint32Array(new ArrayBuffer(4));
   const checked = (syscall: string, result: number | bigint): number => {
     if (result >= 0) return Number(result);
     // Node numbers the errors of Linux as their negative errno.
@@ -45,17 +50,21 @@ export function loadLibc(): Libc {
     socket: (domain, type) => checked('socket', functions.socket(domain, type, 0)),
     connect: (socket, address) => void checked('connect', functions.connect(socket, address, address.length)),
     send: (socket, bytes, flags) => void checked('send', functions.send(socket, bytes, BigInt(bytes.length), flags)),
+    getsockopt: (socket, level, option, value) => {
+      length[0] = value.length;
+      checked('getsockopt', functions.getsockopt(socket, level, option, value, length));
+    },
     close: (socket) => void functions.close(socket),
   };
 }
 
-function loadFfi(): Ffi {
+function loadFfi(subject: string): Ffi {
   const warn = Object.getOwnPropertyDescriptor(process, 'emitWarning');
   // Node warns that the module is experimental. The warning is hidden because an operator can do nothing about it.
   process.emitWarning = () => undefined;
   try {
     const ffi = process.getBuiltinModule('node:ffi') as Ffi | undefined;
-    if (ffi === undefined) throw new Error(`Unix datagram sockets need node:ffi of Node 26.1 or newer, and this is ${process.version}`);
+    if (ffi === undefined) throw new Error(`${subject} need node:ffi of Node 26.1 or newer, and this is ${process.version}`);
     return ffi;
   } finally {
     if (warn !== undefined) Object.defineProperty(process, 'emitWarning', warn);

@@ -9,7 +9,7 @@ const DONTWAIT_NOSIGNAL = 0x4040;
 /** The length of `sun_path`, less the byte that ends a path. */
 export const MAX_SOCKET_NAME_BYTES = 107;
 
-const libc = lazyValue(loadLibc);
+const libc = lazyValue(() => loadLibc('Unix datagram sockets'));
 
 /** The sending end of a Unix datagram socket, for which Node has no API. None of its calls waits. */
 export class UnixDatagramSocket {

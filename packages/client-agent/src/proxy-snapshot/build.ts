@@ -10,13 +10,13 @@ import { type CompletedProxy, readImpliedUpstreams } from './implied-upstreams.t
 import { readInbound } from './inbound.ts';
 import { allReady, mapReady, PENDING, ready, type ReadResult, valueOr } from './read-result.ts';
 import { readEntry, readyOrThrow, type SnapshotReads } from './reads.ts';
-import { builtInSidecar, readSidecar } from './sidecar.ts';
+import { readSidecar } from './sidecar.ts';
 import { readUpstreams, type WantedUpstream } from './upstreams.ts';
 
-/** The parts that depend on the kind of proxy. A program with the SDK counts as a built-in sidecar. */
+/** The parts that depend on the kind of proxy. A program with the SDK has no registration, and no upstreams but those that it asks for. */
 type Role =
-  | { readonly kind: 'built-in-sidecar'; readonly Proxy: NodeService['Proxy'] }
-  | ({ readonly kind: 'envoy-sidecar' } & CompletedProxy)
+  | { readonly kind: 'program'; readonly Proxy: NodeService['Proxy'] }
+  | ({ readonly kind: 'sidecar' } & CompletedProxy)
   | ({ readonly kind: 'gateway'; readonly Proxy: NodeService['Proxy'] } & GatewayPart);
 
 /**
@@ -58,20 +58,21 @@ export function* buildSnapshot(
   const { Leaf, Inbound, Mesh, ProxyDefaults } = parts.value;
   const { ID, Kind, Address, Port } = merged;
   const Upstreams = yield* reuseUnchanged(last?.Upstreams, parts.value.settled);
+  // The built-in proxy opens a listener for each upstream of its registration, so the implied ones are not added there.
+  const { Proxy } = reads.isEnvoy === true ? role : merged;
   return ready(
     yield* reuseUnchanged(last, {
       Service,
       Datacenter: config.datacenter,
       Locality: localityOf(own.Locality) ?? localityOf(config.locality) ?? null,
-      Registration: ID === '' ? null : { ID, Kind, Address, Port, Proxy: role.Proxy },
+      Registration: ID === '' ? null : { ID, Kind, Address, Port, Proxy },
       Roots,
       Leaf: role.kind === 'gateway' ? (role.leaf ?? Leaf) : Leaf,
       Inbound,
       Mesh,
       ProxyDefaults,
       Upstreams,
-      ...(role.kind === 'built-in-sidecar' && ID !== '' && { Sidecar: builtInSidecar(exposedChecks, reads) }),
-      ...(role.kind === 'envoy-sidecar' && { Sidecar: readSidecar(role, Upstreams, exposedChecks, reads) }),
+      ...(role.kind === 'sidecar' && { Sidecar: readSidecar(role, Upstreams, exposedChecks, reads) }),
       ...(role.kind === 'gateway' && {
         Gateway: yield* reuseUnchanged(last?.Gateway, {
           ...role.snapshot,
@@ -86,8 +87,8 @@ export function* buildSnapshot(
 /** @param Proxy the settings of `own`, merged with central configuration */
 function readRole(own: NodeService, Proxy: NodeService['Proxy'], reads: SnapshotReads): ReadResult<Role> {
   if (own.Kind !== 'connect-proxy') return mapReady(readGateway(own, reads), (part) => ({ kind: 'gateway', Proxy, ...part }));
-  if (reads.isEnvoy !== true) return ready({ kind: 'built-in-sidecar', Proxy });
-  return mapReady(readImpliedUpstreams(own, Proxy, reads), (completed) => ({ kind: 'envoy-sidecar', ...completed }));
+  if (own.ID === '') return ready({ kind: 'program', Proxy });
+  return mapReady(readImpliedUpstreams(own, Proxy, reads), (completed) => ({ kind: 'sidecar', ...completed }));
 }
 
 function wantedBy({ Upstreams }: NodeService['Proxy']): readonly WantedUpstream[] {

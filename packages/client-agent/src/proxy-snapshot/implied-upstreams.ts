@@ -16,11 +16,13 @@ export interface CompletedProxy {
 }
 
 /**
- * Adds the telemetry collector, and in transparent mode each service that the intentions allow.
+ * Adds Envoy's telemetry collector, and in transparent mode each service that the intentions allow.
  * @param merged the settings of `own`, merged with central configuration
  */
-export function readImpliedUpstreams(own: NodeService, merged: Proxy, { read, token, config }: SnapshotReads): ReadResult<CompletedProxy> {
-  const complete = (upstreams: readonly Upstream[]): Proxy => ({ ...merged, Upstreams: [...upstreams, ...collectorOf(own.ID, merged)] });
+export function readImpliedUpstreams(own: NodeService, merged: Proxy, reads: SnapshotReads): ReadResult<CompletedProxy> {
+  const { read, token, config, isEnvoy } = reads;
+  const collector = isEnvoy === true ? collectorOf(own.ID, merged) : [];
+  const complete = (upstreams: readonly Upstream[]): Proxy => ({ ...merged, Upstreams: [...upstreams, ...collector] });
   if (merged.Mode !== 'transparent') return ready({ Proxy: complete(merged.Upstreams), allowed: [] });
   const options = { token, datacenter: config.datacenter };
   const answers = allReady({

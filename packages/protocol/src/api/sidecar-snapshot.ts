@@ -1,12 +1,17 @@
 import type { ExposePath } from './service.ts';
 
-/** The part of a snapshot that only a registered sidecar needs. For the built-in proxy, all lists but the exposed checks are empty. */
+/** The part of a snapshot that only a registered sidecar needs. */
 export interface SidecarSnapshot {
   /** The checks that the agent sends through the sidecar, from `AgentAddress` or from loopback. */
   readonly ExposedChecks: readonly ExposePath[];
   readonly AgentAddress: string;
   /** In transparent mode, the IP addresses that lead into the mesh. No address appears twice. */
   readonly Intercepted: readonly InterceptedAddresses[];
+  /**
+   * In transparent mode, the single ports that lead to another upstream than the rest of their address. They take precedence over
+   * `Intercepted`. Absent when an older agent has made the snapshot, which gives the built-in proxy no addresses at all.
+   */
+  readonly InterceptedPorts?: readonly InterceptedPort[];
   /** In transparent mode, the upstreams that have a `Destination`. */
   readonly Destinations: readonly AllowedUpstream[];
   /** The `upstreamId` of each upstream that has Envoy extensions and is behind a terminating gateway. */
@@ -19,6 +24,13 @@ export interface InterceptedAddresses {
   /** The addresses are those of single instances (`DialedDirectly`), and not virtual ones. */
   readonly IsDirect: boolean;
   readonly Addresses: readonly string[];
+}
+
+export interface InterceptedPort {
+  /** An `upstreamId`. */
+  readonly Upstream: string;
+  readonly Address: string;
+  readonly Port: number;
 }
 
 /** A service that the intentions allow the proxy's own service to call, at least with some requests. */

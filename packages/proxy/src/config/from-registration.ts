@@ -16,9 +16,15 @@ export function configFromRegistration(registration: ProxyRegistration): ProxyCo
   return {
     service: proxy.DestinationServiceName,
     ...(publicListener.port > 0 && { publicListener }),
-    upstreams: proxy.Upstreams.map(upstreamOf),
+    upstreams: listenedUpstreams(proxy),
     ...adminAddressOf(proxy.Config),
   };
+}
+
+/** In transparent mode an upstream without an address needs no listener: it only has settings for the calls through the outbound listener. */
+export function listenedUpstreams(proxy: ProxyRegistration['proxy'] | undefined): readonly UpstreamConfig[] {
+  const upstreams = proxy?.Upstreams.map(upstreamOf) ?? [];
+  return proxy?.Mode === 'transparent' ? upstreams.filter(({ port, socketPath }) => port > 0 || socketPath !== '') : upstreams;
 }
 
 /** Returns a gateway's configuration. It has no public listener and no upstreams, because a gateway's listeners come from its snapshots. */
@@ -36,6 +42,10 @@ export function allowsLanes(config: ConfigBlock): boolean {
 
 export function handshakeTimeoutMs(config: ConfigBlock): number {
   return positive(config, 'handshake_timeout_ms') ?? DEFAULTS.handshakeTimeoutMs;
+}
+
+export function upstreamConnectTimeoutMs(config: ConfigBlock): number {
+  return positive(config, 'connect_timeout_ms') ?? DEFAULTS.connectTimeoutMs;
 }
 
 function adminAddressOf(config: ConfigBlock): Pick<ProxyConfig, 'prometheusBindAddr'> {
@@ -116,7 +126,7 @@ function upstreamOf(upstream: ProxyRegistration['proxy']['Upstreams'][number]): 
     ...(/^[0-7]+$/.test(upstream.LocalBindSocketMode) && { socketMode: Number.parseInt(upstream.LocalBindSocketMode, 8) }),
     ...(upstream.DestinationPeer !== '' && { peer: upstream.DestinationPeer }),
     ...(upstream.DestinationPort !== '' && { destinationPort: upstream.DestinationPort }),
-    connectTimeoutMs: positive(upstream.Config, 'connect_timeout_ms') ?? DEFAULTS.connectTimeoutMs,
+    connectTimeoutMs: upstreamConnectTimeoutMs(upstream.Config),
     maxConnections: positive(limitsOf(upstream.Config), 'max_connections') ?? DEFAULTS.maxConnections,
   };
 }

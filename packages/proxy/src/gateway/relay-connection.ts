@@ -3,6 +3,7 @@ import { joinHostPort } from '@lictor/base';
 import { type CancelDial, relay, type RelayCounters, SocketEnd } from '@lictor/traffic/internal';
 import type { DialDone } from '../inbound/dial-application.ts';
 import { startStopwatch } from '../observe/access-log.ts';
+import type { ListenerStats } from '../observe/listener-stats.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { CountedStream } from '../observe/stream-metrics.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
@@ -14,13 +15,15 @@ export interface RelayTarget {
   readonly transport: 'tls' | 'plaintext';
   /** The stream's metrics. The code that dials must record each attempt in them. */
   readonly counted: CountedStream;
+  /** Set for a connection of the local application, which is counted there. Default: the connection is an inbound one. */
+  readonly upstreamStats?: ListenerStats;
   readonly dial: (done: DialDone) => CancelDial;
 }
 
 /** Dials the target, relays an accepted connection to it, and writes the access log when the connection ends. */
 export function relayConnection(
   socket: Socket,
-  { to, transport, counted, dial }: RelayTarget,
+  { to, transport, counted, upstreamStats, dial }: RelayTarget,
   context: ServiceContext,
   log: RateLimitedLog,
 ): void {
@@ -31,7 +34,7 @@ export function relayConnection(
     telemetry.enabledAccessLog()?.({
       startedMs: stopwatch.startedMs,
       durationMs: stopwatch.elapsedMs(),
-      direction: 'inbound',
+      direction: upstreamStats === undefined ? 'inbound' : 'upstream',
       peer: '',
       from,
       to,
@@ -45,12 +48,14 @@ export function relayConnection(
     if (next !== undefined) {
       const { counters } = relay(new SocketEnd(socket), new SocketEnd(next), (failure) => {
         counted.closed();
+        upstreamStats?.closed(counters);
         report(failure, counters);
       });
       counted.opened(counters);
+      upstreamStats?.opened(counters);
       return;
     }
-    inboundStats.failed();
+    (upstreamStats ?? inboundStats).failed();
     counted.failed();
     log.error('failed to dial', { to, error: error?.message });
     report(error);

@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import type { AuditLog, TrafficMeter } from '@lictor/mesh/internal';
 import type { Clock, Logger, Random } from '@lictor/protocol';
 import type { HttpHandler } from '@lictor/traffic';
@@ -29,6 +30,8 @@ export interface InboundContext {
   isShared(): boolean;
   /** Whether callers without TLS are accepted. */
   isPermissive(): boolean;
+  /** Whether a connection was meant for the service or its sidecar. The firewall of a transparent proxy also redirects those for other ports. */
+  isMeantForService(socket: Socket): boolean;
   /** Whether new tunnels are invited to share a lane. */
   allowsLanes(): boolean;
   reportPlaintextCaller(host: string): void;

@@ -151,10 +151,11 @@ export class PublicListener {
   }
 
   /**
-   * Serves a caller without TLS. Returns false if the mutual TLS mode became strict while the listener waited for the caller's first bytes.
+   * Serves a caller without TLS. Returns false if it has dialled another port than the service's, or if the mutual TLS mode became strict
+   * while the listener waited for its first bytes.
    */
   #servePlaintext(socket: Socket): boolean {
-    if (!this.#context.isPermissive()) return false;
+    if (!this.#context.isPermissive() || !this.#context.isMeantForService(socket)) return false;
     this.#context.reportPlaintextCaller(socket.remoteAddress ?? '');
     this.#serveConnection(socket, undefined, { accept: () => undefined, refuse: () => socket.destroy() });
     return true;

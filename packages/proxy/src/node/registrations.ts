@@ -67,7 +67,7 @@ export function reasonToLeave(listed: ListedProxy, except: readonly string[]): s
   if (except.some((name) => name === ID || isSameName(name, representedBy(listed)))) return 'it is among the exceptions';
   if (Meta?.[NODE_PROXY_META_KEY] === 'false') return `its meta has ${NODE_PROXY_META_KEY}=false`;
   if (Kind !== 'connect-proxy') return undefined;
-  if (proxy.Mode === 'transparent') return 'a transparent proxy needs Envoy';
+  if (proxy.Mode === 'transparent') return 'a transparent proxy must run in the network namespace of its application';
   // A proxy with `-register` keeps all of this in its flags, and serves its registration itself.
   const hasApplication = proxy.LocalServicePort !== 0 || proxy.LocalServiceSocketPath !== '' || (proxy.LocalServicePorts ?? []).length > 0;
   return hasApplication || proxy.Upstreams.length > 0 ? undefined : 'it has neither a local service nor upstreams';

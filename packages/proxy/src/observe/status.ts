@@ -1,6 +1,9 @@
-import { auditWarnings } from '@lictor/mesh/internal';
-import type { ProxySnapshot } from '@lictor/protocol/internal';
+import { joinHostPort } from '@lictor/base';
+import { auditWarnings, findDestinations } from '@lictor/mesh/internal';
+import { type ProxySnapshot, upstreamId } from '@lictor/protocol/internal';
 import type { Credentials, StreamRegistry, Upstreams } from '@lictor/traffic/internal';
+import { listenedUpstreams } from '../config/from-registration.ts';
+import { nameOfUpstream } from '../config/types.ts';
 import type { PlaintextCaller } from './plaintext-callers.ts';
 import type { Telemetry } from './telemetry.ts';
 
@@ -26,6 +29,8 @@ export interface ProxyStatus {
   readonly Audit?: { readonly Warnings: readonly string[]; readonly Calls: number };
   /** Present only when the proxy runs as a gateway. */
   readonly Gateway?: GatewayReport;
+  /** Present only in transparent mode. `Error` tells why the outbound listener is not open, or is empty. */
+  readonly Transparent?: { readonly Error: string };
 }
 
 export interface GatewayReport {
@@ -53,6 +58,10 @@ export interface UpstreamReport {
   readonly Failovers?: Readonly<Record<string, readonly string[]>>;
   /** The services of this cluster that the targets belong to, without those of peers and outside of the mesh. */
   readonly Destinations?: readonly { readonly Service: string; readonly Datacenter: string }[];
+  /** In transparent mode, the IP addresses that lead to the upstream. One that does so only at a single port has the form `host:port`. */
+  readonly Addresses?: readonly string[];
+  /** True when the upstream has no listener of its own, and is reached only through the outbound listener of transparent mode. */
+  readonly IsImplied?: boolean;
 }
 
 /** The parts of a proxy's state that the admin endpoint reads. */
@@ -66,6 +75,7 @@ export interface ObservedService {
   readonly isReady: boolean;
   readonly isDraining: boolean;
   readonly gatewayReport?: () => GatewayReport;
+  readonly outboundError?: () => string;
 }
 
 export function proxyState(observed: ObservedService | undefined, nowMs: number): ProxyState {
@@ -90,6 +100,7 @@ export function proxyStatus(observed: ObservedService | undefined, nowMs: number
     PlaintextCallers: observed?.telemetry.plaintextCallers.list() ?? [],
     ...(observed && auditReport(observed)),
     ...(observed?.gatewayReport && { Gateway: observed.gatewayReport() }),
+    ...(isTransparent(observed?.snapshot) && { Transparent: { Error: observed?.outboundError?.() ?? '' } }),
   };
 }
 
@@ -99,8 +110,9 @@ function auditReport({ snapshot, telemetry }: ObservedService): Pick<ProxyStatus
 }
 
 function upstreamReports({ snapshot, upstreams }: ObservedService): UpstreamReport[] {
+  const interceptionOf = snapshot !== undefined && isTransparent(snapshot) ? interceptionReports(snapshot) : undefined;
   return Object.entries(snapshot?.Upstreams ?? {}).map(([id, upstream]) => {
-    const targets = upstreams.get(id)?.status().targets ?? [];
+    const targets = upstreams.targetsOf(id);
     return {
       Name: upstream.Chain.ServiceName,
       Protocol: upstream.Chain.Protocol,
@@ -114,6 +126,27 @@ function upstreamReports({ snapshot, upstreams }: ObservedService): UpstreamRepo
       Destinations: Object.values(upstream.Chain.Targets)
         .filter(({ Peer, External }) => !Peer && External !== true)
         .map(({ Service, Datacenter = '' }) => ({ Service, Datacenter })),
+      ...interceptionOf?.(id),
     };
   });
+}
+
+function isTransparent(snapshot: ProxySnapshot | undefined): boolean {
+  return snapshot?.Sidecar !== undefined && snapshot.Registration?.Proxy.Mode === 'transparent';
+}
+
+/** Returns the function that tells how the application reaches the upstream with an ID. */
+function interceptionReports(snapshot: ProxySnapshot): (id: string) => Pick<UpstreamReport, 'Addresses' | 'IsImplied'> {
+  const { Intercepted = [], InterceptedPorts = [] } = snapshot.Sidecar ?? {};
+  const destinations = findDestinations(snapshot, () => undefined).filter(({ recognition }) => recognition === 'address');
+  const addresses = Map.groupBy(
+    [
+      ...Intercepted.flatMap(({ Upstream: id, Addresses }) => Addresses.map((address) => ({ id, address }))),
+      ...InterceptedPorts.map(({ Upstream: id, Address, Port }) => ({ id, address: joinHostPort(Address, Port) })),
+      ...destinations.map(({ upstreamId: id, host, port }) => ({ id, address: joinHostPort(host, port) })),
+    ],
+    ({ id }) => id,
+  );
+  const listed = new Set(listenedUpstreams(snapshot.Registration?.Proxy).map((upstream) => upstreamId(nameOfUpstream(upstream))));
+  return (id) => ({ Addresses: (addresses.get(id) ?? []).map(({ address }) => address), IsImplied: !listed.has(id) });
 }

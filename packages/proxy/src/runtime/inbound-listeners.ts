@@ -65,6 +65,7 @@ export class InboundListeners {
       isDraining: () => context.isDraining,
       isShared: () => context.sockets.isShared(),
       isPermissive: () => this.#snapshot?.Inbound.IsPermissive === true,
+      isMeantForService: (socket) => this.#isMeantForService(socket),
       allowsLanes: () => allowsLanes(this.#snapshot?.Inbound.Config),
       reportPlaintextCaller: (host) => context.telemetry.recordPlaintextCaller(host),
     };
@@ -156,6 +157,17 @@ export class InboundListeners {
   close(): void {
     this.#http.close('proxy is shutting down');
     this.#listener?.close();
+  }
+
+  #isMeantForService(socket: Socket): boolean {
+    if (this.#snapshot?.Registration?.Proxy.Mode !== 'transparent' || this.#config === undefined) return true;
+    try {
+      const port = this.#context.loadOriginalDestination()(socket)?.port ?? socket.localPort;
+      return port === socket.localPort || port === this.#config.applicationPort;
+    } catch {
+      // Transparent mode is not available, which is logged elsewhere, and the sidecar works as in direct mode.
+      return true;
+    }
   }
 
   #createListener({ host, port, maxConnections }: Pick<PublicListenerConfig, 'host' | 'port' | 'maxConnections'>): PublicListener {

@@ -1,3 +1,4 @@
+import { loadOriginalDestination, type ReadOriginalDestination } from '@lictor/base/system';
 import { TrafficMeter } from '@lictor/mesh/internal';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
 import {
@@ -23,6 +24,8 @@ export interface ServiceContext {
   readonly deps: ProxyDeps;
   readonly sockets: ListeningSockets;
   readonly counters: Counters;
+  /** @throws Error when this system or this Node cannot tell where a redirected connection was meant to go */
+  readonly loadOriginalDestination: () => ReadOriginalDestination;
   readonly mesh: MeshRuntime;
   /** `credentials`, `registry`, `upstreams` and `snapshot` are shortcuts to the members of `mesh` that most listeners need. */
   readonly credentials: CredentialStore;
@@ -43,6 +46,8 @@ export interface ServiceContext {
   isDraining: boolean;
   /** Reports a gateway's listeners and problems for `/status`. A sidecar leaves it unset. */
   gatewayReport?: () => GatewayReport;
+  /** Why the outbound listener of transparent mode is not open, or empty. */
+  outboundError?: () => string;
 }
 
 export function createServiceContext(service: string, options: ProxyOptions, deps: HostedProxyDeps): ServiceContext {
@@ -68,6 +73,7 @@ export function createServiceContext(service: string, options: ProxyOptions, dep
     deps,
     sockets: deps.sockets ?? OWN_SOCKETS,
     counters,
+    loadOriginalDestination: deps.loadOriginalDestination ?? loadOriginalDestination,
     telemetry,
     meter,
     mesh,

@@ -5,14 +5,13 @@ import { type MeshEndpoint, type ProxySnapshot, upstreamId, type UpstreamSnapsho
 import type { HttpHandler } from '@lictor/traffic';
 import { type ChainUpstream, upstreamOf } from '@lictor/traffic/internal';
 import { type ConfigDiff, upstreamKey } from '../config/diff.ts';
-import { maxRequestHeaderBytes } from '../config/header-limit.ts';
 import { describeUpstream, nameOfUpstream, type UpstreamConfig } from '../config/types.ts';
 import { watch } from '../control-plane/watch.ts';
 import { formatAddress } from '../inbound/dial-application.ts';
-import { ListenerStats } from '../observe/listener-stats.ts';
-import type { ListenerUpstream } from '../observe/stream-metrics.ts';
 import type { Shed } from '../sockets/shed.ts';
 import { pollQuery, type QueryPoll } from '../upstream/query-poll.ts';
+import { connectTimeoutOf } from '../upstream/relay-upstream.ts';
+import { seriesOf, upstreamContextOf } from '../upstream/upstream-context.ts';
 import { UpstreamListener } from '../upstream/upstream-listener.ts';
 import type { ServiceContext } from './service-context.ts';
 
@@ -163,14 +162,11 @@ export class UpstreamListeners {
       deps.logger.warn('upstream is incomplete', { upstream: id, error: part.Error });
     const handler = upstream === applied?.upstream ? applied.handler : telemetry.layer('upstream', id)(upstream.handle);
     running.applied = { part, upstream, handler };
-    if (!isHttpLike(upstream.protocol)) telemetry.streams.declare(...this.#seriesOf(config));
+    if (!isHttpLike(upstream.protocol)) telemetry.streams.declare(...seriesOf(this.#context, config));
     listener.setRoute(isHttpLike(upstream.protocol) ? handler : upstream);
   }
 
   #create(config: UpstreamConfig): RunningUpstream {
-    const { deps, upstreams, pool, lanes, registry, telemetry } = this.#context;
-    const logger = deps.logger.named('upstream');
-    const { transport } = upstreams;
     const running: RunningUpstream = {
       config,
       abort: new AbortController(),
@@ -184,21 +180,10 @@ export class UpstreamListeners {
           destination: config.service,
           maxConnections: config.maxConnections,
           holdTimeoutMs: () => running.config.connectTimeoutMs,
-          connectTimeoutMs: () => connectTimeoutOf(running),
+          connectTimeoutMs: () => connectTimeoutOf(running.applied?.part, running.config.connectTimeoutMs),
           onNoInstance: () => running.query?.pollNow(),
         },
-        {
-          transport,
-          pool,
-          lanes,
-          registry,
-          stats: this.#statsOf(config),
-          clock: deps.clock,
-          logger,
-          countStream: () => telemetry.streams.accept(...this.#seriesOf(config)),
-          accessLog: telemetry.enabledAccessLog,
-          maxHeaderBytes: () => maxRequestHeaderBytes(this.#context.snapshot?.Inbound.Config),
-        },
+        upstreamContextOf(this.#context, config),
       ),
     };
     return running;
@@ -229,34 +214,6 @@ export class UpstreamListeners {
     void running.listener.whenIdle().then(() => this.#removed.delete(running.listener));
     this.#context.deps.logger.info('listener stopped', { listener: describeUpstream(config) });
   }
-
-  /** Returns the stat prefix and the labels that Consul gives this listener in Envoy's TCP metrics. */
-  #seriesOf({ destinationType, service, datacenter, peer }: UpstreamConfig): [prefix: string, upstream: ListenerUpstream] {
-    const name = destinationType === PREPARED_QUERY ? `prepared_query_${service}` : service;
-    const upstream = { service: name, datacenter: datacenter || (this.#context.snapshot?.Datacenter ?? ''), peer };
-    return [peer === undefined ? 'upstream' : 'upstream_peered', upstream];
-  }
-
-  #statsOf(config: UpstreamConfig): ListenerStats {
-    // A prepared query and a service may have the same name.
-    const key = `${config.destinationType} ${config.service}`;
-    const known = this.#context.upstreamStats.get(key);
-    if (known !== undefined) return known;
-    const labels = { src: this.#context.service, dst_type: config.destinationType, dst: config.service };
-    const stats = new ListenerStats(`proxy.${this.#context.service}.upstream`, labels);
-    this.#context.upstreamStats.set(key, stats);
-    return stats;
-  }
-}
-
-/**
- * Returns the timeout for all connection attempts together, or undefined when a service resolver's `ConnectTimeout` applies to each
- * attempt. The upstream's own `connect_timeout_ms` takes precedence over the resolver.
- */
-function connectTimeoutOf({ config, applied }: RunningUpstream): number | undefined {
-  const node = applied?.part.Chain.Nodes[applied.part.Chain.StartNode];
-  const hasOwn = applied?.part.Config['connect_timeout_ms'] !== undefined;
-  return hasOwn || node?.Type !== 'resolver' || node.Resolver.Default === true ? config.connectTimeoutMs : undefined;
 }
 
 function describeUnsupported(config: UpstreamConfig): string | undefined {

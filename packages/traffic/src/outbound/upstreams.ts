@@ -2,6 +2,7 @@ import type { Random } from '@lictor/protocol';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
 import { type Counters, OWN_COUNTERS } from '../counters/counter.ts';
 import type { HttpHandler } from '../http/exchange.ts';
+import type { TargetStatus } from './clusters.ts';
 import { noChain } from './layers.ts';
 import { TlsTransport, type TransportDeps } from './transport.ts';
 import { type ChainEdit, ChainUpstream } from './upstream.ts';
@@ -14,7 +15,7 @@ export interface UpstreamsDeps extends TransportDeps {
   readonly counters?: Counters | undefined;
 }
 
-type OutboundSnapshot = Pick<ProxySnapshot, 'Datacenter' | 'Locality' | 'Upstreams'>;
+type OutboundSnapshot = Pick<ProxySnapshot, 'Datacenter' | 'Locality' | 'Upstreams'> & Partial<Pick<ProxySnapshot, 'Registration'>>;
 
 /** All upstreams of one proxy or program. */
 export class Upstreams {
@@ -31,6 +32,7 @@ export class Upstreams {
 
   /**
    * Applies a snapshot. Instances that remain keep their connections, load and ejections, and requests to removed ones run to their end.
+   * A transparent proxy may have every service as an upstream and call few, so each of its upstreams is created by the first `get`.
    */
   update(snapshot: OutboundSnapshot): void {
     const former = this.#snapshot;
@@ -40,17 +42,27 @@ export class Upstreams {
       this.#byId.delete(id);
       upstream.drain();
     }
-    for (const [id, next] of Object.entries(snapshot.Upstreams)) {
-      if (former?.Upstreams[id] === next && former.Locality === snapshot.Locality) continue;
-      const upstream = this.#byId.get(id) ?? this.#add(id);
-      upstream.update(next, snapshot);
-      if (this.#isDraining) upstream.drain();
+    const isOnDemand = snapshot.Registration?.Proxy.Mode === 'transparent';
+    for (const id of isOnDemand ? this.#byId.keys() : Object.keys(snapshot.Upstreams)) {
+      const isUnchanged = former !== undefined && former.Upstreams[id] === snapshot.Upstreams[id] && former.Locality === snapshot.Locality;
+      if (!isUnchanged || !this.#byId.has(id)) this.#apply(id, snapshot);
     }
   }
 
   /** Returns an upstream, which is the same object for as long as the snapshots contain it. */
   get(upstreamId: string): ChainUpstream | undefined {
-    return this.#byId.get(upstreamId);
+    const snapshot = this.#snapshot;
+    const known = this.#byId.get(upstreamId);
+    return known ?? (snapshot && Object.hasOwn(snapshot.Upstreams, upstreamId) ? this.#apply(upstreamId, snapshot) : undefined);
+  }
+
+  /** Returns the state of an upstream's targets, and creates no upstream for that. */
+  targetsOf(upstreamId: string): readonly TargetStatus[] {
+    const unused = Object.entries(this.#snapshot?.Upstreams[upstreamId]?.Endpoints ?? {});
+    return (
+      this.#byId.get(upstreamId)?.status().targets ??
+      unused.map(([id, { length }]) => ({ id, endpoints: length, ejected: 0, activeRequests: 0 }))
+    );
   }
 
   /**
@@ -60,7 +72,7 @@ export class Upstreams {
     let madeBy: ChainUpstream['reroute'] | undefined;
     let handler = noChain;
     return (request, response) => {
-      const reroute = this.#byId.get(upstreamId)?.reroute;
+      const reroute = this.get(upstreamId)?.reroute;
       if (reroute !== madeBy) handler = reroute?.(edit) ?? noChain;
       madeBy = reroute;
       return handler(request, response);
@@ -84,6 +96,13 @@ export class Upstreams {
     this.drain();
   }
 
+  #apply(id: string, snapshot: OutboundSnapshot): ChainUpstream {
+    const upstream = this.#byId.get(id) ?? this.#add(id);
+    upstream.update(snapshot.Upstreams[id]!, snapshot);
+    if (this.#isDraining) upstream.drain();
+    return upstream;
+  }
+
   #add(id: string): ChainUpstream {
     const { clock, random, logger, environment, counters = OWN_COUNTERS } = this.#deps;
     const upstream = new ChainUpstream({
@@ -93,7 +112,7 @@ export class Upstreams {
       logger: logger.with({ upstream: id }),
       transport: this.transport,
       counters: counters.within(`upstream ${id}`),
-      mirrorTarget: (other) => this.#byId.get(other)?.routed,
+      mirrorTarget: (other) => this.get(other)?.routed,
     });
     this.#byId.set(id, upstream);
     return upstream;

@@ -59,6 +59,7 @@ export class MeshRuntime {
   readonly upstreams: Upstreams;
   readonly #deps: MeshRuntimeDeps;
   readonly #isLive: boolean;
+  readonly #allUpstreams: Upstreams[] = [];
   readonly #observers = new Set<RuntimeObserver>();
   #snapshot: ProxySnapshot | undefined;
   #credentialProblems: readonly string[] = [];
@@ -67,20 +68,11 @@ export class MeshRuntime {
   #isClosed = false;
 
   constructor(deps: MeshRuntimeDeps) {
-    const { clock, random, logger, revocation, environment, counters } = deps;
+    const { logger, revocation } = deps;
     this.#deps = deps;
     this.#isLive = revocation !== 'new-connections';
     this.rules = new InboundRules({ ...deps, logger: logger.named('inbound') });
-    const credentials = (): Credentials | undefined => this.credentials.current;
-    this.upstreams = new Upstreams({
-      clock,
-      random,
-      environment,
-      counters,
-      logger: logger.named('upstream'),
-      credentials,
-      registry: this.registry,
-    });
+    this.upstreams = this.createUpstreams();
   }
 
   /** The last snapshot. Undefined before the first one, and with an agent that does not serve snapshots. */
@@ -95,6 +87,16 @@ export class MeshRuntime {
 
   get isClosed(): boolean {
     return this.#isClosed;
+  }
+
+  /** Creates a further set of upstreams, which its owner updates. It has this runtime's credentials, and closes with it. */
+  createUpstreams(): Upstreams {
+    const { clock, random, logger, environment, counters } = this.#deps;
+    const credentials = (): Credentials | undefined => this.credentials.current;
+    const { registry } = this;
+    const upstreams = new Upstreams({ clock, random, environment, counters, logger: logger.named('upstream'), credentials, registry });
+    this.#allUpstreams.push(upstreams);
+    return upstreams;
   }
 
   /** Calls the observer until the returned function is called. */
@@ -176,7 +178,7 @@ export class MeshRuntime {
     this.#expiryCheck?.cancel();
     this.registry.suspension = reason;
     this.registry.closeAll(reason);
-    this.upstreams.close();
+    for (const upstreams of this.#allUpstreams) upstreams.close();
     this.rules.close();
   }
 
@@ -208,7 +210,7 @@ export class MeshRuntime {
     const { current } = this.credentials;
     if (current === undefined || current === before) return;
     this.#leafHealth = 'valid';
-    this.upstreams.credentialsChanged();
+    for (const upstreams of this.#allUpstreams) upstreams.credentialsChanged();
     for (const observer of this.#observers) observer.onCredentials?.(current);
     if (before === undefined) return this.#watchExpiry();
     logger.debug('TLS identity changed', { uri: current.uri });

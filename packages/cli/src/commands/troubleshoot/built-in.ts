@@ -1,3 +1,6 @@
+import { isIP } from 'node:net';
+import { parseHostPort } from '@lictor/base';
+import { canonicalHost } from '@lictor/mesh/internal';
 import type { ProxyStatus } from '@lictor/proxy';
 import { type AdminProxy, examineCertificates, type Finding, fault, good, presence, REMEDIES } from './examination.ts';
 
@@ -6,19 +9,25 @@ type Upstream = ProxyStatus['Upstreams'][number];
 /** The built-in proxy with this status. Its upstreams are named after their services. */
 export function builtInProxy(status: ProxyStatus, proxyId: string): AdminProxy {
   return {
-    upstreamIds: [...new Set(status.Upstreams.map(({ Name }) => Name))],
-    intercepted: [],
+    upstreamIds: [...new Set(status.Upstreams.filter(({ IsImplied }) => IsImplied !== true).map(({ Name }) => Name))],
+    intercepted: status.Upstreams.map((each) => ({ ips: ipsOf(each), clusters: each.Targets.map(({ ID }) => ID) })).filter(
+      ({ ips }) => ips.length > 0,
+    ),
     examine: async ({ id, ip }, nowMs) => {
-      if (id === '') throw new Error(`the built-in proxy is not transparent, so it has no upstream at ${ip}: use -upstream-envoy-id`);
-      const { Identity, State } = status;
-      const upstreams = status.Upstreams.filter(({ Name }) => Name.toLowerCase() === id.toLowerCase());
-      const subject = `upstream ${JSON.stringify(id)}`;
+      const { Identity, State, Transparent } = status;
+      if (id === '' && Transparent === undefined)
+        throw new Error(`this proxy is not in transparent mode, so it has no upstream at ${ip}: use -upstream-envoy-id`);
+      const upstreams = status.Upstreams.filter((each) =>
+        id === '' ? ipsOf(each).includes(canonicalHost(ip)) : each.Name.toLowerCase() === id.toLowerCase(),
+      );
+      const subject = `upstream ${JSON.stringify(id || ip)}`;
       return {
         proxyId,
         service: status.Service,
         ofProxy: [
           examineCertificates(Identity === null ? [] : [Date.parse(Identity.ValidBefore)], [], nowMs),
           State === 'ready' ? good('The proxy is ready') : fault(`The proxy is not ready: ${State}`, REMEDIES.configuration),
+          ...(Transparent?.Error ? [fault(`The outbound listener is not open: ${Transparent.Error}`, [])] : []),
         ],
         ofUpstream: [
           presence(upstreams.length > 0, subject, REMEDIES.upstream),
@@ -28,6 +37,10 @@ export function builtInProxy(status: ProxyStatus, proxyId: string): AdminProxy {
       };
     },
   };
+}
+
+function ipsOf({ Addresses = [] }: Upstream): readonly string[] {
+  return [...new Set(Addresses.map((address) => (isIP(address) === 0 ? (parseHostPort(address)?.host ?? address) : address)))].sort();
 }
 
 /** A target without endpoints is a fault unless one of its failovers has some. A failover without any is none, because it is only a spare. */

@@ -73,7 +73,7 @@ describe('troubleshoot proxy', () => {
     ['proxy -upstream-envoy-id=db -envoy-admin-endpoint=x', {}, 'Invalid Envoy Admin endpoint: address x: missing port in address'],
     ['proxy -upstream-envoy-id=db', {}, 'this is not the admin endpoint of a sidecar'],
     ['upstreams', { '/status': { Proxies: [{ ID: 'a' }, { ID: 'b' }] } }, '-proxy-id must be one of: a, b'],
-    ['proxy -upstream-ip=240.0.0.1', { '/status': { PlaintextCallers: [], Upstreams: [] } }, 'the built-in proxy is not transparent'],
+    ['proxy -upstream-ip=240.0.0.1', { '/status': { PlaintextCallers: [], Upstreams: [] } }, 'this proxy is not in transparent mode'],
   ])('%s fails with its reason', async (line, pages, message) => {
     expect(await troubleshoot(line, await serve(pages))).toMatchObject({ exitCode: 1, stderr: expect.stringContaining(message) });
   });

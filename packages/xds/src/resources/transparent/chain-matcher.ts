@@ -1,4 +1,4 @@
-import { isIPv6 } from 'node:net';
+import { canonicalHost } from '@lictor/mesh/internal';
 import { type FilterChain, type NetworkFilter, namedConfig, type ProtoMessage, typedText } from '../../proto/index.ts';
 
 /** A node of the decision tree: a filter chain, or a further match on the connection. */
@@ -29,15 +29,10 @@ export function chooseBy(
   cases: readonly ChainCase[],
   otherwise?: ChainChoice,
 ): ChainChoice | undefined {
-  const entries = cases.flatMap(([value, choice]) => (choice === undefined ? [] : [[canonical(value), choice] as const]));
+  const entries = cases.flatMap(([value, choice]) => (choice === undefined ? [] : [[canonicalHost(value), choice] as const]));
   if (entries.length === 0) return otherwise;
   const input = namedConfig(property, `envoy.extensions.matching.common_inputs.network.v3.${property}Input`, {});
   return {
     matcher: { matcher_tree: { input, exact_match_map: { map: Object.fromEntries(entries.toReversed()) } }, on_no_match: otherwise },
   };
-}
-
-/** Envoy compares texts, and writes an IPv6 address in its shortest form. */
-function canonical(value: string): string {
-  return (value.includes(':') && isIPv6(value) && URL.parse(`http://[${value}]`)?.hostname.slice(1, -1)) || value.toLowerCase();
 }

@@ -1,7 +1,4 @@
-import { isIP } from 'node:net';
-import { joinHostPort } from '@lictor/base';
-import { destinationServerName, isHttpLike } from '@lictor/mesh/internal';
-import { type AllowedUpstream, isSameName, upstreamId } from '@lictor/protocol/internal';
+import { findDestinations, type InterceptedDestination, isHttpLike } from '@lictor/mesh/internal';
 import type { Listener, NetworkFilter } from '../../proto/index.ts';
 import { addRoutes, forAllHosts, httpManager, tcpProxy } from '../listeners.ts';
 import type { ResourceSet } from '../resource-set.ts';
@@ -10,45 +7,15 @@ import { TLS_INSPECTOR } from '../tls.ts';
 import { EnvoyUpstream } from '../upstream.ts';
 import { type ChainCase, type ChainChoice, chooseBy, type NamedChains } from './chain-matcher.ts';
 
-/** Envoy would reject all clusters of an update for one longer name. */
-const MAX_SERVER_NAME_BYTES = 255;
-
-/** One address of a `Destination` in service-defaults, which is called through a terminating gateway. */
-interface Destination {
-  readonly host: string;
-  readonly port: number;
-  /** The name by which the gateway knows this address. */
-  readonly serverName: string;
+interface Destination extends Omit<InterceptedDestination, 'upstream'> {
   readonly upstream: EnvoyUpstream;
 }
 
-export function findDestinations(set: ResourceSet): readonly Destination[] {
-  const all = (set.snapshot.Sidecar?.Destinations ?? []).flatMap((allowed) => destinationsOf(set, allowed));
-  return [...Map.groupBy(all, ({ host, port }) => joinHostPort(host, port))].map(([address, [first, second]]) => {
-    if (second !== undefined) second.upstream.warn(`${address} is already a destination of ${first!.upstream.name}`);
-    return first!;
-  });
-}
-
-/** Each address has a server name of its own, by which the gateway knows where to connect. */
-function destinationsOf(set: ResourceSet, { Name, Destination }: AllowedUpstream): readonly Destination[] {
-  const id = upstreamId({ Name, Datacenter: '', IsQuery: false });
-  const { Upstreams, Datacenter, Roots } = set.snapshot;
-  const snapshot = Upstreams[id];
-  if (snapshot === undefined || Destination === undefined) return [];
-  return Destination.Addresses.flatMap((address) => {
-    const SNI = destinationServerName(address, Name, Datacenter, Roots.TrustDomain);
-    if (Buffer.byteLength(SNI) > MAX_SERVER_NAME_BYTES) {
-      set.warn(`the destination ${address} of ${Name} is ignored, because its name is too long for TLS`);
-      return [];
-    }
-    const targets = Object.values(snapshot.Chain.Targets).map((target) =>
-      isSameName(target.Service, Name) ? { ...target, SNI, Name: SNI } : target,
-    );
-    const Chain = { ...snapshot.Chain, Targets: Object.fromEntries(targets.map((target) => [target.ID, target])) };
-    const upstream = new EnvoyUpstream(set, id, { ...snapshot, Chain });
-    return { host: address.toLowerCase(), port: Destination.Port, serverName: SNI, upstream };
-  });
+export function envoyDestinations(set: ResourceSet): readonly Destination[] {
+  return findDestinations(set.snapshot, set.warn).map((each) => ({
+    ...each,
+    upstream: new EnvoyUpstream(set, each.upstreamId, each.upstream),
+  }));
 }
 
 /**
@@ -67,17 +34,12 @@ export function chooseDestination(
     return [host, chains.add(name, destinationFilter(set, name, destination))];
   };
   const ports = [...Map.groupBy(destinations, ({ port }) => port)].map(([port, atPort]): ChainCase => {
-    const { address = [], tls = [], http } = Object.groupBy(atPort, recognitionOf);
+    const { address = [], tls = [], http } = Object.groupBy(atPort, ({ recognition }) => recognition);
     const name = `destination.${port}.~http`;
     const byHost = chooseBy('TransportProtocol', [['raw_buffer', http && chains.add(name, hostsFilter(set, name, http, passthrough))]]);
     return [String(port), chooseBy('DestinationIP', address.map(caseOf), chooseBy('ServerName', tls.map(caseOf), byHost))];
   });
   return chooseBy('DestinationPort', ports);
-}
-
-function recognitionOf({ host, upstream }: Destination): 'address' | 'tls' | 'http' {
-  if (isIP(host) !== 0) return 'address';
-  return isHttpLike(upstream.chain.Protocol) ? 'http' : 'tls';
 }
 
 function destinationFilter(set: ResourceSet, name: string, { port, serverName, upstream }: Destination): NetworkFilter {
@@ -104,7 +66,7 @@ function hostsFilter(set: ResourceSet, name: string, destinations: readonly Dest
 
 /** The inspector waits for the client's first bytes, which delays protocols in which the server speaks first. So it runs only where it is needed. */
 export function destinationInspectors(destinations: readonly Destination[]): NonNullable<Listener['listener_filters']> {
-  const ports = new Set(destinations.filter((destination) => recognitionOf(destination) !== 'address').map(({ port }) => port));
+  const ports = new Set(destinations.filter(({ recognition }) => recognition !== 'address').map(({ port }) => port));
   return [...ports].map((port) => ({
     ...TLS_INSPECTOR,
     filter_disabled: { not_match: { destination_port_range: { start: port, end: port + 1 } } },

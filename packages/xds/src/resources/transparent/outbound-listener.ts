@@ -1,14 +1,14 @@
 import { isIPv6 } from 'node:net';
-import { mapInSteps, type Steps } from '@lictor/base';
-import { DEFAULT_OUTBOUND_PORT } from '@lictor/mesh/internal';
+import type { Steps } from '@lictor/base';
+import { DEFAULT_OUTBOUND_PORT, findInterceptedAddresses, type InterceptedAddress, type Interceptor } from '@lictor/mesh/internal';
 import { type NetworkFilter, socketAddress, typed } from '../../proto/index.ts';
 import { addListener, tcpProxy } from '../listeners.ts';
 import { upstreamFilter } from '../outbound.ts';
 import type { ResourceSet } from '../resource-set.ts';
 import { outboundTls } from '../tls.ts';
 import { EnvoyUpstream } from '../upstream.ts';
-import { type ChainCase, chooseBy, NamedChains } from './chain-matcher.ts';
-import { chooseDestination, destinationInspectors, findDestinations } from './destinations.ts';
+import { type ChainCase, type ChainChoice, chooseBy, NamedChains } from './chain-matcher.ts';
+import { chooseDestination, destinationInspectors, envoyDestinations } from './destinations.ts';
 import { addPassthroughCluster, ORIGINAL_DESTINATION } from './original-destination.ts';
 
 const HTTP_OPTIONS = 'envoy.extensions.upstreams.http.v3.HttpProtocolOptions';
@@ -18,15 +18,18 @@ export function* addOutboundListener(set: ResourceSet): Steps {
   const { Proxy, Address } = set.registration;
   if (Proxy.Mode !== 'transparent') return;
   const chains = new NamedChains();
-  const destinations = findDestinations(set);
+  const destinations = envoyDestinations(set);
   const passthrough = set.mesh.TransparentProxy.MeshDestinationsOnly ? undefined : addOutsideCluster(set);
   // Connections to the listener's own address are closed, because passing them through would loop without end.
   const loops = ['127.0.0.1', '::1'].map((address): ChainCase => [address, chains.add('~loopback')]);
-  const choice = chooseBy(
-    'DestinationIP',
-    [...loops, ...(yield* meshCases(set, chains)).flat()],
-    chooseDestination(set, chains, destinations, passthrough),
-  );
+  const addresses = findInterceptedAddresses(set.snapshot.Sidecar);
+  const mesh = yield* meshChoices(set, chains, addresses);
+  const destination = chooseDestination(set, chains, destinations, passthrough);
+  const cases = [...addresses].map(([address, { byPort, otherwise }]): ChainCase => {
+    const ports = [...byPort].map(([port, interceptor]): ChainCase => [String(port), mesh.get(chainNameOf(interceptor))]);
+    return [address, chooseBy('DestinationPort', ports, otherwise === undefined ? destination : mesh.get(chainNameOf(otherwise)))];
+  });
+  const choice = chooseBy('DestinationIP', [...loops, ...cases], destination);
   const port = Proxy.TransparentProxy.OutboundListenerPort || DEFAULT_OUTBOUND_PORT;
   addListener(set, 'outbound_listener', socketAddress('127.0.0.1', port), {
     traffic_direction: 'OUTBOUND',
@@ -47,15 +50,27 @@ function addOutsideCluster(set: ResourceSet): string {
   return addPassthroughCluster(set, 'original-destination', { typed_extension_protocol_options: { [HTTP_OPTIONS]: options } });
 }
 
-function meshCases(set: ResourceSet, chains: NamedChains): Steps<ChainCase[][]> {
-  return mapInSteps(set.snapshot.Sidecar?.Intercepted ?? [], ({ Upstream, IsDirect, Addresses }) => {
-    const upstream = EnvoyUpstream.find(set, Upstream);
-    if (upstream === undefined) return [];
-    const choice = IsDirect
-      ? chains.add(`passthrough~${Upstream}`, directFilter(set, upstream))
-      : chains.add(Upstream, upstreamFilter(set, upstream));
-    return Addresses.map((address): ChainCase => [address, choice]);
-  });
+/** Adds the filter chain of each upstream that has an address. Returns them by name. */
+function* meshChoices(
+  set: ResourceSet,
+  chains: NamedChains,
+  addresses: ReadonlyMap<string, InterceptedAddress>,
+): Steps<ReadonlyMap<string, ChainChoice>> {
+  const choices = new Map<string, ChainChoice>();
+  for (const { byPort, otherwise } of addresses.values()) {
+    for (const interceptor of [...(otherwise ? [otherwise] : []), ...byPort.values()]) {
+      const name = chainNameOf(interceptor);
+      const upstream = choices.has(name) ? undefined : EnvoyUpstream.find(set, interceptor.upstreamId);
+      if (upstream === undefined) continue;
+      choices.set(name, chains.add(name, interceptor.isDirect ? directFilter(set, upstream) : upstreamFilter(set, upstream)));
+      yield;
+    }
+  }
+  return choices;
+}
+
+function chainNameOf({ upstreamId, isDirect }: Interceptor): string {
+  return isDirect ? `passthrough~${upstreamId}` : upstreamId;
 }
 
 /** Mutual TLS to the very instance that was dialled, without routes or balancing. */

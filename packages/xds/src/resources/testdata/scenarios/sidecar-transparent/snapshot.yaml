@@ -317,6 +317,7 @@ Sidecar:
     IsDirect: false
     Addresses:
     - 240.0.0.4
+  InterceptedPorts: []
   Destinations:
   - Name: bank
     Destination:

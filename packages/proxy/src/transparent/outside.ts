@@ -1,0 +1,63 @@
+import type { Socket } from 'node:net';
+import { joinHostPort } from '@lictor/base';
+import type { OriginalDestination } from '@lictor/base/system';
+import { DEFAULT_CONNECT_TIMEOUT_MS } from '@lictor/mesh/internal';
+import type { HttpHandler } from '@lictor/traffic';
+import type { ClusterName } from '@lictor/traffic/internal';
+import { relayConnection } from '../gateway/relay-connection.ts';
+import { Application } from '../inbound/application.ts';
+import type { ApplicationTarget } from '../inbound/context.ts';
+import { dialApplication } from '../inbound/dial-application.ts';
+import type { ListenerStats } from '../observe/listener-stats.ts';
+import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
+import type { ServiceContext } from '../runtime/service-context.ts';
+import { upstreamStatsOf } from '../upstream/upstream-context.ts';
+
+/** Envoy's name for all hosts outside the mesh. */
+const NAME = 'original-destination';
+const CLUSTER: ClusterName = { cluster: NAME, service: '', subset: '', datacenter: '' };
+
+/** Passes the application's traffic for hosts outside the mesh on to the addresses that it has dialled. */
+export class Outside {
+  readonly stats: ListenerStats;
+  readonly #context: ServiceContext;
+  readonly #log: RateLimitedLog;
+
+  constructor(context: ServiceContext, log: RateLimitedLog) {
+    this.#context = context;
+    this.#log = log;
+    this.stats = upstreamStatsOf(context, { destinationType: 'passthrough', service: NAME });
+  }
+
+  relay(socket: Socket, dialled: OriginalDestination): void {
+    const target = this.#targetOf(dialled);
+    const counted = this.#context.telemetry.streams.accept(`upstream.${NAME}`);
+    counted.attempt(CLUSTER);
+    const dial: ApplicationTarget['dial'] = (done) => target.dial(done);
+    relayConnection(
+      socket,
+      { to: target.address, transport: 'plaintext', counted, dial, upstreamStats: this.stats },
+      this.#context,
+      this.#log,
+    );
+  }
+
+  /** Returns the handler for the requests of one connection, which keep their version of HTTP. Its own connections end with the socket. */
+  handlerFor(socket: Socket, dialled: OriginalDestination): HttpHandler {
+    const { deps, telemetry } = this.#context;
+    const target = this.#targetOf(dialled);
+    const host = new Application({ clock: deps.clock, stats: this.stats, application: () => target });
+    socket.once('close', () => host.close('the application has disconnected'));
+    const forward: HttpHandler = (request, response) => {
+      host.update(request.version === 'HTTP/2' ? 'http2' : 'http');
+      return host.handle(request, response);
+    };
+    return telemetry.layer('upstream', NAME)(forward);
+  }
+
+  #targetOf(dialled: OriginalDestination): ApplicationTarget {
+    const { clock } = this.#context.deps;
+    const address = joinHostPort(dialled.host, dialled.port);
+    return { address, dial: (done) => dialApplication(dialled, DEFAULT_CONNECT_TIMEOUT_MS, clock, done) };
+  }
+}
