@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { until, ROOT, run } from '../support/process.ts';
 import { composeCommand, must, prepareImage } from './support/engine.ts';
 
@@ -64,6 +64,9 @@ describe.skipIf(skipped)('the mesh of deploy/compose', () => {
     must(join(FOLDER, 'secrets.sh'), [], env);
     compose('up', '-d');
     management = tokenOf('management');
+  });
+  beforeEach(({ onTestFailed }) => {
+    onTestFailed(() => void process.stderr.write(compose('logs', '--no-color', '--tail=25', 'server-1', 'server-2', 'server-3')));
   });
   afterAll(() => {
     compose('down', '--volumes', '--timeout', '1');
