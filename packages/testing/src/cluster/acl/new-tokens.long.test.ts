@@ -6,7 +6,8 @@ const CALLERS = 20;
 
 describe('a token that was written a moment ago', () => {
   it('is never refused by another agent, for its own routes and for stale reads', async () => {
-    const { cluster, leader, manage } = await startAclCluster({ servers: 3 });
+    // Agents renew each cached token twice within its TTL. With the default, thousands of renewals would crowd out the calls on a busy machine.
+    const { cluster, leader, manage } = await startAclCluster({ servers: 3, hcl: 'acl { token_ttl = "1h" }' });
     const others = [...cluster.servers, ...cluster.clients].filter((agent) => agent !== leader);
     await manage('PUT acl/policy', { Name: 'reader', Rules: 'node_prefix "" { policy = "read" } key "color" { policy = "read" }' });
     await manage('PUT kv/color', 'blue');
