@@ -7,3 +7,4 @@ export { SharedDns } from './dns/threads/shared-dns.ts';
 export { startSharedHttpApi } from './http/server.ts';
 export { runListenerThread } from './listener-thread.ts';
 export { ListenerThreads } from './threads/listener-threads.ts';
+export { createSplitDnsHandler } from './dns/split.ts';

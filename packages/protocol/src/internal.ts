@@ -139,6 +139,14 @@ export {
   type UnusedEntry,
 } from './api/doctor-facts.ts';
 export { applyChange, changeBetween, SNAPSHOT_HEARTBEAT_MS } from './api/proxy-snapshot-change.ts';
+export {
+  PROXY_SERVICE,
+  type ProxyServiceMethod,
+  type ProxyServiceRequest,
+  proxyServiceRequests,
+  type ProxyServiceResponses,
+  type SelectedProxy,
+} from './api/proxy-service.ts';
 export { closestTo } from './encoding/closest.ts';
 export { adviseDuration, explainDuration } from './encoding/duration.ts';
 export { foldKey } from './encoding/fold-key.ts';

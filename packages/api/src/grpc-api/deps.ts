@@ -5,7 +5,7 @@ import type { GrpcPortsDeps } from '../grpc/ports.ts';
 import type { AdsDeps } from '../xds/service.ts';
 
 /** The dependencies of the gRPC API. */
-export interface GrpcApiDeps extends GrpcPortsDeps, Omit<AdsDeps, 'slices' | 'countServers' | 'accessLogs' | 'leaderGuard'> {
+export interface GrpcApiDeps extends GrpcPortsDeps, Omit<AdsDeps, 'slices' | 'countServers' | 'accessLogs' | 'leaderGuard' | 'admission'> {
   /** Serves CA roots and DNS. */
   readonly cache: AgentCache;
   /** The members among which a server finds the other servers for dataplanes. */

@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import type { Authorizer } from '@lictor/mesh';
 import { LictorError } from '@lictor/protocol';
 import { ANONYMOUS_ACCESSOR_ID } from '@lictor/protocol/internal';
 import { encodeMessage, type ProtoMessage } from '@lictor/xds';
@@ -45,10 +46,19 @@ export function conversing<Pair extends MessagePair>(pair: Pair, answer: (reques
   return (call) => forEachMessage(call, async (bytes) => respond(pair, call, await answer(readRequest(pair, bytes))));
 }
 
-/** Requires, until the call ends, any token other than the anonymous one. @throws LictorError `permission-denied` */
-export function requireToken(call: GrpcCall, rights: TokenRights | undefined): Promise<void> {
-  return requireDuringCall(call, rights, ({ accessorId }) => {
-    if (accessorId === ANONYMOUS_ACCESSOR_ID) throw new UnauthenticatedError('this method needs a token in x-consul-token');
+/**
+ * Requires, until the call ends, any token other than the anonymous one.
+ * @param onPermissions Gets the token's permissions now and after each change
+ * @throws LictorError `permission-denied`
+ */
+export function requireToken(
+  call: GrpcCall,
+  rights: TokenRights | undefined,
+  onPermissions?: (authorizer: Authorizer) => void,
+): Promise<void> {
+  return requireDuringCall(call, rights, (authorizer) => {
+    if (authorizer.accessorId === ANONYMOUS_ACCESSOR_ID) throw new UnauthenticatedError('this method needs a token in x-consul-token');
+    onPermissions?.(authorizer);
   });
 }
 

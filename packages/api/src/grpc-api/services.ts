@@ -1,12 +1,13 @@
 import { SliceQueue } from '@lictor/base/system';
 import { LictorError } from '@lictor/protocol';
-import { NO_RESOURCE_API } from '@lictor/protocol/internal';
+import { NO_RESOURCE_API, PROXY_SERVICE } from '@lictor/protocol/internal';
 import { ACCESS_LOG_SERVICE, ADS_SERVICE, loadProtoType } from '@lictor/xds/internal';
 import type { GrpcMethod, GrpcServices } from '../grpc/call.ts';
 import { LeaderGuard } from '../grpc/leader-guard.ts';
 import type { ConnectionServer } from '../grpc/ports.ts';
 import { GrpcServer } from '../grpc/server.ts';
 import { AccessLogService } from '../xds/access-logs.ts';
+import { StreamAdmission } from '../xds/admission.ts';
 import { AdsService } from '../xds/service.ts';
 import { aclService } from './acl.ts';
 import { connectCaService } from './connect-ca.ts';
@@ -15,6 +16,7 @@ import type { GrpcApiDeps } from './deps.ts';
 import { dnsService } from './dns.ts';
 import { healthService } from './health.ts';
 import { LiveServers } from './live-servers.ts';
+import { proxyService } from './proxy.ts';
 import { reflectionService } from './reflection.ts';
 import { serverDiscoveryService } from './server-discovery.ts';
 
@@ -37,14 +39,9 @@ export async function createGrpcServices(deps: GrpcApiDeps): Promise<ConnectionS
   const servers = config.server ? new LiveServers(deps) : undefined;
   const leaderGuard = deps.leader && new LeaderGuard(deps.leader, deps.clock, slices);
   const accessLogs = new AccessLogService({ ...deps, slices });
-  const ads = new AdsService({
-    ...deps,
-    slices,
-    leaderGuard,
-    accessLogs,
-    logger: deps.logger.named('xds'),
-    countServers: () => servers?.current.length ?? 0,
-  });
+  const admissionDeps = { ...deps, leaderGuard, countServers: () => servers?.current.length ?? 0 };
+  const admission = new StreamAdmission(admissionDeps);
+  const ads = new AdsService({ ...admissionDeps, slices, admission, accessLogs, logger: deps.logger.named('xds') });
   const names = (): readonly string[] => Object.keys(services);
   const services: GrpcServices = {
     [ADS_SERVICE]: {
@@ -64,7 +61,9 @@ export async function createGrpcServices(deps: GrpcApiDeps): Promise<ConnectionS
     }),
   };
   for (const name of names()) await slices.run(loadProtoType(name));
-  return new GrpcServer({ ...services, ...HTTP_ONLY_SERVICES, ...ABSENT_SERVICES }, config.grpc, { ...deps, slices });
+  // Reflection cannot describe this service, because its messages are JSON.
+  const own = servers && { [PROXY_SERVICE]: proxyService({ ...deps, admission, slices }) };
+  return new GrpcServer({ ...services, ...own, ...HTTP_ONLY_SERVICES, ...ABSENT_SERVICES }, config.grpc, { ...deps, slices });
 }
 
 function referTo(route: string): GrpcMethod {

@@ -1,38 +1,29 @@
-import type { RuntimeConfig } from '@lictor/config';
-import { catalogProxyOf, representedBy, requireAccess } from '@lictor/mesh/internal';
+import { catalogProxyOf, representedBy } from '@lictor/mesh/internal';
 import { LictorError, type ServerRpc } from '@lictor/protocol';
 import { envoyVersionWarning, isSameName, type ProxyReport } from '@lictor/protocol/internal';
 import { type AdsNode, type AdsVariant, decodeAdsNode, ResourceEncoder } from '@lictor/xds/internal';
-import type { LocalServices, ProxySnapshots, ProxyStreams, TokenRights } from '../contracts/index.ts';
+import type { LocalServices, ProxySnapshots, ProxyStreams } from '../contracts/index.ts';
 import { ByteBudget } from '../grpc/byte-budget.ts';
 import type { GrpcCall } from '../grpc/call.ts';
-import type { LeaderGuard } from '../grpc/leader-guard.ts';
-import { requireDuringCall } from '../grpc/authorize.ts';
 import { reportTime } from '../proxy-streams/report.ts';
-import { StreamPermissions } from '../proxy-streams/stream-permissions.ts';
+import type { StreamPermissions } from '../proxy-streams/stream-permissions.ts';
 import type { AccessLogService } from './access-logs.ts';
-import { type CapacityDeps, StreamCapacity, tooManyStreams } from './capacity.ts';
+import type { AdmissionDeps, AdmittedProxy, StreamAdmission } from './admission.ts';
 import { AdsStream, type AdsStreamDeps } from './stream.ts';
-import { UpdateLimit } from './update-limit.ts';
 
-export interface AdsDeps extends Omit<AdsStreamDeps, 'updates' | 'unknownNames' | 'encoder' | 'envoyVersion' | 'trafficLog'>, CapacityDeps {
-  readonly config: () => RuntimeConfig;
+export interface AdsDeps
+  extends Omit<AdsStreamDeps, 'updates' | 'unknownNames' | 'encoder' | 'envoyVersion' | 'trafficLog'>,
+    AdmissionDeps {
   readonly server: ServerRpc;
   readonly services: Pick<LocalServices, 'get'>;
   readonly proxySnapshots: ProxySnapshots;
   readonly proxyStreams: ProxyStreams;
   readonly accessLogs: Pick<AccessLogService, 'admit'>;
-  readonly rights?: TokenRights | undefined;
-  readonly leaderGuard: LeaderGuard | undefined;
+  readonly admission: StreamAdmission;
 }
 
-interface KnownProxy extends AdsNode {
-  readonly service: string;
-  /** Undefined for a proxy that is registered with this agent. */
-  readonly catalogNode?: string;
-}
+type KnownProxy = AdsNode & AdmittedProxy;
 
-const MAX_STREAMS = 10_000;
 /** All streams can resume at once with 80 upstreams each, whose names are unknown until their configuration is built. */
 const MAX_UNKNOWN_NAME_BYTES = 512 * 1024 * 1024;
 /** How long a configured proxy keeps its configuration rather than get one with a failed upstream. New intentions wait for this too. */
@@ -41,38 +32,21 @@ const GAPS_WAIT_MS = 20_000;
 /** Envoy's aggregated discovery service. Whatever goes wrong ends the stream: Envoy then keeps its configuration, and connects again. */
 export class AdsService {
   readonly #deps: AdsDeps;
-  readonly #capacity: StreamCapacity;
-  readonly #updates: UpdateLimit;
   readonly #encoder = new ResourceEncoder();
   readonly #unknownNames = new ByteBudget<GrpcCall>(MAX_UNKNOWN_NAME_BYTES, (call) =>
     call.fail(new LictorError('rate-limited', 'the xDS streams of this agent name too many resources that do not exist')),
   );
-  #streamCount = 0;
 
   constructor(deps: AdsDeps) {
     this.#deps = deps;
-    this.#capacity = new StreamCapacity(deps);
-    this.#updates = new UpdateLimit(deps.clock, () => deps.config().xdsUpdatesPerSecond);
   }
 
   async serve(call: GrpcCall, variant: AdsVariant): Promise<void> {
-    const { metrics, rights, leaderGuard } = this.#deps;
+    const { rights, admission } = this.#deps;
     // The token is resolved first, so that a caller with an unknown token cannot learn which proxies exist.
     await rights?.resolve(call.token);
     const proxy = await this.#find(variant, call);
-    const streamPermissions = new StreamPermissions();
-    await requireDuringCall(call, rights, (authorizer) => {
-      requireAccess(authorizer, 'service', proxy.service, 'write');
-      streamPermissions.update(authorizer);
-    });
-    if (this.#streamCount >= MAX_STREAMS) throw tooManyStreams();
-    if (proxy.catalogNode !== undefined) {
-      this.#capacity.admit(call);
-      leaderGuard?.add(call);
-    }
-    const count = (change: number): void => metrics.setGauge('xds.server.streams', (this.#streamCount += change), { version: 'v3' });
-    count(1);
-    await this.#follow(call, variant, proxy, streamPermissions).finally(() => count(-1));
+    await admission.run(call, proxy, (permissions) => this.#follow(call, variant, proxy, permissions));
   }
 
   async #find(variant: AdsVariant, call: GrpcCall): Promise<KnownProxy> {
@@ -101,7 +75,7 @@ export class AdsService {
       metrics,
       slices,
       logger,
-      updates: this.#updates,
+      updates: this.#deps.admission.updates,
       unknownNames: this.#unknownNames,
       encoder: this.#encoder,
       envoyVersion: version,

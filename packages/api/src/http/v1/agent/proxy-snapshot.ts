@@ -1,15 +1,12 @@
-import { auditWarnings, representedBy, requireAccess } from '@lictor/mesh/internal';
+import { representedBy, requireAccess } from '@lictor/mesh/internal';
 import { LictorError, sleep } from '@lictor/protocol';
 import {
-  changeBetween,
-  type ProxyReport,
-  type ProxySnapshot,
+  type ProxySnapshotChange,
   type ProxySnapshotRequest,
   proxySnapshotRequest,
-  type ProxyStream,
   SNAPSHOT_HEARTBEAT_MS,
 } from '@lictor/protocol/internal';
-import { blankReport, reportTime } from '../../../proxy-streams/report.ts';
+import { SnapshotStream } from '../../../proxy-streams/snapshot-stream.ts';
 import { StreamPermissions } from '../../../proxy-streams/stream-permissions.ts';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
@@ -43,53 +40,28 @@ async function follow(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 
   const first = Promise.withResolvers<void>();
   const opened = Promise.withResolvers<StreamSink>();
-  let sent: ProxySnapshot | undefined;
-  let progress: Partial<ProxyReport> = {};
-  const following = deps.proxySnapshots.follow(wanted, { token: request.token, signal: request.signal, mayRepresent }, async (snapshot) => {
-    // The registration may have changed since the token was checked, and the snapshot has the service's private key.
-    const isOther = (sent !== undefined && sent.Service !== snapshot.Service) || !mayRepresent(snapshot.Service);
-    if (isOther) throw new LictorError('rejected', 'The proxy has another service now');
-    const change = changeBetween(sent, snapshot);
-    sent = snapshot;
-    progress = { ...progress, State: 'pending', ChangedAt: reportTime(deps.clock.now()) };
+  const write = async (change: ProxySnapshotChange): Promise<void> => {
     first.resolve();
     await (await opened.promise).send(`${JSON.stringify(change)}\n`);
-    progress = { ...progress, State: 'current', SyncedAt: reportTime(deps.clock.now()) };
-  });
+  };
+  const peer = request.message.socket.remoteAddress ?? '';
+  const stream = new SnapshotStream({ node: request.config.nodeName, peer, mayRepresent, write }, deps.clock);
+  const options = { token: request.token, signal: request.signal, mayRepresent };
+  const following = deps.proxySnapshots.follow(wanted, options, (snapshot) => stream.send(snapshot));
   await Promise.race([first.promise, following]);
   if (request.signal.aborted) throw new LictorError('unavailable', 'agent is shutting down');
 
   return streamReply('application/x-ndjson', async (sink) => {
     opened.resolve(sink);
-    const Stream = describeStream(request, deps);
-    const report = (): ProxyReport => ({ ...reportOf(sent!, request.config.nodeName, Stream), ...progress });
-    deps.proxyStreams?.add(report);
+    deps.proxyStreams?.add(stream.report);
     const ended = new AbortController();
     const beat = async (): Promise<void> => {
       for (;;) await sleep(deps.clock, SNAPSHOT_HEARTBEAT_MS, ended.signal).then(() => sink.send('{}\n'));
     };
     await Promise.race([following, beat()]).catch((error: unknown) => deps.logger.debug('stream of a proxy has ended', { error }));
     ended.abort();
-    deps.proxyStreams?.delete(report);
+    deps.proxyStreams?.delete(stream.report);
   });
-}
-
-function describeStream(request: ApiRequest, { clock }: ApiDeps): ProxyStream {
-  return {
-    Protocol: 'snapshot',
-    Software: 'lictor',
-    Address: request.message.socket.remoteAddress ?? '',
-    ConnectedAt: reportTime(clock.now()),
-  };
-}
-
-function reportOf(snapshot: ProxySnapshot, Node: string, Stream: ProxyStream): ProxyReport {
-  const { Registration, Service, Upstreams } = snapshot;
-  const failed = Object.values(Upstreams).filter((upstream) => upstream.Error !== '');
-  const Warnings = failed
-    .map((upstream) => `upstream ${upstream.Chain.ServiceName}: ${upstream.Error}`)
-    .concat(auditWarnings(snapshot), snapshot.Gateway?.Problems ?? []);
-  return { ...blankReport({ ProxyID: Registration?.ID ?? '', Node, Service, Stream }), Warnings };
 }
 
 /**

@@ -1,0 +1,58 @@
+import type { RuntimeConfig } from '@lictor/config';
+import { requireAccess } from '@lictor/mesh/internal';
+import type { TokenRights } from '../contracts/index.ts';
+import { requireDuringCall } from '../grpc/authorize.ts';
+import type { GrpcCall } from '../grpc/call.ts';
+import type { LeaderGuard } from '../grpc/leader-guard.ts';
+import { StreamPermissions } from '../proxy-streams/stream-permissions.ts';
+import { type CapacityDeps, StreamCapacity, tooManyStreams } from './capacity.ts';
+import { UpdateLimit } from './update-limit.ts';
+
+export interface AdmissionDeps extends CapacityDeps {
+  readonly config: () => RuntimeConfig;
+  readonly rights?: TokenRights | undefined;
+  readonly leaderGuard: LeaderGuard | undefined;
+}
+
+export interface AdmittedProxy {
+  readonly service: string;
+  /** Undefined for a proxy that is registered with this agent. */
+  readonly catalogNode?: string;
+}
+
+const MAX_STREAMS = 10_000;
+
+/** The permissions and limits that all gRPC streams of proxies share, whether they carry xDS or snapshots. */
+export class StreamAdmission {
+  readonly updates: UpdateLimit;
+  readonly #deps: AdmissionDeps;
+  readonly #capacity: StreamCapacity;
+  #streamCount = 0;
+
+  constructor(deps: AdmissionDeps) {
+    this.#deps = deps;
+    this.#capacity = new StreamCapacity(deps);
+    this.updates = new UpdateLimit(deps.clock, () => deps.config().xdsUpdatesPerSecond);
+  }
+
+  /**
+   * Runs `follow` for a call whose token may represent the proxy's service, and ends the call when it no longer may.
+   * @throws LictorError `permission-denied`, `rate-limited`
+   */
+  async run(call: GrpcCall, proxy: AdmittedProxy, follow: (permissions: StreamPermissions) => Promise<void>): Promise<void> {
+    const { metrics, rights, leaderGuard } = this.#deps;
+    const permissions = new StreamPermissions();
+    await requireDuringCall(call, rights, (authorizer) => {
+      requireAccess(authorizer, 'service', proxy.service, 'write');
+      permissions.update(authorizer);
+    });
+    if (this.#streamCount >= MAX_STREAMS) throw tooManyStreams();
+    if (proxy.catalogNode !== undefined) {
+      this.#capacity.admit(call);
+      leaderGuard?.add(call);
+    }
+    const count = (change: number): void => metrics.setGauge('xds.server.streams', (this.#streamCount += change), { version: 'v3' });
+    count(1);
+    await follow(permissions).finally(() => count(-1));
+  }
+}
