@@ -1,10 +1,11 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
 export { DEFAULTS } from './config/types.ts';
 export { parsePort } from './config/upstream-flag.ts';
+export { createSnapshotControlPlane, type SnapshotControlPlane } from './control-plane/snapshot-control-plane.ts';
 export { LogFile } from './observe/log-file.ts';
 export { containFault } from './runtime/faults.ts';
 export { NodeProxy, type NodeProxyStatus } from './node/node-proxy.ts';
-export { type ListedProxy, registrationsAt } from './node/registrations.ts';
+export { type ListedProxy, type Registrations, registrationsAt } from './node/registrations.ts';
 export { createHostedProxy, type HostedProxy } from './proxy.ts';
 export { SocketKeeper } from './sockets/socket-keeper.ts';
 export { ProxyThreads } from './threads/proxy-threads.ts';

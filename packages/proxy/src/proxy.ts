@@ -48,6 +48,8 @@ export interface HostedProxy extends Proxy {
 export interface ThreadedProxyDeps extends HostedProxyDeps {
   /** Default: the calling thread serves all connections. */
   readonly threads?: ProxyThreads | undefined;
+  /** Gets the address for metrics from each configuration that has one. Default: the proxy serves its admin endpoint there. */
+  readonly onMetricsAddress?: ((bindAddr: string) => void) | undefined;
 }
 
 /** Creates a sidecar or gateway. It opens no listener and calls no agent until `start` is called. */
@@ -81,6 +83,7 @@ export function createHostedProxy(options: ProxyOptions, deps: ThreadedProxyDeps
   /** Starts the admin endpoint at the first address that is given, so the option takes precedence and a new address needs a restart. */
   const serveAdmin = (bindAddr: string | undefined): void => {
     if (bindAddr === undefined || admin !== undefined) return;
+    if (deps.onMetricsAddress !== undefined) return deps.onMetricsAddress(bindAddr);
     admin = new AdminEndpoint(
       viewOfProxy(() => runtime?.context, deps.clock),
       deps,

@@ -32,7 +32,7 @@ export { type Relay, relay, type RelayCounters } from './relay/relay.ts';
 export { readShared } from './relay/shared-read.ts';
 export { SocketEnd } from './relay/socket-end.ts';
 export { type Admission, CLOSED_CONNECTIONS, MeshRuntime } from './runtime/mesh-runtime.ts';
-export { SnapshotFeed } from './runtime/snapshot-feed.ts';
+export { SnapshotFeed, type SnapshotSource } from './runtime/snapshot-feed.ts';
 export { NOT_TLS, peekClientHello } from './tls/client-hello.ts';
 export { type IncomingConnection, MeshAcceptor } from './tls/mesh-acceptor.ts';
 export { connectionKey, type HandshakeFailure, TlsAcceptor, type TlsAcceptorDeps } from './tls/tls-acceptor.ts';

@@ -73,6 +73,8 @@ export interface ControlPlane {
    * has no such stream, the proxy uses the separate reads below and carries TCP only.
    */
   readSnapshots?(request: ProxySnapshotRequest): Read<ProxySnapshot | undefined>;
+  /** Returns the reason when an error of `readSnapshots` means that the token is refused. Default: the HTTP API's refusals are recognised. */
+  refusalOf?(error: unknown): string | undefined;
   /** Reads the proxy's own registration. */
   readRegistration(proxyId: string): Read<ProxyRegistration>;
   /** Reads the CA roots that the mesh trusts. */

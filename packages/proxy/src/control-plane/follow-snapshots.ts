@@ -34,8 +34,9 @@ export function followSnapshots(
     feed.close();
     events.onUnsupported();
   };
+  const refusalOf = controlPlane.refusalOf?.bind(controlPlane) ?? tokenRefusalOf;
   const feed = new SnapshotFeed(
-    { source: { open, refusalOf: tokenRefusalOf }, clock, random, logger },
+    { source: { open, refusalOf }, clock, random, logger },
     { request: () => request, onSnapshot: events.onSnapshot, onRefused: events.onRefused, onError: events.onError },
   );
   signal.addEventListener('abort', () => feed.close(), { once: true });

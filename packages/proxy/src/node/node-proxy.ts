@@ -2,7 +2,7 @@ import { messageOf } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import { representedBy } from '@lictor/mesh/internal';
 import { sleep } from '@lictor/protocol';
-import { AdminEndpoint, type AdminView } from '../observe/admin-endpoint.ts';
+import { AdminEndpoint, type AdminView, prometheusText } from '../observe/admin-endpoint.ts';
 import { nodeMetrics, type ProxySummary } from '../observe/node-metrics.ts';
 import { proxyStatus } from '../observe/status.ts';
 import type { ProxyDeps, ProxyOptions } from '../options.ts';
@@ -16,11 +16,11 @@ import { SupervisedProxy } from './supervised-proxy.ts';
 const LIST_INTERVAL_MS = 1000;
 
 export interface NodeProxyOptions extends Omit<ProxyOptions, 'source'> {
-  /** The IDs of proxies and the names of services that are left to other proxies. */
-  readonly except: readonly string[];
+  /** The IDs of proxies and the names of services that are left to other proxies. Without this list, no registration is left for any reason. */
+  readonly except?: readonly string[];
 }
 
-export interface NodeProxyDeps extends Omit<ProxyDeps, 'controlPlane'>, Pick<ThreadedProxyDeps, 'threads'> {
+export interface NodeProxyDeps extends Omit<ProxyDeps, 'controlPlane'>, Pick<ThreadedProxyDeps, 'threads' | 'onMetricsAddress'> {
   readonly registrations: Registrations;
   /** Returns the sockets of the proxy with this ID, and for an empty ID those of the admin endpoint. Default: each binds its own. */
   readonly socketsOf?: ((proxyId: string) => ListeningSockets) | undefined;
@@ -89,6 +89,13 @@ export class NodeProxy {
     };
   }
 
+  /** Returns the metrics of all proxies in Prometheus' text format. */
+  async metricsText(): Promise<string> {
+    let text = '';
+    for await (const part of prometheusText(await this.#view().metrics(), this.#deps.clock)) text += part;
+    return text;
+  }
+
   async #follow(): Promise<void> {
     const { clock, logger } = this.#deps;
     const { signal } = this.#abort;
@@ -102,6 +109,7 @@ export class NodeProxy {
         if (!signal.aborted && error !== this.#listError) logger.error('Watch errored', { type: 'registrations', error });
         this.#listError = error;
       }
+      if (this.#deps.registrations.isBlocking === true && this.#listError === '') continue;
       await sleep(clock, LIST_INTERVAL_MS, signal).catch(() => undefined);
     }
   }
@@ -133,7 +141,7 @@ export class NodeProxy {
   #sortOut(all: Iterable<ListedProxy>): ReadonlyMap<string, string> {
     const left = new Map<string, string>();
     for (const listed of all) {
-      const reason = reasonToLeave(listed, this.#options.except);
+      const reason = this.#options.except && reasonToLeave(listed, this.#options.except);
       if (reason === undefined) continue;
       if (reason !== this.#left.get(listed.ID))
         this.#deps.logger.info('leaving a registration to another proxy', { proxy: listed.ID, reason });

@@ -14,6 +14,8 @@ export type ListedProxy = Pick<NodeService, 'ID' | 'Kind' | 'Service' | 'Meta' |
 
 /** What a node proxy needs from its agent. */
 export interface Registrations {
+  /** Whether `list` waits for a change of its last answer, so that it needs no pause. Default: false. */
+  readonly isBlocking?: boolean;
   /** Lists the registered sidecars and gateways. ACLs may hide some. */
   list(signal: AbortSignal): Promise<readonly ListedProxy[]>;
   /** Whether a proxy that the list lacks is deregistered, and not only hidden. Never rejects. */
