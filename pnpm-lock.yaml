@@ -356,12 +356,18 @@ importers:
       '@lictor/client-agent':
         specifier: workspace:*
         version: link:../client-agent
+      '@lictor/mesh':
+        specifier: workspace:*
+        version: link:../mesh
       '@lictor/pki':
         specifier: workspace:*
         version: link:../pki
       '@lictor/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@lictor/proxy':
+        specifier: workspace:*
+        version: link:../proxy
       '@lictor/xds':
         specifier: workspace:*
         version: link:../xds

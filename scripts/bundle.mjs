@@ -27,6 +27,7 @@ const PROGRAMS = {
   cli: { process: join(CLI, 'process.ts') },
   agent: { agent: join(CLI, 'commands', 'agent', 'index.ts') },
   sidecar: { 'connect-proxy': join(CLI, 'commands', 'connect', 'proxy.ts'), 'proxy-run': join(CLI, 'commands', 'proxy', 'run.ts') },
+  dataplane: { dataplane: join(CLI, 'commands', 'dataplane', 'index.ts') },
   threads: { threads: join(CLI, 'threads', 'programs.ts') },
   listeners: { listeners: join(CLI, 'threads', 'listeners.ts') },
   proxies: { proxies: join(CLI, 'threads', 'proxies.ts') },

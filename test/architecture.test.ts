@@ -24,7 +24,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   sdk: ['protocol', 'pki', 'mesh', 'traffic'],
   proxy: ['protocol', 'pki', 'mesh', 'traffic', 'sdk'],
   agent: ['protocol', 'pki', 'cloud', 'mesh', 'gossip', 'server', 'xds', 'config', 'api', 'client-agent'],
-  dataplane: ['protocol', 'pki', 'xds', 'api', 'client-agent'],
+  dataplane: ['protocol', 'pki', 'mesh', 'xds', 'api', 'client-agent', 'proxy'],
   kubernetes: ['protocol', 'pki', 'mesh', 'sdk'],
   cli: ['protocol', 'pki', 'cloud', 'mesh', 'server', 'xds', 'config', 'client-agent', 'agent', 'dataplane', 'proxy', 'sdk', 'kubernetes'],
   conformance: ['test-kit', 'protocol', 'sdk'],

@@ -2,15 +2,16 @@ import { once } from 'node:events';
 import { LogHub } from '@lictor/client-agent';
 import { MetricsRegistry } from '@lictor/client-agent/internal';
 import { LictorError } from '@lictor/protocol';
-import { buildBootstrap } from '@lictor/xds';
-import { awaitStartup, envoyOptions, fetchBootstrapOptions, shutDownEnvoy } from './envoy.ts';
+import type { BootstrapOptions } from '@lictor/xds';
+import type { DataplaneDeps, Proxies } from './deps.ts';
+import { startDnsProxy } from './dns.ts';
 import type { DataplaneHost, EnvoyLauncher } from './host.ts';
-import { serveMergedMetrics, StatsdForward } from './metrics.ts';
-import { servePages } from './pages.ts';
-import { startDnsProxy, startXdsRelay } from './relays.ts';
+import { serveHooks, serveProbes } from './lifecycle.ts';
+import { MetricsPage, StatsdForward } from './metrics.ts';
+import { ProxySet } from './proxy-set.ts';
 import { channelSecurity } from './server-client.ts';
-import { type DataplaneDeps, ServerLink } from './server-link.ts';
-import { type DataplaneSettings, isLocalXdsAddress } from './settings.ts';
+import { ServerLink } from './server-link.ts';
+import { type DataplaneSettings, isLocalXdsAddress, selectsByMeta } from './settings.ts';
 
 interface Dataplane extends DataplaneDeps {
   readonly metrics: MetricsRegistry;
@@ -69,10 +70,10 @@ function createDataplane(settings: DataplaneSettings, { clock, random, stderr }:
 }
 
 async function run(dataplane: Dataplane, host: DataplaneHost): Promise<number> {
-  const { settings, clock, stops } = dataplane;
+  const { settings, clock, logger, stops } = dataplane;
   // Reading the TLS files here makes an unusable one end the dataplane. Later such a file would only cause endless retries.
   channelSecurity('', settings, clock);
-  const program = settings.mode === 'sidecar' ? findEnvoy(settings, host) : undefined;
+  const program = settings.mode === 'sidecar' && settings.proxy === 'envoy' ? findEnvoy(settings, host) : undefined;
   const link = new ServerLink(dataplane);
   void link.run();
   stops.push(() => link.stop());
@@ -80,9 +81,20 @@ async function run(dataplane: Dataplane, host: DataplaneHost): Promise<number> {
     const dns = await startDnsProxy(dataplane, link);
     stops.push(() => dns.stop());
   }
-  if (program !== undefined) return runEnvoy(program, dataplane, link, host);
-  await aborted(host.signal);
-  return 0;
+  let proxies: Proxies | undefined;
+  const isReady = async (): Promise<boolean> =>
+    settings.mode === 'sidecar' ? (await proxies?.isReady()) === true : link.latest !== undefined;
+  stops.push(await serveProbes(dataplane, isReady));
+  const requested = new AbortController();
+  if (settings.mode === 'sidecar') {
+    stops.push(await serveHooks(dataplane, isReady, () => requested.abort()));
+    proxies = await (program === undefined ? startBuiltin(dataplane, link, host) : startEnvoys(program, dataplane, link, host));
+    stops.push(proxies.shutDown.bind(proxies));
+  }
+  const stopping = aborted(AbortSignal.any([host.signal, requested.signal]));
+  const status = await Promise.race([stopping, proxies?.ended ?? stopping]);
+  if (status === undefined) logger.info('shutting down', { grace_period_seconds: settings.shutdownGracePeriodSeconds });
+  return status ?? 0;
 }
 
 function findEnvoy(settings: DataplaneSettings, { envoy: launcher }: DataplaneHost): EnvoyProgram {
@@ -93,53 +105,36 @@ function findEnvoy(settings: DataplaneSettings, { envoy: launcher }: DataplaneHo
   return { launcher, binary: launcher.find(settings.envoyExecutablePath) };
 }
 
-async function runEnvoy({ launcher, binary }: EnvoyProgram, dataplane: Dataplane, link: ServerLink, host: DataplaneHost): Promise<number> {
-  const { settings, metrics, logger, stops } = dataplane;
-  const stopping = await serveLifecycle(dataplane, host);
+// Each kind of proxy is loaded on demand, because the start of a pod waits for it.
+
+async function startBuiltin(dataplane: Dataplane, link: ServerLink, host: DataplaneHost): Promise<Proxies> {
+  const { metrics } = dataplane;
+  const proxySet = followProxies(dataplane, link);
+  const { startBuiltinProxies } = await import('./builtin-proxies.ts');
+  const metricsPage = new MetricsPage(dataplane, () => metrics.setGauge('connected', Number(link.current !== undefined)));
+  return startBuiltinProxies({ ...dataplane, link, proxySet, metricsPage }, host);
+}
+
+async function startEnvoys(program: EnvoyProgram, dataplane: Dataplane, link: ServerLink, host: DataplaneHost): Promise<Proxies> {
+  const { settings, metrics, statsd, stops } = dataplane;
+  const proxySet = selectsByMeta(settings) ? followProxies(dataplane, link) : undefined;
+  const [{ EnvoyProxies }, { startXdsRelay }] = await Promise.all([import('./envoy-proxies.ts'), import('./relays.ts')]);
   const relay = await startXdsRelay(settings, link);
   stops.push(() => relay.stop());
-  const options = await fetchBootstrapOptions(dataplane, link, stopping);
-  if (options === undefined) return 0;
   const setGauges = (): void => {
     metrics.setGauge('connected', Number(link.current !== undefined));
     metrics.setGauge('envoy_connected', Number(relay.isEnvoyConnected()));
   };
-  const ownMetrics = (): string => {
-    setGauges();
-    return metrics.prometheus();
-  };
-  if (options.config['envoy_prometheus_bind_addr']) stops.push(await serveMergedMetrics(dataplane, ownMetrics));
-
-  const complete = { ...options, xdsAddress: relay.address, environment: host.env };
-  const bootstrap = buildBootstrap(complete);
-  dataplane.statsd.open(complete, dataplane, setGauges);
-  const envoy = await launcher.start({ binary, args: envoyOptions(settings, launcher.args), bootstrap });
-  const kill = (): void => envoy.kill('SIGKILL');
-  process.once('exit', kill);
-  stops.push(() => void process.off('exit', kill));
-  const status = await Promise.race([envoy.status, aborted(stopping)]);
-  if (status === undefined) await shutDownEnvoy(envoy, dataplane, host);
-  else logger.warn('Envoy has ended', { status });
-  return status ?? 0;
+  const metricsPage = new MetricsPage(dataplane, setGauges);
+  const onBootstrap = (options: BootstrapOptions): void => statsd.open(options, dataplane, setGauges);
+  return new EnvoyProxies({ ...dataplane, ...program, link, relay, proxySet, metricsPage, onBootstrap }, host);
 }
 
-/**
- * Serves the startup and shutdown paths for a container's lifecycle hooks.
- * @returns a signal that aborts when the shutdown path is requested or the host's signal aborts
- */
-async function serveLifecycle(dataplane: Dataplane, host: DataplaneHost): Promise<AbortSignal> {
-  const { settings, stops } = dataplane;
-  const requested = new AbortController();
-  const shutDown = async (): Promise<string> => {
-    requested.abort();
-    return 'shutting down\n';
-  };
-  const pages = new Map([
-    [settings.gracefulStartupPath, () => awaitStartup(dataplane)],
-    [settings.gracefulShutdownPath, shutDown],
-  ]);
-  if (settings.gracefulPort > 0) stops.push(await servePages({ host: settings.gracefulAddr, port: settings.gracefulPort }, pages));
-  return AbortSignal.any([host.signal, requested.signal]);
+function followProxies(dataplane: Dataplane, link: ServerLink): ProxySet {
+  const proxySet = new ProxySet(dataplane, link);
+  void proxySet.run();
+  dataplane.stops.push(() => proxySet.stop());
+  return proxySet;
 }
 
 async function aborted(signal: AbortSignal): Promise<undefined> {

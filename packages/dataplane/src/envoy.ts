@@ -1,17 +1,20 @@
 import { status } from '@grpc/grpc-js';
 import { doneWithin, type HostPort, joinHostPort, messageOf } from '@lictor/base';
-import { sleep } from '@lictor/protocol';
+import { type Clock, sleep } from '@lictor/protocol';
 import type { BootstrapOptions } from '@lictor/xds';
+import type { DataplaneDeps } from './deps.ts';
 import type { DataplaneHost, RunningEnvoy } from './host.ts';
 import { readPage } from './pages.ts';
+import { Retries } from './retries.ts';
 import { readCas, statusOf } from './server-client.ts';
-import type { DataplaneDeps, ServerLink } from './server-link.ts';
-import { type DataplaneSettings, valueOrFile } from './settings.ts';
+import type { ServerLink } from './server-link.ts';
+import { type DataplaneSettings, selectsByMeta } from './settings.ts';
 
 type ProxyOptions = Omit<BootstrapOptions, 'xdsAddress' | 'environment'>;
 
-const RETRY_MS = 1_000;
-const READY_POLL_MS = 50;
+const IDLE_POLL_MS = 100;
+/** Matches a cluster with an open request or TCP stream. The clusters of xDS and of metrics carry no traffic of the application. */
+const BUSY_CLUSTER = /^cluster\.(?!(?:local_agent|self_admin|prometheus_backend)\.).*\.upstream_rq(?:_pending)?_active: [1-9]/m;
 const EXIT_TIMEOUT_MS = 10_000;
 const JSON_LOG_FORMAT = '{"@timestamp":"%Y-%m-%dT%T.%f%z","@module":"envoy.%n","@level":"%l","@message":"%j"}';
 
@@ -21,7 +24,8 @@ const JSON_LOG_FORMAT = '{"@timestamp":"%Y-%m-%dT%T.%f%z","@module":"envoy.%n","
  * @returns undefined when the signal aborts first
  */
 export async function fetchBootstrapOptions(deps: DataplaneDeps, link: ServerLink, signal: AbortSignal): Promise<ProxyOptions | undefined> {
-  const { settings, clock, logger } = deps;
+  const { settings } = deps;
+  const retries = new Retries(deps);
   const local = localOptions(deps);
   const node = settings.proxyNodeId ? { node_id: settings.proxyNodeId } : { node_name: settings.proxyNodeName };
   const request = { ...node, proxy_id: local.proxyId, namespace: settings.proxyNamespace, partition: settings.proxyPartition };
@@ -45,8 +49,8 @@ export async function fetchBootstrapOptions(deps: DataplaneDeps, link: ServerLin
       };
     } catch (error) {
       if (statusOf(error) === status.INVALID_ARGUMENT) throw error;
-      logger.warn("waiting for the proxy's registration", { error: messageOf(error) });
-      await sleep(clock, RETRY_MS, signal).catch(() => undefined);
+      retries.warn("waiting for the proxy's registration", error);
+      await retries.pause(signal);
     }
   }
   return undefined;
@@ -71,17 +75,10 @@ export function callEnvoyAdmin(settings: DataplaneSettings, path: string, method
   return readPage(`http://${joinHostPort(host, port)}${path}`, method);
 }
 
-/** Resolves when Envoy has its configuration, or else after the grace period, so that the application starts in any case. */
-export async function awaitStartup({ settings, clock }: DataplaneDeps): Promise<string> {
-  const deadlineMs = clock.monotonic() + settings.startupGracePeriodSeconds * 1_000;
-  while ((await callEnvoyAdmin(settings, '/ready').catch(() => undefined)) === undefined) {
-    if (clock.monotonic() >= deadlineMs) return 'not ready\n';
-    await sleep(clock, READY_POLL_MS);
-  }
-  return 'ready\n';
-}
-
-/** Keeps Envoy running for the grace period, so that the application can still call its upstreams, and then ends Envoy. */
+/**
+ * Keeps Envoy running for the grace period, so that the application can still call its upstreams, and then ends Envoy. The Envoy of a pod
+ * that is selected by meta is stopped after its application, so it ends as soon as nothing is open.
+ */
 export async function shutDownEnvoy(
   envoy: RunningEnvoy,
   { settings, clock, logger }: DataplaneDeps,
@@ -94,15 +91,30 @@ export async function shutDownEnvoy(
       (error: unknown) => logger.warn('Envoy does not show its configuration', { error: messageOf(error) }),
     );
   }
-  if (settings.shutdownDrainListeners) {
+  if (settings.shutdownDrainListeners || selectsByMeta(settings)) {
     await callEnvoyAdmin(settings, '/drain_listeners?inboundonly&graceful&skip_exit', 'POST').catch((error: unknown) =>
       logger.warn('Envoy does not drain', { error: messageOf(error) }),
     );
   }
-  logger.info('shutting down', { grace_period_seconds: settings.shutdownGracePeriodSeconds });
-  await doneWithin(clock, settings.shutdownGracePeriodSeconds * 1_000, envoy.status);
+  const over = new AbortController();
+  const ends = selectsByMeta(settings) ? [envoy.status, awaitIdle(settings, clock, over.signal)] : [envoy.status];
+  await doneWithin(clock, settings.shutdownGracePeriodSeconds * 1_000, Promise.race(ends));
+  over.abort();
+  await endEnvoy(envoy, clock);
+}
+
+export async function endEnvoy(envoy: RunningEnvoy, clock: Clock): Promise<void> {
   envoy.kill('SIGTERM');
   if (!(await doneWithin(clock, EXIT_TIMEOUT_MS, envoy.status))) envoy.kill('SIGKILL');
+}
+
+/** Resolves when Envoy carries nothing. Idle HTTP connections do not count, because other proxies keep them for minutes. */
+async function awaitIdle(settings: DataplaneSettings, clock: Clock, signal: AbortSignal): Promise<void> {
+  while (
+    !signal.aborted &&
+    BUSY_CLUSTER.test(await callEnvoyAdmin(settings, '/stats?usedonly&filter=upstream_rq_.*active').catch(() => ''))
+  )
+    await sleep(clock, IDLE_POLL_MS, signal).catch(() => undefined);
 }
 
 function localOptions({ settings, clock }: DataplaneDeps): Omit<ProxyOptions, 'service' | 'datacenter' | 'config'> {
@@ -113,7 +125,7 @@ function localOptions({ settings, clock }: DataplaneDeps): Omit<ProxyOptions, 's
     telemetryPromKeyFile: keyFile,
   } = settings;
   return {
-    proxyId: valueOrFile(settings.proxyId, settings.proxyIdPath),
+    proxyId: settings.proxyId,
     adminAddress: adminAddressOf(settings),
     readyAddress: port > 0 ? { host: host || '127.0.0.1', port } : undefined,
     prometheus: {

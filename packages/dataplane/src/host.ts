@@ -10,11 +10,11 @@ export interface DataplaneHost {
   readonly signal: AbortSignal;
   /** The environment variables to which the proxy's bootstrap settings may refer. */
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** The output for Envoy's configuration, when `dumpEnvoyConfigOnExit` is set. */
+  /** The output for the built-in proxy's access log, and for Envoy's configuration when `dumpEnvoyConfigOnExit` is set. */
   readonly stdout: { write(text: string): unknown };
   /** The output for the dataplane's log. */
   readonly stderr: { write(text: string): unknown };
-  /** Finds and starts Envoy. The mode `sidecar` fails without it, and `dns-proxy` does not use it. Default: none. */
+  /** Finds and starts Envoy. A sidecar with the proxy `envoy` fails without it. Default: none. */
   readonly envoy?: EnvoyLauncher | undefined;
 }
 

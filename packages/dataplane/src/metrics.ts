@@ -1,11 +1,12 @@
+import { readFileSync } from 'node:fs';
+import type { TlsOptions } from 'node:tls';
 import { messageOf } from '@lictor/base';
-import { type MetricsSink, openStatsdSink } from '@lictor/client-agent/internal';
+import { type MetricsRegistry, type MetricsSink, openStatsdSink } from '@lictor/client-agent/internal';
 import type { Timer } from '@lictor/protocol';
 import type { BootstrapOptions } from '@lictor/xds';
 import { statsdServersOf } from '@lictor/xds/internal';
-import { callEnvoyAdmin } from './envoy.ts';
-import { readPage, servePages } from './pages.ts';
-import type { DataplaneDeps } from './server-link.ts';
+import type { DataplaneDeps } from './deps.ts';
+import { readPage } from './pages.ts';
 
 type Measurement = (sink: MetricsSink) => void;
 
@@ -25,7 +26,9 @@ export class StatsdForward {
   readonly count: MetricsSink['count'] = (...values) => this.#send((sink) => sink.count(...values));
   readonly sample: MetricsSink['sample'] = (...values) => this.#send((sink) => sink.sample(...values));
 
+  /** Only the first call has an effect. */
   open(options: BootstrapOptions, { clock, logger }: DataplaneDeps, setGauges: () => void): void {
+    if (this.#sinks !== undefined) return;
     this.#sinks = statsdServersOf(options).flatMap(({ address, tags }) => {
       if ('port' in address) return openStatsdSink(address, tags, clock, logger);
       logger.warn("the dataplane's own metrics cannot go to a Unix socket", { path: address.path });
@@ -50,27 +53,40 @@ export class StatsdForward {
   }
 }
 
-/**
- * Serves the metrics of Envoy, the application and the dataplane as one page, to which Envoy's Prometheus listener forwards.
- * @returns the function that stops it
- */
-export function serveMergedMetrics({ settings, logger, metrics }: DataplaneDeps, ownMetrics: () => string): Promise<() => void> {
-  const url = settings.telemetryPromServiceMetricsUrl;
-  // A failure of the application does not fail the page, because Envoy's metrics matter most when the application is down.
-  const readApplication = async (): Promise<string | undefined> => {
-    const text = await readPage(url).catch((error: unknown) => {
+/** Joins the metrics of the dataplane, the proxies and the application in one page for Prometheus. */
+export class MetricsPage {
+  readonly #deps: DataplaneDeps & { readonly metrics: MetricsRegistry };
+  readonly #setGauges: () => void;
+
+  constructor(deps: DataplaneDeps & { readonly metrics: MetricsRegistry }, setGauges: () => void) {
+    this.#deps = deps;
+    this.#setGauges = setGauges;
+  }
+
+  async merge(ofProxies: Promise<string>): Promise<string> {
+    const others = await Promise.all([ofProxies, this.#readApplication()]);
+    this.#setGauges();
+    return [this.#deps.metrics.prometheus(), ...others].map((text) => (text ? `${text.trimEnd()}\n` : '')).join('');
+  }
+
+  /** A failure of the application does not fail the page, because the proxy's metrics matter most when the application is down. */
+  async #readApplication(): Promise<string | undefined> {
+    const { settings, logger, metrics } = this.#deps;
+    if (settings.telemetryPromServiceMetricsUrl === '') return undefined;
+    const text = await readPage(settings.telemetryPromServiceMetricsUrl).catch((error: unknown) => {
       logger.warn("the application's metrics are missing", { error: messageOf(error) });
       return undefined;
     });
     metrics.setGauge('service_metrics_success', Number(text !== undefined));
     return text;
-  };
-  const merge = async (): Promise<string> => {
-    const others = await Promise.all([callEnvoyAdmin(settings, '/stats/prometheus'), url === '' ? undefined : readApplication()]);
-    return [ownMetrics(), ...others].map((text) => (text ? `${text.trimEnd()}\n` : '')).join('');
-  };
-  return servePages(
-    { host: settings.envoyAdminBindAddress, port: settings.telemetryPromMergePort },
-    new Map([['/stats/prometheus', merge]]),
-  );
+  }
+}
+
+/**
+ * Returns the TLS options of a port for scrapers, or undefined when it has no TLS. As at Envoy's port, a scraper needs no certificate.
+ * @throws Error for a file that cannot be read
+ */
+export function scrapeTlsOf({ settings }: DataplaneDeps): TlsOptions | undefined {
+  const { telemetryPromCertFile: certFile, telemetryPromKeyFile: keyFile } = settings;
+  return certFile === '' ? undefined : { cert: readFileSync(certFile), key: readFileSync(keyFile) };
 }

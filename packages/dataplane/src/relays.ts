@@ -1,11 +1,10 @@
 import type { Writable } from 'node:stream';
 import { promisify } from 'node:util';
 import * as grpc from '@grpc/grpc-js';
-import { DnsServer } from '@lictor/api';
 import { joinHostPort, messageOf } from '@lictor/base';
 import { ACCESS_LOG_SERVICE, ADS_SERVICE, type SocketTarget } from '@lictor/xds/internal';
 import { toBuffer } from './server-client.ts';
-import type { DataplaneDeps, ServerLink } from './server-link.ts';
+import type { ServerLink } from './server-link.ts';
 import type { DataplaneSettings } from './settings.ts';
 
 type EnvoyStream = grpc.ServerDuplexStream<Uint8Array, Uint8Array>;
@@ -57,21 +56,4 @@ async function relay(envoy: EnvoyStream, link: ServerLink): Promise<void> {
   server.once('error', ({ code, details }: grpc.ServiceError) => envoy.emit('error', { code, details }));
   envoy.pipe<Writable>(server);
   server.pipe<Writable>(envoy);
-}
-
-/** Relays DNS queries to the latest server. A query that fails there gets no answer, so its sender repeats it. */
-export async function startDnsProxy({ settings, clock, logger }: DataplaneDeps, link: ServerLink): Promise<DnsServer> {
-  const handler = async (query: Buffer, transport: 'udp' | 'tcp'): Promise<Buffer | undefined> => {
-    const protocol = transport === 'tcp' ? 'PROTOCOL_TCP' : 'PROTOCOL_UDP';
-    const answer = await link.latest
-      ?.call('hashicorp.consul.dns.Query', { msg: query.toString('base64'), protocol })
-      .catch((error: unknown) => {
-        logger.debug('a DNS query has failed', { error: messageOf(error) });
-        return undefined;
-      });
-    return answer?.msg === undefined ? undefined : Buffer.from(answer.msg, 'base64');
-  };
-  const server = new DnsServer({ host: settings.consulDnsBindAddr, port: settings.consulDnsBindPort }, { handler, clock, logger });
-  await server.start();
-  return server;
 }

@@ -1,35 +1,34 @@
-import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { status } from '@grpc/grpc-js';
-import { type Backoff, backoffMs, messageOf, shuffled } from '@lictor/base';
-import { outputOf } from '@lictor/base/system';
-import { type Clock, type Logger, type Metrics, type Random, Secret, sleep } from '@lictor/protocol';
-import { ServerClient, statusOf } from './server-client.ts';
-import { type DataplaneSettings, valueOrFile } from './settings.ts';
+import { type Backoff, longestBackoffMs, messageOf } from '@lictor/base';
+import { Secret } from '@lictor/protocol';
+import type { DataplaneDeps } from './deps.ts';
+import { Retries } from './retries.ts';
+import { isDropped, ServerClient, statusOf } from './server-client.ts';
+import { findServer } from './server-search.ts';
+import { valueOrFile } from './settings.ts';
 
-export interface DataplaneDeps {
-  readonly settings: DataplaneSettings;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
-  readonly metrics: Metrics;
-}
+/** A connection that has served for this long ends an outage, so the next search begins at once. */
+const USEFUL_MS = 1000;
+/**
+ * How long a ping may stay unanswered. The time grows while connections are dropped soon after each other, because the cause is then a
+ * slow network or an overloaded machine, and not a server without power.
+ */
+const PING_TIMEOUT: Backoff = { firstMs: 1000, maxMs: 10_000 };
+const LOGOUT_SEARCH_MS = 3000;
 
-const RECONNECT_BACKOFF: Backoff = { firstMs: 100, maxMs: 10_000, jitter: 0.5 };
-
-/** Keeps the dataplane connected to one server, with a token. After a failure it tries each other server before the same one again. */
+/** Keeps the dataplane connected to one server, with a token. After a failure it prefers each other server to the same one. */
 export class ServerLink {
   readonly #deps: DataplaneDeps;
   readonly #stopped = new AbortController();
   readonly #waiting = new Set<(client: ServerClient) => void>();
-  readonly #tried = new Set<string>();
-  #hosts: readonly string[] = [];
+  readonly #avoided = new Set<string>();
   /** The addresses of the servers, as a server has last announced them. */
   #announced: readonly string[] = [];
   #client: ServerClient | undefined;
   #latest: ServerClient | undefined;
-  #isReady = false;
   #loginToken: Secret | undefined;
+  #dropsInARow = 0;
 
   constructor(deps: DataplaneDeps) {
     this.#deps = deps;
@@ -37,7 +36,7 @@ export class ServerLink {
 
   /** The connection to the current server; undefined while the dataplane is connecting. */
   get current(): ServerClient | undefined {
-    return this.#isReady ? this.#client : undefined;
+    return this.#latest?.isAbandoned === false ? this.#latest : undefined;
   }
 
   /** The current connection, or else the previous one. A server that was abandoned may still answer stale reads, such as DNS queries. */
@@ -48,7 +47,7 @@ export class ServerLink {
   /** Returns the current connection, and waits while there is none. Returns undefined when the signal aborts first. */
   async next(signal: AbortSignal): Promise<ServerClient | undefined> {
     if (signal.aborted) return undefined;
-    if (this.#isReady) return this.#client;
+    if (this.current !== undefined) return this.current;
     const { promise, resolve } = Promise.withResolvers<ServerClient | undefined>();
     const giveUp = (): void => resolve(undefined);
     signal.addEventListener('abort', giveUp);
@@ -61,80 +60,107 @@ export class ServerLink {
 
   /** Runs until `stop`, and never rejects. */
   async run(): Promise<void> {
-    const { clock, random, logger, metrics } = this.#deps;
+    const { clock, metrics } = this.#deps;
     const { signal } = this.#stopped;
-    for (let failures = 1; !signal.aborted; failures++) {
-      const startedMs = clock.monotonic();
-      const error = await this.#timed('connect_duration', this.#connect()).then(
-        (client) => client.abandoned,
+    let retries = new Retries(this.#deps);
+    const onError = (error: unknown): void => {
+      retries.warn('no connection to a server', error);
+      metrics.incrCounter('connection_errors', 1, { error: status[statusOf(error)] });
+    };
+    while (!signal.aborted) {
+      let servedMs = 0;
+      const error = await this.#timed('connect_duration', this.#connect(retries, onError)).then(
+        async (client) => {
+          const connectedMs = clock.monotonic();
+          return client.abandoned.finally(() => (servedMs = clock.monotonic() - connectedMs));
+        },
         (thrown: unknown) => thrown,
       );
-      this.#isReady = false;
       if (this.#client !== this.#latest) this.#client?.close();
       if (signal.aborted) return;
-      logger.warn('no connection to a server', { error: messageOf(error) });
-      metrics.incrCounter('connection_errors', 1, { error: status[statusOf(error)] });
-      if (statusOf(error) === status.UNAUTHENTICATED) this.#loginToken = undefined;
-      // A connection that has lasted longer than the longest pause starts the backoff again.
-      if (clock.monotonic() - startedMs > RECONNECT_BACKOFF.maxMs) failures = 1;
-      await sleep(clock, backoffMs(RECONNECT_BACKOFF, failures, random), signal).catch(() => undefined);
+      if (servedMs >= USEFUL_MS) retries = new Retries(this.#deps);
+      if (error === undefined) continue;
+      onError(error);
+      this.#learnFrom(error, servedMs);
+      if (servedMs < USEFUL_MS) await retries.pause(signal);
     }
+  }
+
+  /** Replaces the token of the login with a new one, which has what the binding rules give now. All streams begin again. Never rejects. */
+  async logInAgain(): Promise<void> {
+    const [client, former] = [this.current, this.#loginToken];
+    if (client === undefined || former === undefined) return;
+    try {
+      client.token = this.#loginToken = await this.#logIn(client);
+    } catch (error) {
+      return this.#deps.logger.warn('the new login has failed', { error: messageOf(error) });
+    }
+    client.abandon();
+    await this.#logOut(former);
   }
 
   /** Logs out, and closes the connection. */
   async stop(): Promise<void> {
-    const { settings, logger } = this.#deps;
-    const client = this.#client;
     this.#stopped.abort();
-    client?.close();
+    this.#client?.close();
     this.#latest?.close();
-    if (client === undefined || this.#loginToken === undefined) return;
-    // The logout has a connection of its own. It makes the other calls fail with UNAUTHENTICATED, which would abandon a shared connection
-    // before the answer arrives.
-    let own: ServerClient | undefined;
-    try {
-      own = new ServerClient(client.host, settings, this.#deps.clock);
-      await own.call('hashicorp.consul.acl.Logout', { token: this.#loginToken.reveal(), datacenter: settings.loginDatacenter });
-    } catch (error) {
-      logger.warn('the logout has failed, so the token stays valid', { error: messageOf(error) });
-    }
-    own?.close();
+    if (this.#loginToken !== undefined) await this.#logOut(this.#loginToken);
   }
 
-  async #connect(): Promise<ServerClient> {
-    const { settings, clock, logger } = this.#deps;
-    const host = await this.#chooseHost();
+  async #connect(retries: Retries, onError: (error: unknown) => void): Promise<ServerClient> {
+    const { settings, logger } = this.#deps;
+    this.#client = undefined;
+    const client = (this.#client = await this.#find(retries, this.#stopped.signal, onError));
     this.#stopped.signal.throwIfAborted();
-    const client = (this.#client = new ServerClient(host, settings, clock));
-    if (settings.credentialType === 'login') this.#loginToken ??= await this.#timed('login_duration', this.#logIn(client));
+    if (settings.credentialType === 'login') this.#loginToken ??= await this.#awaitLogin(client);
     client.token = this.#loginToken ?? settings.staticToken;
-    // The answer shows that the server is up and knows the token.
+    // The answer shows that the server knows the token.
     await client.call('hashicorp.consul.dataplane.GetSupportedDataplaneFeatures', {});
     if (!settings.serverWatchDisabled) this.#watchServers(client).catch((error: unknown) => client.abandon(error));
-    logger.info('connected to a server', { address: host });
+    logger.info('connected to a server', { address: client.host });
     this.#latest?.close();
     this.#latest = client;
-    this.#isReady = true;
     for (const resolve of this.#waiting) resolve(client);
     return client;
   }
 
-  async #chooseHost(): Promise<string> {
-    const { settings, random } = this.#deps;
-    if (this.#hosts.every((host) => this.#tried.has(host))) {
-      // The list is cleared before the search, so that the known servers are tried again even when the search fails.
-      this.#tried.clear();
-      const found = await this.#timed('discover_servers_duration', findHosts(settings.addresses, this.#stopped.signal));
-      this.#hosts = [...shuffled(found, random), ...this.#announced];
+  #find(retries: Retries, signal: AbortSignal, onError: (error: unknown) => void): Promise<ServerClient> {
+    const { settings, clock } = this.#deps;
+    const pingTimeoutMs = longestBackoffMs(PING_TIMEOUT, this.#dropsInARow - 1);
+    const connect = (host: string): ServerClient => new ServerClient(host, settings, clock, pingTimeoutMs);
+    return findServer({ known: this.#announced, avoided: this.#avoided, retries, signal, connect, onError }, this.#deps);
+  }
+
+  /** Draws the conclusions from the end of the last connection. */
+  #learnFrom(error: unknown, servedMs: number): void {
+    const client = this.#client;
+    if (client === undefined) return;
+    if (statusOf(error) === status.UNAUTHENTICATED) this.#loginToken = undefined;
+    if (servedMs > PING_TIMEOUT.maxMs) this.#dropsInARow = 0;
+    if (isDropped(error)) this.#dropsInARow++;
+    const isLastChoice = this.#announced.every((host) => host === client.host || this.#avoided.has(host));
+    if (isLastChoice || servedMs > PING_TIMEOUT.maxMs) this.#avoided.clear();
+    this.#avoided.add(client.host);
+  }
+
+  /** Repeats a refused login on the same connection, because a controller may write the binding rule only after the pod has started. */
+  async #awaitLogin(client: ServerClient): Promise<Secret> {
+    const retries = new Retries(this.#deps);
+    for (;;) {
+      try {
+        return await this.#logIn(client);
+      } catch (error) {
+        if (client.isAbandoned || statusOf(error) === status.DEADLINE_EXCEEDED) throw error;
+        retries.warn('waiting for the auth method and a binding rule to accept the login', error);
+      }
+      await retries.pause(this.#stopped.signal);
+      this.#stopped.signal.throwIfAborted();
     }
-    const host = this.#hosts.find((candidate) => !this.#tried.has(candidate))!;
-    this.#tried.add(host);
-    return host;
   }
 
   async #logIn(client: ServerClient): Promise<Secret> {
     const { settings, logger } = this.#deps;
-    const { token } = await client.call('hashicorp.consul.acl.Login', {
+    const login = client.call('hashicorp.consul.acl.Login', {
       auth_method: settings.loginAuthMethod,
       bearer_token: valueOrFile(settings.loginBearerToken.reveal(), settings.loginBearerTokenPath),
       meta: settings.loginMeta,
@@ -142,15 +168,32 @@ export class ServerLink {
       namespace: settings.loginNamespace,
       partition: settings.loginPartition,
     });
+    const { token } = await this.#timed('login_duration', login);
     logger.info('logged in', { accessor_id: token?.accessor_id });
     return new Secret(token?.secret_id ?? '');
+  }
+
+  /** The logout has a connection of its own. It makes the token's other calls fail, which would abandon a shared one before the answer. */
+  async #logOut(token: Secret): Promise<void> {
+    const { settings, clock, logger } = this.#deps;
+    const late = new AbortController();
+    const timer = clock.setTimer(LOGOUT_SEARCH_MS, () => late.abort(new Error('no server answers')));
+    let own: ServerClient | undefined;
+    try {
+      own = await this.#find(new Retries(this.#deps), late.signal, () => undefined);
+      await own.call('hashicorp.consul.acl.Logout', { token: token.reveal(), datacenter: settings.loginDatacenter });
+    } catch (error) {
+      logger.warn('the logout has failed, so the token stays valid', { error: messageOf(error) });
+    }
+    timer.cancel();
+    own?.close();
   }
 
   /** Follows the list of servers. @throws Error when this server leaves the list or the stream ends */
   async #watchServers(client: ServerClient): Promise<never> {
     let wasListed = false;
     for await (const { servers = [] } of client.watch('hashicorp.consul.serverdiscovery.WatchServers', {})) {
-      this.#hosts = this.#announced = servers.map(({ address = '' }) => address).filter((address) => isIP(address) !== 0);
+      this.#announced = servers.map(({ address = '' }) => address).filter((address) => isIP(address) !== 0);
       const isListed = this.#announced.includes(client.host);
       if (wasListed && !isListed) break;
       wasListed = isListed;
@@ -165,13 +208,4 @@ export class ServerLink {
     metrics.addSample(metric, clock.monotonic() - startedMs);
     return result;
   }
-}
-
-/** Returns the servers' IP addresses from DNS, or from the output of `exec=COMMAND`. The command runs without a shell. */
-async function findHosts(addresses: string, signal: AbortSignal): Promise<readonly string[]> {
-  if (!addresses.startsWith('exec=')) return (await lookup(addresses, { all: true })).map(({ address }) => address);
-  const [program = '', ...args] = addresses.slice('exec='.length).trim().split(/\s+/);
-  const hosts = (await outputOf(program, args, { signal })).trim().split(/\s+/);
-  if (hosts.some((host) => isIP(host) === 0)) throw new Error(`${program} must print IP addresses, and nothing else`);
-  return hosts;
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { type LogLevel, NO_TOKEN, type Secret } from '@lictor/protocol';
 
-/** The settings of a dataplane. Each has the name and the meaning of a flag of consul-dataplane. */
+/** The settings of a dataplane. Each has the name and the meaning of a flag of `lictor dataplane`. */
 export interface DataplaneSettings {
   /** Find the servers at this DNS name or IP address, or in the output of `exec=COMMAND`. Required. */
   readonly addresses: string;
@@ -9,8 +9,10 @@ export interface DataplaneSettings {
   readonly grpcPort: number;
   /** Use only `addresses`, as for servers behind a load balancer. Default: false. */
   readonly serverWatchDisabled: boolean;
-  /** Run as sidecar, or as dns-proxy without Envoy. Default: sidecar. */
+  /** Run as sidecar, or as dns-proxy without a proxy. Default: sidecar. */
   readonly mode: 'sidecar' | 'dns-proxy';
+  /** Run this kind of proxy: envoy or builtin. Default: envoy. */
+  readonly proxy: 'envoy' | 'builtin';
   /** Name the node on which the proxy is registered. Default: none. */
   readonly proxyNodeName: string;
   /** Give the node by its ID instead of its name. Default: none. */
@@ -19,6 +21,8 @@ export interface DataplaneSettings {
   readonly proxyId: string;
   /** Read the ID of the proxy from this file. Default: none. */
   readonly proxyIdPath: string;
+  /** Run all proxies and gateways of the node that have these pairs in their meta, instead of the one with `proxyId`. Default: none. */
+  readonly proxyMeta: Readonly<Record<string, string>>;
   /** The proxy's namespace in Consul Enterprise. Lictor's servers accept only `default`. Default: none. */
   readonly proxyNamespace: string;
   /** The proxy's admin partition in Consul Enterprise. Lictor's servers accept only `default`. Default: none. */
@@ -45,6 +49,8 @@ export interface DataplaneSettings {
   readonly tlsDisabled: boolean;
   /** Trust the CAs in this file or directory. Default: the machine's. */
   readonly caCerts: string;
+  /** Trust the CAs in this PEM text, besides those of `caCerts`. Default: none. */
+  readonly caCertsPem: string;
   /** Present the client certificate in this file. Default: none. */
   readonly tlsCert: string;
   /** Read the private key of `tlsCert` from this file. Default: none. */
@@ -61,6 +67,16 @@ export interface DataplaneSettings {
   readonly consulDnsBindAddr: string;
   /** Serve DNS on this port. Default: -1, which is none. */
   readonly consulDnsBindPort: number;
+  /** Send names outside of `dnsDomain` to the nameservers in this file. Default: the servers get all names. */
+  readonly dnsResolvConf: string;
+  /** The servers' DNS domain. Default: consul. */
+  readonly dnsDomain: string;
+  /** Serve /ready, /startup and /probes/NAME at this HOST:PORT. Default: none. */
+  readonly probeBindAddr: string;
+  /** Offer these probes of the application: a JSON object with a probe of Kubernetes for each name. Default: none. */
+  readonly probes: string;
+  /** Send the probes that name no host to this address. Default: 127.0.0.1. */
+  readonly probeHost: string;
   /** Run this Envoy. Default: envoy in PATH. */
   readonly envoyExecutablePath: string;
   /** Bind Envoy's admin interface to this address. Default: 127.0.0.1. */
@@ -123,10 +139,12 @@ export const DEFAULT_DATAPLANE_SETTINGS: DataplaneSettings = Object.freeze({
   grpcPort: 8502,
   serverWatchDisabled: false,
   mode: 'sidecar',
+  proxy: 'envoy',
   proxyNodeName: '',
   proxyNodeId: '',
   proxyId: '',
   proxyIdPath: '',
+  proxyMeta: {},
   proxyNamespace: '',
   proxyPartition: '',
   credentialType: 'static',
@@ -140,6 +158,7 @@ export const DEFAULT_DATAPLANE_SETTINGS: DataplaneSettings = Object.freeze({
   loginPartition: '',
   tlsDisabled: false,
   caCerts: '',
+  caCertsPem: '',
   tlsCert: '',
   tlsKey: '',
   tlsServerName: '',
@@ -148,6 +167,11 @@ export const DEFAULT_DATAPLANE_SETTINGS: DataplaneSettings = Object.freeze({
   xdsBindPort: 0,
   consulDnsBindAddr: LOOPBACK,
   consulDnsBindPort: -1,
+  dnsResolvConf: '',
+  dnsDomain: 'consul',
+  probeBindAddr: '',
+  probes: '',
+  probeHost: LOOPBACK,
   envoyExecutablePath: '',
   envoyAdminBindAddress: LOOPBACK,
   envoyAdminBindPort: 19_000,
@@ -184,4 +208,18 @@ export function isLocalXdsAddress(address: string): boolean {
 /** Returns the value of a setting, or when it is empty the content of the file at `path`. */
 export function valueOrFile(value: string, path: string): string {
   return value || readFileSync(path, 'utf8').trim();
+}
+
+/** Returns the ID or the name of the node on which the proxies are registered. */
+export function nodeOf({ proxyNodeId, proxyNodeName }: DataplaneSettings): string {
+  return proxyNodeId || proxyNodeName;
+}
+
+export function selectsByMeta({ proxyMeta }: DataplaneSettings): boolean {
+  return Object.keys(proxyMeta).length > 0;
+}
+
+/** Returns the ID of the proxy, which is empty when the settings select by meta. @throws Error when its file cannot be read */
+export function proxyIdOf(settings: DataplaneSettings): string {
+  return selectsByMeta(settings) ? '' : valueOrFile(settings.proxyId, settings.proxyIdPath);
 }

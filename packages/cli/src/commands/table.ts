@@ -86,7 +86,7 @@ export const commandTable: CommandTable = {
     synopsis: 'Send all TCP traffic through a transparent proxy',
     load: () => import('./connect/redirect-traffic/index.ts'),
   },
-  dataplane: { synopsis: 'Run Envoy without a client agent', load: () => import('./dataplane/index.ts') },
+  dataplane: { synopsis: 'Run a proxy without a client agent', load: () => import('./dataplane/index.ts') },
   debug: { synopsis: 'Record the state, log and profiles of an agent in an archive', load: () => import('./debug/index.ts') },
   doctor: { synopsis: 'Check the cluster, and say how to repair it', load: () => import('./doctor/index.ts') },
   event: { synopsis: 'Send a user event to the agents', load: () => import('./event.ts') },

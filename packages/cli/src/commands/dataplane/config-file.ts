@@ -7,7 +7,7 @@ import { type DataplaneFlagName, dataplaneFlags, type DataplaneFlags } from './f
 
 type Layout = DataplaneFlagName | { readonly [key: string]: Layout };
 
-/** The keys of consul-dataplane's file, and the flag for which each stands. */
+/** The keys of consul-dataplane's file and of Lictor's own flags, and the flag for which each stands. */
 export const FILE_LAYOUT: Layout = {
   mode: 'mode',
   consul: {
@@ -17,6 +17,7 @@ export const FILE_LAYOUT: Layout = {
     tls: {
       disabled: 'tls-disabled',
       caCertsPath: 'ca-certs',
+      caCertsPEM: 'ca-certs-pem',
       serverName: 'tls-server-name',
       certFile: 'tls-cert',
       keyFile: 'tls-key',
@@ -37,10 +38,12 @@ export const FILE_LAYOUT: Layout = {
     },
   },
   proxy: {
+    kind: 'proxy',
     nodeName: 'proxy-node-name',
     nodeID: 'proxy-node-id',
     id: 'proxy-id',
     idPath: 'proxy-id-path',
+    meta: 'proxy-meta',
     namespace: 'proxy-namespace',
     partition: 'proxy-partition',
   },
@@ -53,7 +56,8 @@ export const FILE_LAYOUT: Layout = {
     partition: 'service-partition',
   },
   xdsServer: { bindAddress: 'xds-bind-addr', bindPort: 'xds-bind-port' },
-  dnsServer: { bindAddress: 'consul-dns-bind-addr', bindPort: 'consul-dns-bind-port' },
+  dnsServer: { bindAddress: 'consul-dns-bind-addr', bindPort: 'consul-dns-bind-port', resolvConf: 'dns-resolv-conf', domain: 'dns-domain' },
+  probeServer: { bindAddress: 'probe-bind-addr', probes: 'probes', host: 'probe-host' },
   envoy: {
     executablePath: 'envoy-executable-path',
     adminBindAddress: 'envoy-admin-bind-address',

@@ -4,17 +4,19 @@ import type { FlagValues } from '../../framework/flags.ts';
 
 const ONLY_DEFAULT = 'Only "default" is accepted.';
 
-/** The flags of consul-dataplane. */
+/** The flags of consul-dataplane, and Lictor's own for the built-in proxy and for pods. */
 export const dataplaneFlags = {
   'config-file': stringFlag('Read settings from this JSON file. Flags and variables take precedence.'),
   addresses: stringFlag('Find the servers at this DNS name or IP address, or in the output of exec=COMMAND.'),
   'grpc-port': integerFlag('Connect to this gRPC port of the servers. Default: 8502.', DEFAULTS.grpcPort),
   'server-watch-disabled': booleanFlag('Use only -addresses, as for servers behind a load balancer.'),
-  mode: stringFlag('Run as sidecar, or as dns-proxy without Envoy. Default: sidecar.', DEFAULTS.mode),
+  mode: stringFlag('Run as sidecar, or as dns-proxy without a proxy. Default: sidecar.', DEFAULTS.mode),
+  proxy: stringFlag('Run this kind of proxy: envoy or builtin. Default: envoy.', DEFAULTS.proxy),
   'proxy-node-name': stringFlag('Name the node on which the proxy is registered.'),
   'proxy-node-id': stringFlag('Give the node by its ID instead of its name.'),
   'proxy-id': stringFlag('Run the proxy or gateway with this ID.'),
   'proxy-id-path': stringFlag('Read the ID of the proxy from this file.'),
+  'proxy-meta': mapFlag('Run all proxies and gateways of the node that have this pair in their meta. May be repeated.'),
   'proxy-namespace': stringFlag(ONLY_DEFAULT),
   'proxy-partition': stringFlag(ONLY_DEFAULT),
   'service-node-name': stringFlag('The older name of -proxy-node-name.'),
@@ -34,6 +36,7 @@ export const dataplaneFlags = {
   'login-partition': stringFlag(ONLY_DEFAULT),
   'tls-disabled': booleanFlag('Connect to the servers without TLS.'),
   'ca-certs': stringFlag("Trust the CAs in this file or directory. Default: the machine's."),
+  'ca-certs-pem': stringFlag('Trust the CAs in this PEM text.'),
   'tls-cert': stringFlag('Present the client certificate in this file.'),
   'tls-key': stringFlag('Read the private key of the certificate from this file.'),
   'tls-server-name': stringFlag("Require this name in the servers' certificates. Default: -addresses."),
@@ -42,6 +45,11 @@ export const dataplaneFlags = {
   'xds-bind-port': integerFlag('Serve xDS on this port. Default: a free one.'),
   'consul-dns-bind-addr': stringFlag('Serve DNS at this address. Default: 127.0.0.1.', DEFAULTS.consulDnsBindAddr),
   'consul-dns-bind-port': integerFlag('Serve DNS on this port. Default: none.', DEFAULTS.consulDnsBindPort),
+  'dns-resolv-conf': stringFlag('Send names outside of -dns-domain to the nameservers in this file.'),
+  'dns-domain': stringFlag("Name the servers' DNS domain. Default: consul.", DEFAULTS.dnsDomain),
+  'probe-bind-addr': stringFlag('Serve /ready, /startup and /probes/NAME at this HOST:PORT.'),
+  probes: stringFlag('Offer these probes of the application: a JSON object with a probe of Kubernetes for each name.'),
+  'probe-host': stringFlag('Send the probes that name no host to this address. Default: 127.0.0.1.', DEFAULTS.probeHost),
   'envoy-executable-path': stringFlag('Run this Envoy. Default: envoy in PATH.'),
   'envoy-admin-bind-address': stringFlag(
     "Bind Envoy's admin interface to this address. Default: 127.0.0.1.",
@@ -55,13 +63,16 @@ export const dataplaneFlags = {
   'envoy-drain-strategy': stringFlag("Set Envoy's drain strategy: immediate or gradual. Default: immediate.", DEFAULTS.envoyDrainStrategy),
   'graceful-addr': stringFlag('Serve the startup and shutdown paths at this address. Default: 127.0.0.1.', DEFAULTS.gracefulAddr),
   'graceful-port': integerFlag('Serve the startup and shutdown paths on this port; -1 disables it. Default: 20300.', DEFAULTS.gracefulPort),
-  'graceful-startup-path': stringFlag('Answer at this path when Envoy is ready. Default: /graceful_startup.', DEFAULTS.gracefulStartupPath),
+  'graceful-startup-path': stringFlag(
+    'Answer at this path when the proxy is ready. Default: /graceful_startup.',
+    DEFAULTS.gracefulStartupPath,
+  ),
   'graceful-shutdown-path': stringFlag(
     'Shut down after a request to this path. Default: /graceful_shutdown.',
     DEFAULTS.gracefulShutdownPath,
   ),
   'startup-grace-period-seconds': integerFlag('Let the startup path wait at most this long.'),
-  'shutdown-grace-period-seconds': integerFlag('Keep Envoy running for this long after the request to stop.'),
+  'shutdown-grace-period-seconds': integerFlag('Keep the proxy running for at most this long after the request to stop.'),
   'shutdown-drain-listeners': booleanFlag('Drain inbound connections during the grace period.'),
   'dump-envoy-config-on-exit': booleanFlag("Print Envoy's configuration when the shutdown begins."),
   'telemetry-use-central-config': booleanFlag(

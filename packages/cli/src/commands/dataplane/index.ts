@@ -10,13 +10,14 @@ import { dataplaneFlags } from './flags.ts';
 import { readSettings, toDataplaneSettings } from './settings.ts';
 
 export const command = defineCommand({
-  synopsis: 'Run Envoy without a client agent',
+  synopsis: 'Run a proxy without a client agent',
   usage: `
 Usage: {program} dataplane [options] [-- ENVOY_OPTIONS]
 
-  Runs Envoy for a proxy or gateway that is registered in the catalog. It finds
-  the servers, logs in, and moves to another server when its own fails. The
-  flags, the DP_ variables and the file are those of consul-dataplane.
+  Runs Envoy or the built-in proxy for a sidecar or gateway that is registered
+  in the catalog. It finds the servers, logs in, and moves to another server
+  when its own fails. It accepts the flags, the DP_ variables and the file of
+  consul-dataplane.
 
       $ {program} dataplane -addresses servers.internal -grpc-port 8503 \\
           -ca-certs ca.pem -proxy-node-name pods -proxy-id web-1-proxy
@@ -31,6 +32,7 @@ Usage: {program} dataplane [options] [-- ENVOY_OPTIONS]
       return EXIT.ok;
     }
     const settings = toDataplaneSettings(await readSettings(invocation));
+    if (settings.proxy === 'builtin') (await import('../../threads/contain-faults.ts')).containProxyFaults(io);
     const { signal, env, stdout, stderr } = io;
     const host = { clock, random, signal, env, stdout, stderr, envoy: envoyLauncher(args, io) };
     return withErrorPrefix('Error running the dataplane', () => runDataplane(settings, host));

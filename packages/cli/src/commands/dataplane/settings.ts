@@ -42,10 +42,12 @@ export function toDataplaneSettings(flags: DataplaneFlags): DataplaneSettings {
     grpcPort: flags['grpc-port'],
     serverWatchDisabled: flags['server-watch-disabled'],
     mode: flags.mode === 'dns-proxy' ? 'dns-proxy' : 'sidecar',
+    proxy: flags.proxy === 'builtin' ? 'builtin' : 'envoy',
     proxyNodeName: flags['proxy-node-name'],
     proxyNodeId: flags['proxy-node-id'],
     proxyId: flags['proxy-id'],
     proxyIdPath: flags['proxy-id-path'],
+    proxyMeta: flags['proxy-meta'],
     proxyNamespace: flags['proxy-namespace'],
     proxyPartition: flags['proxy-partition'],
     credentialType: flags['credential-type'] === 'login' ? 'login' : 'static',
@@ -59,6 +61,7 @@ export function toDataplaneSettings(flags: DataplaneFlags): DataplaneSettings {
     loginPartition: flags['login-partition'],
     tlsDisabled: flags['tls-disabled'],
     caCerts: flags['ca-certs'],
+    caCertsPem: flags['ca-certs-pem'],
     tlsCert: flags['tls-cert'],
     tlsKey: flags['tls-key'],
     tlsServerName: flags['tls-server-name'],
@@ -67,6 +70,11 @@ export function toDataplaneSettings(flags: DataplaneFlags): DataplaneSettings {
     xdsBindPort: flags['xds-bind-port'],
     consulDnsBindAddr: flags['consul-dns-bind-addr'],
     consulDnsBindPort: flags['consul-dns-bind-port'],
+    dnsResolvConf: flags['dns-resolv-conf'],
+    dnsDomain: flags['dns-domain'],
+    probeBindAddr: flags['probe-bind-addr'],
+    probes: flags.probes,
+    probeHost: flags['probe-host'],
     envoyExecutablePath: flags['envoy-executable-path'],
     envoyAdminBindAddress: flags['envoy-admin-bind-address'],
     envoyAdminBindPort: flags['envoy-admin-bind-port'],
@@ -129,11 +137,17 @@ function findProblem(settings: DataplaneFlags): string | undefined {
   const lacks = (...names: readonly (keyof DataplaneFlags)[]): string | undefined =>
     names.some((name) => settings[name] !== dataplaneFlags[name].initial) ? undefined : `-${names.join(' or -')} is required`;
   if (mode !== 'sidecar' && mode !== 'dns-proxy') return '-mode must be sidecar or dns-proxy';
+  if (settings.proxy !== 'envoy' && settings.proxy !== 'builtin') return '-proxy must be envoy or builtin';
+  const hasMeta = Object.keys(settings['proxy-meta']).length > 0;
+  if (hasMeta && lacks('proxy-id', 'proxy-id-path') === undefined) return '-proxy-meta cannot be combined with -proxy-id or -proxy-id-path';
   if (!['', 'static', 'login'].includes(credentials)) return '-credential-type must be static or login';
   if (!isLocalXdsAddress(xdsAddress)) return '-xds-bind-addr must be a loopback address or unix:///path, because xDS carries private keys';
   return [
     lacks('addresses'),
-    mode === 'sidecar' && (lacks('proxy-node-name', 'proxy-node-id') ?? lacks('proxy-id', 'proxy-id-path')),
+    mode === 'sidecar' && lacks('proxy-node-name', 'proxy-node-id'),
+    mode === 'sidecar' && !hasMeta && lacks('proxy-id', 'proxy-id-path', 'proxy-meta'),
+    settings.probes !== '' && lacks('probe-bind-addr'),
+    settings['dns-resolv-conf'] !== '' && lacks('consul-dns-bind-port'),
     mode === 'dns-proxy' && lacks('consul-dns-bind-port'),
     credentials === 'static' && lacks('static-token'),
     credentials === 'login' && (lacks('login-auth-method') ?? lacks('login-bearer-token', 'login-bearer-token-path')),
