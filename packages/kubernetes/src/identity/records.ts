@@ -1,0 +1,44 @@
+import { Buffer } from 'node:buffer';
+import type { ControllerContext } from '../common/context.ts';
+
+/** Texts by name that must outlast the controller. They are in the servers' KV store, in a folder of this cluster. */
+export class Records {
+  readonly #prefix: string;
+  readonly #context: ControllerContext;
+  #texts = new Map<string, string>();
+  /** The names that were written since the last `refresh` began. Its answer may be older than they are. */
+  readonly #written = new Set<string>();
+
+  constructor(folder: string, clusterId: string, context: ControllerContext) {
+    this.#prefix = `lictor/kubernetes/${clusterId}/${folder}/`;
+    this.#context = context;
+  }
+
+  names(): Iterable<string> {
+    return this.#texts.keys();
+  }
+
+  /** Returns the empty text for a name without a record. */
+  get(name: string): string {
+    return this.#texts.get(name) ?? '';
+  }
+
+  /** Writes the text unless the servers have it already. The empty text deletes the record. */
+  async set(name: string, text: string): Promise<void> {
+    if (text === this.get(name)) return;
+    const { servers, signal } = this.#context;
+    await (text === '' ? servers.kv.delete(this.#prefix + name, { signal }) : servers.kv.put(this.#prefix + name, text, { signal }));
+    this.#written.add(name);
+    if (text === '') this.#texts.delete(name);
+    else this.#texts.set(name, text);
+  }
+
+  async refresh(): Promise<void> {
+    const { servers, signal } = this.#context;
+    this.#written.clear();
+    const { value } = await servers.kv.list(this.#prefix, { signal });
+    const listed = value.map(({ Key, Value }) => [Key.slice(this.#prefix.length), Buffer.from(Value).toString()] as const);
+    const newer = [...this.#texts].filter(([name]) => this.#written.has(name));
+    this.#texts = new Map([...listed.filter(([name]) => !this.#written.has(name)), ...newer]);
+  }
+}

@@ -1,0 +1,124 @@
+import { hash } from 'node:crypto';
+import { isObject, joinHostPort } from '@lictor/base';
+import type { NodeService } from '@lictor/protocol';
+import type { KubeNode, Pod } from '../api/resources.ts';
+import type { PodOptions } from '../common/annotations.ts';
+import { CLUSTER_META } from '../common/cluster-id.ts';
+import { DATAPLANE } from '../common/names.ts';
+import { SIDECAR_SUFFIX } from '../identity/claim.ts';
+import type { Gateway } from './gateways.ts';
+import type { MeshService } from './mesh-services.ts';
+import { localityOf } from './objects.ts';
+
+/** The value of the meta `managed-by`. It is consul-k8s's, by which dashboards and scripts find the instances of pods. */
+const MANAGER = 'consul-k8s-endpoints-controller';
+/** The fields of a registration that the controller decides. */
+const COMPARED = ['Kind', 'ID', 'Service', 'Tags', 'Address', 'TaggedAddresses', 'Meta', 'Port', 'Weights', 'Locality', 'Proxy'] as const;
+/** An ingress gateway listens on all addresses, as in consul-k8s, so that `kubectl port-forward` reaches it. */
+const INGRESS_CONFIG = { envoy_gateway_no_default_bind: true, envoy_gateway_bind_addresses: { 'all-interfaces': { address: '0.0.0.0' } } };
+
+/** A service, a sidecar or a gateway, as it is registered. */
+export type Instance = Pick<NodeService, 'ID' | 'Service'> &
+  Partial<Omit<NodeService, 'Proxy'>> & { readonly Proxy?: Partial<NodeService['Proxy']> };
+
+/** A pod that has an address, with what all its instances have in common. */
+export interface Placement {
+  readonly pod: Pod;
+  readonly node: KubeNode | undefined;
+  readonly options: PodOptions;
+  readonly clusterId: string;
+}
+
+/** Returns each service of a pod with its sidecar. Only the first sidecar makes the pod's calls, and gets what is redirected to the pod. */
+export function sidecarInstances(placement: Placement, services: readonly MeshService[], isHeadless: boolean): Instance[] {
+  const { pod, options } = placement;
+  const first = {
+    Config: proxyConfigOf(placement),
+    Upstreams: [...options.upstreams],
+    ...(options.transparent && { Mode: 'transparent', TransparentProxy: { OutboundListenerPort: 0, DialedDirectly: isHeadless } }),
+  };
+  return services.flatMap(({ name, port, service, virtual, isExtraPort }, at) => {
+    const id = `${pod.metadata.name}-${name}`;
+    const common = {
+      ...commonFields(placement, service?.metadata.name, isExtraPort ? { 'k8s-extra-port': 'true' } : {}),
+      ...(virtual && { TaggedAddresses: { virtual } }),
+    };
+    const Proxy = {
+      DestinationServiceName: name,
+      DestinationServiceID: id,
+      ...(port > 0 && { LocalServiceAddress: '127.0.0.1', LocalServicePort: port }),
+      ...(at === 0 ? first : { Config: { ...options.proxyConfig } }),
+    };
+    return [
+      { ...common, ID: id, Service: name, Port: port },
+      { ...common, Kind: 'connect-proxy', ID: id + SIDECAR_SUFFIX, Service: name + SIDECAR_SUFFIX, Port: DATAPLANE.publicPort + at, Proxy },
+    ];
+  });
+}
+
+export function gatewayInstance(placement: Placement, { name, service }: MeshService, { kind, port, wan }: Gateway): Instance {
+  const common = commonFields(placement, service?.metadata.name, {});
+  const hasAddresses = kind === 'mesh-gateway' || kind === 'ingress-gateway';
+  return {
+    ...common,
+    Kind: kind,
+    ID: placement.pod.metadata.name,
+    Service: name,
+    Port: port,
+    ...(hasAddresses && { TaggedAddresses: { lan: { Address: common.Address, Port: port }, ...(wan && { wan }) } }),
+    Proxy: { Config: { ...(kind === 'ingress-gateway' && INGRESS_CONFIG), ...proxyConfigOf(placement) } },
+  };
+}
+
+/** Returns the meta that marks an instance or a node as written by this part of this cluster's controller. */
+export function marksOf(clusterId: string): Record<string, string> {
+  return { 'synthetic-node': 'true', 'managed-by': MANAGER, [CLUSTER_META]: clusterId };
+}
+
+export function isMarked(meta: Readonly<Record<string, string>> | null | undefined, clusterId: string): boolean {
+  return meta?.['managed-by'] === MANAGER && meta[CLUSTER_META] === clusterId;
+}
+
+/** Returns a text that is equal for an instance and for what the servers answer when they have stored it. */
+export function fingerprintOf(instance: Readonly<Partial<Record<(typeof COMPARED)[number], unknown>>>): string {
+  const { 'consul-virtual': _assigned, ...TaggedAddresses } = isObject(instance.TaggedAddresses) ? instance.TaggedAddresses : {};
+  const decided = { ...instance, TaggedAddresses };
+  return hash('sha256', JSON.stringify(COMPARED.map((field) => canonical(decided[field], field === 'Meta'))), 'base64');
+}
+
+/** Sorts keys, and drops the empty fields that the servers add and omit. In what users have written an empty value has a meaning. */
+function canonical(value: unknown, isVerbatim: boolean): unknown {
+  if (Array.isArray(value)) return value.length === 0 && !isVerbatim ? undefined : value.map((item) => canonical(item, isVerbatim));
+  if (!isObject(value)) return isVerbatim ? (value ?? undefined) : value || undefined;
+  const fields = Object.keys(value)
+    .sort()
+    .map((key) => [key, canonical(value[key], isVerbatim || key === 'Config')])
+    .filter(([, field]) => field !== undefined);
+  return fields.length === 0 ? undefined : fields;
+}
+
+function commonFields({ pod, node, options, clusterId }: Placement, serviceName: string | undefined, meta: Record<string, string>) {
+  const { name, namespace = '', uid = '' } = pod.metadata;
+  const locality = localityOf(node);
+  return {
+    Address: pod.status?.podIP ?? '',
+    Tags: [...options.tags],
+    // The user's meta comes first, so that no pod can pass as another.
+    Meta: {
+      ...options.meta,
+      ...meta,
+      ...marksOf(clusterId),
+      'pod-name': name,
+      'pod-uid': uid,
+      'k8s-namespace': namespace,
+      'k8s-service-name': serviceName ?? '',
+    },
+    Weights: { Passing: options.weight ?? 1, Warning: 1 },
+    ...(locality && { Locality: locality }),
+  };
+}
+
+function proxyConfigOf({ pod, options: { proxyConfig, metrics } }: Placement): Record<string, unknown> {
+  const anyAddress = pod.status?.podIP?.includes(':') ? '::' : '0.0.0.0';
+  return { ...proxyConfig, ...(metrics && { envoy_prometheus_bind_addr: joinHostPort(anyAddress, metrics.scrapePort) }) };
+}

@@ -1,0 +1,135 @@
+import { isIP } from 'node:net';
+import type { ServiceAddress } from '@lictor/protocol';
+import type { Pod, Service } from '../api/resources.ts';
+import { runningContainers } from '../common/annotation-values.ts';
+import type { ServiceOptions } from '../common/annotations.ts';
+import { byAge } from './objects.ts';
+
+/** One service of the mesh that a pod provides. */
+export interface MeshService {
+  /** The name without the prefix of `connectInject.sameName`. */
+  readonly name: string;
+  /** The application's port, or 0 for a pod that only calls others. */
+  readonly port: number;
+  /** The Service that leads to it, if there is one. */
+  readonly service: Service | undefined;
+  /** That Service's ClusterIP, and its port for this service. */
+  readonly virtual: ServiceAddress | undefined;
+  /** The Services whose ClusterIP leads here at any port that no other service of the pod has. */
+  readonly fronts: readonly Service[];
+  /** Whether an earlier service of the pod has the same Service. */
+  readonly isExtraPort: boolean;
+}
+
+/** A Service with its TCP ports that lead to distinct ports of the pod. */
+interface Front {
+  readonly service: Service;
+  readonly ports: readonly { readonly name: string; readonly port: number; readonly target: number }[];
+}
+
+type Options = Pick<ServiceOptions, 'serviceNames' | 'servicePorts' | 'kubernetesService'>;
+
+/** Returns the services of a pod that `selecting` select. There is at least one, and the first is the pod's identity as a caller. */
+export function meshServicesOf(pod: Pod, selecting: readonly Service[], options: Options): MeshService[] {
+  const { serviceNames, servicePorts, kubernetesService } = options;
+  const mainPort = servicePorts[0] ?? pod.spec?.containers[0]?.ports?.find(isTcp)?.containerPort;
+  const chosen = selecting.filter(({ metadata }) => metadata.name === (kubernetesService ?? metadata.name));
+  const fronts = rankedFronts(pod, chosen, serviceNames[0] ?? accountOf(pod), mainPort);
+  if (serviceNames.length > 1) return namedServices(serviceNames, servicePorts, fronts, mainPort);
+  if (serviceNames.length === 0 && fronts.length > 0) return selectedServices(fronts, mainPort, servicePorts.length > 0);
+  const only = meshService(serviceNames[0] ?? fallbackName(pod), mainPort ?? fronts[0]?.ports[0]?.target ?? 0, fronts[0]);
+  return [{ ...only, fronts: fronts.map(({ service }) => service) }];
+}
+
+export function accountOf(pod: Pod): string {
+  return pod.spec?.serviceAccountName || 'default';
+}
+
+export function clusterIpOf(service: Service | undefined): string | undefined {
+  const address = service?.spec?.clusterIP ?? '';
+  return isIP(address) === 0 ? undefined : address;
+}
+
+/** The order decides the pod's identity. Age comes before the name, so that a Service which is added later seldom changes it. */
+function rankedFronts(pod: Pod, services: readonly Service[], ownName: string, mainPort: number | undefined): Front[] {
+  const merits = (front: Front): number =>
+    Number(front.service.metadata.name === ownName) * 4 +
+    Number(leadsTo(front, mainPort)) * 2 +
+    Number(clusterIpOf(front.service) !== undefined);
+  return services
+    .map((service) => frontOf(pod, service))
+    .filter(({ service, ports }) => ports.length > 0 || !service.spec?.ports?.length)
+    .sort((a, b) => merits(b) - merits(a) || byAge(a.service, b.service));
+}
+
+function frontOf(pod: Pod, service: Service): Front {
+  const declared = runningContainers(pod).flatMap(({ ports }) => ports ?? []);
+  const ports = (service.spec?.ports ?? []).filter(isTcp).flatMap(({ name = '', port, targetPort = port }) => {
+    const target = typeof targetPort === 'number' ? targetPort : declared.find((each) => each.name === targetPort)?.containerPort;
+    return target === undefined ? [] : [{ name, port, target }];
+  });
+  return { service, ports: ports.filter(({ target }, at) => ports.findIndex((each) => each.target === target) === at) };
+}
+
+/** Each of several names of `connect-service` has the Service of that name, or else one that leads to its port. */
+function namedServices(names: readonly string[], ports: readonly number[], fronts: readonly Front[], mainPort = 0): MeshService[] {
+  const namesakes = names.map((name) => fronts.find(({ service }) => service.metadata.name === name));
+  const taken = new Set(namesakes);
+  return names.map((name, at) => {
+    const port = ports[at] ?? namesakes[at]?.ports[0]?.target ?? mainPort;
+    const front = namesakes[at] ?? fronts.find((each) => leadsTo(each, port));
+    const isExtraPort = front !== undefined && front !== namesakes[at] && taken.has(front);
+    taken.add(front);
+    return meshService(name, port, front, isExtraPort);
+  });
+}
+
+/** Each Service is a service, and each of its further ports is one more. A name that occurs twice goes to the Service that has it. */
+function selectedServices(fronts: readonly Front[], mainPort: number | undefined, isAnnotated: boolean): MeshService[] {
+  // An annotated port wins even when no Service leads to it, as in consul-k8s.
+  const forcedPort = isAnnotated && !fronts.some((front) => leadsTo(front, mainPort)) ? mainPort : undefined;
+  const mainOf = ({ ports }: Front) => ports.find(({ target }) => target === mainPort) ?? ports[0];
+  const mains = fronts.map((front) =>
+    meshService(front.service.metadata.name, forcedPort ?? mainOf(front)?.target ?? mainPort ?? 0, front),
+  );
+  const extras = fronts.flatMap((front) =>
+    front.ports
+      .filter((port) => port !== mainOf(front))
+      .map(({ name, target }) => meshService(`${front.service.metadata.name}-${name}`, target, front, true)),
+  );
+  return [...mains, ...extras].filter(({ name }, at, all) => all.findIndex((each) => each.name === name) === at);
+}
+
+function meshService(name: string, port: number, front: Front | undefined, isExtraPort = false): MeshService {
+  const address = clusterIpOf(front?.service);
+  const exposed = front?.ports.find(({ target }) => target === port) ?? front?.ports[0];
+  return {
+    name,
+    port,
+    service: front?.service,
+    virtual: address === undefined ? undefined : { Address: address, Port: exposed?.port ?? 0 },
+    fronts: front === undefined || isExtraPort ? [] : [front.service],
+    isExtraPort,
+  };
+}
+
+/** Returns the name of the pod's own account, or else of its workload. Such names may have dots, which an identity may not. */
+function fallbackName(pod: Pod): string {
+  return (accountOf(pod) === 'default' ? workloadOf(pod) : accountOf(pod)).replaceAll('.', '-');
+}
+
+/** A Deployment adds a hash to the names of its ReplicaSets, and a CronJob adds the minute since 1970 to those of its Jobs. */
+function workloadOf({ metadata }: Pod): string {
+  const { kind, name } = metadata.ownerReferences?.[0] ?? { kind: 'Pod', name: metadata.name };
+  const hash = `-${metadata.labels?.['pod-template-hash']}`;
+  if (kind === 'ReplicaSet' && name.endsWith(hash)) return name.slice(0, -hash.length);
+  return kind === 'Job' ? name.replace(/-\d{8}$/, '') : name;
+}
+
+function leadsTo({ ports }: Front, port: number | undefined): boolean {
+  return ports.some(({ target }) => target === port);
+}
+
+function isTcp({ protocol = 'TCP' }: { readonly protocol?: string }): boolean {
+  return protocol === 'TCP';
+}

@@ -1,0 +1,142 @@
+import type { AgentService, ApiHealthCheck, TxnOperationRequest } from '@lictor/sdk';
+import type { Pod } from '../api/resources.ts';
+import { fingerprintOf, type Instance, isMarked } from './instances.ts';
+import { isPodReady } from './objects.ts';
+
+const CHECK_TYPE = 'kubernetes-readiness';
+
+/** An instance with its `fingerprintOf`, which is computed once for each change of its pod. */
+export interface Wanted {
+  readonly instance: Instance;
+  readonly fingerprint: string;
+}
+
+/** A pod that belongs into the catalog. */
+export interface Tenant {
+  readonly pod: Pod;
+  /** Undefined while a name of the pod is not granted. The instances that it has then stay, and only their health follows the pod. */
+  readonly wanted: readonly Wanted[] | undefined;
+}
+
+/** What the catalog has of one instance. */
+export interface Entry {
+  readonly id: string;
+  readonly name: string;
+  /** Undefined for an instance that another cluster, consul-k8s or a person has registered. */
+  readonly podUid: string | undefined;
+  readonly fingerprint: string;
+  readonly check: { readonly id: string; readonly status: string } | undefined;
+}
+
+/** The entries of a node by their IDs in small letters, because the catalog ignores case. */
+export type Entries = ReadonlyMap<string, Entry>;
+
+/** One transaction, and what the catalog has after it. */
+export interface Change {
+  /** Undefined for a transaction that only removes instances. */
+  readonly pod: Pod | undefined;
+  readonly operations: readonly TxnOperationRequest[];
+  readonly written: readonly Entry[];
+  readonly removed: readonly Entry[];
+}
+
+export function entriesOf(services: readonly AgentService[], checks: readonly ApiHealthCheck[], clusterId: string): Map<string, Entry> {
+  const readiness = new Map(checks.filter(({ Type }) => Type === CHECK_TYPE).map((check) => [check.ServiceID, check]));
+  return new Map(
+    services.map((service) => {
+      const check = readiness.get(service.ID);
+      const entry = {
+        id: service.ID,
+        name: service.Service,
+        podUid: isMarked(service.Meta, clusterId) ? (service.Meta?.['pod-uid'] ?? '') : undefined,
+        fingerprint: fingerprintOf(service),
+        check: check && { id: check.CheckID, status: check.Status },
+      };
+      return [service.ID.toLowerCase(), entry];
+    }),
+  );
+}
+
+/** Returns the transactions that give a node exactly the instances of its tenants: one for each pod. They may run in any order. */
+export function changesOf(node: string, tenants: readonly Tenant[], entries: Entries): Change[] {
+  const entriesByPod = Map.groupBy(entries.values(), ({ podUid }) => podUid);
+  const present = new Set(tenants.map(({ pod }) => pod.metadata.uid));
+  /** The pod that has each ID. A new pod may take an ID only from one that is gone, as that of a StatefulSet does. */
+  const owners = new Map<string, string | undefined>();
+  for (const [id, { podUid }] of entries) if (podUid === undefined || present.has(podUid)) owners.set(id, podUid);
+
+  const changes = tenants.map(({ pod, wanted }) => {
+    const own = entriesByPod.get(pod.metadata.uid ?? '') ?? [];
+    if (wanted === undefined) return updateHealth(node, pod, own);
+    const placed = withFreeIds(pod, wanted, owners);
+    for (const { instance } of placed) owners.set(instance.ID.toLowerCase(), pod.metadata.uid);
+    return register(node, pod, placed, own, entries);
+  });
+  for (const [uid, left] of entriesByPod) {
+    const removed = uid === undefined || present.has(uid) ? [] : left.filter(({ id }) => !owners.has(id.toLowerCase()));
+    changes.push({ pod: undefined, operations: removed.map((entry) => removal(node, entry)), written: [], removed });
+  }
+  return changes.filter(({ operations }) => operations.length > 0);
+}
+
+/** IDs lack the namespace, so two pods of a node can want the same. The later one then adds a part of its UID, and keeps that. */
+function withFreeIds(pod: Pod, wanted: readonly Wanted[], owners: ReadonlyMap<string, string | undefined>): readonly Wanted[] {
+  const { uid = '' } = pod.metadata;
+  const qualify = (id: string): string => `${id}-${uid.slice(0, 8)}`;
+  const isTaken = (id: string): boolean => (owners.has(id) && owners.get(id) !== uid) || owners.get(qualify(id)) === uid;
+  if (!wanted.some(({ instance }) => isTaken(instance.ID.toLowerCase()))) return wanted;
+  return wanted.map(({ instance: { ID, Proxy, ...fields } }) => {
+    const destination = Proxy?.DestinationServiceID ? { DestinationServiceID: qualify(Proxy.DestinationServiceID) } : {};
+    const instance = { ...fields, ID: qualify(ID), ...(Proxy && { Proxy: { ...Proxy, ...destination } }) } as Instance;
+    return { instance, fingerprint: fingerprintOf(instance) };
+  });
+}
+
+function register(node: string, pod: Pod, wanted: readonly Wanted[], own: readonly Entry[], entries: Entries): Change {
+  const operations: TxnOperationRequest[] = [];
+  const written = wanted.map(({ instance, fingerprint }): Entry => {
+    const before = entries.get(instance.ID.toLowerCase());
+    if (before?.fingerprint !== fingerprint) operations.push({ Service: { Verb: 'set', Node: node, Service: instance as AgentInstance } });
+    operations.push(...checkOperations(node, pod, instance.ID, before?.check));
+    return { id: instance.ID, name: instance.Service, podUid: pod.metadata.uid, fingerprint, check: checkOf(pod, instance.ID) };
+  });
+  const removed = own.filter(({ id }) => !written.some((each) => each.id.toLowerCase() === id.toLowerCase()));
+  return { pod, operations: [...operations, ...removed.map((entry) => removal(node, entry))], written, removed };
+}
+
+/** The servers complete the fields of `Proxy` that a transaction leaves out. */
+type AgentInstance = Extract<TxnOperationRequest, { readonly Service: unknown }>['Service']['Service'];
+
+function updateHealth(node: string, pod: Pod, own: readonly Entry[]): Change {
+  const operations = own.flatMap(({ id, check }) => checkOperations(node, pod, id, check));
+  return { pod, operations, written: own.map((entry) => ({ ...entry, check: checkOf(pod, entry.id) })), removed: [] };
+}
+
+function checkOf(pod: Pod, serviceId: string) {
+  return { id: `${pod.metadata.namespace}/${serviceId}`, status: isPodReady(pod) ? 'passing' : 'critical' } as const;
+}
+
+function checkOperations(node: string, pod: Pod, serviceId: string, before: Entry['check']): TxnOperationRequest[] {
+  const { id, status } = checkOf(pod, serviceId);
+  if (before?.id === id && before.status === status) return [];
+  const Output =
+    status === 'passing' ? 'Kubernetes health checks passing' : `Pod "${pod.metadata.namespace}/${pod.metadata.name}" is not ready`;
+  const Check = {
+    Node: node,
+    CheckID: id,
+    Name: 'Kubernetes Readiness Check',
+    Type: CHECK_TYPE,
+    ServiceID: serviceId,
+    Status: status,
+    Output,
+  };
+  const isReplaced = before !== undefined && before.id !== id;
+  return [
+    ...(isReplaced ? [{ Check: { Verb: 'delete', Check: { Node: node, CheckID: before.id } } } as const] : []),
+    { Check: { Verb: 'set', Check } },
+  ];
+}
+
+function removal(node: string, { id, name }: Entry): TxnOperationRequest {
+  return { Service: { Verb: 'delete', Node: node, Service: { ID: id, Service: name } } };
+}

@@ -1,0 +1,102 @@
+import type { KubeNode, KubeObject, Pod, Service } from '../api/resources.ts';
+import type { Container } from '../common/annotation-reader.ts';
+import { GROUP } from '../common/names.ts';
+
+export const IGNORE_LABEL = `${GROUP}/service-ignore`;
+const REGION_LABEL = 'topology.kubernetes.io/region';
+const ZONE_LABEL = 'topology.kubernetes.io/zone';
+/** This condition of a pod turns true when its sandbox has an address. */
+const HAS_NETWORK = 'PodReadyToStartContainers';
+
+/** Cuts a pod down to what the catalog depends on, which is about a tenth of it. */
+export function trimPod(pod: Pod): Pod {
+  const { metadata, spec, status } = pod;
+  const ports = (container: Container): Partial<Container> => pick(container, 'name', 'ports', 'restartPolicy');
+  const isRead = (key: string): boolean => key.startsWith(`${GROUP}/`) && key !== `${GROUP}/original-pod`;
+  return {
+    metadata: {
+      ...identify(pod),
+      ...pick(metadata, 'labels', 'deletionTimestamp'),
+      annotations: Object.fromEntries(Object.entries(metadata.annotations ?? {}).filter(([key]) => isRead(key))),
+      ownerReferences: metadata.ownerReferences?.filter(({ controller }) => controller),
+    },
+    spec: {
+      ...pick(spec, 'nodeName', 'serviceAccountName', 'hostNetwork'),
+      containers: spec?.containers.map(ports),
+      initContainers: spec?.initContainers?.filter((container) => container.ports !== undefined).map(ports),
+    },
+    status: {
+      ...pick(status, 'phase', 'podIP', 'hostIP', 'startTime'),
+      conditions: status?.conditions
+        ?.filter(({ type }) => type === 'Ready' || type === HAS_NETWORK)
+        .map((condition) => pick(condition, 'type', 'status', 'lastTransitionTime')),
+    },
+  } as Pod;
+}
+
+export function trimService(service: Service): Service {
+  return {
+    metadata: { ...identify(service), labels: pick(service.metadata.labels, IGNORE_LABEL) },
+    spec: pick(service.spec, 'type', 'selector', 'clusterIP', 'ports'),
+    status: pick(service.status, 'loadBalancer'),
+  } as Service;
+}
+
+export function trimNode(node: KubeNode): KubeNode {
+  return {
+    metadata: { ...identify(node), labels: pick(node.metadata.labels, REGION_LABEL, ZONE_LABEL) },
+    status: { conditions: [{ type: 'Ready', status: isNodeReady(node) ? 'True' : 'False' }] },
+  } as KubeNode;
+}
+
+export function isNodeReady(node: KubeNode | undefined): boolean {
+  return node?.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
+}
+
+export function localityOf(node: KubeNode | undefined): { readonly Region: string; readonly Zone: string } | undefined {
+  const { [REGION_LABEL]: Region, [ZONE_LABEL]: Zone = '' } = node?.metadata.labels ?? {};
+  return Region ? { Region, Zone } : undefined;
+}
+
+/** Whether the pod may be called. One that terminates may not, although Kubernetes still calls it ready. */
+export function isPodReady({ metadata, status }: Pod): boolean {
+  return metadata.deletionTimestamp === undefined && status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
+}
+
+export function isFinished({ status }: Pod): boolean {
+  return status?.phase === 'Succeeded' || status?.phase === 'Failed';
+}
+
+/** Returns the address that only this pod can have. Pods in the network of their node share theirs. */
+export function ownAddressOf(pod: Pod): string | undefined {
+  return isFinished(pod) || pod.spec?.hostNetwork === true ? undefined : pod.status?.podIP || undefined;
+}
+
+/** Returns the pod that really has an address which the status of several shows: the one that got it last. */
+export function latestOwner(pods: readonly Pod[]): Pod | undefined {
+  const rank = ({ metadata, status }: Pod): string => {
+    const network = status?.conditions?.find((condition) => condition.type === HAS_NETWORK && condition.status === 'True');
+    const since = network?.lastTransitionTime ?? status?.startTime ?? metadata.creationTimestamp;
+    return `${since} ${metadata.deletionTimestamp === undefined ? 1 : 0} ${metadata.uid}`;
+  };
+  return pods.reduce<Pod | undefined>((latest, pod) => (latest === undefined || rank(pod) > rank(latest) ? pod : latest), undefined);
+}
+
+/** Orders objects from the oldest to the newest. Timestamps have whole seconds, so names decide among equal ones. */
+export function byAge({ metadata: a }: KubeObject, { metadata: b }: KubeObject): number {
+  return compare(a.creationTimestamp, b.creationTimestamp) || compare(a.name, b.name) || compare(a.namespace, b.namespace);
+}
+
+function compare(a = '', b = ''): number {
+  return a < b ? -1 : Number(a > b);
+}
+
+function identify({ metadata }: KubeObject): Partial<KubeObject['metadata']> {
+  return pick(metadata, 'name', 'namespace', 'uid', 'resourceVersion', 'creationTimestamp');
+}
+
+function pick<T extends object, Key extends keyof T>(object: T | undefined, ...keys: readonly Key[]): Partial<Pick<T, Key>> {
+  const picked: Partial<Pick<T, Key>> = {};
+  for (const key of keys) if (object?.[key] !== undefined) picked[key] = object[key];
+  return picked;
+}

@@ -1,0 +1,124 @@
+import type { KubeNode, Pod, Service } from '../api/resources.ts';
+import { parsePodOptions } from '../common/annotations.ts';
+import { DATAPLANE, GATEWAY_KIND, isNamespaceAllowed, meshNameOf } from '../common/names.ts';
+import type { Settings } from '../common/settings.ts';
+import { type Claim, problemOfName } from '../identity/claim.ts';
+import { type Gateway, parseGateway } from './gateways.ts';
+import { gatewayInstance, type Instance, sidecarInstances } from './instances.ts';
+import { accountOf, clusterIpOf, type MeshService, meshServicesOf } from './mesh-services.ts';
+import { isFinished } from './objects.ts';
+
+/** What a pod's place in the mesh depends on, besides the pod itself. */
+export interface Surroundings {
+  /** The Services that select the pod. */
+  readonly services: readonly Service[];
+  readonly node: KubeNode | undefined;
+  readonly holderOf: (name: string) => string | undefined;
+  readonly clusterId: string;
+  readonly settings: Settings;
+}
+
+export interface Problem {
+  readonly reason: 'InvalidAnnotation' | 'NameRefused' | 'NotRegistered';
+  readonly message: string;
+}
+
+/** A ClusterIP that leads to a service of the mesh. */
+export interface VirtualIp {
+  readonly name: string;
+  readonly address: string;
+  /** Whether the service is named after the Service that has the address. */
+  readonly isNamesake: boolean;
+}
+
+export interface PodPlan {
+  /** The names that the pod has or waits for. */
+  readonly claims: readonly Claim[];
+  /** Those among them that its instances need. */
+  readonly needed: readonly Claim[];
+  /** The list is empty while the pod has no address, and when it is kept out of the mesh. */
+  readonly instances: readonly Instance[];
+  readonly virtualIps: readonly VirtualIp[];
+  readonly problems: readonly Problem[];
+}
+
+export const NO_PLAN: PodPlan = { claims: [], needed: [], instances: [], virtualIps: [], problems: [] };
+
+/** Returns what the mesh should have of a pod. */
+export function planPod(pod: Pod, { services, node, holderOf, clusterId, settings }: Surroundings): PodPlan {
+  const { namespace = '' } = pod.metadata;
+  const { options, problems: invalid } = parsePodOptions(pod, settings);
+  const provided = meshServicesOf(pod, services, options);
+  const { gateway, problems: invalidForGateway } = parseGateway(pod, provided[0]?.service);
+  const problems = [...invalid, ...invalidForGateway].map((message): Problem => ({ reason: 'InvalidAnnotation', message }));
+  if (gateway === undefined && pod.metadata.annotations?.[GATEWAY_KIND]) return { ...NO_PLAN, problems };
+  const barrier = barrierOf(namespace, gateway, settings);
+  if (barrier !== undefined) return { ...NO_PLAN, problems: [{ reason: 'NotRegistered', message: barrier }] };
+
+  const named =
+    gateway === undefined
+      ? provided.map((each) => ({ ...each, name: meshNameOf(settings, namespace, each.name) }))
+      : provided.slice(0, 1).map((each) => ({ ...each, name: options.serviceNames[0] ?? gateway.name ?? each.name }));
+  const claimOf = ({ name }: MeshService): Claim => ({ name, namespace, account: accountOf(pod), gateway: gateway?.kind });
+  const { admitted, waiting, refusals } = admit(named, namespace, holderOf, settings);
+  if (isFinished(pod)) {
+    // The pods that a CronJob keeps hold its name until the next run, but gain none.
+    return { ...NO_PLAN, claims: admitted.filter(({ name }) => holderOf(name) === namespace).map(claimOf) };
+  }
+
+  const placement = { pod, node, options, clusterId };
+  const isHeadless = provided.some(({ fronts }) => fronts.some(({ spec }) => spec?.clusterIP === 'None'));
+  const instances = (): Instance[] =>
+    gateway === undefined
+      ? sidecarInstances(placement, admitted, isHeadless)
+      : admitted.map((each) => gatewayInstance(placement, each, gateway));
+  return {
+    claims: [...admitted, ...waiting].map(claimOf),
+    needed: admitted.map(claimOf),
+    instances: pod.status?.podIP ? instances() : [],
+    virtualIps: gateway === undefined ? admitted.flatMap((each) => virtualIpsOf(each, namespace, settings)) : [],
+    problems: [...problems, ...refusals],
+  };
+}
+
+/** Anyone who creates a pod can give it the label and the annotations that the webhook or the chart would, so they prove nothing. */
+function barrierOf(namespace: string, gateway: Gateway | undefined, { release, connectInject }: Settings): string | undefined {
+  if (gateway !== undefined && namespace === release.namespace) return undefined;
+  if (gateway !== undefined && gateway.kind !== 'api-gateway')
+    return `A ${gateway.kind} can run only in the namespace ${release.namespace}.`;
+  if (isNamespaceAllowed(namespace, connectInject)) return undefined;
+  return `The values connectInject.k8sAllowNamespaces and k8sDenyNamespaces keep the namespace ${namespace} out of the mesh.`;
+}
+
+/** A pod that is refused its first name stays out altogether, because it would otherwise make its calls under a further one. */
+function admit(services: readonly MeshService[], namespace: string, holderOf: Surroundings['holderOf'], settings: Settings) {
+  const admitted: MeshService[] = [];
+  const waiting: MeshService[] = [];
+  const refusals: Problem[] = [];
+  for (const service of services) {
+    const problem = admitted.length < DATAPLANE.maxServices ? problemOfName(service.name, settings) : `it has ${admitted.length} already`;
+    const holder = holderOf(service.name) ?? namespace;
+    if (problem === undefined && holder === namespace) {
+      admitted.push(service);
+      continue;
+    }
+    if (problem === undefined) waiting.push(service);
+    const message = `The pod cannot have the service name "${service.name}": ${problem ?? conflictWith(holder, settings)}.`;
+    refusals.push({ reason: 'NameRefused', message });
+    if (admitted.length === 0) break;
+  }
+  return { admitted, waiting, refusals };
+}
+
+function conflictWith(holder: string, { connectInject }: Settings): string {
+  const remedy = `the namespace ${holder} holds it. Choose another name with the annotation consul.hashicorp.com/connect-service`;
+  if (connectInject.sameName === 'prefix') return remedy;
+  return `${remedy}, or set the value connectInject.sameName to "share" (one service) or "prefix" (NAMESPACE-NAME)`;
+}
+
+function virtualIpsOf({ name, fronts }: MeshService, namespace: string, settings: Settings): VirtualIp[] {
+  return fronts.flatMap((service) => {
+    const address = clusterIpOf(service);
+    return address === undefined ? [] : [{ name, address, isNamesake: meshNameOf(settings, namespace, service.metadata.name) === name }];
+  });
+}

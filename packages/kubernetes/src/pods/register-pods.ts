@@ -1,0 +1,32 @@
+import { NODES, type Pod, PODS, SERVICES } from '../api/resources.ts';
+import { readClusterId } from '../common/cluster-id.ts';
+import type { ControllerContext } from '../common/context.ts';
+import { GROUP, INJECT_STATUS } from '../common/names.ts';
+import { repeatRounds } from '../common/rounds.ts';
+import { API_HOST, keepAuthMethod } from '../identity/auth-method.ts';
+import { sweepTokens } from '../identity/tokens.ts';
+import { isFinished, isNodeReady, trimNode, trimPod, trimService } from './objects.ts';
+import { Roster } from './roster.ts';
+
+/** consul-k8s gives its pods the same status, and this label besides. They stay its own while both run in one cluster. */
+const OWN_PODS = `${INJECT_STATUS}=injected,!${GROUP}/connect-inject-managed-by`;
+
+/**
+ * The leader's task that gives pods their identities and their entries in the catalog, and removes both when the pods are gone.
+ * @param apiHost where the servers reach the API server
+ */
+export async function registerPods(context: ControllerContext, apiHost = API_HOST): Promise<void> {
+  const { informers, settings } = context;
+  const clusterId = await readClusterId(context);
+  const pods = informers.of(PODS, { labelSelector: OWN_PODS, trim: trimPod });
+  const services = informers.of(SERVICES, { trim: trimService });
+  const nodes = informers.of(NODES, { trim: trimNode });
+  const authMethod = settings.global.acls.manageSystemACLs ? keepAuthMethod(apiHost, context) : undefined;
+  await new Roster({ pods, services, nodes, clusterId, authMethod }, context).start();
+
+  // A pod of a lost node terminates for ever, because only its kubelet could confirm the end.
+  const isDead = (pod: Pod): boolean =>
+    isFinished(pod) || (pod.metadata.deletionTimestamp !== undefined && !isNodeReady(nodes.get({ name: pod.spec?.nodeName ?? '' })));
+  const sweep = (): Promise<void> => sweepTokens({ cached: (name) => pods.get(name), isDead }, context);
+  void authMethod?.then(() => repeatRounds(sweep, 'cannot delete the tokens of dead pods', context));
+}

@@ -1,0 +1,164 @@
+import { coalesce, messageOf, type Steps } from '@lictor/base';
+import { SliceQueue } from '@lictor/base/system';
+import type { Informer } from '../api/informer.ts';
+import { keyOf, type KubeNode, nameOfKey, type Pod, PODS, type Service } from '../api/resources.ts';
+import type { ControllerContext } from '../common/context.ts';
+import { catalogNodeOf } from '../common/names.ts';
+import { SetIndex } from '../common/set-index.ts';
+import { NameRegistry } from '../identity/name-registry.ts';
+import { CatalogWriter, type Tenants } from './catalog-writer.ts';
+import { fingerprintOf } from './instances.ts';
+import type { Tenant } from './node-changes.ts';
+import { byAge, isNodeReady, latestOwner, localityOf, ownAddressOf } from './objects.ts';
+import { NO_PLAN, planPod, type PodPlan, type VirtualIp } from './pod-plan.ts';
+import { Selection } from './selection.ts';
+import { VirtualIps } from './virtual-ips.ts';
+
+export interface RosterSources {
+  readonly pods: Informer<Pod>;
+  readonly services: Informer<Service>;
+  readonly nodes: Informer<KubeNode>;
+  readonly clusterId: string;
+  /** Resolves when the auth method exists. It is undefined without ACLs. */
+  readonly authMethod: Promise<void> | undefined;
+}
+
+interface Member extends Tenant {
+  readonly virtualIps: readonly VirtualIp[];
+}
+
+/** Keeps the plan of each pod current, and passes its parts on to the registry of names, the catalog and the virtual IPs. */
+export class Roster implements Tenants {
+  readonly #sources: RosterSources;
+  readonly #context: ControllerContext;
+  readonly #names: NameRegistry;
+  readonly #catalog: CatalogWriter;
+  readonly #virtualIps: VirtualIps;
+  readonly #slices: SliceQueue;
+  readonly #selection = new Selection();
+  readonly #members = new Map<string, Member>();
+  readonly #byNode = new SetIndex<Member>();
+  readonly #byAddress = new SetIndex<Member>();
+  /** The keys of the pods whose plans may be out of date. */
+  readonly #stale = new Set<string>();
+  #planSoon = (): void => undefined;
+
+  constructor(sources: RosterSources, context: ControllerContext) {
+    const { clusterId, authMethod } = sources;
+    this.#sources = sources;
+    this.#context = context;
+    this.#names = new NameRegistry({ clusterId, authMethod, onVerdict: (key) => this.#touch(key) }, context);
+    this.#catalog = new CatalogWriter(this, clusterId, context);
+    this.#virtualIps = new VirtualIps(clusterId, context);
+    this.#slices = new SliceQueue(context.clock);
+  }
+
+  /** Resolves when all pods are planned, and the writing has begun. */
+  async start(): Promise<void> {
+    const { pods, services, nodes } = this.#sources;
+    const { signal } = this.#context;
+    services.onChange((current, previous) => this.#onService(current, previous));
+    nodes.onChange((current, previous, name) => this.#onNode(current, previous, name));
+    pods.onChange((_current, _previous, key) => this.#touch(key));
+    await Promise.all([pods.synced, services.synced, nodes.synced, this.#names.start()]);
+    // Of two namespaces that want a name without a record, the one with the oldest pod gets it.
+    this.#stale.clear();
+    for (const { metadata } of pods.list().sort(byAge)) this.#stale.add(keyOf(metadata));
+    await this.#slices.run(this.#planStale(), signal);
+    this.#planSoon = coalesce(() => this.#slices.runNow(this.#planStale(), signal).catch(() => undefined));
+    this.#planSoon();
+    this.#catalog.start();
+    this.#virtualIps.start();
+  }
+
+  nodes(): Iterable<string> {
+    return this.#byNode.keys();
+  }
+
+  tenantsOf(node: string): Tenant[] {
+    return [...this.#byNode.get(node)].filter((member) => this.#isTenant(member)).sort((a, b) => byAge(a.pod, b.pod));
+  }
+
+  onRegistered({ metadata }: Pod): void {
+    for (const { name } of this.#members.get(keyOf(metadata))?.virtualIps ?? []) this.#virtualIps.touch(name);
+  }
+
+  #isTenant({ pod, wanted }: Member): boolean {
+    if (wanted?.length === 0 || !isNodeReady(this.#nodeOf(pod))) return false;
+    const rivals = this.#byAddress.get(ownAddressOf(pod) ?? '');
+    return rivals.size < 2 || latestOwner([...rivals].map((rival) => rival.pod)) === pod;
+  }
+
+  #nodeOf({ spec }: Pod): KubeNode | undefined {
+    return this.#sources.nodes.get({ name: spec?.nodeName ?? '' });
+  }
+
+  #onService(current: Service | undefined, previous: Service | undefined): void {
+    this.#selection.replaceService(current, previous);
+    for (const key of [...this.#selection.podsOf(previous), ...this.#selection.podsOf(current)]) this.#touch(key);
+  }
+
+  #onNode(current: KubeNode | undefined, previous: KubeNode | undefined, name: string): void {
+    const node = catalogNodeOf(name);
+    if (isNodeReady(current) !== isNodeReady(previous)) this.#catalog.touch(node);
+    if (JSON.stringify(localityOf(current)) === JSON.stringify(localityOf(previous))) return;
+    for (const { pod } of this.#byNode.get(node)) this.#touch(keyOf(pod.metadata));
+  }
+
+  #touch(key: string): void {
+    this.#stale.add(key);
+    this.#planSoon();
+  }
+
+  *#planStale(): Steps {
+    for (const key of this.#stale) {
+      this.#stale.delete(key);
+      try {
+        this.#plan(key);
+      } catch (error) {
+        this.#context.logger.error('cannot plan a pod', { pod: key, error: messageOf(error) });
+      }
+      yield;
+    }
+  }
+
+  #plan(key: string): void {
+    const pod = this.#sources.pods.get(nameOfKey(key));
+    const { claims, needed, instances, virtualIps } = pod === undefined ? NO_PLAN : this.#planOf(pod);
+    this.#names.setClaims(key, claims);
+    const previous = this.#members.get(key);
+    this.#selection.replacePod(pod, previous?.pod);
+    this.#virtualIps.replace(virtualIps, previous?.virtualIps ?? []);
+    if (previous !== undefined) this.#index(previous, 'delete');
+    if (pod === undefined) return void this.#members.delete(key);
+    const isSettled = instances.length === 0 || needed.every((claim) => this.#names.isGranted(claim));
+    const wanted = isSettled ? instances.map((instance) => ({ instance, fingerprint: fingerprintOf(instance) })) : undefined;
+    const member = { pod, wanted, virtualIps };
+    this.#members.set(key, member);
+    this.#index(member, 'add');
+  }
+
+  #planOf(pod: Pod): PodPlan {
+    const { settings, events } = this.#context;
+    const plan = planPod(pod, {
+      services: this.#selection.servicesOf(pod),
+      node: this.#nodeOf(pod),
+      holderOf: (name) => this.#names.holderOf(name),
+      clusterId: this.#sources.clusterId,
+      settings,
+    });
+    for (const { reason, message } of plan.problems) events.warn(PODS, pod, reason, message);
+    return plan;
+  }
+
+  /** Files a pod under its node and its address, or takes it out, and has the nodes looked at for which that matters. */
+  #index(member: Member, change: 'add' | 'delete'): void {
+    const { pod } = member;
+    if (!pod.status?.podIP) return;
+    const nodeOf = ({ pod: { spec } }: Member): string => catalogNodeOf(spec?.nodeName ?? '');
+    const address = ownAddressOf(pod);
+    this.#byNode[change](nodeOf(member), member);
+    if (address !== undefined) this.#byAddress[change](address, member);
+    for (const affected of [member, ...this.#byAddress.get(address ?? '')]) this.#catalog.touch(nodeOf(affected));
+  }
+}
