@@ -10,6 +10,7 @@ import { namesOf } from './common/names.ts';
 import type { Settings } from './common/settings.ts';
 import { injectionHandlers } from './inject/handlers.ts';
 import { labelNamespaces } from './inject/namespaces.ts';
+import { registerPods } from './pods/register-pods.ts';
 import { keepCaBundles } from './webhook/ca-bundle.ts';
 import { serveWebhooks } from './webhook/serve.ts';
 
@@ -28,7 +29,7 @@ function admissionHandlers(context: ControllerContext): Readonly<Record<string, 
 function leaderTasks(settings: Settings): Readonly<Record<string, LeaderTask>> {
   return {
     certificates: renewServerCertificate,
-    ...(settings.connectInject.enabled && { webhook: keepCaBundles, namespaces: labelNamespaces }),
+    ...(settings.connectInject.enabled && { webhook: keepCaBundles, namespaces: labelNamespaces, pods: registerPods }),
   };
 }
 
