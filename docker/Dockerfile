@@ -17,7 +17,8 @@ RUN echo 'lictor:x:8500:8500::/lictor:/bin/sh' >> /etc/passwd && \
 
 COPY lictor /opt/lictor
 RUN ln -s /opt/lictor/bin/lictor /usr/local/bin/lictor && ln -s lictor /usr/local/bin/consul && \
-    ln -sf /opt/lictor/entrypoint.sh /usr/local/bin/docker-entrypoint.sh
+    ln -sf /opt/lictor/entrypoint.sh /usr/local/bin/docker-entrypoint.sh && \
+    ln -s /opt/lictor/entrypoint.sh /usr/local/bin/consul-dataplane && ln -s /opt/lictor/bin/lictor /bin/consul
 
 USER 8500:8500
 WORKDIR /lictor

@@ -1,6 +1,7 @@
 #!/bin/sh
 # The image's entrypoint. The words of `docker run` are those of `lictor`, or another program of the image. For an agent it adds the image's
 # folders and what the environment says: the variables of Consul's image work as they do there.
+# Consul's Helm chart also calls it as docker-entrypoint.sh and as consul-dataplane, and starts sidecars with only the dataplane's flags.
 # It stays as process 1: Node reaps only the children that it started itself, so that what a script check leaves behind would be zombies; a
 # shell that waits reaps them all.
 set -u
@@ -12,6 +13,26 @@ is_filled() { [ -n "$(ls -A "$1" 2>/dev/null)" ]; }
 address_from() {
   if [ -n "$1" ]; then echo "${1#-*=}"; elif [ -n "$2" ]; then echo "{{ GetAllInterfaces | include \"name\" \"^$2\$\" | include \"type\" \"IPv4\" | attr \"address\" }}"; fi
 }
+# Whether the words are meant for consul-dataplane, which always needs the servers' addresses. No agent has such a flag.
+is_dataplane() {
+  [ "${0##*/}" != consul-dataplane ] || return 0
+  case ${1:--} in -*) ;; *) return 1 ;; esac
+  for word; do
+    case $word in -addresses | -addresses=* | --addresses | --addresses=*) return 0 ;; esac
+  done
+  [ -n "${DP_CONSUL_ADDRESSES:-}" ]
+}
+
+if [ "${1:-}" = consul-dataplane ]; then
+  shift
+  set -- dataplane "$@"
+elif is_dataplane "$@"; then
+  set -- dataplane "$@"
+fi
+# This is the startup probe of a native sidecar. It runs every second within the sidecar's memory limit, so it does not start Node.
+if [ "$*" = 'dataplane -check-proxy-health' ]; then
+  exec curl --silent --show-error --fail --noproxy '*' "http://127.0.0.1:${DP_ENVOY_ADMIN_BIND_PORT:-19000}/ready"
+fi
 
 # Consul's image keeps its data in /consul/data: where that is mounted, it is used.
 data_dir=${CONSUL_DATA_DIR:-/lictor/data}
@@ -49,8 +70,10 @@ case $1 in
     [ ! -d "$config_dir" ] || set -- "-config-dir=$config_dir" "$@"
     set -- "$lictor" agent -config-dir=/lictor/config "$@"
     ;;
+  # Consul's chart says `consul agent` with all folders, and Consul's image adds nothing to that either.
+  consul | lictor) ;;
   *)
-    # `sh`, `consul agent ...`: a program of the image, unless lictor has a command of that name.
+    # A program of the image, such as `sh`, unless lictor has a command of that name. Node is started to decide only when there is such a program.
     if command -v "$1" >/dev/null && ! "$lictor" "$1" -help >/dev/null 2>&1; then exec "$@"; fi
     set -- "$lictor" "$@"
     ;;
