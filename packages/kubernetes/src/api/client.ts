@@ -1,3 +1,4 @@
+import { Buffer } from 'node:buffer';
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { Agent, request, type RequestOptions } from 'node:https';
@@ -110,8 +111,9 @@ class KubeClient implements KubeApi {
     return this.#send('PATCH', path, typed(type, object), 'application/apply-patch+yaml');
   }
 
-  async delete(type: ResourceType, name: ObjectName): Promise<void> {
-    await this.#send('DELETE', `${objectPath(type, name)}?propagationPolicy=Background`).catch(ignoreNotFound);
+  async delete(type: ResourceType, name: ObjectName, resourceVersion?: string): Promise<void> {
+    const options = { propagationPolicy: 'Background', preconditions: { resourceVersion } };
+    await this.#send('DELETE', objectPath(type, name), options).catch(ignoreNotFound);
   }
 
   close(): void {
@@ -119,13 +121,16 @@ class KubeClient implements KubeApi {
   }
 
   async #send<Answer>(method: string, path: string, body?: object, contentType = 'application/json'): Promise<Answer> {
-    const options: RequestOptions = { method, headers: { accept: 'application/json', 'content-type': contentType } };
+    const sent = body === undefined ? '' : JSON.stringify(body);
+    // Node does not state the length of the body of a DELETE by itself.
+    const headers = { accept: 'application/json', 'content-type': contentType, 'content-length': Buffer.byteLength(sent) };
+    const options: RequestOptions = { method, headers };
     await this.#config.applyToHTTPSOptions(options);
     const outgoing = request(this.#server + path, { ...options, agent: this.#connections ?? options.agent, timeout: IDLE_TIMEOUT_MS });
     outgoing.on('timeout', () => outgoing.destroy(new Error(`the API server has sent nothing for ${IDLE_TIMEOUT_MS / 1000} s`)));
     // An error after the head of the answer also fails the reading of its body, which reports it.
     outgoing.on('error', () => undefined);
-    outgoing.end(body === undefined ? undefined : JSON.stringify(body));
+    outgoing.end(sent);
     const [response] = (await once(outgoing, 'response')) as [IncomingMessage];
     const text = (await readAnswer(response, MAX_ANSWER_BYTES)).toString();
     const { statusCode = 0 } = response;

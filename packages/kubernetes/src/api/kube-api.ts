@@ -59,8 +59,8 @@ export interface KubeApi {
   patch<T extends KubeObject>(type: ResourceType<T>, name: ObjectName, patch: object, subresource?: 'status'): Promise<T>;
   /** Creates the object, or makes the fields that it states true and removes those that an earlier call stated (server-side apply). */
   apply<T extends KubeObject>(type: ResourceType<T>, object: T): Promise<T>;
-  /** Deletes the object and what it owns. One that does not exist is no error. */
-  delete(type: ResourceType, name: ObjectName): Promise<void>;
+  /** Deletes the object and what it owns. One that does not exist is no error, and one that has changed since `resourceVersion` a conflict. */
+  delete(type: ResourceType, name: ObjectName, resourceVersion?: string): Promise<void>;
   /** Closes the connections. Requests under way fail. */
   close(): void;
 }
