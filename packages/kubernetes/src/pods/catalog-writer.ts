@@ -1,9 +1,9 @@
 import { messageOf } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import type { Node } from '@lictor/protocol';
-import { ApiError, type TxnOperationRequest } from '@lictor/sdk';
 import { PODS } from '../api/resources.ts';
 import { WorkQueue } from '../api/work-queue.ts';
+import { Refusal, transact } from '../common/catalog-txn.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { repeatRounds, spreadOverRound } from '../common/rounds.ts';
 import { isMarked, marksOf } from './instances.ts';
@@ -25,9 +25,6 @@ interface NodeState {
   node: Pick<Node, 'Address' | 'Meta'> | null;
   readonly entries: Map<string, Entry>;
 }
-
-/** The servers have refused a transaction for its content. */
-class Refusal extends Error {}
 
 /** Makes the catalog's nodes have exactly the instances of their tenants, besides those that others have registered. */
 export class CatalogWriter {
@@ -105,7 +102,7 @@ export class CatalogWriter {
   async #writeNode(name: string, address: string, state: NodeState): Promise<void> {
     if (state.node !== null && (state.node.Address === address || !isMarked(state.node.Meta, this.#clusterId))) return;
     const node = { Address: address, Meta: marksOf(this.#clusterId) };
-    await this.#transact([{ Node: { Verb: 'set', Node: { Node: name, ...node } } }]);
+    await transact([{ Node: { Verb: 'set', Node: { Node: name, ...node } } }], this.#context);
     state.node = node;
   }
 
@@ -125,7 +122,7 @@ export class CatalogWriter {
 
   async #apply({ pod, operations, written, removed }: Change, { entries }: NodeState, isFresh: boolean): Promise<void> {
     try {
-      await this.#transact(operations);
+      await transact(operations, this.#context);
     } catch (error) {
       // Only a refusal that follows a fresh reading is certainly the pod's fault.
       const isPodsFault = error instanceof Refusal && isFresh && pod !== undefined;
@@ -142,14 +139,6 @@ export class CatalogWriter {
   async #leave(name: string, { node }: NodeState): Promise<void> {
     this.#states.delete(name);
     if (!isMarked(node?.Meta, this.#clusterId) || (await this.#read(name)).entries.size > 0) return;
-    await this.#transact([{ Node: { Verb: 'delete', Node: { Node: name } } }]);
-  }
-
-  async #transact(operations: readonly TxnOperationRequest[]): Promise<void> {
-    const { servers, signal } = this.#context;
-    const { committed, Errors } = await servers.txn.apply(operations, { signal }).catch((error: unknown) => {
-      throw error instanceof ApiError && (error.status === 400 || error.status === 413) ? new Refusal(error.body) : error;
-    });
-    if (!committed) throw new Refusal(Errors?.[0]?.What);
+    await transact([{ Node: { Verb: 'delete', Node: { Node: name } } }], this.#context);
   }
 }

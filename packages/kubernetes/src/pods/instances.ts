@@ -11,7 +11,7 @@ import type { MeshService } from './mesh-services.ts';
 import { localityOf } from './objects.ts';
 
 /** The value of the meta `managed-by`. It is consul-k8s's, by which dashboards and scripts find the instances of pods. */
-const MANAGER = 'consul-k8s-endpoints-controller';
+export const MANAGER = 'consul-k8s-endpoints-controller';
 /** The fields of a registration that the controller decides. */
 const COMPARED = ['Kind', 'ID', 'Service', 'Tags', 'Address', 'TaggedAddresses', 'Meta', 'Port', 'Weights', 'Locality', 'Proxy'] as const;
 /** An ingress gateway listens on all addresses, as in consul-k8s, so that `kubectl port-forward` reaches it. */

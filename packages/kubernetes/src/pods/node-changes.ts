@@ -1,9 +1,8 @@
 import type { AgentService, ApiHealthCheck, TxnOperationRequest } from '@lictor/sdk';
-import type { Pod } from '../api/resources.ts';
+import { keyOf, type Pod } from '../api/resources.ts';
+import { type Readiness, READINESS_TYPE, readinessOf, readinessOperations } from '../common/catalog-txn.ts';
 import { fingerprintOf, type Instance, isMarked } from './instances.ts';
 import { isPodReady } from './objects.ts';
-
-const CHECK_TYPE = 'kubernetes-readiness';
 
 /** An instance with its `fingerprintOf`, which is computed once for each change of its pod. */
 export interface Wanted {
@@ -41,7 +40,7 @@ export interface Change {
 }
 
 export function entriesOf(services: readonly AgentService[], checks: readonly ApiHealthCheck[], clusterId: string): Map<string, Entry> {
-  const readiness = new Map(checks.filter(({ Type }) => Type === CHECK_TYPE).map((check) => [check.ServiceID, check]));
+  const readiness = new Map(checks.filter(({ Type }) => Type === READINESS_TYPE).map((check) => [check.ServiceID, check]));
   return new Map(
     services.map((service) => {
       const check = readiness.get(service.ID);
@@ -112,29 +111,12 @@ function updateHealth(node: string, pod: Pod, own: readonly Entry[]): Change {
   return { pod, operations, written: own.map((entry) => ({ ...entry, check: checkOf(pod, entry.id) })), removed: [] };
 }
 
-function checkOf(pod: Pod, serviceId: string) {
-  return { id: `${pod.metadata.namespace}/${serviceId}`, status: isPodReady(pod) ? 'passing' : 'critical' } as const;
+function checkOf(pod: Pod, serviceId: string): Readiness {
+  return readinessOf(pod.metadata.namespace, serviceId, isPodReady(pod));
 }
 
 function checkOperations(node: string, pod: Pod, serviceId: string, before: Entry['check']): TxnOperationRequest[] {
-  const { id, status } = checkOf(pod, serviceId);
-  if (before?.id === id && before.status === status) return [];
-  const Output =
-    status === 'passing' ? 'Kubernetes health checks passing' : `Pod "${pod.metadata.namespace}/${pod.metadata.name}" is not ready`;
-  const Check = {
-    Node: node,
-    CheckID: id,
-    Name: 'Kubernetes Readiness Check',
-    Type: CHECK_TYPE,
-    ServiceID: serviceId,
-    Status: status,
-    Output,
-  };
-  const isReplaced = before !== undefined && before.id !== id;
-  return [
-    ...(isReplaced ? [{ Check: { Verb: 'delete', Check: { Node: node, CheckID: before.id } } } as const] : []),
-    { Check: { Verb: 'set', Check } },
-  ];
+  return readinessOperations({ node, serviceId }, before, checkOf(pod, serviceId), `Pod "${keyOf(pod.metadata)}" is not ready`);
 }
 
 function removal(node: string, { id, name }: Entry): TxnOperationRequest {
