@@ -192,7 +192,7 @@ connectInject:
         defaultInstances: 1
 
 syncCatalog:
-  # Copies Services without sidecars into the catalog, and the catalog's services into Kubernetes.
+  # Copies Services into the catalog, and the catalog's services into Kubernetes.
   enabled: false
   # Copies Services without the annotation consul.hashicorp.com/service-sync too.
   default: true

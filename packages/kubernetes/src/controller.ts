@@ -11,6 +11,7 @@ import type { Settings } from './common/settings.ts';
 import { injectionHandlers } from './inject/handlers.ts';
 import { labelNamespaces } from './inject/namespaces.ts';
 import { registerPods } from './pods/register-pods.ts';
+import { syncCatalog } from './sync/sync-catalog.ts';
 import { keepCaBundles } from './webhook/ca-bundle.ts';
 import { serveWebhooks } from './webhook/serve.ts';
 
@@ -30,6 +31,7 @@ function leaderTasks(settings: Settings): Readonly<Record<string, LeaderTask>> {
   return {
     certificates: renewServerCertificate,
     ...(settings.connectInject.enabled && { webhook: keepCaBundles, namespaces: labelNamespaces, pods: registerPods }),
+    ...(settings.syncCatalog.enabled && { sync: syncCatalog }),
   };
 }
 

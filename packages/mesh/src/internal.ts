@@ -168,7 +168,7 @@ export {
   TrafficMeter,
   validateTrafficReport,
 } from './observed-traffic/index.ts';
-export { joinProblems } from './problems.ts';
+export { joinProblems, META_MAX_PAIRS } from './problems.ts';
 export { type ExposedPath, exposedPathsOf } from './proxy-settings/exposed-paths.ts';
 export { escapeFormat, type FormatVariable, parseFormat } from './proxy-settings/format.ts';
 export {

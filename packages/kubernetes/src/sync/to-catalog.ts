@@ -1,0 +1,133 @@
+import { SliceQueue } from '@lictor/base/system';
+import { foldName } from '@lictor/protocol/internal';
+import { SERVICES } from '../api/resources.ts';
+import { WorkQueue } from '../api/work-queue.ts';
+import { transact } from '../common/catalog-txn.ts';
+import type { ControllerContext } from '../common/context.ts';
+import { followServers } from '../common/follow-servers.ts';
+import { batchesOf } from './batches.ts';
+import { changesOf, type CopyOwner, type Original, SOURCE_META, type Stored } from './copies.ts';
+import { followMeshNames } from './mesh-names.ts';
+import { Originals } from './originals.ts';
+import { Versions } from './versions.ts';
+
+/** The lists of the node have all copies, and only serve to repair what others have changed, so they are read at most this often. */
+const DRIFT_INTERVAL_MS = 1000;
+/** The node stands for no machine, and every instance has its own address. */
+const NODE_ADDRESS = '127.0.0.1';
+
+/** Keeps the copies of this cluster's Services in the catalog. The keys of its queue are the catalog's names in small letters. */
+export class CatalogCopier {
+  readonly #context: ControllerContext;
+  readonly #owner: CopyOwner;
+  readonly #queue: WorkQueue;
+  readonly #slices: SliceQueue;
+  readonly #originals: Originals;
+  readonly #instanceVersions = new Versions();
+  readonly #checkVersions = new Versions();
+  /** It is undefined until both sides have answered, and so long nothing is written. */
+  #meshNames: ReadonlySet<string> | undefined;
+
+  constructor(context: ControllerContext, clusterId: string) {
+    this.#context = context;
+    this.#owner = { node: context.settings.syncCatalog.consulNodeName, clusterId };
+    this.#queue = new WorkQueue((name) => this.#reconcile(name), context);
+    this.#slices = new SliceQueue(context.clock);
+    this.#originals = new Originals(context, (name) => this.#meshNames && this.#queue.add(name));
+  }
+
+  /** Runs until the signal aborts. */
+  async run(): Promise<void> {
+    await this.#originals.synced;
+    const meshNames = followMeshNames(this.#context);
+    const first = await meshNames.next();
+    if (first.done === true) return;
+    this.#meshNames = first.value;
+    this.#addAll(this.#originals.names());
+    await Promise.all([this.#followMesh(meshNames), this.#followInstances(), this.#followChecks()]);
+  }
+
+  async #followMesh(meshNames: AsyncIterable<ReadonlySet<string>>): Promise<void> {
+    for await (const names of meshNames) {
+      const changed = names.symmetricDifference(this.#meshNames ?? new Set<string>());
+      this.#meshNames = names;
+      this.#addAll([...changed].filter((name) => this.#originals.has(name)));
+    }
+  }
+
+  async #followInstances(): Promise<void> {
+    const { catalog } = this.#context.servers;
+    const lists = followServers(
+      'the copies in the catalog',
+      (query) => catalog.nodeServices(this.#owner.node, query),
+      this.#context,
+      DRIFT_INTERVAL_MS,
+    );
+    for await (const list of lists)
+      this.#addAll(this.#instanceVersions.changedIn((list?.Services ?? []).map((row) => [row.Service, row.ModifyIndex ?? 0])));
+  }
+
+  async #followChecks(): Promise<void> {
+    const { health } = this.#context.servers;
+    const lists = followServers(
+      'the checks of the copies',
+      (query) => health.node(this.#owner.node, query),
+      this.#context,
+      DRIFT_INTERVAL_MS,
+    );
+    for await (const list of lists)
+      this.#addAll(this.#checkVersions.changedIn(list.filter(isOfService).map((row) => [row.ServiceName, row.ModifyIndex])));
+  }
+
+  #addAll(names: Iterable<string>): void {
+    for (const name of names) this.#queue.add(name);
+  }
+
+  async #reconcile(name: string): Promise<void> {
+    const { servers, signal } = this.#context;
+    const stored = await this.#read(name);
+    const changes = await this.#slices.run(changesOf(this.#originalsOutsideOfMesh(name), stored, this.#owner), signal);
+    if (changes.length === 0) return;
+    if (stored.length === 0) {
+      const node = { Node: this.#owner.node, Address: NODE_ADDRESS, NodeMeta: SOURCE_META, SkipNodeUpdate: true };
+      await servers.catalog.register(node, { signal });
+    }
+    this.#unsettle(name);
+    for (const batch of batchesOf(changes)) await transact(batch, this.#context);
+  }
+
+  async #read(name: string): Promise<readonly Stored[]> {
+    const { servers, signal } = this.#context;
+    this.#unsettle(name);
+    const { value: instances } = await servers.health.service(name, { signal });
+    const stored = instances.filter(({ Node: node }) => foldName(node.Node) === foldName(this.#owner.node));
+    const checks = stored.flatMap(({ Checks }) => Checks.filter(isOfService));
+    this.#instanceVersions.settle(
+      name,
+      stored.map(({ Service }) => Service.ModifyIndex),
+    );
+    this.#checkVersions.settle(
+      name,
+      checks.map(({ ModifyIndex }) => ModifyIndex),
+    );
+    return stored;
+  }
+
+  #unsettle(name: string): void {
+    this.#instanceVersions.unsettle(name);
+    this.#checkVersions.unsettle(name);
+  }
+
+  /** Callers that find a service by DNS would otherwise get addresses that bypass its sidecars, or get each pod twice. */
+  #originalsOutsideOfMesh(name: string): readonly Original[] {
+    const originals = this.#originals.named(name);
+    if (this.#meshNames?.has(name) !== true) return originals;
+    const message = `this Service is not copied into the catalog, because ${name} is a service of the mesh: set another service-name, or service-sync to false`;
+    for (const { service } of originals) this.#context.events.warn(SERVICES, service, 'NameInMesh', message);
+    return [];
+  }
+}
+
+function isOfService({ ServiceID }: { readonly ServiceID: string }): boolean {
+  return ServiceID !== '';
+}

@@ -1,0 +1,60 @@
+import { type Service, SERVICES } from '../api/resources.ts';
+import { WorkQueue } from '../api/work-queue.ts';
+import { CLUSTER_META } from '../common/cluster-id.ts';
+import type { ControllerContext } from '../common/context.ts';
+import { followServers } from '../common/follow-servers.ts';
+import { MANAGER } from '../pods/instances.ts';
+import { type ExternalNames, externalNamesOf, isExternalCopy } from './external-names.ts';
+
+/** Keeps an ExternalName Service in the release's namespace for each service of the catalog that does not come from Kubernetes. */
+export async function syncToKubernetes(context: ControllerContext, clusterId: string): Promise<void> {
+  const { servers, settings, logger } = context;
+  const { namespace } = settings.release;
+  const services = context.informers.of(SERVICES, { namespace });
+  await services.synced;
+  let wanted: ExternalNames | undefined;
+  const queue = new WorkQueue(async (name) => {
+    if (wanted !== undefined) await reconcile(wanted.services.get(name), services.get({ namespace, name }), context);
+  }, context);
+  services.onChange((current, previous) => queue.add((current ?? previous)?.metadata.name ?? ''));
+
+  const filter = outsideInstances(clusterId);
+  const lists = followServers('the services of the catalog', (query) => servers.catalog.services({ ...query, filter }), context);
+  for await (const tagsByName of lists) {
+    const before = wanted;
+    wanted = externalNamesOf(tagsByName, settings);
+    for (const name of wanted.invalid.difference(before?.invalid ?? new Set()))
+      logger.warn('this service is not copied to Kubernetes, because its name is not valid for a Service', { service: name });
+    const names = new Set(wanted.services.keys());
+    const changed = before
+      ? names.symmetricDifference(before.services)
+      : [...names, ...services.list().map(({ metadata }) => metadata.name)];
+    for (const name of changed) queue.add(name);
+  }
+}
+
+/** Returns the filter that leaves out sidecars and gateways, the pods of the mesh, and all else that this cluster has registered. */
+function outsideInstances(clusterId: string): string {
+  return [
+    'ServiceKind == ""',
+    `ServiceMeta["managed-by"] != "${MANAGER}"`,
+    `ServiceMeta["${CLUSTER_META}"] != ${JSON.stringify(clusterId)}`,
+  ].join(' and ');
+}
+
+/** Each write fails when the Service is no longer the one that the informer has shown, so that a person's change is never lost. */
+async function reconcile(wanted: Service | undefined, found: Service | undefined, context: ControllerContext): Promise<void> {
+  const { kube, settings, events } = context;
+  if (found === undefined) {
+    if (wanted !== undefined) await kube.create(SERVICES, wanted);
+    return;
+  }
+  const { resourceVersion = '' } = found.metadata;
+  const externalName = wanted?.spec?.externalName;
+  if (!isExternalCopy(found, settings)) {
+    if (externalName !== undefined && externalName !== found.spec?.externalName)
+      events.warn(SERVICES, found, 'NameInUse', `${externalName} is not copied to Kubernetes, because this Service has its name`);
+  } else if (wanted === undefined) await kube.delete(SERVICES, found.metadata, resourceVersion);
+  else if (externalName !== found.spec?.externalName)
+    await kube.patch(SERVICES, found.metadata, { metadata: { resourceVersion }, spec: { externalName } });
+}
