@@ -151,6 +151,9 @@ connectInject:
   k8sAllowNamespaces: ["*"]
   k8sDenyNamespaces: []
   envoyExtraArgs: ""
+  crds:
+    # Installs and upgrades the definitions of the custom resources. Turn it off where consul-k8s or another release owns them.
+    install: true
   transparentProxy:
     # Sends all TCP connections of a pod through its sidecar.
     defaultEnabled: true

@@ -11,6 +11,7 @@ import type { Settings } from './common/settings.ts';
 import { injectionHandlers } from './inject/handlers.ts';
 import { labelNamespaces } from './inject/namespaces.ts';
 import { registerPods } from './pods/register-pods.ts';
+import { createResourceAdmission, followResources } from './resources/index.ts';
 import { syncCatalog } from './sync/sync-catalog.ts';
 import { keepCaBundles } from './webhook/ca-bundle.ts';
 import { serveWebhooks } from './webhook/serve.ts';
@@ -23,14 +24,19 @@ export interface ControllerDeps extends Omit<ControllerContext, 'informers' | 'e
 
 /** Returns the webhooks that every replica serves, by their paths. */
 function admissionHandlers(context: ControllerContext): Readonly<Record<string, AdmissionHandler>> {
-  return { ...injectionHandlers(context) };
+  return { ...injectionHandlers(context), '/resources': createResourceAdmission(context) };
 }
 
 /** Returns the parts that the leader runs with these settings, by the names of their loggers. */
 function leaderTasks(settings: Settings): Readonly<Record<string, LeaderTask>> {
   return {
     certificates: renewServerCertificate,
-    ...(settings.connectInject.enabled && { webhook: keepCaBundles, namespaces: labelNamespaces, pods: registerPods }),
+    ...(settings.connectInject.enabled && {
+      webhook: keepCaBundles,
+      namespaces: labelNamespaces,
+      pods: registerPods,
+      resources: followResources,
+    }),
     ...(settings.syncCatalog.enabled && { sync: syncCatalog }),
   };
 }

@@ -268,16 +268,16 @@ resources:
         - ingressgateways
         - jwtproviders
         - meshes
-        - peeringacceptors
-        - peeringdialers
         - proxydefaults
-        - registrations
         - servicedefaults
         - serviceintentions
         - serviceresolvers
         - servicerouters
         - servicesplitters
         - terminatinggateways
+        - peeringacceptors
+        - peeringdialers
+        - registrations
       verbs:
         - list
         - watch
@@ -289,16 +289,16 @@ resources:
         - ingressgateways/status
         - jwtproviders/status
         - meshes/status
-        - peeringacceptors/status
-        - peeringdialers/status
         - proxydefaults/status
-        - registrations/status
         - servicedefaults/status
         - serviceintentions/status
         - serviceresolvers/status
         - servicerouters/status
         - servicesplitters/status
         - terminatinggateways/status
+        - peeringacceptors/status
+        - peeringdialers/status
+        - registrations/status
       verbs:
         - patch
     - apiGroups:
@@ -307,6 +307,13 @@ resources:
         - namespaces
       verbs:
         - get
+    - apiGroups:
+        - ""
+      resources:
+        - services
+      verbs:
+        - list
+        - watch
   namespace: []
 resources.peering:
   cluster:
@@ -316,6 +323,8 @@ resources.peering:
         - secrets
       verbs:
         - get
+        - list
+        - watch
         - create
         - patch
         - delete

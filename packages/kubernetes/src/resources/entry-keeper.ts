@@ -1,14 +1,11 @@
-import { type Backoff, backoffMs, followQuery, messageOf } from '@lictor/base';
+import { messageOf } from '@lictor/base';
 import type { ConfigEntry, ConfigEntryKind } from '@lictor/protocol';
-import { type Answer, ApiError } from '@lictor/sdk';
+import { ApiError } from '@lictor/sdk';
 import { WorkQueue } from '../api/work-queue.ts';
 import type { ControllerContext } from '../common/context.ts';
+import { followServers } from '../common/follow-servers.ts';
 import { type EntryAuthor, entryKeyOf, type EntryName, type EntryOwner, type EntryWish, planEntry } from './entry-plan.ts';
 
-const WATCH_BACKOFF: Backoff = { firstMs: 200, maxMs: 5000 };
-/** A list has all entries of its kind, so a burst of changes is gathered into few answers. */
-const NEWS_INTERVAL_MS = 100;
-const IDLE_INTERVAL_MS = 1000;
 /** The version of an entry that is being read or written. No list has it, so the next one makes the keeper look again. */
 const UNSETTLED = '';
 
@@ -62,24 +59,13 @@ export class EntryKeeper<Wish extends EntryWish = EntryWish> {
   }
 
   async #follow(kind: ConfigEntryKind): Promise<void> {
-    const { servers, clock, random, logger, signal } = this.#deps;
-    const rounds = followQuery<Answer<readonly ConfigEntry[]>>(
-      {
-        ask: (index) => servers.config.list(kind, { signal, ...(index !== undefined && { index }) }),
-        cursorOf: ({ meta }) => meta.index,
-        onFailure(error, failures) {
-          logger[failures === 1 ? 'warn' : 'debug']('cannot follow the config entries', { kind, error: messageOf(error) });
-          return backoffMs(WATCH_BACKOFF, failures, random);
-        },
-        newsIntervalMs: NEWS_INTERVAL_MS,
-        idleIntervalMs: IDLE_INTERVAL_MS,
-      },
-      clock,
-      signal,
-    );
-    for await (const { answer } of rounds) {
+    for await (const entries of followServers(
+      `the ${kind} entries`,
+      (options) => this.#deps.servers.config.list(kind, options),
+      this.#deps,
+    )) {
       // The only entry of the kind `mesh` has no name in JSON.
-      const listed = new Map(answer.value.map((entry) => [entryKeyOf({ Kind: kind, Name: entry.Name ?? kind }), versionOf(entry)]));
+      const listed = new Map(entries.map((entry) => [entryKeyOf({ Kind: kind, Name: entry.Name ?? kind }), versionOf(entry)]));
       for (const [key, version] of listed) if (this.#versions.get(key) !== version) this.#queue.add(key);
       for (const key of this.#versions.keys()) if (key.startsWith(`${kind}/`) && !listed.has(key)) this.#queue.add(key);
     }

@@ -1,0 +1,105 @@
+{{- /* Generated from the schemas: LICTOR_REWRITE=1 npm test -- resources/definitions */ -}}
+{{- if .Values.connectInject.crds.install }}
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: meshes.consul.hashicorp.com
+  labels:
+    {{- include "lictor.labels" . | nindent 4 }}
+spec:
+  group: consul.hashicorp.com
+  scope: Namespaced
+  names: { kind: Mesh, plural: meshes, singular: mesh }
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Synced
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Synced")].status
+        - name: Last Synced
+          type: date
+          jsonPath: .status.lastSyncedTime
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Message
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Synced")].message
+          priority: 1
+      schema:
+        openAPIV3Schema:
+          type: object
+          properties:
+            spec:
+              type: object
+              properties:
+                transparentProxy:
+                  type: object
+                  properties:
+                    meshDestinationsOnly: { type: boolean }
+                allowEnablingPermissiveMutualTLS: { type: boolean }
+                validateClusters: { type: boolean }
+                auditIntentions: { type: boolean }
+                tls:
+                  type: object
+                  properties:
+                    incoming:
+                      type: object
+                      properties:
+                        tlsMinVersion: { type: string }
+                        tlsMaxVersion: { type: string }
+                        cipherSuites:
+                          type: array
+                          items: { type: string }
+                        ecdhCurves:
+                          type: array
+                          items: { type: string }
+                    outgoing:
+                      type: object
+                      properties:
+                        tlsMinVersion: { type: string }
+                        tlsMaxVersion: { type: string }
+                        cipherSuites:
+                          type: array
+                          items: { type: string }
+                        ecdhCurves:
+                          type: array
+                          items: { type: string }
+                http:
+                  type: object
+                  properties:
+                    sanitizeXForwardedClientCert: { type: boolean }
+                    incoming:
+                      type: object
+                      properties:
+                        requestNormalization:
+                          type: object
+                          properties:
+                            insecureDisablePathNormalization: { type: boolean }
+                            mergeSlashes: { type: boolean }
+                            pathWithEscapedSlashesAction: { type: string }
+                            headersWithUnderscoresAction: { type: string }
+                peering:
+                  type: object
+                  properties:
+                    peerThroughMeshGateways: { type: boolean }
+            status:
+              type: object
+              properties:
+                conditions:
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      type: { type: string }
+                      status: { type: string }
+                      reason: { type: string }
+                      message: { type: string }
+                      lastTransitionTime: { type: string }
+                lastSyncedTime: { type: string }
+                observedGeneration: { type: integer }
+{{- end }}

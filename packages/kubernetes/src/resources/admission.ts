@@ -1,0 +1,79 @@
+import { isDeepStrictEqual } from 'node:util';
+import { isSameName } from '@lictor/protocol/internal';
+import type { KubeApi } from '../api/kube-api.ts';
+import { keyOf } from '../api/resources.ts';
+import type { AdmissionHandler } from '../common/admission.ts';
+import type { Settings } from '../common/settings.ts';
+import { describeRival } from './claims.ts';
+import { entryNameOf, readEntry } from './entry-spec.ts';
+import { ENTERPRISE_KINDS, ENTRY_KINDS, type EntryResourceKind, PEERING_KINDS, REGISTRATIONS, type Resource } from './kinds.ts';
+import { readPeering } from './peering-spec.ts';
+import { readRegistration } from './registration-spec.ts';
+
+export interface AdmissionDeps {
+  readonly kube: Pick<KubeApi, 'list'>;
+  readonly settings: Settings;
+}
+
+/**
+ * Returns the handler of `/resources`. It checks each resource alone, and does not ask the servers: resources that depend on each other
+ * may arrive in any order.
+ */
+export function createResourceAdmission(deps: AdmissionDeps): AdmissionHandler {
+  return async ({ kind: { kind }, namespace, object, oldObject }) => {
+    const resource: Resource = { ...object, metadata: { name: '', ...object.metadata, namespace } };
+    const before = (oldObject ?? undefined) as Resource | undefined;
+    // A resource that has become invalid must still be able to lose its finalizer.
+    if (before !== undefined && isDeepStrictEqual(before.spec, resource.spec)) return { isAllowed: true };
+    const problems = await findProblems(kind, resource, before, deps);
+    return problems.length === 0 ? { isAllowed: true } : { isAllowed: false, problems };
+  };
+}
+
+async function findProblems(
+  kind: string,
+  resource: Resource,
+  before: Resource | undefined,
+  deps: AdmissionDeps,
+): Promise<readonly string[]> {
+  const isThisKind = (candidate: { readonly kind: string }): boolean => candidate.kind === kind;
+  const entryKind = ENTRY_KINDS.find(isThisKind);
+  if (entryKind !== undefined) {
+    const { problems } = readEntry(entryKind, resource);
+    return problems ?? (before === undefined ? findEntryRivals(entryKind, resource, deps) : findMove(entryKind, resource, before));
+  }
+  if (PEERING_KINDS.some(isThisKind))
+    return readPeering(resource).problems ?? (before === undefined ? findPeeringRivals(kind, resource, deps) : []);
+  if (isThisKind(REGISTRATIONS)) return readRegistration(resource, deps.settings.global.datacenter).problems ?? [];
+  return ENTERPRISE_KINDS.some(isThisKind) ? [`kind: ${kind} is a feature of Consul Enterprise, which Lictor does not have`] : [];
+}
+
+function findMove(kind: EntryResourceKind, resource: Resource, before: Resource): string[] {
+  const name = entryNameOf(kind, before);
+  if (name === '' || name === entryNameOf(kind, resource)) return [];
+  return [`spec.destination.name: cannot change from ${JSON.stringify(name)}: create a resource for the new destination`];
+}
+
+async function findEntryRivals(kind: EntryResourceKind, resource: Resource, { kube }: AdmissionDeps): Promise<string[]> {
+  const name = entryNameOf(kind, resource);
+  const field = kind.entryKind === 'service-intentions' ? 'spec.destination.name' : 'metadata.name';
+  const { items } = await kube.list(kind, field === 'metadata.name' ? { fieldSelector: `metadata.name=${name}` } : {});
+  return items
+    .filter((other) => isSameName(entryNameOf(kind, other), name) && isRival(other, resource))
+    .map((other) => `${field}: ${describeRival(kind.kind, other)}`);
+}
+
+async function findPeeringRivals(kind: string, resource: Resource, { kube }: AdmissionDeps): Promise<string[]> {
+  const problems: string[] = [];
+  for (const type of PEERING_KINDS) {
+    const { items } = await kube.list(type, { fieldSelector: `metadata.name=${resource.metadata.name}` });
+    const rivals = items.filter((other) => type.kind !== kind || isRival(other, resource));
+    problems.push(...rivals.map((other) => `metadata.name: ${describeRival(type.kind, other)}`));
+  }
+  return problems;
+}
+
+/** A second creation of the resource itself is left to the API server, whose answer clients expect. */
+function isRival({ metadata }: Resource, resource: Resource): boolean {
+  return metadata.deletionTimestamp === undefined && keyOf(metadata) !== keyOf(resource.metadata);
+}

@@ -1,0 +1,68 @@
+import { schema } from '@lictor/protocol';
+import { GROUP } from '../common/names.ts';
+import { specTypeOf } from './entry-spec.ts';
+import { ENTERPRISE_KINDS, ENTRY_KINDS, PEERING_KINDS, REGISTRATIONS, type ResourceKind, VERSION } from './kinds.ts';
+import { type OpenApiSchema, openApiOf } from './open-api.ts';
+import { peeringSpec } from './peering-spec.ts';
+import { registrationSpec } from './registration-spec.ts';
+
+const { integer, list, object, record, string, typeOf, unknown } = schema;
+
+const status = object({
+  conditions: list(object({ type: string(), status: string(), reason: string(), message: string(), lastTransitionTime: string() })),
+  lastSyncedTime: string(),
+  observedGeneration: integer(),
+});
+const peeringStatus = object({
+  ...status.fields,
+  secret: object({ name: string(), key: string(), backend: string(), resourceVersion: string() }),
+  latestPeeringVersion: integer(),
+});
+
+const COLUMNS = [
+  { name: 'Synced', type: 'string', jsonPath: '.status.conditions[?(@.type=="Synced")].status' },
+  { name: 'Last Synced', type: 'date', jsonPath: '.status.lastSyncedTime' },
+  { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' },
+  // `kubectl get -o wide` shows this column.
+  { name: 'Message', type: 'string', jsonPath: '.status.conditions[?(@.type=="Synced")].message', priority: 1 },
+];
+
+export type Definition = ReturnType<typeof definitionOf>;
+
+/** Returns the CustomResourceDefinitions, from which a test writes the chart's templates. */
+export function createDefinitions(): Definition[] {
+  return [
+    ...ENTRY_KINDS.map((kind) => definitionOf(kind, specTypeOf(kind.entryKind), status)),
+    ...PEERING_KINDS.map((kind) => definitionOf(kind, typeOf(peeringSpec), peeringStatus)),
+    definitionOf(REGISTRATIONS, typeOf(registrationSpec), status),
+    ...ENTERPRISE_KINDS.map((kind) => definitionOf(kind, typeOf(record(unknown())), status)),
+  ];
+}
+
+function definitionOf(resourceKind: ResourceKind, specType: schema.SchemaType, statusSchema: schema.Schema<unknown>) {
+  const { kind, plural, shortName } = resourceKind;
+  const openAPIV3Schema: OpenApiSchema = {
+    type: 'object',
+    properties: { spec: openApiOf(specType), status: openApiOf(typeOf(statusSchema)) },
+  };
+  return {
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: { name: `${plural}.${GROUP}` },
+    spec: {
+      group: GROUP,
+      scope: resourceKind === REGISTRATIONS ? 'Cluster' : 'Namespaced',
+      names: { kind, plural, singular: kind.toLowerCase(), ...(shortName !== undefined && { shortNames: [shortName] }) },
+      versions: [
+        {
+          name: VERSION,
+          served: true,
+          storage: true,
+          subresources: { status: {} },
+          additionalPrinterColumns: COLUMNS,
+          schema: { openAPIV3Schema },
+        },
+      ],
+    },
+  };
+}
