@@ -73,7 +73,7 @@ export {
   upstreamKey,
   usesHttp2,
 } from './config-entry/index.ts';
-export { compileRouteMatch, DEFAULT_CONNECT_TIMEOUT_MS, wantsGateway } from './discovery-chain/index.ts';
+export { compileRouteMatch, DEFAULT_CONNECT_TIMEOUT_MS, protocolOf, wantsGateway } from './discovery-chain/index.ts';
 export { headerValuesOf, spellRoutePath } from './discovery-chain/match-route.ts';
 export {
   apiGatewayConfig,
@@ -82,11 +82,15 @@ export {
   EDGE_LIMITS,
   type EdgeEntries,
   edgeUpstreamId,
+  findFilterProblem,
+  findMatchProblem,
   type GatewayWrite,
   HIDDEN_DOT_SEGMENT,
+  type HttpRouteRule,
   ingressDnsNames,
   ingressGatewayConfig,
   type IngressPlace,
+  memoised,
   reconcileGateways,
   withoutPort,
 } from './edge/index.ts';
@@ -184,7 +188,7 @@ export {
   type Warn,
 } from './proxy-settings/index.ts';
 export { regexSize } from './regex-size.ts';
-export { compileRegex, type Regex } from './regex.ts';
+export { compileRegex, quoteRegex, type Regex } from './regex.ts';
 export {
   allocateSidecarPort,
   assignCheckIds,

@@ -5,9 +5,9 @@ import type { HttpRoute } from '../config-entry/kinds/http-route.ts';
 import { compileRouteMatch } from '../discovery-chain/index.ts';
 import { headerFilters, mergeFilters } from './filters.ts';
 
-type Rule = HttpRoute['Rules'][number];
-type Match = Rule['Matches'][number];
-type Filtered = Pick<Rule, 'Filters' | 'ResponseFilters'>;
+export type HttpRouteRule = HttpRoute['Rules'][number];
+type Match = HttpRouteRule['Matches'][number];
+type Filtered = Pick<HttpRouteRule, 'Filters' | 'ResponseFilters'>;
 
 export interface RankedRule {
   readonly rule: EdgeRule;
@@ -97,7 +97,7 @@ function filtersOf({ Filters: { Headers, URLRewrite, RetryFilter, TimeoutFilter 
   };
 }
 
-function findMatchProblem(match: Match): string | undefined {
+export function findMatchProblem(match: Match): string | undefined {
   const empty = [match.Path, ...match.Headers, ...match.Query].find(
     (each) => each.Value === '' && !['present', 'exact'].includes(each.Match),
   );
@@ -110,7 +110,7 @@ function findMatchProblem(match: Match): string | undefined {
   }
 }
 
-function findFilterProblem({ Filters, ResponseFilters }: Filtered): string | undefined {
+export function findFilterProblem({ Filters, ResponseFilters }: Filtered): string | undefined {
   if (Filters.JWT !== undefined) return 'the filter JWT is not supported';
   if (Filters.ExtAuthz?.Enabled) return 'the filter ExtAuthz is not supported';
   if (Filters.ExtProc.length > 0) return 'the filter ExtProc is not supported';
