@@ -117,18 +117,19 @@ export class Informer<T extends KubeObject> {
 /** Lets the parts of a controller share one watch for each type and selection. */
 export class Informers {
   readonly #deps: KubeDeps;
-  readonly #shared = new Map<string, unknown>();
+  readonly #shared = new Map<string, Map<unknown, unknown>>();
 
   constructor(deps: KubeDeps) {
     this.#deps = deps;
   }
 
-  /** An informer with `trim` is not shared, because other readers may need what it cuts off. */
+  /** Readers share an informer only when they have the same `trim`, because one may need what another cuts off. */
   of<T extends KubeObject>(type: ResourceType<T>, options: InformerOptions<T> = {}): Informer<T> {
-    if (options.trim !== undefined) return new Informer(type, options, this.#deps);
     const key = JSON.stringify([type.apiVersion, type.plural, options.namespace, options.labelSelector, options.fieldSelector]);
-    if (!this.#shared.has(key)) this.#shared.set(key, new Informer(type, options, this.#deps));
-    return this.#shared.get(key) as Informer<T>;
+    const byTrim = this.#shared.get(key) ?? new Map<unknown, unknown>();
+    this.#shared.set(key, byTrim);
+    if (!byTrim.has(options.trim)) byTrim.set(options.trim, new Informer(type, options, this.#deps));
+    return byTrim.get(options.trim) as Informer<T>;
   }
 }
 

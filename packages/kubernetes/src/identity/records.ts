@@ -10,7 +10,7 @@ export class Records {
   readonly #written = new Set<string>();
 
   constructor(folder: string, clusterId: string, context: ControllerContext) {
-    this.#prefix = `lictor/kubernetes/${clusterId}/${folder}/`;
+    this.#prefix = recordPrefixOf(folder, clusterId);
     this.#context = context;
   }
 
@@ -37,8 +37,20 @@ export class Records {
     const { servers, signal } = this.#context;
     this.#written.clear();
     const { value } = await servers.kv.list(this.#prefix, { signal });
-    const listed = value.map(({ Key, Value }) => [Key.slice(this.#prefix.length), Buffer.from(Value).toString()] as const);
+    const listed = textsOf(value, this.#prefix);
     const newer = [...this.#texts].filter(([name]) => this.#written.has(name));
     this.#texts = new Map([...listed.filter(([name]) => !this.#written.has(name)), ...newer]);
   }
+}
+
+export function recordPrefixOf(folder: string, clusterId: string): string {
+  return `lictor/kubernetes/${clusterId}/${folder}/`;
+}
+
+/** Returns the names and texts of the records among the keys below `prefix`. */
+export function textsOf(
+  pairs: readonly { readonly Key: string; readonly Value: Uint8Array }[],
+  prefix: string,
+): (readonly [string, string])[] {
+  return pairs.map(({ Key, Value }) => [Key.slice(prefix.length), Buffer.from(Value).toString()]);
 }

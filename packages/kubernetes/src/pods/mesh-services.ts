@@ -41,6 +41,21 @@ export function meshServicesOf(pod: Pod, selecting: readonly Service[], options:
   return [{ ...only, fronts: fronts.map(({ service }) => service) }];
 }
 
+/** Returns the service of a pod that gets the connections to a port of `service`, which is one of those that select the pod. */
+export function meshServiceBehind(
+  service: Service,
+  port: number,
+  pod: Pod,
+  selecting: readonly Service[],
+  options: Options,
+): MeshService | undefined {
+  const isAsked = (each: Service | undefined): boolean => each?.metadata.name === service.metadata.name;
+  const target = portsOf(pod, service).find((each) => each.port === port)?.target;
+  const provided = meshServicesOf(pod, selecting, options);
+  const atTarget = provided.filter((each) => each.port === target);
+  return atTarget.find((each) => isAsked(each.service)) ?? atTarget[0] ?? provided.find(({ fronts }) => fronts.some(isAsked));
+}
+
 export function accountOf(pod: Pod): string {
   return pod.spec?.serviceAccountName || 'default';
 }
@@ -63,12 +78,16 @@ function rankedFronts(pod: Pod, services: readonly Service[], ownName: string, m
 }
 
 function frontOf(pod: Pod, service: Service): Front {
+  const ports = portsOf(pod, service);
+  return { service, ports: ports.filter(({ target }, at) => ports.findIndex((each) => each.target === target) === at) };
+}
+
+function portsOf(pod: Pod, service: Service): Front['ports'] {
   const declared = runningContainers(pod).flatMap(({ ports }) => ports ?? []);
-  const ports = (service.spec?.ports ?? []).filter(isTcp).flatMap(({ name = '', port, targetPort = port }) => {
+  return (service.spec?.ports ?? []).filter(isTcp).flatMap(({ name = '', port, targetPort = port }) => {
     const target = typeof targetPort === 'number' ? targetPort : declared.find((each) => each.name === targetPort)?.containerPort;
     return target === undefined ? [] : [{ name, port, target }];
   });
-  return { service, ports: ports.filter(({ target }, at) => ports.findIndex((each) => each.target === target) === at) };
 }
 
 /** Each of several names of `connect-service` has the Service of that name, or else one that leads to its port. */

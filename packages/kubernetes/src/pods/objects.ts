@@ -1,7 +1,9 @@
 import type { KubeNode, KubeObject, Pod, Service } from '../api/resources.ts';
 import type { Container } from '../common/annotation-reader.ts';
-import { GROUP } from '../common/names.ts';
+import { GROUP, INJECT_STATUS } from '../common/names.ts';
 
+/** consul-k8s gives its pods the same status, and this label besides. They stay its own while both run in one cluster. */
+export const OWN_PODS = `${INJECT_STATUS}=injected,!${GROUP}/connect-inject-managed-by`;
 export const IGNORE_LABEL = `${GROUP}/service-ignore`;
 const REGION_LABEL = 'topology.kubernetes.io/region';
 const ZONE_LABEL = 'topology.kubernetes.io/zone';
@@ -84,7 +86,7 @@ export function latestOwner(pods: readonly Pod[]): Pod | undefined {
 
 /** Orders objects from the oldest to the newest. Timestamps have whole seconds, so names decide among equal ones. */
 export function byAge({ metadata: a }: KubeObject, { metadata: b }: KubeObject): number {
-  return compare(a.creationTimestamp, b.creationTimestamp) || compare(a.name, b.name) || compare(a.namespace, b.namespace);
+  return compare(a.creationTimestamp, b.creationTimestamp) || compare(a.namespace, b.namespace) || compare(a.name, b.name);
 }
 
 function compare(a = '', b = ''): number {

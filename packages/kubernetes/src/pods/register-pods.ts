@@ -1,15 +1,11 @@
 import { NODES, type Pod, PODS, SERVICES } from '../api/resources.ts';
 import { readClusterId } from '../common/cluster-id.ts';
 import type { ControllerContext } from '../common/context.ts';
-import { GROUP, INJECT_STATUS } from '../common/names.ts';
 import { repeatRounds } from '../common/rounds.ts';
 import { API_HOST, keepAuthMethod } from '../identity/auth-method.ts';
 import { sweepTokens } from '../identity/tokens.ts';
-import { isFinished, isNodeReady, trimNode, trimPod, trimService } from './objects.ts';
+import { isFinished, isNodeReady, OWN_PODS, trimNode, trimPod, trimService } from './objects.ts';
 import { Roster } from './roster.ts';
-
-/** consul-k8s gives its pods the same status, and this label besides. They stay its own while both run in one cluster. */
-const OWN_PODS = `${INJECT_STATUS}=injected,!${GROUP}/connect-inject-managed-by`;
 
 /**
  * The leader's task that gives pods their identities and their entries in the catalog, and removes both when the pods are gone.
