@@ -19,9 +19,9 @@ export const PERMISSIONS = {
       verbs: FOLLOW,
     },
     { apiGroups: [GROUP], resources: ['gatewaypolicies/status', 'routeauthfilters/status'], verbs: ['patch'] },
-    { apiGroups: [''], resources: ['namespaces', 'secrets'], verbs: FOLLOW },
-    { apiGroups: [''], resources: ['services', 'serviceaccounts'], verbs: [...FOLLOW, 'get', 'create', 'patch', 'delete'] },
-    { apiGroups: ['apps'], resources: ['deployments'], verbs: [...FOLLOW, 'get', 'create', 'patch', 'delete'] },
+    { apiGroups: [''], resources: ['namespaces', 'pods', 'secrets'], verbs: FOLLOW },
+    { apiGroups: [''], resources: ['services', 'serviceaccounts'], verbs: [...FOLLOW, 'create', 'patch', 'delete'] },
+    { apiGroups: ['apps'], resources: ['deployments'], verbs: [...FOLLOW, 'create', 'patch', 'delete'] },
   ],
   namespace: [],
 };

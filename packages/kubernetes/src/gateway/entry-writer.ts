@@ -1,0 +1,83 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Steps } from '@lictor/base';
+import type { ConfigEntryKind } from '@lictor/protocol';
+import { EntryKeeper, type EntryKeeperDeps, type EntryOutcome } from '../resources/entry-keeper.ts';
+import { entryKeyOf, type EntryName, type EntryOwner, type EntryWish } from '../resources/entry-plan.ts';
+import { type Entry, NO_BACKEND, type WantedEntry } from './entries.ts';
+
+const KINDS: readonly ConfigEntryKind[] = ['api-gateway', 'http-route', 'tcp-route', 'inline-certificate'];
+
+/**
+ * Writes the entries of plans in an order in which no gateway loses a listener or a route on the way.
+ *
+ * 1. An entry is written after those that it needs.
+ * 2. An entry that others could need is deleted after all wanted ones are written. Gateways and routes are deleted at once.
+ */
+export class EntryWriter {
+  readonly #owner: EntryOwner;
+  readonly #deps: EntryKeeperDeps;
+  readonly #onOutcome: () => void;
+  #keepers: { readonly own: EntryKeeper; readonly defaults: EntryKeeper } | undefined;
+  #wanted: ReadonlyMap<string, WantedEntry> = new Map();
+  readonly #attempts = new Map<string, { readonly entry: unknown; readonly outcome: EntryOutcome }>();
+  /** The entries that wait for others. Each outcome leads to a new plan, with which they are tried again. */
+  readonly #deferred = new Map<string, EntryName>();
+
+  constructor(owner: EntryOwner, deps: EntryKeeperDeps, onOutcome: () => void) {
+    this.#owner = owner;
+    this.#deps = deps;
+    this.#onOutcome = onOutcome;
+  }
+
+  /** Makes these the only entries of the Gateway API. Nothing is written or deleted before the first call. */
+  *want(entries: ReadonlyMap<string, WantedEntry>): Steps {
+    const before = this.#wanted;
+    this.#wanted = entries;
+    const { own, defaults } = (this.#keepers ??= this.#createKeepers());
+    const due = [...this.#deferred.values(), ...[...before].filter(([key]) => !entries.has(key)).map(([, { entry }]) => entry)];
+    this.#deferred.clear();
+    for (const [key, { entry }] of entries) {
+      if (!isDeepStrictEqual(entry, before.get(key)?.entry)) due.push(entry);
+      yield;
+    }
+    for (const name of due) (name.Kind === NO_BACKEND.Kind ? defaults : own).refresh(name);
+  }
+
+  outcomeOf(entry: Entry): EntryOutcome | undefined {
+    const attempt = this.#attempts.get(entryKeyOf(entry));
+    return isDeepStrictEqual(attempt?.entry, entry) ? attempt?.outcome : undefined;
+  }
+
+  #createKeepers(): { own: EntryKeeper; defaults: EntryKeeper } {
+    const report = (name: EntryName, outcome: EntryOutcome, { entry }: EntryWish): void => this.#record(name, entry, outcome);
+    const wishFor = (name: EntryName): EntryWish | undefined => this.#wishFor(name);
+    // The custom resources' keeper deletes every service-defaults of this cluster that no resource stands for, so this one has another owner.
+    const owner = { ...this.#owner, clusterId: `${this.#owner.clusterId}/gateways` };
+    const wishForDefaults = (name: EntryName): EntryWish | undefined => (name.Name === NO_BACKEND.Name ? wishFor(name) : undefined);
+    return {
+      own: new EntryKeeper({ kinds: KINDS, owner: this.#owner, wishFor, report }, this.#deps),
+      defaults: new EntryKeeper({ kinds: [NO_BACKEND.Kind], owner, wishFor: wishForDefaults, report }, this.#deps),
+    };
+  }
+
+  #wishFor(name: EntryName): EntryWish | undefined {
+    const key = entryKeyOf(name);
+    const wanted = this.#wanted.get(key);
+    const couldBeNeeded = name.Kind === 'inline-certificate' || name.Kind === NO_BACKEND.Kind;
+    const awaited = wanted?.needs ?? (couldBeNeeded ? [...this.#wanted.values()].map(({ entry }) => entry) : []);
+    if (awaited.every((entry) => (this.outcomeOf(entry)?.state ?? 'failed') !== 'failed')) return { entry: wanted?.entry };
+    this.#deferred.set(key, name);
+    return undefined;
+  }
+
+  #record(name: EntryName, entry: unknown, outcome: EntryOutcome): void {
+    // What was stored before is of no use here, and may be a private key.
+    const attempt = { entry, outcome: outcome.state === 'synced' ? { ...outcome, wasWritten: false, stored: undefined } : outcome };
+    const key = entryKeyOf(name);
+    if (entry === undefined) this.#attempts.delete(key);
+    else if (!isDeepStrictEqual(this.#attempts.get(key), attempt)) {
+      this.#attempts.set(key, attempt);
+      this.#onOutcome();
+    }
+  }
+}

@@ -1,0 +1,75 @@
+import { type Backoff, backoffMs, type BlockingQuery, followQuery, messageOf } from '@lictor/base';
+import { protocolOf } from '@lictor/mesh/internal';
+import type { ConfigEntry } from '@lictor/protocol';
+import type { Answer, QueryOptions } from '@lictor/sdk';
+import { nameOfKey, PODS, SERVICES } from '../api/resources.ts';
+import type { ControllerContext } from '../common/context.ts';
+import { recordPrefixOf, textsOf } from '../identity/records.ts';
+import { OWN_PODS, trimPod, trimService } from '../pods/objects.ts';
+import { Selection } from '../pods/selection.ts';
+import { entryKeyOf } from '../resources/entry-plan.ts';
+import type { MeshFacts } from './view.ts';
+
+const DEFAULTS_KINDS = ['service-defaults', 'proxy-defaults'] as const;
+const RETRY_BACKOFF: Backoff = { firstMs: 200, maxMs: 5000 };
+const NEWS_INTERVAL_MS = 100;
+const IDLE_INTERVAL_MS = 1000;
+
+/** Follows the protocols of services, the holders of names and the pods in the mesh. Resolves when it knows them all. */
+export async function followMeshFacts(clusterId: string, context: ControllerContext, onChange: () => void): Promise<MeshFacts> {
+  const { servers, informers } = context;
+  const selection = new Selection();
+  const pods = informers.of(PODS, { labelSelector: OWN_PODS, trim: trimPod });
+  const services = informers.of(SERVICES, { trim: trimService });
+  services.onChange((current, previous) => selection.replaceService(current, previous));
+  pods.onChange((current, previous) => selection.replacePod(current, previous));
+  for (const informer of [services, pods]) informer.onChange(onChange);
+
+  const defaults = new Map<string, ReadonlyMap<string, ConfigEntry>>();
+  const haveDefaults = DEFAULTS_KINDS.map((kind) => {
+    const take = (entries: readonly ConfigEntry[]): void => {
+      defaults.set(kind, new Map(entries.map((entry) => [entryKeyOf(entry), entry])));
+      onChange();
+    };
+    return follow((query) => servers.config.list(kind, query), take, context);
+  });
+  let holders: ReadonlyMap<string, string> = new Map();
+  const prefix = recordPrefixOf('names', clusterId);
+  const takeHolders = (pairs: Parameters<typeof textsOf>[0]): void => {
+    holders = new Map(textsOf(pairs, prefix));
+    onChange();
+  };
+  const haveHolders = follow((query) => servers.kv.list(prefix, query), takeHolders, context);
+  await Promise.all([pods.synced, services.synced, haveHolders, ...haveDefaults]);
+
+  return {
+    protocolOf: (service) => protocolOf((Kind, Name) => defaults.get(Kind)?.get(entryKeyOf({ Kind, Name })), service),
+    holderOf: (service) => holders.get(service.toLowerCase()),
+    podsOf: (service) => selection.podsOf(service).flatMap((key) => pods.get(nameOfKey(key)) ?? []),
+    servicesOf: (pod) => selection.servicesOf(pod),
+  };
+}
+
+/** Gives each new answer of a blocking query to `take`, and resolves after the first. */
+function follow<T>(ask: (query: QueryOptions) => Promise<Answer<T>>, take: (value: T) => void, context: ControllerContext): Promise<void> {
+  const { clock, random, logger, signal } = context;
+  const query: BlockingQuery<Answer<T>> = {
+    ask: (index) => ask({ signal, ...(index !== undefined && { index }) }),
+    cursorOf: ({ meta }) => meta.index,
+    onFailure(error, failures) {
+      logger[failures === 1 ? 'warn' : 'debug']('cannot follow the services of the mesh', { error: messageOf(error) });
+      return backoffMs(RETRY_BACKOFF, failures, random);
+    },
+    newsIntervalMs: NEWS_INTERVAL_MS,
+    idleIntervalMs: IDLE_INTERVAL_MS,
+  };
+  const first = Promise.withResolvers<void>();
+  const loop = async (): Promise<void> => {
+    for await (const { answer, isNews } of followQuery(query, clock, signal)) {
+      if (isNews) take(answer.value);
+      first.resolve();
+    }
+  };
+  loop().then(() => first.reject(signal.reason), first.reject);
+  return first.promise;
+}

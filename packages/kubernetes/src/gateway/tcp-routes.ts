@@ -1,0 +1,27 @@
+import { resolveBackend } from './backends.ts';
+import { isProblem, unsupported } from './conditions.ts';
+import type { RuleFindings } from './http-routes.ts';
+import { namespaceOf, type TcpRoute } from './objects.ts';
+import type { View } from './view.ts';
+
+export interface TranslatedTcpRoute extends RuleFindings {
+  /** Undefined when connections shall be refused. */
+  readonly service: string | undefined;
+}
+
+export function translateTcpRoute(view: View, route: TcpRoute): TranslatedTcpRoute {
+  const referrer = { kind: 'TCPRoute', namespace: namespaceOf(route) } as const;
+  const backends = (route.spec.rules ?? []).flatMap(({ backendRefs = [] }, rule) =>
+    backendRefs.map((reference, at) => {
+      const field = `spec.rules[${rule}].backendRefs[${at}]`;
+      return { field, isUsed: reference.weight !== 0, service: resolveBackend(view, referrer, reference, field) };
+    }),
+  );
+  const [first, second] = backends.filter(({ isUsed }) => isUsed);
+  return {
+    service: second !== undefined || isProblem(first?.service) ? undefined : first?.service,
+    unsupported: second === undefined ? [] : [unsupported(second.field, 'a TCPRoute can have only one backend with a weight')],
+    unresolved: backends.map(({ service }) => service).filter(isProblem),
+    hasUsableRule: second === undefined,
+  };
+}

@@ -1,0 +1,144 @@
+import { isDeepStrictEqual } from 'node:util';
+import { flatMapInSteps, type Steps } from '@lictor/base';
+import type { KubeObject, ObjectName } from '../api/resources.ts';
+import { entryKeyOf } from '../resources/entry-plan.ts';
+import { classOf, DEFAULT_CLASS, defaultClass, isOwnClass } from './classes.ts';
+import { isProblem, Problem } from './conditions.ts';
+import type { WantedEntry } from './entries.ts';
+import { entriesOf } from './gateway-entries.ts';
+import { type CheckedGateway, checkGateways } from './gateways.ts';
+import { type CheckedRoute, checkRoutes, groupByListener } from './routes.ts';
+import { classStatusOf, gatewayStatusOf, jwtStatusOf, type Progress, routeStatusOf } from './statuses.ts';
+import type { Kinds, View } from './view.ts';
+import { isOwnObject, type Workload, WORKLOAD_KINDS, workloadOf } from './workload.ts';
+
+/** One request to Kubernetes. A status is written only while the object has the version of `object`. */
+export type Write = { readonly kind: keyof Kinds; readonly object: KubeObject } & (
+  | { readonly action: 'create' | 'apply' | 'delete' }
+  | { readonly action: 'status'; readonly status: object }
+);
+
+export interface Plan {
+  /** All entries that shall exist, by `entryKeyOf`. */
+  readonly entries: ReadonlyMap<string, WantedEntry>;
+  readonly writes: readonly Write[];
+}
+
+/** Computes everything that follows from the objects of the Gateway API. `now` is the time of the conditions that change. */
+export function* translate(view: View, now: string): Steps<Plan> {
+  const gateways = yield* checkGateways(view);
+  const routes = yield* checkRoutes(view, gateways);
+  const byListener = groupByListener(routes);
+  const entries = new Map<string, WantedEntry>();
+  const writes = [
+    ...classWrites(view, now),
+    ...jwtWrites(view, now),
+    ...(yield* routeWrites(view, routes, now)),
+    ...(yield* removals(view)),
+  ];
+  for (const gateway of gateways) {
+    const own = yield* entriesOf(gateway, byListener);
+    for (const wanted of own) entries.set(entryKeyOf(wanted.entry), wanted);
+    const workload = planWorkload(view, gateway);
+    if (workload !== undefined && !isProblem(workload))
+      writes.push(...WORKLOAD_KINDS.map((kind) => ({ action: 'apply', kind, object: workload[kind] }) as const));
+    const progress = progressOf(view, gateway.object.metadata, own, isProblem(workload) ? workload : undefined);
+    writes.push(...statusWrites('Gateway', gateway.object, gatewayStatusOf(gateway, byListener, progress, now)));
+    yield;
+  }
+  return { entries, writes };
+}
+
+function classWrites(view: View, now: string): Write[] {
+  const { GatewayClass } = view.objects;
+  const own = GatewayClass.list().filter(isOwnClass);
+  const statuses = own.flatMap((each) => statusWrites('GatewayClass', each, classStatusOf(view, each, now)));
+  if (GatewayClass.get({ name: DEFAULT_CLASS }) !== undefined) return statuses;
+  return [...statuses, { action: 'create', kind: 'GatewayClass', object: defaultClass(view.settings) }];
+}
+
+function jwtWrites({ objects }: View, now: string): Write[] {
+  return (['GatewayPolicy', 'RouteAuthFilter'] as const).flatMap((kind) =>
+    objects[kind].list().flatMap((object) => statusWrites(kind, object, jwtStatusOf(kind, object, now))),
+  );
+}
+
+/** Goes through all routes, because one that has lost its parents still has their statuses. */
+function routeWrites({ objects }: View, routes: readonly CheckedRoute[], now: string): Steps<Write[]> {
+  const checked = new Map(routes.map((route) => [route.object.metadata.uid, route]));
+  const all = (['HTTPRoute', 'TCPRoute'] as const).flatMap((kind) => objects[kind].list().map((listed) => ({ kind, listed })));
+  return flatMapInSteps(all, ({ kind, listed }) => {
+    const route = checked.get(listed.metadata.uid);
+    const object = route?.object ?? listed;
+    return statusWrites(kind, object, routeStatusOf(object, route, now));
+  });
+}
+
+/** Returns a write when the object does not have the status. An empty list equals an absent one. */
+function statusWrites(kind: keyof Kinds, object: KubeObject & { readonly status?: object }, status: object): Write[] {
+  const stored = new Map<string, unknown>(Object.entries(object.status ?? {}));
+  const isCurrent = Object.entries(status).every(([field, value]) => isDeepStrictEqual(stored.get(field) ?? [], value));
+  return isCurrent ? [] : [{ action: 'status', kind, object, status }];
+}
+
+/** Deletes the objects of Gateways that are gone or have passed to another controller. */
+function removals(view: View): Steps<Write[]> {
+  const all = WORKLOAD_KINDS.flatMap((kind) => view.objects[kind].list().map((object): Write => ({ action: 'delete', kind, object })));
+  return flatMapInSteps(all, (removal) => {
+    if (!isOwnObject(view.settings, removal.object) || removal.object.metadata.deletionTimestamp !== undefined) return [];
+    const gateway = view.objects.Gateway.get(removal.object.metadata);
+    const gatewayClass = gateway && classOf(view, gateway);
+    return gateway === undefined || (gatewayClass !== undefined && !isOwnClass(gatewayClass)) ? [removal] : [];
+  });
+}
+
+/** Without a workload, the objects that exist stay as they are, so that a mistake in a Gateway does not cost it its address. */
+function planWorkload(view: View, { object: gateway, parameters, listeners, refusal }: CheckedGateway): Workload | Problem | undefined {
+  // A listener without its certificate has a port, because getting the certificate may need the Gateway's address.
+  const byPort = Map.groupBy(
+    listeners.filter((listener) => listener.refusal === undefined),
+    ({ spec }) => spec.port,
+  );
+  if (refusal !== undefined || byPort.size === 0) return undefined;
+  if (isProblem(parameters)) return new Problem('Invalid', 'spec.gatewayClassName', `the class is not accepted: ${parameters.message}`);
+  const { objects, settings, serverCaPem } = view;
+  const taken = WORKLOAD_KINDS.find((kind) => {
+    const existing = objects[kind].get(gateway.metadata);
+    return existing !== undefined && !isOwnObject(settings, existing);
+  });
+  if (taken !== undefined) return new Problem('Invalid', 'metadata.name', `a ${taken} of this name exists, and is not the Gateway's`);
+  const ports = new Map([...byPort].map(([port, [first]]) => [port, first?.spec.name ?? '']));
+  return workloadOf({ settings, serverCaPem, gateway, parameters, ports, running: objects.Deployment.get(gateway.metadata) });
+}
+
+function progressOf(view: View, name: ObjectName, entries: readonly WantedEntry[], ofWorkload: Problem | undefined): Progress {
+  const service = view.objects.Service.get(name);
+  return {
+    obstacle: ofWorkload ?? findEntryObstacle(view, entries) ?? findWorkloadObstacle(view, name),
+    service: service !== undefined && isOwnObject(view.settings, service) ? service : undefined,
+  };
+}
+
+function findEntryObstacle(view: View, entries: readonly WantedEntry[]): Problem | undefined {
+  for (const { entry } of entries) {
+    const outcome = view.outcomeOf(entry);
+    const subject = `config entry ${entryKeyOf(entry)}`;
+    if (outcome?.state === 'failed') return new Problem('Pending', subject, outcome.message);
+    if (outcome?.state === 'foreign' && !outcome.isEqual)
+      return new Problem('Invalid', subject, 'it exists, and this cluster has not written it: delete it');
+  }
+  // Only a change of the Gateway itself takes its condition away for a moment, and none of a route does.
+  const own = entries[0]?.entry;
+  return own && !view.outcomeOf(own) ? new Problem('Pending', `config entry ${entryKeyOf(own)}`, 'it is being written') : undefined;
+}
+
+function findWorkloadObstacle(view: View, name: ObjectName): Problem | undefined {
+  for (const kind of WORKLOAD_KINDS) {
+    const refusal = view.refusalOf(kind, name);
+    if (refusal !== undefined) return new Problem('NoResources', `${kind} ${name.name}`, refusal);
+  }
+  const { availableReplicas = 0, conditions = [] } = view.objects.Deployment.get(name)?.status ?? {};
+  if (availableReplicas > 0) return undefined;
+  const failure = conditions.find(({ type, status }) => type === 'ReplicaFailure' && status === 'True')?.message;
+  return new Problem(failure === undefined ? 'Pending' : 'NoResources', `Deployment ${name.name}`, failure ?? 'no pod is ready');
+}

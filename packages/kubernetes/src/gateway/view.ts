@@ -1,0 +1,61 @@
+import type { Deployment, KubeObject, KubeSecret, Namespace, ObjectName, Pod, Service, ServiceAccount } from '../api/resources.ts';
+import type { Installation } from '../inject/dataplane-container.ts';
+import type { EntryOutcome } from '../resources/entry-keeper.ts';
+import type {
+  GatewayClassConfig,
+  GatewayPolicy,
+  MeshService,
+  RouteAuthFilter,
+  RouteRetryFilter,
+  RouteTimeoutFilter,
+} from './consul-objects.ts';
+import type { Entry } from './entries.ts';
+import type { Gateway, GatewayClass, HttpRoute, ReferenceGrant, TcpRoute } from './objects.ts';
+
+/** The kinds that the translation reads, with the type of their objects. */
+export interface Kinds {
+  readonly GatewayClass: GatewayClass;
+  readonly Gateway: Gateway;
+  readonly HTTPRoute: HttpRoute;
+  readonly TCPRoute: TcpRoute;
+  readonly ReferenceGrant: ReferenceGrant;
+  readonly GatewayClassConfig: GatewayClassConfig;
+  readonly GatewayPolicy: GatewayPolicy;
+  readonly MeshService: MeshService;
+  readonly RouteAuthFilter: RouteAuthFilter;
+  readonly RouteRetryFilter: RouteRetryFilter;
+  readonly RouteTimeoutFilter: RouteTimeoutFilter;
+  readonly Namespace: Namespace;
+  /** Only those of the type `kubernetes.io/tls`. */
+  readonly Secret: KubeSecret;
+  readonly Service: Service;
+  readonly ServiceAccount: ServiceAccount;
+  readonly Deployment: Deployment;
+}
+
+export interface Objects<T extends KubeObject> {
+  get(name: ObjectName): T | undefined;
+  /** Returns the objects of one namespace, or else of all. */
+  list(namespace?: string): readonly T[];
+}
+
+/** What is known of the services in the mesh. */
+export interface MeshFacts {
+  protocolOf(service: string): string;
+  /** Returns the namespace whose pods have this name in the mesh. A name that namespaces share has none. */
+  holderOf(service: string): string | undefined;
+  /** Returns the pods in the mesh that a Service selects. */
+  podsOf(service: Service): readonly Pod[];
+  /** Returns the Services that select a pod. */
+  servicesOf(pod: Pod): readonly Service[];
+}
+
+/** Everything from which the translation works. */
+export interface View extends Installation {
+  readonly objects: { readonly [Kind in keyof Kinds]: Objects<Kinds[Kind]> };
+  readonly mesh: MeshFacts;
+  /** Returns the outcome of the last attempt to write the entry as it is given, or undefined before the first. */
+  readonly outcomeOf: (entry: Entry) => EntryOutcome | undefined;
+  /** Returns why the API server has refused the last write of an object that runs a Gateway. */
+  readonly refusalOf: (kind: string, name: ObjectName) => string | undefined;
+}
