@@ -8,6 +8,7 @@ import type { AdmissionHandler } from './common/admission.ts';
 import type { ControllerContext, LeaderTask } from './common/context.ts';
 import { namesOf } from './common/names.ts';
 import type { Settings } from './common/settings.ts';
+import { runGateways } from './gateway/run-gateways.ts';
 import { injectionHandlers } from './inject/handlers.ts';
 import { labelNamespaces } from './inject/namespaces.ts';
 import { registerPods } from './pods/register-pods.ts';
@@ -37,6 +38,7 @@ function leaderTasks(settings: Settings): Readonly<Record<string, LeaderTask>> {
       pods: registerPods,
       resources: followResources,
     }),
+    ...(settings.connectInject.enabled && settings.connectInject.apiGateway.enabled && { gateway: runGateways }),
     ...(settings.syncCatalog.enabled && { sync: syncCatalog }),
   };
 }

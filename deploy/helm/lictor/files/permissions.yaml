@@ -80,6 +80,7 @@ gateway:
         - ""
       resources:
         - namespaces
+        - pods
         - secrets
       verbs:
         - list
@@ -92,7 +93,6 @@ gateway:
       verbs:
         - list
         - watch
-        - get
         - create
         - patch
         - delete
@@ -103,7 +103,6 @@ gateway:
       verbs:
         - list
         - watch
-        - get
         - create
         - patch
         - delete
