@@ -13,9 +13,9 @@ import {
   SERVICES,
 } from '../api/resources.ts';
 import { GROUP, namesOf, releaseLabels } from '../common/names.ts';
+import { finalizerOf } from '../resources/kinds.ts';
 import type { InstallDeps } from './setup.ts';
 
-const FINALIZER = `finalizers.${GROUP}`;
 const GATEWAY_GROUP = 'gateway.networking.k8s.io';
 const GATEWAY_CONTROLLER = `${GROUP}/gateway-controller`;
 const INSTALLED_BY_LICTOR = `${GROUP}/installed-by=lictor`;
@@ -80,14 +80,14 @@ async function releaseCustomResources({ kube, logger }: InstallDeps): Promise<vo
     const version = versions.find(({ served }) => served);
     if (group !== GROUP || version === undefined) continue;
     const type = resourceType(`${group}/${version.name}`, names.kind, names.plural);
-    const held = (await kube.list(type)).items.filter(({ metadata }) => metadata.finalizers?.includes(FINALIZER));
+    const held = (await kube.list(type)).items.filter(({ metadata }) => metadata.finalizers?.includes(finalizerOf(type)));
     await Promise.all(held.map((object) => removeFinalizer(kube, type, object)));
     if (held.length > 0) logger.info('removed finalizers', { kind: type.kind, count: held.length });
   }
 }
 
 async function removeFinalizer(kube: KubeApi, type: ResourceType, { metadata }: KubeObject): Promise<void> {
-  const finalizers = metadata.finalizers?.filter((finalizer) => finalizer !== FINALIZER);
+  const finalizers = metadata.finalizers?.filter((finalizer) => finalizer !== finalizerOf(type));
   try {
     await kube.patch(type, metadata, { metadata: { resourceVersion: metadata.resourceVersion, finalizers } });
   } catch (error) {
