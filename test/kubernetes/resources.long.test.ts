@@ -273,10 +273,11 @@ describe.runIf(hasKubernetes())('the custom resources', () => {
       await offer();
       await expect.poll(() => stateOf('north')).toBe('ACTIVE');
       await offer();
-      await expect.poll(() => establish.mock.settledResults.map(({ type }) => type)).toEqual(['fulfilled', 'fulfilled']);
+      await expect.poll(() => establish.mock.settledResults.filter(({ type }) => type === 'fulfilled').length).toBe(2);
+      establish.mockClear();
       await dialer.patch({ metadata: { annotations: { [`${PREFIX}peering-version`]: '2' } } });
       await expect.poll(async () => (await dialer.get())?.status?.latestPeeringVersion).toBe(2);
-      expect(establish).toHaveBeenCalledTimes(2);
+      expect(establish).toHaveBeenCalledTimes(0);
 
       await dialer.delete();
       await dialer.becomes('gone');

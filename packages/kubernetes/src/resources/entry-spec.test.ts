@@ -31,6 +31,8 @@ describe('the spec of a config entry', () => {
       Name: 'db',
       Sources: [{ Name: 'api', Action: 'allow' }],
     });
+    const redirect = { service: 'db', namespace: 'default', partition: 'default' };
+    expect(read('ServiceResolver', { redirect }).value?.['Redirect']).toEqual({ Service: 'db' });
   });
 
   const destination = { name: 'db' };
@@ -42,6 +44,7 @@ describe('the spec of a config entry', () => {
       { splits: [{ weight: 50 }, { weight: 40, service: 'b' }] },
       'spec.splits[*].weight: the sum of all split weights must be 100',
     ],
+    ['ServiceSplitter', { splits: [{ weight: 100, namespace: 'shop' }] }, 'spec.splits[0].namespace: must be "default"'],
     ['ServiceSplitter', {}, 'spec.splits: no splits'],
     ['ServiceSplitter', { splits: [{ weight: 100, wieght: 1 }] }, 'spec.splits[0].wieght: is not a field'],
     ['ServiceDefaults', { protocol: 'smtp' }, 'spec.protocol: invalid value for protocol: smtp'],

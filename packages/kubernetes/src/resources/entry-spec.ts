@@ -13,7 +13,7 @@ type Fields = Readonly<Record<string, unknown>>;
 interface Difference {
   /** Fields that only the servers set. */
   readonly without?: readonly string[];
-  /** Fields that only the spec has. They do not reach the entry. */
+  /** Fields of the spec that do not reach the entry, even if it has one of that name. */
   readonly with?: Readonly<Record<string, schema.Schema<unknown>>>;
 }
 
@@ -33,6 +33,9 @@ const DIFFERENCES: Readonly<Partial<Record<ConfigEntryKind, Readonly<Record<stri
     '': { with: { Destination: object({ Name: string(), Namespace: string() }) } },
     Sources: { with: TENANCY, without: ['Precedence', 'Type', 'LegacyID', 'LegacyMeta', 'LegacyCreateTime', 'LegacyUpdateTime'] },
   },
+  'service-resolver': { Redirect: { with: TENANCY }, Failover: { with: { Namespace: string() } }, 'Failover.Targets': { with: TENANCY } },
+  'service-router': { 'Routes.Destination': { with: TENANCY } },
+  'service-splitter': { Splits: { with: TENANCY } },
   'terminating-gateway': { Services: { with: { Namespace: string() } } },
 };
 
@@ -43,7 +46,7 @@ export function specTypeOf(kind: ConfigEntryKind): schema.SchemaType {
     if (type.kind !== 'object') return type;
     const own = fieldsOfSpec(kind, block, type).map(([name, field]) => [name, { ...field, type: adapt(field.type, below(block, name)) }]);
     const added = Object.entries(DIFFERENCES[kind]?.[block]?.with ?? {});
-    const fields = [...added.map(([name, field]) => [name, { type: schema.typeOf(field), isOptional: true }]), ...own];
+    const fields = [...own, ...added.map(([name, field]) => [name, { type: schema.typeOf(field), isOptional: true }])];
     return { kind: 'object', fields: Object.fromEntries(fields) as Record<string, schema.SchemaField> };
   };
   return adapt(configEntryTypeOf(kind), '');
@@ -114,7 +117,8 @@ function fieldsOfSpec(
   block: string,
   type: Extract<schema.SchemaType, { kind: 'object' }>,
 ): [string, schema.SchemaField][] {
-  const hidden = [...(block === '' ? COMMON_FIELDS : []), ...(DIFFERENCES[kind]?.[block]?.without ?? [])];
+  const { with: added = {}, without = [] } = DIFFERENCES[kind]?.[block] ?? {};
+  const hidden = [...(block === '' ? COMMON_FIELDS : []), ...without, ...Object.keys(added)];
   return Object.entries(type.fields).filter(([name]) => !hidden.includes(name));
 }
 

@@ -28,7 +28,7 @@ export async function followRegistrations(clusterId: string, context: Controller
 
   /** Returns the instances of one resource, or else of all. */
   async function findInstances(name?: string): Promise<CatalogService[]> {
-    const marked = name === undefined ? `"${RESOURCE_META}" in ServiceMeta` : `ServiceMeta["${RESOURCE_META}"] == "${name}"`;
+    const marked = name === undefined ? `"${RESOURCE_META}" in ServiceMeta` : `ServiceMeta["${RESOURCE_META}"] == ${JSON.stringify(name)}`;
     const options = { filter: `ServiceMeta["${CLUSTER_META}"] == "${clusterId}" and ${marked}`, signal };
     const instances: CatalogService[] = [];
     for (const service of Object.keys((await servers.catalog.services(options)).value))
@@ -98,7 +98,8 @@ export async function followRegistrations(clusterId: string, context: Controller
 
   async function reconcile(name: string): Promise<void> {
     if (name === SWEEP) {
-      for (const { ServiceMeta } of await findInstances()) queue.add(ServiceMeta?.[RESOURCE_META] ?? '');
+      const names = (await findInstances()).map(({ ServiceMeta }) => ServiceMeta?.[RESOURCE_META] ?? SWEEP);
+      for (const found of names) if (found !== SWEEP) queue.add(found);
       return;
     }
     const resource = resources.get({ name });

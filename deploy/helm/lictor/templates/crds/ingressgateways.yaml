@@ -82,8 +82,6 @@ spec:
                         items:
                           type: object
                           properties:
-                            namespace: { type: string }
-                            partition: { type: string }
                             name: { type: string }
                             hosts:
                               type: array
@@ -137,6 +135,8 @@ spec:
                             meta:
                               type: object
                               additionalProperties: { type: string }
+                            namespace: { type: string }
+                            partition: { type: string }
                 defaults:
                   type: object
                   properties:

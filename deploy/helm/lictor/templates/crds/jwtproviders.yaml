@@ -53,7 +53,6 @@ spec:
                     remote:
                       type: object
                       properties:
-                        useSNI: { type: boolean }
                         uri: { type: string }
                         requestTimeoutMs: { type: integer }
                         cacheDuration: { type: string }
@@ -87,6 +86,7 @@ spec:
                                     inlineString: { type: string }
                                     inlineBytes: { type: string }
                             connectTimeout: { type: string }
+                        useSNI: { type: boolean }
                 issuer: { type: string }
                 audiences:
                   type: array

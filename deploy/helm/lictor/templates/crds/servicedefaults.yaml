@@ -76,8 +76,6 @@ spec:
                       items:
                         type: object
                         properties:
-                          namespace: { type: string }
-                          partition: { type: string }
                           name: { type: string }
                           peer: { type: string }
                           envoyListenerJSON: { type: string }
@@ -106,11 +104,11 @@ spec:
                             properties:
                               mode: { type: string }
                           balanceOutboundConnections: { type: string }
+                          namespace: { type: string }
+                          partition: { type: string }
                     defaults:
                       type: object
                       properties:
-                        namespace: { type: string }
-                        partition: { type: string }
                         name: { type: string }
                         peer: { type: string }
                         envoyListenerJSON: { type: string }
@@ -139,6 +137,8 @@ spec:
                           properties:
                             mode: { type: string }
                         balanceOutboundConnections: { type: string }
+                        namespace: { type: string }
+                        partition: { type: string }
                 destination:
                   type: object
                   properties:

@@ -42,19 +42,12 @@ spec:
             spec:
               type: object
               properties:
-                destination:
-                  type: object
-                  properties:
-                    name: { type: string }
-                    namespace: { type: string }
                 audit: { type: boolean }
                 sources:
                   type: array
                   items:
                     type: object
                     properties:
-                      namespace: { type: string }
-                      partition: { type: string }
                       name: { type: string }
                       action: { type: string }
                       audit: { type: boolean }
@@ -108,6 +101,8 @@ spec:
                       description: { type: string }
                       peer: { type: string }
                       samenessGroup: { type: string }
+                      namespace: { type: string }
+                      partition: { type: string }
                 jwt:
                   type: object
                   properties:
@@ -126,6 +121,11 @@ spec:
                                   type: array
                                   items: { type: string }
                                 value: { type: string }
+                destination:
+                  type: object
+                  properties:
+                    name: { type: string }
+                    namespace: { type: string }
             status:
               type: object
               properties:

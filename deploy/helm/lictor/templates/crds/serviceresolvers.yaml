@@ -55,11 +55,11 @@ spec:
                   properties:
                     service: { type: string }
                     serviceSubset: { type: string }
-                    namespace: { type: string }
-                    partition: { type: string }
                     datacenter: { type: string }
                     peer: { type: string }
                     samenessGroup: { type: string }
+                    namespace: { type: string }
+                    partition: { type: string }
                 failover:
                   type: object
                   additionalProperties:
@@ -67,7 +67,6 @@ spec:
                     properties:
                       service: { type: string }
                       serviceSubset: { type: string }
-                      namespace: { type: string }
                       datacenters:
                         type: array
                         items: { type: string }
@@ -78,10 +77,10 @@ spec:
                           properties:
                             service: { type: string }
                             serviceSubset: { type: string }
-                            namespace: { type: string }
-                            partition: { type: string }
                             datacenter: { type: string }
                             peer: { type: string }
+                            namespace: { type: string }
+                            partition: { type: string }
                       policy:
                         type: object
                         properties:
@@ -90,6 +89,7 @@ spec:
                             type: array
                             items: { type: string }
                       samenessGroup: { type: string }
+                      namespace: { type: string }
                 prioritizeByLocality:
                   type: object
                   properties:

@@ -86,8 +86,6 @@ spec:
                         properties:
                           service: { type: string }
                           serviceSubset: { type: string }
-                          namespace: { type: string }
-                          partition: { type: string }
                           prefixRewrite: { type: string }
                           requestTimeout: { type: string }
                           idleTimeout: { type: string }
@@ -123,6 +121,8 @@ spec:
                               remove:
                                 type: array
                                 items: { type: string }
+                          namespace: { type: string }
+                          partition: { type: string }
             status:
               type: object
               properties:

@@ -50,8 +50,6 @@ spec:
                       weight: { type: number }
                       service: { type: string }
                       serviceSubset: { type: string }
-                      namespace: { type: string }
-                      partition: { type: string }
                       requestHeaders:
                         type: object
                         properties:
@@ -76,6 +74,8 @@ spec:
                           remove:
                             type: array
                             items: { type: string }
+                      namespace: { type: string }
+                      partition: { type: string }
             status:
               type: object
               properties:

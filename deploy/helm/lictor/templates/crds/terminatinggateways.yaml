@@ -47,13 +47,13 @@ spec:
                   items:
                     type: object
                     properties:
-                      namespace: { type: string }
                       name: { type: string }
                       caFile: { type: string }
                       certFile: { type: string }
                       keyFile: { type: string }
                       sni: { type: string }
                       disableAutoHostRewrite: { type: boolean }
+                      namespace: { type: string }
             status:
               type: object
               properties:
