@@ -5,6 +5,9 @@ import { isInjected } from './containers.ts';
 import { ownContainers } from './own-containers.ts';
 import { PROBE_KINDS, probedPort, probeOf } from './probes.ts';
 
+/** The default of `-envoy-admin-bind-port`, which the built-in proxy uses too. */
+const ADMIN_PORT = 19_000;
+
 /** Returns what in a pod cannot work beside its sidecar. Each problem names its field. */
 export function findConflicts(pod: PodDraft, options: PodOptions): string[] {
   const problems: string[] = [];
@@ -65,6 +68,7 @@ function sidecarUseOf(port: number, { transparent, sidecar }: PodOptions): strin
   const { publicPort, maxServices, probePort, outboundPort, dnsPort } = DATAPLANE;
   if (port >= publicPort && port < publicPort + maxServices) return 'inbound connections';
   if (port === probePort) return 'probes';
+  if (port === ADMIN_PORT) return 'its admin interface';
   if (port === sidecar.lifecyclePort) return 'its startup and shutdown paths';
   if (port === outboundPort && transparent !== undefined) return 'outbound connections';
   return port === dnsPort && transparent?.redirectsDns ? 'DNS' : undefined;

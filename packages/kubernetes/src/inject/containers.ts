@@ -11,7 +11,8 @@ const PROBES_FLAG = '-probes=';
 
 /**
  * The kubelet starts the next container when this probe succeeds, and `/startup` holds its answer back until the proxies listen. When the
- * failures are used up, the kubelet restarts the sidecar and the application goes on waiting.
+ * failures are used up, the kubelet restarts the sidecar and the application goes on waiting. A `postStart` hook cannot do this: one with
+ * `httpGet` fails before the sidecar listens, and during one with `exec` the kubelet does not report the address that is to be registered.
  */
 const STARTUP_GATE = {
   httpGet: { path: '/startup', port: DATAPLANE.probePort },
@@ -34,8 +35,7 @@ export function injectedContainers(installation: Installation, options: PodOptio
     ...(Object.keys(probes).length > 0 ? [PROBES_FLAG + JSON.stringify(probes)] : []),
     ...(proxy === 'envoy' ? envoyFlags(sidecar) : []),
   ];
-  // A sidecar counts as ready from the moment of its start, and a readiness probe would only add its period to that.
-  const { readinessProbe: _, ...dataplane } = dataplaneContainer(installation, { proxy, resources: sidecar.resources, flags });
+  const dataplane = dataplaneContainer(installation, { proxy, resources: sidecar.resources, flags });
   const volumeMounts = [...(dataplane.volumeMounts ?? []), ...sidecar.volumeMounts];
   return [
     ...(transparent === undefined ? [] : [redirectContainer(installation.settings, transparent, metrics)]),

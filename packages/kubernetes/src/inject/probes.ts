@@ -40,8 +40,10 @@ export function relayProbes(container: Container): { readonly container: Contain
 export function restoreProbes(container: Container, relayed: RelayedProbes): Container {
   return mapProbes(container, (probe, name) => {
     const { httpGet, ...timing } = probe;
-    const original = httpGet?.port === DATAPLANE.probePort && httpGet.path === pathOf(name) ? relayed[name] : undefined;
-    return original === undefined ? probe : { ...original, ...timing };
+    const original = relayed[name];
+    if (original === undefined || httpGet?.port !== DATAPLANE.probePort || httpGet.path !== pathOf(name)) return probe;
+    const { timeoutSeconds: _, ...action } = original;
+    return { ...timing, ...action };
   });
 }
 
