@@ -26,6 +26,8 @@ metadata:
   {{- include "lictor.metadata" (list . "controller" "controller") | nindent 2 }}
 spec:
   replicas: {{ $controller.replicas }}
+  # The Service reaches a replica only a moment after it is ready, and neither an install nor a rollout may go on before that.
+  minReadySeconds: 2
   # Annotated pods cannot be created while no replica is ready.
   strategy:
     rollingUpdate: { maxUnavailable: 0, maxSurge: 1 }
@@ -69,9 +71,6 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 5
-          # The API server goes on calling a replica until it has seen the Service drop it.
-          lifecycle:
-            preStop: { sleep: { seconds: 3 } }
           terminationMessagePolicy: FallbackToLogsOnError
           resources: {{ toJson $controller.resources }}
           volumeMounts:

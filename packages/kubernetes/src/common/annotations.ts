@@ -110,7 +110,8 @@ export interface MetricsOptions {
 export interface SidecarOptions {
   readonly resources: Settings['connectInject']['sidecarProxy']['resources'];
   readonly envoyConcurrency: number;
-  readonly envoyArgs: readonly string[];
+  /** Undefined when the chart's `envoyExtraArgs` applies. A mistake in that value must not affect pods that need no new Envoy. */
+  readonly envoyArgs: readonly string[] | undefined;
   readonly volumes: readonly Json<V1Volume>[];
   readonly volumeMounts: readonly Json<V1VolumeMount>[];
   /** Whether the pod stops in good order: the application after a pause, and the sidecar after its last connection. */
@@ -240,7 +241,7 @@ function readSidecar(reader: Reader, pod: PodDraft, { connectInject }: Settings)
   return {
     resources: { requests: quantities('request'), limits: quantities('limit') },
     envoyConcurrency: reader.read('consul-envoy-proxy-concurrency', value.integer(0)) ?? concurrency,
-    envoyArgs: reader.read('envoy-extra-args', value.shellWords) ?? value.shellWords(connectInject.envoyExtraArgs),
+    envoyArgs: reader.read('envoy-extra-args', value.shellWords),
     volumes: reader.read('consul-sidecar-user-volume', value.namedObjects<Json<V1Volume>>) ?? [],
     volumeMounts: reader.read('consul-sidecar-user-volume-mount', value.namedObjects<Json<V1VolumeMount>>) ?? [],
     hasLifecycle: reader.read('enable-sidecar-proxy-lifecycle', value.flag) ?? lifecycle.defaultEnabled,

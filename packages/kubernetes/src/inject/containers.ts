@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Container } from '../common/annotation-reader.ts';
+import { shellWords } from '../common/annotation-values.ts';
 import type { MetricsOptions, PodOptions, SidecarOptions, TransparentOptions } from '../common/annotations.ts';
 import { DATAPLANE } from '../common/names.ts';
 import type { Settings } from '../common/settings.ts';
@@ -33,7 +34,7 @@ export function injectedContainers(installation: Installation, options: PodOptio
     ...(metrics === undefined ? [] : metricsFlags(metrics)),
     ...lifecycleFlags(sidecar),
     ...(Object.keys(probes).length > 0 ? [PROBES_FLAG + JSON.stringify(probes)] : []),
-    ...(proxy === 'envoy' ? envoyFlags(sidecar) : []),
+    ...(proxy === 'envoy' ? envoyFlags(sidecar, installation.settings) : []),
   ];
   const dataplane = dataplaneContainer(installation, { proxy, resources: sidecar.resources, flags });
   const volumeMounts = [...(dataplane.volumeMounts ?? []), ...sidecar.volumeMounts];
@@ -128,6 +129,7 @@ function lifecycleFlags(sidecar: SidecarOptions): string[] {
 }
 
 /** These flags come last, because Envoy gets all that follows `--`. */
-function envoyFlags({ envoyConcurrency, envoyArgs }: SidecarOptions): string[] {
-  return [`-envoy-concurrency=${envoyConcurrency}`, ...(envoyArgs.length > 0 ? ['--', ...envoyArgs] : [])];
+function envoyFlags({ envoyConcurrency, envoyArgs }: SidecarOptions, { connectInject }: Settings): string[] {
+  const args = envoyArgs ?? shellWords(connectInject.envoyExtraArgs);
+  return [`-envoy-concurrency=${envoyConcurrency}`, ...(args.length > 0 ? ['--', ...args] : [])];
 }

@@ -10,8 +10,8 @@ export function injectionHandlers(context: ControllerContext): Record<string, Ad
     '/namespaces': admitNamespace,
     '/pods': async ({ object, namespace: name }) => {
       // An informer could still lack the label for which the API server has sent this pod, and the pod would start unprotected.
-      const namespace = await context.kube.get(NAMESPACES, { name });
-      if (namespace?.kind !== NAMESPACES.kind) throw new Error(`the namespace ${JSON.stringify(name)} does not exist`);
+      const namespace = name === '' ? undefined : await context.kube.get(NAMESPACES, { name });
+      if (namespace === undefined) throw new Error(`the namespace ${JSON.stringify(name)} does not exist`);
       return admitPod(object, namespace, context);
     },
   };

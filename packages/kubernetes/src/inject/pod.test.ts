@@ -166,6 +166,11 @@ describe('an injected pod', () => {
     expect(spec.volumes).toContainEqual({ name: 'certs', secret: { secretName: 's' } });
   });
 
+  it("gives only Envoy the chart's arguments", () => {
+    expect(inject(asking({ proxy: 'envoy' }), { connectInject: { envoyExtraArgs: '-l "a b"' } }).sidecar?.args?.at(-1)).toBe('a b');
+    expect(inject(asking(), { connectInject: { envoyExtraArgs: '-l "a b' } }).sidecar?.args).not.toContain('--');
+  });
+
   it("finds its upstreams in variables, which come before the container's own and replace none", () => {
     const env = [{ name: 'MY_DB_CONNECT_SERVICE_HOST', value: 'localhost' }];
     const { app } = inject(asking({ 'connect-service-upstreams': 'my-db:1234' }, { containers: [{ ...APP, env }] }));
