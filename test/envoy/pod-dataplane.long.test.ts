@@ -5,11 +5,17 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import { connect, createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { ServerClient } from '../../packages/dataplane/src/server-client.ts';
+import { DEFAULT_DATAPLANE_SETTINGS } from '../../packages/dataplane/src/settings.ts';
+import { systemClock } from '../../packages/base/src/system/index.ts';
+import { decode, Secret } from '../../packages/protocol/src/index.ts';
+import { trafficReport } from '../../packages/protocol/src/internal.ts';
 import { freePortRange, freePorts, LICTOR, TestProcess, until } from '../support/process.ts';
 import { ask } from '../traffic/support/apps.ts';
 import { ENVOY, HTTP_EVERYWHERE } from '../traffic/support/mesh.ts';
 import { DataplaneServers, HOSTS } from './support/dataplane-servers.ts';
+import { GRPC } from './support/raw-grpc.ts';
 
 const PORT_NAMES = [
   'app',
@@ -117,7 +123,7 @@ describe.skipIf(process.platform !== 'linux')('the dataplanes of pods', () => {
     const calling = call();
     try {
       await work();
-      // A change that reaches api's proxy, and one that reaches web's, show that both have taken the snapshots of their new servers.
+      // The calls go on until both pods have snapshots from their new servers, and a change has arrived.
       await Promise.all(['web-proxy', 'api-proxy'].map((id) => cluster.serverOf(id)));
       for (const [action, status] of [
         ['deny', 403],
@@ -207,15 +213,41 @@ describe.skipIf(process.platform !== 'linux')('the dataplanes of pods', () => {
 
   it('execute prepared queries', () => answers(ports.toQuery, 200));
 
-  it('run a gateway', async () => {
+  it('run a gateway, and end at the shutdown path', async () => {
     const Listeners = [{ Port: ports.gateway, Protocol: 'http', Services: [{ Name: 'api', Hosts: ['127.0.0.1'] }] }];
     await cluster.api('PUT', '/v1/config', { Kind: 'ingress-gateway', Name: 'edge', Listeners });
     await bind('edge', 'edge');
     await register('edge', { Kind: 'ingress-gateway', Service: 'edge' });
-    const edge = await start('edge');
+    const [gracefulPort = 0] = await freePorts(1);
+    const edge = await start('edge', `-graceful-port=${gracefulPort}`);
     await answers(edge.probePort, 200, '/startup');
     await answers(ports.gateway, 200);
-    expect(await edge.process.stop('SIGTERM')).toBe(0);
+    expect([(await ask(gracefulPort, '/graceful_shutdown')).status, await edge.process.exited]).toEqual([200, 0]);
+  });
+
+  it('get a snapshot and report traffic only while their token has service:write', async () => {
+    const settings = { ...DEFAULT_DATAPLANE_SETTINGS, tlsDisabled: true, grpcPort: cluster.ports.grpc };
+    const client = new ServerClient(HOSTS[0]!, settings, systemClock, 600_000);
+    onTestFinished(() => client.close());
+    const identity = (ServiceName: string) => ({ ServiceIdentities: [{ ServiceName }] });
+    const token = await cluster.api<{ AccessorID: string; SecretID: string }>('PUT', '/v1/acl/token', identity('web'));
+    client.token = new Secret(token.SecretID);
+    const { signal } = new AbortController();
+    const snapshots = (ProxyID: string) => client.follow('WatchSnapshots', { Node: 'pods', ProxyID }, signal)[Symbol.asyncIterator]();
+    const denied = { code: GRPC.denied };
+    await expect(snapshots('api-proxy').next()).rejects.toMatchObject(denied);
+    const report = decode(trafficReport, { Edges: [{ Source: 'web', Destination: 'api', Protocol: 'tcp', LastOutcome: 'allowed' }] });
+    await expect(client.ask('ReportTraffic', report, signal)).rejects.toMatchObject(denied);
+    const unselective = client.ask('WatchProxies', { Node: 'pods', ProxyID: '', Meta: {} }, signal);
+    await expect(unselective).rejects.toThrow('ProxyID or Meta are required');
+
+    const own = snapshots('web-proxy');
+    expect((await own.next()).value).toMatchObject({ Service: 'web' });
+    await cluster.api('PUT', `/v1/acl/token/${token.AccessorID}`, identity('other'));
+    const readAll = async (): Promise<void> => {
+      while ((await own.next()).done !== true);
+    };
+    await expect(readAll()).rejects.toMatchObject(denied);
   });
 
   it.skipIf(ENVOY === undefined)('run an Envoy for each service, and end them as soon as nothing is open', async () => {
@@ -256,6 +288,15 @@ describe.skipIf(process.platform !== 'linux')('the dataplanes of pods', () => {
     }));
 
   it('move when their server stops', () =>
+    undisturbed(async () => {
+      const server = cluster.servers.find(({ name }) => name === hostOf(api))!;
+      await server.kill('SIGTERM');
+      await until(() => hostOf(api) !== server.name && hostOf(web) !== server.name);
+      server.start();
+      await cluster.api('GET', '/v1/catalog/nodes', undefined, server);
+    }));
+
+  it('move when their server is killed', () =>
     undisturbed(async () => {
       const former = hostOf(api);
       await cluster.servers.find(({ name }) => name === former)!.kill();

@@ -56,6 +56,7 @@ export function startBuiltinProxies(deps: BuiltinDeps, { env, stdout, stderr }: 
       return State === 'ready' && all.every((each) => each.State === 'ready');
     },
     shutDown: async () => {
+      logger.info('shutting down', { grace_period_seconds: settings.shutdownGracePeriodSeconds });
       await proxy.stop();
       (await scrapePort)?.();
     },

@@ -8,7 +8,7 @@ import type { ServerLink } from './server-link.ts';
 import { type DataplaneSettings, nodeOf } from './settings.ts';
 
 /** Returns what one built-in proxy asks of its agent elsewhere, as calls to the link's current server. */
-export function controlPlaneAt(link: ServerLink, settings: DataplaneSettings): SnapshotControlPlane {
+export function controlPlaneAt(link: Pick<ServerLink, 'next'>, settings: DataplaneSettings): SnapshotControlPlane {
   const Node = nodeOf(settings);
   const nextServer = async (signal: AbortSignal): Promise<ServerClient> => {
     const server = await link.next(signal);

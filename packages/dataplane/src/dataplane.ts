@@ -70,7 +70,7 @@ function createDataplane(settings: DataplaneSettings, { clock, random, stderr }:
 }
 
 async function run(dataplane: Dataplane, host: DataplaneHost): Promise<number> {
-  const { settings, clock, logger, stops } = dataplane;
+  const { settings, clock, stops } = dataplane;
   // Reading the TLS files here makes an unusable one end the dataplane. Later such a file would only cause endless retries.
   channelSecurity('', settings, clock);
   const program = settings.mode === 'sidecar' && settings.proxy === 'envoy' ? findEnvoy(settings, host) : undefined;
@@ -92,9 +92,7 @@ async function run(dataplane: Dataplane, host: DataplaneHost): Promise<number> {
     stops.push(proxies.shutDown.bind(proxies));
   }
   const stopping = aborted(AbortSignal.any([host.signal, requested.signal]));
-  const status = await Promise.race([stopping, proxies?.ended ?? stopping]);
-  if (status === undefined) logger.info('shutting down', { grace_period_seconds: settings.shutdownGracePeriodSeconds });
-  return status ?? 0;
+  return (await Promise.race([stopping, proxies?.ended ?? stopping])) ?? 0;
 }
 
 function findEnvoy(settings: DataplaneSettings, { envoy: launcher }: DataplaneHost): EnvoyProgram {

@@ -28,6 +28,7 @@ interface Envoy {
   readonly key: string;
   /** The dataplane's settings with this Envoy's ID and ports. */
   readonly settings: DataplaneSettings;
+  readonly config: BootstrapOptions['config'];
   readonly process: RunningEnvoy;
   readonly stopMetrics: (() => void) | undefined;
 }
@@ -96,7 +97,8 @@ export class EnvoyProxies implements Proxies {
     const settings = settingsOfSlot(this.#deps.settings, proxyId, slot);
     const fetched = await fetchBootstrapOptions({ ...this.#deps, settings }, link, this.#stopped.signal);
     if (fetched === undefined || this.#stopped.signal.aborted) return;
-    const config = Object.fromEntries(Object.entries(fetched.config).filter(([name]) => slot === 0 || !BIND_KEYS.has(name)));
+    const isTaken = (name: string): boolean => BIND_KEYS.has(name) && this.#envoys.values().some((other) => Boolean(other.config[name]));
+    const config = Object.fromEntries(Object.entries(fetched.config).filter(([name]) => !isTaken(name)));
     const options = { ...fetched, config, xdsAddress: relay.address, environment: this.#host.env };
     const bootstrap = buildBootstrap(options);
     this.#deps.onBootstrap(options);
@@ -108,7 +110,7 @@ export class EnvoyProxies implements Proxies {
       stopMetrics?.();
       throw error;
     });
-    this.#envoys.set(slot, { key, settings, process: started, stopMetrics });
+    this.#envoys.set(slot, { key, settings, config, process: started, stopMetrics });
     void started.status.then((status) => {
       if (this.#envoys.get(slot)?.process !== started) return;
       this.#forget(slot);

@@ -96,6 +96,7 @@ export async function shutDownEnvoy(
       logger.warn('Envoy does not drain', { error: messageOf(error) }),
     );
   }
+  logger.info('shutting down', { grace_period_seconds: settings.shutdownGracePeriodSeconds });
   const over = new AbortController();
   const ends = selectsByMeta(settings) ? [envoy.status, awaitIdle(settings, clock, over.signal)] : [envoy.status];
   await doneWithin(clock, settings.shutdownGracePeriodSeconds * 1_000, Promise.race(ends));
