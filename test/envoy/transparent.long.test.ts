@@ -5,6 +5,7 @@ import { canRunPods, HUB, type Pod, PodNetwork } from './support/pods.ts';
 const REFUSED = { refused: expect.any(String) };
 /** A valid host whose server name would not fit into TLS. */
 const TOO_LONG = `${'label.'.repeat(40)}test`;
+const EXTRA_SIDECAR_PORT = 20_001;
 const intention = (Name: string, Action: string, source = 'web'): object => ({
   Kind: 'service-intentions',
   Name,
@@ -35,13 +36,10 @@ describe.skipIf(!canRunPods()).each(['Envoy', 'built-in'])('transparent proxies 
       Check: { HTTP: `http://${pod.address}:8080/health`, Interval: '1s' },
       Connect: { SidecarService: { Check: { TTL: '1h', Status: 'passing' }, ...sidecar } },
     });
-    await redirect(pod, Name);
-    await (isEnvoy ? pod.envoy(`-sidecar-for=${Name}`) : pod.builtIn(`-sidecar-for=${Name}`));
+    await redirect(pod, Name, `-exclude-inbound-port=${EXTRA_SIDECAR_PORT}`);
+    // The connections of `web` move to a worker thread.
+    await (isEnvoy ? pod.envoy(`-sidecar-for=${Name}`) : pod.builtIn(Name === 'web' ? '2-2' : '1', `-sidecar-for=${Name}`));
     return pod;
-  }
-
-  async function portOfSidecar(name: string): Promise<number> {
-    return (JSON.parse(await network.api(`/v1/agent/service/${name}-sidecar-proxy`)) as { Port: number }).Port;
   }
 
   beforeAll(async () => {
@@ -75,22 +73,6 @@ describe.skipIf(!canRunPods()).each(['Envoy', 'built-in'])('transparent proxies 
     await expect.poll(() => web.call('db.virtual.consul:5432', '--max-time', '2')).toMatchObject({ app: 'db', from: '127.0.0.1' });
   });
 
-  it('tell the services of one address apart by the port', async () => {
-    const shared = { TaggedAddresses: { virtual: { Address: '10.96.0.11', Port: 9090 } }, Meta: { 'k8s-extra-port': 'true' } };
-    // The sidecar of `db` stands in for one in the pod of `api`: only the address that leads to it matters here.
-    await network.api('/v1/agent/service/register', {
-      ...shared,
-      Kind: 'connect-proxy',
-      Name: 'db-second-proxy',
-      Address: db.address,
-      Port: await portOfSidecar('db'),
-      Proxy: { DestinationServiceName: 'db' },
-    });
-    await expect.poll(() => web.call('10.96.0.11:9090', '--max-time', '2')).toMatchObject({ app: 'db' });
-    expect(await web.call('10.96.0.11:9091')).toMatchObject(BY_MESH);
-    await network.api('/v1/agent/service/deregister/db-second-proxy', {});
-  });
-
   it('follow the routes of an implied upstream', async () => {
     const route = { Match: { HTTP: { PathPrefix: '/old' } }, Destination: { PrefixRewrite: '/new' } };
     await network.write({ Kind: 'service-router', Name: 'api', Routes: [route] });
@@ -110,6 +92,23 @@ describe.skipIf(!canRunPods()).each(['Envoy', 'built-in'])('transparent proxies 
     expect(await web.call(`${api.address}:8080`)).toEqual(REFUSED);
     await network.write(defaults('api', { Protocol: 'http', TransparentProxy: { DialedDirectly: true } }));
     await expect.poll(() => web.call(`${api.address}:8080`)).toMatchObject(BY_MESH);
+  });
+
+  it('tell the services of one pod apart by the port, at its virtual address and at its own', async () => {
+    await network.api('/v1/agent/service/register', {
+      Kind: 'connect-proxy',
+      Name: 'admin-proxy',
+      Address: api.address,
+      Port: EXTRA_SIDECAR_PORT,
+      TaggedAddresses: { virtual: { Address: '10.96.0.11', Port: 90 } },
+      Meta: { 'k8s-extra-port': 'true' },
+      Proxy: { DestinationServiceName: 'admin', LocalServicePort: 9090, Mode: 'direct' },
+    });
+    await Promise.all([api.app('admin', 9090), api.start(/public listener/, LICTOR, 'connect', 'proxy', '-proxy-id=admin-proxy')]);
+    await network.write(intention('admin', 'allow'));
+    for (const host of ['10.96.0.11:90', `${api.address}:9090`])
+      await expect.poll(() => web.call(host, '--max-time', '2')).toMatchObject({ app: 'admin', from: '127.0.0.1' });
+    for (const host of ['10.96.0.11:91', `${api.address}:8080`]) await expect.poll(() => web.call(host)).toMatchObject(BY_MESH);
   });
 
   it("accept plain connections at the service's port while they are permissive", async () => {

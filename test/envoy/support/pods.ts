@@ -63,8 +63,9 @@ export class Pod {
   }
 
   /** Starts the built-in proxy, with its admin endpoint at the port of Envoy's. */
-  builtIn(...flags: readonly string[]): Promise<TestProcess> {
-    return this.start(/listener="?public listener/, LICTOR, 'connect', 'proxy', '-admin-addr=127.0.0.1:19000', ...flags);
+  builtIn(threads: string, ...flags: readonly string[]): Promise<TestProcess> {
+    const command = ['env', `LICTOR_THREADS=${threads}`, LICTOR, 'connect', 'proxy', '-admin-addr=127.0.0.1:19000', ...flags];
+    return this.start(/public listener/, ...command);
   }
 
   /** Returns what an application answers, or else `{ refused }` with the proxy's answer or curl's error. */

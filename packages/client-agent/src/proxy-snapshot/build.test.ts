@@ -95,6 +95,22 @@ describe('the first snapshot', () => {
   });
 });
 
+describe('the snapshot of a built-in sidecar in transparent mode', () => {
+  it('has the implied upstreams, but not in the registration, for each of whose upstreams a proxy opens a listener', () => {
+    const listed = sidecar('db');
+    const transparent = { ...listed, Proxy: { ...listed.Proxy, Mode: 'transparent' } };
+    const { Upstreams, Registration, Sidecar } = valueOf(
+      build(transparent, {
+        'Intention.Upstreams': () => ({ value: [{ Name: 'api' }] }),
+        'DiscoveryChain.Get': ({ service }) => ({ value: { ...chainOf(service), AutoVirtualIPs: service === 'api' ? ['240.0.0.1'] : [] } }),
+      }),
+    );
+    expect(Object.keys(Upstreams)).toEqual(['service//db', 'service//api']);
+    expect(Registration?.Proxy.Upstreams).toEqual(listed.Proxy.Upstreams);
+    expect(Sidecar).toMatchObject({ Intercepted: [{ Upstream: 'service//api', Addresses: ['240.0.0.1'] }], InterceptedPorts: [] });
+  });
+});
+
 describe('a later snapshot', () => {
   const first = valueOf(build(sidecar('db')));
 

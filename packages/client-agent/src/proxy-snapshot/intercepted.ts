@@ -11,13 +11,9 @@ export interface Claimant {
   readonly instances: readonly CheckServiceNode[];
 }
 
-/** An upstream's claim to an IP address, or to one port of it. The highest rank wins. */
-interface Claim {
-  readonly Upstream: string;
+/** An upstream's claim to one port of an IP address, or with the port 0 to all of them. The highest rank wins. */
+interface Claim extends InterceptedPort {
   readonly IsDirect: boolean;
-  readonly Address: string;
-  /** 0 claims all ports. */
-  readonly Port: number;
   readonly rank: number;
 }
 
@@ -25,18 +21,21 @@ interface Claim {
 const EXTRA_PORT_META = 'k8s-extra-port';
 /** The rank of an address that the servers have assigned. A registration has its index, so the newest wins, because schedulers reuse addresses. */
 const ASSIGNED = Number.POSITIVE_INFINITY;
+const MAX_PORT = 65_535;
 
 /** Decides which upstream gets each address. A port is listed only where it leads elsewhere than the rest of its address. */
 export function settleIntercepted(claimants: readonly Claimant[]): Required<Pick<SidecarSnapshot, 'Intercepted' | 'InterceptedPorts'>> {
   const winners = new Map<string, Claim>();
-  for (const claim of claimants.flatMap(claimsOf)) {
+  for (const claim of [...claimants.flatMap(virtualClaims), ...directClaims(claimants)]) {
+    if (isIP(claim.Address) === 0) continue;
     const key = joinHostPort(claim.Address, claim.Port);
     if (claim.rank > (winners.get(key)?.rank ?? -1)) winners.set(key, claim);
   }
   const automatic = new Set(claimants.flatMap(({ chain }) => chain.AutoVirtualIPs ?? []));
-  const isException = ({ Upstream, Address }: InterceptedPort): boolean => {
+  // A registration can take a port of a manual virtual IP, but none of an automatic one.
+  const isException = ({ Upstream, Address, IsDirect }: Claim): boolean => {
     const whole = winners.get(joinHostPort(Address, 0));
-    return !automatic.has(Address) && (whole?.Upstream !== Upstream || whole.IsDirect);
+    return !automatic.has(Address) && (whole?.Upstream !== Upstream || whole.IsDirect || IsDirect);
   };
   const { addresses = [], ports = [] } = Object.groupBy(winners.values(), ({ Port }) => (Port === 0 ? 'addresses' : 'ports'));
   const groups = Map.groupBy(addresses, ({ Upstream, IsDirect }) => `${IsDirect}/${Upstream}`);
@@ -46,30 +45,54 @@ export function settleIntercepted(claimants: readonly Claimant[]): Required<Pick
       IsDirect: group[0]!.IsDirect,
       Addresses: group.map(({ Address }) => Address),
     })),
-    InterceptedPorts: ports.filter(isException).map(({ Upstream, Address, Port }) => ({ Upstream, Address, Port })),
+    InterceptedPorts: ports.filter(isException).map(({ IsDirect: _isDirect, rank: _rank, ...port }) => port),
   };
 }
 
-function claimsOf({ id: Upstream, chain, instances }: Claimant): readonly Claim[] {
+function virtualClaims({ id: Upstream, chain, instances }: Claimant): readonly Claim[] {
   const assigned = new Set([...(chain.AutoVirtualIPs ?? []), ...(chain.ManualVirtualIPs ?? [])].map(canonicalHost));
-  const claims: Claim[] = [];
-  const claim = (address: string, Port: number, rank: number, IsDirect = false): void => {
-    const Address = canonicalHost(address);
-    if (isIP(Address) !== 0) claims.push({ Upstream, IsDirect, Address, Port, rank: assigned.has(Address) && !IsDirect ? ASSIGNED : rank });
-  };
-  for (const address of assigned) claim(address, 0, ASSIGNED);
-  const areAllDirect = Object.values(chain.Targets).some(
-    ({ Service, TransparentProxy }) => isSameName(Service, chain.ServiceName) && TransparentProxy.DialedDirectly,
-  );
-  for (const { Node, Service } of instances) {
-    if (Service.Kind === 'terminating-gateway') continue;
-    const { TaggedAddresses, Proxy, Address, Meta, ModifyIndex: rank } = Service;
-    const virtual = TaggedAddresses?.virtual;
-    if (virtual !== undefined && virtual.Port > 0) claim(virtual.Address, virtual.Port, rank);
-    // A caller that may not call the first port's service must not reach this one in its place.
-    if (Meta?.[EXTRA_PORT_META] === 'true') continue;
-    if (virtual !== undefined) claim(virtual.Address, 0, rank);
-    if (areAllDirect || Proxy.TransparentProxy.DialedDirectly) claim(Address || Node.Address, 0, rank, true);
-  }
-  return claims;
+  const tagged = instances.filter(isInMesh).flatMap(({ Service }) => {
+    const virtual = Service.TaggedAddresses?.virtual;
+    if (virtual === undefined) return [];
+    const Address = canonicalHost(virtual.Address);
+    const rank = assigned.has(Address) ? ASSIGNED : Service.ModifyIndex;
+    // A further port never gets the whole address, or a caller that may not call the first port's service would reach this one in its place.
+    const ports = isExtraPort(Service) ? [virtual.Port].filter(Boolean) : [0, virtual.Port];
+    return ports.map((Port) => ({ Address, Port, rank }));
+  });
+  const all = [...assigned.values().map((Address) => ({ Address, Port: 0, rank: ASSIGNED })), ...tagged];
+  return all.map((claim) => ({ ...claim, Upstream, IsDirect: false }));
+}
+
+/** The firewall of a pod leads all its ports to the first sidecar, so a further port's own sidecar has to be dialled at its own port. */
+function directClaims(claimants: readonly Claimant[]): readonly Claim[] {
+  const instances = claimants.flatMap(({ id: Upstream, chain, instances: all }) => {
+    const areAllDirect = Object.values(chain.Targets).some(
+      ({ Service, TransparentProxy }) => isSameName(Service, chain.ServiceName) && TransparentProxy.DialedDirectly,
+    );
+    return all.filter(isInMesh).map(({ Node, Service }) => ({
+      Service,
+      isDirect: areAllDirect || Service.Proxy.TransparentProxy.DialedDirectly,
+      claim: { Upstream, IsDirect: true, Address: canonicalHost(Service.Address || Node.Address), Port: 0, rank: Service.ModifyIndex },
+    }));
+  });
+  const direct = new Set(instances.filter(({ isDirect }) => isDirect).map(({ claim }) => claim.Address));
+  return instances.flatMap(({ Service, isDirect, claim }): readonly Claim[] => {
+    if (!isExtraPort(Service)) return isDirect ? [claim] : [];
+    const Port = Service.Proxy.LocalServicePort;
+    return direct.has(claim.Address) && isPort(Port) && isPort(Service.Port) ? [{ ...claim, Port, SidecarPort: Service.Port }] : [];
+  });
+}
+
+function isInMesh({ Service }: CheckServiceNode): boolean {
+  return Service.Kind !== 'terminating-gateway';
+}
+
+function isExtraPort({ Meta }: CheckServiceNode['Service']): boolean {
+  return Meta?.[EXTRA_PORT_META] === 'true';
+}
+
+/** The catalog accepts any number as a port, and Envoy would reject all clusters of an update for one that is none. */
+function isPort(port: number): boolean {
+  return port >= 1 && port <= MAX_PORT;
 }

@@ -17,6 +17,8 @@ import { destinationServerName } from './transparent.ts';
 export interface Interceptor {
   readonly upstreamId: string;
   readonly isDirect: boolean;
+  /** The port at which that instance is dialled. Default: the one that the application has dialled. */
+  readonly sidecarPort?: number | undefined;
 }
 
 export interface InterceptedAddress {
@@ -53,8 +55,8 @@ export function findInterceptedAddresses(sidecar: SidecarSnapshot | undefined): 
   };
   for (const { Upstream, IsDirect, Addresses } of sidecar?.Intercepted ?? [])
     for (const address of Addresses) entryOf(address).otherwise ??= { upstreamId: Upstream, isDirect: IsDirect };
-  for (const { Upstream, Address, Port } of sidecar?.InterceptedPorts ?? [])
-    entryOf(Address).byPort.set(Port, { upstreamId: Upstream, isDirect: false });
+  for (const { Upstream, Address, Port, SidecarPort } of sidecar?.InterceptedPorts ?? [])
+    entryOf(Address).byPort.set(Port, { upstreamId: Upstream, isDirect: SidecarPort !== undefined, sidecarPort: SidecarPort });
   return found;
 }
 

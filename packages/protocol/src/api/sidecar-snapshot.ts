@@ -31,6 +31,8 @@ export interface InterceptedPort {
   readonly Upstream: string;
   readonly Address: string;
   readonly Port: number;
+  /** Set when the address is that of a single instance (`DialedDirectly`). Its sidecar listens there at this port. */
+  readonly SidecarPort?: number;
 }
 
 /** A service that the intentions allow the proxy's own service to call, at least with some requests. */

@@ -74,7 +74,7 @@ export class Dispatcher {
       case 'upstream':
         return this.#upstreams.serve(socket, route.upstreamId);
       case 'instance':
-        return this.#upstreams.serveDirectly(socket, route.upstreamId, dialled);
+        return this.#upstreams.serveDirectly(socket, route.upstreamId, dialled.host, route.port);
       case 'destination':
         return this.#upstreams.serve(socket, route.destination.upstreamId, route.destination);
       case 'by-name':

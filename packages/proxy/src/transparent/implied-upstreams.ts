@@ -1,5 +1,4 @@
 import type { Socket } from 'node:net';
-import type { OriginalDestination } from '@lictor/base/system';
 import { DEFAULT_CONNECT_TIMEOUT_MS, type InterceptedDestination, isHttpLike } from '@lictor/mesh/internal';
 import type { ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol/internal';
 import type { HttpHandler } from '@lictor/traffic';
@@ -64,7 +63,7 @@ export class ImpliedUpstreams {
   }
 
   /** Relays a connection by mutual TLS to the very instance that was dialled, without routes or balancing. */
-  serveDirectly(socket: Socket, upstreamId: string, { host: Host, port: Port }: OriginalDestination): void {
+  serveDirectly(socket: Socket, upstreamId: string, Host: string, Port: number): void {
     const called = this.#call(upstreamId);
     const chain = this.#partOf(upstreamId)?.Chain;
     if (called === undefined || chain === undefined) return void socket.destroy();

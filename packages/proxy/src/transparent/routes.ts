@@ -5,8 +5,8 @@ import { canonicalHost, type InterceptedAddress, type InterceptedDestination } f
 export type Route =
   /** To the service, by its routes, splits and resolver. */
   | { readonly kind: 'upstream'; readonly upstreamId: string }
-  /** To the very instance that was dialled. */
-  | { readonly kind: 'instance'; readonly upstreamId: string }
+  /** To the very instance that was dialled, at this port. */
+  | { readonly kind: 'instance'; readonly upstreamId: string; readonly port: number }
   | { readonly kind: 'destination'; readonly destination: InterceptedDestination }
   /** The port has destinations with host names, so the connection's first bytes decide. */
   | { readonly kind: 'by-name'; readonly tls: DestinationsByHost; readonly http: DestinationsByHost }
@@ -27,7 +27,10 @@ export function createRouter(
     const host = canonicalHost(address);
     const intercepted = addresses.get(host);
     const interceptor = intercepted?.byPort.get(port) ?? intercepted?.otherwise;
-    if (interceptor !== undefined) return { kind: interceptor.isDirect ? 'instance' : 'upstream', upstreamId: interceptor.upstreamId };
+    if (interceptor !== undefined) {
+      const { upstreamId, isDirect, sidecarPort } = interceptor;
+      return isDirect ? { kind: 'instance', upstreamId, port: sidecarPort ?? port } : { kind: 'upstream', upstreamId };
+    }
     const atPort = destinationsByPort.get(port);
     if (atPort === undefined) return OUTSIDE;
     const { tls, http } = atPort;

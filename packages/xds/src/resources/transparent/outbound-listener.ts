@@ -62,21 +62,33 @@ function* meshChoices(
       const name = chainNameOf(interceptor);
       const upstream = choices.has(name) ? undefined : EnvoyUpstream.find(set, interceptor.upstreamId);
       if (upstream === undefined) continue;
-      choices.set(name, chains.add(name, interceptor.isDirect ? directFilter(set, upstream) : upstreamFilter(set, upstream)));
+      choices.set(
+        name,
+        chains.add(name, interceptor.isDirect ? directFilter(set, upstream, interceptor.sidecarPort) : upstreamFilter(set, upstream)),
+      );
       yield;
     }
   }
   return choices;
 }
 
-function chainNameOf({ upstreamId, isDirect }: Interceptor): string {
-  return isDirect ? `passthrough~${upstreamId}` : upstreamId;
+function chainNameOf({ upstreamId, isDirect, sidecarPort }: Interceptor): string {
+  return isDirect ? directName(upstreamId, sidecarPort) : upstreamId;
+}
+
+function directName(name: string, sidecarPort: number | undefined): string {
+  return sidecarPort === undefined ? `passthrough~${name}` : `passthrough~${sidecarPort}~${name}`;
 }
 
 /** Mutual TLS to the very instance that was dialled, without routes or balancing. */
-function directFilter(set: ResourceSet, { chain: { ServiceName, Datacenter }, statPrefix }: EnvoyUpstream): NetworkFilter {
+function directFilter(
+  set: ResourceSet,
+  { chain: { ServiceName, Datacenter }, statPrefix }: EnvoyUpstream,
+  sidecarPort: number | undefined,
+): NetworkFilter {
   const { TrustDomain } = set.snapshot.Roots;
   const sni = `${ServiceName}.default.${Datacenter}.internal.${TrustDomain}`;
   const transport_socket = outboundTls(set, sni, [`spiffe://${TrustDomain}/ns/default/dc/${Datacenter}/svc/${ServiceName}`]);
-  return tcpProxy(set, statPrefix, addPassthroughCluster(set, `passthrough~${sni}`, { transport_socket }));
+  const original_dst_lb_config = sidecarPort === undefined ? undefined : { upstream_port_override: sidecarPort };
+  return tcpProxy(set, statPrefix, addPassthroughCluster(set, directName(sni, sidecarPort), { transport_socket, original_dst_lb_config }));
 }

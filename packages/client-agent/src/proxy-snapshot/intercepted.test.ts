@@ -1,0 +1,75 @@
+import { compileChain } from '@lictor/mesh';
+import { type CheckServiceNode, decode, type DiscoveryChain } from '@lictor/protocol';
+import { nodeService } from '@lictor/protocol/internal';
+import { describe, expect, it } from 'vitest';
+import { type Claimant, settleIntercepted } from './intercepted.ts';
+
+const CLUSTER_IP = '10.96.0.1';
+const POD_IP = '10.0.0.1';
+const EXTRA = { Meta: { 'k8s-extra-port': 'true' } };
+const DIRECT = { Proxy: { TransparentProxy: { DialedDirectly: true } } };
+
+const virtual = (Port: number, Address = CLUSTER_IP): object => ({ TaggedAddresses: { virtual: { Address, Port } } });
+
+function claimant(id: string, ModifyIndex: number, sidecar: object, assigned: Partial<DiscoveryChain> = {}): Claimant {
+  const chain = compileChain({ service: id, datacenter: 'dc1', trustDomain: 'a.consul', lookUp: () => undefined });
+  const Service = { ...decode(nodeService, { Kind: 'connect-proxy', Address: POD_IP, Port: 20_001, ...sidecar }), ModifyIndex };
+  return { id, chain: { ...chain, ...assigned }, instances: [{ Service } as CheckServiceNode] };
+}
+
+/** The outcome in both orders of the upstreams, which must agree. */
+function settle(...claimants: readonly Claimant[]): readonly string[] {
+  const [forward, backward] = [claimants, claimants.toReversed()]
+    .map(settleIntercepted)
+    .map(({ Intercepted, InterceptedPorts }) =>
+      [
+        ...Intercepted.map(({ Addresses, Upstream, IsDirect }) => `${Addresses.join()} ${Upstream}${IsDirect ? ' directly' : ''}`),
+        ...InterceptedPorts.map(
+          ({ Address, Port, Upstream, SidecarPort }) => `${Address}:${Port} ${Upstream}${SidecarPort ? ` at ${SidecarPort}` : ''}`,
+        ),
+      ].sort(),
+    );
+  expect(backward).toEqual(forward);
+  return forward ?? [];
+}
+
+describe('an address that several upstreams have', () => {
+  it('goes to the newest registration, and each port to its own', () => {
+    expect(settle(claimant('old', 1, virtual(80)), claimant('new', 2, virtual(90)))).toEqual(['10.96.0.1 new', '10.96.0.1:80 old']);
+  });
+
+  it('goes to the service of the first port, although a further one is newer', () => {
+    const admin = claimant('admin', 2, { ...virtual(90), ...EXTRA });
+    expect(settle(claimant('web', 1, virtual(80)), admin)).toEqual(['10.96.0.1 web', '10.96.0.1:90 admin']);
+    expect(settle(admin)).toEqual(['10.96.0.1:90 admin']);
+  });
+
+  it('goes to the service that has it as a manual virtual IP, which also keeps its own port', () => {
+    const web = claimant('web', 1, virtual(80), { ManualVirtualIPs: [CLUSTER_IP] });
+    expect(settle(web, claimant('same', 2, virtual(80)), claimant('other', 3, virtual(90)))).toEqual([
+      '10.96.0.1 web',
+      '10.96.0.1:90 other',
+    ]);
+  });
+
+  it('keeps all its ports when it is an automatic virtual IP', () => {
+    const web = claimant('web', 1, {}, { AutoVirtualIPs: ['240.0.0.1'] });
+    expect(settle(web, claimant('other', 2, virtual(80, '240.0.0.1')))).toEqual(['240.0.0.1 web']);
+  });
+
+  it('is the same in every spelling', () => {
+    expect(settle(claimant('old', 1, virtual(0, 'fd00::a')), claimant('new', 2, virtual(0, 'FD00:0::A')))).toEqual(['fd00::a new']);
+  });
+});
+
+describe("a pod's own address", () => {
+  const admin = claimant('admin', 2, { ...EXTRA, Proxy: { LocalServicePort: 9090 } });
+
+  it('leads a further port to the sidecar of that port when the pod is dialled directly', () => {
+    expect(settle(claimant('web', 1, DIRECT), admin)).toEqual(['10.0.0.1 web directly', '10.0.0.1:9090 admin at 20001']);
+  });
+
+  it('is otherwise outside the mesh, as is a host name', () => {
+    expect(settle(claimant('web', 1, virtual(80, 'web.test')), admin)).toEqual([]);
+  });
+});
