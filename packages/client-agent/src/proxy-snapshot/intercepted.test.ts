@@ -6,6 +6,7 @@ import { type Claimant, settleIntercepted } from './intercepted.ts';
 
 const CLUSTER_IP = '10.96.0.1';
 const POD_IP = '10.0.0.1';
+const NODE = { Address: '10.1.0.1' } as CheckServiceNode['Node'];
 const EXTRA = { Meta: { 'k8s-extra-port': 'true' } };
 const DIRECT = { Proxy: { TransparentProxy: { DialedDirectly: true } } };
 
@@ -14,7 +15,7 @@ const virtual = (Port: number, Address = CLUSTER_IP): object => ({ TaggedAddress
 function claimant(id: string, ModifyIndex: number, sidecar: object, assigned: Partial<DiscoveryChain> = {}): Claimant {
   const chain = compileChain({ service: id, datacenter: 'dc1', trustDomain: 'a.consul', lookUp: () => undefined });
   const Service = { ...decode(nodeService, { Kind: 'connect-proxy', Address: POD_IP, Port: 20_001, ...sidecar }), ModifyIndex };
-  return { id, chain: { ...chain, ...assigned }, instances: [{ Service } as CheckServiceNode] };
+  return { id, chain: { ...chain, ...assigned }, instances: [{ Node: NODE, Service, Checks: [] }] };
 }
 
 /** The outcome in both orders of the upstreams, which must agree. */
