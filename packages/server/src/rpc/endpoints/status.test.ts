@@ -2,6 +2,7 @@ import { DEFAULT_AUTOPILOT } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { LictorError, Secret } from '@lictor/protocol';
 import { createTestServer, type TestServer } from '../../testing/index.ts';
+import { createStatusAsyncReads } from './status.ts';
 
 let server: TestServer;
 
@@ -25,6 +26,19 @@ describe('status', () => {
   it('is empty without a leader, while other reads fail', async () => {
     await server.consensus.stop();
     expect((await server.port.call('Status.Leader', {})).value).toBe('');
+  });
+
+  it.each([
+    ['a voter that knows a leader', true, {}, true],
+    ['a server without a vote', false, {}, false],
+    ['a voter without a leader', true, { leaderId: '' }, false],
+    ['a voter that is far behind', true, { isCatchingUp: true }, false],
+  ])('tells whether %s is ready', async (_name, Voter, state, isReady) => {
+    const stats = server.consensus.stats();
+    const Servers = server.consensus.configuration().Servers.map((each) => ({ ...each, Voter }));
+    const consensus = { stats: () => stats, configuration: () => ({ Servers, Index: 0 }), leaderId: 'other', leaderAddress: '', ...state };
+    const raftStats: (...unused: never[]) => Promise<unknown> = createStatusAsyncReads(consensus)['Status.RaftStats'];
+    expect(await raftStats()).toMatchObject({ value: { isReady } });
   });
 });
 
