@@ -5,7 +5,7 @@ import { keyOf } from '../api/resources.ts';
 import type { AdmissionHandler } from '../common/admission.ts';
 import type { Settings } from '../common/settings.ts';
 import { describeRival } from './claims.ts';
-import { entryNameOf, readEntry } from './entry-spec.ts';
+import { claimedNameOf, readEntry } from './entry-spec.ts';
 import { ENTERPRISE_KINDS, ENTRY_KINDS, type EntryResourceKind, PEERING_KINDS, REGISTRATIONS, type Resource } from './kinds.ts';
 import { readPeering } from './peering-spec.ts';
 import { readRegistration } from './registration-spec.ts';
@@ -49,17 +49,17 @@ async function findProblems(
 }
 
 function findMove(kind: EntryResourceKind, resource: Resource, before: Resource): string[] {
-  const name = entryNameOf(kind, before);
-  if (name === '' || name === entryNameOf(kind, resource)) return [];
+  const name = claimedNameOf(kind, before);
+  if (name === '' || name === claimedNameOf(kind, resource)) return [];
   return [`spec.destination.name: cannot change from ${JSON.stringify(name)}: create a resource for the new destination`];
 }
 
 async function findEntryRivals(kind: EntryResourceKind, resource: Resource, { kube }: AdmissionDeps): Promise<string[]> {
-  const name = entryNameOf(kind, resource);
+  const name = claimedNameOf(kind, resource);
   const field = kind.entryKind === 'service-intentions' ? 'spec.destination.name' : 'metadata.name';
   const { items } = await kube.list(kind, field === 'metadata.name' ? { fieldSelector: `metadata.name=${name}` } : {});
   return items
-    .filter((other) => isSameName(entryNameOf(kind, other), name) && isRival(other, resource))
+    .filter((other) => isSameName(claimedNameOf(kind, other), name) && isRival(other, resource))
     .map((other) => `${field}: ${describeRival(kind.kind, other)}`);
 }
 

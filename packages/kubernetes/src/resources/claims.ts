@@ -2,7 +2,7 @@ import type { Informer } from '../api/informer.ts';
 import { keyOf } from '../api/resources.ts';
 import type { Resource, ResourceKind } from './kinds.ts';
 
-export interface Claim {
+export interface Claimant {
   readonly kind: ResourceKind;
   readonly resource: Resource;
 }
@@ -10,14 +10,14 @@ export interface Claim {
 /** The resources that stand for one entry or peering. There are several when the webhook has not seen one of them in time. */
 export interface Claimants {
   /** The oldest of those that are not being deleted. It alone has an effect. */
-  readonly holder: Claim | undefined;
-  readonly rivals: readonly Claim[];
-  readonly leaving: readonly Claim[];
+  readonly holder: Claimant | undefined;
+  readonly rivals: readonly Claimant[];
+  readonly leaving: readonly Claimant[];
 }
 
 /** Groups resources by the name of what they stand for at the servers. */
 export class Claims {
-  readonly #byName = new Map<string, Map<string, Claim>>();
+  readonly #byName = new Map<string, Map<string, Claimant>>();
 
   /** Adds the resources of an informer, and calls `onChange` with each name whose claimants are new or have changed. */
   follow(
@@ -37,14 +37,14 @@ export class Claims {
       }
       if (current === undefined) return;
       const name = nameOf(current);
-      this.#byName.set(name, (this.#byName.get(name) ?? new Map<string, Claim>()).set(id, { kind, resource: current }));
+      this.#byName.set(name, (this.#byName.get(name) ?? new Map<string, Claimant>()).set(id, { kind, resource: current }));
       onChange(name);
     });
   }
 
   of(name: string): Claimants {
     const claims = [...(this.#byName.get(name)?.values() ?? [])].toSorted((a, b) => (rankOf(a) < rankOf(b) ? -1 : 1));
-    const isLeaving = ({ resource }: Claim): boolean => resource.metadata.deletionTimestamp !== undefined;
+    const isLeaving = ({ resource }: Claimant): boolean => resource.metadata.deletionTimestamp !== undefined;
     const [holder, ...rivals] = claims.filter((claim) => !isLeaving(claim));
     return { holder, rivals, leaving: claims.filter(isLeaving) };
   }
@@ -54,6 +54,6 @@ export function describeRival(kind: string, { metadata }: Resource): string {
   return `the ${kind} ${keyOf(metadata)} already has this name, which counts in all namespaces`;
 }
 
-function rankOf({ kind, resource: { metadata } }: Claim): string {
+function rankOf({ kind, resource: { metadata } }: Claimant): string {
   return `${metadata.creationTimestamp} ${keyOf(metadata)} ${kind.kind}`;
 }

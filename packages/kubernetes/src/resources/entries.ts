@@ -1,16 +1,16 @@
 import { foldName } from '@lictor/protocol/internal';
 import type { ControllerContext } from '../common/context.ts';
-import { type Claim, Claims } from './claims.ts';
+import { type Claimant, Claims } from './claims.ts';
 import { EntryKeeper, type EntryOutcome } from './entry-keeper.ts';
 import type { EntryName, EntryOwner, EntryWish } from './entry-plan.ts';
-import { entryNameOf, readEntry } from './entry-spec.ts';
-import { mayTakeEntry, verdictOf } from './entry-verdict.ts';
+import { claimedNameOf, readEntry } from './entry-spec.ts';
+import { mayTakeEntry, syncVerdictOf } from './entry-verdict.ts';
 import type { EntryResourceKind } from './kinds.ts';
 import { failure, isHeld, StatusWriter } from './status.ts';
 
 interface ResourceWish extends EntryWish {
   /** The resource that wants the entry, or else those that wait for its deletion. */
-  readonly waiting: readonly Claim[];
+  readonly waiting: readonly Claimant[];
 }
 
 /** Keeps the config entries of one kind as their resources describe them. */
@@ -36,14 +36,14 @@ export async function followEntryResources(kind: EntryResourceKind, owner: Entry
 
   async function report(_: EntryName, outcome: EntryOutcome, { entry, waiting }: ResourceWish): Promise<void> {
     if (entry === undefined && outcome.state === 'synced') await status.release(waiting);
-    else for (const claim of waiting) await status.report(claim, verdictOf(claim.resource, outcome));
+    else for (const claim of waiting) await status.report(claim, syncVerdictOf(claim.resource, outcome));
   }
 
   const keeper = new EntryKeeper({ kinds: [kind.entryKind], owner, wishFor, report }, context);
   claims.follow(
     kind,
     resources,
-    (resource) => foldName(entryNameOf(kind, resource)),
+    (resource) => foldName(claimedNameOf(kind, resource)),
     (Name) => keeper.refresh({ Kind: kind.entryKind, Name }),
   );
 }

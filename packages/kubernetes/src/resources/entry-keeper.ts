@@ -59,11 +59,9 @@ export class EntryKeeper<Wish extends EntryWish = EntryWish> {
   }
 
   async #follow(kind: ConfigEntryKind): Promise<void> {
-    for await (const entries of followServers(
-      `the ${kind} entries`,
-      (options) => this.#deps.servers.config.list(kind, options),
-      this.#deps,
-    )) {
+    const { servers } = this.#deps;
+    const lists = followServers(`the ${kind} entries`, (options) => servers.config.list(kind, options), this.#deps);
+    for await (const entries of lists) {
       // The only entry of the kind `mesh` has no name in JSON.
       const listed = new Map(entries.map((entry) => [entryKeyOf({ Kind: kind, Name: entry.Name ?? kind }), versionOf(entry)]));
       for (const [key, version] of listed) if (this.#versions.get(key) !== version) this.#queue.add(key);

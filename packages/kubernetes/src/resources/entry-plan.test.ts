@@ -1,7 +1,7 @@
 import { parseConfigEntry } from '@lictor/mesh';
 import { describe, expect, it } from 'vitest';
 import { authorOf, ownerMeta, planEntry } from './entry-plan.ts';
-import { mayTakeEntry, verdictOf } from './entry-verdict.ts';
+import { mayTakeEntry, syncVerdictOf } from './entry-verdict.ts';
 import type { Resource } from './kinds.ts';
 
 const OWNER = { datacenter: 'dc1', clusterId: 'here' };
@@ -60,9 +60,13 @@ describe("a resource and another author's entry", () => {
 
   it("gives consul-k8s's reasons", () => {
     const foreign = { state: 'foreign', author: 'person', isEqual: false } as const;
-    expect(verdictOf(plain, foreign)).toMatchObject({ isSynced: false, reason: 'ExternallyManagedConfigError' });
-    expect(verdictOf(migrating, foreign)).toMatchObject({ isSynced: false, reason: 'MigrationFailedError' });
-    expect(verdictOf(plain, { ...foreign, isEqual: true })).toMatchObject({ isSynced: true, reason: 'ExternallyManagedConfig' });
-    expect(verdictOf(plain, { state: 'failed', message: 'no' })).toEqual({ isSynced: false, reason: 'ConsulAgentError', message: 'no' });
+    expect(syncVerdictOf(plain, foreign)).toMatchObject({ isSynced: false, reason: 'ExternallyManagedConfigError' });
+    expect(syncVerdictOf(migrating, foreign)).toMatchObject({ isSynced: false, reason: 'MigrationFailedError' });
+    expect(syncVerdictOf(plain, { ...foreign, isEqual: true })).toMatchObject({ isSynced: true, reason: 'ExternallyManagedConfig' });
+    expect(syncVerdictOf(plain, { state: 'failed', message: 'no' })).toEqual({
+      isSynced: false,
+      reason: 'ConsulAgentError',
+      message: 'no',
+    });
   });
 });

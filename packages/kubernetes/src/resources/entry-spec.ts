@@ -53,7 +53,7 @@ export function specTypeOf(kind: ConfigEntryKind): schema.SchemaType {
 }
 
 /** Returns the name of a resource's entry, which is empty when intentions name no destination. */
-export function entryNameOf({ entryKind }: EntryResourceKind, { metadata, spec }: Resource): string {
+export function claimedNameOf({ entryKind }: EntryResourceKind, { metadata, spec }: Resource): string {
   if (entryKind !== 'service-intentions') return metadata.name;
   const name = isObject(spec?.['destination']) ? spec['destination']['name'] : undefined;
   return typeof name === 'string' ? name : '';
@@ -62,7 +62,7 @@ export function entryNameOf({ entryKind }: EntryResourceKind, { metadata, spec }
 /** Converts a resource to its config entry, and checks it as the servers do, apart from its fit with other entries. */
 export function readEntry(kind: EntryResourceKind, resource: Resource): Reading<Fields> {
   const { entryKind, fixedName } = kind;
-  const name = entryNameOf(kind, resource);
+  const name = claimedNameOf(kind, resource);
   if (fixedName !== undefined && name !== fixedName) return { problems: [`metadata.name: must be "${fixedName}"`] };
   if (name === '') return { problems: ['spec.destination.name: is required'] };
   const problems: string[] = [];

@@ -2,7 +2,7 @@ import { GROUP } from '../common/names.ts';
 import type { EntryOutcome } from './entry-keeper.ts';
 import type { EntryAuthor } from './entry-plan.ts';
 import type { Resource } from './kinds.ts';
-import { failure, syncedConditionOf, type Verdict } from './status.ts';
+import { failure, syncedConditionOf, type SyncVerdict } from './status.ts';
 
 const MIGRATE_ENTRY = `${GROUP}/migrate-entry`;
 
@@ -11,7 +11,7 @@ export function mayTakeEntry(resource: Resource, author: EntryAuthor, isEqual: b
   return author === 'consul-k8s' || (isEqual && wantsMigration(resource)) || (author === 'person' && holdsEntry(resource));
 }
 
-export function verdictOf(resource: Resource, outcome: EntryOutcome): Verdict {
+export function syncVerdictOf(resource: Resource, outcome: EntryOutcome): SyncVerdict {
   if (outcome.state === 'synced') return { isSynced: true, wasWritten: outcome.wasWritten };
   if (outcome.state === 'failed') return failure('ConsulAgentError', outcome.message);
   const written = `the config entry was written ${outcome.author === 'person' ? 'outside of Kubernetes' : 'by another cluster'}`;

@@ -4,7 +4,7 @@ import { GROUP } from '../common/names.ts';
 
 export const VERSION = 'v1alpha1';
 
-export interface Condition {
+export interface ResourceCondition {
   readonly type: string;
   readonly status: string;
   readonly reason?: string;
@@ -20,7 +20,7 @@ export interface SecretReference {
 }
 
 export interface ResourceStatus {
-  readonly conditions?: readonly Condition[];
+  readonly conditions?: readonly ResourceCondition[];
   readonly lastSyncedTime?: string;
   readonly observedGeneration?: number;
   /** Only a peering has this and the next field. */

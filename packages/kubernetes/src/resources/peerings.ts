@@ -7,11 +7,11 @@ import { CLUSTER_META } from '../common/cluster-id.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { followServers } from '../common/follow-servers.ts';
 import { GROUP, releaseLabels } from '../common/names.ts';
-import { type Claim, Claims } from './claims.ts';
+import { type Claimant, Claims } from './claims.ts';
 import { refusalOf } from './entry-keeper.ts';
 import { PEERING_ACCEPTORS, PEERING_KINDS, type Resource } from './kinds.ts';
 import { PEERING_VERSION, type PeeringRequest, readPeering } from './peering-spec.ts';
-import { failure, StatusWriter, type Verdict } from './status.ts';
+import { failure, StatusWriter, type SyncVerdict } from './status.ts';
 
 /** The label of a Secret with a token. The controller follows such Secrets, and writes and deletes no other. */
 const TOKEN_LABEL = `${GROUP}/peering-token`;
@@ -70,7 +70,7 @@ class PeeringReconciler {
     return this.#reportingFailure([held], async () => this.#status.report(held, await this.#ensure(held, request)));
   }
 
-  async #reportingFailure(claims: readonly Claim[], step: () => Promise<void>): Promise<void> {
+  async #reportingFailure(claims: readonly Claimant[], step: () => Promise<void>): Promise<void> {
     try {
       await step();
     } catch (error) {
@@ -81,7 +81,7 @@ class PeeringReconciler {
     }
   }
 
-  async #remove(name: string, leaving: readonly Claim[]): Promise<void> {
+  async #remove(name: string, leaving: readonly Claimant[]): Promise<void> {
     const { servers, signal } = this.#context;
     const peering = await this.#readPeering(name);
     if (peering !== undefined && this.#isOurs(peering, leaving)) await servers.peering.delete(name, { signal });
@@ -89,7 +89,7 @@ class PeeringReconciler {
     await this.#status.release(leaving);
   }
 
-  async #ensure(claim: Claim, request: PeeringRequest): Promise<Verdict> {
+  async #ensure(claim: Claimant, request: PeeringRequest): Promise<SyncVerdict> {
     const { name, namespace } = claim.resource.metadata;
     const peering = await this.#readPeering(name);
     if (peering !== undefined && !this.#isOurs(peering, [claim]))
@@ -163,7 +163,7 @@ class PeeringReconciler {
   }
 
   /** The peerings of consul-k8s have no meta, but their resources have recorded a Secret. */
-  #isOurs({ Meta }: Peering, claims: readonly Claim[]): boolean {
+  #isOurs({ Meta }: Peering, claims: readonly Claimant[]): boolean {
     const clusterId = Meta?.[CLUSTER_META];
     return clusterId === undefined
       ? claims.some(({ resource }) => recordedSecretOf(resource) !== undefined)

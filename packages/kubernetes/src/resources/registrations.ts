@@ -4,11 +4,11 @@ import type { CatalogService } from '@lictor/sdk';
 import { WorkQueue } from '../api/work-queue.ts';
 import { CLUSTER_META } from '../common/cluster-id.ts';
 import type { ControllerContext } from '../common/context.ts';
-import type { Claim } from './claims.ts';
+import type { Claimant } from './claims.ts';
 import { refusalOf } from './entry-keeper.ts';
 import { REGISTRATIONS, type Resource } from './kinds.ts';
 import { type RegistrationSpec, readRegistration, serviceIdOf, toCatalogRegistration } from './registration-spec.ts';
-import { failure, StatusWriter, type Verdict } from './status.ts';
+import { failure, StatusWriter, type SyncVerdict } from './status.ts';
 
 /** The meta by which an instance names its resource, and the spec from which it was made. */
 const RESOURCE_META = 'k8s-registration';
@@ -57,7 +57,7 @@ export async function followRegistrations(clusterId: string, context: Controller
     return { exists: instance !== undefined, isOurs, digest: meta[SPEC_META] };
   }
 
-  async function register(resource: Resource, spec: RegistrationSpec): Promise<Verdict> {
+  async function register(resource: Resource, spec: RegistrationSpec): Promise<SyncVerdict> {
     const { name } = resource.metadata;
     const digest = createHash('sha256').update(JSON.stringify(spec)).digest('hex').slice(0, 16);
     const found = await inspect(resource, spec);
@@ -87,7 +87,7 @@ export async function followRegistrations(clusterId: string, context: Controller
     if (exists && isOurs) await servers.catalog.deregister({ Node: spec.node, ServiceID: serviceIdOf(spec) }, { signal });
   }
 
-  async function reportingFailure<T>(claim: Claim, step: Promise<T>): Promise<T> {
+  async function reportingFailure<T>(claim: Claimant, step: Promise<T>): Promise<T> {
     try {
       return await step;
     } catch (error) {

@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '@lictor/base';
 import type { KubeDeps } from '../api/informer.ts';
 import { isConflict, isNotFound } from '../api/kube-api.ts';
-import { type Claim, type Claimants, describeRival } from './claims.ts';
-import { type Condition, finalizerOf, REGISTRATIONS, type Resource, type ResourceStatus } from './kinds.ts';
+import { type Claimant, type Claimants, describeRival } from './claims.ts';
+import { type ResourceCondition, finalizerOf, REGISTRATIONS, type Resource, type ResourceStatus } from './kinds.ts';
 
 /** The first four reasons are consul-k8s's. */
 export type FailureReason =
@@ -16,7 +16,7 @@ export type FailureReason =
   | 'ValidationError';
 
 /** What the condition `Synced` shall say. */
-export type Verdict =
+export type SyncVerdict =
   | {
       readonly isSynced: true;
       /** Whether this attempt has changed something at the servers. */
@@ -29,16 +29,16 @@ export type Verdict =
 
 const MAX_MESSAGE_LENGTH = 2048;
 
-export function failure(reason: FailureReason, ...messages: readonly string[]): Verdict {
+export function failure(reason: FailureReason, ...messages: readonly string[]): SyncVerdict {
   return { isSynced: false, reason, message: messages.join('; ') };
 }
 
-export function syncedConditionOf({ status }: Resource): Condition | undefined {
+export function syncedConditionOf({ status }: Resource): ResourceCondition | undefined {
   return status?.conditions?.find(({ type }) => type === 'Synced');
 }
 
 /** Returns the status that states a verdict, or undefined when the resource has it already. */
-export function nextStatus({ kind, resource }: Claim, verdict: Verdict, now: string): ResourceStatus | undefined {
+export function nextStatus({ kind, resource }: Claimant, verdict: SyncVerdict, now: string): ResourceStatus | undefined {
   const { status = {}, metadata } = resource;
   const before = syncedConditionOf(resource);
   const state = verdict.isSynced ? 'True' : 'False';
@@ -69,7 +69,7 @@ export class StatusWriter {
     this.#deps = deps;
   }
 
-  async report(claim: Claim, verdict: Verdict): Promise<void> {
+  async report(claim: Claimant, verdict: SyncVerdict): Promise<void> {
     // Kubernetes keeps times in whole seconds.
     const now = new Date(this.#deps.clock.now()).toISOString().replace(/\.\d+Z$/, 'Z');
     const status = nextStatus(claim, verdict, now);
@@ -77,7 +77,7 @@ export class StatusWriter {
   }
 
   /** Gives a resource its finalizer, and returns it as it is then. Call this before anything is written for it. */
-  async hold(claim: Claim): Promise<Claim> {
+  async hold(claim: Claimant): Promise<Claimant> {
     const { finalizers = [] } = claim.resource.metadata;
     if (isHeld(claim)) return claim;
     try {
@@ -89,7 +89,7 @@ export class StatusWriter {
   }
 
   /** Lets resources that are being deleted go. */
-  async release(claims: readonly Claim[]): Promise<void> {
+  async release(claims: readonly Claimant[]): Promise<void> {
     for (const claim of claims.filter(isHeld)) {
       await this.#patch(claim, { finalizers: claim.resource.metadata.finalizers?.filter((name) => name !== finalizerOf(claim.kind)) });
     }
@@ -103,7 +103,7 @@ export class StatusWriter {
     await this.release(leaving);
   }
 
-  async #patch({ kind, resource }: Claim, metadata: object, status?: ResourceStatus): Promise<Claim> {
+  async #patch({ kind, resource }: Claimant, metadata: object, status?: ResourceStatus): Promise<Claimant> {
     const patch = { metadata: { ...metadata, resourceVersion: resource.metadata.resourceVersion }, status };
     try {
       return { kind, resource: await this.#deps.kube.patch(kind, resource.metadata, patch, status && 'status') };
@@ -115,6 +115,6 @@ export class StatusWriter {
   }
 }
 
-export function isHeld({ kind, resource }: Claim): boolean {
+export function isHeld({ kind, resource }: Claimant): boolean {
   return resource.metadata.finalizers?.includes(finalizerOf(kind)) === true;
 }
