@@ -28,18 +28,18 @@ describe('the commands of injection', () => {
   const admission = admitPod(pod, namespaceWith(), { settings: settingsWith(), serverCaPem: 'PEM' });
   const containers = (admission.isAllowed && admission.changed?.spec?.initContainers) || [];
 
-  /** Runs the command of an init container with a flag that keeps it from acting. */
+  /** Runs the command of an init container with a flag that keeps it from acting, and without waiting for a dataplane. */
   function rehearse(at: number, flag: string) {
     const { command = [], args = [] } = containers[at] ?? {};
-    return run([...command.slice(1), flag, ...args]);
+    return run([...command.slice(1), flag, ...args.filter((argument) => !argument.startsWith('-wait-for-dataplane='))]);
   }
 
   it('give redirect-traffic values that it accepts', async () => {
-    expect(await rehearse(0, '-dry-run')).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('tcp dport 20000-20015 return') });
+    expect(await rehearse(1, '-dry-run')).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('tcp dport 20000-20015 return') });
   });
 
   it('give the dataplane only flags that it has', async () => {
-    expect(await rehearse(1, '-version')).toMatchObject({ exitCode: 0, stderr: '' });
+    expect(await rehearse(0, '-version')).toMatchObject({ exitCode: 0, stderr: '' });
   });
 
   it('need an address for the webhooks', async () => {

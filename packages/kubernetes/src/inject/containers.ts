@@ -4,7 +4,7 @@ import { shellWords } from '../common/annotation-values.ts';
 import type { MetricsOptions, PodOptions, SidecarOptions, TransparentOptions } from '../common/annotations.ts';
 import { DATAPLANE } from '../common/names.ts';
 import type { Settings } from '../common/settings.ts';
-import { DATAPLANE_CONTAINER, dataplaneContainer, type Installation } from './dataplane-container.ts';
+import { DATAPLANE_CONTAINER, dataplaneContainer, type Installation, podVariable, PROBE_ADDRESS } from './dataplane-container.ts';
 import type { RelayedProbes } from './probes.ts';
 
 const REDIRECT_CONTAINER = 'consul-connect-inject-init';
@@ -26,7 +26,10 @@ export function isInjected({ name }: Container): boolean {
   return name === DATAPLANE_CONTAINER || name === REDIRECT_CONTAINER;
 }
 
-/** Returns the init containers that come before the pod's own: the one that redirects the traffic, and the native sidecar. */
+/**
+ * Returns the init containers that come before the pod's own: the native sidecar, and the one that redirects the traffic. The kubelet takes
+ * one step a second. A startup probe would cost one of them, so the second container waits for the sidecar instead, where there is one.
+ */
 export function injectedContainers(installation: Installation, options: PodOptions, probes: RelayedProbes): Container[] {
   const { proxy, transparent, metrics, sidecar } = options;
   const flags = [
@@ -38,10 +41,9 @@ export function injectedContainers(installation: Installation, options: PodOptio
   ];
   const dataplane = dataplaneContainer(installation, { proxy, resources: sidecar.resources, flags });
   const volumeMounts = [...(dataplane.volumeMounts ?? []), ...sidecar.volumeMounts];
-  return [
-    ...(transparent === undefined ? [] : [redirectContainer(installation.settings, transparent, metrics)]),
-    { ...dataplane, volumeMounts, restartPolicy: 'Always', startupProbe: STARTUP_GATE },
-  ];
+  const native = { ...dataplane, volumeMounts, restartPolicy: 'Always' };
+  if (transparent === undefined) return [{ ...native, startupProbe: STARTUP_GATE }];
+  return [native, redirectContainer(installation.settings, transparent, metrics)];
 }
 
 /** Returns the probes that the sidecar of an earlier injection makes. */
@@ -79,6 +81,7 @@ function redirectContainer(
     imagePullPolicy: global.imagePullPolicy,
     command: ['lictor', 'connect', 'redirect-traffic'],
     args: [
+      `-wait-for-dataplane=${PROBE_ADDRESS}`,
       `-proxy-uid=${uid}`,
       `-proxy-inbound-port=${publicPort}`,
       `-proxy-outbound-port=${outboundPort}`,
@@ -88,6 +91,7 @@ function redirectContainer(
       ...options.excludedOutboundCidrs.map((cidr) => `-exclude-outbound-cidr=${cidr}`),
       ...options.excludedUids.map((user) => `-exclude-uid=${user}`),
     ],
+    env: [podVariable('POD_IP')],
     resources: connectInject.initContainer.resources,
     terminationMessagePolicy: 'FallbackToLogsOnError',
     securityContext: {

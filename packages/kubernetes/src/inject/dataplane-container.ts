@@ -23,6 +23,10 @@ const POD_FIELDS = {
   POD_IP: 'status.podIP',
   NODE_NAME: 'spec.nodeName',
 };
+type PodField = keyof typeof POD_FIELDS;
+
+/** The brackets suit an address of either family. */
+export const PROBE_ADDRESS = `[$(POD_IP)]:${DATAPLANE.probePort}`;
 
 /** What a dataplane must know to reach the servers of a release. */
 export type Installation = Pick<ControllerContext, 'settings' | 'serverCaPem'>;
@@ -51,8 +55,7 @@ export function dataplaneContainer(installation: Installation, { proxy, resource
       `-proxy=${proxy}`,
       `-proxy-node-name=${catalogNodeOf('$(NODE_NAME)')}`,
       '-proxy-meta=pod-uid=$(POD_UID)',
-      // The brackets suit an address of either family.
-      `-probe-bind-addr=[$(POD_IP)]:${DATAPLANE.probePort}`,
+      `-probe-bind-addr=${PROBE_ADDRESS}`,
       '-probe-host=$(POD_IP)',
       `-graceful-port=${DATAPLANE.lifecyclePort}`,
       `-log-level=${logLevel}`,
@@ -60,7 +63,7 @@ export function dataplaneContainer(installation: Installation, { proxy, resource
       ...flags.map(withoutExpansion),
     ],
     env: [
-      ...Object.entries(POD_FIELDS).map(([name, fieldPath]) => ({ name, valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath } } })),
+      ...(Object.keys(POD_FIELDS) as PodField[]).map(podVariable),
       { name: 'TMPDIR', value: DATA_FOLDER },
     ],
     resources,
@@ -80,6 +83,10 @@ export function dataplaneContainer(installation: Installation, { proxy, resource
       seccompProfile: { type: 'RuntimeDefault' },
     },
   };
+}
+
+export function podVariable(name: PodField): NonNullable<Container['env']>[number] {
+  return { name, valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: POD_FIELDS[name] } } };
 }
 
 export function dataplaneVolumes({ global }: Settings): Json<V1Volume>[] {

@@ -64,10 +64,12 @@ describe('the choice of pods', () => {
 });
 
 describe('an injected pod', () => {
-  it('redirects first, then waits for the sidecar, and then runs its own init containers', () => {
+  it('starts the sidecar, redirects when that is ready, and then runs its own init containers', () => {
     const { spec, metadata, sidecar, redirect, warnings } = inject(asking({}, { initContainers: [{ name: 'migrate' }] }));
-    expect(spec.initContainers?.map(({ name }) => name)).toEqual(['consul-connect-inject-init', 'consul-dataplane', 'migrate']);
-    expect(sidecar).toMatchObject({ restartPolicy: 'Always', startupProbe: { httpGet: { path: '/startup', port: 20_300 } } });
+    expect(spec.initContainers?.map(({ name }) => name)).toEqual(['consul-dataplane', 'consul-connect-inject-init', 'migrate']);
+    expect(sidecar).toMatchObject({ restartPolicy: 'Always' });
+    expect(redirect?.args).toContain('-wait-for-dataplane=[$(POD_IP)]:20300');
+    expect(inject(asking({ 'transparent-proxy': 'false' })).sidecar?.startupProbe).toMatchObject({ httpGet: { path: '/startup', port: 20_300 } });
     expect(redirect?.securityContext?.capabilities).toEqual({ drop: ['ALL'], add: ['NET_ADMIN'] });
     expect(metadata.labels).toEqual(prefixed({ 'connect-inject-status': 'injected' }));
     expect(metadata.annotations?.['kubectl.kubernetes.io/default-container']).toBe('app');

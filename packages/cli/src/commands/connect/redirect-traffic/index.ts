@@ -9,6 +9,7 @@ import { tenancyFlags } from '../../../framework/http-flags.ts';
 import { type Io, print } from '../../../framework/io.ts';
 import { fetchProxy } from '../registered-proxy.ts';
 import { type Redirection, redirectionScript } from './rules.ts';
+import { waitForDataplane } from './wait.ts';
 
 type ProxyPorts = Pick<Redirection, 'inboundPort' | 'outboundPort' | 'excludedInboundPorts'>;
 
@@ -26,6 +27,7 @@ const redirectFlags = {
   'consul-dns-port': portFlag(
     "Send DNS queries to this port: those for -consul-dns-ip, or else those of all users but the proxy's, to 127.0.0.1.",
   ),
+  'wait-for-dataplane': stringFlag('Apply the rules when the dataplane with this -probe-bind-addr is ready.', '', 'host:port'),
   netns: stringFlag('Apply the rules in the network namespace with this path. Requires nsenter.', '', 'path'),
   'dry-run': booleanFlag('Print the rules instead of applying them.'),
   ...tenancyFlags,
@@ -45,6 +47,8 @@ Usage: {program} connect redirect-traffic [options]
       $ {program} connect redirect-traffic -proxy-uid 1234 -proxy-inbound-port 20000
 `,
   flags: redirectFlags,
+  // In a pod this is process 1, which a signal without a handler does not end.
+  handlesSignals: true,
   run: async ({ flags, args, io, client }) => {
     const { 'proxy-id': proxyId, 'proxy-inbound-port': inboundPort } = flags;
     const outboundPort = flags['proxy-outbound-port'] || DEFAULT_OUTBOUND_PORT;
@@ -67,6 +71,7 @@ Usage: {program} connect redirect-traffic [options]
       dnsAddress: flags['consul-dns-ip'],
       dnsPort: flags['consul-dns-port'],
     });
+    if (flags['wait-for-dataplane'] !== '') await waitFor(flags['wait-for-dataplane'], io);
     if (flags['dry-run']) io.stdout.write(script);
     else await withErrorPrefix('Error setting up traffic redirection rules', () => applyScript(script, flags.netns, io));
     return EXIT.ok;
@@ -93,6 +98,13 @@ async function fetchPorts(client: LictorClient, proxyId: string, nodeName: strin
     outboundPort: proxy?.TransparentProxy?.OutboundListenerPort || DEFAULT_OUTBOUND_PORT,
     excludedInboundPorts: open.filter(Boolean).map(String),
   };
+}
+
+async function waitFor(text: string, io: Io): Promise<void> {
+  const address = parseHostPort(text);
+  if (address === undefined) throw new CommandFailure(`-wait-for-dataplane needs HOST:PORT, not ${JSON.stringify(text)}`);
+  io.stderr.write("Waiting until the dataplane is ready. The dataplane's log says what it waits for.\n");
+  await withErrorPrefix('The rules were not applied', () => waitForDataplane(address, io.signal));
 }
 
 async function applyScript(script: string, namespace: string, io: Io): Promise<void> {

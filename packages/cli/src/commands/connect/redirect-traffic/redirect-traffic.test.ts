@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startFakeAgent } from '../../../testing/fake-agent.ts';
 import { run } from '../../../testing/run.ts';
@@ -28,6 +31,7 @@ describe('connect redirect-traffic', () => {
           tcp dport 9000 return
           tcp dport 21500 return
           tcp dport 22 return
+          tcp flags & (syn | ack) != syn drop
           meta l4proto tcp redirect to :20001
         }
         chain outbound {
@@ -49,6 +53,16 @@ describe('connect redirect-traffic', () => {
     const { exitCode, stdout } = await run(`${COMMAND} -proxy-inbound-port 20000 -exclude-inbound-port 20000-20015`);
     expect(exitCode).toBe(0);
     expect(stdout).toContain('tcp dport 20000-20015 return');
+  });
+
+  it('waits until the dataplane has started', async () => {
+    let looks = 0;
+    const server = createServer(({ url }, response) => response.writeHead(url === '/startup' && ++looks === 3 ? 200 : 503).end());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => void server.close());
+    const { port } = server.address() as AddressInfo;
+    const { exitCode } = await run(`${COMMAND} -proxy-inbound-port 20000 -wait-for-dataplane [127.0.0.1]:${port}`);
+    expect([exitCode, looks]).toEqual([0, 3]);
   });
 
   it('redirects only the queries for -consul-dns-ip when that has a port', async () => {

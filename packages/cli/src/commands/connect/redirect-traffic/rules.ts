@@ -33,6 +33,9 @@ export function redirectionScript(redirection: Redirection): string {
     redirection;
   const inbound = [
     ...excludedInboundPorts.map((text) => `tcp dport ${portRange(text)} return`),
+    // This chain sees only the first packet of a connection. One that is no SYN belongs to a connection that the proxy opened before the
+    // rules existed, which a redirection would reset. The sender repeats it, and by then a packet of the proxy has made the connection known.
+    'tcp flags & (syn | ack) != syn drop',
     `meta l4proto tcp redirect to :${portRange(String(inboundPort))}`,
   ];
   const outbound = [
