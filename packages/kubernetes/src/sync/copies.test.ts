@@ -1,28 +1,28 @@
 import { runToEnd } from '@lictor/base';
 import { describe, expect, it } from 'vitest';
 import { batchesOf } from './batches.ts';
-import { type Change, changesOf, type Stored } from './copies.ts';
-import type { Target } from './targets.ts';
+import { type CopyChange, copyChangesOf, type StoredCopy } from './copies.ts';
+import type { ServiceTarget } from './targets.ts';
 
 /** This is the ID that consul-k8s gives the service web at 10.1.0.1. */
 const ID = 'web-b5f12cb3f615';
 const ENDPOINT = { addresses: [], targetRef: { kind: 'Pod', name: 'web-1' }, nodeName: 'worker', zone: 'a' };
-const pod = (address = '10.1.0.1', isReady = true): Target => ({ key: address, address, port: 8080, endpoint: ENDPOINT, isReady });
+const pod = (address = '10.1.0.1', isReady = true): ServiceTarget => ({ key: address, address, port: 8080, endpoint: ENDPOINT, isReady });
 
-function changes(targets: readonly Target[], stored: readonly Stored[] = [], clusterId = 'east', meta = {}): Change[] {
+function changes(targets: readonly ServiceTarget[], stored: readonly StoredCopy[] = [], clusterId = 'east', meta = {}): CopyChange[] {
   const options = { name: 'web', port: undefined, tags: ['k8s'], meta, weight: 20 };
-  return runToEnd(changesOf([{ namespace: 'shop', options, targets }], stored, { node: 'k8s-sync', clusterId }));
+  return runToEnd(copyChangesOf([{ namespace: 'shop', options, targets }], stored, { node: 'k8s-sync', clusterId }));
 }
 
 /** Returns what the catalog has after these changes of new instances. */
-function storedAfter(written: readonly Change[]): Stored[] {
+function storedAfter(written: readonly CopyChange[]): StoredCopy[] {
   return written.map((change) => ({
     Service: { ...change.flatMap((each) => ('Service' in each ? [each.Service.Service] : []))[0], ModifyIndex: 7 },
     Checks: change.flatMap((each) => ('Check' in each ? [each.Check.Check] : [])),
-  })) as unknown as Stored[];
+  })) as unknown as StoredCopy[];
 }
 
-function verbsOf(written: readonly Change[]): string[] {
+function verbsOf(written: readonly CopyChange[]): string[] {
   return written.flat().flatMap((each) => {
     if ('Service' in each)
       return `${each.Service.Verb} ${each.Service.Service.ID === ID ? 'usual' : 'other'} ${each.Service.Service.ModifyIndex}`;
@@ -79,7 +79,7 @@ describe('the copies in the catalog', () => {
 
   it('are written in transactions of a limited length and size', () => {
     const pods = Array.from({ length: 100 }, (_, at) => pod(`10.1.0.${at}`));
-    const lengthsOf = (written: readonly Change[]): number[] => [...batchesOf(written)].map(({ length }) => length);
+    const lengthsOf = (written: readonly CopyChange[]): number[] => [...batchesOf(written)].map(({ length }) => length);
     expect(lengthsOf(changes(pods))).toEqual([128, 72]);
     expect(lengthsOf(changes(pods.slice(0, 3), [], 'east', { large: 'x'.repeat(100_000) }))).toEqual([4, 2]);
   });

@@ -7,7 +7,7 @@ import { READINESS_TYPE, readinessOf, readinessOperations } from '../common/cata
 import { CLUSTER_META } from '../common/cluster-id.ts';
 import { fingerprintOf } from '../pods/instances.ts';
 import type { CopyOptions } from './annotations.ts';
-import type { Endpoint, Target } from './targets.ts';
+import type { Endpoint, ServiceTarget } from './targets.ts';
 
 export const SOURCE_META = { 'external-source': 'kubernetes' } as const;
 const NAMESPACE_META = 'external-k8s-ns';
@@ -17,7 +17,7 @@ const FAILURE = 'Kubernetes health checks failing';
 export interface Original {
   readonly namespace: string;
   readonly options: CopyOptions;
-  readonly targets: readonly Target[];
+  readonly targets: readonly ServiceTarget[];
 }
 
 /** Where a cluster keeps its copies. */
@@ -26,19 +26,19 @@ export interface CopyOwner {
   readonly clusterId: string;
 }
 
-export type Stored = Pick<ApiCheckServiceNode, 'Service' | 'Checks'>;
+export type StoredCopy = Pick<ApiCheckServiceNode, 'Service' | 'Checks'>;
 
 /** The operations on one instance, which must be applied together. */
-export type Change = readonly TxnOperationRequest[];
+export type CopyChange = readonly TxnOperationRequest[];
 
 /**
  * Returns the changes that give one name of the catalog exactly the instances of its originals, besides those of other clusters and of
  * people. Removals come last, so that a service is never empty in between. Each write of an instance fails when another has come first.
  */
-export function* changesOf(originals: readonly Original[], stored: readonly Stored[], owner: CopyOwner): Steps<Change[]> {
+export function* copyChangesOf(originals: readonly Original[], stored: readonly StoredCopy[], owner: CopyOwner): Steps<CopyChange[]> {
   const byId = new Map(stored.map((entry) => [foldName(entry.Service.ID), entry]));
   const kept = new Set<string>();
-  const changes: Change[] = [];
+  const changes: CopyChange[] = [];
   for (const original of originals) {
     for (const target of original.targets) {
       yield;
@@ -60,7 +60,12 @@ export function* changesOf(originals: readonly Original[], stored: readonly Stor
  * The usual ID is that of consul-k8s. Two clusters may give their pods the same addresses, and then the later one uses an ID of its own, and
  * keeps it.
  */
-function chooseId(original: Original, target: Target, find: (id: string) => NodeService | undefined, owner: CopyOwner): string | undefined {
+function chooseId(
+  original: Original,
+  target: ServiceTarget,
+  find: (id: string) => NodeService | undefined,
+  owner: CopyOwner,
+): string | undefined {
   const { name } = original.options;
   const idOf = (key: string): string => `${name}-${hash('sha1', `${name}-${key}`).slice(0, 12)}`;
   const [usual, special] = [idOf(target.key), idOf(`${target.key}-${owner.clusterId}`)];
@@ -75,11 +80,17 @@ function isOwn({ Meta }: NodeService, { clusterId }: CopyOwner): boolean {
 }
 
 /** Whether consul-k8s, which records no cluster, has written this very instance. */
-function isInherited({ Meta, Address }: NodeService, { namespace }: Original, { address }: Target): boolean {
+function isInherited({ Meta, Address }: NodeService, { namespace }: Original, { address }: ServiceTarget): boolean {
   return Meta?.[NAMESPACE_META] === namespace && Meta[CLUSTER_META] === undefined && Address === address;
 }
 
-function write(id: string, { namespace, options }: Original, target: Target, before: Stored | undefined, owner: CopyOwner): Change {
+function write(
+  id: string,
+  { namespace, options }: Original,
+  target: ServiceTarget,
+  before: StoredCopy | undefined,
+  owner: CopyOwner,
+): CopyChange {
   const { node, clusterId } = owner;
   const Service = {
     ID: id,

@@ -5,7 +5,7 @@ import type { CopyOptions } from './annotations.ts';
 export type Endpoint = NonNullable<EndpointSlice['endpoints']>[number];
 
 /** A place at which a Service can be reached. Each becomes one instance in the catalog. */
-export interface Target {
+export interface ServiceTarget {
   /** The address from which the ID of the instance is made. For a node port it is that of the pod. */
   readonly key: string;
   readonly address: string;
@@ -32,10 +32,10 @@ const ADDRESS_TYPES: Readonly<Record<NodePortSyncType, readonly string[]>> = {
 };
 
 /** Returns the targets of a Service. One whose endpoint is moving between two slices is returned twice. */
-export function targetsOf(view: ServiceView, choice: PortChoice, nodePortSyncType: NodePortSyncType): Target[] {
+export function targetsOf(view: ServiceView, choice: PortChoice, nodePortSyncType: NodePortSyncType): ServiceTarget[] {
   const { spec, status } = view.service;
   const port = portOf(view.service, choice);
-  const at = (address: string | undefined): Target[] => (address ? [{ key: address, address, port }] : []);
+  const at = (address: string | undefined): ServiceTarget[] => (address ? [{ key: address, address, port }] : []);
   if (spec?.externalIPs?.length) return spec.externalIPs.flatMap(at);
   switch (spec?.type) {
     case 'LoadBalancer':
@@ -62,7 +62,7 @@ function podPortOf({ ports }: EndpointSlice, choice: PortChoice, { spec }: Servi
   return (ports?.find(({ name = '' }) => name === wanted) ?? (choice === undefined ? ports?.[0] : undefined))?.port;
 }
 
-function podTargets({ endpoints }: EndpointSlice, port: number): Target[] {
+function podTargets({ endpoints }: EndpointSlice, port: number): ServiceTarget[] {
   return (endpoints ?? []).flatMap((endpoint) => {
     // Kubernetes defines an unknown readiness as ready. Slices that people write usually state none.
     const isReady = endpoint.conditions?.ready ?? true;
@@ -70,7 +70,12 @@ function podTargets({ endpoints }: EndpointSlice, port: number): Target[] {
   });
 }
 
-function nodeTargets({ endpoints }: EndpointSlice, port: number, nodeNamed: ServiceView['nodeNamed'], types: readonly string[]): Target[] {
+function nodeTargets(
+  { endpoints }: EndpointSlice,
+  port: number,
+  nodeNamed: ServiceView['nodeNamed'],
+  types: readonly string[],
+): ServiceTarget[] {
   return (endpoints ?? []).flatMap((endpoint) => {
     const addresses = nodeNamed(endpoint.nodeName ?? '')?.status?.addresses ?? [];
     const [found] = types.flatMap((wanted) => addresses.filter(({ type }) => type === wanted));

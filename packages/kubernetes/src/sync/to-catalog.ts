@@ -6,7 +6,7 @@ import { transact } from '../common/catalog-txn.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { followServers } from '../common/follow-servers.ts';
 import { batchesOf } from './batches.ts';
-import { changesOf, type CopyOwner, type Original, SOURCE_META, type Stored } from './copies.ts';
+import { copyChangesOf, type CopyOwner, type Original, SOURCE_META, type StoredCopy } from './copies.ts';
 import { followMeshNames } from './mesh-names.ts';
 import { Originals } from './originals.ts';
 import { Versions } from './versions.ts';
@@ -86,7 +86,7 @@ export class CatalogCopier {
   async #reconcile(name: string): Promise<void> {
     const { servers, signal } = this.#context;
     const stored = await this.#read(name);
-    const changes = await this.#slices.run(changesOf(this.#originalsOutsideOfMesh(name), stored, this.#owner), signal);
+    const changes = await this.#slices.run(copyChangesOf(this.#originalsOutsideOfMesh(name), stored, this.#owner), signal);
     if (changes.length === 0) return;
     if (stored.length === 0) {
       const node = { Node: this.#owner.node, Address: NODE_ADDRESS, NodeMeta: SOURCE_META, SkipNodeUpdate: true };
@@ -96,7 +96,7 @@ export class CatalogCopier {
     for (const batch of batchesOf(changes)) await transact(batch, this.#context);
   }
 
-  async #read(name: string): Promise<readonly Stored[]> {
+  async #read(name: string): Promise<readonly StoredCopy[]> {
     const { servers, signal } = this.#context;
     this.#unsettle(name);
     const { value: instances } = await servers.health.service(name, { signal });
@@ -122,7 +122,7 @@ export class CatalogCopier {
   #originalsOutsideOfMesh(name: string): readonly Original[] {
     const originals = this.#originals.named(name);
     if (this.#meshNames?.has(name) !== true) return originals;
-    const message = `this Service is not copied into the catalog, because ${name} is a service of the mesh: set another service-name, or service-sync to false`;
+    const message = `${name} is a service of the mesh, so this Service is not copied: set another service-name, or service-sync to false`;
     for (const { service } of originals) this.#context.events.warn(SERVICES, service, 'NameInMesh', message);
     return [];
   }
