@@ -44,9 +44,21 @@ export const aclAuthMethodsTable: Table<AclAuthMethod> = {
   indexes: {},
 };
 
+/** Matches a selector that can select only one account of Kubernetes, and captures its UID. */
+const ONE_ACCOUNT = /^(?:serviceaccount\.\w+ == "[\w.-]+" and )?serviceaccount\.uid == "([\w-]+)"$/;
+
 export const aclBindingRulesTable: Table<AclBindingRule> = {
   name: 'acl-binding-rules',
   schema: aclBindingRule,
   key: (rule) => rowKey(rule.ID),
-  indexes: { 'auth-method': (rule) => [rowKey(rule.AuthMethod)] },
+  indexes: {
+    'auth-method': (rule) => [rowKey(rule.AuthMethod)],
+    // A method can have rules for each of thousands of accounts, and a login must not evaluate them all.
+    account: (rule) => [accountKey(rule.AuthMethod, ONE_ACCOUNT.exec(rule.Selector)?.[1] ?? '')],
+  },
 };
+
+/** Returns the value under which a method's rules for one account of Kubernetes are found. The empty UID finds all its other rules. */
+export function accountKey(method: string, uid: string): string {
+  return `${rowKey(method)}/${uid}`;
+}

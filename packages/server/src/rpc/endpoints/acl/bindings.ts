@@ -2,7 +2,7 @@ import { compileFilter, type Filter } from '@lictor/mesh';
 import { isIdentityName, POLICY_TEMPLATES } from '@lictor/mesh/internal';
 import type { AclBindingRule, AclGrants, AclLink, AclPolicy, AclRole, AclToken } from '@lictor/protocol';
 import { refuse, type VerifiedIdentity, type Verifier } from '../../../auth-methods/verifier.ts';
-import { aclBindingRulesTable, aclPoliciesTable, aclRolesTable } from '../../../state/tables/acl.ts';
+import { accountKey, aclBindingRulesTable, aclPoliciesTable, aclRolesTable } from '../../../state/tables/acl.ts';
 import { rowKey } from '../../../state/tables/keys.ts';
 import type { StateReader, Table } from '../../../state/types.ts';
 import { interpolate, within } from './interpolate.ts';
@@ -51,9 +51,10 @@ export function bindIdentity(
   method: { readonly name: string; readonly verifier: Verifier; readonly datacenter: string },
   { fields, variables }: VerifiedIdentity,
 ): Bindings {
-  const rules = [...reader.find(aclBindingRulesTable, 'auth-method', rowKey(method.name))];
-  const matching = (type: string): AclBindingRule[] =>
-    rules.filter((rule) => rule.BindType === type && selectorOf(rule, method.verifier)(fields));
+  const rules = [...new Set(['', variables.get('serviceaccount.uid') ?? ''])]
+    .flatMap((uid) => [...reader.find(aclBindingRulesTable, 'account', accountKey(method.name, uid))])
+    .filter((rule) => selectorOf(rule, method.verifier)(fields));
+  const matching = (type: string): AclBindingRule[] => rules.filter(({ BindType }) => BindType === type);
   const names = (type: string): string[] => matching(type).map((rule) => boundName(rule, variables));
   const links = <Row extends AclPolicy | AclRole>(type: string, table: Table<Row>): AclLink[] =>
     names(type)

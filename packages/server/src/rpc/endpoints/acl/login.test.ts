@@ -52,6 +52,23 @@ describe('a login', () => {
     expect(Date.parse(token.ExpirationTime) - Date.parse(token.CreateTime)).toBe(300_000);
   });
 
+  it('finds the rules for its account of Kubernetes, and evaluates all that name no single account', async () => {
+    const { port, setMethod, setRule } = await setUp();
+    const { config, tokenOf } = await startKubernetes();
+    await setMethod({ Name: 'Pods', Type: 'kubernetes', Config: config });
+    const selectors = {
+      own: 'serviceaccount.namespace == "shop" and serviceaccount.uid == "u-1"',
+      either: 'serviceaccount.name == "web" or serviceaccount.uid == "u-2"',
+      negated: 'not serviceaccount.uid == "u-2"',
+      elsewhere: 'serviceaccount.namespace == "bank" and serviceaccount.uid == "u-1"',
+      other: 'serviceaccount.uid == "u-2"',
+    };
+    for (const [BindName, Selector] of Object.entries(selectors)) await setRule({ AuthMethod: 'Pods', BindName, Selector });
+    const BearerToken = tokenOf('system:serviceaccount:shop:web');
+    const { value } = await port.call('ACL.Login', { AuthMethod: 'pods', BearerToken, Meta: {} }, {});
+    expect(value.ServiceIdentities.map(({ ServiceName }) => ServiceName).sort()).toEqual(['either', 'negated', 'own']);
+  });
+
   it.each(['\n', '\r\n', ' '])('ignores %j around the bearer token', async (space) => {
     const { port, setRule, sign } = await setUp();
     await setRule();
