@@ -3,6 +3,7 @@ import { parsePodOptions } from '../common/annotations.ts';
 import { DATAPLANE, GATEWAY_KIND, isNamespaceAllowed, meshNameOf } from '../common/names.ts';
 import type { Settings } from '../common/settings.ts';
 import { type Claim, problemOfName } from '../identity/claim.ts';
+import type { VirtualIp } from './address-book.ts';
 import { type Gateway, parseGateway } from './gateways.ts';
 import { gatewayInstance, type Instance, sidecarInstances } from './instances.ts';
 import { accountOf, clusterIpOf, type MeshService, meshServicesOf } from './mesh-services.ts';
@@ -21,14 +22,6 @@ export interface Surroundings {
 export interface Problem {
   readonly reason: 'InvalidAnnotation' | 'NameRefused' | 'NotRegistered';
   readonly message: string;
-}
-
-/** A ClusterIP that leads to a service of the mesh. */
-export interface VirtualIp {
-  readonly name: string;
-  readonly address: string;
-  /** Whether the service is named after the Service that has the address. */
-  readonly isNamesake: boolean;
 }
 
 export interface PodPlan {
@@ -58,7 +51,9 @@ export function planPod(pod: Pod, { services, node, holderOf, clusterId, setting
   const named =
     gateway === undefined
       ? provided.map((each) => ({ ...each, name: meshNameOf(settings, namespace, each.name) }))
-      : provided.slice(0, 1).map((each) => ({ ...each, name: options.serviceNames[0] ?? gateway.name ?? each.name }));
+      : provided
+          .slice(0, 1)
+          .map((each) => ({ ...each, name: gatewayNameOf(options.serviceNames[0] ?? gateway.name ?? each.name, namespace, settings) }));
   const claimOf = ({ name }: MeshService): Claim => ({ name, namespace, account: accountOf(pod), gateway: gateway?.kind });
   const { admitted, waiting, refusals } = admit(named, namespace, holderOf, settings);
   if (isFinished(pod)) {
@@ -88,6 +83,12 @@ function barrierOf(namespace: string, gateway: Gateway | undefined, { release, c
     return `A ${gateway.kind} can run only in the namespace ${release.namespace}.`;
   if (isNamespaceAllowed(namespace, connectInject)) return undefined;
   return `The values connectInject.k8sAllowNamespaces and k8sDenyNamespaces keep the namespace ${namespace} out of the mesh.`;
+}
+
+/** The controller and the chart annotate a gateway with its whole name. Any other pod must not escape its namespace's prefix as a gateway. */
+function gatewayNameOf(name: string, namespace: string, settings: Settings): string {
+  const isWhole = namespace === settings.release.namespace || name.startsWith(meshNameOf(settings, namespace, ''));
+  return isWhole ? name : meshNameOf(settings, namespace, name);
 }
 
 /** A pod that is refused its first name stays out altogether, because it would otherwise make its calls under a further one. */

@@ -6,13 +6,14 @@ import type { ControllerContext } from '../common/context.ts';
 import { catalogNodeOf } from '../common/names.ts';
 import { SetIndex } from '../common/set-index.ts';
 import { NameRegistry } from '../identity/name-registry.ts';
+import type { VirtualIp } from './address-book.ts';
 import { CatalogWriter, type Tenants } from './catalog-writer.ts';
 import { fingerprintOf } from './instances.ts';
 import type { Tenant } from './node-changes.ts';
 import { byAge, isNodeReady, latestOwner, localityOf, ownAddressOf } from './objects.ts';
-import { NO_PLAN, planPod, type PodPlan, type VirtualIp } from './pod-plan.ts';
+import { NO_PLAN, planPod, type PodPlan } from './pod-plan.ts';
 import { Selection } from './selection.ts';
-import { VirtualIps } from './virtual-ips.ts';
+import { type AddressSource, virtualIpsOf } from './virtual-ips.ts';
 
 export interface RosterSources {
   readonly pods: Informer<Pod>;
@@ -33,7 +34,7 @@ export class Roster implements Tenants {
   readonly #context: ControllerContext;
   readonly #names: NameRegistry;
   readonly #catalog: CatalogWriter;
-  readonly #virtualIps: VirtualIps;
+  readonly #addresses: AddressSource;
   readonly #slices: SliceQueue;
   readonly #selection = new Selection();
   readonly #members = new Map<string, Member>();
@@ -49,7 +50,7 @@ export class Roster implements Tenants {
     this.#context = context;
     this.#names = new NameRegistry({ clusterId, authMethod, onVerdict: (key) => this.#touch(key) }, context);
     this.#catalog = new CatalogWriter(this, clusterId, context);
-    this.#virtualIps = new VirtualIps(clusterId, context);
+    this.#addresses = virtualIpsOf(context).addSource();
     this.#slices = new SliceQueue(context.clock);
   }
 
@@ -68,7 +69,7 @@ export class Roster implements Tenants {
     this.#planSoon = coalesce(() => this.#slices.runNow(this.#planStale(), signal).catch(() => undefined));
     this.#planSoon();
     this.#catalog.start();
-    this.#virtualIps.start();
+    this.#addresses.complete();
   }
 
   nodes(): Iterable<string> {
@@ -80,7 +81,7 @@ export class Roster implements Tenants {
   }
 
   onRegistered({ metadata }: Pod): void {
-    for (const { name } of this.#members.get(keyOf(metadata))?.virtualIps ?? []) this.#virtualIps.touch(name);
+    for (const { name } of this.#members.get(keyOf(metadata))?.virtualIps ?? []) this.#addresses.touch(name);
   }
 
   #isTenant({ pod, wanted }: Member): boolean {
@@ -128,7 +129,7 @@ export class Roster implements Tenants {
     this.#names.setClaims(key, claims);
     const previous = this.#members.get(key);
     this.#selection.replacePod(pod, previous?.pod);
-    this.#virtualIps.replace(virtualIps, previous?.virtualIps ?? []);
+    this.#addresses.replace(virtualIps, previous?.virtualIps ?? []);
     if (previous !== undefined) this.#index(previous, 'delete');
     if (pod === undefined) return void this.#members.delete(key);
     const isSettled = instances.length === 0 || needed.every((claim) => this.#names.isGranted(claim));

@@ -1,9 +1,9 @@
-import { isDeepStrictEqual } from 'node:util';
-import { apiPath } from '@lictor/sdk/internal';
 import { SERVICES } from '../api/resources.ts';
-import { WorkQueue } from '../api/work-queue.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { meshNameOf } from '../common/names.ts';
+import type { VirtualIp } from '../pods/address-book.ts';
+import { clusterIpOf } from '../pods/mesh-services.ts';
+import { virtualIpsOf } from '../pods/virtual-ips.ts';
 import { Claims } from './claims.ts';
 import { ENTRY_KINDS } from './kinds.ts';
 import { syncedConditionOf } from './status.ts';
@@ -15,40 +15,33 @@ const CHAIN_KINDS = ENTRY_KINDS.filter(({ entryKind }) => ['service-router', 'se
  * proxies otherwise learn that address only from instances, and a service that merely leads to others has none.
  */
 export async function followVirtualIps(context: ControllerContext): Promise<void> {
-  const { informers, servers, settings, signal } = context;
+  const { informers, settings } = context;
+  const addresses = virtualIpsOf(context).addSource();
   const services = informers.of(SERVICES);
   const sources = CHAIN_KINDS.map((kind) => ({ kind, resources: informers.of(kind) }));
   await Promise.all([services.synced, ...sources.map(({ resources }) => resources.synced)]);
   const claims = new Claims();
-  /** The services whose addresses must be taken back when their last resource goes. */
-  const assigned = new Set<string>();
+  const offered = new Map<string, readonly VirtualIp[]>();
 
-  const queue = new WorkQueue(async (name) => {
+  const update = (name: string): void => {
     const { holder, rivals } = claims.of(name);
-    const owners = [holder ?? [], rivals].flat().filter(({ resource }) => syncedConditionOf(resource)?.status === 'True');
-    // A resource that is out of sync for a while keeps its address, because its last entry is still in effect.
-    if (owners.length === 0 && (holder !== undefined || !assigned.has(name))) return;
-    const namespaces = new Set(owners.map(({ resource }) => resource.metadata.namespace ?? ''));
-    const addresses = [...namespaces]
+    // The holder keeps its address while it is out of sync, because its last entry is still in effect.
+    const owners = [holder ?? [], rivals.filter(({ resource }) => syncedConditionOf(resource)?.status === 'True')].flat();
+    const offers = [...new Set(owners.map(({ resource }) => resource.metadata.namespace ?? ''))]
       .flatMap((namespace) => services.list(namespace).filter(({ metadata }) => meshNameOf(settings, namespace, metadata.name) === name))
-      .flatMap(({ spec }) => (spec?.clusterIP && spec.clusterIP !== 'None' ? [spec.clusterIP] : []))
-      .toSorted();
-    const { value: chain } = await servers.config.discoveryChain(name, { signal });
-    if (!isDeepStrictEqual(chain.ManualVirtualIPs ?? [], addresses))
-      await servers.http.write('PUT', apiPath('internal', 'service-virtual-ip'), { Service: name, ManualVIPs: addresses }, { signal });
-    if (addresses.length > 0) assigned.add(name);
-    else assigned.delete(name);
-  }, context);
+      .flatMap((service) => clusterIpOf(service) ?? [])
+      .map((address) => ({ name, address, isNamesake: true }));
+    addresses.replace(offers, offered.get(name) ?? []);
+    if (offers.length === 0) return void offered.delete(name);
+    offered.set(name, offers);
+    // The service can have addresses only after its entry is written, which changes the resource's status.
+    addresses.touch(name);
+  };
 
-  for (const { kind, resources } of sources)
-    claims.follow(
-      kind,
-      resources,
-      ({ metadata }) => metadata.name,
-      (name) => queue.add(name),
-    );
+  for (const { kind, resources } of sources) claims.follow(kind, resources, ({ metadata }) => metadata.name, update);
   services.onChange((current, previous) => {
     const { namespace = '', name = '' } = (current ?? previous)?.metadata ?? {};
-    queue.add(meshNameOf(settings, namespace, name));
+    update(meshNameOf(settings, namespace, name));
   });
+  addresses.complete();
 }
