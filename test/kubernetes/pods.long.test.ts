@@ -7,13 +7,13 @@ import { GROUP, TOKEN_AUDIENCE } from '../../packages/kubernetes/src/common/name
 import { ROUND_MS } from '../../packages/kubernetes/src/common/rounds.ts';
 import { GRACE_MS } from '../../packages/kubernetes/src/identity/mesh-name.ts';
 import { registerPods } from '../../packages/kubernetes/src/pods/register-pods.ts';
+import { virtualIpsOf } from '../../packages/kubernetes/src/pods/virtual-ips.ts';
 import { type PodSketch, podWith, runningAt, serviceWith } from '../../packages/kubernetes/src/testing/pods.ts';
 import type { ApiToken, LictorClient } from '../../packages/sdk/src/index.ts';
 import { hasKubernetes, Rig, type TestContext } from './support/rig.ts';
 
 const METHOD = 'lictor-k8s-auth-method';
 const REVIEWER = { namespace: 'lictor', name: 'lictor-auth-method' };
-const PATIENCE = { timeout: 60_000, interval: 25 };
 
 describe.runIf(hasKubernetes())('pods in the catalog', () => {
   const rig = new Rig();
@@ -77,7 +77,8 @@ describe.runIf(hasKubernetes())('pods in the catalog', () => {
     return context;
   }
 
-  const soon = <T>(read: () => Promise<T>) => expect.poll(read, PATIENCE);
+  /** Moves the clock just enough for retries, and far less than a grace time. */
+  const soon = <T>(read: () => Promise<T>) => expect.poll(() => clock.advance(20).then(read), { interval: 25 });
   /** Like `soon`, but lets the rounds come that compare everything with the servers. */
   const inARound = <T>(read: () => Promise<T>) => soon(() => clock.advance(ROUND_MS / 3).then(read));
 
@@ -177,6 +178,26 @@ describe.runIf(hasKubernetes())('pods in the catalog', () => {
     expect((await logIn(bystander)).ServiceIdentities).toEqual([{ ServiceName: bystander.metadata.name }]);
   });
 
+  it('lets namespaces share a name when the values say so', async () => {
+    await lead({ connectInject: { sameName: 'share' } });
+    const pods = [await addPod('twin', { namespace: await addNamespace() }), await addPod('twin', { namespace: await addNamespace() })];
+    await soon(() => health('twin')).toEqual(['twin-twin passing', expect.stringMatching(/^twin-twin-\w{8} passing$/)]);
+    for (const pod of pods) expect((await logIn(pod)).ServiceIdentities).toEqual([{ ServiceName: 'twin' }]);
+    for (const { metadata } of pods) await rig.kube.delete(PODS, metadata);
+    await soon(() => health('twin')).toEqual([]);
+  });
+
+  it('leaves an auth method alone that someone else has written', async () => {
+    const first = await lead();
+    await soon(async () => (await servers.acl.authMethods.list()).value).toHaveLength(1);
+    first.stop();
+    const { value: own } = await servers.acl.authMethods.read(METHOD);
+    await servers.acl.authMethods.update(METHOD, { ...own, Description: 'of consul-k8s' });
+    const { log } = await lead();
+    await soon(async () => JSON.stringify(log.lines)).toContain('was not written by this controller');
+    await servers.acl.authMethods.update(METHOD, own);
+  });
+
   it('removes the instances of a lost node, of a finished pod and of a pod whose address is taken', async () => {
     await lead();
     const namespace = await addNamespace();
@@ -270,15 +291,15 @@ describe.runIf(hasKubernetes())('pods in the catalog', () => {
 
     await rig.kube.delete(PODS, pods[0]!.metadata);
     const requests = vi.spyOn(servers.http, 'stream');
-    await lead();
+    const second = await lead();
     await soon(() => health('s0')).toEqual(['far ', 'theirs ']);
     await soon(tokenIds).not.toContain(dead.AccessorID);
     expect(await tokenIds()).toContain(living.AccessorID);
     const reads = (path: string) => async () => requests.mock.calls.filter(([, asked]) => asked.endsWith(path)).length;
     await inARound(reads('/health/node/n3-virtual')).toBeGreaterThan(2);
-    // The first leader may not have recorded its last virtual IPs, and the tests before have left tokens.
-    const writes = requests.mock.calls.filter(([method, path]) => method !== 'GET' && !/virtual-ips\/|acl\/token\//.test(path));
-    expect(writes.map(([, path, options]) => `${path} ${JSON.stringify(options?.body)}`).filter((write) => !/s0|fat/.test(write))).toEqual(
+    // The first leader may not have recorded its last virtual IPs. What the tests before have left is deleted meanwhile.
+    const writes = requests.mock.calls.filter(([method, path]) => method === 'PUT' && !path.includes('/virtual-ips/'));
+    expect(writes.map(([, path, options]) => `${path} ${JSON.stringify(options?.body)}`).filter((write) => !write.includes('s0'))).toEqual(
       [],
     );
     requests.mockRestore();
@@ -288,12 +309,23 @@ describe.runIf(hasKubernetes())('pods in the catalog', () => {
     await servers.acl.authMethods.delete(METHOD);
     await inARound(async () => (await servers.health.node('n3-virtual')).value).toHaveLength(39 * 4);
     await inARound(() => virtualIps('s2')).toEqual(assigned);
+    await inARound(() => virtualIps('s3')).toHaveLength(1);
     await inARound(() => rulesOf('s2')).toHaveLength(1);
+
+    // A resolver keeps the address of its Service when the pods have gone, so that calls fail over.
+    const kept = (await virtualIps('s3'))!.map((address) => ({ name: 's3', address, isNamesake: true }));
+    await servers.config.set({ Kind: 'service-resolver', Name: 's3' });
+    const resolvers = virtualIpsOf(second).addSource();
+    resolvers.replace(kept, []);
+    resolvers.complete();
+    await rig.kube.delete(PODS, pods[3]!.metadata);
+    await soon(() => health('s3')).toEqual([]);
 
     await servers.http.write('PUT', '/v1/internal/service-virtual-ip', { Service: 's2', ManualVIPs: [...assigned!, '172.16.0.1'] });
     await servers.config.set({ Kind: 'service-defaults', Name: 's2' });
     await rig.kube.delete(SERVICES, { namespace, name: 's2' });
     await inARound(() => virtualIps('s2')).toEqual(['172.16.0.1']);
     await inARound(() => rulesOf('s0')).toEqual([]);
+    expect(await virtualIps('s3')).toHaveLength(1);
   });
 });

@@ -1,0 +1,90 @@
+import { describe, expect, it } from 'vitest';
+import { type PodSketch, podWith, runningAt } from '../testing/pods.ts';
+import { settingsWith } from '../testing/settings.ts';
+import { fingerprintOf } from './instances.ts';
+import { changesOf, type Entry, type Tenant } from './node-changes.ts';
+import { planPod } from './pod-plan.ts';
+
+const SURROUNDINGS = { services: [], node: undefined, holderOf: () => undefined, clusterId: 'c', settings: settingsWith() };
+
+function tenant(uid: string, sketch: PodSketch = {}): Tenant {
+  const pod = podWith('p', { account: 'web', ...sketch, metadata: { uid } });
+  return { pod, wanted: planPod(pod, SURROUNDINGS).instances.map((instance) => ({ instance, fingerprint: fingerprintOf(instance) })) };
+}
+
+/** Applies the changes to `entries`, and returns the operations of each transaction, without those of sidecars. */
+function settle(entries: Map<string, Entry>, ...tenants: Tenant[]): string[][] {
+  return changesOf('n', tenants, entries).map(({ operations, written, removed }) => {
+    for (const { id } of removed) entries.delete(id);
+    for (const entry of written) entries.set(entry.id, entry);
+    const lines = operations.map((operation) => {
+      if ('Service' in operation) return `${operation.Service.Verb} ${operation.Service.Service.ID}`;
+      return 'Check' in operation ? `${operation.Check.Check.Status ?? 'delete'} ${operation.Check.Check.CheckID}` : '';
+    });
+    return lines.filter((line) => !line.includes('sidecar'));
+  });
+}
+
+function catalogOf(...tenants: Tenant[]): Map<string, Entry> {
+  const entries = new Map<string, Entry>();
+  settle(entries, ...tenants);
+  return entries;
+}
+
+describe('the changes of a node', () => {
+  const unready = { status: runningAt('10.1.0.1', false) };
+
+  it('write a service, its sidecar and their checks in one transaction, and then nothing', () => {
+    expect(changesOf('n', [tenant('a')], new Map()).map(({ operations }) => operations.length)).toEqual([4]);
+    expect(settle(catalogOf(tenant('a')), tenant('a'))).toEqual([]);
+  });
+
+  it('write only the checks when the readiness changes', () => {
+    expect(settle(catalogOf(tenant('a')), tenant('a', unready))).toEqual([['critical shop/p-web']]);
+  });
+
+  it("replace a pod's services in one transaction", () => {
+    expect(settle(catalogOf(tenant('a')), tenant('a', { account: 'db' }))).toEqual([['set p-db', 'passing shop/p-db', 'delete p-web']]);
+  });
+
+  it('keep the instances of a pod whose names are not granted yet, with its health', () => {
+    const waiting = { ...tenant('a', unready), wanted: undefined };
+    expect([settle(catalogOf(tenant('a')), waiting), settle(new Map(), waiting)]).toEqual([[['critical shop/p-web']], []]);
+  });
+
+  it('hand the IDs of a dead pod to the next of its name', () => {
+    expect(settle(catalogOf(tenant('a')), tenant('b', unready))).toEqual([['set p-web', 'critical shop/p-web']]);
+    expect(settle(catalogOf(tenant('a')), tenant('b', { namespace: 'bank' }))).toEqual([
+      ['set p-web', 'delete shop/p-web', 'passing bank/p-web'],
+    ]);
+  });
+
+  it('give the later of two pods with one ID another, for good', () => {
+    const [first, later] = [tenant('a'), tenant('b', { namespace: 'bank' })];
+    const entries = catalogOf(first);
+    expect(settle(entries, later, first)).toEqual([['set p-web-b', 'passing bank/p-web-b']]);
+    expect(settle(entries, later)).toEqual([['delete p-web']]);
+    expect(settle(entries, later)).toEqual([]);
+  });
+
+  it("neither overwrite nor remove another's instance", () => {
+    const entries = new Map([['p-web', { id: 'p-web', name: 'web', podUid: undefined, fingerprint: '', check: undefined }]]);
+    expect(settle(entries, tenant('a'))).toEqual([['set p-web-a', 'passing shop/p-web-a']]);
+    expect(settle(entries)).toEqual([['delete p-web-a']]);
+  });
+});
+
+describe('the fingerprint of an instance', () => {
+  it('ignores what the servers add, but not an empty value that a user has written', () => {
+    const stored = {
+      ID: 'a',
+      Kind: '',
+      Tags: null,
+      TaggedAddresses: { 'consul-virtual': { Port: 1 } },
+      Proxy: { Expose: {}, Config: null },
+    };
+    expect(fingerprintOf(stored)).toBe(fingerprintOf({ ID: 'a', Tags: [], Proxy: { Config: {} } }));
+    expect(fingerprintOf(stored)).not.toBe(fingerprintOf({ ID: 'a', Proxy: { Config: { x: false } } }));
+    expect(fingerprintOf(stored)).not.toBe(fingerprintOf({ ID: 'a', Meta: { x: '' } }));
+  });
+});
