@@ -33,7 +33,7 @@ class VirtualIps {
   readonly #book = new AddressBook();
   readonly #queue: WorkQueue;
   readonly #sources: Promise<void>[] = [];
-  /** Resolves when the records are read, and rejects when the term ends before that. */
+  /** Resolves when the records have been read. */
   readonly #assigned: Promise<Records>;
 
   constructor(context: ControllerContext) {
