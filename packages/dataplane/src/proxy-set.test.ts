@@ -10,7 +10,7 @@ import { DEFAULT_DATAPLANE_SETTINGS } from './settings.ts';
 const WEB = { ID: 'web', Port: 20_000, IsPermitted: true };
 const ADMIN = { ID: 'admin', Port: 20_001, IsPermitted: true };
 
-async function startSet(credentialType: 'login' | 'static' = 'login') {
+async function startSet(credentialType: 'login' | 'static' = 'login', isLoginAccepted = false) {
   const clock = new FakeClock();
   const lists = new EventEmitter();
   const server = {
@@ -22,7 +22,10 @@ async function startSet(credentialType: 'login' | 'static' = 'login') {
   let logins = 0;
   const link = {
     next: async (signal: AbortSignal) => (signal.aborted ? undefined : (server as unknown as ServerClient)),
-    logInAgain: async () => void logins++,
+    logInAgain: async () => {
+      logins++;
+      return isLoginAccepted;
+    },
   };
   const settings = { ...DEFAULT_DATAPLANE_SETTINGS, proxyMeta: { 'pod-uid': '1' }, credentialType };
   const set = new ProxySet({ settings, clock, random: seededRandom(1), logger: silentLogger, metrics: silentMetrics }, link);
@@ -78,6 +81,16 @@ describe('the set of proxies', () => {
     await list(WEB, ADMIN);
     await clock.advance(600_000);
     expect(logins()).toBe(count);
+  });
+
+  it('judges a new token only by the next list', async () => {
+    const { list, logins, clock } = await startSet('login', true);
+    await list({ ...WEB, IsPermitted: false });
+    await clock.advance(60_000);
+    expect(logins()).toBe(1);
+    await list({ ...WEB, IsPermitted: false });
+    await clock.advance(60_000);
+    expect(logins()).toBe(2);
   });
 
   it('keeps a static token', async () => {

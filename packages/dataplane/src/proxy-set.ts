@@ -29,6 +29,7 @@ export class ProxySet {
   #current: readonly SelectedProxy[] = [];
   #unpermitted: readonly string[] = [];
   #linger: Timer | undefined;
+  #nextList = Promise.withResolvers<void>();
   #isRenewing = false;
 
   /** @throws Error when the file with the proxy's ID cannot be read */
@@ -76,6 +77,7 @@ export class ProxySet {
 
   stop(): void {
     this.#stopped.abort();
+    this.#nextList.resolve();
     this.#linger?.cancel();
   }
 
@@ -91,6 +93,8 @@ export class ProxySet {
       if (lingering.length > 0) this.#linger = clock.setTimer(LINGER_MS, () => this.#publish(registered));
     }
     this.#unpermitted = registered.filter(({ IsPermitted }) => !IsPermitted).map(({ ID }) => ID);
+    this.#nextList.resolve();
+    this.#nextList = Promise.withResolvers();
     if (!this.#isRenewing) void this.#renewToken();
   }
 
@@ -106,9 +110,9 @@ export class ProxySet {
     for (let logins = 1; this.#unpermitted.length > 0 && !signal.aborted; logins++) {
       logger.warn('waiting for a token with service:write', { proxies: this.#unpermitted.join(' ') });
       if (settings.credentialType !== 'login') break;
-      await this.#link.logInAgain();
-      // The set is judged again only when the new token has a connection, and its first list has had time to arrive.
-      await this.#link.next(signal);
+      const { promise: listed } = this.#nextList;
+      // Only the next list shows what the new token may do.
+      if (await this.#link.logInAgain()) await listed;
       await sleep(clock, backoffMs(LOGIN_BACKOFF, logins, random), signal).catch(() => undefined);
     }
     this.#isRenewing = false;

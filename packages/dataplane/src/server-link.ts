@@ -15,6 +15,8 @@ const USEFUL_MS = 1000;
  * slow network or an overloaded machine, and not a server without power.
  */
 const PING_TIMEOUT: Backoff = { firstMs: 1000, maxMs: 10_000 };
+/** When all servers have their share, one has failed and gossip has not noticed yet. Many dataplanes then ask, and each attempt is a handshake. */
+const ALL_FULL_PAUSE_MS = 1000;
 const LOGOUT_SEARCH_MS = 3000;
 
 /** Keeps the dataplane connected to one server, with a token. After a failure it prefers each other server to the same one. */
@@ -81,22 +83,28 @@ export class ServerLink {
       if (servedMs >= USEFUL_MS) retries = new Retries(this.#deps);
       if (error === undefined) continue;
       onError(error);
+      const areAllFull = statusOf(error) === status.RESOURCE_EXHAUSTED && this.#isLastChoice();
       this.#learnFrom(error, servedMs);
-      if (servedMs < USEFUL_MS) await retries.pause(signal);
+      if (servedMs < USEFUL_MS) await retries.pause(signal, areAllFull ? ALL_FULL_PAUSE_MS : undefined);
     }
   }
 
-  /** Replaces the token of the login with a new one, which has what the binding rules give now. All streams begin again. Never rejects. */
-  async logInAgain(): Promise<void> {
+  /**
+   * Replaces the token of the login with a new one, which has what the binding rules give now. All streams begin again.
+   * @returns whether it has succeeded
+   */
+  async logInAgain(): Promise<boolean> {
     const [client, former] = [this.current, this.#loginToken];
-    if (client === undefined || former === undefined) return;
+    if (client === undefined || former === undefined) return false;
     try {
       client.token = this.#loginToken = await this.#logIn(client);
     } catch (error) {
-      return this.#deps.logger.warn('the new login has failed', { error: messageOf(error) });
+      this.#deps.logger.warn('the new login has failed', { error: messageOf(error) });
+      return false;
     }
     client.abandon();
     await this.#logOut(former);
+    return true;
   }
 
   /** Logs out, and closes the connection. */
@@ -138,9 +146,13 @@ export class ServerLink {
     if (statusOf(error) === status.UNAUTHENTICATED) this.#loginToken = undefined;
     if (servedMs > PING_TIMEOUT.maxMs) this.#dropsInARow = 0;
     if (isDropped(error)) this.#dropsInARow++;
-    const isLastChoice = this.#announced.every((host) => host === client.host || this.#avoided.has(host));
-    if (isLastChoice || servedMs > PING_TIMEOUT.maxMs) this.#avoided.clear();
+    if (this.#isLastChoice() || servedMs > PING_TIMEOUT.maxMs) this.#avoided.clear();
     this.#avoided.add(client.host);
+  }
+
+  /** Whether the dataplane has lately left all servers other than the present one. */
+  #isLastChoice(): boolean {
+    return this.#announced.every((host) => host === this.#client?.host || this.#avoided.has(host));
   }
 
   /** Repeats a refused login on the same connection, because a controller may write the binding rule only after the pod has started. */
