@@ -25,8 +25,9 @@ const MAX_PORT = 65_535;
 
 /** Decides which upstream gets each address. A port is listed only where it leads elsewhere than the rest of its address. */
 export function settleIntercepted(claimants: readonly Claimant[]): Required<Pick<SidecarSnapshot, 'Intercepted' | 'InterceptedPorts'>> {
+  const direct = new Set(claimants.flatMap(dialedDirectly).map(addressOf));
   const winners = new Map<string, Claim>();
-  for (const claim of [...claimants.flatMap(virtualClaims), ...directClaims(claimants)]) {
+  for (const claim of claimants.flatMap((each) => [...virtualClaims(each), ...directClaims(each, direct)])) {
     if (isIP(claim.Address) === 0) continue;
     const key = joinHostPort(claim.Address, claim.Port);
     if (claim.rank > (winners.get(key)?.rank ?? -1)) winners.set(key, claim);
@@ -64,24 +65,30 @@ function virtualClaims({ id: Upstream, chain, instances }: Claimant): readonly C
   return all.map((claim) => ({ ...claim, Upstream, IsDirect: false }));
 }
 
-/** The firewall of a pod leads all its ports to the first sidecar, so a further port's own sidecar has to be dialled at its own port. */
-function directClaims(claimants: readonly Claimant[]): readonly Claim[] {
-  const instances = claimants.flatMap(({ id: Upstream, chain, instances: all }) => {
-    const areAllDirect = Object.values(chain.Targets).some(
-      ({ Service, TransparentProxy }) => isSameName(Service, chain.ServiceName) && TransparentProxy.DialedDirectly,
-    );
-    return all.filter(isInMesh).map(({ Node, Service }) => ({
-      Service,
-      isDirect: areAllDirect || Service.Proxy.TransparentProxy.DialedDirectly,
-      claim: { Upstream, IsDirect: true, Address: canonicalHost(Service.Address || Node.Address), Port: 0, rank: Service.ModifyIndex },
-    }));
-  });
-  const direct = new Set(instances.filter(({ isDirect }) => isDirect).map(({ claim }) => claim.Address));
-  return instances.flatMap(({ Service, isDirect, claim }): readonly Claim[] => {
-    if (!isExtraPort(Service)) return isDirect ? [claim] : [];
-    const Port = Service.Proxy.LocalServicePort;
-    return direct.has(claim.Address) && isPort(Port) && isPort(Service.Port) ? [{ ...claim, Port, SidecarPort: Service.Port }] : [];
-  });
+/**
+ * The firewall of a pod leads all its ports to the first sidecar, so the sidecar of a further port has to be dialled at its own port.
+ * @param direct the addresses at which any upstream is dialled directly
+ */
+function directClaims(claimant: Claimant, direct: ReadonlySet<string>): readonly Claim[] {
+  const claimOf = (instance: CheckServiceNode): Claim => {
+    return { Upstream: claimant.id, IsDirect: true, Address: addressOf(instance), Port: 0, rank: instance.Service.ModifyIndex };
+  };
+  const first = dialedDirectly(claimant).filter(({ Service }) => !isExtraPort(Service));
+  const further = claimant.instances
+    .filter((instance) => isExtraPort(instance.Service) && direct.has(addressOf(instance)))
+    .map((instance) => ({ ...claimOf(instance), Port: instance.Service.Proxy.LocalServicePort, SidecarPort: instance.Service.Port }));
+  return [...first.map(claimOf), ...further.filter(({ Port, SidecarPort }) => isPort(Port) && isPort(SidecarPort))];
+}
+
+function dialedDirectly({ chain, instances }: Claimant): readonly CheckServiceNode[] {
+  const areAllDirect = Object.values(chain.Targets).some(
+    ({ Service, TransparentProxy }) => isSameName(Service, chain.ServiceName) && TransparentProxy.DialedDirectly,
+  );
+  return instances.filter(isInMesh).filter(({ Service }) => areAllDirect || Service.Proxy.TransparentProxy.DialedDirectly);
+}
+
+function addressOf({ Node, Service }: CheckServiceNode): string {
+  return canonicalHost(Service.Address || Node.Address);
 }
 
 function isInMesh({ Service }: CheckServiceNode): boolean {

@@ -11,9 +11,9 @@ import { formatAddress } from '../inbound/dial-application.ts';
 import type { Shed } from '../sockets/shed.ts';
 import { pollQuery, type QueryPoll } from '../upstream/query-poll.ts';
 import { connectTimeoutOf } from '../upstream/relay-upstream.ts';
-import { seriesOf, upstreamContextOf } from '../upstream/upstream-context.ts';
 import { UpstreamListener } from '../upstream/upstream-listener.ts';
 import type { ServiceContext } from './service-context.ts';
+import { seriesOf, upstreamContextOf } from './upstream-contexts.ts';
 
 interface RunningUpstream {
   config: UpstreamConfig;

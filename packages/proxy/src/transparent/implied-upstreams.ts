@@ -5,9 +5,10 @@ import type { HttpHandler } from '@lictor/traffic';
 import { type ChainUpstream, DirectTarget, OWN_COUNTERS, type Upstreams } from '@lictor/traffic/internal';
 import { upstreamConnectTimeoutMs } from '../config/from-registration.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
+import { upstreamContextOf } from '../runtime/upstream-contexts.ts';
+import type { UpstreamContext } from '../upstream/context.ts';
 import { HttpConnections } from '../upstream/http-connections.ts';
 import { connectTimeoutOf, type DialTarget, relayUpstream } from '../upstream/relay-upstream.ts';
-import { type UpstreamContext, upstreamContextOf } from '../upstream/upstream-context.ts';
 
 /** An upstream that the application has called. */
 interface Called {

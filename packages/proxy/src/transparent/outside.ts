@@ -11,7 +11,7 @@ import { dialApplication } from '../inbound/dial-application.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
-import { upstreamStatsOf } from '../upstream/upstream-context.ts';
+import { upstreamStatsOf } from '../runtime/upstream-contexts.ts';
 
 /** Envoy's name for all hosts outside the mesh. */
 const NAME = 'original-destination';

@@ -15,7 +15,7 @@ import {
 } from '@lictor/traffic/internal';
 import { type AccessRecord, startStopwatch } from '../observe/access-log.ts';
 import { type AcceptedStream, Connector } from './connector.ts';
-import type { UpstreamContext } from './upstream-context.ts';
+import type { UpstreamContext } from './context.ts';
 import { UpstreamEnd } from './upstream-end.ts';
 
 export type DialTarget = Pick<ChainUpstream, 'dial'>;
@@ -31,7 +31,10 @@ export interface RelayOptions {
 
 type ReportOutcome = (outcome: AccessRecord['outcome'], reason: string, connected?: Dialed<AcceptedStream>, running?: Relay) => void;
 
-/** Connects one of the application's TCP streams to an instance, and relays it. @param upstream Undefined while the instances are not known */
+/**
+ * Connects one of the application's TCP streams to an instance, and relays it.
+ * @param upstream Undefined while the instances are not known
+ */
 export function relayUpstream(socket: Socket, upstream: DialTarget | undefined, options: RelayOptions, context: UpstreamContext): void {
   const application = new SocketEnd(socket);
   const report = startRecord(socket, context);

@@ -7,7 +7,7 @@ import type { ListenerAddress, ListeningSockets } from '../sockets/listening-soc
 import type { Shed } from '../sockets/shed.ts';
 import { HttpConnections } from './http-connections.ts';
 import { relayUpstream } from './relay-upstream.ts';
-import type { UpstreamContext } from './upstream-context.ts';
+import type { UpstreamContext } from './context.ts';
 
 export interface UpstreamListenerOptions extends ListenerAddress {
   readonly destination: string;

@@ -1,23 +1,9 @@
-import type { Logger } from '@lictor/protocol';
-import type { StreamRegistry } from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../config/header-limit.ts';
 import type { UpstreamConfig } from '../config/types.ts';
-import type { AccessLog } from '../observe/access-log.ts';
 import { ListenerStats } from '../observe/listener-stats.ts';
-import type { CountedStream, ListenerUpstream } from '../observe/stream-metrics.ts';
-import type { ServiceContext } from '../runtime/service-context.ts';
-import type { ConnectorDeps } from './connector.ts';
-
-/** What the application's connections to one upstream need. */
-export interface UpstreamContext extends ConnectorDeps {
-  readonly registry: StreamRegistry;
-  readonly stats: ListenerStats;
-  readonly logger: Logger;
-  readonly maxHeaderBytes?: () => number | undefined;
-  /** Counts a new TCP stream in the metrics that have Envoy's names. */
-  countStream(): CountedStream;
-  accessLog(): AccessLog | undefined;
-}
+import type { ListenerUpstream } from '../observe/stream-metrics.ts';
+import type { UpstreamContext } from '../upstream/context.ts';
+import type { ServiceContext } from './service-context.ts';
 
 type NamedUpstream = Pick<UpstreamConfig, 'destinationType' | 'service' | 'datacenter' | 'peer'>;
 
