@@ -47,7 +47,8 @@ export function sidecarInstances(placement: Placement, services: readonly MeshSe
       DestinationServiceName: name,
       DestinationServiceID: id,
       ...(port > 0 && { LocalServiceAddress: '127.0.0.1', LocalServicePort: port }),
-      ...(at === 0 ? first : { Config: { ...options.proxyConfig } }),
+      // With the mode of proxy-defaults, a further sidecar could take the outbound listener's port, and make the pod's calls in its own name.
+      ...(at === 0 ? first : { Mode: 'direct', Config: { ...options.proxyConfig } }),
     };
     return [
       { ...common, ID: id, Service: name, Port: port },
