@@ -34,13 +34,17 @@ export function createDefinitions(): Definition[] {
   return [
     ...ENTRY_KINDS.map((kind) => definitionOf(kind, specTypeOf(kind.entryKind), status)),
     ...PEERING_KINDS.map((kind) => definitionOf(kind, typeOf(peeringSpec), peeringStatus)),
-    definitionOf(REGISTRATIONS, typeOf(registrationSpec), status),
+    definitionOf(REGISTRATIONS, typeOf(registrationSpec), status, { isClusterWide: true }),
     ...ENTERPRISE_KINDS.map((kind) => definitionOf(kind, typeOf(record(unknown())), status)),
   ];
 }
 
-function definitionOf(resourceKind: ResourceKind, specType: schema.SchemaType, statusSchema: schema.Schema<unknown>) {
-  const { kind, plural, shortName } = resourceKind;
+export function definitionOf(
+  { kind, plural, shortName }: Omit<ResourceKind, 'apiVersion'>,
+  specType: schema.SchemaType,
+  statusSchema: schema.Schema<unknown>,
+  { isClusterWide = false, columns = COLUMNS } = {},
+) {
   const openAPIV3Schema: OpenApiSchema = {
     type: 'object',
     properties: { spec: openApiOf(specType), status: openApiOf(typeOf(statusSchema)) },
@@ -51,7 +55,7 @@ function definitionOf(resourceKind: ResourceKind, specType: schema.SchemaType, s
     metadata: { name: `${plural}.${GROUP}` },
     spec: {
       group: GROUP,
-      scope: resourceKind === REGISTRATIONS ? 'Cluster' : 'Namespaced',
+      scope: isClusterWide ? 'Cluster' : 'Namespaced',
       names: { kind, plural, singular: kind.toLowerCase(), ...(shortName !== undefined && { shortNames: [shortName] }) },
       versions: [
         {
@@ -59,7 +63,7 @@ function definitionOf(resourceKind: ResourceKind, specType: schema.SchemaType, s
           served: true,
           storage: true,
           subresources: { status: {} },
-          additionalPrinterColumns: COLUMNS,
+          additionalPrinterColumns: columns,
           schema: { openAPIV3Schema },
         },
       ],

@@ -1,4 +1,4 @@
-{{- /* Generated from the schemas: LICTOR_REWRITE=1 npm test -- resources/definitions */ -}}
+{{- /* Generated from the schemas: LICTOR_REWRITE=1 npm test -- definitions */ -}}
 {{- if .Values.connectInject.crds.install }}
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
