@@ -16,7 +16,7 @@ const CHANNELS = {
   referencegrants: 'standard',
   tcproutes: 'experimental',
 };
-const FOLDER = new URL('../deploy/helm/lictor/crds/', import.meta.url);
+const FOLDER = new URL('../deploy/helm/lictor/files/gateway-api/', import.meta.url);
 
 const [clone] = process.argv.slice(2);
 if (clone === undefined) throw new Error('name a clone of kubernetes-sigs/gateway-api');
@@ -30,6 +30,8 @@ for (const [plural, channel] of Object.entries(CHANNELS)) {
     key === 'description' && typeof value === 'string' ? undefined : value,
   );
   definition.metadata.labels = { ...definition.metadata.labels, 'consul.hashicorp.com/installed-by': 'lictor' };
+  // The uninstall decides whether another controller needs the definition, so Helm must not delete it.
+  definition.metadata.annotations['helm.sh/resource-policy'] = 'keep';
   // Versions that share one object for their equal schemas are written with an alias.
   const [first, ...others] = definition.spec.versions;
   for (const version of others) if (isDeepStrictEqual(version.schema, first.schema)) version.schema = first.schema;
@@ -39,6 +41,6 @@ for (const [plural, channel] of Object.entries(CHANNELS)) {
 function noticeOf(path) {
   return `# Copyright The Kubernetes Authors. Licensed under the Apache License, Version 2.0: http://www.apache.org/licenses/LICENSE-2.0
 # From ${path} of Gateway API ${RELEASE}, https://github.com/kubernetes-sigs/gateway-api
-# Changed by scripts/gateway-api-definitions.mjs, which removes the descriptions and the status, and adds a label.
+# Changed by scripts/gateway-api-definitions.mjs, which removes the descriptions and the status, and adds a label and an annotation.
 `;
 }

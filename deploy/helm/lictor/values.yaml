@@ -186,6 +186,8 @@ connectInject:
   apiGateway:
     # Runs the Gateways of the class "consul".
     enabled: true
+    # Installs those definitions of the Gateway API that the cluster lacks.
+    manageExternalCRDs: true
     managedGatewayClass:
       serviceType: LoadBalancer
       resources:
@@ -213,3 +215,82 @@ syncCatalog:
   nodePortSyncType: ExternalFirst
   k8sAllowNamespaces: ["*"]
   k8sDenyNamespaces: [kube-system, kube-public]
+
+meshGateway:
+  # Runs the gateway through which peered clusters reach this one.
+  enabled: false
+  replicas: 1
+  consulServiceName: mesh-gateway
+  containerPort: 8443
+  wanAddress:
+    # Where other clusters find the gateway: Service, NodeIP, NodeName or Static. All but Service use this port.
+    source: Service
+    port: 443
+    static: ""
+  service:
+    type: LoadBalancer
+    port: 443
+    nodePort: null
+    annotations: null
+    additionalSpec: null
+  resources:
+    requests: { cpu: 100m, memory: 128Mi }
+    limits: {}
+  serviceAccount:
+    annotations: null
+  annotations: null
+  affinity: null
+  tolerations: null
+  topologySpreadConstraints: null
+  nodeSelector: null
+  priorityClassName: ""
+
+ingressGateways:
+  # Runs the gateways that IngressGateway resources of the same names configure.
+  enabled: false
+  # Each gateway can have its own value for anything in `defaults`.
+  gateways:
+    - name: ingress-gateway
+  defaults:
+    replicas: 1
+    service:
+      type: ClusterIP
+      # The ports of the listeners, each with an optional nodePort.
+      ports:
+        - port: 8080
+        - port: 8443
+      annotations: null
+      additionalSpec: null
+    resources:
+      requests: { cpu: 100m, memory: 128Mi }
+      limits: {}
+    serviceAccount:
+      annotations: null
+    annotations: null
+    affinity: null
+    tolerations: null
+    topologySpreadConstraints: null
+    nodeSelector: null
+    priorityClassName: ""
+
+terminatingGateways:
+  # Runs the gateways that TerminatingGateway resources of the same names configure.
+  enabled: false
+  # Each gateway can have its own value for anything in `defaults`.
+  gateways:
+    - name: terminating-gateway
+  defaults:
+    replicas: 1
+    # Secrets and ConfigMaps such as { type: secret, name: NAME }, which are mounted at /consul/userconfig/NAME.
+    extraVolumes: []
+    resources:
+      requests: { cpu: 100m, memory: 128Mi }
+      limits: {}
+    serviceAccount:
+      annotations: null
+    annotations: null
+    affinity: null
+    tolerations: null
+    topologySpreadConstraints: null
+    nodeSelector: null
+    priorityClassName: ""

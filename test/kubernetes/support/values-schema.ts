@@ -21,13 +21,15 @@ const FORMS: readonly (readonly [RegExp, JsonSchema])[] = [
   [/\.(maxUnavailable|minAvailable)$/, COUNT_OR_PERCENT],
   [/(\.service\.type|\.serviceType|^dns\.type)$/, SERVICE_TYPE],
   [/\.nodePort(\.https?)?$/, PORT],
+  [/^meshGateway\.wanAddress\.source$/, { enum: ['Service', 'NodeIP', 'NodeName', 'Static'] }],
+  [/^ingressGateways\.defaults\.service\.ports$/, { type: 'array', items: closed({ port: PORT, nodePort: PORT }, ['port']) }],
   [/^global\.name$/, { type: ['string', 'null'], pattern: '^([a-z][-a-z0-9]*)?$' }],
   [/^global\.datacenter$/, { type: 'string', pattern: '^[a-z0-9][-_a-z0-9]*$' }],
   [/^global\.imagePullPolicy$/, { enum: ['Always', 'IfNotPresent', 'Never'] }],
   [/^global\.imagePullSecrets$/, { type: ['array', 'null'], items: closed({ name: { type: 'string' } }, ['name']) }],
   [/^(server|connectInject)\.replicas$/, { type: 'integer', minimum: 1 }],
   [
-    /^server\.extraVolumes$/,
+    /\.extraVolumes$/,
     {
       type: ['array', 'null'],
       items: closed(
@@ -41,6 +43,8 @@ const FORMS: readonly (readonly [RegExp, JsonSchema])[] = [
 /** Returns the JSON schema of the chart. It lets the values at the paths `foreign` pass, so that a template can explain them. */
 export function valuesSchema(defaults: Readonly<Record<string, unknown>>, foreign: readonly string[]): JsonSchema {
   const describe = (path: string, value: unknown): JsonSchema => {
+    const [, group] = /^(\w+)\.gateways$/.exec(path) ?? [];
+    if (group !== undefined) return gatewayList(describe(`${group}.defaults`, (defaults[group] as { defaults: unknown }).defaults));
     const form = FORMS.find(([pattern]) => pattern.test(path))?.[1];
     if (form !== undefined && !(form === PORT && isMap(value))) return form;
     if (!isMap(value) || Object.keys(value).length === 0) return leafSchema(value, settingTypes().get(path));
@@ -61,6 +65,17 @@ export function settingTypes(type = schema.typeOf(settingsSchema), path = ''): M
   return new Map(
     Object.entries(type.fields).flatMap(([name, field]) => [...settingTypes(field.type, path === '' ? name : `${path}.${name}`)]),
   );
+}
+
+/** Each gateway has a name, and any of the values of its group's `defaults`. */
+function gatewayList(ofDefaults: JsonSchema): JsonSchema {
+  const optional = ({ required: _, ...rest }: JsonSchema): JsonSchema => {
+    if (!isMap(rest['properties'])) return rest;
+    const members = Object.entries(rest['properties']).map(([key, member]) => [key, isMap(member) ? optional(member) : member]);
+    return { ...rest, properties: Object.fromEntries(members) };
+  };
+  const name = { type: 'string', pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$' };
+  return { type: 'array', items: closed({ name, ...(optional(ofDefaults)['properties'] as object) }, ['name']) };
 }
 
 function leafSchema(value: unknown, setting: schema.SchemaType | undefined): JsonSchema {

@@ -7,6 +7,10 @@ accepted:
   server.enabled: true
   server.connect: true
   connectInject.failurePolicy: Fail
+  connectInject.apiGateway.managedGatewayClass.deployment.minInstances: 1
+  connectInject.apiGateway.managedGatewayClass.deployment.maxInstances: 1
+  ingressGateways.defaults.consulNamespace: default
+  terminatingGateways.defaults.consulNamespace: default
 
 reasons:
   pods need no client agents, because their sidecars call the servers:
@@ -27,6 +31,9 @@ reasons:
     - server.logLevel
     - connectInject.logLevel
     - syncCatalog.logLevel
+    - meshGateway.logLevel
+    - ingressGateways.logLevel
+    - terminatingGateways.logLevel
   it belongs to Consul Enterprise or to HashiCorp's cloud:
     - global.adminPartitions
     - global.enableConsulNamespaces
@@ -37,6 +44,8 @@ reasons:
     - server.auditLogs
     - connectInject.consulNamespaces
     - syncCatalog.consulNamespaces
+    - ingressGateways.defaults.consulNamespace
+    - terminatingGateways.defaults.consulNamespace
     - telemetryCollector
   the chart always runs its own servers, with the mesh on and with verified TLS between them:
     - global.enabled
@@ -91,6 +100,21 @@ reasons:
     - global.enablePodSecurityPolicies
     - server.securityContext
     - server.containerSecurityContext
+    - connectInject.apiGateway.managedGatewayClass.mapPrivilegedContainerPorts
+    - connectInject.apiGateway.managedGatewayClass.openshiftSCCName
+    - meshGateway.hostNetwork
+    - meshGateway.hostPort
+  set it in a GatewayClassConfig that the parametersRef of the class names:
+    - connectInject.apiGateway.managedGatewayClass.nodeSelector
+    - connectInject.apiGateway.managedGatewayClass.tolerations
+    - connectInject.apiGateway.managedGatewayClass.copyAnnotations
+    - connectInject.apiGateway.managedGatewayClass.metrics
+    - connectInject.apiGateway.managedGatewayClass.deployment.minInstances
+    - connectInject.apiGateway.managedGatewayClass.deployment.maxInstances
+  connectInject.apiGateway.manageExternalCRDs installs each definition that is missing:
+    - connectInject.apiGateway.manageNonStandardCRDs
+  gateways end as connectInject.sidecarProxy.lifecycle says:
+    - ingressGateways.defaults.terminationGracePeriodSeconds
   the hooks work under Argo CD without it:
     - global.argocd
   this chart has no counterpart of it:
@@ -110,6 +134,10 @@ reasons:
     - ui.ingress
     - connectInject.cni
     - connectInject.serviceAccount
+    - connectInject.apiGateway.serviceAccount
+    - connectInject.apiGateway.managedGatewayClass.resourceJob
+    - meshGateway.dnsPolicy
+    - meshGateway.initServiceInitContainer
     - connectInject.metrics.defaultMergedMetricsPort
     - connectInject.sidecarProxy.defaultStartupFailureSeconds
     - connectInject.sidecarProxy.defaultLivenessFailureSeconds

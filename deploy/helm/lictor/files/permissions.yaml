@@ -80,6 +80,12 @@ gateway:
         - ""
       resources:
         - namespaces
+      verbs:
+        - get
+    - apiGroups:
+        - ""
+      resources:
+        - namespaces
         - pods
         - secrets
       verbs:

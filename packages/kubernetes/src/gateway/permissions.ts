@@ -19,6 +19,7 @@ export const PERMISSIONS = {
       verbs: FOLLOW,
     },
     { apiGroups: [GROUP], resources: ['gatewaypolicies/status', 'routeauthfilters/status'], verbs: ['patch'] },
+    { apiGroups: [''], resources: ['namespaces'], verbs: ['get'] },
     { apiGroups: [''], resources: ['namespaces', 'pods', 'secrets'], verbs: FOLLOW },
     { apiGroups: [''], resources: ['services', 'serviceaccounts'], verbs: [...FOLLOW, 'create', 'patch', 'delete'] },
     { apiGroups: ['apps'], resources: ['deployments'], verbs: [...FOLLOW, 'create', 'patch', 'delete'] },

@@ -1,6 +1,6 @@
 # Copyright The Kubernetes Authors. Licensed under the Apache License, Version 2.0: http://www.apache.org/licenses/LICENSE-2.0
 # From config/crd/standard/gateway.networking.k8s.io_httproutes.yaml of Gateway API v1.5.1, https://github.com/kubernetes-sigs/gateway-api
-# Changed by scripts/gateway-api-definitions.mjs, which removes the descriptions and the status, and adds a label.
+# Changed by scripts/gateway-api-definitions.mjs, which removes the descriptions and the status, and adds a label and an annotation.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -8,6 +8,7 @@ metadata:
     api-approved.kubernetes.io: https://github.com/kubernetes-sigs/gateway-api/pull/4530
     gateway.networking.k8s.io/bundle-version: v1.5.1
     gateway.networking.k8s.io/channel: standard
+    helm.sh/resource-policy: keep
   name: httproutes.gateway.networking.k8s.io
   labels:
     consul.hashicorp.com/installed-by: lictor
