@@ -14,8 +14,6 @@ import { localityOf } from './objects.ts';
 export const MANAGER = 'consul-k8s-endpoints-controller';
 /** The fields of a registration that the controller decides. */
 const COMPARED = ['Kind', 'ID', 'Service', 'Tags', 'Address', 'TaggedAddresses', 'Meta', 'Port', 'Weights', 'Locality', 'Proxy'] as const;
-/** An ingress gateway listens on all addresses, as in consul-k8s, so that `kubectl port-forward` reaches it. */
-const INGRESS_CONFIG = { envoy_gateway_no_default_bind: true, envoy_gateway_bind_addresses: { 'all-interfaces': { address: '0.0.0.0' } } };
 
 /** A service, a sidecar or a gateway, as it is registered. */
 export type Instance = Pick<NodeService, 'ID' | 'Service'> &
@@ -67,7 +65,9 @@ export function gatewayInstance(placement: Placement, { name, service }: MeshSer
     Service: name,
     Port: port,
     ...(hasAddresses && { TaggedAddresses: { lan: { Address: common.Address, Port: port }, ...(wan && { wan }) } }),
-    Proxy: { Config: { ...(kind === 'ingress-gateway' && INGRESS_CONFIG), ...proxyConfigOf(placement) } },
+    Proxy: {
+      Config: { ...((kind === 'ingress-gateway' || kind === 'api-gateway') && edgeConfigOf(placement)), ...proxyConfigOf(placement) },
+    },
   };
 }
 
@@ -120,6 +120,14 @@ function commonFields({ pod, node, options, clusterId }: Placement, serviceName:
 }
 
 function proxyConfigOf({ pod, options: { proxyConfig, metrics } }: Placement): Record<string, unknown> {
-  const anyAddress = pod.status?.podIP?.includes(':') ? '::' : '0.0.0.0';
-  return { ...proxyConfig, ...(metrics && { envoy_prometheus_bind_addr: joinHostPort(anyAddress, metrics.scrapePort) }) };
+  return { ...proxyConfig, ...(metrics && { envoy_prometheus_bind_addr: joinHostPort(anyAddressOf(pod), metrics.scrapePort) }) };
+}
+
+/** An ingress or API gateway listens on all addresses, so that `kubectl port-forward` reaches it. */
+function edgeConfigOf({ pod }: Placement): Record<string, unknown> {
+  return { envoy_gateway_no_default_bind: true, envoy_gateway_bind_addresses: { 'all-interfaces': { address: anyAddressOf(pod) } } };
+}
+
+function anyAddressOf(pod: Pod): string {
+  return pod.status?.podIP?.includes(':') ? '::' : '0.0.0.0';
 }
