@@ -65,7 +65,10 @@ describe.runIf(hasKubernetes())('gateways', () => {
   /** Starts a leader's term with no more than the permissions that the part states. */
   function lead(deps: Partial<ControllerContext> = {}): TestContext {
     const kube = connectToKubernetes(controllerConfig, {});
-    const context = rig.context({ connectInject: { apiGateway: { managedGatewayClass: { serviceType: 'ClusterIP' } } } }, { kube, ...deps });
+    const context = rig.context(
+      { connectInject: { apiGateway: { managedGatewayClass: { serviceType: 'ClusterIP' } } } },
+      { kube, ...deps },
+    );
     onTestFinished(() => kube.close());
     runGateways(context).catch((error: unknown) => expect(context.signal.aborted, String(error)).toBe(true));
     return context;
@@ -99,7 +102,9 @@ describe.runIf(hasKubernetes())('gateways', () => {
 
   /** Returns the entries of a Gateway as their kinds, each with the reasons of the servers' own verdict on it. */
   async function entriesOf({ name }: KubeObject['metadata']): Promise<string[]> {
-    const lists = await Promise.all(['api-gateway', 'http-route', 'tcp-route', 'inline-certificate'].map((kind) => servers.config.list(kind)));
+    const lists = await Promise.all(
+      ['api-gateway', 'http-route', 'tcp-route', 'inline-certificate'].map((kind) => servers.config.list(kind)),
+    );
     return lists
       .flatMap(({ value }) => value)
       .filter(({ Meta }) => Meta?.['k8s-namespace'] === name)
@@ -136,7 +141,12 @@ describe.runIf(hasKubernetes())('gateways', () => {
     // Without controllers no hook would end, and without the webhooks the pods of this file are admitted.
     await tool('helm', ['install', 'lictor', CHART, '--namespace=lictor', '--no-hooks']);
     const manifest = await tool('helm', ['upgrade', 'lictor', CHART, '--namespace=lictor', '--dry-run=server']);
-    expect(manifest.match(/(?<=^  name: )\w+(?=\.gateway\.networking)/gm)).toEqual(['gatewayclasses', 'gateways', 'httproutes', 'tcproutes']);
+    expect(manifest.match(/(?<=^  name: )\w+(?=\.gateway\.networking)/gm)).toEqual([
+      'gatewayclasses',
+      'gateways',
+      'httproutes',
+      'tcproutes',
+    ]);
     await tool('kubectl', ['delete', 'mutatingwebhookconfiguration,validatingwebhookconfiguration', 'lictor-controller']);
     const { metadata } = (await rig.kube.get(DEFINITIONS, foreign.metadata))!;
     expect([metadata.labels, metadata.annotations]).toEqual([undefined, annotations]);
@@ -161,7 +171,13 @@ describe.runIf(hasKubernetes())('gateways', () => {
     const web = await addRoute(HTTP_ROUTES, gateway, [{ backendRefs, timeouts: { request: '0s' } }]);
     const db = await addRoute(TCP_ROUTES, gateway, [{ backendRefs: [{ name: 'db', port: 80 }] }]);
 
-    await soon(() => entriesOf(gateway)).toEqual([GATEWAY_ENTRY, ROUTE_ENTRY, ROUTE_ENTRY, 'tcp-route Accepted Bound', 'inline-certificate']);
+    await soon(() => entriesOf(gateway)).toEqual([
+      GATEWAY_ENTRY,
+      ROUTE_ENTRY,
+      ROUTE_ENTRY,
+      'tcp-route Accepted Bound',
+      'inline-certificate',
+    ]);
     await soon(db.reasons).toEqual(['Accepted', 'ResolvedRefs']);
     await soon(web.reasons).toEqual(['Accepted', 'BackendNotFound']);
     await addBackend(namespace, 'canary');
@@ -170,7 +186,11 @@ describe.runIf(hasKubernetes())('gateways', () => {
 
     await soon(() => rig.kube.get(DEPLOYMENTS, gateway)).toBeDefined();
     const pod = await createPodOf((await rig.kube.get(DEPLOYMENTS, gateway))!);
-    expect(registrationOf(pod)).toMatchObject({ Kind: 'api-gateway', Service: gateway.name });
+    expect(registrationOf(pod)).toMatchObject({
+      Kind: 'api-gateway',
+      Service: gateway.name,
+      Proxy: { Config: { envoy_gateway_bind_addresses: { 'all-interfaces': { address: '0.0.0.0' } } } },
+    });
     await rig.kube.patch(DEPLOYMENTS, gateway, { status: { replicas: 1, readyReplicas: 1, availableReplicas: 1 } }, 'status');
     await soon(() => gatewayReasons(gateway)).toEqual(['Accepted', 'Programmed']);
     expect((await rig.kube.get(GATEWAYS, gateway))?.status).toMatchObject({
@@ -228,9 +248,11 @@ describe.runIf(hasKubernetes())('gateways', () => {
     await addRoute(HTTP_ROUTES, gateway, [{ filters, backendRefs: [reference('MeshService')] }]);
 
     const rule = { Filters: { RetryFilter: { NumRetries: 4 }, TimeoutFilter: { RequestTimeout: 2e9 } }, Services: [{ Name: 'legacy' }] };
-    await soon(async () => (await servers.config.list('http-route')).value.find(({ Name }) => Name.startsWith(gateway.name))).toMatchObject({
-      Rules: [rule],
-    });
+    await soon(async () => (await servers.config.list('http-route')).value.find(({ Name }) => Name.startsWith(gateway.name))).toMatchObject(
+      {
+        Rules: [rule],
+      },
+    );
     await soon(async () => (await rig.kube.get(DEPLOYMENTS, gateway))?.spec?.replicas).toBe(2);
     await soon(async () => (await rig.kube.get(SERVICES, gateway))?.spec?.type).toBe('NodePort');
 
@@ -243,7 +265,10 @@ describe.runIf(hasKubernetes())('gateways', () => {
   it('of the chart meet the standard restricted, run the dataplane as sidecars do, and are registered', async () => {
     const values = {
       meshGateway: { enabled: true, wanAddress: { source: 'Static', static: 'mesh.example.com' }, annotations: '"a": "b"' },
-      ingressGateways: { enabled: true, gateways: [{ name: 'public', replicas: 2, service: { ports: [{ port: 80 }] } }, { name: 'inner' }] },
+      ingressGateways: {
+        enabled: true,
+        gateways: [{ name: 'public', replicas: 2, service: { ports: [{ port: 80 }] } }, { name: 'inner' }],
+      },
       terminatingGateways: { enabled: true, defaults: { extraVolumes: [{ type: 'secret', name: 'db.tls' }] } },
     };
     const text = await render(values, '--show-only=templates/gateways.yaml');
@@ -262,8 +287,13 @@ describe.runIf(hasKubernetes())('gateways', () => {
       { spec: { type: 'ClusterIP', ports: [{ port: 80, targetPort: 80 }] } },
       { spec: { ports: [{ port: 8080 }, { port: 8443 }] } },
     ]);
-    const sidecar = dataplaneContainer({ settings: settingsWith(), serverCaPem: '' }, { proxy: 'builtin', resources: { requests: {}, limits: {} } });
-    expect(pods[0]?.spec?.containers[0]?.args).toEqual(expect.arrayContaining(sidecar.args!.filter((flag) => !flag.startsWith('-ca-certs'))));
+    const sidecar = dataplaneContainer(
+      { settings: settingsWith(), serverCaPem: '' },
+      { proxy: 'builtin', resources: { requests: {}, limits: {} } },
+    );
+    expect(pods[0]?.spec?.containers[0]?.args).toEqual(
+      expect.arrayContaining(sidecar.args!.filter((flag) => !flag.startsWith('-ca-certs'))),
+    );
 
     const twins = { ingressGateways: { enabled: true, gateways: [{ name: 'a' }, { name: 'a' }] } };
     await expect(render(twins)).rejects.toThrow('two gateways have the name a');

@@ -69,7 +69,8 @@ export function settingTypes(type = schema.typeOf(settingsSchema), path = ''): M
 
 /** Each gateway has a name, and any of the values of its group's `defaults`. */
 function gatewayList(ofDefaults: JsonSchema): JsonSchema {
-  const optional = ({ required: _, ...rest }: JsonSchema): JsonSchema => {
+  const optional = (given: JsonSchema): JsonSchema => {
+    const { required: _, ...rest } = given;
     if (!isMap(rest['properties'])) return rest;
     const members = Object.entries(rest['properties']).map(([key, member]) => [key, isMap(member) ? optional(member) : member]);
     return { ...rest, properties: Object.fromEntries(members) };

@@ -31,7 +31,7 @@ export interface CheckedListener {
   readonly closure: Problem | undefined;
 }
 
-/** Checks the listeners of a Gateway, whose pods use `reservedPorts` themselves. */
+/** Checks one listener of a Gateway, whose pods use `reservedPorts` themselves. */
 export function checkListener(view: View, gateway: Gateway, spec: Listener, reservedPorts: readonly number[]): CheckedListener {
   const field = `spec.listeners[${gateway.spec.listeners.indexOf(spec)}]`;
   const protocol = PROTOCOLS.get(spec.protocol);

@@ -73,7 +73,7 @@ export class ObjectWriter {
     const type = this.#kinds.typeOf(write.kind);
     const { metadata } = write.object;
     if (type === undefined) return undefined;
-    if (write.action === 'delete') return kube.delete(type, metadata).then(() => undefined);
+    if (write.action === 'delete') return kube.delete(type, metadata, metadata.resourceVersion).then(() => undefined);
     const stored = await (write.action === 'status'
       ? kube.patch(type, metadata, { metadata: { resourceVersion: metadata.resourceVersion }, status: write.status }, 'status')
       : kube[write.action](type, write.object));

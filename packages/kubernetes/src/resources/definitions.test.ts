@@ -5,9 +5,8 @@ import { createDefinitions } from './definitions.ts';
 import { ENTERPRISE_KINDS, RESOURCE_KINDS } from './kinds.ts';
 
 describe('the definitions in the chart', () => {
-  it.each(createDefinitions().map((definition) => [definition.spec.names.plural, definition] as const))(
-    '%s is current',
-    (_, definition) => expectInChart(definition),
+  it.each(createDefinitions().map((definition) => [definition.spec.names.plural, definition] as const))('%s is current', (_, definition) =>
+    expectInChart(definition),
   );
 
   it('are all checked by the webhook', () => {
