@@ -22,7 +22,7 @@ export interface GatewayClassConfig extends KubeObject {
   readonly spec?: ClassParameters;
 }
 
-export interface MeshService extends KubeObject {
+export interface MeshServiceResource extends KubeObject {
   readonly spec?: { readonly name?: string; readonly peer?: string };
 }
 

@@ -3,11 +3,11 @@ import { FakeClock, MemoryLogger, seededRandom } from '@lictor/base/testing';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { entryKeyOf } from '../resources/entry-plan.ts';
-import { type Entry, NO_BACKEND, type WantedEntry } from './entries.ts';
+import { type GatewayEntry, NO_BACKEND, type WantedEntry } from './entries.ts';
 import { EntryWriter } from './entry-writer.ts';
 
-const ROUTE: Entry = { Kind: 'http-route', Name: 'route' };
-const OTHER: Entry = { Kind: 'http-route', Name: 'other' };
+const ROUTE: GatewayEntry = { Kind: 'http-route', Name: 'route' };
+const OTHER: GatewayEntry = { Kind: 'http-route', Name: 'other' };
 
 /** Returns a writer whose servers hold back the writes of the entries in `held`, with the writes that have reached them. */
 function createWriter() {
@@ -20,7 +20,7 @@ function createWriter() {
       if (!stored.has(name)) throw Object.assign(Object.create(ApiError.prototype) as ApiError, { status: 404 });
       return { value: stored.get(name) };
     },
-    set: async (entry: Entry) => {
+    set: async (entry: GatewayEntry) => {
       await held.get(entry.Name)?.promise;
       writes.push(`set ${entry.Name}`);
       return Boolean(stored.set(entry.Name, entry));

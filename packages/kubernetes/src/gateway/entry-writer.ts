@@ -3,7 +3,7 @@ import type { Steps } from '@lictor/base';
 import type { ConfigEntryKind } from '@lictor/protocol';
 import { EntryKeeper, type EntryKeeperDeps, type EntryOutcome } from '../resources/entry-keeper.ts';
 import { entryKeyOf, type EntryName, type EntryOwner, type EntryWish } from '../resources/entry-plan.ts';
-import { type Entry, NO_BACKEND, type WantedEntry } from './entries.ts';
+import { type GatewayEntry, NO_BACKEND, type WantedEntry } from './entries.ts';
 
 const KINDS: readonly ConfigEntryKind[] = ['api-gateway', 'http-route', 'tcp-route', 'inline-certificate'];
 
@@ -43,7 +43,7 @@ export class EntryWriter {
     for (const name of due) (name.Kind === NO_BACKEND.Kind ? defaults : own).refresh(name);
   }
 
-  outcomeOf(entry: Entry): EntryOutcome | undefined {
+  outcomeOf(entry: GatewayEntry): EntryOutcome | undefined {
     const attempt = this.#attempts.get(entryKeyOf(entry));
     return isDeepStrictEqual(attempt?.entry, entry) ? attempt?.outcome : undefined;
   }

@@ -1,6 +1,6 @@
 import { flatMapInSteps, type Steps } from '@lictor/base';
 import type { HttpRouteRule } from '@lictor/mesh/internal';
-import { type Entry, entryHead, entryNameOf, NO_BACKEND, type WantedEntry } from './entries.ts';
+import { type GatewayEntry, entryHead, entryNameOf, NO_BACKEND, type WantedEntry } from './entries.ts';
 import type { CheckedGateway } from './gateways.ts';
 import { authorityRegexOf, covers, EVERY_HOST, intersect, isWildcard, narrowerThan } from './hostnames.ts';
 import { noFilters } from './http-filters.ts';
@@ -25,7 +25,7 @@ interface Port {
 const IDLE_RULE: HttpRouteRule = { Matches: [NEVER], ...noFilters(), Services: [{ Name: NO_BACKEND.Name, Weight: 1, ...noFilters() }] };
 
 /** Returns the entries that make an api-gateway serve a Gateway. The first one is the api-gateway, and there are none without an open port. */
-export function* entriesOf(gateway: CheckedGateway, routes: RoutesByListener): Steps<WantedEntry[]> {
+export function* gatewayEntriesOf(gateway: CheckedGateway, routes: RoutesByListener): Steps<WantedEntry[]> {
   const ports = gateway.refusal === undefined ? portsOf(gateway) : [];
   if (ports.length === 0) return [];
   const certificates = ports.flatMap(certificatesOf);
@@ -44,7 +44,7 @@ function portsOf(gateway: CheckedGateway): Port[] {
   });
 }
 
-function certificatesOf({ open }: Port): Entry[] {
+function certificatesOf({ open }: Port): GatewayEntry[] {
   return [...new Set(open.flatMap(({ certificates }) => certificates))];
 }
 

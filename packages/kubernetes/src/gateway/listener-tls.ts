@@ -3,7 +3,7 @@ import { memoised } from '@lictor/mesh/internal';
 import { LictorError } from '@lictor/protocol';
 import type { KubeSecret } from '../api/resources.ts';
 import { Problem, unsupported } from './conditions.ts';
-import { type Entry, entryHead, entryNameOf } from './entries.ts';
+import { type GatewayEntry, entryHead, entryNameOf } from './entries.ts';
 import { type Listener, namespaceOf, type Reference } from './objects.ts';
 import { describeKind, describeMissing, findMissingGrant, targetOf } from './references.ts';
 import type { View } from './view.ts';
@@ -12,7 +12,7 @@ const OPTION_PREFIX = 'api-gateway.consul.hashicorp.com/';
 const OPTIONS = ['tls_min_version', 'tls_max_version', 'tls_cipher_suites'].map((name) => OPTION_PREFIX + name);
 
 /** Checking a key takes long, so each version of a Secret is checked once. */
-const certificateOf = memoised((secret: KubeSecret): { readonly entry: Entry; readonly refusal: string | undefined } => {
+const certificateOf = memoised((secret: KubeSecret): { readonly entry: GatewayEntry; readonly refusal: string | undefined } => {
   const [Certificate, PrivateKey] = ['tls.crt', 'tls.key'].map((key) => Buffer.from(secret.data?.[key] ?? '', 'base64').toString());
   const entry = {
     ...entryHead('inline-certificate', entryNameOf(namespaceOf(secret), secret.metadata.name), secret),
@@ -23,7 +23,7 @@ const certificateOf = memoised((secret: KubeSecret): { readonly entry: Entry; re
 });
 
 /** Returns the entry for one of the `certificateRefs` of a Gateway in `namespace`. */
-export function resolveCertificate(view: View, namespace: string, reference: Reference, field: string): Entry | Problem {
+export function resolveCertificate(view: View, namespace: string, reference: Reference, field: string): GatewayEntry | Problem {
   const target = targetOf(reference, { group: '', kind: 'Secret', namespace });
   const invalid = (explanation: string): Problem => new Problem('InvalidCertificateRef', field, explanation);
   if (describeKind(target) !== 'Secret') return invalid(`a certificate must be a Secret, not a ${describeKind(target)}`);
@@ -55,7 +55,7 @@ export function findTlsProblem(listener: Listener, field: string): Problem | und
 }
 
 /** Returns why the servers would refuse an entry. */
-function findRefusal(entry: Entry): string | undefined {
+function findRefusal(entry: GatewayEntry): string | undefined {
   try {
     parseConfigEntry(entry);
     return undefined;

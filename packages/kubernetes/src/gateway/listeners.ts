@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isProblem, Problem, unsupported } from './conditions.ts';
 import { findJwtDemand, type GatewayPolicy, JWT_UNSUPPORTED } from './consul-objects.ts';
-import type { Entry } from './entries.ts';
+import type { GatewayEntry } from './entries.ts';
 import { EVERY_HOST } from './hostnames.ts';
 import { findTlsProblem, resolveCertificate, tlsParametersOf } from './listener-tls.ts';
 import { type Gateway, GATEWAY_GROUP, type Listener, namespaceOf } from './objects.ts';
@@ -22,7 +22,7 @@ export interface CheckedListener {
   readonly hostname: string;
   /** The kind of the routes that may attach. It is undefined when the listener allows none that fits its protocol. */
   readonly routeKind: RouteKind | undefined;
-  readonly certificates: readonly Entry[];
+  readonly certificates: readonly GatewayEntry[];
   /** Why the listener is not accepted. A conflict is one such reason. */
   readonly refusal: Problem | undefined;
   readonly conflict: Problem | undefined;
@@ -57,7 +57,7 @@ export function checkListener(view: View, gateway: Gateway, spec: Listener, rese
     spec,
     hostname: spec.hostname ?? EVERY_HOST,
     routeKind: kinds.length > 0 && wrongKinds.length === kinds.length ? undefined : protocol?.routeKind,
-    certificates: resolved.filter((each): each is Entry => !isProblem(each)),
+    certificates: resolved.filter((each): each is GatewayEntry => !isProblem(each)),
     refusal,
     conflict,
     unresolved: [...resolved.filter(isProblem), ...wrongKinds],

@@ -5,7 +5,7 @@ import { entryKeyOf } from '../resources/entry-plan.ts';
 import { classOf, DEFAULT_CLASS, defaultClass, isOwnClass } from './classes.ts';
 import { isProblem, Problem } from './conditions.ts';
 import type { WantedEntry } from './entries.ts';
-import { entriesOf } from './gateway-entries.ts';
+import { gatewayEntriesOf } from './gateway-entries.ts';
 import { type CheckedGateway, checkGateways } from './gateways.ts';
 import { type CheckedRoute, checkRoutes, groupByListener } from './routes.ts';
 import { classStatusOf, gatewayStatusOf, jwtStatusOf, type Progress, routeStatusOf } from './statuses.ts';
@@ -37,7 +37,7 @@ export function* translate(view: View, now: string): Steps<Plan> {
     ...(yield* removals(view)),
   ];
   for (const gateway of gateways) {
-    const own = yield* entriesOf(gateway, byListener);
+    const own = yield* gatewayEntriesOf(gateway, byListener);
     for (const wanted of own) entries.set(entryKeyOf(wanted.entry), wanted);
     const workload = planWorkload(view, gateway);
     if (workload !== undefined && !isProblem(workload))

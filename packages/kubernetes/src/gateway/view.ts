@@ -4,12 +4,12 @@ import type { EntryOutcome } from '../resources/entry-keeper.ts';
 import type {
   GatewayClassConfig,
   GatewayPolicy,
-  MeshService,
+  MeshServiceResource,
   RouteAuthFilter,
   RouteRetryFilter,
   RouteTimeoutFilter,
 } from './consul-objects.ts';
-import type { Entry } from './entries.ts';
+import type { GatewayEntry } from './entries.ts';
 import type { Gateway, GatewayClass, HttpRoute, ReferenceGrant, TcpRoute } from './objects.ts';
 
 /** The kinds that the translation reads, with the type of their objects. */
@@ -21,7 +21,7 @@ export interface Kinds {
   readonly ReferenceGrant: ReferenceGrant;
   readonly GatewayClassConfig: GatewayClassConfig;
   readonly GatewayPolicy: GatewayPolicy;
-  readonly MeshService: MeshService;
+  readonly MeshService: MeshServiceResource;
   readonly RouteAuthFilter: RouteAuthFilter;
   readonly RouteRetryFilter: RouteRetryFilter;
   readonly RouteTimeoutFilter: RouteTimeoutFilter;
@@ -55,7 +55,7 @@ export interface View extends Installation {
   readonly objects: { readonly [Kind in keyof Kinds]: Objects<Kinds[Kind]> };
   readonly mesh: MeshFacts;
   /** Returns the outcome of the last attempt to write the entry as it is given, or undefined before the first. */
-  readonly outcomeOf: (entry: Entry) => EntryOutcome | undefined;
+  readonly outcomeOf: (entry: GatewayEntry) => EntryOutcome | undefined;
   /** Returns why the API server has refused the last write of an object that runs a Gateway. */
   readonly refusalOf: (kind: string, name: ObjectName) => string | undefined;
 }

@@ -15,7 +15,7 @@ type Annotation =
   | 'mesh-gateway-container-port'
   | `gateway-wan-${'address-source' | 'address-static' | 'port'}`;
 
-export interface Gateway {
+export interface PodGateway {
   readonly kind: GatewayKind;
   /** The name by consul-k8s's annotation for gateways, which counts without `connect-service`. */
   readonly name: string | undefined;
@@ -25,7 +25,7 @@ export interface Gateway {
 }
 
 /** Reads the annotations of a gateway's pod. `gateway` is undefined for any other pod, and for an unknown kind. */
-export function parseGateway(pod: Pod, service: Service | undefined): { gateway: Gateway | undefined; problems: readonly string[] } {
+export function parseGateway(pod: Pod, service: Service | undefined): { gateway: PodGateway | undefined; problems: readonly string[] } {
   const reader = new AnnotationReader<Annotation>(pod, undefined);
   const { problems } = reader;
   const kind = reader.read('gateway-kind', oneOf('api-gateway', 'mesh-gateway', 'ingress-gateway', 'terminating-gateway'));

@@ -6,7 +6,7 @@ import type { PodOptions } from '../common/annotations.ts';
 import { CLUSTER_META } from '../common/cluster-id.ts';
 import { DATAPLANE } from '../common/names.ts';
 import { SIDECAR_SUFFIX } from '../identity/claim.ts';
-import type { Gateway } from './gateways.ts';
+import type { PodGateway } from './gateways.ts';
 import type { MeshService } from './mesh-services.ts';
 import { localityOf } from './objects.ts';
 
@@ -55,7 +55,7 @@ export function sidecarInstances(placement: Placement, services: readonly MeshSe
   });
 }
 
-export function gatewayInstance(placement: Placement, { name, service }: MeshService, { kind, port, wan }: Gateway): Instance {
+export function gatewayInstance(placement: Placement, { name, service }: MeshService, { kind, port, wan }: PodGateway): Instance {
   const common = commonFields(placement, service?.metadata.name, {});
   const hasAddresses = kind === 'mesh-gateway' || kind === 'ingress-gateway';
   return {

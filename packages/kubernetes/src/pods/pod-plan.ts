@@ -4,7 +4,7 @@ import { DATAPLANE, GATEWAY_KIND, isNamespaceAllowed, meshNameOf } from '../comm
 import type { Settings } from '../common/settings.ts';
 import { type Claim, problemOfName } from '../identity/claim.ts';
 import type { VirtualIp } from './address-book.ts';
-import { type Gateway, parseGateway } from './gateways.ts';
+import { type PodGateway, parseGateway } from './gateways.ts';
 import { gatewayInstance, type Instance, sidecarInstances } from './instances.ts';
 import { accountOf, clusterIpOf, type MeshService, meshServicesOf } from './mesh-services.ts';
 import { isFinished } from './objects.ts';
@@ -19,7 +19,7 @@ export interface Surroundings {
   readonly settings: Settings;
 }
 
-export interface Problem {
+export interface PodProblem {
   readonly reason: 'InvalidAnnotation' | 'NameRefused' | 'NotRegistered';
   readonly message: string;
 }
@@ -32,7 +32,7 @@ export interface PodPlan {
   /** The list is empty while the pod has no address, and when it is kept out of the mesh. */
   readonly instances: readonly Instance[];
   readonly virtualIps: readonly VirtualIp[];
-  readonly problems: readonly Problem[];
+  readonly problems: readonly PodProblem[];
 }
 
 export const NO_PLAN: PodPlan = { claims: [], needed: [], instances: [], virtualIps: [], problems: [] };
@@ -43,7 +43,7 @@ export function planPod(pod: Pod, { services, node, holderOf, clusterId, setting
   const { options, problems: invalid } = parsePodOptions(pod, settings);
   const provided = meshServicesOf(pod, services, options);
   const { gateway, problems: invalidForGateway } = parseGateway(pod, provided[0]?.service);
-  const problems = [...invalid, ...invalidForGateway].map((message): Problem => ({ reason: 'InvalidAnnotation', message }));
+  const problems = [...invalid, ...invalidForGateway].map((message): PodProblem => ({ reason: 'InvalidAnnotation', message }));
   if (gateway === undefined && pod.metadata.annotations?.[GATEWAY_KIND]) return { ...NO_PLAN, problems };
   const barrier = barrierOf(namespace, gateway, settings);
   if (barrier !== undefined) return { ...NO_PLAN, problems: [{ reason: 'NotRegistered', message: barrier }] };
@@ -77,7 +77,7 @@ export function planPod(pod: Pod, { services, node, holderOf, clusterId, setting
 }
 
 /** Anyone who creates a pod can give it the label and the annotations that the webhook or the chart would, so they prove nothing. */
-function barrierOf(namespace: string, gateway: Gateway | undefined, { release, connectInject }: Settings): string | undefined {
+function barrierOf(namespace: string, gateway: PodGateway | undefined, { release, connectInject }: Settings): string | undefined {
   if (gateway !== undefined && namespace === release.namespace) return undefined;
   if (gateway !== undefined && gateway.kind !== 'api-gateway')
     return `A ${gateway.kind} can run only in the namespace ${release.namespace}.`;
@@ -95,7 +95,7 @@ function gatewayNameOf(name: string, namespace: string, settings: Settings): str
 function admit(services: readonly MeshService[], namespace: string, holderOf: Surroundings['holderOf'], settings: Settings) {
   const admitted: MeshService[] = [];
   const waiting: MeshService[] = [];
-  const refusals: Problem[] = [];
+  const refusals: PodProblem[] = [];
   for (const service of services) {
     const problem = admitted.length < DATAPLANE.maxServices ? problemOfName(service.name, settings) : `it has ${admitted.length} already`;
     const holder = holderOf(service.name) ?? namespace;
