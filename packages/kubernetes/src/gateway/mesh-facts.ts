@@ -6,7 +6,7 @@ import { nameOfKey, PODS, SERVICES } from '../api/resources.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { recordPrefixOf, textsOf } from '../identity/records.ts';
 import { OWN_PODS, trimPod, trimService } from '../pods/objects.ts';
-import { Selection } from '../pods/selection.ts';
+import { PodSelection } from '../pods/selection.ts';
 import { entryKeyOf } from '../resources/entry-plan.ts';
 import type { MeshFacts } from './view.ts';
 
@@ -18,7 +18,7 @@ const IDLE_INTERVAL_MS = 1000;
 /** Follows the protocols of services, the holders of names and the pods in the mesh. Resolves when it knows them all. */
 export async function followMeshFacts(clusterId: string, context: ControllerContext, onChange: () => void): Promise<MeshFacts> {
   const { servers, informers } = context;
-  const selection = new Selection();
+  const selection = new PodSelection();
   const pods = informers.of(PODS, { labelSelector: OWN_PODS, trim: trimPod });
   const services = informers.of(SERVICES, { trim: trimService });
   services.onChange((current, previous) => selection.replaceService(current, previous));

@@ -7,7 +7,7 @@ import { Refusal, transact } from '../common/catalog-txn.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { repeatRounds, spreadOverRound } from '../common/rounds.ts';
 import { isMarked, marksOf } from './instances.ts';
-import { type Change, changesOf, type Entry, entriesOf, type Tenant } from './node-changes.ts';
+import { type Change, changesOf, type NodeEntry, nodeEntriesOf, type Tenant } from './node-changes.ts';
 
 /** The transactions of one node that are under way together, so that the servers can sync them in one write. */
 const PARALLEL_CHANGES = 8;
@@ -23,7 +23,7 @@ export interface Tenants {
 /** What the catalog has of one node, as read from the servers and changed since. */
 interface NodeState {
   node: Pick<Node, 'Address' | 'Meta'> | null;
-  readonly entries: Map<string, Entry>;
+  readonly entries: Map<string, NodeEntry>;
 }
 
 /** Makes the catalog's nodes have exactly the instances of their tenants, besides those that others have registered. */
@@ -95,7 +95,7 @@ export class CatalogWriter {
       servers.health.node(node, { signal }),
     ]);
     await this.#slices.turn();
-    return { node: value?.Node ?? null, entries: entriesOf(value?.Services ?? [], checks, this.#clusterId) };
+    return { node: value?.Node ?? null, entries: nodeEntriesOf(value?.Services ?? [], checks, this.#clusterId) };
   }
 
   /** A node that someone else has created is used as it is. */

@@ -7,7 +7,7 @@ import { CLUSTER_META } from '../common/cluster-id.ts';
 import { DATAPLANE } from '../common/names.ts';
 import { SIDECAR_SUFFIX } from '../identity/claim.ts';
 import type { PodGateway } from './gateways.ts';
-import type { MeshService } from './mesh-services.ts';
+import type { ProvidedService } from './mesh-services.ts';
 import { localityOf } from './objects.ts';
 
 /** The value of the meta `managed-by`. It is consul-k8s's, by which dashboards and scripts find the instances of pods. */
@@ -28,7 +28,7 @@ export interface Placement {
 }
 
 /** Returns each service of a pod with its sidecar. Only the first sidecar makes the pod's calls, and gets what is redirected to the pod. */
-export function sidecarInstances(placement: Placement, services: readonly MeshService[], isHeadless: boolean): Instance[] {
+export function sidecarInstances(placement: Placement, services: readonly ProvidedService[], isHeadless: boolean): Instance[] {
   const { pod, options } = placement;
   const first = {
     Config: proxyConfigOf(placement),
@@ -55,7 +55,7 @@ export function sidecarInstances(placement: Placement, services: readonly MeshSe
   });
 }
 
-export function gatewayInstance(placement: Placement, { name, service }: MeshService, { kind, port, wan }: PodGateway): Instance {
+export function gatewayInstance(placement: Placement, { name, service }: ProvidedService, { kind, port, wan }: PodGateway): Instance {
   const common = commonFields(placement, service?.metadata.name, {});
   const hasAddresses = kind === 'mesh-gateway' || kind === 'ingress-gateway';
   return {

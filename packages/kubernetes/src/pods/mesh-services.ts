@@ -6,7 +6,7 @@ import type { ServiceOptions } from '../common/annotations.ts';
 import { byAge } from './objects.ts';
 
 /** One service of the mesh that a pod provides. */
-export interface MeshService {
+export interface ProvidedService {
   /** The name without the prefix of `connectInject.sameName`. */
   readonly name: string;
   /** The application's port, or 0 for a pod that only calls others. */
@@ -30,7 +30,7 @@ interface Front {
 type Options = Pick<ServiceOptions, 'serviceNames' | 'servicePorts' | 'kubernetesService'>;
 
 /** Returns the services of a pod that `selecting` select. There is at least one, and the first is the pod's identity as a caller. */
-export function meshServicesOf(pod: Pod, selecting: readonly Service[], options: Options): MeshService[] {
+export function meshServicesOf(pod: Pod, selecting: readonly Service[], options: Options): ProvidedService[] {
   const { serviceNames, servicePorts, kubernetesService } = options;
   const mainPort = servicePorts[0] ?? pod.spec?.containers[0]?.ports?.find(isTcp)?.containerPort;
   const chosen = selecting.filter(({ metadata }) => metadata.name === (kubernetesService ?? metadata.name));
@@ -48,7 +48,7 @@ export function meshServiceBehind(
   pod: Pod,
   selecting: readonly Service[],
   options: Options,
-): MeshService | undefined {
+): ProvidedService | undefined {
   const isAsked = (each: Service | undefined): boolean => each?.metadata.name === service.metadata.name;
   const target = portsOf(pod, service).find((each) => each.port === port)?.target;
   const provided = meshServicesOf(pod, selecting, options);
@@ -91,7 +91,7 @@ function portsOf(pod: Pod, service: Service): Front['ports'] {
 }
 
 /** Each of several names of `connect-service` has the Service of that name, or else one that leads to its port. */
-function namedServices(names: readonly string[], ports: readonly number[], fronts: readonly Front[], mainPort = 0): MeshService[] {
+function namedServices(names: readonly string[], ports: readonly number[], fronts: readonly Front[], mainPort = 0): ProvidedService[] {
   const namesakes = names.map((name) => fronts.find(({ service }) => service.metadata.name === name));
   const taken = new Set(namesakes);
   return names.map((name, at) => {
@@ -104,7 +104,7 @@ function namedServices(names: readonly string[], ports: readonly number[], front
 }
 
 /** Each Service is a service, and each of its further ports is one more. A name that occurs twice goes to the Service that has it. */
-function selectedServices(fronts: readonly Front[], mainPort: number | undefined, isAnnotated: boolean): MeshService[] {
+function selectedServices(fronts: readonly Front[], mainPort: number | undefined, isAnnotated: boolean): ProvidedService[] {
   // An annotated port wins even when no Service leads to it, as in consul-k8s.
   const forcedPort = isAnnotated && !fronts.some((front) => leadsTo(front, mainPort)) ? mainPort : undefined;
   const mainOf = ({ ports }: Front) => ports.find(({ target }) => target === mainPort) ?? ports[0];
@@ -119,7 +119,7 @@ function selectedServices(fronts: readonly Front[], mainPort: number | undefined
   return [...mains, ...extras].filter(({ name }, at, all) => all.findIndex((each) => each.name === name) === at);
 }
 
-function meshService(name: string, port: number, front: Front | undefined, isExtraPort = false): MeshService {
+function meshService(name: string, port: number, front: Front | undefined, isExtraPort = false): ProvidedService {
   const address = clusterIpOf(front?.service);
   const exposed = front?.ports.find(({ target }) => target === port) ?? front?.ports[0];
   return {

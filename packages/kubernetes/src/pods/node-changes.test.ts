@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type PodSketch, podWith, runningAt } from '../testing/pods.ts';
 import { settingsWith } from '../testing/settings.ts';
 import { fingerprintOf } from './instances.ts';
-import { changesOf, type Entry, type Tenant } from './node-changes.ts';
+import { changesOf, type NodeEntry, type Tenant } from './node-changes.ts';
 import { planPod } from './pod-plan.ts';
 
 const SURROUNDINGS = { services: [], node: undefined, holderOf: () => undefined, clusterId: 'c', settings: settingsWith() };
@@ -13,7 +13,7 @@ function tenant(uid: string, sketch: PodSketch = {}): Tenant {
 }
 
 /** Applies the changes to `entries`, and returns the operations of each transaction, without those of sidecars. */
-function settle(entries: Map<string, Entry>, ...tenants: Tenant[]): string[][] {
+function settle(entries: Map<string, NodeEntry>, ...tenants: Tenant[]): string[][] {
   return changesOf('n', tenants, entries).map(({ operations, written, removed }) => {
     for (const { id } of removed) entries.delete(id);
     for (const entry of written) entries.set(entry.id, entry);
@@ -25,8 +25,8 @@ function settle(entries: Map<string, Entry>, ...tenants: Tenant[]): string[][] {
   });
 }
 
-function catalogOf(...tenants: Tenant[]): Map<string, Entry> {
-  const entries = new Map<string, Entry>();
+function catalogOf(...tenants: Tenant[]): Map<string, NodeEntry> {
+  const entries = new Map<string, NodeEntry>();
   settle(entries, ...tenants);
   return entries;
 }

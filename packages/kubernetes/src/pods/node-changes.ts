@@ -18,7 +18,7 @@ export interface Tenant {
 }
 
 /** What the catalog has of one instance. */
-export interface Entry {
+export interface NodeEntry {
   readonly id: string;
   readonly name: string;
   /** Undefined for an instance that another cluster, consul-k8s or a person has registered. */
@@ -28,18 +28,22 @@ export interface Entry {
 }
 
 /** The entries of a node by their IDs in small letters, because the catalog ignores case. */
-export type Entries = ReadonlyMap<string, Entry>;
+export type NodeEntries = ReadonlyMap<string, NodeEntry>;
 
 /** One transaction, and what the catalog has after it. */
 export interface Change {
   /** Undefined for a transaction that only removes instances. */
   readonly pod: Pod | undefined;
   readonly operations: readonly TxnOperationRequest[];
-  readonly written: readonly Entry[];
-  readonly removed: readonly Entry[];
+  readonly written: readonly NodeEntry[];
+  readonly removed: readonly NodeEntry[];
 }
 
-export function entriesOf(services: readonly AgentService[], checks: readonly ApiHealthCheck[], clusterId: string): Map<string, Entry> {
+export function nodeEntriesOf(
+  services: readonly AgentService[],
+  checks: readonly ApiHealthCheck[],
+  clusterId: string,
+): Map<string, NodeEntry> {
   const readiness = new Map(checks.filter(({ Type }) => Type === READINESS_TYPE).map((check) => [check.ServiceID, check]));
   return new Map(
     services.map((service) => {
@@ -57,7 +61,7 @@ export function entriesOf(services: readonly AgentService[], checks: readonly Ap
 }
 
 /** Returns the transactions that give a node exactly the instances of its tenants: one for each pod. They may run in any order. */
-export function changesOf(node: string, tenants: readonly Tenant[], entries: Entries): Change[] {
+export function changesOf(node: string, tenants: readonly Tenant[], entries: NodeEntries): Change[] {
   const entriesByPod = Map.groupBy(entries.values(), ({ podUid }) => podUid);
   const present = new Set(tenants.map(({ pod }) => pod.metadata.uid));
   /** The pod that has each ID. A new pod may take an ID only from one that is gone, as that of a StatefulSet does. */
@@ -91,9 +95,9 @@ function withFreeIds(pod: Pod, wanted: readonly Wanted[], owners: ReadonlyMap<st
   });
 }
 
-function register(node: string, pod: Pod, wanted: readonly Wanted[], own: readonly Entry[], entries: Entries): Change {
+function register(node: string, pod: Pod, wanted: readonly Wanted[], own: readonly NodeEntry[], entries: NodeEntries): Change {
   const operations: TxnOperationRequest[] = [];
-  const written = wanted.map(({ instance, fingerprint }): Entry => {
+  const written = wanted.map(({ instance, fingerprint }): NodeEntry => {
     const before = entries.get(instance.ID.toLowerCase());
     if (before?.fingerprint !== fingerprint) operations.push({ Service: { Verb: 'set', Node: node, Service: instance as AgentInstance } });
     operations.push(...checkOperations(node, pod, instance.ID, before?.check));
@@ -106,7 +110,7 @@ function register(node: string, pod: Pod, wanted: readonly Wanted[], own: readon
 /** The servers complete the fields of `Proxy` that a transaction leaves out. */
 type AgentInstance = Extract<TxnOperationRequest, { readonly Service: unknown }>['Service']['Service'];
 
-function updateHealth(node: string, pod: Pod, own: readonly Entry[]): Change {
+function updateHealth(node: string, pod: Pod, own: readonly NodeEntry[]): Change {
   const operations = own.flatMap(({ id, check }) => checkOperations(node, pod, id, check));
   return { pod, operations, written: own.map((entry) => ({ ...entry, check: checkOf(pod, entry.id) })), removed: [] };
 }
@@ -115,10 +119,10 @@ function checkOf(pod: Pod, serviceId: string): Readiness {
   return readinessOf(pod.metadata.namespace, serviceId, isPodReady(pod));
 }
 
-function checkOperations(node: string, pod: Pod, serviceId: string, before: Entry['check']): TxnOperationRequest[] {
+function checkOperations(node: string, pod: Pod, serviceId: string, before: NodeEntry['check']): TxnOperationRequest[] {
   return readinessOperations({ node, serviceId }, before, checkOf(pod, serviceId), `Pod "${keyOf(pod.metadata)}" is not ready`);
 }
 
-function removal(node: string, { id, name }: Entry): TxnOperationRequest {
+function removal(node: string, { id, name }: NodeEntry): TxnOperationRequest {
   return { Service: { Verb: 'delete', Node: node, Service: { ID: id, Service: name } } };
 }

@@ -81,7 +81,7 @@ describe('the services of a pod', () => {
     expect(first).toMatchObject({ Port: 20_000, Proxy: { Mode: 'transparent', Upstreams: [{ DestinationName: 'db' }] } });
     expect(first?.Proxy?.Config).toEqual({ envoy_prometheus_bind_addr: '0.0.0.0:20200' });
     expect(second).toMatchObject({ ID: 'web-1-web-admin-sidecar-proxy', Port: 20_001, Meta: { 'k8s-extra-port': 'true' } });
-    expect(Object.keys(second?.Proxy ?? {})).not.toContain('Mode');
+    expect(second?.Proxy?.Mode).toBe('direct');
     expect([second?.Proxy?.Upstreams, second?.Proxy?.Config]).toEqual([undefined, {}]);
   });
 

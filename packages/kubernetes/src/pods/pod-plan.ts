@@ -6,7 +6,7 @@ import { type Claim, problemOfName } from '../identity/claim.ts';
 import type { VirtualIp } from './address-book.ts';
 import { type PodGateway, parseGateway } from './gateways.ts';
 import { gatewayInstance, type Instance, sidecarInstances } from './instances.ts';
-import { accountOf, clusterIpOf, type MeshService, meshServicesOf } from './mesh-services.ts';
+import { accountOf, clusterIpOf, type ProvidedService, meshServicesOf } from './mesh-services.ts';
 import { isFinished } from './objects.ts';
 
 /** What a pod's place in the mesh depends on, besides the pod itself. */
@@ -54,7 +54,7 @@ export function planPod(pod: Pod, { services, node, holderOf, clusterId, setting
       : provided
           .slice(0, 1)
           .map((each) => ({ ...each, name: gatewayNameOf(options.serviceNames[0] ?? gateway.name ?? each.name, namespace, settings) }));
-  const claimOf = ({ name }: MeshService): Claim => ({ name, namespace, account: accountOf(pod), gateway: gateway?.kind });
+  const claimOf = ({ name }: ProvidedService): Claim => ({ name, namespace, account: accountOf(pod), gateway: gateway?.kind });
   const { admitted, waiting, refusals } = admit(named, namespace, holderOf, settings);
   if (isFinished(pod)) {
     // The pods that a CronJob keeps hold its name until the next run, but gain none.
@@ -92,9 +92,9 @@ function gatewayNameOf(name: string, namespace: string, settings: Settings): str
 }
 
 /** A pod that is refused its first name stays out altogether, because it would otherwise make its calls under a further one. */
-function admit(services: readonly MeshService[], namespace: string, holderOf: Surroundings['holderOf'], settings: Settings) {
-  const admitted: MeshService[] = [];
-  const waiting: MeshService[] = [];
+function admit(services: readonly ProvidedService[], namespace: string, holderOf: Surroundings['holderOf'], settings: Settings) {
+  const admitted: ProvidedService[] = [];
+  const waiting: ProvidedService[] = [];
   const refusals: PodProblem[] = [];
   for (const service of services) {
     const problem = admitted.length < DATAPLANE.maxServices ? problemOfName(service.name, settings) : `it has ${admitted.length} already`;
@@ -117,7 +117,7 @@ function conflictWith(holder: string, { connectInject }: Settings): string {
   return `${remedy}, or set the value connectInject.sameName to "share" (one service) or "prefix" (NAMESPACE-NAME)`;
 }
 
-function virtualIpsOf({ name, fronts }: MeshService, namespace: string, settings: Settings): VirtualIp[] {
+function virtualIpsOf({ name, fronts }: ProvidedService, namespace: string, settings: Settings): VirtualIp[] {
   return fronts.flatMap((service) => {
     const address = clusterIpOf(service);
     return address === undefined ? [] : [{ name, address, isNamesake: meshNameOf(settings, namespace, service.metadata.name) === name }];

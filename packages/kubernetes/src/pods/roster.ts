@@ -12,7 +12,7 @@ import { fingerprintOf } from './instances.ts';
 import type { Tenant } from './node-changes.ts';
 import { byAge, isNodeReady, latestOwner, localityOf, ownAddressOf } from './objects.ts';
 import { NO_PLAN, planPod, type PodPlan } from './pod-plan.ts';
-import { Selection } from './selection.ts';
+import { PodSelection } from './selection.ts';
 import { type AddressSource, virtualIpsOf } from './virtual-ips.ts';
 
 export interface RosterSources {
@@ -36,7 +36,7 @@ export class Roster implements Tenants {
   readonly #catalog: CatalogWriter;
   readonly #addresses: AddressSource;
   readonly #slices: SliceQueue;
-  readonly #selection = new Selection();
+  readonly #selection = new PodSelection();
   readonly #members = new Map<string, Member>();
   readonly #byNode = new SetIndex<Member>();
   readonly #byAddress = new SetIndex<Member>();

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { podWith, serviceWith } from '../testing/pods.ts';
 import { IGNORE_LABEL } from './objects.ts';
-import { Selection } from './selection.ts';
+import { PodSelection } from './selection.ts';
 
 describe('the selection of pods by Services', () => {
   const blue = podWith('web-1', { metadata: { labels: { color: 'blue' } } });
@@ -16,8 +16,8 @@ describe('the selection of pods by Services', () => {
     serviceWith('ignored', { selector: { app: 'web' } }, { labels: { [IGNORE_LABEL]: 'true' } }),
   ];
 
-  function filled(): Selection {
-    const selection = new Selection();
+  function filled(): PodSelection {
+    const selection = new PodSelection();
     for (const pod of pods) selection.replacePod(pod, undefined);
     for (const service of services) selection.replaceService(service, undefined);
     return selection;

@@ -6,7 +6,7 @@ import { IGNORE_LABEL } from './objects.ts';
 type Labels = Readonly<Record<string, string>>;
 
 /** Finds the Services of a pod and the pods of a Service, in a time that does not depend on how many others there are. */
-export class Selection {
+export class PodSelection {
   /** The Services of each namespace, by the keys of their selectors and then by the values. A namespace has few such sets of keys. */
   readonly #services = new Map<string, Map<string, SetIndex<Service>>>();
   readonly #podsByLabel = new SetIndex<Pod>();

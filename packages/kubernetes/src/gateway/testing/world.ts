@@ -5,7 +5,7 @@ import type { ConfigEntry } from '@lictor/protocol';
 import type { EdgeConfig, EdgeRule } from '@lictor/protocol/internal';
 import { keyOf, type KubeObject, type Pod, type Service } from '../../api/resources.ts';
 import type { Settings } from '../../common/settings.ts';
-import { Selection } from '../../pods/selection.ts';
+import { PodSelection } from '../../pods/selection.ts';
 import type { EntryOutcome } from '../../resources/entry-keeper.ts';
 import { settingsWith } from '../../testing/settings.ts';
 import type { Conditions, GatewayStatus, RouteStatus } from '../objects.ts';
@@ -139,7 +139,7 @@ export class World {
       list: (namespace) =>
         [...this.#of(kind).values()].filter(({ metadata }) => namespace === undefined || metadata.namespace === namespace),
     });
-    const selection = new Selection();
+    const selection = new PodSelection();
     for (const pod of this.#of('Pod').values()) selection.replacePod(pod as Pod, undefined);
     for (const service of this.#of('Service').values()) selection.replaceService(service as Service, undefined);
     const synced = { state: 'synced', wasWritten: false, stored: undefined } as const;
