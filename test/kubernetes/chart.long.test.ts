@@ -20,7 +20,7 @@ import { createAuthority } from '../../packages/kubernetes/src/certificates/auth
 import { renewServerCertificate } from '../../packages/kubernetes/src/certificates/renewal.ts';
 import { encodeData, mustGetSecret, mustGetText } from '../../packages/kubernetes/src/certificates/secrets.ts';
 import { GROUP, releaseLabels } from '../../packages/kubernetes/src/common/names.ts';
-import { cleanUp, settingsSchema, setUp } from '../../packages/kubernetes/src/index.ts';
+import { cleanUp, isUninstalling, settingsSchema, setUp } from '../../packages/kubernetes/src/index.ts';
 import { settingsWith } from '../../packages/kubernetes/src/testing/settings.ts';
 import { decode } from '../../packages/protocol/src/index.ts';
 import { BIN } from '../support/control-plane.ts';
@@ -113,7 +113,10 @@ describe.runIf(hasKubernetes() && missingPrograms(HELM, KUBECTL).length === 0)('
       const [rule] = rules;
       const scope = kind === 'Role' ? { namespace } : {};
       const resourceAttributes = { ...scope, group: rule?.apiGroups[0], resource: rule?.resources[0], verb: rule?.verbs[0] };
-      const spec = { user: `system:serviceaccount:${namespace}:${name}`, resourceAttributes: { ...resourceAttributes, name: 'lictor-controller' } };
+      const spec = {
+        user: `system:serviceaccount:${namespace}:${name}`,
+        resourceAttributes: { ...resourceAttributes, name: 'lictor-controller' },
+      };
       const review = () => rig.plane.write('POST', '/apis/authorization.k8s.io/v1/subjectaccessreviews', { spec });
       await expect.poll(review, POLL).toMatchObject({ status: { allowed: true } });
     }
@@ -197,7 +200,9 @@ describe.runIf(hasKubernetes() && missingPrograms(HELM, KUBECTL).length === 0)('
       expect(stderr).toContain("at '/server/replicas': got string, want integer");
       expect(stderr).toContain("at '/connectInject/proxy': value must be one of 'builtin', 'envoy'");
       expect(stderr).toContain("at '/connectInject/resources': additional properties 'request' not allowed");
-      expect((await template({ server: { extraConfig: 'log_level = "debug"' } })).stderr).toContain('server.extraConfig is not a JSON object');
+      expect((await template({ server: { extraConfig: 'log_level = "debug"' } })).stderr).toContain(
+        'server.extraConfig is not a JSON object',
+      );
     });
 
     it("explains the values of Consul's chart that do not apply, and accepts those that ask for nothing", async () => {
@@ -240,7 +245,10 @@ describe.runIf(hasKubernetes() && missingPrograms(HELM, KUBECTL).length === 0)('
       const { certificatePem, keyPem } = await createAuthority(context);
       const gossip = Buffer.alloc(32).toString('base64');
       const metadata = { namespace, name: 'own' };
-      await rig.kube.create(SECRETS, { metadata, data: encodeData({ crt: certificatePem, 'tls.key': keyPem.reveal(), gossip: `${gossip}\n` }) });
+      await rig.kube.create(SECRETS, {
+        metadata,
+        data: encodeData({ crt: certificatePem, 'tls.key': keyPem.reveal(), gossip: `${gossip}\n` }),
+      });
       await expect(setUp(context)).rejects.toThrow(`the key gossip of the Secret ${namespace}/own must be a key from`);
       await rig.kube.patch(SECRETS, metadata, { data: encodeData({ gossip }) });
       await setUp(context);
@@ -277,6 +285,16 @@ describe.runIf(hasKubernetes() && missingPrograms(HELM, KUBECTL).length === 0)('
       await rig.kube.create(DEFINITIONS, definition);
       await expect.poll(() => rig.kube.serves(type), POLL).toBe(true);
     }
+
+    it('tells an uninstall from a Job that was merely applied', async () => {
+      const context = rig.context();
+      const metadata = { namespace: 'lictor', name: 'record', labels: { owner: 'helm', name: 'lictor', status: 'deployed' } };
+      await rig.kube.create(SECRETS, { metadata });
+      expect(await isUninstalling(context)).toBe(false);
+      await rig.kube.patch(SECRETS, metadata, { metadata: { labels: { status: 'uninstalling' } } });
+      expect(await isUninstalling(context)).toBe(true);
+      expect(JSON.stringify(find(defaults, 'Job', 'cleanup'))).not.toContain('-force');
+    });
 
     it('waits for the controller to end, and then removes what the release has created and nothing else', async () => {
       const { kube } = rig;
@@ -317,7 +335,11 @@ describe.runIf(hasKubernetes() && missingPrograms(HELM, KUBECTL).length === 0)('
       await done;
 
       expect((await kube.get(MESHES, mesh))?.metadata.finalizers).toEqual(['example.com/other']);
-      expect([await namesIn(SECRETS, namespace), await namesIn(LEASES, namespace), await namesIn(CLASSES)]).toEqual([['own'], [], ['other']]);
+      expect([await namesIn(SECRETS, namespace), await namesIn(LEASES, namespace), await namesIn(CLASSES)]).toEqual([
+        ['own'],
+        [],
+        ['other'],
+      ]);
       for (const type of [DEPLOYMENTS, SERVICES, SERVICE_ACCOUNTS]) expect(await namesIn(type, shop)).toEqual(['theirs']);
 
       await kube.delete(CLASSES, { name: 'other' });

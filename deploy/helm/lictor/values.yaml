@@ -20,6 +20,9 @@ global:
   recursors: []
   # Labels for the pods of the servers, the controller and the hooks.
   extraLabels: {}
+  argocd:
+    # Lets the Job that cleans up run without Helm's record of an uninstall. Never set it for a tool that applies hooks as plain objects.
+    enabled: false
   gossipEncryption:
     # Makes a key, unless secretName names one.
     autoGenerate: true

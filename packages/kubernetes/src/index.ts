@@ -2,5 +2,5 @@ export { connectToKubernetes } from './api/client.ts';
 export type { KubeDeps } from './api/informer.ts';
 export { type Settings, settingsSchema } from './common/settings.ts';
 export { type ControllerDeps, runController } from './controller.ts';
-export { cleanUp } from './install/cleanup.ts';
+export { cleanUp, isUninstalling } from './install/cleanup.ts';
 export { setUp } from './install/setup.ts';

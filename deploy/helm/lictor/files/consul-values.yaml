@@ -115,8 +115,6 @@ reasons:
     - connectInject.apiGateway.manageNonStandardCRDs
   gateways end as connectInject.sidecarProxy.lifecycle says:
     - ingressGateways.defaults.terminationGracePeriodSeconds
-  the hooks work under Argo CD without it:
-    - global.argocd
   this chart has no counterpart of it:
     - global.consulAPITimeout
     - global.metrics.enableGatewayMetrics

@@ -2,7 +2,7 @@
 {{- define "lictor.settings" -}}
 {{- $settings := dict
   "release" (dict "name" (include "lictor.fullname" .) "namespace" .Release.Namespace "helmName" .Release.Name)
-  "global" (omit .Values.global "extraLabels" "metrics" "recursors")
+  "global" (omit .Values.global "argocd" "extraLabels" "metrics" "recursors")
   "server" (pick .Values.server "serverCert")
   "connectInject" (omit .Values.connectInject "replicas" "disruptionBudget")
   "syncCatalog" .Values.syncCatalog

@@ -32,7 +32,13 @@ spec:
       containers:
         - name: {{ $command }}
           {{- include "lictor.container" $ | nindent 10 }}
-          args: [kubernetes, {{ $command }}, -settings=/lictor/settings/settings.json]
+          args:
+            - kubernetes
+            - {{ $command }}
+            - -settings=/lictor/settings/settings.json
+            {{- if and (eq $command "cleanup") $.Values.global.argocd.enabled }}
+            - -force
+            {{- end }}
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
             requests: { cpu: 100m, memory: 128Mi }

@@ -13,11 +13,11 @@ import {
   SERVICES,
 } from '../api/resources.ts';
 import { GROUP, namesOf, releaseLabels } from '../common/names.ts';
+import { CONTROLLER_NAME } from '../gateway/classes.ts';
+import { GATEWAY_GROUP, type GatewayClass } from '../gateway/objects.ts';
 import { finalizerOf } from '../resources/kinds.ts';
 import type { InstallDeps } from './setup.ts';
 
-const GATEWAY_GROUP = 'gateway.networking.k8s.io';
-const GATEWAY_CONTROLLER = `${GROUP}/gateway-controller`;
 const INSTALLED_BY_LICTOR = `${GROUP}/installed-by=lictor`;
 const POLL_MS = 250;
 
@@ -27,10 +27,6 @@ interface Definition extends KubeObject {
     readonly names: { readonly kind: string; readonly plural: string };
     readonly versions: readonly { readonly name: string; readonly served: boolean }[];
   };
-}
-
-interface GatewayClass extends KubeObject {
-  readonly spec: { readonly controllerName: string };
 }
 
 const DEFINITIONS = resourceType<Definition>('apiextensions.k8s.io/v1', 'CustomResourceDefinition');
@@ -57,6 +53,15 @@ export async function cleanUp(deps: InstallDeps): Promise<void> {
   await kube.delete(LEASES, { namespace, name: namesOf(settings).controller });
   // Helm leaves the Job of a hook that has failed.
   await kube.delete(JOBS, { namespace, name: `${name}-setup` });
+}
+
+/**
+ * Whether Helm's record says that it is uninstalling the release. A tool that knows no hooks, such as `kubectl apply`, starts their Jobs
+ * with all other objects. The record is looked for in all namespaces, because Flux may keep it in another one than the release.
+ */
+export async function isUninstalling({ kube, settings }: InstallDeps): Promise<boolean> {
+  const { items } = await kube.list(SECRETS, { labelSelector: `owner=helm,name=${settings.release.helmName},status=uninstalling` });
+  return items.length > 0;
 }
 
 async function stopController({ kube, settings, clock, logger, signal }: InstallDeps): Promise<void> {
@@ -101,7 +106,7 @@ async function removeFinalizer(kube: KubeApi, type: ResourceType, { metadata }: 
 async function removeGatewayApi(deps: InstallDeps): Promise<void> {
   const { kube, logger } = deps;
   const classes = (await kube.serves(GATEWAY_CLASSES)) ? (await kube.list(GATEWAY_CLASSES)).items : [];
-  const foreign = classes.find(({ spec }) => spec.controllerName !== GATEWAY_CONTROLLER);
+  const foreign = classes.find(({ spec }) => spec.controllerName !== CONTROLLER_NAME);
   if (foreign !== undefined) {
     logger.info('the Gateway API stays, because another controller uses it', { class: foreign.metadata.name });
     return;
