@@ -160,7 +160,7 @@ describe.skipIf(!canRunPods()).each(['Envoy', 'built-in'])('transparent proxies 
       ['TCP4-LISTEN', 'TCP4'],
     ])
       await web.start(/receiving|listening/, 'socat', '-d', '-d', `${listen}:8600,bind=127.0.0.1,fork`, `${connect}:${HUB}:53`);
-    const flags = ['-proxy-uid=0', '-proxy-inbound-port=20000', '-exclude-inbound-port=20000-20015', '-consul-dns-port=8600'];
+    const flags = ['-proxy-uid=0', '-proxy-inbound-port=20000', '-exclude-inbound-port=20000-20015', '-consul-dns-port=8600', '-all-dns'];
     await web.run('env', 'CONSUL_HTTP_ADDR=127.0.0.1:1', LICTOR, 'connect', 'redirect-traffic', ...flags);
     expect(await web.call(`${web.address}:8080`)).toMatchObject({ app: 'web', from: web.address });
     await expect.poll(() => web.call('api.virtual.consul')).toMatchObject(BY_MESH);
@@ -173,7 +173,7 @@ describe.skipIf(!canRunPods()).each(['Envoy', 'built-in'])('transparent proxies 
     async (flag) => {
       await redirect(web, 'web', flag, '-exclude-outbound-cidr=fd00::/8');
       expect(await web.call('other.test')).toMatchObject({ from: web.address });
-      await redirect(web, 'web', '-consul-dns-port=8600');
+      await redirect(web, 'web', '-consul-dns-port=8600', '-all-dns');
       expect(await web.call('other.test')).toEqual(REFUSED);
     },
   );

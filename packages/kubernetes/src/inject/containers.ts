@@ -85,7 +85,7 @@ function redirectContainer(
       `-proxy-uid=${uid}`,
       `-proxy-inbound-port=${publicPort}`,
       `-proxy-outbound-port=${outboundPort}`,
-      ...(options.redirectsDns ? [`-consul-dns-port=${dnsPort}`] : []),
+      ...(options.redirectsDns ? [`-consul-dns-port=${dnsPort}`, '-all-dns'] : []),
       ...[...openPorts, ...options.excludedInboundPorts].map((port) => `-exclude-inbound-port=${port}`),
       ...options.excludedOutboundPorts.map((port) => `-exclude-outbound-port=${port}`),
       ...options.excludedOutboundCidrs.map((cidr) => `-exclude-outbound-cidr=${cidr}`),

@@ -24,9 +24,8 @@ const redirectFlags = {
   'exclude-outbound-cidr': listFlag('Let outbound connections to this address or network pass. May be given more than once.', 'cidr'),
   'exclude-uid': listFlag('Let outbound connections of this user pass. May be given more than once.', 'number'),
   'consul-dns-ip': stringFlag('Send DNS queries to this address.', '', 'ip'),
-  'consul-dns-port': portFlag(
-    "Send DNS queries to this port: those for -consul-dns-ip, or else those of all users but the proxy's, to 127.0.0.1.",
-  ),
+  'consul-dns-port': portFlag('Send only the DNS queries for -consul-dns-ip, by default 127.0.0.1, to this port of it.'),
+  'all-dns': booleanFlag("With -consul-dns-port, also send the queries for other addresses there, except those of the proxy's user."),
   'wait-for-dataplane': stringFlag('Apply the rules when the dataplane with this -probe-bind-addr is ready.', '', 'host:port'),
   netns: stringFlag('Apply the rules in the network namespace with this path. Requires nsenter.', '', 'path'),
   'dry-run': booleanFlag('Print the rules instead of applying them.'),
@@ -59,6 +58,7 @@ Usage: {program} connect redirect-traffic [options]
     if (proxyId !== '' && (inboundPort !== 0 || outboundPort !== DEFAULT_OUTBOUND_PORT)) {
       throw new CommandFailure('-proxy-inbound-port or -proxy-outbound-port cannot be provided together with -proxy-id');
     }
+    if (flags['all-dns'] && flags['consul-dns-port'] === 0) throw new CommandFailure('-all-dns requires -consul-dns-port');
     const ports =
       proxyId === '' ? { inboundPort, outboundPort, excludedInboundPorts: [] } : await fetchPorts(client(), proxyId, flags['node-name']);
     const script = redirectionScript({
@@ -70,6 +70,7 @@ Usage: {program} connect redirect-traffic [options]
       excludedUsers: flags['exclude-uid'],
       dnsAddress: flags['consul-dns-ip'],
       dnsPort: flags['consul-dns-port'],
+      takesAllDns: flags['all-dns'],
     });
     if (flags['wait-for-dataplane'] !== '') await waitFor(flags['wait-for-dataplane'], io);
     if (flags['dry-run']) io.stdout.write(script);

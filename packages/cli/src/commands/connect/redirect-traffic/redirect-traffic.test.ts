@@ -20,7 +20,9 @@ describe('connect redirect-traffic', () => {
       'GET /v1/agent/checks': { body: { a: { ServiceID: 'web', ExposedPort: 21_500 }, b: { ServiceID: 'db', ExposedPort: 21_501 } } },
     });
     onTestFinished(() => agent.close());
-    const { stdout } = await run(`${COMMAND} -proxy-id p -exclude-inbound-port 22 -consul-dns-port 8600`, { agent: agent.address });
+    const { stdout } = await run(`${COMMAND} -proxy-id p -exclude-inbound-port 22 -consul-dns-port 8600 -all-dns`, {
+      agent: agent.address,
+    });
     expect(stdout).toMatchInlineSnapshot(`
       "add table inet lictor_proxy
       delete table inet lictor_proxy
@@ -65,8 +67,8 @@ describe('connect redirect-traffic', () => {
     expect([exitCode, looks]).toEqual([0, 3]);
   });
 
-  it('redirects only the queries for -consul-dns-ip when that has a port', async () => {
-    const { stdout } = await run(`${COMMAND} -proxy-inbound-port 20000 -consul-dns-ip 127.0.0.1 -consul-dns-port 8600`);
+  it('redirects only the queries for one address when a port is named', async () => {
+    const { stdout } = await run(`${COMMAND} -proxy-inbound-port 20000 -consul-dns-port 8600`);
     expect(stdout.match(/\S.* dport 53/g)).toEqual(['ip daddr 127.0.0.1 udp dport 53', 'ip daddr 127.0.0.1 tcp dport 53']);
   });
 

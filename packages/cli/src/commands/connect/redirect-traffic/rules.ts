@@ -21,6 +21,8 @@ export interface Redirection {
   /** The destination of DNS queries. With an empty address and a `dnsPort` of 0, they are not redirected. */
   readonly dnsAddress: string;
   readonly dnsPort: number;
+  /** Whether `dnsPort` also gets the queries for other addresses than `dnsAddress`. */
+  readonly takesAllDns: boolean;
 }
 
 /**
@@ -66,11 +68,11 @@ function dnsRules(redirection: Redirection): readonly string[] {
 }
 
 /** Selects the queries that go to the resolver at `address`. A resolver in this namespace must still be able to ask other resolvers. */
-function dnsScopes({ dnsAddress, dnsPort, proxyUser }: Redirection, address: string): readonly string[] {
+function dnsScopes({ dnsPort, takesAllDns, proxyUser }: Redirection, address: string): readonly string[] {
   const all = `meta nfproto ipv${isIP(address)}`;
   if (dnsPort === 0) return [all];
   const forResolver = `${familyOf(address)} daddr ${address}`;
-  return dnsAddress === '' ? [forResolver, `${all} meta skuid != ${userId(proxyUser)}`] : [forResolver];
+  return takesAllDns ? [forResolver, `${all} meta skuid != ${userId(proxyUser)}`] : [forResolver];
 }
 
 function portRange(text: string): string {
