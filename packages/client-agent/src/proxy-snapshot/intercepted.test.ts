@@ -47,15 +47,20 @@ describe('an address that several upstreams have', () => {
 
   it('goes to the service that has it as a manual virtual IP, which also keeps its own port', () => {
     const web = claimant('web', 1, virtual(80), { ManualVirtualIPs: [CLUSTER_IP] });
-    expect(settle(web, claimant('same', 2, virtual(80)), claimant('other', 3, virtual(90)))).toEqual([
+    expect(settle(web, claimant('same', 2, { ...virtual(80), ...EXTRA }), claimant('other', 3, { ...virtual(90), ...EXTRA }))).toEqual([
       '10.96.0.1 web',
       '10.96.0.1:90 other',
     ]);
   });
 
+  it('stays with a splitter that has it as a manual virtual IP, although only its targets have instances there', () => {
+    const web = claimant('web', 1, {}, { ManualVirtualIPs: [CLUSTER_IP] });
+    expect(settle(web, claimant('web-v1', 2, virtual(80)))).toEqual(['10.96.0.1 web']);
+  });
+
   it('keeps all its ports when it is an automatic virtual IP', () => {
     const web = claimant('web', 1, {}, { AutoVirtualIPs: ['240.0.0.1'] });
-    expect(settle(web, claimant('other', 2, virtual(80, '240.0.0.1')))).toEqual(['240.0.0.1 web']);
+    expect(settle(web, claimant('other', 2, { ...virtual(80, '240.0.0.1'), ...EXTRA }))).toEqual(['240.0.0.1 web']);
   });
 
   it('is the same in every spelling', () => {

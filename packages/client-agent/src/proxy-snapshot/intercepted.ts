@@ -26,14 +26,15 @@ const MAX_PORT = 65_535;
 /** Decides which upstream gets each address. A port is listed only where it leads elsewhere than the rest of its address. */
 export function settleIntercepted(claimants: readonly Claimant[]): Required<Pick<SidecarSnapshot, 'Intercepted' | 'InterceptedPorts'>> {
   const direct = new Set(claimants.flatMap(dialedDirectly).map(addressOf));
+  const manual = new Set(claimants.flatMap(({ chain }) => chain.ManualVirtualIPs ?? []).map(canonicalHost));
   const winners = new Map<string, Claim>();
-  for (const claim of claimants.flatMap((each) => [...virtualClaims(each), ...directClaims(each, direct)])) {
+  for (const claim of claimants.flatMap((each) => [...virtualClaims(each, manual), ...directClaims(each, direct)])) {
     if (isIP(claim.Address) === 0) continue;
     const key = joinHostPort(claim.Address, claim.Port);
     if (claim.rank > (winners.get(key)?.rank ?? -1)) winners.set(key, claim);
   }
   const automatic = new Set(claimants.flatMap(({ chain }) => chain.AutoVirtualIPs ?? []));
-  // A registration can take a port of a manual virtual IP, but none of an automatic one.
+  // A further port of a Service can take a port of a manual virtual IP, but none of an automatic one.
   const isException = ({ Upstream, Address, IsDirect }: Claim): boolean => {
     const whole = winners.get(joinHostPort(Address, 0));
     return !automatic.has(Address) && (whole?.Upstream !== Upstream || whole.IsDirect || IsDirect);
@@ -50,12 +51,15 @@ export function settleIntercepted(claimants: readonly Claimant[]): Required<Pick
   };
 }
 
-function virtualClaims({ id: Upstream, chain, instances }: Claimant): readonly Claim[] {
+/** @param manual the manual virtual IPs of all upstreams */
+function virtualClaims({ id: Upstream, chain, instances }: Claimant, manual: ReadonlySet<string>): readonly Claim[] {
   const assigned = new Set([...(chain.AutoVirtualIPs ?? []), ...(chain.ManualVirtualIPs ?? [])].map(canonicalHost));
   const tagged = instances.filter(isInMesh).flatMap(({ Service }) => {
     const virtual = Service.TaggedAddresses?.virtual;
     if (virtual === undefined) return [];
     const Address = canonicalHost(virtual.Address);
+    // The holder of a manual address may be a splitter without instances, which its callers must not bypass.
+    if (manual.has(Address) && !assigned.has(Address) && !isExtraPort(Service)) return [];
     const rank = assigned.has(Address) ? ASSIGNED : Service.ModifyIndex;
     // A further port never gets the whole address, or a caller that may not call the first port's service would reach this one in its place.
     const ports = isExtraPort(Service) ? [virtual.Port].filter(Boolean) : [0, virtual.Port];
