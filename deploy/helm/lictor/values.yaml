@@ -173,7 +173,8 @@ connectInject:
     # The number of Envoy's worker threads.
     concurrency: 2
     resources:
-      requests: {}
+      # Without a request, a sidecar on a busy node would get almost no processor time, and its pod would fail its probes.
+      requests: { cpu: 100m, memory: 96Mi }
       limits: {}
     lifecycle:
       # Holds back the SIGTERM of applications, and lets the sidecar drain.

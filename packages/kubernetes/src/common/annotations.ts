@@ -236,10 +236,13 @@ function readSidecar(reader: Reader, pod: PodDraft, { connectInject }: Settings)
   const { resources, concurrency, lifecycle } = connectInject.sidecarProxy;
   const quantities = (kind: 'request' | 'limit'): Record<string, string> => {
     const [cpu, memory] = (['cpu', 'memory'] as const).map((name) => reader.read(`sidecar-proxy-${name}-${kind}`, value.quantity));
-    return { ...resources[`${kind}s`], ...(cpu !== undefined && { cpu }), ...(memory !== undefined && { memory }) };
+    return { ...(cpu !== undefined && { cpu }), ...(memory !== undefined && { memory }) };
   };
+  const [requests, limits] = [quantities('request'), quantities('limit')];
+  // The chart's request could exceed a pod's own limit, which would make the pod invalid.
+  const defaultRequests = Object.fromEntries(Object.entries(resources.requests).filter(([name]) => !(name in limits)));
   return {
-    resources: { requests: quantities('request'), limits: quantities('limit') },
+    resources: { requests: { ...defaultRequests, ...requests }, limits: { ...resources.limits, ...limits } },
     envoyConcurrency: reader.read('consul-envoy-proxy-concurrency', value.integer(0)) ?? concurrency,
     envoyArgs: reader.read('envoy-extra-args', value.shellWords),
     volumes: reader.read('consul-sidecar-user-volume', value.namedObjects<Json<V1Volume>>) ?? [],

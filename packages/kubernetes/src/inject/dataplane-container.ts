@@ -62,10 +62,7 @@ export function dataplaneContainer(installation: Installation, { proxy, resource
       `-log-json=${logJSON}`,
       ...flags.map(withoutExpansion),
     ],
-    env: [
-      ...(Object.keys(POD_FIELDS) as PodField[]).map(podVariable),
-      { name: 'TMPDIR', value: DATA_FOLDER },
-    ],
+    env: [...(Object.keys(POD_FIELDS) as PodField[]).map(podVariable), { name: 'TMPDIR', value: DATA_FOLDER }],
     resources,
     volumeMounts: [
       { name: DATA_VOLUME, mountPath: DATA_FOLDER },

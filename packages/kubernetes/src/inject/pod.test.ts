@@ -69,7 +69,9 @@ describe('an injected pod', () => {
     expect(spec.initContainers?.map(({ name }) => name)).toEqual(['consul-dataplane', 'consul-connect-inject-init', 'migrate']);
     expect(sidecar).toMatchObject({ restartPolicy: 'Always' });
     expect(redirect?.args).toContain('-wait-for-dataplane=[$(POD_IP)]:20300');
-    expect(inject(asking({ 'transparent-proxy': 'false' })).sidecar?.startupProbe).toMatchObject({ httpGet: { path: '/startup', port: 20_300 } });
+    expect(inject(asking({ 'transparent-proxy': 'false' })).sidecar?.startupProbe).toMatchObject({
+      httpGet: { path: '/startup', port: 20_300 },
+    });
     expect(redirect?.securityContext?.capabilities).toEqual({ drop: ['ALL'], add: ['NET_ADMIN'] });
     expect(metadata.labels).toEqual(prefixed({ 'connect-inject-status': 'injected' }));
     expect(metadata.annotations?.['kubectl.kubernetes.io/default-container']).toBe('app');
@@ -163,7 +165,7 @@ describe('an injected pod', () => {
       connectInject: { sidecarProxy: { resources: { limits: { memory: '1Gi' } } } },
     });
     expect(sidecar?.args?.slice(-4)).toEqual(['-envoy-concurrency=2', '--', '-l', 'debug']);
-    expect(sidecar?.resources?.limits).toEqual({ cpu: '2', memory: '1Gi' });
+    expect(sidecar?.resources).toEqual({ requests: { memory: '96Mi' }, limits: { cpu: '2', memory: '1Gi' } });
     expect(sidecar?.volumeMounts).toContainEqual({ name: 'certs', mountPath: '/certs' });
     expect(spec.volumes).toContainEqual({ name: 'certs', secret: { secretName: 's' } });
   });
