@@ -22,7 +22,7 @@ import { readClusterId } from '../../packages/kubernetes/src/common/cluster-id.t
 import type { ControllerContext } from '../../packages/kubernetes/src/common/context.ts';
 import { GROUP } from '../../packages/kubernetes/src/common/names.ts';
 import type { Condition, Gateway, GatewayClass, Route } from '../../packages/kubernetes/src/gateway/objects.ts';
-import { PERMISSIONS } from '../../packages/kubernetes/src/gateway/permissions.ts';
+import { GATEWAY_PERMISSIONS } from '../../packages/kubernetes/src/gateway/permissions.ts';
 import { runGateways } from '../../packages/kubernetes/src/gateway/run-gateways.ts';
 import { DISCOVERY_INTERVAL_MS } from '../../packages/kubernetes/src/gateway/served-kinds.ts';
 import { recordPrefixOf } from '../../packages/kubernetes/src/identity/records.ts';
@@ -120,7 +120,7 @@ describe.runIf(hasKubernetes())('gateways', () => {
   beforeAll(async () => {
     servers = rig.cluster.agent.client;
     const metadata = { name: 'controller' };
-    const rules = PERMISSIONS.cluster;
+    const rules = GATEWAY_PERMISSIONS.cluster;
     await rig.kube.create(SERVICE_ACCOUNTS, { metadata: { ...metadata, namespace: 'lictor' } });
     await rig.plane.write('POST', '/apis/rbac.authorization.k8s.io/v1/clusterroles', { metadata, rules });
     const subjects = [{ kind: 'ServiceAccount', ...metadata, namespace: 'lictor' }];

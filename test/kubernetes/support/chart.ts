@@ -13,7 +13,7 @@ export interface Rule {
 
 export type Permissions = Readonly<Record<'cluster' | 'namespace', readonly Rule[]>>;
 
-/** Returns what the parts need: `PERMISSIONS` by the name of its folder, and for example `PEERING_PERMISSIONS` as `FOLDER.peering`. */
+/** Returns what the parts need: `FOLDER_PERMISSIONS` by the name of its folder, and for example `PEERING_PERMISSIONS` as `FOLDER.peering`. */
 export async function permissionsOfParts(): Promise<Record<string, Permissions>> {
   const parts: Record<string, Permissions> = {};
   for (const folder of readdirSync(SOURCES).toSorted()) {
@@ -21,8 +21,8 @@ export async function permissionsOfParts(): Promise<Record<string, Permissions>>
     if (!existsSync(file)) continue;
     for (const [name, permissions] of Object.entries((await import(file)) as Record<string, Permissions>)) {
       if (!name.endsWith('PERMISSIONS')) continue;
-      const feature = name.replace(/_?PERMISSIONS$/, '').toLowerCase();
-      parts[feature === '' ? folder : `${folder}.${feature}`] = permissions;
+      const feature = name.replace(/_PERMISSIONS$/, '').toLowerCase();
+      parts[feature === folder ? folder : `${folder}.${feature}`] = permissions;
     }
   }
   return parts;

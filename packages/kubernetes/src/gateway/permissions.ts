@@ -4,7 +4,7 @@ const GATEWAY_API = ['gateway.networking.k8s.io'];
 const FOLLOW = ['list', 'watch'];
 
 /** What the controller of the Gateway API may do. It asks only for Secrets of the type `kubernetes.io/tls`, which a role cannot express. */
-export const PERMISSIONS = {
+export const GATEWAY_PERMISSIONS = {
   cluster: [
     { apiGroups: GATEWAY_API, resources: ['gatewayclasses'], verbs: [...FOLLOW, 'create'] },
     { apiGroups: GATEWAY_API, resources: ['gateways', 'httproutes', 'tcproutes', 'referencegrants'], verbs: FOLLOW },

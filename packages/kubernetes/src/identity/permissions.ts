@@ -1,5 +1,5 @@
 /** What the controller needs to keep the auth method and its binding rules, and to delete the tokens of dead pods. */
-export const PERMISSIONS = {
+export const IDENTITY_PERMISSIONS = {
   cluster: [
     { apiGroups: [''], resources: ['serviceaccounts'], verbs: ['list', 'watch'] },
     { apiGroups: [''], resources: ['pods'], verbs: ['get'] },

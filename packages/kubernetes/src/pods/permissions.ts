@@ -1,5 +1,5 @@
 /** What the controller needs to register pods. */
-export const PERMISSIONS = {
+export const PODS_PERMISSIONS = {
   cluster: [
     { apiGroups: [''], resources: ['pods', 'services', 'nodes'], verbs: ['list', 'watch'] },
     { apiGroups: [''], resources: ['namespaces'], verbs: ['get'] },

@@ -3,7 +3,7 @@ import { RESOURCE_KINDS } from './kinds.ts';
 
 const PLURALS = RESOURCE_KINDS.map(({ plural }) => plural);
 
-export const PERMISSIONS = {
+export const RESOURCES_PERMISSIONS = {
   cluster: [
     // A patch of the resource itself adds or removes the finalizer.
     { apiGroups: [GROUP], resources: PLURALS, verbs: ['list', 'watch', 'patch'] },

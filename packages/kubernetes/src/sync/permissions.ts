@@ -1,5 +1,5 @@
 /** What catalog sync needs of Kubernetes' API. It writes Services only in the release's namespace. */
-export const PERMISSIONS = {
+export const SYNC_PERMISSIONS = {
   cluster: [
     { apiGroups: [''], resources: ['services', 'nodes'], verbs: ['list', 'watch'] },
     { apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], verbs: ['list', 'watch'] },

@@ -2,7 +2,7 @@
  * What the webhook server may do. It selects the CA's Secret and the two webhook configurations by their names, so a role can limit these
  * rules with `resourceNames`.
  */
-export const PERMISSIONS = {
+export const WEBHOOK_PERMISSIONS = {
   cluster: [
     {
       apiGroups: ['admissionregistration.k8s.io'],
