@@ -44,8 +44,8 @@ export function handshakeTimeoutMs(config: ConfigBlock): number {
   return positive(config, 'handshake_timeout_ms') ?? DEFAULTS.handshakeTimeoutMs;
 }
 
-export function upstreamConnectTimeoutMs(config: ConfigBlock): number {
-  return positive(config, 'connect_timeout_ms') ?? DEFAULTS.connectTimeoutMs;
+export function upstreamConnectTimeoutMs(upstream: ConfigBlock): number {
+  return positive(upstream, 'connect_timeout_ms') ?? DEFAULTS.connectTimeoutMs;
 }
 
 function adminAddressOf(config: ConfigBlock): Pick<ProxyConfig, 'prometheusBindAddr'> {

@@ -2,7 +2,9 @@ import type { Consensus } from '../../consensus/types.ts';
 import type { AsyncReadEndpoint, AsyncReadEndpoints } from '../types.ts';
 
 /** The leader, the Raft peers and this server's Raft statistics. Any server answers, without a token and without a leader. */
-export function createStatusAsyncReads(consensus: Pick<Consensus, 'configuration' | 'isCatchingUp' | 'leaderAddress' | 'leaderId' | 'stats'>) {
+export function createStatusAsyncReads(
+  consensus: Pick<Consensus, 'configuration' | 'isCatchingUp' | 'leaderAddress' | 'leaderId' | 'stats'>,
+) {
   const leader: AsyncReadEndpoint<'Status.Leader'> = async () => ({ index: 1, value: consensus.leaderAddress });
   const peers: AsyncReadEndpoint<'Status.Peers'> = async () => ({
     index: 1,
