@@ -5,6 +5,8 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 const QUICK = ['packages/*/src/**/*.test.ts', 'test/**/*.test.ts'];
 const LONG = ['packages/*/src/**/*.long.test.ts', 'test/**/*.long.test.ts'];
+/** This cluster needs the whole machine, so `.ci/run` names its folder after the other long tests. */
+const NODES = 'test/kubernetes/nodes/**';
 /** `quick` is `npm test`, `long` is `npm run test:long`; `all` goes with the names of files or folders. */
 const suite = process.env['LICTOR_SUITE'] ?? 'all';
 
@@ -46,7 +48,7 @@ export default defineConfig({
         test: {
           name: 'isolated',
           include: suite === 'long' ? LONG : QUICK,
-          exclude: [...NEVER, ...SHARING, ...(suite === 'quick' ? LONG : [])],
+          exclude: [...NEVER, ...SHARING, ...(suite === 'quick' ? LONG : []), ...(suite === 'long' ? [NODES] : [])],
         },
       },
     ],

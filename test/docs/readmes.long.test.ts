@@ -21,6 +21,7 @@ const EXAMPLES: Readonly<Record<string, Example>> = {
   config: { prints: /^dc1 8500\n$/ },
   'client-agent': { prints: /^spiffe:\/\/[0-9a-f-]{36}\.consul\/ns\/default\/dc\/dc1\/svc\/web\n$/, from: 'cli' },
   dataplane: { prints: /^\[ '127\.0\.0\.1' \]\n$/, from: 'cli' },
+  kubernetes: { prints: /^envoy refuse\n$/ },
   mesh: { prints: /^Matched L4 intention: default\/\* => default\/socat \(Precedence: 8, Action: DENY\)\n\/hello allow\n\/admin deny\n$/ },
   pki: { prints: /^spiffe:\/\/[0-9a-f-]{36}\.consul\/ns\/default\/dc\/dc1\/svc\/web serial 08\n$/ },
   protocol: { prints: /^web 8080\n404 unknown service ID: web\n$/ },

@@ -44,6 +44,8 @@ enter_cgroups() {
     mkdir -p "$parent/$1"
     echo "$parent/$1" >>"$state/cgroups"
     if [ -e "$parent/cpuset.cpus" ]; then for file in cpuset.cpus cpuset.mems; do cat "$parent/$file" >"$parent/$1/$file"; done; fi
+    # Real nodes do not share their processors with the API server and with kubectl, so here they get the larger part.
+    if [ -e "$parent/cpu.shares" ]; then echo 4096 >"$parent/$1/cpu.shares"; fi
     echo $$ >"$parent/$1/cgroup.procs"
   done
 }

@@ -59,6 +59,15 @@ export class KubernetesCluster {
     return stdout.trimEnd();
   }
 
+  /** Returns what explains a failure: the pods, the latest warnings, and the end of the logs of Lictor's containers. */
+  async describe(): Promise<string> {
+    const { stdout } = await this.attempt(`set +e; kubectl get pods -A -o wide; kubectl events -A --types Warning | tail -15
+      kubectl get pods -A --no-headers -o custom-columns=:metadata.namespace,:metadata.name | while read -r namespace name; do
+        kubectl -n $namespace logs $name --all-containers --prefix --tail 200 --request-timeout 3s 2>&1 | grep -iE 'warn|error' | tail -4
+      done | cut -c 1-300`);
+    return stdout;
+  }
+
   /** Cuts the power of the node `nodeN`. */
   async killNode(name: string): Promise<void> {
     await this.#script('kill-node', name.replace('node', ''));
