@@ -217,4 +217,5 @@ export {
   type InterceptedDestination,
   type Interceptor,
 } from './service/interception.ts';
+export { filterText } from './filter/filter-text.ts';
 export { unquote } from './filter/parse-value.ts';

@@ -2,7 +2,14 @@ import { once } from 'node:events';
 import { coalesce, messageOf } from '@lictor/base';
 import type { SliceQueue } from '@lictor/base/system';
 import type { Authorizer } from '@lictor/mesh';
-import { catalogProxyOf, representedBy, requireAccess, translateCheckedInstances, validateTrafficReport } from '@lictor/mesh/internal';
+import {
+  catalogProxyOf,
+  filterText,
+  representedBy,
+  requireAccess,
+  translateCheckedInstances,
+  validateTrafficReport,
+} from '@lictor/mesh/internal';
 import { decode, LictorError, type NodeService } from '@lictor/protocol';
 import {
   type ProxyServiceMethod,
@@ -39,7 +46,7 @@ export function proxyService(deps: Deps): GrpcService {
 
 async function watchProxies(call: GrpcCall, { rights, cache, slices }: Deps): Promise<void> {
   const { Node: node, ProxyID, Meta } = readRequest('WatchProxies', call);
-  const pairs = Object.entries(Meta).map(([key, value]) => `Meta[${JSON.stringify(key)}] == ${JSON.stringify(value)}`);
+  const pairs = Object.entries(Meta).map(([key, value]) => filterText`Meta[${key}] == ${value}`);
   if (node === '' || (ProxyID === '' && pairs.length === 0))
     throw new LictorError('invalid-argument', 'Node, and ProxyID or Meta are required');
   let authorizer: Authorizer | undefined;

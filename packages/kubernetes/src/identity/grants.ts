@@ -1,3 +1,4 @@
+import { filterText } from '@lictor/mesh/internal';
 import type { ApiBindingRule, BindingRuleInput, PolicyInput } from '@lictor/sdk';
 import { namesOf } from '../common/names.ts';
 import type { Settings } from '../common/settings.ts';
@@ -17,7 +18,7 @@ export function bindingRulesOf(claim: Claim, accountUid: string, clusterId: stri
   return [{ BindType: 'service', BindName: name }, ...gatewayBindings(claim, settings)].map((binding) => ({
     AuthMethod: namesOf(settings).authMethod,
     Description: `${MANAGED} in ${clusterId}: ${name} for ${namespace}/${account}`,
-    Selector: `serviceaccount.namespace == ${literal(namespace)} and serviceaccount.uid == ${literal(accountUid)}`,
+    Selector: filterText`serviceaccount.namespace == ${namespace} and serviceaccount.uid == ${accountUid}`,
     ...binding,
   }));
 }
@@ -61,9 +62,4 @@ function gatewayBindings({ name, gateway }: Claim, settings: Settings): Binding[
 /** Policies are replicated to all datacenters, so the name has that of its own. */
 function policyNameOf(name: string, gateway: string, { release, global }: Settings): string {
   return `${release.name}-${global.datacenter}-${gateway}-${name}`;
-}
-
-/** Quotes a text for a selector. A quote ends the literal there even after a backslash, so all but plain characters are written as codes. */
-function literal(text: string): string {
-  return `"${text.replaceAll(/[^\w.-]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`)}"`;
 }

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { filterText } from '@lictor/mesh/internal';
 import { isSameName } from '@lictor/protocol/internal';
 import type { CatalogService } from '@lictor/sdk';
 import { WorkQueue } from '../api/work-queue.ts';
@@ -28,8 +29,8 @@ export async function followRegistrations(clusterId: string, context: Controller
 
   /** Returns the instances of one resource, or else of all. */
   async function findInstances(name?: string): Promise<CatalogService[]> {
-    const marked = name === undefined ? `"${RESOURCE_META}" in ServiceMeta` : `ServiceMeta["${RESOURCE_META}"] == ${JSON.stringify(name)}`;
-    const options = { filter: `ServiceMeta["${CLUSTER_META}"] == "${clusterId}" and ${marked}`, signal };
+    const marked = name === undefined ? filterText`${RESOURCE_META} in ServiceMeta` : filterText`ServiceMeta[${RESOURCE_META}] == ${name}`;
+    const options = { filter: [filterText`ServiceMeta[${CLUSTER_META}] == ${clusterId}`, marked].join(' and '), signal };
     const instances: CatalogService[] = [];
     for (const service of Object.keys((await servers.catalog.services(options)).value))
       instances.push(...(await servers.catalog.service(service, options)).value);

@@ -1,3 +1,4 @@
+import { filterText } from '@lictor/mesh/internal';
 import { type Service, SERVICES } from '../api/resources.ts';
 import { WorkQueue } from '../api/work-queue.ts';
 import { CLUSTER_META } from '../common/cluster-id.ts';
@@ -35,11 +36,7 @@ export async function syncToKubernetes(context: ControllerContext, clusterId: st
 
 /** Returns the filter that leaves out sidecars and gateways, the pods of the mesh, and all else that this cluster has registered. */
 function outsideInstances(clusterId: string): string {
-  return [
-    'ServiceKind == ""',
-    `ServiceMeta["managed-by"] != "${MANAGER}"`,
-    `ServiceMeta["${CLUSTER_META}"] != ${JSON.stringify(clusterId)}`,
-  ].join(' and ');
+  return filterText`ServiceKind == "" and ServiceMeta["managed-by"] != ${MANAGER} and ServiceMeta[${CLUSTER_META}] != ${clusterId}`;
 }
 
 /** Each write fails when the Service is no longer the one that the informer has shown, so that a person's change is never lost. */
