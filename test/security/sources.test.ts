@@ -126,6 +126,7 @@ describe('outgoing TLS has one description of trust', () => {
   const EXCEPTIONS: Readonly<Record<string, string>> = {
     'packages/base/src/system/outside-request.ts': 'its callers pass the options',
     'packages/base/src/telemetry/otlp-client.ts': 'its callers pass the options',
+    'packages/kubernetes/src/api/client.ts': "the official client passes the CA of the pod's account, or of a kubeconfig",
     'packages/sdk/src/transport.ts': 'tls.ts beside it passes the options',
     'packages/proxy/src/inbound/dial-application.ts': 'a terminating gateway passes the options',
     'packages/client-agent/src/checks/probes/docker.ts': 'plain HTTP only',

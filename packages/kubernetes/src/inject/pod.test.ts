@@ -132,6 +132,7 @@ describe('an injected pod', () => {
     );
     expect(redirect?.args).toMatchInlineSnapshot(`
       [
+        "-wait-for-dataplane=[$(POD_IP)]:20300",
         "-proxy-uid=5995",
         "-proxy-inbound-port=20000",
         "-proxy-outbound-port=15001",

@@ -102,6 +102,11 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
     parameters: [dc],
     answer: named('ConfigReplicationStatus'),
   },
+  getReadiness: {
+    route: 'GET /v1/status/lictor/ready',
+    summary: 'Succeed when this server knows a leader, has a vote and is current',
+    answer: TRUE,
+  },
   explainIntention: {
     route: 'GET /v1/connect/intentions/explain',
     summary: 'Explain whether one service may connect to another',
