@@ -15,7 +15,7 @@ function withKeyInstalled(trial: Trial): Trial {
 export const operatorTrials: Trials<'/v1/operator/' | '/v1/status/' | '/v1/snapshot'> = {
   'GET /v1/status/leader': OPEN,
   'GET /v1/status/peers': OPEN,
-  'GET /v1/status/lictor/ready': OPEN,
+  'GET /v1/status/lictor/ready': { ...OPEN, fails: /^Only a server/ },
   'GET /v1/operator/usage': READ,
   'GET /v1/operator/raft/configuration': READ,
   'DELETE /v1/operator/raft/peer': { ...WRITE, rest: '?id=missing', fails: /not found/ },
