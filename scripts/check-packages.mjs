@@ -127,14 +127,13 @@ async function checkNodeGuide() {
       return file;
     }),
   );
-  // The agent brings fastify along, which a project with only the SDK does not have.
-  const fastify = join(packed, 'node_modules', 'fastify');
-  renameSync(fastify, `${fastify}.hidden`);
+  // The agent brings fastify along and Kubernetes' client undici, which a project with only the SDK does not have.
+  const peers = ['fastify', 'undici'].map((name) => join(packed, 'node_modules', name));
+  for (const peer of peers) renameSync(peer, `${peer}.hidden`);
   await checkTypes('@lictor/sdk/connect in ESM and CommonJS', plain, ['--module', 'nodenext']);
   const { code, output } = await run(pinnedNode(), ['--input-type=commonjs', '--eval', "require('@lictor/sdk/connect')"], packed);
   report('@lictor/sdk/connect: can be required', code === 0, output);
-  renameSync(`${fastify}.hidden`, fastify);
-  symlinkSync(join(ROOT, 'packages', 'sdk', 'node_modules', 'undici'), join(packed, 'node_modules', 'undici'));
+  for (const peer of peers) renameSync(`${peer}.hidden`, peer);
   await checkTypes('@lictor/sdk/connect with its peers in ESM and CommonJS', withPeers.flat(), ['--module', 'nodenext']);
 }
 
