@@ -1,9 +1,9 @@
-import { type Backoff, backoffMs, type BlockingQuery, followQuery, messageOf } from '@lictor/base';
 import { protocolOf } from '@lictor/mesh/internal';
 import type { ConfigEntry } from '@lictor/protocol';
 import type { Answer, QueryOptions } from '@lictor/sdk';
 import { nameOfKey, PODS, SERVICES } from '../api/resources.ts';
 import type { ControllerContext } from '../common/context.ts';
+import { followServers } from '../common/follow-servers.ts';
 import { recordPrefixOf, textsOf } from '../identity/records.ts';
 import { OWN_PODS, trimPod, trimService } from '../pods/objects.ts';
 import { PodSelection } from '../pods/selection.ts';
@@ -11,9 +11,6 @@ import { entryKeyOf } from '../resources/entry-plan.ts';
 import type { MeshFacts } from './view.ts';
 
 const DEFAULTS_KINDS = ['service-defaults', 'proxy-defaults'] as const;
-const RETRY_BACKOFF: Backoff = { firstMs: 200, maxMs: 5000 };
-const NEWS_INTERVAL_MS = 100;
-const IDLE_INTERVAL_MS = 1000;
 
 /** Follows the protocols of services, the holders of names and the pods in the mesh. Resolves when it knows them all. */
 export async function followMeshFacts(clusterId: string, context: ControllerContext, onChange: () => void): Promise<MeshFacts> {
@@ -52,24 +49,13 @@ export async function followMeshFacts(clusterId: string, context: ControllerCont
 
 /** Gives each new answer of a blocking query to `take`, and resolves after the first. */
 function follow<T>(ask: (query: QueryOptions) => Promise<Answer<T>>, take: (value: T) => void, context: ControllerContext): Promise<void> {
-  const { clock, random, logger, signal } = context;
-  const query: BlockingQuery<Answer<T>> = {
-    ask: (index) => ask({ signal, ...(index !== undefined && { index }) }),
-    cursorOf: ({ meta }) => meta.index,
-    onFailure(error, failures) {
-      logger[failures === 1 ? 'warn' : 'debug']('cannot follow the services of the mesh', { error: messageOf(error) });
-      return backoffMs(RETRY_BACKOFF, failures, random);
-    },
-    newsIntervalMs: NEWS_INTERVAL_MS,
-    idleIntervalMs: IDLE_INTERVAL_MS,
-  };
   const first = Promise.withResolvers<void>();
   const loop = async (): Promise<void> => {
-    for await (const { answer, isNews } of followQuery(query, clock, signal)) {
-      if (isNews) take(answer.value);
+    for await (const value of followServers('the services of the mesh', ask, context)) {
+      take(value);
       first.resolve();
     }
   };
-  loop().then(() => first.reject(signal.reason), first.reject);
+  loop().then(() => first.reject(context.signal.reason), first.reject);
   return first.promise;
 }

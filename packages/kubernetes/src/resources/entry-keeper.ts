@@ -4,6 +4,7 @@ import { ApiError } from '@lictor/sdk';
 import { WorkQueue } from '../api/work-queue.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { followServers } from '../common/follow-servers.ts';
+import { ignoreMissing } from '../identity/missing.ts';
 import { type EntryAuthor, entryKeyOf, type EntryName, type EntryOwner, type EntryWish, planEntry } from './entry-plan.ts';
 
 /** The version of an entry that is being read or written. No list has it, so the next one makes the keeper look again. */
@@ -110,12 +111,8 @@ export class EntryKeeper<Wish extends EntryWish = EntryWish> {
   }
 
   async #read({ Kind, Name }: EntryName): Promise<ConfigEntry | undefined> {
-    try {
-      return (await this.#deps.servers.config.get(Kind, Name, { signal: this.#deps.signal })).value;
-    } catch (error) {
-      if (error instanceof ApiError && error.status === 404) return undefined;
-      throw error;
-    }
+    const { servers, signal } = this.#deps;
+    return (await servers.config.get(Kind, Name, { signal }).catch(ignoreMissing))?.value;
   }
 }
 
