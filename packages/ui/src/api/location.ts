@@ -1,10 +1,11 @@
-import { computed, signal } from '@preact/signals';
+import { batch, computed, signal } from '@preact/signals';
 import { segmentsOf } from '../text/path.ts';
 import { hasDraft, mayLeavePage } from './draft.ts';
 import { settings } from './session.ts';
 
 const BASE = new URL(document.baseURI).pathname;
 const pathname = signal(location.pathname);
+const search = signal(location.search);
 const segments = computed(() => segmentsOf(pathname.value.slice(BASE.length)));
 
 /** Addresses have Consul's form, `/ui/dc1/services/web`, so that bookmarks and links in runbooks go on working. */
@@ -27,7 +28,37 @@ export function link(...names: readonly string[]): string {
 
 export function navigate(href: string): void {
   history.pushState(++position, '', href);
-  pathname.value = location.pathname;
+  readAddress();
+}
+
+/** A parameter of the address. Searches, filters and selections live there, so that Back, a reload and a shared link keep them. */
+export function parameter(name: string): string {
+  return new URLSearchParams(search.value).get(name) ?? '';
+}
+
+/** Changes parameters of the address, and removes those that are empty. The history gets no entry, so Back still leaves the page. */
+export function setParameters(changes: Readonly<Record<string, string>>): void {
+  history.replaceState(position, '', withParameters(location.pathname + location.search, changes));
+  readAddress();
+}
+
+export function withParameters(href: string, changes: Readonly<Record<string, string>>): string {
+  const url = new URL(href, location.origin);
+  for (const [name, value] of Object.entries(changes)) {
+    if (value === '') url.searchParams.delete(name);
+    else url.searchParams.set(name, value);
+  }
+  return url.pathname + url.search;
+}
+
+/** Binds a parameter to one of the keys of `options`. An address that names none of them shows the fallback. */
+export function choice<Key extends string>(
+  name: string,
+  options: Readonly<Record<Key, unknown>>,
+  fallback: NoInfer<Key>,
+): readonly [Key, (key: Key) => void] {
+  const given = parameter(name);
+  return [Object.hasOwn(options, given) ? (given as Key) : fallback, (key) => setParameters({ [name]: key === fallback ? '' : key })];
 }
 
 /** Follows the history and plain clicks on the UI's own links without loading the page again. */
@@ -46,7 +77,14 @@ export function followLinks(): void {
 function followHistory(): void {
   if (location.pathname !== pathname.value && !mayLeavePage()) return history.go(position - positionInHistory());
   position = positionInHistory();
-  pathname.value = location.pathname;
+  readAddress();
+}
+
+function readAddress(): void {
+  batch(() => {
+    pathname.value = location.pathname;
+    search.value = location.search;
+  });
 }
 
 function positionInHistory(): number {

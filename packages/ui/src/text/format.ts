@@ -19,6 +19,18 @@ export function formatLatency(ms: number): string {
   return ms < 999.5 ? `${formatRoughly(ms)} ms` : `${formatRoughly(ms / 1000)} s`;
 }
 
+/** Formats calls per second. Rare calls are given per minute or hour, so that no rate of real calls reads as 0. */
+export function formatRate(perSecond: number): string {
+  if (perSecond === 0 || perSecond >= 0.1) return `${formatRoughly(perSecond)}/s`;
+  return perSecond * 60 >= 0.1 ? `${formatRoughly(perSecond * 60)}/min` : `${formatRoughly(perSecond * 3600)}/h`;
+}
+
+/** Formats a share from 0 to 1. Only none and all are rounded to 0 % and 100 %. */
+export function formatShare(share: number): string {
+  const percent = share <= 0 || share >= 1 ? 100 * share : Math.min(99.9, Math.max(0.1, 100 * share));
+  return `${Number(percent.toFixed(percent < 10 || percent > 90 ? 1 : 0))} %`;
+}
+
 /** Formats a time as `3 minutes ago` or `in 10 years`. */
 export function formatRelative(atMs: number, nowMs: number): string {
   const seconds = (atMs - nowMs) / 1000;
