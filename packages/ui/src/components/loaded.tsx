@@ -11,12 +11,7 @@ interface Props<Value> {
 /** Shows an answer or why there is none, and says when the token's permissions hide all or part of it. */
 export function Loaded<Value>({ answer, what, children }: Props<Value> & { answer: LiveAnswer<Value> }) {
   const { status, value, error, isFiltered } = answer;
-  if (status === 0)
-    return (
-      <p class="loading" aria-busy="true">
-        Loading {what}…
-      </p>
-    );
+  if (status === 0) return <Loading what={what} />;
   if (status === 403)
     return (
       <Notice tone="warn">
@@ -40,4 +35,12 @@ export function Loaded<Value>({ answer, what, children }: Props<Value> & { answe
 /** Follows one path of the API. */
 export function Live<Value>({ from, ...props }: Props<Value> & { from: string }) {
   return <Loaded answer={useLive<Value>(from)} {...props} />;
+}
+
+export function Loading({ what }: { what: string }) {
+  return (
+    <p class="loading" aria-busy="true">
+      Loading {what}…
+    </p>
+  );
 }

@@ -1,19 +1,19 @@
+import { ArrowDown, ArrowUp, Search, SearchX } from 'lucide';
 import type { ComponentChildren } from 'preact';
-import { useMemo, useState } from 'preact/hooks';
+import { useMemo } from 'preact/hooks';
+import { parameter, setParameters } from '../api/location.ts';
 import { formatCount } from '../text/format.ts';
+import { Empty } from './empty.tsx';
+import { Select } from './fields.tsx';
+import { Icon } from './icon.tsx';
 import { Live } from './loaded.tsx';
+import { type Column, type Filter, filterRows, nextOrder, type Order, parseOrder, searchRows, sortRows } from './table-rows.ts';
+
+export type { Column, Filter };
 
 /** Only one page of rows is rendered, which keeps long lists fast, and usable with a keyboard and a screen reader. */
 const PAGE_SIZE = 50;
 const SEARCH_FROM_ROWS = 6;
-const ORDER = new Intl.Collator('en', { numeric: true });
-
-export interface Column<Row> {
-  readonly name: string;
-  /** The value for searching and sorting. The cell shows it unless the column has `cell`. */
-  readonly value?: (row: Row) => string | number | undefined;
-  readonly cell?: (row: Row) => ComponentChildren;
-}
 
 interface Props<Row> {
   /** A plural noun for the rows, such as `services`. */
@@ -23,87 +23,78 @@ interface Props<Row> {
   /** Identifies a row, so that the focus stays with it when other rows come and go. */
   readonly id: (row: Row) => string;
   readonly hasSearch?: boolean;
+  readonly filters?: readonly Filter<Row>[];
+  /** Takes the place of a table without rows; usually an `Empty`. */
+  readonly empty?: ComponentChildren;
+  /** Each further table of a page needs a prefix for its parameters: with the scope `locks`, its search is `locks.filter`. */
+  readonly scope?: string;
 }
 
-interface Order {
-  readonly by: string;
-  readonly direction: 'ascending' | 'descending';
-}
+/** The search, the filters, the order and the page are parameters of the address: `?filter=web&status=warning,critical&sort=Name:asc&page=2`. */
+export function Table<Row>({
+  what,
+  rows,
+  columns,
+  id,
+  filters = [],
+  empty,
+  scope,
+  hasSearch = rows.length >= SEARCH_FROM_ROWS,
+}: Props<Row>) {
+  const scoped = (name: string): string => (scope === undefined ? name : `${scope}.${name}`);
+  const read = (name: string): string => parameter(scoped(name));
+  const write = (name: string, value: string): void => setParameters({ [scoped('page')]: '', [scoped(name)]: value });
+  const order = parseOrder(read('sort'), columns);
+  const sorted = useMemo(() => sortRows(rows, order), [rows, columns, read('sort')]);
+  if (rows.length === 0) return <>{empty ?? <p class="empty">No {what}.</p>}</>;
 
-export function Table<Row>({ what, rows, columns, id, hasSearch = rows.length >= SEARCH_FROM_ROWS }: Props<Row>) {
-  const [search, setSearch] = useState('');
-  const [order, setOrder] = useState<Order>();
-  const [wantedPage, setPage] = useState(0);
-  const sorted = useMemo(() => sortRows(rows, columns, order), [rows, order]);
-  const found = useMemo(() => searchRows(sorted, columns, search), [sorted, search]);
-  if (rows.length === 0) return <p class="empty">No {what}.</p>;
-  const lastPage = Math.max(0, Math.ceil(found.length / PAGE_SIZE) - 1);
-  const page = Math.min(wantedPage, lastPage);
-  const sortBy = (by: string): void => {
-    setOrder({ by, direction: order?.by === by && order.direction === 'ascending' ? 'descending' : 'ascending' });
-    setPage(0);
-  };
-  const searchFor = (text: string): void => {
-    setSearch(text);
-    setPage(0);
-  };
+  const narrowing = ['filter', ...filters.map(({ name }) => name)];
+  const filtered = filters.reduce((kept, filter) => filterRows(kept, filter, read(filter.name)), sorted);
+  const found = searchRows(filtered, columns, read('filter'));
+  const pages = Math.max(1, Math.ceil(found.length / PAGE_SIZE));
+  const page = Math.min(pages, Math.max(1, Number.parseInt(read('page'), 10) || 1));
   return (
     <>
-      {(hasSearch || search !== '') && (
-        <div class="row">
-          <input
-            type="search"
-            aria-label={`Search ${what}`}
-            placeholder={`Search ${what}`}
-            value={search}
-            onInput={(event) => searchFor(event.currentTarget.value)}
-          />
+      {(hasSearch || narrowing.some(read)) && (
+        <div class="toolbar">
+          <SearchField label={`Search ${what}`} value={read('filter')} onChange={(text) => write('filter', text)} />
+          {filters.map((filter) => (
+            <FilterSelect filter={filter} chosen={read(filter.name)} onChange={(value) => write(filter.name, value)} />
+          ))}
           <span class="muted" role="status">
             {formatCount(found.length)} of {formatCount(rows.length)}
           </span>
         </div>
       )}
-      <div class="card" tabIndex={0}>
-        <table aria-label={what}>
-          <thead>
-            <tr>
-              {columns.map(({ name, value }) => (
-                <th scope="col" aria-sort={order?.by === name ? order.direction : undefined}>
-                  {value === undefined ? (
-                    name
-                  ) : (
-                    <button type="button" onClick={() => sortBy(name)}>
-                      {name}
-                    </button>
-                  )}
-                </th>
-              ))}
-            </tr>
-          </thead>
-          <tbody>
-            {found.slice(page * PAGE_SIZE, (page + 1) * PAGE_SIZE).map((row) => (
-              <tr key={id(row)}>
-                {columns.map(({ cell, value }) => (
-                  <td>{(cell ?? value)?.(row)}</td>
+      {found.length === 0 ? (
+        <Empty title={`No ${what} match`} icon={SearchX}>
+          <button type="button" onClick={() => setParameters(Object.fromEntries(narrowing.map((name) => [scoped(name), ''])))}>
+            Show all
+          </button>
+        </Empty>
+      ) : (
+        <div class="card" tabIndex={0}>
+          <table aria-label={what}>
+            <thead>
+              <tr>
+                {columns.map((column) => (
+                  <Heading column={column} order={order} onSort={() => write('sort', nextOrder(column, order))} />
                 ))}
               </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
-      {lastPage > 0 && (
-        <div class="row">
-          <button type="button" disabled={page === 0} onClick={() => setPage(page - 1)}>
-            Previous
-          </button>
-          <span class="muted" role="status">
-            Page {page + 1} of {lastPage + 1}
-          </span>
-          <button type="button" disabled={page === lastPage} onClick={() => setPage(page + 1)}>
-            Next
-          </button>
+            </thead>
+            <tbody>
+              {found.slice((page - 1) * PAGE_SIZE, page * PAGE_SIZE).map((row) => (
+                <tr key={id(row)}>
+                  {columns.map(({ cell, value, isNumber }) => (
+                    <td class={isNumber ? 'number' : undefined}>{(cell ?? value)?.(row)}</td>
+                  ))}
+                </tr>
+              ))}
+            </tbody>
+          </table>
         </div>
       )}
+      {pages > 1 && <Pager page={page} pages={pages} onTurn={(to) => write('page', to === 1 ? '' : String(to))} />}
     </>
   );
 }
@@ -117,25 +108,52 @@ export function LiveTable<Row>({ from, ...props }: Omit<Props<Row>, 'rows'> & { 
   );
 }
 
-function sortRows<Row>(rows: readonly Row[], columns: readonly Column<Row>[], order: Order | undefined): readonly Row[] {
-  const value = columns.find(({ name }) => name === order?.by)?.value;
-  if (value === undefined) return rows;
-  const sign = order?.direction === 'descending' ? -1 : 1;
-  return rows
-    .map((row) => ({ row, key: value(row) ?? '' }))
-    .sort(({ key: a }, { key: b }) => sign * (typeof a === 'number' && typeof b === 'number' ? a - b : ORDER.compare(String(a), String(b))))
-    .map(({ row }) => row);
+export function SearchField({ label, value, onChange }: { label: string; value: string; onChange: (text: string) => void }) {
+  return (
+    <div class="search-field">
+      <Icon of={Search} />
+      <input type="search" aria-label={label} placeholder={label} value={value} onInput={(event) => onChange(event.currentTarget.value)} />
+    </div>
+  );
 }
 
-/** Keeps the rows that contain every word of the search. */
-function searchRows<Row>(rows: readonly Row[], columns: readonly Column<Row>[], search: string): readonly Row[] {
-  if (search === '') return rows;
-  const words = search.toLowerCase().split(/\s+/);
-  return rows.filter((row) => {
-    const text = columns
-      .map(({ value }) => value?.(row))
-      .join(' ')
-      .toLowerCase();
-    return words.every((word) => text.includes(word));
-  });
+function FilterSelect<Row>({ filter, chosen, onChange }: { filter: Filter<Row>; chosen: string; onChange: (value: string) => void }) {
+  const { label, options } = filter;
+  const names = new Map<string, string>(Object.entries(options).map(([key, name]) => [Array.isArray(options) ? name : key, name]));
+  // An address can choose several values, which the list then shows as one more choice.
+  const chosenNames = chosen.split(',').map((value) => names.get(value) ?? value);
+  if (chosen !== '') names.set(chosen, chosenNames.join(', '));
+  return <Select label={label} value={chosen} onChange={onChange} options={Object.fromEntries([['', 'All'], ...names])} />;
+}
+
+function Heading<Row>({ column, order, onSort }: { column: Column<Row>; order: Order<Row> | undefined; onSort: () => void }) {
+  const direction = order?.column !== column ? undefined : order.isDescending ? 'descending' : 'ascending';
+  return (
+    <th scope="col" class={column.isNumber ? 'number' : undefined} aria-sort={direction}>
+      {column.value === undefined ? (
+        column.name
+      ) : (
+        <button type="button" onClick={onSort}>
+          {column.name}
+          {direction && <Icon of={direction === 'descending' ? ArrowDown : ArrowUp} />}
+        </button>
+      )}
+    </th>
+  );
+}
+
+function Pager({ page, pages, onTurn }: { page: number; pages: number; onTurn: (page: number) => void }) {
+  return (
+    <div class="row end">
+      <button type="button" disabled={page === 1} onClick={() => onTurn(page - 1)}>
+        Previous
+      </button>
+      <span class="muted" role="status">
+        Page {page} of {pages}
+      </span>
+      <button type="button" disabled={page === pages} onClick={() => onTurn(page + 1)}>
+        Next
+      </button>
+    </div>
+  );
 }

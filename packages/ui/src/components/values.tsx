@@ -7,7 +7,7 @@ export type Tone = 'good' | 'warn' | 'bad' | 'plain';
 
 const WORDS_BY_TONE: readonly (readonly [Tone, readonly string[]])[] = [
   ['good', ['passing', 'allow', 'allowed', 'alive', 'healthy', 'active', 'leader', 'valid']],
-  ['warn', ['warning', 'audit', 'audited', 'leaving', 'pending', 'establishing', 'expiring']],
+  ['warn', ['warning', 'audit', 'audited', 'leaving', 'pending', 'establishing', 'expiring', 'some errors', 'partly denied']],
   ['bad', ['critical', 'deny', 'denied', 'failed', 'failing', 'unhealthy', 'terminated', 'expired']],
 ];
 

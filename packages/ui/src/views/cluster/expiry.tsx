@@ -51,7 +51,7 @@ export function Expiry({ root }: { root: CaRoot }) {
             Expiry of the {name.toLowerCase()}: <Time at={new Date(notAfterMs).toISOString()} />.
           </Notice>
         ))}
-      <Table what="certificates" rows={certificates} columns={COLUMNS} id={({ name }) => name} />
+      <Table what="certificates" scope="expiry" rows={certificates} columns={COLUMNS} id={({ name }) => name} />
     </>
   );
 }

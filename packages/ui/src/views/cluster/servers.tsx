@@ -75,7 +75,7 @@ export function ServersPage() {
       <Section title="Raft configuration">
         {/* A stale read also answers while there is no leader, which is when operators need it. */}
         <Live<{ Servers: RaftServer[] }> from="/v1/operator/raft/configuration?stale" what="Raft peers">
-          {({ Servers }) => <Table what="Raft peers" rows={Servers} columns={RAFT_COLUMNS} id={({ ID }) => ID} />}
+          {({ Servers }) => <Table what="Raft peers" scope="raft" rows={Servers} columns={RAFT_COLUMNS} id={({ ID }) => ID} />}
         </Live>
       </Section>
       <Section title="Autopilot">
