@@ -3,6 +3,8 @@ export interface UiSettings {
   readonly Datacenter: string;
   readonly ACLsEnabled: boolean;
   readonly DashboardURLTemplates: Readonly<Record<string, string>>;
+  /** The agent's version of Lictor. */
+  readonly Version?: string;
 }
 
 /** One event of `api/events?watch=PATH` below the path of the web UI. It has the current answer to a GET of that path. */

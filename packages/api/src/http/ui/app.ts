@@ -1,6 +1,6 @@
 import { type RequestListener, STATUS_CODES } from 'node:http';
 import helmet from '@fastify/helmet';
-import { LictorError } from '@lictor/protocol';
+import { LICTOR_VERSION, LictorError } from '@lictor/protocol';
 import type { UiSettings } from '@lictor/protocol/internal';
 import Fastify, { type FastifyError, type FastifyInstance } from 'fastify';
 import type { UiDeps } from './deps.ts';
@@ -16,6 +16,7 @@ const CONTENT_POLICY = {
   'script-src': SELF,
   'style-src': SELF,
   'img-src': SELF,
+  'font-src': SELF,
   'connect-src': SELF,
   'base-uri': SELF,
   'form-action': NONE,
@@ -61,7 +62,7 @@ function serveApi(api: FastifyInstance, deps: UiDeps): void {
   api.addHook('onRequest', async (_request, reply) => void reply.header('Cache-Control', 'no-store'));
   api.get('/settings', (): UiSettings => {
     const { datacenter, aclEnabled, ui } = deps.config();
-    return { Datacenter: datacenter, ACLsEnabled: aclEnabled, DashboardURLTemplates: ui.dashboardUrlTemplates };
+    return { Datacenter: datacenter, ACLsEnabled: aclEnabled, DashboardURLTemplates: ui.dashboardUrlTemplates, Version: LICTOR_VERSION };
   });
   api.get('/openapi.json', () => createOpenApiDocument(deps.config().ui.contentPath));
   serveEvents(api, deps);

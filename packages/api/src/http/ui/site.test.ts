@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { RuntimeConfig } from '@lictor/config';
 import { createTestConfig } from '@lictor/config/internal/testing';
+import { LICTOR_VERSION } from '@lictor/protocol';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startTestApi, type TestApi } from '../../testing/http.ts';
 import { sendRaw } from '../../testing/raw-http.ts';
@@ -57,7 +58,12 @@ describe('the built-in site', () => {
   it('has settings, unless the UI is off', async () => {
     const dashboardUrlTemplates = { service: 'https://grafana.example/{{Service.Name}}' };
     const settings = await (await start({ dashboardUrlTemplates })).request('/ui/api/settings');
-    expect(await settings.json()).toEqual({ Datacenter: 'dc1', ACLsEnabled: false, DashboardURLTemplates: dashboardUrlTemplates });
+    expect(await settings.json()).toEqual({
+      Datacenter: 'dc1',
+      ACLsEnabled: false,
+      DashboardURLTemplates: dashboardUrlTemplates,
+      Version: LICTOR_VERSION,
+    });
     expect((await (await start({ enabled: false })).request('/ui/api/settings')).status).toBe(404);
   });
 

@@ -165,9 +165,12 @@ export const SCHEMAS = {
     Filtered: boolean,
     Body: { description: 'The JSON of an answer with status 200, and otherwise the text of the error.' },
   }),
-  UiSettings: objectOf<api.UiSettings>({
-    Datacenter: text,
-    ACLsEnabled: boolean,
-    DashboardURLTemplates: { type: 'object', additionalProperties: text },
-  }),
+  UiSettings: objectOf<api.UiSettings>(
+    {
+      Datacenter: text,
+      ACLsEnabled: boolean,
+      DashboardURLTemplates: { type: 'object', additionalProperties: text },
+    },
+    { Version: text },
+  ),
 };
