@@ -1,5 +1,6 @@
 import { status } from '@grpc/grpc-js';
 import { messageOf } from '@lictor/base';
+import { withInstance } from '@lictor/mesh/internal';
 import type { Secret } from '@lictor/protocol';
 import { applyChange, type ProxySnapshot } from '@lictor/protocol/internal';
 import type { SnapshotControlPlane } from '@lictor/proxy/internal';
@@ -53,7 +54,7 @@ export function controlPlaneAt(link: Pick<ServerLink, 'next'>, settings: Datapla
     reportTraffic: async (report, signal) => {
       const server = await nextServer(signal);
       try {
-        await server.ask('ReportTraffic', report, signal);
+        await server.ask('ReportTraffic', withInstance(report, { Node }), signal);
         return 'taken';
       } catch (error) {
         if (statusOf(error) === status.PERMISSION_DENIED || statusOf(error) === status.INVALID_ARGUMENT) return 'refused';

@@ -171,6 +171,10 @@ export {
   type ReportDelivery,
   TrafficMeter,
   validateTrafficReport,
+  instanceIdOf,
+  isValidInstance,
+  type ReportedInstance,
+  withInstance,
 } from './observed-traffic/index.ts';
 export { joinProblems, META_MAX_PAIRS } from './problems.ts';
 export { type ExposedPath, exposedPathsOf } from './proxy-settings/exposed-paths.ts';

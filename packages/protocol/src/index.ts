@@ -142,6 +142,7 @@ export {
   type SourceIntention,
   type SplitterNode,
   type TrafficEdge,
+  type InstanceTraffic,
   type TxnError,
   type TxnOperation,
   type TxnReply,

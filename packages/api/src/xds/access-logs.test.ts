@@ -10,7 +10,12 @@ import { AccessLogService } from './access-logs.ts';
 const TOKEN = new Secret('of-api');
 const PROXY = { nodeName: '', proxyId: 'api-proxy', holdsToken: true };
 const TRUST_DOMAIN = '11111111-2222-3333-4444-555555555555.consul';
-const SNAPSHOT = { Service: 'api', Roots: { TrustDomain: TRUST_DOMAIN }, Inbound: { Intentions: [], DefaultAllow: true } };
+const SNAPSHOT = {
+  Service: 'api',
+  Registration: { ID: 'api-proxy', Kind: 'connect-proxy' },
+  Roots: { TrustDomain: TRUST_DOMAIN },
+  Inbound: { Intentions: [], DefaultAllow: true },
+};
 
 /** A field of under 16 KiB, whose length takes two bytes. */
 function field(number: number, value: Uint8Array): Buffer {
@@ -34,7 +39,7 @@ function start() {
   const traffic = { meterOf: (token: Secret) => (token === TOKEN ? meter : undefined) };
   const service = new AccessLogService({ clock, slices: new SliceQueue(clock), traffic });
   const ticket = service.admit(TOKEN, PROXY);
-  ticket.update(SNAPSHOT as unknown as ProxySnapshot);
+  ticket.update(SNAPSHOT as unknown as ProxySnapshot, 'node-1');
   const stream = (name: string, messages: Uint8Array[] = [], token = NO_TOKEN, { signal } = new AbortController()) => {
     messages.unshift(identifier(name));
     const call: Partial<GrpcCall> = { token, signal, read: async () => messages.shift(), markAuthorized: () => undefined };
@@ -47,7 +52,9 @@ describe('the access log service', () => {
   it("counts the callers of known trust domains, for the proxy's service and with its token", async () => {
     const { meter, ticket, stream } = start();
     await stream(ticket.name, [connectionFrom(TRUST_DOMAIN), connectionFrom('other.consul'), emptyEntries(1)]);
-    expect(meter.count.mock.calls).toMatchObject([[{ source: { name: 'web' }, destination: 'api', verdict: 'allow' }, 'tcp', 1]]);
+    expect(meter.count.mock.calls).toMatchObject([
+      [{ source: { name: 'web' }, destination: 'api', verdict: 'allow' }, 'tcp', 1, { Node: 'node-1', ID: 'api-proxy' }],
+    ]);
   });
 
   it('does not believe the name in the certificate of a handshake that is unfinished or has failed', async () => {

@@ -21,7 +21,8 @@ export interface AccessLogDeps {
 /** The permission of one proxy to send access logs. */
 export interface LogTicket {
   readonly name: string;
-  update(snapshot: ProxySnapshot): void;
+  /** `node` is the node on which the proxy is registered. */
+  update(snapshot: ProxySnapshot, node: string): void;
   close(): void;
 }
 
@@ -57,7 +58,7 @@ export class AccessLogService {
     this.#reporters.set(proof, [...others(), reporter]);
     return {
       name: holdsToken ? proof : label,
-      update: (snapshot) => void (reporter.counter = new CallCounter(snapshot)),
+      update: (snapshot, node) => void (reporter.counter = new CallCounter(snapshot, node)),
       close: () => void (others().length === 0 ? this.#reporters.delete(proof) : this.#reporters.set(proof, others())),
     };
   }

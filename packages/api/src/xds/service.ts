@@ -114,7 +114,7 @@ export class AdsService {
       // The snapshot has the private key of its service, and the token was checked only for the former service.
       if (snapshot.Service !== Service) throw new LictorError('rejected', 'The proxy has another service now');
       gapsTimer?.cancel();
-      ticket?.update(snapshot);
+      ticket?.update(snapshot, catalogNode ?? config().nodeName);
       stream.offer(snapshot);
     });
     proxyStreams.add(report);

@@ -5,7 +5,7 @@ import { FakeClock } from '@lictor/protocol/testing';
 import type { Decision } from '../intention/index.ts';
 import { latencyBin, latencyQuantileMs } from './latency.ts';
 import { type ReportDelivery, TrafficMeter } from './meter.ts';
-import { validateTrafficReport } from './report.ts';
+import { validateTrafficReport, withInstance } from './report.ts';
 
 const ALLOWED: Decision = { verdict: 'allow', layer: 'default', source: { name: 'web' }, destination: 'api', reason: 'default' };
 const DENIED: Decision = { ...ALLOWED, verdict: 'deny', ruleId: 'api/web', reason: 'a rule' };
@@ -92,15 +92,37 @@ describe('TrafficMeter', () => {
     const [, edges] = await Promise.all([meter.stop(), edgesWithin(500)]);
     expect([edges.length, clock.pendingTimers]).toEqual([1, 0]);
   });
+
+  it('keeps instances apart, and counts for the edge alone beyond their limit', async () => {
+    const { clock, meter, edgesWithin } = start();
+    for (let at = 0; at < 4098; at++) meter.count(ALLOWED, 'http', 1, { Node: 'n', ID: `api-${at}` });
+    const edges = await edgesWithin(30_000);
+    expect(edges).toHaveLength(4097);
+    expect(edges.filter(({ Instance }) => Instance === undefined)).toMatchObject([{ Allowed: 2 }]);
+
+    await clock.advance(61_000);
+    meter.count(ALLOWED, 'http');
+    await edgesWithin(5000);
+    meter.count(ALLOWED, 'http', 1, { Node: 'n', ID: 'late' });
+    expect(await edgesWithin(5000)).toMatchObject([{ Instance: { ID: 'late' } }]);
+  });
 });
 
 describe('a report', () => {
+  it('gets its instance in two steps, and stays valid when the instance cannot be named', () => {
+    const report = decode(trafficReport, { Edges: [{ Source: 'web', Destination: 'api' }] });
+    expect(withInstance(withInstance(report, { ID: 'api-1' }), { Node: 'n' }).Edges[0]?.Instance).toEqual({ Node: 'n', ID: 'api-1' });
+    for (const known of [{ Node: 'n' }, { ID: 'a'.repeat(257) }]) expect(withInstance(report, known)).toEqual(report);
+  });
+
   it.each([
     { Source: '*' },
     { Destination: '' },
     { SourcePeer: 'a\nb' },
     { Source: 'a'.repeat(257) },
     { Allowed: 2 ** 32 },
+    { Instance: { ID: '' } },
+    { Instance: { ID: 'a', Node: 'n'.repeat(257) } },
     { Latency: Array.from({ length: 41 }, () => 1) },
     { LastDenial: { Reason: 'a'.repeat(1025) } },
   ])('is refused for a field out of bounds (%#)', (fields) => {

@@ -2,7 +2,7 @@ import { BatchSender, type BatchSenderOptions, type BatchSource } from '@lictor/
 import type { Clock } from '@lictor/protocol';
 import type { EdgeReport, TrafficReport } from '@lictor/protocol/internal';
 import type { Decision, IntentionSource } from '../intention/index.ts';
-import { connectsServices, type EdgeEnds, edgeKey, MAX_REPORT_EDGES } from './report.ts';
+import { connectsServices, type EdgeEnds, edgeKey, isValidInstance, MAX_REPORT_EDGES, type ReportedInstance } from './report.ts';
 import { EdgeTally } from './tally.ts';
 
 /** The receiver's answer to a report. A `refused` report would be refused again. `unsupported` means that the receiver takes no reports at all. */
@@ -12,6 +12,8 @@ export type ReportDelivery = 'taken' | 'refused' | 'unsupported';
 type Send = (report: TrafficReport, signal: AbortSignal) => Promise<ReportDelivery>;
 
 const MAX_EDGES = 4096;
+/** Tallies of single instances have a limit of their own, beyond which calls count for their edge alone. */
+const MAX_INSTANCE_EDGES = 4096;
 const FORGET_AFTER_MS = 60_000;
 
 const REPORTING: BatchSenderOptions = {
@@ -40,6 +42,7 @@ export class TrafficMeter {
   readonly #send: Send;
   readonly #sender: BatchSender<EdgeReport>;
   readonly #edges = new Map<string, EdgeTally>();
+  #instanceEdges = 0;
   #isTruncated = false;
 
   constructor(clock: Clock, send: Send) {
@@ -61,9 +64,9 @@ export class TrafficMeter {
    * Counts calls with one decision. When `calls` is 0, it only notes that the edge is in use.
    * @returns the edge's tally, or undefined when the caller is not a service or the limit of edges is reached
    */
-  count(decision: Decision, protocol: EdgeReport['Protocol'], calls = 1): EdgeTally | undefined {
+  count(decision: Decision, protocol: EdgeReport['Protocol'], calls = 1, instance?: ReportedInstance): EdgeTally | undefined {
     const { source, destination } = decision;
-    const tally = this.#tallyOf({ Source: source.name, SourcePeer: source.peer ?? '', Destination: destination }, protocol);
+    const tally = this.#tallyOf({ Source: source.name, SourcePeer: source.peer ?? '', Destination: destination }, protocol, instance);
     tally?.count(decision, calls);
     return tally;
   }
@@ -72,7 +75,7 @@ export class TrafficMeter {
   add({ Edges, Truncated }: TrafficReport): void {
     for (const edge of Edges) {
       const { Source, SourcePeer, Destination, Protocol } = edge;
-      this.#tallyOf({ Source, SourcePeer, Destination }, Protocol)?.add(edge);
+      this.#tallyOf({ Source, SourcePeer, Destination }, Protocol, edge.Instance)?.add(edge);
     }
     if (Truncated) this.noteLoss();
     this.#sender.request(true);
@@ -96,18 +99,21 @@ export class TrafficMeter {
     return this.#sender.stop();
   }
 
-  #tallyOf(ends: EdgeEnds, protocol: EdgeReport['Protocol']): EdgeTally | undefined {
-    const key = edgeKey(ends);
+  #tallyOf(ends: EdgeEnds, protocol: EdgeReport['Protocol'], Instance?: ReportedInstance): EdgeTally | undefined {
+    const key = Instance === undefined ? edgeKey(ends) : `${edgeKey(ends)}\0${Instance.Node}\0${Instance.ID}`;
     let tally = this.#edges.get(key);
     if (tally === undefined) {
       if (!connectsServices(ends)) return undefined;
-      if (this.#edges.size >= MAX_EDGES) {
+      if (Instance !== undefined) {
+        if (this.#instanceEdges >= MAX_INSTANCE_EDGES || !isValidInstance(Instance)) return this.#tallyOf(ends, protocol);
+        this.#instanceEdges++;
+      } else if (this.#edges.size - this.#instanceEdges >= MAX_EDGES) {
         this.noteLoss();
         // The next report makes room by forgetting quiet edges.
         this.#sender.request(false);
         return undefined;
       }
-      this.#edges.set(key, (tally = new EdgeTally(ends, (isUrgent) => this.#sender.request(isUrgent))));
+      this.#edges.set(key, (tally = new EdgeTally(Instance ? { ...ends, Instance } : ends, (isUrgent) => this.#sender.request(isUrgent))));
     }
     tally.protocol = protocol;
     return tally;
@@ -117,7 +123,10 @@ export class TrafficMeter {
   *#takeDue(nowMs: number): Generator<EdgeReport> {
     for (const [key, tally] of this.#edges) {
       if (tally.isDue(nowMs)) yield tally.take(nowMs);
-      else if (nowMs - tally.reportedMs > FORGET_AFTER_MS) this.#edges.delete(key);
+      else if (nowMs - tally.reportedMs > FORGET_AFTER_MS) {
+        this.#edges.delete(key);
+        if (tally.ends.Instance !== undefined) this.#instanceEdges--;
+      }
     }
   }
 

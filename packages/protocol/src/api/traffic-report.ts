@@ -15,6 +15,8 @@ export const edgeReport = object({
   LastOutcome: oneOf('allowed', 'denied', 'audited'),
   /** `Rule` is empty when the default policy decided. */
   LastDenial: optional(object({ Rule: string(), Reason: string() })),
+  /** The sidecar or native program that received the calls, as the catalog names it. An agent fills in its own node. */
+  Instance: optional(object({ Node: string(), ID: string() })),
 });
 export type EdgeReport = Immutable<Infer<typeof edgeReport>>;
 
@@ -29,5 +31,7 @@ export const trafficQuery = object({
   source: optional(string()),
   destination: optional(string()),
   series: optional(boolean()),
+  /** Asks for the calls to each instance of `destination` too. */
+  instances: optional(boolean()),
 });
 export type TrafficQuery = Immutable<Infer<typeof trafficQuery>>;

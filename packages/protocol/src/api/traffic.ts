@@ -45,6 +45,22 @@ export interface ObservationPeriod {
 /** The answer of GET /v1/connect/traffic. */
 export interface ObservedTraffic extends ObservationPeriod {
   readonly Edges: readonly TrafficEdge[];
+  /** With `?instances`: the calls of these edges by the instance that received them. A server of an earlier release leaves it out. */
+  readonly Instances?: readonly InstanceTraffic[];
+  /** The period of `Instances`. It can be shorter, because those counts are kept for 15 minutes, and a server that starts does not copy them. */
+  readonly InstancesPeriod?: Pick<ObservationPeriod, 'Since' | 'Truncated'>;
+}
+
+/** The calls that one instance has let pass. One item may lack `Node` and `ID`: it has the calls whose instance is unknown or hidden. */
+export interface InstanceTraffic extends Pick<TrafficEdge, 'Errors' | 'LatencyMs'> {
+  /** The node's name, or its ID when a dataplane was started with that. */
+  readonly Node?: string;
+  /** The service ID of the sidecar or the native program, as /v1/health/connect lists it. */
+  readonly ID?: string;
+  /** The allowed and the audited calls. */
+  readonly Calls: number;
+  /** The histogram behind `LatencyMs`, which can be added up. Item n counts the responses of up to 2^(n/2) / 8 ms that no earlier item counts. */
+  readonly Latency: readonly number[];
 }
 
 /** A pair of services whose calls have passed, and that has no intention of its own. */

@@ -1,5 +1,5 @@
 import { loadOriginalDestination, type ReadOriginalDestination } from '@lictor/base/system';
-import { TrafficMeter } from '@lictor/mesh/internal';
+import { instanceIdOf, TrafficMeter, withInstance } from '@lictor/mesh/internal';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
 import {
   type Counters,
@@ -54,7 +54,11 @@ export function createServiceContext(service: string, options: ProxyOptions, dep
   const { clock, random, logger, controlPlane, counters = OWN_COUNTERS } = deps;
   const { revocation = 'live', environment } = options;
   const telemetry = new Telemetry(deps, options);
-  const meter = new TrafficMeter(clock, async (report, signal) => controlPlane.reportTraffic?.(report, signal) ?? 'unsupported');
+  const meter: TrafficMeter = new TrafficMeter(
+    clock,
+    async (report, signal) =>
+      controlPlane.reportTraffic?.(withInstance(report, { ID: instanceIdOf(mesh.snapshot) }), signal) ?? 'unsupported',
+  );
   const authorizer = new IntentionAuthorizer(service, controlPlane);
   const admitWithoutSnapshot = authorizer.decide.bind(authorizer);
   const mesh = new MeshRuntime({

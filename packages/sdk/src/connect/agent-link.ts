@@ -1,5 +1,5 @@
 import { toError } from '@lictor/base';
-import { AuditLog, TrafficMeter } from '@lictor/mesh/internal';
+import { AuditLog, TrafficMeter, withInstance } from '@lictor/mesh/internal';
 import { type Clock, type Logger, type Random, silentLogger } from '@lictor/protocol';
 import { type ProxySnapshot, upstreamId, type UpstreamName } from '@lictor/protocol/internal';
 import { type InboundRules, MeshRuntime, SnapshotFeed, type Upstream } from '@lictor/traffic/internal';
@@ -26,6 +26,8 @@ export class AgentLink {
   readonly rules: InboundRules;
   readonly meter: TrafficMeter;
   readonly auditLog: AuditLog;
+  /** The IDs under which the program's servers are registered. */
+  readonly instanceIds = new Set<string>();
   readonly #logger: Logger | undefined;
   readonly #wanted = new WantedUpstreams((id) => this.#isBusy(id));
   readonly #watchers = new Set<() => void>();
@@ -43,7 +45,11 @@ export class AgentLink {
     // Until the first snapshot, `join` throws the errors. Later errors have no caller, so without a logger they become process warnings.
     const error: Logger['error'] = (message, fields) => this.runtime.snapshot && asProcessWarning(message, fields);
     const logger = given ?? { ...silentLogger, error };
-    this.meter = new TrafficMeter(clock, (report, signal) => client.connect.reportTraffic(report, { signal }));
+    this.meter = new TrafficMeter(clock, (report, signal) => {
+      // The servers of a program share one meter, so only a program with one registration knows which instance was called.
+      const [ID = ''] = this.instanceIds.size === 1 ? this.instanceIds : [];
+      return client.connect.reportTraffic(withInstance(report, { ID }), { signal });
+    });
     this.auditLog = new AuditLog(given ?? { warn: asProcessWarning }, clock);
     this.runtime = new MeshRuntime({ clock, random, logger, meter: this.meter, auditLog: this.auditLog });
     this.rules = this.runtime.rules;

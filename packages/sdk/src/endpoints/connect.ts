@@ -40,6 +40,8 @@ export interface TrafficOptions extends QueryOptions {
   readonly source?: string;
   /** Returns only the calls to this service. Default: all calls. */
   readonly destination?: string;
+  /** Adds `Instances`, the calls to each instance of `destination`. Default: false. */
+  readonly instances?: boolean;
   /** Adds the counts of each minute. Default: false. */
   readonly series?: boolean;
 }
@@ -80,8 +82,8 @@ export class ConnectApi {
   }
 
   /** Returns which services have called which. Only Lictor has this. */
-  traffic({ window, service, source, destination, series, ...options }: TrafficOptions = {}): Promise<Answer<ObservedTraffic>> {
-    const parameters = { window, service, source, destination, series: series || undefined };
+  traffic({ window, service, source, destination, series, instances, ...options }: TrafficOptions = {}): Promise<Answer<ObservedTraffic>> {
+    const parameters = { window, service, source, destination, series: series || undefined, instances: instances || undefined };
     return this.#http.query(apiPath('connect', 'traffic'), { ...options, parameters });
   }
 

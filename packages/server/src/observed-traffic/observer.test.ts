@@ -5,6 +5,7 @@ import { decode, silentLogger } from '@lictor/protocol';
 import { FakeClock } from '@lictor/protocol/testing';
 import type { ServerMember } from '../cluster/directory.ts';
 import { createTestServer } from '../testing/server.ts';
+import { InstanceCounts } from './instance-counts.ts';
 import { COPY_METHOD, RELAY_METHOD } from './link.ts';
 import { TrafficObserver } from './observer.ts';
 import { TrafficStore } from './store.ts';
@@ -118,6 +119,53 @@ describe('observed traffic', () => {
     cutOff.clear();
     const both = { Edges: [{ Allowed: 1 }, { Allowed: 2 }] };
     await expect.poll(() => clock.advance(2000).then(() => Promise.all([list({}, 'a'), list({}, 'b')]))).toMatchObject([both, both]);
+  });
+
+  it('has the calls to each instance on every server, for a quarter of an hour', async () => {
+    const { clock, list, report } = startServers('a', 'b');
+    await clock.advance(1000);
+    const [one, two] = [
+      { Node: 'n1', ID: 'api' },
+      { Node: 'n2', ID: 'api' },
+    ];
+    report({ Instance: one, Allowed: 8, Denied: 5, Latency: [8] });
+    report({ Instance: one, Source: 'shop', Audited: 1, Errors: 1, Latency: [0, 1] });
+    report({ Instance: two, Allowed: 2 });
+    report({ Allowed: 3 });
+    report({ Instance: { Node: 'n'.repeat(257), ID: 'api' }, Allowed: 1 });
+    const byInstance = (query: TrafficQuery = {}) => list({ destination: 'API', instances: true, ...query }, 'b');
+    await expect
+      .poll(() => clock.advance(100).then(() => byInstance()))
+      .toMatchObject({
+        InstancesPeriod: { Since: START, Truncated: false },
+        Instances: [
+          { ...one, Calls: 9, Errors: 1, Latency: [8, 1], LatencyMs: { P50: 0.105, P99: 0.149 } },
+          { ...two, Calls: 2, Errors: 0, Latency: [] },
+          { Calls: 4, Errors: 0, Latency: [] },
+        ],
+      });
+    expect((await byInstance({ source: 'shop' })).Instances).toMatchObject([{ ...one, Calls: 1 }]);
+    expect((await byInstance({ instances: false })).Instances).toBeUndefined();
+    await expect(list({ instances: true })).rejects.toThrow('instances needs a destination');
+    await clock.advance(16 * MINUTE_MS);
+    expect(await byInstance()).toMatchObject({ InstancesPeriod: { Since: '2026-01-01T00:01:00.000Z' }, Instances: [] });
+  });
+
+  it('says that counts of instances are lost at a limit, and makes room when old ones expire', () => {
+    const counts = new InstanceCounts(0, { tallies: 3, talliesPerDestination: 2 });
+    const add = (minute: number, ...pairs: string[]) => {
+      for (const [ID = '', Destination = ''] of pairs)
+        counts.add(reportOf({ Destination, Instance: { Node: 'n', ID }, Allowed: 1 }).Edges[0]!, minute * MINUTE_MS);
+      return ['x', 'y'].map((destination) => {
+        const steps = counts.describe(destination, 0, minute * MINUTE_MS, () => 'named');
+        let step = steps.next();
+        while (!step.done) step = steps.next();
+        return step.value.Instances.map(({ ID }) => ID).join('') + (step.value.InstancesPeriod.Truncated ? '!' : '');
+      });
+    };
+    expect(add(0, 'ax', 'bx')).toEqual(['ab', '']);
+    expect(add(0, 'cx', 'ay', 'by')).toEqual(['ab!', 'a!']);
+    expect(add(16, 'cx', 'by', 'cy')).toEqual(['c', 'bc']);
   });
 
   it.each([COPY_METHOD, RELAY_METHOD])('does not offer %s to agents', async (method) => {

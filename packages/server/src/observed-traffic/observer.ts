@@ -63,7 +63,11 @@ export class TrafficObserver implements TrafficOperations {
     if (method === COPY_METHOD && isCopyRequest(request))
       return Promise.resolve({ index: 0, value: this.#deps.store.page(request.firstKey) });
     if (method !== RELAY_METHOD || !isRelayRequest(request)) return undefined;
-    if (request.hasGap) this.#links.get(request.from)?.requestCopy();
+    if (request.hasGap) {
+      this.#links.get(request.from)?.requestCopy();
+      // The copy brings only the edges.
+      this.#deps.store.instances.noteLoss(this.#deps.clock.now());
+    }
     return this.#relays.run(this.#addAll(request.reports)).then(() => ({ index: 0, value: null }));
   }
 

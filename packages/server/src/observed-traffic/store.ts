@@ -3,6 +3,7 @@ import { type Clock, schema } from '@lictor/protocol';
 import { foldName, type TrafficReport } from '@lictor/protocol/internal';
 import { OrderedMap } from '../state/ordered-map.ts';
 import { edgeCopy, type EdgeFacts, EdgeHistory, factsOf } from './edge-history.ts';
+import { InstanceCounts } from './instance-counts.ts';
 import { HOUR_MS, RETENTION_MS } from './window.ts';
 
 const LIMITS = { edges: 20_000, edgesPerDestination: 2000 };
@@ -22,6 +23,7 @@ export class TrafficStore {
   sinceMs: number;
   /** The latest time for which counts are known to be missing. */
   lostAtMs: number | undefined;
+  readonly instances: InstanceCounts;
   readonly #clock: Clock;
   readonly #limits: typeof LIMITS;
   readonly #edges = new OrderedMap<EdgeHistory>();
@@ -33,6 +35,7 @@ export class TrafficStore {
     this.#clock = clock;
     this.#limits = limits;
     this.sinceMs = clock.now();
+    this.instances = new InstanceCounts(this.sinceMs);
   }
 
   get size(): number {
@@ -45,8 +48,13 @@ export class TrafficStore {
   }
 
   add({ Edges, Truncated }: TrafficReport, atMs: number): void {
-    for (const edge of Edges) this.#admit(factsOf(edge, atMs))?.count(edge, atMs);
-    if (Truncated) this.#noteLoss(atMs);
+    for (const edge of Edges) {
+      this.#admit(factsOf(edge, atMs))?.count(edge, atMs);
+      this.instances.add(edge, atMs);
+    }
+    if (!Truncated) return;
+    this.#noteLoss(atMs);
+    this.instances.noteLoss(atMs);
   }
 
   page(firstKey: string): TrafficPage {

@@ -1,5 +1,13 @@
 import { type CompiledIntentions, compileIntentions, type Decision, type IntentionSource } from '@lictor/mesh';
-import { isFailedResponse, meshGatewayUri, outcomeOf, RELAYED_CALLER_PREFIX, type TrafficMeter } from '@lictor/mesh/internal';
+import {
+  instanceIdOf,
+  isFailedResponse,
+  meshGatewayUri,
+  outcomeOf,
+  RELAYED_CALLER_PREFIX,
+  type ReportedInstance,
+  type TrafficMeter,
+} from '@lictor/mesh/internal';
 import { maybeParseSpiffeId } from '@lictor/pki/internal';
 import type { CallOutcome } from '@lictor/protocol';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
@@ -19,10 +27,14 @@ const SWITCHING_PROTOCOLS = 101;
 export class CallCounter {
   readonly #snapshot: ProxySnapshot;
   readonly #gatewayUri: string;
+  readonly #instance: ReportedInstance | undefined;
   readonly #intentions = new Map<Destination, CompiledIntentions>();
   readonly #decisions = new Map<string, Decision>();
 
-  constructor(snapshot: ProxySnapshot) {
+  /** @param node The node on which the proxy is registered. Without it, the calls count for no instance. */
+  constructor(snapshot: ProxySnapshot, node?: string) {
+    const ID = instanceIdOf(snapshot);
+    this.#instance = node === undefined || ID === '' ? undefined : { Node: node, ID };
     this.#snapshot = snapshot;
     this.#gatewayUri = meshGatewayUri(snapshot.Roots.TrustDomain, snapshot.Datacenter);
   }
@@ -35,7 +47,7 @@ export class CallCounter {
     const isFirst = isOpen ? !call.isReminder : durationMs < PERIOD_MS;
     const outcome = protocol === 'http' ? outcomeOfRequest(call, expected) : outcomeOfConnection(call, expected, isFirst);
     const isRevoked = protocol === 'tcp' && !isOpen && outcome === 'denied';
-    const tally = meter.count(withOutcome(expected, outcome), protocol, isFirst || isRevoked ? 1 : 0);
+    const tally = meter.count(withOutcome(expected, outcome), protocol, isFirst || isRevoked ? 1 : 0, this.#instance);
     if (isOpen || outcome === 'denied') return;
     const hasLatency = protocol === 'http' && status !== SWITCHING_PROTOCOLS;
     tally?.conclude(call.hasUpstreamFailed || isFailedResponse(status, call.grpcStatus), hasLatency ? durationMs : undefined);

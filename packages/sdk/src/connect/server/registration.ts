@@ -51,11 +51,13 @@ export async function keepRegistered(link: AgentLink, bound: Binding, options: R
   };
   const register = (): Promise<boolean> => attempt('register', (limit) => client.agent.registerService(registration, limit));
   let isRegistered = false;
+  link.instanceIds.add(ID);
   while (!signal.aborted) {
     isRegistered &&= await attempt('pass the check of', (limit) => client.agent.updateCheck(CheckID, 'passing', '', limit));
     isRegistered ||= await register();
     await sleep(clock, HEARTBEAT_MS, signal).catch(() => undefined);
   }
+  link.instanceIds.delete(ID);
   const isStillNeeded = async (): Promise<boolean> => {
     if (!bound.isShared || !(await hasListener(bound, clock))) return false;
     if (options.ID === undefined) return true;

@@ -1,5 +1,6 @@
 import { connect, createServer } from 'node:net';
 import { describe, expect, it } from 'vitest';
+import { Secret } from '@lictor/protocol';
 import type { TestAgent } from '../test-agent.ts';
 import { ask, READ_NODES, serviceRules, startAclCluster } from '../acl/testing/harness.ts';
 import { closed, echoes, get, listen, onlyPaths, startPrograms, trafficOf } from './testing/harness.ts';
@@ -27,6 +28,9 @@ describe('observed traffic', () => {
     await expect
       .poll(everywhere(cluster.clock.now() + 2000))
       .toMatchObject(Array.from({ length: 4 }, () => edgeFrom('web', { Protocol: 'tcp' })));
+    const { Instances } = (await agent.client.connect.traffic({ destination: 'api', instances: true })).value;
+    const [sidecar] = (await agent.client.health.connect('api')).value;
+    expect(Instances).toMatchObject([{ Node: sidecar?.Node.Node, ID: sidecar?.Service.ID, Calls: 1 }]);
 
     const isClosed = closed(socket);
     await intend('deny');
@@ -59,6 +63,26 @@ describe('observed traffic', () => {
     for (const status of ['200', '200', '500', '403']) expect(await get(web, `/${status}`)).toContain(status);
     const counts = { Protocol: 'http', Allowed: 3, Errors: 1, Denied: 1, LatencyMs: {}, LastDenial: { Rule: 'api/web' } };
     await expect.poll(trafficOf(cluster)).toMatchObject([edgeFrom('web', counts)]);
+
+    const { connect: mesh, health } = cluster.agent.client;
+    const [program] = (await health.connect('api')).value;
+    const { Instances } = (await mesh.traffic({ destination: 'api', instances: true })).value;
+    expect(Instances).toMatchObject([{ Node: program?.Node.Node, ID: program?.Service.ID, Calls: 3, Errors: 1 }]);
+  });
+
+  it('shows a token the instances of the nodes, and the calls of the callers, that it may read', async () => {
+    const { cluster, agent, manage, createToken } = await startAclCluster({ clients: 0 });
+    const Instance = { Node: 'another', ID: 'api-1' };
+    await manage('POST agent/lictor/traffic', { Edges: [edgeFrom('web', { Instance }), edgeFrom('shop', { Instance })] }, agent);
+    await expect.poll(trafficOf(cluster)).toHaveLength(2);
+    const seenWith = async (rules: string) => {
+      const { secret } = await createToken(rules);
+      return (await agent.client.connect.traffic({ destination: 'api', instances: true, token: new Secret(secret) })).value.Instances;
+    };
+    const calls = (Calls: number) => ({ Calls, Errors: 0, Latency: [] });
+    expect(await seenWith(`${READ_NODES} ${serviceRules('read', 'web', 'api')}`)).toEqual([{ Node: agent.name, ID: 'api-1', ...calls(1) }]);
+    expect(await seenWith(serviceRules('read', 'web', 'shop', 'api'))).toEqual([calls(2)]);
+    expect(await seenWith(`${READ_NODES} ${serviceRules('read', 'web')}`)).toBeUndefined();
   });
 
   it("keeps the edge of a program's connection that is older than the window", async () => {

@@ -134,6 +134,7 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
       query('source', 'Only calls from this service.'),
       query('destination', 'Only calls to this service.'),
       query('series', 'Add the counts of each minute.', TRUE),
+      query('instances', 'Add the calls to each instance of the destination.', TRUE),
       period,
       dc,
     ],

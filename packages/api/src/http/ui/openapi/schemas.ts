@@ -36,18 +36,28 @@ const edgeReport = objectOf<Pick<api.EdgeReport, 'Source' | 'Destination'> & Par
     SourcePeer: text,
     Latency: integers,
     LastDenial: objectOf<NonNullable<api.EdgeReport['LastDenial']>>({ Rule: text, Reason: text }),
+    Instance: objectOf<NonNullable<api.EdgeReport['Instance']>>({ Node: text, ID: text }),
   },
 );
+
+const LatencyMs = objectOf<Required<api.TrafficEdge>['LatencyMs']>({ P50: number, P99: number });
 
 const trafficEdge = objectOf<api.TrafficEdge>(
   { ...seenPair, ...calls },
   {
     SourcePeer: text,
-    LatencyMs: objectOf<Required<api.TrafficEdge>['LatencyMs']>({ P50: number, P99: number }),
+    LatencyMs,
     LastDenial: objectOf<Required<api.TrafficEdge>['LastDenial']>({ At: time, Reason: text }, { Rule: text }),
     Series: objectOf<Required<api.TrafficEdge>['Series']>({ Calls: integers, Errors: integers, Denied: integers }),
   },
 );
+
+const byInstance = {
+  Instances: listOf(
+    objectOf<api.InstanceTraffic>({ Calls: integer, Errors: integer, Latency: integers }, { Node: text, ID: text, LatencyMs }),
+  ),
+  InstancesPeriod: objectOf<Required<api.ObservedTraffic>['InstancesPeriod']>({ Since: time, Truncated: boolean }),
+};
 
 const suggestion = objectOf<api.IntentionSuggestion>(
   { ...seenPair, Calls: integer, PassesBy: enumOf('default', 'wildcard', 'audit'), BreaksUnderDefaultDeny: boolean },
@@ -130,7 +140,7 @@ export const SCHEMAS = {
       }),
     ),
   }),
-  ObservedTraffic: objectOf<api.ObservedTraffic>({ ...period, Edges: listOf(trafficEdge) }, hidden),
+  ObservedTraffic: objectOf<api.ObservedTraffic>({ ...period, Edges: listOf(trafficEdge) }, { ...hidden, ...byInstance }),
   ProxyReport: objectOf<api.ProxyReport>({
     ProxyID: text,
     Node: text,

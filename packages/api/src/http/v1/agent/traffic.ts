@@ -1,4 +1,4 @@
-import { requireAccess, validateTrafficReport } from '@lictor/mesh/internal';
+import { requireAccess, validateTrafficReport, withInstance } from '@lictor/mesh/internal';
 import { LictorError } from '@lictor/protocol';
 import { trafficReport } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
@@ -26,6 +26,6 @@ async function takeReport(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   });
   const meter = deps.traffic?.meterOf(request.token);
   if (meter === undefined) throw new LictorError('rate-limited', 'This agent takes no more traffic reports for now');
-  meter.add(report);
+  meter.add(withInstance(report, { Node: request.config.nodeName }));
   return EMPTY_REPLY;
 }

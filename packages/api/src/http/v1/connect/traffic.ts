@@ -35,5 +35,6 @@ function parseTrafficQuery(request: ApiRequest): TrafficQuery {
     source: query.get('source'),
     destination: query.get('destination'),
     series: query.has('series'),
+    instances: query.has('instances'),
   };
 }
