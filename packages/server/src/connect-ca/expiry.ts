@@ -18,16 +18,22 @@ export function rootRenewalAtMs({ notBeforeMs, notAfterMs }: CertificateLife, le
   return notAfterMs - Math.min(lifetimeMs / 2, Math.max(lifetimeMs / 10, 4 * leafTtlMs));
 }
 
+export interface RenewalOptions {
+  readonly hasNewConfig?: boolean;
+}
+
 /**
  * When to replace the intermediate of a root: after half of its lifetime, as in Consul, or earlier when `LeafCertTTL` was raised so far that a
- * leaf would soon not fit into the rest. It is never replaced in the first quarter, so that renewals cannot follow each other.
+ * leaf would soon not fit into the rest. Only a new configuration has it replaced in the first quarter, so that renewals cannot follow each
+ * other when the provider makes no longer ones.
  * @returns Infinity without an intermediate, and for one that lasts as long as the root, because no other could last longer.
  */
-export function intermediateRenewalAtMs(root: CaRootFields, leafTtlMs: number): number {
+export function intermediateRenewalAtMs(root: CaRootFields, leafTtlMs: number, { hasNewConfig = false }: RenewalOptions = {}): number {
   const { notBeforeMs, notAfterMs } = signingLifeOf(root);
   if (notAfterMs >= Date.parse(root.NotAfter)) return Number.POSITIVE_INFINITY;
   const lifetimeMs = notAfterMs - notBeforeMs;
-  return notAfterMs - Math.min(0.75 * lifetimeMs, Math.max(lifetimeMs / 2, 1.5 * leafTtlMs));
+  const restMs = Math.max(lifetimeMs / 2, 1.5 * leafTtlMs);
+  return notAfterMs - (hasNewConfig ? restMs : Math.min(0.75 * lifetimeMs, restMs));
 }
 
 export function rootLifeOf({ NotBefore, NotAfter }: CaRootFields): CertificateLife {

@@ -22,6 +22,9 @@ import { CaProviders, type CaProvidersDeps } from './providers.ts';
 import { hideCaSecrets, restoreCaSecrets } from './secrets.ts';
 import { SigningLimiter } from './signing-limiter.ts';
 
+/** What has started a run of the maintenance. */
+type Occasion = 'new-leader' | 'new-config' | 'timer';
+
 export interface ConnectCaConfig extends IngressPlace {
   readonly datacenter: string;
   /** The agent's `connect.ca_provider` and `ca_config`; null for the built-in provider with Consul's defaults. */
@@ -121,7 +124,7 @@ export class ConnectCa implements LeaderTask {
       await this.#exclusive(leadership, () => this.#bootstrap(leadership));
       // Renewals do not wait, because the cluster may have been down, or may change its leader more often than once an hour. Nothing is pruned
       // yet, so that stored or restored roots open as they were, and a wrong clock at the start removes none.
-      void this.#runMaintenance(leadership, 0, 'keep');
+      void this.#runMaintenance(leadership, 0, 'new-leader');
     } catch (error) {
       if (leadership.aborted) return;
       this.#deps.logger.error('Failed to initialize Connect CA', { error: fromPkiError(error) });
@@ -194,7 +197,7 @@ export class ConnectCa implements LeaderTask {
       provider: config.Provider,
     });
     // Other lifetimes or a root near its end can make a renewal due.
-    void this.#runMaintenance(leadership, 0);
+    void this.#runMaintenance(leadership, 0, 'new-config');
     return index;
   }
 
@@ -250,15 +253,15 @@ export class ConnectCa implements LeaderTask {
   }
 
   /** Runs once an hour, and sooner when a renewal is due or has failed. `failures` counts the runs in a row that have failed. */
-  async #runMaintenance(leadership: AbortSignal, failures: number, oldRoots: 'keep' | 'prune' = 'prune'): Promise<void> {
+  async #runMaintenance(leadership: AbortSignal, failures: number, occasion: Occasion): Promise<void> {
     try {
-      await this.#exclusive(leadership, () => this.#maintain(leadership, oldRoots));
+      await this.#exclusive(leadership, () => this.#maintain(leadership, occasion));
       this.#scheduleMaintenance(leadership);
     } catch (error) {
       if (leadership.aborted) return;
       this.#deps.logger.error('failed to renew or prune the certificates of the CA', { error: fromPkiError(error) });
       const pauseMs = backoffMs(MAINTENANCE_BACKOFF, failures + 1, this.#deps.random);
-      this.#schedule(leadership, pauseMs, () => this.#runMaintenance(leadership, failures + 1, oldRoots));
+      this.#schedule(leadership, pauseMs, () => this.#runMaintenance(leadership, failures + 1, occasion));
     }
     if (!leadership.aborted) reportExpiry(this.#deps);
   }
@@ -268,7 +271,7 @@ export class ConnectCa implements LeaderTask {
     const nowMs = this.#deps.clock.now();
     const delaysMs = this.#renewalTimesMs().map((atMs) => Math.ceil(atMs - nowMs));
     const delayMs = Math.min(MAINTENANCE_INTERVAL_MS, ...delaysMs.filter((each) => each > 0));
-    this.#schedule(leadership, delayMs, () => this.#runMaintenance(leadership, 0));
+    this.#schedule(leadership, delayMs, () => this.#runMaintenance(leadership, 0, 'timer'));
   }
 
   #renewalTimesMs(): readonly number[] {
@@ -278,13 +281,13 @@ export class ConnectCa implements LeaderTask {
   }
 
   /** The intermediate comes first: it expires sooner, and so must not wait for a root whose renewal fails. */
-  async #maintain(leadership: AbortSignal, oldRoots: 'keep' | 'prune'): Promise<void> {
+  async #maintain(leadership: AbortSignal, occasion: Occasion): Promise<void> {
     const before = this.#requireActive();
     const { leafCertTtlMs } = before.common;
-    const root = oldRoots === 'prune' ? await pruneCaRoots(leafCertTtlMs, this.#deps) : undefined;
+    const root = occasion === 'new-leader' ? undefined : await pruneCaRoots(leafCertTtlMs, this.#deps);
     const pruned = { ...before, root: root ?? before.root };
     this.#adopt(leadership, pruned);
-    const ca = await renewIntermediateIfDue(pruned, this.#deps);
+    const ca = await renewIntermediateIfDue(pruned, { hasNewConfig: occasion === 'new-config' }, this.#deps);
     this.#adopt(leadership, ca);
     if (this.#deps.clock.now() >= rootRenewalAtMs(rootLifeOf(ca.root), leafCertTtlMs)) await this.#renewRoot(ca, leadership);
   }

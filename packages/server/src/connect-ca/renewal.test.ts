@@ -58,9 +58,9 @@ describe('an intermediate', () => {
     expect(mesh.isTrusted(await mesh.leafFor('web'))).toBe(true);
   });
 
-  it('is replaced early when a longer LeafCertTTL would not fit into it', async () => {
+  it.each([1, 6])('is replaced after %d h when a longer LeafCertTTL would not fit into it', async (hours) => {
     const old = signingKeyId();
-    await mesh.harness.clock.advance(6 * HOUR_MS);
+    await mesh.harness.clock.advance(hours * HOUR_MS);
     await mesh.ca.configure(caRequest({ LeafCertTTL: '16h', IntermediateCertTTL: '48h' }, { Provider: 'external' }));
     await replaced(old);
     expect(mesh.isTrusted(await mesh.leafFor('web'))).toBe(true);
