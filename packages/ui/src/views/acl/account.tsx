@@ -49,7 +49,7 @@ function SignIn({ onClose }: { onClose: () => void }) {
     <Dialog title="Sign in" verb="Sign in" run={signIn} onClose={onClose}>
       <Field label="Secret ID of your token">{(id) => <input id={id} ref={input} type="password" autocomplete="off" required />}</Field>
       <p class="muted">
-        It is kept until you sign out or close this tab. <code>lictor login</code> gets a token from an auth method.
+        It is kept until you sign out or close the last tab. <code>lictor login</code> gets a token from an auth method.
       </p>
     </Dialog>
   );
