@@ -3,9 +3,10 @@ import type { UiSettings } from '@lictor/protocol/internal';
 import { render } from 'preact';
 import { useErrorBoundary, useLayoutEffect, useRef } from 'preact/hooks';
 import { outage, refresh } from './api/live.ts';
-import { followLinks, link, route } from './api/location.ts';
+import { adoptAddress, dropTokenParameter, followLinks, link, route } from './api/location.ts';
 import { askAgent } from './api/request.ts';
-import { settings, token } from './api/session.ts';
+import { followOtherTabs, settings, token } from './api/session.ts';
+import { followTheme } from './api/theme.ts';
 import { Confirmation } from './components/confirm.tsx';
 import { Page } from './components/page.tsx';
 import { Notice } from './components/values.tsx';
@@ -54,8 +55,11 @@ function CurrentPage() {
 }
 
 try {
-  const response = await askAgent('api/settings');
+  dropTokenParameter();
+  followTheme();
+  const [response] = await Promise.all([askAgent('api/settings'), followOtherTabs()]);
   settings.value = (await response.json()) as UiSettings;
+  adoptAddress();
   followLinks();
   document.addEventListener('visibilitychange', refresh);
   render(<App />, document.body);

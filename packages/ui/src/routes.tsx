@@ -1,6 +1,8 @@
+import { Compass } from 'lucide';
 import type { ComponentChildren } from 'preact';
+import { linkIn } from './api/location.ts';
+import { Empty } from './components/empty.tsx';
 import { Page } from './components/page.tsx';
-import { Notice } from './components/values.tsx';
 import { AclsPage } from './views/acl/lists.tsx';
 import { AclObjectPage, isObjectTab } from './views/acl/object.tsx';
 import { ChecksPage } from './views/catalog/checks.tsx';
@@ -9,7 +11,7 @@ import { NodePage, NodesPage } from './views/catalog/nodes.tsx';
 import { GatewaysPage, ServicesPage } from './views/catalog/services.tsx';
 import { CaPage } from './views/cluster/ca.tsx';
 import { EventsPage, MembersPage } from './views/cluster/gossip.tsx';
-import { ImportedServicePage, PeerPage, PeersPage } from './views/cluster/peers.tsx';
+import { PeerPage, PeersPage } from './views/cluster/peers.tsx';
 import { ServersPage } from './views/cluster/servers.tsx';
 import { EntriesPage, EntryPage } from './views/config/entries.tsx';
 import { isKind } from './views/config/entry.ts';
@@ -18,7 +20,9 @@ import { IntentionsPage } from './views/intentions/list.tsx';
 import { FolderPage } from './views/kv/folder.tsx';
 import { KeyPage } from './views/kv/key.tsx';
 import { SessionsPage } from './views/kv/sessions.tsx';
+import { IntentionById, PeerPart } from './views/redirects.tsx';
 import { ServicePage } from './views/service.tsx';
+import { SettingsPage } from './views/settings.tsx';
 import { Topology } from './views/topology/topology.tsx';
 
 /** The page for the segments of an address after its datacenter. */
@@ -46,13 +50,14 @@ export function pageFor([section = '', ...rest]: readonly string[]): ComponentCh
       );
     case 'intentions':
       if (first === 'edit' && third) return <IntentionPage pair={{ Destination: second, Source: third, SourcePeer: fourth }} />;
+      if (first === 'id' && second) return <IntentionById id={second} />;
       return first === 'create' ? <NewIntentionPage destination={second} /> : <IntentionsPage tab={first} />;
     case 'config':
       return isKind(first) && second ? <EntryPage kind={first} name={second} /> : <EntriesPage />;
     case 'gateways':
       return <GatewaysPage />;
     case 'peers':
-      if (second) return <ImportedServicePage peer={first} name={second} />;
+      if (second) return <PeerPart peer={first} name={second} />;
       return first ? <PeerPage name={first} /> : <PeersPage />;
     case 'ca':
       return <CaPage />;
@@ -65,11 +70,22 @@ export function pageFor([section = '', ...rest]: readonly string[]): ComponentCh
       return <MembersPage />;
     case 'events':
       return <EventsPage />;
+    case 'settings':
+      return <SettingsPage />;
+    case 'namespaces':
+    case 'partitions':
+      return <NotFound reason="Lictor has only the default namespace and partition" />;
     default:
-      return (
-        <Page title="Not found">
-          <Notice>There is no page at this address.</Notice>
-        </Page>
-      );
+      return <NotFound reason="There is no page at this address" />;
   }
+}
+
+function NotFound({ reason }: { reason: string }) {
+  return (
+    <Page title="Not found">
+      <Empty title={reason} icon={Compass}>
+        Press <kbd>/</kbd> to search, or go to the <a href={linkIn()}>first page</a>.
+      </Empty>
+    </Page>
+  );
 }

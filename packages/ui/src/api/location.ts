@@ -1,4 +1,5 @@
 import { batch, computed, signal } from '@preact/signals';
+import { translateAddress } from '../text/address.ts';
 import { segmentsOf } from '../text/path.ts';
 import { hasDraft, mayLeavePage } from './draft.ts';
 import { settings } from './session.ts';
@@ -31,6 +32,12 @@ export function navigate(href: string): void {
   readAddress();
 }
 
+/** Shows another address in place of the present one, which leaves the history. */
+export function redirect(href: string): void {
+  history.replaceState(position, '', href);
+  readAddress();
+}
+
 /** A parameter of the address. Searches, filters and selections live there, so that Back, a reload and a shared link keep them. */
 export function parameter(name: string): string {
   return new URLSearchParams(search.value).get(name) ?? '';
@@ -38,8 +45,7 @@ export function parameter(name: string): string {
 
 /** Changes parameters of the address, and removes those that are empty. The history gets no entry, so Back still leaves the page. */
 export function setParameters(changes: Readonly<Record<string, string>>): void {
-  history.replaceState(position, '', withParameters(location.pathname + location.search, changes));
-  readAddress();
+  redirect(withParameters(location.pathname + location.search, changes));
 }
 
 export function withParameters(href: string, changes: Readonly<Record<string, string>>): string {
@@ -59,6 +65,17 @@ export function choice<Key extends string>(
 ): readonly [Key, (key: Key) => void] {
   const given = parameter(name);
   return [Object.hasOwn(options, given) ? (given as Key) : fallback, (key) => setParameters({ [name]: key === fallback ? '' : key })];
+}
+
+/** Removes a secret from the address. It is not used, because a link could otherwise sign its reader in with the token of its author. */
+export function dropTokenParameter(): void {
+  if (parameter('token') !== '') setParameters({ token: '' });
+}
+
+/** Replaces an address of Consul's UI, from a bookmark or a runbook, with the one that shows the same object here. */
+export function adoptAddress(): void {
+  const { segments: translated, parameters = {} } = translateAddress(segments.value, settings.value.Datacenter);
+  if (linkIn(...translated) !== linkIn(...segments.value)) redirect(withParameters(linkIn(...translated) + location.search, parameters));
 }
 
 /** Follows the history and plain clicks on the UI's own links without loading the page again. */

@@ -12,16 +12,26 @@ export interface Operation {
   readonly run?: () => Promise<unknown>;
 }
 
+/** An answer of the agent that is not a success. Its message is the agent's text. */
+export class RefusalError extends Error {
+  readonly status: number;
+
+  constructor(status: number, text: string) {
+    super(text.trim() || `The agent has answered with status ${status}.`);
+    this.status = status;
+  }
+}
+
 export function inDatacenter(target: string): string {
   const remote = remoteDatacenter.value;
   return remote === undefined ? target : withParameter(target, 'dc', remote);
 }
 
-/** Sends every request of the UI. Redirects are refused, because the token would follow them. @throws Error with the agent's text */
+/** Sends every request of the UI. Redirects are refused, because the token would follow them. @throws RefusalError */
 export async function askAgent(url: string, init: RequestInit = {}, secret = token.peek()): Promise<Response> {
   const headers = secret === '' ? {} : { 'X-Consul-Token': secret };
   const response = await fetch(url, { ...init, headers, redirect: 'error', cache: 'no-store' });
-  if (!response.ok) throw new Error((await response.text()).trim() || `The agent has answered with status ${response.status}.`);
+  if (!response.ok) throw new RefusalError(response.status, await response.text());
   return response;
 }
 

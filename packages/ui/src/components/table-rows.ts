@@ -25,11 +25,11 @@ export interface Order<Row> {
   readonly isDescending: boolean;
 }
 
-/** Reads an order in the form of Consul's UI, such as `Name:asc`. */
+/** Reads an order in the form of Consul's UI, such as `Name:asc`. There, `Name` also stands for the first column. */
 export function parseOrder<Row>(text: string, columns: readonly Column<Row>[]): Order<Row> | undefined {
   const [, name, direction] = /^(.*):(asc|desc)$/.exec(text) ?? [];
-  const column = columns.find((each) => each.name === name && each.value !== undefined);
-  return column && { column, isDescending: direction === 'desc' };
+  const column = columns.find((each) => each.name === name) ?? (name === 'Name' ? columns[0] : undefined);
+  return column?.value && { column, isDescending: direction === 'desc' };
 }
 
 /** The order after a click on a column's heading. The third click returns to the order of the page, which puts trouble first. */

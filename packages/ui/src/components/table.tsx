@@ -73,7 +73,7 @@ export function Table<Row>({
           </button>
         </Empty>
       ) : (
-        <div class="card" tabIndex={0}>
+        <div class="card list" tabIndex={0}>
           <table aria-label={what}>
             <thead>
               <tr>
@@ -85,8 +85,10 @@ export function Table<Row>({
             <tbody>
               {found.slice((page - 1) * PAGE_SIZE, page * PAGE_SIZE).map((row) => (
                 <tr key={id(row)}>
-                  {columns.map(({ cell, value, isNumber }) => (
-                    <td class={isNumber ? 'number' : undefined}>{(cell ?? value)?.(row)}</td>
+                  {columns.map(({ name, cell, value, isNumber }) => (
+                    <td data-label={name} class={isNumber ? 'number' : undefined}>
+                      {(cell ?? value)?.(row)}
+                    </td>
                   ))}
                 </tr>
               ))}

@@ -1,7 +1,9 @@
 import { signal } from '@preact/signals';
+import { CircleCheck, Info, OctagonAlert, TriangleAlert } from 'lucide';
 import type { ComponentChildren } from 'preact';
 import { link } from '../api/location.ts';
 import { formatRelative } from '../text/format.ts';
+import { Icon } from './icon.tsx';
 
 export type Tone = 'good' | 'warn' | 'bad' | 'plain';
 
@@ -10,6 +12,8 @@ const WORDS_BY_TONE: readonly (readonly [Tone, readonly string[]])[] = [
   ['warn', ['warning', 'audit', 'audited', 'leaving', 'pending', 'establishing', 'expiring', 'some errors', 'partly denied']],
   ['bad', ['critical', 'deny', 'denied', 'failed', 'failing', 'unhealthy', 'terminated', 'expired']],
 ];
+
+const NOTICE_ICONS = { good: CircleCheck, warn: TriangleAlert, bad: OctagonAlert, plain: Info };
 
 const nowMs = signal(Date.now());
 setInterval(() => (nowMs.value = Date.now()), 10_000);
@@ -20,7 +24,7 @@ export function toneOf(status: string): Tone {
 
 /** A status as a word, so that colour is never its only sign. */
 export function Status({ is, count }: { is: string; count?: number }) {
-  return <span class={`badge ${toneOf(is)}`}>{count === undefined ? is : `${count} ${is}`}</span>;
+  return <span class={`badge status ${toneOf(is)}`}>{count === undefined ? is : `${count} ${is}`}</span>;
 }
 
 export function Tags({ of }: { of: readonly string[] | null | undefined }) {
@@ -36,7 +40,8 @@ export function Tags({ of }: { of: readonly string[] | null | undefined }) {
 export function Notice({ tone = 'plain', children }: { tone?: Tone; children: ComponentChildren }) {
   return (
     <div class={`notice ${tone}`} role={tone === 'bad' ? 'alert' : 'note'}>
-      {children}
+      <Icon of={NOTICE_ICONS[tone]} />
+      <div>{children}</div>
     </div>
   );
 }

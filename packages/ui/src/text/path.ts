@@ -15,8 +15,8 @@ export function withParameter(target: string, name: string, value: string): stri
 }
 
 /** Splits a path into decoded segments. One with a broken escape stays as it is. */
-export function segmentsOf(target: string): string[] {
-  return target.split('/').map((segment) => {
+export function segmentsOf(target: string, separator = '/'): string[] {
+  return target.split(separator).map((segment) => {
     try {
       return decodeURIComponent(segment);
     } catch {

@@ -22,7 +22,9 @@ const COLUMNS: readonly Column<CaRoot>[] = [
     cell: ({ Name, ID }) => (
       <>
         {Name}
-        <div class="muted">{ID}</div>
+        <div class="muted">
+          <code>{ID}</code>
+        </div>
       </>
     ),
   },

@@ -1,12 +1,14 @@
 import type { FiredEvent } from '@lictor/protocol';
+import { Radio } from 'lucide';
 import type { ComponentChildren } from 'preact';
 import { remoteDatacenter } from '../../api/location.ts';
 import { operation } from '../../api/request.ts';
 import { Action } from '../../components/confirm.tsx';
+import { Empty } from '../../components/empty.tsx';
 import { Live } from '../../components/loaded.tsx';
 import { Page } from '../../components/page.tsx';
-import { type Column, LiveTable, Table } from '../../components/table.tsx';
-import { Notice, Status } from '../../components/values.tsx';
+import { type Column, type Filter, Table } from '../../components/table.tsx';
+import { NodeLink, Notice, Status } from '../../components/values.tsx';
 import { decodeBase64, maybeText } from '../../text/bytes.ts';
 import { formatAddress } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
@@ -23,11 +25,24 @@ interface ListedMember {
 type ListedEvent = Omit<FiredEvent, 'Payload'> & { readonly Payload: string | null };
 
 const statusOf = (member: ListedMember): string => ['none', 'alive', 'leaving', 'left', 'failed'][member.Status] ?? 'unknown';
+const typeOf = (member: ListedMember): string => (member.Tags.role === 'consul' ? 'server' : 'client');
+const failedFirst = (a: ListedMember, b: ListedMember): number =>
+  Number(statusOf(b) === 'failed') - Number(statusOf(a) === 'failed') || a.Name.localeCompare(b.Name);
+
+const MEMBER_FILTERS: readonly Filter<ListedMember>[] = [
+  {
+    name: 'status',
+    label: 'Status',
+    options: ['alive', 'leaving', 'left', 'failed'],
+    matches: (member, status) => statusOf(member) === status,
+  },
+  { name: 'type', label: 'Type', options: ['server', 'client'], matches: (member, type) => typeOf(member) === type },
+];
 
 const MEMBER_COLUMNS: readonly Column<ListedMember>[] = [
-  { name: 'Member', value: ({ Name }) => Name },
+  { name: 'Member', value: ({ Name }) => Name, cell: ({ Name }) => <NodeLink name={Name} /> },
   { name: 'Status', value: statusOf, cell: (member) => <Status is={statusOf(member)} /> },
-  { name: 'Type', value: (member) => (member.Tags.role === 'consul' ? 'server' : 'client') },
+  { name: 'Type', value: typeOf },
   { name: 'Address', value: ({ Addr, Port }) => formatAddress(Addr, Port) },
   { name: 'Build', value: (member) => member.Tags.build?.split(':')[0] },
   {
@@ -57,7 +72,17 @@ const EVENT_COLUMNS: readonly Column<ListedEvent>[] = [
 export function MembersPage() {
   return (
     <GossipPage title="Members">
-      <LiveTable from="/v1/agent/members" what="members" columns={MEMBER_COLUMNS} id={({ Name }) => Name} />
+      <Live<ListedMember[]> from="/v1/agent/members" what="members">
+        {(members) => (
+          <Table
+            what="members"
+            rows={members.toSorted(failedFirst)}
+            columns={MEMBER_COLUMNS}
+            filters={MEMBER_FILTERS}
+            id={({ Name }) => Name}
+          />
+        )}
+      </Live>
     </GossipPage>
   );
 }
@@ -65,13 +90,19 @@ export function MembersPage() {
 export function EventsPage() {
   return (
     <GossipPage title="Events">
-      <p class="muted">
-        The latest user events that this agent has received, newest first. <code>lictor event</code> fires one.
-      </p>
+      <p class="muted">The latest user events that this agent has received, newest first.</p>
       <Live<ListedEvent[]> from="/v1/event/list" what="events">
-        {(events) => <Table what="events" rows={events.toReversed()} columns={EVENT_COLUMNS} id={({ ID }) => ID} />}
+        {(events) => <Table what="events" rows={events.toReversed()} columns={EVENT_COLUMNS} id={({ ID }) => ID} empty={<NoEvents />} />}
       </Live>
     </GossipPage>
+  );
+}
+
+function NoEvents() {
+  return (
+    <Empty title="No events" icon={Radio} command="lictor event -name=deploy v2">
+      An event reaches every agent by gossip, and starts the handlers that watch for it. Agents forget events when they restart.
+    </Empty>
   );
 }
 

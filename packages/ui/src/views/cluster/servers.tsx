@@ -17,9 +17,9 @@ const COLUMNS: readonly Column<AutopilotServer>[] = [
   { name: 'Health', cell: ({ Healthy }) => <Status is={Healthy ? 'healthy' : 'unhealthy'} /> },
   { name: 'Address', value: ({ Address }) => Address },
   { name: 'Version', value: ({ Version }) => Version },
-  { name: 'Term', value: ({ LastTerm }) => LastTerm },
-  { name: 'Index', value: ({ LastIndex }) => LastIndex },
-  { name: 'Last contact', value: ({ LastContact }) => LastContact },
+  { name: 'Term', value: ({ LastTerm }) => LastTerm, isNumber: true },
+  { name: 'Index', value: ({ LastIndex }) => LastIndex, isNumber: true },
+  { name: 'Last contact', cell: ({ LastContact }) => LastContact, isNumber: true },
   {
     name: 'Actions',
     cell: ({ ID, Name, Status: role }) =>
@@ -46,7 +46,7 @@ interface RaftServer {
 
 const RAFT_COLUMNS: readonly Column<RaftServer>[] = [
   { name: 'Server', value: ({ Node }) => Node },
-  { name: 'ID', value: ({ ID }) => ID },
+  { name: 'ID', value: ({ ID }) => ID, cell: ({ ID }) => <code>{ID}</code> },
   { name: 'Address', value: ({ Address }) => Address },
   { name: 'Votes', value: ({ Voter }) => (Voter ? 'yes' : 'no') },
 ];

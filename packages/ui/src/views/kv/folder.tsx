@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { navigate } from '../../api/location.ts';
+import { navigate, parameter } from '../../api/location.ts';
 import { Action } from '../../components/confirm.tsx';
 import { Checkbox, TextField } from '../../components/fields.tsx';
 import { Loaded } from '../../components/loaded.tsx';
@@ -11,7 +11,7 @@ import { TreePage } from './tree.tsx';
 
 export function FolderPage({ folder }: { folder: string }) {
   const [isDeep, setDeep] = useState(false);
-  const [newKey, setNewKey] = useState<string>();
+  const [newKey, setNewKey] = useState(parameter('create') ? folder : undefined);
   const answer = useKeys(folder, isDeep);
   const relative = (name: string): string => name.slice(folder.length) || "(the folder's own value)";
   const columns: readonly Column<string>[] = [
