@@ -151,6 +151,7 @@ export {
   parseRequestSketch,
   RELAYED_CALLER_PREFIX,
   type RequestSketch,
+  describeRule,
   ruleIdOf,
   sortIntentions,
   splitDefaultRule,

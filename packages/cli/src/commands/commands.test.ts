@@ -187,10 +187,10 @@ describe('intention', () => {
   });
 
   it('explain names the deciding rule and those that it hides', async () => {
-    const { exitCode, stdout } = await against(matching(ANY, INTENTION), 'intention explain web db');
+    const { exitCode, stdout } = await against(matching(ANY, { ...INTENTION, Description: 'Reads orders' }), 'intention explain web db');
     expect(exitCode).toBe(0);
     expect(stdout).toContain('Verdict:      allow\n');
-    expect(stdout).toContain('Rule:         db/web (precedence 9)\n');
+    expect(stdout).toContain('Rule:         web => db (precedence 9)\nDescription:  Reads orders\n');
     expect(stdout).toMatch(/decides +web => db \(allow\) +precedence 9\n +shadowed +\* => db \(deny\) +precedence 8\n$/);
   });
 
@@ -203,7 +203,7 @@ describe('intention', () => {
 
   it('explain evaluates a request by its path in canonical form (CVE-2024-10005)', async () => {
     const denied = await against(matching(L7), 'intention explain -path=/x/../admin/users web db');
-    expect([denied.exitCode, denied.stdout]).toEqual([1, expect.stringContaining('Permission:   0\n')]);
+    expect([denied.exitCode, denied.stdout]).toEqual([1, expect.stringContaining('Permission:   1\n')]);
     const allowed = await run('intention explain -method=GET -path=/shop -format=json web db', { agent: agent.address });
     expect([allowed.exitCode, JSON.parse(allowed.stdout)]).toEqual([
       0,

@@ -23,7 +23,7 @@ export interface Decision {
   /** `destination/source` of the rule (with `peer(x)/` before a peer's source), or its legacy id. */
   readonly ruleId?: string;
   readonly precedence?: number;
-  /** Position of the L7 permission that matched. */
+  /** Position of the L7 permission that matched, from 0. */
   readonly permissionIndex?: number;
   /** `deny` when only audit mode lets the call pass, and absent otherwise. The rule is then the one that would deny. */
   readonly shadowVerdict?: Verdict;

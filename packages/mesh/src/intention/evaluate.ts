@@ -121,7 +121,14 @@ function decideByRule(intention: Intention, context: DecisionContext, defaultRea
     return { ...rule, verdict: context.defaultVerdict, layer: 'L7', reason: `${reason}, no permission matched: ${defaultReason}` };
   }
   const verdict = permission.Action === 'allow' ? 'allow' : 'deny';
-  return { ...rule, verdict, layer: 'L7', permissionIndex, reason: `${reason}, permission ${permissionIndex}: ${verdict.toUpperCase()}` };
+  // People read the reason, so it counts from 1.
+  return {
+    ...rule,
+    verdict,
+    layer: 'L7',
+    permissionIndex,
+    reason: `${reason}, permission ${permissionIndex + 1}: ${verdict.toUpperCase()}`,
+  };
 }
 
 /** The JWT requirement of an entry applies in addition to its rules, never instead of them (CVE-2023-3518). */

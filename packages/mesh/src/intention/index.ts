@@ -1,5 +1,6 @@
 export { type CompiledIntentions, compileIntentions } from './compile.ts';
 export { type Decision, type DecisionLayer, describeIntention, type IntentionSource, ruleIdOf, type Verdict } from './decision.ts';
+export { describeRule } from './describe-rule.ts';
 export { DEFAULT_REASONS, type DefaultPolicy, type EvaluationInput, evaluateIntention, strongestRules } from './evaluate.ts';
 export { hasPathRule } from './permission.ts';
 export { compareIntentions, intentionPrecedence, matchIntentions, sortIntentions } from './precedence.ts';

@@ -9,7 +9,7 @@ describe('a sidecar in audit mode', () => {
     const callee = await Callee.start({ Audit: 'mesh', Intentions: denyWeb({ PathPrefix: '/admin' }) });
     for (const path of ['/admin', '/shop', '/x/../admin']) expect(await callee.call(path)).toMatchObject({ status: 200 });
     expect(await callee.call('/admin%2fx')).toMatchObject({ status: 400 });
-    const audit: unknown = expect.stringContaining('permission 0: DENY');
+    const audit: unknown = expect.stringContaining('permission 1: DENY');
     expect(callee.accessRecords.map((record) => record.audit)).toEqual([audit, undefined, audit, undefined]);
     expect(callee.log.lines.filter(({ message }) => message === 'call passed by audit mode')).toHaveLength(1);
     const { context } = callee.runtime;

@@ -1,5 +1,5 @@
 import { type CanonicalRequest, type Decision, evaluateIntention } from '@lictor/mesh';
-import { compareIntentions, parseRequestSketch, type RequestSketch, ruleIdOf } from '@lictor/mesh/internal';
+import { compareIntentions, describeRule, parseRequestSketch, type RequestSketch, ruleIdOf } from '@lictor/mesh/internal';
 import { type Intention, WILDCARD } from '@lictor/protocol';
 import { isSameName } from '@lictor/protocol/internal';
 import { ApiError, type LictorClient, type QueryOptions } from '@lictor/sdk';
@@ -9,6 +9,7 @@ import { listFlag, stringFlag } from '../../framework/flag-types.ts';
 import { consistencyOf, serverFlags, tenancyFlags } from '../../framework/http-flags.ts';
 import { print } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
+import { printable } from '../../text/printable.ts';
 import { formatIntention } from './names.ts';
 import { withSentPath, formatChainPaths, type ChainPath, pathsThrough } from './route.ts';
 
@@ -120,6 +121,8 @@ async function explain(
 }
 
 function formatPretty({ decision, candidates, dependsOnRequest }: Explanation): string {
+  const rule = describeRule({ Rule: decision.ruleId, Reason: decision.reason }, '=>');
+  const description = candidates.find((intention) => ruleIdOf(intention) === decision.ruleId)?.Description;
   const rows = [
     ['Source:', decision.source.name],
     ['Destination:', decision.destination],
@@ -128,8 +131,9 @@ function formatPretty({ decision, candidates, dependsOnRequest }: Explanation): 
       ? []
       : [['Enforced:', `${decision.shadowVerdict}, once audit mode is off`]]),
     ['Layer:', decision.layer],
-    ...(decision.ruleId === undefined ? [] : [['Rule:', `${decision.ruleId} (precedence ${decision.precedence ?? 0})`]]),
-    ...(decision.permissionIndex === undefined ? [] : [['Permission:', String(decision.permissionIndex)]]),
+    ...(decision.ruleId === undefined ? [] : [['Rule:', `${rule} (precedence ${decision.precedence ?? 0})`]]),
+    ...(description ? [['Description:', printable(description)]] : []),
+    ...(decision.permissionIndex === undefined ? [] : [['Permission:', String(decision.permissionIndex + 1)]]),
     ['Reason:', decision.reason],
   ];
   const considered = candidates.map((intention) => [

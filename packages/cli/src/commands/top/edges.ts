@@ -1,3 +1,4 @@
+import { describeRule } from '@lictor/mesh/internal';
 import type { TrafficEdge } from '@lictor/protocol';
 import { printable } from '../../text/printable.ts';
 import type { Order, View } from './view.ts';
@@ -64,7 +65,7 @@ function errorShareOf({ Allowed, Audited, Errors }: TrafficEdge): number {
 
 function ruleOf({ LastDenial, LastOutcome, Denied, Audited }: TrafficEdge): string {
   if (LastDenial === undefined || Denied + Audited === 0) return '';
-  const rule = LastDenial.Rule ?? 'default policy';
+  const rule = describeRule(LastDenial, '=>');
   return LastOutcome === 'audited' || Denied === 0 ? `would deny ${Audited}: ${rule}` : rule;
 }
 

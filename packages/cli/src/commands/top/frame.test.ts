@@ -55,7 +55,7 @@ describe('a frame', () => {
       'SOURCE        DESTINATION  PROTO  RATE/S  ERRORS    P50   P99  DENIED  RULE',
       'web           api          http      100    0.5%  2.5ms  48ms       -',
       'api           mail         http      2.0     50%   20ms  30ms       -',
-      'cron          db           tcp       0.5       -      -     -      30  db/*',
+      'cron          db           tcp       0.5       -      -     -      30  * => db',
       'peer:eu/shop  api          http     <0.1       -  900ms  2.5s       -  would deny 3: default policy',
     ]);
   });
@@ -69,7 +69,7 @@ describe('a frame', () => {
 
   it('is red only where calls were denied', () => {
     const red = screenAfter('r', { ...DISPLAY, hasColor: true }).filter((line) => line.startsWith('\x1b[31m'));
-    expect(red).toEqual([expect.stringContaining('db/*')]);
+    expect(red).toEqual([expect.stringContaining('* => db')]);
   });
 
   it('fits any display, and passes on no control character', () => {
