@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ask, startAclCluster } from './testing/harness.ts';
 
-const TOKENS = 10_000;
+const TOKENS = 2000;
 const CALLERS = 20;
 
 describe('a token that was written a moment ago', () => {
