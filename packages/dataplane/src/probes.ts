@@ -3,7 +3,7 @@ import { type IncomingMessage, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { connect } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
-import { isObject, joinHostPort, messageOf } from '@lictor/base';
+import { isObject, joinHostPort, messageOf, shareCalls } from '@lictor/base';
 import { Trust } from '@lictor/pki/internal';
 import { type Clock, decode, LictorError, schema } from '@lictor/protocol';
 import { decodeMessage, encodeMessage } from '@lictor/xds';
@@ -46,10 +46,7 @@ const UNVERIFIED = new Trust({ isVerified: false, caPems: [] });
  */
 export function probePages(json: string, defaultHost: string, clock: Clock): ReadonlyMap<string, Page> {
   return new Map(
-    Object.entries(parseProbes(json)).map(([name, each]) => {
-      let running: Promise<string> | undefined;
-      return [`/probes/${name}`, () => (running ??= runProbe(each, defaultHost, clock).finally(() => (running = undefined)))];
-    }),
+    Object.entries(parseProbes(json)).map(([name, each]) => [`/probes/${name}`, shareCalls(() => runProbe(each, defaultHost, clock))]),
   );
 }
 

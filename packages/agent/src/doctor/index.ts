@@ -1,6 +1,6 @@
+import { shareCalls } from '@lictor/base';
 import type { Agent } from '@lictor/client-agent';
 import type { AgentSurvey } from '@lictor/protocol/internal';
-import { shared } from './shared.ts';
 import { answerSurveys, type SurveyDeps, type SurveyPool, surveyPool } from './survey.ts';
 import { createVitalsReader, type VitalsDeps } from './vitals.ts';
 
@@ -14,7 +14,7 @@ export interface Surveys {
 /** @param pool undefined for a development server without gossip, which has only itself to ask */
 export function startSurveys(agent: Agent, pool: SurveyPool | undefined, deps: SurveyDeps & VitalsDeps): Surveys {
   const read = createVitalsReader(agent, deps);
-  if (pool !== undefined) return { survey: shared(() => surveyPool(pool, deps.clock)), stop: answerSurveys(pool, read, deps) };
+  if (pool !== undefined) return { survey: shareCalls(() => surveyPool(pool, deps.clock)), stop: answerSurveys(pool, read, deps) };
   const survey = async (): Promise<AgentSurvey> => {
     const { nodeName: node, server: isServer } = agent.config();
     const vitals = { ...(await read()), nowMs: deps.clock.now(), heldMs: 0 };

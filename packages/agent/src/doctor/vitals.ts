@@ -1,11 +1,10 @@
 import type { HttpsIdentity } from '@lictor/api';
-import { type Clock, doneWithin, isObject } from '@lictor/base';
+import { type Clock, doneWithin, isObject, shareCalls } from '@lictor/base';
 import type { Agent } from '@lictor/client-agent';
 import { probesItsService } from '@lictor/mesh/internal';
 import { LICTOR_VERSION } from '@lictor/protocol';
 import type { AgentVitals, DiskUsage } from '@lictor/protocol/internal';
 import { OwnCertificates } from './own-certificates.ts';
-import { shared } from './shared.ts';
 
 export interface VitalsDeps {
   readonly clock: Clock;
@@ -24,7 +23,7 @@ const DISK_TIMEOUT_MS = 1000;
 export function createVitalsReader(agent: Agent, { clock, httpsIdentity, measureDisk }: VitalsDeps): () => Promise<Readings> {
   const certificates = new OwnCertificates(agent, httpsIdentity, clock);
   // A call to a hung file system holds a thread of the pool for good, so no second one is made while it lasts.
-  const measure = shared(measureDisk);
+  const measure = shareCalls(measureDisk);
   const readDisk = async (folder: string | null): Promise<DiskReading> => {
     if (folder === null) return { disk: null, diskError: '' };
     const reading = measure(folder).then(
@@ -33,7 +32,7 @@ export function createVitalsReader(agent: Agent, { clock, httpsIdentity, measure
     );
     return (await doneWithin(clock, DISK_TIMEOUT_MS, reading)) ? reading : { disk: null, diskError: 'ETIMEDOUT' };
   };
-  return shared(async () => {
+  return shareCalls(async () => {
     const { dataDir, server, snapshots } = agent.config();
     const { error = '', deniedWrites = 0 } = agent.lastSync?.() ?? {};
     return {

@@ -7,7 +7,7 @@ import type { ControllerContext } from '../common/context.ts';
 import { namesOf, TOKEN_AUDIENCE } from '../common/names.ts';
 import { repeatRounds } from '../common/rounds.ts';
 import { MANAGED } from './grants.ts';
-import { ignoreMissing } from './missing.ts';
+import { ignoreMissing } from '../common/missing.ts';
 
 /** The address at which the servers' pods reach the API server. */
 export const API_HOST = 'https://kubernetes.default.svc';

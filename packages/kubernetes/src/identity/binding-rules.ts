@@ -6,7 +6,7 @@ import type { ControllerContext } from '../common/context.ts';
 import { namesOf } from '../common/names.ts';
 import type { Claim } from './claim.ts';
 import { bindingRulesOf, effectOf, gatewayPolicyOf, MANAGED, nameOfRule } from './grants.ts';
-import { ignoreMissing } from './missing.ts';
+import { ignoreMissing } from '../common/missing.ts';
 
 const { list, object, string } = schema;
 const linkedServices = object({ Services: list(object({ Name: string() }, { ignoresUnknownKeys: true })) });

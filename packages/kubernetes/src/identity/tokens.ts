@@ -4,7 +4,7 @@ import type { ApiToken } from '@lictor/sdk';
 import { type ObjectName, type Pod, PODS } from '../api/resources.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { namesOf } from '../common/names.ts';
-import { ignoreMissing } from './missing.ts';
+import { ignoreMissing } from '../common/missing.ts';
 
 const LOGIN_DESCRIPTION = 'token created via login: ';
 const POD_KEY = /^([a-z\d][a-z\d-]{0,62})\/([a-z\d][a-z\d.-]{0,252})$/;

@@ -4,7 +4,7 @@ import { ApiError } from '@lictor/sdk';
 import { WorkQueue } from '../api/work-queue.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { followServers } from '../common/follow-servers.ts';
-import { ignoreMissing } from '../identity/missing.ts';
+import { ignoreMissing } from '../common/missing.ts';
 import { type EntryAuthor, entryKeyOf, type EntryName, type EntryOwner, type EntryWish, planEntry } from './entry-plan.ts';
 
 /** The version of an entry that is being read or written. No list has it, so the next one makes the keeper look again. */

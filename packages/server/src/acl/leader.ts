@@ -1,3 +1,4 @@
+import { shareCalls } from '@lictor/base';
 import type { AclReplicationStatus, CallOptions, RpcRequest, RpcValue } from '@lictor/protocol';
 import type { WriteMethod, WriteReply } from '@lictor/protocol/internal';
 import { type LeaderTask, RetriedTask } from '../consensus/leader-task.ts';
@@ -24,7 +25,7 @@ export class AclLeader implements LeaderTask {
   readonly #replicator: ReplicationLoop | undefined;
   readonly #tasks: readonly LeaderTask[];
   #awaitsFeature = false;
-  #initializing: Promise<void> | undefined;
+  readonly #writeBuiltIns = shareCalls(() => writeBuiltIns(this.config.initialManagementToken, this.#deps));
 
   constructor(config: ServerAclConfig, datacenter: string, deps: AclLeaderDeps) {
     this.config = config;
@@ -62,8 +63,7 @@ export class AclLeader implements LeaderTask {
 
   /** Writes the built-ins that the primary datacenter lacks. Concurrent callers share one attempt. */
   initialize(): Promise<void> {
-    this.#initializing ??= writeBuiltIns(this.config.initialManagementToken, this.#deps).finally(() => (this.#initializing = undefined));
-    return this.#initializing;
+    return this.#writeBuiltIns();
   }
 
   /**

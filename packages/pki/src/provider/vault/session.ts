@@ -1,4 +1,4 @@
-import { type Backoff, backoffMs } from '@lictor/base';
+import { type Backoff, backoffMs, shareCalls } from '@lictor/base';
 import { Secret, type Timer } from '@lictor/protocol';
 import { type AuthMethod, SECRET_LOGIN_PARAMS } from './auth-method.ts';
 import { hasStatus, policyFor, type VaultAnswer, type VaultClient, VaultError, type VaultRequest } from './client.ts';
@@ -32,7 +32,7 @@ export class VaultSession {
   readonly #authMethod: AuthMethod | undefined;
   readonly #stopped = new AbortController();
   #token: Secret;
-  #login: Promise<void> | undefined;
+  readonly #logIn = shareCalls((method: AuthMethod) => this.#sendLogin(method));
   #timer: Timer | undefined;
 
   constructor(client: VaultClient, { credentials, namespace }: VaultCaConfig, deps: VaultDependencies) {
@@ -83,11 +83,6 @@ export class VaultSession {
 
   #lookupRequest(): VaultRequest {
     return { verb: 'read', path: 'auth/token/lookup-self', namespace: this.#namespace };
-  }
-
-  #logIn(method: AuthMethod): Promise<void> {
-    this.#login ??= this.#sendLogin(method).finally(() => (this.#login = undefined));
-    return this.#login;
   }
 
   async #sendLogin({ loginPath, source }: AuthMethod): Promise<void> {
