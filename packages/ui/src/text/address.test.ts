@@ -28,19 +28,10 @@ const TRANSLATED = Object.entries({
   'dc1/services/web/upstreams': 'dc1/services/web/instances',
   'dc1/services/web/tags': 'dc1/services/web/instances',
   'dc1/services/web/n1/web-1': 'dc1/services/web/instances/n1/web-1',
-  ...Object.fromEntries(
-    ['health-checks', 'upstreams', 'exposed-paths', 'addresses', 'metadata'].map((tab) => [
-      `dc1/services/web/instances/n1/web%2F1/${tab}`,
-      'dc1/services/web/instances/n1/web%2F1',
-    ]),
-  ),
   'dc1/services/web/intentions/create': 'dc1/intentions/create/web',
   'dc1/services/web/intentions/default:default:web:default:default:api': 'dc1/intentions/edit/api/web',
   [`dc1/services/web/intentions/${ID}`]: `dc1/intentions/id/${ID}`,
-  'dc1/nodes/n1/health-checks': 'dc1/nodes/n1',
-  'dc1/nodes/n1/service-instances': 'dc1/nodes/n1',
   'dc1/nodes/n1/round-trip-time': 'dc1/nodes/n1',
-  'dc1/nodes/n1/metadata': 'dc1/nodes/n1',
   'dc1/nodes/n1/lock-sessions': 'dc1/sessions?filter=n1',
   'dc1/intentions/default:default:web:default:default:api': 'dc1/intentions/edit/api/web',
   'dc1/intentions/:default:*::default:api': 'dc1/intentions/edit/api/*',
@@ -78,12 +69,14 @@ it.each(
   [
     ['', 'overview', 'services', 'services/', 'services/create', 'services/web', 'services/web/instances/n1/web-1'],
     ['instances', 'topology', 'intentions', 'routing', 'routing/shift', 'tap'].map((tab) => `services/web/${tab}`),
+    ['health-checks', 'upstreams', 'exposed-paths', 'addresses', 'metadata'].map((tab) => `services/web/instances/n1/web%2F1/${tab}`),
+    ['health-checks', 'service-instances', 'metadata'].map((tab) => `nodes/n1/${tab}`),
     ['nodes', 'nodes/n1', 'checks', 'sessions', 'topology', 'gateways', 'ca', 'servers', 'members', 'events'],
     ['kv', 'kv/', 'kv/a', 'kv/a/b/', 'kv/a/edit', 'kv/create/', 'kv/a/create/', 'kv/create/edit', 'kv/a%2F..%2Fcreate/edit'],
     ['intentions', 'intentions/observe', 'intentions/create', 'intentions/create/api', 'intentions/edit/api/web/billing'],
     ['config', 'config/service-defaults/web', 'peers', 'peers/billing', 'peers/billing/api', 'peers/billing/addresses'],
     ['acls', 'acls/auth-methods', 'acls/tokens/create', `acls/policies/${ID}`, `acls/roles/${ID}`],
   ].flat(),
-)("Lictor's own address dc1/%s stays", (route) => {
+)("the address dc1/%s needs no translation", (route) => {
   expect(translate(`dc1/${route}`)).toBe(`dc1/${route}`);
 });

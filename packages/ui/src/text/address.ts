@@ -48,7 +48,8 @@ function translateRoute([section, ...rest]: readonly string[]): Address | undefi
     case 'services':
       return ofService(name, rest.slice(1));
     case 'nodes':
-      return tab === 'lock-sessions' ? { ...to('sessions'), parameters: { filter: name } } : to('nodes', name);
+      if (tab === 'lock-sessions') return { ...to('sessions'), parameters: { filter: name } };
+      return tab === 'round-trip-time' ? to('nodes', name) : undefined;
     case 'intentions':
       return tab === '' ? ofIntention(name) : undefined;
     case 'kv':
@@ -63,11 +64,10 @@ function translateRoute([section, ...rest]: readonly string[]): Address | undefi
   }
 }
 
-function ofService(name: string, [tab = '', first = '', second = '']: readonly string[]): Address | undefined {
-  if (tab === 'instances' && second !== '') return to('services', name, tab, first, second);
+function ofService(name: string, [tab = '', first = '']: readonly string[]): Address | undefined {
   if (tab === 'intentions' && first !== '') return first === 'create' ? to('intentions', 'create', name) : ofIntention(first);
   if (tab === '' || SERVICE_TABS.includes(tab)) return undefined;
-  // Before Consul 1.8, the node and the ID of an instance followed the name of its service.
+  // In older versions of Consul, the node and the ID of an instance followed the name of its service.
   if (first !== '') return to('services', name, 'instances', tab, first);
   return MERGED_SERVICE_TABS.includes(tab) ? to('services', name, 'instances') : undefined;
 }
