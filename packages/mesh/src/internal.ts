@@ -70,6 +70,7 @@ export {
   rateLimitsSchema,
   type ResolveInput,
   resolveServiceConfig,
+  type TypedConfigEntry,
   upstreamKey,
   usesHttp2,
 } from './config-entry/index.ts';

@@ -9,6 +9,7 @@ export {
   parseConfigEntry,
   parseWrittenConfigEntry,
 } from './parse.ts';
+export type { TypedConfigEntry } from './typed-entry.ts';
 export { mergeServiceConfig } from './merge.ts';
 export { type ResolveInput, resolveServiceConfig, upstreamKey } from './resolve.ts';
 export { isHttpLike, usesHttp2 } from './kinds/meta.ts';
