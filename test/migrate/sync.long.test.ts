@@ -169,7 +169,7 @@ describe.skipIf(CONSUL === '')('migrate with a real Consul', () => {
     const id = await intend('*', 'db', 'allow');
     await intend('batch', 'db', 'deny');
     const verdicts = (): Promise<boolean[]> =>
-      Promise.all(['web', 'batch'].map((source) => lictor.api.connect.checkIntention(source, 'db')));
+      Promise.all(['web', 'batch'].map(async (source) => (await lictor.api.connect.intentionCheck(source, 'db')).Allowed));
     await expect.poll(verdicts).toEqual([true, false]);
     await consul.api.connect.deleteIntention(id);
     await expect.poll(verdicts).toEqual([false, false]);

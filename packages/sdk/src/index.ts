@@ -1,5 +1,38 @@
 /// <reference types="node" preserve="true" />
-export { type DoctorReport, type ExportedService, type Peering, type PeeringState, Secret } from '@lictor/protocol';
+export type { ExplainedDecision, RequestSketch, TypedConfigEntry } from '@lictor/mesh/internal';
+export {
+  type AclExplanation,
+  type AclLearning,
+  type AclLoginRequest,
+  type AclReplicationStatus,
+  type AclResource,
+  type CaConfiguration,
+  type CaRoots,
+  type ConfigEntry,
+  type ConfigEntryChange,
+  type ConfigEntryKind,
+  type ConnectAuthorizeRequest,
+  type DeregisterRequest,
+  type DiscoveryChain,
+  type DoctorReport,
+  type ExportedService,
+  type Intention,
+  type IntentionSuggestions,
+  type IssuedCert,
+  type KvEntry,
+  type Logger,
+  type Node,
+  type NodeCoordinate,
+  type ObservedTraffic,
+  type OidcAuthUrlRequest,
+  type OidcCallbackRequest,
+  type Peering,
+  type PeeringEstablishRequest,
+  type PeeringState,
+  type PeeringTokenRequest,
+  type PreparedQuery,
+  Secret,
+} from '@lictor/protocol';
 export { type Address, parseAddress } from './address.ts';
 export { type ClientConfig, createClient, LictorClient } from './client.ts';
 export type { TokenListOptions } from './endpoints/acl-collections.ts';

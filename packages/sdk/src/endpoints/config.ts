@@ -1,7 +1,9 @@
-import type { ConfigEntry, ConfigEntryChange, DiscoveryChain } from '@lictor/protocol';
+import type { TypedConfigEntry } from '@lictor/mesh/internal';
+import type { ConfigEntry, ConfigEntryChange, ConfigEntryKind, DiscoveryChain } from '@lictor/protocol';
 import { apiPath, type HttpClient } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
 
+/** A config entry whose fields only the agent checks. `TypedConfigEntry` has the fields of each kind. */
 export type ConfigEntryInput = Readonly<Record<string, unknown>> & { readonly Kind: string; readonly Name?: string };
 
 /** /v1/config */
@@ -12,15 +14,26 @@ export class ConfigApi {
     this.#http = http;
   }
 
+  /** @throws ApiError with the status 404 when the entry does not exist */
   get(kind: string, name: string, options: QueryOptions = {}): Promise<Answer<ConfigEntry>> {
     return this.#http.query(apiPath('config', kind, name), options);
+  }
+
+  /** Reads as `get` does, but the value is undefined when the entry does not exist, so that `watch` can wait for it. */
+  find(kind: ConfigEntryKind, name: string, options: QueryOptions = {}): Promise<Answer<ConfigEntry | undefined>> {
+    return this.#http.find(apiPath('config', kind, name), options);
   }
 
   list(kind: string, options: QueryOptions = {}): Promise<Answer<readonly ConfigEntry[]>> {
     return this.#http.list(apiPath('config', kind), options);
   }
 
-  /** Writes an entry. Returns false when `cas` does not match the entry's ModifyIndex. */
+  /** Writes an entry whose kind and fields the compiler checks. Returns false when `cas` does not match the entry's ModifyIndex. */
+  write(entry: TypedConfigEntry, options: WriteOptions & { readonly cas?: number } = {}): Promise<boolean> {
+    return this.set(entry, options);
+  }
+
+  /** Like `write`, for an entry without such a type: one from a file, in snake_case, or with fields of Consul Enterprise. */
   set(entry: ConfigEntryInput, options: WriteOptions & { readonly cas?: number } = {}): Promise<boolean> {
     return this.#http.write('PUT', apiPath('config'), entry, { ...options, parameters: { cas: options.cas } });
   }

@@ -3,7 +3,6 @@ import {
   type CaConfiguration,
   type CaConfigurationRequest,
   type CaRoots,
-  type ConfigEntry,
   type Intention,
   type IntentionPermission,
   type IntentionRequest,
@@ -172,11 +171,12 @@ export class ConnectApi {
     return { value: value[name] ?? [], meta };
   }
 
+  /** @deprecated Use `intentionCheck`, and the field `Allowed` of its result. */
   async checkIntention(source: string, destination: string, options: QueryOptions = {}): Promise<boolean> {
     return (await this.intentionCheck(source, destination, options)).Allowed;
   }
 
-  /** Like `checkIntention`, but also tells whether only audit mode allows the connection. */
+  /** Returns whether the intentions allow a connection, and whether only audit mode does. */
   async intentionCheck(source: string, destination: string, options: QueryOptions = {}): Promise<IntentionCheck> {
     const parameters = { source, destination, 'source-type': 'consul' };
     const path = apiPath(...INTENTIONS, 'check');
@@ -205,10 +205,12 @@ export class ConnectApi {
    */
   async setAudit(destination: string, isOn: boolean, options: WriteOptions = {}): Promise<boolean> {
     const isMesh = destination === WILDCARD;
-    const [Kind, Name, field] = isMesh ? ['mesh', 'mesh', 'AuditIntentions'] : ['service-intentions', destination, 'Audit'];
-    const { value: entry } = await this.#http.find<ConfigEntry>(apiPath('config', Kind, Name), options);
-    if ((entry?.[field] === true) === isOn) return true;
+    const [Kind, Name, field] = isMesh
+      ? (['mesh', 'mesh', 'AuditIntentions'] as const)
+      : (['service-intentions', destination, 'Audit'] as const);
     const config = new ConfigApi(this.#http);
+    const { value: entry } = await config.find(Kind, Name, options);
+    if ((entry?.[field] === true) === isOn) return true;
     const guarded = { ...options, cas: entry?.ModifyIndex ?? 0 };
     if (!isOn && Array.isArray(entry?.Sources) && entry.Sources.length === 0) return config.delete(Kind, Name, guarded);
     return config.set({ Kind, ...(!isMesh && { Name }), ...entry, [field]: isOn }, guarded);

@@ -38,6 +38,26 @@ export class KvApi {
     return { value: entry === undefined ? undefined : decodeEntry(entry), meta };
   }
 
+  /** Returns a key's value as UTF-8 text, or undefined when the key does not exist. */
+  async getText(key: string, options: QueryOptions = {}): Promise<Answer<string | undefined>> {
+    const { value: entry, meta } = await this.get(key, options);
+    return { value: entry && new TextDecoder().decode(entry.Value), meta };
+  }
+
+  /**
+   * Returns a key's value parsed as JSON, or undefined when the key does not exist. Nothing checks that the value is a `T`.
+   * @throws SyntaxError when the value is not JSON
+   */
+  async getJson<T = unknown>(key: string, options: QueryOptions = {}): Promise<Answer<T | undefined>> {
+    const { value: text, meta } = await this.getText(key, options);
+    try {
+      return { value: text === undefined ? undefined : (JSON.parse(text) as T), meta };
+    } catch {
+      // The parser's own error quotes the value, which may be a secret.
+      throw new SyntaxError(`the value of the key ${JSON.stringify(key)} is not JSON`);
+    }
+  }
+
   /** Returns the entries whose key starts with `prefix`, sorted by key. */
   async list(prefix: string, options: QueryOptions = {}): Promise<Answer<readonly KvEntry[]>> {
     const { value, meta } = await this.#http.find<readonly WireEntry[]>(keyPath(prefix), { ...options, parameters: { recurse: '' } });
@@ -61,6 +81,13 @@ export class KvApi {
     const { flags, cas, acquire, release } = options;
     const parameters = { flags: flags === undefined || flags === 0 ? undefined : String(flags), cas, acquire, release };
     return this.#send('PUT', key, options, parameters, value);
+  }
+
+  /** Writes a value as JSON, like `put`. @throws ConfigurationError for a value that has no JSON, such as undefined */
+  async putJson(key: string, value: unknown, options: KvPutOptions = {}): Promise<boolean> {
+    const text = JSON.stringify(value) as string | undefined;
+    if (text === undefined) throw new ConfigurationError(`the value for the key ${JSON.stringify(key)} has no JSON form`);
+    return this.put(key, text, options);
   }
 
   delete(key: string, options: KvDeleteOptions = {}): Promise<boolean> {

@@ -126,6 +126,14 @@ describe('a cluster in this process', () => {
     await until(async () => (await checks('client-2')).length === 0);
   });
 
+  it('stops at the end of `await using`', async () => {
+    const agent = await (async () => {
+      await using cluster = await startCluster();
+      return cluster.agent;
+    })();
+    expect(agent.isRunning).toBe(false);
+  });
+
   it('removes its files when it stops', async () => {
     const cluster = await startCluster({ servers: 1, clients: 1 });
     const { httpAddress } = cluster.agent;

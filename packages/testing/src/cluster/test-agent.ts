@@ -223,6 +223,6 @@ export class TestAgent {
 }
 
 async function setProtocol(client: LictorClient, Name: string, Protocol: NonNullable<ServiceDefinition['protocol']>): Promise<void> {
-  const { value: entries } = await client.config.list('service-defaults');
-  await client.config.set({ ...entries.find((entry) => entry.Name === Name), Kind: 'service-defaults', Name, Protocol });
+  const { value: entry } = await client.config.find('service-defaults', Name);
+  await client.config.write({ ...entry, Kind: 'service-defaults', Name, Protocol });
 }

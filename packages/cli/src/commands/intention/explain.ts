@@ -111,7 +111,11 @@ async function explain(
   // permissions match.
   const defaultAllows =
     agentDecision === undefined && candidates.length === 0
-      ? await withErrorPrefix('Error checking the connection', () => connect.checkIntention(source, destination), EXIT.other)
+      ? await withErrorPrefix(
+          'Error checking the connection',
+          async () => (await connect.intentionCheck(source, destination)).Allowed,
+          EXIT.other,
+        )
       : false;
   const decision = agentDecision ?? evaluateIntention({ ...question, defaultVerdict: defaultAllows ? 'allow' : 'deny' });
   // Intentions whose names differ only in case have equal precedence, so the one that has decided is moved to the front.
