@@ -23,6 +23,7 @@ import { install, pinnedNode, pnpm, ROOT, step } from './lib/runtime.mjs';
 // The command is the largest package. Its bundle has its dependencies, among them 1.3 MiB of the AWS SDK and 2.2 MiB of Kubernetes' client.
 const MAX_PACKAGE_MIB = 22;
 const TEST_FILE = /\.test\.|(^|\/)(testdata|fixtures|__snapshots__)\//;
+const DATABASE_CLIENTS = ['pg', '@types/pg', 'ioredis', 'mysql2'];
 const TYPESCRIPT = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
 const BUNDLER = ['--module', 'esnext', '--moduleResolution', 'bundler'];
 
@@ -134,6 +135,8 @@ async function checkNodeGuide() {
   const { code, output } = await run(pinnedNode(), ['--input-type=commonjs', '--eval', "require('@lictor/sdk/connect')"], packed);
   report('@lictor/sdk/connect: can be required', code === 0, output);
   for (const peer of peers) renameSync(`${peer}.hidden`, peer);
+  mkdirSync(join(packed, 'node_modules', '@types'), { recursive: true });
+  for (const client of DATABASE_CLIENTS) symlinkSync(join(ROOT, 'node_modules', client), join(packed, 'node_modules', client));
   await checkTypes('@lictor/sdk/connect with its peers in ESM and CommonJS', withPeers.flat(), ['--module', 'nodenext']);
 }
 

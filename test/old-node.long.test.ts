@@ -7,6 +7,7 @@ const NEED_A_CURRENT_NODE = [
   'sdk/src/connect/index.ts',
   'sdk/src/connect/fastify.ts',
   'sdk/src/connect/grpc/index.ts',
+  'sdk/src/connect/ioredis.ts',
   'sdk/src/connect/undici.ts',
   'testing/src/cluster/index.ts',
   'testing/src/containers/index.ts',

@@ -92,6 +92,11 @@ export class AgentLink {
     return this.runtime.isClosed;
   }
 
+  /** @throws MeshError after `close` */
+  assertOpen(): void {
+    if (this.isClosed) throw new MeshError('closed', LEFT);
+  }
+
   /** Returns an upstream that the agent has resolved already, and marks it as recently used. */
   resolved(id: string): Upstream | undefined {
     return this.#wanted.touch(id) ? this.runtime.upstreams.get(id) : undefined;

@@ -1,9 +1,11 @@
 import '@lictor/protocol/internal/check-node';
 import { Server as HttpServer } from 'node:http';
 import { type ListenOptions, type Server, Socket } from 'node:net';
+import { Readable } from 'node:stream';
 import { Server as TlsServer } from 'node:tls';
-import type { FastifyBaseLogger, FastifyInstance, FastifyPluginAsync, FastifyRequest, RawServerBase } from 'fastify';
+import type { FastifyInstance, FastifyPluginAsync, FastifyRequest, RawServerBase } from 'fastify';
 import type { Logger } from '@lictor/protocol';
+import type { AnyLogger } from './logger.ts';
 import { join, type JoinOptions, Mesh } from './mesh.ts';
 import { MeshError } from './mesh-error.ts';
 import { callerOf, type MeshCaller } from './server/caller.ts';
@@ -15,31 +17,51 @@ declare module 'fastify' {
     readonly mesh: Mesh;
   }
   interface FastifyRequest {
-    /** The service that has sent the request. @throws MeshError for a request of `inject`, which has no caller */
+    /** The service that has sent the request. @throws MeshError for a request of `inject` without `asCaller` */
     readonly caller: MeshCaller;
   }
 }
 
-export interface ConnectPluginOptions extends JoinOptions, MeshServerOptions {
+export interface ConnectPluginOptions<Log extends AnyLogger = Logger> extends JoinOptions<Log>, MeshServerOptions {
   /** The name of the service of which this program is an instance. */
   readonly service: string;
 }
 
 /** The plugin that makes `fastify.listen` serve over the mesh only. Its symbols are those that the package fastify-plugin would set. */
-export const connect: FastifyPluginAsync<ConnectPluginOptions, RawServerBase> = Object.assign(plugin, {
+export const connect: FastifyPluginAsync<ConnectPluginOptions<AnyLogger>, RawServerBase> = Object.assign(plugin, {
   [Symbol.for('skip-override')]: true,
   [Symbol.for('plugin-meta')]: { name: '@lictor/sdk/connect', fastify: '5.x' },
 });
 
-async function plugin(fastify: FastifyInstance<RawServerBase>, options: ConnectPluginOptions): Promise<void> {
+/**
+ * Returns the options of `fastify.inject` that give its request a caller: `fastify.inject({ url: '/', ...asCaller('web') })`. Intentions do
+ * not apply to such a request. The caller is part of the request's class and not of its headers, so no text from a network can name one.
+ * @param caller The name of a service, or the whole identity. A name gets the datacenter `dc1` and a SPIFFE ID in `test.consul`
+ */
+export function asCaller(caller: string | MeshCaller): { readonly Request: object } {
+  const identity: MeshCaller =
+    typeof caller === 'string'
+      ? { service: caller, datacenter: 'dc1', uri: `spiffe://test.consul/ns/default/dc/dc1/svc/${caller}` }
+      : caller;
+  class InjectedRequest extends Readable {
+    get caller(): MeshCaller {
+      return identity;
+    }
+  }
+  return { Request: InjectedRequest };
+}
+
+async function plugin(fastify: FastifyInstance<RawServerBase>, options: ConnectPluginOptions<AnyLogger>): Promise<void> {
   const server: Server = fastify.server;
   if (server instanceof TlsServer) throw new MeshError('unsupported', "remove fastify's option `https`: the mesh brings its own TLS");
   // By default fastify has a logger without a level, which discards everything.
-  const mesh = await join(options.service, fastify.log.level ? { logger: adaptLogger(fastify.log), ...options } : options);
+  const mesh = await join(options.service, fastify.log.level ? { logger: fastify.log, ...options } : options);
   fastify.addHook('onClose', () => mesh.close());
   fastify.decorate('mesh', mesh);
   fastify.decorateRequest('caller', {
     getter(this: Pick<FastifyRequest, 'raw'>) {
+      if (!('caller' in this.raw))
+        throw new MeshError('invalid', "the request has no caller: add ...asCaller('NAME') to the options of inject");
       return callerOf(this.raw);
     },
   });
@@ -63,17 +85,5 @@ function preventSecondServer(server: Server): void {
     const [options] = args as [ListenOptions | undefined];
     if (options?.host === 'localhost') options.host = '127.0.0.1';
     return listen(...args);
-  };
-}
-
-function adaptLogger(log: FastifyBaseLogger): Logger {
-  return {
-    trace: (message, fields) => log.trace({ ...fields }, message),
-    debug: (message, fields) => log.debug({ ...fields }, message),
-    info: (message, fields) => log.info({ ...fields }, message),
-    warn: (message, fields) => log.warn({ ...fields }, message),
-    error: (message, fields) => log.error({ ...fields }, message),
-    named: (module) => adaptLogger(log.child({ module })),
-    with: (fields) => adaptLogger(log.child(fields)),
   };
 }

@@ -9,12 +9,16 @@ import { clientFromEnvironment } from '../environment.ts';
 import { AgentLink } from './agent-link.ts';
 import { type ConnectOptions, connectTo, MeshAgent } from './client/connect.ts';
 import { createMeshDispatcher, type MeshDispatcher } from './client/dispatcher.ts';
+import { type LocalPort, openLocalPort } from './client/local-port.ts';
+import { DeferredSocket, type MeshSocket } from './client/socket.ts';
+import { adaptLogger, type AnyLogger } from './logger.ts';
 import { MeshError } from './mesh-error.ts';
 import type { WithCaller } from './server/caller.ts';
 import { type MeshServerOptions, Servers } from './server/servers.ts';
 import { parseUpstreamName } from './upstream-name.ts';
 
-export interface JoinOptions {
+/** The options of `join`, which takes `JoinOptions<AnyLogger>`. */
+export interface JoinOptions<Log extends AnyLogger = Logger> {
   /** The client of the local agent, whose token needs `service:write`. Default: one from `CONSUL_HTTP_ADDR`, `CONSUL_HTTP_TOKEN` and the like. */
   readonly client?: LictorClient;
   /**
@@ -22,13 +26,15 @@ export interface JoinOptions {
    * which fails while the agent is down. Default: none.
    */
   readonly upstreams?: readonly string[];
-  /** The logger for problems with the agent and for audited calls. Default: they become warnings of the process. */
-  readonly logger?: Logger;
+  /** Gets the log: pino, `console` or a `Logger`. Default: problems with the agent and audited calls become warnings of the process. */
+  readonly logger?: Log;
   /** Cancels the wait for the certificate and the intentions. It has no effect after `join` has resolved. Default: none. */
   readonly signal?: AbortSignal;
 }
 
 const DRAIN_MS = 5000;
+/** The time after which `waitFor` says what it waits for. */
+const SILENT_WAIT_MS = 5000;
 /**
  * The time for which a server keeps an idle connection. It exceeds Envoy's hour, so that the caller closes the connection first and never
  * sends a request on one that the server is closing.
@@ -39,11 +45,11 @@ const KEEP_ALIVE_MS = 65 * 60_000;
  * Makes this program an instance of a service, without a sidecar. Resolves when the program has its certificate and its intentions.
  * @throws ApiError when the token is refused, TransportError without an agent, MeshError
  */
-export async function join(service: string, options: JoinOptions = {}): Promise<Mesh> {
+export async function join(service: string, options: JoinOptions<AnyLogger> = {}): Promise<Mesh> {
   if (typeof service !== 'string' || service === '') throw new MeshError('invalid', 'joining needs the name of a service');
   const upstreams = (options.upstreams ?? []).map(parseUpstreamName);
   const client = options.client ?? clientFromEnvironment();
-  const link = new AgentLink(service, { client, random: systemRandom, logger: options.logger });
+  const link = new AgentLink(service, { client, random: systemRandom, logger: options.logger && adaptLogger(options.logger) });
   const mesh = new Mesh(link, options.client === undefined);
   try {
     await link.start(upstreams, options.signal);
@@ -57,10 +63,14 @@ export async function join(service: string, options: JoinOptions = {}): Promise<
 /** The result of `join`: it creates the servers of one service, and calls other services in its name. */
 export class Mesh {
   readonly service: string;
-  /** The value for the option `dispatcher` of undici and `WebSocket`, which sends their requests through the mesh like `mesh.fetch`. */
+  /**
+   * The value for the option `dispatcher` of undici and `WebSocket`, which sends their requests through the mesh like `mesh.fetch`. undici's
+   * types ask for an instance of its own class, which `createDispatcher` of `@lictor/sdk/connect/undici` returns.
+   */
   readonly dispatcher: MeshDispatcher;
   /**
-   * The agent for `node:http` and the libraries on top of it. It balances connections and not requests, so routes and retries do not apply.
+   * The agent for `node:http`, `node:https` and the libraries on top of them. It balances connections and not requests, so routes and retries
+   * do not apply.
    */
   readonly httpAgent: http.Agent;
   readonly #link: AgentLink;
@@ -78,7 +88,7 @@ export class Mesh {
   }
 
   /**
-   * Gives the entry points for fastify and gRPC the private parts of a mesh. Users cannot call it, because only the type of this class is
+   * Gives the other entry points the private parts of a mesh. Users cannot call it, because only the type of this class is
    * exported. That type is released, so the link keeps the name `membership` here.
    */
   static partsOf(mesh: Mesh): { readonly membership: AgentLink; readonly servers: Servers } {
@@ -96,10 +106,30 @@ export class Mesh {
     return connectTo(this.#link, parseUpstreamName(upstream), options);
   }
 
-  /** Resolves when a service has a healthy instance. @throws MeshError, or the signal's reason */
+  /**
+   * Returns a socket to a service at once, for clients that cannot wait for `connect`: `new pg.Pool({ stream: () => mesh.socket('db') })`.
+   * @throws MeshError for a malformed name
+   */
+  socket(upstream: string): MeshSocket {
+    return new DeferredSocket(this.#link, parseUpstreamName(upstream));
+  }
+
+  /**
+   * Opens a port of 127.0.0.1 that leads to a service, for clients that take only an address. The port has no authentication, so every process
+   * on the machine can call that service in this program's name. By default the system chooses the port.
+   * @throws MeshError, or the error of `listen`
+   */
+  async listenFor(upstream: string, { port = 0 }: { readonly port?: number } = {}): Promise<LocalPort> {
+    return openLocalPort(this.#link, parseUpstreamName(upstream), port);
+  }
+
+  /** Resolves when a service has a healthy instance, and warns once after 5 s without one. @throws MeshError, or the signal's reason */
   async waitFor(upstream: string, { signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
     const resolved = await this.#link.resolve(parseUpstreamName(upstream), signal);
-    await this.#link.until(() => resolved.instances()[0], signal);
+    const reminder = this.#link.clock.setTimer(SILENT_WAIT_MS, () =>
+      this.#link.warn('still waiting for a service', `${upstream} has no healthy instance in the mesh, or the token may not read it`),
+    );
+    await this.#link.until(() => resolved.instances()[0], signal).finally(() => reminder.cancel());
   }
 
   /** Creates Node's HTTP/1.1 server behind mutual TLS and the intentions, for the handlers of `node:http`, `node:https` and Express. */

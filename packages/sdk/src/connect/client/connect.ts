@@ -32,13 +32,15 @@ export async function connectTo(link: AgentLink, name: UpstreamName, options: Co
   }
 }
 
-/** Opens the connections of `node:http` through the mesh. */
+/** Opens the connections of `node:http` and `node:https` through the mesh. */
 export class MeshAgent extends Agent {
   readonly #link: AgentLink;
 
   constructor(link: AgentLink) {
     // These are the settings of Node's global agent.
     super({ keepAlive: true, timeout: 5000 });
+    // Node refuses a URL whose scheme is not its agent's. Without a scheme, this agent serves both `node:http` and `node:https`.
+    Object.assign(this, { protocol: undefined });
     this.#link = link;
   }
 

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, get as httpGet, type IncomingMessage } from 'node:http';
+import { get as httpsGet } from 'node:https';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { describe, expect, it } from 'vitest';
@@ -111,6 +112,26 @@ describe('the agent for node:http', () => {
     const send = async () => text((await once(httpGet(API, { agent: web.httpAgent }), 'response'))[0] as IncomingMessage);
     const first = await send();
     expect([first, await send()]).toEqual([expect.stringMatching(/^web \d+$/), first]);
+  });
+
+  it('serves node:https too', async () => {
+    const { web, api, serve } = await startPrograms();
+    await serve(api.createServer(({ caller, headers }, response) => response.end(`${caller.service} ${headers.host}`)));
+    const [response] = await once(httpsGet('https://api.service.consul/', { agent: web.httpAgent }), 'response');
+    expect(await text(response as IncomingMessage)).toBe('web api.service.consul');
+  });
+});
+
+describe('waitFor', () => {
+  it('says once what it still waits for, and goes on waiting', async () => {
+    const { web, api, serve, cluster, warnings } = await startPrograms();
+    const reminders = () => warnings.filter((message) => message === 'still waiting for a service').length;
+    await expect(web.connect('api')).rejects.toMatchObject({ kind: 'unavailable' });
+    const waiting = web.waitFor('api');
+    await expect.poll(() => cluster.clock.advance(5000).then(reminders)).toBe(1);
+    await cluster.clock.advance(10_000);
+    expect(reminders()).toBe(1);
+    await Promise.all([waiting, serve(api.createServer())]);
   });
 });
 

@@ -6,7 +6,7 @@ import { connect as connectTls } from 'node:tls';
 import Fastify from 'fastify';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { callerOf } from '@lictor/sdk/connect';
-import { connect } from '@lictor/sdk/connect/fastify';
+import { asCaller, connect } from '@lictor/sdk/connect/fastify';
 import { createDispatcher } from '@lictor/sdk/connect/undici';
 import { API, closed, echoes, get, listen, onlyPaths, startPrograms } from './testing/harness.ts';
 
@@ -78,6 +78,23 @@ describe.each([
     expect((await fastify.inject('/admin')).body).toBe('secret');
     await fastify.close();
     expect(await manage('GET agent/services')).toMatch(/^{}/);
+  });
+});
+
+describe('a request of fastify.inject', () => {
+  it('has the caller that asCaller names, and no other', async () => {
+    const { agent } = await startPrograms();
+    await using fastify = Fastify();
+    fastify.register(connect, { service: 'api', client: agent.client, logger: console });
+    fastify.post('/', ({ caller, body }) => ({ caller, body }));
+    const request = { method: 'POST', url: '/', payload: { size: 1 } } as const;
+    const send = async (options: object) => (await fastify.inject({ ...request, ...options })).json<object>();
+    const peer = { service: 'east/web', datacenter: 'dc2', uri: 'spiffe://east.consul/ns/default/dc/dc2/svc/web' };
+    expect(await Promise.all([send(asCaller('web')), send(asCaller(peer)), send({ headers: { caller: 'web' } })])).toMatchObject([
+      { caller: { service: 'web', datacenter: 'dc1' }, body: { size: 1 } },
+      { caller: peer },
+      { statusCode: 500, message: expect.stringContaining("asCaller('NAME')") },
+    ]);
   });
 });
 
