@@ -116,6 +116,12 @@ describe('the manifest of', () => {
   });
 });
 
+describe('the README of', () => {
+  it.each(packages.filter((manifest) => manifest.private !== true))('$name has no link that leaves the installed package', ({ name }) => {
+    expect(readFileSync(join(ROOT, 'packages', name.replace('@lictor/', ''), 'README.md'), 'utf8')).not.toContain('](../');
+  });
+});
+
 function partsFrom(dependencies: Readonly<Record<string, string>>) {
   return Object.entries(dependencies)
     .map(([name, version]) => lock.packages[`${name}@${version}`])
