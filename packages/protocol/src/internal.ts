@@ -1,6 +1,7 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
 export type { AutoConfigReply, AutoConfigRequest, AutoConfigSettings } from './rpc/auto-config-contract.ts';
 export { type CertificateLife, expiresSoon, secondsLeft } from './api/certificate-life.ts';
+export { createSidecarLookup } from './api/sidecars.ts';
 export {
   ACL_ACCESSES,
   ACL_DOWN_POLICIES,

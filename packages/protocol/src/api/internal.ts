@@ -34,6 +34,12 @@ export interface ServiceSummary {
 export interface ListedService extends ServiceSummary {
   readonly ConnectedWithProxy: boolean;
   readonly ConnectedWithGateway: boolean;
+  /**
+   * With `?instance-health`: the instances by the worst of their own checks, their node's and their sidecars'. Servers of 0.1.0 leave both
+   * out.
+   */
+  readonly InstancesWarning?: number;
+  readonly InstancesCritical?: number;
 }
 
 export interface HealthCounts {

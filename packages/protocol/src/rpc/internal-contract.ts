@@ -17,8 +17,8 @@ interface Listing {
 export interface InternalContract {
   'Internal.NodeDump': Read<Listing, readonly JsonText<NodeInfo>[]>;
   'Internal.NodeInfo': Read<{ readonly node: string; readonly peer: string }, JsonText<NodeInfo> | null>;
-  /** The filter selects instances before they are summarised. */
-  'Internal.ServiceSummaries': Read<Listing, readonly JsonText<ListedService>[]>;
+  /** The filter selects instances before they are summarised. `instanceHealth` adds counts that Consul's answer lacks. */
+  'Internal.ServiceSummaries': Read<Listing & { readonly instanceHealth?: boolean }, readonly JsonText<ListedService>[]>;
   /** Lists the services that are exported to a peer. Only their names are filled in. */
   'Internal.ExportedServices': Read<{ readonly peer: string }, readonly ListedService[]>;
   'Internal.CatalogOverview': Read<object, CatalogOverview>;

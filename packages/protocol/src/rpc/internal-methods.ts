@@ -1,10 +1,10 @@
 import { TOPOLOGY_KINDS } from '../api/index.ts';
-import { guard, object, oneOf, string } from '../schema/index.ts';
+import { boolean, guard, object, oneOf, optional, string } from '../schema/index.ts';
 import { accessTo, checked, filtered, required } from './acl-rule.ts';
 import type { InternalContract } from './internal-contract.ts';
 import { type MethodTable, nothing, READ } from './method-rules.ts';
 
-const listing = guard(object({ filter: string(), peer: string() }));
+const listing = { filter: string(), peer: string() };
 const instances = filtered('node:read', 'service:read');
 const byGateway = guard(object({ gateway: string() }));
 
@@ -13,9 +13,9 @@ const byGateway = guard(object({ gateway: string() }));
  * answer.
  */
 export const INTERNAL_METHODS: Pick<MethodTable, keyof InternalContract> = {
-  'Internal.NodeDump': { ...READ, isRequest: listing, acl: instances },
+  'Internal.NodeDump': { ...READ, isRequest: guard(object(listing)), acl: instances },
   'Internal.NodeInfo': { ...READ, isRequest: guard(object({ node: string(), peer: string() })), acl: instances },
-  'Internal.ServiceSummaries': { ...READ, isRequest: listing, acl: instances },
+  'Internal.ServiceSummaries': { ...READ, isRequest: guard(object({ ...listing, instanceHealth: optional(boolean()) })), acl: instances },
   'Internal.ExportedServices': { ...READ, isRequest: guard(object({ peer: string() })), acl: filtered('service:read') },
   'Internal.CatalogOverview': { ...READ, isRequest: nothing, acl: required(() => accessTo('operator', 'read')) },
   'Internal.GatewayServices': {

@@ -1,11 +1,11 @@
 import { flatMapInSteps, type Steps } from '@lictor/base';
-import type { CheckServiceNode } from '@lictor/protocol';
+import type { CheckServiceNode, RpcRequest } from '@lictor/protocol';
 import { foldName, type JsonText, type ListedService } from '@lictor/protocol/internal';
 import { servicesTable } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';
 import { isHidden, type ReadContext } from '../acl.ts';
 import { findServicesBehind } from './gateways.ts';
-import { summarize, tallyServices } from './tally.ts';
+import { countFailing, summarize, tallyServices } from './tally.ts';
 
 /** The services that the caller may read, by name. With a peer, the reader and the context have to be those of that peer. */
 export function* listServices(
@@ -13,6 +13,7 @@ export function* listServices(
   peer: string,
   context: ReadContext,
   matches: (instance: CheckServiceNode) => boolean,
+  { instanceHealth }: RpcRequest<'Internal.ServiceSummaries'>,
 ): Steps<JsonText<ListedService>[]> {
   const tallies = yield* tallyServices(reader, reader.scan(servicesTable), context, matches);
   const linkCounts = new Map<string, number>();
@@ -31,6 +32,7 @@ export function* listServices(
       ConnectedWithProxy: tally.sidecars.length > 0,
       ConnectedWithGateway: tally.instances.length > 0 && linked.has(key),
       ...(AssociatedServiceCount !== undefined && { GatewayConfig: { AssociatedServiceCount } }),
+      ...(instanceHealth && countFailing(tally)),
       ...(peer !== '' && { PeerName: peer }),
     };
     return [JSON.stringify(Object.assign(summarize(tally), listing) satisfies ListedService)];

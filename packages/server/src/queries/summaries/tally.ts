@@ -1,6 +1,6 @@
 import type { Steps } from '@lictor/base';
 import type { CheckServiceNode, HealthCheck } from '@lictor/protocol';
-import { foldName, type ServiceSummary } from '@lictor/protocol/internal';
+import { createSidecarLookup, foldName, type ListedService, type ServiceSummary } from '@lictor/protocol/internal';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import type { ServiceRow } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';
@@ -68,6 +68,20 @@ export function summarize({ name, instances, sidecars }: Tally): ServiceSummary 
     ConnectNative: instances.some(({ Service }) => Service.Connect.Native),
     ...(last?.Service.Kind && { Kind: last.Service.Kind }),
   };
+}
+
+/** An instance is as healthy as the worst of its own checks, its node's and its sidecars'. */
+export function countFailing({ instances, sidecars }: Tally): Pick<ListedService, 'InstancesWarning' | 'InstancesCritical'> {
+  // Only a failing sidecar changes a count, and most services have none.
+  const sidecarsOf = createSidecarLookup(sidecars.filter(({ Checks }) => Checks.some(({ Status }) => Status !== 'passing')));
+  const counts = { InstancesWarning: 0, InstancesCritical: 0 };
+  for (const instance of instances) {
+    const parts = [instance, ...sidecarsOf(instance)];
+    const has = (status: string): boolean => parts.some(({ Checks }) => Checks.some(({ Status }) => Status === status));
+    if (has('critical')) counts.InstancesCritical++;
+    else if (has('warning')) counts.InstancesWarning++;
+  }
+  return counts;
 }
 
 function distinct(texts: readonly string[]): readonly string[] | null {

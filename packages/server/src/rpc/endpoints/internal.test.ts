@@ -54,6 +54,20 @@ describe('the lists of services and nodes', () => {
     expect(value.Nodes).toMatchObject([{ Warning: 0, Critical: 0 }]);
   });
 
+  it('count failing instances with their sidecars, but only on request', async () => {
+    await register('web', {}, 'n1', 'warning');
+    await register('web', {}, 'n2', 'warning');
+    await register('web', {}, 'n3');
+    await registerSidecar('web', { DestinationServiceID: 'web' }, 'critical');
+    const request = { ...ALL, filter: 'Service.Service != consul' };
+    const [plain, counted] = await Promise.all([
+      services(request.filter),
+      call('Internal.ServiceSummaries', { ...request, instanceHealth: true }),
+    ]);
+    expect(plain[0]).not.toHaveProperty('InstancesCritical');
+    expect(parse(counted.value[0]!)).toEqual({ ...plain[0], InstanceCount: 3, InstancesCritical: 1, InstancesWarning: 1 });
+  });
+
   it('reveal hidden rows neither by counts nor by filters', async () => {
     await Promise.all([register('web'), register('web', {}, 'n2'), register('db')]);
     const caller = await readerOf('web');

@@ -56,15 +56,15 @@ export function createInternalReads(sliced: SlicedReads, place: IngressPlace, de
 }
 
 /** Lists the rows of the request's peer or, without one, the local rows and then those of each peer. */
-function acrossPeers<Item, Matches>(
-  list: (reader: StateReader, peer: string, context: ReadContext, matches: Matches) => Steps<Item[]>,
+function acrossPeers<Item, Matches, Request extends RpcRequest<'Internal.NodeDump'>>(
+  list: (reader: StateReader, peer: string, context: ReadContext, matches: Matches, request: Request) => Steps<Item[]>,
   compile: (filter: string) => Matches,
 ) {
-  return function* (reader: StateReader, request: RpcRequest<'Internal.NodeDump'>, context: ReadContext): Steps<Item[]> {
+  return function* (reader: StateReader, request: Request, context: ReadContext): Steps<Item[]> {
     const matches = compile(request.filter);
     const peers = request.peer === '' ? ['', ...Array.from(reader.scan(peeringsTable), ({ Name }) => Name)] : [request.peer];
     const lists: Item[][] = [];
-    for (const peer of peers) lists.push(yield* list(readerOfPeer(reader, peer), peer, contextOfPeer(context, peer), matches));
+    for (const peer of peers) lists.push(yield* list(readerOfPeer(reader, peer), peer, contextOfPeer(context, peer), matches, request));
     return lists.flat();
   };
 }

@@ -20,7 +20,10 @@ const filterAndPeer = ({ query }: ApiRequest) => ({ filter: query.get('filter'),
 const gateway = (request: ApiRequest) => ({ gateway: nameOf('gateway', request) });
 
 const nodes = list('Internal.NodeDump', serializeTexts, filterAndPeer);
-const services = list('Internal.ServiceSummaries', serializeTexts, filterAndPeer);
+const services = list('Internal.ServiceSummaries', serializeTexts, (request) => ({
+  ...filterAndPeer(request),
+  ...(request.query.has('instance-health') && { instanceHealth: true }),
+}));
 const exportedServices = list('Internal.ExportedServices', serializeSummaries, ({ query }) => ({ peer: query.get('peer') }));
 const gatewayServices = list('Internal.GatewayServices', serializeSummaries, gateway);
 const gatewayIntentions = list('Internal.GatewayIntentions', sharedListSerializer(encodeIntention), gateway);
