@@ -117,7 +117,7 @@ describe.skipIf(findChromium() === undefined)('the web UI of a cluster (needs Ch
 
     const visitor = await Tab.open(browser, shop.agent.httpAddress);
     onTestFinished(() => visitor.page.close());
-    await visitor.sees(/You are not signed in.*No services/);
+    await visitor.sees(/You are not signed in.*Some services may be hidden/);
     await visitor.signIn(secret);
     for (const [section, text] of Object.entries({
       Services: 'Some services are hidden',
@@ -346,7 +346,7 @@ describe.skipIf(findChromium() === undefined)('the web UI of a cluster (needs Ch
         requestAnimationFrame(document.querySelector('td') ? () => done(performance.now()) : () => look(done));
       })`),
       );
-      expect(await firstCell.innerText()).toBe(first);
+      expect((await firstCell.innerText()).split('\n')[0]).toBe(first);
       expect(await tab.main.locator('tbody tr').count()).toBe(50);
     }
     await tab.page.evaluate(`window.slowest = 0; new PerformanceObserver((list) => {

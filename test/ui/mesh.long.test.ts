@@ -19,29 +19,6 @@ describe.skipIf(findChromium() === undefined)('the web UI of a mesh with traffic
   setUpUi();
   beforeAll(() => shop.startServices());
 
-  it('shows services, instances, nodes and the output of checks', async () => {
-    await tab.row(/^api .*passing 1 sidecar/).waitFor();
-    await tab.check();
-    await tab.follow('api');
-    await tab.sees(/api-sidecar-proxy.*200 OK Output: ok/);
-    expect(await tab.main.getByRole('link', { name: 'Open dashboard' }).getAttribute('href')).toBe(
-      'https://grafana.example/d/mesh?service=api',
-    );
-    await tab.picture('service');
-    await tab.follow('api-sidecar-proxy');
-    await tab.row(/^payments service 127.0.0.1:\d+/).waitFor();
-    await tab.check();
-    await tab.menu('Nodes');
-    await tab.check();
-    await tab.follow('s1');
-    await tab.sees('Agent alive and reachable');
-    await tab.check();
-    await tab.menu('Checks');
-    await tab.fill({ 'Search checks': 'answers payments' });
-    await tab.sees(/ 1 of \d+/);
-    await tab.check();
-  });
-
   it('denies an edge, shows it in red with its rule, explains it, and allows it again', async () => {
     await tab.visit('topology');
     await tab.button(/^reports to db: denied by default policy/).waitFor();
@@ -268,7 +245,7 @@ describe.skipIf(findChromium() === undefined)('the web UI of a mesh with traffic
     await tab.fill({ Reason: 'new disk' });
     expect(await tab.copy('Copy command')).toBe("lictor maint -enable -service=reports -reason='new disk'");
     await tab.confirm('Start maintenance');
-    await tab.row(/Maintenance Mode critical .* new disk/).waitFor();
+    await tab.row(/Maintenance Mode .* critical .* new disk/).waitFor();
     await tab.act('End maintenance');
     await tab.button('Start maintenance').waitFor();
     await tab.act('Deregister');

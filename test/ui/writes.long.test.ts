@@ -133,7 +133,7 @@ describe.skipIf(findChromium() === undefined)('writes in the web UI (needs Chrom
     await expect.poll(() => guest.page.evaluate('location.pathname')).toBe('/ui/dc1/kv');
     expect([await guest.dialog.count(), await guest.field('Value').inputValue()]).toEqual([0, 'a draft']);
     await guest.answer('yes', () => guest.page.evaluate('history.back()'));
-    await guest.sees('No services');
+    await guest.sees('Overview');
   });
 
   it('allows all suggested pairs, tells when they were seen, and overwrites no denial in any spelling', async () => {
@@ -167,7 +167,7 @@ describe.skipIf(findChromium() === undefined)('writes in the web UI (needs Chrom
   it('puts its own node into maintenance', async () => {
     await tab.visit('nodes/s1');
     await tab.act('Start maintenance');
-    await tab.row(/Node Maintenance Mode critical/).waitFor();
+    await tab.row(/Node Maintenance Mode .* critical/).waitFor();
     await tab.act('End maintenance');
     await tab.button('Start maintenance').waitFor();
     expect(await shop.api('GET', '/v1/agent/checks')).toEqual({});

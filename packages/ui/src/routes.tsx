@@ -6,7 +6,7 @@ import { Page } from './components/page.tsx';
 import { AclsPage } from './views/acl/lists.tsx';
 import { AclObjectPage, isObjectTab } from './views/acl/object.tsx';
 import { ChecksPage } from './views/catalog/checks.tsx';
-import { InstancePage } from './views/catalog/instances.tsx';
+import { InstancePage } from './views/catalog/instance.tsx';
 import { NodePage, NodesPage } from './views/catalog/nodes.tsx';
 import { GatewaysPage, ServicesPage } from './views/catalog/services.tsx';
 import { CaPage } from './views/cluster/ca.tsx';
@@ -20,6 +20,7 @@ import { IntentionsPage } from './views/intentions/list.tsx';
 import { FolderPage } from './views/kv/folder.tsx';
 import { KeyPage } from './views/kv/key.tsx';
 import { SessionsPage } from './views/kv/sessions.tsx';
+import { OverviewPage } from './views/overview/overview.tsx';
 import { IntentionById, PeerPart } from './views/redirects.tsx';
 import { ServicePage } from './views/service.tsx';
 import { SettingsPage } from './views/settings.tsx';
@@ -27,14 +28,16 @@ import { Topology } from './views/topology/topology.tsx';
 
 /** The page for the segments of an address after its datacenter. */
 export function pageFor([section = '', ...rest]: readonly string[]): ComponentChildren {
-  const [first = '', second = '', third = '', fourth = ''] = rest;
+  const [first = '', second = '', third = '', fourth = '', fifth = ''] = rest;
   switch (section) {
     case '':
+    case 'overview':
+      return <OverviewPage />;
     case 'services':
-      if (fourth) return <InstancePage service={first} node={third} id={fourth} />;
+      if (fourth) return <InstancePage service={first} node={third} id={fourth} tab={fifth} />;
       return first ? <ServicePage name={first} tab={second} /> : <ServicesPage />;
     case 'nodes':
-      return first ? <NodePage name={first} /> : <NodesPage />;
+      return first ? <NodePage name={first} tab={second} /> : <NodesPage />;
     case 'checks':
       return <ChecksPage />;
     case 'kv':
@@ -63,7 +66,6 @@ export function pageFor([section = '', ...rest]: readonly string[]): ComponentCh
       return <CaPage />;
     case 'acls':
       return isObjectTab(first) && second ? <AclObjectPage tab={first} id={second} /> : <AclsPage tab={first || 'tokens'} />;
-    case 'overview':
     case 'servers':
       return <ServersPage />;
     case 'members':

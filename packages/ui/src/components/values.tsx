@@ -8,9 +8,9 @@ import { Icon } from './icon.tsx';
 export type Tone = 'good' | 'warn' | 'bad' | 'plain';
 
 const WORDS_BY_TONE: readonly (readonly [Tone, readonly string[]])[] = [
-  ['good', ['passing', 'allow', 'allowed', 'alive', 'healthy', 'active', 'leader', 'valid']],
+  ['good', ['passing', 'allow', 'allowed', 'alive', 'healthy', 'active', 'leader', 'valid', 'current']],
   ['warn', ['warning', 'audit', 'audited', 'leaving', 'pending', 'establishing', 'expiring', 'some errors', 'partly denied']],
-  ['bad', ['critical', 'deny', 'denied', 'failed', 'failing', 'unhealthy', 'terminated', 'expired']],
+  ['bad', ['critical', 'deny', 'denied', 'failed', 'failing', 'unhealthy', 'terminated', 'expired', 'rejected', 'disconnected']],
 ];
 
 const NOTICE_ICONS = { good: CircleCheck, warn: TriangleAlert, bad: OctagonAlert, plain: Info };
@@ -23,7 +23,7 @@ export function toneOf(status: string): Tone {
 }
 
 /** A status as a word, so that colour is never its only sign. */
-export function Status({ is, count }: { is: string; count?: number }) {
+export function Status({ is, count }: { is: string; count?: number | string | undefined }) {
   return <span class={`badge status ${toneOf(is)}`}>{count === undefined ? is : `${count} ${is}`}</span>;
 }
 

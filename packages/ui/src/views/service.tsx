@@ -1,13 +1,10 @@
-import type { CheckServiceNode } from '@lictor/protocol';
-import { useLive } from '../api/live.ts';
 import { datacenter, link } from '../api/location.ts';
 import { settings } from '../api/session.ts';
 import { Loaded } from '../components/loaded.tsx';
-import { Page, Section, Tabs } from '../components/page.tsx';
-import { path } from '../text/path.ts';
-import { CheckTable } from './catalog/checks.tsx';
-import { GatewayLinks } from './catalog/gateway.tsx';
-import { InstanceTable } from './catalog/instances.tsx';
+import { Page, Tabs } from '../components/page.tsx';
+import { useDeployment } from './catalog/deployment.ts';
+import { ServiceInstances } from './catalog/service-instances.tsx';
+import { ServiceSummary } from './catalog/service-summary.tsx';
 import { Chain } from './config/chain.tsx';
 import { DestinationAudit } from './intentions/audit.tsx';
 import { IntentionTable } from './intentions/list.tsx';
@@ -18,6 +15,7 @@ const TABS = { instances: 'Instances', topology: 'Topology', intentions: 'Intent
 
 export function ServicePage({ name, tab }: { name: string; tab: string }) {
   const current = Object.hasOwn(TABS, tab) ? tab : 'instances';
+  const deployment = useDeployment(name);
   const dashboard = dashboardOf(name);
   return (
     <Page
@@ -31,40 +29,17 @@ export function ServicePage({ name, tab }: { name: string; tab: string }) {
         )
       }
     >
+      <ServiceSummary name={name} deployment={deployment.value} />
       <Tabs tabs={TABS} current={current} href={(each) => link('services', name, each)} />
-      {current === 'instances' && <Instances name={name} />}
+      {current === 'instances' && (
+        <Loaded answer={deployment} what="instances or sidecars">
+          {(value) => <ServiceInstances name={name} deployment={value} />}
+        </Loaded>
+      )}
       {current === 'topology' && <Topology service={name} />}
       {current === 'intentions' && <ServiceIntentions name={name} />}
       {current === 'routing' && <Chain service={name} />}
     </Page>
-  );
-}
-
-function Instances({ name }: { name: string }) {
-  const answer = useLive<CheckServiceNode[]>(path`/v1/health/service/${name}`);
-  const proxies = useLive<CheckServiceNode[]>(path`/v1/health/connect/${name}`).value?.filter(({ Service }) => Service.Kind) ?? [];
-  const kind = answer.value?.[0]?.Service.Kind ?? '';
-  // Each instance repeats the checks of its node.
-  const checks = new Map(
-    [...(answer.value ?? []), ...proxies].flatMap(({ Checks }) => Checks).map((check) => [`${check.Node}/${check.CheckID}`, check]),
-  );
-  return (
-    <Loaded answer={answer} what="instances">
-      {(instances) => (
-        <>
-          <InstanceTable of={instances} />
-          {proxies.length > 0 && (
-            <Section title="Proxies">
-              <InstanceTable what="proxies" of={proxies} />
-            </Section>
-          )}
-          {kind.endsWith('-gateway') && kind !== 'mesh-gateway' && <GatewayLinks kind={kind} name={name} />}
-          <Section title="Checks">
-            <CheckTable checks={[...checks.values()]} />
-          </Section>
-        </>
-      )}
-    </Loaded>
   );
 }
 

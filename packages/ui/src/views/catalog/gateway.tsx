@@ -38,12 +38,20 @@ export function GatewayLinks({ kind, name }: { kind: string; name: string }) {
     <Section title="Linked services" actions={<a href={link('config', kind, name)}>Config entry</a>}>
       {kind === 'api-gateway' ? (
         <Live<{ Listeners?: BoundListener[] }> from={path`/v1/config/bound-api-gateway/${name}`} what="listeners">
-          {({ Listeners }) => <Table what="listeners" rows={Listeners ?? []} columns={LISTENER_COLUMNS} id={({ Name }) => Name} />}
+          {({ Listeners }) => (
+            <Table what="listeners" scope="listeners" rows={Listeners ?? []} columns={LISTENER_COLUMNS} id={({ Name }) => Name} />
+          )}
         </Live>
       ) : (
         <Live<GatewayService[]> from={path`/v1/catalog/gateway-services/${name}`} what="linked services">
           {(linked) => (
-            <Table what="linked services" rows={linked} columns={COLUMNS} id={({ Service, Port }) => `${Service.Name}:${Port}`} />
+            <Table
+              what="linked services"
+              scope="linked"
+              rows={linked}
+              columns={COLUMNS}
+              id={({ Service, Port }) => `${Service.Name}:${Port}`}
+            />
           )}
         </Live>
       )}

@@ -1,98 +1,101 @@
-import type { CheckServiceNode, Upstream } from '@lictor/protocol';
-import type { NodeInfo } from '@lictor/protocol/internal';
-import { useLive } from '../../api/live.ts';
+import { Boxes } from 'lucide';
+import { useMemo } from 'preact/hooks';
 import { link } from '../../api/location.ts';
-import { Loaded } from '../../components/loaded.tsx';
-import { Page, Section } from '../../components/page.tsx';
+import { Empty } from '../../components/empty.tsx';
 import { type Column, Table } from '../../components/table.tsx';
-import { Code, Facts, NodeLink, Notice, ServiceLink, Tags } from '../../components/values.tsx';
-import { formatAddress, formatJson } from '../../text/format.ts';
-import { path } from '../../text/path.ts';
-import { CheckTable, healthColumn } from './checks.tsx';
-import { NodeActions } from './node-actions.tsx';
-import { countChecks, failingFirst, worstOf } from './summaries.ts';
+import { NodeLink, ServiceLink, Status, Tags } from '../../components/values.tsx';
+import { formatCommand } from '../../text/shell.ts';
+import { instanceFilters } from './filters.ts';
+import { addressOf, type Instance, ownHealthOf, type Registration } from './instance-health.ts';
+import { failingFirst } from './summaries.ts';
 
-type ListedInstance = Omit<CheckServiceNode, 'Node'> & { readonly Node: Pick<NodeInfo, 'Node' | 'Address'> };
-
-const addressOf = ({ Node, Service }: ListedInstance): string => formatAddress(Service.Address || Node.Address, Service.Port);
-
-const COLUMNS: readonly Column<ListedInstance>[] = [
-  {
-    name: 'Instance',
-    value: ({ Service }) => Service.ID,
-    cell: ({ Node, Service }) => <a href={link('services', Service.Service, 'instances', Node.Node, Service.ID)}>{Service.ID}</a>,
-  },
-  { name: 'Node', value: ({ Node }) => Node.Node, cell: ({ Node }) => <NodeLink name={Node.Node} /> },
-  healthColumn(({ Checks }) => countChecks(Checks)),
-  { name: 'Address', value: addressOf },
-  { name: 'Tags', value: ({ Service }) => Service.Tags?.join(' '), cell: ({ Service }) => <Tags of={Service.Tags} /> },
-];
-/** Instances and nodes of a peer have no pages here. */
-const PEER_COLUMNS = COLUMNS.map(({ name, value }) => ({ name, ...(value && { value }) }));
-
-const UPSTREAM_COLUMNS: readonly Column<Upstream>[] = [
-  { name: 'Destination', value: (upstream) => upstream.DestinationName },
-  { name: 'Type', value: (upstream) => upstream.DestinationType },
-  { name: 'Datacenter or peer', value: (upstream) => upstream.Datacenter || upstream.DestinationPeer },
-  {
-    name: 'Listens on',
-    value: (upstream) => upstream.LocalBindSocketPath || formatAddress(upstream.LocalBindAddress || '127.0.0.1', upstream.LocalBindPort),
-  },
-];
-
-export function InstanceTable({ what = 'instances', of, isOfPeer }: { what?: string; of: readonly ListedInstance[]; isOfPeer?: boolean }) {
-  const rows = failingFirst(of, ({ Checks }) => worstOf(countChecks(Checks)));
-  return (
-    <Table what={what} rows={rows} columns={isOfPeer ? PEER_COLUMNS : COLUMNS} id={({ Node, Service }) => `${Node.Node}/${Service.ID}`} />
-  );
-}
-
-export function InstancePage({ service, node, id }: { service: string; node: string; id: string }) {
-  const answer = useLive<CheckServiceNode[]>(path`/v1/health/service/${service}`);
-  const instance = answer.value?.find(({ Node, Service }) => Node.Node === node && Service.ID === id);
-  return (
-    <Page
-      title={id}
-      parents={[
-        ['Services', link('services')],
-        [service, link('services', service)],
-      ]}
-      actions={instance && <NodeActions node={node} service={instance.Service} checks={instance.Checks} />}
-    >
-      <Loaded answer={answer} what="instances">
-        {() => (instance ? <Instance {...instance} /> : <Notice>This instance is not registered.</Notice>)}
-      </Loaded>
-    </Page>
-  );
-}
-
-function Instance(instance: CheckServiceNode) {
-  const { Node, Service, Checks } = instance;
-  const proxied = Service.Proxy?.DestinationServiceName;
-  return (
+const INSTANCE: Column<Instance> = {
+  name: 'Instance',
+  value: ({ Service }) => Service.ID,
+  cell: (instance) => <InstanceLink to={instance} />,
+};
+const NODE: Column<Instance> = { name: 'Node', value: ({ Node }) => Node.Node, cell: ({ Node }) => <NodeLink name={Node.Node} /> };
+const SERVICE: Column<Instance> = {
+  name: 'Service',
+  value: ({ Service }) => Service.Service,
+  cell: ({ Service }) => <ServiceLink name={Service.Service} />,
+};
+const HEALTH: Column<Instance> = {
+  name: 'Health',
+  value: ({ health }) => health,
+  cell: (instance) => (
     <>
-      <Facts
-        of={{
-          Node: <NodeLink name={Node.Node} />,
-          Address: addressOf(instance),
-          Kind: Service.Kind,
-          'Proxy for': proxied && <ServiceLink name={proxied} />,
-          Tags: Service.Tags?.join(', '),
-        }}
-      />
-      <Facts of={Service.Meta} />
-      <Section title="Checks">
-        <CheckTable checks={Checks} />
-      </Section>
-      {proxied && (
-        <Section title="Upstreams">
-          <Table what="upstreams" rows={Service.Proxy.Upstreams ?? []} columns={UPSTREAM_COLUMNS} id={formatJson} />
-        </Section>
-      )}
-      <details>
-        <summary>Registration</summary>
-        <Code>{formatJson(Service)}</Code>
-      </details>
+      <Status is={instance.health} /> <span class="aside">{causeOf(instance)}</span>
     </>
+  ),
+};
+const ADDRESS: Column<Instance> = { name: 'Address', value: addressOf, cell: (each) => <span class="unbroken">{addressOf(each)}</span> };
+const SIDECAR: Column<Instance> = {
+  name: 'Sidecar',
+  value: ({ sidecars }) => sidecars.map(({ Service }) => Service.ID).join(' '),
+  cell: ({ sidecars }) =>
+    sidecars.map((sidecar) => (
+      <div>
+        <InstanceLink to={sidecar} />
+      </div>
+    )),
+};
+const TAGS: Column<Instance> = {
+  name: 'Tags',
+  value: ({ Service }) => Service.Tags?.join(' '),
+  cell: ({ Service }) => <Tags of={Service.Tags} />,
+};
+
+/** The columns for the instances of a service, a node or a peer. The instances and nodes of a peer have no pages here. */
+const COLUMNS = {
+  service: [INSTANCE, HEALTH, NODE, ADDRESS, SIDECAR, TAGS],
+  node: [INSTANCE, HEALTH, SERVICE, ADDRESS, SIDECAR, TAGS],
+  peer: [{ ...INSTANCE, cell: ({ Service }) => Service.ID }, HEALTH, { ...NODE, cell: ({ Node }) => Node.Node }, ADDRESS, TAGS],
+} satisfies Record<string, readonly Column<Instance>[]>;
+
+interface Props {
+  readonly of: readonly Instance[];
+  readonly owner?: keyof typeof COLUMNS;
+  readonly what?: string;
+  readonly scope?: string;
+  /** The name that the example of an empty list registers. */
+  readonly service?: string;
+}
+
+export function InstanceTable({ of, owner = 'service', what = 'instances', service = 'web', ...props }: Props) {
+  const rows = useMemo(() => failingFirst(of, ({ health }) => health), [of]);
+  const columns = useMemo(() => COLUMNS[owner].filter((each) => each !== SIDECAR || of.some(({ sidecars }) => sidecars.length > 0)), [of]);
+  const empty = owner !== 'peer' && (
+    <Empty title="No instances" icon={Boxes} command={formatCommand('services register', { name: service, port: '8080' })}>
+      Register one with the agent of the node on which it runs.
+    </Empty>
   );
+  return (
+    <div class="stack catalog">
+      <Table
+        what={what}
+        rows={rows}
+        columns={columns}
+        filters={instanceFilters(of)}
+        empty={empty || undefined}
+        id={({ Node, Service }) => `${Node.Node}/${Service.ID}`}
+        {...props}
+      />
+    </div>
+  );
+}
+
+export function instanceLink(service: string, node: string, id: string, ...tab: readonly string[]): string {
+  return link('services', service, 'instances', node, id, ...tab);
+}
+
+export function InstanceLink({ to: { Node, Service } }: { to: Registration }) {
+  return <a href={instanceLink(Service.Service, Node.Node, Service.ID)}>{Service.ID}</a>;
+}
+
+/** Names the part that makes an instance unhealthy, unless it is the instance itself. */
+export function causeOf(instance: Instance): string {
+  const { health, Checks } = instance;
+  if (health === 'passing' || health === ownHealthOf(instance)) return '';
+  return Checks.some(({ Status: status }) => status === health) ? 'because of its node' : 'because of its sidecar';
 }

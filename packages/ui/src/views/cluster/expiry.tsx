@@ -56,13 +56,13 @@ export function Expiry({ root }: { root: CaRoot }) {
   );
 }
 
-function stateOf(life: CertificateLife): 'valid' | 'expiring' | 'expired' {
+export function stateOf(life: CertificateLife): 'valid' | 'expiring' | 'expired' {
   if (life.notAfterMs < Date.now()) return 'expired';
   return expiresSoon(life, Date.now()) ? 'expiring' : 'valid';
 }
 
 /** The intermediates of a root are its cross-signed copies, which have its key, and then the certificate that signs leaves. */
-function certificatesOf({ RootCert, IntermediateCerts, NotBefore, NotAfter }: CaRoot): Expiring[] {
+export function certificatesOf({ RootCert, IntermediateCerts, NotBefore, NotAfter }: CaRoot): Expiring[] {
   const rootKey = readCertificate(RootCert)?.publicKey;
   const signing = IntermediateCerts?.map(readCertificate).findLast((each) => each?.publicKey !== rootKey);
   const root = { notBeforeMs: Date.parse(NotBefore), notAfterMs: Date.parse(NotAfter) };

@@ -9,6 +9,7 @@ import { type Column, LiveTable } from '../../components/table.tsx';
 import { Facts, Status } from '../../components/values.tsx';
 import { path } from '../../text/path.ts';
 import { formatCommand } from '../../text/shell.ts';
+import { pairSidecars } from '../catalog/instance-health.ts';
 import { InstanceTable } from '../catalog/instances.tsx';
 import { ServiceTable } from '../catalog/services.tsx';
 import { SERVICES } from '../catalog/summaries.ts';
@@ -81,7 +82,7 @@ export function ImportedServicePage({ peer, name }: { peer: string; name: string
       ]}
     >
       <Live<CheckServiceNode[]> from={path`/v1/health/service/${name}?peer=${peer}`} what="instances">
-        {(instances) => <InstanceTable of={instances} isOfPeer />}
+        {(instances) => <InstanceTable of={pairSidecars(instances, []).instances} owner="peer" />}
       </Live>
     </Page>
   );

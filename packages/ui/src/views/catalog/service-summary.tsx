@@ -1,0 +1,77 @@
+import type { ComponentChildren } from 'preact';
+import { datacenter, link } from '../../api/location.ts';
+import { Facts, ServiceLink, Tags } from '../../components/values.tsx';
+import { formatCount, formatLatency, formatRate, formatShare } from '../../text/format.ts';
+import { figuresOf } from '../traffic/figures.ts';
+import { TroubleBadge, useRecentCalls } from './calls.tsx';
+import { HealthBadge } from './health.tsx';
+import { type Deployment, summarize } from './instance-health.ts';
+import { callersOf, edgesTo, isLocal, type Neighbour, upstreamsOf } from './neighbours.ts';
+
+const MAX_NEIGHBOURS = 8;
+const MAX_TAGS = 20;
+const NONE = <span class="muted">–</span>;
+
+/** The head of a service's page: its health, the calls that it receives, and its neighbours. It has its full height before they arrive. */
+export function ServiceSummary({ name, deployment }: { name: string; deployment: Deployment | undefined }) {
+  const traffic = useRecentCalls(name).value;
+  const { instances = [], otherProxies = [] } = deployment ?? {};
+  const received = traffic ? edgesTo(name, traffic) : [];
+  const figures = traffic && received.length > 0 ? figuresOf(received, traffic) : undefined;
+  const declared = [...instances.flatMap(({ sidecars }) => sidecars), ...otherProxies]
+    .flatMap(({ Service }) => Service.Proxy?.Upstreams ?? [])
+    .flatMap((upstream) => (isLocal(upstream, datacenter.value) ? upstream.DestinationName : []));
+  const tags = [...new Set(instances.flatMap(({ Service }) => Service.Tags ?? []))].sort();
+  const list = (neighbours: readonly Neighbour[] | undefined): ComponentChildren => {
+    if (neighbours === undefined) return NONE;
+    if (neighbours.length === 0) return <span class="muted">{traffic?.Hidden ? 'none that your token may see' : 'none seen'}</span>;
+    return <Neighbours of={neighbours} service={name} />;
+  };
+  return (
+    <div class="card summary" role="group" aria-label="Summary">
+      <div class="figures">
+        <Facts
+          of={{
+            Health: deployment ? (
+              <>
+                <HealthBadge of={summarize(deployment)} /> <TroubleBadge of={figures} />
+              </>
+            ) : (
+              NONE
+            ),
+            Instances: deployment ? formatCount(instances.length) : NONE,
+            'Rate, 5 min': figures ? formatRate(figures.perSecond) : NONE,
+            Success: figures?.success === undefined ? NONE : formatShare(figures.success),
+            Denied: figures?.denied ? formatShare(figures.denied) : undefined,
+            P50: figures?.latencyMs ? formatLatency(figures.latencyMs.P50) : NONE,
+            P99: figures?.latencyMs ? formatLatency(figures.latencyMs.P99) : NONE,
+          }}
+        />
+      </div>
+      <Facts
+        of={{
+          Callers: list(traffic && callersOf(name, traffic)),
+          Upstreams: list(traffic && upstreamsOf(name, declared, traffic)),
+          Tags: tags.length > 0 && <Tags of={tags.length > MAX_TAGS ? [...tags.slice(0, MAX_TAGS), '…'] : tags} />,
+        }}
+      />
+    </div>
+  );
+}
+
+function Neighbours({ of, service }: { of: readonly Neighbour[]; service: string }) {
+  return (
+    <ul class="neighbours">
+      {of.slice(0, MAX_NEIGHBOURS).map(({ name, peer, figures }) => (
+        <li key={`${peer}/${name}`}>
+          {peer ? `${name} at peer ${peer}` : <ServiceLink name={name} />} <TroubleBadge of={figures} />
+        </li>
+      ))}
+      {of.length > MAX_NEIGHBOURS && (
+        <li>
+          <a href={link('services', service, 'topology')}>and {formatCount(of.length - MAX_NEIGHBOURS)} more</a>
+        </li>
+      )}
+    </ul>
+  );
+}

@@ -1,0 +1,90 @@
+import { Ban, CalendarClock, CircleCheck, CircleDashed, EyeOff, type IconNode, Stethoscope, TriangleAlert } from 'lucide';
+import { outage } from '../../api/live.ts';
+import { remoteDatacenter } from '../../api/location.ts';
+import { Icon } from '../../components/icon.tsx';
+import { Page } from '../../components/page.tsx';
+import { Time, type Tone, toneOf } from '../../components/values.tsx';
+import { formatCount, plural } from '../../text/format.ts';
+import { type Knowledge, type Verdict, verdictOf } from './assess.ts';
+import { examine, useDoctor } from './doctor.ts';
+import { concernsOf, Panel, type Topic } from './panel.tsx';
+import { useReadings } from './readings.ts';
+import { Tiles } from './tiles.tsx';
+import { deniedTopic, doctorTopic, expiryTopic, failingTopic } from './topics.tsx';
+
+const HEADLINES: Readonly<Record<Verdict, readonly [tone: Tone, icon: IconNode, title: string, text: string]>> = {
+  trouble: ['warn', TriangleAlert, 'Needs attention', ''],
+  pending: ['plain', CircleDashed, 'Checking…', 'Not all answers have arrived.'],
+  partial: ['plain', EyeOff, 'Not everything could be checked', 'Nothing is wrong in the part that was.'],
+  well: ['good', CircleCheck, 'All is well', 'Nothing fails, is denied or expires soon.'],
+};
+
+type Topics = Readonly<Record<'failing' | 'denied' | 'expiry' | 'doctor', Topic>>;
+
+export function OverviewPage() {
+  const readings = useReadings();
+  // The servers' answer tells whether the token exists and has operator:read. Without a leader that answer takes seconds.
+  const mayExamine = readings.autopilot.status !== 403 && (readings.autopilot.status !== 0 || readings.leader.value === '');
+  const examination = useDoctor(mayExamine && remoteDatacenter.value === undefined);
+  const topics: Topics = {
+    failing: failingTopic(readings),
+    denied: deniedTopic(readings),
+    expiry: expiryTopic(readings, examination),
+    doctor: doctorTopic(readings, examination),
+  };
+  const isAtWork = examination?.report === undefined && examination?.error === undefined;
+  const again = examination && (
+    <>
+      <span class="aside">
+        <Time at={new Date(examination.startedAtMs).toISOString()} />
+      </span>
+      <button type="button" aria-disabled={isAtWork} onClick={() => isAtWork || void examine()}>
+        Check again
+      </button>
+    </>
+  );
+  const allPassed = `All ${plural(examination?.report?.Checks.length ?? 0, 'check')} have passed.`;
+  return (
+    <Page title="Overview">
+      <Headline topics={topics} />
+      <Tiles of={readings} />
+      <div class="overview-topics">
+        <div class="stack">
+          <Panel title="Failing" icon={TriangleAlert} topic={topics.failing} calm="No server, node, service or edge fails." />
+          <Panel title="Expiry" icon={CalendarClock} topic={topics.expiry} calm="No certificate expires soon." />
+        </div>
+        <div class="stack">
+          <Panel title="Denied" icon={Ban} topic={topics.denied} calm="No call was denied in the last 5 minutes." />
+          <Panel title="Doctor" icon={Stethoscope} topic={topics.doctor} calm={allPassed} actions={again} />
+        </div>
+      </div>
+    </Page>
+  );
+}
+
+function Headline({ topics }: { topics: Topics }) {
+  const concerns = Object.values(topics).flatMap(concernsOf);
+  const knowledge: Knowledge[] = Object.values(topics).flatMap((topic) => topic.knowledge);
+  if (outage.value !== undefined) knowledge.push({ is: 'partial', reason: outage.value });
+  const verdict = verdictOf(concerns.length, knowledge);
+  const [tone, icon, title, text] = HEADLINES[verdict];
+  return (
+    <div class={`overview-headline ${concerns.some(({ status }) => toneOf(status) === 'bad') ? 'bad' : tone}`} role="status">
+      <Icon of={icon} />
+      <div>
+        <strong>{title}</strong>
+        <div>{verdict === 'trouble' ? countConcerns(topics) : text}</div>
+      </div>
+    </div>
+  );
+}
+
+function countConcerns({ failing, denied, expiry, doctor }: Topics): string {
+  const phrases: readonly (readonly [Topic, (count: number) => string])[] = [
+    [failing, (count) => `${formatCount(count)} failing`],
+    [denied, (count) => `${plural(count, 'edge')} with denials`],
+    [expiry, (count) => `${plural(count, 'certificate')} to renew`],
+    [doctor, (count) => `${plural(count, 'finding')} of the doctor`],
+  ];
+  return phrases.flatMap(([topic, phrase]) => (concernsOf(topic).length > 0 ? phrase(concernsOf(topic).length) : [])).join(', ');
+}
