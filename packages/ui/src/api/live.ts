@@ -33,17 +33,25 @@ let timer: number | undefined;
 
 /** Follows a path of the API while the component is mounted. All paths share one stream, as browsers open only six connections to a host. */
 export function useLive<Value>(target: string): LiveAnswer<Value> {
-  const watched = inDatacenter(target);
-  const answer = useMemo(() => signal<LiveAnswer<unknown>>(PENDING), [watched, token.value]);
+  return useLiveEach<Value>([target])[0]!;
+}
+
+/** Follows a list of paths that may change. A path that stays in the list keeps its answer. */
+export function useLiveEach<Value>(targets: readonly string[]): LiveAnswer<Value>[] {
+  const watched = targets.map(inDatacenter);
+  const known = useMemo(() => new Map<string, Signal<LiveAnswer<unknown>>>(), [token.value]);
+  for (const target of known.keys()) if (!watched.includes(target)) known.delete(target);
+  for (const target of watched) if (!known.has(target)) known.set(target, signal(PENDING));
   useLayoutEffect(() => {
-    watchers.set(answer, watched);
+    const followed = [...known];
+    for (const [target, answer] of followed) watchers.set(answer, target);
     refresh();
     return () => {
-      watchers.delete(answer);
+      for (const [, answer] of followed) watchers.delete(answer);
       refresh();
     };
-  }, [answer]);
-  return answer.value as LiveAnswer<Value>;
+  }, [known, watched.join('\n')]);
+  return watched.map((target) => known.get(target)!.value as LiveAnswer<Value>);
 }
 
 /** Substitutes a value for a 404, for paths that answer so when there is nothing to list. */
