@@ -144,7 +144,7 @@ describe.skipIf(findChromium() === undefined)('writes in the web UI (needs Chrom
       Edges: pairs.map(([Source, Destination]) => ({ Source, Destination, ...counts })),
     });
     await tab.visit('intentions/observe');
-    await tab.sees('Default deny would break 4 of these pairs');
+    await tab.sees('4 of these pairs would break');
     const { Since, Suggestions } = await shop.api<IntentionSuggestions>('GET', '/v1/connect/intentions/suggest');
     const { FirstSeen, LastSeen } = Suggestions[0]!;
     const timesIn = (part: Locator) => part.locator('time').evaluateAll((times) => times.map((time) => time.getAttribute('datetime')));

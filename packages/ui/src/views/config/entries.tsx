@@ -1,22 +1,23 @@
 import type { ConfigEntry, ConfigEntryKind } from '@lictor/protocol';
+import { FileCog } from 'lucide';
 import { useState } from 'preact/hooks';
-import { type LiveAnswer, useLive } from '../../api/live.ts';
+import { type LiveAnswer, useLive, useLiveEach } from '../../api/live.ts';
 import { link, navigate } from '../../api/location.ts';
-import type { Operation } from '../../api/request.ts';
+import { lictor, type Operation } from '../../api/request.ts';
 import { Action, WriteButton } from '../../components/confirm.tsx';
 import { Diff } from '../../components/diff.tsx';
+import { Empty } from '../../components/empty.tsx';
 import { Form, Select, TextField } from '../../components/fields.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { Page, Section } from '../../components/page.tsx';
-import { type Column, Table } from '../../components/table.tsx';
+import { type Column, type Filter, Table } from '../../components/table.tsx';
 import { TextEditor } from '../../components/text-editor.tsx';
 import { Code, Notice } from '../../components/values.tsx';
 import { formatJson } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
-import { deleteEntry, emptyEntry, type EntryFields, isKind, KINDS, putEntry, permissionFor, writableFields } from './entry.ts';
+import { deleteEntry, type EntryFields, isKind, KINDS, putEntry, permissionFor, writableFields } from './entry.ts';
+import { exampleEntry, FIXED_NAMES } from './examples.ts';
 
-/** The only name that an entry of these kinds can have. */
-const FIXED_NAMES: Partial<Record<ConfigEntryKind, string>> = { mesh: 'mesh', 'proxy-defaults': 'global', 'exported-services': 'default' };
 const ALL_KINDS = Object.keys(KINDS).filter(isKind);
 
 /** The API leaves out the name of the mesh entry. */
@@ -25,14 +26,17 @@ const nameOf = (entry: ConfigEntry): string => entry.Name ?? entry.Kind;
 const COLUMNS: readonly Column<ConfigEntry>[] = [
   { name: 'Name', value: nameOf, cell: (entry) => <a href={link('config', entry.Kind, nameOf(entry))}>{nameOf(entry)}</a> },
   { name: 'Kind', value: ({ Kind }) => Kind },
-  { name: 'Modify index', value: ({ ModifyIndex }) => ModifyIndex },
+  { name: 'Modify index', isNumber: true, value: ({ ModifyIndex }) => ModifyIndex },
+];
+
+const FILTERS: readonly Filter<ConfigEntry>[] = [
+  { name: 'kind', label: 'Of kind', options: ALL_KINDS, matches: ({ Kind }, kind) => Kind === kind },
 ];
 
 export function EntriesPage() {
   const [kind, setKind] = useState<ConfigEntryKind>('service-defaults');
   const [name, setName] = useState('');
-  // The list of kinds is constant, so the hooks run in the same order in every render.
-  const answers = ALL_KINDS.map((each) => useLive<ConfigEntry[]>(`/v1/config/${each}`));
+  const answers = useLiveEach<ConfigEntry[]>(ALL_KINDS.map((each) => `/v1/config/${each}`));
   const all: LiveAnswer<ConfigEntry[]> = {
     status: 200,
     error: '',
@@ -41,10 +45,24 @@ export function EntriesPage() {
     isFiltered: answers.some(({ status, isFiltered }) => isFiltered || status === 403),
   };
   const fixedName = FIXED_NAMES[kind];
+  const empty = (
+    <Empty title="No config entries" icon={FileCog} command={lictor('config apply', { f: 'mesh/' })}>
+      Config entries set the protocols, routes and gateways of the mesh. Start one from an example below, or apply a folder of files.
+    </Empty>
+  );
   return (
     <Page title="Config entries">
       <Loaded answer={all} what="config entries">
-        {(rows) => <Table what="config entries" rows={rows} columns={COLUMNS} id={({ Kind, Name }) => `${Kind}/${Name}`} />}
+        {(rows) => (
+          <Table
+            what="config entries"
+            rows={rows}
+            columns={COLUMNS}
+            filters={FILTERS}
+            empty={empty}
+            id={({ Kind, Name }) => `${Kind}/${Name}`}
+          />
+        )}
       </Loaded>
       <Section title="New entry">
         <Form onSubmit={() => navigate(link('config', kind, fixedName ?? name))}>
@@ -104,13 +122,14 @@ export function EntryPage({ kind, name }: { kind: ConfigEntryKind; name: string 
   return (
     <Page title={`${kind} ${name}`} parents={[['Config entries', link('config')]]} actions={actions}>
       {isEditing && entry && <LegacyWarning entry={entry} />}
+      {answer.isAbsent && isEditable(kind) && <Notice>This entry does not exist yet. The text is an example to start from.</Notice>}
       {isEditing || (answer.isAbsent && isEditable(kind)) ? (
         <TextEditor
           label="Entry as JSON"
           title={`Write ${kind} ${name}`}
           needs={needs}
           stored={{ text, index }}
-          template={formatJson(emptyEntry(kind, name))}
+          template={formatJson(exampleEntry(kind, name))}
           write={write}
           // The draft of a new entry must stay when another writer creates the entry.
           onEdit={() => setEditing(true)}

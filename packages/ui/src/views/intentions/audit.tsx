@@ -42,13 +42,15 @@ export function MeshAudit() {
   return (
     <Section title="Audit mode" actions={mesh.status !== 0 && action}>
       <p class="muted">
-        In audit mode a denial is reported and not enforced. Turn it on here for the mesh, on the page of a service for its callers, or in
-        one intention.
+        {mesh.status !== 0 && `Audit mode is ${isOn ? 'on' : 'off'} for the mesh. `}
+        In audit mode a denial is reported and not enforced. It is switched here for the mesh, on the page of a service for its callers, or
+        in one intention.
       </p>
       <Live<IntentionsEntry[]> from="/v1/config/service-intentions" what="destinations">
         {(entries) => (
           <Table
             what="destinations or intentions in audit mode"
+            scope="audited"
             rows={entries.flatMap(auditedIn)}
             id={([, href]) => href}
             columns={[{ name: 'In audit mode', value: ([name]) => name, cell: ([name, href]) => <a href={href}>{name}</a> }]}
@@ -65,17 +67,22 @@ function auditedIn({ Name: Destination, Audit, Sources = [] }: IntentionsEntry):
   return Audit ? [[`all calls to ${Destination}`, link('services', Destination, 'intentions')], ...links] : links;
 }
 
+function describeAudit(name: string, isOn: boolean, isMeshAudited: boolean): string {
+  if (isOn) return `${name} is in audit mode. Denied calls to it pass.`;
+  if (isMeshAudited) return `Denied calls to ${name} pass, because the whole mesh is in audit mode.`;
+  return `Intentions are enforced: denied calls to ${name} are refused. In audit mode they would pass, and be reported.`;
+}
+
 export function DestinationAudit({ name }: { name: string }) {
   const { value: entry } = useIntentionsEntry(name);
+  const isMeshAudited = useLive<ConfigEntry>(MESH).value?.AuditIntentions === true;
   if (entry === undefined) return null;
   const { Audit: isOn, ...enforced } = entry;
   const verb = isOn ? 'End audit mode' : 'Start audit mode';
   return (
-    <Notice tone={isOn ? 'warn' : 'plain'}>
+    <Notice tone={isOn || isMeshAudited ? 'warn' : 'plain'}>
       <div class="heading">
-        <p>
-          {isOn ? `${name} is in audit mode. Denied calls to it pass.` : `Audit mode reports denied calls to ${name} and lets them pass.`}
-        </p>
+        <p>{describeAudit(name, isOn === true, isMeshAudited)}</p>
         <Action
           needs={['intention', name]}
           verb={verb}

@@ -1,11 +1,14 @@
 import type { Decision } from '@lictor/mesh';
+import { describeRule } from '@lictor/mesh/browser/internal';
+import type { Intention } from '@lictor/protocol';
 import { useState } from 'preact/hooks';
 import { useLive } from '../../api/live.ts';
 import { lictor } from '../../api/request.ts';
 import { Form, TextField } from '../../components/fields.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { Code, Facts, Status } from '../../components/values.tsx';
-import { type Pair, queryOf, sourceOf } from './pair.ts';
+import { path } from '../../text/path.ts';
+import { describePair, type Pair, pairOf, queryOf, sourceOf } from './pair.ts';
 
 const DECIDED_BY: Readonly<Record<Decision['layer'], string>> = {
   default: 'the default policy',
@@ -19,6 +22,9 @@ export function Explanation({ pair }: { pair: Pair }) {
   const [draft, setDraft] = useState({ method: 'GET', path: '/', header: '' });
   const [request, setRequest] = useState<Readonly<Record<string, string>>>({});
   const answer = useLive<Decision>(`/v1/connect/intentions/explain?${queryOf(pair)}&${new URLSearchParams(request)}`);
+  const rule = answer.value?.ruleId && describeRule({ Rule: answer.value.ruleId, Reason: answer.value.reason });
+  const matches = useLive<Record<string, Intention[]>>(path`/v1/connect/intentions/match?by=destination&name=${pair.Destination}`);
+  const intention = Object.values(matches.value ?? {})[0]?.find((each) => describePair(pairOf(each)) === rule);
   const hasRequest = Object.keys(request).length > 0;
   const needsRequest = answer.value?.layer === 'L7' && !hasRequest;
   return (
@@ -39,13 +45,14 @@ export function Explanation({ pair }: { pair: Pair }) {
         </Form>
       )}
       <Loaded answer={answer} what="intentions">
-        {({ verdict, shadowVerdict, layer, ruleId, precedence, permissionIndex, reason }) => (
+        {({ verdict, shadowVerdict, layer, precedence, permissionIndex, reason }) => (
           <Facts
             of={{
               Verdict: needsRequest ? 'depends on the request' : <Status is={verdict} />,
               'Without audit mode': shadowVerdict && <Status is={shadowVerdict} />,
               'Decided by': DECIDED_BY[layer],
-              Rule: ruleId,
+              Rule: rule,
+              Description: intention?.Description,
               Precedence: precedence,
               Permission: permissionIndex !== undefined && permissionIndex + 1,
               Reason: reason,

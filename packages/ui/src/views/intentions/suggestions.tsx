@@ -1,3 +1,4 @@
+import type { Verdict } from '@lictor/mesh';
 import type { IntentionSuggestion, IntentionSuggestions, UnsettledPair } from '@lictor/protocol';
 import { useLive } from '../../api/live.ts';
 import { Loaded } from '../../components/loaded.tsx';
@@ -7,6 +8,7 @@ import { Notice, Status, Time } from '../../components/values.tsx';
 import { formatCount, plural } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
 import { AllowPairs } from './allow-pairs.tsx';
+import { useDefaultDecision } from './default-policy.tsx';
 import { describePair, intentionLink, queryOf } from './pair.ts';
 import type { IntentionsEntry } from './write.tsx';
 
@@ -19,16 +21,11 @@ const MAX_NAMED = 20;
 
 const PAIR_COLUMNS: readonly Column<IntentionSuggestion | UnsettledPair>[] = [
   { name: 'Pair', value: describePair, cell: (pair) => <a href={intentionLink(pair)}>{describePair(pair)}</a> },
-  { name: 'Calls', value: ({ Calls }) => Calls },
+  { name: 'Calls', isNumber: true, value: ({ Calls }) => Calls },
   { name: 'First seen', value: ({ FirstSeen }) => FirstSeen, cell: ({ FirstSeen }) => <Time at={FirstSeen} /> },
   { name: 'Last seen', value: ({ LastSeen }) => LastSeen, cell: ({ LastSeen }) => <Time at={LastSeen} /> },
 ];
 const UNSETTLED_COLUMNS: readonly Column<UnsettledPair>[] = [...PAIR_COLUMNS, { name: 'Reason', value: ({ Reason }) => Reason }];
-const COLUMNS: readonly Column<IntentionSuggestion>[] = [
-  ...PAIR_COLUMNS,
-  { name: 'Passes by', value: ({ PassesBy }) => PASSES_BY[PassesBy] },
-  { name: 'Under default deny', cell: (pair) => <Status is={pair.BreaksUnderDefaultDeny ? 'denied' : 'allowed'} /> },
-];
 
 /** Exact intentions for the calls that were seen, and what default deny would break without them. */
 export function Suggestions({ destination = '' }: { destination?: string }) {
@@ -37,13 +34,23 @@ export function Suggestions({ destination = '' }: { destination?: string }) {
   const entries = useLive<IntentionsEntry[]>('/v1/config/service-intentions').value;
   const allow = (label: string, chosen: readonly IntentionSuggestion[]) =>
     entries && <AllowPairs label={label} pairs={chosen} entries={entries} />;
-  const columns: typeof COLUMNS = [...COLUMNS, { name: 'Actions', cell: (pair) => allow('Allow', [pair]) }];
+  const defaultVerdict = useDefaultDecision(destination || undefined)?.defaultVerdict;
+  const isDefaultDeny = defaultVerdict === 'deny';
+  const columns: readonly Column<IntentionSuggestion>[] = [
+    ...PAIR_COLUMNS,
+    { name: 'Passes by', value: ({ PassesBy }) => PASSES_BY[PassesBy] },
+    {
+      name: isDefaultDeny ? 'When enforced' : 'Under default deny',
+      cell: (pair) => <Status is={pair.BreaksUnderDefaultDeny ? 'denied' : 'allowed'} />,
+    },
+    { name: 'Actions', cell: (pair) => allow('Allow', [pair]) },
+  ];
   const broken = pairs.filter((pair) => pair.BreaksUnderDefaultDeny).length;
   const hidden = answer.value?.Hidden;
   if (hidden === 'all')
     return (
       <Section title="Suggested intentions">
-        <Notice tone="warn">The calls are hidden from your token, so it is not known what default deny would break.</Notice>
+        <Notice tone="warn">The calls are hidden from your token, so no intention can be suggested.</Notice>
       </Section>
     );
   return (
@@ -52,18 +59,19 @@ export function Suggestions({ destination = '' }: { destination?: string }) {
         {({ Since, Truncated, Unsettled, Unobserved }) => (
           <>
             <Notice tone={broken > 0 || hidden ? 'warn' : 'plain'}>
-              Default deny would break {broken === 0 ? 'none' : formatCount(broken)} of these pairs. Observation began <Time at={Since} />,
-              and callers that have been silent since then are not known.
+              {summaryOf(pairs.length, broken, defaultVerdict)} Observation began <Time at={Since} />, and callers that have been silent
+              since then are not known.
               {Truncated && ' A limit was reached, so pairs may be missing.'}
               {hidden && ' Pairs that your token may not see are left out, and may break.'}
             </Notice>
-            <Table what="suggestions" rows={pairs} columns={columns} id={queryOf} />
+            {pairs.length > 0 && <Table what="suggestions" scope="suggested" rows={pairs} columns={columns} id={queryOf} />}
             {Unsettled.length > 0 && (
               <>
                 <Notice tone="warn">
-                  Default deny may also break the pairs below. They need your decision, because a plain allow would overrule an intention.
+                  The pairs below may break {isDefaultDeny ? 'when the default policy is enforced' : 'under default deny'}. They need your
+                  decision, because a plain allow would overrule an intention.
                 </Notice>
-                <Table what="unsettled pairs" rows={Unsettled} columns={UNSETTLED_COLUMNS} id={queryOf} />
+                <Table what="unsettled pairs" scope="unsettled" rows={Unsettled} columns={UNSETTLED_COLUMNS} id={queryOf} />
               </>
             )}
             {Unobserved.length > 0 && (
@@ -77,4 +85,14 @@ export function Suggestions({ destination = '' }: { destination?: string }) {
       </Loaded>
     </Section>
   );
+}
+
+/** Where the default is deny already, a pair that it would break passes only by audit mode or by an intention from `*` to `*`. */
+function summaryOf(pairs: number, broken: number, defaultVerdict: Verdict | undefined): string {
+  if (pairs === 0) return 'There is no intention to suggest for the observed calls.';
+  if (defaultVerdict === 'allow') return `Default deny would break ${broken === 0 ? 'none' : formatCount(broken)} of these pairs.`;
+  if (broken === 0) return 'These pairs pass by a wildcard. With intentions of their own, they would not need it.';
+  const share = `${formatCount(broken)} of these pairs`;
+  if (defaultVerdict === undefined) return `${share} would break if only intentions that name a service let calls pass.`;
+  return `The default policy is deny. ${share} would break without audit mode, or without an intention from * to *.`;
 }
