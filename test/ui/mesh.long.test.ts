@@ -114,7 +114,7 @@ describe.skipIf(findChromium() === undefined)('the web UI of a mesh with traffic
   it('audits, suggests the pair that it has seen, and enforces without breaking it', async () => {
     await tab.visit('services/db/intentions');
     await tab.act('Start audit mode');
-    await tab.sees('Default deny would break 1 of these pairs');
+    await tab.sees('The default policy is deny. 1 of these pairs would break');
     await tab.check();
     await tab.act('End audit mode');
     await expect.poll(() => shop.call('reports', 'db')).toBe(0);
@@ -127,7 +127,7 @@ describe.skipIf(findChromium() === undefined)('the web UI of a mesh with traffic
     await tab.follow('audit mode');
     await tab.check();
     await tab.act('Allow', 'Allow', tab.row(/reports → db .* audit mode denied/));
-    await tab.sees('Default deny would break none');
+    await tab.sees('There is no intention to suggest');
     await tab.act('Enforce intentions');
     await tab.menu('Topology');
     await tab.button(/^reports to db: [\d.]+K? conn/).waitFor();
@@ -179,7 +179,6 @@ describe.skipIf(findChromium() === undefined)('the web UI of a mesh with traffic
     ]) {
       await tab.main.getByRole('img', { name }).waitFor();
     }
-    await tab.picture('routing');
   });
 
   it('rotates the root', async () => {

@@ -2,6 +2,7 @@ import { Compass } from 'lucide';
 import type { ComponentChildren } from 'preact';
 import { linkIn } from './api/location.ts';
 import { Empty } from './components/empty.tsx';
+import { lazy } from './components/lazy.tsx';
 import { Page } from './components/page.tsx';
 import { AclsPage } from './views/acl/lists.tsx';
 import { AclObjectPage, isObjectTab } from './views/acl/object.tsx';
@@ -26,6 +27,8 @@ import { ServicePage } from './views/service.tsx';
 import { SettingsPage } from './views/settings.tsx';
 import { Topology } from './views/topology/topology.tsx';
 
+const ShiftPage = lazy(async () => (await import('./views/routing/shift.tsx')).ShiftPage);
+
 /** The page for the segments of an address after its datacenter. */
 export function pageFor([section = '', ...rest]: readonly string[]): ComponentChildren {
   const [first = '', second = '', third = '', fourth = '', fifth = ''] = rest;
@@ -34,6 +37,7 @@ export function pageFor([section = '', ...rest]: readonly string[]): ComponentCh
     case 'overview':
       return <OverviewPage />;
     case 'services':
+      if (second === 'routing' && third === 'shift') return <ShiftPage service={first} />;
       if (fourth) return <InstancePage service={first} node={third} id={fourth} tab={fifth} />;
       return first ? <ServicePage name={first} tab={second} /> : <ServicesPage />;
     case 'nodes':

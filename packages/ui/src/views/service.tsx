@@ -5,10 +5,10 @@ import { Page, Tabs } from '../components/page.tsx';
 import { useDeployment } from './catalog/deployment.ts';
 import { ServiceInstances } from './catalog/service-instances.tsx';
 import { ServiceSummary } from './catalog/service-summary.tsx';
-import { Chain } from './config/chain.tsx';
 import { DestinationAudit } from './intentions/audit.tsx';
 import { IntentionTable } from './intentions/list.tsx';
 import { Suggestions } from './intentions/suggestions.tsx';
+import { RoutingTab } from './routing/tab.tsx';
 import { Topology } from './topology/topology.tsx';
 
 const TABS = { instances: 'Instances', topology: 'Topology', intentions: 'Intentions', routing: 'Routing' };
@@ -38,7 +38,7 @@ export function ServicePage({ name, tab }: { name: string; tab: string }) {
       )}
       {current === 'topology' && <Topology service={name} />}
       {current === 'intentions' && <ServiceIntentions name={name} />}
-      {current === 'routing' && <Chain service={name} />}
+      {current === 'routing' && <RoutingTab service={name} />}
     </Page>
   );
 }

@@ -1,5 +1,6 @@
+import { messageOf } from '@lictor/base';
 import type { ConfigEntry, ConfigEntryKind } from '@lictor/protocol';
-import { compareAndSet, lictor, type Operation } from '../../api/request.ts';
+import { compareAndSet, lictor, type Operation, send } from '../../api/request.ts';
 import type { WritePermission } from '../../api/permissions.ts';
 import { path } from '../../text/path.ts';
 import { withInput } from '../../text/shell.ts';
@@ -48,6 +49,19 @@ export function writableFields(entry: ConfigEntry): EntryFields {
 
 function omit(fields: EntryFields, names: RegExp): EntryFields {
   return Object.fromEntries(Object.entries(fields).filter(([name]) => !names.test(name)));
+}
+
+/**
+ * Asks the servers whether they would accept these entries together, and writes nothing. Servers of an earlier release cannot tell, and
+ * check each entry when it is written.
+ * @throws Error with the servers' reason
+ */
+export async function checkEntries(entries: readonly EntryFields[]): Promise<void> {
+  await send('PUT', '/v1/config-batch?plan', entries).catch((cause: unknown) => {
+    const reason = messageOf(cause);
+    if (/once all servers run a version|unknown RPC method/.test(reason)) return;
+    throw new Error(`The servers would refuse this: ${reason.replace(/^entry \d+: /, '')}`, { cause });
+  });
 }
 
 export function putEntry(fields: EntryFields, index: number): Required<Operation> {

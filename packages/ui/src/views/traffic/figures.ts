@@ -45,7 +45,7 @@ export function rankOf(trouble: Trouble): number {
   return TROUBLES.indexOf(trouble);
 }
 
-function troubleOf({ success = 1, denied, audited }: Pick<Figures, 'success' | 'denied' | 'audited'>): Trouble {
+export function troubleOf({ success = 1, denied, audited }: Pick<Figures, 'success' | 'denied' | 'audited'>): Trouble {
   if (success <= 1 - FAILING_SHARE) return 'failing';
   if (denied > 0) return denied === 1 ? 'denied' : 'partly denied';
   if (success <= 1 - WARNING_SHARE) return 'some errors';
