@@ -7,6 +7,7 @@ export { HASH_RANGE, hashText, rehash } from './hash.ts';
 export { type HostPort, joinHostPort, parseHostPort, parseHostPortOr, splitHostPort } from './host-port.ts';
 export { lazyValue } from './lazy-value.ts';
 export * from './ports/index.ts';
+export { seededRandom } from './seeded-random.ts';
 export { shareCalls } from './share-calls.ts';
 export { flatMapInSteps, mapInSteps, runToEnd, type Steps } from './steps.ts';
 export { type BucketRate, FULL_BUCKET, TokenBucket } from './token-bucket.ts';

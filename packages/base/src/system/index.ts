@@ -2,6 +2,7 @@
 /** The production implementations of the ports. The core packages use the real clock and random source nowhere else. */
 export { writeFileAtomic } from './atomic-file.ts';
 export { systemClock } from './clock.ts';
+export { freePort, isPortFree } from './free-ports.ts';
 export { listenTarget } from './listen-target.ts';
 export { malformedAnswerText, refusedAnswerBytes } from './malformed-answer.ts';
 export { forwardThrough, requestOutside, tunnelThrough } from './outside-request.ts';

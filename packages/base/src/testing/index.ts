@@ -1,7 +1,7 @@
 export { FakeClock } from './clock.ts';
-export { freePort, freePortRange, freePorts } from './free-ports.ts';
+export { freePort, freePortRange, freePorts } from '../system/free-ports.ts';
 export { MemoryLogger, type LogLine } from './logger.ts';
-export { seededRandom } from './random.ts';
+export { seededRandom } from '../seeded-random.ts';
 export { SteadyClock } from './steady-clock.ts';
 export { type FakeThread, FakeThreads } from './threads.ts';
 export { VirtualTime } from './virtual-time.ts';

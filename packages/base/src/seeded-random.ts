@@ -1,4 +1,4 @@
-import type { Random } from '../ports/random.ts';
+import type { Random } from './ports/random.ts';
 
 /** A reproducible random generator (mulberry32): equal seeds give equal sequences. It must not be used for keys. */
 export function seededRandom(seed: number): Random {

@@ -31,7 +31,7 @@ export async function freePorts(count: number): Promise<number[]> {
   for (let left = blockCount() * BLOCK_SIZE; left > 0 && ports.size < count; left--) {
     const port = unusedPorts.shift();
     if (port === undefined) unusedPorts.push(...(await claimBlock()));
-    else if (await isFree(port)) ports.add(port);
+    else if (await isPortFree(port)) ports.add(port);
   }
   if (ports.size < count) throw new Error(`there are ${ports.size} of ${count} free ports`);
   return [...ports];
@@ -50,7 +50,7 @@ export async function freePort(): Promise<number> {
 export async function freePortRange(): Promise<{ readonly min: number; readonly max: number }> {
   for (let left = blockCount(); left > 0; left--) {
     const ports = await claimBlock();
-    if ((await Promise.all(ports.map(isFree))).every(Boolean)) return { min: Math.min(...ports), max: Math.max(...ports) };
+    if ((await Promise.all(ports.map(isPortFree))).every(Boolean)) return { min: Math.min(...ports), max: Math.max(...ports) };
   }
   throw new Error('there is no range of free ports');
 }
@@ -68,7 +68,7 @@ async function claimBlock(): Promise<number[]> {
     if (claims.push(claim) > CLAIMS_MAX) claims.shift()?.close();
     return Array.from({ length: BLOCK_SIZE - 1 }, (_, offset) => first + 1 + offset);
   }
-  throw new Error('other processes have claimed all ports for tests');
+  throw new Error('other processes have claimed all ports');
 }
 
 function blockCount(): number {
@@ -85,7 +85,8 @@ function firstEphemeral(): number {
   }
 }
 
-async function isFree(port: number): Promise<boolean> {
+/** Whether a program could listen on this TCP port of the loopback address now. */
+export async function isPortFree(port: number): Promise<boolean> {
   const server = createServer().listen(port, HOST);
   if (!(await listens(server))) return false;
   await once(server.close(), 'close');
