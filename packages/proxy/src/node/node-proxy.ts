@@ -4,7 +4,7 @@ import { representedBy } from '@lictor/mesh/internal';
 import { sleep } from '@lictor/protocol';
 import { AdminEndpoint, type AdminView, prometheusText } from '../observe/admin-endpoint.ts';
 import { nodeMetrics, type ProxySummary } from '../observe/node-metrics.ts';
-import { proxyStatus } from '../observe/status.ts';
+import { type ProxyStatus, proxyStatus } from '../observe/status.ts';
 import type { ProxyDeps, ProxyOptions } from '../options.ts';
 import type { ThreadedProxyDeps } from '../proxy.ts';
 import { type ListeningSockets, OWN_SOCKETS } from '../sockets/listening-sockets.ts';
@@ -87,6 +87,12 @@ export class NodeProxy {
       Proxies: [...this.#served.values()].map(({ proxy }) => proxy.summary()),
       Left: [...this.#left].map(([ID, Reason]) => ({ ID, Reason })),
     };
+  }
+
+  /** Returns the status of one proxy, or undefined when this process does not serve it. */
+  statusOf(proxyId: string): ProxyStatus | undefined {
+    const served = this.#served.get(proxyId);
+    return served && proxyStatus(served.proxy.observed, this.#deps.clock.now());
   }
 
   /** Returns the metrics of all proxies in Prometheus' text format. */
@@ -194,11 +200,7 @@ export class NodeProxy {
         return new SliceQueue(clock).run(nodeMetrics(proxies));
       },
       state: (id) => (id === '' ? this.#state : this.#served.get(id)?.proxy.summary().State),
-      status: (id) => {
-        if (id === '') return this.status();
-        const served = this.#served.get(id);
-        return served && proxyStatus(served.proxy.observed, clock.now());
-      },
+      status: (id) => (id === '' ? this.status() : this.statusOf(id)),
     };
   }
 }

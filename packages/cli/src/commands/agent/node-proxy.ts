@@ -2,7 +2,8 @@ import type { Agent } from '@lictor/client-agent';
 import type { RuntimeConfig } from '@lictor/config';
 import { type Logger, silentMetrics } from '@lictor/protocol';
 import { systemClock, systemRandom } from '@lictor/protocol/system';
-import { NodeProxy, registrationsAt } from '@lictor/proxy/internal';
+import type { ProxyStatus } from '@lictor/proxy';
+import { NodeProxy, type NodeProxyDeps, registrationsAt } from '@lictor/proxy/internal';
 import type { ClientConfig } from '@lictor/sdk';
 import { SharedConnections } from '@lictor/sdk/internal';
 import type { Io } from '../../framework/io.ts';
@@ -12,6 +13,11 @@ import { ownApi } from './own-api.ts';
 
 /** The drain follows the agent's leave, and both must fit into the time that a service manager allows for a stop. */
 const DRAIN_TIMEOUT_MS = 5000;
+
+/** What a command other than `agent` changes about its proxies. */
+export interface ProxyOverrides extends Pick<NodeProxyDeps, 'accessLog' | 'socketsOf'> {
+  readonly drainTimeoutMs?: number;
+}
 
 /**
  * Serves the agent's sidecars and gateways in its own process. Each proxy asks the agent's HTTP API with the token of its registration, so
@@ -27,7 +33,7 @@ export class AgentNodeProxy {
     this.#logger = logger;
   }
 
-  start(agent: Agent): void {
+  start(agent: Agent, { drainTimeoutMs = DRAIN_TIMEOUT_MS, ...overrides }: ProxyOverrides = {}): void {
     const io = this.#io;
     const { except = [], adminAddress = '' } = agent.config().nodeProxy ?? {};
     const connections = new SharedConnections(apiForProxies(agent.config()));
@@ -38,12 +44,16 @@ export class AgentNodeProxy {
     };
     const outputs = { logger: this.#logger, metrics: silentMetrics, standardStreams: standardStreamsOf(io) };
     const proxy = new NodeProxy(
-      { except, drainTimeoutMs: DRAIN_TIMEOUT_MS, environment: io.env, ...(adminAddress !== '' && { prometheusBindAddr: adminAddress }) },
-      { registrations, clock: systemClock, random: systemRandom, ...outputs },
+      { except, drainTimeoutMs, environment: io.env, ...(adminAddress !== '' && { prometheusBindAddr: adminAddress }) },
+      { registrations, clock: systemClock, random: systemRandom, ...outputs, ...overrides },
     );
     this.#running = { proxy, connections };
     containProxyFaults(io);
     proxy.start();
+  }
+
+  statusOf(proxyId: string): ProxyStatus | undefined {
+    return this.#running?.proxy.statusOf(proxyId);
   }
 
   /** Reads the agent's own certificate again, which the proxies present to an HTTPS port with `verify_incoming`. */
