@@ -25,7 +25,8 @@ const ENTRIES = { 'lictor.cjs': join(CLI, 'loader', 'main.ts'), 'thread-main.js'
  */
 const PROGRAMS = {
   cli: { process: join(CLI, 'process.ts') },
-  agent: { agent: join(CLI, 'commands', 'agent', 'index.ts') },
+  // The entry of `dev` only has its flags, so the agent's start does not load its code, and the package has the agent once.
+  agent: { agent: join(CLI, 'commands', 'agent', 'index.ts'), dev: join(CLI, 'commands', 'dev', 'index.ts') },
   sidecar: { 'connect-proxy': join(CLI, 'commands', 'connect', 'proxy.ts'), 'proxy-run': join(CLI, 'commands', 'proxy', 'run.ts') },
   dataplane: { dataplane: join(CLI, 'commands', 'dataplane', 'index.ts') },
   threads: { threads: join(CLI, 'threads', 'programs.ts') },

@@ -63,6 +63,7 @@ describe('input never becomes a program (CVE-2021-41803, Istio CVE-2026-39350)',
       pattern: /\bexecSync\(|from 'node:child_process'/,
       allowed: {
         'packages/cli/src/framework/child-process.ts': 'lock, watch and maint run what the person at the terminal names',
+        'packages/cli/src/commands/dev/processes.ts': "the commands of a developer's own project file, and a constant script",
         'packages/cli/src/commands/connect/envoy/binary.ts': 'execFile of Envoy with --version',
         'packages/cli/src/commands/connect/envoy/launch.ts': 'a constant script for the shell, with all paths as its arguments',
         'packages/cli/src/commands/proxy/handover/successor.ts': "spawn of the process's own command line",

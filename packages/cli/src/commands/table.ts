@@ -88,6 +88,7 @@ export const commandTable: CommandTable = {
   },
   dataplane: { synopsis: 'Run a proxy without a client agent', load: () => import('./dataplane/index.ts') },
   debug: { synopsis: 'Record the state, log and profiles of an agent in an archive', load: () => import('./debug/index.ts') },
+  dev: { synopsis: 'Run a project in a mesh on this machine', load: () => import('./dev/index.ts') },
   doctor: { synopsis: 'Check the cluster, and say how to repair it', load: () => import('./doctor/index.ts') },
   event: { synopsis: 'Send a user event to the agents', load: () => import('./event.ts') },
   exec: { synopsis: 'Run a command on the nodes of the cluster', load: () => import('./exec/index.ts') },

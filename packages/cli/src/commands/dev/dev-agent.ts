@@ -1,0 +1,135 @@
+import { isIP, type Server } from 'node:net';
+import { loadAgentConfig, type ProcessAgent, startProcessAgent } from '@lictor/agent';
+import { agentEnvironment } from '@lictor/agent/internal';
+import { freePort, isPortFree } from '@lictor/base/system';
+import { LogHub, type LogHubOptions } from '@lictor/client-agent';
+import { type FetchedLayer, NOTHING_REQUESTED, type RuntimeConfig } from '@lictor/config';
+import { sidecarId } from '@lictor/mesh/internal';
+import type { LogFields, LogLevel } from '@lictor/protocol';
+import { isSameName } from '@lictor/protocol/internal';
+import { systemClock } from '@lictor/protocol/system';
+import { type ListeningSockets, OWN_SOCKETS } from '@lictor/proxy/internal';
+import { createClient, type LictorClient } from '@lictor/sdk';
+import type { Io } from '../../framework/io.ts';
+import { AgentNodeProxy } from '../agent/node-proxy.ts';
+import { ownApi } from '../agent/own-api.ts';
+import type { MeshNews } from './mesh-news.ts';
+import { DEV_HOST, type PlannedInstance } from './plan.ts';
+
+export interface DevPorts {
+  readonly http: number;
+  readonly dns: number;
+}
+
+export interface DevAgentOptions {
+  /** The ports to take if they are free. */
+  readonly ports: DevPorts;
+  readonly defaultPolicy: 'allow' | 'deny';
+  readonly news: Pick<MeshNews, 'onCall' | 'onLog'>;
+  /** Gets each line of the log from the level `info` on. Default: the lines are discarded. */
+  readonly onLine: ((line: string) => void) | undefined;
+}
+
+/** A server in memory with its node proxy. It has no gossip, RPC or gRPC port, and listens on the loopback address only. */
+export class DevAgent {
+  readonly ports: DevPorts;
+  readonly client: LictorClient;
+  /** Resolves when `lictor leave` has asked the agent to end. */
+  readonly left: Promise<void>;
+  readonly #running: ProcessAgent;
+  readonly #proxy: AgentNodeProxy;
+  readonly #news: DevAgentOptions['news'];
+  /** The servers of the proxies by their ports. */
+  readonly #servers = new Map<number, Server>();
+
+  static async start(options: DevAgentOptions, io: Io): Promise<DevAgent> {
+    const { onLine, news } = options;
+    const writers = onLine === undefined ? [] : [{ write: onLine, flush: () => undefined }];
+    const logs = new ObservedLog({ level: 'info', json: false, writers, clock: systemClock }, news);
+    const startAt = async (ports: DevPorts): Promise<DevAgent> =>
+      new DevAgent(ports, await startAgent(ports, options, logs), logs, news, io);
+    const choose = async (port: number): Promise<number> => (port !== 0 && (await isPortFree(port)) ? port : freePort());
+    // A project that starts at the same moment can take a port after it was seen to be free, and DNS also needs its port for UDP.
+    return startAt({ http: await choose(options.ports.http), dns: await choose(options.ports.dns) }).catch(async () =>
+      startAt({ http: await freePort(), dns: await freePort() }),
+    );
+  }
+
+  private constructor(ports: DevPorts, running: ProcessAgent, logs: LogHub, news: DevAgentOptions['news'], io: Io) {
+    this.ports = ports;
+    this.client = createClient(ownApi(running.agent.config()));
+    this.left = running.left;
+    this.#running = running;
+    this.#proxy = new AgentNodeProxy(io, logs.logger('agent.proxy'));
+    this.#news = news;
+  }
+
+  /** Starts the sidecars. Those that are registered by now start at once, and later ones within a second. */
+  startProxies(): void {
+    const sockets: ListeningSockets = {
+      ...OWN_SOCKETS,
+      listen: async (server, address, logger) => {
+        await OWN_SOCKETS.listen(server, { ...address, host: isLoopback(address.host) ? address.host : DEV_HOST }, logger);
+        this.#servers.set(address.port, server);
+      },
+    };
+    this.#proxy.start(this.#running.agent, { drainTimeoutMs: 0, socketsOf: () => sockets, accessLog: (call) => this.#news.onCall(call) });
+  }
+
+  /** Returns the name of the service for which a proxy stands. */
+  serviceOf(proxyId: string): string {
+    return this.#running.agent.services.list().get(proxyId)?.Proxy.DestinationServiceName || proxyId;
+  }
+
+  /** Whether the sidecar of an instance accepts calls to all its upstreams. */
+  hasListeners({ listeners }: PlannedInstance): boolean {
+    return listeners.every((port) => this.#servers.get(port)?.listening === true);
+  }
+
+  /** Returns the awaited upstreams of which the sidecar knows no healthy instance. */
+  missingUpstreams({ id, awaited }: PlannedInstance): readonly string[] {
+    const known = this.#proxy.statusOf(sidecarId(id))?.Upstreams ?? [];
+    const served = known.filter(({ Targets }) => Targets.some(({ Endpoints }) => Endpoints > 0));
+    return awaited.filter((name) => !served.some(({ Name }) => isSameName(Name, name)));
+  }
+
+  async stop(): Promise<void> {
+    await this.#proxy.stop();
+    await this.client.close();
+    await this.#running.stop();
+  }
+}
+
+/** A log whose lines also reach the news, before they are formatted. */
+class ObservedLog extends LogHub {
+  readonly #news: Pick<MeshNews, 'onLog'>;
+
+  constructor(options: LogHubOptions, news: Pick<MeshNews, 'onLog'>) {
+    super(options);
+    this.#news = news;
+  }
+
+  override write(level: LogLevel, module: string, message: string, fields: LogFields): void {
+    super.write(level, module, message, fields);
+    this.#news.onLog(level, message, fields);
+  }
+}
+
+function startAgent({ http, dns }: DevPorts, { defaultPolicy }: DevAgentOptions, logs: LogHub): Promise<ProcessAgent> {
+  const hcl = `
+    node_name = "dev"
+    log_level = "info"
+    default_intention_policy = "${defaultPolicy}"
+    check_update_interval = "0s"
+    limits { http_max_conns_per_client = 2000 }
+    ports { http = ${http} dns = ${dns} grpc = -1 grpc_tls = -1 serf_lan = -1 serf_wan = -1 }`;
+  const load = (nodeId?: string, fetched?: FetchedLayer): RuntimeConfig =>
+    loadAgentConfig({ ...NOTHING_REQUESTED, isDevMode: true, hclFragments: [hcl], fetched }, agentEnvironment, nodeId);
+  const config = load();
+  const logger = logs.logger('agent');
+  return startProcessAgent({ config, logs, logger, loadConfig: (fetched) => load(config.nodeId, fetched), onReload: () => undefined });
+}
+
+function isLoopback(host: string): boolean {
+  return host === '::1' || (isIP(host) === 4 && host.startsWith('127.'));
+}

@@ -1,0 +1,34 @@
+import { CommandFailure, defineCommand } from '../../framework/command.ts';
+import { booleanFlag, durationFlag, portFlag } from '../../framework/flag-types.ts';
+import { nodeVersionProblem } from '../agent/node-runtime.ts';
+
+export const command = defineCommand({
+  synopsis: 'Run a project in a mesh on this machine',
+  usage: `
+Usage: {program} dev [options]
+
+  Starts an agent, the web UI and all sidecars on the loopback address, and
+  runs the programs that lictor-dev.hcl in this folder names. It merges their
+  logs, follows the folder's service definitions and config entries, and stops
+  everything on Ctrl-C.
+
+      $ {program} dev
+      $ {program} dev -demo
+`,
+  handlesSignals: true,
+  flags: {
+    demo: booleanFlag('Run a shop of a dozen services instead of the project in this folder.'),
+    'http-port': { ...portFlag('Serve the API and the UI on this port if it is free, and else on another. Default: 8500.'), initial: 8500 },
+    'dns-port': { ...portFlag('Serve DNS on this port if it is free, and else on another. Default: 8600.'), initial: 8600 },
+    grace: durationFlag('Give programs this long to end before they are killed. Default: 5s.', 5000),
+    verbose: booleanFlag('Also print the log of the agent and the sidecars.'),
+  },
+  run: async ({ flags, args, io }) => {
+    if (args.length > 0) throw new CommandFailure(`Too many arguments (expected 0, got ${args.length})`);
+    const problem = nodeVersionProblem(process.version);
+    if (problem !== undefined) throw new CommandFailure(problem);
+    const { runDev } = await import('./run.ts');
+    const ports = { http: flags['http-port'], dns: flags['dns-port'] };
+    return runDev({ isDemo: flags.demo, ports, graceMs: flags.grace, isVerbose: flags.verbose }, io);
+  },
+});

@@ -1,0 +1,85 @@
+import { FakeClock } from '@lictor/protocol/testing';
+import type { AccessRecord } from '@lictor/proxy';
+import { describe, expect, it } from 'vitest';
+import { LineSplitter, MAX_LINE_LENGTH } from './lines.ts';
+import { MergedLog } from './merged-log.ts';
+import { MeshNews } from './mesh-news.ts';
+
+function createLog(hasColor: boolean): { readonly log: MergedLog; readonly lines: () => string[] } {
+  let text = '';
+  const log = new MergedLog({ write: (chunk) => void (text += String(chunk)) }, hasColor);
+  log.introduce(['web', 'payments']);
+  return { log, lines: () => text.split('\n').slice(0, -1) };
+}
+
+describe("a program's output", () => {
+  it('is cut into whole lines, wherever its chunks end', () => {
+    const splitter = new LineSplitter();
+    const lines = [...Buffer.from('größer\r\n\n10%\r99%\nlast')].flatMap((byte) => splitter.push(Uint8Array.of(byte)));
+    expect([...lines, ...splitter.end()]).toEqual(['größer', '', '99%', 'last']);
+  });
+
+  it('has lines of a bounded length', () => {
+    const splitter = new LineSplitter();
+    splitter.push(Buffer.alloc(MAX_LINE_LENGTH + 100, 'x'));
+    expect(splitter.push(Buffer.from('xx\nnext\n'))).toEqual([`${'x'.repeat(MAX_LINE_LENGTH)}… (102 more characters)`, 'next']);
+  });
+
+  it('stands behind aligned names, and has no escape sequences without color', () => {
+    const { log, lines } = createLog(false);
+    log.print('web', ['\x1b[2J\x1b[31mred\ttext\x07']);
+    log.say('payments', 'one\ntwo', 'trouble');
+    expect(lines()).toEqual(['web      | red\ttext ', 'payments > one', 'payments > two']);
+  });
+
+  it('keeps its colors within its line, but cannot clear the screen', () => {
+    const { log, lines } = createLog(true);
+    log.print('web', ['\x1b[2J\x1b[31mred']);
+    log.print('payments', ['plain']);
+    expect(lines()).toEqual(['\x1b[36mweb      |\x1b[0m \x1b[31mred\x1b[0m', '\x1b[35mpayments |\x1b[0m plain']);
+  });
+});
+
+describe('the news of the mesh', () => {
+  const DENIAL = {
+    proxy: 'api-proxy',
+    direction: 'inbound',
+    peer: 'spiffe://11111111-2222-3333-4444-555555555555.consul/ns/default/dc/dc1/svc/web',
+    outcome: 'denied',
+    reason: 'the rule',
+  } as AccessRecord;
+
+  function createNews(): { readonly news: MeshNews; readonly clock: FakeClock; readonly told: string[] } {
+    const told: string[] = [];
+    const clock = new FakeClock();
+    const log = { say: (_name: string, text: string) => void told.push(text) };
+    const serviceOf = (id: string): string => id.replace('-proxy', '');
+    return { news: new MeshNews({ log, clock, serviceOf, isExplained: (check) => check === 'explained' }), clock, told };
+  }
+
+  it('name a denial with its rule once a minute, and count the rest', async () => {
+    const { news, clock, told } = createNews();
+    for (let calls = 0; calls < 3; calls++) news.onCall(DENIAL);
+    await clock.advance(60_000);
+    news.onCall(DENIAL);
+    expect(told).toEqual(['denied web => api: the rule', 'denied web => api: the rule (and 2 more since the last line)']);
+  });
+
+  it('leave out routine lines, and what is reported by other means', () => {
+    const { news, told } = createNews();
+    news.onCall({ ...DENIAL, outcome: 'closed' });
+    news.onCall({ ...DENIAL, direction: 'upstream' });
+    news.onLog('info', 'Synced service', {});
+    news.onLog('error', 'authz call denied', {});
+    news.onLog('warn', 'Check is now critical', { check: 'explained' });
+    news.onLog('warn', 'Check is now critical', { check: 'health:api' });
+    news.onLog('error', 'failed to dial', { proxy: 'web-proxy', upstream: 'db', error: 'no healthy instance' });
+    news.onLog('error', 'failed to dial', { proxy: 'web-proxy', upstream: 'db', error: 'refused by db: Matched L4 intention' });
+    news.onLog('error', 'failed to start upstream', { error: new Error('in use') });
+    expect(told).toEqual([
+      'the check health:api is critical',
+      'web cannot reach db: no healthy instance',
+      'failed to start upstream: error="in use"',
+    ]);
+  });
+});
