@@ -98,6 +98,19 @@ describe('a request of fastify.inject', () => {
   });
 });
 
+describe("fastify's logger", () => {
+  it('gets the log of the mesh', async () => {
+    const { api, serve, agent } = await startPrograms();
+    await serve(api.createServer());
+    const lines: unknown[] = [];
+    await using fastify = Fastify({ logger: { stream: { write: (line) => void lines.push(JSON.parse(line)) } } });
+    await fastify.register(connect, { service: 'other', client: agent.client });
+    await fastify.mesh.waitFor('api');
+    await expect(fastify.mesh.connect('api')).rejects.toMatchObject({ kind: 'denied' });
+    expect(lines).toContainEqual(expect.objectContaining({ level: 40, msg: 'connection denied', service: 'api' }));
+  });
+});
+
 describe('a server', () => {
   it('keeps the caller when a handler replaces the prototype of the request, as Express does', async () => {
     const { web, api, serve } = await startPrograms();
