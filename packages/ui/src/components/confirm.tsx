@@ -4,6 +4,7 @@ import { useLayoutEffect, useState } from 'preact/hooks';
 import { refresh } from '../api/live.ts';
 import type { Operation } from '../api/request.ts';
 import { type WritePermission, useMissingPermission } from '../api/permissions.ts';
+import type { Remarks } from '../text/remarks.ts';
 import { CopyButton } from './copy.tsx';
 import { Dialog } from './dialog.tsx';
 import { type InputProps, TextField } from './fields.tsx';
@@ -21,8 +22,8 @@ export interface Proposal extends Operation {
   readonly onDone?: (() => void) | undefined;
 }
 
-/** A field of the confirmation. Its `value` is the text that it starts with. */
-type ProposalField = Omit<InputProps, 'value' | 'onChange'> & { readonly value?: string };
+/** A field of the confirmation. Its `value` is the text that it starts with, and `check` judges each text that the user enters. */
+type ProposalField = Omit<InputProps, 'value' | 'onChange'> & { readonly value?: string; readonly check?: (text: string) => Remarks };
 
 const proposed = signal<Proposal | undefined>(undefined);
 
@@ -43,8 +44,8 @@ function ProposalDialog(proposal: Proposal) {
   return (
     <Dialog {...proposal} run={run && (() => run().then(refresh).then(onDone))} onClose={() => (proposed.value = undefined)}>
       {effect && <div class="stack">{effect}</div>}
-      {input?.fields.map((field, at) => (
-        <TextField {...field} value={texts[at] ?? ''} onChange={(text) => setTexts(texts.with(at, text))} />
+      {input?.fields.map(({ check, ...field }, at) => (
+        <TextField {...field} {...check?.(texts[at] ?? '')} value={texts[at] ?? ''} onChange={(text) => setTexts(texts.with(at, text))} />
       ))}
       <div class="heading">
         <h3>On the command line</h3>

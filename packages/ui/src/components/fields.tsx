@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact';
-import { useId } from 'preact/hooks';
+import { useId, useLayoutEffect } from 'preact/hooks';
+import type { Remarks } from '../text/remarks.ts';
 
 interface Props<Value> {
   readonly label: string;
@@ -7,7 +8,7 @@ interface Props<Value> {
   readonly onChange: (value: Value) => void;
 }
 
-export interface InputProps extends Props<string> {
+export interface InputProps extends Props<string>, Remarks {
   readonly required?: boolean;
   readonly readOnly?: boolean;
   readonly placeholder?: string;
@@ -31,25 +32,44 @@ export function Form({ onSubmit, children }: { onSubmit: () => void; children: C
   );
 }
 
-export function Field({ label, children }: { label: string; children: (id: string) => ComponentChildren }) {
+interface FieldProps extends Remarks {
+  readonly label: string;
+  /** Renders the control with the ID of the label, and with the attributes that tie the remarks to it. */
+  readonly children: (id: string, described: { 'aria-describedby': string | undefined; 'aria-invalid': boolean }) => ComponentChildren;
+}
+
+export function Field({ label, hint, problem, children }: FieldProps) {
   const id = useId();
+  const remark = problem ?? hint;
+  useValidity(id, problem);
   return (
     <div class="field">
       <label for={id}>{label}</label>
-      {children(id)}
+      {children(id, { 'aria-describedby': remark && `${id}-remark`, 'aria-invalid': problem !== undefined })}
+      {remark && (
+        <p id={`${id}-remark`} class={problem === undefined ? 'remark plain' : 'remark bad'} aria-live="polite">
+          {remark}
+        </p>
+      )}
     </div>
   );
 }
 
-export function TextField({ label, onChange, suggestions, isSecret, ...input }: InputProps) {
+/** While a control has a problem, the browser refuses to submit its form, moves the focus to it, and tells the problem. */
+export function useValidity(id: string, problem = ''): void {
+  useLayoutEffect(() => (document.getElementById(id) as HTMLInputElement | null)?.setCustomValidity(problem), [problem]);
+}
+
+export function TextField({ label, onChange, suggestions, isSecret, hint, problem, ...input }: InputProps) {
   const listId = useId();
   const offered = suggestions?.filter((each) => each.includes(input.value)).slice(0, MAX_SUGGESTIONS);
   return (
-    <Field label={label}>
-      {(id) => (
+    <Field label={label} hint={hint} problem={problem}>
+      {(id, described) => (
         <>
           <input
             {...input}
+            {...described}
             id={id}
             {...(isSecret ? { type: 'password', autocomplete: 'one-time-code' } : { list: offered && listId, autocomplete: 'off' })}
             autocapitalize="off"
