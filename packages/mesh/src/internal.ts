@@ -41,6 +41,7 @@ export {
   translateLegacyRules,
   unobserved,
 } from './acl/index.ts';
+export { policyNameFault, roleNameFault } from './acl/names.ts';
 export { isAclOutage } from './acl/outage.ts';
 export { parsePolicy } from './acl/parse-rules.ts';
 export { translateCheckedInstances, translateInstances, translateNodes, translateNodeServices } from './addresses/translate-results.ts';

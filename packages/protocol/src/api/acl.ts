@@ -7,6 +7,9 @@ export const ANONYMOUS_SECRET_ID = 'anonymous';
 export const GLOBAL_MANAGEMENT_POLICY_ID = '00000000-0000-0000-0000-000000000001';
 export const GLOBAL_READ_ONLY_POLICY_ID = '00000000-0000-0000-0000-000000000002';
 
+/** The shortest lifetime of a token that expires. */
+export const MIN_TOKEN_TTL_MS = 60_000;
+
 /** A reference to a policy or role. Only `ID` identifies it once it is stored, and answers show its current name. */
 const aclLink = object({ ID: always(string()), Name: always(string()) });
 export type AclLink = Immutable<Infer<typeof aclLink>>;

@@ -71,6 +71,11 @@ export interface ImportedService {
   readonly VirtualIP: string;
 }
 
+/** Whether a peer may have this name, which becomes a label of DNS names. */
+export function isPeerName(name: string): boolean {
+  return /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/.test(name);
+}
+
 /** The name under which a cluster offers a service to the peer that it calls `consumer`. */
 export function exportedServiceSni(service: string, consumer: string, trustDomain: string): string {
   return `${service}.default.default.${consumer}.external.${trustDomain}`.toLowerCase();

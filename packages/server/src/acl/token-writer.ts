@@ -1,5 +1,5 @@
 import { type AclToken, type AclTokenRequest, formatDuration, LictorError, randomUuid } from '@lictor/protocol';
-import { aclTokenRequest, type WriteReply } from '@lictor/protocol/internal';
+import { aclTokenRequest, MIN_TOKEN_TTL_MS, type WriteReply } from '@lictor/protocol/internal';
 import { ACL_TOKEN_DELETE, ACL_TOKEN_SET, type AclSetBody, hasExpired, hasUsableSecret } from '../fsm/commands/acl.ts';
 import { isUuid } from '../fsm/prepared-query/guards.ts';
 import { aclRolesTable, aclTokensTable } from '../state/tables/acl.ts';
@@ -10,7 +10,6 @@ import { normalizeLinks, presentToken } from './links.ts';
 import { type AclWriterDeps, checkCount, rejected, toRow } from './rows.ts';
 
 const RESERVED_ID_PREFIX = '00000000-0000-0000-0000-0000000000';
-const MIN_TTL_MS = 60_000;
 /** The longest duration of Go, about 292 years. */
 const MAX_TTL_MS = 9_223_372_036_854;
 const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/;
@@ -120,8 +119,8 @@ function expirationTimeOf({ ExpirationTime, ExpirationTTL }: AclTokenRequest, no
   if (ExpirationTTL === 0 && atMs === undefined) return '';
   const ttlMs = atMs === undefined ? ExpirationTTL : atMs - nowMs;
   if (ttlMs < 0) throw rejected('ExpirationTime cannot be before CreateTime');
-  if (ttlMs < MIN_TTL_MS)
-    throw rejected(`ExpirationTime cannot be less than ${formatDuration(MIN_TTL_MS)} in the future (was ${formatDuration(ttlMs)})`);
+  if (ttlMs < MIN_TOKEN_TTL_MS)
+    throw rejected(`ExpirationTime cannot be less than ${formatDuration(MIN_TOKEN_TTL_MS)} in the future (was ${formatDuration(ttlMs)})`);
   if (ExpirationTTL > MAX_TTL_MS) throw rejected(`Token Expiration TTL cannot be more than ${formatDuration(MAX_TTL_MS)}`);
   // A given time is kept as it was written, because a Date would lose its nanoseconds.
   return atMs === undefined ? new Date(nowMs + ttlMs).toISOString() : ExpirationTime;

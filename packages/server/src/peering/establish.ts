@@ -1,6 +1,6 @@
 import { validateNodeMeta } from '@lictor/mesh/internal';
 import { LictorError, type PeeringEstablishRequest, type PeeringTokenRequest, randomUuid, Secret, sleep } from '@lictor/protocol';
-import { peeringServerName } from '@lictor/protocol/internal';
+import { isPeerName, peeringServerName } from '@lictor/protocol/internal';
 import { checkTrustDomainIsFree } from '../fsm/commands/peering.ts';
 import { hasFeature } from '../fsm/features.ts';
 import { isUuid } from '../fsm/prepared-query/guards.ts';
@@ -18,7 +18,7 @@ import { handshake } from './dial.ts';
 import { MAX_ADDRESSES } from './limits.ts';
 import type { PeeringMessage } from './messages.ts';
 import { encodePeeringToken, hashSecret, matchesHash, type PeeringToken, parsePeeringToken } from './token.ts';
-import { areValidAddresses, isDialable, isPeerName, parseClusterIdentity, requireValid } from './validate.ts';
+import { areValidAddresses, isDialable, parseClusterIdentity, requireValid } from './validate.ts';
 
 /** The time limit of the secret exchange. It allows for an election in the peer, and for mesh gateways to learn the new route. */
 const EXCHANGE_TIMEOUT_MS = 20_000;

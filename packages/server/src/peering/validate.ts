@@ -4,6 +4,7 @@ import { validateWeights } from '@lictor/mesh/internal';
 import { TrustBundle } from '@lictor/pki';
 import { encodePem, splitPemBundle } from '@lictor/pki/internal';
 import { LictorError } from '@lictor/protocol';
+import { isPeerName } from '@lictor/protocol/internal';
 import { isName } from '../fsm/catalog/guards.ts';
 import type { ExportedInstance } from '../fsm/catalog/imported.ts';
 import { encodeMsgpack } from '../msgpack/codec.ts';
@@ -20,14 +21,12 @@ import {
   MAX_ROOTS,
 } from './limits.ts';
 
-const PEER_NAME = /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
 /** A trust domain has exactly one label before `consul`, so that a server name of one cluster cannot end in the trust domain of another. */
 const TRUST_DOMAIN = /^[a-z0-9-]{1,63}\.consul$/;
 const DATACENTER = /^[a-z0-9_-]{1,63}$/;
 const HOST_NAME = /^(?=.{1,253}$)[\w-]{1,63}(?:\.[\w-]{1,63})*\.?$/;
 const PROTOCOLS = ['tcp', 'http', 'http2', 'grpc'];
 
-export const isPeerName = (name: string): boolean => PEER_NAME.test(name);
 export const isCatalogName = (name: string): boolean => name !== '' && Buffer.byteLength(name) <= MAX_EXPORTED_NAME_BYTES && isName(name);
 
 export function isDialable(address: string): boolean {

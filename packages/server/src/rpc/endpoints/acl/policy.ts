@@ -1,4 +1,4 @@
-import { parsePolicy } from '@lictor/mesh/internal';
+import { parsePolicy, policyNameFault } from '@lictor/mesh/internal';
 import { type AclPolicy, InputError, LictorError, randomUuid } from '@lictor/protocol';
 import { BUILT_IN_POLICIES } from '../../../acl/built-ins.ts';
 import type { AclLeader } from '../../../acl/leader.ts';
@@ -13,7 +13,6 @@ import type { StateReader } from '../../../state/types.ts';
 import type { ReadEndpoints, WriteEndpoints } from '../../types.ts';
 import { timed } from '../shared/wrappers.ts';
 
-const MAX_NAME_LENGTH = 128;
 const MAX_RULES_BYTES = 512 * 1024;
 
 export const aclPolicyReads = {
@@ -74,9 +73,7 @@ function checkRules(rules: string, reader: StateReader): void {
 }
 
 function checkName(name: string): void {
-  const invalid = (rule: string): LictorError => rejected(`Invalid Policy: invalid Name. ${rule}`);
   if (name === '') throw rejected('Invalid Policy: no Name is set');
-  if (name.length > MAX_NAME_LENGTH) throw invalid(`Length must be greater than 0 and less than ${MAX_NAME_LENGTH}`);
-  if (/^(?:builtin)?\//i.test(name)) throw invalid("Names cannot be prefixed with '/' or 'builtin/'");
-  if (!/^[\w-]+(?:\/[\w-]*)?$/.test(name)) throw invalid("Only alphanumeric characters, a single '/', '-' and '_' are allowed");
+  const fault = policyNameFault(name);
+  if (fault !== undefined) throw rejected(`Invalid Policy: invalid Name. ${fault}`);
 }

@@ -1,3 +1,4 @@
+import { roleNameFault } from '@lictor/mesh/internal';
 import { type AclRole, LictorError, randomUuid } from '@lictor/protocol';
 import { normalizeGrants } from '../../../acl/grants.ts';
 import type { AclLeader } from '../../../acl/leader.ts';
@@ -42,7 +43,8 @@ export function createAclRoleWrites(acl: AclLeader) {
 export function roleRow(role: AclRole, deps: AclWriterDeps): AclRole {
   const { ID, Name, Description } = role;
   if (Name === '') throw rejected('Invalid Role: no Name is set');
-  if (!/^[\w-]{1,256}$/.test(Name)) throw rejected("Invalid Role: invalid Name. Only alphanumeric characters, '-' and '_' are allowed");
+  const fault = roleNameFault(Name);
+  if (fault !== undefined) throw rejected(`Invalid Role: invalid Name. ${fault}`);
   if (ID !== '' && !isUuid(ID)) throw rejected('Role ID invalid UUID');
   const grants = normalizeGrants(deps.reader(), role, 'role');
   return { ID: rowKey(ID) || randomUuid(deps.random), ...toRow({ Name, Description, ...grants }) };
