@@ -88,6 +88,15 @@ describe('login and logout with a live agent', () => {
     await expectToken(await result, 'ada');
   });
 
+  it('list the names of the OIDC methods, and nothing else, even for a token that has expired', async () => {
+    const { config } = await OpenIdProvider.start(systemClock);
+    await api('auth-method', ROOT, { Name: 'sso', DisplayName: 'Company', Description: 'private', Type: 'oidc', Config: config });
+    await api('auth-method', ROOT, { Name: 'ci', Type: 'jwt', Config: { JWTValidationPubKeys: [new JwtSigner().pem] } });
+    const response = await fetch(`http://${agent.address}/v1/internal/ui/oidc-auth-methods`, { headers: { 'x-consul-token': 'gone' } });
+    const methods = (await response.json()) as { readonly Name: string }[];
+    expect(methods.filter(({ Name }) => Name !== 'oidc')).toEqual([{ Name: 'sso', DisplayName: 'Company' }]);
+  });
+
   it('work with aws-iam, with credentials from flags and from a profile', async () => {
     const { url } = await startAws();
     // No source of credentials may lead outside of the test.

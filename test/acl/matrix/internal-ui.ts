@@ -1,5 +1,5 @@
 import { all, CANARY, gateway, instance, intention, put } from './fixtures.ts';
-import type { Trial, Trials } from './trial.ts';
+import { OPEN, type Trial, type Trials } from './trial.ts';
 
 const INSTANCE: Trial = { needs: ['node:read far', 'service:read web'], given: instance, shows: '"web"' };
 const BEHIND_GATEWAY: Trial = { needs: ['service:read gate', 'service:read web'], given: gateway, rest: 'gate', shows: '"web"' };
@@ -31,6 +31,7 @@ export const internalUiTrials: Trials<'/v1/internal/ui/' | '/v1/internal/federat
     rest: '?peer=south',
     shows: '"shop"',
   },
+  'GET /v1/internal/ui/oidc-auth-methods': OPEN,
   'GET /v1/internal/ui/catalog-overview': { needs: ['operator:read'] },
   'GET /v1/internal/ui/gateway-services-nodes/': BEHIND_GATEWAY,
   'GET /v1/internal/ui/gateway-intentions/': {

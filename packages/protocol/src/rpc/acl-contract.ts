@@ -86,6 +86,8 @@ export interface AclContract {
   'ACL.Login': Write<AclLoginRequest, AclToken>;
   /** Deletes the caller's token, which a login must have created. */
   'ACL.Logout': Write<object, void>;
+  /** The auth methods of type `oidc`, for a user who has no token yet. */
+  'ACL.OidcMethodList': Read<object, readonly Pick<AclAuthMethod, 'Name' | 'DisplayName'>[]>;
   /** Begins a login in a browser, and returns the provider's URL. */
   'ACL.OidcAuthUrl': Write<OidcAuthUrlRequest, string>;
   'ACL.OidcCallback': Write<OidcCallbackRequest, AclToken>;

@@ -70,6 +70,7 @@ export const ACL_METHODS: Pick<MethodTable, keyof AclContract> = {
   'ACL.BindingRuleList': { ...READ, isRequest: guard(object({ authMethod: string() })), acl: aclRead },
   'ACL.Login': { ...WRITE, isRequest: guard(aclLoginRequest), acl: open },
   'ACL.Logout': { ...WRITE, isRequest: nothing, acl: ownToken },
+  'ACL.OidcMethodList': { ...LOOKUP, isRequest: nothing, acl: open },
   'ACL.OidcAuthUrl': { ...WRITE, isRequest: guard(oidcAuthUrlRequest), acl: open },
   'ACL.OidcCallback': { ...WRITE, isRequest: guard(oidcCallbackRequest), acl: open },
 

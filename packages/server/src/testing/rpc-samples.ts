@@ -199,6 +199,7 @@ function aclSamples(ids: GuardedIds): Pick<Samples, Extract<RpcMethod, `ACL.${st
     'ACL.BindingRuleList': reading({ authMethod: '' }),
     'ACL.Login': { request: { AuthMethod: CANARY, BearerToken: 'invalid', Meta: {} }, needs: [] },
     'ACL.Logout': OPEN,
+    'ACL.OidcMethodList': { request: {}, needs: [] },
     'ACL.OidcAuthUrl': { request: { ...login, RedirectURI: '', Meta: {} }, needs: [] },
     'ACL.OidcCallback': { request: { ...login, State: '', Code: '' }, needs: [] },
     'ACL.ResolveToken': { request: { datacenter: 'dc1' }, needs: [] },

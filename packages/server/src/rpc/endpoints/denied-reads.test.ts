@@ -24,6 +24,7 @@ function rows(filter: string, nodeFilter: string): Rows {
     'ACL.ReplicaRead': [{ kind: 'token', ids: [] }],
     'ACL.AuthMethodRead': [{ name: CANARY }],
     'ACL.AuthMethodList': [{}],
+    'ACL.OidcMethodList': [{}],
     'ACL.BindingRuleRead': [{ id: '' }],
     'ACL.BindingRuleList': [{ authMethod: '' }, { authMethod: CANARY }],
     'ACL.ResolveToken': [{ datacenter: 'dc1' }],

@@ -1,5 +1,5 @@
 import { Authorizers } from '@lictor/mesh/internal';
-import { decode, Secret, silentMetrics } from '@lictor/protocol';
+import { decode, LictorError, Secret, silentMetrics } from '@lictor/protocol';
 import { aclToken } from '@lictor/protocol/internal';
 import { MemoryLogger } from '@lictor/protocol/testing';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -35,6 +35,12 @@ describe('/v1/acl', () => {
   it('answers 401 on every route while ACLs are disabled', async () => {
     const { ask } = await start({}, {}, false);
     for (const { method, path } of aclRoutes) expect(await ask(`${method} ${path}`), path).toBe('401 ACL support disabled');
+  });
+
+  it('lists no OIDC methods when the servers are of an earlier release', async () => {
+    const unknown = new LictorError('invalid-argument', 'unknown RPC method: ACL.OidcMethodList');
+    const { ask } = await start({ 'ACL.OidcMethodList': () => Promise.reject(unknown) });
+    expect(await ask('GET /v1/internal/ui/oidc-auth-methods')).toBe('200 []');
   });
 
   it.each([

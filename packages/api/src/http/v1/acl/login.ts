@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { type CallOptions, NO_TOKEN } from '@lictor/protocol';
 import { aclLoginRequest, oidcAuthUrlRequest, oidcCallbackRequest } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
@@ -13,6 +14,7 @@ import { readAclBody } from './common.ts';
 export const aclLoginRoutes = [
   { method: 'POST', path: '/v1/acl/login', acl: acl.none, handle: login },
   { method: 'POST', path: '/v1/acl/logout', acl: acl.none, handle: logout },
+  { method: 'GET', path: '/v1/internal/ui/oidc-auth-methods', acl: acl.none, handle: oidcMethods },
   { method: 'POST', path: '/v1/acl/oidc/auth-url', acl: acl.none, handle: oidcAuthUrl },
   { method: 'POST', path: '/v1/acl/oidc/callback', acl: acl.none, handle: oidcCallback },
 ] as const satisfies readonly Route[];
@@ -27,6 +29,15 @@ async function logout(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   if (!request.sentToken) return textReply(401, 'Supplied token does not exist');
   await write('ACL.Logout', {}, request, deps);
   return TRUE_REPLY;
+}
+
+async function oidcMethods(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+  const { value } = await deps.server.call('ACL.OidcMethodList', {}, withoutToken(request)).catch((thrown: unknown) => {
+    // Servers of an earlier release lack the method, and their users sign in with a token.
+    if (messageOf(thrown).includes('unknown RPC method')) return { value: [] };
+    throw thrown;
+  });
+  return jsonReply(encodeJson(value, request.indent));
 }
 
 async function oidcAuthUrl(request: ApiRequest, deps: ApiDeps): Promise<Reply> {

@@ -1,5 +1,6 @@
 import { requireAccess, unobserved } from '@lictor/mesh/internal';
 import { type AclAuthMethod, formatDuration, LictorError } from '@lictor/protocol';
+import { MIN_TOKEN_TTL_MS } from '@lictor/protocol/internal';
 import type { ServerAclConfig } from '../../../acl/config.ts';
 import { hideSecrets, restoreSecrets } from '../../../auth-methods/secrets.ts';
 import { refuse, refuseWithin } from '../../../auth-methods/verifier.ts';
@@ -8,8 +9,6 @@ import { ACL_AUTH_METHOD_DELETE, ACL_AUTH_METHOD_SET, IMMUTABLE_METHOD_TYPE } fr
 import { aclAuthMethodsTable } from '../../../state/tables/acl.ts';
 import { rowKey } from '../../../state/tables/keys.ts';
 import type { ReadEndpoints, WriteEndpoints } from '../../types.ts';
-
-const MIN_TOKEN_TTL_MS = 60_000;
 
 export function createAuthMethodReads(config: ServerAclConfig): ReadEndpoints {
   return {
@@ -22,6 +21,11 @@ export function createAuthMethodReads(config: ServerAclConfig): ReadEndpoints {
     'ACL.AuthMethodList': (reader, _request, context) => {
       requireAuthMethods(config, context);
       return Array.from(reader.scan(aclAuthMethodsTable), ({ Config: _config, ...stub }) => stub);
+    },
+    'ACL.OidcMethodList': (reader, _request, context) => {
+      if (!hasAuthMethods(config, context)) return [];
+      const methods = [...reader.scan(aclAuthMethodsTable)].filter(({ Type }) => Type === 'oidc');
+      return methods.map(({ Name, DisplayName }) => ({ Name, DisplayName }));
     },
   };
 }
@@ -58,9 +62,12 @@ export function createAuthMethodWrites(config: ServerAclConfig, verifierOf: Veri
  * Refuses auth methods in a secondary datacenter without token replication, because such a datacenter cannot store the local tokens that
  * logins create.
  */
-export function requireAuthMethods(config: ServerAclConfig, { datacenter }: { readonly datacenter: string }): void {
-  if (datacenter !== config.primaryDatacenter && !config.replicatesTokens)
-    refuse('Token replication is required for auth methods to function');
+export function requireAuthMethods(config: ServerAclConfig, context: { readonly datacenter: string }): void {
+  if (!hasAuthMethods(config, context)) refuse('Token replication is required for auth methods to function');
+}
+
+function hasAuthMethods(config: ServerAclConfig, { datacenter }: { readonly datacenter: string }): boolean {
+  return datacenter === config.primaryDatacenter || config.replicatesTokens;
 }
 
 function validateMethod({ Name, MaxTokenTTL, TokenLocality }: AclAuthMethod, isPrimary: boolean): void {
