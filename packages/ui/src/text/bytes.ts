@@ -12,6 +12,11 @@ export function maybeText(bytes: Uint8Array): string | undefined {
   }
 }
 
+/** Ends every line with LF, as a <textarea> does. */
+export function withLineFeeds(text: string): string {
+  return text.replaceAll(/\r\n?/g, '\n');
+}
+
 /** A <textarea> ends every line with LF. A text whose lines all ended with CRLF gets those back. */
 export function keepLineEndings(original: string, edited: string): string {
   const isCrlf = original.includes('\r\n') && !/(?<!\r)\n/.test(original);

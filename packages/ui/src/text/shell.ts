@@ -17,7 +17,9 @@ export type Flags = Readonly<Record<string, string | number | boolean | readonly
 /** Formats a call of `lictor`. Flags that are false or undefined are left out, a list repeats its flag, and no argument can become a flag. */
 export function formatCommand(subcommand: string, flags: Flags, args: readonly string[] = []): string {
   const given = Object.entries(flags).filter(([, value]) => value !== undefined && value !== false);
-  const words = given.flatMap(([name, value]) => (value === true ? `-${name}` : [value].flat().map((each) => `-${name}=${quote(String(each))}`)));
+  const words = given.flatMap(([name, value]) =>
+    value === true ? `-${name}` : [value].flat().map((each) => `-${name}=${quote(String(each))}`),
+  );
   if (args.some((argument) => /^-./s.test(argument))) words.push('--');
   return ['lictor', subcommand, ...words, ...args.map(quote)].join(' ');
 }

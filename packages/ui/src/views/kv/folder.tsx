@@ -1,6 +1,9 @@
+import { FolderOpen } from 'lucide';
 import { useState } from 'preact/hooks';
 import { navigate, parameter } from '../../api/location.ts';
+import { lictor } from '../../api/request.ts';
 import { Action } from '../../components/confirm.tsx';
+import { Empty } from '../../components/empty.tsx';
 import { Checkbox, TextField } from '../../components/fields.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { type Column, Table } from '../../components/table.tsx';
@@ -13,10 +16,18 @@ export function FolderPage({ folder }: { folder: string }) {
   const [isDeep, setDeep] = useState(false);
   const [newKey, setNewKey] = useState(parameter('create') ? folder : undefined);
   const answer = useKeys(folder, isDeep);
+  const isTaken = newKey !== undefined && !newKey.endsWith('/') && answer.value?.includes(newKey) === true;
   const relative = (name: string): string => name.slice(folder.length) || "(the folder's own value)";
   const columns: readonly Column<string>[] = [
     { name: 'Name', value: relative, cell: (name) => <a href={name === folder ? keyLink(name) : entryLink(name)}>{relative(name)}</a> },
   ];
+  // The command takes no key that begins with a slash.
+  const example = folder.startsWith('/') ? undefined : lictor('kv put', {}, `${folder}config/color`, 'blue');
+  const empty = (
+    <Empty title="No keys" icon={FolderOpen} command={example}>
+      Keys hold settings that programs read and watch. Choose "Create key", or write one from a terminal.
+    </Empty>
+  );
   const actions = (
     <>
       <button type="button" onClick={() => setNewKey(folder)}>
@@ -41,7 +52,7 @@ export function FolderPage({ folder }: { folder: string }) {
         <>
           <Checkbox label="Include all subfolders" value={isDeep} onChange={setDeep} />
           <Loaded answer={answer} what="keys">
-            {(names) => <Table what="keys" rows={names} columns={columns} id={(name) => name} hasSearch />}
+            {(names) => <Table what="keys" rows={names} columns={columns} id={(name) => name} empty={empty} hasSearch />}
           </Loaded>
         </>
       ) : (
@@ -49,12 +60,13 @@ export function FolderPage({ folder }: { folder: string }) {
           label="Value"
           title={`Create ${newKey}`}
           needs={['key', newKey]}
+          name={newKey}
           stored={{ text: '', index: 0 }}
           write={(text, index) => putKey(newKey, text, index)}
           onSaved={() => navigate(keyLink(newKey))}
           onCancel={() => setNewKey(undefined)}
         >
-          <TextField label="Key" value={newKey} onChange={setNewKey} required />
+          <TextField label="Key" value={newKey} onChange={setNewKey} problem={isTaken ? 'This key exists already.' : undefined} required />
         </TextEditor>
       )}
     </TreePage>

@@ -6,11 +6,14 @@ import type { WritePermission } from '../../api/permissions.ts';
 import { Action, WriteButton } from '../../components/confirm.tsx';
 import { CopyButton } from '../../components/copy.tsx';
 import { Loaded } from '../../components/loaded.tsx';
+import { Source } from '../../components/source.tsx';
+import { faultIn, SyntaxSelect, SyntaxWarning, syntaxOf, useVerdict } from '../../components/syntax.tsx';
 import { TextEditor } from '../../components/text-editor.tsx';
-import { Code, Facts, Notice } from '../../components/values.tsx';
+import { Facts, Notice } from '../../components/values.tsx';
 import { decodeBase64, maybeText } from '../../text/bytes.ts';
 import { plural } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
+import { MAX_LIVE_LENGTH } from '../../text/syntax/language.ts';
 import { baseName, deleteKey, folderLink, foldersAbove, putKey, type StoredKey } from './keys.ts';
 import { TreePage } from './tree.tsx';
 
@@ -47,7 +50,12 @@ export function KeyPage({ name }: { name: string }) {
   );
   return (
     <TreePage name={name} actions={actions}>
-      {entry && <Facts of={{ Size: plural(bytes.length, 'byte'), Flags: entry.Flags, 'Modify index': index }} />}
+      {entry && (
+        <div class="heading">
+          <Facts of={{ Size: plural(bytes.length, 'byte'), Flags: entry.Flags, 'Modify index': index }} />
+          {text && !isEditing && <SyntaxSelect name={name} text={text} />}
+        </div>
+      )}
       {entry?.Session && (
         <Notice tone="warn">
           It is locked by the <a href={link('sessions')}>session</a> {entry.Session}.
@@ -58,6 +66,7 @@ export function KeyPage({ name }: { name: string }) {
           label="Value"
           title={`Change ${name}`}
           needs={needs}
+          name={name}
           stored={{ text: text ?? '', index }}
           write={(edited, from) => putKey(name, edited, from, entry?.Flags)}
           onSaved={() => setEditing(false)}
@@ -67,7 +76,7 @@ export function KeyPage({ name }: { name: string }) {
         <Loaded answer={answer} what="values">
           {() =>
             text ? (
-              <Code>{text}</Code>
+              <Value name={name} text={text} />
             ) : (
               <p class="empty">{text === '' ? 'The value is empty.' : 'The value is binary. Download it to see it.'}</p>
             )
@@ -75,5 +84,16 @@ export function KeyPage({ name }: { name: string }) {
         </Loaded>
       )}
     </TreePage>
+  );
+}
+
+function Value({ name, text }: { name: string; text: string }) {
+  const [language] = syntaxOf(name, text);
+  const fault = faultIn(useVerdict(text.length > MAX_LIVE_LENGTH ? 'text' : language, text));
+  return (
+    <>
+      <SyntaxWarning language={language} fault={fault} />
+      <Source text={text} language={language} markedLine={fault?.line} />
+    </>
   );
 }

@@ -1,8 +1,10 @@
 import type { Session } from '@lictor/protocol';
+import { Lock } from 'lucide';
 import { useState } from 'preact/hooks';
 import { orElse, useLive } from '../../api/live.ts';
-import { operation } from '../../api/request.ts';
+import { lictor, operation } from '../../api/request.ts';
 import { Action } from '../../components/confirm.tsx';
+import { Empty } from '../../components/empty.tsx';
 import { Form, TextField } from '../../components/fields.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { Page, Section } from '../../components/page.tsx';
@@ -51,7 +53,7 @@ export function SessionsPage() {
   return (
     <Page title="Sessions and locks">
       <Loaded answer={sessions} what="sessions">
-        {(rows) => <Table what="sessions" rows={rows} columns={COLUMNS} id={({ ID }) => ID} />}
+        {(rows) => <Table what="sessions" rows={rows} columns={COLUMNS} id={({ ID }) => ID} empty={<NoSessions />} />}
       </Loaded>
       <Section title="Locks">
         <p class="muted">Finding locks reads every key with the prefix, so give one in a large store.</p>
@@ -67,6 +69,14 @@ export function SessionsPage() {
   );
 }
 
+function NoSessions() {
+  return (
+    <Empty title="No sessions" icon={Lock} command={lictor('lock', {}, 'jobs/example', 'sleep', '60')}>
+      A program creates a session to hold a lock or to elect a leader. This command holds one for a minute.
+    </Empty>
+  );
+}
+
 function Locks({ prefix, sessions }: { prefix: string; sessions: readonly Session[] }) {
   const holders = new Map(sessions.map(({ ID, Name, Node }) => [ID, `${Name || ID} on ${Node}`]));
   const columns: readonly Column<StoredKey>[] = [
@@ -75,7 +85,7 @@ function Locks({ prefix, sessions }: { prefix: string; sessions: readonly Sessio
   ];
   return (
     <Loaded answer={orElse(useLive<StoredKey[]>(path`/v1/kv/${prefix}?recurse`), [])} what="keys">
-      {(keys) => <Table what="locks" rows={keys.filter((key) => key.Session)} columns={columns} id={({ Key }) => Key} />}
+      {(keys) => <Table what="locks" scope="locks" rows={keys.filter((key) => key.Session)} columns={columns} id={({ Key }) => Key} />}
     </Loaded>
   );
 }

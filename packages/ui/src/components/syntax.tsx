@@ -1,0 +1,56 @@
+import { useEffect, useState } from 'preact/hooks';
+import { choice } from '../api/location.ts';
+import { checkSyntax } from '../text/syntax/check.ts';
+import { describeFault, detectLanguage, type Fault, LANGUAGES, type Language } from '../text/syntax/language.ts';
+import { Select } from './fields.tsx';
+import { Notice } from './values.tsx';
+
+type Verdict = Awaited<ReturnType<typeof checkSyntax>>;
+
+/** The language of a named text: the one that the address has, or else the detected one. */
+export function syntaxOf(name: string, text: string): readonly [Language, (language: Language) => void] {
+  return choice('syntax', LANGUAGES, detectLanguage(name, text));
+}
+
+export function SyntaxSelect({ name, text }: { name: string; text: string }) {
+  const [language, choose] = syntaxOf(name, text);
+  return (
+    <div class="beside">
+      <Select label="Syntax" value={language} onChange={choose} options={LANGUAGES} />
+    </div>
+  );
+}
+
+/** Checks a text once it has not changed for `delayMs`. Until then the last verdict stands, so that it does not flicker during typing. */
+export function useVerdict(language: Language, text: string, delayMs = 0): Verdict {
+  const [checked, setChecked] = useState<{ readonly language: Language; readonly verdict: Verdict }>();
+  useEffect(() => {
+    let isCurrent = true;
+    const check = async (): Promise<void> => {
+      // The check is only advice, so a parser that cannot be fetched must not stop the user.
+      const verdict = await checkSyntax(language, text).catch(() => undefined);
+      if (isCurrent) setChecked({ language, verdict });
+    };
+    const timer = setTimeout(() => void check(), delayMs);
+    return () => {
+      isCurrent = false;
+      clearTimeout(timer);
+    };
+  }, [language, text]);
+  return checked?.language === language ? checked.verdict : undefined;
+}
+
+export function faultIn(verdict: Verdict): Fault | undefined {
+  return verdict === 'valid' ? undefined : verdict;
+}
+
+export function SyntaxWarning({ language, fault }: { language: Language; fault: Fault | undefined }) {
+  if (fault === undefined) return null;
+  return (
+    <Notice tone="warn">
+      <p role="status">
+        Programs may fail to read this as {LANGUAGES[language]}. {describeFault(fault)}
+      </p>
+    </Notice>
+  );
+}
