@@ -4,6 +4,7 @@ import { render } from 'preact';
 import { useErrorBoundary, useLayoutEffect, useRef } from 'preact/hooks';
 import { outage, refresh } from './api/live.ts';
 import { adoptAddress, dropTokenParameter, followLinks, link, route } from './api/location.ts';
+import { finishOidcLogin, takeOidcCallback } from './api/login.ts';
 import { askAgent } from './api/request.ts';
 import { followOtherTabs, settings, token } from './api/session.ts';
 import { followTheme } from './api/theme.ts';
@@ -12,6 +13,7 @@ import { Page } from './components/page.tsx';
 import { Notice } from './components/values.tsx';
 import { pageFor } from './routes.tsx';
 import { Sidebar } from './sidebar.tsx';
+import { LoginFailure } from './views/acl/account.tsx';
 import { AuditBanner } from './views/intentions/audit.tsx';
 
 function App() {
@@ -30,6 +32,7 @@ function App() {
       <Sidebar />
       <main ref={main} tabIndex={-1}>
         {outage.value !== undefined && <Notice tone="bad">This page is out of date and tries to reconnect. {outage.value}</Notice>}
+        <LoginFailure />
         {settings.value.ACLsEnabled && token.value === '' && <Notice>You are not signed in. What needs a token is hidden.</Notice>}
         <AuditBanner />
         <CurrentPage key={`${address} ${token.value}`} />
@@ -55,10 +58,12 @@ function CurrentPage() {
 }
 
 try {
+  const callback = takeOidcCallback();
   dropTokenParameter();
   followTheme();
   const [response] = await Promise.all([askAgent('api/settings'), followOtherTabs()]);
   settings.value = (await response.json()) as UiSettings;
+  if (callback !== undefined) await finishOidcLogin(callback);
   adoptAddress();
   followLinks();
   document.addEventListener('visibilitychange', refresh);

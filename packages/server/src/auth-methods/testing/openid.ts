@@ -29,6 +29,8 @@ export class OpenIdProvider {
   otherKeys: readonly unknown[] = [];
   isClient = (authorization: string | undefined, _form: URLSearchParams): boolean =>
     authorization === `Basic ${btoa('lictor:canary%2Fsecret')}`;
+  /** Returns the address to which a browser is sent from the page of consent. */
+  redirect = (authorizationUrl: string): string => this.authorize(authorizationUrl).href;
   url = '';
   caPem = '';
   paths: readonly string[] = [];
@@ -77,6 +79,7 @@ export class OpenIdProvider {
       const endpoints = { authorization_endpoint: `${url}/auth`, token_endpoint: `${url}/token`, userinfo_endpoint: `${url}/me` };
       return [200, { issuer: url, jwks_uri: `${url}/keys`, ...endpoints, ...this.discovery }];
     }
+    if (path?.startsWith('/auth?')) return [302, '', { location: this.redirect(url + path) }];
     if (path !== '/token') return [404, ''];
     const form = new URLSearchParams(body);
     if (!this.isClient(authorization, form)) return [401, { error: 'invalid_client' }];
