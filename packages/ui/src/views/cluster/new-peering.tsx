@@ -1,9 +1,11 @@
-import { call, type Operation, operation } from '../../api/request.ts';
+import { link, navigate } from '../../api/location.ts';
+import { call, type Operation, send } from '../../api/request.ts';
 import { Action } from '../../components/confirm.tsx';
 import { CopyButton } from '../../components/copy.tsx';
 import { Notice } from '../../components/values.tsx';
 import { splitList } from '../../text/format.ts';
 import { formatCommand } from '../../text/shell.ts';
+import { checkAddresses, checkPeeringToken, checkPeerName, type KnownPeering, unwrapToken } from './peering-checks.ts';
 
 /** A peering token that was just generated. It goes to the clipboard on request, and never into the page or a command. */
 export interface GeneratedToken {
@@ -11,12 +13,21 @@ export interface GeneratedToken {
   readonly secret: string;
 }
 
+interface Props {
+  readonly peerings: readonly KnownPeering[];
+}
+
 const PEER_NAME = { label: 'Name of the peer', placeholder: 'what this cluster calls the other one', required: true };
-const ADDRESSES = { label: 'Addresses to dial (optional)', placeholder: 'host:port of a load balancer, separated by commas' };
+const ADDRESSES = {
+  label: 'Addresses to dial (optional)',
+  placeholder: 'host:port of a load balancer, separated by commas',
+  check: checkAddresses,
+};
 const PEERING_TOKEN = { label: 'Peering token', required: true, isSecret: true };
 
 /** The first step of a peering, in the cluster that will be dialed. */
-export function GenerateToken({ onGenerated }: { onGenerated: (token: GeneratedToken) => void }) {
+export function GenerateToken({ peerings, onGenerated }: Props & { onGenerated: (token: GeneratedToken) => void }) {
+  const peerName = { ...PEER_NAME, check: (text: string) => checkPeerName(text.trim(), 'generate', peerings) };
   const generate = (name = '', addresses = ''): Operation => {
     const body = { PeerName: name.trim(), ServerExternalAddresses: splitList(addresses) };
     return {
@@ -37,14 +48,14 @@ export function GenerateToken({ onGenerated }: { onGenerated: (token: GeneratedT
       title="Generate a peering token"
       effect="Another cluster can use the token once to peer with this one. Earlier tokens for the same name become invalid."
       {...generate()}
-      input={{ fields: [PEER_NAME, ADDRESSES], apply: generate }}
+      input={{ fields: [peerName, ADDRESSES], apply: generate }}
     />
   );
 }
 
 export function TokenNotice({ peer, secret }: GeneratedToken) {
   return (
-    <Notice>
+    <Notice tone="good">
       <div class="heading">
         <p role="status">
           The token for {peer} is ready. Copy it before you leave this page, and establish the peering with it in that cluster.
@@ -56,7 +67,11 @@ export function TokenNotice({ peer, secret }: GeneratedToken) {
 }
 
 /** The second step of a peering, in the cluster that dials. */
-export function EstablishPeering() {
+export function EstablishPeering({ peerings }: Props) {
+  const fields = [
+    { ...PEER_NAME, check: (text: string) => checkPeerName(text.trim(), 'establish', peerings) },
+    { ...PEERING_TOKEN, check: (text: string) => checkPeeringToken(text, peerings) },
+  ];
   return (
     <Action
       needs={['peering']}
@@ -64,13 +79,14 @@ export function EstablishPeering() {
       title="Establish a peering"
       effect="This cluster dials the one that has generated the token. Each sees only the services that the other exports to it."
       {...establish()}
-      input={{ fields: [PEER_NAME, PEERING_TOKEN], apply: establish }}
+      input={{ fields, apply: establish }}
     />
   );
 }
 
+/** Opens the peer's page afterwards, which follows the state of the peering. */
 function establish(name = '', secret = ''): Operation {
-  const body = { PeerName: name.trim(), PeeringToken: secret.trim() };
+  const body = { PeerName: name.trim(), PeeringToken: unwrapToken(secret) };
   const command = `${formatCommand('peering establish', { name: body.PeerName })} -peering-token="$PEERING_TOKEN"`;
-  return operation('POST', '/v1/peering/establish', { body, command });
+  return { command, run: () => send('POST', '/v1/peering/establish', body).then(() => navigate(link('peers', body.PeerName))) };
 }

@@ -1,12 +1,15 @@
 import type { CheckServiceNode, Peering } from '@lictor/protocol';
+import { Cable } from 'lucide';
 import { useState } from 'preact/hooks';
+import { useLive } from '../../api/live.ts';
 import { link, navigate, remoteDatacenter } from '../../api/location.ts';
-import { operation } from '../../api/request.ts';
+import { lictor, operation } from '../../api/request.ts';
 import { Action } from '../../components/confirm.tsx';
-import { Live } from '../../components/loaded.tsx';
+import { Empty } from '../../components/empty.tsx';
+import { Live, Loaded } from '../../components/loaded.tsx';
 import { Page, Section } from '../../components/page.tsx';
-import { type Column, LiveTable } from '../../components/table.tsx';
-import { Facts, Status } from '../../components/values.tsx';
+import { type Column, Table } from '../../components/table.tsx';
+import { Code, Facts, Notice, Status, Time, toneOf } from '../../components/values.tsx';
 import { path } from '../../text/path.ts';
 import { formatCommand } from '../../text/shell.ts';
 import { pairSidecars } from '../catalog/instance-health.ts';
@@ -23,19 +26,44 @@ const COLUMNS: readonly Column<Peering>[] = [
   { name: 'Exported', value: ({ StreamStatus }) => StreamStatus.ExportedServices?.length ?? 0 },
 ];
 
+const MEANINGS: Readonly<Record<Peering['State'], string>> = {
+  PENDING: 'This cluster waits until the peer establishes the peering with its token.',
+  ESTABLISHING: 'This cluster is dialing the peer.',
+  ACTIVE: 'The clusters are connected. Each sees the services that the other exports to it.',
+  FAILING: "The connection is lost, so the imported services may be out of date. The leader's log has the cause.",
+  DELETING: 'The peering is being deleted.',
+  TERMINATED: 'The peer has deleted the peering. Delete it here too, or renew it with a new token.',
+};
+
 export function PeersPage() {
+  const answer = useLive<Peering[]>('/v1/peerings');
+  const peerings = answer.value ?? [];
   const [generated, setGenerated] = useState<GeneratedToken>();
   const actions = (
     <>
-      <GenerateToken onGenerated={setGenerated} />
-      <EstablishPeering />
+      <GenerateToken peerings={peerings} onGenerated={setGenerated} />
+      <EstablishPeering peerings={peerings} />
     </>
   );
   return (
     <Page title="Peers" actions={remoteDatacenter.value === undefined && actions}>
       {generated && <TokenNotice {...generated} />}
-      <LiveTable from="/v1/peerings" what="peers" columns={COLUMNS} id={({ ID }) => ID} />
+      <Loaded answer={answer} what="peers">
+        {(rows) => <Table what="peers" rows={rows} columns={COLUMNS} id={({ ID }) => ID} empty={<NoPeers />} />}
+      </Loaded>
     </Page>
+  );
+}
+
+function NoPeers() {
+  return (
+    <Empty title="No peers" icon={Cable} command="lictor peering generate-token -name=other">
+      <ol class="steps">
+        <li>Choose "Generate token" in one cluster, and copy the token.</li>
+        <li>Paste it into "Establish peering" in the other, which then dials the first.</li>
+        <li>Export the services that the peer may see.</li>
+      </ol>
+    </Empty>
   );
 }
 
@@ -55,20 +83,38 @@ export function PeerPage({ name }: { name: string }) {
   return (
     <Page title={name} parents={[['Peers', link('peers')]]} actions={remoteDatacenter.value === undefined && remove}>
       <Live<Peering> from={target} what="details of this peer">
-        {({ State, PeerServerAddresses, StreamStatus }) => (
-          <Facts
-            of={{
-              State: <Status is={State.toLowerCase()} />,
-              Servers: PeerServerAddresses?.join(', '),
-              'Exported services': StreamStatus.ExportedServices?.join(', '),
-            }}
-          />
-        )}
+        {(peering) => <PeerState {...peering} />}
       </Live>
       <Section title="Imported services">
         <ServiceTable what="imported services" from={SERVICES + path`?peer=${name}`} />
       </Section>
     </Page>
+  );
+}
+
+function PeerState({ Name, State, Remote, PeerServerAddresses, StreamStatus }: Peering) {
+  const state = State.toLowerCase();
+  return (
+    <>
+      <Facts
+        of={{
+          State: <Status is={state} />,
+          Datacenter: Remote.Datacenter,
+          Servers: PeerServerAddresses?.join(', '),
+          'Last heard': StreamStatus.LastReceive && <Time at={StreamStatus.LastReceive} />,
+          'Exported services': StreamStatus.ExportedServices?.join(', '),
+        }}
+      />
+      <Notice tone={toneOf(state)}>
+        <p role="status">{MEANINGS[State]}</p>
+      </Notice>
+      {State === 'ACTIVE' && !StreamStatus.ExportedServices?.length && (
+        <Section title="Exported services">
+          <p class="muted">The peer sees no service of this cluster yet. This command exports one.</p>
+          <Code>{lictor('services export', { name: 'web', 'consumer-peers': Name })}</Code>
+        </Section>
+      )}
+    </>
   );
 }
 
