@@ -89,16 +89,6 @@ export function TextField({ label, onChange, suggestions, isSecret, hint, proble
   );
 }
 
-/** Spell checking is off, because some browsers send the text to their vendor for it. */
-export function TextArea({ label, value, onChange }: Props<string>) {
-  const rows = Math.min(Math.max(value.split('\n').length + 1, 5), 24);
-  return (
-    <Field label={label}>
-      {(id) => <textarea id={id} rows={rows} spellcheck={false} value={value} onInput={(event) => onChange(event.currentTarget.value)} />}
-    </Field>
-  );
-}
-
 /** A drop-down list. `options` is a list of values, or maps each value to its label. */
 export function Select<Value extends string>({
   label,

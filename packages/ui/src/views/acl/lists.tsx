@@ -1,11 +1,14 @@
 import type { AclAuthMethod, AclBindingRule, AclPolicy, AclRole, AclToken } from '@lictor/protocol';
+import { KeyRound, Link, ShieldOff, Users } from 'lucide';
 import { link, navigate } from '../../api/location.ts';
+import { lictor } from '../../api/request.ts';
 import { settings } from '../../api/session.ts';
 import { WriteButton } from '../../components/confirm.tsx';
+import { Empty } from '../../components/empty.tsx';
 import { Page, Section, Tabs } from '../../components/page.tsx';
 import { type Column, LiveTable } from '../../components/table.tsx';
-import { Notice, Tags, Time } from '../../components/values.tsx';
-import { describeGrants, type Grants } from './grants.tsx';
+import { Tags, Time } from '../../components/values.tsx';
+import { describeGrants, type Grants } from './model.ts';
 
 const TABS = { tokens: 'Tokens', policies: 'Policies', roles: 'Roles', 'auth-methods': 'Auth methods' };
 
@@ -27,6 +30,7 @@ const TOKENS: readonly Column<AclToken>[] = [
   ),
   { name: 'Accessor', value: ({ AccessorID }) => AccessorID },
   GRANTS,
+  { name: 'Scope', value: ({ Local }) => (Local ? 'local' : 'global') },
   { name: 'Expires', value: ({ ExpirationTime }) => ExpirationTime, cell: ({ ExpirationTime }) => <Time at={ExpirationTime} /> },
 ];
 const POLICIES: readonly Column<AclPolicy>[] = [
@@ -65,9 +69,10 @@ export function AclsPage({ tab }: { tab: string }) {
   if (!settings.value.ACLsEnabled)
     return (
       <Page title="Access control">
-        <Notice tone="warn">
-          ACLs are off, so every caller may do everything. <code>acl.enabled</code> turns them on.
-        </Notice>
+        <Empty title="ACLs are off, so every caller may do everything" icon={ShieldOff} command="lictor acl bootstrap">
+          Set <code>{'acl { enabled = true, default_policy = "deny" }'}</code> on every agent and restart them. Then this command creates
+          the first token.
+        </Empty>
       </Page>
     );
   return (
@@ -84,15 +89,48 @@ export function AclsPage({ tab }: { tab: string }) {
       <Tabs tabs={TABS} current={tab} href={(each) => link('acls', each)} />
       {tab === 'tokens' && <LiveTable from="/v1/acl/tokens" what="tokens" columns={TOKENS} id={({ AccessorID }) => AccessorID} />}
       {tab === 'policies' && <LiveTable from="/v1/acl/policies" what="policies" columns={POLICIES} id={({ ID }) => ID} />}
-      {tab === 'roles' && <LiveTable from="/v1/acl/roles" what="roles" columns={ROLES} id={({ ID }) => ID} />}
+      {tab === 'roles' && <LiveTable from="/v1/acl/roles" what="roles" columns={ROLES} id={({ ID }) => ID} empty={<NoRoles />} />}
       {tab === 'auth-methods' && (
         <>
-          <LiveTable from="/v1/acl/auth-methods" what="auth methods" columns={METHODS} id={({ Name }) => Name} />
+          <LiveTable from="/v1/acl/auth-methods" what="auth methods" columns={METHODS} id={({ Name }) => Name} empty={<NoMethods />} />
           <Section title="Binding rules">
-            <LiveTable from="/v1/acl/binding-rules" what="binding rules" columns={BINDINGS} id={({ ID }) => ID} />
+            <LiveTable
+              from="/v1/acl/binding-rules"
+              what="binding rules"
+              scope="bindings"
+              columns={BINDINGS}
+              id={({ ID }) => ID}
+              empty={<NoBindings />}
+            />
           </Section>
         </>
       )}
     </Page>
+  );
+}
+
+function NoRoles() {
+  return (
+    <Empty title="No roles" icon={Users} command={lictor('acl role create', { name: 'frontend', 'service-identity': 'web' })}>
+      A role bundles policies and identities, so that one change reaches all its tokens. Choose "Create", or use a terminal.
+    </Empty>
+  );
+}
+
+function NoMethods() {
+  const command = lictor('acl auth-method create', { name: 'sso', type: 'oidc', config: '@sso.json' });
+  return (
+    <Empty title="No auth methods" icon={KeyRound} command={command}>
+      An auth method gives tokens to users of OIDC, and to programs that have a JWT or an account of Kubernetes or AWS.
+    </Empty>
+  );
+}
+
+function NoBindings() {
+  const command = lictor('acl binding-rule create', { method: 'sso', 'bind-type': 'role', 'bind-name': 'frontend' });
+  return (
+    <Empty title="No binding rules" icon={Link} command={command}>
+      A binding rule says what the logins of an auth method are granted. Without one, every login is refused.
+    </Empty>
   );
 }
