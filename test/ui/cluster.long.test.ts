@@ -49,7 +49,6 @@ describe.skipIf(findChromium() === undefined)('the web UI of a cluster (needs Ch
     expect(await shop.text('GET', `${key}?raw`)).toBe(theirs);
     await tab.button('Cancel').click();
     await tab.sees(/changed while you were editing.*\+ "currency": "CHF"/);
-    await tab.picture('kv');
     await tab.button('Continue from this version').click();
     await tab.act('Review changes', 'Save');
     expect(await shop.text('GET', `${key}?raw`)).toBe(ours);
@@ -96,18 +95,19 @@ describe.skipIf(findChromium() === undefined)('the web UI of a cluster (needs Ch
   });
 
   it('creates a policy, a role and a token, whose user is told what is hidden', async () => {
-    const create = async (kind: string, values: Record<string, string>): Promise<void> => {
+    const create = async (kind: string, values: Record<string, string>, ...grant: [] | [string, string]): Promise<void> => {
       await tab.follow(kind);
       await tab.button('Create').click();
       await tab.fill(values);
+      if (grant.length === 2) await tab.pick(...grant);
       await tab.act('Review changes', 'Save');
       await tab.check();
     };
     await tab.visit('acls');
     await create('Policies', { Name: 'teams', Rules: 'key_prefix "teams/" { policy = "read" }' });
-    await create('Roles', { Name: 'reader', Policies: 'teams' });
-    await create('Tokens', { Description: 'guest', Roles: 'reader' });
-    await tab.follow('guest');
+    await create('Roles', { Name: 'reader' }, 'Policies', 'teams');
+    await create('Tokens', { Description: 'guest' }, 'Roles', 'reader');
+    await tab.sees('The token is ready');
     await tab.fill({ Description: 'visitor' });
     await tab.act('Review changes', 'Save');
     await tab.follow('visitor');
@@ -152,10 +152,10 @@ describe.skipIf(findChromium() === undefined)('the web UI of a cluster (needs Ch
     await tab.fill({ 'Description of the clone': 'next deploy' });
     await tab.check();
     await tab.confirm('Clone');
-    await tab.sees(/next deploy.*service web/);
+    await tab.sees(/next deploy.*The token is ready.*Service identities web/);
     const SecretID = await tab.copy('Copy secret');
     expect(SecretID).not.toBe(original.SecretID);
-    const clone = await shop.api('GET', `/v1/acl/token/${tab.page.url().split('/').at(-1)}`);
+    const clone = await shop.api('GET', `/v1/acl/token/${new URL(tab.page.url()).pathname.split('/').at(-1)}`);
     expect(clone).toMatchObject({ Description: 'next deploy', SecretID, ...grants });
     expect(await tab.traces()).not.toContain(SecretID);
   });
@@ -226,15 +226,13 @@ describe.skipIf(findChromium() === undefined)('the web UI of a cluster (needs Ch
     await dialer.menu('Peers');
     await dialer.button('Establish peering').click();
     await dialer.fill({ 'Name of the peer': 'east', 'Peering token': 'not a token' });
-    await dialer.button('Establish peering', dialer.dialog).click();
-    await dialer.sees('failed to decode token', dialer.dialog);
-    expect(dialer.problems.splice(0)).toEqual([expect.stringContaining('/v1/peering/establish')]);
+    await dialer.sees('This is not a peering token', dialer.dialog);
     await dialer.fill({ 'Peering token': ` ${secret} ` });
     await dialer.sees('lictor peering establish -name=east -peering-token="$PEERING_TOKEN"', dialer.dialog);
     await dialer.check();
     for (const each of [tab, dialer]) expect(await each.traces()).not.toContain(secret.replace(/=+$/, ''));
     await dialer.confirm('Establish peering');
-    await dialer.row('east active').waitFor();
+    await dialer.sees(/east.*State active.*The clusters are connected/);
     await tab.row('west active').waitFor();
     expect(await dialer.traces()).not.toContain(secret.replace(/=+$/, ''));
     expect(dialer.problems).toEqual([]);

@@ -70,7 +70,7 @@ describe.skipIf(findChromium() === undefined)('writes in the web UI (needs Chrom
     await shop.api('PUT', target, role('api', 'web'));
     await tab.isRefused('Save', 'Nothing was changed');
     await tab.button('Continue from this version').click();
-    await expect.poll(() => tab.field('Service identities').inputValue()).toBe('api, web');
+    await expect.poll(() => tab.field('Chosen service identities').getByRole('listitem').allInnerTexts()).toEqual(['api', 'web']);
 
     await shop.api('PUT', target, role('web'));
     await tab.sees(/changed while you were editing.*- service api/);

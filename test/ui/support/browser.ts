@@ -97,6 +97,15 @@ export class Tab {
     for (const [label, value] of Object.entries(values)) await this.field(label).last().fill(value);
   }
 
+  /** Adds an item to a picker with the keyboard. */
+  async pick(label: string, name: string): Promise<void> {
+    await this.field(label).fill(name);
+    const active = this.page.getByRole('listbox').getByRole('option', { selected: true });
+    await expect.poll(async () => (await active.allInnerTexts()).map((text) => text.split(' ')[0])).toEqual([name]);
+    await this.page.keyboard.press('Enter');
+    await this.button(`Remove ${name}`).waitFor();
+  }
+
   /** Waits until the page shows the text. */
   async sees(text: string | RegExp, within = this.main): Promise<void> {
     await expect.poll(async () => (await within.innerText()).replaceAll(/\s+/g, ' ')).toMatch(text);
