@@ -56,7 +56,7 @@ const LAYERS: Readonly<Record<string, Readonly<Record<string, readonly string[]>
     federation: ['state', 'fsm', 'queries', 'forward', 'server-rpc', 'tls'],
     cluster: ['state', 'fsm', 'queries', 'consensus', 'connect-ca', 'forward', 'rpc', 'server-rpc', 'tls', 'federation'],
     peering: ['msgpack', 'state', 'fsm', 'queries', 'consensus', 'connect-ca', 'tls'],
-    'observed-traffic': ['state', 'queries', 'forward', 'rpc', 'server-rpc', 'cluster'],
+    'observed-traffic': ['state', 'queries', 'consensus', 'forward', 'rpc', 'server-rpc', 'cluster'],
     autopilot: ['state', 'fsm', 'consensus', 'cluster'],
     'snapshot-schedule': ['state', 'fsm', 'consensus'],
     leader: [

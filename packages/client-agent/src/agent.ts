@@ -26,6 +26,7 @@ import { LeafManager } from './leaf/manager.ts';
 import { checkDefinitions, Lifecycle } from './lifecycle/reload.ts';
 import { createFileStore, LocalState, memoryStore, openAgentTokens } from './local/index.ts';
 import { TrafficForwarder } from './observed-traffic/forwarder.ts';
+import { TapFollower } from './observed-traffic/tap-follower.ts';
 import { ProxySnapshotSource } from './proxy-snapshot/source.ts';
 import { startJobProgram } from './remote-exec/program.ts';
 import { RemoteExec } from './remote-exec/remote-exec.ts';
@@ -192,6 +193,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     clusterSize: () => membership.clusterSize,
   });
   const traffic = new TrafficForwarder({ server, clock, logger });
+  const taps = new TapFollower({ server, clock, random, logger });
   const lifecycle = new Lifecycle({
     logger,
     running: config,
@@ -218,7 +220,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     services,
     checks,
     cache,
-    proxySnapshots: new ProxySnapshotSource({ cache, state, config, logger }),
+    proxySnapshots: new ProxySnapshotSource({ cache, state, config, logger, taps }),
     proxyStreams: new Set(),
     traffic,
     events,
@@ -264,6 +266,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
       unsubscribe?.();
       endTls?.();
       cache.stop();
+      taps.stop();
       permissions?.stop();
       await Promise.all([remoteExec.stop(), traffic.stop(), store.settled()]);
     },

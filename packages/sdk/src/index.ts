@@ -71,7 +71,14 @@ export type {
 export type { AgentTokenKind, MembersOptions } from './endpoints/agent.ts';
 export type { CatalogNode, CatalogService, Registration, RegistrationCheck } from './endpoints/catalog.ts';
 export type { ConfigEntryInput } from './endpoints/config.ts';
-export type { CaConfigurationInput, IntentionCheck, IntentionInput, SuggestOptions, TrafficOptions } from './endpoints/connect.ts';
+export type {
+  CaConfigurationInput,
+  IntentionCheck,
+  IntentionInput,
+  SuggestOptions,
+  TapOptions,
+  TrafficOptions,
+} from './endpoints/connect.ts';
 export type { DatacenterCoordinates } from './endpoints/coordinate.ts';
 export { eventIndex, type FireOptions, type UserEvent } from './endpoints/event.ts';
 export type { ApiCheckServiceNode, HealthServiceOptions } from './endpoints/health.ts';

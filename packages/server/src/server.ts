@@ -18,6 +18,7 @@ import { FEATURE_LEVEL } from './fsm/features.ts';
 import { Fsm } from './fsm/fsm.ts';
 import { createLeader } from './leader/leader.ts';
 import { TrafficObserver } from './observed-traffic/observer.ts';
+import { TapRegistry } from './observed-traffic/taps.ts';
 import type { DialPeer } from './peering/context.ts';
 import { createGrpcDial } from './peering/grpc.ts';
 import type { PeeringPort } from './peering/manager.ts';
@@ -158,6 +159,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     ? new AclResolver(config.acl, config.datacenter, { clock, metrics, logger: logger.named('acl'), store, server })
     : undefined;
   const traffic = new TrafficObserver({ clock, logger, nodeId: config.nodeId, remote: cluster.remote, directory: cluster.directory });
+  const taps = new TapRegistry({ defaultWaitMs: config.defaultQueryTimeMs, maxWaitMs: config.maxQueryTimeMs }, { clock, consensus });
   const { dispatcher, forwarder, forServers, forAgents, limiter, validate } = createCalls(config, {
     ...ports,
     ...leader,
@@ -174,6 +176,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     fireEvent: given.fireEvent,
     clientSettings: given.clientSettings ?? (() => ({ Settings: {}, Secrets: {} })),
     traffic,
+    taps,
     tokens: given.tokens ?? resolver ?? { resolve: given.resolveToken ?? (() => allowAll) },
   });
   cluster.serve({ servers: forServers, agents: forAgents, serversOnly: (method, request) => traffic.answer(method, request) });
@@ -209,6 +212,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
       // A start in progress must finish first. Otherwise it would open the port after the stop, and wait for leadership forever.
       await opened.catch(() => undefined);
       dispatcher.close(new LictorError('unavailable', 'server is shutting down'));
+      taps.stop();
       resolver?.stop();
       await cluster.drain(consensus);
       leader.autopilot.close();

@@ -116,6 +116,7 @@ export const meshTrials: Trials<'/v1/config' | '/v1/connect/' | '/v1/discovery-c
     given: (manage) => manage('POST', '/v1/agent/lictor/traffic', { Edges: [{ Source: 'caller', Destination: 'callee', Allowed: 1 }] }),
     shows: 'caller',
   },
+  'GET /v1/connect/tap/': { needs: ['service:write web'], rest: 'web' },
   'GET /v1/connect/intentions/suggest': {
     needs: ['service:read newcomer', 'service:read audited', 'intention:read audited'],
     given: async (manage) => {

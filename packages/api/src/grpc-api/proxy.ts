@@ -5,6 +5,7 @@ import type { Authorizer } from '@lictor/mesh';
 import {
   catalogProxyOf,
   filterText,
+  reportedDestinations,
   representedBy,
   requireAccess,
   translateCheckedInstances,
@@ -117,7 +118,7 @@ async function reportTraffic(call: GrpcCall, { rights, traffic }: Deps): Promise
   const report = readRequest('ReportTraffic', call, MAX_REPORT_BYTES);
   validateTrafficReport(report);
   await requireDuringCall(call, rights, (authorizer) => {
-    for (const { Destination } of report.Edges) requireAccess(authorizer, 'service', Destination, 'write');
+    for (const destination of reportedDestinations(report)) requireAccess(authorizer, 'service', destination, 'write');
   });
   const meter = traffic.meterOf(call.token);
   if (meter === undefined) throw new LictorError('rate-limited', 'This server takes no more traffic reports for now');

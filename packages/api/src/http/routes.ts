@@ -8,6 +8,7 @@ import { connectCaRoutes } from './v1/connect/ca.ts';
 import { explainRoutes } from './v1/connect/explain.ts';
 import { intentionRoutes } from './v1/connect/intentions.ts';
 import { suggestRoutes } from './v1/connect/suggest.ts';
+import { tapRoutes } from './v1/connect/tap.ts';
 import { trafficRoutes } from './v1/connect/traffic.ts';
 import { coordinateRoutes } from './v1/coordinate.ts';
 import { discoveryChainRoutes } from './v1/discovery-chain.ts';
@@ -59,6 +60,7 @@ const listApiRoutes = () => [
   ...snapshotRoutes,
   ...statusRoutes,
   ...trafficRoutes,
+  ...tapRoutes,
   ...txnRoutes,
 ];
 

@@ -1,5 +1,5 @@
 import { SliceQueue } from '@lictor/base/system';
-import type { ProxySnapshot } from '@lictor/protocol/internal';
+import type { ProxySnapshot, TrafficReport } from '@lictor/protocol/internal';
 import { describe, expect, it, vi } from 'vitest';
 import { NO_TOKEN, Secret } from '@lictor/protocol';
 import { FakeClock } from '@lictor/protocol/testing';
@@ -55,6 +55,29 @@ describe('the access log service', () => {
     expect(meter.count.mock.calls).toMatchObject([
       [{ source: { name: 'web' }, destination: 'api', verdict: 'allow' }, 'tcp', 1, { Node: 'node-1', ID: 'api-proxy' }],
     ]);
+  });
+
+  it('records requests and connections while the proxy is tapped', async () => {
+    const { clock, meter, ticket, stream } = start();
+    const peer_certificate_properties = { subject_alt_name: [{ uri: `spiffe://${TRUST_DOMAIN}/ns/default/dc/dc1/svc/web` }] };
+    const entry = encodeMessage('envoy.data.accesslog.v3.HTTPAccessLogEntry', {
+      common_properties: { tls_properties: { peer_certificate_properties } },
+      request: { request_method: 'PATCH', path: '/orders?key=secret' },
+      response: { response_code: 503 },
+    });
+    const callsWith = async (Taps: ProxySnapshot['Taps']) => {
+      ticket.update({ ...SNAPSHOT, Taps } as unknown as ProxySnapshot, 'node-1');
+      await Promise.all([stream(ticket.name, [field(2, field(1, entry)), connectionFrom(TRUST_DOMAIN)]), clock.advance(1000)]);
+      await clock.advance(1000);
+      return (meter.add.mock.calls.splice(0) as [TrafficReport][]).flatMap(([{ Taps: sent = [] }]) => sent).flatMap(({ Calls }) => Calls);
+    };
+    expect(await callsWith(undefined)).toEqual([]);
+    expect(await callsWith([{ ID: '1', Filter: {}, PerSecond: 100, Destination: 'api', Node: 'node-1', Instance: 'api' }])).toMatchObject([
+      { Kind: 'request', Source: 'web', Method: 'PATCH', Path: '/orders', Status: 503, Failed: true },
+      { Kind: 'open', Outcome: 'allowed' },
+      { Kind: 'close', Failed: false },
+    ]);
+    expect(await callsWith([])).toEqual([]);
   });
 
   it('does not believe the name in the certificate of a handshake that is unfinished or has failed', async () => {

@@ -1,5 +1,6 @@
 import { createHmac } from 'node:crypto';
 import type { SliceQueue } from '@lictor/base/system';
+import { Tap, TapSender } from '@lictor/mesh/internal';
 import { type Clock, LictorError, type Secret } from '@lictor/protocol';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
 import { type AdsNode, CallCounter, decodeAccessLogs, type LoggedCall } from '@lictor/xds/internal';
@@ -29,6 +30,9 @@ export interface LogTicket {
 interface Reporter {
   readonly token: Secret;
   counter?: CallCounter;
+  orders?: ProxySnapshot['Taps'];
+  tap?: Tap | undefined;
+  tapSender?: TapSender;
 }
 
 /**
@@ -58,7 +62,7 @@ export class AccessLogService {
     this.#reporters.set(proof, [...others(), reporter]);
     return {
       name: holdsToken ? proof : label,
-      update: (snapshot, node) => void (reporter.counter = new CallCounter(snapshot, node)),
+      update: (snapshot, node) => this.#update(reporter, snapshot, node),
       close: () => void (others().length === 0 ? this.#reporters.delete(proof) : this.#reporters.set(proof, others())),
     };
   }
@@ -66,7 +70,9 @@ export class AccessLogService {
   async serve(call: GrpcCall): Promise<void> {
     let proof: string | undefined;
     await forEachMessage(call, async (bytes) => {
-      const { logName, calls } = decodeAccessLogs(bytes);
+      // The first message names the proxy, so it is read as if that were tapped.
+      const isTapped = proof === undefined || this.#reporters.get(proof)?.[0]?.tap !== undefined;
+      const { logName, calls } = decodeAccessLogs(bytes, isTapped);
       proof ??= this.#reporters.has(logName) ? logName : proofOf(call.token, logName);
       const reporter = this.#reporters.get(proof)?.[0];
       if (reporter === undefined) throw new LictorError('permission-denied', 'Permission denied: no connected proxy has this access log');
@@ -76,14 +82,27 @@ export class AccessLogService {
       const wasBlocked = await this.#limit.wait(call.signal, cost).catch(() => true);
       // Envoy silently drops entries while its stream is blocked, so the counts are marked as incomplete.
       if (wasBlocked) this.#deps.traffic.meterOf(reporter.token)?.noteLoss();
-      if (!call.signal.aborted) await this.#deps.slices.run(this.#count(calls, reporter));
+      if (!call.signal.aborted) await this.#deps.slices.run(this.#count(calls, reporter, isTapped ? reporter.tap : undefined));
     });
   }
 
-  *#count(calls: readonly LoggedCall[], { token, counter }: Reporter): Generator<void, void> {
+  #update(reporter: Reporter, snapshot: ProxySnapshot, node: string): void {
+    const { clock, traffic } = this.#deps;
+    reporter.counter = new CallCounter(snapshot, node);
+    if (snapshot.Taps === reporter.orders) return;
+    const orders = (reporter.orders = snapshot.Taps) ?? [];
+    reporter.tapSender ??= new TapSender(clock, async (report) => {
+      const meter = traffic.meterOf(reporter.token);
+      meter?.add(report);
+      return meter === undefined ? 'refused' : 'taken';
+    });
+    reporter.tap = orders.length === 0 ? undefined : new Tap(orders, reporter.tapSender, clock);
+  }
+
+  *#count(calls: readonly LoggedCall[], { token, counter }: Reporter, tap: Tap | undefined): Generator<void, void> {
     const meter = this.#deps.traffic.meterOf(token);
     if (meter === undefined || counter === undefined) return meter?.noteLoss();
-    for (const call of calls) yield counter.count(call, meter);
+    for (const call of calls) yield counter.count(call, meter, tap);
   }
 }
 

@@ -51,8 +51,9 @@ export class TrafficForwarder implements TrafficMeters {
 
   async #send(report: TrafficReport, token: Secret, signal: AbortSignal): Promise<ReportDelivery> {
     try {
-      // Any server takes a report, also while there is no leader.
-      await this.#deps.server.call('Traffic.Report', report, { token, signal, query: { consistency: 'stale' } });
+      // Any server takes counts, also while there is no leader. Only the leader knows the taps.
+      const consistency = report.Taps === undefined ? 'stale' : 'default';
+      await this.#deps.server.call('Traffic.Report', report, { token, signal, query: { consistency } });
       return 'taken';
     } catch (thrown) {
       const { code, message } = LictorError.from(thrown);

@@ -2,7 +2,7 @@ import type { AgentCache, ProxySnapshots, SnapshotOptions } from '@lictor/api';
 import { runToEnd, type Steps } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
 import { catalogProxyOf } from '@lictor/mesh/internal';
-import { decode, LictorError, type Logger, type NodeService } from '@lictor/protocol';
+import { decode, LictorError, type Logger, type NodeService, type Secret } from '@lictor/protocol';
 import { nodeService, type ProxySnapshot, type ProxySnapshotRequest } from '@lictor/protocol/internal';
 import { watchReads } from '../cache/index.ts';
 import { exposedChecksOf } from '../checks/index.ts';
@@ -18,6 +18,23 @@ export interface ProxySnapshotDeps {
   readonly config: () => RuntimeConfig;
   /** Gets a warning for each service or instance that a gateway leaves out. */
   readonly logger?: Logger;
+  /** Default: no proxy is tapped. */
+  readonly taps?: SnapshotTaps;
+}
+
+export interface TappedProxy {
+  readonly token: Secret;
+  readonly node: string;
+  /** Is called when the proxy's taps have changed. */
+  readonly onChange: () => void;
+}
+
+/** Returns the taps for a proxy's latest snapshot. They stay the same object while they are unchanged. */
+export type ReadTaps = (snapshot: ProxySnapshot) => ProxySnapshot['Taps'];
+
+/** The source of the taps. They are no part of the replicated state, so they do not come from the cache, and no snapshot waits for them. */
+export interface SnapshotTaps {
+  subscribe(proxy: TappedProxy, signal: AbortSignal): ReadTaps;
 }
 
 /**
@@ -37,11 +54,12 @@ export class ProxySnapshotSource implements ProxySnapshots {
     onSnapshot: (snapshot: ProxySnapshot) => void | Promise<void>,
   ): Promise<void> {
     if (signal.aborted) return;
-    const { cache, state, config, logger } = this.#deps;
+    const { cache, state, config, logger, taps } = this.#deps;
     const unregistered = request.ProxyID === '' ? sidecarFor(request) : undefined;
     const ended = Promise.withResolvers<void>();
     const watching = new AbortController();
     let last: ProxySnapshot | undefined;
+    let lastTaps: ProxySnapshot['Taps'];
     let logged: ReadonlySet<string> = new Set();
     const rebuild = watchReads(cache, watching.signal, async (read) => {
       await slices?.turn();
@@ -60,11 +78,18 @@ export class ProxySnapshotSource implements ProxySnapshots {
         if (next.state === 'pending') return;
         for (const omission of omissions.all.difference(logged)) logger?.warn(omission, { proxy: request.ProxyID });
         logged = omissions.all;
-        if (next.value !== last) await onSnapshot((last = next.value));
+        const Taps = readTaps?.(next.value);
+        if (next.value === last && Taps === lastTaps) return;
+        [last, lastTaps] = [next.value, Taps];
+        await onSnapshot(Taps === undefined ? last : { ...last, Taps });
       } catch (error) {
         ended.reject(error);
       }
     });
+    const readTaps: ReadTaps | undefined = taps?.subscribe(
+      { token, node: catalogNode ?? config().nodeName, onChange: rebuild },
+      watching.signal,
+    );
     const unsubscribe = state.onService(request.ProxyID, rebuild);
     noGapsUntil?.addEventListener('abort', rebuild, { signal: watching.signal });
     signal.addEventListener('abort', () => ended.resolve(), { signal: watching.signal });

@@ -4,6 +4,7 @@ import type { EdgeReport, TrafficReport } from '@lictor/protocol/internal';
 import type { Decision, IntentionSource } from '../intention/index.ts';
 import { connectsServices, type EdgeEnds, edgeKey, isValidInstance, MAX_REPORT_EDGES, type ReportedInstance } from './report.ts';
 import { EdgeTally } from './tally.ts';
+import { TapSender } from './tap-sender.ts';
 
 /** The receiver's answer to a report. A `refused` report would be refused again. `unsupported` means that the receiver takes no reports at all. */
 export type ReportDelivery = 'taken' | 'refused' | 'unsupported';
@@ -39,13 +40,16 @@ const REPORTING: BatchSenderOptions = {
  * 4. When counts are dropped, the next report says so.
  */
 export class TrafficMeter {
+  readonly #clock: Clock;
   readonly #send: Send;
   readonly #sender: BatchSender<EdgeReport>;
   readonly #edges = new Map<string, EdgeTally>();
   #instanceEdges = 0;
   #isTruncated = false;
+  #taps: TapSender | undefined;
 
   constructor(clock: Clock, send: Send) {
+    this.#clock = clock;
     this.#send = send;
     const source: BatchSource<EdgeReport> = {
       takeDue: (nowMs) => this.#takeDue(nowMs),
@@ -57,7 +61,12 @@ export class TrafficMeter {
   }
 
   get isIdle(): boolean {
-    return this.#sender.isIdle;
+    return this.#sender.isIdle && this.#taps?.isIdle !== false;
+  }
+
+  /** The records of taps take the same way as the counts, at their own pace. Their sender is made when the first tap needs it. */
+  get taps(): TapSender {
+    return (this.#taps ??= new TapSender(this.#clock, this.#send));
   }
 
   /**
@@ -72,7 +81,8 @@ export class TrafficMeter {
   }
 
   /** Adds the counts of another meter. They are reported urgently, because they have already waited in that meter. */
-  add({ Edges, Truncated }: TrafficReport): void {
+  add({ Edges, Truncated, Taps }: TrafficReport): void {
+    if (Taps !== undefined) return this.taps.add(Taps);
     for (const edge of Edges) {
       const { Source, SourcePeer, Destination, Protocol } = edge;
       this.#tallyOf({ Source, SourcePeer, Destination }, Protocol, edge.Instance)?.add(edge);
@@ -95,8 +105,8 @@ export class TrafficMeter {
   }
 
   /** Tries for a moment to report what is left, unless the last attempt has failed. */
-  stop(): Promise<void> {
-    return this.#sender.stop();
+  async stop(): Promise<void> {
+    await Promise.all([this.#sender.stop(), this.#taps?.stop()]);
   }
 
   #tallyOf(ends: EdgeEnds, protocol: EdgeReport['Protocol'], Instance?: ReportedInstance): EdgeTally | undefined {

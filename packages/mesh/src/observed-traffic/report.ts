@@ -1,9 +1,15 @@
-import { LictorError } from '@lictor/protocol';
-import type { EdgeReport, ProxySnapshot, TrafficReport } from '@lictor/protocol/internal';
+import { LictorError, type NodeService } from '@lictor/protocol';
+import type { EdgeReport, ProxySnapshot, TappedCall, TapReport, TrafficReport } from '@lictor/protocol/internal';
 import { LATENCY_BINS } from './latency.ts';
 
 export const MAX_REPORT_EDGES = 128;
 export const MAX_DENIAL_LENGTH = 1024;
+export const MAX_REPORT_TAPS = 16;
+export const MAX_TAP_CALLS = 16;
+export const MAX_TAP_PATH_LENGTH = 256;
+export const MAX_TAP_METHOD_LENGTH = 32;
+/** The longest name of a node, an instance or a rule in a tap. */
+export const MAX_TAP_NAME_LENGTH = 256;
 const MAX_REPORTED_COUNT = 2 ** 32 - 1;
 /** A valid service name. It excludes wildcards, because an intention that is suggested for one would allow every service. */
 const NAME = /^[^*/\p{Cc}]{1,256}$/u;
@@ -15,6 +21,10 @@ export type ReportedInstance = NonNullable<EdgeReport['Instance']>;
 /** Keys sort by destination, then by source. */
 export function edgeKey({ Source, SourcePeer, Destination }: EdgeEnds): string {
   return `${Destination}\0${Source}\0${SourcePeer}`;
+}
+
+export function isServiceName(name: string): boolean {
+  return NAME.test(name);
 }
 
 export function connectsServices({ Source, SourcePeer, Destination }: EdgeEnds): boolean {
@@ -34,7 +44,9 @@ export function withInstance(report: TrafficReport, known: Partial<ReportedInsta
     const Instance = { Node: known.Node ?? given?.Node ?? '', ID: known.ID ?? given?.ID ?? '' };
     return isValidInstance(Instance) ? { ...edge, Instance } : edge;
   });
-  return { ...report, Edges };
+  // The order of a tap names the instance, except that of a program, which its agent does not know.
+  const Taps = report.Taps?.map((tap) => ({ ...tap, Instance: tap.Instance || (known.ID ?? '').slice(0, MAX_TAP_NAME_LENGTH) }));
+  return { ...report, Edges, ...(Taps && { Taps }) };
 }
 
 /** The ID under which a proxy reports. A gateway has none, because it is not an instance of the services that it stands for. */
@@ -42,11 +54,25 @@ export function instanceIdOf(snapshot: Pick<ProxySnapshot, 'Registration'> | und
   return snapshot?.Registration?.Kind === 'connect-proxy' ? snapshot.Registration.ID : '';
 }
 
+/** The ID by which a tap names the instance behind a proxy. A gateway and a native instance stand for themselves. */
+export function tappedInstanceOf({ ID, Proxy }: Pick<NodeService, 'ID' | 'Proxy'>): string {
+  return (Proxy.DestinationServiceID || ID).slice(0, MAX_TAP_NAME_LENGTH);
+}
+
+/** The services for which the sender of a report needs `service:write`. */
+export function reportedDestinations({ Edges, Taps = [] }: TrafficReport): readonly string[] {
+  return [...Edges, ...Taps].map(({ Destination }) => Destination);
+}
+
 /** @throws LictorError `invalid-argument` */
-export function validateTrafficReport({ Edges }: TrafficReport): void {
-  const hasValidSize = Edges.length > 0 && Edges.length <= MAX_REPORT_EDGES;
-  const problem = hasValidSize ? Edges.map(problemOf).find(Boolean) : `it must have 1 to ${MAX_REPORT_EDGES} edges`;
+export function validateTrafficReport({ Edges, Taps }: TrafficReport): void {
+  const problem = Taps === undefined ? problemOfEdges(Edges) : Edges.length > 0 ? 'it must have either edges or taps' : problemOfTaps(Taps);
   if (problem !== undefined) throw new LictorError('invalid-argument', `Invalid traffic report: ${problem}`);
+}
+
+function problemOfEdges(edges: readonly EdgeReport[]): string | undefined {
+  if (edges.length === 0 || edges.length > MAX_REPORT_EDGES) return `it must have 1 to ${MAX_REPORT_EDGES} edges`;
+  return edges.map(problemOf).find(Boolean);
 }
 
 function problemOf(edge: EdgeReport): string | undefined {
@@ -64,4 +90,26 @@ function problemOf(edge: EdgeReport): string | undefined {
 
 function isCount(value: number): boolean {
   return Number.isInteger(value) && value >= 0 && value <= MAX_REPORTED_COUNT;
+}
+
+function problemOfTaps(taps: readonly TapReport[]): string | undefined {
+  if (taps.length === 0 || taps.length > MAX_REPORT_TAPS) return `it must have 1 to ${MAX_REPORT_TAPS} taps`;
+  for (const { ID, Destination, Node, Instance, Calls } of taps) {
+    if ([ID, Destination, Node, Instance].some((name) => name.length > MAX_TAP_NAME_LENGTH))
+      return `a name may have ${MAX_TAP_NAME_LENGTH} characters`;
+    if (Calls.length > MAX_TAP_CALLS) return `a tap may have ${MAX_TAP_CALLS} calls`;
+    if (!Calls.every((call) => isWithinLimits(call, Destination))) return 'a call has an invalid name, a query, or a text that is too long';
+  }
+  return undefined;
+}
+
+function isWithinLimits({ Source, SourcePeer, Method, Path, GrpcStatus, Rule }: TappedCall, Destination: string): boolean {
+  return (
+    connectsServices({ Source, SourcePeer, Destination }) &&
+    Method.length <= MAX_TAP_METHOD_LENGTH &&
+    Path.length <= MAX_TAP_PATH_LENGTH &&
+    !Path.includes('?') &&
+    GrpcStatus.length <= 2 &&
+    Rule.length <= MAX_TAP_NAME_LENGTH
+  );
 }

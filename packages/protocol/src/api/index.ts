@@ -25,6 +25,8 @@ export * from './proxy-snapshot.ts';
 export * from './service.ts';
 export * from './service-ai.ts';
 export * from './session.ts';
+export * from './tap.ts';
+export * from './tap-report.ts';
 export type * from './traffic.ts';
 export * from './traffic-report.ts';
 export * from './txn.ts';

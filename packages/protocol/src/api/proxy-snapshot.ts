@@ -8,6 +8,7 @@ import type { AuditScope, Intention } from './intention.ts';
 import type { ImportedService, PeerTrustBundle } from './peering.ts';
 import type { NodeService } from './service.ts';
 import type { SidecarSnapshot } from './sidecar-snapshot.ts';
+import type { ProxyTapOrder } from './tap-report.ts';
 
 /** A service or a prepared query that a proxy or a program calls. An empty datacenter means the agent's own. */
 const upstreamName = object({ Name: string(), Datacenter: string(), IsQuery: boolean(), Peer: optional(string()) });
@@ -46,6 +47,8 @@ export interface ProxySnapshot {
   readonly Upstreams: Readonly<Record<string, UpstreamSnapshot>>;
   readonly Gateway?: GatewaySnapshot;
   readonly Sidecar?: SidecarSnapshot;
+  /** The taps on the proxy's services. Absent until the first one, and empty after the last, because a change cannot remove a field. */
+  readonly Taps?: readonly ProxyTapOrder[] | undefined;
 }
 
 /** The part of a snapshot that only gateways need. Fields that do not concern a gateway's kind are empty. */

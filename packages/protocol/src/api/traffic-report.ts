@@ -1,4 +1,5 @@
 import { boolean, type Immutable, type Infer, integer, list, object, oneOf, optional, string } from '../schema/index.ts';
+import { tapReport } from './tap-report.ts';
 
 /** The counts of one edge since its reporter's last report. When all counts are zero, it means that an earlier call is still open. */
 export const edgeReport = object({
@@ -20,8 +21,11 @@ export const edgeReport = object({
 });
 export type EdgeReport = Immutable<Infer<typeof edgeReport>>;
 
-/** The body of POST /v1/agent/lictor/traffic. `Truncated` says that the reporter has lost counts since its last report. */
-export const trafficReport = object({ Edges: list(edgeReport), Truncated: boolean() });
+/**
+ * The body of POST /v1/agent/lictor/traffic. `Truncated` says that the reporter has lost counts since its last report. A report with `Taps` has
+ * no edges, and is sent only when a snapshot has ordered it.
+ */
+export const trafficReport = object({ Edges: list(edgeReport), Truncated: boolean(), Taps: optional(list(tapReport)) });
 export type TrafficReport = Immutable<Infer<typeof trafficReport>>;
 
 /** Selects observed edges. An empty name selects all, `service` matches either end, and the window is an hour by default. */

@@ -45,6 +45,9 @@ import type {
   TxnOperation,
   TxnReply,
   ObservedTraffic,
+  TapOrder,
+  TapPage,
+  TapQuery,
   TrafficQuery,
   TrafficReport,
 } from '../api/index.ts';
@@ -269,6 +272,11 @@ export interface RpcContract
   'Traffic.Report': Idempotent<TrafficReport, null>;
   /** Returns the observed traffic. This read does not block. */
   'Traffic.List': Read<TrafficQuery, ObservedTraffic>;
+  /** Returns the new records of a tap, which it begins or keeps alive. This read does not block. */
+  'Tap.Read': Read<TapQuery, TapPage>;
+  /** Returns a hash of the name of each tapped service. This read and the next block while their index, a hash, equals `minIndex`. */
+  'Tap.Marks': Read<object, readonly number[]>;
+  'Tap.Orders': Read<{ readonly destination: string }, readonly TapOrder[]>;
 
   // status, operator, snapshot
   /** `ip:port`, empty without a leader. */

@@ -17,6 +17,7 @@ import {
   preparedQueryDefinition,
   registerRequest,
   sessionCreateRequest,
+  tapQuery,
   trafficQuery,
   trafficReport,
 } from '../api/index.ts';
@@ -46,6 +47,7 @@ const serviceQuery = object({
   passingOnly: optional(boolean()),
 });
 const intentionPair = { source: string(), destination: string() };
+const writesDestination = required(({ destination }: { readonly destination: string }) => accessTo('service', 'write', destination));
 const configEntryName = { kind: string(), name: string() };
 const executeRequest = guard(
   object({
@@ -327,8 +329,15 @@ export const METHODS: MethodTable = {
     acl: checked('node:write for the agent in the request'),
   },
 
-  'Traffic.Report': { ...IDEMPOTENT, isRequest: guard(trafficReport), acl: checked('service:write for the destination of each edge') },
+  'Traffic.Report': {
+    ...IDEMPOTENT,
+    isRequest: guard(trafficReport),
+    acl: checked('service:write for the destination of each edge and tap'),
+  },
   'Traffic.List': { ...READ, isRequest: guard(trafficQuery), acl: filtered('service:read') },
+  'Tap.Read': { ...READ, isRequest: guard(tapQuery), acl: writesDestination },
+  'Tap.Marks': { ...READ, isRequest: nothing, acl: open },
+  'Tap.Orders': { ...READ, isRequest: guard(object({ destination: string() })), acl: writesDestination },
 
   'Status.Leader': { ...SERVER_READ, isRequest: nothing, acl: open },
   'Status.Peers': { ...SERVER_READ, isRequest: nothing, acl: open },

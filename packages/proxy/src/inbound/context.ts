@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import type { AuditLog, TrafficMeter } from '@lictor/mesh/internal';
 import type { Clock, Logger, Random } from '@lictor/protocol';
 import type { HttpHandler } from '@lictor/traffic';
-import type { Admission, AuthenticatedPeer, CancelDial, ClusterName, StreamRegistry } from '@lictor/traffic/internal';
+import type { Admission, AuthenticatedPeer, CancelDial, ClusterName, InboundRules, StreamRegistry } from '@lictor/traffic/internal';
 import type { AccessLog } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
 import type { CountedStream } from '../observe/stream-metrics.ts';
@@ -14,6 +14,7 @@ export interface InboundContext {
   readonly registry: StreamRegistry;
   readonly stats: ListenerStats;
   readonly meter: TrafficMeter;
+  readonly rules: Pick<InboundRules, 'tapConnection'>;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;

@@ -44,7 +44,14 @@ export function callerOf(socket: Socket, peer: AuthenticatedPeer | undefined): C
 export function serveInbound(request: InboundRequest, context: ListenerContext): void {
   const { host, port, peer } = request.caller;
   const stopwatch = startStopwatch(context.clock);
-  const report: Report = (outcome, reason, running, decision) =>
+  const report: Report = (outcome, reason, running, decision) => {
+    // Only an admitted stream has a decision here. As in observed traffic, it has failed when it never reached the application.
+    if (peer !== undefined && decision !== undefined)
+      context.rules.tapConnection?.(peer, {
+        kind: 'close',
+        durationMs: stopwatch.elapsedMs(),
+        hasFailed: outcome === 'failed' && !running,
+      });
     context.accessLog()?.({
       startedMs: stopwatch.startedMs,
       durationMs: stopwatch.elapsedMs(),
@@ -59,6 +66,7 @@ export function serveInbound(request: InboundRequest, context: ListenerContext):
       reason,
       ...auditOf(decision),
     });
+  };
   // A draining proxy still serves an HTTP connection outside a tunnel: the caller may have sent a request already, and could not tell that
   // it is safe to retry elsewhere. During a handover it serves every stream, because there may be no other instance.
   if (context.isDraining() && !context.isShared() && (request.transport === 'tunnel' || !context.http.isEnabled)) {
@@ -82,6 +90,7 @@ function authorize(request: InboundRequest, peer: AuthenticatedPeer, context: In
   const counted = context.countStream(false);
   context.authorize(peer, (verdict) => {
     const tally = verdict.decision && context.meter.count(verdict.decision, 'tcp');
+    context.rules.tapConnection?.(peer, { kind: 'open' });
     if (!verdict.allowed) {
       context.stats.refused();
       context.authzLogger.error('authz call denied', { service: context.service, reason: verdict.reason, client: peer.uri });

@@ -51,6 +51,7 @@ export class InboundListeners {
       registry: mesh.registry,
       stats: context.inboundStats,
       meter: context.meter,
+      rules: mesh.rules,
       clock,
       random,
       logger: logger.named('inbound'),

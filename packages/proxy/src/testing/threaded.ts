@@ -91,9 +91,9 @@ export class ThreadedSidecar {
   }
 
   /** Changes the snapshot, and resolves when all threads have it. */
-  async set(inbound: Partial<ProxySnapshot['Inbound']>): Promise<void> {
+  async set(inbound: Partial<ProxySnapshot['Inbound']>, others: Partial<ProxySnapshot> = {}): Promise<void> {
     const before = this.#snapshots.value as ProxySnapshot;
-    this.#snapshots.set({ ...before, Inbound: { ...before.Inbound, ...inbound } });
+    this.#snapshots.set({ ...before, ...others, Inbound: { ...before.Inbound, ...inbound } });
     await until(() => this.#snapshots.isSettled, 'the snapshot is applied');
     await this.observed.telemetry.measure();
   }

@@ -6,7 +6,8 @@ import { intentionsOfEntry, parseConfigEntry } from '@lictor/mesh';
 import { silentLogger } from '@lictor/protocol';
 import { FakeClock } from '@lictor/protocol/testing';
 import { closed } from '@lictor/test-kit';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { Tap, TrafficMeter } from '@lictor/mesh/internal';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { proxyStatus } from '../observe/status.ts';
 import { probe } from '../testing/callee.ts';
 import { logged } from '../testing/logs.ts';
@@ -153,6 +154,26 @@ describe.runIf(canMoveSockets())('a sidecar with two threads', () => {
     expect(await sidecar.scrape('envoy_http_downstream_rq_total')).toEqual([3]);
     expect(sidecar.accessRecords).toHaveLength(3);
     expect(sidecar.traffic.flatMap(({ Edges }) => Edges).reduce((sum, { Allowed }) => sum + Allowed, 0)).toBe(3);
+  });
+
+  it('records the requests of both for a tap, and does no work for one before or after', async () => {
+    const record = vi.spyOn(Tap.prototype, 'record');
+    const sender = vi.spyOn(TrafficMeter.prototype, 'taps', 'get');
+    onTestFinished(() => void vi.restoreAllMocks());
+    const sidecar = await start();
+    const sockets = [await sidecar.call(), await sidecar.call()];
+    const callBoth = () => Promise.all(sockets.map((socket) => probe(socket)));
+    await callBoth();
+    expect(sender).not.toHaveBeenCalled();
+    await sidecar.set({}, { Taps: [{ ID: '1', Filter: {}, PerSecond: 100, Destination: 'web', Node: 'n1', Instance: 'web-1' }] });
+    await callBoth();
+    await sidecar.set({}, { Taps: [] });
+    await callBoth();
+    const calls = () => sidecar.traffic.flatMap(({ Taps = [] }) => Taps).flatMap(({ Calls }) => Calls);
+    const call = { Source: 'shop', Method: 'HEAD', Path: '/', Status: 200, Outcome: 'allowed' };
+    await expect.poll(calls).toMatchObject([call, call]);
+    // The spy sees only the main thread.
+    expect(record).toHaveBeenCalledOnce();
   });
 
   it("waits for a worker's stream when it stops", async () => {

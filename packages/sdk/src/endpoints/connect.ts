@@ -9,6 +9,8 @@ import {
   type IntentionSuggestions,
   type ObservedTraffic,
   type schema,
+  type TapFilter,
+  type TapPage,
   WILDCARD,
 } from '@lictor/protocol';
 import { foldName, type TrafficReport } from '@lictor/protocol/internal';
@@ -44,6 +46,8 @@ export interface TrafficOptions extends QueryOptions {
   /** Adds the counts of each minute. Default: false. */
   readonly series?: boolean;
 }
+
+export interface TapOptions extends QueryOptions, TapFilter {}
 
 export interface IntentionCheck {
   readonly Allowed: boolean;
@@ -84,6 +88,14 @@ export class ConnectApi {
   traffic({ window, service, source, destination, series, instances, ...options }: TrafficOptions = {}): Promise<Answer<ObservedTraffic>> {
     const parameters = { window, service, source, destination, series: series || undefined, instances: instances || undefined };
     return this.#http.query(apiPath('connect', 'traffic'), { ...options, parameters });
+  }
+
+  /**
+   * Returns the calls that a service has received since the answer whose index is passed as `index`. It does not block. The first call begins
+   * the tap, which ends ten seconds after the last. Only Lictor has this.
+   */
+  tap(service: string, { source, method, path, status, outcome, ...options }: TapOptions = {}): Promise<Answer<TapPage>> {
+    return this.#http.query(apiPath('connect', 'tap', service), { ...options, parameters: { source, method, path, status, outcome } });
   }
 
   /**

@@ -33,9 +33,11 @@ const EXEMPT: ReadonlySet<RpcMethod> = new Set<RpcMethod>([
   'Status.RaftStats',
   // Agents learn by this method that a token was revoked, and check the operator's own. It costs little more than a refusal would.
   'ACL.ResolveToken',
-  // Consul's agents do not send these reports, which must not use up limits that were chosen for Consul.
+  // Consul's agents do not make these calls, which must not use up limits that were chosen for Consul.
   'ACL.Observe',
   'Traffic.Report',
+  'Tap.Marks',
+  'Tap.Orders',
 ]);
 
 /** Limits the rates of the reads and writes that reach one server, from its own agent, from other agents and from other servers together. */

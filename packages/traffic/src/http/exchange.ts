@@ -82,6 +82,9 @@ export class RequestNotes {
   /** The intentions' decision on an inbound request, and whether the service then failed to answer it. */
   decision: Decision | undefined;
   hasFailed = false;
+  /** The status of the response to an inbound request, and its `grpc-status`. */
+  status?: number | undefined;
+  grpcStatus?: string | undefined;
 }
 
 /** Receives the body of a request or of a response. */

@@ -36,6 +36,7 @@ export class GuardedExchange implements ResponseSink {
   /** Answers with the reply, or aborts a response that has begun. */
   refuse(reply: LocalReply, kind: HttpFailure['kind'] = 'cancelled'): void {
     if (this.isOver) return;
+    if (this.#status === 0) this.#request.notes.status = reply.status;
     const response = this.finish();
     const failure = { kind, reason: reply.reason };
     this.body.abort(failure);
@@ -50,7 +51,7 @@ export class GuardedExchange implements ResponseSink {
 
   head(status: number, headers: HeaderList, hasBody: boolean): void {
     this.#status = status;
-    this.#request.notes.hasFailed = isFailedResponse(status, hasBody ? undefined : getHeader(headers, 'grpc-status'));
+    this.#noteResult(hasBody ? undefined : getHeader(headers, 'grpc-status'));
     (hasBody ? this.#response : this.finish()).head(status, headers, hasBody);
   }
 
@@ -60,7 +61,7 @@ export class GuardedExchange implements ResponseSink {
 
   end(trailers?: HeaderList): void {
     this.#hasResponseEnded = true;
-    if (trailers !== undefined) this.#request.notes.hasFailed = isFailedResponse(this.#status, getHeader(trailers, 'grpc-status'));
+    if (trailers !== undefined) this.#noteResult(getHeader(trailers, 'grpc-status'));
     // After an upgrade this is a half-close, and the caller can go on sending.
     (this.#status === 101 && !this.body.hasEnded ? this.#response : this.finish()).end(trailers);
   }
@@ -85,6 +86,13 @@ export class GuardedExchange implements ResponseSink {
     this.#response = CLOSED_SINK;
     if (response !== CLOSED_SINK) this.#onOver(this);
     return response;
+  }
+
+  #noteResult(grpcStatus: string | undefined): void {
+    const { notes } = this.#request;
+    notes.status = this.#status;
+    notes.grpcStatus = grpcStatus;
+    notes.hasFailed = isFailedResponse(this.#status, grpcStatus);
   }
 }
 

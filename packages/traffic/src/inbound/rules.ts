@@ -1,5 +1,5 @@
 import type { Decision } from '@lictor/mesh';
-import { type AuditLog, type EdgeTally, outcomeOf, type TrafficMeter } from '@lictor/mesh/internal';
+import { type AuditLog, type CallFacts, type EdgeTally, outcomeOf, Tap, type TrafficMeter } from '@lictor/mesh/internal';
 import type { Clock, Logger, Random } from '@lictor/protocol';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
 import { type Counters, OWN_COUNTERS } from '../counters/counter.ts';
@@ -48,6 +48,7 @@ export class InboundRules {
   readonly #meter: TrafficMeter | undefined;
   #snapshot: ProxySnapshot | undefined;
   #policy: InboundPolicy | undefined;
+  #tap: Tap | undefined;
 
   constructor({ clock, random, logger, revocation, meter, auditLog, counters = OWN_COUNTERS }: InboundRulesDeps) {
     this.#meter = meter;
@@ -65,6 +66,7 @@ export class InboundRules {
     const exchange = new GuardedExchange(request, response, (ended) => {
       this.#inProgress.delete(ended);
       open?.close(notes.hasFailed, request.upgrade === '' ? clock.monotonic() - startedMs : undefined);
+      if (this.#tap !== undefined) recordRequest(this.#tap, request, clock.monotonic() - startedMs);
     });
     this.#filter(request, (outcome) => {
       const tally = notes.decision && this.#meter?.count(notes.decision, 'http');
@@ -82,6 +84,7 @@ export class InboundRules {
   update(snapshot: ProxySnapshot): void {
     const before = this.#snapshot;
     this.#snapshot = snapshot;
+    if (snapshot.Taps !== before?.Taps) this.#tap = this.#tapOf(snapshot);
     if (snapshot.Inbound === before?.Inbound && snapshot.Mesh === before.Mesh && snapshot.Leaf === before.Leaf) return;
     this.#policy = compilePolicy(snapshot, this.#deps, this.#policy);
     this.#reauthorize([...this.#inProgress], this.#policy);
@@ -94,8 +97,22 @@ export class InboundRules {
     return { allowed: decision?.verdict === 'allow', reason: (decision ?? NO_RULES).reason, decision };
   }
 
+  /** Records the beginning or the end of a connection with the present decision on it. Undefined while the service is not tapped. */
+  get tapConnection(): ((peer: AuthenticatedPeer, facts: CallFacts) => void) | undefined {
+    return this.#tap === undefined ? undefined : this.#recordConnection;
+  }
+
   close(): void {
     this.#abort.abort();
+  }
+
+  readonly #recordConnection = (peer: AuthenticatedPeer, facts: CallFacts): void => {
+    if (this.#policy !== undefined) this.#tap?.record(this.#policy.intentions.decide(peer), facts);
+  };
+
+  #tapOf({ Taps = [], Service }: ProxySnapshot): Tap | undefined {
+    const orders = Taps.filter(({ Destination }) => Destination === Service);
+    return orders.length === 0 || this.#meter === undefined ? undefined : new Tap(orders, this.#meter.taps, this.#deps.clock);
   }
 
   #filter(request: HttpRequest, conclude: (outcome: FilterOutcome) => void): void {
@@ -135,6 +152,11 @@ export class InboundRules {
     }
     if (waiting.length > 0) this.#deps.clock.setTimer(0, () => this.#reauthorize(waiting, policy));
   }
+}
+
+function recordRequest(tap: Tap, { method, target, notes }: HttpRequest, durationMs: number): void {
+  const { decision, status, grpcStatus, hasFailed } = notes;
+  if (decision !== undefined) tap.record(decision, { kind: 'request', method, target, status, grpcStatus, durationMs, hasFailed });
 }
 
 function decide({ intentions, rate, jwt }: InboundPolicy, request: HttpRequest, tokens: JwtResult): FilterOutcome {

@@ -6,6 +6,7 @@ import {
   outcomeOf,
   RELAYED_CALLER_PREFIX,
   type ReportedInstance,
+  type Tap,
   type TrafficMeter,
 } from '@lictor/mesh/internal';
 import { maybeParseSpiffeId } from '@lictor/pki/internal';
@@ -40,17 +41,19 @@ export class CallCounter {
   }
 
   /** A long call has several entries. Each shows whether it is the first, so nothing is kept about open calls. */
-  count(call: LoggedCall, meter: Pick<TrafficMeter, 'count'>): void {
+  count(call: LoggedCall, meter: Pick<TrafficMeter, 'count'>, tap?: Tap): void {
     const { protocol, isOpen, durationMs, status } = call;
     const expected = this.#decide(this.#callerOf(call), call.serverName);
     if (expected === undefined) return;
     const isFirst = isOpen ? !call.isReminder : durationMs < PERIOD_MS;
     const outcome = protocol === 'http' ? outcomeOfRequest(call, expected) : outcomeOfConnection(call, expected, isFirst);
     const isRevoked = protocol === 'tcp' && !isOpen && outcome === 'denied';
-    const tally = meter.count(withOutcome(expected, outcome), protocol, isFirst || isRevoked ? 1 : 0, this.#instance);
+    const decision = withOutcome(expected, outcome);
+    const tally = meter.count(decision, protocol, isFirst || isRevoked ? 1 : 0, this.#instance);
+    if (tap !== undefined) record(call, decision, isFirst, tap);
     if (isOpen || outcome === 'denied') return;
     const hasLatency = protocol === 'http' && status !== SWITCHING_PROTOCOLS;
-    tally?.conclude(call.hasUpstreamFailed || isFailedResponse(status, call.grpcStatus), hasLatency ? durationMs : undefined);
+    tally?.conclude(hasFailed(call), hasLatency ? durationMs : undefined);
   }
 
   #callerOf({ isVerified, callerUri, relayedCert, handshakeFailure }: LoggedCall): string {
@@ -94,6 +97,22 @@ export class CallCounter {
     this.#intentions.set(destination, compiled);
     return compiled;
   }
+}
+
+function hasFailed({ hasUpstreamFailed, status, grpcStatus }: LoggedCall): boolean {
+  return hasUpstreamFailed || isFailedResponse(status, grpcStatus);
+}
+
+/** Makes the records that a built-in proxy would make. The only entry of a short connection stands for both its beginning and its end. */
+function record(call: LoggedCall, decision: Decision, isFirst: boolean, tap: Tap): void {
+  const { protocol, isOpen, method = '', target = '', status, grpcStatus, durationMs } = call;
+  const result = { durationMs, hasFailed: hasFailed(call) };
+  if (protocol === 'http') {
+    if (!isOpen) tap.record(decision, { kind: 'request', method, target, status, grpcStatus, ...result });
+    return;
+  }
+  if (isFirst) tap.record(decision, { kind: 'open' });
+  if (!isOpen && !(isFirst && decision.verdict === 'deny')) tap.record(decision, { kind: 'close', ...result });
 }
 
 /** When an earlier filter has answered a request, RBAC has no result, and the intentions' decision is used. */

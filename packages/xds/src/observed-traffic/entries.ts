@@ -1,3 +1,4 @@
+import { lazyValue } from '@lictor/base';
 import { CLIENT_CERT_HEADER } from '@lictor/mesh/internal';
 import { LictorError } from '@lictor/protocol';
 import { FieldReader, type FieldTable, type ReadValue, type Selection, selectFields } from '../proto/field-reader.ts';
@@ -29,6 +30,9 @@ export class LoggedCall {
   /** RBAC's results: `allowed`, `denied`, or empty. */
   enforced = '';
   shadow = '';
+  /** These two are read only for a tap. */
+  method?: string;
+  target?: string;
   status = 0;
   grpcStatus = '';
   hasUpstreamFailed = false;
@@ -51,10 +55,12 @@ class LogReader extends FieldReader {
 }
 
 type Read = ReadValue<LogReader>;
-type TextField = { [Name in keyof LoggedCall]: string extends LoggedCall[Name] ? Name : never }[keyof LoggedCall];
+type TextField = { [Name in keyof LoggedCall]-?: string extends LoggedCall[Name] ? Name : never }[keyof LoggedCall];
 
 const TCP_PERIODIC = 2;
 const DOWNSTREAM_PERIODIC = 5;
+/** Envoy's `RequestMethod` by its numbers. It logs no other method. */
+const METHODS = ['', 'GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'CONNECT', 'OPTIONS', 'TRACE', 'PATCH'];
 
 const RBAC_METADATA: Selection<LogReader> = {
   fields: { enforced_engine_result: { string_value: text('enforced') }, shadow_engine_result: { string_value: text('shadow') } },
@@ -84,9 +90,14 @@ const COMMON: Selection<LogReader> = {
   access_log_type: (reader) => (reader.call.isOpen = [TCP_PERIODIC, DOWNSTREAM_PERIODIC].includes(reader.uint32())),
 };
 const GRPC_STATUS: Selection<LogReader> = { 'grpc-status': text('grpcStatus') };
+const REQUEST: Selection<LogReader> = { request_headers: { [CLIENT_CERT_HEADER]: text('relayedCert') } };
+const TAPPED_REQUEST: Selection<LogReader> = {
+  ...REQUEST,
+  request_method: (reader) => (reader.call.method = METHODS[reader.uint32()] ?? ''),
+  path: text('target'),
+};
 const HTTP_ENTRY: Selection<LogReader> = {
   common_properties: COMMON,
-  request: { request_headers: { [CLIENT_CERT_HEADER]: text('relayedCert') } },
   response: {
     response_code: { value: (reader) => (reader.call.status = reader.uint32()) },
     response_headers: GRPC_STATUS,
@@ -98,20 +109,17 @@ const TCP_ENTRY: Selection<LogReader> = {
   connection_properties: { received_bytes: (reader) => (reader.call.hasReceived = reader.bool()) },
 };
 
-let streamFields: FieldTable<LogReader> | undefined;
+const countedFields = lazyValue(() => selectStream(REQUEST));
+const tappedFields = lazyValue(() => selectStream(TAPPED_REQUEST));
 
 /**
  * Reads a `StreamAccessLogsMessage`. Only the first of a stream has the log's name. There is an entry for every request, so all other fields are
- * skipped, paths and claims among them.
+ * skipped: claims always, and paths unless the proxy is tapped.
  * @throws LictorError `invalid-argument`, `too-large`
  */
-export function decodeAccessLogs(bytes: Uint8Array): { readonly logName: string; readonly calls: readonly LoggedCall[] } {
+export function decodeAccessLogs(bytes: Uint8Array, isTapped = false): { readonly logName: string; readonly calls: readonly LoggedCall[] } {
   if (bytes.length > MAX_MESSAGE_BYTES) throw new LictorError('too-large', `a message of access logs may have ${MAX_MESSAGE_BYTES} bytes`);
-  streamFields ??= selectFields<LogReader>('envoy.service.accesslog.v3.StreamAccessLogsMessage', {
-    identifier: { log_name: (reader) => (reader.logName = reader.latin1()) },
-    http_logs: { log_entry: entry('http', selectFields('envoy.data.accesslog.v3.HTTPAccessLogEntry', HTTP_ENTRY)) },
-    tcp_logs: { log_entry: entry('tcp', selectFields('envoy.data.accesslog.v3.TCPAccessLogEntry', TCP_ENTRY)) },
-  });
+  const streamFields = isTapped ? tappedFields() : countedFields();
   const reader = new LogReader(bytes);
   try {
     reader.readFields(streamFields, bytes.length);
@@ -119,6 +127,14 @@ export function decodeAccessLogs(bytes: Uint8Array): { readonly logName: string;
     throw cause instanceof LictorError ? cause : new LictorError('invalid-argument', 'malformed access logs', { cause });
   }
   return { logName: reader.logName, calls: reader.calls };
+}
+
+function selectStream(request: Selection<LogReader>): FieldTable<LogReader> {
+  return selectFields<LogReader>('envoy.service.accesslog.v3.StreamAccessLogsMessage', {
+    identifier: { log_name: (reader) => (reader.logName = reader.latin1()) },
+    http_logs: { log_entry: entry('http', selectFields('envoy.data.accesslog.v3.HTTPAccessLogEntry', { ...HTTP_ENTRY, request })) },
+    tcp_logs: { log_entry: entry('tcp', selectFields('envoy.data.accesslog.v3.TCPAccessLogEntry', TCP_ENTRY)) },
+  });
 }
 
 function text(name: TextField): Read {

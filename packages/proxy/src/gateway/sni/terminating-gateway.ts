@@ -63,7 +63,7 @@ class LinkedService implements SniTarget, Drainable {
 
   update(snapshot: ProxySnapshot, service: TerminatedService): void {
     const { Roots, Mesh } = snapshot;
-    const inputs = [service, Roots, Mesh, snapshot.Inbound.Config];
+    const inputs = [service, Roots, Mesh, snapshot.Inbound.Config, snapshot.Taps];
     if (this.problems.length === 0 && isDeepStrictEqual(this.#applied, inputs)) return;
     this.#applied = inputs;
     const { Service, Leaf, Inbound } = service;

@@ -1,6 +1,5 @@
 import { createServer, type Server } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
-import { isFailedResponse } from '@lictor/mesh/internal';
 import { getHeader, type HeaderList } from '@lictor/traffic';
 import { groupHeaders } from '../header-list.ts';
 import { Mesh } from '../mesh.ts';
@@ -69,7 +68,10 @@ function guardCall(
           },
           refuse: ({ headers }) => deny(decodeURI(getHeader(headers, 'grpc-message') ?? ''), Number(getHeader(headers, 'grpc-status'))),
           revoke: deny,
-          hasFailed: () => isFailedResponse(200, String(sentCode)),
+          noteResult(notes) {
+            notes.status = 200;
+            notes.grpcStatus = String(sentCode);
+          },
         },
       );
     },

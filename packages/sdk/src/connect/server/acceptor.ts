@@ -74,7 +74,7 @@ export class Acceptor {
     const isHttp = this.#decidesByRequest;
     if (!isHttp) {
       const admission = runtime.rules.admit(peer);
-      this.#count(socket, admission);
+      this.#count(socket, peer, admission);
       if (!admission.allowed) return this.#refuse(connection, { code: REFUSAL.denied, reason: admission.reason });
     }
     const close = (reason: string): void => {
@@ -92,14 +92,20 @@ export class Acceptor {
   }
 
   /** Counts a connection as observed traffic. One that is admitted to an HTTP server is left out, because its requests are counted. */
-  #count(socket: Socket, { allowed, decision }: Admission): void {
+  #count(socket: Socket, peer: AuthenticatedPeer, { allowed, decision }: Admission): void {
     const isTcp = this.#protocol === 'tcp';
     if (decision === undefined || (allowed && !isTcp)) return;
-    this.#link.auditLog.record(decision);
-    const tally = this.#link.meter.count(decision, isTcp ? 'tcp' : 'http');
+    const { auditLog, meter, rules, clock } = this.#link;
+    auditLog.record(decision);
+    rules.tapConnection?.(peer, { kind: 'open' });
+    const tally = meter.count(decision, isTcp ? 'tcp' : 'http');
     if (tally === undefined || !allowed) return;
     tally.open();
-    socket.once('close', () => tally.close(false));
+    const openedMs = clock.monotonic();
+    socket.once('close', () => {
+      tally.close(false);
+      rules.tapConnection?.(peer, { kind: 'close', durationMs: clock.monotonic() - openedMs });
+    });
   }
 
   #refuse(connection: IncomingConnection, refusal: Refusal): void {

@@ -1,3 +1,4 @@
+import { isFailedResponse } from '@lictor/mesh/internal';
 import { type BodySink, type HeaderList, type HttpRequest, replyLocally, type ResponseSink } from '@lictor/traffic';
 import { type InboundRules, RequestNotes } from '@lictor/traffic/internal';
 
@@ -14,8 +15,8 @@ export interface DecisionCallbacks {
   allow(request: HttpRequest): void;
   refuse(refusal: RefusalResponse): void;
   revoke(reason: string): void;
-  /** Is called when the request ends, and returns whether the program has answered with an error of its own. */
-  hasFailed(): boolean;
+  /** Is called when the request ends, and notes what the program has answered. */
+  noteResult(notes: Pick<RequestNotes, 'status' | 'grpcStatus'>): void;
 }
 
 export type IncomingRequest = Omit<HttpRequest, 'notes' | 'hasBody'>;
@@ -53,7 +54,8 @@ export function createAuthorize(rules: InboundRules): Authorize {
     const sink = PATH.test(target) ? handle(request, decision) : replyLocally(request, decision, NO_PATH);
     return () => {
       decision.state = 'over';
-      notes.hasFailed = callbacks.hasFailed();
+      callbacks.noteResult(notes);
+      notes.hasFailed = isFailedResponse(notes.status ?? 0, notes.grpcStatus);
       sink.abort(ENDED);
     };
   };

@@ -1,7 +1,6 @@
 import { type IncomingMessage, ServerResponse, STATUS_CODES } from 'node:http';
 import type { Server, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { isFailedResponse } from '@lictor/mesh/internal';
 import type { HeaderList, HttpRequest } from '@lictor/traffic';
 import { applyHeaderChanges, groupHeaders, ruleHeaders } from '../header-list.ts';
 import type { Authorize, RefusalResponse } from './authorize.ts';
@@ -39,7 +38,9 @@ export function guardHttp1(server: Server, authorize: Authorize): void {
         },
         refuse: (refusal) => refuse(message, reply, refusal),
         revoke: () => socket.destroy(),
-        hasFailed: () => reply instanceof ServerResponse && isFailedResponse(reply.statusCode),
+        noteResult(notes) {
+          if (reply instanceof ServerResponse && reply.headersSent) notes.status = reply.statusCode;
+        },
       },
     );
     const ends = unfinished.get(socket)?.add(end);

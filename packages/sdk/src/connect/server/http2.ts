@@ -1,6 +1,5 @@
 import type { Http2ServerRequest, IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import type { Server } from 'node:net';
-import { isFailedResponse } from '@lictor/mesh/internal';
 import { applyHeaderChanges, headerRecord, ruleHeaders } from '../header-list.ts';
 import { MeshError } from '../mesh-error.ts';
 import type { Authorize, RefusalResponse } from './authorize.ts';
@@ -47,7 +46,11 @@ function guardSession(session: ServerHttp2Session, caller: VerifiedCaller, autho
         refuse: (refusal) => refuse(stream, refusal),
         // The stream is destroyed, because `close` would first end the response as if it were complete.
         revoke: (reason) => stream.destroy(new MeshError('broken', reason)),
-        hasFailed: () => stream.headersSent && isFailedResponse(Number(stream.sentHeaders[':status']), grpcStatusOf(stream)),
+        noteResult(notes) {
+          if (!stream.headersSent) return;
+          notes.status = Number(stream.sentHeaders[':status']);
+          notes.grpcStatus = grpcStatusOf(stream);
+        },
       },
     );
     stream.on('close', end);

@@ -128,6 +128,9 @@ function rows(filter: string, nodeFilter: string): Rows {
     'ConnectCA.Roots': [{}],
     'ConnectCA.ConfigurationGet': [{}],
     'Traffic.List': [{}, { service: CANARY }],
+    'Tap.Read': [{ destination: CANARY, filter: {}, after: 0 }],
+    'Tap.Marks': [{}],
+    'Tap.Orders': [{ destination: CANARY }],
     'Status.Leader': [{}],
     'Status.Peers': [{}],
     'Status.RaftStats': [{}],
@@ -206,6 +209,9 @@ const NAMELESS: ReadonlySet<ReadMethod> = new Set<ReadMethod>([
   'Operator.Usage',
   'Peering.Activity',
   'Snapshot.Save',
+  'Tap.Marks',
+  'Tap.Orders',
+  'Tap.Read',
 ]);
 
 /** Methods that answer differently for existing and missing names, as in Consul: the existence of a name is not secret there. */

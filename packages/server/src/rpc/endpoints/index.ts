@@ -52,6 +52,7 @@ import { createPreparedQueryAsyncReads, type PreparedQueryServices } from './pre
 import { createSessionWrites, sessionReads, type SessionTimers } from './session.ts';
 import { createSnapshotAsyncReads, createSnapshotWrites, type SnapshotServices } from './snapshot.ts';
 import { createStatusAsyncReads } from './status.ts';
+import { createTapAsyncReads, type TapOperations } from './tap.ts';
 import { createTrafficAsyncReads, type TrafficOperations } from './traffic.ts';
 import { txnReads, txnWrites } from './txn.ts';
 
@@ -83,6 +84,7 @@ export interface EndpointServices extends AutoConfigServices, SnapshotServices, 
   readonly autopilot: AutopilotOperations;
   readonly peering: PeeringOperations | null;
   readonly traffic: TrafficOperations;
+  readonly taps: TapOperations;
   /** Undefined when this server has no schedule of snapshots. */
   readonly snapshots: ScheduleOperations | undefined;
 }
@@ -138,7 +140,8 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...createPreparedQueryAsyncReads(services),
       ...createSnapshotAsyncReads(services),
       ...createStatusAsyncReads(consensus),
-      ...createTrafficAsyncReads(services.traffic),
+      ...createTrafficAsyncReads(services.traffic, services.taps),
+      ...createTapAsyncReads(services.taps),
     },
     writes: {
       ...(aclConfig && createAclAccessWrites(aclConfig)),

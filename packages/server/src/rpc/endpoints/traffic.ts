@@ -1,7 +1,8 @@
-import { requireAccess, validateTrafficReport } from '@lictor/mesh/internal';
+import { reportedDestinations, requireAccess, validateTrafficReport } from '@lictor/mesh/internal';
 import type { ObservedTraffic } from '@lictor/protocol';
 import type { TrafficQuery, TrafficReport } from '@lictor/protocol/internal';
 import type { AsyncReadEndpoint, AsyncReadEndpoints, ReadContext } from '../types.ts';
+import type { TapOperations } from './tap.ts';
 
 /** The observed traffic, which servers keep outside of the replicated state. */
 export interface TrafficOperations {
@@ -10,11 +11,12 @@ export interface TrafficOperations {
   list(query: TrafficQuery, context: ReadContext, signal?: AbortSignal): Promise<ObservedTraffic>;
 }
 
-export function createTrafficAsyncReads(traffic: TrafficOperations) {
+export function createTrafficAsyncReads(traffic: TrafficOperations, taps: TapOperations) {
   const report: AsyncReadEndpoint<'Traffic.Report'> = async (request, { authorizer }) => {
     validateTrafficReport(request);
-    for (const { Destination } of request.Edges) requireAccess(authorizer, 'service', Destination, 'write');
-    traffic.report(request);
+    for (const destination of reportedDestinations(request)) requireAccess(authorizer, 'service', destination, 'write');
+    if (request.Taps === undefined) traffic.report(request);
+    else taps.report(request.Taps);
     return { index: 1, value: null };
   };
   const list: AsyncReadEndpoint<'Traffic.List'> = async (query, context) => ({

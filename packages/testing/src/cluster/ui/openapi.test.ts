@@ -100,6 +100,8 @@ describe('api/openapi.json', () => {
       method: 'GET',
       path: '/',
       header: 'accept: text/plain',
+      status: '5xx',
+      outcome: 'trouble',
     };
     for (const { operationId, method, path, parameters = [], requestBody, responses } of operations) {
       const url = new URL(

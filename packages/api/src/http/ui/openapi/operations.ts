@@ -126,6 +126,21 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
     parameters: [query('destination', 'Only calls to this service.'), period, dc],
     answer: named('IntentionSuggestions'),
   },
+  tapService: {
+    route: 'GET /v1/connect/tap/{service}',
+    summary: 'Show the calls that a service has received since the last read',
+    parameters: [
+      segment('service', 'The name of the called service.'),
+      query('index', 'The X-Consul-Index of the last read. Without it the answer has no records.', integer),
+      query('source', 'Only calls from this service.'),
+      query('method', 'Only requests with this method.'),
+      query('path', 'Only requests whose path begins with this.'),
+      query('status', 'Only requests with this status, such as 404 or 5xx.'),
+      query('outcome', 'Only calls with this outcome.', enumOf('allowed', 'denied', 'audited', 'failed', 'trouble')),
+      dc,
+    ],
+    answer: named('TapPage'),
+  },
   getTraffic: {
     route: 'GET /v1/connect/traffic',
     summary: 'Show the observed calls between services',

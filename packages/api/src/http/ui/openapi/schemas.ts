@@ -1,7 +1,7 @@
 import type { Decision } from '@lictor/mesh';
 import type { ExplainedDecision } from '@lictor/mesh/internal';
 import type * as api from '@lictor/protocol';
-import { ACL_ACCESSES, ACL_RESOURCES, type ConfigReplicationStatus } from '@lictor/protocol/internal';
+import { ACL_ACCESSES, ACL_RESOURCES, type ConfigReplicationStatus, type TappedCall, type TapReport } from '@lictor/protocol/internal';
 import { boolean, enumOf, integer, listOf, number, objectOf, orNull, text, time } from './json-schema.ts';
 
 const texts = listOf(text);
@@ -58,6 +58,28 @@ const byInstance = {
   ),
   InstancesPeriod: objectOf<Required<api.ObservedTraffic>['InstancesPeriod']>({ Since: time, Truncated: boolean }),
 };
+
+const tapInstance = { Node: text, Instance: text };
+const tappedCall = {
+  Kind: enumOf('request', 'open', 'close'),
+  Source: text,
+  SourcePeer: text,
+  Method: text,
+  Path: text,
+  Status: integer,
+  GrpcStatus: text,
+  DurationMs: number,
+  Outcome: calls.LastOutcome,
+  Failed: boolean,
+  Rule: text,
+};
+const tapReport = objectOf<TapReport>({
+  ...tapInstance,
+  ID: text,
+  Destination: text,
+  Calls: listOf(objectOf<TappedCall>({ ...tappedCall, AtMs: integer })),
+  Skipped: integer,
+});
 
 const suggestion = objectOf<api.IntentionSuggestion>(
   { ...seenPair, Calls: integer, PassesBy: enumOf('default', 'wildcard', 'audit'), BreaksUnderDefaultDeny: boolean },
@@ -168,7 +190,16 @@ export const SCHEMAS = {
       Upstreams: listOf(objectOf<Partial<api.UpstreamName>>({}, { Name: text, Datacenter: text, IsQuery: boolean, Peer: text })),
     },
   ),
-  TrafficReport: objectOf<Partial<api.TrafficReport>>({}, { Edges: listOf(edgeReport), Truncated: boolean }),
+  TapPage: objectOf<api.TapPage>({
+    Since: time,
+    Records: listOf(objectOf<api.TapRecord>({ Time: time, ...tapInstance, ...tappedCall })),
+    Total: integer,
+    Skipped: integer,
+    Instances: integer,
+    Tapped: integer,
+    Silent: listOf(objectOf<api.TapInstance>(tapInstance)),
+  }),
+  TrafficReport: objectOf<Partial<api.TrafficReport>>({}, { Edges: listOf(edgeReport), Truncated: boolean, Taps: listOf(tapReport) }),
   UiEvent: objectOf<api.UiEvent>({
     Path: text,
     Status: integer,
