@@ -6,7 +6,7 @@ import { createTestCa } from '../../packages/pki/src/testing/index.ts';
 import { closed } from '../../packages/test-kit/src/index.ts';
 import { type LocalCluster, startCluster } from '../../packages/testing/src/cluster/index.ts';
 import { TestAgent } from '../support/agent.ts';
-import { freePorts } from '../support/process.ts';
+import { freePorts, LICTOR, run } from '../support/process.ts';
 import { ask } from './support/apps.ts';
 import { PROXIES, TestMesh } from './support/mesh.ts';
 
@@ -14,7 +14,7 @@ import { PROXIES, TestMesh } from './support/mesh.ts';
 const answer: http.RequestListener = ({ url = '' }, response) => {
   if (url === '/stream') response.write('begun');
   else if (url === '/grpc') response.writeHead(200, { 'grpc-status': 13, 'content-length': 0 }).end();
-  else response.writeHead(Number(url.slice(1))).end();
+  else response.writeHead(Number(url.slice(1, 4))).end();
 };
 const PERMISSIONS = [
   { Action: 'deny', HTTP: { PathExact: '/204' } },
@@ -127,5 +127,36 @@ describe.each(PROXIES)('the traffic of %s sidecars, with ACLs and three servers'
     await expect.poll(() => received).toBe('hello again');
     for (const each of [first, second]) each.destroy();
     await expect.poll(sources).toEqual(['quick', 'slow', 'web']);
+  });
+
+  it('can be tapped from another agent, also after the loss of the leader', async ({ expect }) => {
+    /** Repeats the call until the command has ended, because a tap has no records from before it began. */
+    const tap = async (args: string, call: () => Promise<unknown>, agent = cluster.agent): Promise<unknown> => {
+      const flags = [`-http-addr=${agent.httpAddress}`, `-token=${cluster.managementToken}`, '-count=1', '-format=json'];
+      let output: string | undefined;
+      void run(LICTOR, ['tap', ...flags, ...args.split(' ')]).then(({ stdout, stderr }) => (output = stdout || JSON.stringify(stderr)));
+      await expect.poll(() => call().then(() => output), { interval: 200 }).toBeDefined();
+      return JSON.parse(output!);
+    };
+    const request = {
+      Kind: 'request',
+      Source: 'web',
+      Instance: 'api',
+      Method: 'GET',
+      Path: '/503',
+      Status: 503,
+      Failed: true,
+      Rule: 'api/web',
+    };
+    const fail = () => ask(apiPort, '/200').then(() => ask(apiPort, '/503?key=secret'));
+    const greet = (socket = dial()) => closed(socket.once('data', () => socket.end()));
+    expect(await Promise.all([tap('-status=5xx web api', fail), tap('-outcome=audited db', () => greet())])).toMatchObject([
+      request,
+      { Source: 'web', Instance: 'db', Method: '', Outcome: 'audited', Rule: 'db/web' },
+    ]);
+
+    const leader = await cluster.leader();
+    await leader.kill();
+    expect(await tap('-status=5xx web api', fail, await cluster.leader())).toMatchObject(request);
   });
 });

@@ -187,6 +187,7 @@ export const commandTable: CommandTable = {
   'snapshot inspect': { synopsis: 'Show what a backup contains', load: () => import('./snapshot/inspect.ts') },
   'snapshot restore': { synopsis: "Restores a snapshot of the servers' state", load: () => import('./snapshot/restore.ts') },
   'snapshot save': { synopsis: "Saves a snapshot of the servers' state", load: () => import('./snapshot/save.ts') },
+  tap: { synopsis: 'Print the requests to a service as they happen', load: () => import('./tap/index.ts') },
   tls: group('tls', 'Create a CA and certificates for agents'),
   'tls ca': group('tls ca', 'Create a CA for agents'),
   'tls ca create': { synopsis: 'Create a CA with its key', load: () => import('./tls/ca/create.ts') },
