@@ -9,9 +9,10 @@ import { DestinationAudit } from './intentions/audit.tsx';
 import { IntentionTable } from './intentions/list.tsx';
 import { Suggestions } from './intentions/suggestions.tsx';
 import { RoutingTab } from './routing/tab.tsx';
+import { Tap } from './tap/tap.tsx';
 import { Topology } from './topology/topology.tsx';
 
-const TABS = { instances: 'Instances', topology: 'Topology', intentions: 'Intentions', routing: 'Routing' };
+const TABS = { instances: 'Instances', topology: 'Topology', intentions: 'Intentions', routing: 'Routing', tap: 'Tap' };
 
 export function ServicePage({ name, tab }: { name: string; tab: string }) {
   const current = Object.hasOwn(TABS, tab) ? tab : 'instances';
@@ -39,6 +40,7 @@ export function ServicePage({ name, tab }: { name: string; tab: string }) {
       {current === 'topology' && <Topology service={name} />}
       {current === 'intentions' && <ServiceIntentions name={name} />}
       {current === 'routing' && <RoutingTab service={name} />}
+      {current === 'tap' && <Tap key={name} service={name} />}
     </Page>
   );
 }
