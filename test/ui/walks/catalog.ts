@@ -16,7 +16,13 @@ it('opens with an overview of all trouble, in which each item leads to its objec
   await tab.sees('search 1 of 2 failing', topic(tab, 'Failing'));
   await tab.sees('reports → postgres denied', topic(tab, 'Denied'));
   await tab.sees('Active root valid Expires in 10 years', topic(tab, 'Expiry'));
-  await tab.sees('admin → vault warning', topic(tab, 'Doctor'));
+  const findings = async () => {
+    const text = await topic(tab, 'Doctor').innerText();
+    // On a machine that stalls, the doctor gives up a call after 10 s.
+    if (/Not fully checked:.*(sidecars|upstreams)/.test(text)) await tab.button('Check again').click();
+    return text;
+  };
+  await expect.poll(findings).toMatch(/search-2-sidecar-proxy.*admin → vault/s);
   await tab.picture('overview');
   const edge = topic(tab, 'Denied').getByRole('link', { name: 'reports → postgres' });
   expect(await edge.getAttribute('href')).toBe('/ui/dc1/topology?edge=reports%2Fpostgres');
@@ -34,6 +40,8 @@ it('lists services with their figures and trouble first, and filters them by the
   const order = await names(tab);
   for (const name of ['recommendations', 'search', 'sms']) expect(order.indexOf(name)).toBeLessThan(order.indexOf('admin'));
   await tab.picture('services');
+  await tab.fill({ 'Search services': 'car' });
+  await expect.poll(async () => (await names(tab)).sort()).toEqual(['carriers', 'cart']);
   await tab.visit('services?status=critical,warning&kind=in-mesh&source=consul');
   await expect.poll(async () => (await names(tab)).sort()).toEqual(['search', 'sms']);
   await tab.field('Health').selectOption('warning');
@@ -98,6 +106,8 @@ it('never says that all is well to a token that sees only a healthy part', async
   await guest.sees(/Not everything could be checked.*Some services may be hidden/);
   await guest.signIn(token.SecretID);
   await guest.sees(/Not everything could be checked.*Some services are hidden.*The doctor needs a token with operator:read/);
+  await guest.visit('services/tax/routing');
+  await guest.sees('Health of the visible part passing');
   expect(guest.urls.filter((url) => url.includes('doctor'))).toEqual([]);
   expect(guest.problems).toEqual([]);
 });
@@ -124,8 +134,24 @@ describe('a new agent on a phone', () => {
     passed.Unchecked.push('no answer from n2');
     await phone.button('Check again').click();
     await phone.sees(/Not everything could be checked.*no answer from n2/);
+    await phone.visit('services');
+    await phone.sees('No services of your own yet');
     await phone.visit('services/web');
     await phone.sees(/No instances.*lictor services register -name=web/);
+  });
+
+  it('says first that there is no leader', async () => {
+    const stream = /\/api\/events\?/;
+    onTestFinished(() => phone.page.unroute(stream));
+    await phone.page.route(stream, (route) => {
+      const paths = new URL(route.request().url()).searchParams.getAll('watch');
+      const answer = (Path: string) =>
+        Path.includes('status/leader') ? { Status: 200, Body: '' } : { Status: 500, Body: 'No cluster leader' };
+      const events = paths.map((Path) => `data: ${JSON.stringify({ Path, Filtered: false, ...answer(Path) })}\n\n`);
+      return route.fulfill({ contentType: 'text/event-stream', body: events.join('') });
+    });
+    await phone.visit('overview');
+    await phone.sees(/Needs attention.*Leader none .*Failing Servers critical There is no leader/);
   });
 
   it('keeps a long name in its column, badges whole, and the output of checks on the screen', async () => {

@@ -30,7 +30,7 @@ export function ServicePage({ name, tab }: { name: string; tab: string }) {
         )
       }
     >
-      <ServiceSummary name={name} deployment={deployment.value} />
+      <ServiceSummary name={name} answer={deployment} />
       <Tabs tabs={TABS} current={current} href={(each) => link('services', name, each)} />
       {current === 'instances' && (
         <Loaded answer={deployment} what="instances or sidecars">

@@ -22,7 +22,6 @@ const SERVICE: Column<Instance> = {
 };
 const HEALTH: Column<Instance> = {
   name: 'Health',
-  value: ({ health }) => health,
   cell: (instance) => (
     <>
       <Status is={instance.health} /> <span class="aside">{causeOf(instance)}</span>

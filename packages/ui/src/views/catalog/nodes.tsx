@@ -30,7 +30,7 @@ interface NodeRow {
 
 const COLUMNS: readonly Column<NodeRow>[] = [
   { name: 'Node', value: ({ node }) => node.Node, cell: ({ node }) => <NodeLink name={node.Node} /> },
-  { name: 'Health', value: ({ health }) => health, cell: ({ health }) => <Status is={health} /> },
+  { name: 'Health', cell: ({ health }) => <Status is={health} /> },
   { name: 'Instances', value: ({ instances }) => instances.InstanceCount, cell: ({ instances }) => <InstanceCount of={instances} /> },
   { name: 'Address', value: ({ node }) => node.Address, cell: ({ node }) => <span class="unbroken">{node.Address}</span> },
   { name: 'Metadata', value: ({ node }) => metaOf(node).join(' '), cell: ({ node }) => <Tags of={metaOf(node)} /> },

@@ -1,4 +1,6 @@
 import type { ComponentChildren } from 'preact';
+import { useMemo } from 'preact/hooks';
+import type { LiveAnswer } from '../../api/live.ts';
 import { datacenter, link } from '../../api/location.ts';
 import { Facts, ServiceLink, Tags } from '../../components/values.tsx';
 import { formatCount, formatLatency, formatRate, formatShare } from '../../text/format.ts';
@@ -13,33 +15,28 @@ const MAX_TAGS = 20;
 const NONE = <span class="muted">–</span>;
 
 /** The head of a service's page: its health, the calls that it receives, and its neighbours. It has its full height before they arrive. */
-export function ServiceSummary({ name, deployment }: { name: string; deployment: Deployment | undefined }) {
+export function ServiceSummary({ name, answer }: { name: string; answer: LiveAnswer<Deployment> }) {
   const traffic = useRecentCalls(name).value;
-  const { instances = [], otherProxies = [] } = deployment ?? {};
+  const registered = useMemo(() => answer.value && describe(answer.value), [answer.value]);
   const received = traffic ? edgesTo(name, traffic) : [];
   const figures = traffic && received.length > 0 ? figuresOf(received, traffic) : undefined;
-  const declared = [...instances.flatMap(({ sidecars }) => sidecars), ...otherProxies]
-    .flatMap(({ Service }) => Service.Proxy?.Upstreams ?? [])
-    .flatMap((upstream) => (isLocal(upstream, datacenter.value) ? upstream.DestinationName : []));
-  const tags = [...new Set(instances.flatMap(({ Service }) => Service.Tags ?? []))].sort();
   const list = (neighbours: readonly Neighbour[] | undefined): ComponentChildren => {
     if (neighbours === undefined) return NONE;
     if (neighbours.length === 0) return <span class="muted">{traffic?.Hidden ? 'none that your token may see' : 'none seen'}</span>;
     return <Neighbours of={neighbours} service={name} />;
   };
+  const health = registered && (
+    <>
+      <HealthBadge of={registered.health} /> <TroubleBadge of={figures} />
+    </>
+  );
   return (
     <div class="card summary" role="group" aria-label="Summary">
       <div class="figures">
         <Facts
           of={{
-            Health: deployment ? (
-              <>
-                <HealthBadge of={summarize(deployment)} /> <TroubleBadge of={figures} />
-              </>
-            ) : (
-              NONE
-            ),
-            Instances: deployment ? formatCount(instances.length) : NONE,
+            [answer.isFiltered ? 'Health of the visible part' : 'Health']: health ?? NONE,
+            Instances: registered ? formatCount(registered.health.InstanceCount) : NONE,
             'Rate, 5 min': figures ? formatRate(figures.perSecond) : NONE,
             Success: figures?.success === undefined ? NONE : formatShare(figures.success),
             Denied: figures?.denied ? formatShare(figures.denied) : undefined,
@@ -51,12 +48,25 @@ export function ServiceSummary({ name, deployment }: { name: string; deployment:
       <Facts
         of={{
           Callers: list(traffic && callersOf(name, traffic)),
-          Upstreams: list(traffic && upstreamsOf(name, declared, traffic)),
-          Tags: tags.length > 0 && <Tags of={tags.length > MAX_TAGS ? [...tags.slice(0, MAX_TAGS), '…'] : tags} />,
+          Upstreams: list(traffic && upstreamsOf(name, registered?.upstreams ?? [], traffic)),
+          Tags: registered?.tags.length ? <Tags of={registered.tags} /> : undefined,
         }}
       />
     </div>
   );
+}
+
+function describe(deployment: Deployment) {
+  const { instances, otherProxies } = deployment;
+  const upstreams = [...instances.flatMap(({ sidecars }) => sidecars), ...otherProxies]
+    .flatMap(({ Service }) => Service.Proxy?.Upstreams ?? [])
+    .flatMap((upstream) => (isLocal(upstream, datacenter.value) ? upstream.DestinationName : []));
+  const tags = [...new Set(instances.flatMap(({ Service }) => Service.Tags ?? []))].sort();
+  return {
+    health: summarize(deployment),
+    upstreams: [...new Set(upstreams)],
+    tags: tags.length > MAX_TAGS ? [...tags.slice(0, MAX_TAGS), `and ${formatCount(tags.length - MAX_TAGS)} more`] : tags,
+  };
 }
 
 function Neighbours({ of, service }: { of: readonly Neighbour[]; service: string }) {

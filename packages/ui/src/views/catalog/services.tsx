@@ -13,8 +13,9 @@ import { figureColumns, TroubleBadge, useRecentCalls } from './calls.tsx';
 import { serviceFilters } from './filters.ts';
 import { HealthBadge } from './health.tsx';
 import { describeMembership, rowsOf, type ServiceRow, withoutSidecars } from './service-rows.ts';
-import { SERVICES, withInstanceHealth, worstOf } from './summaries.ts';
+import { SERVICES, withInstanceHealth } from './summaries.ts';
 
+/** Health and Mesh have filters and no value, or a search for `car` would find every service with a sidecar. */
 const COLUMNS: readonly Column<ServiceRow>[] = [
   {
     name: 'Service',
@@ -30,7 +31,6 @@ const COLUMNS: readonly Column<ServiceRow>[] = [
   },
   {
     name: 'Health',
-    value: ({ service }) => worstOf(service),
     cell: ({ service, figures }) => (
       <>
         <HealthBadge of={service} /> <TroubleBadge of={figures} />
@@ -41,7 +41,6 @@ const COLUMNS: readonly Column<ServiceRow>[] = [
   ...figureColumns<ServiceRow>(),
   {
     name: 'Mesh',
-    value: ({ service }) => describeMembership(service),
     cell: ({ service }) => <span class="muted unbroken">{describeMembership(service)}</span>,
   },
   { name: 'Tags', value: ({ service }) => service.Tags?.join(' '), cell: ({ service }) => <Tags of={service.Tags} /> },
@@ -51,8 +50,8 @@ const COLUMNS_WITHOUT_FIGURES = COLUMNS.filter(({ name, isNumber }) => !isNumber
 
 export function ServicesPage() {
   const empty = (
-    <Empty title="No services" icon={Boxes} command="lictor services register -name=web -port=8080">
-      Register one with the agent of its node.
+    <Empty title="No services" icon={Boxes}>
+      A token sees an instance when it has service:read on its service and node:read on its node.
     </Empty>
   );
   return (
@@ -64,7 +63,7 @@ export function ServicesPage() {
 
 export function GatewaysPage() {
   const empty = (
-    <Empty title="No gateways" icon={DoorOpen} command="lictor connect envoy -gateway=ingress -register -service=edge">
+    <Empty title="No gateways" icon={DoorOpen} command="lictor connect proxy -gateway=ingress -register -service=edge">
       A gateway lets calls into the mesh, out of it, or across to another datacenter. It appears here when it has registered.
     </Empty>
   );
@@ -106,6 +105,11 @@ export function ServiceTable({ what, from, select = withoutSidecars, ...props }:
             id={({ service: { Name, PeerName } }) => `${PeerName}/${Name}`}
             {...props}
           />
+          {services.length === 1 && services[0]?.Name === 'consul' && !answer.isFiltered && (
+            <Empty title="No services of your own yet" icon={Boxes} command="lictor services register -name=web -port=8080">
+              The servers register themselves as <code>consul</code>. Register each of your services with the agent of its node.
+            </Empty>
+          )}
           {hasFigures && (
             <p class="aside">
               The figures are of the calls that each service has received in the last 5 minutes.

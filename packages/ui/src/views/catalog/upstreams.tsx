@@ -105,7 +105,7 @@ function Destination({ of: upstream }: { of: Upstream }) {
 
 function Verdict({ source, upstream, destination }: Row) {
   if (destination === undefined)
-    return <span class="muted">{isLocal(upstream, datacenter.value) ? 'no instance in sight' : 'decided at the destination'}</span>;
+    return <span class="muted">{isLocal(upstream, datacenter.value) ? 'not registered, or hidden' : 'decided at the destination'}</span>;
   const explanation =
     destination.Source === 'routing-config'
       ? link('services', destination.Name, 'routing')

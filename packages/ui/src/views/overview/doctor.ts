@@ -10,7 +10,6 @@ const REUSE_MS = 60_000;
 
 export interface Examination {
   readonly startedAtMs: number;
-  /** Both are absent while the doctor is at work. */
   readonly report?: DoctorReport;
   readonly error?: string;
 }
@@ -24,6 +23,10 @@ export function useDoctor(isWanted: boolean): Examination | undefined {
     if (isWanted && (examination === undefined || Date.now() - examination.startedAtMs > REUSE_MS)) void examine();
   }, [isWanted]);
   return isWanted ? examination : undefined;
+}
+
+export function isAtWork({ report, error }: Examination): boolean {
+  return report === undefined && error === undefined;
 }
 
 export async function examine(): Promise<void> {

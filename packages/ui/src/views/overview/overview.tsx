@@ -4,9 +4,9 @@ import { remoteDatacenter } from '../../api/location.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Page } from '../../components/page.tsx';
 import { Time, type Tone, toneOf } from '../../components/values.tsx';
-import { formatCount, plural } from '../../text/format.ts';
+import { plural } from '../../text/format.ts';
 import { type Knowledge, type Verdict, verdictOf } from './assess.ts';
-import { examine, useDoctor } from './doctor.ts';
+import { examine, isAtWork, useDoctor } from './doctor.ts';
 import { concernsOf, Panel, type Topic } from './panel.tsx';
 import { useReadings } from './readings.ts';
 import { Tiles } from './tiles.tsx';
@@ -32,13 +32,12 @@ export function OverviewPage() {
     expiry: expiryTopic(readings, examination),
     doctor: doctorTopic(readings, examination),
   };
-  const isAtWork = examination?.report === undefined && examination?.error === undefined;
   const again = examination && (
     <>
       <span class="aside">
         <Time at={new Date(examination.startedAtMs).toISOString()} />
       </span>
-      <button type="button" aria-disabled={isAtWork} onClick={() => isAtWork || void examine()}>
+      <button type="button" aria-disabled={isAtWork(examination)} onClick={() => isAtWork(examination) || void examine()}>
         Check again
       </button>
     </>
@@ -51,10 +50,10 @@ export function OverviewPage() {
       <div class="overview-topics">
         <div class="stack">
           <Panel title="Failing" icon={TriangleAlert} topic={topics.failing} calm="No server, node, service or edge fails." />
-          <Panel title="Expiry" icon={CalendarClock} topic={topics.expiry} calm="No certificate expires soon." />
+          <Panel title="Denied" icon={Ban} topic={topics.denied} calm="No call was denied in the last 5 minutes." />
         </div>
         <div class="stack">
-          <Panel title="Denied" icon={Ban} topic={topics.denied} calm="No call was denied in the last 5 minutes." />
+          <Panel title="Expiry" icon={CalendarClock} topic={topics.expiry} calm="No certificate expires soon." />
           <Panel title="Doctor" icon={Stethoscope} topic={topics.doctor} calm={allPassed} actions={again} />
         </div>
       </div>
@@ -81,7 +80,7 @@ function Headline({ topics }: { topics: Topics }) {
 
 function countConcerns({ failing, denied, expiry, doctor }: Topics): string {
   const phrases: readonly (readonly [Topic, (count: number) => string])[] = [
-    [failing, (count) => `${formatCount(count)} failing`],
+    [failing, (count) => plural(count, 'fault')],
     [denied, (count) => `${plural(count, 'edge')} with denials`],
     [expiry, (count) => `${plural(count, 'certificate')} to renew`],
     [doctor, (count) => `${plural(count, 'finding')} of the doctor`],

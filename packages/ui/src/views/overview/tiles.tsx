@@ -53,8 +53,7 @@ function servicesOf({ services: { value } }: Readings): Content {
   if (value === undefined || value.length === 0) return [];
   const instances = value.reduce((sum, { InstanceCount }) => sum + InstanceCount, 0);
   const failing = value.filter((service) => worstOf(service) === 'critical').length;
-  const trouble = failing === 0 ? '' : `, ${plural(failing, 'service')} failing`;
-  return [formatCount(value.length), plural(instances, 'instance') + trouble];
+  return [formatCount(value.length), failing === 0 ? plural(instances, 'instance') : `${formatCount(failing)} with failing instances`];
 }
 
 function callsOf({ traffic: { value } }: Readings): Content {

@@ -7,7 +7,7 @@ import { countChecks, describeHealth, failingFirst, severityOf, worstFirst, wors
 import { certificatesOf, stateOf } from '../cluster/expiry.tsx';
 import { describePair, sourceOf } from '../intentions/pair.ts';
 import { type Knowledge, knowledgeOf, placeOf, type TroubledPair, troubledPairs } from './assess.ts';
-import type { Examination } from './doctor.ts';
+import { type Examination, isAtWork } from './doctor.ts';
 import type { Item, Topic } from './panel.tsx';
 import type { Readings } from './readings.ts';
 
@@ -65,9 +65,8 @@ export function expiryTopic({ roots }: Readings, examination: Examination | unde
   );
   const check = examination?.report?.Checks.find(({ ID }) => ID === 'certificates');
   const ofAgents = check?.Findings.filter(({ Subject }) => Subject !== 'cluster').map((finding) => findingItem(check, finding)) ?? [];
-  const isAtWork = examination !== undefined && examination.report === undefined && examination.error === undefined;
   const knowledge: Knowledge[] = roots.error.includes(MESH_DISABLED) ? [] : [knowledgeOf('roots of the mesh', roots)];
-  if (isAtWork) knowledge.push({ is: 'pending' });
+  if (examination && isAtWork(examination)) knowledge.push({ is: 'pending' });
   else if (check?.Unchecked.length !== 0) knowledge.push({ is: 'partial', reason: "The agents' own certificates are not all checked." });
   return { items: [...ofAgents, ...ofMesh], knowledge };
 }
