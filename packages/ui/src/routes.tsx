@@ -4,30 +4,35 @@ import { linkIn } from './api/location.ts';
 import { Empty } from './components/empty.tsx';
 import { lazy } from './components/lazy.tsx';
 import { Page } from './components/page.tsx';
-import { AclsPage } from './views/acl/lists.tsx';
-import { AclObjectPage, isObjectTab } from './views/acl/object.tsx';
 import { ChecksPage } from './views/catalog/checks.tsx';
-import { InstancePage } from './views/catalog/instance.tsx';
 import { NodePage, NodesPage } from './views/catalog/nodes.tsx';
 import { GatewaysPage, ServicesPage } from './views/catalog/services.tsx';
-import { CaPage } from './views/cluster/ca.tsx';
-import { EventsPage, MembersPage } from './views/cluster/gossip.tsx';
-import { PeerPage, PeersPage } from './views/cluster/peers.tsx';
-import { ServersPage } from './views/cluster/servers.tsx';
-import { EntriesPage, EntryPage } from './views/config/entries.tsx';
 import { isKind } from './views/config/entry.ts';
-import { IntentionPage, NewIntentionPage } from './views/intentions/form.tsx';
-import { IntentionsPage } from './views/intentions/list.tsx';
-import { FolderPage } from './views/kv/folder.tsx';
-import { KeyPage } from './views/kv/key.tsx';
-import { SessionsPage } from './views/kv/sessions.tsx';
 import { OverviewPage } from './views/overview/overview.tsx';
-import { IntentionById, PeerPart } from './views/redirects.tsx';
-import { ServicePage } from './views/service.tsx';
 import { SettingsPage } from './views/settings.tsx';
 import { Topology } from './views/topology/topology.tsx';
 
+// The overview and the lists of the catalog come with the first load. The code of the other pages is fetched when they are opened.
+const AclPage = lazy(async () => (await import('./views/acl/page.tsx')).AclPage);
+const InstancePage = lazy(async () => (await import('./views/catalog/instance.tsx')).InstancePage);
+const CaPage = lazy(async () => (await import('./views/cluster/ca.tsx')).CaPage);
+const EventsPage = lazy(async () => (await import('./views/cluster/gossip.tsx')).EventsPage);
+const MembersPage = lazy(async () => (await import('./views/cluster/gossip.tsx')).MembersPage);
+const PeerPage = lazy(async () => (await import('./views/cluster/peers.tsx')).PeerPage);
+const PeersPage = lazy(async () => (await import('./views/cluster/peers.tsx')).PeersPage);
+const ServersPage = lazy(async () => (await import('./views/cluster/servers.tsx')).ServersPage);
+const EntriesPage = lazy(async () => (await import('./views/config/entries.tsx')).EntriesPage);
+const EntryPage = lazy(async () => (await import('./views/config/entries.tsx')).EntryPage);
+const IntentionPage = lazy(async () => (await import('./views/intentions/form.tsx')).IntentionPage);
+const NewIntentionPage = lazy(async () => (await import('./views/intentions/form.tsx')).NewIntentionPage);
+const IntentionsPage = lazy(async () => (await import('./views/intentions/list.tsx')).IntentionsPage);
+const FolderPage = lazy(async () => (await import('./views/kv/folder.tsx')).FolderPage);
+const KeyPage = lazy(async () => (await import('./views/kv/key.tsx')).KeyPage);
+const SessionsPage = lazy(async () => (await import('./views/kv/sessions.tsx')).SessionsPage);
+const IntentionById = lazy(async () => (await import('./views/redirects.tsx')).IntentionById);
+const PeerPart = lazy(async () => (await import('./views/redirects.tsx')).PeerPart);
 const ShiftPage = lazy(async () => (await import('./views/routing/shift.tsx')).ShiftPage);
+const ServicePage = lazy(async () => (await import('./views/service.tsx')).ServicePage);
 
 /** The page for the segments of an address after its datacenter. */
 export function pageFor([section = '', ...rest]: readonly string[]): ComponentChildren {
@@ -69,7 +74,7 @@ export function pageFor([section = '', ...rest]: readonly string[]): ComponentCh
     case 'ca':
       return <CaPage />;
     case 'acls':
-      return isObjectTab(first) && second ? <AclObjectPage tab={first} id={second} /> : <AclsPage tab={first || 'tokens'} />;
+      return <AclPage tab={first} id={second} />;
     case 'servers':
       return <ServersPage />;
     case 'members':
