@@ -42,9 +42,9 @@ const TRANSLATED = Object.entries({
   'dc1/kv/create': 'dc1/kv/?create=key',
   'dc1/kv/config/create': 'dc1/kv/config/?create=key',
   'dc1/kv/create/create': 'dc1/kv/create/?create=key',
-  'dc1/acls/auth-methods/sso/auth-method': 'dc1/acls/auth-methods/sso',
-  'dc1/acls/auth-methods/sso/binding-rules': 'dc1/acls/auth-methods/sso',
-  'dc1/acls/auth-methods/sso/nspace-rules': 'dc1/acls/auth-methods/sso',
+  'dc1/acls/auth-methods/sso/auth-method': 'dc1/acls/auth-methods?filter=sso&bindings.filter=sso',
+  'dc1/acls/auth-methods/sso/binding-rules': 'dc1/acls/auth-methods?filter=sso&bindings.filter=sso',
+  'dc1/acls/auth-methods/sso/nspace-rules': 'dc1/acls/auth-methods?filter=sso&bindings.filter=sso',
   'dc1/routing-config/api': 'dc1/services/api/routing',
 });
 
@@ -77,6 +77,6 @@ it.each(
     ['config', 'config/service-defaults/web', 'peers', 'peers/billing', 'peers/billing/api', 'peers/billing/addresses'],
     ['acls', 'acls/auth-methods', 'acls/tokens/create', `acls/policies/${ID}`, `acls/roles/${ID}`],
   ].flat(),
-)("the address dc1/%s needs no translation", (route) => {
+)('the address dc1/%s needs no translation', (route) => {
   expect(translate(`dc1/${route}`)).toBe(`dc1/${route}`);
 });

@@ -56,7 +56,9 @@ function translateRoute([section, ...rest]: readonly string[]): Address | undefi
       // The address of a folder ends with a slash, so one that is named `create` stays reachable.
       return rest.at(-1) === 'create' ? { ...to('kv', ...rest.slice(0, -1), ''), parameters: { create: 'key' } } : undefined;
     case 'acls':
-      return name === 'auth-methods' && tab !== '' ? to('acls', name, tab) : undefined;
+      return name === 'auth-methods' && tab !== ''
+        ? { ...to('acls', name), parameters: { filter: tab, 'bindings.filter': tab } }
+        : undefined;
     case 'routing-config':
       return to('services', name, 'routing');
     default:

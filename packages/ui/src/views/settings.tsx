@@ -11,13 +11,24 @@ export function SettingsPage() {
   return (
     <Page title="Settings">
       <Section title="This browser">
-        <div class="row">
-          <Select<string> label="Theme" value={theme.value} onChange={setTheme} options={THEMES} />
+        <div class="card padded stack">
+          <div class="row">
+            <Select<string> label="Theme" value={theme.value} onChange={setTheme} options={THEMES} />
+          </div>
+          <p class="muted">Pages follow the cluster while their tab is visible, so there is no setting for live updates.</p>
         </div>
-        <p class="muted">
-          <kbd>/</kbd>, <kbd>Ctrl K</kbd> or <kbd>⌘ K</kbd> opens the search for services, nodes, keys and pages. Pages follow the cluster
-          while their tab is visible, and cost the agent nothing in the background.
-        </p>
+      </Section>
+      <Section title="Keyboard">
+        <Facts
+          of={{
+            'Search everything': (
+              <>
+                <kbd>/</kbd> or <kbd>Ctrl K</kbd> or <kbd>⌘ K</kbd>
+              </>
+            ),
+            'Close a dialog': <kbd>Esc</kbd>,
+          }}
+        />
       </Section>
       <Section title="This agent">
         <Facts of={{ Version, Datacenter, ACLs: ACLsEnabled ? 'on' : 'off' }} />

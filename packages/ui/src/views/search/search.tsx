@@ -59,7 +59,7 @@ function SearchDialog({ onClose }: { onClose: () => void }) {
     dialog.current?.querySelector('[aria-selected="true"]')?.scrollIntoView({ block: 'nearest' });
   }, [selected?.href]);
 
-  // The dialog's own event comes later than the next keystroke may, so the owner is told at once.
+  // The dialog's own event can come after the keystroke that opens the next search. The owner is told at once, and the late event is ignored.
   const close = (): void => {
     dialog.current?.close();
     onClose();
@@ -88,7 +88,7 @@ function SearchDialog({ onClose }: { onClose: () => void }) {
       ref={dialog}
       class="palette"
       aria-label="Search"
-      onClose={onClose}
+      onClose={({ currentTarget }) => currentTarget.isConnected && onClose()}
       onClick={({ target }) => target === dialog.current && close()}
     >
       <div class="search-field">
