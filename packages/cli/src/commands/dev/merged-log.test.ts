@@ -1,8 +1,9 @@
 import { FakeClock } from '@lictor/protocol/testing';
 import type { AccessRecord } from '@lictor/proxy';
 import { describe, expect, it } from 'vitest';
+import type { Terminal } from '../../framework/io.ts';
 import { LineSplitter, MAX_LINE_LENGTH } from './lines.ts';
-import { MergedLog } from './merged-log.ts';
+import { MergedLog, wantsColor } from './merged-log.ts';
 import { MeshNews } from './mesh-news.ts';
 
 function createLog(hasColor: boolean): { readonly log: MergedLog; readonly lines: () => string[] } {
@@ -30,6 +31,12 @@ describe("a program's output", () => {
     log.print('web', ['\x1b[2J\x1b[31mred\ttext\x07']);
     log.say('payments', 'one\ntwo', 'trouble');
     expect(lines()).toEqual(['web      | red\ttext ', 'payments > one', 'payments > two']);
+  });
+
+  it('has color only in a terminal, and not with NO_COLOR', () => {
+    const terminal = {} as Terminal;
+    const cases = [{ terminal, env: {} }, { terminal, env: { NO_COLOR: '1' } }, { terminal, env: { TERM: 'dumb' } }, { env: {} }];
+    expect(cases.map(wantsColor)).toEqual([true, false, false, false]);
   });
 
   it('keeps its colors within its line, but cannot clear the screen', () => {

@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
-import type { Output } from '../../framework/io.ts';
+import type { Io, Output } from '../../framework/io.ts';
 import { printable } from '../../text/printable.ts';
 
 /** The name in front of the lines that concern the mesh and the project. */
@@ -13,6 +13,10 @@ const NAME_COLORS = ['36', '35', '32', '34', '33', '96', '95', '92', '94', '93']
 const COLOR_SEQUENCE = /(\x1b\[[\d;:]*m)/;
 
 export type Tone = keyof typeof TONES;
+
+export function wantsColor({ terminal, env }: Pick<Io, 'terminal' | 'env'>): boolean {
+  return terminal !== undefined && !env.NO_COLOR && env.TERM !== 'dumb';
+}
 
 /** Prints the lines of many programs, each behind its name. A program's own lines have `|`, and what is said about it has `>`. */
 export class MergedLog {

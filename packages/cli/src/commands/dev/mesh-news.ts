@@ -25,7 +25,7 @@ export interface NewsDeps {
   readonly isExplained: (checkId: string) => boolean;
 }
 
-/** Picks what a developer must know from the log and the calls of the mesh: denials, calls that reach no instance, failing checks and faults. */
+/** Picks what a developer must know from the mesh's log and calls: denials, calls that reach no instance, failing checks and faults. */
 export class MeshNews {
   readonly #deps: NewsDeps;
   readonly #told = new Map<string, { readonly atMs: number; repeats: number }>();

@@ -41,7 +41,7 @@ export class ProcessLauncher implements Launcher {
     if ((await stat(cwd).catch(() => undefined))?.isDirectory() !== true) throw new Error(`there is no folder ${launch.folder}`);
     // Python would hold its output back in a pipe, and the settings for another cluster's TLS would keep a program from this agent.
     const env = { PYTHONUNBUFFERED: '1', ...io.env, CONSUL_HTTP_SSL: undefined, ...launch.env };
-    // The input stays open, because watchers end at its end. The fourth pipe closes when the last child has ended, wherever its output goes.
+    // The input stays open, because watchers end at its end. The fourth pipe closes with the last child, wherever its output goes.
     const child = spawn(launch.command, { cwd, env, shell: true, detached: true, stdio: ['pipe', 'pipe', 'pipe', 'pipe'] });
     const group = child.pid;
     if (group === undefined) throw (await once(child, 'error'))[0];

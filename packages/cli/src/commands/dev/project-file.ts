@@ -19,7 +19,7 @@ program "api" {
 }`;
 
 const MAX_INSTANCES = 20;
-/** A name begins with a letter, because it becomes part of the names of variables. It has no dot, which the IDs of further instances use. */
+/** A name begins with a letter, because the names of variables begin with it. It has no dot, which the IDs of further instances use. */
 const NAME = /^[a-z][\w-]{0,62}$/i;
 const NAME_RULE = 'a name begins with a letter, and has at most 63 letters, digits, "-" and "_"';
 
@@ -71,12 +71,13 @@ export function variablePrefix(upstream: string): string {
   return upstream.toUpperCase().replaceAll('-', '_');
 }
 
+type TextPath = Parameters<InputDocument['placeOf']>[0];
 type LabelledDocument = Pick<InputDocument, 'plain' | 'literalOf' | 'placeOf'>;
 
 /** Lets paths name a program by its label alone. In the text, each `program "web" {}` is one block of a list. */
 function withLabels(document: InputDocument<Record<string, unknown>>): LabelledDocument {
   const blocks: unknown = document.value.program;
-  const inText: (path: Parameters<InputDocument['placeOf']>[0]) => typeof path = (path) => {
+  const inText = (path: TextPath): TextPath => {
     const [top, label] = path;
     if (top !== 'program' || !Array.isArray(blocks)) return path;
     const position = blocks.findIndex((block) => isObject(block) && Object.hasOwn(block, String(label)));

@@ -9,7 +9,7 @@ import { DemoLauncher } from './demo/launcher.ts';
 import { SHOP_SUMMARY, shopFiles } from './demo/shop.ts';
 import { DevAgent, type DevPorts } from './dev-agent.ts';
 import { type FolderListing, followListing, listFolder, readListed } from './folder.ts';
-import { MergedLog, OWN_NAME } from './merged-log.ts';
+import { MergedLog, OWN_NAME, wantsColor } from './merged-log.ts';
 import { MeshNews } from './mesh-news.ts';
 import { DEV_HOST } from './plan.ts';
 import { ProcessLauncher } from './processes.ts';
@@ -32,7 +32,7 @@ export async function runDev({ isDemo, ports, graceMs, isVerbose }: DevOptions, 
   const listing = isDemo ? undefined : await listFolder(io.cwd);
   if (listing !== undefined && !PROJECT_FILES.some((name) => listing.has(name))) throw new CommandFailure(describeMissingFile(io.program));
   const project = listing === undefined ? readProject(shopFiles()) : await loadProject(listing, io);
-  const log = new MergedLog(io.stdout, io.terminal !== undefined && !io.env.NO_COLOR && io.env.TERM !== 'dumb');
+  const log = new MergedLog(io.stdout, wantsColor(io));
   log.introduce(project.programs.map(({ name, instances }) => (instances > 1 ? `${name}.${instances}` : name)));
 
   let running: { readonly agent: DevAgent; readonly session: DevSession } | undefined;
