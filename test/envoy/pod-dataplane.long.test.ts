@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { ServerClient } from '../../packages/dataplane/src/server-client.ts';
 import { DEFAULT_DATAPLANE_SETTINGS } from '../../packages/dataplane/src/settings.ts';
 import { systemClock } from '../../packages/base/src/system/index.ts';
-import { decode, Secret } from '../../packages/protocol/src/index.ts';
+import { decode, Secret, type TapPage } from '../../packages/protocol/src/index.ts';
 import { trafficReport } from '../../packages/protocol/src/internal.ts';
 import { freePortRange, freePorts, LICTOR, TestProcess, until } from '../support/process.ts';
 import { ask } from '../traffic/support/apps.ts';
@@ -192,6 +192,8 @@ describe.skipIf(process.platform !== 'linux')('the dataplanes of pods', () => {
     await answers(web.probePort, 200, '/ready');
     await answers(ports.toApi, 200);
     await until(async () => JSON.stringify(await cluster.api('GET', '/v1/connect/traffic')).includes('"Source":"web"'), 'the edge');
+    const tap = () => answers(ports.toApi, 200).then(() => cluster.api<TapPage>('GET', '/v1/connect/tap/api?index=1'));
+    await expect.poll(async () => (await tap()).Records[0], { interval: 250 }).toMatchObject({ Source: 'web', Node: 'pods', Status: 200 });
     expect(await resolver.resolveSrv('api.connect.consul')).toMatchObject([{ port: ports.api }]);
     expect((await ask(ports.scrape, '/metrics')).text).toMatch(/^consul_dataplane_connected .*^lictor_proxy_ready.*^app_requests 7/ms);
   });

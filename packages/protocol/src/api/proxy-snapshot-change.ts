@@ -11,7 +11,9 @@ export function changeBetween(before: ProxySnapshot | undefined, next: ProxySnap
   if (before === undefined) return next;
   const removed = Object.keys(before.Upstreams).filter((id) => next.Upstreams[id] === undefined);
   const Upstreams = { ...Object.fromEntries(removed.map((id) => [id, null])), ...changedMembers(before.Upstreams, next.Upstreams) };
-  return { ...changedMembers(before, next), ...(before.Upstreams !== next.Upstreams && { Upstreams }) } as ProxySnapshotChange;
+  // A new stream begins without `Taps`, and a thread that follows the same proxy must not stay tapped.
+  const ended = before.Taps !== undefined && next.Taps === undefined && { Taps: [] };
+  return { ...changedMembers(before, next), ...ended, ...(before.Upstreams !== next.Upstreams && { Upstreams }) } as ProxySnapshotChange;
 }
 
 /** The reverse of `changeBetween`. The first change of a series is a whole snapshot. */

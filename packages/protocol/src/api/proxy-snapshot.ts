@@ -47,7 +47,7 @@ export interface ProxySnapshot {
   readonly Upstreams: Readonly<Record<string, UpstreamSnapshot>>;
   readonly Gateway?: GatewaySnapshot;
   readonly Sidecar?: SidecarSnapshot;
-  /** The taps on the proxy's services. Absent until the first one, and empty after the last, because a change cannot remove a field. */
+  /** The taps on the proxy's services. Absent until the first one, and empty after the last. */
   readonly Taps?: readonly ProxyTapOrder[] | undefined;
 }
 

@@ -3,7 +3,7 @@ import { decode, type GatewayService } from '@lictor/protocol';
 import { connectProxyConfig, type ProxySnapshot } from '@lictor/protocol/internal';
 import { freePort } from '@lictor/protocol/testing';
 import { closed } from '@lictor/test-kit';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { TUNNEL_PROTOCOL, encodeFrame, FRAME } from '../../tunnel/frame.ts';
 import { Callee, probe } from '../../testing/callee.ts';
 import { rawClient, readToEnd } from '../../testing/raw-client.ts';
@@ -39,6 +39,17 @@ describe('a terminating gateway', () => {
     const instances: string[] = [];
     while (instances.length < 6) instances.push(/x-instance: (\d)/.exec(await probe(socket))?.[1] ?? '');
     expect(instances.sort().join('')).toBe('112233');
+    await closed(socket.destroy());
+  });
+
+  it('records the requests to a linked service that is tapped', async () => {
+    const { callee, dial } = await start();
+    const record = vi.spyOn(callee.runtime.context.meter.taps, 'record');
+    const order = { ID: '1', Filter: {}, PerSecond: 100, Destination: 'api', Node: 'n1', Instance: 'exit' };
+    callee.update({ Taps: [order, { ...order, ID: '2', Destination: 'db' }] });
+    const socket = await dial();
+    await probe(socket);
+    await expect.poll(() => record.mock.calls).toMatchObject([[order, { Source: 'web', Path: '/', Status: 200 }]]);
     await closed(socket.destroy());
   });
 
