@@ -31,7 +31,7 @@ export function isLocal({ DestinationType, DestinationPeer, Datacenter }: Upstre
 }
 
 /** What the intentions decide about the calls to an upstream. Those to a name that only routes are decided where the routes end. */
-export function verdictOf({ Source, Intention }: Pick<TopologyNeighbour, 'Source' | 'Intention'>): string {
+export function verdictOn({ Source, Intention }: Pick<TopologyNeighbour, 'Source' | 'Intention'>): string {
   if (Source === 'routing-config') return 'by route';
   if (Intention.HasPermissions) return 'by request';
   return Intention.Allowed ? 'allowed' : 'denied';

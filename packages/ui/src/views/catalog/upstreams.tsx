@@ -13,7 +13,7 @@ import { type Figures, rankOf } from '../traffic/figures.ts';
 import { figureColumns, TroubleBadge, useRecentCalls } from './calls.tsx';
 import { HealthBadge } from './health.tsx';
 import type { Registration } from './instance-health.ts';
-import { isLocal, upstreamsOf, verdictOf } from './neighbours.ts';
+import { isLocal, upstreamsOf, verdictOn } from './neighbours.ts';
 import { worstFirst } from './summaries.ts';
 
 interface Row {
@@ -26,7 +26,7 @@ interface Row {
 
 const COLUMNS: readonly Column<Row>[] = [
   { name: 'Upstream', value: ({ upstream }) => upstream.DestinationName, cell: ({ upstream }) => <Destination of={upstream} /> },
-  { name: 'Verdict', value: ({ destination }) => destination && verdictOf(destination), cell: (row) => <Verdict {...row} /> },
+  { name: 'Verdict', value: ({ destination }) => destination && verdictOn(destination), cell: (row) => <Verdict {...row} /> },
   {
     name: 'Health',
     cell: ({ destination, figures }) => (
@@ -89,7 +89,7 @@ function UpstreamTable({ source, upstreams }: { source: string; upstreams: reado
 }
 
 function severityOf({ destination, figures }: Row): number {
-  return Math.max(rankOf(figures?.trouble ?? 'none'), rankOf(destination && verdictOf(destination) === 'denied' ? 'denied' : 'none'));
+  return Math.max(rankOf(figures?.trouble ?? 'none'), rankOf(destination && verdictOn(destination) === 'denied' ? 'denied' : 'none'));
 }
 
 function Destination({ of: upstream }: { of: Upstream }) {
@@ -112,7 +112,7 @@ function Verdict({ source, upstream, destination }: Row) {
       : withParameters(link('topology'), { edge: `${source}/${destination.Name}` });
   return (
     <a href={explanation}>
-      <Status is={verdictOf(destination)} />
+      <Status is={verdictOn(destination)} />
     </a>
   );
 }

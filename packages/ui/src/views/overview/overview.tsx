@@ -7,7 +7,7 @@ import { Time, type Tone, toneOf } from '../../components/values.tsx';
 import { plural } from '../../text/format.ts';
 import { type Knowledge, type Verdict, verdictOf } from './assess.ts';
 import { examine, isAtWork, useDoctor } from './doctor.ts';
-import { concernsOf, Panel, type Topic } from './panel.tsx';
+import { concernsOf, TopicCard, type Topic } from './topic-card.tsx';
 import { useReadings } from './readings.ts';
 import { Tiles } from './tiles.tsx';
 import { deniedTopic, doctorTopic, expiryTopic, failingTopic } from './topics.tsx';
@@ -49,12 +49,12 @@ export function OverviewPage() {
       <Tiles of={readings} />
       <div class="overview-topics">
         <div class="stack">
-          <Panel title="Failing" icon={TriangleAlert} topic={topics.failing} calm="No server, node, service or edge fails." />
-          <Panel title="Denied" icon={Ban} topic={topics.denied} calm="No call was denied in the last 5 minutes." />
+          <TopicCard title="Failing" icon={TriangleAlert} topic={topics.failing} calm="No server, node, service or edge fails." />
+          <TopicCard title="Denied" icon={Ban} topic={topics.denied} calm="No call was denied in the last 5 minutes." />
         </div>
         <div class="stack">
-          <Panel title="Expiry" icon={CalendarClock} topic={topics.expiry} calm="No certificate expires soon." />
-          <Panel title="Doctor" icon={Stethoscope} topic={topics.doctor} calm={allPassed} actions={again} />
+          <TopicCard title="Expiry" icon={CalendarClock} topic={topics.expiry} calm="No certificate expires soon." />
+          <TopicCard title="Doctor" icon={Stethoscope} topic={topics.doctor} calm={allPassed} actions={again} />
         </div>
       </div>
     </Page>

@@ -8,7 +8,7 @@ import { certificatesOf, stateOf } from '../cluster/expiry.tsx';
 import { describePair, sourceOf } from '../intentions/pair.ts';
 import { type Knowledge, knowledgeOf, placeOf, type TroubledPair, troubledPairs } from './assess.ts';
 import { type Examination, isAtWork } from './doctor.ts';
-import type { Item, Topic } from './panel.tsx';
+import type { Item, Topic } from './topic-card.tsx';
 import type { Readings } from './readings.ts';
 
 const MESH_DISABLED = 'Connect must be enabled';

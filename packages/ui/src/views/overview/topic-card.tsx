@@ -38,7 +38,7 @@ export function concernsOf({ items }: Topic): readonly Item[] {
   return items.filter(({ status }) => ['bad', 'warn'].includes(toneOf(status)));
 }
 
-export function Panel({ title, icon, topic: { items, knowledge }, calm, actions }: Props) {
+export function TopicCard({ title, icon, topic: { items, knowledge }, calm, actions }: Props) {
   const id = useId();
   const [shown, setShown] = useState(FIRST_ITEMS);
   const isPending = knowledge.some(({ is }) => is === 'pending');
