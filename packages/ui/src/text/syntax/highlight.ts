@@ -12,6 +12,9 @@ type Node = ReturnType<typeof refractor.highlight>['children'][number];
 export type TokenKind = 'name' | 'string' | 'literal' | 'keyword' | 'comment';
 export type Token = readonly [text: string, kind?: TokenKind | undefined];
 
+/** Except for JSON, the grammars take quadratic time for a long word, such as a file in base64. A longer line therefore has no colours. */
+const MAX_LINE_LENGTH = 1000;
+
 /** Maps the classes of the grammars to the few that have a colour. */
 const KINDS: Readonly<Record<string, TokenKind>> = {
   property: 'name',
@@ -31,6 +34,13 @@ const KINDS: Readonly<Record<string, TokenKind>> = {
 
 /** Splits a text into lines of tokens, which together are the text without its line feeds. */
 export function highlight(text: string, language: Exclude<Language, 'text'>): Token[][] {
+  const lines = text.split('\n');
+  const isSkipped = (line: string): boolean => language !== 'json' && line.length > MAX_LINE_LENGTH;
+  const tokens = tokenize(lines.map((line) => (isSkipped(line) ? '' : line)).join('\n'), language);
+  return lines.map((line, at) => (isSkipped(line) ? [[line]] : (tokens[at] ?? [])));
+}
+
+function tokenize(text: string, language: string): Token[][] {
   const lines: Token[][] = [[]];
   const visit = (node: Node, outer?: TokenKind): void => {
     if (node.type === 'element') {

@@ -82,3 +82,8 @@ it.each([
   expect(lines.flat()).toContainEqual([expect.stringContaining('port'), 'name']);
   expect(lines.flat()).toContainEqual(['80', 'literal']);
 });
+
+it('highlighting leaves out a very long line, and goes on after it', () => {
+  const long = `file = "${'a'.repeat(60_000)}"`;
+  expect(highlight(`${long}\nport = 80`, 'hcl')).toEqual([[[long]], expect.arrayContaining([['80', 'literal']])]);
+});

@@ -22,7 +22,7 @@ import { type AclObject, describeGrants, type Link, NOUNS, type Tab, textOf } fr
 import { newTokenLink } from './secret.tsx';
 
 const LIFETIMES = ['1h', '12h', '7d', '30d', '90d', '365d'];
-const EXAMPLE_RULES = 'key_prefix "shop/" {\n  policy = "read"\n}';
+const EXAMPLE_RULES = '# For example:\nkey_prefix "shop/" {\n  policy = "read"\n}';
 
 interface Props {
   readonly tab: Tab;

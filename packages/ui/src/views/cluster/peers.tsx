@@ -1,5 +1,5 @@
 import type { CheckServiceNode, Peering } from '@lictor/protocol';
-import { Cable } from 'lucide';
+import { Handshake } from 'lucide';
 import { useState } from 'preact/hooks';
 import { useLive } from '../../api/live.ts';
 import { link, navigate, remoteDatacenter } from '../../api/location.ts';
@@ -57,7 +57,7 @@ export function PeersPage() {
 
 function NoPeers() {
   return (
-    <Empty title="No peers" icon={Cable} command="lictor peering generate-token -name=other">
+    <Empty title="No peers" icon={Handshake} command="lictor peering generate-token -name=other">
       <ol class="steps">
         <li>Choose "Generate token" in one cluster, and copy the token.</li>
         <li>Paste it into "Establish peering" in the other, which then dials the first.</li>
