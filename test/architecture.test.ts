@@ -191,7 +191,7 @@ describe('packages', () => {
     const wrong = production.flatMap((file) =>
       file.imports
         .filter((specifier) =>
-          /^@lictor\/[^/]+\/(?!testing$|schema$|service-name$|system$|telemetry$|internal$|browser\/internal$|agent-rpc$|tls$|go-template$|connect$|connect\/undici$)/.test(
+          /^@lictor\/[^/]+\/(?!testing$|schema$|service-name$|system$|telemetry$|internal$|browser\/(?:acl\/)?internal$|agent-rpc$|tls$|go-template$|connect$|connect\/undici$)/.test(
             specifier,
           ),
         )

@@ -191,6 +191,8 @@ const NAMELESS: ReadonlySet<ReadMethod> = new Set<ReadMethod>([
   'FederationState.Get',
   'FederationState.MeshGateways',
   ...PUBLIC,
+  // It names only methods of the type oidc, and the canary has another.
+  'ACL.OidcMethodList',
   'ACL.ReplicaList',
   'ACL.ReplicationStatus',
   'ACL.ResolveToken',

@@ -18,7 +18,7 @@ import { path } from '../../text/path.ts';
 import { checkRules, findNameProblem, isDatacenter, parseLifetime } from './checks.ts';
 import { type AclWrite, aclCommand } from './command.ts';
 import { GrantFields } from './grant-fields.tsx';
-import { type AclObject, describeGrants, type Link, NOUNS, type Tab, textOf } from './model.ts';
+import { type AclObject, describeGrants, type Link, NOUNS, type Tab, describeObject } from './model.ts';
 import { newTokenLink } from './secret.tsx';
 
 const LIFETIMES = ['1h', '12h', '7d', '30d', '90d', '365d'];
@@ -56,7 +56,7 @@ export function ObjectForm({ tab, id, stored }: Props) {
   return (
     <div class="acl-form">
       <Form onSubmit={review}>
-        {hasConflict && <Conflict base={textOf(base)} stored={textOf(stored)} onContinue={() => setBase(stored)} />}
+        {hasConflict && <Conflict base={describeObject(base)} stored={describeObject(stored)} onContinue={() => setBase(stored)} />}
         <div class="columns">
           {tab !== 'tokens' && <NameField tab={tab} id={id} storedName={from.Name} value={body} onChange={change} />}
           <TextField label="Description" value={body.Description ?? ''} onChange={(Description) => change({ Description })} />
@@ -102,7 +102,7 @@ function proposeWrite(write: AclWrite, from: AclObject): void {
   propose({
     title: `${id === undefined ? 'Create' : 'Save'} the ${noun}`,
     verb: 'Save',
-    effect: <Diff before={textOf(from)} after={textOf(body)} />,
+    effect: <Diff before={describeObject(from)} after={describeObject(body)} />,
     command: aclCommand(write, remoteDatacenter.value) ?? curl('PUT', target, JSON.stringify(body)),
     run: async () => {
       if (from.ModifyIndex !== undefined) await requireIndex(target, from.ModifyIndex);

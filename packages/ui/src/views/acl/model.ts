@@ -60,7 +60,7 @@ export function describeGrants({ Policies, Roles, ServiceIdentities, NodeIdentit
 }
 
 /** Writes what a form can change as lines, for showing differences. */
-export function textOf(object: AclObject): string {
+export function describeObject(object: AclObject): string {
   const { Name, Description, Local, ExpirationTTL, Datacenters, Rules } = object;
   const lines = [
     Name,
