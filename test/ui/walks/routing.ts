@@ -44,7 +44,7 @@ it('refuses a wrong sum before it asks, shifts the canary, and shows its real sh
     return Number(/Real share\s+([\d.]+) %/.exec(await card('checkout (v2)').innerText())?.[1]);
   };
   await expect.poll(shareAfterMoreCalls).toBeGreaterThan(20);
-  await tab.sees(/Success (?:some errors|failing) [\d.]+ % Median [\d.]+ m?s/, card('checkout (v2)'));
+  await tab.sees(/Success (?:some errors|failing) [\d.]+ % P50 [\d.]+ m?s/, card('checkout (v2)'));
 });
 
 it('creates the protocol, the subsets and the splitter of a first canary, and overwrites no other change', async () => {

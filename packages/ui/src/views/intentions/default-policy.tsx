@@ -14,17 +14,16 @@ export function DefaultPolicy({ destination }: { destination?: string | undefine
   const { defaultVerdict, ruleId } = useDefaultDecision(destination) ?? {};
   if (defaultVerdict === undefined) return null;
   const calls = destination === undefined ? 'a call' : `a call to ${destination}`;
-  const isOpen = defaultVerdict === 'allow' && ruleId === undefined;
+  const statement = (
+    <>
+      The default policy is <strong>{defaultVerdict}</strong>: {calls} that no intention matches is {defaultVerdict === 'allow' ? 'allowed' : 'denied'}.
+      {ruleId !== undefined && ' An intention from * comes before it.'}
+    </>
+  );
+  if (defaultVerdict === 'deny' || ruleId !== undefined) return <p>{statement}</p>;
   return (
-    <Notice tone={isOpen ? 'warn' : 'plain'}>
-      The default policy is <strong>{defaultVerdict}</strong>: {calls} that no intention matches is{' '}
-      {defaultVerdict === 'allow' ? 'allowed' : 'denied'}.{ruleId !== undefined && ' An intention from * comes before it.'}
-      {isOpen && destination === undefined && (
-        <>
-          {' '}
-          <a href={link('intentions', 'observe')}>See what default deny would break.</a>
-        </>
-      )}
+    <Notice tone="warn">
+      {statement} <a href={link('intentions', 'observe')}>See what default deny would break.</a>
     </Notice>
   );
 }

@@ -12,8 +12,8 @@ const UNKNOWN = <span class="muted">unknown</span>;
 export const RECEIVED_COLUMNS: readonly Column<{ readonly received: Received | undefined }>[] = [
   { name: 'Real share', cell: ({ received }) => <RealShare of={received} /> },
   { name: 'Success', isNumber: true, cell: ({ received }) => <Success of={received} /> },
-  { name: 'Median', isNumber: true, cell: ({ received }) => <Latency ms={received?.latencyMs?.P50} /> },
-  { name: '99th pct.', isNumber: true, cell: ({ received }) => <Latency ms={received?.latencyMs?.P99} /> },
+  { name: 'P50', isNumber: true, cell: ({ received }) => <Latency ms={received?.latencyMs?.P50} /> },
+  { name: 'P99', isNumber: true, cell: ({ received }) => <Latency ms={received?.latencyMs?.P99} /> },
 ];
 
 export function RealShare({ of }: { of: Received | undefined }) {

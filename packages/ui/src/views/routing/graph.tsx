@@ -19,6 +19,8 @@ export interface GraphEdge extends Box {
 }
 
 const LINE_TONES: readonly Tone[] = ['plain', 'warn'];
+/** The styles give the nodes another size in such a window, so the drawing is laid out again when this changes. */
+const NARROW = '(max-width: 50rem)';
 const UNMEASURED: Size = { width: 100, height: 40 };
 
 /**
@@ -34,7 +36,8 @@ export function Graph({ label, nodes, edges }: { label: string; nodes: readonly 
     to: positions.get(to) ?? 0,
     ...(sizes[nodes.length + position] ?? UNMEASURED),
   }));
-  const { width, height, ...placed } = useMemo(() => layOut(nodeSizes, labels), [JSON.stringify([nodeSizes, labels])]);
+  const isNarrow = matchMedia(NARROW).matches;
+  const { width, height, ...placed } = useMemo(() => layOut(nodeSizes, labels, isNarrow), [JSON.stringify([nodeSizes, labels]), isNarrow]);
   const titleOf = (id: string) => nodes[positions.get(id) ?? 0]?.title;
   return (
     <div class="card chain" role="group" aria-label={label} tabIndex={0}>

@@ -52,8 +52,8 @@ export function TargetCard({ measure, weight, onType, onSlide }: Props) {
           'Stored weight': target.split ? formatWeight(target.split.Weight) : <span class="muted">–</span>,
           'Real share': <RealShare of={received} />,
           Success: <Success of={received} />,
-          Median: <Latency ms={received?.latencyMs?.P50} />,
-          '99th pct.': <Latency ms={received?.latencyMs?.P99} />,
+          P50: <Latency ms={received?.latencyMs?.P50} />,
+          P99: <Latency ms={received?.latencyMs?.P99} />,
         }}
       />
     </div>
