@@ -158,12 +158,14 @@ describe.skipIf(findChromium() === undefined)('the web UI of a mesh with traffic
           { Weight, ServiceSubset: 'v2' },
         ],
       });
+    expect(JSON.parse(await tab.field('Entry as JSON').inputValue())).toEqual(JSON.parse(splitter(10)));
+    await tab.fill({ 'Entry as JSON': '{\n  "Kind": }' });
+    await tab.button('Review changes').click();
+    await tab.sees('This is not valid JSON');
     await tab.fill({ 'Entry as JSON': splitter(20) });
     await tab.button('Review changes').click();
-    await tab.button('Save').click();
-    await tab.sees(/weights must be 100/, tab.dialog);
+    await tab.sees('The servers would refuse this: the sum of all split weights must be 100');
     expect(tab.problems.splice(0)).toEqual([expect.stringMatching(/Failed to load resource.*\/v1\/config/)]);
-    await tab.button('Cancel').click();
     expect(await tab.field('Entry as JSON').inputValue()).toBe(splitter(20));
     await tab.fill({ 'Entry as JSON': splitter(10) });
     await tab.button('Review changes').click();

@@ -29,7 +29,7 @@ interface Props {
   /** The text to begin with, when nothing is stored. */
   readonly template?: string;
   /** Returns the write that replaces the version with this index. @throws Error when the text is unusable */
-  readonly write: (text: string, index: number) => Operation;
+  readonly write: (text: string, index: number) => Operation | Promise<Operation>;
   readonly onEdit?: () => void;
   readonly onSaved: () => void;
   readonly onCancel: () => void;
@@ -57,18 +57,18 @@ export function TextEditor({ label, title, needs, stored, name, template = '', w
     if (fault !== undefined) throw new Error(`Only valid JSON can be formatted. ${describeFault(fault)}`);
     edit(indentJson(draft));
   };
-  const review = (): void => {
+  const review = async (): Promise<void> => {
     const text = keepLineEndings(base.text, draft);
     const effect = <Change language={language} before={base.text} after={text} />;
     try {
-      propose({ title, verb: 'Save', effect, ...write(text, base.index), onDone: onSaved });
+      propose({ title, verb: 'Save', effect, ...(await write(text, base.index)), onDone: onSaved });
       setError(undefined);
     } catch (failure) {
       setError(messageOf(failure));
     }
   };
   return (
-    <Form onSubmit={review}>
+    <Form onSubmit={() => void review()}>
       {children}
       {stored.index !== base.index && (
         <Conflict

@@ -10,12 +10,15 @@ import { Empty } from '../../components/empty.tsx';
 import { Form, Select, TextField } from '../../components/fields.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { Page, Section } from '../../components/page.tsx';
+import { faultIn } from '../../components/syntax.tsx';
 import { type Column, type Filter, Table } from '../../components/table.tsx';
 import { TextEditor } from '../../components/text-editor.tsx';
 import { Code, Notice } from '../../components/values.tsx';
 import { formatJson } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
-import { deleteEntry, type EntryFields, isKind, KINDS, putEntry, permissionFor, writableFields } from './entry.ts';
+import { checkSyntax } from '../../text/syntax/check.ts';
+import { describeFault } from '../../text/syntax/language.ts';
+import { checkEntries, deleteEntry, type EntryFields, isKind, KINDS, putEntry, permissionFor, writableFields } from './entry.ts';
 import { exampleEntry, FIXED_NAMES } from './examples.ts';
 
 const ALL_KINDS = Object.keys(KINDS).filter(isKind);
@@ -90,10 +93,13 @@ export function EntryPage({ kind, name }: { kind: ConfigEntryKind; name: string 
   const text =
     entry === undefined ? '' : formatJson({ ...writableFields(entry), ...('PrivateKey' in entry && { PrivateKey: '<hidden>' }) });
   const needs = permissionFor(kind, name);
-  const write = (edited: string, from: number): Operation => {
+  const write = async (edited: string, from: number): Promise<Operation> => {
+    const fault = faultIn(await checkSyntax('json', edited));
+    if (fault !== undefined) throw new Error(`This is not valid JSON. ${describeFault(fault)}`);
     const fields = JSON.parse(edited) as EntryFields | null;
     if (fields?.Kind !== kind || (fields.Name ?? kind) !== (entry?.Name ?? name))
       throw new Error(`Kind must stay "${kind}", and Name "${name}".`);
+    await checkEntries([fields]);
     return putEntry(fields, from);
   };
   const actions = entry && !isEditing && kind !== 'bound-api-gateway' && (

@@ -16,8 +16,8 @@ export function DefaultPolicy({ destination }: { destination?: string | undefine
   const calls = destination === undefined ? 'a call' : `a call to ${destination}`;
   const statement = (
     <>
-      The default policy is <strong>{defaultVerdict}</strong>: {calls} that no intention matches is {defaultVerdict === 'allow' ? 'allowed' : 'denied'}.
-      {ruleId !== undefined && ' An intention from * comes before it.'}
+      The default policy is <strong>{defaultVerdict}</strong>: {calls} that no intention matches is{' '}
+      {defaultVerdict === 'allow' ? 'allowed' : 'denied'}.{ruleId !== undefined && ' An intention from * comes before it.'}
     </>
   );
   if (defaultVerdict === 'deny' || ruleId !== undefined) return <p>{statement}</p>;

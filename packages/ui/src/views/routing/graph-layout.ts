@@ -26,7 +26,14 @@ export interface Layout {
 
 /** Places a graph from left to right, or downwards. Nodes are numbers here, so that users' names never become keys of the library's objects. */
 export function layOut(sizes: readonly Size[], edges: readonly LabelledEdge[], isDownwards = false): Layout {
-  const size = { ...(isDownwards ? { rankdir: 'TB', nodesep: 12, ranksep: 40 } : { rankdir: 'LR', nodesep: 24, ranksep: 72 }), edgesep: 14, marginx: 16, marginy: 24, width: 0, height: 0 };
+  const size = {
+    ...(isDownwards ? { rankdir: 'TB', nodesep: 12, ranksep: 40 } : { rankdir: 'LR', nodesep: 24, ranksep: 72 }),
+    edgesep: 14,
+    marginx: 16,
+    marginy: 24,
+    width: 0,
+    height: 0,
+  };
   const graph = new graphlib.Graph({ multigraph: true }).setGraph(size);
   const nodes = sizes.map(({ width, height }) => ({ width, height, x: 0, y: 0 }));
   const labels = edges.map(({ width, height }) => ({ width, height, labelpos: 'c', x: 0, y: 0, points: [] as Point[] }));
