@@ -43,7 +43,9 @@ it('refuses a wrong sum before it asks, shifts the canary, and shows its real sh
     await Promise.all(Array.from({ length: 2 }, () => mesh.call('api', 'checkout')));
     return Number(/Real share\s+([\d.]+) %/.exec(await card('checkout (v2)').innerText())?.[1]);
   };
-  await expect.poll(shareAfterMoreCalls).toBeGreaterThan(20);
+  await tab.sees(/Real share [\d.]+ %/, card('checkout (v2)'));
+  const first = (await shareAfterMoreCalls()) || 0;
+  await expect.poll(shareAfterMoreCalls).toBeGreaterThan(Math.min(first + 10, 99));
   await tab.sees(/Success (?:some errors|failing) [\d.]+ % P50 [\d.]+ m?s/, card('checkout (v2)'));
 });
 

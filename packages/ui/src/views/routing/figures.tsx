@@ -3,7 +3,7 @@ import type { Column } from '../../components/table.tsx';
 import { Notice, Status } from '../../components/values.tsx';
 import { formatLatency, formatShare, plural } from '../../text/format.ts';
 import { type Measure, type Measures, type Received, troubleIn } from './measure.ts';
-import { periodChoice, PERIODS } from './use-measures.ts';
+import { periodChoice, SHARE_PERIODS } from './use-measures.ts';
 
 const NONE = <span class="muted">–</span>;
 const UNKNOWN = <span class="muted">unknown</span>;
@@ -54,7 +54,7 @@ export function PeriodSelect() {
   const [period, setPeriod] = periodChoice();
   return (
     <div class="toolbar">
-      <Select label="Period" value={period} onChange={setPeriod} options={PERIODS} />
+      <Select label="Period" value={period} onChange={setPeriod} options={SHARE_PERIODS} />
     </div>
   );
 }

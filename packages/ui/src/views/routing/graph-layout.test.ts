@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { layOut } from './graph-layout.ts';
+import { layOutBoxes } from './graph-layout.ts';
 
 const NODE_SIZE = { width: 140, height: 48 };
 
@@ -13,7 +13,7 @@ it('lays out graphs with cycles and parallel edges, without nodes that overlap',
       ),
       fc.boolean(),
       (ends, isDownwards) => {
-        const { nodes, edges, width, height } = layOut(
+        const { nodes, edges, width, height } = layOutBoxes(
           Array.from({ length: 6 }, () => NODE_SIZE),
           ends.map(([from, to]) => ({ from, to, width: 60 + 30 * from, height: 38 })),
           isDownwards,

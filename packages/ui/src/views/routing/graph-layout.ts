@@ -11,21 +11,21 @@ export interface LabelledEdge extends Size {
   readonly to: number;
 }
 
-export interface Point {
+export interface Position {
   readonly x: number;
   readonly y: number;
 }
 
 /** The centres of nodes and labels, in the order in which they were given. */
-export interface Layout {
+interface Layout {
   readonly width: number;
   readonly height: number;
-  readonly nodes: readonly Point[];
-  readonly edges: readonly { readonly line: string; readonly label: Point }[];
+  readonly nodes: readonly Position[];
+  readonly edges: readonly { readonly line: string; readonly label: Position }[];
 }
 
 /** Places a graph from left to right, or downwards. Nodes are numbers here, so that users' names never become keys of the library's objects. */
-export function layOut(sizes: readonly Size[], edges: readonly LabelledEdge[], isDownwards = false): Layout {
+export function layOutBoxes(sizes: readonly Size[], edges: readonly LabelledEdge[], isDownwards = false): Layout {
   const size = {
     ...(isDownwards ? { rankdir: 'TB', nodesep: 12, ranksep: 40 } : { rankdir: 'LR', nodesep: 24, ranksep: 72 }),
     edgesep: 14,
@@ -36,7 +36,7 @@ export function layOut(sizes: readonly Size[], edges: readonly LabelledEdge[], i
   };
   const graph = new graphlib.Graph({ multigraph: true }).setGraph(size);
   const nodes = sizes.map(({ width, height }) => ({ width, height, x: 0, y: 0 }));
-  const labels = edges.map(({ width, height }) => ({ width, height, labelpos: 'c', x: 0, y: 0, points: [] as Point[] }));
+  const labels = edges.map(({ width, height }) => ({ width, height, labelpos: 'c', x: 0, y: 0, points: [] as Position[] }));
   for (const [position, node] of nodes.entries()) graph.setNode(String(position), node);
   for (const [position, { from, to }] of edges.entries()) graph.setEdge(String(from), String(to), labels[position], String(position));
   // The library writes its results into the objects above.
@@ -46,7 +46,7 @@ export function layOut(sizes: readonly Size[], edges: readonly LabelledEdge[], i
 }
 
 /** An SVG path that rounds the corners between the points. */
-function curveThrough(points: readonly Point[]): string {
+function curveThrough(points: readonly Position[]): string {
   return points
     .map(({ x, y }, position) => {
       const next = points[position + 1];

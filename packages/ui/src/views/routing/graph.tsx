@@ -1,6 +1,6 @@
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Tone } from '../../components/values.tsx';
-import { layOut, type Point, type Size } from './graph-layout.ts';
+import { layOutBoxes, type Position, type Size } from './graph-layout.ts';
 
 interface Box {
   readonly id: string;
@@ -9,11 +9,11 @@ interface Box {
   readonly tone?: Tone;
 }
 
-export interface GraphNode extends Box {
+export interface BoxNode extends Box {
   readonly href: string;
 }
 
-export interface GraphEdge extends Box {
+export interface BoxEdge extends Box {
   readonly from: string;
   readonly to: string;
 }
@@ -27,7 +27,7 @@ const UNMEASURED: Size = { width: 100, height: 40 };
  * Draws the lines in SVG, and nodes and labels as elements above them, which keyboards and screen readers can use. The browser sizes each box
  * for its text, and the layout follows, so no text is cut.
  */
-export function Graph({ label, nodes, edges }: { label: string; nodes: readonly GraphNode[]; edges: readonly GraphEdge[] }) {
+export function BoxGraph({ label, nodes, edges }: { label: string; nodes: readonly BoxNode[]; edges: readonly BoxEdge[] }) {
   const [boxes, sizes] = useSizes([...nodes, ...edges].map(({ id }) => id).join('\n'));
   const positions = new Map(nodes.map(({ id }, position) => [id, position]));
   const nodeSizes = nodes.map((_, position) => sizes[position] ?? UNMEASURED);
@@ -37,7 +37,10 @@ export function Graph({ label, nodes, edges }: { label: string; nodes: readonly 
     ...(sizes[nodes.length + position] ?? UNMEASURED),
   }));
   const isNarrow = matchMedia(NARROW).matches;
-  const { width, height, ...placed } = useMemo(() => layOut(nodeSizes, labels, isNarrow), [JSON.stringify([nodeSizes, labels]), isNarrow]);
+  const { width, height, ...placed } = useMemo(
+    () => layOutBoxes(nodeSizes, labels, isNarrow),
+    [JSON.stringify([nodeSizes, labels]), isNarrow],
+  );
   const titleOf = (id: string) => nodes[positions.get(id) ?? 0]?.title;
   return (
     <div class="card chain" role="group" aria-label={label} tabIndex={0}>
@@ -83,7 +86,12 @@ function useSizes(ids: string) {
   return [parent, sizes] as const;
 }
 
-function boxProps(kind: string, { title, details, tone = 'plain' }: Box, { x, y }: Point = { x: 0, y: 0 }, { width, height } = UNMEASURED) {
+function boxProps(
+  kind: string,
+  { title, details, tone = 'plain' }: Box,
+  { x, y }: Position = { x: 0, y: 0 },
+  { width, height } = UNMEASURED,
+) {
   return {
     class: `${kind} ${tone}`,
     style: { left: `${Math.round(x - width / 2)}px`, top: `${Math.round(y - height / 2)}px` },

@@ -50,7 +50,7 @@ export interface Measures<T extends Target = Target> {
   readonly notes: readonly string[];
 }
 
-export function nameOf({ service, subset }: Pick<Target, 'service' | 'subset'>): string {
+export function targetName({ service, subset }: Pick<Target, 'service' | 'subset'>): string {
   return subset === '' ? service : `${service} (${subset})`;
 }
 

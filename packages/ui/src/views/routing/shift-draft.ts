@@ -2,7 +2,7 @@ import type { ConfigEntry, DiscoveryChain, ServiceSplit } from '@lictor/protocol
 import { foldName, isSameName } from '@lictor/protocol/service-name';
 import { formatWeight, targetsOf } from './chain.ts';
 import type { ProposedSubset } from './groupings.ts';
-import { type Measure, nameOf, type Target } from './measure.ts';
+import { type Measure, targetName, type Target } from './measure.ts';
 
 /** Weights are counted in hundredths of a percent, as the servers do. */
 const WHOLE = 10_000;
@@ -120,7 +120,7 @@ export function findingsOf(
   const invalid = measures.filter(({ target }) => weightOf(weights.get(target.key)) === undefined);
   const sum = measures.reduce((total, { target }) => total + scale(weightOf(weights.get(target.key)) ?? 0), 0);
   const findings = invalid.map(({ target }) =>
-    refusal(`The weight of ${nameOf(target)} must be a number from 0 to 100, with up to two decimals.`),
+    refusal(`The weight of ${targetName(target)} must be a number from 0 to 100, with up to two decimals.`),
   );
   if (invalid.length === 0 && sum !== WHOLE)
     findings.push(refusal(`The weights add up to ${formatWeight(sum / 100)}, and must add up to 100 %.`));
@@ -136,7 +136,7 @@ export function findingsOf(
     // Taking a part of the traffic away from a dead target must stay possible.
     const isRefusal = !failsOver && !isFiltered && weight > (target.split?.Weight ?? 0);
     findings.push({
-      text: `${nameOf(target)} has no healthy instance${seen}, so its ${formatWeight(weight)} of the calls ${effect}.`,
+      text: `${targetName(target)} has no healthy instance${seen}, so its ${formatWeight(weight)} of the calls ${effect}.`,
       isRefusal,
     });
   }

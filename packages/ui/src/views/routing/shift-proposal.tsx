@@ -34,7 +34,7 @@ export function proposalOf(service: string, changes: readonly EntryChange[], war
             <h3>
               {before.ModifyIndex === 0 ? 'Create' : 'Change'} the {after.Kind}
             </h3>
-            <Diff before={textOf(before)} after={formatJson(writableFields(after))} />
+            <Diff before={storedTextOf(before)} after={formatJson(writableFields(after))} />
           </>
         ))}
       </>
@@ -43,6 +43,6 @@ export function proposalOf(service: string, changes: readonly EntryChange[], war
 }
 
 /** The text of a stored entry. It is empty for one that does not exist. */
-export function textOf(entry: ConfigEntry): string {
+export function storedTextOf(entry: ConfigEntry): string {
   return entry.ModifyIndex === 0 ? '' : formatJson(writableFields(entry));
 }

@@ -15,7 +15,7 @@ import { checkEntries, writableFields } from '../config/entry.ts';
 import { Basis, PeriodSelect } from './figures.tsx';
 import { groupingsOf } from './groupings.ts';
 import { changesOf, type Entries, findingsOf, presentWeights, rebalance, shiftTargets, SPLITTABLE, type Weights } from './shift-draft.ts';
-import { proposalOf, textOf } from './shift-proposal.tsx';
+import { proposalOf, storedTextOf } from './shift-proposal.tsx';
 import { TargetCard } from './target-card.tsx';
 import { useMeasures } from './use-measures.ts';
 
@@ -110,7 +110,7 @@ function ShiftForm({ service, stored, chain, instances }: Props) {
 
   if (draft === undefined && base.splitter.Splits === undefined && live.isLoading) return <Loading what="targets" />;
   const [baseText, storedText] = [base, stored].map(({ defaults, resolver, splitter }) =>
-    [defaults, resolver, splitter].map(textOf).join(''),
+    [defaults, resolver, splitter].map(storedTextOf).join(''),
   );
   return (
     <Form onSubmit={() => void review().catch((failure: unknown) => setAttempt({ error: messageOf(failure) }))}>

@@ -9,10 +9,10 @@ import { path } from '../../text/path.ts';
 import { rankOf } from '../traffic/figures.ts';
 import { formatWeight, type RoutedTarget, targetsOf } from './chain.ts';
 import { Basis, Healthy, PeriodSelect, RECEIVED_COLUMNS } from './figures.tsx';
-import { isHealthy, type Measure, type Measures, nameOf, type Received, receivedBy, troubleIn } from './measure.ts';
+import { isHealthy, type Measure, type Measures, targetName, type Received, receivedBy, troubleIn } from './measure.ts';
 import { useMeasures } from './use-measures.ts';
 
-const Drawing = lazy(async () => (await import('./drawing.tsx')).Drawing);
+const ChainDrawing = lazy(async () => (await import('./drawing.tsx')).ChainDrawing);
 
 interface InstanceRow {
   readonly member: CheckServiceNode;
@@ -25,10 +25,10 @@ interface InstanceRow {
 const TARGET_COLUMNS: readonly Column<Measure<RoutedTarget>>[] = [
   {
     name: 'Target',
-    value: ({ target }) => nameOf(target),
+    value: ({ target }) => targetName(target),
     cell: ({ target }) => (
       <>
-        <strong>{nameOf(target)}</strong>
+        <strong>{targetName(target)}</strong>
         {target.place && ` in ${target.place}`}
         {target.filter && <code class="subset-filter">{target.filter}</code>}
       </>
@@ -78,7 +78,7 @@ function Routing({ service, chain }: { service: string; chain: DiscoveryChain })
           the calls.
         </Notice>
       ) : (
-        <Drawing chain={chain} measures={measures} />
+        <ChainDrawing chain={chain} measures={measures} />
       )}
       <Section title="Targets" actions={<PeriodSelect />}>
         {isLoading ? (

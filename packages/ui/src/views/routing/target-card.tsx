@@ -1,7 +1,7 @@
 import { Facts } from '../../components/values.tsx';
 import { formatWeight } from './chain.ts';
 import { Healthy, Latency, RealShare, Success } from './figures.tsx';
-import { type Measure, nameOf } from './measure.ts';
+import { type Measure, targetName } from './measure.ts';
 import { type ShiftTarget, weightOf } from './shift-draft.ts';
 
 interface Props {
@@ -15,7 +15,7 @@ interface Props {
 /** The weight of one target, beside the figures by which it is judged. */
 export function TargetCard({ measure, weight, onType, onSlide }: Props) {
   const { target, received } = measure;
-  const name = nameOf(target);
+  const name = targetName(target);
   return (
     <div class="card target-card" role="group" aria-label={name}>
       <div>

@@ -5,12 +5,12 @@ import { path } from '../../text/path.ts';
 import { measure, type Measures, type Target } from './measure.ts';
 
 /** Servers keep the counts of instances for 15 minutes. */
-export const PERIODS = { '1m': 'Last minute', '5m': 'Last 5 minutes', '15m': 'Last 15 minutes' };
+export const SHARE_PERIODS = { '1m': 'Last minute', '5m': 'Last 5 minutes', '15m': 'Last 15 minutes' };
 /** Each target takes up to two of the 32 paths that one event stream may watch, and the page needs others. */
 const MAX_TARGETS = 10;
 
 export function periodChoice() {
-  return choice('period', PERIODS, '5m');
+  return choice('period', SHARE_PERIODS, '5m');
 }
 
 export interface LiveMeasures<T extends Target> extends Measures<T> {
