@@ -109,6 +109,8 @@ export {
   type ScheduleStatus,
   scheduleStatus,
   type ServiceSummary,
+  type DeclaredUpstream,
+  type GraphedService,
   type ServiceTopology,
   session,
   sessionCreateRequest,

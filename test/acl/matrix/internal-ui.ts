@@ -40,6 +40,7 @@ export const internalUiTrials: Trials<'/v1/internal/ui/' | '/v1/internal/federat
     given: all(gateway, intention),
     shows: 'by-name',
   },
+  'GET /v1/internal/ui/service-graph': { needs: ['service:read gate', 'service:read web'], given: gateway, shows: '"gate"' },
   'GET /v1/internal/ui/service-topology/': {
     needs: ['service:read gate', 'service:read web', 'node:read far'],
     given: all(instance, gateway),

@@ -76,3 +76,18 @@ export interface TopologyNeighbour extends ServiceSummary {
     readonly DefaultAllow: boolean;
   };
 }
+
+/** An upstream of a sidecar or gateway, followed through routers, splitters and resolvers to the service that gets its calls. */
+export interface DeclaredUpstream {
+  readonly Name: string;
+  /** With `permissions`, an L7 intention decides on each request. It is absent when the token may not read the destination's intentions. */
+  readonly Verdict?: 'allowed' | 'denied' | 'audited' | 'permissions';
+}
+
+/** An item of GET /v1/internal/ui/service-graph: a service that has upstreams or a namespace. */
+export interface GraphedService {
+  readonly Name: string;
+  /** The metadata `k8s-namespace` or `namespace` of its instances. */
+  readonly Namespace?: string;
+  readonly Upstreams: readonly DeclaredUpstream[];
+}

@@ -1,4 +1,13 @@
-import type { CatalogOverview, Intention, ListedService, NodeInfo, ServiceSummary, ServiceTopology, TopologyKind } from '../api/index.ts';
+import type {
+  CatalogOverview,
+  Intention,
+  ListedService,
+  NodeInfo,
+  GraphedService,
+  ServiceSummary,
+  ServiceTopology,
+  TopologyKind,
+} from '../api/index.ts';
 import type { Read } from './reply.ts';
 
 /**
@@ -24,5 +33,6 @@ export interface InternalContract {
   'Internal.CatalogOverview': Read<object, CatalogOverview>;
   'Internal.GatewayServices': Read<{ readonly gateway: string }, readonly ServiceSummary[]>;
   'Internal.GatewayIntentions': Read<{ readonly gateway: string }, readonly Intention[]>;
+  'Internal.ServiceGraph': Read<object, readonly GraphedService[]>;
   'Internal.ServiceTopology': Read<{ readonly service: string; readonly kind: TopologyKind }, ServiceTopology>;
 }

@@ -198,3 +198,45 @@ describe('the topology', () => {
     expect((await topology('db')).down).toEqual(['edge proxy-registration denied']);
   });
 });
+
+describe('the service graph', () => {
+  const graph = async (options?: CallOptions) => (await call('Internal.ServiceGraph', {}, options)).value;
+  const upstreams = async (options?: CallOptions) =>
+    (await graph(options)).flatMap(({ Name, Upstreams }) => Upstreams.map((each) => [Name, ...Object.values(each)].join(' '))).sort();
+  beforeEach(async () => {
+    const names = ['api', 'db', 'store', 'bills', 'old'];
+    await registerSidecar('web', { Upstreams: names.map((DestinationName, at) => ({ DestinationName, LocalBindPort: at + 2 })) });
+    await put('service-resolver', 'store', { Redirect: { Service: 'db' } });
+    await put('service-defaults', 'bills', { Protocol: 'http' });
+    await put('service-intentions', 'api', { Sources: [{ Name: 'web', Action: 'allow' }] });
+    await put('service-intentions', 'db', { Sources: [{ Name: '*', Action: 'deny' }] });
+    await put('service-intentions', 'old', { Audit: true, Sources: [{ Name: 'web', Action: 'deny' }] });
+    await put('service-intentions', 'bills', { Sources: [{ Name: 'web', Permissions: [{ Action: 'allow', HTTP: { PathPrefix: '/' } }] }] });
+  });
+
+  it('has each service that an upstream leads to once, with its verdict', async () => {
+    expect(await upstreams()).toEqual(['web api allowed', 'web bills permissions', 'web db denied', 'web old audited']);
+  });
+
+  it('needs both ends for an upstream, and the intentions of the destination for its verdict', async () => {
+    expect(await upstreams(await readerOf('api', 'db'))).toEqual([]);
+    expect(await upstreams(await readerOf('web', 'api'))).toEqual(['web api allowed']);
+    const token = await server.tokenWith('service "web" { policy = "read" } service "db" { policy = "read" intentions = "deny" }');
+    expect(await upstreams({ token })).toEqual(['web db']);
+  });
+
+  it('checks the name of a caller as it is registered', async () => {
+    await registerSidecar('Audit', { Upstreams: [{ DestinationName: 'api', LocalBindPort: 2 }] });
+    expect(await upstreams(await readerOf('audit', 'api'))).toEqual([]);
+    expect(await upstreams(await readerOf('Audit', 'api'))).toEqual([expect.stringMatching(/^Audit api/)]);
+  });
+
+  it('has the namespaces of the instances that the token may read', async () => {
+    await register('api', { Meta: { 'k8s-namespace': 'shop' } });
+    await register('db', { Meta: { namespace: 'data' } }, 'n2');
+    const namespaces = async (options?: CallOptions) => (await graph(options)).flatMap(({ Namespace }) => Namespace ?? []);
+    expect(await namespaces()).toEqual(['shop', 'data']);
+    expect(await namespaces(await readerOf('api', 'db'))).toEqual(['shop']);
+    expect(await namespaces(await readerOf('db'))).toEqual([]);
+  });
+});

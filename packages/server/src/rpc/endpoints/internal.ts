@@ -10,6 +10,7 @@ import { contextOfPeer, readerOfPeer, withPeer } from '../../queries/peer-view.t
 import { findServicesBehind, summarizeGateway } from '../../queries/summaries/gateways.ts';
 import { describeNode, encodeNodeInfo, listNodes } from '../../queries/summaries/nodes.ts';
 import { countHealth } from '../../queries/summaries/overview.ts';
+import { findServiceGraph } from '../../queries/summaries/service-graph.ts';
 import { listServices } from '../../queries/summaries/services.ts';
 import { emptyTally, EXTERNAL_SOURCE, summarize } from '../../queries/summaries/tally.ts';
 import { findTopology } from '../../queries/summaries/topology.ts';
@@ -45,6 +46,10 @@ export function createInternalReads(sliced: SlicedReads, place: IngressPlace, de
       return summarizeGateway(reader, gateway, place, context);
     }),
     'Internal.GatewayIntentions': sliced.endpoint([servicesTable, configEntriesTable], gatewayIntentions),
+    'Internal.ServiceGraph': sliced.endpoint([servicesTable, configEntriesTable], (reader, _request, context) => {
+      const intentionsTo = (name: string) => candidates(reader, 'destination', name);
+      return findServiceGraph(reader, { datacenter: context.datacenter, defaultVerdict, intentionsTo }, context);
+    }),
     'Internal.ServiceTopology': sliced.endpoint(MESH, (reader, { service, kind }, context) =>
       findTopology(
         reader,

@@ -25,6 +25,7 @@ const services = list('Internal.ServiceSummaries', serializeTexts, (request) => 
   ...(request.query.has('instance-health') && { instanceHealth: true }),
 }));
 const exportedServices = list('Internal.ExportedServices', serializeSummaries, ({ query }) => ({ peer: query.get('peer') }));
+const serviceGraph = list('Internal.ServiceGraph', serializeSummaries, () => ({}));
 const gatewayServices = list('Internal.GatewayServices', serializeSummaries, gateway);
 const gatewayIntentions = list('Internal.GatewayIntentions', sharedListSerializer(encodeIntention), gateway);
 
@@ -37,6 +38,7 @@ export const internalUiRoutes = [
   { method: 'GET', path: '/v1/internal/ui/catalog-overview', acl: acl.server('operator', 'read'), handle: overview },
   { method: 'GET', path: '/v1/internal/ui/gateway-services-nodes/', acl: acl.server('service', 'read'), handle: gatewayServices },
   { method: 'GET', path: '/v1/internal/ui/gateway-intentions/', acl: acl.server('service', 'read'), handle: gatewayIntentions },
+  { method: 'GET', path: '/v1/internal/ui/service-graph', acl: acl.server('service', 'read'), handle: serviceGraph },
   { method: 'GET', path: '/v1/internal/ui/service-topology/', acl: acl.server('service', 'read'), handle: topology },
 ] as const satisfies readonly Route[];
 
