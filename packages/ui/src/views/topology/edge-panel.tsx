@@ -1,91 +1,95 @@
-import type { ObservedTraffic, TrafficEdge } from '@lictor/protocol';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import type { ObservationPeriod, ObservedTraffic, TrafficEdge } from '@lictor/protocol';
+import { Radio } from 'lucide';
+import { useState } from 'preact/hooks';
 import { useLive } from '../../api/live.ts';
+import { choice, link, withParameters } from '../../api/location.ts';
+import { Chart } from '../../components/chart.tsx';
+import { Icon } from '../../components/icon.tsx';
 import { Loaded } from '../../components/loaded.tsx';
-import { Section } from '../../components/page.tsx';
-import { Facts, Time, type Tone } from '../../components/values.tsx';
-import { formatCount, formatLatency } from '../../text/format.ts';
+import { Facts, Status, Time } from '../../components/values.tsx';
+import { formatShare } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
 import { Explanation } from '../intentions/explanation.tsx';
-import { describePair, type Pair, queryOf } from '../intentions/pair.ts';
+import { describePair, type Pair } from '../intentions/pair.ts';
 import { VerdictActions } from '../intentions/write.tsx';
-import { callsOf } from './select-edges.ts';
+import { PERIODS } from './address.ts';
+import { VERDICTS } from './condition.ts';
+import type { Edge } from './mesh.ts';
+import { ConditionBadge, FigureFacts, Panel } from './panel.tsx';
+import { MINUTE_MS, minutesOf } from './series.ts';
 
 /** One edge with its figures, the buttons that allow and deny it, and the reason for what happens to it. */
-export function EdgePanel({ pair, period }: { pair: Pair; period: string }) {
-  const panel = useRef<HTMLDivElement>(null);
+export function EdgePanel({ edge: { pair, calls, figures, verdict, condition }, onClose }: { edge: Edge; onClose: () => void }) {
   const [isExplained, setExplained] = useState(false);
-  // The parameter selects only services of this cluster.
-  const source = pair.SourcePeer ? '' : pair.Source;
-  const traffic = useLive<ObservedTraffic>(
-    path`/v1/connect/traffic?window=${period}&source=${source}&destination=${pair.Destination}&series`,
-  );
-  // This also scrolls to the panel, which may lie below a tall drawing.
-  useEffect(() => panel.current?.focus(), []);
-  const explain = (
-    <button type="button" aria-expanded={isExplained} onClick={() => setExplained(!isExplained)}>
-      Explain
-    </button>
-  );
+  const denial = calls.find(({ LastDenial }) => LastDenial)?.LastDenial;
   return (
-    <div class="card padded" ref={panel} tabIndex={-1}>
-      <Section
-        title={describePair(pair)}
-        actions={
-          <>
-            {explain}
-            <VerdictActions pair={pair} />
-          </>
-        }
-      >
-        {isExplained && <Explanation pair={pair} />}
-        <Loaded answer={traffic} what="figures">
-          {({ Edges }) => Edges.filter((edge) => queryOf(edge) === queryOf(pair)).map((edge) => <Figures edge={edge} />)}
-        </Loaded>
-      </Section>
-    </div>
-  );
-}
-
-function Figures({ edge }: { edge: TrafficEdge }) {
-  const { LatencyMs, LastDenial, Series } = edge;
-  return (
-    <>
+    <Panel title={describePair(pair)} onClose={onClose}>
+      <div>
+        <ConditionBadge of={condition} />
+        {calls.map(({ Protocol }) => (
+          <Status is={Protocol} />
+        ))}
+      </div>
+      {figures === undefined ? (
+        <p class="muted">This upstream is declared, and had no call in this period.</p>
+      ) : (
+        <FigureFacts of={figures} />
+      )}
       <Facts
         of={{
-          [edge.Protocol === 'http' ? 'Requests' : 'Connections']: formatCount(callsOf(edge)),
-          Denied: formatCount(edge.Denied),
-          Audited: formatCount(edge.Audited),
-          Errors: formatCount(edge.Errors),
-          P50: LatencyMs && formatLatency(LatencyMs.P50),
-          P99: LatencyMs && formatLatency(LatencyMs.P99),
-          'Last denial': LastDenial && (
+          'Intentions now': verdict && <Status is={VERDICTS[verdict]} />,
+          'Last denial': denial && (
             <>
-              <Time at={LastDenial.At} />: {LastDenial.Reason}
+              <Time at={denial.At} />: {denial.Reason}
             </>
           ),
         }}
       />
-      {Series && <Chart {...Series} />}
-    </>
+      <div class="row">
+        <a class="button" href={withParameters(link('services', pair.Destination, 'tap'), { source: pair.Source })}>
+          <Icon of={Radio} /> Tap
+        </a>
+        <button type="button" aria-expanded={isExplained} onClick={() => setExplained(!isExplained)}>
+          Explain
+        </button>
+        <VerdictActions pair={pair} />
+      </div>
+      {isExplained && <Explanation pair={pair} />}
+      {figures && <History pair={pair} />}
+    </Panel>
   );
 }
 
-function Chart({ Calls, Denied, Errors }: NonNullable<TrafficEdge['Series']>) {
-  const most = Math.max(1, ...Calls);
-  const bars = (tone: Tone, counts: readonly number[]) =>
-    counts.map((count, minute) => <rect class={tone} x={minute} y={1 - count / most} width={0.8} height={count / most} />);
+function History({ pair }: { pair: Pair }) {
+  const [period] = choice('period', PERIODS, '5m');
+  // The parameter selects only services of this cluster.
+  const source = pair.SourcePeer ? '' : pair.Source;
+  const answer = useLive<ObservedTraffic>(
+    path`/v1/connect/traffic?window=${period}&source=${source}&destination=${pair.Destination}&series`,
+  );
+  const isOfPair = ({ Source, SourcePeer }: TrafficEdge): boolean =>
+    SourcePeer === pair.SourcePeer && (source !== '' || Source === pair.Source);
   return (
-    <figure>
-      <svg class="chart" viewBox={`0 0 ${Calls.length} 1`} preserveAspectRatio="none" aria-hidden="true">
-        {bars('plain', Calls)}
-        {bars(
-          'warn',
-          Errors.map((count, minute) => count + (Denied[minute] ?? 0)),
-        )}
-        {bars('bad', Denied)}
-      </svg>
-      <figcaption>Calls in each minute, up to {formatCount(most)}. Errors are amber, and denials red.</figcaption>
-    </figure>
+    <Loaded answer={answer} what="charts">
+      {(traffic) => traffic.Edges.filter(isOfPair).map((calls) => <Charts calls={calls} period={traffic} />)}
+    </Loaded>
+  );
+}
+
+function Charts({ calls: { Series, Protocol }, period }: { calls: TrafficEdge; period: ObservationPeriod }) {
+  if (Series === undefined) return null;
+  const { startMs, perSecond, errors, denied } = minutesOf(Series, period);
+  const [unit, seconds] = Math.max(...perSecond) < 1 ? (['minute', 60] as const) : (['second', 1] as const);
+  const time = { startMs, stepMs: MINUTE_MS };
+  return (
+    <>
+      <Chart
+        {...time}
+        title={`${Protocol === 'http' ? 'Requests' : 'Connections'} per ${unit}`}
+        values={perSecond.map((rate) => rate * seconds)}
+      />
+      {errors.some(Boolean) && <Chart {...time} title="Errors" tone="bad" values={errors} format={formatShare} />}
+      {denied.some(Boolean) && <Chart {...time} title="Denied" tone="warn" values={denied} format={formatShare} />}
+    </>
   );
 }

@@ -1,0 +1,29 @@
+import type { ObservationPeriod, TrafficEdge } from '@lictor/protocol';
+
+export const MINUTE_MS = 60_000;
+/** Counts reach the servers some seconds late, so the rate of a minute that has just begun would be far off. */
+const MIN_OBSERVED_MS = 10_000;
+
+/** The figures of an edge for each minute. Shares are from 0 to 1. */
+export interface Minutes {
+  readonly startMs: number;
+  readonly perSecond: readonly number[];
+  readonly errors: readonly number[];
+  readonly denied: readonly number[];
+}
+
+export function minutesOf(
+  { Calls, Errors, Denied }: NonNullable<TrafficEdge['Series']>,
+  period: Pick<ObservationPeriod, 'Since' | 'Until'>,
+): Minutes {
+  const [sinceMs, untilMs] = [Date.parse(period.Since), Date.parse(period.Until)];
+  const startMs = (Math.floor(untilMs / MINUTE_MS) - Calls.length + 1) * MINUTE_MS;
+  const observedMs = (minute: number): number =>
+    Math.min(untilMs, startMs + (minute + 1) * MINUTE_MS) - Math.max(sinceMs, startMs + minute * MINUTE_MS);
+  return {
+    startMs,
+    perSecond: Calls.map((calls, minute) => (1000 * calls) / Math.max(MIN_OBSERVED_MS, observedMs(minute))),
+    errors: Errors.map((errors, minute) => errors / Math.max(1, errors, Calls[minute]! - Denied[minute]!)),
+    denied: Denied.map((denied, minute) => denied / Math.max(1, Calls[minute]!)),
+  };
+}

@@ -1,0 +1,79 @@
+import { foldName } from '@lictor/protocol/service-name';
+import { useMemo, useRef, useState } from 'preact/hooks';
+import { choice, datacenter, parameter } from '../../api/location.ts';
+import { FILTERS, HOPS, hiddenServices, listParameter } from './address.ts';
+import { isTroubled } from './condition.ts';
+import { GROUPINGS, type Grouping, groupServices, suggestGrouping } from './groups.ts';
+import type { KeptGrid } from './layout/extend.ts';
+import { GridMemory } from './layout/memory.ts';
+import { type Layout, place } from './layout/place.ts';
+import { type Edge, edgesAround, type Mesh, type Service } from './mesh.ts';
+import { buildScene, type Groups, partsOf, type Scene } from './scene.ts';
+
+/** The part of the mesh that the address asks for, and where it is drawn. */
+export interface View {
+  /** The id of the service in focus, or ''. */
+  readonly focus: string;
+  readonly grouping: readonly [Grouping, (grouping: Grouping) => void];
+  readonly groups: Groups;
+  readonly services: readonly Service[];
+  readonly edges: readonly Edge[];
+  readonly scene: Scene;
+  readonly layout: Layout;
+  /** It changes whenever services may have moved. */
+  readonly arrangement: string;
+  readonly arrangeAgain: () => void;
+}
+
+const memory = new GridMemory(sessionStorage);
+
+/** Hiding and filtering come after the layout, so that they move nothing. */
+export function useView(mesh: Mesh, fixedFocus: string | undefined): View {
+  const focus = foldName(fixedFocus ?? parameter('focus'));
+  const [hops] = choice('hops', HOPS, '1');
+  const [filter] = choice('show', FILTERS, 'all');
+  const [round, setRound] = useState(0);
+  const scope = useMemo(() => {
+    const edges = focus === '' ? mesh.edges : edgesAround(mesh.edges, focus, hops === 'all' ? Infinity : Number(hops));
+    return { edges, services: Array.from(endsOf(edges), (id) => mesh.services.get(id)!) };
+  }, [mesh, focus, hops]);
+  // A mesh that grows past the limit for groups must not fold up while the user looks at it.
+  const suggested = useMemo(() => suggestGrouping(scope.services), [focus, hops, round]);
+  const grouping = choice('group', GROUPINGS, suggested);
+  const groups = useMemo(
+    () => ({ of: groupServices(scope.services, grouping[0]), open: new Set(listParameter('open')) }),
+    [scope, grouping[0], parameter('open')],
+  );
+  const name = JSON.stringify([datacenter.value, focus, hops, grouping[0]]);
+  const grids = useMemo(() => memory.gridsOf(name, partsOf(scope.services, scope.edges, groups)), [name, groups, round]);
+  const shown = useMemo(() => {
+    const { services, edges } = narrow(scope.services, scope.edges, new Set(hiddenServices()), filter);
+    return { services, edges, scene: buildScene(services, edges, groups) };
+  }, [groups, filter, parameter('hide')]);
+  const arrangeAgain = (): void => {
+    memory.forget();
+    setRound(round + 1);
+  };
+  const arrangement = `${name} ${round} ${grids.get('')?.arranged}`;
+  return { focus, grouping, groups, ...shown, layout: useLayout(grids), arrangement, arrangeAgain };
+}
+
+function useLayout(grids: ReadonlyMap<string, KeptGrid>): Layout {
+  const last = useRef<{ grids: typeof grids; layout: Layout } | undefined>(undefined);
+  const before = last.current?.grids;
+  if (before?.size !== grids.size || [...grids].some(([name, grid]) => before.get(name) !== grid))
+    last.current = { grids, layout: place(grids) };
+  return last.current!.layout;
+}
+
+function narrow(services: readonly Service[], all: readonly Edge[], hidden: ReadonlySet<string>, filter: keyof typeof FILTERS) {
+  const passes = ({ calls, condition }: Edge): boolean => filter === 'all' || (filter === 'calls' ? calls.length > 0 : condition.rank > 0);
+  const edges = all.filter((edge) => passes(edge) && !hidden.has(edge.from) && !hidden.has(edge.to));
+  const ends = endsOf(edges);
+  const stays = ({ id, status }: Service): boolean => filter === 'all' || ends.has(id) || (filter === 'trouble' && isTroubled(status));
+  return { edges, services: services.filter((service) => stays(service) && !hidden.has(service.id)) };
+}
+
+function endsOf(edges: readonly Edge[]): ReadonlySet<string> {
+  return new Set(edges.flatMap(({ from, to }) => [from, to]));
+}
