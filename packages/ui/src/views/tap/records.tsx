@@ -23,7 +23,7 @@ export function Records({ service, rows }: { service: string; rows: readonly Tap
     { name: hasRequests ? 'Request' : 'Connection', cell: (row) => <Call of={row} /> },
     ...(hasRequests ? [status] : []),
     { name: 'Duration', isNumber: true, cell: ({ Kind, DurationMs }) => (Kind === 'open' ? '' : formatLatency(DurationMs)) },
-    { name: 'Instance', cell: (row) => <span title={nameOf(row)}>{row.Instance || row.Node}</span> },
+    { name: 'Instance', cell: (row) => <span title={describeTapInstance(row)}>{row.Instance || row.Node}</span> },
     { name: 'Rule', cell: ({ Rule }) => <a href={link('services', service, 'intentions')}>{Rule || 'default policy'}</a> },
   ];
   return (
@@ -33,7 +33,7 @@ export function Records({ service, rows }: { service: string; rows: readonly Tap
   );
 }
 
-export function nameOf({ Instance, Node }: TapInstance): string {
+export function describeTapInstance({ Instance, Node }: TapInstance): string {
   return [Instance, Node].filter(Boolean).join(' on ');
 }
 

@@ -13,7 +13,7 @@ import { path } from '../../text/path.ts';
 import { formatCommand } from '../../text/shell.ts';
 import { chosenFilters, Filters } from './filters.tsx';
 import { addPage, EMPTY_LOG, MAX_ROWS, type TapLog } from './log.ts';
-import { nameOf, Records } from './records.tsx';
+import { describeTapInstance, Records } from './records.tsx';
 
 /** Each filter is a tap of its own on every instance, so one begins only when the user has stopped typing. */
 const SETTLE_MS = 400;
@@ -107,7 +107,7 @@ function Problems({ service, answer: { status, error, value }, log }: { service:
       )}
       {Silent.length > 0 && (
         <Notice tone="warn">
-          No answer from {Silent.map(nameOf).join(', ')}
+          No answer from {Silent.map(describeTapInstance).join(', ')}
           {Instances - Tapped > Silent.length && ' and others'}. A proxy that is down, is too old, or reports no traffic cannot be tapped.
         </Notice>
       )}
