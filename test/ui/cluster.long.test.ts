@@ -360,5 +360,9 @@ describe.skipIf(findChromium() === undefined)('the web UI of a cluster (needs Ch
     report('the slowest click or key, until its frame', await tab.page.evaluate<number>('slowest'));
     await shop.api('PUT', '/v1/catalog/deregister', { Node: 'node-424' });
     await tab.sees(/ 0 of 9,99\d/);
+    await tab.button('Search everything').click();
+    await tab.dialog.getByRole('combobox').fill('service-77');
+    await tab.sees(/Services 6 of 111 service-77 /, tab.dialog);
+    await tab.page.keyboard.press('Escape');
   });
 });

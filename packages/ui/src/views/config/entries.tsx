@@ -20,6 +20,7 @@ import { checkSyntax } from '../../text/syntax/check.ts';
 import { describeFault } from '../../text/syntax/language.ts';
 import { checkEntries, deleteEntry, type EntryFields, isKind, KINDS, putEntry, permissionFor, writableFields } from './entry.ts';
 import { exampleEntry, FIXED_NAMES } from './examples.ts';
+import { LegacyWarning } from './legacy-warning.tsx';
 
 const ALL_KINDS = Object.keys(KINDS).filter(isKind);
 
@@ -153,16 +154,5 @@ export function EntryPage({ kind, name }: { kind: ConfigEntryKind; name: string 
         </Section>
       )}
     </Page>
-  );
-}
-
-/** Warns that writing this entry stops the deprecated endpoints from managing its intentions, as in Consul. */
-export function LegacyWarning({ entry }: { entry: ConfigEntry }) {
-  if (!Array.isArray(entry.Sources) || !entry.Sources.some((source: object) => 'LegacyID' in source)) return null;
-  return (
-    <Notice tone="warn">
-      The intentions of {entry.Name} will lose the IDs and metadata that the deprecated API gave them. Tools that use those IDs will no
-      longer find them.
-    </Notice>
   );
 }

@@ -4,7 +4,7 @@ import { foldName } from '@lictor/protocol/service-name';
 import { type Proposal, propose, WriteButton } from '../../components/confirm.tsx';
 import { Code } from '../../components/values.tsx';
 import { plural } from '../../text/format.ts';
-import { LegacyWarning } from '../config/entries.tsx';
+import { LegacyWarning } from '../config/legacy-warning.tsx';
 import { putEntry, writableFields } from '../config/entry.ts';
 import { describePair } from './pair.ts';
 import { absentEntry, type IntentionsEntry, ruleIn, withRule } from './write.tsx';

@@ -7,7 +7,7 @@ import { Action, type Proposal } from '../../components/confirm.tsx';
 import { Diff } from '../../components/diff.tsx';
 import { formatJson } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
-import { LegacyWarning } from '../config/entries.tsx';
+import { LegacyWarning } from '../config/legacy-warning.tsx';
 import { deleteEntry, putEntry, writableFields } from '../config/entry.ts';
 import { describePair, intentionLink, type Pair, type Rule } from './pair.ts';
 
