@@ -90,22 +90,24 @@ function Rotation({ active, Provider, Config }: CaConfiguration & { active: CaRo
       <Facts
         of={{ Provider, ...Object.fromEntries(kept.filter(([name]) => /ttl$/i.test(name)).map(([name, value]) => [name, String(value)])) }}
       />
-      <p class="muted">
-        Another kind of key rotates the root. To rotate to a key or root of your own, use <code>lictor connect ca set-config</code>.
-      </p>
-      {Provider === 'consul' && (
-        <div class="row">
-          <Select label="New key" value={key} onChange={setKey} options={others} />
-          <Action
-            needs={['operator']}
-            verb="Rotate root"
-            title={`Rotate to a root with an ${key} key`}
-            isDangerous
-            effect="The servers generate a self-signed root, which also replaces one that you have provided. The present root cross-signs it, and all services get new certificates while their traffic goes on."
-            {...operation('PUT', CONFIGURATION, { body })}
-          />
-        </div>
-      )}
+      <div class="card padded stack">
+        <p class="muted">
+          Another kind of key rotates the root. To rotate to a key or root of your own, use <code>lictor connect ca set-config</code>.
+        </p>
+        {Provider === 'consul' && (
+          <div class="row">
+            <Select label="New key" value={key} onChange={setKey} options={others} />
+            <Action
+              needs={['operator']}
+              verb="Rotate root"
+              title={`Rotate to a root with an ${key} key`}
+              isDangerous
+              effect="The servers generate a self-signed root, which also replaces one that you have provided. The present root cross-signs it, and all services get new certificates while their traffic goes on."
+              {...operation('PUT', CONFIGURATION, { body })}
+            />
+          </div>
+        )}
+      </div>
     </>
   );
 }

@@ -65,7 +65,7 @@ export function ServersPage() {
             />
             <Table
               what="servers"
-              rows={Object.values(Servers).toSorted((a, b) => a.Name.localeCompare(b.Name))}
+              rows={Object.values(Servers).toSorted((a, b) => Number(a.Healthy) - Number(b.Healthy) || a.Name.localeCompare(b.Name))}
               columns={COLUMNS}
               id={({ ID }) => ID}
             />
@@ -103,8 +103,9 @@ function Snapshots() {
   const name = `${datacenter.value}-${new Date().toISOString().slice(0, 10)}.snap`;
   const save = async (): Promise<void> => saveFile(name, await (await send('GET', '/v1/snapshot')).blob());
   return (
-    <Section title="Snapshots">
-      <div class="row">
+    <Section
+      title="Snapshots"
+      actions={
         <Action
           needs={['acl']}
           verb="Save snapshot"
@@ -113,20 +114,26 @@ function Snapshots() {
           command={lictor('snapshot save', {}, name)}
           run={save}
         />
-        <Field label="Snapshot to restore">
-          {(id) => <input id={id} type="file" onChange={(event) => setFile(event.currentTarget.files?.[0])} />}
-        </Field>
-        {file && (
-          <Action
-            needs={['acl']}
-            verb="Restore"
-            title={`Restore ${file.name}`}
-            isDangerous
-            effect={`It replaces the whole state of ${datacenter.value}: catalog, keys, intentions, tokens and CA. Every later write is lost.`}
-            command={lictor('snapshot restore', {}, file.name)}
-            run={() => send('PUT', '/v1/snapshot', file)}
-          />
-        )}
+      }
+    >
+      <div class="card padded stack">
+        <p class="muted">A snapshot holds the whole state of the datacenter. Restoring one replaces that state.</p>
+        <div class="row">
+          <Field label="Snapshot to restore">
+            {(id) => <input id={id} type="file" onChange={(event) => setFile(event.currentTarget.files?.[0])} />}
+          </Field>
+          {file && (
+            <Action
+              needs={['acl']}
+              verb="Restore"
+              title={`Restore ${file.name}`}
+              isDangerous
+              effect={`It replaces the whole state of ${datacenter.value}: catalog, keys, intentions, tokens and CA. Every later write is lost.`}
+              command={lictor('snapshot restore', {}, file.name)}
+              run={() => send('PUT', '/v1/snapshot', file)}
+            />
+          )}
+        </div>
       </div>
     </Section>
   );
