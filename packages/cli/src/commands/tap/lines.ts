@@ -1,3 +1,4 @@
+import { describeRule } from '@lictor/mesh/internal';
 import type { TapRecord } from '@lictor/protocol';
 import { printable } from '../../text/printable.ts';
 
@@ -14,7 +15,7 @@ export function formatRecord(record: TapRecord): string {
     isRequest ? `${Method || '?'} ${Path}` : Kind,
   ];
   if (GrpcStatus !== '') cells.push(`grpc-status=${GrpcStatus}`);
-  cells.push(`rule=${Rule || 'default'}`);
+  cells.push(`by ${describeRule({ Rule }, '=>')}`);
   return printable(cells.join('  '));
 }
 

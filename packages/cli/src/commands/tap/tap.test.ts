@@ -50,13 +50,13 @@ async function follow(...answers: (Partial<TapPage> | Error)[]) {
 
 describe('lictor tap', () => {
   it.each<[Partial<TapRecord>, string]>([
-    [{}, 'allowed  200    2.4ms  web -> api-1@n1  GET /orders  rule=api/web'],
+    [{}, 'allowed  200    2.4ms  web -> api-1@n1  GET /orders  by web => api'],
     [
       { Failed: true, GrpcStatus: '14', DurationMs: 1250 },
-      'failed   200     1.3s  web -> api-1@n1  GET /orders  grpc-status=14  rule=api/web',
+      'failed   200     1.3s  web -> api-1@n1  GET /orders  grpc-status=14  by web => api',
     ],
-    [{ Status: 0, SourcePeer: 'eu', Node: '' }, 'allowed  ---    2.4ms  peer:eu/web -> api-1  GET /orders  rule=api/web'],
-    [{ Kind: 'open', Outcome: 'denied', Rule: '' }, 'denied   tcp           web -> api-1@n1  open  rule=default'],
+    [{ Status: 0, SourcePeer: 'eu', Node: '' }, 'allowed  ---    2.4ms  peer:eu/web -> api-1  GET /orders  by web => api'],
+    [{ Kind: 'open', Outcome: 'denied', Rule: '' }, 'denied   tcp           web -> api-1@n1  open  by default policy'],
   ])('formats %j', (fields, line) => {
     expect(formatRecord({ ...RECORD, ...fields })).toBe(`${RECORD.Time}  ${line}`);
   });
