@@ -17,7 +17,7 @@ it('shows the live requests of an edge with their denials, and no query', async 
     await mesh.call('support', 'billing', path);
   await callUntil(/GET \/bills\/search\s+200/, 'support', 'billing', '/bills/search?card=4111');
   await expect.poll(outcomes).toEqual(['allowed', 'denied']);
-  await tab.sees(/denied support POST \S+ 403 .*billing\/support/);
+  await tab.sees(/denied support POST \S+ 403 .*support → billing/);
   expect(await tab.page.content()).not.toContain('card=');
   await tab.button('Pause').click();
   await tab.sees('Paused');

@@ -1,3 +1,4 @@
+import { describeRule } from '@lictor/mesh/browser/internal';
 import type { TapInstance } from '@lictor/protocol';
 import { link } from '../../api/location.ts';
 import { type Column, Table } from '../../components/table.tsx';
@@ -24,7 +25,7 @@ export function Records({ service, rows }: { service: string; rows: readonly Tap
     ...(hasRequests ? [status] : []),
     { name: 'Duration', isNumber: true, cell: ({ Kind, DurationMs }) => (Kind === 'open' ? '' : formatLatency(DurationMs)) },
     { name: 'Instance', cell: (row) => <span title={describeTapInstance(row)}>{row.Instance || row.Node}</span> },
-    { name: 'Rule', cell: ({ Rule }) => <a href={link('services', service, 'intentions')}>{Rule || 'default policy'}</a> },
+    { name: 'Rule', cell: ({ Rule }) => <a href={link('services', service, 'intentions')}>{describeRule({ Rule })}</a> },
   ];
   return (
     <div class="stack tap-records">
