@@ -14,7 +14,7 @@ export interface ProposedSubset {
 }
 
 /** One way to divide a service's instances into subsets. */
-export interface Grouping {
+interface Grouping {
   /** `tags`, or `meta.KEY`. */
   readonly id: string;
   readonly label: string;
