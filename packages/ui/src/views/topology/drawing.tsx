@@ -80,7 +80,7 @@ export function Drawing({ view, camera, found, selected, mayFocus, summary }: Pr
     action?.();
   };
   const pointAt = (id: string | undefined): void => {
-    if (!camera.isMoving) pointedAt.value = id;
+    if (id === undefined || !camera.isMoving) pointedAt.value = id;
   };
   return (
     <div class="topology-card">

@@ -1,3 +1,4 @@
+import { describeRule } from '@lictor/mesh/browser/internal';
 import type { ObservationPeriod, ObservedTraffic, TrafficEdge } from '@lictor/protocol';
 import { Radio } from 'lucide';
 import { useState } from 'preact/hooks';
@@ -40,7 +41,7 @@ export function EdgePanel({ edge: { pair, calls, figures, verdict, condition }, 
           'Intentions now': verdict && <Status is={VERDICTS[verdict]} />,
           'Last denial': denial && (
             <>
-              <Time at={denial.At} />: {denial.Reason}
+              <Time at={denial.At} />, by {denial.Rule ? 'the intention' : 'the'} {describeRule(denial)}
             </>
           ),
         }}

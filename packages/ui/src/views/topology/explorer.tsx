@@ -59,7 +59,7 @@ export function Explorer({ mesh, service: ownService, hidden, camera }: Props) {
     <>
       <Toolbar view={view} onSubmitSearch={selectFirstFound} />
       <Narrowings mesh={mesh} focus={ownService === undefined ? view.focus : ''} />
-      {view.layout.boxes.size === 0 || mesh.edges.length === 0 ? (
+      {view.isEmpty ? (
         <WithoutEdges hidden={hidden} focus={view.focus} />
       ) : (
         <>

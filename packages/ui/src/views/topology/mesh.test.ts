@@ -129,3 +129,9 @@ it('the rate of a minute counts only the time that was observed', () => {
     denied: [0, 0, 0.5, 1],
   });
 });
+
+it('a chart leaves out the long time before the servers began to observe', () => {
+  const hour = Array.from({ length: 60 }, () => 0);
+  const period = { Since: '2026-03-02T10:00:30Z', Until: '2026-03-02T10:09:20Z' };
+  expect(minutesOf({ Calls: hour, Errors: hour, Denied: hour }, period).startMs).toBe(Date.parse('2026-03-02T10:00:00Z'));
+});

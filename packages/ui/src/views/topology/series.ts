@@ -3,6 +3,8 @@ import type { ObservationPeriod, TrafficEdge } from '@lictor/protocol';
 export const MINUTE_MS = 60_000;
 /** Counts reach the servers some seconds late, so the rate of a minute that has just begun would be far off. */
 const MIN_OBSERVED_MS = 10_000;
+/** Minutes before the servers began to observe are left out, as long as this many remain. */
+const MIN_MINUTES = 6;
 
 /** The figures of an edge for each minute. Shares are from 0 to 1. */
 export interface Minutes {
@@ -12,11 +14,10 @@ export interface Minutes {
   readonly denied: readonly number[];
 }
 
-export function minutesOf(
-  { Calls, Errors, Denied }: NonNullable<TrafficEdge['Series']>,
-  period: Pick<ObservationPeriod, 'Since' | 'Until'>,
-): Minutes {
+export function minutesOf(series: NonNullable<TrafficEdge['Series']>, period: Pick<ObservationPeriod, 'Since' | 'Until'>): Minutes {
   const [sinceMs, untilMs] = [Date.parse(period.Since), Date.parse(period.Until)];
+  const kept = Math.max(MIN_MINUTES, Math.floor(untilMs / MINUTE_MS) - Math.floor(sinceMs / MINUTE_MS) + 1);
+  const [Calls, Errors, Denied] = [series.Calls.slice(-kept), series.Errors.slice(-kept), series.Denied.slice(-kept)];
   const startMs = (Math.floor(untilMs / MINUTE_MS) - Calls.length + 1) * MINUTE_MS;
   const observedMs = (minute: number): number =>
     Math.min(untilMs, startMs + (minute + 1) * MINUTE_MS) - Math.max(sinceMs, startMs + minute * MINUTE_MS);

@@ -14,6 +14,8 @@ import { buildScene, type Groups, partsOf, type Scene } from './scene.ts';
 export interface View {
   /** The id of the service in focus, or ''. */
   readonly focus: string;
+  /** Whether there is no edge to show, even without hiding and filtering. */
+  readonly isEmpty: boolean;
   readonly grouping: readonly [Grouping, (grouping: Grouping) => void];
   readonly groups: Groups;
   readonly services: readonly Service[];
@@ -55,7 +57,7 @@ export function useView(mesh: Mesh, fixedFocus: string | undefined): View {
     setRound(round + 1);
   };
   const arrangement = `${name} ${round} ${grids.get('')?.arranged}`;
-  return { focus, grouping, groups, ...shown, layout: useLayout(grids), arrangement, arrangeAgain };
+  return { focus, isEmpty: scope.edges.length === 0, grouping, groups, ...shown, layout: useLayout(grids), arrangement, arrangeAgain };
 }
 
 function useLayout(grids: ReadonlyMap<string, KeptGrid>): Layout {
