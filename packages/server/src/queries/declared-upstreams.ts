@@ -41,7 +41,7 @@ export function* visitDeclaredCalls(reader: StateReader, rules: IntentionRules, 
   }
 }
 
-/** Each source is listed under its folded name, and keeps the spelling that ACL rules know it by. */
+/** Each source is listed under its folded name, and keeps its own spelling. */
 function* findSourcesByUpstream(reader: StateReader, datacenter: string): Steps<ReadonlyMap<string, ReadonlyMap<string, string>>> {
   const sourcesByUpstream = new Map<string, Map<string, string>>();
   const seenGateways = new Set<string>();

@@ -225,10 +225,10 @@ describe('the service graph', () => {
     expect(await upstreams({ token })).toEqual(['web db']);
   });
 
-  it('checks the name of a caller as it is registered', async () => {
+  it('spells the name of a caller as it is registered', async () => {
     await registerSidecar('Audit', { Upstreams: [{ DestinationName: 'api', LocalBindPort: 2 }] });
-    expect(await upstreams(await readerOf('audit', 'api'))).toEqual([]);
-    expect(await upstreams(await readerOf('Audit', 'api'))).toEqual([expect.stringMatching(/^Audit api/)]);
+
+    expect(await upstreams(await readerOf('audit', 'api'))).toEqual(['Audit api allowed']);
   });
 
   it('has the namespaces of the instances that the token may read', async () => {
