@@ -9,7 +9,7 @@ import { nextBox } from './layout/place.ts';
 import { Legend } from './legend.tsx';
 import { Links } from './links.tsx';
 import { GroupFrame, Nodes } from './nodes.tsx';
-import type { Link, SceneNode } from './scene.ts';
+import type { SceneLink, SceneNode } from './scene.ts';
 import type { View } from './view.ts';
 
 const ARROWS: Readonly<Record<string, readonly [number, number]>> = {
@@ -47,7 +47,7 @@ export function Drawing({ view, camera, found, selected, mayFocus, summary }: Pr
     if (group === undefined) return selectService(id);
     return group.isOpen ? closeGroup(name) : setOpenGroups([...groups.open, name]);
   };
-  const follow = ({ edges }: Link): void => {
+  const follow = ({ edges }: SceneLink): void => {
     const { id, from, to } = edges[0]!;
     if (edges.length === 1) return selectEdge(id);
     setOpenGroups([...groups.open, ...[from, to].flatMap((end) => groups.of.get(end) ?? [])]);

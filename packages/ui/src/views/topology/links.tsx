@@ -3,9 +3,9 @@ import { useMemo } from 'preact/hooks';
 import { formatRate, plural } from '../../text/format.ts';
 import type { Camera } from './camera.ts';
 import { type Condition, labelOf } from './condition.ts';
-import type { Layout } from './layout/place.ts';
+import type { Placement } from './layout/place.ts';
 import { placeLabels, type Route, routeOf } from './layout/route.ts';
-import type { Link, Scene } from './scene.ts';
+import type { SceneLink, Scene } from './scene.ts';
 
 /** With more links, those without trouble are hairlines until one of their services is pointed at. The table names them all. */
 const MAX_FULL_LINKS = 200;
@@ -14,29 +14,29 @@ const MAX_LABELLED_LINKS = 16;
 
 interface Props {
   readonly scene: Scene;
-  readonly layout: Layout;
+  readonly layout: Placement;
   readonly camera: Camera;
   readonly selected: string | undefined;
   /** The id of the node or link under the pointer, or with the keyboard's focus. */
   readonly pointedAt: ReadonlySignal<string | undefined>;
   readonly onPoint: (id: string | undefined) => void;
-  readonly onSelect: (link: Link) => void;
+  readonly onSelect: (link: SceneLink) => void;
 }
 
-type Routed = Props & { readonly routeFor: (link: Link) => Route };
+type Routed = Props & { readonly routeFor: (link: SceneLink) => Route };
 
 /** The lines between the nodes. What the pointer highlights is a second layer, so that pointing does not render all lines again. */
 export function Links(props: Props) {
   const { scene, layout, onPoint, onSelect } = props;
   const routeFor = useMemo(() => {
     const routes = new Map<string, Route>();
-    return ({ id, from, to }: Link): Route => {
+    return ({ id, from, to }: SceneLink): Route => {
       if (!routes.has(id)) routes.set(id, routeOf(layout.boxes.get(from)!, layout.boxes.get(to)!));
       return routes.get(id)!;
     };
   }, [layout]);
   const names = new Map(scene.nodes.map(({ id, name }) => [id, name]));
-  const isFull = ({ condition }: Link): boolean => scene.links.length <= MAX_FULL_LINKS || condition.rank > 0;
+  const isFull = ({ condition }: SceneLink): boolean => scene.links.length <= MAX_FULL_LINKS || condition.rank > 0;
   // The hairlines that leave one column are one element, because thousands of elements would slow every frame.
   const bundles = Map.groupBy(
     scene.links.filter((link) => !isFull(link)),
@@ -73,7 +73,7 @@ function Highlight({ scene: { links }, camera, selected, pointedAt, routeFor, on
   const active = links.filter(({ id, from, to }) => subjects.includes(id) || subjects.includes(from) || subjects.includes(to));
   const detail = camera.detail.value;
   const showsAll = links.length <= (detail === 'near' ? MAX_FULL_LINKS : MAX_LABELLED_LINKS);
-  const isTelling = ({ condition, edges }: Link): boolean =>
+  const isTelling = ({ condition, edges }: SceneLink): boolean =>
     condition.rank > 0 || (condition.line === 'declared' && edges[0]?.verdict === 'permissions');
   const standing = detail === 'far' ? [] : links.filter((link) => showsAll || isTelling(link)).slice(-MAX_FULL_LINKS);
   // Trouble is placed first, so its labels stay where they are when others appear.
@@ -122,11 +122,11 @@ export function Line({ condition: { line, tone }, route: { path, end, heading },
   );
 }
 
-function rateOf({ edges }: Link): number {
+function rateOf({ edges }: SceneLink): number {
   return edges.reduce((sum, { figures }) => sum + (figures?.perSecond ?? 0), 0);
 }
 
-function textOf(link: Link): readonly [string, string] {
+function textOf(link: SceneLink): readonly [string, string] {
   const { edges, condition } = link;
   if (edges.length === 1) return labelOf(edges[0]!);
   if (condition.rank <= 0) return [formatRate(rateOf(link)), plural(edges.length, 'edge')];

@@ -121,8 +121,8 @@ describe('groups', () => {
 });
 
 it('the rate of a minute counts only the time that was observed', () => {
-  const period = { Since: '2026-03-02T10:00:30Z', Until: '2026-03-02T10:02:20Z' };
-  expect(minutesOf({ Calls: [0, 30, 60, 20], Errors: [0, 0, 15, 0], Denied: [0, 0, 30, 20] }, period)).toEqual({
+  const period = { Since: '2026-03-02T10:00:30Z', Until: '2026-03-02T10:02:40Z' };
+  expect(minutesOf({ Calls: [0, 30, 60, 40], Errors: [0, 0, 15, 0], Denied: [0, 0, 30, 40] }, period)).toEqual({
     startMs: Date.parse('2026-03-02T09:59:00Z'),
     perSecond: [0, 1, 1, 1],
     errors: [0, 0, 0.5, 0],
@@ -134,4 +134,10 @@ it('a chart leaves out the long time before the servers began to observe', () =>
   const hour = Array.from({ length: 60 }, () => 0);
   const period = { Since: '2026-03-02T10:00:30Z', Until: '2026-03-02T10:09:20Z' };
   expect(minutesOf({ Calls: hour, Errors: hour, Denied: hour }, period).startMs).toBe(Date.parse('2026-03-02T10:00:00Z'));
+});
+
+it('a chart leaves out a minute that has just begun, unless its calls are the first', () => {
+  const period = { Since: '2026-03-02T10:00:00Z', Until: '2026-03-02T10:01:05Z' };
+  const rates = (...Calls: number[]) => minutesOf({ Calls, Errors: [0, 0], Denied: [0, 0] }, period).perSecond;
+  expect([rates(60, 1), rates(0, 5)]).toEqual([[1], [0, 1]]);
 });

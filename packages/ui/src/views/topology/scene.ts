@@ -1,5 +1,5 @@
 import { type Condition, type ServiceStatus, worstStatus } from './condition.ts';
-import type { Graph } from './layout/arrange.ts';
+import type { PlainGraph } from './layout/arrange.ts';
 import type { Edge, Service } from './mesh.ts';
 
 /** A service, or a group of them. */
@@ -12,7 +12,7 @@ export interface SceneNode {
 }
 
 /** A line of the drawing. One that ends at a closed group may stand for several edges, and has the condition of the worst. */
-export interface Link {
+export interface SceneLink {
   readonly id: string;
   readonly from: string;
   readonly to: string;
@@ -24,7 +24,7 @@ export interface Link {
 export interface Scene {
   readonly nodes: readonly SceneNode[];
   /** Trouble comes last, so that it is painted over the rest. */
-  readonly links: readonly Link[];
+  readonly links: readonly SceneLink[];
   /** The number of edges whose ends are in the same closed group. */
   readonly enclosed: number;
 }
@@ -51,7 +51,7 @@ export function buildScene(services: readonly Service[], edges: readonly Edge[],
   }
   const visible = edges.filter(({ from, to }) => nodeOf(from) === from || nodeOf(from) !== nodeOf(to));
   const merged = Map.groupBy(visible, ({ from, to }) => `${nodeOf(from)}/${nodeOf(to)}`);
-  const links = Array.from(merged, ([id, all]): Link => {
+  const links = Array.from(merged, ([id, all]): SceneLink => {
     const { from, to, condition } = all.reduce((worst, edge) => (edge.condition.rank > worst.condition.rank ? edge : worst));
     return { id, from: nodeOf(from), to: nodeOf(to), edges: all, condition };
   });
@@ -75,8 +75,8 @@ function nodeOfService(service: Service): SceneNode {
  * Returns the graphs that are laid out: under '' the mesh with all groups closed, and under the name of each open group its members.
  * Opening a group therefore moves nothing in the first.
  */
-export function partsOf(services: readonly Service[], edges: readonly Edge[], groups: Groups): ReadonlyMap<string, Graph> {
-  const graphOf = ({ nodes, links }: Scene): Graph => ({
+export function partsOf(services: readonly Service[], edges: readonly Edge[], groups: Groups): ReadonlyMap<string, PlainGraph> {
+  const graphOf = ({ nodes, links }: Scene): PlainGraph => ({
     // A group needs room for its count beside its name.
     nodes: nodes.map(({ id, name, group }) => ({ id, label: group ? `${name} 000` : name })),
     links,

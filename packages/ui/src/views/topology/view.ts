@@ -3,10 +3,10 @@ import { useMemo, useRef, useState } from 'preact/hooks';
 import { choice, datacenter, parameter } from '../../api/location.ts';
 import { FILTERS, HOPS, hiddenServices, listParameter } from './address.ts';
 import { isTroubled } from './condition.ts';
-import { GROUPINGS, type Grouping, groupServices, suggestGrouping } from './groups.ts';
+import { GROUPINGS, type GroupCriterion, groupServices, suggestGrouping } from './groups.ts';
 import type { KeptGrid } from './layout/extend.ts';
 import { GridMemory } from './layout/memory.ts';
-import { type Layout, place } from './layout/place.ts';
+import { type Placement, place } from './layout/place.ts';
 import { type Edge, edgesAround, type Mesh, type Service } from './mesh.ts';
 import { buildScene, type Groups, partsOf, type Scene } from './scene.ts';
 
@@ -16,12 +16,12 @@ export interface View {
   readonly focus: string;
   /** Whether there is no edge to show, even without hiding and filtering. */
   readonly isEmpty: boolean;
-  readonly grouping: readonly [Grouping, (grouping: Grouping) => void];
+  readonly grouping: readonly [GroupCriterion, (grouping: GroupCriterion) => void];
   readonly groups: Groups;
   readonly services: readonly Service[];
   readonly edges: readonly Edge[];
   readonly scene: Scene;
-  readonly layout: Layout;
+  readonly layout: Placement;
   /** It changes whenever services may have moved. */
   readonly arrangement: string;
   readonly arrangeAgain: () => void;
@@ -60,8 +60,8 @@ export function useView(mesh: Mesh, fixedFocus: string | undefined): View {
   return { focus, isEmpty: scope.edges.length === 0, grouping, groups, ...shown, layout: useLayout(grids), arrangement, arrangeAgain };
 }
 
-function useLayout(grids: ReadonlyMap<string, KeptGrid>): Layout {
-  const last = useRef<{ grids: typeof grids; layout: Layout } | undefined>(undefined);
+function useLayout(grids: ReadonlyMap<string, KeptGrid>): Placement {
+  const last = useRef<{ grids: typeof grids; layout: Placement } | undefined>(undefined);
   const before = last.current?.grids;
   if (before?.size !== grids.size || [...grids].some(([name, grid]) => before.get(name) !== grid))
     last.current = { grids, layout: place(grids) };

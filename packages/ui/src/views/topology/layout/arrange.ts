@@ -1,7 +1,7 @@
 // A layered layout after Sugiyama, Tagawa and Toda, on a grid and without dummy nodes, which keeps it fast for thousands of edges.
 import { COLUMN_GAP, ROW_PITCH, widthFor } from './measures.ts';
 
-export interface Graph {
+export interface PlainGraph {
   readonly nodes: readonly { readonly id: string; readonly label: string }[];
   readonly links: readonly { readonly from: string; readonly to: string }[];
 }
@@ -33,7 +33,7 @@ const ALIGNING_SWEEPS = 2;
 const ALIGNMENT = 0.6;
 
 /** Puts callers to the left of what they call, and neighbours into nearby rows. The order of the graph's lists makes no difference. */
-export function arrange(graph: Graph): Grid {
+export function arrange(graph: PlainGraph): Grid {
   const vertices = verticesOf(graph);
   const capacity = Math.max(MIN_ROWS, Math.ceil(2.1 * Math.sqrt(vertices.length)));
   const maxWidth = Math.max(FRAME.width, capacity * ROW_PITCH * FRAME.aspect);
@@ -50,7 +50,7 @@ export function arrange(graph: Graph): Grid {
   };
 }
 
-function verticesOf({ nodes, links }: Graph): Vertex[] {
+function verticesOf({ nodes, links }: PlainGraph): Vertex[] {
   const vertices = nodes
     .map(({ id, label }): Vertex => ({ id, width: widthFor(label), callers: [], callees: [], depth: 0, row: 0 }))
     .sort((a, b) => (a.id < b.id ? -1 : 1));

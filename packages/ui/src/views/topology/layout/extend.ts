@@ -1,4 +1,4 @@
-import { arrange, type Cell, type Graph, type Grid } from './arrange.ts';
+import { arrange, type Cell, type PlainGraph, type Grid } from './arrange.ts';
 import { widthFor } from './measures.ts';
 
 /** A grid with the number of its cells that `arrange` has filled. The others were added one by one. */
@@ -15,7 +15,7 @@ const COSTS = { column: 5, outside: 8, narrow: 100 };
  * Returns a grid with a cell for each node, which is `kept` itself when that has them all. Every node keeps its cell, even while it is
  * absent, and a new one takes a free cell near its neighbours.
  */
-export function extend(kept: KeptGrid | undefined, graph: Graph): KeptGrid {
+export function extend(kept: KeptGrid | undefined, graph: PlainGraph): KeptGrid {
   const cells = new Map(kept?.cells.map((cell) => [cell[0], cell]));
   const added = graph.nodes.filter(({ id }) => !cells.has(id));
   if (kept !== undefined && added.length === 0) return kept;

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { arrange, type Graph, type Grid } from './arrange.ts';
+import { arrange, type PlainGraph, type Grid } from './arrange.ts';
 import { extend } from './extend.ts';
 import { GridMemory } from './memory.ts';
 import { boundsOf, nextBox, place } from './place.ts';
 import { placeLabels, routeOf } from './route.ts';
 
-function graphOf(...pairs: readonly string[]): Graph {
+function graphOf(...pairs: readonly string[]): PlainGraph {
   const links = pairs.map((pair) => ({ from: pair.split('>')[0]!, to: pair.split('>')[1]! }));
   return { nodes: Array.from(new Set(links.flatMap(({ from, to }) => [from, to])), (id) => ({ id, label: id })), links };
 }

@@ -1,4 +1,4 @@
-import type { Graph } from './arrange.ts';
+import type { PlainGraph } from './arrange.ts';
 import { extend, type KeptGrid } from './extend.ts';
 
 /** A change of `KeptGrid` needs a new key, because a tab outlives an upgrade of the agent. */
@@ -18,7 +18,7 @@ export class GridMemory {
   }
 
   /** Returns a grid for each part of a view. A grid is the same object for as long as it is unchanged. */
-  gridsOf(view: string, parts: ReadonlyMap<string, Graph>): ReadonlyMap<string, KeptGrid> {
+  gridsOf(view: string, parts: ReadonlyMap<string, PlainGraph>): ReadonlyMap<string, KeptGrid> {
     const grids = new Map(Array.from(parts, ([name, graph]) => [name, extend(this.#grids.get(`${view}\n${name}`), graph)]));
     if ([...grids].every(([name, grid]) => grid === this.#grids.get(`${view}\n${name}`))) return grids;
     for (const [name, grid] of grids) {

@@ -2,7 +2,7 @@ import type { Rect } from '@xyflow/system';
 import type { Grid } from './arrange.ts';
 import { COLUMN_GAP, NODE_HEIGHT, ROW_PITCH } from './measures.ts';
 
-export interface Layout {
+export interface Placement {
   readonly boxes: ReadonlyMap<string, Rect>;
   /** The frame around the members of each open group. */
   readonly frames: ReadonlyMap<string, Rect>;
@@ -13,7 +13,7 @@ const FRAME_PADDING = { side: 20, top: 40, bottom: 16 };
 const ROWS_BETWEEN = 2;
 
 /** Turns cells into boxes. The grid named '' is at the top, and those of open groups fill shelves below it. All share the same rows. */
-export function place(grids: ReadonlyMap<string, Grid>): Layout {
+export function place(grids: ReadonlyMap<string, Grid>): Placement {
   const [boxes, frames] = [new Map<string, Rect>(), new Map<string, Rect>()];
   // Grids are wider than high, so there are more shelves than grids on one.
   const perShelf = Math.round(Math.sqrt(0.6 * (grids.size - 1)));
