@@ -32,6 +32,14 @@ it("follows the addresses of Consul's UI, and takes no token from them", async (
   expect(await tab.field('Key').inputValue()).toBe('shell/');
   await follow('dc1/kv/shell/create/', 'kv/shell/create/');
   await tab.row('inner').waitFor();
+  await tab.visit('kv/shell/?kind=key');
+  await tab.sees('No keys match');
+  await tab.field('Include all subfolders').check();
+  await tab.row('create/inner').waitFor();
+  expect(await addressOf(tab)).toBe('/ui/dc1/kv/shell/?kind=key&subfolders=all');
+  await tab.visit('acls/tokens?kind=global-management');
+  await tab.row(/^Initial Management Token/).waitFor();
+  expect(await tab.row(/^Anonymous/).count()).toBe(0);
 
   await follow('settings', 'settings');
   await tab.sees(/Version \d+\.\d+\.\d+/);

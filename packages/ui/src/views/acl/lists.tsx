@@ -1,4 +1,5 @@
 import type { AclAuthMethod, AclBindingRule, AclPolicy, AclRole, AclToken } from '@lictor/protocol';
+import { GLOBAL_MANAGEMENT_POLICY_ID } from '@lictor/protocol/internal';
 import { KeyRound, Link, ShieldOff, Users } from 'lucide';
 import { link, navigate } from '../../api/location.ts';
 import { lictor } from '../../api/request.ts';
@@ -6,7 +7,7 @@ import { settings } from '../../api/session.ts';
 import { WriteButton } from '../../components/confirm.tsx';
 import { Empty } from '../../components/empty.tsx';
 import { Page, Section, Tabs } from '../../components/page.tsx';
-import { type Column, LiveTable } from '../../components/table.tsx';
+import { type Column, type Filter, LiveTable } from '../../components/table.tsx';
 import { Tags, Time } from '../../components/values.tsx';
 import { describeGrants, type Grants } from './model.ts';
 
@@ -28,10 +29,20 @@ const TOKENS: readonly Column<AclToken>[] = [
     ({ AccessorID }) => AccessorID,
     ({ Description }) => Description || '(no description)',
   ),
-  { name: 'Accessor', value: ({ AccessorID }) => AccessorID },
+  { name: 'Accessor', value: ({ AccessorID }) => AccessorID, cell: ({ AccessorID }) => <code>{AccessorID}</code> },
   GRANTS,
   { name: 'Scope', value: ({ Local }) => (Local ? 'local' : 'global') },
   { name: 'Expires', value: ({ ExpirationTime }) => ExpirationTime, cell: ({ ExpirationTime }) => <Time at={ExpirationTime} /> },
+];
+const TOKEN_FILTERS: readonly Filter<AclToken>[] = [
+  {
+    name: 'kind',
+    label: 'Kind',
+    options: { 'global-management': 'Management', global: 'Global', local: 'Local' },
+    matches: ({ Local, Policies }, kind) =>
+      kind === (Local ? 'local' : 'global') ||
+      (kind === 'global-management' && Policies?.some(({ ID }) => ID === GLOBAL_MANAGEMENT_POLICY_ID) === true),
+  },
 ];
 const POLICIES: readonly Column<AclPolicy>[] = [
   nameColumn(
@@ -87,7 +98,9 @@ export function AclsPage({ tab }: { tab: string }) {
       }
     >
       <Tabs tabs={TABS} current={tab} href={(each) => link('acls', each)} />
-      {tab === 'tokens' && <LiveTable from="/v1/acl/tokens" what="tokens" columns={TOKENS} id={({ AccessorID }) => AccessorID} />}
+      {tab === 'tokens' && (
+        <LiveTable from="/v1/acl/tokens" what="tokens" columns={TOKENS} filters={TOKEN_FILTERS} id={({ AccessorID }) => AccessorID} />
+      )}
       {tab === 'policies' && <LiveTable from="/v1/acl/policies" what="policies" columns={POLICIES} id={({ ID }) => ID} />}
       {tab === 'roles' && <LiveTable from="/v1/acl/roles" what="roles" columns={ROLES} id={({ ID }) => ID} empty={<NoRoles />} />}
       {tab === 'auth-methods' && (

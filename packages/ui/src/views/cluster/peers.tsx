@@ -8,7 +8,7 @@ import { Action } from '../../components/confirm.tsx';
 import { Empty } from '../../components/empty.tsx';
 import { Live, Loaded } from '../../components/loaded.tsx';
 import { Page, Section } from '../../components/page.tsx';
-import { type Column, Table } from '../../components/table.tsx';
+import { type Column, type Filter, Table } from '../../components/table.tsx';
 import { Code, Facts, Notice, Status, Time, toneOf } from '../../components/values.tsx';
 import { path } from '../../text/path.ts';
 import { formatCommand } from '../../text/shell.ts';
@@ -22,8 +22,8 @@ const COLUMNS: readonly Column<Peering>[] = [
   { name: 'Peer', value: ({ Name }) => Name, cell: ({ Name }) => <a href={link('peers', Name)}>{Name}</a> },
   { name: 'State', value: ({ State }) => State, cell: ({ State }) => <Status is={State.toLowerCase()} /> },
   { name: 'Datacenter', value: ({ Remote }) => Remote.Datacenter },
-  { name: 'Imported', value: ({ StreamStatus }) => StreamStatus.ImportedServices?.length ?? 0 },
-  { name: 'Exported', value: ({ StreamStatus }) => StreamStatus.ExportedServices?.length ?? 0 },
+  { name: 'Imported', value: ({ StreamStatus }) => StreamStatus.ImportedServices?.length ?? 0, isNumber: true },
+  { name: 'Exported', value: ({ StreamStatus }) => StreamStatus.ExportedServices?.length ?? 0, isNumber: true },
 ];
 
 const MEANINGS: Readonly<Record<Peering['State'], string>> = {
@@ -34,6 +34,15 @@ const MEANINGS: Readonly<Record<Peering['State'], string>> = {
   DELETING: 'The peering is being deleted.',
   TERMINATED: 'The peer has deleted the peering. Delete it here too, or renew it with a new token.',
 };
+
+const FILTERS: readonly Filter<Peering>[] = [
+  {
+    name: 'state',
+    label: 'State',
+    options: Object.keys(MEANINGS).map((state) => state.toLowerCase()),
+    matches: ({ State }, state) => State.toLowerCase() === state,
+  },
+];
 
 export function PeersPage() {
   const answer = useLive<Peering[]>('/v1/peerings');
@@ -49,7 +58,7 @@ export function PeersPage() {
     <Page title="Peers" actions={remoteDatacenter.value === undefined && actions}>
       {generated && <TokenNotice {...generated} />}
       <Loaded answer={answer} what="peers">
-        {(rows) => <Table what="peers" rows={rows} columns={COLUMNS} id={({ ID }) => ID} empty={<NoPeers />} />}
+        {(rows) => <Table what="peers" rows={rows} columns={COLUMNS} filters={FILTERS} id={({ ID }) => ID} empty={<NoPeers />} />}
       </Loaded>
     </Page>
   );

@@ -11,9 +11,10 @@ import { Form, Select, TextField } from '../../components/fields.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { Page, Section } from '../../components/page.tsx';
 import { faultIn } from '../../components/syntax.tsx';
+import { Source } from '../../components/source.tsx';
 import { type Column, type Filter, Table } from '../../components/table.tsx';
 import { TextEditor } from '../../components/text-editor.tsx';
-import { Code, Notice } from '../../components/values.tsx';
+import { Notice } from '../../components/values.tsx';
 import { formatJson } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
 import { checkSyntax } from '../../text/syntax/check.ts';
@@ -145,12 +146,12 @@ export function EntryPage({ kind, name }: { kind: ConfigEntryKind; name: string 
         />
       ) : (
         <Loaded answer={answer} what="fields of this entry">
-          {() => <Code>{text}</Code>}
+          {() => <Source text={text} language="json" />}
         </Loaded>
       )}
       {entry?.Status !== undefined && (
         <Section title="Status">
-          <Code>{formatJson(entry.Status)}</Code>
+          <Source text={formatJson(entry.Status)} language="json" />
         </Section>
       )}
     </Page>

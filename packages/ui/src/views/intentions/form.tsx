@@ -7,7 +7,8 @@ import { Conflict } from '../../components/conflict.tsx';
 import { Form, Select, TextField } from '../../components/fields.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { Page, Section } from '../../components/page.tsx';
-import { Code, Notice } from '../../components/values.tsx';
+import { Source } from '../../components/source.tsx';
+import { Notice } from '../../components/values.tsx';
 import { formatJson } from '../../text/format.ts';
 import { writableFields } from '../config/entry.ts';
 import { Explanation } from './explanation.tsx';
@@ -126,7 +127,7 @@ function RuleForm({ entry, pair }: { entry: IntentionsEntry; pair: Pair }) {
         </Form>
       </Section>
       <Section title="The entry with this rule" actions={<a href={link('config', 'service-intentions', pair.Destination)}>Open as text</a>}>
-        <Code>{formatJson(writableFields(changed))}</Code>
+        <Source text={formatJson(writableFields(changed))} language="json" />
       </Section>
     </div>
   );

@@ -1,19 +1,28 @@
 import { FolderOpen } from 'lucide';
 import { useState } from 'preact/hooks';
-import { navigate, parameter } from '../../api/location.ts';
+import { navigate, parameter, setParameters } from '../../api/location.ts';
 import { lictor } from '../../api/request.ts';
 import { Action } from '../../components/confirm.tsx';
 import { Empty } from '../../components/empty.tsx';
 import { Checkbox, TextField } from '../../components/fields.tsx';
 import { Loaded } from '../../components/loaded.tsx';
-import { type Column, Table } from '../../components/table.tsx';
+import { type Column, type Filter, Table } from '../../components/table.tsx';
 import { TextEditor } from '../../components/text-editor.tsx';
 import { plural } from '../../text/format.ts';
 import { deleteFolder, entryLink, folderLink, foldersAbove, keyLink, putKey, useKeys } from './keys.ts';
 import { TreePage } from './tree.tsx';
 
+const FILTERS: readonly Filter<string>[] = [
+  {
+    name: 'kind',
+    label: 'Kind',
+    options: { folder: 'Folders', key: 'Keys' },
+    matches: (name, kind) => kind === (name.endsWith('/') ? 'folder' : 'key'),
+  },
+];
+
 export function FolderPage({ folder }: { folder: string }) {
-  const [isDeep, setDeep] = useState(false);
+  const isDeep = parameter('subfolders') !== '';
   const [newKey, setNewKey] = useState(parameter('create') ? folder : undefined);
   const answer = useKeys(folder, isDeep);
   const isTaken = newKey !== undefined && !newKey.endsWith('/') && answer.value?.includes(newKey) === true;
@@ -50,9 +59,13 @@ export function FolderPage({ folder }: { folder: string }) {
     <TreePage name={folder} actions={actions}>
       {newKey === undefined ? (
         <>
-          <Checkbox label="Include all subfolders" value={isDeep} onChange={setDeep} />
+          <Checkbox
+            label="Include all subfolders"
+            value={isDeep}
+            onChange={(isOn) => setParameters({ subfolders: isOn ? 'all' : '', page: '' })}
+          />
           <Loaded answer={answer} what="keys">
-            {(names) => <Table what="keys" rows={names} columns={columns} id={(name) => name} empty={empty} hasSearch />}
+            {(names) => <Table what="keys" rows={names} columns={columns} id={(name) => name} filters={FILTERS} empty={empty} hasSearch />}
           </Loaded>
         </>
       ) : (
@@ -64,7 +77,10 @@ export function FolderPage({ folder }: { folder: string }) {
           stored={{ text: '', index: 0 }}
           write={(text, index) => putKey(newKey, text, index)}
           onSaved={() => navigate(keyLink(newKey))}
-          onCancel={() => setNewKey(undefined)}
+          onCancel={() => {
+            setParameters({ create: '' });
+            setNewKey(undefined);
+          }}
         >
           <TextField label="Key" value={newKey} onChange={setNewKey} problem={isTaken ? 'This key exists already.' : undefined} required />
         </TextEditor>
