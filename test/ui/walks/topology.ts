@@ -60,6 +60,7 @@ it('opens with the whole mesh in view and legible, and says what is wrong', asyn
     await edge(name).waitFor({ state: 'attached' });
   await tab.sees(/→ \S+ failing .* reports → postgres denied .* admin → vault no calls, denied .* → \S+ healthy /);
   await tab.picture('topology');
+  await tab.picture('edge');
 });
 
 it('holds still while figures change, when a service appears, and through a reload', async () => {

@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals';
 import { type IconNode, LayoutGrid, Maximize, Minus, Plus } from 'lucide';
-import { useId, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
+import { useId, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { Icon } from '../../components/icon.tsx';
 import { closeGroup, deselect, focusOn, hide, selectEdge, selectService, setOpenGroups } from './address.ts';
 import type { Camera } from './camera.ts';
@@ -42,6 +42,9 @@ export function Drawing({ view, camera, found, selected, mayFocus, summary }: Pr
   const boxes = useMemo(() => new Map(scene.nodes.map(({ id }) => [id, layout.boxes.get(id)!])), [scene, layout]);
   useLayoutEffect(() => camera.attach({ frame: frame.current!, panned: panned.current!, zoomed: zoomed.current! }), [camera]);
   const showAll = useFraming({ camera, view, boxes, found, selected });
+  // The camera is set while the frame is empty. The browser would otherwise lay out a large mesh twice, first with all its details.
+  const [isFramed, setFramed] = useState(false);
+  useLayoutEffect(() => setFramed(true), []);
 
   const activate = ({ id, name, group }: SceneNode): void => {
     if (group === undefined) return selectService(id);
@@ -97,27 +100,31 @@ export function Drawing({ view, camera, found, selected, mayFocus, summary }: Pr
         >
           <div class="panned" ref={panned}>
             <div class="zoomed" ref={zoomed}>
-              {Array.from(layout.frames, ([name, box]) => (
-                <GroupFrame key={name} name={name} box={box} onClose={() => closeGroup(name)} />
-              ))}
-              <Links
-                scene={scene}
-                layout={layout}
-                camera={camera}
-                selected={selected}
-                pointedAt={pointedAt}
-                onPoint={pointAt}
-                onSelect={follow}
-              />
-              <Nodes
-                isFar={camera.detail.value === 'far'}
-                view={view}
-                found={found}
-                selected={selected}
-                onPoint={pointAt}
-                onReveal={(subject) => camera.reveal({ subject })}
-                onSelect={activate}
-              />
+              {isFramed && (
+                <>
+                  {Array.from(layout.frames, ([name, box]) => (
+                    <GroupFrame key={name} name={name} box={box} onClose={() => closeGroup(name)} />
+                  ))}
+                  <Links
+                    scene={scene}
+                    layout={layout}
+                    camera={camera}
+                    selected={selected}
+                    pointedAt={pointedAt}
+                    onPoint={pointAt}
+                    onSelect={follow}
+                  />
+                  <Nodes
+                    isFar={camera.detail.value === 'far'}
+                    view={view}
+                    found={found}
+                    selected={selected}
+                    onPoint={pointAt}
+                    onReveal={(subject) => camera.reveal({ subject })}
+                    onSelect={activate}
+                  />
+                </>
+              )}
             </div>
           </div>
         </div>

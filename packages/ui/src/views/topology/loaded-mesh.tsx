@@ -1,26 +1,25 @@
 import type { ObservedTraffic } from '@lictor/protocol';
 import type { GraphedService, ListedService } from '@lictor/protocol/internal';
 import { useMemo, useRef } from 'preact/hooks';
-import { useLive } from '../../api/live.ts';
-import { choice } from '../../api/location.ts';
+import type { LiveAnswer } from '../../api/live.ts';
 import { settings, token } from '../../api/session.ts';
 import { Loaded, Loading } from '../../components/loaded.tsx';
 import { Notice } from '../../components/values.tsx';
-import { path } from '../../text/path.ts';
-import { SERVICES, withInstanceHealth } from '../catalog/summaries.ts';
-import { PERIODS } from './address.ts';
 import { Camera } from './camera.ts';
 import { Explorer } from './explorer.tsx';
 import { buildMesh, type MeshSources } from './mesh.ts';
 
 const NONE: readonly never[] = [];
 
-/** Follows the three answers that make up the mesh, and says what is missing from them. */
-export function LiveMesh({ service }: { service?: string }) {
-  const [period] = choice('period', PERIODS, '5m');
-  const traffic = useLive<ObservedTraffic>(path`/v1/connect/traffic?window=${period}`);
-  const declared = useLive<GraphedService[]>('/v1/internal/ui/service-graph');
-  const listed = useLive<ListedService[]>(withInstanceHealth(SERVICES));
+interface Props {
+  readonly service: string | undefined;
+  readonly traffic: LiveAnswer<ObservedTraffic>;
+  readonly declared: LiveAnswer<GraphedService[]>;
+  readonly listed: LiveAnswer<ListedService[]>;
+}
+
+/** Joins the three answers that make up the mesh, and says what is missing from them. */
+export function LoadedMesh({ service, traffic, declared, listed }: Props) {
   const camera = useMemo(() => new Camera(), []);
   // Servers do not tell a caller without a token that something is hidden.
   const isAnonymous = settings.value.ACLsEnabled && token.value === '';
