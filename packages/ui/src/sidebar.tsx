@@ -1,5 +1,5 @@
 import { Menu, X } from 'lucide';
-import { useEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import { mayLeavePage } from './api/draft.ts';
 import { useLive } from './api/live.ts';
 import { datacenter, link, linkIn, navigate, route } from './api/location.ts';
@@ -14,7 +14,7 @@ export function Sidebar() {
   const [isOpen, setOpen] = useState(false);
   const current = route.value[0] || 'overview';
   const datacenters = new Set(useLive<string[]>('/v1/catalog/datacenters').value).add(datacenter.value);
-  useEffect(() => setOpen(false), [route.value]);
+  useLayoutEffect(() => setOpen(false), [route.value]);
   return (
     <header class="sidebar">
       <div>

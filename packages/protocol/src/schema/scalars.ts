@@ -1,4 +1,3 @@
-import { Buffer } from 'node:buffer';
 import { adviseDuration, explainDuration, parseDuration } from '../encoding/duration.ts';
 import { type DecodeContext, DecodeError, mismatch, type Schema } from './schema.ts';
 

@@ -52,23 +52,11 @@ export function EntriesPage() {
   const fixedName = FIXED_NAMES[kind];
   const empty = (
     <Empty title="No config entries" icon={FileCog} command={lictor('config apply', { f: 'mesh/' })}>
-      Config entries set the protocols, routes and gateways of the mesh. Start one from an example below, or apply a folder of files.
+      Config entries set the protocols, routes and gateways of the mesh. Start one from an example above, or apply a folder of files.
     </Empty>
   );
   return (
     <Page title="Config entries">
-      <Loaded answer={all} what="config entries">
-        {(rows) => (
-          <Table
-            what="config entries"
-            rows={rows}
-            columns={COLUMNS}
-            filters={FILTERS}
-            empty={empty}
-            id={({ Kind, Name }) => `${Kind}/${Name}`}
-          />
-        )}
-      </Loaded>
       <Section title="New entry">
         <Form onSubmit={() => navigate(link('config', kind, fixedName ?? name))}>
           <div class="row">
@@ -77,6 +65,20 @@ export function EntriesPage() {
             <button type="submit">Write its text</button>
           </div>
         </Form>
+      </Section>
+      <Section title="Entries">
+        <Loaded answer={all} what="config entries">
+          {(rows) => (
+            <Table
+              what="config entries"
+              rows={rows}
+              columns={COLUMNS}
+              filters={FILTERS}
+              empty={empty}
+              id={({ Kind, Name }) => `${Kind}/${Name}`}
+            />
+          )}
+        </Loaded>
       </Section>
     </Page>
   );
