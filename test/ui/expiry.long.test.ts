@@ -42,6 +42,6 @@ describe.skipIf(findChromium() === undefined)('the web UI (needs Chromium)', () 
     await tab.row(/Signing certificate valid in 90 days/).waitFor();
     await tab.row(/Certificate of this agent expiring in 10 days/).waitFor();
     expect(await tab.main.getByRole('alert').allInnerTexts()).toEqual(['Expiry of the certificate of this agent: in 10 days.']);
-    await tab.picture('expiry');
+    await tab.check();
   });
 });

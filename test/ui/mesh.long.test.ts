@@ -73,7 +73,7 @@ describe.skipIf(findChromium() === undefined)('the web UI of a mesh with traffic
     await tab.field('GET').check();
     await tab.button('Add header').click();
     await tab.fill({ Header: 'x-app', Value: 'shop' });
-    await tab.picture('intention');
+    await tab.check();
     await tab.act('Review changes', 'Save');
     await tab.row('mobile → api allow GET /orders* and x-app is shop 9').waitFor();
     await tab.check();

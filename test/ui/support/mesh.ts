@@ -10,6 +10,7 @@ import { configEntries, instancesOf, type PlannedInstance, roundOfCalls, TCP_SER
 export const ADMIN = '5ec2e700-0000-4000-8000-000000000015';
 const CONFIG = `
 acl { enabled = true default_policy = "deny" tokens { initial_management = "${ADMIN}" agent = "${ADMIN}" } }
+check_update_interval = "0s"
 limits { http_max_conns_per_client = 1000 }
 ui_config { dashboard_url_templates { service = "https://grafana.example/d/mesh?service={{Service.Name}}" } }`;
 const CALL_INTERVAL_MS = 35;

@@ -96,6 +96,8 @@ it('says what holds: the default policy, enforcement, and the rule that decides'
   await tab.row(/support → billing/).waitFor();
   expect(await tab.main.getByRole('row').count()).toBe(2);
   await tab.follow('support → billing');
+  await tab.sees('"PathPrefix": "/"');
+  await tab.picture('intention');
   await tab.fill({ 'Request method': 'POST' });
   await tab.button('Explain request').click();
   await tab.sees(/Rule support → billing Description Support may look at bills.* Permission 1 .* permission 1: DENY/);

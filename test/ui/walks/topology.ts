@@ -92,7 +92,11 @@ it('pans, zooms, searches, focuses and hides by mouse, and keeps it all in the a
   await mouse.move(760, 440, { steps: 3 });
   await mouse.up();
   await expect.poll(() => placeOf('api')).toMatchObject({ x: start.x + 60, y: start.y + 40 });
-  await expect.poll(() => parameter('view')).not.toBeNull();
+  // On a slow machine the address first gets a view from the middle of the gesture.
+  const offset = await drawing()
+    .locator('.panned')
+    .evaluate((panned) => panned.style.translate);
+  await expect.poll(() => parameter('view')).toMatch(new RegExp(`^${offset.replaceAll(/px ?/g, '_')}`));
   await tab.page.reload();
   await expect.poll(() => placeOf('api')).toMatchObject({ x: start.x + 60, y: start.y + 40 });
   await mouse.move(700, 400);
