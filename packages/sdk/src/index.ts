@@ -32,6 +32,8 @@ export {
   type PeeringTokenRequest,
   type PreparedQuery,
   Secret,
+  type TapPage,
+  type TapRecord,
 } from '@lictor/protocol';
 export { type Address, parseAddress } from './address.ts';
 export { type ClientConfig, createClient, LictorClient } from './client.ts';

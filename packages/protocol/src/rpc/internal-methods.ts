@@ -24,7 +24,7 @@ export const INTERNAL_METHODS: Pick<MethodTable, keyof InternalContract> = {
     acl: checked('service:read for the gateway; its services are filtered by service:read, and their instances by node:read'),
   },
   'Internal.GatewayIntentions': { ...READ, isRequest: byGateway, acl: required(({ gateway }) => accessTo('service', 'read', gateway)) },
-  'Internal.ServiceGraph': { ...READ, isRequest: nothing, acl: filtered('service:read') },
+  'Internal.ServiceGraph': { ...READ, isRequest: nothing, acl: filtered('node:read', 'service:read') },
   'Internal.ServiceTopology': {
     ...READ,
     isRequest: guard(object({ service: string(), kind: oneOf(...TOPOLOGY_KINDS) })),

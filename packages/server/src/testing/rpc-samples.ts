@@ -69,7 +69,7 @@ export function samplesFor(ids: GuardedIds, csr: string): Samples {
     'Internal.CatalogOverview': { request: {}, needs: ['operator:read'] },
     'Internal.GatewayServices': { request: { gateway: CANARY }, needs: INSTANCES },
     'Internal.GatewayIntentions': { request: { gateway: CANARY }, needs: ['service:read'] },
-    'Internal.ServiceGraph': { request: {}, needs: ['service:read'] },
+    'Internal.ServiceGraph': { request: {}, needs: INSTANCES },
     'Internal.ServiceTopology': { request: { service: CANARY, kind: '' }, needs: ['service:read'] },
     'KVS.Get': { request: { key: CANARY }, needs: ['key:read'] },
     'KVS.List': { request: { prefix: '' }, needs: ['key:read'] },

@@ -18,7 +18,9 @@ async function start(): Promise<{ readonly server: GuardedServer; readonly sampl
   const id = parseSpiffeId(`spiffe://any.consul/agent/client/dc/dc1/id/${CANARY}`);
   const csr = createCsr({ id, key: await generatePrivateKey() });
   const ids = await server.populate();
-  const gateway = { Node: 'edge', Address: '127.0.0.1', Service: { Kind: 'mesh-gateway', ID: 'gateway', Service: 'gateway', Port: 1 } };
+  // The namespace puts the gateway into the graph of services.
+  const Service = { Kind: 'mesh-gateway', ID: 'gateway', Service: 'gateway', Port: 1, Meta: { namespace: 'edge' } };
+  const gateway = { Node: 'edge', Address: '127.0.0.1', Service };
   await server.port.call('Catalog.Register', registration(gateway), { token: MANAGER });
   return { server, samples: samplesFor(ids, csr) };
 }
