@@ -31,8 +31,13 @@ it('keeps its filters in the address, and offers the equal command', async () =>
   await tab.field('Status').selectOption('5xx');
   await tab.fill({ 'Path prefix': '/tapped' });
   await expect.poll(() => new URL(tab.page.url()).search).toBe('?status=5xx&path=%2Ftapped');
-  await callUntil(/\/tapped\s+500/, 'api', 'recommendations', '/tapped');
-  await expect.poll(outcomes).toEqual(['failed']);
+  // The former tap runs until the user has stopped typing, and its rows then go. So the calls go on until the table shows only the wanted ones.
+  const callAndList = async () => {
+    await mesh.call('api', 'recommendations', '/tapped');
+    const rows = await tab.main.locator('tbody tr').allInnerTexts();
+    return rows.length >= 5 && rows.every((row) => /failed\s.*\/tapped\s+500/s.test(row));
+  };
+  await expect.poll(callAndList, { interval: 100 }).toBe(true);
 
   const command = await tab.copy('Copy command');
   expect(command).toBe('lictor tap -status=5xx -path=/tapped recommendations');
