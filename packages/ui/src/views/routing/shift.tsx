@@ -95,7 +95,7 @@ function ShiftForm({ service, stored, chain, instances }: Props) {
   });
   const review = async (): Promise<void> => {
     setAttempt({});
-    if (live.isLoading) throw new Error('The instances are still being read. Try again in a moment.');
+    if (!live.knowsInstances) throw new Error('The instances are still being read. Try again in a moment.');
     if (findings.some(({ isRefusal }) => isRefusal)) return;
     const changes = changesOf(base, targets, weights, needsProtocol ? protocol : '');
     if (changes.length === 0) throw new Error('These weights are stored already.');
@@ -108,7 +108,7 @@ function ShiftForm({ service, stored, chain, instances }: Props) {
     propose({ ...proposalOf(service, changes, findings), onDone });
   };
 
-  if (draft === undefined && base.splitter.Splits === undefined && live.isLoading) return <Loading what="targets" />;
+  if (draft === undefined && base.splitter.Splits === undefined && !live.knowsInstances) return <Loading what="targets" />;
   const [baseText, storedText] = [base, stored].map(({ defaults, resolver, splitter }) =>
     [defaults, resolver, splitter].map(storedTextOf).join(''),
   );

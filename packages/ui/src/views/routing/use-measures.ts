@@ -15,6 +15,8 @@ export function periodChoice() {
 
 export interface LiveMeasures<T extends Target> extends Measures<T> {
   readonly isLoading: boolean;
+  /** The instances of all targets have arrived. Their calls may still be loading, as after a change of the period. */
+  readonly knowsInstances: boolean;
   /** The token may not see all instances, so a target may have more than it shows. */
   readonly isFiltered: boolean;
 }
@@ -46,6 +48,7 @@ export function useMeasures<T extends Target>(targets: readonly T[]): LiveMeasur
     ...measures,
     notes,
     isLoading: answers.some(({ status }) => status === 0),
+    knowsInstances: members.every(({ status }) => status !== 0),
     isFiltered: members.some(({ isFiltered }) => isFiltered),
   };
 }
