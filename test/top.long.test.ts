@@ -4,7 +4,7 @@ import { type LocalCluster, startCluster } from '../packages/testing/src/cluster
 import { LICTOR, missingPrograms, run, TerminalProcess } from './support/process.ts';
 
 const ALLOWED = /web +api +http +\S+ +([\d.]+)% +\S+s +\S+s +-/;
-const DENIED = /cron +api +http .* 2 +api\/cron/;
+const DENIED = /cron +api +http .* 2 +cron => api/;
 const RED = '\x1b[31m';
 const RESTORED = '\x1b[?7h\x1b[?25h\x1b[?1049l';
 let cluster: LocalCluster;
