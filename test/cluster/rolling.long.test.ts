@@ -45,7 +45,7 @@ describe('a cluster whose agents are restarted one after the other', () => {
       const body = JSON.stringify({ Name: 'web', ID: `web-${client.name}`, Port: 8000 });
       await until(async () => (await client.fetch('/v1/agent/service/register', { method: 'PUT', body })).ok, 'a service');
     }
-    await until(async () => (await healthy.json<unknown[]>('/v1/health/service/web')).length === 2, 'both are in the catalog');
+    await until(bothInCatalog, 'both are in the catalog');
     await until(threeHealthy, 'three healthy voters');
   });
   afterAll(async () => {
@@ -68,7 +68,8 @@ describe('a cluster whose agents are restarted one after the other', () => {
     expect(failures).toEqual([]);
     for (const count of Object.values(counts)) expect(count).toBeGreaterThan(50);
     process.stdout.write(`rolling: ${JSON.stringify(counts)} requests, none failed\n`);
-    expect(await healthy.json<unknown[]>('/v1/health/service/web')).toHaveLength(2);
+    // A client that left was taken out of the catalog. It registers its services again after it has joined, not at the same moment.
+    await until(bothInCatalog, 'the restarted client has its service in the catalog again');
   });
 
   it('advertises which version each agent is', async () => {
@@ -79,6 +80,10 @@ describe('a cluster whose agents are restarted one after the other', () => {
     expect(Servers.map(({ Version }) => Version)).toEqual([NEXT, NEXT, NEXT]);
     expect((await other.json<{ Config: { Version: string } }>('/v1/agent/self')).Config.Version).toBe(NEXT);
   });
+
+  async function bothInCatalog(): Promise<boolean> {
+    return (await healthy.json<unknown[]>('/v1/health/service/web')).length === 2;
+  }
 
   async function threeHealthy(): Promise<boolean> {
     const response = await healthy.fetch('/v1/operator/autopilot/health');
