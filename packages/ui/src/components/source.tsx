@@ -1,8 +1,8 @@
 import { signal } from '@preact/signals';
 import { useEffect, useMemo } from 'preact/hooks';
 import { withLineFeeds } from '../text/bytes.ts';
-import type { highlight, Token } from '../text/syntax/highlight.ts';
-import { type Language, MAX_LIVE_LENGTH } from '../text/syntax/language.ts';
+import type { highlight } from '../text/syntax/highlight.ts';
+import { type Language, MAX_LIVE_LENGTH, type Token } from '../text/syntax/language.ts';
 
 interface Props {
   readonly text: string;

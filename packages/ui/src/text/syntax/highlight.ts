@@ -1,18 +1,15 @@
 import { refractor } from 'refractor/core';
-import hcl from 'refractor/hcl';
 import json from 'refractor/json';
 import toml from 'refractor/toml';
 import yaml from 'refractor/yaml';
-import type { Language } from './language.ts';
+import { hclTokens } from './hcl.ts';
+import type { Language, Token, TokenKind } from './language.ts';
 
-for (const grammar of [hcl, json, toml, yaml]) refractor.register(grammar);
+for (const grammar of [json, toml, yaml]) refractor.register(grammar);
 
 type Node = ReturnType<typeof refractor.highlight>['children'][number];
 
-export type TokenKind = 'name' | 'string' | 'literal' | 'keyword' | 'comment';
-export type Token = readonly [text: string, kind?: TokenKind | undefined];
-
-/** Except for JSON, the grammars take quadratic time for a long word, such as a file in base64. A longer line therefore has no colours. */
+/** The grammars of YAML and TOML take quadratic time for a long word, such as a file in base64. A longer line therefore has no colours. */
 const MAX_LINE_LENGTH = 1000;
 
 /** Maps the classes of the grammars to the few that have a colour. */
@@ -20,7 +17,6 @@ const KINDS: Readonly<Record<string, TokenKind>> = {
   property: 'name',
   key: 'name',
   string: 'string',
-  variable: 'string',
   number: 'literal',
   boolean: 'literal',
   null: 'literal',
@@ -35,25 +31,28 @@ const KINDS: Readonly<Record<string, TokenKind>> = {
 /** Splits a text into lines of tokens, which together are the text without its line feeds. */
 export function highlight(text: string, language: Exclude<Language, 'text'>): Token[][] {
   const lines = text.split('\n');
-  const isSkipped = (line: string): boolean => language !== 'json' && line.length > MAX_LINE_LENGTH;
-  const tokens = tokenize(lines.map((line) => (isSkipped(line) ? '' : line)).join('\n'), language);
+  const isSkipped = (line: string): boolean => (language === 'yaml' || language === 'toml') && line.length > MAX_LINE_LENGTH;
+  const kept = lines.map((line) => (isSkipped(line) ? '' : line)).join('\n');
+  const tokens = intoLines(language === 'hcl' ? hclTokens(kept) : tokensOf(refractor.highlight(kept, language).children));
   return lines.map((line, at) => (isSkipped(line) ? [[line]] : (tokens[at] ?? [])));
 }
 
-function tokenize(text: string, language: string): Token[][] {
+function* tokensOf(nodes: readonly Node[], outer?: TokenKind): Generator<Token> {
+  for (const node of nodes) {
+    if (node.type === 'text') yield [node.value, outer];
+    if (node.type !== 'element') continue;
+    const classes = [node.properties['className']].flat();
+    yield* tokensOf(node.children, classes.map((name) => KINDS[String(name)]).find(Boolean) ?? outer);
+  }
+}
+
+function intoLines(tokens: Iterable<Token>): Token[][] {
   const lines: Token[][] = [[]];
-  const visit = (node: Node, outer?: TokenKind): void => {
-    if (node.type === 'element') {
-      const classes = [node.properties['className']].flat();
-      const kind = classes.map((name) => KINDS[String(name)]).find(Boolean) ?? outer;
-      for (const child of node.children) visit(child, kind);
-    } else if (node.type === 'text') {
-      for (const [at, part] of node.value.split('\n').entries()) {
-        if (at > 0) lines.push([]);
-        if (part !== '') lines.at(-1)?.push([part, outer]);
-      }
+  for (const [text, kind] of tokens) {
+    for (const [at, part] of text.split('\n').entries()) {
+      if (at > 0) lines.push([]);
+      if (part !== '') lines.at(-1)?.push([part, kind]);
     }
-  };
-  for (const node of refractor.highlight(text, language).children) visit(node);
+  }
   return lines;
 }

@@ -4,6 +4,10 @@ export type Language = keyof typeof LANGUAGES;
 /** A longer text has no colours and is checked only before it is saved, because both would delay every keystroke. */
 export const MAX_LIVE_LENGTH = 64 * 1024;
 
+export type TokenKind = 'name' | 'string' | 'literal' | 'keyword' | 'comment';
+/** A part of a text, with the kind that gives it a colour. */
+export type Token = readonly [text: string, kind?: TokenKind | undefined];
+
 /** What is wrong with a text. Lines and columns begin at 1. */
 export interface Fault {
   readonly line: number;

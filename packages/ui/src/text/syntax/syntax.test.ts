@@ -85,5 +85,25 @@ it.each([
 
 it('highlighting leaves out a very long line, and goes on after it', () => {
   const long = `file = "${'a'.repeat(60_000)}"`;
-  expect(highlight(`${long}\nport = 80`, 'hcl')).toEqual([[[long]], expect.arrayContaining([['80', 'literal']])]);
+  expect(highlight(`${long}\nport = 80`, 'toml')).toEqual([[[long]], expect.arrayContaining([['80', 'literal']])]);
+});
+
+describe('highlighting HCL', () => {
+  const coloured = (text: string) =>
+    highlight(text, 'hcl').flatMap((line) => line.flatMap(([part, kind]) => (kind ? `${kind} ${part}` : [])));
+
+  it.each([
+    ['key_prefix "a/" { policy = "read" }', ['keyword key_prefix', 'string "a/"', 'name policy', 'string "read"']],
+    ['url = "http://a#b" # why', ['name url', 'string "http://a#b"', 'comment # why']],
+    ['"a b" = [-1.5, true, v1]', ['name "a b"', 'literal -1.5', 'literal true']],
+    ['a = <<-EOF\n  EOF2 # b\n  EOF\nc = 1', ['name a', 'string <<-EOF', 'string   EOF2 # b', 'string   EOF', 'name c', 'literal 1']],
+  ])('marks the parts of %j', (text, parts) => {
+    expect(coloured(text)).toEqual(parts);
+  });
+
+  it('ends an unclosed string with its line, and an unclosed heredoc or comment with the text', () => {
+    expect(coloured('"a\\"\nb = 1')).toEqual(['string "a\\"', 'name b', 'literal 1']);
+    expect(coloured('<<A\nb = 1')).toEqual(['string <<A', 'string b = 1']);
+    expect(coloured('/* a\nb = 1')).toEqual(['comment /* a', 'comment b = 1']);
+  });
 });
