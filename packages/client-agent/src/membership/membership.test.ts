@@ -6,13 +6,9 @@ import { describe, expect, it } from 'vitest';
 import { testMember, testPool } from '../testing/pool.ts';
 import { AgentMembership } from './membership.ts';
 
-const membership = new AgentMembership({
-  config: () => createTestConfig({ nodeName: 'obs' }),
-  clock: systemClock,
-  logger: silentLogger,
-  buildTag: '1.21.0dev:',
-  pools: {},
-});
+const config = createTestConfig({ nodeName: 'obs' });
+const deps = { config: () => config, clock: systemClock, logger: silentLogger, buildTag: '1.21.0dev:', pools: {} };
+const membership = new AgentMembership(deps);
 
 describe('membership without gossip', () => {
   it('shows this server as Serf does, on the LAN and on the WAN', () => {
@@ -50,6 +46,11 @@ describe('membership without gossip', () => {
     const [wan] = membership.members(true);
     expect(wan).toMatchObject({ Name: 'obs.dc1', Port: 8302 });
     expect(wan?.Tags).not.toHaveProperty('wan_join_port');
+  });
+
+  it('shows the port 0 when gossip is switched off', () => {
+    const silent = new AgentMembership({ ...deps, config: () => ({ ...config, ports: { ...config.ports, serfLan: -1, serfWan: -1 } }) });
+    expect([...silent.members(false), ...silent.members(true)].map(({ Port }) => Port)).toEqual([0, 0]);
   });
 
   it('has no other member', async () => {

@@ -104,7 +104,8 @@ export class AgentMembership implements Membership {
     return {
       Name: memberName(config, wan),
       Addr: wan ? config.advertiseAddressWan : config.advertiseAddress,
-      Port: wan ? config.ports.serfWan : config.ports.serfLan,
+      // A port that is switched off is -1, which Consul's Go client cannot read into its unsigned number.
+      Port: Math.max(0, wan ? config.ports.serfWan : config.ports.serfLan),
       Tags: memberTags(config, wan, this.#deps.buildTag),
       Status: STATUSES.alive,
       ...PROTOCOLS,
