@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { run, type RunResult } from '../../packages/cli/src/testing/run.ts';
 import type { CaRoots, IssuedCert } from '../../packages/protocol/src/index.ts';
 import type { TestAgent } from '../support/agent.ts';
+import { until } from '../support/process.ts';
 import { type Answer, Api, comparable, isTrusted, OWN_NODE, OWN_TOKEN, startLictor } from './api.ts';
 import { ConsulSample } from './sample.ts';
 
@@ -13,6 +14,9 @@ interface Line {
   readonly Table?: string;
   readonly Data: unknown;
 }
+
+/** A token of the rich sample that was valid for 12 hours. real-consul.long.test.ts restores one that has not expired yet. */
+const EXPIRED_TOKEN = '1390e0c3-5903-2700-df43-b18207fd96b5';
 
 let plain: ConsulSample<{ token: string; servers: Record<string, unknown> }>;
 let rich: ConsulSample<{ token: string; leaf: IssuedCert; answers: Record<string, Answer> }>;
@@ -56,6 +60,10 @@ function ignoredAt(path: string): readonly string[] {
 /** The first sample has only the answers about nodes without an agent. */
 function withoutAgents(path: string, body: unknown): unknown {
   return /(nodes|state\/any)$/.test(path) ? (body as { Node: string }[]).filter(({ Node }) => Node.startsWith('ext')) : body;
+}
+
+function withoutExpiredToken(path: string, body: unknown): unknown {
+  return path === '/v1/acl/tokens' ? (body as { AccessorID: string }[]).filter(({ AccessorID }) => AccessorID !== EXPIRED_TOKEN) : body;
 }
 
 describe('the snapshot of three servers of Consul 1.21', () => {
@@ -122,13 +130,22 @@ describe('a snapshot of Consul 1.21 with every kind of record', () => {
 
   it("gives Consul's answers, at no lower index", async () => {
     for (const [path, { index, body }] of Object.entries(rich.expected.answers)) {
+      if (path.endsWith(EXPIRED_TOKEN)) continue;
       const answer = await own.read(path);
       const ignored = ignoredAt(path);
       // A query shuffles its instances.
       if (path.endsWith('/execute')) expect.soft(answer.body).toMatchObject({ Nodes: { length: 2 } });
-      else expect.soft(comparable(answer.body, ignored), path).toEqual(comparable(body, ignored));
+      else expect.soft(comparable(answer.body, ignored), path).toEqual(comparable(withoutExpiredToken(path, body), ignored));
       expect.soft(answer.index, path).toBeGreaterThanOrEqual(index);
     }
+  });
+
+  it('refuses a token that has expired since the save, and deletes it', async () => {
+    const { SecretID } = rich.expected.answers[`/v1/acl/token/${EXPIRED_TOKEN}`]!.body as { SecretID: string };
+    expect((await new Api(agent.address, SecretID).fetch('/v1/acl/token/self')).status).toBe(403);
+    // The API hides an expired token before it is deleted. A plan compares with the store itself.
+    const isDeleted = async () => (await snapshot('restore', '-plan', rich.snapshot)).stdout.includes(`  + "${EXPIRED_TOKEN}"`);
+    await until(isDeleted, 'the expired token is deleted');
   });
 
   it('has the large values and flags exactly', async () => {
