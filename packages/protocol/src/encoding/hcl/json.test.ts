@@ -54,7 +54,7 @@ describe('JSON with positions (RFC 8259)', () => {
     expect(problem(text)).toBe(message);
   });
 
-  it('accepts exactly what JSON.parse accepts, except duplicate keys', () => {
+  it('accepts exactly what JSON.parse accepts, except duplicate keys and infinite numbers', () => {
     const pieces = ['{', '}', '[', ']', ',', ':', '"a"', '"b"', '1', '-0.5e+3', 'true', 'null', ' ', '"\\u00e9"', '\n'];
     fc.assert(
       fc.property(
@@ -68,7 +68,7 @@ describe('JSON with positions (RFC 8259)', () => {
             return;
           }
           const found = problem(text);
-          if (found.includes('duplicate key')) return;
+          if (/duplicate key|is out of range/.test(found)) return;
           expect(found).toBe('accepted');
           expect(JSON.stringify(parseJsonWithPositions(text).value)).toBe(JSON.stringify(expected));
         },
