@@ -68,7 +68,9 @@ describe('JSON with positions (RFC 8259)', () => {
             return;
           }
           const found = problem(text);
-          if (/duplicate key|is out of range/.test(found)) return;
+          if (found.includes('duplicate key')) return;
+          const refusedNumber = Number(/number (\S+) is out of range/.exec(found)?.[1]);
+          if (Math.abs(refusedNumber) === Infinity) return;
           expect(found).toBe('accepted');
           expect(JSON.stringify(parseJsonWithPositions(text).value)).toBe(JSON.stringify(expected));
         },
