@@ -1,8 +1,9 @@
 import type { Token, TokenKind } from './language.ts';
 
 /**
- * The first pattern that matches wins. A comment, heredoc or string that is not closed still matches, and a word is always taken whole, so no
- * part of a text is searched twice. Prism's grammar searches again from each unclosed one, and a stored value could stall its reader's tab.
+ * The first pattern that matches wins. A comment, heredoc or string that is not closed still matches, and a word is always taken whole, so the
+ * time is linear. Prism's grammar searches again from each unclosed one, and a stored value could stall its reader's tab. The scanner in
+ * `@lictor/protocol` does not serve here, because it skips comments and stops at the first fault, and a text that is being typed has faults.
  */
 const PATTERNS: readonly (readonly [RegExp, TokenKind?])[] = [
   [/(?:\/\/|#).*|\/\*[^]*?(?:\*\/|$)/y, 'comment'],

@@ -101,6 +101,11 @@ describe('highlighting HCL', () => {
     expect(coloured(text)).toEqual(parts);
   });
 
+  it('colours a very long line, and goes on after it', () => {
+    const long = `"${'a'.repeat(60_000)}"`;
+    expect(coloured(`file = ${long}\nport = 80`)).toEqual(['name file', `string ${long}`, 'name port', 'literal 80']);
+  });
+
   it('ends an unclosed string with its line, and an unclosed heredoc or comment with the text', () => {
     expect(coloured('"a\\"\nb = 1')).toEqual(['string "a\\"', 'name b', 'literal 1']);
     expect(coloured('<<A\nb = 1')).toEqual(['string <<A', 'string b = 1']);
