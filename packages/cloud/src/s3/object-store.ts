@@ -15,6 +15,6 @@ export interface ObjectStore {
   get(key: string, signal?: AbortSignal): Promise<Readable>;
   /** Returns the objects whose keys begin with `prefix`, in the order of their keys. */
   list(prefix: string, signal?: AbortSignal): Promise<StoredObject[]>;
-  /** An object that does not exist counts as deleted. */
+  /** An object that does not exist counts as deleted. One that Object Lock protects stays without an error. */
   delete(key: string, signal?: AbortSignal): Promise<void>;
 }

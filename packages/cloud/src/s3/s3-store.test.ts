@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { inspect } from 'node:util';
@@ -40,6 +41,28 @@ describe('the S3 store', () => {
     await store.put('large', Readable.from([Buffer.alloc(9 * MIB)]));
     expect(received.filter(({ method }) => method === 'PUT').map(({ body }) => body.length)).toEqual([8 * MIB, MIB]);
     expect(String(received.at(-1)?.body)).toMatch(/tag1.*tag2/);
+  });
+
+  it.each([0, 3, 9 * MIB])('sends the checksum that Object Lock demands with each part of %i bytes', async (bytes) => {
+    const { store, received } = await start(multipart);
+    await store.put('a', Readable.from([Buffer.alloc(bytes, 'abc')]));
+    const puts = received.filter(({ method }) => method === 'PUT');
+    expect(puts).not.toEqual([]);
+    for (const { headers, body } of puts) expect(headers['content-md5']).toBe(createHash('md5').update(body).digest('base64'));
+  });
+
+  it.each([
+    ['AccessDenied', 'Access Denied because object protected by object lock.', {}, true],
+    ['InvalidRequest', 'Object is WORM protected and cannot be overwritten', {}, true],
+    ['AccessDenied', 'Access Denied', { 'x-amz-object-lock-retain-until-date': '2999-01-01T00:00:00Z' }, true],
+    ['AccessDenied', 'Access Denied', { 'x-amz-object-lock-legal-hold': 'ON' }, true],
+    ['AccessDenied', 'Access Denied', { 'x-amz-object-lock-retain-until-date': '2001-01-01T00:00:00Z' }, false],
+    ['AccessDenied', 'not authorized for arn:aws:s3:::object-lock-retention/a', {}, false],
+  ])('tells a lock from a failure to delete: %s, %s, %j', async (code, message, lock, isLocked) => {
+    const refusal = `<Error><Code>${code}</Code><Message>${message}</Message></Error>`;
+    const { store } = await start(({ method }) => (method === 'HEAD' ? [200, '', lock] : [403, refusal]));
+    const outcome = await store.delete('a').catch((error: Error) => error.message);
+    expect(outcome).toBe(isLocked ? undefined : `cannot delete s3://backups/a: ${code}: ${message}`);
   });
 
   it('abandons the parts of an object whose content fails', async () => {

@@ -1,9 +1,11 @@
-import { subtle } from 'node:crypto';
+import { createHash, subtle } from 'node:crypto';
 import type { Readable } from 'node:stream';
 import type { CompletedPart, S3Client, ServerSideEncryption } from '@aws-sdk/client-s3';
+import type { Steps } from '@lictor/base';
+import { SliceQueue, systemClock } from '@lictor/base/system';
 import type { HttpRequest } from '@smithy/core/protocols';
 import type { AwsAccess } from '../aws/access.ts';
-import { describeSdkError } from '../aws/errors.ts';
+import { awsCodeOf, describeSdkError } from '../aws/errors.ts';
 import { findAwsIdentity } from '../aws/identity.ts';
 import { createRequestHandler, optionsOf } from '../aws/request-handler.ts';
 import type * as Sdk from '../aws/sdk.ts';
@@ -16,6 +18,9 @@ const PART_BYTES = 8 * 1024 * 1024;
 /** A page has up to 1,000 objects. */
 const MAX_LIST_PAGES = 100;
 const ABANDON_TIMEOUT_MS = 5000;
+const HASH_STEP_BYTES = 256 * 1024;
+/** The words in which stores refuse to delete a locked object. The code alone does not tell, because it is often that of a missing permission. */
+const LOCKED = /by object lock|WORM protected|^ObjectLocked|^RetentionPolicyNotMet/i;
 
 export interface S3Settings extends AwsAccess {
   readonly bucket: string;
@@ -103,8 +108,21 @@ class S3Store implements ObjectStore {
 
   delete(key: string, signal?: AbortSignal): Promise<void> {
     return this.#explaining('delete', key, async () => {
-      await this.#client.send(new this.#sdk.DeleteObjectCommand({ Bucket: this.#bucket, Key: key }), optionsOf(signal));
+      try {
+        await this.#client.send(new this.#sdk.DeleteObjectCommand({ Bucket: this.#bucket, Key: key }), optionsOf(signal));
+      } catch (error) {
+        const isLocked =
+          LOCKED.test(describeSdkError(error)) || (awsCodeOf(error) === 'AccessDenied' && (await this.#hasLock(key, signal)));
+        if (!isLocked) throw error;
+      }
     });
+  }
+
+  /** Whether a retention or a legal hold protects the object now. An object whose lock cannot be read has none. */
+  async #hasLock(key: string, signal: AbortSignal | undefined): Promise<boolean> {
+    const command = new this.#sdk.HeadObjectCommand({ Bucket: this.#bucket, Key: key });
+    const head = await this.#client.send(command, optionsOf(signal)).catch(() => undefined);
+    return head?.ObjectLockLegalHoldStatus === 'ON' || (head?.ObjectLockRetainUntilDate?.getTime() ?? 0) > systemClock.now();
   }
 
   async #putWhole(key: string, { bytes }: Part, signal: AbortSignal | undefined): Promise<void> {
@@ -144,18 +162,31 @@ class S3Store implements ObjectStore {
   }
 }
 
-/** Hashes the body in another thread. The SDK's signer takes the digest from this header, and would otherwise block the event loop for it. */
+/**
+ * Adds the digests of the body without blocking the event loop, as the SDK would. Its signer takes the SHA-256 from the header. A bucket
+ * with Object Lock also demands a checksum, and Content-MD5 is the one that all stores know.
+ */
 async function withDigest<Command extends Sdk.PutObjectCommand | Sdk.UploadPartCommand>(
   command: Command,
   body: Uint8Array<ArrayBuffer>,
 ): Promise<Command> {
-  const digest = Buffer.from(await subtle.digest('SHA-256', body)).toString('hex');
+  const [sha256, md5] = await Promise.all([subtle.digest('SHA-256', body), new SliceQueue(systemClock).run(md5InSteps(body))]);
+  const headers = { 'x-amz-content-sha256': Buffer.from(sha256).toString('hex'), 'content-md5': md5 };
   (command as Sdk.PutObjectCommand).middlewareStack.add(
     (next) => (call) => {
-      (call.request as HttpRequest).headers['x-amz-content-sha256'] = digest;
+      Object.assign((call.request as HttpRequest).headers, headers);
       return next(call);
     },
     { step: 'build' },
   );
   return command;
+}
+
+function* md5InSteps(body: Uint8Array): Steps<string> {
+  const hash = createHash('md5');
+  for (let start = 0; start < body.length; start += HASH_STEP_BYTES) {
+    hash.update(body.subarray(start, start + HASH_STEP_BYTES));
+    yield;
+  }
+  return hash.digest('base64');
 }
