@@ -21,9 +21,9 @@ export interface ServerRpcClientOptions {
   readonly limits?: Partial<ServerRpcLimits>;
 }
 
-/** The connection to one address, and its recent failures. */
+/** The connections to one address, oldest first, and its recent failures. */
 interface Route {
-  connection: ServerConnection | undefined;
+  connections: readonly ServerConnection[];
   failures: number;
   /** Monotonic time before which no new connection is tried. */
   retryAtMs: number;
@@ -34,7 +34,7 @@ const RECONNECT: Backoff = { firstMs: 50, maxMs: 1_000 };
 /** The number of addresses from which those without a connection are forgotten, so that former servers do not pile up. */
 const MAX_ROUTES = 1_024;
 
-/** Calls other servers over one stream to each address, which is opened on demand and closed when idle. */
+/** Calls other servers over streams that are opened on demand and closed when idle. An address has more than one only while that is full. */
 export class ServerRpcClient {
   readonly #options: ServerRpcClientOptions;
   readonly #limits: ServerRpcLimits;
@@ -60,7 +60,7 @@ export class ServerRpcClient {
     if (options.signal?.aborted === true) throw new LictorError('cancelled', 'request cancelled');
     countCall(this.#deps.metrics);
     try {
-      return await this.#connection(address).call(method, request, options);
+      return await this.#connection(address, options).call(method, request, options);
     } catch (thrown) {
       // msgpackr throws plain errors for values that it cannot encode.
       throw LictorError.from(thrown);
@@ -69,18 +69,20 @@ export class ServerRpcClient {
 
   close(): void {
     this.#isClosed = true;
-    for (const { connection } of this.#routes.values()) connection?.close();
+    for (const { connections } of this.#routes.values()) for (const connection of connections) connection.close();
     this.#routes.clear();
   }
 
-  #connection(address: string): ServerConnection {
+  #connection(address: string, options: CallOptions): ServerConnection {
     if (this.#isClosed) throw new LictorError('unavailable', 'rpc error getting client: the client is closed');
     const route = this.#route(address);
-    if (route.connection !== undefined) return route.connection;
+    // The last stream that is allowed refuses the call when it is full, too.
+    const usable = route.connections.find((each) => each.hasRoomFor(options)) ?? route.connections[(this.#limits.maxStreams ?? 1) - 1];
+    if (usable !== undefined) return usable;
     if (this.#deps.clock.monotonic() < route.retryAtMs) throw new LictorError('unavailable', route.lastFailure);
     const { calls = CALLS, credentials, channelOptions, metadata } = this.#options;
     let countEnd: (() => void) | undefined;
-    const connection = new ServerConnection(
+    const connection: ServerConnection = new ServerConnection(
       {
         address,
         calls,
@@ -96,12 +98,13 @@ export class ServerRpcClient {
         },
         onEnd: (failure) => {
           countEnd?.();
+          route.connections = route.connections.filter((each) => each !== connection);
           this.#ended(address, route, failure);
         },
       },
       this.#deps,
     );
-    route.connection = connection;
+    route.connections = [...route.connections, connection];
     return connection;
   }
 
@@ -109,15 +112,14 @@ export class ServerRpcClient {
     const known = this.#routes.get(address);
     if (known !== undefined) return known;
     if (this.#routes.size >= MAX_ROUTES) {
-      for (const [each, { connection }] of this.#routes) if (connection === undefined) this.#routes.delete(each);
+      for (const [each, { connections }] of this.#routes) if (connections.length === 0) this.#routes.delete(each);
     }
-    const route = { connection: undefined, failures: 0, retryAtMs: 0, lastFailure: '' };
+    const route = { connections: [], failures: 0, retryAtMs: 0, lastFailure: '' };
     this.#routes.set(address, route);
     return route;
   }
 
   #ended(address: string, route: Route, failure: LictorError | undefined): void {
-    route.connection = undefined;
     if (failure === undefined) return;
     // A connection that was open before is retried at once; only failed attempts to connect lead to a pause.
     if (failure.code === 'unavailable') {

@@ -89,14 +89,18 @@ export class ServerConnection {
     });
   }
 
+  /** Whether the callee would take one more call on this stream. */
+  hasRoomFor({ query }: CallOptions): boolean {
+    return this.#pending.size < this.#options.limits.maxInFlight * ((query?.minIndex ?? 0) > 0 ? BLOCKING_SHARE : 1);
+  }
+
   close(): void {
     this.#end(undefined);
   }
 
   #encode(method: string, request: unknown, options: CallOptions): Uint8Array | Body {
-    const { maxInFlight, maxRequestBytes, maxBulkRequestBytes } = this.#options.limits;
-    const isBlocking = (options.query?.minIndex ?? 0) > 0;
-    if (this.#pending.size >= maxInFlight * (isBlocking ? BLOCKING_SHARE : 1)) throw this.#overloaded('too many calls in flight');
+    const { maxRequestBytes, maxBulkRequestBytes } = this.#options.limits;
+    if (!this.hasRoomFor(options)) throw this.#overloaded('too many calls in flight');
     const body = encodeRequest(method, request, options);
     const limit = BULK_METHODS.has(method) ? maxBulkRequestBytes : maxRequestBytes;
     if (body.length > limit) {

@@ -1,5 +1,6 @@
 import * as grpc from '@grpc/grpc-js';
 import { LictorError } from '@lictor/protocol';
+import { until } from '@lictor/test-kit';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Packr } from 'msgpackr/pack';
@@ -120,7 +121,9 @@ describe('the limits of a callee', () => {
 
 describe('the limits of a caller', () => {
   it('refuse calls before they are sent', async () => {
-    const peers = await startPeers(() => new Promise(() => undefined), { client: { limits: { maxInFlight: 1, maxRequestBytes: 50 } } });
+    const peers = await startPeers(() => new Promise(() => undefined), {
+      client: { limits: { maxInFlight: 1, maxStreams: 1, maxRequestBytes: 50 } },
+    });
     started.push(peers);
     await expect(peers.client.call(peers.address, 'KVS.Get', Buffer.alloc(100), {})).rejects.toMatchObject({ code: 'too-large' });
     const first = peers.client.call(peers.address, 'KVS.Get', 1, {});
@@ -133,7 +136,7 @@ describe('the limits of a caller', () => {
     const peers = await startPeers(
       ({ options }) => (options.query === undefined ? Promise.resolve('at once') : new Promise(() => undefined)),
       {
-        client: { limits: { maxInFlight: 20 } },
+        client: { limits: { maxInFlight: 20, maxStreams: 1 } },
       },
     );
     started.push(peers);
@@ -143,6 +146,24 @@ describe('the limits of a caller', () => {
     expect(await peers.client.call(peers.address, 'KVS.Get', {}, {})).toBe('at once');
     peers.client.close();
     expect((await blocked).map(({ status }) => status)).toEqual(Array.from({ length: 18 }, () => 'rejected'));
+  });
+
+  it('open further streams for calls beyond maxInFlight, which the callee enforces on each', async () => {
+    const change = Promise.withResolvers<string>();
+    const limits = { maxInFlight: 20 };
+    let waiting = 0;
+    const handler: ServerRpcHandler = async ({ options }) => {
+      if (options.query === undefined) return 'at once';
+      waiting++;
+      return change.promise;
+    };
+    const peers = await startPeers(handler, { client: { limits }, service: { limits } });
+    started.push(peers);
+    const blocked = Array.from({ length: 100 }, () => peers.client.call(peers.address, 'KVS.Get', {}, { query: { minIndex: 1 } }));
+    await until(() => waiting === 100);
+    expect(await peers.client.call(peers.address, 'KVS.Get', {}, {})).toBe('at once');
+    change.resolve('changed');
+    expect(new Set(await Promise.all(blocked))).toEqual(new Set(['changed']));
   });
 
   it('discard a reply that is too large, and make the callee discard the rest', async () => {

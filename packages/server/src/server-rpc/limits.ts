@@ -2,6 +2,8 @@
 export interface ServerRpcLimits {
   /** The number of calls that may wait for their answers. */
   readonly maxInFlight: number;
+  /** The number of streams that a caller opens to one server. It opens another when `maxInFlight` leaves no room for a call. Default: 1. */
+  readonly maxStreams?: number;
   readonly maxRequestBytes: number;
   /** Limit for requests of `BULK_METHODS`. */
   readonly maxBulkRequestBytes: number;
@@ -21,6 +23,8 @@ const MIB = 1024 * 1024;
 
 export const DEFAULT_SERVER_RPC_LIMITS: ServerRpcLimits = {
   maxInFlight: 10_000,
+  // Each stream has a connection, and servers take 100 from one address by default.
+  maxStreams: 64,
   maxRequestBytes: 16 * MIB,
   maxBulkRequestBytes: 1024 * MIB,
   maxReplyBytes: 1024 * MIB,
@@ -35,6 +39,7 @@ export const BLOCKING_SHARE = 0.9;
 /** Limits of callers without a client certificate, which send one small request. */
 export const ENROLL_LIMITS: ServerRpcLimits = {
   maxInFlight: 2,
+  maxStreams: 1,
   maxRequestBytes: 64 * 1024,
   maxBulkRequestBytes: 64 * 1024,
   maxReplyBytes: 4 * MIB,
@@ -46,6 +51,7 @@ export const ENROLL_LIMITS: ServerRpcLimits = {
 /** Limits of WAN gossip, whose largest message is the list of all servers. */
 export const GOSSIP_LIMITS: ServerRpcLimits = {
   maxInFlight: 128,
+  maxStreams: 1,
   maxRequestBytes: 4 * MIB,
   maxBulkRequestBytes: 4 * MIB,
   maxReplyBytes: 4 * MIB,
