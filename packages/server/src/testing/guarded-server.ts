@@ -1,8 +1,10 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { decode, Secret, type ServerRpc } from '@lictor/protocol';
-import { aclAuthMethod, aclBindingRule, trafficReport } from '@lictor/protocol/internal';
+import { aclAuthMethod, aclBindingRule, peeringServerName, trafficReport } from '@lictor/protocol/internal';
+import { until } from '@lictor/test-kit';
 import { exportedInstance } from '../fsm/catalog/imported.ts';
 import type { PeeringBody, PeeringCommand } from '../fsm/commands/peering.ts';
+import { readOwnIdentity } from '../peering/context.ts';
 import { aclCaller, TEST_ACL_CONFIG } from './acl.ts';
 import { CANARY, type CanaryIds, populate } from './canary-state.ts';
 import { createTestServer, type TestServer } from './server.ts';
@@ -60,7 +62,7 @@ export async function createGuardedServer(): Promise<GuardedServer> {
 }
 
 /** Adds a peer from which a canary service is imported, and to which one is exported. */
-async function addCanaryPeer({ consensus }: TestServer, port: ServerRpc): Promise<void> {
+async function addCanaryPeer({ consensus, peering, store }: TestServer, port: ServerRpc): Promise<void> {
   const propose = <Type extends PeeringCommand>(type: Type, body: PeeringBody<Type>) =>
     consensus.propose({ type, version: 1, timeMs: 0, body });
   const id = 'peering-id';
@@ -76,4 +78,7 @@ async function addCanaryPeer({ consensus }: TestServer, port: ServerRpc): Promis
   await propose('peering.import', { id, service: CANARY, offer, instances, maxSize: Number.MAX_SAFE_INTEGER });
   const Services = [{ Name: CANARY, Consumers: [{ Peer: CANARY }] }];
   await port.call('ConfigEntry.Apply', { entry: { Kind: 'exported-services', Name: 'default', Services } });
+  // The first peering makes the leader ask for a certificate in the background, whose log entries must not fall into a test.
+  const serverName = peeringServerName('dc1', readOwnIdentity(store.reader(), 'dc1').TrustDomain);
+  await until(() => peering?.secureContextFor(serverName), 'the leader has its certificate for peers');
 }
