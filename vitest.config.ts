@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
@@ -29,6 +30,14 @@ const SHARING = globSync('packages/*/src/**/*.test.ts', { cwd: import.meta.dirna
   .filter((path) => !CHANGES_PROCESS.test(readFileSync(join(import.meta.dirname, path), 'utf8')));
 const NEVER = ['**/node_modules/**', '**/dist/**'];
 
+const FAST_CHECK = join(import.meta.dirname, 'test/fuzz/support/fast-check.ts');
+
+/** The seed follows from the files of the last commit, so that a run can be repeated and a rebase alone does not change it. */
+function seedOfCommit(): string {
+  const { stdout } = spawnSync('git', ['rev-parse', 'HEAD^{tree}'], { cwd: import.meta.dirname, encoding: 'utf8' });
+  return String(Number.parseInt(stdout?.slice(0, 6) ?? '', 16) || 1);
+}
+
 class SlowFirstSequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const first = [BROWSER, ...FIRST].flatMap((part) => files.filter(({ moduleId }) => moduleId.includes(part)));
@@ -37,6 +46,14 @@ class SlowFirstSequencer extends BaseSequencer {
 }
 
 export default defineConfig({
+  plugins: [
+    {
+      name: 'seeded-fast-check',
+      enforce: 'pre',
+      resolveId: (source, importer) =>
+        source === 'fast-check' && importer !== undefined && importer !== FAST_CHECK ? FAST_CHECK : undefined,
+    },
+  ],
   resolve: { conditions: ['lictor-source'] },
   // Node gets these conditions, too. With `import` among them, `require` would load the ES module of a dual package.
   ssr: { resolve: { conditions: ['lictor-source', 'node'] } },
@@ -60,7 +77,10 @@ export default defineConfig({
     hookTimeout: 120_000,
     expect: { poll: { timeout: 60_000 } },
     restoreMocks: true,
-    // A test that lacks a region or credentials of its own must not get those of the machine on which it runs.
-    env: { AWS_EC2_METADATA_DISABLED: 'true' },
+    env: {
+      LICTOR_TEST_SEED: process.env['LICTOR_TEST_SEED'] ?? seedOfCommit(),
+      // A test that lacks a region or credentials of its own must not get those of the machine on which it runs.
+      AWS_EC2_METADATA_DISABLED: 'true',
+    },
   },
 });

@@ -37,7 +37,7 @@ const result = spawnSync(pinnedNode(), args, {
   env: {
     ...environment(),
     LICTOR_FUZZ_COUNT: options.count,
-    LICTOR_FUZZ_SEED: seed,
+    LICTOR_TEST_SEED: seed,
     LICTOR_FUZZ_SECONDS: options.seconds,
     LICTOR_FUZZ_REPORT: REPORT,
     ...(options.path === undefined ? {} : { LICTOR_FUZZ_PATH: options.path }),

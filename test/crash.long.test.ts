@@ -1,13 +1,14 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { TEST_SEED, volume } from '../packages/test-kit/src/index.ts';
 import { TestAgent } from './support/agent.ts';
 
 /**
  * An agent is killed at random moments during writes. No acknowledged write may be lost, and the CA must stay. `LICTOR_CRASH_ROUNDS=100 npm test --
  * test/crash` runs longer. The moments come from a printed seed.
  */
-const ROUNDS = Number(process.env['LICTOR_CRASH_ROUNDS'] ?? 6);
-const SEED = Number(process.env['LICTOR_CRASH_SEED'] ?? Date.now() % 1_000_000);
+const ROUNDS = volume(6, 100, 'LICTOR_CRASH_ROUNDS');
+const SEED = Number(process.env['LICTOR_CRASH_SEED'] ?? TEST_SEED);
 const WRITERS = 8;
 const KILL_AFTER_MS = { min: 20, max: 500 };
 

@@ -1,6 +1,7 @@
 import { randomInteger } from '../../packages/protocol/src/index.ts';
 import { seededRandom } from '../../packages/base/src/testing/index.ts';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { TEST_SEED, volume } from '../../packages/test-kit/src/index.ts';
 import { checkFencing, checkHistory, explainFailure } from '../../packages/conformance/src/linearizability/index.ts';
 import { until } from '../support/process.ts';
 import { chooseNetwork } from './support/choose-network.ts';
@@ -15,8 +16,8 @@ import { isolate } from './support/network.ts';
  * all clients. `LICTOR_CLUSTER_ROUNDS=30 npm test -- test/cluster/linearizable` runs longer; `LICTOR_CLUSTER_SEED` repeats a schedule.
  * Partitions use network namespaces when run as root, otherwise or with `LICTOR_CLUSTER_RELAY=1` relays.
  */
-const ROUNDS = Number(process.env['LICTOR_CLUSTER_ROUNDS'] ?? 1);
-const SEED = Number(process.env['LICTOR_CLUSTER_SEED'] ?? Date.now() % 1_000_000);
+const ROUNDS = volume(1, 4, 'LICTOR_CLUSTER_ROUNDS');
+const SEED = Number(process.env['LICTOR_CLUSTER_SEED'] ?? TEST_SEED);
 const CLIENTS = 24;
 const LOCKERS = 3;
 const FAULTS_A_ROUND = 2;

@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { sampleOf } from '../../packages/test-kit/src/index.ts';
 import { seededRandom } from '../../packages/base/src/testing/index.ts';
 import { checkHistory } from '../../packages/conformance/src/linearizability/index.ts';
 import { environmentWith, HISTORY_BUGS } from '../kept-answers/planted-bugs.ts';
@@ -9,7 +10,7 @@ import { HistoryLoad } from './support/load.ts';
 const OPERATIONS = 200;
 
 describe('the check of linearizability finds a planted bug:', () => {
-  it.each(HISTORY_BUGS)('a server that $name', async ({ name, readMode }) => {
+  it.each(sampleOf(HISTORY_BUGS, 2))('a server that $name', async ({ name, readMode }) => {
     const cluster = await TestCluster.create({ servers: 1, environment: environmentWith(name) });
     onTestFinished(() => cluster.stop());
     await cluster.start();

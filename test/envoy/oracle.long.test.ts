@@ -1,14 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { volume } from '../../packages/test-kit/src/index.ts';
 import { ROOT } from '../support/process.ts';
 import { ENVOY } from '../traffic/support/mesh.ts';
 import { randomMesh, type Trial } from './support/oracle/random.ts';
 import { type Outcome, Side } from './support/oracle/side.ts';
 
 const FIRST_SEED = Number(process.env['LICTOR_ORACLE_SEED'] ?? 1);
-const DEFAULT_MESHES = 201;
-const MESHES = Number(process.env['LICTOR_ORACLE_MESHES'] ?? DEFAULT_MESHES);
+/** So many meshes from the seed 1 show each difference that the docs list. */
+const ALL_DIFFERENCES_MESHES = 201;
+const MESHES = volume(18, ALL_DIFFERENCES_MESHES, 'LICTOR_ORACLE_MESHES');
 
 /** What changes only with new processes. The mesh with the seed N runs in the deployment N modulo 3. */
 const DEPLOYMENTS = [
@@ -92,7 +94,7 @@ describe.skipIf(ENVOY === undefined)('the built-in proxy and Envoy', () => {
   });
 
   it('differ in every way that the docs list', ({ skip }) => {
-    if (compared < DEFAULT_MESHES) skip('too few meshes were compared');
+    if (compared < ALL_DIFFERENCES_MESHES) skip('too few meshes were compared');
     expect([...unused]).toEqual([]);
   });
 });

@@ -3,11 +3,12 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
+import { volume } from '../../packages/test-kit/src/index.ts';
 import { freePorts, until } from '../support/process.ts';
 import { PROXIES, TestMesh } from './support/mesh.ts';
 
 /** `LICTOR_CHANGE_SECONDS=600` gives the long run. */
-const SECONDS = Number(process.env['LICTOR_CHANGE_SECONDS'] ?? 20);
+const SECONDS = volume(4, 30, 'LICTOR_CHANGE_SECONDS');
 const POLICIES = ['random', 'round_robin', 'least_request', 'ring_hash', 'maglev'];
 
 /** Each round renames the subsets, and changes weights, balancer, timeouts, intentions and the header by which it is recognised. */

@@ -1,10 +1,11 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { FIRST_SEED, volume } from '@lictor/test-kit';
 import { describe, expect, it } from 'vitest';
 
 const SCRIPT = join(import.meta.dirname, '../scripts/sim.ts');
-const SEEDS = Number(process.env['LICTOR_SIM_SEEDS'] ?? 500);
+const SEEDS = volume(30, 500, 'LICTOR_SIM_SEEDS');
 const run = promisify(execFile);
 
 /** Runs the simulation in separate processes, to use both cores and Node's own module loader. */
@@ -18,7 +19,7 @@ async function simulate(...args: readonly string[]): Promise<string> {
 
 describe('whole servers under random faults', () => {
   it(`keep every promise to clients and each other, and converge after the faults, for ${SEEDS} seeds`, async () => {
-    const output = await simulate('--seeds', String(SEEDS));
+    const output = await simulate('--from', String(FIRST_SEED), '--seeds', String(SEEDS));
     const summary = /^(\d+) seeds, (\d+) failed; .*?: (\{.*\})$/m.exec(output);
     expect(output.split('\n').slice(0, 80).join('\n')).not.toMatch(/^seed \d+:/m);
     expect(summary?.slice(1, 3)).toEqual([String(SEEDS), '0']);

@@ -12,3 +12,4 @@ export { SeedSearch, type SeedSearchOptions } from './seed-search.ts';
 export { TestProcess, type TestProcessOptions } from './test-process.ts';
 export { runTranscript, runTranscriptFile, type TranscriptCommands } from './transcript.ts';
 export { until, type UntilOptions } from './until.ts';
+export { FIRST_SEED, IS_DEEP, sampleOf, TEST_SEED, volume } from './volume.ts';

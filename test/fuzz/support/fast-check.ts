@@ -2,10 +2,11 @@ import { appendFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import fc from 'fast-check';
 import { expect } from 'vitest';
+import { TEST_SEED } from '../../../packages/test-kit/src/volume.ts';
 
 /**
- * Replaces fast-check in `npm run fuzz` (see vitest.config.ts in the parent folder). All property tests get the same
- * seed, COUNT times their number of examples and a time limit.
+ * Replaces fast-check in all tests (see vitest.config.ts in the root). Properties get the seed of the run, and a failure names the command that
+ * repeats it. `npm run fuzz` also gives them COUNT times their number of examples and a time limit.
  */
 export * from 'fast-check';
 
@@ -13,10 +14,11 @@ export * from 'fast-check';
 const USUAL_RUNS = 100;
 const ROOT = resolve(import.meta.dirname, '../../..');
 const COUNT = Number(process.env['LICTOR_FUZZ_COUNT'] ?? 1);
-const SEED = Number(process.env['LICTOR_FUZZ_SEED'] ?? 0);
 const PATH = process.env['LICTOR_FUZZ_PATH'];
-const TIME_LIMIT_MS = Number(process.env['LICTOR_FUZZ_SECONDS'] ?? 60) * 1000;
+const SECONDS = process.env['LICTOR_FUZZ_SECONDS'];
 const REPORT = process.env['LICTOR_FUZZ_REPORT'];
+
+fc.configureGlobal({ seed: TEST_SEED });
 
 function assert<Ts>(property: fc.IAsyncProperty<Ts>, parameters?: fc.Parameters<Ts>): Promise<void>;
 function assert<Ts>(property: fc.IProperty<Ts>, parameters?: fc.Parameters<Ts>): void;
@@ -26,10 +28,8 @@ function assert<Ts>(property: fc.IRawProperty<Ts>, parameters: fc.Parameters<Ts>
   const found = fc.check(property, {
     ...parameters,
     numRuns: (parameters.numRuns ?? USUAL_RUNS) * COUNT,
-    seed: SEED,
     ...(PATH === undefined ? {} : { path: PATH }),
-    interruptAfterTimeLimit: TIME_LIMIT_MS,
-    markInterruptAsFailure: false,
+    ...(SECONDS === undefined ? {} : { seed: TEST_SEED, interruptAfterTimeLimit: Number(SECONDS) * 1000, markInterruptAsFailure: false }),
   });
   const judge = (details: fc.RunDetails<Ts>): void => {
     const file = relative(ROOT, testPath);

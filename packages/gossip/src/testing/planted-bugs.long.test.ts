@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { Mutants } from '@lictor/test-kit';
+import { Mutants, sampleOf } from '@lictor/test-kit';
 import { afterAll, describe, expect, it } from 'vitest';
 import { PLANTED_BUGS, PLANTED_SERF_BUGS } from './planted-bugs.ts';
 
@@ -16,13 +16,13 @@ afterAll(() => {
 });
 
 describe.concurrent(`a planted bug is found within ${SEEDS} seeds:`, () => {
-  it.each(PLANTED_BUGS.map((bug, position) => ({ ...bug, position })))('a member that $name', async (bug) => {
+  it.each(sampleOf(PLANTED_BUGS, 2).map((bug, position) => ({ ...bug, position })))('a member that $name', async (bug) => {
     expect(await mutants.simulate(bug, bug.position)).toMatch(/^seed \d+: /m);
   });
 });
 
 describe.concurrent(`a planted bug of Serf's layer is found within ${SERF_SEEDS} seeds:`, () => {
-  it.each(PLANTED_SERF_BUGS.map((bug, position) => ({ ...bug, position })))('a member that $name', async (bug) => {
+  it.each(sampleOf(PLANTED_SERF_BUGS, 2).map((bug, position) => ({ ...bug, position })))('a member that $name', async (bug) => {
     expect(await serfMutants.simulate(bug, bug.position)).toMatch(/^seed \d+: /m);
   });
 });

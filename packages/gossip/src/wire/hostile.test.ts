@@ -1,6 +1,7 @@
 import { randomInteger } from '@lictor/base';
 import { type Random, Secret } from '@lictor/protocol';
 import { seededRandom } from '@lictor/protocol/testing';
+import { volume } from '@lictor/test-kit';
 import { describe, expect, it } from 'vitest';
 import { GossipError } from '../errors.ts';
 import { Keyring } from '../keyring/index.ts';
@@ -19,7 +20,7 @@ import {
 } from './serf-codec.ts';
 import { decodeStreamMessage, encodeStreamMessage } from './stream-codec.ts';
 
-const MUTATIONS = Number(process.env['LICTOR_FUZZ'] ?? 100_000);
+const MUTATIONS = volume(20_000, 200_000, 'LICTOR_FUZZ');
 const PAYLOAD = Uint8Array.of(1, 2, 3);
 const { type: _, ...record } = aliveOf('b', { tags: { role: 'consul', dc: 'dc1' } });
 const MESSAGES: readonly Message[] = [

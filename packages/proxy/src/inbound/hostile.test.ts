@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { seededRandom } from '@lictor/protocol/testing';
-import { closed, until } from '@lictor/test-kit';
+import { closed, until, volume } from '@lictor/test-kit';
 import { TestClient } from '../testing/client.ts';
 import { Harness, publicListener, type RunningProxy } from '../testing/harness.ts';
 import { logged } from '../testing/logs.ts';
@@ -11,7 +11,7 @@ import { rawClient, readToEnd } from '../testing/raw-client.ts';
 import { encodeFrame, FRAME, TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
 
 /** The number of invalid handshakes to send. CI raises it to ten thousand. */
-const HANDSHAKES = Number(process.env['LICTOR_HANDSHAKES'] ?? 1000);
+const HANDSHAKES = volume(400, 10_000, 'LICTOR_HANDSHAKES');
 
 let harness: Harness;
 let socat: RunningProxy;

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { Mutants } from '@lictor/test-kit';
+import { Mutants, sampleOf } from '@lictor/test-kit';
 import { afterAll, describe, expect, it } from 'vitest';
 import { PLANTED_DRIVER_BUGS } from './testing/planted-bugs.ts';
 
@@ -17,7 +17,7 @@ const mutants = new Mutants({
 afterAll(() => mutants.remove());
 
 describe.concurrent(`a bug planted around the core is found within ${SEEDS} seeds:`, () => {
-  it.each(PLANTED_DRIVER_BUGS.map((bug, position) => ({ ...bug, position })))('a server that $name', async (bug) => {
+  it.each(sampleOf(PLANTED_DRIVER_BUGS, 2).map((bug, position) => ({ ...bug, position })))('a server that $name', async (bug) => {
     expect(await mutants.simulate(bug, bug.position)).toMatch(/^seed \d+: /m);
   });
 });

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { Mutants } from '@lictor/test-kit';
+import { Mutants, sampleOf } from '@lictor/test-kit';
 import { afterAll, describe, expect, it } from 'vitest';
 import { PLANTED_BUGS } from './planted-bugs.ts';
 
@@ -10,7 +10,7 @@ const mutants = new Mutants({ packageFolder, parts: ['core', 'testing'], folder:
 afterAll(() => mutants.remove());
 
 describe.concurrent(`a planted bug is found within ${SEEDS} seeds:`, () => {
-  it.each(PLANTED_BUGS.map((bug, position) => ({ ...bug, position })))('a server that $name', async (bug) => {
+  it.each(sampleOf(PLANTED_BUGS, 2).map((bug, position) => ({ ...bug, position })))('a server that $name', async (bug) => {
     expect(await mutants.simulate(bug, bug.position)).toMatch(/^seed \d+: /m);
   });
 });

@@ -1,12 +1,13 @@
+import { FIRST_SEED, volume } from '@lictor/test-kit';
 import { describe, expect, it } from 'vitest';
 import { Simulation } from './simulation.ts';
 
-const SEEDS = Number(process.env['LICTOR_SIM_SEEDS'] ?? 60);
+const SEEDS = volume(20, 300, 'LICTOR_SIM_SEEDS');
 
 describe('a simulated cluster', () => {
-  it(`keeps every promise of Raft under random faults, and converges once healed, for seeds 1 to ${SEEDS}`, () => {
+  it(`keeps every promise of Raft under random faults, and converges once healed, for ${SEEDS} seeds from ${FIRST_SEED}`, () => {
     const totals = { committed: 0, elections: 0, leaseReads: 0, membershipChanges: 0, crashes: 0 };
-    for (let seed = 1; seed <= SEEDS; seed++) {
+    for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
       try {
         const result = new Simulation({ seed, faultsMs: 10_000 }).run();
         for (const name of Object.keys(totals) as (keyof typeof totals)[]) totals[name] += result[name];

@@ -1,7 +1,8 @@
+import { volume } from '@lictor/test-kit';
 import { describe, expect, it } from 'vitest';
 import { ask, startAclCluster } from './testing/harness.ts';
 
-const TOKENS = 2000;
+const TOKENS = volume(300, 5000);
 const CALLERS = 20;
 
 describe('a token that was written a moment ago', () => {
