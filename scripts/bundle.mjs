@@ -2,7 +2,20 @@
 // that each command loads on demand. It also builds the web UI, of which the bundle gets a copy.
 // Sources are read directly (the `lictor-source` condition), so nothing need be built before.
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import {
+  cpSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -13,6 +26,8 @@ const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const PACKAGES = join(ROOT, 'packages');
 /** Another folder may be given, for tests that want a fresh one of their own. */
 const OUTPUT = process.argv[2] === undefined ? join(PACKAGES, 'cli', 'dist', 'bundle') : resolve(process.argv[2]);
+/** Has the fingerprint of the files from which the usual bundle was made. */
+const STAMP = join(ROOT, 'node_modules', '.lictor-bundled');
 const RAFT_MANIFEST = join(PACKAGES, 'raft', 'package.json');
 const CLI = join(PACKAGES, 'cli', 'src');
 
@@ -54,6 +69,15 @@ const OUTPUT_OPTIONS = {
   comments: { legal: true, annotation: false, jsdoc: false },
 };
 
+const fingerprint = process.argv[2] === undefined ? fingerprintOfInputs() : undefined;
+if (
+  existsSync(OUTPUT) &&
+  existsSync(join(PACKAGES, 'ui', 'dist', 'site')) &&
+  existsSync(STAMP) &&
+  readFileSync(STAMP, 'utf8') === fingerprint
+)
+  process.exit(0);
+
 const startedMs = performance.now();
 const staging = `${OUTPUT}.new`;
 rmSync(staging, { recursive: true, force: true });
@@ -77,12 +101,25 @@ rmSync(old, { recursive: true, force: true });
 if (existsSync(OUTPUT)) renameSync(OUTPUT, old);
 renameSync(staging, OUTPUT);
 rmSync(old, { recursive: true, force: true });
+if (fingerprint !== undefined) writeFileSync(STAMP, fingerprint);
 
 const chunks = output.filter(({ type }) => type === 'chunk');
 const sizeKb = Math.round(chunks.reduce((sum, { code }) => sum + code.length, 0) / 1024);
 process.stdout.write(
   `bundled ${chunks.length} chunks, ${sizeKb} KiB, into ${relative(ROOT, OUTPUT)} in ${Math.round(performance.now() - startedMs)} ms\n`,
 );
+
+function fingerprintOfInputs() {
+  const patterns = ['pnpm-lock.yaml', 'tsconfig.base.json', 'scripts/**/*.mjs', 'packages/*/*.*', 'packages/*/{src,public}/**/*.*'];
+  const inputs = globSync(patterns, { cwd: ROOT }).filter((path) => !path.endsWith('.test.ts'));
+  return hash(
+    'sha256',
+    inputs
+      .sort()
+      .map((path) => `${path} ${statSync(join(ROOT, path)).mtimeMs}`)
+      .join('\n'),
+  );
+}
 
 function buildEntry([name, file]) {
   return build(
