@@ -26,6 +26,10 @@ export type RaftErrorCode =
   /** The stored data was written by a newer version, so this one must not change it. */
   | 'newer-format';
 
+/** What an operator can do about a damaged log. */
+export const ADVICE =
+  'If the other servers have a quorum, take this one out of the cluster and start it again with an empty data directory; otherwise restore its data directory from a copy, or the state from a snapshot';
+
 export interface RaftErrorDetails {
   /** With `not-leader`: the leader, if known. */
   readonly leader?: NodeId | undefined;

@@ -64,18 +64,18 @@ export class Engine {
       () => this.#isAlone,
     );
     const { log, machine, clock, random } = deps;
-    const { snapshot } = recovered;
+    const { applied } = recovered;
     const failed = (error: unknown): void => this.fail(error);
     this.raft = new Raft(options, { random, shortcutFrom: (index) => this.#shortcutFrom(index) }, recovered, clock.monotonic());
     // A log that was only bootstrapped has one entry.
     this.lag = new Lag(this.raft.lastIndex > 1);
-    this.lag.learn(this.raft.committed, snapshot.index);
+    this.lag.learn(this.raft.committed, applied);
     this.#writer = new LogWriter(log, clock, {
       install: (meta) => this.#install(meta),
       written: (written) => this.#written(written),
       failed,
     });
-    this.applier = new Applier(machine, { clock, metrics }, options.applyTurnMs, snapshot.index, {
+    this.applier = new Applier(machine, { clock, metrics }, options.applyTurnMs, applied, {
       applied: (entries, results) => this.#applied(entries, results),
       failed,
     });

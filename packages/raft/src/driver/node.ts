@@ -13,7 +13,8 @@ import type { Applied } from './waiters.ts';
  * One server of a cluster: the core with a disk, a network, a clock and a state machine.
  *
  * 1. Votes and acknowledgements are sent only after a sync; `propose` resolves only once the command is committed and applied here.
- * 2. A failed log or a broken invariant stops the server for good. Waiting calls are rejected, and nothing more is sent.
+ * 2. A failed log or a broken invariant stops the node for good. Waiting calls are rejected, and nothing more is sent. After `stop`, a new
+ *    node can take over its stores, its transport and its state machine.
  */
 export class RaftNode {
   static readonly bootstrap = bootstrap;
@@ -29,13 +30,14 @@ export class RaftNode {
   }
 
   /**
-   * Starts the server. A sole voter leads as soon as its vote is durable, without waiting for a timer. @throws RaftError `corrupt`,
-   * `storage`
+   * Starts the server. A sole voter leads as soon as its vote is durable, without waiting for a timer.
+   * @param applied the index that the state machine is at, when it comes from an earlier node of this server. It then never goes back.
+   * @throws RaftError `corrupt`, `storage`
    */
-  async start(): Promise<void> {
+  async start(applied = 0): Promise<void> {
     const { clock, metrics, log } = this.#deps;
     const nodeMetrics = new NodeMetrics(clock, metrics, this.#options.heartbeatMs);
-    const recovered = await recover(this.#deps, nodeMetrics).catch(async (thrown: unknown) => {
+    const recovered = await recover(this.#deps, nodeMetrics, applied).catch(async (thrown: unknown) => {
       await log.close();
       throw thrown;
     });

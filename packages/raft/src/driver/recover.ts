@@ -1,5 +1,5 @@
 import type { HardState, SnapshotMeta } from '../core/entry.ts';
-import { RaftError } from '../core/errors.ts';
+import { ADVICE, RaftError } from '../core/errors.ts';
 import { EMPTY_MEMBERSHIP } from '../core/membership.ts';
 import type { Recovered } from '../core/options.ts';
 import type { NodeMetrics } from './node-metrics.ts';
@@ -15,10 +15,10 @@ export interface RecoveredNode extends Recovered {
 const NOTHING: SnapshotMeta = { index: 0, term: 0, membership: EMPTY_MEMBERSHIP };
 
 /**
- * Restores the state machine from the newest snapshot and joins it with the log.
+ * Restores the state machine from the newest snapshot and joins it with the log. A state machine that has `applied` as much keeps its state.
  * @throws RaftError `corrupt`: acknowledged data is missing
  */
-export async function recover({ log, snapshots, machine, clock }: NodeDeps, metrics: NodeMetrics): Promise<RecoveredNode> {
+export async function recover({ log, snapshots, machine, clock }: NodeDeps, metrics: NodeMetrics, applied = 0): Promise<RecoveredNode> {
   const stored = await log.load();
   const found = await snapshots.latest();
   const snapshot = found?.meta ?? NOTHING;
@@ -26,7 +26,7 @@ export async function recover({ log, snapshots, machine, clock }: NodeDeps, metr
   const first = stored.entries[0];
   const last = stored.entries.at(-1);
   if (first !== undefined && first.index > index + 1) {
-    throw new RaftError('corrupt', `the newest complete snapshot ends at ${index}, but the log begins at ${first.index}`);
+    throw new RaftError('corrupt', `the newest complete snapshot ends at ${index}, but the log begins at ${first.index}. ${ADVICE}`);
   }
   const here = first === undefined ? undefined : stored.entries[index - first.index];
   let entries = stored.entries.filter((entry) => entry.index > index);
@@ -36,17 +36,16 @@ export async function recover({ log, snapshots, machine, clock }: NodeDeps, metr
     entries = [];
   }
   const end = entries.at(-1)?.index ?? index;
-  if (stored.hardState.commit > end) {
-    throw new RaftError('corrupt', `entries through ${stored.hardState.commit} were committed, but the log ends at ${end}`);
-  }
-  if (found !== undefined) {
+  const commit = Math.max(stored.hardState.commit, applied);
+  if (commit > end) throw new RaftError('corrupt', `entries through ${commit} were committed, but the log ends at ${end}. ${ADVICE}`);
+  if (found !== undefined && index > applied) {
     const startMs = clock.monotonic();
     await machine.restore(found.state(), found.meta);
     metrics.restored(clock.monotonic() - startMs);
   }
   const trimmedThrough = first === undefined ? index : first.index - 1;
-  const hardState = withTermAtLeast(stored.hardState, snapshot.term);
-  return { hardState, snapshot, entries, applied: index, snapshotBytes: found?.sizeBytes ?? 0, trimmedThrough };
+  const hardState = withTermAtLeast({ ...stored.hardState, commit }, snapshot.term);
+  return { hardState, snapshot, entries, applied: Math.max(index, applied), snapshotBytes: found?.sizeBytes ?? 0, trimmedThrough };
 }
 
 /**

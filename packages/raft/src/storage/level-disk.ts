@@ -1,8 +1,9 @@
 import { mkdir, open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Level } from 'level';
-import { RaftError } from '../core/errors.ts';
-import { ADVICE, repairFiles, type TornWrite } from './leveldb/repair.ts';
+import { ADVICE, RaftError } from '../core/errors.ts';
+import { repairFiles, type TornWrite } from './leveldb/repair.ts';
+import { findDamagedTable } from './leveldb/table-file.ts';
 import type { LogDisk, StoredRecord } from './log-disk.ts';
 import { writeCount } from './log-record.ts';
 import { syncFolder } from './system-files.ts';
@@ -19,7 +20,12 @@ const IN_READS: object = { highWaterMarkBytes: READ_BYTES };
 /** The maximum number of removals in one batch, so that it is built in less than 10 ms. */
 const REMOVED_AT_ONCE = 4000;
 
-/** Opens LevelDB in one folder. Its batches are atomic across a crash. `onTornWrite` is called for a write that a crash has cut off. */
+/**
+ * Opens LevelDB in one folder. Its batches are atomic across a crash. `onTornWrite` is called for a write that a crash has cut off.
+ *
+ * After a failed sync the system may show data that is not on the disk. Each opening makes that durable, because LevelDB copies its last writes
+ * into a new table and syncs it.
+ */
 export function levelDisk(folder: string, onTornWrite: (torn: TornWrite) => void = () => undefined): LogDisk {
   let level: Level<Buffer, Uint8Array> | undefined;
   const opened = (): Level<Buffer, Uint8Array> => {
@@ -30,13 +36,13 @@ export function levelDisk(folder: string, onTornWrite: (torn: TornWrite) => void
     open: async () => {
       if (level !== undefined) return;
       await mkdir(folder, { recursive: true, mode: 0o700 });
-      await findDamage(folder);
+      await findDamage(folder, ['LOG', 'LOG.old'], DROPPED);
       await checkUnlocked(folder);
       await repairFiles(folder, onTornWrite);
       level = await openLevel(folder);
+      await findDamage(folder, ['LOG'], DROPPED_OR_SKIPPED);
       // Sync the folder, so that the names of new files survive a crash just like their records.
       await syncFolder(folder);
-      await findDamage(folder);
     },
     read: () => readRecords(opened()),
     write: ({ puts, deletes }) => {
@@ -58,6 +64,7 @@ export function levelDisk(folder: string, onTornWrite: (torn: TornWrite) => void
       level = undefined;
       await closing?.close();
     },
+    locateDamage: async () => (await findDamagedTable(folder).catch(() => undefined)) ?? folder,
   };
 }
 
@@ -91,17 +98,19 @@ async function openLevel(folder: string): Promise<Level<Buffer, Uint8Array>> {
 
 /** The name of a file that records, across restarts, that LevelDB has found damage. */
 const DAMAGED = 'DAMAGED';
+const DROPPED = /dropping \d+ bytes|Corruption/;
+/** LevelDB skips a whole file that it cannot open, for example without a free descriptor. If the opening succeeds anyway, it deletes that file. */
+const DROPPED_OR_SKIPPED = new RegExp(`${DROPPED.source}|Ignoring error`);
 
 /**
  * Looks for damage in LevelDB's own log. LevelDB skips records that it cannot read and only logs this once. A lost vote or entry must not
- * go unnoticed.
+ * go unnoticed. `LOG.old` belongs to the previous opening, which may have ended before this check.
  * @throws RaftError `corrupt`
  */
-async function findDamage(folder: string): Promise<void> {
+async function findDamage(folder: string, names: readonly string[], sign: RegExp): Promise<void> {
   await refuseDamaged(folder);
-  // LOG.old belongs to the previous opening, which may have ended before this check.
-  for (const name of ['LOG', 'LOG.old']) {
-    const line = (await textOf(join(folder, name))).split('\n').find((text) => /dropping \d+ bytes|Corruption/.test(text));
+  for (const name of names) {
+    const line = (await textOf(join(folder, name))).split('\n').find((text) => sign.test(text));
     if (line === undefined) continue;
     const marker = await open(join(folder, DAMAGED), 'w', 0o600);
     await marker.writeFile(line);

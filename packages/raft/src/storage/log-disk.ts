@@ -16,7 +16,7 @@ export interface RecordBatch {
  * state of the log itself.
  */
 export interface LogDisk {
-  /** Creates missing files. Idempotent. */
+  /** Creates missing files. Idempotent. Whatever `read` returns afterwards is durable, even if its sync had failed before. */
   open(): Promise<void>;
   /** Returns the records in index order, several at a time. */
   read(): AsyncIterable<readonly StoredRecord[]>;
@@ -25,4 +25,6 @@ export interface LogDisk {
   /** Removes records `from` to `through` in ascending order. After a crash the highest ones may remain. */
   removeRange(from: number, through: number): Promise<void>;
   close(): Promise<void>;
+  /** Returns the path of the damaged file, or else of the folder, after `read` has failed or returned invalid records. */
+  locateDamage?(): Promise<string>;
 }

@@ -205,6 +205,38 @@ describe('a log store on a faulty disk (etcd CVE-2020-15106, CVE-2020-15112)', (
     expect((await new DiskLogStore(disk).load()).entries).toHaveLength(5);
   });
 
+  it.each([false, true])('opens again after an error, with or without the failed batch (%s)', async (isWritten) => {
+    const disk = await filled();
+    const store = new DiskLogStore(disk);
+    await store.load();
+    Object.assign(disk, { failure: new Error('EIO: i/o error'), failsAfterWriting: isWritten });
+    await expect(store.write({ hardState: undefined, entries: entriesOf(6, 6, 1) })).rejects.toThrow('EIO');
+    disk.failure = undefined;
+    await store.close();
+    expect((await store.load()).entries).toHaveLength(isWritten ? 6 : 5);
+    await store.write({ hardState: undefined, entries: entriesOf(6, 7, 1) });
+  });
+
+  it('names the damaged one of several tables, and the remedy', async () => {
+    const folder = await temporaryFolder();
+    // Each opening moves the earlier writes into a table.
+    for (let round = 0; round < 3; round++) {
+      const store = new DiskLogStore(levelDisk(folder));
+      await store.load();
+      await store.write({ hardState: hardState(1), entries: entriesOf(round * 500 + 1, round * 500 + 500, 1) });
+      await store.close();
+    }
+    const table = join(folder, (await readdir(folder)).filter((name) => name.endsWith('.ldb')).sort()[1] ?? '');
+    const bytes = await readFile(table);
+    await writeFile(table, bytes.fill(7, 5000, 5020));
+    const store = new DiskLogStore(levelDisk(folder));
+    await expect(store.load()).rejects.toMatchObject({
+      code: 'corrupt',
+      message: expect.stringMatching(`${table} is damaged: .*empty data directory`),
+    });
+    await store.close();
+  });
+
   it('can be opened when a crash has restored trimmed entries, as long as there is no gap', async () => {
     const disk = await filled();
     const store = new DiskLogStore(disk);

@@ -1,5 +1,5 @@
 import type { Entry, HardState } from '../core/entry.ts';
-import { RaftError } from '../core/errors.ts';
+import { ADVICE, RaftError } from '../core/errors.ts';
 import type { LogStore, StoredLog } from '../driver/ports.ts';
 import type { LogDisk, RecordBatch, StoredRecord } from './log-disk.ts';
 import { decodeEntry, decodeLogState, encodeEntry, encodeLogState, type LogState } from './log-record.ts';
@@ -14,7 +14,8 @@ const FRESH: LogState = { hardState: { term: 0, vote: undefined, commit: 0 }, la
  *
  * 1. Each batch contains the hard state and the end of the log, so they always match the entries.
  * 2. Each record contains the checksum of its predecessor, so `load` returns only entries that were written as one log.
- * 3. After an error nothing more is written, since the content of the disk is unknown.
+ * 3. After an error nothing more is written, since the content of the disk is unknown. `close` and `load` open the log again, which must
+ *    then end with the last acknowledged batch or with the failed one.
  */
 export class DiskLogStore implements LogStore {
   readonly #disk: LogDisk;
@@ -24,6 +25,8 @@ export class DiskLogStore implements LogStore {
   /** The checksums from `#firstIndex` on. A record that follows a truncation needs the one of its predecessor. */
   #checksums: number[] = [];
   #failure: RaftError | undefined;
+  /** The states that the disk may have after a failure; empty without one. */
+  #possible: readonly LogState[] = [];
 
   constructor(disk: LogDisk) {
     this.#disk = disk;
@@ -35,8 +38,9 @@ export class DiskLogStore implements LogStore {
     this.#checksums = [];
     const state = await this.#run(async () => {
       await this.#disk.open();
-      return await this.#readAll(entries);
+      return await this.#readChecked(entries);
     });
+    this.#possible = [];
     this.#state = state;
     return { hardState: state.hardState, entries };
   }
@@ -94,14 +98,37 @@ export class DiskLogStore implements LogStore {
   }
 
   async close(): Promise<void> {
+    if (this.#failure !== undefined && this.#state !== undefined) this.#possible = [...this.#possible, this.#state];
     this.#state = undefined;
+    this.#failure = undefined;
     await this.#disk.close();
   }
 
   async #commit(state: LogState, puts: readonly StoredRecord[], deletes: readonly number[]): Promise<void> {
     const batch: RecordBatch = { puts: [{ index: STATE_INDEX, bytes: encodeLogState(state) }, ...puts], deletes };
-    await this.#run(() => this.#disk.write(batch));
+    try {
+      await this.#run(() => this.#disk.write(batch));
+    } catch (thrown) {
+      this.#possible = [state];
+      throw thrown;
+    }
     this.#state = state;
+  }
+
+  /** @throws RaftError `corrupt` with the place of the damage and the remedy */
+  async #readChecked(entries: Entry[]): Promise<LogState> {
+    try {
+      const state = await this.#readAll(entries);
+      const isSame = (other: LogState): boolean => Buffer.compare(encodeLogState(other), encodeLogState(state)) === 0;
+      if (this.#possible.length === 0 || this.#possible.some(isSame)) return state;
+      throw new RaftError('corrupt', 'it has lost writes that the disk had acknowledged');
+    } catch (thrown) {
+      const reason = causeOf(thrown);
+      if (thrown instanceof RaftError ? thrown.code !== 'corrupt' : !reason.includes('Corruption')) throw thrown;
+      const place = await this.#disk.locateDamage?.();
+      const what = place === undefined ? 'the raft log' : `the raft log in ${place}`;
+      throw new RaftError('corrupt', `${what} is damaged: ${reason}. ${ADVICE}`, { cause: thrown });
+    }
   }
 
   async #readAll(entries: Entry[]): Promise<LogState> {

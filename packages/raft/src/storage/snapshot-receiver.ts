@@ -57,7 +57,13 @@ export class FileReceiver implements SnapshotReceiver {
   async finish(): Promise<StoredSnapshot> {
     this.#mustBeOpen();
     if (!this.#decoder.isComplete) throw new RaftError('corrupt', 'the snapshot is incomplete');
-    await this.#file.sync();
+    try {
+      await this.#file.sync();
+    } catch (thrown) {
+      // A later attempt would read the file from the system's cache, and its sync would succeed without writing what this one has lost.
+      await this.#discard();
+      throw thrown;
+    }
     await this.close();
     await this.#files.rename(partName(this.#meta), receivedName(this.#meta));
     return await openSnapshot(this.#files, receivedName(this.#meta));
@@ -72,7 +78,7 @@ export class FileReceiver implements SnapshotReceiver {
   /** Does nothing if a later attempt has taken over the file. */
   async #discard(): Promise<void> {
     if (!this.#isOpen) return;
-    await this.close();
+    await this.close().catch(() => undefined);
     await this.#files.remove(partName(this.#meta));
   }
 

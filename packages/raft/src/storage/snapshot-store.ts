@@ -73,7 +73,7 @@ export class FileSnapshotStore implements SnapshotStore {
       await file.append(encoder.footer());
       await file.sync();
     } catch (thrown) {
-      await file.close();
+      await file.close().catch(() => undefined);
       await this.#files.remove(WRITING);
       throw thrown;
     }

@@ -7,9 +7,21 @@ const READ_BYTES = 256 * 1024;
 
 /** Snapshot files in a real folder. */
 export function systemFiles(folder: string): SnapshotFiles {
+  let hasSyncFailed = false;
+  const sync = async (): Promise<void> => {
+    try {
+      await syncFolder(folder);
+      hasSyncFailed = false;
+    } catch (thrown) {
+      hasSyncFailed = true;
+      throw thrown;
+    }
+  };
   return {
     list: async () => {
       await mkdir(folder, { recursive: true, mode: 0o700 });
+      // Callers rely on the files that they find, so a new name must be durable before it is listed.
+      if (hasSyncFailed) await sync();
       return await readdir(folder);
     },
     sizeOf: async (name) => (await stat(join(folder, name))).size,
@@ -17,7 +29,10 @@ export function systemFiles(folder: string): SnapshotFiles {
     open: async (name, keepBytes) => {
       await mkdir(folder, { recursive: true, mode: 0o700 });
       const file = await open(join(folder, name), 'a', 0o600);
-      await file.truncate(keepBytes);
+      await file.truncate(keepBytes).catch(async (thrown: unknown) => {
+        await file.close();
+        throw thrown;
+      });
       return {
         append: (bytes) => file.writeFile(bytes),
         sync: () => file.sync(),
@@ -26,7 +41,7 @@ export function systemFiles(folder: string): SnapshotFiles {
     },
     rename: async (from, to) => {
       await rename(join(folder, from), join(folder, to));
-      await syncFolder(folder);
+      await sync();
     },
     remove: (name) => rm(join(folder, name), { force: true }),
   };

@@ -15,8 +15,17 @@ export function crc32c(bytes: Uint8Array): number {
 
 /** The masked form that LevelDB stores, since a checksum of data that contains checksums is weak. */
 export function maskedCrc32c(bytes: Uint8Array): number {
-  const crc = crc32c(bytes);
-  return (((crc >>> 15) | (crc << 17)) + MASK_DELTA) >>> 0;
+  return mask(crc32c(bytes));
+}
+
+/** Returns the position after the first masked checksum that matches the bytes from `start` up to it, or undefined if there is none. */
+export function endOfChecksummed(bytes: Buffer, start: number): number | undefined {
+  let crc = 0xffffffff;
+  for (let at = start + 1; at + 4 <= bytes.length; at++) {
+    crc = step(crc ^ (bytes[at - 1] ?? 0), crc);
+    if (mask(~crc) === bytes.readUInt32LE(at)) return at + 4;
+  }
+  return undefined;
 }
 
 /**
@@ -38,6 +47,10 @@ export function isOneBitOff(bytes: Uint8Array, stored: number): boolean {
     }
   }
   return false;
+}
+
+function mask(crc: number): number {
+  return (((crc >>> 15) | (crc << 17)) + MASK_DELTA) >>> 0;
 }
 
 function step(index: number, crc: number): number {

@@ -1,7 +1,7 @@
 import { open, readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { SliceQueue, systemClock } from '@lictor/base/system';
-import { RaftError } from '../../core/errors.ts';
+import { ADVICE, RaftError } from '../../core/errors.ts';
 import { syncFolder } from '../system-files.ts';
 import { examineLogFile, type LogEnd } from './log-file.ts';
 import { readManifest } from './manifest.ts';
@@ -11,10 +11,6 @@ export interface TornWrite {
   readonly file: string;
   readonly bytes: number;
 }
-
-/** What an operator can do about a damaged log. */
-export const ADVICE =
-  'If the other servers have a quorum, take this one out of the cluster and start it again with an empty data directory; otherwise restore its data directory from a copy, or the state from a snapshot';
 
 /**
  * Repairs LevelDB's files before they are opened. A write that a crash has cut off is removed, because LevelDB would skip a part of it and
